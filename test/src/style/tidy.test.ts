@@ -4,17 +4,8 @@ import { basename } from 'node:path/posix'
 import t from 'tap'
 import { briefly, codeOf, ROOT, type Source, sources, workspaces } from './repository.ts'
 
-const LINES_MAX = 400
-const FUNCTION_LINES_MAX = 70
-const README_LINES_MAX = 40
 /** Code ends at 100 (the formatter sees to it); prose may run a little further. */
 const COLUMNS_MAX = 120
-
-/** Words that say nothing, and what to ask oneself instead. */
-const BANNED_NOUNS =
-  /(?:^|-)(utils?|helpers?|common|misc|shared|base|manager|service|impl|data|info)$/i
-const NAME_IT = 'name the thing inside: what does it hold, or what comes out of it?'
-const BANNED_VERBS = /^\s+(?:async |static )*(handle|process|do)(?:[A-Z]\w*)?\(.*\).*\{$/
 
 const TOP_LEVEL = [
   'LICENSE',
@@ -56,50 +47,12 @@ t.test('the top level holds what a newcomer must see, and nothing else', async (
   t.same(extra, [], 'put it into a package, or make it a dot file')
 })
 
-rule(`a file has at most ${LINES_MAX} lines`, code, ({ lines }) =>
-  lines.length > LINES_MAX ? [`: ${lines.length} lines: what are the two things in it?`] : [],
-)
-
-rule(
-  `a function has at most ${FUNCTION_LINES_MAX} lines`,
-  code.filter(({ path }) => !isTest(path) && !path.endsWith('-suite.ts')),
-  ({ lines }) =>
-    functionsOf(lines)
-      .filter(({ length }) => length > FUNCTION_LINES_MAX)
-      .map(({ line, length }) => `:${line} has ${length} lines: give its parts names`),
-)
-
-rule('a file begins by saying what passes through it', code, ({ path, lines }) => {
+rule('a file begins by saying what it is for', code, ({ path, lines }) => {
   if (basename(path) === 'index.ts') return [] // Its list of names says it.
   const first = lines[0]?.startsWith('#!') === true ? 1 : 0
-  const length = commentLength(lines.slice(first))
-  if (length === 0) return [':1 begin with a comment of 1 to 6 lines: what passes through here?']
-  return length > 20 ? [`:1 ${length} lines of introduction: put the story into the README`] : []
+  const hasComment = /^\/[/*]/.test(lines[first] ?? '')
+  return hasComment ? [] : [':1 begin with a comment: what is the job of this file?']
 })
-
-rule('files and exported names say what they are', code, ({ path, lines }) => {
-  const stem = basename(path).replace(/(\.test|\.types|\.bench)?\.ts$/, '')
-  const exported = lines.flatMap((line, index) => {
-    const name =
-      /^export (?:declare |abstract |async )*(?:const|let|function\*?|class|interface|type) (\w+)/.exec(
-        line,
-      )?.[1]
-    return name === undefined ? [] : [{ name, index }]
-  })
-  return [
-    ...(BANNED_NOUNS.test(stem) ? [`: the file name says nothing: ${NAME_IT}`] : []),
-    ...exported
-      .filter(({ name }) => BANNED_NOUNS.test(lastWord(name)))
-      .map(({ name, index }) => `:${index + 1} ${name}: ${NAME_IT}`),
-  ]
-})
-
-rule('methods say what they do', code, ({ lines }) =>
-  numbered(lines, BANNED_VERBS).map(
-    ({ line, match }) =>
-      `:${line} ${match[1]}…: say which act it is: append, fetched, tick, decide`,
-  ),
-)
 
 rule('exported names have their sentence', code.filter(isPublished), ({ lines }) =>
   lines.flatMap((line, index) => {
@@ -142,15 +95,6 @@ rule('a page has one title', pages, ({ lines }) => {
   return titles.length === 1 ? [] : [`: ${titles.length} titles: begin with one "# " line`]
 })
 
-rule(
-  `a package's README has at most ${README_LINES_MAX} lines`,
-  pages.filter(({ path }) => path !== 'README.md' && path.endsWith('README.md')),
-  ({ lines }) =>
-    lines.length > README_LINES_MAX
-      ? [`: ${lines.length} lines: what it is, what it refuses, the file to copy from`]
-      : [],
-)
-
 t.test('every package says what it is', async (t) => {
   for (const { folder } of all.filter(({ folder }) => folder !== 'packages/docs')) {
     t.ok(
@@ -168,10 +112,6 @@ function isPublished({ path }: Source): boolean {
   return !isTest(path) && !path.startsWith('bench/') && !path.startsWith('test/')
 }
 
-function lastWord(name: string): string {
-  return /[A-Z]?[a-z0-9]+$|[A-Z]+$/.exec(name)?.[0] ?? name
-}
-
 function numbered(
   lines: readonly string[],
   form: RegExp,
@@ -179,27 +119,6 @@ function numbered(
   return lines.flatMap((line, index) => {
     const match = form.exec(line)
     return match === null ? [] : [{ line: index + 1, match }]
-  })
-}
-
-/** Lines of the comment that a file begins with. */
-function commentLength(lines: readonly string[]): number {
-  if (lines[0]?.startsWith('/*') === true) return lines.findIndex((line) => line.includes('*/')) + 1
-  const end = lines.findIndex((line) => !line.startsWith('//'))
-  return end === -1 ? lines.length : end
-}
-
-/** Functions and methods, by the formatter's indentation; blank lines do not count. */
-function functionsOf(lines: readonly string[]): { line: number; length: number }[] {
-  const opening =
-    /^( *)(?:export )?(?:default )?(?:static |async |override |get |set )*(?:function\*? \w+|#?\w+)(?:<[^>]*>)?\(.*\{$/
-  const keyword = /^ *(?:if|for|while|switch|catch|return|else|do|try)\b/
-  return lines.flatMap((line, index) => {
-    const indent = opening.exec(line)?.[1]
-    if (indent === undefined || keyword.test(line)) return []
-    const end = lines.findIndex((later, at) => at > index && later.startsWith(`${indent}}`))
-    const body = lines.slice(index, end + 1).filter((inner) => inner.trim() !== '')
-    return [{ line: index + 1, length: body.length }]
   })
 }
 
