@@ -1,8 +1,8 @@
 // The rooms of a broker, in the order in which data passes through them.
 export { GroupLogReader } from './coordinators/group-log.ts'
-export type { BrokerView } from './node/broker-view.ts'
 export { DataFolderError } from './node/data-folder.ts'
 export { kinds } from './node/kinds.ts'
-export type { NewTopic, NodeProtocol } from './node/node.protocol.ts'
 export type { NodeProps } from './node/node-props.ts'
 export type { NodeStatus } from './node/node-status.ts'
+export type { NewTopic, NodeProtocol } from './protocols/node.protocol.ts'
+export type { BrokerView } from './view/broker-view.ts'

@@ -11,8 +11,9 @@ import {
   produceApi,
 } from '@actorlog/protocol/client/00-produce'
 import { RecordBatch } from '@actorlog/records'
-import { type BrokerView, INTERNAL_TOPICS } from '../node/broker-view.ts'
-import type { AppendAnswer, AppendRequest } from '../partition/partition-protocol.ts'
+import type { AppendAnswer, AppendRequest } from '../protocols/partition-protocol.ts'
+import { type BrokerView, INTERNAL_TOPICS } from '../view/broker-view.ts'
+import { endpointById } from '../view/endpoints.ts'
 import {
   type ApiHandler,
   askAll,
@@ -22,7 +23,6 @@ import {
   type RoomAsk,
   roomAsk,
 } from './api.ts'
-import { endpointById } from './cluster-answers.ts'
 import { replicaOf } from './leader-questions.ts'
 import { topicOf, unknownTopicError } from './topic-identity.ts'
 import { NO_TRANSACTIONS } from './transactions.ts'

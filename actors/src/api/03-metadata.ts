@@ -11,15 +11,14 @@ import {
   type MetadataResponseTopicInput,
   metadataApi,
 } from '@actorlog/protocol/client/03-metadata'
-import { type BrokerView, INTERNAL_TOPICS } from '../node/broker-view.ts'
+import { type BrokerView, INTERNAL_TOPICS } from '../view/broker-view.ts'
+import { endpointById, liveBrokers } from '../view/endpoints.ts'
 import { type ApiHandler, askOne, type Caller, handler } from './api.ts'
 import {
   ALL_CLUSTER_OPERATIONS,
   ALL_TOPIC_OPERATIONS,
   controllerForClients,
-  endpointById,
   isTopicName,
-  liveBrokers,
   OPERATIONS_NOT_ASKED,
   type PartitionAnswer,
   partitionAnswer,

@@ -9,7 +9,7 @@ import {
   type OffsetCommitResponseInput,
   offsetCommitApi,
 } from '@actorlog/protocol/client/08-offset-commit'
-import type { BrokerView } from '../node/broker-view.ts'
+import type { BrokerView } from '../view/broker-view.ts'
 import { type ApiHandler, askOne, handler, type Outcome } from './api.ts'
 import { shardAsk, shardOf } from './group-shards.ts'
 import { identified, topicOf, unknownTopicError } from './topic-identity.ts'

@@ -11,7 +11,7 @@ import {
   type OffsetFetchResponseTopicsInput,
   offsetFetchApi,
 } from '@actorlog/protocol/client/09-offset-fetch'
-import type { BrokerView } from '../node/broker-view.ts'
+import type { BrokerView } from '../view/broker-view.ts'
 import { type ApiHandler, askAll, askOne, type Caller, handler, type Outcome } from './api.ts'
 import { byShard, shardAsk, shardOf } from './group-shards.ts'
 import { identified, topicOf } from './topic-identity.ts'

@@ -7,9 +7,9 @@ import {
   type FindCoordinatorResponseInput,
   findCoordinatorApi,
 } from '@actorlog/protocol/client/10-find-coordinator'
-import { type BrokerView, OFFSETS_TOPIC } from '../node/broker-view.ts'
+import { type BrokerView, OFFSETS_TOPIC } from '../view/broker-view.ts'
+import { endpointById } from '../view/endpoints.ts'
 import { type ApiHandler, askOne, handler } from './api.ts'
-import { endpointById } from './cluster-answers.ts'
 import { shardCount } from './group-shards.ts'
 import { createTopicsAsk } from './topic-creation.ts'
 import { NO_TRANSACTIONS } from './transactions.ts'

@@ -6,7 +6,7 @@ import {
   type ApiVersionsResponseInput,
   apiVersionsApi,
 } from '@actorlog/protocol/client/18-api-versions'
-import type { BrokerView } from '../node/broker-view.ts'
+import type { BrokerView } from '../view/broker-view.ts'
 import { type ApiHandler, handler } from './api.ts'
 
 /** Kafka's rule for names and versions of client software. */

@@ -18,7 +18,7 @@ import {
   type DescribeConfigsResponseDescribeConfigsResultInput,
   describeConfigsApi,
 } from '@actorlog/protocol/client/32-describe-configs'
-import type { BrokerView } from '../node/broker-view.ts'
+import type { BrokerView } from '../view/broker-view.ts'
 import { type ApiHandler, handler } from './api.ts'
 import { isTopicName } from './cluster-answers.ts'
 import { BROKER_LOGGER } from './config-changes.ts'

@@ -3,7 +3,7 @@
 import { knowsCordons } from '@actorlog/metadata'
 import { errorCodes } from '@actorlog/protocol'
 import { describeLogDirsApi } from '@actorlog/protocol/client/35-describe-log-dirs'
-import type { KeptLog } from '../node/broker-view.ts'
+import type { KeptLog } from '../view/broker-view.ts'
 import { type ApiHandler, handler } from './api.ts'
 
 export const describeLogDirsHandler: ApiHandler = handler({

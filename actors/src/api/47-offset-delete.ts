@@ -6,7 +6,7 @@ import {
   type OffsetDeleteResponseInput,
   offsetDeleteApi,
 } from '@actorlog/protocol/client/47-offset-delete'
-import type { BrokerView } from '../node/broker-view.ts'
+import type { BrokerView } from '../view/broker-view.ts'
 import { type ApiHandler, askOne, handler } from './api.ts'
 import { shardAsk, shardOf } from './group-shards.ts'
 

@@ -2,12 +2,12 @@
 // v2 fenced brokers if asked.
 import { errorCodes } from '@actorlog/protocol'
 import { describeClusterApi } from '@actorlog/protocol/client/60-describe-cluster'
-import type { BrokerView } from '../node/broker-view.ts'
+import type { BrokerView } from '../view/broker-view.ts'
+import { endpointOf } from '../view/endpoints.ts'
 import { type ApiHandler, handler } from './api.ts'
 import {
   ALL_CLUSTER_OPERATIONS,
   controllerForClients,
-  endpointOf,
   OPERATIONS_NOT_ASKED,
 } from './cluster-answers.ts'
 

@@ -6,7 +6,7 @@ import {
   type ListConfigResourcesResponseConfigResourceInput,
   listConfigResourcesApi,
 } from '@actorlog/protocol/client/74-list-config-resources'
-import type { BrokerView } from '../node/broker-view.ts'
+import type { BrokerView } from '../view/broker-view.ts'
 import { type ApiHandler, handler } from './api.ts'
 import { BROKER_LOGGER } from './config-changes.ts'
 

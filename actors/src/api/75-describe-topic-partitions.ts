@@ -8,7 +8,7 @@ import {
   type DescribeTopicPartitionsResponseTopicInput,
   describeTopicPartitionsApi,
 } from '@actorlog/protocol/client/75-describe-topic-partitions'
-import { type BrokerView, INTERNAL_TOPICS } from '../node/broker-view.ts'
+import { type BrokerView, INTERNAL_TOPICS } from '../view/broker-view.ts'
 import { type ApiHandler, handler } from './api.ts'
 import { ALL_TOPIC_OPERATIONS, isTopicName, partitionAnswer } from './cluster-answers.ts'
 

@@ -12,7 +12,7 @@ import type { DescribeConfigsResponse } from '@actorlog/protocol/client/32-descr
 import type { AlterConfigsResponse } from '@actorlog/protocol/client/33-alter-configs'
 import type { ListConfigResourcesResponse } from '@actorlog/protocol/client/74-list-config-resources'
 import t from 'tap'
-import { gateRequest } from '../peers/gate-request.ts'
+import { gateRequest } from '../protocols/gate-request.ts'
 import type { ApiHandler } from './api.ts'
 import { DECIDING } from './fixtures/deciding-rooms.ts'
 import { FAILING, WILLING } from './fixtures/rooms.ts'

@@ -5,7 +5,7 @@
 //                      └──▶ asks ──▶ gather(replies) ──▶ an answer, or further asks
 import type { AnyApi, Api } from '@actorlog/protocol'
 import type { ActorRef, AnyRef, AskOf, Block, ReplyOf, Sent } from '@actorlog/runtime'
-import type { BrokerView } from '../node/broker-view.ts'
+import type { BrokerView } from '../view/broker-view.ts'
 
 declare const replied: unique symbol
 

@@ -1,38 +1,8 @@
-// What several answers share: the list of brokers, and a partition as clients see it.
-import { type BrokerImage, hasDirectory, NO_LEADER, type PartitionImage } from '@actorlog/metadata'
+// What several answers share: a partition as clients see it, and what is allowed.
+import { hasDirectory, NO_LEADER, type PartitionImage } from '@actorlog/metadata'
 import { errorCodes } from '@actorlog/protocol'
-import type { BrokerView } from '../node/broker-view.ts'
-
-/** A broker as clients reach it. */
-export interface Endpoint {
-  readonly nodeId: number
-  readonly host: string
-  readonly port: number
-  readonly rack: string | null
-}
-
-/** The unfenced brokers that have the listener, in order of id. */
-export function liveBrokers(view: BrokerView): Endpoint[] {
-  const found: Endpoint[] = []
-  for (const broker of view.image.brokers.values()) {
-    const endpoint = broker.fenced ? undefined : endpointOf(broker, view.listenerName)
-    if (endpoint !== undefined) found.push(endpoint)
-  }
-  return found.sort((a, b) => a.nodeId - b.nodeId)
-}
-
-/** Where clients reach a broker, fenced or not; undefined when it has no such listener. */
-export function endpointOf(broker: BrokerImage, listenerName: string): Endpoint | undefined {
-  const listener = broker.listeners.find(({ name }) => name === listenerName)
-  if (listener === undefined) return undefined
-  return { nodeId: broker.id, host: listener.host, port: listener.port, rack: broker.rack }
-}
-
-/** The endpoint of a live broker by id. */
-export function endpointById(view: BrokerView, id: number): Endpoint | undefined {
-  const broker = view.image.brokers.get(id)
-  return broker === undefined || broker.fenced ? undefined : endpointOf(broker, view.listenerName)
-}
+import type { BrokerView } from '../view/broker-view.ts'
+import { endpointOf, liveBrokers } from '../view/endpoints.ts'
 
 /** The live broker with the smallest id: any broker forwards admin requests (KRaft hides the controller). */
 export function controllerForClients(view: BrokerView): number {

@@ -3,7 +3,7 @@
 import type { ControllerApis } from '@actorlog/metadata'
 import { ConfigResource } from '@actorlog/metadata'
 import { errorCodes } from '@actorlog/protocol'
-import type { BrokerView } from '../node/broker-view.ts'
+import type { BrokerView } from '../view/broker-view.ts'
 import type { Outcome } from './api.ts'
 import { askController } from './controller-ask.ts'
 

@@ -2,7 +2,7 @@
 // answered with the reason, in the request's own shape.
 import type { ControllerApis, ControllerRequest } from '@actorlog/metadata'
 import { errorCodes, errorOf } from '@actorlog/protocol'
-import type { BrokerView } from '../node/broker-view.ts'
+import type { BrokerView } from '../view/broker-view.ts'
 import { askOne, type Outcome, roomAsk } from './api.ts'
 
 /** The reason why nothing was decided, the same for every item. */

@@ -5,8 +5,8 @@ import type { GroupApiName, GroupRequests, GroupResponses } from '@actorlog/grou
 import { topicByName } from '@actorlog/metadata'
 import { errorCodes } from '@actorlog/protocol'
 import type { ActorRef } from '@actorlog/runtime'
-import type { GroupShardProtocol } from '../coordinators/group-shard-protocol.ts'
-import { type BrokerView, OFFSETS_TOPIC } from '../node/broker-view.ts'
+import type { GroupShardProtocol } from '../protocols/group-shard-protocol.ts'
+import { type BrokerView, OFFSETS_TOPIC } from '../view/broker-view.ts'
 import { askOne, type Caller, type Outcome, type RoomAsk, roomAsk } from './api.ts'
 
 /**

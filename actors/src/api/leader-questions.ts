@@ -3,8 +3,8 @@
 import { type TopicImage, topicByName } from '@actorlog/metadata'
 import { errorCodes } from '@actorlog/protocol'
 import type { ActorRef } from '@actorlog/runtime'
-import type { BrokerView } from '../node/broker-view.ts'
-import type { PartitionProtocol } from '../partition/partition-protocol.ts'
+import type { PartitionProtocol } from '../protocols/partition-protocol.ts'
+import type { BrokerView } from '../view/broker-view.ts'
 import { askAll, type Caller, type Outcome, type RoomAsk } from './api.ts'
 
 /** A replica to ask, or the error when this broker has none. */

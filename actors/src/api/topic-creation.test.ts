@@ -1,7 +1,7 @@
 // Automatically created topics: the requested configs must be valid.
 import { BrokerSettings, faultOfTopicConfig, NO_LAYERS } from '@actorlog/config'
 import t from 'tap'
-import type { BrokerView } from '../node/broker-view.ts'
+import type { BrokerView } from '../view/broker-view.ts'
 import { createTopicsAsk } from './topic-creation.ts'
 
 t.test('the offsets topic can be created with any segment size', async (t) => {

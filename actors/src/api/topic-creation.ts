@@ -1,7 +1,7 @@
 // Topics created on demand: for a client's Metadata request, or for a coordinator that needs one to keep its state in.
 // The controller decides; the caller polls until the topic exists.
 import type { CreateTopicsRequestCreatableTopic } from '@actorlog/protocol/client/19-create-topics'
-import { type BrokerView, OFFSETS_TOPIC } from '../node/broker-view.ts'
+import { type BrokerView, OFFSETS_TOPIC } from '../view/broker-view.ts'
 import { type RoomAsk, roomAsk } from './api.ts'
 
 /** The caller's own answer must not wait longer: it has to come even without a controller. */

@@ -11,8 +11,8 @@ import {
   type MessageOf,
   type Signal,
 } from '@actorlog/runtime'
-import type { LiveView } from '../node/live-view.ts'
-import type { PartitionProtocol } from '../partition/partition-protocol.ts'
+import type { PartitionProtocol } from '../protocols/partition-protocol.ts'
+import type { LiveView } from '../view/live-view.ts'
 import { type LogCompactorProps, logCompactorKind } from './log-compactor.ts'
 
 /** A replica that does not answer within this time is skipped until the next round. */

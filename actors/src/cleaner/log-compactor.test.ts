@@ -7,8 +7,9 @@ import type { ActorRef } from '@actorlog/runtime'
 import { ActorKit } from '@actorlog/runtime/testing'
 import { Log, type LogConfig } from '@actorlog/storage'
 import t from 'tap'
-import { type CleaningOrder, clean, NOT_CLEANED } from '../partition/compacting.ts'
+import { clean, NOT_CLEANED } from '../partition/compacting.ts'
 import type { ReplicaLog } from '../partition/replica-log.ts'
+import type { CleaningOrder } from '../protocols/cleaning-protocol.ts'
 import { LogCompactorActor } from './log-compactor.ts'
 
 const BACKOFF = 15_000

@@ -15,9 +15,13 @@ import {
   type Signal,
 } from '@actorlog/runtime'
 import { type Compaction, StorageError } from '@actorlog/storage'
-import type { LiveView } from '../node/live-view.ts'
-import type { CleaningAnswer, CleaningOrder, CleaningResources } from '../partition/compacting.ts'
-import type { PartitionProtocol } from '../partition/partition-protocol.ts'
+import type {
+  CleaningAnswer,
+  CleaningOrder,
+  CleaningResources,
+} from '../protocols/cleaning-protocol.ts'
+import type { PartitionProtocol } from '../protocols/partition-protocol.ts'
+import type { LiveView } from '../view/live-view.ts'
 import { Pace } from './pace.ts'
 
 /** A step takes about half a millisecond, which requests hardly notice. */

@@ -16,9 +16,9 @@ import { RecordBatch } from '@actorlog/records'
 import { ActorKit, type AskedEffect } from '@actorlog/runtime/testing'
 import t from 'tap'
 import { topicOrder } from '../node/topic-orders.ts'
-import type { GateProtocol } from '../peers/gate.protocol.ts'
+import type { ControllerProtocol } from '../protocols/controller-protocol.ts'
+import type { GateProtocol } from '../protocols/gate.protocol.ts'
 import { ControllerActor } from './controller.ts'
-import type { ControllerProtocol } from './controller-protocol.ts'
 import { MetadataLog } from './metadata-log.ts'
 
 const request = topicOrder([{ name: 'orders', partitions: 1, replicas: 1 }])

@@ -25,10 +25,10 @@ import {
   type MessageOf,
   type Signal,
 } from '@actorlog/runtime'
-import type { GateProtocol } from '../peers/gate.protocol.ts'
+import type { ControllerProtocol } from '../protocols/controller-protocol.ts'
+import type { GateProtocol } from '../protocols/gate.protocol.ts'
 import { readBootstrap, writeBootstrap } from './bootstrap-file.ts'
 import { controllerEndpoints } from './controller-endpoints.ts'
-import type { ControllerProtocol } from './controller-protocol.ts'
 import {
   type DescribeReply,
   type Forwarded,

@@ -5,9 +5,9 @@ import { errorCodes } from '@actorlog/protocol'
 import type { DescribeQuorumRequest, DescribeQuorumResponse } from '@actorlog/protocol/client'
 import type { RaftRequest, RaftResponse } from '@actorlog/raft'
 import type { ActorRef, Context, ReplyTo } from '@actorlog/runtime'
-import type { GateProtocol } from '../peers/gate.protocol.ts'
-import { gateAnswer, gateRequest } from '../peers/gate-request.ts'
-import type { ControllerAnswer } from './controller-protocol.ts'
+import type { ControllerAnswer } from '../protocols/controller-protocol.ts'
+import type { GateProtocol } from '../protocols/gate.protocol.ts'
+import { gateAnswer, gateRequest } from '../protocols/gate-request.ts'
 
 /** How long a forwarded decision may take. */
 const FORWARD_TIMEOUT_MS = 10_000

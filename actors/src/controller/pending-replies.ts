@@ -2,7 +2,7 @@
 import type { ControllerResponse } from '@actorlog/metadata'
 import { errorCodes } from '@actorlog/protocol'
 import type { Context } from '@actorlog/runtime'
-import type { ControllerAnswer } from './controller-protocol.ts'
+import type { ControllerAnswer } from '../protocols/controller-protocol.ts'
 import type { DecideReply } from './forwarding.ts'
 
 /** Decisions that may wait for the quorum; beyond it new ones are refused. */

@@ -10,7 +10,7 @@ import {
   type RaftRequest,
 } from '@actorlog/raft'
 import t from 'tap'
-import { gateApiNamed } from '../peers/gate-apis.ts'
+import { gateApiNamed } from '../protocols/gate-apis.ts'
 import { MetadataLog } from './metadata-log.ts'
 import { QuorumMember, type Sent } from './quorum-member.ts'
 

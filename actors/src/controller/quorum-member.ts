@@ -13,8 +13,8 @@ import {
   withSnapshotBytes,
 } from '@actorlog/raft'
 import type { ActorRef, Context, ReplyTo } from '@actorlog/runtime'
-import type { GateProtocol } from '../peers/gate.protocol.ts'
-import { gateAnswer, gateRequest } from '../peers/gate-request.ts'
+import type { GateProtocol } from '../protocols/gate.protocol.ts'
+import { gateAnswer, gateRequest } from '../protocols/gate-request.ts'
 import type { MetadataLog, Synced } from './metadata-log.ts'
 
 /** For the quorum's own requests. */

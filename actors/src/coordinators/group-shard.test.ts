@@ -19,14 +19,14 @@ import {
 } from '@actorlog/runtime'
 import t from 'tap'
 import { viewOf } from '../api/fixtures/small-cluster.ts'
+import type { GroupShardProtocol } from '../protocols/group-shard-protocol.ts'
 import type {
   AppendAnswer,
   PartitionFetched,
   PartitionProtocol,
-} from '../partition/partition-protocol.ts'
+} from '../protocols/partition-protocol.ts'
 import { batchOf, GroupLogReader } from './group-log.ts'
 import { groupShardKind } from './group-shard.ts'
-import type { GroupShardProtocol } from './group-shard-protocol.ts'
 
 /** The state of the partition, and the results of its next calls. */
 interface Fate {

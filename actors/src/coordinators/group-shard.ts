@@ -22,13 +22,13 @@ import {
   type ReplyTo,
   type Signal,
 } from '@actorlog/runtime'
+import type { GroupShardProtocol } from '../protocols/group-shard-protocol.ts'
 import type {
   AppendAnswer,
   PartitionFetched,
   PartitionProtocol,
-} from '../partition/partition-protocol.ts'
+} from '../protocols/partition-protocol.ts'
 import { batchOf, GroupLogReader } from './group-log.ts'
-import type { GroupShardProtocol } from './group-shard-protocol.ts'
 import { type GroupView, groupSettings, topicDirectory } from './group-view.ts'
 import { uuidText } from './uuid-text.ts'
 

@@ -1,7 +1,7 @@
 // What group coordination reads of its broker: settings and topics, as the view currently has them.
 import type { GroupSettings, TopicDirectory } from '@actorlog/groups'
 import { topicByName } from '@actorlog/metadata'
-import type { BrokerView } from '../node/broker-view.ts'
+import type { BrokerView } from '../view/broker-view.ts'
 
 /** The part of the view that a shard reads. */
 export type GroupView = Pick<BrokerView, 'brokerId' | 'settings' | 'image'>

@@ -3,8 +3,8 @@ import { errorCodes } from '@actorlog/protocol'
 import { type Actor, actorKind, type Context, LocalSystem, type MessageOf } from '@actorlog/runtime'
 import fc from 'fast-check'
 import t from 'tap'
-import type { ControllerAnswer, ControllerProtocol } from '../controller/controller-protocol.ts'
-import type { Rooms } from '../node/broker-view.ts'
+import type { ControllerAnswer, ControllerProtocol } from '../protocols/controller-protocol.ts'
+import type { Rooms } from '../view/broker-view.ts'
 import {
   ProducerIdBlocks,
   type ProducerIdEffect,

@@ -12,10 +12,10 @@ import {
   type ReplyTo,
   type Signal,
 } from '@actorlog/runtime'
-import type { ControllerAnswer } from '../controller/controller-protocol.ts'
-import type { BrokerView } from '../node/broker-view.ts'
+import type { ControllerAnswer } from '../protocols/controller-protocol.ts'
+import type { ProducerIdsProtocol } from '../protocols/producer-ids-protocol.ts'
+import type { BrokerView } from '../view/broker-view.ts'
 import { ProducerIdBlocks, type ProducerIdEffect } from './producer-id-blocks.ts'
-import type { ProducerIdsProtocol } from './producer-ids-protocol.ts'
 
 interface Own {
   decided(message: ControllerAnswer): void

@@ -1,6 +1,6 @@
-// Written by the codec generator of @actorlog/runtime from peers/gate.protocol.ts. Not edited.
+// Written by the codec generator of @actorlog/runtime from protocols/gate.protocol.ts. Not edited.
 import { bytesSize, int32, listLength, type CodecMemory, type ProtocolCodec, type ReplyOf, type Sent } from '@actorlog/runtime/codec'
-import type { GateProtocol } from '../peers/gate.protocol.ts'
+import type { GateProtocol } from '../protocols/gate.protocol.ts'
 
 function sizeGateRequest(body: Sent<GateProtocol, 'request'>): number {
   let size = 16

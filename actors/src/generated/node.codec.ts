@@ -1,6 +1,6 @@
-// Written by the codec generator of @actorlog/runtime from node/node.protocol.ts. Not edited.
+// Written by the codec generator of @actorlog/runtime from protocols/node.protocol.ts. Not edited.
 import { aligned, inner, int32, int64, listLength, putText, takeText, textSizeMax, type CodecMemory, type ProtocolCodec, type ReplyOf, type Sent } from '@actorlog/runtime/codec'
-import type { NodeProtocol } from '../node/node.protocol.ts'
+import type { NodeProtocol } from '../protocols/node.protocol.ts'
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] }
 

@@ -11,7 +11,7 @@ import {
 } from '@actorlog/runtime'
 import type { LogLine } from '@actorlog/telemetry'
 import { handlerOf } from '../api/index.ts'
-import type { BrokerView } from '../node/broker-view.ts'
+import type { BrokerView } from '../view/broker-view.ts'
 import { ClientFaults, FaultLog } from './client-faults.ts'
 import { ConnectionActor, type ConnectionProps, type ConnectionProtocol } from './connection.ts'
 import { ConnectionQuotas, type OpenConnection } from './connection-quotas.ts'

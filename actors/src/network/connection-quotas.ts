@@ -1,7 +1,7 @@
 // Who may connect to a broker, and when: Kafka's `max.connections`, `max.connections.per.ip` with its overrides, and
 // `max.connection.creation.rate`. All may change while the broker runs.
 import type { AnyRef } from '@actorlog/runtime'
-import type { BrokerView } from '../node/broker-view.ts'
+import type { BrokerView } from '../view/broker-view.ts'
 import type { Idleness } from './idleness.ts'
 
 /** Up to this much of the rate may be used in one burst. */

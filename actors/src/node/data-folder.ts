@@ -18,7 +18,7 @@ import {
   takeCleanShutdown,
   writeMetaProperties,
 } from '@actorlog/storage'
-import type { LogDir } from './broker-view.ts'
+import type { LogDir } from '../view/broker-view.ts'
 import { CheckpointFile, type HostedLog } from './checkpoint-file.ts'
 
 /** Why a directory cannot be used, in words for the operator. */

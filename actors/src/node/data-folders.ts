@@ -5,7 +5,7 @@ import { isReservedDirectory } from '@actorlog/metadata'
 import { FileError } from '@actorlog/ports'
 import { errorCodes } from '@actorlog/protocol'
 import { type Log, type LogConfig, logFolderName, StorageError } from '@actorlog/storage'
-import type { LogDir } from './broker-view.ts'
+import type { LogDir } from '../view/broker-view.ts'
 import type { HostedLog } from './checkpoint-file.ts'
 import {
   DataFolder,

@@ -12,8 +12,8 @@ import {
   type MessageOf,
   type Signal,
 } from '@actorlog/runtime'
-import type { ControllerAnswer } from '../controller/controller-protocol.ts'
-import type { BrokerView } from './broker-view.ts'
+import type { ControllerAnswer } from '../protocols/controller-protocol.ts'
+import type { BrokerView } from '../view/broker-view.ts'
 
 /** Replicas in one request, as in Kafka. */
 const REPLICAS_MAX = 2000

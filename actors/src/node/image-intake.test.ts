@@ -1,8 +1,8 @@
 // Metadata images arrive at any time; replicas apply them one after the other.
 import { EMPTY_IMAGE, type MetadataImage } from '@actorlog/metadata'
 import t from 'tap'
+import type { LiveView } from '../view/live-view.ts'
 import { ImageIntake } from './image-intake.ts'
-import type { LiveView } from './live-view.ts'
 import type { Replicas } from './replicas.ts'
 
 const image = (endOffset: number): MetadataImage => ({ ...EMPTY_IMAGE, endOffset })

@@ -3,7 +3,7 @@
 //
 //   offer ─▶ shown ─▶ some replicas ─▶ others have their turn ─▶ some more ─▶ … ─▶ taken ─▶ the newest one since
 import type { MetadataImage } from '@actorlog/metadata'
-import type { LiveView } from './live-view.ts'
+import type { LiveView } from '../view/live-view.ts'
 import type { Replicas } from './replicas.ts'
 
 /** What the intake works with, and whom it tells. */

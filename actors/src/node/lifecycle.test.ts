@@ -4,8 +4,8 @@ import { errorCodes } from '@actorlog/protocol'
 import { ActorKit } from '@actorlog/runtime/testing'
 import t from 'tap'
 import { viewOf } from '../api/fixtures/small-cluster.ts'
+import type { LifecycleProtocol } from '../protocols/lifecycle-protocol.ts'
 import { LifecycleActor } from './lifecycle.ts'
-import type { LifecycleProtocol } from './lifecycle-protocol.ts'
 
 const REGISTRATION_TIMEOUT = 'initial.broker.registration.timeout.ms'
 

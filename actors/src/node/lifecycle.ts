@@ -15,10 +15,10 @@ import {
   type ReplyTo,
   type Signal,
 } from '@actorlog/runtime'
-import type { ControllerAnswer } from '../controller/controller-protocol.ts'
-import type { BrokerView } from './broker-view.ts'
+import type { ControllerAnswer } from '../protocols/controller-protocol.ts'
+import type { LifecycleProtocol } from '../protocols/lifecycle-protocol.ts'
+import type { BrokerView } from '../view/broker-view.ts'
 import type { DataFolders } from './data-folders.ts'
-import type { LifecycleProtocol } from './lifecycle-protocol.ts'
 
 /** Backoff, doubled each time. Events that a start waits for trigger a request by themselves. */
 const RETRY_MS_MIN = 16

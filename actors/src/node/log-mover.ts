@@ -13,7 +13,7 @@ import {
 } from '@actorlog/runtime'
 import { type Relocation, StorageError } from '@actorlog/storage'
 import { Pace } from '../cleaner/pace.ts'
-import type { BrokerView } from './broker-view.ts'
+import type { BrokerView } from '../view/broker-view.ts'
 
 /**
  * The most bytes per turn, unless a batch is larger. A remainder of this size is copied while appends wait, for a few

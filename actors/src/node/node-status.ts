@@ -1,7 +1,7 @@
 // What one broker is and does, for status commands and the console: its own replicas, and the cluster as it
 // knows it.
 import { type MetadataImage, NO_LEADER } from '@actorlog/metadata'
-import type { BrokerView } from './broker-view.ts'
+import type { BrokerView } from '../view/broker-view.ts'
 import type { HostedLog } from './checkpoint-file.ts'
 
 /** One replica that the broker hosts. */

@@ -3,7 +3,7 @@
 import type { AnyOutline, KindOutline } from '@actorlog/runtime'
 import { gateCodec } from '../generated/gate.codec.ts'
 import { nodeCodec } from '../generated/node.codec.ts'
-import type { NodeProtocol } from './node.protocol.ts'
+import type { NodeProtocol } from '../protocols/node.protocol.ts'
 import type { NodeProps } from './node-props.ts'
 
 /** A broker; `nodeKind` runs it. */

@@ -1,11 +1,11 @@
 // The replica fetchers of one broker: one per leader, spawned when the first replica needs it.
 import type { Uuid } from '@actorlog/bytes'
 import type { ActorRef, Context } from '@actorlog/runtime'
-import type { PartitionProtocol } from '../partition/partition-protocol.ts'
-import type { GateProtocol } from '../peers/gate.protocol.ts'
 import { type ReplicaFetcherProtocol, replicaFetcherKind } from '../peers/replica-fetcher.ts'
 import { Throttle } from '../peers/throttle.ts'
-import type { BrokerView } from './broker-view.ts'
+import type { GateProtocol } from '../protocols/gate.protocol.ts'
+import type { PartitionProtocol } from '../protocols/partition-protocol.ts'
+import type { BrokerView } from '../view/broker-view.ts'
 
 /** A replica that may follow a leader. */
 export interface FollowingReplica {

@@ -14,9 +14,9 @@ import { OFFSET_CHECKPOINTS, readOffsetCheckpoint, type StorageError } from '@ac
 import t from 'tap'
 import { BARE_IMAGE, IMAGE, uuid, viewOf } from '../api/fixtures/small-cluster.ts'
 import type { PartitionProps } from '../partition/partition.ts'
+import type { LiveView } from '../view/live-view.ts'
 import { DataFolders } from './data-folders.ts'
 import type { PlacedDirectory } from './directory-assigner.ts'
-import type { LiveView } from './live-view.ts'
 import type { Move } from './log-mover.ts'
 import { Replicas } from './replicas.ts'
 

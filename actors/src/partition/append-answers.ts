@@ -1,7 +1,7 @@
 // What a partition says about an append.
 import { errorCodes } from '@actorlog/protocol'
 import type { BatchVerdict } from '@actorlog/records'
-import type { AppendAnswer } from './partition-protocol.ts'
+import type { AppendAnswer } from '../protocols/partition-protocol.ts'
 
 /** Nothing was appended. */
 export function refused(

@@ -1,26 +1,8 @@
 // A replica's part in compaction. The compactor reads and writes beside the log; the replica says what there is to do,
 // and swaps the new segments in.
 import type { Context } from '@actorlog/runtime'
-import type { Cleanable, CleanedSegment, Compaction, CompactionOptions } from '@actorlog/storage'
+import type { CleaningAnswer, CleaningOrder } from '../protocols/cleaning-protocol.ts'
 import type { ReplicaLog } from './replica-log.ts'
-
-/** In this order: look, begin, one swap per new segment, finish. */
-export type CleaningOrder =
-  | { readonly order: 'look' }
-  | { readonly order: 'begin'; readonly means: CleaningResources }
-  | { readonly order: 'swap'; readonly segment: CleanedSegment }
-  | { readonly order: 'finish'; readonly endOffset: number }
-
-/** What the compactor provides; the topic's settings provide the rest. */
-export type CleaningResources = Pick<CompactionOptions, 'map' | 'buffers'>
-
-/** The replica's answer to an order. */
-export interface CleaningAnswer {
-  /** False when there is nothing to do, or the log was changed meanwhile: the round is over. */
-  readonly goesOn: boolean
-  readonly found?: Cleanable
-  readonly round?: Compaction
-}
 
 /** Nothing to do, or not here. */
 export const NOT_CLEANED: CleaningAnswer = { goesOn: false }

@@ -2,7 +2,7 @@
 import { errorCodes } from '@actorlog/protocol'
 import { type DeletionAnswer, deletionOf, WaitingDeletions } from '@actorlog/replication'
 import type { Context, ReplyTo } from '@actorlog/runtime'
-import type { DeletionRequest, RecordsDeleted } from './partition-protocol.ts'
+import type { DeletionRequest, RecordsDeleted } from '../protocols/partition-protocol.ts'
 import type { Readers } from './readers.ts'
 import type { ReplicaLog } from './replica-log.ts'
 

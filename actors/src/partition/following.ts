@@ -6,8 +6,8 @@ import { RecordBatch } from '@actorlog/records'
 import { type FollowerEffect, followerEffects } from '@actorlog/replication'
 import type { Context } from '@actorlog/runtime'
 import type { Log } from '@actorlog/storage'
-import type { BrokerView } from '../node/broker-view.ts'
-import type { FetchPosition, LeaderNews } from './partition-protocol.ts'
+import type { FetchPosition, LeaderNews } from '../protocols/partition-protocol.ts'
+import type { BrokerView } from '../view/broker-view.ts'
 
 /** The replica that follows. */
 export interface FollowingReplica {

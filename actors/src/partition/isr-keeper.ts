@@ -3,7 +3,7 @@ import type { Uuid } from '@actorlog/bytes'
 import type { ControllerRequest, ControllerResponse } from '@actorlog/metadata'
 import { errorCodes } from '@actorlog/protocol'
 import type { IsrProposal, PartitionState } from '@actorlog/replication'
-import type { BrokerView } from '../node/broker-view.ts'
+import type { BrokerView } from '../view/broker-view.ts'
 
 /** The longest interval between checks of pending appends: request timeouts are accurate to within this. */
 const DUE_AFTER_MS_MAX = 250

@@ -11,10 +11,6 @@ import {
   preferredReadReplica,
 } from '@actorlog/replication'
 import type { Context, ReplyTo } from '@actorlog/runtime'
-import { refused } from './append-answers.ts'
-import { Deleting } from './deleting.ts'
-import { IsrKeeper, type ProposalAnswer } from './isr-keeper.ts'
-import type { PartitionProps } from './partition.ts'
 import type {
   AppendAnswer,
   AppendRequest,
@@ -22,7 +18,11 @@ import type {
   PartitionFetch,
   PartitionFetched,
   RecordsDeleted,
-} from './partition-protocol.ts'
+} from '../protocols/partition-protocol.ts'
+import { refused } from './append-answers.ts'
+import { Deleting } from './deleting.ts'
+import { IsrKeeper, type ProposalAnswer } from './isr-keeper.ts'
+import type { PartitionProps } from './partition.ts'
 import type { Readers } from './readers.ts'
 import type { ReplicaLog } from './replica-log.ts'
 

@@ -1,7 +1,7 @@
 // The settings of a log, from those of its topic and its broker.
 import type { TopicConfig } from '@actorlog/config'
 import type { LogConfig } from '@actorlog/storage'
-import type { BrokerView } from '../node/broker-view.ts'
+import type { BrokerView } from '../view/broker-view.ts'
 
 /** The current settings of one log; each call draws a new roll jitter. */
 export function logConfig(config: TopicConfig, view: BrokerView): LogConfig {

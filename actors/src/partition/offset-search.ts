@@ -7,7 +7,7 @@ import {
   listOffset,
 } from '@actorlog/replication'
 import type { Log } from '@actorlog/storage'
-import type { OffsetAnswer, OffsetQuery } from './partition-protocol.ts'
+import type { OffsetAnswer, OffsetQuery } from '../protocols/partition-protocol.ts'
 
 /** The replica that is searched. */
 export interface SearchedReplica {

@@ -6,14 +6,14 @@ import { BatchBuilder } from '@actorlog/records'
 import { ActorKit } from '@actorlog/runtime/testing'
 import { Log } from '@actorlog/storage'
 import { FETCH, IMAGE, ME, ORDERS, OTHER, viewOf } from '../api/fixtures/small-cluster.ts'
-import type { BrokerView } from '../node/broker-view.ts'
-import { PartitionActor } from './partition.ts'
 import type {
   AppendAnswer,
   LeaderNews,
   PartitionFetch,
   PartitionProtocol,
-} from './partition-protocol.ts'
+} from '../protocols/partition-protocol.ts'
+import type { BrokerView } from '../view/broker-view.ts'
+import { PartitionActor } from './partition.ts'
 import type { PartitionReport } from './partition-report.ts'
 import { ReadSpace } from './read-space.ts'
 

@@ -19,7 +19,14 @@ import {
   type Signal,
 } from '@actorlog/runtime'
 import { type Log, StorageError } from '@actorlog/storage'
-import type { BrokerView } from '../node/broker-view.ts'
+import type {
+  FetchPosition,
+  LeaderNews,
+  PartitionFetch,
+  PartitionFetched,
+  PartitionProtocol,
+} from '../protocols/partition-protocol.ts'
+import type { BrokerView } from '../view/broker-view.ts'
 import { refused } from './append-answers.ts'
 import { clean, NOT_CLEANED } from './compacting.ts'
 import { fetchPosition, follow, nowhere } from './following.ts'
@@ -27,13 +34,6 @@ import type { ProposalAnswer } from './isr-keeper.ts'
 import { Leading, type ProposalCarry } from './leading.ts'
 import { logConfig } from './log-config.ts'
 import { findOffset } from './offset-search.ts'
-import type {
-  FetchPosition,
-  LeaderNews,
-  PartitionFetch,
-  PartitionFetched,
-  PartitionProtocol,
-} from './partition-protocol.ts'
 import { type PartitionReport, partitionReport } from './partition-report.ts'
 import type { ReadSpace } from './read-space.ts'
 import { Readers } from './readers.ts'

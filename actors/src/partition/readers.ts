@@ -3,7 +3,7 @@
 import type { Uuid } from '@actorlog/bytes'
 import { CONSUMER_ID, type PartitionChange } from '@actorlog/replication'
 import type { Context } from '@actorlog/runtime'
-import type { BrokerView } from '../node/broker-view.ts'
+import type { BrokerView } from '../view/broker-view.ts'
 
 /** The replica whose readers they are. */
 export interface ReadersOptions {

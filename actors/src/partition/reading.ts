@@ -9,7 +9,7 @@ import {
   lineage,
   readBound,
 } from '@actorlog/replication'
-import type { PartitionFetch, PartitionFetched } from './partition-protocol.ts'
+import type { PartitionFetch, PartitionFetched } from '../protocols/partition-protocol.ts'
 import type { LogRead, ReplicaLog } from './replica-log.ts'
 
 const AGREES = { epoch: -1, endOffset: -1 }

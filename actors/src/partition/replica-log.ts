@@ -16,9 +16,13 @@ import {
 } from '@actorlog/records'
 import type { Block, Memory } from '@actorlog/runtime'
 import type { Log } from '@actorlog/storage'
+import type {
+  AppendAnswer,
+  AppendRequest,
+  PartitionFetch,
+} from '../protocols/partition-protocol.ts'
 import { appended, refused, rejected } from './append-answers.ts'
 import { Flushing } from './flushing.ts'
-import type { AppendAnswer, AppendRequest, PartitionFetch } from './partition-protocol.ts'
 import type { ReadSpace } from './read-space.ts'
 import { Tail } from './tail.ts'
 

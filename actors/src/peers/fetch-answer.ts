@@ -6,9 +6,9 @@ import type {
   FetchResponsePartitionDataInput,
 } from '@actorlog/protocol/client/01-fetch'
 import type { FetchSession } from '@actorlog/replication'
-import { endpointById } from '../api/cluster-answers.ts'
-import type { BrokerView } from '../node/broker-view.ts'
-import type { PartitionFetched } from '../partition/partition-protocol.ts'
+import type { PartitionFetched } from '../protocols/partition-protocol.ts'
+import type { BrokerView } from '../view/broker-view.ts'
+import { endpointById } from '../view/endpoints.ts'
 import type { PartitionRead } from './fetch-plan.ts'
 
 /** The first version that names the current leader (KIP-951). */

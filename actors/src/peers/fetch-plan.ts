@@ -1,14 +1,8 @@
 // The reads for one Fetch request: which partitions, in which order, and the results. Partitions are read in waves, to
 // respect the request's byte limit without reading in vain.
-import type { Uuid } from '@actorlog/bytes'
 import type { FetchRequest } from '@actorlog/protocol/client/01-fetch'
 import { CONSUMER_ID, type FetchRead, type FetchTarget } from '@actorlog/replication'
-import type { PartitionFetch, PartitionFetched } from '../partition/partition-protocol.ts'
-
-/** The key of a partition on this broker. */
-export function targetKey(topicId: Uuid | string, partition: number): string {
-  return `${topicId}:${partition}`
-}
+import type { PartitionFetch, PartitionFetched } from '../protocols/partition-protocol.ts'
 
 /** The request, and its limits. */
 export interface FetchPlanOptions {

@@ -12,12 +12,12 @@ import type { ActorRef, Block } from '@actorlog/runtime'
 import { ActorKit } from '@actorlog/runtime/testing'
 import t from 'tap'
 import { ORDERS, OTHER, viewOf } from '../api/fixtures/small-cluster.ts'
-import type { BrokerView } from '../node/broker-view.ts'
-import type { PartitionFetched } from '../partition/partition-protocol.ts'
 import { unreadable } from '../partition/reading.ts'
+import type { FetchProtocol } from '../protocols/fetch-protocol.ts'
+import type { PartitionFetched } from '../protocols/partition-protocol.ts'
+import type { BrokerView } from '../view/broker-view.ts'
 import { FetchActor } from './fetch.ts'
 import { fetchAnswerOf } from './fetch-answer.ts'
-import type { FetchProtocol } from './fetch-protocol.ts'
 
 const VERSION = fetchApi.latestStable
 const FIRST = 5000

@@ -25,18 +25,13 @@ import {
   type MessageOf,
   type Signal,
 } from '@actorlog/runtime'
-import type { BrokerView } from '../node/broker-view.ts'
-import type { PartitionFetched } from '../partition/partition-protocol.ts'
 import { unreadable } from '../partition/reading.ts'
+import type { FetchProtocol, HoldBlock } from '../protocols/fetch-protocol.ts'
+import type { PartitionFetched } from '../protocols/partition-protocol.ts'
+import type { BrokerView } from '../view/broker-view.ts'
+import { targetKey } from '../view/partition-key.ts'
 import { fetchAnswerOf } from './fetch-answer.ts'
-import {
-  FetchPlan,
-  type FetchPlanOptions,
-  type PartitionRead,
-  replicaIdOf,
-  targetKey,
-} from './fetch-plan.ts'
-import type { FetchProtocol, HoldBlock } from './fetch-protocol.ts'
+import { FetchPlan, type FetchPlanOptions, type PartitionRead, replicaIdOf } from './fetch-plan.ts'
 import { Throttle } from './throttle.ts'
 
 /** The first version that names topics by id. */

@@ -3,9 +3,9 @@ import { errorCodes } from '@actorlog/protocol'
 import { ActorKit } from '@actorlog/runtime/testing'
 import t from 'tap'
 import { viewOf } from '../api/fixtures/small-cluster.ts'
-import type { GateProtocol } from './gate.protocol.ts'
+import type { GateProtocol } from '../protocols/gate.protocol.ts'
+import { gateRequest } from '../protocols/gate-request.ts'
 import { GateActor } from './gate.ts'
-import { gateRequest } from './gate-request.ts'
 
 const HEARTBEAT = {
   brokerId: 2,

@@ -14,11 +14,11 @@ import {
   type ReplyTo,
   type Signal,
 } from '@actorlog/runtime'
-import type { ControllerProtocol } from '../controller/controller-protocol.ts'
 import { gateCodec } from '../generated/gate.codec.ts'
-import type { BrokerView } from '../node/broker-view.ts'
-import type { GateProtocol } from './gate.protocol.ts'
-import { type GateApi, gateApis } from './gate-apis.ts'
+import type { ControllerProtocol } from '../protocols/controller-protocol.ts'
+import type { GateProtocol } from '../protocols/gate.protocol.ts'
+import { type GateApi, gateApis } from '../protocols/gate-apis.ts'
+import type { BrokerView } from '../view/broker-view.ts'
 
 /** Requests of all other brokers together; each has only a few in flight. */
 const MAILBOX_CAPACITY = 16_384

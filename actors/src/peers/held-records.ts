@@ -1,6 +1,6 @@
 // The records of a leader's answer, on their way into a replica: they stay where the link has put them.
 import type { Block, Context } from '@actorlog/runtime'
-import type { FetchAnswer } from './gate-request.ts'
+import type { FetchAnswer } from '../protocols/gate-request.ts'
 
 /** Views in order, and their blocks, each of which is released once after the views are written. */
 export interface HeldRecords {

@@ -23,11 +23,11 @@ import {
   type MessageOf,
   type Signal,
 } from '@actorlog/runtime'
-import type { BrokerView } from '../node/broker-view.ts'
-import type { FetchPosition, PartitionProtocol } from '../partition/partition-protocol.ts'
-import { targetKey } from './fetch-plan.ts'
-import type { GateProtocol } from './gate.protocol.ts'
-import { type FetchAnswer, fetchAnswer, gateRequest } from './gate-request.ts'
+import type { GateProtocol } from '../protocols/gate.protocol.ts'
+import { type FetchAnswer, fetchAnswer, gateRequest } from '../protocols/gate-request.ts'
+import type { FetchPosition, PartitionProtocol } from '../protocols/partition-protocol.ts'
+import type { BrokerView } from '../view/broker-view.ts'
+import { targetKey } from '../view/partition-key.ts'
 import { held } from './held-records.ts'
 import type { CopiedReplica, Throttle } from './throttle.ts'
 

@@ -2,7 +2,7 @@
 // one instance for all fetchers of a broker, one for all fetches that it serves.
 import type { Uuid } from '@actorlog/bytes'
 import { isThrottled, ReplicationQuota } from '@actorlog/replication'
-import type { BrokerView } from '../node/broker-view.ts'
+import type { BrokerView } from '../view/broker-view.ts'
 
 /** The role of this broker in the copying. */
 export type ThrottledSide = 'leader' | 'follower'

@@ -10,10 +10,10 @@ import {
 } from '@actorlog/metadata'
 import { errorCodes } from '@actorlog/protocol'
 import type { ActorRef, Context } from '@actorlog/runtime'
-import type { GroupShardProtocol } from '../coordinators/group-shard-protocol.ts'
-import type { PartitionProtocol } from '../partition/partition-protocol.ts'
-import { targetKey } from '../peers/fetch-plan.ts'
+import type { GroupShardProtocol } from '../protocols/group-shard-protocol.ts'
+import type { PartitionProtocol } from '../protocols/partition-protocol.ts'
 import type { BrokerView, Rooms } from './broker-view.ts'
+import { targetKey } from './partition-key.ts'
 
 /** The broker, and its static settings. */
 export interface LiveViewOptions {

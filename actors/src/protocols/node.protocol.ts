@@ -1,6 +1,6 @@
 // What the owner of a cluster asks of one broker's root. Crosses threads, so in plain fields.
 import type { ActorRef } from '@actorlog/runtime'
-import type { GateProtocol } from '../peers/gate.protocol.ts'
+import type { GateProtocol } from './gate.protocol.ts'
 
 type Int32 = number
 type Int64 = number

@@ -4,11 +4,11 @@ import type { Uuid } from '@actorlog/bytes'
 import type { BrokerSettings, TopicConfig } from '@actorlog/config'
 import type { MetadataImage } from '@actorlog/metadata'
 import type { ActorRef } from '@actorlog/runtime'
-import type { ControllerProtocol } from '../controller/controller-protocol.ts'
-import type { GroupShardProtocol } from '../coordinators/group-shard-protocol.ts'
-import type { ProducerIdsProtocol } from '../coordinators/producer-ids-protocol.ts'
-import type { PartitionProtocol } from '../partition/partition-protocol.ts'
-import type { FetchProtocol } from '../peers/fetch-protocol.ts'
+import type { ControllerProtocol } from '../protocols/controller-protocol.ts'
+import type { FetchProtocol } from '../protocols/fetch-protocol.ts'
+import type { GroupShardProtocol } from '../protocols/group-shard-protocol.ts'
+import type { PartitionProtocol } from '../protocols/partition-protocol.ts'
+import type { ProducerIdsProtocol } from '../protocols/producer-ids-protocol.ts'
 
 /** The rooms that exist once per broker. */
 export interface Rooms {

@@ -4,7 +4,7 @@ import type { ControllerRequest, ControllerResponse } from '@actorlog/metadata'
 import type { DescribeQuorumRequest, DescribeQuorumResponse } from '@actorlog/protocol/client'
 import type { RaftRequest, RaftResponse } from '@actorlog/raft'
 import type { ActorRef } from '@actorlog/runtime'
-import type { GateProtocol } from '../peers/gate.protocol.ts'
+import type { GateProtocol } from './gate.protocol.ts'
 
 /** The reply to a decision, or the reason why there is none: NOT_CONTROLLER, REQUEST_TIMED_OUT. */
 export interface ControllerAnswer {

@@ -4,7 +4,7 @@ import type { RecordError } from '@actorlog/records'
 import type { FollowerBroker } from '@actorlog/replication'
 import type { Block } from '@actorlog/runtime'
 import type { AbortedTransaction, ProducerView } from '@actorlog/storage'
-import type { CleaningAnswer, CleaningOrder } from './compacting.ts'
+import type { CleaningAnswer, CleaningOrder } from './cleaning-protocol.ts'
 
 /** Records for the leader, and when they count as written. */
 export interface AppendRequest {
