@@ -10,7 +10,7 @@ import type {
 } from '@actorlog/protocol/client/08-offset-commit'
 import type { OffsetCommitValue } from '@actorlog/protocol/group'
 import type { CallOf } from './call.ts'
-import { type GroupRecord, offsetRecord } from './group-record.ts'
+import { type GroupRecord, type OffsetKey, offsetRecord } from './group-record.ts'
 import { memberFault } from './member-fault.ts'
 import { keepAlive } from './rebalance.ts'
 import type { Shard } from './shard.ts'
@@ -30,7 +30,23 @@ interface Topic {
 
 export function offsetCommit<W>(shard: Shard<W>, call: CallOf<'offsetCommit'>, waiter: W): void {
   const topics = call.request.topics.map((asked) => topicOf(shard, asked, call.apiVersion))
-  const fault = topics.some(({ errorCode }) => errorCode === 0) ? groupFault(shard, call) : 0
+  const { groupId: group, memberId, groupInstanceId, generationIdOrMemberEpoch } = call.request
+  const committer = {
+    memberId,
+    instanceId: groupInstanceId,
+    epoch: generationIdOrMemberEpoch,
+    apiVersion: call.apiVersion,
+    isTransactional: false,
+  }
+  const keys = (): OffsetKey[] =>
+    topics.flatMap((topic) =>
+      topic.asked.partitions
+        .filter((partition) => partitionFault(topic, partition) === 0)
+        .map(({ partitionIndex }) => ({ group, topic: topic.name, partition: partitionIndex })),
+    )
+  const fault = topics.some(({ errorCode }) => errorCode === 0)
+    ? (shard.modernGroup(group)?.commitFault(shard, committer, keys()) ?? groupFault(shard, call))
+    : 0
   const records: GroupRecord[] = []
   const answers = topics.map((topic) => ({
     name: topic.asked.name,
@@ -68,7 +84,7 @@ function topicOf<W>(shard: Shard<W>, asked: OffsetCommitRequestTopic, apiVersion
   return { asked, name, id, partitionCount: shard.topics.partitionCount(name), errorCode: 0 }
 }
 
-/** Checks that the client may commit; renews its session. */
+/** Checks that the client may commit to a classic group; renews its session. */
 function groupFault<W>(shard: Shard<W>, { request, apiVersion }: CallOf<'offsetCommit'>): number {
   const { generationIdOrMemberEpoch: generation, memberId, groupInstanceId } = request
   const group = shard.group(request.groupId)

@@ -22,6 +22,8 @@ const VERSION_WITH_TOPIC_IDS = 10
 interface Asked {
   readonly groupId: string
   readonly topics: OffsetFetchRequestGroup['topics']
+  readonly memberId?: string | null
+  readonly memberEpoch?: number
 }
 
 /** A topic as requested: by name or by id. */
@@ -92,8 +94,10 @@ function refusedGroup(
 function fetchGroup<W>(
   shard: Shard<W>,
   call: CallOf<'offsetFetch'>,
-  { groupId, topics }: Asked,
+  { groupId, topics, memberId = null, memberEpoch = -1 }: Asked,
 ): OffsetFetchResponseGroupInput {
+  const fault = shard.modernGroup(groupId)?.fetchFault(memberId, memberEpoch) ?? 0
+  if (fault !== 0) return refusedGroup(call, { groupId, topics }, fault)
   const byId = call.apiVersion >= VERSION_WITH_TOPIC_IDS
   const { requireStable } = call.request
   if (topics === null) return { groupId, topics: fetchAll(shard, groupId, byId, requireStable) }

@@ -62,6 +62,8 @@ function requestFault<W>(
   if (sessionTimeoutMs < sessionTimeoutMsMin || sessionTimeoutMs > sessionTimeoutMsMax) {
     return errorCodes.INVALID_SESSION_TIMEOUT
   }
+  if (shard.state.modern.typeOf(groupId) !== undefined)
+    return errorCodes.INCONSISTENT_GROUP_PROTOCOL
   if (memberId === '' && (groupInstanceId ?? clientId).length > NAME_LENGTH_MAX) {
     return errorCodes.INVALID_REQUEST
   }

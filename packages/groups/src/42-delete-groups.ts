@@ -32,7 +32,7 @@ export function deleteGroups<W>(shard: Shard<W>, call: CallOf<'deleteGroups'>, w
 }
 
 function deletionFault<W>(shard: Shard<W>, groupId: string): number {
-  const group = shard.group(groupId)
+  const group = shard.group(groupId) ?? shard.modernGroup(groupId)
   if (group === undefined) return errorCodes.GROUP_ID_NOT_FOUND
   return group.state === 'Empty' ? 0 : errorCodes.NON_EMPTY_GROUP
 }
@@ -43,4 +43,5 @@ function* tombstonesOf<W>(shard: Shard<W>, groupId: string): Iterable<GroupRecor
     if (shard.state.mayHaveOffset(key)) yield offsetTombstone(key)
   }
   if (shard.state.mayHaveMetadata(groupId)) yield groupTombstone(groupId)
+  yield* shard.state.modern.tombstones(groupId)
 }

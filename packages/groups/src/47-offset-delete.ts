@@ -3,11 +3,12 @@ import { errorCodes } from '@actorlog/protocol'
 import type { CallOf } from './call.ts'
 import { type ClassicGroup, CONSUMER_PROTOCOL_TYPE } from './classic-group.ts'
 import { type GroupRecord, offsetTombstone } from './group-record.ts'
+import type { ModernGroup } from './modern-group.ts'
 import type { Shard } from './shard.ts'
 
 export function offsetDelete<W>(shard: Shard<W>, call: CallOf<'offsetDelete'>, waiter: W): void {
   const { request } = call
-  const group = shard.group(request.groupId)
+  const group = shard.group(request.groupId) ?? shard.modernGroup(request.groupId)
   const fault = groupFault(request.groupId, group)
   if (fault !== 0 || group === undefined) {
     shard.reply(waiter, { errorCode: fault, topics: [] })
@@ -32,16 +33,16 @@ export function offsetDelete<W>(shard: Shard<W>, call: CallOf<'offsetDelete'>, w
   )
 }
 
-function groupFault<W>(groupId: string, group: ClassicGroup<W> | undefined): number {
+function groupFault<W>(groupId: string, group: ClassicGroup<W> | ModernGroup | undefined): number {
   if (groupId === '') return errorCodes.INVALID_GROUP_ID
-  if (group === undefined) return errorCodes.GROUP_ID_NOT_FOUND
+  if (group === undefined || group.type === 'share') return errorCodes.GROUP_ID_NOT_FOUND
   const isOpaque = group.protocolType !== CONSUMER_PROTOCOL_TYPE
   return group.state !== 'Empty' && isOpaque ? errorCodes.NON_EMPTY_GROUP : 0
 }
 
 function partitionFault<W>(
   shard: Shard<W>,
-  group: ClassicGroup<W>,
+  group: ClassicGroup<W> | ModernGroup,
   topic: string,
   partition: number,
 ): number {

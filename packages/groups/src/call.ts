@@ -99,6 +99,9 @@ export interface TopicDirectory {
   nameOf(topicId: Uuid): string | undefined
   /** 0 for a topic that does not exist. */
   partitionCount(topicName: string): number
+  names?(): Iterable<string>
+  /** Compared by identity: it is another value whenever a topic or a partition was created or deleted. */
+  readonly version?: unknown
 }
 
 /** The broker's settings for groups, read again for each decision. */

@@ -26,6 +26,7 @@ export const CONSUMER_PROTOCOL_TYPE = 'consumer'
 
 /** Members, pending ids, generation and state. It keeps these consistent, but makes no decisions. */
 export class ClassicGroup<Waiter> {
+  readonly type = 'classic'
   readonly id: string
   generation = 0
   protocolType: string | null = null

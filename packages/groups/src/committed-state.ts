@@ -12,6 +12,7 @@ import {
   offsetRecord,
   offsetTombstone,
 } from './group-record.ts'
+import { isModern, ModernRecords } from './modern-records.ts'
 import { TransactionalOffsets } from './transactional-offsets.ts'
 
 /** The source of a replayed record. */
@@ -37,15 +38,18 @@ const NEWER_FIELDS = { leaderEpoch: -1, expireTimestamp: -1, topicId: ZERO_UUID 
 
 /** The generations and offsets of one shard. */
 export class CommittedState {
+  readonly modern: ModernRecords = new ModernRecords()
   readonly #groups = new Map<string, GroupEntry>()
   readonly #open = new TransactionalOffsets()
   /** The records of each write in flight. */
   readonly #writes = new Map<number, GroupRecord[]>()
 
-  /** Applies a record to the state. Records of other types of groups are ignored. */
+  /** Applies a record to the state. Records of streams groups are ignored. */
   replay(record: GroupRecord, origin: Origin): void {
     if ('write' in origin) this.#remember(origin.write, record)
-    if (record.type === 'groupMetadata') {
+    if (isModern(record)) {
+      this.modern.put(record, writeOf(origin))
+    } else if (record.type === 'groupMetadata') {
       put(this.#entry(record.key.group).metadata, record.value, writeOf(origin))
       this.#dropIfBlank(record)
     } else if (record.type === 'offsetCommit') {
@@ -138,7 +142,7 @@ export class CommittedState {
 
   /** All groups with any state, including those that only open transactions refer to. */
   groups(): ReadonlySet<string> {
-    return new Set([...this.#groups.keys(), ...this.#open.groups()])
+    return new Set([...this.#groups.keys(), ...this.#open.groups(), ...this.modern.groups()])
   }
 
   /** The keys of all offsets of a group: settled, in flight, or in open transactions. */
@@ -159,6 +163,7 @@ export class CommittedState {
 
   /** The minimal records from which this state can be rebuilt. */
   *records(): Iterable<GroupRecord> {
+    for (const group of this.modern.groups()) yield* this.modern.of(group)
     for (const group of this.#groups.keys()) {
       const metadata = this.metadata(group)
       if (metadata !== null) yield groupRecord(group, metadata)
@@ -197,6 +202,7 @@ export class CommittedState {
   }
 
   #cellOf(record: GroupRecord): Cell<unknown> | undefined {
+    if (isModern(record)) return this.modern.cellOf(record)
     if (record.type === 'groupMetadata') return this.#groups.get(record.key.group)?.metadata
     assert(record.type === 'offsetCommit', 'a leader writes groups and offsets')
     const { group, topic, partition } = record.key
@@ -229,6 +235,10 @@ export class CommittedState {
 
   // Blank entries are dropped, or deleted groups would accumulate.
   #dropIfBlank(record: GroupRecord): void {
+    if (isModern(record)) {
+      this.modern.dropIfBlank(record)
+      return
+    }
     const cell = this.#cellOf(record)
     const group = this.#groups.get(groupOf(record))
     if (cell === undefined || group === undefined || !isBlank(cell)) return

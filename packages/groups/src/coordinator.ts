@@ -84,6 +84,7 @@ export class GroupCoordinator<Waiter> {
       // If the limit was lowered, a rebalance shrinks the group, but lets its members commit first.
       if (group.members.size > shard.settings.membersMax) prepare(shard, group)
     }
+    for (const group of shard.modernGroups()) group.start(shard)
     shard.isLoaded = true
     return shard.take()
   }

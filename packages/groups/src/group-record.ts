@@ -1,4 +1,4 @@
-// The records that classic groups write to __consumer_offsets, in Kafka's format.
+// The records that groups write to __consumer_offsets, in Kafka's format.
 import { type Uuid, ZERO_UUID } from '@actorlog/bytes'
 import {
   type CoordinatorBytes,
@@ -26,6 +26,7 @@ const frame = new CoordinatorFrame<GroupRecords>(groupRecords)
 
 // Readable by every Kafka since 2.1 (offsets) and 2.3 (groups); offset version 4 since 4.0.
 const GROUP_VERSION = 3
+const MODERN_GROUP_VERSION = 0
 const OFFSET_VERSION = 3
 const OFFSET_VERSION_WITH_TOPIC_ID = 4
 const OFFSET_VERSION_WITH_EXPIRY = 1
@@ -65,7 +66,8 @@ export function hasTopicId(topicId: Uuid): boolean {
 }
 
 function versionOf(record: GroupRecord): number {
-  if (record.type !== 'offsetCommit' || record.value === null) return GROUP_VERSION
+  if (record.type === 'groupMetadata') return GROUP_VERSION
+  if (record.type !== 'offsetCommit' || record.value === null) return MODERN_GROUP_VERSION
   // Only version 1 has a field for an expiry.
   if (record.value.expireTimestamp !== -1) return OFFSET_VERSION_WITH_EXPIRY
   return hasTopicId(record.value.topicId) ? OFFSET_VERSION_WITH_TOPIC_ID : OFFSET_VERSION

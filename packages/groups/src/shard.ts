@@ -9,6 +9,10 @@ import { CommittedState } from './committed-state.ts'
 import { Deadlines } from './deadlines.ts'
 import type { GroupEffect } from './effects.ts'
 import { encodeGroupRecord, type GroupRecord } from './group-record.ts'
+import type { ModernGroup } from './modern-group.ts'
+import { modernGroupTypes } from './modern-group-types.ts'
+import { isModern } from './modern-records.ts'
+import { WriteOrder } from './write-order.ts'
 
 /** Key bytes per batch of tombstones. Names may be long, and a batch must stay far below its size limit. */
 const PART_BYTES = 65_536
@@ -28,6 +32,8 @@ export class Shard<Waiter> {
   isLoaded = false
 
   readonly #groups = new Map<string, ClassicGroup<Waiter>>()
+  readonly #modernGroups = new Map<string, ModernGroup>()
+  readonly #order = new WriteOrder<Waiter>()
   readonly #deadlines = new Deadlines()
   readonly #writes = new Map<number, WriteOutcome[]>()
   /** Writes that have timed out, but may still be replicated. */
@@ -70,19 +76,38 @@ export class Shard<Waiter> {
   }
 
   /**
-   * The group of that name: live, or restored from the log. A group with only offsets (a "simple" group) is an empty
-   * one without a protocol type.
+   * The classic group of that name: live, or restored from the log. A group with only offsets (a "simple" group) is an
+   * empty one without a protocol type. undefined if the name is a modern group's.
    */
   group(id: string): ClassicGroup<Waiter> | undefined {
     const living = this.#groups.get(id)
     if (living !== undefined) return living
-    if (!this.state.has(id)) return undefined
+    if (!this.state.has(id) || this.state.modern.typeOf(id) !== undefined) return undefined
     const metadata = this.state.metadata(id)
     if (metadata === null && !this.state.hasOffsets(id)) return undefined
     const group = this.create(id)
     if (metadata !== null)
       group.restore(this.isLoaded ? { ...metadata, members: [], leader: null } : metadata)
     return group
+  }
+
+  /** The consumer or share group of that name. It exists while it has records: `append` creates and changes it. */
+  modernGroup(id: string): ModernGroup | undefined {
+    const living = this.#modernGroups.get(id)
+    if (living !== undefined) return living
+    const type = this.state.modern.typeOf(id)
+    const group = type === undefined ? undefined : modernGroupTypes[type]?.(id)
+    if (group === undefined) return undefined
+    for (const record of this.state.modern.of(id)) group.replay(record)
+    this.#modernGroups.set(id, group)
+    return group
+  }
+
+  *modernGroups(): Iterable<ModernGroup> {
+    for (const id of [...this.state.modern.groups()]) {
+      const group = this.modernGroup(id)
+      if (group !== undefined) yield group
+    }
   }
 
   create(id: string): ClassicGroup<Waiter> {
@@ -102,7 +127,7 @@ export class Shard<Waiter> {
     this.#groups.delete(group.id)
   }
 
-  /** All groups, live or only in the log. */
+  /** All classic groups, live or only in the log. */
   *groups(): Iterable<ClassicGroup<Waiter>> {
     const ids = new Set([...this.#groups.keys(), ...this.state.groups()])
     for (const id of ids) {
@@ -120,9 +145,32 @@ export class Shard<Waiter> {
     assert(records.length > 0, 'a write has records')
     this.#lastWrite += 1
     const write = this.#lastWrite
-    for (const record of records) this.state.replay(record, { write })
+    const groupIds = new Set<string>()
+    for (const record of records) {
+      this.state.replay(record, { write })
+      if (!isModern(record)) continue
+      groupIds.add(record.key.groupId)
+      this.#modernGroups.get(record.key.groupId)?.replay(record)
+      if (this.state.modern.typeOf(record.key.groupId) === undefined) {
+        this.#dropModernGroup(record.key.groupId)
+      }
+    }
     this.#writes.set(write, [outcome])
-    this.#effects.push({ type: 'append', write, records })
+    this.#effects.push(...this.#order.add({ type: 'append', write, records }, groupIds))
+  }
+
+  /** Waits until the state of a modern group is replicated, so that a response may reveal it. */
+  afterWritesOf(groupId: string, outcome: WriteOutcome): void {
+    const write = this.#order.newestOf(groupId)
+    const outcomes = write === undefined ? undefined : this.#writes.get(write)
+    if (outcomes !== undefined) {
+      outcomes.push(outcome)
+      return
+    }
+    // A write that timed out only settles with a later one, so one of the group's records is written again.
+    const [record] = write === undefined ? [] : this.state.modern.of(groupId)
+    if (record === undefined) outcome(0)
+    else this.append([record], outcome)
   }
 
   /** Writes many records, which need not be atomic; `outcome` gets the first error. */
@@ -157,14 +205,21 @@ export class Shard<Waiter> {
       this.#late.delete(late)
       this.state.settle(late)
     }
+    this.#effects.push(...this.#order.replicated(write))
     for (const outcome of outcomes) outcome(0)
   }
 
   /** `isInLog`: the write was appended but timed out, and may still be replicated. */
   fail(write: number, errorCode: number, isInLog: boolean): void {
-    const outcomes = this.#ended(write)
+    const { unsent, groupIds } = this.#order.failed(write, isInLog)
+    const outcomes = [write, ...unsent].flatMap((failed) => this.#ended(failed))
     if (isInLog) this.#late.add(write)
     else this.state.revert(write)
+    for (const failed of unsent) this.state.revert(failed)
+    for (const id of groupIds) {
+      this.#dropModernGroup(id)
+      this.modernGroup(id)?.start(this)
+    }
     const shown = clientError(errorCode)
     for (const outcome of outcomes) outcome(shown)
   }
@@ -209,6 +264,11 @@ export class Shard<Waiter> {
     const outcomes = [...this.#writes.values()].flat()
     this.#writes.clear()
     for (const outcome of outcomes) outcome(errorCode)
+  }
+
+  #dropModernGroup(id: string): void {
+    this.#modernGroups.get(id)?.stop(this)
+    this.#modernGroups.delete(id)
   }
 
   #ended(write: number): readonly WriteOutcome[] {

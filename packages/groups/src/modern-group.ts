@@ -1,0 +1,37 @@
+// What the shard needs of a group that is not classic: a consumer group (KIP-848) or a share group (KIP-932). Kafka calls
+// these modern. All of their state is in records, so the shard can rebuild one at any time.
+import type { GroupRecord, OffsetKey } from './group-record.ts'
+import type { Shard } from './shard.ts'
+
+/** Kafka's names, as reported by ListGroups. */
+export type ModernGroupType = 'consumer' | 'share'
+
+/** Who commits or fetches offsets. Without a member id and with a negative epoch, it is not a member. */
+export interface Committer {
+  readonly memberId: string
+  readonly instanceId: string | null
+  readonly epoch: number
+  readonly apiVersion: number
+  readonly isTransactional: boolean
+}
+
+/** A group whose members only send heartbeats. */
+export interface ModernGroup {
+  readonly type: ModernGroupType
+  readonly id: string
+  /** As reported by ListGroups; `Empty` if it has no members. */
+  readonly state: string
+  readonly protocolType: string
+  /** Applies one of its records. When the group is rebuilt they come in any order, without tombstones. */
+  replay(record: GroupRecord): void
+  /** The group was rebuilt, after loading or after a failed write: starts the timers of its members. */
+  start<W>(shard: Shard<W>): void
+  /** The shard drops this object: cancels its timers. */
+  stop<W>(shard: Shard<W>): void
+  /** 0 if the client may commit offsets for these partitions, or the error for all of them. */
+  commitFault<W>(shard: Shard<W>, committer: Committer, keys: readonly OffsetKey[]): number
+  /** 0 if the client may fetch the group's offsets. */
+  fetchFault(memberId: string | null, epoch: number): number
+  /** Whether members may be consuming the topic, whose offsets must then stay. */
+  mayRead(topic: string): boolean
+}
