@@ -23,10 +23,7 @@ const CLI = fileURLToPath(new URL('../../../packages/actorlog/dist/cli.js', impo
 const LAST_VERSION_WITH_NAMES = 12
 
 /** The data is as old as its release: nothing of it may expire. */
-const config = {
-  'offsets.retention.minutes': 50_000_000,
-  'producer.id.expiration.check.interval.ms': 2e9,
-}
+const config = { 'offsets.retention.minutes': 50_000_000 }
 
 function logOf(dir: string, broker: number, partition: string): Buffer {
   const folder = join(dir, `broker-${broker}`, partition)

@@ -12,6 +12,8 @@ import { readContents } from './contents.ts'
 const CODECS = ['gzip', 'snappy', 'lz4', 'zstd'] as const
 const FOREVER = { 'retention.ms': -1 }
 const TIME = Date.UTC(2026, 0, 1)
+/** A producer is forgotten a day after its newest timestamp, so those of `orders` lie in the future. */
+const FUTURE = Date.UTC(2100, 0, 1)
 
 const [checkout, target] = process.argv.slice(2).map((path) => resolve(path))
 if (checkout === undefined || target === undefined) throw new Error('usage: CHECKOUT FOLDER')
@@ -48,7 +50,7 @@ async function writeTopics(cluster: Cluster): Promise<void> {
       name: 'orders',
       partitions: 3,
       replicas: 3,
-      config: { ...FOREVER, 'min.insync.replicas': 2 },
+      config: { ...FOREVER, 'min.insync.replicas': 2, 'message.timestamp.after.max.ms': FUTURE },
     },
     { name: 'compressed', partitions: 4, replicas: 2, config: FOREVER },
     { name: 'trimmed', partitions: 1, replicas: 3, config: FOREVER },
@@ -63,7 +65,7 @@ async function writeTopics(cluster: Cluster): Promise<void> {
       key: at === 7 ? null : `cart-${at}`,
       value: at === 8 ? null : at === 9 ? Uint8Array.of(0, 255, 128) : `{"id":${at}}`,
       headers: at % 4 === 0 ? { trace: `t${at}`, flag: null } : {},
-      timestamp: new Date(TIME + at * 1000),
+      timestamp: new Date(FUTURE + at * 1000),
     })
   }
   for (let at = 0; at < 10; at++) await producer.send('trimmed', { value: `line ${at}` })
