@@ -1,6 +1,7 @@
 // What group coordination reads of its broker: settings and topics, as the view currently has them.
+import { type GroupConfig, groupConfig } from '@actorlog/config'
 import type { GroupSettings, TopicDirectory } from '@actorlog/groups'
-import { topicByName } from '@actorlog/metadata'
+import { ConfigResource, configOf, topicByName } from '@actorlog/metadata'
 import type { BrokerView } from '../view/broker-view.ts'
 
 /** The part of the view that a shard reads. */
@@ -10,7 +11,22 @@ const MS_PER_MINUTE = 60_000
 
 /** The broker's settings, read again on each access. */
 export function groupSettings(view: GroupView): GroupSettings {
+  const policy = (): string | undefined =>
+    view.settings.text('group.consumer.migration.policy')?.toLowerCase()
   return {
+    groupConfig: groupConfigs(view),
+    get consumerMembersMax() {
+      return view.settings.number('group.consumer.max.size')
+    },
+    get assignors() {
+      return view.settings.list('group.consumer.assignors')
+    },
+    get mayUpgrade() {
+      return policy() === 'bidirectional' || policy() === 'upgrade'
+    },
+    get mayDowngrade() {
+      return policy() === 'bidirectional' || policy() === 'downgrade'
+    },
     get sessionTimeoutMsMin() {
       return view.settings.number('group.min.session.timeout.ms')
     },
@@ -32,11 +48,31 @@ export function groupSettings(view: GroupView): GroupSettings {
   }
 }
 
+/** Every heartbeat reads its group's settings, so they are resolved again only after a change. */
+export function groupConfigs(view: GroupView): (groupId: string) => GroupConfig {
+  let { settings } = view
+  let byOverrides = new WeakMap<object, GroupConfig>()
+  return (groupId) => {
+    if (settings !== view.settings) {
+      settings = view.settings
+      byOverrides = new WeakMap()
+    }
+    const overrides = configOf(view.image, ConfigResource.group, groupId)
+    const config = byOverrides.get(overrides) ?? groupConfig(overrides, settings.layers)
+    byOverrides.set(overrides, config)
+    return config
+  }
+}
+
 /** The cluster's topics in the newest image. */
 export function topicDirectory(view: GroupView): TopicDirectory {
   return {
     idOf: (name) => topicByName(view.image, name)?.id,
     nameOf: (id) => view.image.topics.get(id)?.name,
     partitionCount: (name) => topicByName(view.image, name)?.partitions.length ?? 0,
+    names: () => view.image.topicIds.keys(),
+    get version() {
+      return view.image.topics
+    },
   }
 }

@@ -1,5 +1,6 @@
 // Inputs: the decoded requests of group coordination, with the context of their connection.
 import type { Uuid } from '@actorlog/bytes'
+import type { GroupConfig } from '@actorlog/config'
 import type {
   OffsetCommitRequest,
   OffsetCommitResponseInput,
@@ -99,9 +100,9 @@ export interface TopicDirectory {
   nameOf(topicId: Uuid): string | undefined
   /** 0 for a topic that does not exist. */
   partitionCount(topicName: string): number
-  names?(): Iterable<string>
+  names(): Iterable<string>
   /** Compared by identity: it is another value whenever a topic or a partition was created or deleted. */
-  readonly version?: unknown
+  readonly version: unknown
 }
 
 /** The broker's settings for groups, read again for each decision. */
@@ -114,4 +115,13 @@ export interface GroupSettings {
   /** In UTF-16 units, for the metadata text of a committed offset. */
   readonly offsetMetadataLengthMax: number
   readonly offsetsRetentionMs: number
+  /** Members of one consumer group (KIP-848). */
+  readonly consumerMembersMax: number
+  /** The names of the assignors that members may ask for; the first is the default. */
+  readonly assignors: readonly string[]
+  /** Whether a group with members may change from classic to consumer, and back. */
+  readonly mayUpgrade: boolean
+  readonly mayDowngrade: boolean
+  /** The settings of one group: its overrides on top of the broker's. */
+  groupConfig(groupId: string): GroupConfig
 }

@@ -10,6 +10,7 @@ import {
   fetching,
   GROUP,
   joining,
+  NO_TOPICS,
   ShardWorld,
   stableGroup,
   syncing,
@@ -367,7 +368,7 @@ t.test('DeleteGroups removes an empty group, and restores it if the write fails'
 t.test('a shard that is loading or unloaded rejects requests, except heartbeats', async (t) => {
   const world = new ShardWorld()
   const settings = world.settings
-  const topics = { idOf: () => undefined, nameOf: () => undefined, partitionCount: () => 0 }
+  const topics = NO_TOPICS
   const loading = new GroupCoordinator<string>(settings, topics)
   world.coordinator = loading
   t.match(world.ask('joinGroup', joining()), { errorCode: 14 })

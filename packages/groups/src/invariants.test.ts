@@ -10,6 +10,7 @@ import {
   committing,
   fetching,
   joining,
+  NO_TOPICS,
   ShardWorld,
   syncing,
 } from './shard-world.test.kit.ts'
@@ -231,7 +232,7 @@ const steps = fc.array(
 
 /** Replays a log into a fresh coordinator, as the next leader would. */
 function replayed(world: ShardWorld): GroupRecord[] {
-  const topics = { idOf: () => undefined, nameOf: () => undefined, partitionCount: () => 0 }
+  const topics = NO_TOPICS
   const coordinator = new GroupCoordinator<string>(world.settings, topics)
   for (const [offset, record] of world.log.entries()) {
     coordinator.replay(record, { offset, producerId: -1 })

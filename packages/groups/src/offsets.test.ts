@@ -16,6 +16,7 @@ import {
   fetching,
   GROUP,
   joining,
+  NO_TOPICS,
   ShardWorld,
   stableGroup,
   syncing,
@@ -310,7 +311,7 @@ t.test('transactional offsets await their marker, and never replace newer ones',
   const at = (offset: number, producerId = -1) => ({ offset, producerId })
   const load = (tell: (loading: GroupCoordinator<string>) => void): ShardWorld => {
     const world = new ShardWorld()
-    const topics = { idOf: () => undefined, nameOf: () => undefined, partitionCount: () => 8 }
+    const topics = { ...NO_TOPICS, partitionCount: () => 8 }
     world.coordinator = new GroupCoordinator(world.settings, topics)
     tell(world.coordinator)
     world.coordinator.loaded({ now: world.now, timestamp: world.now })

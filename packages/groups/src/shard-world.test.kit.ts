@@ -1,10 +1,11 @@
 // One shard and its environment: a log that replicates on request, a manual clock, a timer, and the responses sent to
 // clients.
 import { type Uuid, ZERO_UUID } from '@actorlog/bytes'
+import { groupConfig, NO_LAYERS } from '@actorlog/config'
 import type { OffsetCommitRequestTopic } from '@actorlog/protocol/client/08-offset-commit'
 import type { JoinGroupResponseInput } from '@actorlog/protocol/client/11-join-group'
 import type { GroupMetadataValue } from '@actorlog/protocol/group'
-import type { CallOf, GroupApiName, GroupResponses, GroupSettings } from './call.ts'
+import type { CallOf, GroupApiName, GroupResponses, GroupSettings, TopicDirectory } from './call.ts'
 import { GroupCoordinator } from './coordinator.ts'
 import type { GroupEffect } from './effects.ts'
 import { decodeGroupRecord, encodeGroupRecord, type GroupRecord } from './group-record.ts'
@@ -18,6 +19,8 @@ export const TOPICS: Map<string, Uuid> = new Map([
   ['bills', 'AAAAAAAAAAAAAAAAAAAAAg'],
 ])
 
+const GROUP_CONFIG = groupConfig(new Map([['consumer.assignment.interval.ms', '0']]), NO_LAYERS)
+
 export const SETTINGS: GroupSettings = {
   sessionTimeoutMsMin: 6_000,
   sessionTimeoutMsMax: 1_800_000,
@@ -25,6 +28,19 @@ export const SETTINGS: GroupSettings = {
   membersMax: 100,
   offsetMetadataLengthMax: 16,
   offsetsRetentionMs: 604_800_000,
+  consumerMembersMax: 100,
+  assignors: ['uniform', 'range'],
+  mayUpgrade: true,
+  mayDowngrade: true,
+  groupConfig: () => GROUP_CONFIG,
+}
+
+export const NO_TOPICS: TopicDirectory = {
+  idOf: () => undefined,
+  nameOf: () => undefined,
+  partitionCount: () => 0,
+  names: () => [],
+  version: 0,
 }
 
 interface Write {
@@ -44,6 +60,8 @@ export class ShardWorld {
   settings: GroupSettings
   coordinator: GroupCoordinator<string>
   now = 1_000
+  topics: Map<string, Uuid> = TOPICS
+  partitionCount = 8
   /** Whether writes are replicated immediately. */
   isReplicating = true
   /** The records in the partition. */
@@ -155,10 +173,15 @@ export class ShardWorld {
   }
 
   #fresh(): GroupCoordinator<string> {
+    const world = this
     return new GroupCoordinator(this.settings, {
-      idOf: (name) => TOPICS.get(name),
-      nameOf: (id) => [...TOPICS].find(([, topicId]) => topicId === id)?.[0],
-      partitionCount: (name) => (TOPICS.has(name) ? 8 : 0),
+      idOf: (name) => this.topics.get(name),
+      nameOf: (id) => [...this.topics].find(([, topicId]) => topicId === id)?.[0],
+      partitionCount: (name) => (this.topics.has(name) ? this.partitionCount : 0),
+      names: () => this.topics.keys(),
+      get version() {
+        return `${[...world.topics.values()]} ${world.partitionCount}`
+      },
     })
   }
 

@@ -10,7 +10,13 @@ export type {
   Decision,
   Moment,
 } from './controller/decision.ts'
-export { bootstrapRecords, metadataVersionOf, SUPPORTED_FEATURES } from './controller/features.ts'
+export {
+  BOOTSTRAP_LEVELS,
+  bootstrapRecords,
+  featureFault,
+  metadataVersionOf,
+  SUPPORTED_FEATURES,
+} from './controller/features.ts'
 export { canLead, isActive } from './controller/leader-places.ts'
 export { knowsDirectories } from './controller/log-dirs.ts'
 export {

@@ -8,9 +8,6 @@ export const METADATA_VERSION = 'metadata.version'
 /** Whether replicas that left an undersized in-sync set may lead when no in-sync replica can (KIP-966). */
 export const ELIGIBLE_LEADERS = 'eligible.leader.replicas.version'
 
-/** 4.0-IV3: supported by every Kafka 4. */
-export const BOOTSTRAP_METADATA_VERSION = 25
-
 /** 4.3-IV0: the newest level whose records are supported here. */
 const NEWEST_METADATA_VERSION = 30
 
@@ -29,22 +26,32 @@ export const SUPPORTED_FEATURES: readonly SupportedFeature[] = [
 ]
 
 /**
- * Levels of a new cluster: only features that it serves. A finalized `transaction.version` would make producers leave
- * AddPartitionsToTxn to the broker (KIP-890), and `group.version` would announce the new group protocol (KIP-848).
+ * Levels of a new cluster, and the goal of `actorlog feature upgrade`: those of Apache Kafka 4.3, for the features that
+ * are served here. Clients choose their protocol by some of them.
  */
-const BOOTSTRAP_LEVELS: readonly (readonly [name: string, level: number])[] = [
-  [METADATA_VERSION, BOOTSTRAP_METADATA_VERSION],
+export const BOOTSTRAP_LEVELS: readonly (readonly [name: string, level: number])[] = [
+  [METADATA_VERSION, NEWEST_METADATA_VERSION],
   [ELIGIBLE_LEADERS, 1],
 ]
 
 /** The finalized metadata.version, or the default of a new cluster. */
 export function metadataVersionOf(image: MetadataImage): number {
-  return image.features.get(METADATA_VERSION) ?? BOOTSTRAP_METADATA_VERSION
+  return image.features.get(METADATA_VERSION) ?? NEWEST_METADATA_VERSION
 }
 
 /** Whether software of level `low` understands everything in records of level `high`. */
 export function isSameMetadata(low: number, high: number): boolean {
   return !NEW_METADATA.some((level) => low < level && level <= high)
+}
+
+/** The message for a client that needs a feature which the cluster has not finalized; undefined if it has. */
+export function featureFault(
+  { features }: MetadataImage,
+  name: string,
+  level: number,
+): string | undefined {
+  if ((features.get(name) ?? 0) >= level) return undefined
+  return `This cluster has not enabled ${name} ${level}. Run "actorlog feature upgrade" to enable it.`
 }
 
 export function hasEligibleLeaders({ features }: MetadataImage): boolean {
