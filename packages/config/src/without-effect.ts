@@ -8,7 +8,12 @@ const REASONS: readonly (readonly [why: string, names: RegExp])[] = [
   ],
   [
     'only classic consumer groups are supported',
-    /^(group\.(consumer|share|streams)|group\.coordinator\.rebalance|share\.fetch)\.|^share\.coordinator\.(?!state\.topic\.(min|repl))/,
+    /^group\.(coordinator\.rebalance|consumer\.(?!assignors|max\.size|migration))/,
+  ],
+  ['streams groups are not supported', /^group\.streams\./],
+  [
+    'share groups are not supported',
+    /^(group\.share|share\.fetch)\.|^share\.coordinator\.(?!state\.topic\.(min|repl))/,
   ],
   [
     'transactions are not supported yet',

@@ -8,7 +8,15 @@ t.test('every broker setting is read by somebody, or known to have no effect', a
     .filter(({ folder }) => folder !== 'packages/config' && folder !== 'test')
     .flatMap(codeOf)
     .filter(({ path }) => !/\.test\.ts$|\/testing\//.test(path))
-  const isRead = (name: string) => code.some(({ text }) => text.includes(`'${name}'`))
+  // The default and the limits of a group's setting are read with its field of GroupConfig.
+  const fieldOf = (name: string) =>
+    /^group\.(consumer|share|streams)\./.test(name)
+      ? name
+          .replace(/^group\.(\w+)\.(min\.|max\.)?/, '$1.')
+          .replace(/\.(\w)/g, (_, letter) => letter.toUpperCase())
+      : `'${name}'`
+  const isRead = (name: string) =>
+    code.some(({ text }) => text.includes(`'${name}'`) || text.includes(fieldOf(name)))
   const ofTopics = new Set([...TOPIC_KEYS].flatMap((key) => key.synonyms.map(({ name }) => name)))
   const names = [...BROKER_KEYS].map(({ name }) => name).filter((name) => !ofTopics.has(name))
   const idle = names.filter((name) => !isRead(name))

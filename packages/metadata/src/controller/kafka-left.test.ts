@@ -98,5 +98,5 @@ t.test('an aborted bootstrap transaction is followed by a new bootstrap', async 
     metadataVersion,
   ])
   cluster.write(controller.activate(cluster))
-  t.equal(cluster.image.features.get('metadata.version'), 25)
+  t.equal(cluster.image.features.get('metadata.version'), 30)
 })

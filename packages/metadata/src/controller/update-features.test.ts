@@ -20,10 +20,22 @@ function update(cluster: Cluster, wanted: Wanted, validateOnly = false): string 
   return errorMessage?.split(' had an error: ')[1] ?? null
 }
 
+/** A cluster with the levels of Kafka 4.0 and no other feature. */
+function olderCluster(): Cluster {
+  const cluster = new Cluster()
+  cluster.write(
+    [...cluster.image.features.keys()].map((name) => {
+      const featureLevel = { [MV]: 25, [ELR]: 1 }[name] ?? 0
+      return { type: 'featureLevel', body: { name, featureLevel } }
+    }),
+  )
+  return cluster
+}
+
 const levels = ({ image }: Cluster) => Object.fromEntries(image.features)
 
 t.test('metadata.version can be upgraded, and downgraded while no metadata is lost', async (t) => {
-  const cluster = new Cluster().start(1, 2)
+  const cluster = olderCluster().start(1, 2)
   t.equal(update(cluster, [[MV, 30]], true), null)
   t.equal(cluster.image.features.get(MV), 25, 'validation changes nothing')
   t.equal(update(cluster, [[MV, 29]]), null)
@@ -38,7 +50,7 @@ t.test('metadata.version can be upgraded, and downgraded while no metadata is lo
 })
 
 t.test('an update of several features is atomic', async (t) => {
-  const cluster = new Cluster().start(1)
+  const cluster = olderCluster().start(1)
   const wanted: Wanted = [
     ['group.version', 1],
     ['transaction.version', 3],
@@ -56,7 +68,7 @@ t.test('an update of several features is atomic', async (t) => {
 })
 
 t.test("an invalid update is rejected with Kafka's message", async (t) => {
-  const cluster = new Cluster().start(1)
+  const cluster = olderCluster().start(1)
   for (const [feature, level, type, why] of [
     ['group.version', 1, 4, 'The controller does not support the given upgrade type.'],
     ['group.version', -1, SAFE, 'A feature version cannot be less than 0.'],
@@ -76,7 +88,7 @@ t.test("an invalid update is rejected with Kafka's message", async (t) => {
 })
 
 t.test("an upgrade that a broker does not support is rejected with that broker's id", async (t) => {
-  const cluster = new Cluster().start(1)
+  const cluster = olderCluster().start(1)
   const older = cluster.image.brokers.get(1)
   const features = [{ name: MV, minSupportedVersion: 7, maxSupportedVersion: 25 }]
   const { epoch: brokerEpoch, incarnationId, directories: logDirs } = older as never
@@ -95,7 +107,7 @@ t.test("an upgrade that a broker does not support is rejected with that broker's
 })
 
 t.test('registrations of older Kafka controllers do not block upgrades', async (t) => {
-  const cluster = new Cluster().start(1)
+  const cluster = olderCluster().start(1)
   const features = [{ name: MV, minSupportedVersion: 7, maxSupportedVersion: 25 }]
   const body = { controllerId: 2, incarnationId: uuid(2), zkMigrationReady: false, features }
   cluster.write([{ type: 'registerController', body: { ...body, endPoints: [] } }])
@@ -103,7 +115,7 @@ t.test('registrations of older Kafka controllers do not block upgrades', async (
 })
 
 t.test('disabling eligible leader replicas moves them back to the ISR', async (t) => {
-  const cluster = new Cluster().start(1, 2).placed('a', [1]).lose(1)
+  const cluster = olderCluster().start(1, 2).placed('a', [1]).lose(1)
   t.match(cluster.partition('a'), { leader: -1, isr: [], eligibleLeaderReplicas: [1] })
   t.equal(update(cluster, [[ELR, 0, SAFE]]), null)
   t.match(cluster.partition('a'), { leader: -1, isr: [1], eligibleLeaderReplicas: [] })
@@ -116,7 +128,7 @@ t.test('disabling eligible leader replicas moves them back to the ISR', async (t
 t.test(
   'the last known leader is elected after data loss, with and without eligible leader replicas',
   async (t) => {
-    const cluster = new Cluster().start(1, 2).placed('a', [1]).lose(1)
+    const cluster = olderCluster().start(1, 2).placed('a', [1]).lose(1)
     cluster.register(1)
     t.match(cluster.partition('a'), { isr: [], eligibleLeaderReplicas: [], lastKnownEligible: [1] })
     t.equal(update(cluster, [[ELR, 0, SAFE]]), null)
@@ -132,7 +144,7 @@ t.test(
 )
 
 t.test('re-enabling eligible leader replicas does not restore the old ones', async (t) => {
-  const cluster = new Cluster().start(1, 2)
+  const cluster = olderCluster().start(1, 2)
   const minInsync = (value: string) => {
     const configs = [{ name: 'min.insync.replicas', configOperation: 0, value }]
     const resources = [{ resourceType: 2, resourceName: 'a', configs }]
