@@ -1,4 +1,4 @@
-// murmur2 with Kafka's seed: the hash of its default partitioner, the same in every client.
+// murmur2 with Kafka's seed: the hash of the Java client's default partitioner.
 
 const SEED = 0x9747b28c
 const M = 0x5bd1e995

@@ -108,6 +108,11 @@ export class Reader {
     return high === 0x7fff_ffff && low === 0xffff_ffff ? LONG_MAX : this.#safe(high, low)
   }
 
+  /** An int64 that may be any value, such as a producer's timestamp: rounded beyond 2^53. */
+  int64Nearest(): number {
+    return this.int32() * 0x1_0000_0000 + this.uint32()
+  }
+
   /** An int64 that is not a quantity (a hash): all 64 bits. */
   int64Opaque(): bigint {
     const high = this.int32()

@@ -81,6 +81,10 @@ export class Writer {
     } else this.int64(value)
   }
 
+  int64Nearest(value: number): void {
+    this.int64(value)
+  }
+
   int64Opaque(value: bigint): void {
     this.#put32(Number(BigInt.asIntN(32, value >> 32n)))
     this.#put32(Number(BigInt.asIntN(32, value)))

@@ -29,6 +29,10 @@ class ExactReader extends Reader {
     return Number.isSafeInteger(number) ? number : (exact as unknown as number)
   }
 
+  override int64Nearest(): number {
+    return this.int64()
+  }
+
   override int64OrMax(): number {
     const value = this.int64()
     return (value as unknown) === 0x7fff_ffff_ffff_ffffn ? LONG_MAX : value

@@ -18,15 +18,20 @@ export interface BatchFault {
 
 /**
  * Checks the batch at `at`, as far as every later access relies on it. This does not include the checksum
- * (`RecordBatch.crcMatches`).
+ * (`RecordBatch.crcMatches`). A consumer passes `RecordBatch.hasSafeIds` for `fits`: it can read any timestamp.
  */
-export function stepBatch(bytes: Uint8Array, at: number, end: number): BatchStep {
+export function stepBatch(
+  bytes: Uint8Array,
+  at: number,
+  end: number,
+  fits: (bytes: Uint8Array, at: number) => boolean = RecordBatch.fitsNumbers,
+): BatchStep {
   const size = RecordBatch.wholeSizeBytes(bytes, at, end)
   if (size === 0) return 'end'
   if (size < 0) return { at, reason: 'length' }
   if (RecordBatch.magic(bytes, at) !== RecordBatch.MAGIC) return { at, reason: 'magic' }
   if (size < RecordBatch.HEADER_BYTES) return { at, reason: 'length' }
-  if (!RecordBatch.fitsNumbers(bytes, at)) return { at, reason: 'number-too-large' }
+  if (!fits(bytes, at)) return { at, reason: 'number-too-large' }
   return size
 }
 

@@ -69,14 +69,27 @@ export function wholeSizeBytes(bytes: Uint8Array, at: number, end: number): numb
   return length > end - at - LENGTH_END ? 0 : LENGTH_END + length
 }
 
-/** Whether base offset, both timestamps and producer id are safe integers; otherwise the batch must be refused. */
+/**
+ * Whether base offset, the records' timestamps and producer id are safe integers; otherwise a broker must refuse the
+ * batch. A delete horizon may be any time: `delete.retention.ms` has no upper limit.
+ */
 export function fitsNumbers(bytes: Uint8Array, at: number): boolean {
   return (
-    isSafeInt64At(bytes, at + BASE_OFFSET_AT) &&
-    isSafeInt64At(bytes, at + BASE_TIMESTAMP_AT) &&
-    isSafeInt64At(bytes, at + MAX_TIMESTAMP_AT) &&
-    isSafeInt64At(bytes, at + PRODUCER_ID_AT)
+    hasSafeIds(bytes, at) &&
+    (isSafeInt64At(bytes, at + BASE_TIMESTAMP_AT) || hasDeleteHorizon(bytes, at)) &&
+    isSafeInt64At(bytes, at + MAX_TIMESTAMP_AT)
   )
+}
+
+/** Whether base offset and producer id are safe integers, which is all that a consumer needs. */
+export function hasSafeIds(bytes: Uint8Array, at: number): boolean {
+  return isSafeInt64At(bytes, at + BASE_OFFSET_AT) && isSafeInt64At(bytes, at + PRODUCER_ID_AT)
+}
+
+/** All 64 bits of the timestamp that the records count from: the append time, or else the base timestamp. */
+export function exactTimestamp(bytes: Uint8Array, at: number): bigint {
+  const field = at + (isLogAppendTime(bytes, at) ? MAX_TIMESTAMP_AT : BASE_TIMESTAMP_AT)
+  return new DataView(bytes.buffer, bytes.byteOffset + field, 8).getBigInt64(0)
 }
 
 export function baseOffset(bytes: Uint8Array, at: number): number {

@@ -33,12 +33,16 @@ export const RECORD_BYTES_MIN = 7
 
 /** What the tenth byte of a varlong counts. */
 const LAST_SCALE = 2 ** 62
+const VARLONG_BYTES_MAX = 10
+/** A timestamp delta below this (35 years) needs no second, exact reading. */
+const SMALL_DELTA = 2 ** 40
 
 /** A cursor over a batch's records: `open` a batch, call `next` until it returns false, then check `fault`. */
 export class RecordCursor {
   /** The record's offset in the log. */
   offset = 0
   offsetDelta = 0
+  /** Rounded beyond 2^53, where `exactTimestamp` has it. */
   timestamp = 0
   /** Position of the key in `bytes`; its size is -1 if it is null. */
   keyStart = 0
@@ -62,6 +66,9 @@ export class RecordCursor {
   #count = 0
   #left = 0
   #headersStart = 0
+  #batch: Uint8Array = NO_BYTES
+  #batchAt = 0
+  #deltaStart = 0
   #baseOffset = 0
   #baseTimestamp = 0
   #appendTime: number | undefined
@@ -78,6 +85,8 @@ export class RecordCursor {
     const start = at + RecordBatch.HEADER_BYTES
     this.fault = undefined
     this.faultIsSize = false
+    this.#batch = batch
+    this.#batchAt = at
     this.#count = RecordBatch.recordCount(batch, at)
     this.#left = this.#count
     this.#baseOffset = RecordBatch.baseOffset(batch, at)
@@ -107,8 +116,12 @@ export class RecordCursor {
     const end = this.#at + size
     if (size < RECORD_BYTES_MIN - 1 || end > this.#limit) return this.#fail('a record is cut off')
     this.#at += 1 // Attributes: no bits are in use.
-    this.timestamp = this.#appendTime ?? this.#baseTimestamp + this.#varlong()
-    if (this.#appendTime !== undefined) this.#varlong()
+    this.#deltaStart = this.#at
+    const delta = this.#varlong()
+    this.timestamp = this.#appendTime ?? this.#baseTimestamp + delta
+    // Two huge numbers can add up to an ordinary one, which their roundings would spoil.
+    if (!(delta > -SMALL_DELTA && delta < SMALL_DELTA))
+      this.timestamp = Number(this.exactTimestamp())
     this.offsetStart = this.#at
     this.offsetDelta = this.#varint()
     this.keySizeBytes = this.#varint()
@@ -130,6 +143,19 @@ export class RecordCursor {
     this.#at = end
     this.#left -= 1
     return true
+  }
+
+  /** The record's timestamp with all 64 bits. */
+  exactTimestamp(): bigint {
+    const base = RecordBatch.exactTimestamp(this.#batch, this.#batchAt)
+    if (this.#appendTime !== undefined) return base
+    let zigZag = 0n
+    for (let index = 0; index < VARLONG_BYTES_MAX; index++) {
+      const byte = this.#bytes[this.#deltaStart + index] ?? 0
+      zigZag |= BigInt(byte & 0x7f) << BigInt(7 * index)
+      if (byte < 0x80) break
+    }
+    return BigInt.asIntN(64, base + ((BigInt.asUintN(64, zigZag) >> 1n) ^ -(zigZag & 1n)))
   }
 
   /** The key as a view, or null. */
@@ -213,7 +239,7 @@ export class RecordCursor {
     return -2
   }
 
-  /** Zig-zag, up to 10 bytes, exact up to 2^53: a larger delta is treated like a truncated record. */
+  /** Zig-zag, up to 10 bytes, rounded beyond 2^53. */
   #varlong(): number {
     const bytes = this.#bytes
     let byte = bytes[this.#at++] as number
@@ -222,7 +248,7 @@ export class RecordCursor {
     for (let scale = 64; byte >= 0x80; scale *= 128) {
       byte = bytes[this.#at++] as number
       magnitude += (byte & 0x7f) * scale
-      if (magnitude > Number.MAX_SAFE_INTEGER || scale > LAST_SCALE) {
+      if (scale > LAST_SCALE) {
         this.#at = this.#limit + 1
         return 0
       }

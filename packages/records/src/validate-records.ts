@@ -48,6 +48,8 @@ class RecordCheck {
     const { timestamp } = cursor
     if (rules.compacted && cursor.keySizeBytes < 0) {
       this.#blame(BatchError.INVALID_RECORD, 'a compacted topic needs a key in every record')
+    } else if (!Number.isSafeInteger(timestamp)) {
+      this.#blame(BatchError.INVALID_TIMESTAMP, timestampMessage(timestamp, rules))
     } else if (!rules.logAppendTime && rules.fromClient && timestamp !== -1) {
       const tooEarly = timestamp < rules.timestamp - rules.timestampBeforeMaxMs
       if (tooEarly || timestamp > rules.timestamp + rules.timestampAfterMaxMs) {

@@ -49,6 +49,7 @@ export const FIXED_SIZES: Readonly<Record<string, number>> = {
   uint32: 4,
   int64: 8,
   int64OrMax: 8,
+  int64Nearest: 8,
   int64Opaque: 8,
   float64: 8,
   uuid: 16,
@@ -57,7 +58,10 @@ export const FIXED_SIZES: Readonly<Record<string, number>> = {
 /** Java's Long.MAX_VALUE, the default of some int64 fields, as the nearest number. */
 export const LONG_MAX: number = 2 ** 63
 
-/** int64OrMax may be Long.MAX_VALUE, often by default; int64Opaque is not a quantity, and stays a bigint. */
+/**
+ * int64OrMax may be Long.MAX_VALUE, often by default; int64Nearest is rounded beyond 2^53; int64Opaque is not a
+ * quantity, and stays a bigint.
+ */
 export type ScalarKind = keyof typeof FIXED_SIZES | 'string' | 'bytes' | 'bytesView' | 'records'
 
 /** A resolved type. */

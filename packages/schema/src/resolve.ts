@@ -20,6 +20,8 @@ export interface Hints {
   readonly opaque: readonly string[]
   /** Fields in which clients may send Long.MAX_VALUE for "no limit". */
   readonly orMax: readonly string[]
+  /** Fields that may hold any value, and are read as the nearest number. */
+  readonly nearest?: readonly string[]
 }
 
 /** Resolves one schema; the versions are those it is valid in. */
@@ -133,6 +135,7 @@ class Resolver {
   #int64(entry: FieldEntry): ScalarKind {
     const name = `${this.#file.name}.${entry.name}`
     if (this.#hints.opaque.includes(name)) return 'int64Opaque'
+    if (this.#hints.nearest?.includes(name) === true) return 'int64Nearest'
     const isOrMax = String(entry.default) === '9223372036854775807'
     return isOrMax || this.#hints.orMax.includes(name) ? 'int64OrMax' : 'int64'
   }

@@ -21,6 +21,8 @@ export interface ConsumedRecord<K, V> {
   readonly offset: bigint
   /** Set by the producer, or by the broker if the topic's `message.timestamp.type` is LogAppendTime. */
   readonly timestamp: Date
+  /** Present only if the producer wrote a time that no Date can hold, such as nanoseconds; `timestamp` is then invalid. */
+  readonly rawTimestamp?: bigint
   readonly key: K
   readonly value: V
   readonly headers: RecordHeaders

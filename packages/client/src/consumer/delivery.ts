@@ -177,7 +177,7 @@ export class Delivery {
   #recordAt(chunk: FetchedChunk): AnyRecord {
     const { topic, partition, offset, leaderEpoch, headers } = chunk
     const typed = this.#topics.get(topic) as AnyTopic
-    return {
+    const record = {
       topic,
       partition,
       offset: BigInt(offset),
@@ -190,6 +190,8 @@ export class Delivery {
           : new RecordHeaders(headers.map(({ key, value }) => [key, value])),
       leaderEpoch,
     }
+    const { rawTimestamp } = chunk
+    return rawTimestamp === undefined ? record : { ...record, rawTimestamp }
   }
 }
 

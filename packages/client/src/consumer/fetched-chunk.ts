@@ -27,6 +27,7 @@ export interface ChunkFields {
 
 /** The type of an abort marker in a control record's key (a commit marker has 1). */
 const abortMarker = 0
+const dateMsMax = 8.64e15
 
 /** A record reader over fetched batches. */
 export class FetchedChunk {
@@ -72,6 +73,11 @@ export class FetchedChunk {
     return this.#cursor.timestamp
   }
 
+  /** The exact timestamp if a Date cannot hold it, as with nanoseconds. */
+  get rawTimestamp(): bigint | undefined {
+    return Math.abs(this.#cursor.timestamp) > dateMsMax ? this.#cursor.exactTimestamp() : undefined
+  }
+
   get key(): Uint8Array | null {
     return this.#cursor.key()
   }
@@ -89,7 +95,7 @@ export class FetchedChunk {
     let next = this.#from
     const bytes = this.#bytes
     for (let at = 0; ; ) {
-      const size = stepBatch(bytes, at, bytes.length)
+      const size = stepBatch(bytes, at, bytes.length, RecordBatch.hasSafeIds)
       if (typeof size !== 'number') return next
       next = Math.max(next, RecordBatch.nextOffset(bytes, at))
       at += size
@@ -101,7 +107,7 @@ export class FetchedChunk {
     let epoch = -1
     const bytes = this.#bytes
     for (let at = 0; ; ) {
-      const size = stepBatch(bytes, at, bytes.length)
+      const size = stepBatch(bytes, at, bytes.length, RecordBatch.hasSafeIds)
       if (typeof size !== 'number') return epoch
       epoch = RecordBatch.partitionLeaderEpoch(bytes, at)
       at += size
@@ -128,7 +134,7 @@ export class FetchedChunk {
     const bytes = this.#bytes
     for (;;) {
       const at = this.#at
-      const size = stepBatch(bytes, at, bytes.length)
+      const size = stepBatch(bytes, at, bytes.length, RecordBatch.hasSafeIds)
       if (size === 'end') return false
       if (typeof size !== 'number') return this.#corrupt(`invalid batch: ${size.reason}`)
       this.#at += size

@@ -7,6 +7,9 @@ import type { AbortedEntry } from '../transaction-index.ts'
 import type { CleanedTransactions } from './cleaned-transactions.ts'
 import type { OffsetMap } from './offset-map.ts'
 
+/** 71,000 years on. `delete.retention.ms` may be Long.MAX_VALUE, from which no record's distance would be exact. */
+const HORIZON_MAX = 2 ** 51
+
 /** The latest state of a producer in a log. */
 export interface LastRecord {
   /** Last offset of its newest data batch; -1 when it has none in its current epoch. */
@@ -146,7 +149,8 @@ export class BatchFilter {
     let isFirst = true
     for (let index = 0; cursor.next(); index++) {
       if (this.#keeps[index] === 0) continue
-      if (isFirst) builder.reset(horizon ?? cursor.timestamp)
+      if (isFirst)
+        builder.reset(horizon === undefined ? cursor.timestamp : Math.min(horizon, HORIZON_MAX))
       isFirst = false
       builder.copyRecord(cursor)
     }

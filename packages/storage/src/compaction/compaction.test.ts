@@ -126,6 +126,17 @@ t.test('a tombstone is dropped at its delete horizon', async (t) => {
   t.equal(left(log), '1:b=1 4:x=2 5:x=3')
 })
 
+t.test('a tombstone that is kept for ever keeps its timestamp', async (t) => {
+  const { log } = open()
+  append(log, 'a=1 b=1')
+  append(log, 'a')
+  log.roll(1_000)
+  append(log, 'x=1')
+  compact(log, { timestamp: 2_000, deleteRetentionMs: 2 ** 63 })
+  t.equal(left(log), '1:b=1 2:a 3:x=1')
+  t.match(headersOf(log)[1], { attributes: 0x40, baseTimestamp: 2 ** 51, maxTimestamp: 1_000 })
+})
+
 t.test('the last batch of a producer, and of a round, leaves an empty header', async (t) => {
   const { log } = open()
   append(log, 'a=1 b=1', { producerId: 7 })

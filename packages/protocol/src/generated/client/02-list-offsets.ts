@@ -238,7 +238,7 @@ function encodeListOffsetsResponseListOffsetsPartitionResponse(message: ListOffs
   const errorCode = message.errorCode
   writer.int16(errorCode)
   const timestamp = message.timestamp ?? -1
-  writer.int64(timestamp)
+  writer.int64Nearest(timestamp)
   const offset = message.offset ?? -1
   writer.int64(offset)
   const leaderEpoch = message.leaderEpoch ?? -1
@@ -252,7 +252,7 @@ function encodeListOffsetsResponseListOffsetsPartitionResponse(message: ListOffs
 function decodeListOffsetsResponseListOffsetsPartitionResponse(reader: Reader, version: number): ListOffsetsResponseListOffsetsPartitionResponse {
   const partitionIndex: number = reader.int32()
   const errorCode: number = reader.int16()
-  const timestamp: number = reader.int64()
+  const timestamp: number = reader.int64Nearest()
   const offset: number = reader.int64()
   const leaderEpoch: number = version >= 4 ? reader.int32() : -1
   if (version >= 6) {
