@@ -3,8 +3,9 @@
 import type { Address } from '@actorlog/ports'
 import type { ClientDoors } from './doors.ts'
 import type { CallOptions, Duration } from './duration.ts'
+import { callOptionNames, type OptionNames } from './unknown-options.ts'
 
-/** Options of `Client.connect`. `timeout` limits connecting; default 10 s. */
+/** Options of `Client.connect`. `timeout` limits connecting; default 10 s, or `requestTimeout` if longer. */
 export interface ClientOptions extends CallOptions {
   /** Shown in the brokers' logs and metrics. Default 'actorlog'. */
   readonly clientId?: string
@@ -12,6 +13,13 @@ export interface ClientOptions extends CallOptions {
   readonly doors?: Partial<ClientDoors>
   /** The timeout of a single request. Default 30 s. */
   readonly requestTimeout?: Duration
+}
+
+export const clientOptionNames: OptionNames<ClientOptions> = {
+  ...callOptionNames,
+  clientId: true,
+  doors: true,
+  requestTimeout: true,
 }
 
 /** `'host:port,host:port'`, or a list of such strings and address objects. The default port is 9092. */

@@ -3,7 +3,7 @@
 import type { Address } from '@actorlog/ports'
 import type { Admin } from './admin/admin.ts'
 import { KafkaAdmin } from './admin/kafka-admin.ts'
-import type { Bootstrap, ClientOptions } from './client-options.ts'
+import { type Bootstrap, type ClientOptions, clientOptionNames } from './client-options.ts'
 import type { Consumer, ConsumerOptions } from './consumer/consumer.ts'
 import { KafkaConsumer } from './consumer/kafka-consumer.ts'
 import { Deadline } from './deadline.ts'
@@ -12,8 +12,8 @@ import { ActorlogError } from './errors.ts'
 import { nodeDoors } from './node-doors.ts'
 import { KafkaProducer } from './producer/kafka-producer.ts'
 import type { Producer, ProducerOptions } from './producer/producer.ts'
-import { retrying } from './retry.ts'
 import type { AnyTopic, KeyOf, ValueOf } from './topic.ts'
+import { warnOfUnknownOptions } from './unknown-options.ts'
 import { Cluster } from './wire/cluster.ts'
 import { wireMs } from './wire-number.ts'
 
@@ -43,14 +43,16 @@ export class Client implements AsyncDisposable {
 
   /** Connects to the first broker that answers; otherwise fails with the cause: BROKER_UNREACHABLE, TIMED_OUT, … */
   static async connect(bootstrap: Bootstrap, options: ClientOptions = {}): Promise<Client> {
+    warnOfUnknownOptions('connect', options, clientOptionNames)
     const cluster = new Cluster(addressesOf(bootstrap), {
       doors: { ...nodeDoors(), ...options.doors },
       clientId: options.clientId ?? defaultClientId,
       requestTimeoutMs: wireMs(options.requestTimeout ?? defaultRequestTimeoutMs),
     })
-    const deadline = new Deadline(cluster.doors, options, defaultConnectTimeoutMs)
+    const connectMs = Math.max(defaultConnectTimeoutMs, durationMs(options.requestTimeout ?? 0))
+    const deadline = new Deadline(cluster.doors, options, connectMs)
     try {
-      await retrying(deadline, cluster.doors.random, () => cluster.refresh())
+      await cluster.refreshWithin(deadline)
     } catch (error) {
       cluster.close(closedError())
       throw error
@@ -76,7 +78,9 @@ export class Client implements AsyncDisposable {
    * Closes everything created from the client, then its connections. Work unfinished after `timeout` fails with
    * CLOSED; by default each record keeps its full `deliveryTimeout`.
    */
-  async close({ timeout }: Pick<CallOptions, 'timeout'> = {}): Promise<void> {
+  async close(options: Pick<CallOptions, 'timeout'> = {}): Promise<void> {
+    warnOfUnknownOptions('close', options, { timeout: true })
+    const { timeout } = options
     const timeoutMs = timeout === undefined ? undefined : durationMs(timeout)
     this.#closing ??= this.#close(timeoutMs)
     await this.#closing

@@ -60,3 +60,4 @@ export {
   topic,
   type ValueOf,
 } from './topic.ts'
+export { callOptionNames, type OptionNames, warnOfUnknownOptions } from './unknown-options.ts'

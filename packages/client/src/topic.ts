@@ -2,6 +2,7 @@
 // it; `send` and `consumer` infer their types from it.
 
 import { type Codec, codec } from './codec.ts'
+import { type OptionNames, warnOfUnknownOptions } from './unknown-options.ts'
 
 /** A topic and the types of its records: `K` and `V` are sent, `KO` and `VO` are received. */
 export interface Topic<K, V, KO = K, VO = V> {
@@ -40,6 +41,15 @@ export type ValueOf<T> = T extends string
     ? Out
     : never
 
+export const topicFieldNames: OptionNames<AnyTopic> = {
+  name: true,
+  key: true,
+  value: true,
+  partitions: true,
+  replicas: true,
+  config: true,
+}
+
 /** Describes a topic; creates nothing on the cluster. */
 export function topic<K, KO, V, VO>(
   name: string,
@@ -51,6 +61,7 @@ export function topic<K, KO, V, VO>(
     readonly config?: Readonly<Record<string, string | number | boolean>>
   },
 ): Topic<K, V, KO, VO> {
+  warnOfUnknownOptions('topic', shape, topicFieldNames)
   return { name, ...shape }
 }
 

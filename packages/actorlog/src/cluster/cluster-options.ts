@@ -3,7 +3,7 @@
 import { resolve } from 'node:path'
 import { env } from 'node:process'
 import type { ClusterOptions as BrokerOptions } from '@actorlog/broker'
-import { ActorlogError } from '@actorlog/client'
+import { ActorlogError, type OptionNames, warnOfUnknownOptions } from '@actorlog/client'
 import { BROKER_KEYS, faultOfBrokerLayers, NO_LAYERS } from '@actorlog/config'
 import { checkedName, dataFolder } from '../state-folder.ts'
 
@@ -31,6 +31,17 @@ export interface ClusterOptions {
   readonly signal?: AbortSignal
 }
 
+const optionNames: OptionNames<ClusterOptions> = {
+  brokers: true,
+  storage: true,
+  name: true,
+  dir: true,
+  port: true,
+  threads: true,
+  config: true,
+  signal: true,
+}
+
 /** Few partitions, because each needs a log and a leader before the first group can be served. */
 const defaults: Readonly<Record<string, string>> = {
   'group.initial.rebalance.delay.ms': '0',
@@ -40,6 +51,7 @@ const defaults: Readonly<Record<string, string>> = {
 
 /** The options in the form that the broker package expects. */
 export function brokerOptions(options: ClusterOptions): BrokerOptions {
+  warnOfUnknownOptions('Cluster.start', options, optionNames)
   const brokers = options.brokers ?? 1
   if (!Number.isInteger(brokers) || brokers < 1 || brokers > brokersMax) {
     throw invalid(`brokers must be an integer from 1 to ${brokersMax}, not ${brokers}`)

@@ -9,7 +9,7 @@ import {
   startLocal,
   startThreads,
 } from '@actorlog/broker'
-import { ActorlogError, Client, type ClientDoors } from '@actorlog/client'
+import { ActorlogError, Client, type ClientDoors, type ClientOptions } from '@actorlog/client'
 import { type Chaos, ClusterChaos } from './chaos.ts'
 import { brokerOptions, type ClusterOptions } from './cluster-options.ts'
 import { ConnectedCluster } from './connected-cluster.ts'
@@ -57,8 +57,11 @@ export class Cluster extends ConnectedCluster {
   }
 
   /** Connects to a cluster that runs elsewhere: `'host:port'`, or several separated by commas. */
-  static async connect(bootstrapServers: string): Promise<ConnectedCluster> {
-    return new ConnectedCluster(await Client.connect(bootstrapServers), bootstrapServers)
+  static async connect(
+    bootstrapServers: string,
+    options: ClientOptions = {},
+  ): Promise<ConnectedCluster> {
+    return new ConnectedCluster(await Client.connect(bootstrapServers, options), bootstrapServers)
   }
 
   private constructor(started: Started, client: Client, options: ClusterOptions) {

@@ -1,12 +1,20 @@
 // Waits for a cluster to reach a state, instead of sleeping: checks immediately, then after every event of the
 // cluster, or periodically where there are no events.
 
-import { ActorlogError, type Admin, type CallOptions, durationMs, onAbort } from '@actorlog/client'
+import {
+  ActorlogError,
+  type Admin,
+  type CallOptions,
+  callOptionNames,
+  durationMs,
+  onAbort,
+  warnOfUnknownOptions,
+} from '@actorlog/client'
 
 const defaultTimeoutMs = 30_000
-/** The interval of checks without events, and the longest time one check may take. */
+/** The interval of checks without events, and the time that a check may take at first. */
 const lookEveryMs = 50
-const lookMsMax = 2_000
+const firstLookMs = 2_000
 
 /** The states to wait for. Each call rejects with TIMED_OUT after its timeout (default 30 s). */
 export interface Until {
@@ -91,22 +99,26 @@ export class AdminUntil implements Until {
     options: CallOptions,
     look: (call: CallOptions) => Promise<T | undefined>,
   ): Promise<T> {
+    warnOfUnknownOptions('until', options, callOptionNames)
     const { signal } = options
     const timeoutMs = durationMs(options.timeout ?? defaultTimeoutMs)
     const overAt = performance.now() + timeoutMs
     const changes = new Changes(this.#sources, signal)
     let cause: unknown
+    let lookMs = firstLookMs
     try {
       for (let leftMs = timeoutMs; leftMs > 0; leftMs = overAt - performance.now()) {
         signal?.throwIfAborted()
         changes.forget()
         try {
-          const timeout = Math.min(lookMsMax, leftMs)
+          const timeout = Math.min(lookMs, leftMs)
           const found = await look({ timeout, ...(signal === undefined ? {} : { signal }) })
           if (found !== undefined) return found
         } catch (error) {
           if (!(error instanceof ActorlogError && error.retriable)) throw error
           cause = error
+          // A distant or busy cluster may need longer for every check.
+          if (error.code === 'TIMED_OUT') lookMs *= 2
         }
         await changes.next(lookEveryMs)
       }

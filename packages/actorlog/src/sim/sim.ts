@@ -1,7 +1,7 @@
 // Simulations for programs and tests, with the same search as on the command line.
 import { join } from 'node:path'
 import type { Plan } from '@actorlog/chaos/plan'
-import { type Duration, durationMs } from '@actorlog/client'
+import { type Duration, durationMs, type OptionNames, warnOfUnknownOptions } from '@actorlog/client'
 import { failedSeeds } from './failed-seeds.ts'
 import { type Failure, hunt } from './hunt.ts'
 import { failureText, neverFiredText, spanLine } from './hunt-text.ts'
@@ -62,10 +62,22 @@ export class SimulationError extends Error {
   }
 }
 
+const optionNames: OptionNames<SimOptions> = {
+  seed: true,
+  seeds: true,
+  time: true,
+  workers: true,
+  goesOn: true,
+  shrinkFor: true,
+  folder: true,
+  signal: true,
+}
+
 const FOLDER = join('.actorlog', 'sim')
 
 /** Simulates a scenario or a swarm, in virtual time and on its own threads. */
 export async function sim(subject: Subject, options: SimOptions = {}): Promise<SimOutcome> {
+  warnOfUnknownOptions('sim', options, optionNames)
   const { goesOn = false, folder = FOLDER, shrinkFor, ...rest } = options
   const found = await hunt(allPlans(subject, rest, folder), {
     ...rest,

@@ -2,7 +2,7 @@
 import { type Json, type Plan, PROGRAM_WORKLOAD } from '@actorlog/chaos/plan'
 import { compileScenario, type Scenario, type ScenarioWorkload } from '@actorlog/chaos/scenario'
 import { type DrawOptions, drawPlan } from '@actorlog/chaos/swarm'
-import { type Duration, durationMs } from '@actorlog/client'
+import { type Duration, durationMs, type OptionNames, warnOfUnknownOptions } from '@actorlog/client'
 
 /** A different cluster, workload and set of faults for each seed. */
 export interface Swarm {
@@ -22,8 +22,16 @@ export interface Span {
   readonly time?: Duration
 }
 
+const swarmNames: OptionNames<Swarm['swarm']> = {
+  brokers: true,
+  faults: true,
+  budgets: true,
+  workloads: true,
+}
+
 /** Creates a swarm, with limits on what it may contain: `swarm({ faults: ['kill', 'network'] })`. */
 export function swarm(of: Swarm['swarm'] = {}): Swarm {
+  warnOfUnknownOptions('swarm', of, swarmNames)
   return { swarm: of }
 }
 

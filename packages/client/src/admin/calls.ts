@@ -31,6 +31,11 @@ export class Calls {
   readonly cluster: Cluster
   readonly coordinators: Coordinators
   readonly deadline: Deadline
+  /**
+   * Whether a change was sent again although an earlier attempt may have taken effect: its answer was lost, or the
+   * controller resigned before it knew. "It exists already" is then no refusal.
+   */
+  isRepeated = false
 
   constructor(cluster: Cluster, options: CallOptions) {
     this.cluster = cluster
@@ -40,8 +45,7 @@ export class Calls {
 
   /** Refreshes the cluster view, retrying while no broker is reachable. */
   refresh(): Promise<void> {
-    const { cluster, deadline } = this
-    return retrying(deadline, cluster.doors.random, () => cluster.refresh())
+    return this.cluster.refreshWithin(this.deadline)
   }
 
   /** Waits until these partitions are in the view; those that do not appear soon do not exist. */
@@ -74,9 +78,9 @@ export class Calls {
     return this.#repeat(
       () => this.cluster.controllerLink(),
       api,
-      request,
+      this.#counted(request),
       (answer) => {
-        // NOT_CONTROLLER on any item means that none of the request was decided.
+        // NOT_CONTROLLER on any item applies to the whole request.
         const isUndecided = codesOf(answer).some((it) => it.errorCode === errorCodes.NOT_CONTROLLER)
         if (isUndecided) expectNone(errorCodes.NOT_CONTROLLER, {})
       },
@@ -134,15 +138,26 @@ export class Calls {
     request: RequestFor<QI>,
     options: { readonly codeOf: (answer: R) => number; readonly maxVersion?: number },
   ): Promise<R> {
+    const counted = this.#counted(request)
     return retrying(this.deadline, this.cluster.doors.random, async () => {
       const { codeOf, ...requestOptions } = options
-      const answer = await this.coordinators.call(group, api, request, requestOptions)
+      const answer = await this.coordinators.call(group, api, counted, requestOptions)
       const code = codeOf(answer)
       if (movesCoordinator(code)) this.coordinators.forget(group)
       if (movesCoordinator(code) || code === errorCodes.COORDINATOR_LOAD_IN_PROGRESS)
         expectNone(code, { group })
       return answer
     })
+  }
+
+  /** A request is built only when there is a connection to send it on. */
+  #counted<QI>(request: RequestFor<QI>): RequestFor<QI> {
+    let isFirst = true
+    return (version) => {
+      if (!isFirst) this.isRepeated = true
+      isFirst = false
+      return request(version)
+    }
   }
 
   #repeat<Q, QI, R, RI>(

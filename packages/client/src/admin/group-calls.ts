@@ -90,10 +90,12 @@ export async function alterGroupOffsets(
 
 /** Deletes a group that has no members. */
 export async function deleteGroup(calls: Calls, group: string): Promise<void> {
+  calls.isRepeated = false
   const answer = await calls.coordinator(group, deleteGroupsApi, () => ({ groupsNames: [group] }), {
     codeOf: ({ results }) => results[0]?.errorCode ?? 0,
   })
   for (const { errorCode, errorMessage } of answer.results) {
+    if (errorCode === groupIdNotFound && calls.isRepeated) continue
     expectNone(errorCode, { group }, errorMessage)
   }
 }

@@ -4,6 +4,7 @@ import { apiKeyOf, errorCodes } from '@actorlog/protocol'
 import type { TopicPartition } from '../consumer/consumer.ts'
 import type { CallOptions } from '../duration.ts'
 import type { AnyTopic } from '../topic.ts'
+import { callOptionNames, warnOfUnknownOptions } from '../unknown-options.ts'
 import type { Cluster } from '../wire/cluster.ts'
 import { earliestTimestamp, latestTimestamp, leaderOffsets } from '../wire/leader-offsets.ts'
 import { refused } from '../wire/refused.ts'
@@ -58,11 +59,15 @@ export class KafkaAdmin implements Admin {
     topics: AnyTopic | NewTopic | readonly (AnyTopic | NewTopic)[],
     options: CallOptions & { readonly ifNotExists?: boolean; readonly validateOnly?: boolean } = {},
   ): Promise<CreatedTopic[]> {
-    return await createTopics(this.#calls(options), [topics].flat(), options)
+    return await createTopics(
+      this.#calls(options, { ifNotExists: true, validateOnly: true }),
+      [topics].flat(),
+      options,
+    )
   }
 
   async deleteTopics(names: readonly string[], options: CallOptions = {}): Promise<void> {
-    return await deleteTopics(this.#calls(options), names)
+    return await deleteTopics(this.#calls(options), listOf(names))
   }
 
   async createPartitions(topic: string, count: number, options: CallOptions = {}): Promise<void> {
@@ -72,15 +77,17 @@ export class KafkaAdmin implements Admin {
   async listTopics(
     options: CallOptions & { readonly internal?: boolean } = {},
   ): Promise<TopicListing[]> {
-    return await listTopics(this.#calls(options), options.internal ?? false)
+    return await listTopics(this.#calls(options, { internal: true }), options.internal ?? false)
   }
 
   async describeTopics(
     names: readonly string[],
     options: CallOptions & { readonly offsets?: boolean } = {},
   ): Promise<TopicDescription[]> {
-    const calls = this.#calls(options)
-    return await calls.deadline.race(() => describeTopics(calls, names, options.offsets ?? true))
+    const calls = this.#calls(options, { offsets: true })
+    return await calls.deadline.race(() =>
+      describeTopics(calls, listOf(names), options.offsets ?? true),
+    )
   }
 
   async describeCluster(options: CallOptions = {}): Promise<ClusterDescription> {
@@ -102,7 +109,7 @@ export class KafkaAdmin implements Admin {
     options: CallOptions & { readonly validateOnly?: boolean } = {},
   ): Promise<void> {
     return await alterConfigs(
-      this.#calls(options),
+      this.#calls(options, { validateOnly: true }),
       resource,
       changes,
       options.validateOnly ?? false,
@@ -118,7 +125,7 @@ export class KafkaAdmin implements Admin {
     options: CallOptions = {},
   ): Promise<GroupDescription[]> {
     const calls = this.#calls(options)
-    return await Promise.all(groups.map((group) => describeGroup(calls, group)))
+    return await Promise.all(listOf(groups).map((group) => describeGroup(calls, group)))
   }
 
   async alterGroupOffsets(
@@ -131,7 +138,7 @@ export class KafkaAdmin implements Admin {
 
   async deleteGroups(groups: readonly string[], options: CallOptions = {}): Promise<void> {
     const calls = this.#calls(options)
-    for (const group of groups) await deleteGroup(calls, group)
+    for (const group of listOf(groups)) await deleteGroup(calls, group)
   }
 
   async listOffsets(
@@ -139,7 +146,7 @@ export class KafkaAdmin implements Admin {
     at: 'earliest' | 'latest' | Date,
     options: CallOptions & { readonly isolation?: 'read_committed' | 'read_uncommitted' } = {},
   ): Promise<ListedOffset[]> {
-    const calls = this.#calls(options)
+    const calls = this.#calls(options, { isolation: true })
     await calls.find(partitions)
     const { deadline } = calls
     const found = await leaderOffsets(this.#cluster, partitions, {
@@ -214,9 +221,16 @@ export class KafkaAdmin implements Admin {
       .sort((a, b) => a.apiKey - b.apiKey)
   }
 
-  #calls(options: CallOptions): Calls {
+  /** `ownNames`: the options that this call takes beside those of every call. */
+  #calls(options: CallOptions, ownNames: Readonly<Record<string, true>> = {}): Calls {
+    warnOfUnknownOptions('admin', options, { ...callOptionNames, ...ownNames })
     return new Calls(this.#cluster, options)
   }
+}
+
+/** One name given as a string would be taken for a list of its characters. */
+function listOf(names: readonly string[]): readonly string[] {
+  return [names].flat()
 }
 
 function timestampFor(at: 'earliest' | 'latest' | Date): number {

@@ -2,12 +2,14 @@
 
 import { ZERO_UUID } from '@actorlog/bytes'
 import { errorCodes } from '@actorlog/protocol'
-import { metadataApi } from '@actorlog/protocol/client/03-metadata'
+import { type MetadataResponse, metadataApi } from '@actorlog/protocol/client/03-metadata'
 import { createTopicsApi } from '@actorlog/protocol/client/19-create-topics'
 import { deleteTopicsApi } from '@actorlog/protocol/client/20-delete-topics'
 import { createPartitionsApi } from '@actorlog/protocol/client/37-create-partitions'
-import type { ActorlogError } from '../errors.ts'
-import type { AnyTopic } from '../topic.ts'
+import { ActorlogError } from '../errors.ts'
+import { type AnyTopic, topicFieldNames } from '../topic.ts'
+import { warnOfUnknownOptions } from '../unknown-options.ts'
+import { nameLengthMax } from '../wire/cluster.ts'
 import { earliestTimestamp, latestTimestamp, leaderOffsets } from '../wire/leader-offsets.ts'
 import { expectNone, refused } from '../wire/refused.ts'
 import type {
@@ -28,28 +30,82 @@ export async function createTopics(
   topics: readonly (AnyTopic | NewTopic)[],
   options: { readonly ifNotExists?: boolean; readonly validateOnly?: boolean },
 ): Promise<CreatedTopic[]> {
+  for (const topic of topics) expectNewTopic(topic)
+  const all = topics.map(({ name }) => name)
+  const before = await existing(calls, all)
   const results = await calls.changeTopics(
     createTopicsApi,
-    topics.map(({ name }) => name),
-    (names) => ({
-      topics: topics.filter(({ name }) => names.includes(name)).map(creatable),
-      timeoutMs: brokerTimeoutMs,
-      validateOnly: options.validateOnly ?? false,
-    }),
+    all,
+    (names) => {
+      const asked = new Set(names)
+      return {
+        topics: topics.filter(({ name }) => asked.has(name)).map(creatable),
+        timeoutMs: brokerTimeoutMs,
+        validateOnly: options.validateOnly ?? false,
+      }
+    },
     (it) => it.topics,
   )
+  const mayBeOurs = calls.isRepeated && options.validateOnly !== true
   const created: CreatedTopic[] = []
   let failure: ActorlogError | undefined
   for (const each of results) {
     if (each.errorCode === 0) {
       const { name, topicId: id, numPartitions: partitions, replicationFactor: replicas } = each
       created.push({ name, id, partitions, replicas })
-    } else if (each.errorCode !== errorCodes.TOPIC_ALREADY_EXISTS || options.ifNotExists !== true) {
+      continue
+    }
+    const exists = each.errorCode === errorCodes.TOPIC_ALREADY_EXISTS
+    const asked =
+      exists && mayBeOurs && !before.has(each.name)
+        ? topics.find(({ name }) => name === each.name)
+        : undefined
+    const ours = asked === undefined ? undefined : await createdAs(calls, asked)
+    if (ours !== undefined) created.push(ours)
+    else if (!exists || options.ifNotExists !== true) {
       failure ??= refused(each.errorCode, { topic: each.name }, each.errorMessage)
     }
   }
   if (failure !== undefined) throw failure
   return created
+}
+
+/** Those of the topics that exist. Asked before a change, it tells a retry whether it met its own first attempt. */
+async function existing(
+  calls: Calls,
+  names: readonly string[],
+): Promise<ReadonlyMap<string | null, MetadataResponse['topics'][number]>> {
+  // A broker may close the connection on an overlong name; the change itself reports it.
+  const topics = names.filter((name) => name.length <= nameLengthMax).map((name) => ({ name }))
+  const answer = await calls.any(metadataApi, () => ({ topics, allowAutoTopicCreation: false }))
+  const found = answer.topics.filter((topic) => topic.partitions.length > 0)
+  return new Map(found.map((topic) => [topic.name, topic]))
+}
+
+/** The topic, if it has the shape that was asked for; another shape is another client's work. */
+async function createdAs(
+  calls: Calls,
+  asked: AnyTopic | NewTopic,
+): Promise<CreatedTopic | undefined> {
+  const { name } = asked
+  await calls.find([{ topic: name, partition: 0 }])
+  const view = calls.cluster.view.topic(name)
+  if (view === undefined) return undefined
+  const partitions = view.count
+  const replicas = view.partitions[0]?.replicas.length ?? 0
+  const { numPartitions, replicationFactor, assignments } = creatable(asked)
+  const wanted = assignments.length > 0 ? assignments.length : numPartitions
+  const fits = [-1, partitions].includes(wanted) && [-1, replicas].includes(replicationFactor)
+  return fits ? { name, id: view.id, partitions, replicas } : undefined
+}
+
+function expectNewTopic(topic: AnyTopic | NewTopic): void {
+  if (typeof topic?.name !== 'string') {
+    throw new ActorlogError('INVALID_ARGUMENT', 'a topic to create needs a name', {
+      hint: "pass { name: 'orders', partitions: 6 }, or a list of such objects",
+    })
+  }
+  warnOfUnknownOptions('createTopics', topic, { ...topicFieldNames, assignment: true })
 }
 
 function creatable(topic: AnyTopic | NewTopic) {
@@ -71,6 +127,7 @@ function creatable(topic: AnyTopic | NewTopic) {
 
 /** Deletes topics by name. */
 export async function deleteTopics(calls: Calls, names: readonly string[]): Promise<void> {
+  const before = await existing(calls, names)
   const results = await calls.changeTopics(
     deleteTopicsApi,
     names,
@@ -83,6 +140,8 @@ export async function deleteTopics(calls: Calls, names: readonly string[]): Prom
     (it) => it.responses,
   )
   for (const { name, errorCode, errorMessage } of results) {
+    const isGone = errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION
+    if (isGone && calls.isRepeated && before.has(name)) continue
     expectNone(errorCode, name === null ? {} : { topic: name }, errorMessage)
   }
   for (const name of names) calls.cluster.forget(name)
@@ -90,6 +149,7 @@ export async function deleteTopics(calls: Calls, names: readonly string[]): Prom
 
 /** Raises a topic's partition count to `count`. */
 export async function createPartitions(calls: Calls, topic: string, count: number): Promise<void> {
+  const countBefore = (await existing(calls, [topic])).get(topic)?.partitions.length ?? 0
   const topics = [{ name: topic, count, assignments: null }]
   const results = await calls.changeTopics(
     createPartitionsApi,
@@ -98,6 +158,11 @@ export async function createPartitions(calls: Calls, topic: string, count: numbe
     (it) => it.results,
   )
   for (const { errorCode, errorMessage } of results) {
+    const mayBeOurs = calls.isRepeated && countBefore < count
+    if (errorCode === errorCodes.INVALID_PARTITIONS && mayBeOurs) {
+      await calls.find([{ topic, partition: count - 1 }]).catch(() => {})
+      if (calls.cluster.view.topic(topic)?.count === count) return
+    }
     expectNone(errorCode, { topic }, errorMessage)
   }
   // Lets the next send find the new partitions; they exist whether or not the view shows them yet.

@@ -6,6 +6,7 @@ import type { CallOptions } from '../duration.ts'
 import { ActorlogError } from '../errors.ts'
 import { onAbort } from '../on-abort.ts'
 import { type AnyTopic, rawTopic } from '../topic.ts'
+import { callOptionNames, warnOfUnknownOptions } from '../unknown-options.ts'
 import type { Cluster } from '../wire/cluster.ts'
 import { latestTimestamp, leaderOffsets } from '../wire/leader-offsets.ts'
 import { Assigned } from './assigned.ts'
@@ -119,6 +120,7 @@ export class KafkaConsumer implements Consumer<unknown, unknown> {
   }
 
   async commit(options: CallOptions = {}): Promise<void> {
+    warnOfUnknownOptions('commit', options, callOptionNames)
     // `onRevoked` may still commit while the consumer is closing.
     this.#check(this.#isClosed)
     await this.#source.commit(new Deadline(this.#cluster.doors, options, '30s'))
@@ -158,6 +160,7 @@ export class KafkaConsumer implements Consumer<unknown, unknown> {
   }
 
   async lag(options: CallOptions = {}): Promise<bigint> {
+    warnOfUnknownOptions('lag', options, callOptionNames)
     this.#check()
     const deadline = new Deadline(this.#cluster.doors, options, '30s')
     const flows = this.#assigned.flows.filter((flow) => flow.position !== undefined)

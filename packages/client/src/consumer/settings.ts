@@ -2,6 +2,7 @@
 
 import { durationMs } from '../duration.ts'
 import { ActorlogError } from '../errors.ts'
+import { type OptionNames, warnOfUnknownOptions } from '../unknown-options.ts'
 import { wireBytes, wireMs } from '../wire-number.ts'
 import type { ConsumerOptions, StartOffset } from './consumer.ts'
 import type { FetchOptions } from './fetch-exchange.ts'
@@ -16,6 +17,28 @@ const defaults = {
   minBytes: 1,
   partitionBytes: 1024 * 1024,
   prefetchBytes: 16 * 1024 * 1024,
+}
+
+const optionNames: OptionNames<ConsumerOptions> = {
+  topics: true,
+  group: true,
+  groupInstanceId: true,
+  partitions: true,
+  from: true,
+  commit: true,
+  commitInterval: true,
+  isolation: true,
+  assignors: true,
+  sessionTimeout: true,
+  heartbeatInterval: true,
+  maxPollInterval: true,
+  maxWait: true,
+  minBytes: true,
+  partitionBytes: true,
+  prefetchBytes: true,
+  signal: true,
+  onAssigned: true,
+  onRevoked: true,
 }
 
 /** Validated options for the consumer's parts. */
@@ -34,6 +57,12 @@ export interface Settings {
 
 /** Validates the options and fills in the defaults. */
 export function settingsOf(options: ConsumerOptions): Settings {
+  warnOfUnknownOptions('consumer', options, optionNames)
+  if (typeof options !== 'object' || options === null) {
+    throw invalid('a consumer needs options', "pass { topics: 'orders' }")
+  }
+  expectOneOf('commit', options.commit, ['auto', 'manual'])
+  expectOneOf('isolation', options.isolation, ['read_committed', 'read_uncommitted'])
   const isGrouped = options.group !== undefined
   // In plain JavaScript no type check catches a missing name.
   if ([options.topics].flat().filter(Boolean).length === 0) {
@@ -86,6 +115,12 @@ export function placeOf(place: Exclude<StartOffset, 'committed'>): Reset | numbe
     throw invalid(`invalid offset ${place}`, "use 'earliest', 'latest', 5n or a Date")
   }
   return isTime ? { timestamp: number } : number
+}
+
+/** Any other word would be taken for the default, which is the opposite of what was asked for. */
+function expectOneOf(option: string, given: unknown, words: readonly string[]): void {
+  if (given === undefined || given === null || words.some((word) => word === given)) return
+  throw invalid(`${option} must be '${words.join("' or '")}', not ${String(given)}`)
 }
 
 function invalid(message: string, hint?: string): ActorlogError {

@@ -6,16 +6,73 @@ import type { RecordHeader } from '@actorlog/records'
 import { ActorlogError } from '../errors.ts'
 import type { HeadersInput } from '../record-headers.ts'
 import type { AnyTopic } from '../topic.ts'
+import { meantName, warnOfUnknownOptions } from '../unknown-options.ts'
 
 const noHeaders: readonly RecordHeader[] = []
 const toBytes = new TextEncoder()
 
-/** Throws unless the record is an object: a bare string would be sent as an empty record. */
+const fieldNames = {
+  key: true,
+  value: true,
+  partition: true,
+  headers: true,
+  timestamp: true,
+} as const
+/** A consumed record may be sent on as it is. */
+const consumedNames = new Set(['topic', 'offset', 'leaderEpoch', 'rawTimestamp', 'deliveryCount'])
+const oneRecord = "pass { value: 'text' }, and a key if there is one"
+const manyRecords = 'use sendAll(topic, records) for several records'
+
+/** Throws unless this is a topic's name or the result of `topic()`. */
+export function expectTopic(given: AnyTopic | string): void {
+  if (typeof given === 'string' || typeof given?.value?.encode === 'function') return
+  throw invalid(
+    `a topic must be a name or the result of topic(), not ${kind(given)}`,
+    "call send('orders', { value: 'text' })",
+  )
+}
+
+/** Throws unless `sendAll` can iterate over it. */
+export function expectRecords(given: unknown): void {
+  const isObject = typeof given === 'object' && given !== null
+  if (isObject && (Symbol.iterator in given || Symbol.asyncIterator in given)) return
+  throw invalid(
+    `records must be an array or another iterable, not ${kind(given)}`,
+    "pass [{ value: 'text' }], or use send for one record",
+  )
+}
+
+/**
+ * Throws unless this is a record. Anything else has no `value`, and so would be stored as a tombstone: a list, bytes, a
+ * promise, or the application's own object.
+ */
 export function expectRecord(given: unknown): void {
-  if (typeof given === 'object' && given !== null) return
-  throw new ActorlogError('INVALID_ARGUMENT', `a record must be an object, not ${kind(given)}`, {
-    hint: "pass { value: 'text' }, and a key if there is one",
-  })
+  if (typeof given !== 'object' || given === null) {
+    throw invalid(`a record must be an object, not ${kind(given)}`, oneRecord)
+  }
+  const hasValue = 'value' in given
+  const tag = hasValue ? 'Object' : Object.prototype.toString.call(given).slice(8, -1)
+  if (tag !== 'Object') {
+    const hint = tag === 'Array' || tag === 'Set' ? manyRecords : oneRecord
+    throw invalid(`a record must be an object with a value, not of type ${tag}`, hint)
+  }
+  for (const name in given) {
+    if (name === 'value' || Object.hasOwn(fieldNames, name)) continue
+    if (!hasValue) throw withoutValue(name)
+    if (!consumedNames.has(name)) warnOfUnknownOptions('a record', { [name]: true }, fieldNames)
+  }
+}
+
+function withoutValue(name: string): ActorlogError {
+  const message = `a record has the unknown field ${JSON.stringify(name.slice(0, 100))} and no value`
+  if (name === 'messages' || name === 'records') return invalid(message, manyRecords)
+  const meant = meantName(name, Object.keys(fieldNames))
+  const hint = meant === undefined ? oneRecord : `did you mean '${meant}'?`
+  return invalid(message, `${hint}; a tombstone has value: null`)
+}
+
+function invalid(message: string, hint: string): ActorlogError {
+  return new ActorlogError('INVALID_ARGUMENT', message, { hint })
 }
 
 /** The key or value, encoded by the topic's codec. */
@@ -32,11 +89,16 @@ export function encoded(topic: AnyTopic, part: 'key' | 'value', given: unknown):
 
 export function headersOf(
   topic: AnyTopic,
-  given: HeadersInput | undefined,
+  given: HeadersInput | null | undefined,
 ): readonly RecordHeader[] {
-  if (given === undefined) return noHeaders
+  if (given === undefined || given === null) return noHeaders
+  const expected = 'expected { name: value } or [name, value] pairs'
+  if (typeof given !== 'object') throw refused(topic, 'headers', expected)
   const pairs = Symbol.iterator in given ? [...given] : Object.entries(given)
-  return pairs.map(([key, value]) => {
+  return pairs.map((pair) => {
+    // A string would be taken apart into its first two characters.
+    if (!Array.isArray(pair)) throw refused(topic, 'headers', expected)
+    const [key, value] = pair
     const bytes: unknown = typeof value === 'string' ? toBytes.encode(value) : value
     if (typeof key === 'string' && (bytes === null || isBytes(bytes))) return { key, value: bytes }
     throw refused(topic, `header ${key}`, `expected a string or bytes, received ${kind(value)}`)
@@ -50,7 +112,8 @@ export function headersBytes(headers: readonly RecordHeader[]): number {
   return size
 }
 
-export function timestampOf(given: Date | number | undefined): number | undefined {
+export function timestampOf(given: Date | number | null | undefined): number | undefined {
+  if (given === null) return undefined
   const timestamp = typeof given === 'object' ? given.getTime() : given
   if (timestamp === undefined) return undefined
   if (timestamp >= 0 && timestamp <= Number.MAX_SAFE_INTEGER) return timestamp

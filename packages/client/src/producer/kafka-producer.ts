@@ -8,12 +8,15 @@ import { Deadline } from '../deadline.ts'
 import { type CallOptions, durationMs } from '../duration.ts'
 import { ActorlogError } from '../errors.ts'
 import { type AnyTopic, rawTopic } from '../topic.ts'
+import { callOptionNames, warnOfUnknownOptions } from '../unknown-options.ts'
 import type { Cluster } from '../wire/cluster.ts'
 import { wireBytes } from '../wire-number.ts'
 import { SendDelivery, Tally } from './deliveries.ts'
 import {
   encoded,
   expectRecord,
+  expectRecords,
+  expectTopic,
   headersBytes,
   headersOf,
   partitionOf,
@@ -27,6 +30,7 @@ import type {
   ProducerRecord,
   RecordMetadata,
 } from './producer.ts'
+import { producerOptionNames } from './producer.ts'
 import { Sender, type SenderOptions } from './sender.ts'
 import { TopicLane } from './topic-lane.ts'
 
@@ -63,6 +67,7 @@ export class KafkaProducer implements Producer {
 
   /** `closed` is called once all resources are released. */
   constructor(cluster: Cluster, options: ProducerOptions, closed: () => void) {
+    warnOfUnknownOptions('producer', options, producerOptionNames)
     const senderOptions = senderOptionsOf(options)
     this.#ended = closed
     this.#cluster = cluster
@@ -88,6 +93,7 @@ export class KafkaProducer implements Producer {
     record: ProducerRecord<unknown, unknown>,
     options?: CallOptions,
   ): Promise<RecordMetadata> {
+    warnOfUnknownOptions('send', options, callOptionNames)
     if (options?.signal === undefined && options?.timeout === undefined) {
       return this.#send(topic, record)
     }
@@ -114,6 +120,9 @@ export class KafkaProducer implements Producer {
       | AsyncIterable<ProducerRecord<unknown, unknown>>,
     options: CallOptions = {},
   ): Promise<{ count: number; last: RecordMetadata | undefined }> {
+    warnOfUnknownOptions('sendAll', options, callOptionNames)
+    expectTopic(topic)
+    expectRecords(records)
     const tally = new Tally()
     const isLimited = options.signal !== undefined || options.timeout !== undefined
     const deadline = new Deadline(this.#cluster.doors, options, Number.MAX_SAFE_INTEGER)
@@ -133,6 +142,7 @@ export class KafkaProducer implements Producer {
   }
 
   async flush(options: CallOptions = {}): Promise<void> {
+    warnOfUnknownOptions('flush', options, callOptionNames)
     this.#check()
     await this.#within(options, () => this.#flush())
   }
@@ -179,6 +189,7 @@ export class KafkaProducer implements Producer {
     delivery: Delivery,
   ): void {
     this.#check()
+    expectTopic(topic)
     expectRecord(record)
     const typed = typeof topic === 'string' ? this.#rawTopic(topic) : topic
     const key = encoded(typed, 'key', record.key)

@@ -1,6 +1,6 @@
-// Chooses the partition if the caller does not. Keys are placed as by every other Kafka client (murmur2 over all
-// partitions). Records without a key stick to one partition for a batch's worth of bytes, then move to another with a
-// leader (KIP-480, KIP-794), so that batches fill.
+// Chooses the partition if the caller does not. Keys are placed as by the Java client (murmur2 over all partitions);
+// librdkafka uses CRC32 unless it is given `partitioner=murmur2_random`. Records without a key stick to one partition
+// for a batch's worth of bytes, then move to another with a leader (KIP-480, KIP-794), so that batches fill.
 
 import { partitionOfKey } from '@actorlog/bytes'
 import type { Random } from '@actorlog/ports'

@@ -4,6 +4,7 @@
 import type { CallOptions, Duration } from '../duration.ts'
 import type { HeadersInput } from '../record-headers.ts'
 import type { Topic } from '../topic.ts'
+import type { OptionNames } from '../unknown-options.ts'
 
 /** How record batches are compressed. */
 export type Compression = 'none' | 'gzip' | 'snappy' | 'lz4' | 'zstd'
@@ -36,6 +37,18 @@ export interface ProducerOptions {
   readonly inFlight?: number
 }
 
+export const producerOptionNames: OptionNames<ProducerOptions> = {
+  acks: true,
+  idempotent: true,
+  compression: true,
+  linger: true,
+  batchBytes: true,
+  requestBytes: true,
+  bufferBytes: true,
+  deliveryTimeout: true,
+  inFlight: true,
+}
+
 /** A key or value whose type includes null may be omitted. */
 type Optional<Name extends string, T> = null extends T
   ? { readonly [N in Name]?: T }
@@ -45,8 +58,8 @@ type Optional<Name extends string, T> = null extends T
 export type ProducerRecord<K, V> = Optional<'key', K> &
   Optional<'value', V> & {
     /**
-     * Left out: chosen by the key's murmur2 hash, as in other Kafka clients; without a key, the current batch's
-     * partition.
+     * Left out: chosen by the key's murmur2 hash, as in the Java client and kafkajs (librdkafka's default is CRC32);
+     * without a key, the current batch's partition.
      */
     readonly partition?: number
     readonly headers?: HeadersInput

@@ -216,6 +216,9 @@ export class Sender {
     }
     const open = requests.get(leader)
     if (open === undefined && (this.#requestsTo.get(leader) ?? 0) >= this.#options.inFlight) return
+    // Batches stay queued during a throttle: they fill up, and one that expires there was certainly not written.
+    const throttleMs = open === undefined ? (this.#cluster.link(leader)?.throttleLeftMs ?? 0) : 0
+    if (throttleMs > 0) return this.#pumpSoon(throttleMs)
     if (open !== undefined && open.sizeBytes >= this.#options.requestBytes) return
     const batch = queue.take(now, this.#identity.current, this.#isFlushing)
     if (batch === undefined) return

@@ -53,6 +53,11 @@ export class BrokerLink {
     return this.#failures
   }
 
+  /** For how much longer calls are held back, because the client is over a quota. */
+  get throttleLeftMs(): number {
+    return this.#connection?.throttleLeftMs ?? 0
+  }
+
   /** Calls the broker, connecting first if necessary. Does not retry. */
   async call<Q, QI, R, RI>(
     api: Api<Q, QI, R, RI>,

@@ -3,13 +3,18 @@
 
 import type { Address } from '@actorlog/ports'
 import { errorCodes } from '@actorlog/protocol'
-import { type MetadataRequestInput, metadataApi } from '@actorlog/protocol/client/03-metadata'
-import { Deadline } from '../deadline.ts'
+import {
+  type MetadataRequestInput,
+  type MetadataResponse,
+  metadataApi,
+} from '@actorlog/protocol/client/03-metadata'
+import type { Deadline } from '../deadline.ts'
 import type { ClientDoors } from '../doors.ts'
 import { ActorlogError } from '../errors.ts'
 import { retrying } from '../retry.ts'
 import { BrokerLink, type LinkOptions } from './broker-link.ts'
 import { ClusterView, type LeaderHint, type TopicView } from './cluster-view.ts'
+import { firstAnswer, staggerMs } from './first-answer.ts'
 import { refused } from './refused.ts'
 
 /**
@@ -33,13 +38,11 @@ const seekPart = 1 / 16
 const seekEveryMsMax = 1000
 /** How often the view is refreshed during a long request. */
 const watchEveryMs = 10_000
-/** A broker that does not answer within this time is skipped for another. */
-const metadataTimeoutMs = 1500
 /** The most topics one client may use at a time. */
 const topicsMax = 10_000
 
 /** Kafka's limit. A broker may close the connection on a far longer name, which would fail all other lookups. */
-const nameLengthMax = 249
+export const nameLengthMax = 249
 
 /** Brokers before Kafka 2.4 may report stale leader epochs during a reassignment. */
 const firstVersionWithEpochs = 9
@@ -63,6 +66,11 @@ interface Wanted {
   readonly partition?: number
 }
 
+interface MetadataAnswer {
+  readonly answer: MetadataResponse
+  readonly version: number
+}
+
 /** A client's access to one cluster. */
 export class Cluster {
   readonly view: ClusterView = new ClusterView()
@@ -72,6 +80,8 @@ export class Cluster {
   readonly #links = new Map<string, BrokerLink>()
   readonly #interests = new Map<string, Interest>()
   readonly #listeners = new Set<() => void>()
+  /** The number of unanswered metadata requests on each link that has any. */
+  readonly #unanswered = new Map<BrokerLink, number>()
   /** Rotates the broker that is asked for metadata. */
   #turn = -1
   #refreshing: Promise<void> | undefined
@@ -125,7 +135,10 @@ export class Cluster {
     return link === undefined || link.failures > 0 ? this.anyLink() : link
   }
 
-  /** Finds a topic, refreshing the view if necessary; UNKNOWN_TOPIC_OR_PARTITION if it does not appear in time. */
+  /**
+   * Finds a topic, refreshing the view if necessary; UNKNOWN_TOPIC_OR_PARTITION if it does not appear in time. The
+   * first answer is awaited however short the deadline is: a slow cluster's topic is not a missing one.
+   */
   async findTopic(
     name: string,
     deadline: Deadline,
@@ -135,13 +148,20 @@ export class Cluster {
     this.#interest(name, create)
     const known = this.view.topic(name)
     if (known !== undefined && partition < known.count) return known
-    return await retrying(deadline, this.doors.random, async () => {
+    const look = async (): Promise<TopicView> => {
       await this.refresh()
       const found = this.view.topic(name)
       if (found !== undefined && partition < found.count) return found
       if (found !== undefined) throw refused(unknownTopic, { topic: name, partition })
       throw this.missing(name)
+    }
+    const first = look()
+    await first.catch(() => {
+      // The first attempt below reports it.
     })
+    return await retrying(deadline, this.doors.random, (attempt) =>
+      attempt === 1 ? first : look(),
+    )
   }
 
   /** The error for a requested topic that is not in the view. */
@@ -174,6 +194,18 @@ export class Cluster {
         return this.#startRefresh()
       })
     return this.#next
+  }
+
+  /** Refreshes the view, retrying until the deadline. If a broker kept silent meanwhile, the error names it. */
+  async refreshWithin(deadline: Deadline): Promise<void> {
+    const wasLong = deadline.remainingMs > staggerMs
+    try {
+      await retrying(deadline, this.doors.random, () => this.refresh())
+    } catch (error) {
+      const [link] = this.#unanswered.keys()
+      const isTimeout = error instanceof ActorlogError && error.code === 'TIMED_OUT'
+      throw isTimeout && wasLong && link !== undefined ? silent(link.address, error) : error
+    }
   }
 
   /** Refreshes the view in the background. */
@@ -255,7 +287,8 @@ export class Cluster {
     // Auto-creation applies to a whole request, so topics that are only looked up go in a separate one.
     const interests = [...this.#interests]
     const mayBegin = interests.filter(([name, { create }]) => create && !this.view.topic(name))
-    const others = interests.filter((each) => !mayBegin.includes(each))
+    const beginning = new Set(mayBegin)
+    const others = interests.filter((each) => !beginning.has(each))
     if (mayBegin.length > 0) await this.#look(mayBegin, true)
     if (others.length > 0 || mayBegin.length === 0) await this.#look(others, false)
     this.#dropStaleLinks()
@@ -275,45 +308,44 @@ export class Cluster {
 
   /**
    * Asks a different broker each time, so that an isolated one cannot hide what the others know. Brokers with recent
-   * failures come last, then the bootstrap addresses.
+   * failures or unanswered requests come last, then the bootstrap addresses.
    */
-  async #askAnyBroker(names: readonly string[], create: boolean) {
+  #askAnyBroker(names: readonly string[], create: boolean): Promise<MetadataAnswer> {
     const brokers = this.view.brokers
     this.#turn += 1
     const inTurn: Address[] = brokers.map(
       (_, at) => brokers.at((this.#turn + at) % brokers.length) as Address,
     )
     inTurn.sort((a, b) => this.#failuresOf(a) - this.#failuresOf(b))
-    let failure: unknown
-    for (const address of [...inTurn, ...this.#bootstrap]) {
-      // The deadline includes connecting, since a broker may accept the connection and never answer.
-      const deadline = new Deadline(
-        this.doors,
-        {},
-        Math.min(metadataTimeoutMs, this.requestTimeoutMs),
-      )
-      try {
-        const link = this.#linkTo(address, metadataKey(address))
-        let version = 0
-        const requestFor = (agreed: number): MetadataRequestInput => {
-          version = agreed
-          return { topics: names.map((name) => ({ name })), allowAutoTopicCreation: create }
-        }
-        const answer = await deadline.race(() =>
-          link.call(metadataApi, requestFor, { timeoutMs: deadline.remainingMs }),
-        )
-        return { answer, version }
-      } catch (error) {
-        // This attempt's timeout must not be mistaken for the caller's.
-        failure = deadline.remainingMs === 0 ? silent(address, error) : error
-        if (this.#closed !== undefined) throw this.#closed
-      }
+    const request = { topics: names.map((name) => ({ name })), allowAutoTopicCreation: create }
+    const asks = [...inTurn, ...this.#bootstrap].map((address) => () => this.#ask(address, request))
+    return firstAnswer(this.doors, asks)
+  }
+
+  async #ask(address: Address, request: MetadataRequestInput): Promise<MetadataAnswer> {
+    const link = this.#linkTo(address, metadataKey(address))
+    let version = 0
+    const requestFor = (agreed: number): MetadataRequestInput => {
+      version = agreed
+      return request
     }
-    throw failure
+    this.#unanswered.set(link, (this.#unanswered.get(link) ?? 0) + 1)
+    try {
+      const answer = await link.call(metadataApi, requestFor)
+      return { answer, version }
+    } catch (error) {
+      const isLate = error instanceof ActorlogError && error.code === 'REQUEST_TIMED_OUT'
+      throw isLate ? silent(address, error) : error
+    } finally {
+      const left = (this.#unanswered.get(link) ?? 1) - 1
+      if (left > 0) this.#unanswered.set(link, left)
+      else this.#unanswered.delete(link)
+    }
   }
 
   #failuresOf(address: Address): number {
-    return this.#links.get(metadataKey(address))?.failures ?? 0
+    const link = this.#links.get(metadataKey(address))
+    return link === undefined ? 0 : link.failures + (this.#unanswered.get(link) ?? 0)
   }
 
   #linkTo(address: Address, key: string): BrokerLink {

@@ -28,7 +28,7 @@ export type RequestFor<QI> = (version: number) => QI
 /** A call that is not settled yet. */
 interface Open {
   readonly name: string
-  readonly deadline: number
+  deadline: number
   readonly timeoutMs: number
   fail(error: ActorlogError): void
 }
@@ -61,6 +61,10 @@ export class Connection {
   #error: ActorlogError | undefined
   #cancelTimer: (() => void) | undefined
   #timerAt = Number.POSITIVE_INFINITY
+  #throttledUntil = Number.NEGATIVE_INFINITY
+  /** Requests that wait for the end of a throttle, in order; undefined while there is none. */
+  #held: (readonly Uint8Array[])[] | undefined
+  #cancelThrottle: (() => void) | undefined
 
   constructor(address: Address, socket: Socket, options: ConnectionOptions) {
     this.address = address
@@ -98,6 +102,12 @@ export class Connection {
     return this.#pending.length
   }
 
+  /** For how much longer the broker has asked not to be sent anything (KIP-219). */
+  get throttleLeftMs(): number {
+    if (this.#held === undefined) return 0
+    return Math.max(0, this.#throttledUntil - this.#options.doors.clock.now())
+  }
+
   /** Sends a request in the newest version that both sides support. */
   call<Q, QI, R, RI>(
     api: Api<Q, QI, R, RI>,
@@ -118,7 +128,7 @@ export class Connection {
   ): Promise<R> {
     return new Promise<R>((resolve, reject) => {
       if (this.#error !== undefined) throw this.#error
-      if (this.#pending.length >= callsMax) {
+      if (this.#pending.length + this.#unsent.length >= callsMax) {
         throw new ActorlogError('BUFFER_EXHAUSTED', `${callsMax} requests are already in flight`, {
           retriable: true,
         })
@@ -128,13 +138,13 @@ export class Connection {
       const { clientId } = this.#options
       const parts = encodeRequest(api, { apiVersion: version, correlationId, clientId }, request)
       const { timeoutMs } = options
-      const deadline = this.#options.doors.clock.now() + timeoutMs
+      const deadline = Math.max(this.#options.doors.clock.now(), this.#throttledUntil) + timeoutMs
       const open: Open = { name: api.name, deadline, timeoutMs, fail: reject }
       if (options.unanswered === true) {
-        this.#socket.write(parts)
+        this.#write(parts)
         // Without answers, unsent bytes are the only sign of a slow broker.
         const taken = (): void => resolve(undefined as R)
-        if (this.#socket.pendingBytes === 0) taken()
+        if (this.#held === undefined && this.#socket.pendingBytes === 0) taken()
         else {
           this.#unsent.push({ ...open, taken })
           this.#watch(timeoutMs)
@@ -147,10 +157,12 @@ export class Connection {
         decode: (frame) => {
           const reader = new Reader(frame)
           readResponseHeader(reader, api.responseHeaderVersion(version))
-          resolve(api.response.decode(reader, version))
+          const response = api.response.decode(reader, version)
+          this.#throttle(throttleTimeOf(response))
+          resolve(response)
         },
       })
-      this.#socket.write(parts)
+      this.#write(parts)
       this.#watch(timeoutMs)
     })
   }
@@ -160,6 +172,8 @@ export class Connection {
     if (this.#error !== undefined) return
     this.#error = error
     this.#cancelTimer?.()
+    this.#cancelThrottle?.()
+    this.#held = undefined
     const waiting = [...this.#pending, ...this.#unsent]
     this.#pending = []
     this.#unsent = []
@@ -168,7 +182,34 @@ export class Connection {
     this.#options.closed()
   }
 
+  #write(parts: readonly Uint8Array[]): void {
+    if (this.#held === undefined) this.#socket.write(parts)
+    else this.#held.push(parts)
+  }
+
+  /**
+   * Over a quota, a broker answers at once and then reads nothing from the connection for `ms`. That time must not count
+   * against the requests behind it: they would time out, be sent again, and be written twice.
+   */
+  #throttle(ms: number): void {
+    const { doors } = this.#options
+    if (ms <= 0 || doors.clock.now() + ms <= this.#throttledUntil) return
+    this.#throttledUntil = doors.clock.now() + ms
+    for (const open of [...this.#pending, ...this.#unsent]) {
+      open.deadline = this.#throttledUntil + open.timeoutMs
+    }
+    this.#held ??= []
+    this.#cancelThrottle?.()
+    this.#cancelThrottle = doors.timer(ms, () => {
+      const held = this.#held ?? []
+      this.#held = undefined
+      for (const parts of held) this.#socket.write(parts)
+      if (this.#socket.pendingBytes === 0) this.#drained()
+    })
+  }
+
   #drained(): void {
+    if (this.#held !== undefined) return
     const all = this.#unsent
     this.#unsent = []
     for (const { taken } of all) taken()
@@ -230,4 +271,9 @@ export class Connection {
     const message = `${host}:${port} did not respond to ${name} within ${timeoutMs} ms`
     return new ActorlogError('REQUEST_TIMED_OUT', message, { errno: 7, retriable: true })
   }
+}
+
+function throttleTimeOf(response: unknown): number {
+  const hasOne = typeof response === 'object' && response !== null && 'throttleTimeMs' in response
+  return hasOne && typeof response.throttleTimeMs === 'number' ? response.throttleTimeMs : 0
 }
