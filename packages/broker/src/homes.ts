@@ -1,7 +1,7 @@
 // Locates the data directories of a cluster's brokers: existing ones, created by Apache Kafka or by us, and new ones
 // beside them. A folder either is one broker's directory or contains some for each.
 import { MalformedError } from '@actorlog/bytes'
-import { FileError, type Files, readWhole } from '@actorlog/ports'
+import { FileError, type Files, nameOf, portablePath, readWhole } from '@actorlog/ports'
 import { QUORUM_STATE_FILE, readSnapshotHeader, snapshotFileName, votersIn } from '@actorlog/raft'
 import { readMetaProperties } from '@actorlog/storage'
 import type { ClusterOptions } from './cluster-options.ts'
@@ -54,8 +54,13 @@ interface Found extends Omit<Home, 'moreFolders'> {
 }
 
 /** Finds existing brokers in the folder and assigns directories to new ones; throws HomesError. */
-export function findHomes(files: Files, options: ClusterOptions): Homes {
-  const { brokers, folder, moreFolders = [] } = options
+export function findHomes(files: Files, given: ClusterOptions): Homes {
+  const options = {
+    ...given,
+    folder: given.folder && portablePath(given.folder),
+    moreFolders: given.moreFolders?.map(portablePath) ?? [],
+  }
+  const { brokers, folder, moreFolders } = options
   if (folder === undefined || !files.exists(folder)) {
     return { clusterId: undefined, homes: newHomes(options, []) }
   }
@@ -145,7 +150,7 @@ function foundOnDisk(files: Files, folder: string): Found[] {
 function homeAt(files: Files, folder: string): Found | undefined {
   const known = readMetaProperties(files, folder)
   if (known === undefined) return undefined
-  const isApart = folder.slice(folder.lastIndexOf('/') + 1).startsWith(CONTROLLER)
+  const isApart = nameOf(folder).startsWith(CONTROLLER)
   const hasMetadata = files.exists(`${folder}/${METADATA_LOG}`)
   const home = { id: known.nodeId, folder, clusterId: known.clusterId, hasMetadata }
   return isApart ? { ...home, isController: true } : home

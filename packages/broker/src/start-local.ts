@@ -13,6 +13,7 @@ import {
 import { LocalSystem } from '@actorlog/runtime'
 import { Cluster } from './cluster.ts'
 import type { ClusterOptions } from './cluster-options.ts'
+import { descriptorBudget } from './descriptor-budget.ts'
 import { findHomes } from './homes.ts'
 import { processTime } from './host.ts'
 import { nodeName } from './member.ts'
@@ -33,10 +34,10 @@ export interface LocalCluster {
   readonly sockets: Sockets
 }
 
-function diskOf({ folder }: LocalClusterOptions): () => Files {
+function diskOf({ folder }: LocalClusterOptions, filesMax: number): () => Files {
   const { timestamp } = nodeClock
   return () =>
-    folder === undefined ? new MemoryFiles({ timestamp }) : limitOpenFiles(nodeFiles, 1024)
+    folder === undefined ? new MemoryFiles({ timestamp }) : limitOpenFiles(nodeFiles, filesMax)
 }
 
 /** Starts the brokers on this thread; resolves when all of them serve requests. */
@@ -45,14 +46,15 @@ export async function startLocal(options: LocalClusterOptions): Promise<LocalClu
   // Files outlive their node, so that a killed broker finds its disk again; its locks and open files do not.
   const disks = new Map<string, Files>()
   const owned = new Map<string, { readonly files: OwnedFiles; readonly sockets: OwnedSockets }>()
-  const network = options.isInternal ? new MemorySockets(setImmediate) : new NodeSockets()
+  const budget = descriptorBudget(options.folder === undefined ? 0 : homes.length)
+  const network = options.isInternal ? new MemorySockets(setImmediate) : new NodeSockets(budget)
   const system = await LocalSystem.start({
     kinds,
     nodes: homes.map(({ id }) => nodeName(id)),
     doors: (node) => {
       let disk = disks.get(node)
       if (disk === undefined) {
-        disk = (options.openDisk ?? diskOf(options))(node)
+        disk = (options.openDisk ?? diskOf(options, budget.filesMax))(node)
         disks.set(node, disk)
       }
       const doors = { files: ownedFiles(disk), sockets: new OwnedSockets(network) }

@@ -9,6 +9,7 @@ import { ThreadSystem } from '@actorlog/runtime'
 import type { WorkerThread } from '@actorlog/runtime/hire'
 import { Cluster } from './cluster.ts'
 import type { ClusterOptions } from './cluster-options.ts'
+import { descriptorBudget } from './descriptor-budget.ts'
 import { findHomes } from './homes.ts'
 import { processTime } from './host.ts'
 import { nodeName } from './member.ts'
@@ -39,8 +40,9 @@ export async function startThreads(
 
 /** Files in memory belong to this thread, so that a killed broker finds them again, like a disk. */
 function doorsOf({ folder }: ClusterOptions, nodes: number): DoorOptions {
-  if (folder !== undefined) return {}
-  return { disk: newDiskMemory(Math.floor((MEMORY_SHARE * machineBytes()) / nodes)) }
+  if (folder !== undefined) return { budget: descriptorBudget(nodes) }
+  const disk = newDiskMemory(Math.floor((MEMORY_SHARE * machineBytes()) / nodes))
+  return { disk, budget: descriptorBudget(0) }
 }
 
 /** The share of memory that all in-memory files may use. */

@@ -4,9 +4,7 @@ import { NodeSockets, nodeFiles } from '@actorlog/node-ports'
 import { type DiskMemory, limitOpenFiles, MemoryFiles } from '@actorlog/ports'
 import type { Doors, GivenDoors } from '@actorlog/runtime'
 import { blockingFiles } from './blocking-files.ts'
-
-/** The most files that the logs of one broker keep open. */
-const OPEN_FILES_MAX = 4_096
+import { type DescriptorBudget, descriptorBudget } from './descriptor-budget.ts'
 
 export { kinds }
 
@@ -14,14 +12,16 @@ export { kinds }
 export interface DoorOptions {
   /** Stores files in this memory, which outlives the thread. Left out: files on disk. */
   readonly disk?: DiskMemory
+  /** Left out: no limit is known. */
+  readonly budget?: DescriptorBudget
 }
 
 /** Opens real sockets, and files on disk or in memory. Clock and randomness are the defaults. */
 export function openDoors(_node: string, given: GivenDoors, options: unknown): Partial<Doors> {
-  const { disk } = options as DoorOptions
+  const { disk, budget = descriptorBudget(1, Number.POSITIVE_INFINITY) } = options as DoorOptions
   const { timestamp } = given.clock
   const files = disk
     ? new MemoryFiles({ disk, timestamp })
-    : limitOpenFiles(blockingFiles(nodeFiles, given.block), OPEN_FILES_MAX)
-  return { files, sockets: new NodeSockets() }
+    : limitOpenFiles(blockingFiles(nodeFiles, given.block), budget.filesMax)
+  return { files, sockets: new NodeSockets(budget) }
 }

@@ -137,8 +137,7 @@ t.test('files work in a worker, and its lock passes to its successor', async (t)
     env: {},
   })
   await once(worker, 'message')
-  // Only Linux tells which threads of ours are alive.
-  if (process.platform === 'linux') t.throws(() => nodeFiles.lock(path), { code: 'EBUSY' })
+  t.throws(() => nodeFiles.lock(path), { code: 'EBUSY' })
   await worker.terminate()
   const lock = nodeFiles.lock(path)
   t.equal(fs.readFileSync(`${path}/a`, 'utf8'), 'abc')

@@ -3,6 +3,7 @@
 
 import fs from 'node:fs'
 import { dirname } from 'node:path'
+import process from 'node:process'
 import {
   type DiskSpace,
   type File,
@@ -11,6 +12,7 @@ import {
   type FolderLock,
   type Listing,
   type OpenMode,
+  syncNow,
 } from '@actorlog/ports'
 import { lockFolder } from './folder-lock.ts'
 
@@ -23,11 +25,26 @@ const FLAGS: Readonly<Record<OpenMode, number>> = {
   create: fs.constants.O_RDWR | fs.constants.O_CREAT,
 }
 
+/** How systems say that they cannot open or sync a folder: Windows, and some network and FUSE file systems. */
+const NO_FOLDER_SYNC: ReadonlySet<string> = new Set([
+  'EPERM',
+  'EISDIR',
+  'EINVAL',
+  'ENOTSUP',
+  'EBADF',
+])
+
+/** How Windows refuses a rename while a virus scanner or an indexer reads the file, and the pauses between attempts. */
+const IN_USE: ReadonlySet<string> = new Set(['EPERM', 'EBUSY', 'EACCES'])
+const RENAME_PAUSES_MS = [1, 4, 20, 75, 400] as const
+
 /** The Files door to this machine's disk. */
 export const nodeFiles: Files = {
   open(path: string, mode: OpenMode): File {
     const descriptor = guard('open', path, () => fs.openSync(path, FLAGS[mode], 0o644))
-    if (mode === 'read' && guard('open', path, () => fs.fstatSync(descriptor)).isDirectory()) {
+    // Windows opens folders for writing too.
+    const mayBeFolder = mode === 'read' || isWindows()
+    if (mayBeFolder && guard('open', path, () => fs.fstatSync(descriptor)).isDirectory()) {
       fs.closeSync(descriptor)
       throw new FileError('EISDIR', 'open', path)
     }
@@ -54,7 +71,7 @@ export const nodeFiles: Files = {
   },
 
   rename(from: string, to: string): void {
-    guard('rename', from, () => fs.renameSync(from, to))
+    guard('rename', from, () => rename(from, to))
   },
 
   remove(path: string): void {
@@ -79,29 +96,30 @@ export const nodeFiles: Files = {
 
   syncFolder(path: string): void {
     guard('syncFolder', path, () => {
-      const descriptor = fs.openSync(path, fs.constants.O_RDONLY)
+      let descriptor: number | undefined
       try {
+        descriptor = fs.openSync(path, fs.constants.O_RDONLY)
         fs.fsyncSync(descriptor)
+      } catch (error) {
+        if (!NO_FOLDER_SYNC.has(codeOf(error))) throw error
       } finally {
-        fs.closeSync(descriptor)
+        if (descriptor !== undefined) fs.closeSync(descriptor)
       }
     })
   },
 
   syncInBackground(paths: readonly string[], done: (error: FileError | undefined) => void): void {
-    const [path, ...rest] = paths
-    if (path === undefined) return done(undefined)
-    const fail = (error: Error): void => done(fileError(error, 'sync', path) as FileError)
-    fs.open(path, fs.constants.O_RDONLY, (openError, descriptor) => {
-      if (openError !== null) return fail(openError)
-      fs.fsync(descriptor, (syncError) => {
-        fs.close(descriptor, (closeError) => {
-          const error = syncError ?? closeError
-          if (error) fail(error)
-          else nodeFiles.syncInBackground(rest, done)
-        })
+    // There, a descriptor that the thread pool holds would make the renaming of its folder fail.
+    if (isWindows()) return syncNow(nodeFiles, paths, done)
+    const next = (index: number): void => {
+      const path = paths[index]
+      if (path === undefined) return done(undefined)
+      syncPath(path, (error) => {
+        if (error === null) next(index + 1)
+        else done(fileError(error, 'sync', path) as FileError)
       })
-    })
+    }
+    next(0)
   },
 
   modifiedAt(path: string): number {
@@ -212,6 +230,48 @@ class NodeFile implements File {
     }
     return at
   }
+}
+
+type Callback = (error: Error | null) => void
+
+/** Syncs a file or a folder. A disk that cannot sync through a read-only descriptor gets a writable one. */
+function syncPath(path: string, done: Callback): void {
+  syncOpened(path, fs.constants.O_RDONLY, (error) => {
+    if (error === null || !NO_FOLDER_SYNC.has(codeOf(error))) return done(error)
+    fs.stat(path, (statError, stats) => {
+      if (statError !== null || stats.isDirectory()) done(statError)
+      else syncOpened(path, fs.constants.O_RDWR, done)
+    })
+  })
+}
+
+function syncOpened(path: string, flags: number, done: Callback): void {
+  fs.open(path, flags, (openError, descriptor) => {
+    if (openError !== null) return done(openError)
+    fs.fsync(descriptor, (syncError) => {
+      fs.close(descriptor, (closeError) => done(syncError ?? closeError ?? null))
+    })
+  })
+}
+
+function rename(from: string, to: string): void {
+  for (const pauseMs of isWindows() ? RENAME_PAUSES_MS : []) {
+    try {
+      return fs.renameSync(from, to)
+    } catch (error) {
+      if (!IN_USE.has(codeOf(error))) throw error
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, pauseMs)
+    }
+  }
+  fs.renameSync(from, to)
+}
+
+function isWindows(): boolean {
+  return process.platform === 'win32'
+}
+
+function codeOf(error: unknown): string {
+  return (error as NodeJS.ErrnoException).code ?? ''
 }
 
 /** Whether an entry is a folder. Symbolic links are followed, so that a data directory may link to other disks. */

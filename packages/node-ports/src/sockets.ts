@@ -3,6 +3,7 @@
 // socket. Where Node does not expose the handle, 'data' events and a copy are used.
 
 import { createServer, Socket as NetSocket, connect as netConnect } from 'node:net'
+import process from 'node:process'
 import { assert } from '@actorlog/assert'
 import type {
   Address,
@@ -26,8 +27,32 @@ const noSuchAddress = new Set(['EADDRNOTAVAIL', 'EAFNOSUPPORT', 'EINVAL'])
  * since clients may resolve it to either.
  */
 export class NodeSockets implements Sockets {
+  readonly #acceptsBelow: number
+  #hasWarned = false
+
+  /** Once the process has `acceptsBelow` descriptors open, new clients are disconnected. */
+  constructor({
+    acceptsBelow = Number.POSITIVE_INFINITY,
+  }: { readonly acceptsBelow?: number } = {}) {
+    this.#acceptsBelow = acceptsBelow
+  }
+
   listen(at: Address, events: ListenerEvents): Listener {
-    return at.host === 'localhost' ? listenOnBoth(at, events) : listenOn(at, events)
+    const listen: Listen = (address, its) =>
+      listenOn(address, its, (socket) => this.#admits(socket))
+    return at.host === 'localhost' ? listenOnBoth(at, events, listen) : listen(at, events)
+  }
+
+  /** The system hands out the lowest free number, so a descriptor tells how many all threads together have open. */
+  #admits(socket: NetSocket): boolean {
+    const descriptor: number = Reflect.get(socket, '_handle')?.fd ?? -1
+    if (descriptor < this.#acceptsBelow) return true
+    if (!this.#hasWarned) {
+      const text = `clients are disconnected: ${descriptor} files and sockets are open. Raise ulimit -n.`
+      process.emitWarning(text, { code: 'ACTORLOG_NO_DESCRIPTORS' })
+    }
+    this.#hasWarned = true
+    return false
   }
 
   connect(to: Address, events: ConnectEvents): void {
@@ -43,12 +68,21 @@ export class NodeSockets implements Sockets {
   }
 }
 
-function listenOn(at: Address, events: ListenerEvents): Listener {
+type Listen = (at: Address, events: ListenerEvents) => Listener
+
+function listenOn(
+  at: Address,
+  events: ListenerEvents,
+  admits: (socket: NetSocket) => boolean,
+): Listener {
   // Keep-alive probes detect a peer that vanished silently; otherwise a broker closes it after its idle timeout.
   const options = { pauseOnConnect: true, noDelay: true, keepAlive: true }
   const server = createServer(options)
-  server.on('connection', (accepted) => events.accepted(adopt(accepted)))
-  server.on('error', (error) => events.failed(codeOf(error)))
+  server.on('connection', (accepted) =>
+    admits(accepted) ? events.accepted(adopt(accepted)) : accepted.destroy(),
+  )
+  // An error while listening is that of one `accept`, such as EMFILE: the listener goes on.
+  server.on('error', (error) => server.listening || events.failed(codeOf(error)))
   server.listen({ host: at.host, port: at.port, backlog }, () => {
     const bound = server.address()
     assert(bound !== null && typeof bound === 'object', 'a TCP listener has an address')
@@ -57,7 +91,7 @@ function listenOn(at: Address, events: ListenerEvents): Listener {
   return { close: () => void server.close() }
 }
 
-function listenOnBoth({ host, port }: Address, events: ListenerEvents): Listener {
+function listenOnBoth({ host, port }: Address, events: ListenerEvents, listen: Listen): Listener {
   const listeners: Listener[] = []
   let isClosed = false
   const close = (): void => {
@@ -77,9 +111,9 @@ function listenOnBoth({ host, port }: Address, events: ListenerEvents): Listener
       listening: opened,
       failed: (code) => (noSuchAddress.has(code) ? opened() : failed(code)),
     }
-    listeners.push(listenOn({ host: '::1', port: bound.port }, second))
+    listeners.push(listen({ host: '::1', port: bound.port }, second))
   }
-  listeners.push(listenOn({ host: '127.0.0.1', port }, { accepted, listening, failed }))
+  listeners.push(listen({ host: '127.0.0.1', port }, { accepted, listening, failed }))
   return { close }
 }
 

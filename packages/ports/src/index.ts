@@ -7,6 +7,9 @@ export { limitOpenFiles } from './limited-files.ts'
 export { MemoryFiles, type MemoryFilesOptions } from './memory-files.ts'
 export type { MemoryHandle } from './memory-handle.ts'
 export { type Defer, MemorySockets } from './memory-sockets.ts'
+export { type DiskModel, modelledFiles } from './modelled-files.ts'
+export { isDeviceName, type NameRules, probeNameRules } from './name-rules.ts'
+export { folderOf, nameOf, portablePath } from './paths.ts'
 export type { Random } from './random.ts'
 export { type DiskMemory, newDiskMemory } from './shared-disk.ts'
 export type {
@@ -22,7 +25,7 @@ export type {
 export { type SocketsCase, socketsSuite } from './sockets-suite.ts'
 export { Due, TimerHeap } from './timer-heap.ts'
 export {
-  folderOf,
+  makeDurableFolder,
   readWhole,
   removeFoldersNow,
   replaceInBackground,

@@ -1,8 +1,10 @@
-// Limits the open descriptors of a Files door: files not used recently are closed transparently, and reopened on their
-// next use. All logs of a broker share one such door.
+// Limits the open descriptors of a Files port: files not used recently are closed transparently, and reopened on their
+// next use. All logs of a broker share one such port. Files are also closed when the process runs out of descriptors,
+// and when the disk refuses to rename or remove them or their folder while they are open, as Windows does.
 
 import { assert } from '@actorlog/assert'
 import { type File, FileError, type Files, type OpenMode } from './files.ts'
+import { PathTree } from './path-tree.ts'
 
 /** Wraps `files` so that at most `openMax` descriptors are open. Files removed while in use may exceed the limit. */
 export function limitOpenFiles(files: Files, openMax: number): Files {
@@ -16,40 +18,53 @@ export function limitOpenFiles(files: Files, openMax: number): Files {
       return file
     },
     exists: (path) => files.exists(path),
-    list: (path) => files.list(path),
+    list: (path) => pool.withDescriptor(() => files.list(path)),
     makeFolder: (path) => files.makeFolder(path),
-    rename(from, to) {
-      files.rename(from, to)
-      pool.removed(to)
-      pool.renamed(from, to)
-    },
+    rename: (from, to) => pool.rename(from, to),
     remove(path) {
       files.remove(path)
       pool.removed(path)
     },
     removeFolder(path) {
-      files.removeFolder(path)
+      pool.withDescriptor(() => pool.closingIfInUse([path], () => files.removeFolder(path)))
       pool.removed(path)
     },
     removeFoldersInBackground(paths, done) {
-      files.removeFoldersInBackground(paths, done)
+      pool.restWithin(paths)
       for (const path of paths) pool.removed(path)
+      // Folders that are already gone make the second attempt end with ENOENT.
+      const attempt = (): void =>
+        files.removeFoldersInBackground(paths, (error) =>
+          pool.shed(error) ? attempt() : done(error),
+        )
+      attempt()
     },
-    syncFolder: (path) => files.syncFolder(path),
-    syncInBackground: (paths, done) => files.syncInBackground(paths, done),
+    syncFolder: (path) => pool.withDescriptor(() => files.syncFolder(path)),
+    syncInBackground(paths, done) {
+      const attempt = (): void =>
+        files.syncInBackground(paths, (error) => (pool.shed(error) ? attempt() : done(error)))
+      attempt()
+    },
     modifiedAt: (path) => files.modifiedAt(path),
     space: (path) => files.space(path),
-    lock: (path) => files.lock(path),
+    lock: (path) => pool.withDescriptor(() => files.lock(path)),
   }
 }
 
-/** The files of one limited door that its users have not closed. */
+/** The process, or the machine, has no descriptor left. */
+const EXHAUSTED: ReadonlySet<string> = new Set(['EMFILE', 'ENFILE'])
+/** How Windows refuses to replace or remove what is open. */
+const IN_USE: ReadonlySet<string> = new Set(['EPERM', 'EBUSY', 'EACCES'])
+
+/** The files of one limited port that its users have not closed. */
 class Pool {
   readonly files: Files
   readonly #openMax: number
-  readonly #byPath = new Map<string, Set<LimitedFile>>()
+  readonly #byPath = new PathTree<LimitedFile>()
   /** In the order of the next eviction check. */
   readonly #awake = new Set<LimitedFile>()
+  /** The disk has refused to replace or remove an open file, so later calls do not try that first. */
+  #closesFirst = false
 
   constructor(files: Files, openMax: number) {
     this.files = files
@@ -57,9 +72,7 @@ class Pool {
   }
 
   add(file: LimitedFile): void {
-    const known = this.#byPath.get(file.path)
-    if (known === undefined) this.#byPath.set(file.path, new Set([file]))
-    else known.add(file)
+    this.#byPath.add(file.path, file)
   }
 
   /** Frees one descriptor if the limit is reached. Files used since their last check are spared once (CLOCK). */
@@ -74,6 +87,47 @@ class Pool {
     }
   }
 
+  /** Makes a call that needs a descriptor. Sockets, or other users of the process, may have taken the last one. */
+  withDescriptor<Result>(call: () => Result): Result {
+    for (;;) {
+      try {
+        return call()
+      } catch (error) {
+        if (!this.shed(error)) throw error
+      }
+    }
+  }
+
+  /** Closes half of the files if `error` is a lack of descriptors; true if that has freed any. */
+  shed(error: unknown): boolean {
+    if (!(error instanceof FileError && EXHAUSTED.has(error.code))) return false
+    const named = [...this.#awake].filter(({ nameless }) => !nameless)
+    for (const file of named.slice(0, Math.ceil(named.length / 2))) file.rest()
+    return named.length > 0
+  }
+
+  /** Makes a call that renames or removes `paths`. Their files stay open, and so readable, where the disk allows it. */
+  closingIfInUse(paths: readonly string[], call: () => void): void {
+    if (this.#closesFirst) this.restWithin(paths)
+    try {
+      call()
+    } catch (error) {
+      const isInUse = error instanceof FileError && IN_USE.has(error.code)
+      if (!isInUse || !this.restWithin(paths)) throw error
+      call()
+      this.#closesFirst = true
+    }
+  }
+
+  /** Closes the descriptors at and below `paths`; false if there were none. */
+  restWithin(paths: readonly string[]): boolean {
+    const open = paths
+      .flatMap((path) => this.#byPath.within(path))
+      .filter((file) => this.#awake.has(file))
+    for (const file of open) file.rest()
+    return open.length > 0
+  }
+
   woke(file: LimitedFile): void {
     this.#awake.add(file)
   }
@@ -83,32 +137,26 @@ class Pool {
   }
 
   closed(file: LimitedFile): void {
-    const known = this.#byPath.get(file.path)
-    known?.delete(file)
-    if (known?.size === 0) this.#byPath.delete(file.path)
+    this.#byPath.delete(file.path, file)
   }
 
   /** The files at and below `path` were removed, so they cannot be reopened. */
   removed(path: string): void {
-    for (const known of this.#within(path)) {
-      for (const file of this.#byPath.get(known) ?? []) file.nameless = true
-      this.#byPath.delete(known)
+    for (const file of this.#byPath.within(path)) {
+      file.nameless = true
+      this.closed(file)
     }
   }
 
-  renamed(from: string, to: string): void {
-    for (const known of this.#within(from)) {
-      const moved = this.#byPath.get(known) ?? new Set()
-      this.#byPath.delete(known)
-      const path = to + known.slice(from.length)
-      for (const file of moved) file.path = path
-      this.#byPath.set(path, moved)
+  rename(from: string, to: string): void {
+    this.closingIfInUse([from, to], () => this.files.rename(from, to))
+    if (from === to) return
+    this.removed(to)
+    for (const file of this.#byPath.within(from)) {
+      this.closed(file)
+      file.path = to + file.path.slice(from.length)
+      this.add(file)
     }
-  }
-
-  #within(path: string): string[] {
-    const below = `${path}/`
-    return [...this.#byPath.keys()].filter((known) => known === path || known.startsWith(below))
   }
 }
 
@@ -138,7 +186,7 @@ class LimitedFile implements File {
     if (this.#closed) throw new FileError('EBADF', operation, this.path)
     if (this.nameless) throw new FileError('ENOENT', operation, this.path)
     this.#pool.makeRoom()
-    const file = this.#pool.files.open(this.path, this.#mode)
+    const file = this.#pool.withDescriptor(() => this.#pool.files.open(this.path, this.#mode))
     // Once created, the file must exist from then on: recreating it empty would hide a loss.
     if (this.#mode === 'create') this.#mode = 'update'
     this.#file = file

@@ -1,6 +1,7 @@
 // Reads and atomically replaces small files: checkpoints, votes, identities.
 
 import { type File, FileError, type Files } from './files.ts'
+import { folderOf } from './paths.ts'
 
 /** The content of a file; undefined if it does not exist. */
 export function readWhole(files: Files, path: string): Uint8Array | undefined {
@@ -52,6 +53,14 @@ export function replaceInBackground(
   return () => {
     isWanted = false
   }
+}
+
+/** Creates a folder and makes its name durable: otherwise a power loss takes everything synced below it. */
+export function makeDurableFolder(files: Files, path: string): void {
+  const missing: string[] = []
+  for (let at = path; !files.exists(at) && folderOf(at) !== at; at = folderOf(at)) missing.push(at)
+  files.makeFolder(path)
+  for (const made of missing) files.syncFolder(folderOf(made))
 }
 
 function writeDraft(files: Files, path: string, bytes: Uint8Array, isSynced = false): string {
@@ -113,11 +122,4 @@ function syncOne(files: Files, path: string): void {
   } finally {
     file.close()
   }
-}
-
-/** The folder that contains `path`. */
-export function folderOf(path: string): string {
-  const slash = path.lastIndexOf('/')
-  if (slash > 0) return path.slice(0, slash)
-  return slash === 0 ? '/' : '.'
 }

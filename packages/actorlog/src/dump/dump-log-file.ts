@@ -1,6 +1,7 @@
 // Dumps the batches of a segment or a snapshot in order, through one buffer: memory use is bounded by the largest
 // batch, whatever the file size.
 
+import { basename } from 'node:path'
 import { crc32c } from '@actorlog/bytes'
 import type { File, Files } from '@actorlog/ports'
 import { codecOf, RecordBatch, RecordCursor } from '@actorlog/records'
@@ -53,7 +54,7 @@ export function* dumpLogFile(
       findings.damage(path, `no valid batch at ${position} (${fault})`)
     }
     if (position < size && end === size) {
-      const name = path.slice(path.lastIndexOf('/') + 1)
+      const name = basename(path)
       if (fault === 'torn') findings.damage(path, `truncated batch at ${position}`)
       yield { type: 'trailing', bytes: size - position, name }
     }

@@ -1,5 +1,6 @@
 // Dumps the small files of a data directory, field by field: producer snapshots, and Kafka's text files.
 
+import { basename } from 'node:path'
 import { readUtf8 } from '@actorlog/bytes'
 import { type Files, readWhole } from '@actorlog/ports'
 import { decodeSnapshot, readCheckpoint, StorageError } from '@actorlog/storage'
@@ -31,7 +32,7 @@ export function isStateText(name: string): boolean {
 
 /** One of Kafka's text files. */
 export function* dumpStateText(files: Files, path: string, findings: Findings): Generator<Entry> {
-  const name = path.slice(path.lastIndexOf('/') + 1)
+  const name = basename(path)
   const columns = CHECKPOINTS[name]
   try {
     if (columns === undefined) {
