@@ -269,3 +269,31 @@ t.test(
     await cluster.close()
   },
 )
+
+t.test('stop cancels a planned restart', async (t) => {
+  const { host, up } = nodes(async () => ({ endOffset: 1 }))
+  const listeners = new Set<(event: object) => void>()
+  const watch = (listener: (event: object) => void) => {
+    listeners.add(listener)
+    return () => listeners.delete(listener)
+  }
+  const options = { brokers: 1, host: 'localhost', ports: [0], folder: undefined, properties: {} }
+  const system = { ...host.system, watch } as typeof host.system
+  const cluster = await Cluster.start({ ...host, system, timer: atOnce }, 'ours', options)
+  up.clear()
+  for (const tell of [...listeners]) tell({ type: 'nodeStopped', node: 'broker-1', error: 'x' })
+  await cluster.stop(1)
+  for (let turn = 0; turn < 10; turn++) await new Promise(setImmediate)
+  t.equal(up.size, 0)
+  await cluster.close()
+})
+
+t.test('a broker that is just dying can be restarted', async (t) => {
+  const { host, up } = nodes(async () => ({ endOffset: 1 }))
+  const options = { brokers: 1, host: 'localhost', ports: [0], folder: undefined, properties: {} }
+  const cluster = await Cluster.start(host, 'ours', options)
+  up.clear()
+  await cluster.restart(1)
+  t.match(cluster.brokers, [{ state: 'running' }])
+  await cluster.close()
+})

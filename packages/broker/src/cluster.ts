@@ -144,6 +144,7 @@ export class Cluster implements AsyncDisposable {
   /** Controlled shutdown of one broker. If that does not complete, the broker is killed. */
   stop(id: number): Promise<void> {
     const member = this.#member(id)
+    this.#restarts.cancel(member)
     member.starting.giveUp()
     return member.leaving.run(() => this.#stop(member))
   }
@@ -236,8 +237,10 @@ export class Cluster implements AsyncDisposable {
 
   #startBroker(member: Member): Promise<void> {
     return member.starting.run(async (isAbandoned) => {
-      if (isUp(member)) await member.leaving.run(() => this.#stop(member))
-      else if (member.state === 'stopped') await member.leaving.over()
+      // A broker that fails to shut down, as one does that is just dying, has been killed instead.
+      const tellFailed = (error: unknown): void => this.#tellFailed(member, error)
+      if (isUp(member)) await member.leaving.run(() => this.#stop(member)).catch(tellFailed)
+      else if (member.state === 'stopped') await member.leaving.over().catch(tellFailed)
       await member.ending.over()
       if (!isAbandoned()) await this.#host.system.startNode(member.node)
       if (isAbandoned()) throw new StartError(member.node, 'it was killed')

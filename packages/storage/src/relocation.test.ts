@@ -205,3 +205,19 @@ t.test('a log whose old folder may come back does not grow in the new one', asyn
   for (const folder of [FOLDER, PLACES.folder])
     t.equal(open(disk, { folder, topicId: TOPIC_ID }).log.endOffset, 1, folder)
 })
+
+t.test('a copy that was renamed back stays a copy after a power loss', async (t) => {
+  const disk = new MemoryFiles({ powerLoss: true })
+  for (const path of ['/data', '/other']) disk.makeFolder(path)
+  disk.syncFolder('/')
+  const files = faultyFiles(disk, ({ operation, path }) =>
+    operation === 'rename' && path === FOLDER ? { code: 'EIO' } : undefined,
+  )
+  const { log } = open(files, { topicId: TOPIC_ID })
+  log.append(batch(), NOW)
+  const move = log.relocateTo(FUTURE)
+  move.complete()
+  t.throws(() => move.moveIn(PLACES), { code: 'EIO' })
+  disk.losePower()
+  t.same([disk.exists(PLACES.folder), disk.exists(FUTURE)], [false, true])
+})

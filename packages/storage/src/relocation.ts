@@ -142,6 +142,8 @@ export class Relocation {
     } catch (error) {
       // Two copies must not coexist while one of them grows: the old one stays, even if its disk fails.
       this.#files.rename(folder, this.folder)
+      // Otherwise a power loss brings the copy back under the replica's name, without the records appended from now on.
+      this.#files.syncFolder(folderOf(folder))
       throw error
     }
     this.hasMoved = true
