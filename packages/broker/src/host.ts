@@ -1,5 +1,5 @@
 // What a cluster requires of the system that hosts its brokers.
-import { nodeClock } from '@actorlog/node-ports'
+import { nodeClock, startTimer } from '@actorlog/node-ports'
 import type { Clock } from '@actorlog/ports'
 import type { ActorError, ActorSystem, NodeCounters } from '@actorlog/runtime'
 
@@ -45,8 +45,5 @@ export async function endNode({ system }: Pick<Host, 'system'>, node: string): P
 /** The clock and timers of this process. */
 export const processTime: Pick<Host, 'clock' | 'timer'> = {
   clock: nodeClock,
-  timer: (afterMs, due) => {
-    const timeout = setTimeout(due, afterMs)
-    return () => clearTimeout(timeout)
-  },
+  timer: startTimer,
 }

@@ -1,10 +1,7 @@
 // The client's doors in Node: TCP, and Node's clock and timers.
 
-import { NodeRandom, NodeSockets, nodeClock } from '@actorlog/node-ports'
+import { NodeRandom, NodeSockets, nodeClock, startTimer } from '@actorlog/node-ports'
 import type { ClientDoors } from './doors.ts'
-
-/** Node fires longer timers immediately. */
-const longestTimerMs = 2 ** 31 - 1
 
 /** The default doors of a client. */
 export function nodeDoors(): ClientDoors {
@@ -17,8 +14,7 @@ export function nodeDoors(): ClientDoors {
         const immediate = setImmediate(due)
         return () => clearImmediate(immediate)
       }
-      const timeout = setTimeout(due, Math.min(afterMs, longestTimerMs))
-      return () => clearTimeout(timeout)
+      return startTimer(afterMs, due)
     },
   }
 }
