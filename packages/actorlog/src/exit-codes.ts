@@ -19,4 +19,6 @@ export const exitCodes = {
   taken: 8,
   /** No such topic, group or cluster. */
   notFound: 9,
+  /** Ctrl-C or SIGTERM ended the command before it was done; the number is the shell's for SIGINT. */
+  interrupted: 130,
 } as const

@@ -14,7 +14,10 @@ export interface Globals {
   readonly json: boolean
   readonly quiet: boolean
   readonly verbose: boolean
+  /** The limit of each request. */
   readonly timeoutMs: number
+  /** The limit of the whole command; only if --timeout was given. */
+  readonly limitMs: number | undefined
 }
 
 /** A command that throws instead of exiting the process, and prints nothing by itself except help. */
@@ -48,7 +51,8 @@ export function withGlobals(
   }
   if (options.isEndless === true)
     to.option('--timeout <duration>', 'stop after this time: 500ms, 10s, 2m')
-  else to.option('--timeout <duration>', 'time limit: 500ms, 10s, 2m', '30s')
+  else
+    to.option('--timeout <duration>', 'time limit: 500ms, 10s, 2m; default: 30s for each request')
   return to
     .addOption(new Option('--name <name>', 'name of the cluster').env('ACTORLOG_NAME'))
     .option('--json', 'print JSON: one value, or one per line')
@@ -61,13 +65,15 @@ export function withGlobals(
 export function globalsOf(options: Readonly<Record<string, unknown>>): Globals {
   const text = (key: string): string | undefined =>
     typeof options[key] === 'string' ? (options[key] as string) : undefined
+  const limitMs = milliseconds(text('timeout'), '--timeout')
   return {
     brokers: text('brokers') ?? text('bootstrapServer'),
     name: text('name'),
     json: options['json'] === true,
     quiet: options['quiet'] === true,
     verbose: options['verbose'] === true,
-    timeoutMs: milliseconds(text('timeout'), '--timeout') ?? defaultTimeoutMs,
+    timeoutMs: limitMs ?? defaultTimeoutMs,
+    limitMs,
   }
 }
 

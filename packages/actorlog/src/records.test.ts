@@ -11,6 +11,7 @@ import { offsetRange } from './records/offset-range.ts'
 import { recordFormat } from './records/record-format.ts'
 import {
   kcatFields,
+  kcatLine,
   parseRecordLine,
   type RawConsumedRecord,
   recordFields,
@@ -90,6 +91,14 @@ t.test('the forms of a record', (t) => {
     '{"offset":"1152921504606846976"}\n',
     'beyond 2^53: text',
   )
+  t.end()
+})
+
+t.test('a timestamp in nanoseconds is printed exactly', (t) => {
+  const its = record({ timestamp: new Date(Number.NaN), rawTimestamp: 1795212345678000001n })
+  t.match(kcatLine(its), '"ts":1795212345678000001,')
+  t.match(jsonLine(recordFields(its, true)), '"timestamp":"1795212345678000001"')
+  t.equal(Buffer.from(recordFormat('%T')(its)).toString(), '1795212345678000001')
   t.end()
 })
 

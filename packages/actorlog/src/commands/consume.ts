@@ -1,20 +1,39 @@
 // `actorlog consume`: prints a topic's records, for people or for programs.
 
 import type { Client, Consumer, TopicPartition } from '@actorlog/client'
-import type { Command } from 'commander'
-import { CommandError, usageError } from '../command-error.ts'
-import { exitCodes } from '../exit-codes.ts'
-import { command, type Globals, globalsOf, wholeNumber, withGlobals } from '../globals.ts'
+import { type Command, Option } from 'commander'
+import { usageError } from '../command-error.ts'
+import type { Cutoff } from '../cutoff.ts'
+import { command, type Globals, globalsOf, repeated, wholeNumber, withGlobals } from '../globals.ts'
 import { type Io, written } from '../io.ts'
 import { jsonLine, prettyJson } from '../output/json.ts'
+import { count as counted, plural } from '../output/plural.ts'
+import { warner } from '../output/warning.ts'
 import { noPartition } from '../partitions/no-partition.ts'
 import { partitionName } from '../partitions/partition-name.ts'
-import { type OffsetRange, offsetRange } from '../records/offset-range.ts'
+import { type OffsetRange, offsetRanges } from '../records/offset-range.ts'
+import { endsOf, isEmptyRange, type Offsets, startsOf } from '../records/read-bounds.ts'
 import { recordFormat } from '../records/record-format.ts'
-import { kcatFields, type RawConsumedRecord, recordFields } from '../records/record-line.ts'
+import { kcatLine, type RawConsumedRecord, recordFields } from '../records/record-line.ts'
 import { withClient } from '../session.ts'
 
-type Options = Record<string, unknown>
+type Isolation = 'read_committed' | 'read_uncommitted'
+type Options = {
+  readonly topic: readonly string[]
+  readonly offset: readonly string[]
+  readonly partitions?: string
+  readonly partition?: string
+  readonly group?: string
+  readonly num?: string
+  readonly maxMessages?: string
+  readonly count?: string
+  readonly exit?: true
+  readonly format?: string
+  readonly envelope?: true
+  readonly metaOnly?: true
+  readonly readCommitted?: true
+  readonly isolationLevel?: Isolation
+}
 type RawConsumer = Consumer<Uint8Array | null, Uint8Array | null>
 
 /** How often to check whether every partition has reached its end. */
@@ -22,68 +41,109 @@ const lookEveryMs = 50
 
 export function consumeCommand(io: Io): Command {
   return withGlobals(command('consume', 'read records from topics'), { isEndless: true })
-    .argument('<topic...>')
-    .option('-o, --offset <offset>', 'start (default), end, 47, +2, -3, @time or @from:to')
-    .option('--from-beginning', 'same as -o start')
+    .argument('[topic...]')
+    .option('-t, --topic <topic>', 'same as the argument (repeatable)', repeated, [])
+    .option(
+      '-o, --offset <offset>',
+      'start (default), end, 47, +2, -3, 2:5, @time or @from:to',
+      repeated,
+      [],
+    )
+    .option('--from-beginning', 'the default: the start, or the committed offsets of a group')
     .option('-p, --partitions <list>', 'only these partitions, comma-separated')
+    .option('--partition <list>', 'same as --partitions')
     .option('-g, --group <group>', 'join a consumer group and commit offsets')
     .option('-n, --num <count>', 'stop after this many records')
     .option('--max-messages <count>', 'same as --num')
+    .option('-c, --count <count>', 'same as --num')
     .option('-e, --exit', 'stop at the current end of the topics')
     .option('-f, --format <format>', "output format, such as '%p %o %k %v\\n'")
     .option('-J, --envelope', "print kcat's JSON, one record per line")
     .option('--meta-only', 'omit keys, values and headers')
     .option('--read-committed', 'omit records of open and aborted transactions')
-    .action(async (topics: string[], options: Options) => {
-      const globals = globalsOf(options)
-      const print = printer(globals, options)
-      const typed = options['offset'] ?? (options['fromBeginning'] === true ? 'start' : undefined)
-      if (typed !== undefined && options['group'] !== undefined) {
-        throw usageError('a group resumes at its committed offsets: omit either -g or the offset')
-      }
-      const wanted = options['group'] === undefined ? String(typed ?? 'start') : undefined
-      const range = wanted === undefined ? undefined : offsetRange(wanted, Date.now())
-      await withClient(io, globals, async (client) => {
-        const job = { topics, options, range, print, globals }
-        await consume(io, client, job)
+    .addOption(
+      new Option('--isolation-level <level>', "Kafka's spelling of --read-committed").choices([
+        'read_committed',
+        'read_uncommitted',
+      ]),
+    )
+    .action(async (named: string[], options: Options) => {
+      const job = jobFor(named, options)
+      await withClient(io, job.globals, (client, cutoff) => consume(io, client, job, cutoff), {
+        endsItself: true,
       })
     })
 }
 
+/** What to read, validated before connecting. */
 interface Job {
   readonly topics: readonly string[]
-  readonly options: Options
+  readonly partitions: readonly number[] | undefined
+  readonly group: string | undefined
+  /** Undefined in a group. */
   readonly range: OffsetRange | undefined
+  readonly limit: number | undefined
+  readonly exits: boolean
+  readonly isolation: Isolation
   readonly globals: Globals
-  readonly print: (record: RawConsumedRecord) => string | Uint8Array
+  /** `broker` is the leader of the record's partition, if known. */
+  readonly print: (record: RawConsumedRecord, broker?: number) => string | Uint8Array
 }
 
-async function consume(io: Io, client: Client, job: Job): Promise<void> {
-  const { options, topics, range } = job
-  const group = options['group'] as string | undefined
-  const limit = wholeNumber(
-    (options['num'] ?? options['maxMessages']) as string | undefined,
-    '-n',
-    {
-      min: 0,
-    },
-  )
+function jobFor(named: readonly string[], options: Options): Job {
+  const globals = globalsOf(options)
+  const { group, offset } = options
+  const topics = [...new Set([...named, ...options.topic])]
+  if (topics.length === 0) {
+    throw usageError("missing required argument 'topic'", 'actorlog consume --help')
+  }
+  if (group !== undefined && offset.some((word) => word !== 'stored')) {
+    throw usageError('a group resumes at its committed offsets: omit either -g or the offset')
+  }
+  if (group === undefined && offset.includes('stored')) {
+    throw usageError('-o stored needs the group that stored the offsets: -g GROUP')
+  }
+  return {
+    topics,
+    partitions: (options.partitions ?? options.partition)
+      ?.split(',')
+      .map((word) => wholeNumber(word.trim(), '-p', { min: 0 }) as number),
+    group,
+    range: group === undefined ? offsetRanges(offset, Date.now()) : undefined,
+    limit: wholeNumber(options.num ?? options.maxMessages ?? options.count, '-n', { min: 0 }),
+    exits: options.exit === true,
+    isolation: options.readCommitted
+      ? 'read_committed'
+      : (options.isolationLevel ?? 'read_uncommitted'),
+    globals,
+    print: printer(globals, options),
+  }
+}
+
+async function consume(io: Io, client: Client, job: Job, cutoff: Cutoff): Promise<void> {
+  const { topics, range, group, partitions, limit, globals } = job
   if (limit === 0) return
-  const places = await placesOf(client, topics, options)
-  const starts = range === undefined ? undefined : await startsOf(client, places, range)
-  const ends = await endsOf(client, places, job)
-  if (group === undefined && ends !== undefined && isAtEnd(places, ends, starts)) return
+  const places = await placesOf(client, job)
+  const starts =
+    range === undefined
+      ? undefined
+      : await startsOf(client.admin, places, range, warner(io, globals))
+  const ends = await endsOf(client.admin, places, range, job)
+  if (starts !== undefined && ends !== undefined && isEmptyRange(starts, ends)) return
   const stop = new AbortController()
-  const end = (): void => stop.abort()
-  io.interrupted.addEventListener('abort', end, { once: true })
-  if (io.interrupted.aborted) end()
-  const partitions = partitionList(options)
+  let isComplete = false
+  const end = (): void => {
+    isComplete = true
+    stop.abort()
+  }
+  cutoff.onReached(() => stop.abort())
   const consumer: RawConsumer = client.consumer({
     topics,
     ...(group === undefined ? {} : { group }),
     ...(partitions === undefined ? {} : { partitions }),
-    from: group === undefined ? 'latest' : 'committed',
-    isolation: options['readCommitted'] === true ? 'read_committed' : 'read_uncommitted',
+    // Without a group this applies only if records are deleted before they are read: what is left is not skipped.
+    from: group === undefined ? 'earliest' : 'committed',
+    isolation: job.isolation,
     signal: stop.signal,
     onAssigned: (assigned) => {
       for (const place of assigned) {
@@ -93,58 +153,53 @@ async function consume(io: Io, client: Client, job: Job): Promise<void> {
     },
   })
   const looking = ends === undefined ? undefined : watchEnds(consumer, ends, end)
-  const { timeoutMs } = job.globals
-  const over = options['timeout'] === undefined ? undefined : setTimeout(end, timeoutMs)
+  const leaders = new Map(places.map((place) => [partitionName(place), place.leader]))
   let count = 0
   try {
-    count = await print(io, consumer, job, { limit, ends, end })
+    count = await print(io, consumer, job, { ends, end, leaders })
   } finally {
     clearInterval(looking)
-    clearTimeout(over)
-    io.interrupted.removeEventListener('abort', end)
     await consumer.close()
   }
-  if (limit === undefined || count >= limit || ends !== undefined || io.interrupted.aborted) return
-  throw new CommandError(`timed out after ${timeoutMs} ms: ${count} of ${limit} records`, {
-    code: 'TIMED_OUT',
-    exitCode: exitCodes.unreachable,
-  })
+  if (isComplete || count === limit) return
+  if (limit !== undefined) throw cutoff.error(`${counted(count)} of ${plural(limit, 'record')}`)
+  if (ends !== undefined) throw cutoff.error(`${plural(count, 'record')} read, but not all`)
+  // An endless command has no other way to end.
+  if (!globals.quiet && !globals.json) io.stderr.write(`${plural(count, 'record')} read\n`)
 }
 
-interface Limits {
-  readonly limit: number | undefined
-  readonly ends: ReadonlyMap<string, bigint> | undefined
+interface Reading {
+  readonly ends: Offsets | undefined
   readonly end: () => void
+  readonly leaders: ReadonlyMap<string, number>
 }
 
 /**
  * Prints until the consumer ends; returns the number of records. Every printed record counts as done, the last one
  * too.
  */
-async function print(io: Io, consumer: RawConsumer, job: Job, limits: Limits): Promise<number> {
+async function print(io: Io, consumer: RawConsumer, job: Job, reading: Reading): Promise<number> {
   const until = job.range?.untilTimestamp
   let count = 0
   for await (const record of consumer) {
-    const end = limits.ends?.get(partitionName(record))
+    const name = partitionName(record)
+    const end = reading.ends?.get(name)
     const isBeyond = end !== undefined && record.offset >= end
     const isLate = until !== undefined && record.timestamp.getTime() >= until
     // This record is not printed, but asking for it has marked the previous one as done.
-    if (count === limits.limit) break
-    if (isBeyond || isLate) continue
-    await written(io.stdout, job.print(record))
+    if (count === job.limit) break
+    // A group commits every record it has passed, so it prints those that arrived after the start as well.
+    if ((isBeyond && job.group === undefined) || isLate) continue
+    await written(io.stdout, job.print(record, reading.leaders.get(name)))
     count += 1
     // Ends the consumer even if no further record arrives.
-    if (count === limits.limit) setImmediate(limits.end)
+    if (count === job.limit) setImmediate(reading.end)
   }
   return count
 }
 
 /** Ends once every partition has reached the end it had at the start. */
-function watchEnds(
-  consumer: RawConsumer,
-  ends: ReadonlyMap<string, bigint>,
-  end: () => void,
-): NodeJS.Timeout {
+function watchEnds(consumer: RawConsumer, ends: Offsets, end: () => void): NodeJS.Timeout {
   return setInterval(() => {
     const assigned = consumer.assignment()
     const isDone = assigned.every((place) => {
@@ -157,85 +212,23 @@ function watchEnds(
 }
 
 function printer(globals: Globals, options: Options): Job['print'] {
-  const metaOnly = options['metaOnly'] === true
-  if (typeof options['format'] === 'string') return recordFormat(options['format'])
-  if (options['envelope'] === true) return (record) => jsonLine(kcatFields(record))
+  const metaOnly = options.metaOnly === true
+  if (options.format !== undefined) return recordFormat(options.format)
+  if (options.envelope) return kcatLine
   if (globals.json) return (record) => jsonLine(recordFields(record, metaOnly))
   return (record) => prettyJson(recordFields(record, metaOnly))
 }
 
-function partitionList(options: Options): number[] | undefined {
-  const typed = options['partitions']
-  if (typeof typed !== 'string') return undefined
-  return typed.split(',').map((word) => wholeNumber(word, '-p', { min: 0 }) as number)
-}
-
 async function placesOf(
   client: Client,
-  topics: readonly string[],
-  options: Options,
-): Promise<TopicPartition[]> {
-  const only = partitionList(options)
-  const described = await client.admin.describeTopics(topics)
+  { topics, partitions: only }: Job,
+): Promise<(TopicPartition & { readonly leader: number })[]> {
+  const described = await client.admin.describeTopics(topics, { offsets: false })
   return described.flatMap(({ name: topic, partitions }) => {
     const missing = only?.find((partition) => partition >= partitions.length)
     if (missing !== undefined) throw noPartition(topic, missing, partitions.length)
-    return (only ?? [...partitions.keys()]).map((partition) => ({ topic, partition }))
+    return partitions
+      .filter(({ partition }) => only?.includes(partition) ?? true)
+      .map(({ partition, leader }) => ({ topic, partition, leader }))
   })
-}
-
-async function startsOf(
-  client: Client,
-  places: readonly TopicPartition[],
-  { from }: OffsetRange,
-): Promise<Map<string, bigint>> {
-  if (from.kind === 'offset')
-    return new Map(places.map((place) => [partitionName(place), from.offset]))
-  const [first, last] = await Promise.all([
-    client.admin.listOffsets(places, from.kind === 'time' ? new Date(from.timestamp) : 'earliest'),
-    client.admin.listOffsets(places, 'latest'),
-  ])
-  const lasts = new Map(last.map((each) => [partitionName(each), each.offset ?? 0n]))
-  return new Map(
-    first.map((each) => {
-      const end = lasts.get(partitionName(each)) ?? 0n
-      const begin = each.offset ?? end
-      if (from.kind === 'end') return [partitionName(each), larger(begin, end - BigInt(from.minus))]
-      return [partitionName(each), from.kind === 'start' ? begin + BigInt(from.plus) : begin]
-    }),
-  )
-}
-
-/** The offsets at which to stop: the current ends, or those at the given time. Undefined: never. */
-async function endsOf(
-  client: Client,
-  places: readonly TopicPartition[],
-  job: Job,
-): Promise<Map<string, bigint> | undefined> {
-  const until = job.range?.untilTimestamp
-  if (until === undefined && job.options['exit'] !== true) return undefined
-  const isolation = job.options['readCommitted'] === true ? 'read_committed' : 'read_uncommitted'
-  const latest = await client.admin.listOffsets(places, 'latest', { isolation })
-  const ends = new Map(latest.map((each) => [partitionName(each), each.offset ?? 0n]))
-  if (until === undefined) return ends
-  for (const each of await client.admin.listOffsets(places, new Date(until))) {
-    if (each.offset !== undefined) ends.set(partitionName(each), each.offset)
-  }
-  return ends
-}
-
-/** Whether there is nothing to read between the starts and the ends; without a start, reading begins at the end. */
-function isAtEnd(
-  places: readonly TopicPartition[],
-  ends: ReadonlyMap<string, bigint>,
-  starts: ReadonlyMap<string, bigint> | undefined,
-): boolean {
-  return places.every((place) => {
-    const start = starts?.get(partitionName(place))
-    return start === undefined || start >= (ends.get(partitionName(place)) ?? 0n)
-  })
-}
-
-function larger(a: bigint, b: bigint): bigint {
-  return a > b ? a : b
 }

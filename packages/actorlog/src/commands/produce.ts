@@ -1,51 +1,72 @@
 // `actorlog produce`: sends records from stdin or a file to a topic.
 
 import { createReadStream } from 'node:fs'
-import type { Client, Producer, RecordMetadata } from '@actorlog/client'
+import type { Readable } from 'node:stream'
+import type { RecordMetadata } from '@actorlog/client'
 import type { Command } from 'commander'
 import { usageError } from '../command-error.ts'
 import { command, type Globals, globalsOf, repeated, wholeNumber, withGlobals } from '../globals.ts'
+import { unreadable } from '../input/text-file.ts'
 import { type Io, written } from '../io.ts'
 import { jsonLine } from '../output/json.ts'
+import { type Warn, warner } from '../output/warning.ts'
 import { compressionOf } from '../records/compression-word.ts'
-import { type InputOptions, inputRecords } from '../records/input-records.ts'
-import type { RecordToSend } from '../records/record-line.ts'
+import { inputLayout, type LayoutFlags } from '../records/input-layout.ts'
+import { type InputOptions, type InputRecord, inputRecords } from '../records/input-records.ts'
+import { type AddressedRecord, type Sending, sendRecords } from '../records/send-records.ts'
 import { withClient } from '../session.ts'
 
-type Options = Record<string, unknown>
-
-/** Beyond this many unacknowledged records reading pauses; results are printed in the order of the input. */
-const unacknowledgedMax = 1000
+type Options = LayoutFlags & {
+  readonly topic?: string
+  readonly key?: string
+  readonly header: readonly string[]
+  readonly partition?: string
+  readonly compression: string
+  readonly acks: string
+  readonly nullValues?: true
+  readonly tombstone?: true
+  readonly ndjson?: true
+  readonly file?: string
+  readonly num?: string
+  readonly count?: string
+}
 
 export function produceCommand(io: Io): Command {
   return withGlobals(command('produce', 'write records from stdin or a file to a topic'))
     .argument('[topic]', 'optional with --ndjson, where lines can name their topic')
+    .option('-t, --topic <topic>', 'same as the argument')
     .option('-k, --key <key>', 'key of every record')
     .option('-H, --header <name:value>', 'header of every record (repeatable)', repeated, [])
-    .option('-p, --partition <partition>', 'partition of every record; default: chosen by key')
+    .option('-p, --partition <partition>', 'partition of every record; default, or -1: by key')
     .option('-z, --compression <codec>', 'none, gzip, snappy, lz4 or zstd', 'none')
     .option('--acks <acks>', '-1 (all), 1 or 0', '-1')
     .option('-K, --key-separator <text>', 'text between key and value')
-    .option('-D, --delimiter <text>', 'text between records', '\\n')
-    .option('-Z, --null-values', 'send empty values as null')
+    .option('-D, --delimiter <text>', 'text between records, which keep their exact bytes')
+    .option('-Z, --null-values', 'send empty keys and values as null')
     .option('--tombstone', 'send one null value for --key, without reading input')
-    .option('--ndjson', 'read one JSON object per line, as consume --json prints them')
+    .option('--ndjson', 'read one JSON object per line, as consume --json or -J prints them')
     .option('-f, --format <format>', "input format, such as '%k %v\\n'")
     .option('--file <path>', 'read this file instead of stdin')
     .option('-n, --num <count>', 'maximum number of records')
+    .option('-c, --count <count>', 'same as --num')
     .action(async (topic: string | undefined, options: Options) => {
-      const globals = globalsOf(options)
-      const acks = acksOf(options['acks'] as string)
-      const compression = compressionOf(options['compression'] as string)
-      const job = jobFor(io, topic, options)
-      await withClient(io, globals, async (client: Client) => {
-        const producer = client.producer({ acks, compression, deliveryTimeout: globals.timeoutMs })
-        try {
-          await sendAll(io, globals, job, producer)
-        } finally {
-          await producer.close()
-        }
-      })
+      const globals = globalsOf({ ...options })
+      const acks = acksOf(options.acks)
+      const compression = compressionOf(options.compression)
+      const job = jobFor(topic, options, warner(io, globals))
+      await withClient(
+        io,
+        globals,
+        async (client, cutoff) => {
+          const producer = client.producer({
+            acks,
+            compression,
+            deliveryTimeout: globals.timeoutMs,
+          })
+          await sendRecords(producer, sendingOf(io, globals, job), cutoff)
+        },
+        { endsItself: true },
+      )
     })
 }
 
@@ -53,61 +74,96 @@ export function produceCommand(io: Io): Command {
 interface Job {
   readonly topic: string | undefined
   readonly limit: number
+  /** -1: by key, whatever the input says. */
   readonly partition: number | undefined
   readonly key: Uint8Array | undefined
   readonly headers: readonly (readonly [string, Uint8Array])[]
-  readonly records: AsyncIterable<RecordToSend>
+  readonly file: string | undefined
+  /** Undefined: one tombstone, and no input. */
+  readonly input: InputOptions | undefined
 }
 
-function jobFor(io: Io, topic: string | undefined, options: Options): Job {
-  const limit = wholeNumber(options['num'] as string | undefined, '-n', { min: 0 })
+function jobFor(argument: string | undefined, options: Options, warn: Warn): Job {
+  const { key, file } = options
+  const topic = argument ?? options.topic
+  const isNdjson = options.ndjson === true
+  if (topic === undefined && !isNdjson) throw usageError('produce needs a topic')
+  if (topic !== (options.topic ?? topic)) throw usageError('produce takes one topic')
+  if (options.tombstone && key === undefined) throw usageError('--tombstone needs a key: -k KEY')
+  const layout = inputLayout(options)
+  if (isNdjson && (options.format ?? options.delimiter ?? options.keySeparator) !== undefined) {
+    warn('-f, -D and -K have no effect with --ndjson')
+  } else if (options.format !== undefined && (options.delimiter ?? options.keySeparator)) {
+    warn('-D and -K have no effect with -f')
+  } else if (key !== undefined && layout.keySeparator !== undefined) {
+    warn('-k replaces the keys of the input')
+  }
+  // Node has replaced the bytes before the program starts.
+  if ([key ?? '', ...options.header].some((word) => word.includes('\ufffd'))) {
+    warn('-k and -H take UTF-8, and other bytes have become U+FFFD; --ndjson takes any bytes')
+  }
+  const input = { ...layout, isNdjson, emptyIsNull: options.nullValues === true, warn }
   return {
     topic,
-    limit: limit ?? Number.POSITIVE_INFINITY,
-    partition: wholeNumber(options['partition'] as string | undefined, '-p', { min: 0 }),
-    key: typeof options['key'] === 'string' ? Buffer.from(options['key']) : undefined,
-    headers: (options['header'] as string[]).map(headerOf),
-    records: recordsFor(io, topic, options),
+    limit: wholeNumber(options.num ?? options.count, '-n', { min: 0 }) ?? Number.POSITIVE_INFINITY,
+    partition: options.partition === '-1' ? -1 : wholeNumber(options.partition, '-p', { min: 0 }),
+    key: key === undefined ? undefined : Buffer.from(key),
+    headers: options.header.map(headerOf),
+    file: file === '-' ? undefined : file,
+    input: options.tombstone ? undefined : input,
   }
 }
 
-async function sendAll(io: Io, globals: Globals, job: Job, producer: Producer): Promise<void> {
-  const waiting: Promise<RecordMetadata>[] = []
-  let count = 0
-  if (job.limit === 0) return
+function sendingOf(io: Io, globals: Globals, job: Job): Sending {
+  const { file, input } = job
+  const stream = file === undefined ? io.stdin : createReadStream(file).on('error', () => {})
+  const records =
+    input === undefined
+      ? [{ key: null, value: null, headers: [], line: 1 }]
+      : inputRecords(chunksOf(stream, file ?? 'standard input'), input)
+  return {
+    records: addressed(records, job),
+    closeInput: () => void stream.destroy(),
+    isInputIdle: () => file === undefined && stream.readableLength === 0,
+    acknowledged: (placed) => tell(io, globals, placed),
+  }
+}
+
+async function* chunksOf(stream: Readable, name: string): AsyncGenerator<Uint8Array | string> {
   try {
-    for await (const record of job.records) {
-      if (io.interrupted.aborted) break
-      count += 1
-      const topic = job.topic ?? record.topic
-      if (topic === undefined)
-        throw usageError(`record ${count} names no topic, and the command names none either`)
-      const at = job.partition ?? record.partition
-      const sent = producer.send(topic, {
-        key: job.key ?? record.key,
-        value: record.value,
-        headers: [...record.headers, ...job.headers],
-        ...(at === undefined ? {} : { partition: at }),
-        ...(record.timestamp === undefined ? {} : { timestamp: record.timestamp }),
-      })
-      // A failure is reported when its turn to be printed comes.
-      sent.catch(() => {})
-      waiting.push(sent)
-      if (waiting.length >= unacknowledgedMax) await tell(io, globals, await waiting.shift())
-      // Do not wait for another record, which may never be typed.
-      if (count === job.limit) break
-    }
-  } catch (error) {
-    // The interrupt closed the input, which caused this error.
-    if (!io.interrupted.aborted) throw error
-  } finally {
-    // Reports all sent records, even if the input ended with an error.
-    for (const sent of waiting) await tell(io, globals, await sent)
+    yield* stream
+  } catch (cause) {
+    throw unreadable(name, cause)
   }
 }
 
-async function tell(io: Io, globals: Globals, placed: RecordMetadata | undefined): Promise<void> {
-  if (placed === undefined || globals.quiet) return
+async function* addressed(
+  records: AsyncIterable<InputRecord> | Iterable<InputRecord>,
+  job: Job,
+): AsyncGenerator<AddressedRecord> {
+  if (job.limit === 0) return
+  let count = 0
+  for await (const { partition: own, ...record } of records) {
+    const topic = job.topic ?? record.topic
+    if (topic === undefined) {
+      throw usageError(`line ${record.line} names no topic, and the command names none either`)
+    }
+    const partition = job.partition ?? own ?? -1
+    yield {
+      ...record,
+      topic,
+      key: job.key ?? record.key,
+      headers: [...record.headers, ...job.headers],
+      ...(partition === -1 ? {} : { partition }),
+    }
+    count += 1
+    // Do not wait for another record, which may never be typed.
+    if (count === job.limit) return
+  }
+}
+
+async function tell(io: Io, globals: Globals, placed: RecordMetadata): Promise<void> {
+  if (globals.quiet) return
   const { topic, partition, offset } = placed
   const timestamp = placed.timestamp.getTime()
   await written(
@@ -118,69 +174,10 @@ async function tell(io: Io, globals: Globals, placed: RecordMetadata | undefined
   )
 }
 
-function recordsFor(
-  io: Io,
-  topic: string | undefined,
-  options: Options,
-): AsyncIterable<RecordToSend> {
-  const isNdjson = options['ndjson'] === true
-  if (topic === undefined && !isNdjson) throw usageError('produce needs a topic')
-  if (options['tombstone'] === true) {
-    if (options['key'] === undefined) throw usageError('--tombstone needs a key: -k KEY')
-    return one({ key: null, value: null, headers: [] })
-  }
-  const path = options['file']
-  const stream = typeof path === 'string' ? fileStream(path) : io.stdin
-  // Closing the stream also ends a pending read, which would not notice the interrupt.
-  io.interrupted.addEventListener('abort', () => stream.destroy(), { once: true })
-  return inputRecords(stream, {
-    ...layoutOf(options),
-    isNdjson,
-    emptyIsNull: options['nullValues'] === true,
-  })
-}
-
-/** The delimiter and separator: from their own options, or from a format of `%k` and `%v`. */
-function layoutOf(options: Options): Pick<InputOptions, 'delimiter' | 'keySeparator'> {
-  const format = options['format']
-  if (typeof format !== 'string') {
-    const separator = options['keySeparator']
-    return {
-      delimiter: signs(options['delimiter'] as string, '-D'),
-      keySeparator: typeof separator === 'string' ? signs(separator, '-K') : undefined,
-    }
-  }
-  const match = /^(?:%k(.+?))?%[vs](.+)$/s.exec(unescaped(format))
-  if (match === null) {
-    throw usageError(`invalid input format '${format}'`, "actorlog produce orders -f '%k %v\\n'")
-  }
-  return { delimiter: match[2] as string, keySeparator: match[1] }
-}
-
-/** An empty delimiter would match endlessly. */
-function signs(typed: string, option: string): string {
-  if (typed === '') throw usageError(`${option} must not be empty`)
-  return unescaped(typed)
-}
-
-function unescaped(text: string): string {
-  const escaped: Record<string, string> = { n: '\n', t: '\t', r: '\r', '0': '\0', '\\': '\\' }
-  return text.replace(/\\(.)/g, (whole, sign: string) => escaped[sign] ?? whole)
-}
-
-async function* one(record: RecordToSend): AsyncGenerator<RecordToSend> {
-  yield record
-}
-
-function fileStream(path: string): ReturnType<typeof createReadStream> {
-  const stream = createReadStream(path)
-  stream.on('error', () => {})
-  return stream
-}
-
+/** `name:value` as in rpk, or `name=value` as in kcat; the first of the two signs ends the name. */
 function headerOf(word: string): readonly [string, Uint8Array] {
-  const at = word.indexOf(':')
-  if (at < 1) throw usageError(`invalid header '${word}': expected name:value`)
+  const at = word.search(/[:=]/)
+  if (at < 1) throw usageError(`invalid header '${word}': expected name:value or name=value`)
   return [word.slice(0, at), Buffer.from(word.slice(at + 1))]
 }
 

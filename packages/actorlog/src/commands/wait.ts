@@ -83,7 +83,7 @@ async function untilPartitions(
   missing: Missing,
 ): Promise<void> {
   const wait = (client: Client) => until(io, globals, () => lookAt(client, wanted, missing))
-  await withClient(io, globals, wait, globals.timeoutMs)
+  await withClient(io, globals, wait, { guessMs: globals.timeoutMs, endsItself: true })
 }
 
 async function until(io: Io, globals: Globals, look: Look): Promise<void> {

@@ -5,6 +5,7 @@ import { CommandError } from '../command-error.ts'
 import { exitCodes } from '../exit-codes.ts'
 import type { Styles } from '../io.ts'
 import { jsonLine } from './json.ts'
+import { printable, printableLines } from './printable.ts'
 import { systemErrorText } from './system-error.ts'
 
 const notFound = new Set([
@@ -21,6 +22,15 @@ const unreachable = new Set([
   'DELIVERY_TIMED_OUT',
 ])
 
+/** What commands have added to errors on their way up. */
+const addedReasons = new WeakMap<object, string>()
+
+/** The same error, reported with one more line, such as what the command had done before it. */
+export function withReason(error: unknown, reason: string): unknown {
+  if (error instanceof Error) addedReasons.set(error, reason)
+  return error
+}
+
 /** The exit code for any thrown value. */
 export function exitCodeOf(error: unknown): number {
   if (error instanceof CommandError) return error.exitCode
@@ -35,23 +45,31 @@ export function exitCodeOf(error: unknown): number {
 /** The error as text for a terminal. */
 export function errorText(error: unknown, styles: Styles, isVerbose: boolean): string {
   const { what, why, tries } = partsOf(error)
-  const lines = [`${styles.red('error:')} ${what}`, ...why.map((line) => `  ${line}`)]
-  for (const [at, command] of tries.entries()) {
+  const reasons = [...why, ...addedTo(error)].map((line) => `  ${printable(line)}`)
+  const lines = [`${styles.red('error:')} ${printable(what)}`, ...reasons]
+  for (const [at, command] of tries.map(printable).entries()) {
     lines.push(at === 0 ? `  ${styles.dim('try:')}  ${command}` : `        ${command}`)
   }
-  if (isVerbose && error instanceof Error && error.stack !== undefined) lines.push(error.stack)
+  if (isVerbose && error instanceof Error && error.stack !== undefined)
+    lines.push(printableLines(error.stack))
   return `${lines.join('\n')}\n`
 }
 
 /** The error as JSON for a program. */
 export function errorJson(error: unknown): string {
-  if (error instanceof ActorlogError) return jsonLine({ error: error.toJSON() })
+  const [done] = addedTo(error)
+  if (error instanceof ActorlogError) return jsonLine({ error: { ...error.toJSON(), done } })
   const { what, why, tries } = partsOf(error)
   const code = error instanceof CommandError ? error.code : 'INTERNAL'
   const hint = [...why, ...tries].join('; ')
   return jsonLine({
-    error: { code, message: what, ...(hint === '' ? {} : { hint }), retriable: false },
+    error: { code, message: what, ...(hint === '' ? {} : { hint }), retriable: false, done },
   })
+}
+
+function addedTo(error: unknown): string[] {
+  const reason = error instanceof Error ? addedReasons.get(error) : undefined
+  return reason === undefined ? [] : [reason]
 }
 
 interface Parts {

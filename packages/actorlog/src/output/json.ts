@@ -1,13 +1,15 @@
 // Formats values as JSON. Offsets are numbers if a double represents them exactly, otherwise strings.
 
+import { printableJson } from './printable.ts'
+
 /** One line of JSON. */
 export function jsonLine(value: unknown): string {
-  return `${JSON.stringify(value, exact)}\n`
+  return `${printableJson(JSON.stringify(value, exact))}\n`
 }
 
 /** Indented JSON, for people. */
 export function prettyJson(value: unknown): string {
-  return `${JSON.stringify(value, exact, 2)}\n`
+  return `${printableJson(JSON.stringify(value, exact, 2))}\n`
 }
 
 function exact(_key: string, value: unknown): unknown {

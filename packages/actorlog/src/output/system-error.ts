@@ -19,3 +19,8 @@ export function systemErrorText(error: unknown): string | undefined {
   const reason = isRefused ? 'cannot create a directory there' : REASONS[code]
   return reason === undefined ? undefined : `${path}: ${reason} (${code})`
 }
+
+/** What a code such as ENOENT means. */
+export function systemReason(code: string): string | undefined {
+  return REASONS[code]
+}

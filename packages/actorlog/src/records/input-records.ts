@@ -1,67 +1,63 @@
 // Parses the input of `produce`: lines, or pieces between delimiters, each containing a value, a key and a value, or a
 // JSON object. Only the current record is kept in memory.
 
-import type { Readable } from 'node:stream'
 import { usageError } from '../command-error.ts'
-import { parseRecordLine, type RecordToSend } from './record-line.ts'
-
-/** A longer record indicates a wrong delimiter. */
-const recordBytesMax = 64 * 1024 * 1024
+import { asUtf8 } from '../input/encoding.ts'
+import { splitAt, splitLines } from '../input/split.ts'
+import type { Warn } from '../output/warning.ts'
+import { parseRecordBytes, type RecordToSend } from './record-line.ts'
 
 /** The input format. */
 export interface InputOptions {
-  readonly delimiter: string
+  /** Ends a record, whose bytes are kept exactly; left out, the input is lines of text. */
+  readonly delimiter?: string | Buffer | undefined
   /** Separates key and value; left out, everything is the value. */
-  readonly keySeparator?: string | undefined
+  readonly keySeparator?: string | Buffer | undefined
   /** Every line is a JSON object. */
   readonly isNdjson: boolean
-  /** An empty value becomes null, a tombstone. */
+  /** An empty key or value becomes null, as with kcat's -Z. */
   readonly emptyIsNull: boolean
+  readonly warn?: Warn
+}
+
+/** A record, and its place in the input, counted from 1. */
+export interface InputRecord extends RecordToSend {
+  readonly line: number
 }
 
 /** The records of a stream. */
 export async function* inputRecords(
-  stream: Readable,
+  stream: AsyncIterable<Uint8Array | string>,
   options: InputOptions,
-): AsyncGenerator<RecordToSend> {
-  let number = 0
-  for await (const piece of pieces(stream, options.isNdjson ? '\n' : options.delimiter)) {
-    number += 1
-    if (options.isNdjson) {
-      const line = piece.toString('utf8')
-      if (line.trim() !== '') yield parseRecordLine(line, number)
-    } else yield plainRecord(piece, number, options)
+): AsyncGenerator<InputRecord> {
+  const { keySeparator, isNdjson, emptyIsNull, warn } = options
+  const separator = keySeparator === undefined ? undefined : Buffer.from(keySeparator)
+  const orNull = (bytes: Uint8Array | null): Uint8Array | null =>
+    emptyIsNull && bytes?.length === 0 ? null : bytes
+  let line = 0
+  for await (const piece of pieces(buffers(stream), options)) {
+    line += 1
+    const record = isNdjson
+      ? parseRecordBytes(piece, line, warn)
+      : plainRecord(piece, line, separator)
+    if (record === undefined) continue
+    yield { ...record, key: orNull(record.key), value: orNull(record.value), line }
   }
 }
 
-function plainRecord(piece: Buffer, number: number, options: InputOptions): RecordToSend {
-  const value = (bytes: Buffer): Uint8Array | null =>
-    bytes.length === 0 && options.emptyIsNull ? null : bytes
-  if (options.keySeparator === undefined) return { key: null, value: value(piece), headers: [] }
-  const separator = Buffer.from(options.keySeparator)
+function pieces(chunks: AsyncIterable<Buffer>, options: InputOptions): AsyncIterable<Buffer> {
+  if (options.isNdjson) return splitLines(asUtf8(chunks, 'the input'))
+  if (options.delimiter !== undefined) return splitAt(chunks, Buffer.from(options.delimiter))
+  return splitLines(asUtf8(chunks, 'the input', "-D '\\n'    keeps the exact bytes of each line"))
+}
+
+function plainRecord(piece: Buffer, line: number, separator: Buffer | undefined): RecordToSend {
+  if (separator === undefined) return { key: null, value: piece, headers: [] }
   const at = piece.indexOf(separator)
-  if (at < 0) throw usageError(`line ${number}: no '${options.keySeparator}' between key and value`)
-  return {
-    key: piece.subarray(0, at),
-    value: value(piece.subarray(at + separator.length)),
-    headers: [],
-  }
+  if (at < 0) throw usageError(`line ${line}: no '${separator}' between key and value`)
+  return { key: piece.subarray(0, at), value: piece.subarray(at + separator.length), headers: [] }
 }
 
-async function* pieces(stream: Readable, delimiter: string): AsyncGenerator<Buffer> {
-  const end = Buffer.from(delimiter)
-  let rest: Buffer = Buffer.alloc(0)
-  for await (const chunk of stream) {
-    rest = Buffer.concat([rest, Buffer.from(chunk as Uint8Array | string)])
-    let from = 0
-    for (let at = rest.indexOf(end); at >= 0; at = rest.indexOf(end, from)) {
-      yield rest.subarray(from, at)
-      from = at + end.length
-    }
-    rest = Buffer.from(rest.subarray(from))
-    if (rest.length > recordBytesMax) {
-      throw usageError(`no record ends within ${recordBytesMax} bytes: is the delimiter right?`)
-    }
-  }
-  if (rest.length > 0) yield rest
+async function* buffers(stream: AsyncIterable<Uint8Array | string>): AsyncGenerator<Buffer> {
+  for await (const chunk of stream) yield Buffer.isBuffer(chunk) ? chunk : Buffer.from(chunk)
 }

@@ -1,12 +1,13 @@
-// `-o`: where to start reading and, with two times, also where to stop.
+// `-o`: where to start reading, and where to stop.
 //
-//   start  end  47  +2 (after the start)  -3 (before the end)  @t1  @t1:t2
-//   a time is milliseconds since 1970, an ISO date, or a duration before now such as -1h
+//   start  end  47  +2 (after the start)  -3 (before the end)  @t1  @t1:t2  @t1:end  2:5  :5  :end
+//   Kafka's tools: earliest  latest       kcat: beginning  s@ms  e@ms       rpk: oldest  newest
+//   a time is milliseconds or seconds since 1970, an ISO date, or a duration before now such as -1h
 
 import { durationMs } from '@actorlog/client/duration'
 import { usageError } from '../command-error.ts'
 
-/** Where to start, and the time at which to stop. */
+/** Where to start, and the time or offset before which to stop. */
 export interface OffsetRange {
   readonly from:
     | { readonly kind: 'start'; readonly plus: number }
@@ -14,17 +15,44 @@ export interface OffsetRange {
     | { readonly kind: 'offset'; readonly offset: bigint }
     | { readonly kind: 'time'; readonly timestamp: number }
   readonly untilTimestamp?: number
+  /** 'end' is the end of the log when the command starts. */
+  readonly untilOffset?: bigint | 'end'
+}
+
+const START = { kind: 'start', plus: 0 } as const
+/** The range of a Date. */
+const TIMESTAMP_MAX = 8.64e15
+
+/** The end of the log that a word names, in any tool's spelling. */
+export function logEndOf(word: string): 'earliest' | 'latest' | undefined {
+  if (/^(start|beginning|earliest|oldest)$/i.test(word)) return 'earliest'
+  return /^(end|latest|newest)$/i.test(word) ? 'latest' : undefined
+}
+
+/** Combines repeated options, as in kcat's `-o s@1000 -o e@2000`; of two starts the last counts. */
+export function offsetRanges(words: readonly string[], now: number): OffsetRange {
+  const ranges = words.map((word) => offsetRange(word, now))
+  const from = ranges.findLast((_, at) => !words[at]?.startsWith('e@'))?.from ?? START
+  return Object.assign({}, ...ranges, { from })
 }
 
 /** Parses the option; `now` is the wall-clock time. */
 export function offsetRange(typed: string, now: number): OffsetRange {
-  if (typed === 'start' || typed === 'beginning') return { from: { kind: 'start', plus: 0 } }
-  if (typed === 'end') return { from: { kind: 'end', minus: 0 } }
-  if (/^\+\d+$/.test(typed)) return { from: { kind: 'start', plus: Number(typed.slice(1)) } }
-  if (/^-\d+$/.test(typed)) return { from: { kind: 'end', minus: Number(typed.slice(1)) } }
+  const end = logEndOf(typed)
+  if (end !== undefined) return { from: end === 'earliest' ? START : { kind: 'end', minus: 0 } }
+  if (/^\+\d{1,19}$/.test(typed)) return { from: { kind: 'start', plus: Number(typed.slice(1)) } }
+  if (/^-\d{1,19}$/.test(typed)) return { from: { kind: 'end', minus: Number(typed.slice(1)) } }
   if (/^\d+$/.test(typed)) return { from: { kind: 'offset', offset: BigInt(typed) } }
   if (typed.startsWith('@')) return timeRange(typed, now)
-  throw refused(typed)
+  if (/^[se]@\d{1,15}$/.test(typed)) {
+    const timestamp = Number(typed.slice(2))
+    if (typed.startsWith('e')) return { from: START, untilTimestamp: timestamp }
+    return { from: { kind: 'time', timestamp } }
+  }
+  const [, first, last] = /^(\d*):(\d+|end)$/.exec(typed) ?? []
+  if (first === undefined || last === undefined) throw refused(typed)
+  const from = first === '' ? START : ({ kind: 'offset', offset: BigInt(first) } as const)
+  return { from, untilOffset: last === 'end' ? last : BigInt(last) }
 }
 
 function timeRange(typed: string, now: number): OffsetRange {
@@ -33,30 +61,37 @@ function timeRange(typed: string, now: number): OffsetRange {
   if (whole !== undefined) return { from: { kind: 'time', timestamp: whole } }
   // An ISO time contains colons, so every colon is tried as the separator until both sides are valid times.
   for (let at = words.indexOf(':'); at >= 0; at = words.indexOf(':', at + 1)) {
-    const from = timestampOf(words.slice(0, at), now)
+    const timestamp = timestampOf(words.slice(0, at), now)
+    if (timestamp === undefined && at > 0) continue
+    const from = timestamp === undefined ? START : ({ kind: 'time', timestamp } as const)
+    if (words.slice(at + 1) === 'end') return { from, untilOffset: 'end' }
     const until = timestampOf(words.slice(at + 1), now)
-    if (from !== undefined && until !== undefined) {
-      return { from: { kind: 'time', timestamp: from }, untilTimestamp: until }
-    }
+    if (until !== undefined) return { from, untilTimestamp: until }
   }
   throw refused(typed)
 }
 
 /** Parses a timestamp, date or age such as -2h; undefined if `word` is none of them. */
 export function timestampOf(word: string, now: number): number | undefined {
-  if (/^\d{1,16}$/.test(word)) return word.length >= 5 ? Number(word) : undefined
+  // `date +%s` prints ten digits; as milliseconds they would be a day in early 1970.
+  if (/^\d{10}$/.test(word)) return Number(word) * 1000
+  if (/^\d{5,16}$/.test(word)) return Number(word) <= TIMESTAMP_MAX ? Number(word) : undefined
   if (word.startsWith('-')) {
     try {
-      return now - durationMs(word.slice(1))
+      return Math.max(0, Math.round(now - durationMs(word.slice(1))))
     } catch {
       return undefined
     }
   }
-  if (!/^\d{4}-\d\d-\d\d/.test(word)) return undefined
+  const [day] = /^\d{4}-\d\d-\d\d(?!:)/.exec(word) ?? []
   const timestamp = Date.parse(word)
-  return Number.isNaN(timestamp) ? undefined : timestamp
+  if (day === undefined || Number.isNaN(timestamp)) return undefined
+  // `Date.parse` takes 30 February for a day in March.
+  return new Date(day).toJSON()?.startsWith(day) ? Math.max(0, timestamp) : undefined
 }
 
 function refused(typed: string): Error {
-  return usageError(`invalid offset '${typed}': expected start, end, 47, +2, -3, @time or @from:to`)
+  return usageError(
+    `invalid offset '${typed}': expected start, end, 47, +2, -3, 2:5, @time or @from:to`,
+  )
 }

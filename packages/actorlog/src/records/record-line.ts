@@ -1,8 +1,12 @@
-// A record as one line of JSON: `produce --ndjson` reads what `consume --json` writes, without loss.
+// A record as one line of JSON: `produce --ndjson` reads what `consume --json`, `consume -J` and `kcat -J` write,
+// without loss.
 
+import { isUtf8 } from 'node:buffer'
 import type { ConsumedRecord } from '@actorlog/client'
 import { usageError } from '../command-error.ts'
-import { fromJson, type JsonBytes, toJson } from './bytes-text.ts'
+import { jsonLine } from '../output/json.ts'
+import type { Warn } from '../output/warning.ts'
+import { fromJson, toJson } from './bytes-text.ts'
 
 /** A record from a topic that is read as bytes. */
 export type RawConsumedRecord = ConsumedRecord<Uint8Array | null, Uint8Array | null>
@@ -17,13 +21,18 @@ export interface RecordToSend {
   readonly topic?: string
 }
 
+/** The timestamp as the producer wrote it, even if no Date can hold it. */
+export function exactTimestamp(record: RawConsumedRecord): number | bigint {
+  return record.rawTimestamp ?? record.timestamp.getTime()
+}
+
 /** The record's JSON fields; `metaOnly` omits key, value and headers. */
 export function recordFields(
   record: RawConsumedRecord,
   metaOnly: boolean,
 ): Record<string, unknown> {
   const { topic, partition, offset } = record
-  const timestamp = record.timestamp.getTime()
+  const timestamp = exactTimestamp(record)
   if (metaOnly) return { topic, timestamp, partition, offset }
   const headers = [...record.headers].map(([key, value]) => ({ key, value: toJson(value) }))
   return {
@@ -37,41 +46,116 @@ export function recordFields(
   }
 }
 
-/** The same in kcat's format (`-J`). */
-export function kcatFields(record: RawConsumedRecord): Record<string, unknown> {
+/** The same in kcat's format (`-J`); `broker` is the partition's leader. */
+export function kcatFields(record: RawConsumedRecord, broker = -1): Record<string, unknown> {
   const headers = [...record.headers].flatMap(([name, value]) => [name, toJson(value)])
   return {
     topic: record.topic,
     partition: record.partition,
     offset: record.offset,
-    tstype: 'create',
-    ts: record.timestamp.getTime(),
+    tstype: record.timestampType === 'LogAppendTime' ? 'logappend' : 'create',
+    ts: exactTimestamp(record),
+    broker,
     ...(headers.length === 0 ? {} : { headers }),
     key: toJson(record.key),
     payload: toJson(record.value),
   }
 }
 
-/** Parses one line. An `offset` field is ignored. */
-export function parseRecordLine(line: string, number: number): RecordToSend {
-  const fault = (what: string): Error => usageError(`line ${number}: ${what}`)
-  const fields = parsedObject(line, fault)
-  const bytes = (name: 'key' | 'value'): Uint8Array | null => {
-    const value = fromJson(fields[name] ?? null)
-    if (value === undefined) throw fault(`${name} must be a string, null or {"base64":"…"}`)
-    return value
+/** The line of `-J`. kcat prints numbers of any size without quotes. */
+export function kcatLine(record: RawConsumedRecord, broker?: number): string {
+  const line = jsonLine(kcatFields(record, broker))
+  return record.rawTimestamp === undefined ? line : line.replace(/"ts":"(-?\d+)"/, '"ts":$1')
+}
+
+/** The fields that `consume` and kcat print; those that say where a record was are ignored. */
+const KNOWN_FIELDS = new Set([
+  ...['topic', 'partition', 'key', 'value', 'headers', 'timestamp', 'offset'],
+  ...['payload', 'ts', 'tstype', 'broker'],
+])
+const FIELDS_SHOWN_MAX = 5
+const BYTES_FORMS = 'a string, null or {"base64":"…"}'
+
+/** Parses the bytes of one line; undefined if it is blank. */
+export function parseRecordBytes(
+  bytes: Buffer,
+  number: number,
+  warn?: Warn,
+): RecordToSend | undefined {
+  if (isUtf8(bytes)) {
+    // `trim` also removes the byte order mark of a file that was appended to another.
+    const line = bytes.toString().trim()
+    return line === '' ? undefined : parseRecordLine(line, number, warn)
   }
-  return {
+  // kcat writes binary data into its strings as it is, and escapes only control characters.
+  const line = bytes.toString('latin1')
+  const fault = (): Error =>
+    usageError(`line ${number} is not UTF-8: convert it, or give bytes as {"base64":"…"}`)
+  const fields = parsedObject(line, fault)
+  const hasWideEscape = /\\u(?!00[0-7])/.test(line.replaceAll('\\\\', ''))
+  if (!('payload' in fields && 'tstype' in fields) || hasWideEscape) throw fault()
+  return recordOf(fields, { encoding: 'latin1', fault: faultAt(number), warn })
+}
+
+/** Parses one line. */
+export function parseRecordLine(line: string, number: number, warn?: Warn): RecordToSend {
+  const fault = faultAt(number)
+  return recordOf(parsedObject(line, fault), { encoding: 'utf8', fault, warn })
+}
+
+interface Parsing {
+  readonly encoding: 'utf8' | 'latin1'
+  readonly fault: Fault
+  readonly warn: Warn | undefined
+}
+
+function recordOf(fields: Record<string, unknown>, parsing: Parsing): RecordToSend {
+  const { fault } = parsing
+  const bytes = (name: string): Uint8Array | null => bytesOf(fields[name], name, parsing)
+  const partition = wholeIn(fields, 'partition', fault)
+  const timestamp = wholeIn(fields, 'timestamp' in fields ? 'timestamp' : 'ts', fault)
+  const record = {
     key: bytes('key'),
-    value: bytes('value'),
-    headers: parsedHeaders(fields['headers'], fault),
-    ...optional('timestamp', wholeIn(fields, 'timestamp', fault)),
-    ...optional('partition', wholeIn(fields, 'partition', fault)),
+    value: bytes('value' in fields ? 'value' : 'payload'),
+    headers: parsedHeaders(fields['headers'], parsing),
+    ...optional('timestamp', timestamp),
+    ...optional('partition', partition),
     ...optional('topic', textIn(fields, 'topic', fault)),
+  }
+  checkFields(fields, parsing)
+  return record
+}
+
+/** A null value deletes its key from a compacted topic, so it must not come from a misunderstanding. */
+function checkFields(fields: Record<string, unknown>, { fault, warn }: Parsing): void {
+  const foreign = Object.keys(fields).filter((name) => !KNOWN_FIELDS.has(name))
+  const shown = foreign.slice(0, FIELDS_SHOWN_MAX).map((name) => JSON.stringify(name.slice(0, 40)))
+  if ('value' in fields && 'payload' in fields) throw fault('both "value" and "payload" are given')
+  if ('value' in fields || 'payload' in fields) {
+    if (foreign.length > 0)
+      warn?.('fields other than those of a record are not stored: see consume --json')
+  } else if (foreign.length === 0 && 'key' in fields) {
+    warn?.('a line with a key and no "value" is sent as a tombstone')
+  } else {
+    throw fault(
+      `no "value"${foreign.length === 0 ? '' : `, but ${shown.join(', ')}`}`,
+      'actorlog produce TOPIC    without --ndjson, each line is a value',
+    )
   }
 }
 
-type Fault = (what: string) => Error
+function bytesOf(given: unknown, name: string, { encoding, fault }: Parsing): Uint8Array | null {
+  const bytes = fromJson(given ?? null, encoding)
+  if (bytes !== undefined) return bytes
+  if (typeof given === 'string') throw fault(`${name} contains half a surrogate pair`)
+  throw fault(`${name} must be ${BYTES_FORMS}`)
+}
+
+function faultAt(number: number): Fault {
+  return (what, ...tries) => usageError(`line ${number}: ${what}`, ...tries)
+}
+
+type Fault = (what: string, ...tries: readonly string[]) => Error
 
 function parsedObject(line: string, fault: Fault): Record<string, unknown> {
   try {
@@ -82,26 +166,43 @@ function parsedObject(line: string, fault: Fault): Record<string, unknown> {
   } catch {
     // Reported below, like any other value that is not an object.
   }
-  throw fault('not a JSON object')
+  throw fault(
+    'not a JSON object',
+    'actorlog consume TOPIC --json    prints one object on each line',
+  )
 }
 
-function parsedHeaders(given: unknown, fault: Fault): RecordToSend['headers'] {
-  if (given === undefined) return []
+/** Ours are `[{"key":…,"value":…}]`, kcat's are `[name, value, name, value]`. */
+function parsedHeaders(given: unknown, parsing: Parsing): RecordToSend['headers'] {
+  const { fault, encoding } = parsing
+  if (given === undefined || given === null) return []
   if (!Array.isArray(given)) throw fault('headers must be a list of {"key":…,"value":…}')
-  return given.map((each: { key?: unknown; value?: JsonBytes }) => {
-    const value = fromJson(each.value ?? null)
-    if (typeof each.key !== 'string' || value === undefined) {
-      throw fault('a header must be {"key":…,"value":…}')
-    }
-    return [each.key, value] as const
+  const malformed = (): Error =>
+    fault('a header must be {"key":…,"value":…}, or a name and a value')
+  const header = (name: unknown, value: unknown): readonly [string, Uint8Array | null] => {
+    if (typeof name !== 'string') throw malformed()
+    const nameBytes = fromJson(name, encoding)
+    if (!nameBytes || !isUtf8(nameBytes)) throw fault('the name of a header is not UTF-8')
+    return [Buffer.from(nameBytes).toString(), bytesOf(value, `header ${name}`, parsing)]
+  }
+  if (typeof given[0] === 'string') {
+    if (given.length % 2 === 1) throw malformed()
+    return given.flatMap((name, at) => (at % 2 === 0 ? [header(name, given[at + 1])] : []))
+  }
+  return given.map((each: { key?: unknown; value?: unknown } | null) => {
+    const { key, value, ...foreign } = each ?? {}
+    if (value === undefined && Object.keys(foreign).length > 0) throw malformed()
+    return header(key, value)
   })
 }
 
+/** Null and -1 mean none, as in Kafka. Digits in a string count, since that is how JSON carries large numbers. */
 function wholeIn(fields: Record<string, unknown>, name: string, fault: Fault): number | undefined {
-  const value = fields[name]
-  if (value === undefined) return undefined
-  if (!Number.isSafeInteger(value)) throw fault(`${name} must be an integer`)
-  return value as number
+  const given = fields[name] ?? -1
+  const value = typeof given === 'string' && /^\d+$/.test(given) ? Number(given) : given
+  if (value === -1) return undefined
+  if (typeof value === 'number' && Number.isSafeInteger(value) && value >= 0) return value
+  throw fault(`${name} must be an integer from 0 to ${Number.MAX_SAFE_INTEGER}`)
 }
 
 function textIn(fields: Record<string, unknown>, name: string, fault: Fault): string | undefined {

@@ -1,7 +1,9 @@
 // Describes simulations in words: what was run, what held, what broke, and why.
+
 import { faultKind } from '@actorlog/chaos'
 import type { TimelineEntry } from '@actorlog/simulator'
 import { storyOf } from '@actorlog/simulator/search'
+import { count, plural } from '../output/plural.ts'
 import type { Failure, Hunt } from './hunt.ts'
 
 /** The most names in one line. */
@@ -56,16 +58,6 @@ export function neverFiredText({ coverage }: Pick<Hunt, 'coverage'>): string | u
 /** `00:03:11.204`. */
 export function clock(atUs: number): string {
   return new Date(Math.round(atUs / 1000)).toISOString().slice(11, 23)
-}
-
-/** `1 fault`, `2 faults`. */
-export function plural(number: number, what: string): string {
-  return `${count(number)} ${what}${number === 1 ? '' : 's'}`
-}
-
-/** A number with thousands separators. */
-export function count(value: number): string {
-  return value.toLocaleString('en-US')
 }
 
 function lasting(ms: number): string {

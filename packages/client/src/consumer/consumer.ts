@@ -23,6 +23,8 @@ export interface ConsumedRecord<K, V> {
   readonly timestamp: Date
   /** Present only if the producer wrote a time that no Date can hold, such as nanoseconds; `timestamp` is then invalid. */
   readonly rawTimestamp?: bigint
+  /** Present only if the broker set the timestamp. */
+  readonly timestampType?: 'LogAppendTime'
   readonly key: K
   readonly value: V
   readonly headers: RecordHeaders

@@ -190,7 +190,8 @@ export class Delivery {
           : new RecordHeaders(headers.map(({ key, value }) => [key, value])),
       leaderEpoch,
     }
-    const { rawTimestamp } = chunk
+    const { rawTimestamp, isLogAppendTime } = chunk
+    if (isLogAppendTime) return { ...record, timestampType: 'LogAppendTime' }
     return rawTimestamp === undefined ? record : { ...record, rawTimestamp }
   }
 }

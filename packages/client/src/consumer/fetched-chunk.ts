@@ -38,6 +38,8 @@ export class FetchedChunk {
   nextOffset: number
   /** The epoch of the leader that appended the batch of this record. */
   leaderEpoch = -1
+  /** Whether the broker set the timestamp of this record. */
+  isLogAppendTime = false
   readonly #bytes: Uint8Array
   readonly #from: number
   readonly #aborted: readonly AbortedTransaction[]
@@ -144,6 +146,7 @@ export class FetchedChunk {
         if (!this.#cursor.open(bytes, at))
           this.#corrupt(this.#cursor.fault ?? 'a batch is unreadable')
         this.leaderEpoch = RecordBatch.partitionLeaderEpoch(bytes, at)
+        this.isLogAppendTime = RecordBatch.isLogAppendTime(bytes, at)
         this.#batchEnd = next
         this.#isInBatch = true
         return true

@@ -1,0 +1,58 @@
+// Reads the text files that users hand to a command: properties, plans, offsets, scenarios, repro files.
+
+import { isUtf8 } from 'node:buffer'
+import { closeSync, openSync, readSync } from 'node:fs'
+import { CommandError, usageError } from '../command-error.ts'
+import { exitCodes } from '../exit-codes.ts'
+import { systemReason } from '../output/system-error.ts'
+import type { Warn } from '../output/warning.ts'
+import { wholeAsUtf8 } from './encoding.ts'
+
+/** Enough for a plan that moves 100,000 partitions. */
+const FILE_MIB_MAX = 16
+const CHUNK_BYTES = 64 * 1024
+
+/**
+ * The text of a file, with `\n` as its only line end. What is neither UTF-8 nor UTF-16 is read as ISO 8859-1, as Java
+ * reads properties, with a warning.
+ */
+export function readTextFile(path: string, warn: Warn): string {
+  const bytes = wholeAsUtf8(readBounded(path), path)
+  if (bytes.includes(0)) throw usageError(`${path} is not a text file: it contains a zero byte`)
+  const isValid = isUtf8(bytes)
+  const text = bytes.toString(isValid ? 'utf8' : 'latin1').replace(/\r\n?/g, '\n')
+  if (!isValid) {
+    const line = text.split('\n').findIndex((each) => !isUtf8(Buffer.from(each, 'latin1'))) + 1
+    warn(`${path}: line ${line} is not UTF-8; the file is read as ISO 8859-1`)
+  }
+  return text
+}
+
+/** Reads in chunks, since a pipe or a device has no size to check beforehand. */
+function readBounded(path: string): Buffer {
+  let descriptor: number | undefined
+  try {
+    descriptor = openSync(path, 'r')
+    const chunks: Buffer[] = []
+    const chunk = Buffer.allocUnsafe(CHUNK_BYTES)
+    for (let total = 0; total <= FILE_MIB_MAX * 1024 * 1024; ) {
+      const size = readSync(descriptor, chunk)
+      if (size === 0) return Buffer.concat(chunks)
+      chunks.push(Buffer.from(chunk.subarray(0, size)))
+      total += size
+    }
+  } catch (cause) {
+    throw unreadable(path, cause)
+  } finally {
+    if (descriptor !== undefined) closeSync(descriptor)
+  }
+  throw usageError(`${path} is larger than ${FILE_MIB_MAX} MiB`)
+}
+
+/** The error for a file that the system refuses to read. */
+export function unreadable(path: string, cause: unknown): CommandError {
+  const { code = String(cause) } = cause as NodeJS.ErrnoException
+  const reason = systemReason(code)
+  const what = `cannot read ${path}: ${code}${reason === undefined ? '' : `, ${reason}`}`
+  return new CommandError(what, { code: 'USAGE', exitCode: exitCodes.usage, cause })
+}

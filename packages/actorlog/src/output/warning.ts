@@ -1,0 +1,21 @@
+// Warnings: something was not taken as it was given, and the command goes on.
+
+import { type Io, stylesFor } from '../io.ts'
+import { jsonLine } from './json.ts'
+import { printable } from './printable.ts'
+
+/** Reports one warning. */
+export type Warn = (message: string) => void
+
+/** Writes warnings to stderr, each text once: as `warning: …`, as JSON with `--json`, and not at all with `-q`. */
+export function warner(io: Io, flags: { readonly json: boolean; readonly quiet: boolean }): Warn {
+  const given = new Set<string>()
+  return (message) => {
+    if (flags.quiet || given.has(message)) return
+    given.add(message)
+    const label = stylesFor(io.stderr, io.env).yellow('warning:')
+    io.stderr.write(
+      flags.json ? jsonLine({ warning: { message } }) : `${label} ${printable(message)}\n`,
+    )
+  }
+}

@@ -1,0 +1,75 @@
+// Looks up the offsets at which `consume` starts and stops in each partition.
+
+import type { Admin, TopicPartition } from '@actorlog/client'
+import type { Warn } from '../output/warning.ts'
+import { partitionName } from '../partitions/partition-name.ts'
+import type { OffsetRange } from './offset-range.ts'
+
+/** Offsets by the name of their partition. */
+export type Offsets = ReadonlyMap<string, bigint>
+
+/** The first offsets to read. One outside the log becomes its nearest end, with a warning. */
+export async function startsOf(
+  admin: Admin,
+  places: readonly TopicPartition[],
+  { from }: OffsetRange,
+  warn: Warn,
+): Promise<Offsets> {
+  const [first, last] = await Promise.all([
+    admin.listOffsets(places, from.kind === 'time' ? new Date(from.timestamp) : 'earliest'),
+    admin.listOffsets(places, 'latest'),
+  ])
+  const lasts = new Map(last.map((each) => [partitionName(each), each.offset ?? 0n]))
+  return new Map(
+    first.map((each) => {
+      const name = partitionName(each)
+      const end = lasts.get(name) ?? 0n
+      const begin = each.offset ?? end
+      if (from.kind === 'time') return [name, begin]
+      if (from.kind === 'end') return [name, larger(begin, end - BigInt(from.minus))]
+      const wanted = from.kind === 'start' ? begin + BigInt(from.plus) : from.offset
+      if (wanted < begin) {
+        warn(`${name}: offset ${wanted} was deleted; reading from the log's start, ${begin}`)
+      } else if (wanted > end) {
+        warn(`${name}: offset ${wanted} does not exist yet; reading from the log's end, ${end}`)
+      }
+      return [name, larger(begin, smaller(wanted, end))]
+    }),
+  )
+}
+
+/** The offsets at which to stop: the current ends, or earlier ones that the range names. Undefined: never. */
+export async function endsOf(
+  admin: Admin,
+  places: readonly TopicPartition[],
+  range: OffsetRange | undefined,
+  options: { readonly exits: boolean; readonly isolation: 'read_committed' | 'read_uncommitted' },
+): Promise<Offsets | undefined> {
+  const { untilTimestamp, untilOffset } = range ?? {}
+  if ((untilTimestamp ?? untilOffset) === undefined && !options.exits) return undefined
+  const latest = await admin.listOffsets(places, 'latest', { isolation: options.isolation })
+  const ends = new Map(latest.map((each) => [partitionName(each), each.offset ?? 0n]))
+  const limit = (place: TopicPartition, offset: bigint | undefined): void => {
+    const name = partitionName(place)
+    if (offset !== undefined) ends.set(name, smaller(offset, ends.get(name) ?? offset))
+  }
+  if (typeof untilOffset === 'bigint') for (const place of places) limit(place, untilOffset)
+  if (untilTimestamp !== undefined) {
+    const found = await admin.listOffsets(places, new Date(untilTimestamp))
+    for (const each of found) limit(each, each.offset)
+  }
+  return ends
+}
+
+/** Whether there is nothing to read between the starts and the ends. */
+export function isEmptyRange(starts: Offsets, ends: Offsets): boolean {
+  return [...starts].every(([name, start]) => start >= (ends.get(name) ?? 0n))
+}
+
+function larger(a: bigint, b: bigint): bigint {
+  return a > b ? a : b
+}
+
+function smaller(a: bigint, b: bigint): bigint {
+  return a < b ? a : b
+}
