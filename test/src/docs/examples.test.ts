@@ -1,0 +1,60 @@
+// Runs the examples of the manual. A block that begins with `// name.mjs` is a file; it is run unless another block of
+// its page names it, and a `text` block right behind it is its output. A console block behind `<!-- run -->` is a
+// session: its commands must succeed and print the lines that it shows.
+import { spawnSync } from 'node:child_process'
+import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import t from 'tap'
+import { ROOT } from '../style/repository.ts'
+import { pages } from './pages.ts'
+
+const FILE = /^\/\/ ([\w.-]+\.[cm]js)\b/
+/** Examples for other test runners are run from the installed package, in test/compatibility/package. */
+const FOREIGN = /from '(vitest|@jest\/globals)'|require\('actorlog/
+const CLI = join(ROOT, 'packages/actorlog/dist/cli.js')
+/** The manual shows the default ports; a test must not take them. */
+const PRELUDE = `set -e -o pipefail
+npx() { "$@"; }
+actorlog() { if [ "$1" = start ]; then set -- "$@" --port auto; fi; "${process.execPath}" "${CLI}" "$@"; }
+trap 'actorlog stop >/dev/null 2>&1 || true' EXIT
+`
+
+function run(folder: string, program: string, ...words: string[]) {
+  const { NODE_OPTIONS: _, FORCE_COLOR: __, ...inherited } = process.env
+  const env = { ...inherited, ACTORLOG_HOME: join(folder, 'home') }
+  return spawnSync(program, words, { cwd: folder, env, encoding: 'utf8', timeout: 120_000 })
+}
+
+for (const { path, blocks } of pages()) {
+  const files = blocks.flatMap((block, at) => {
+    const name = FILE.exec(block.text)?.[1]
+    return name === undefined ? [] : [{ name, text: block.text, next: blocks[at + 1] }]
+  })
+  const sessions = blocks.filter(({ before }) => before.trimEnd().endsWith('<!-- run -->'))
+  if (files.length + sessions.length === 0) continue
+
+  t.test(path, async (t) => {
+    const folder = mkdtempSync(join(tmpdir(), 'actorlog-docs-'))
+    t.teardown(() => rmSync(folder, { recursive: true, force: true }))
+    symlinkSync(join(ROOT, 'node_modules'), join(folder, 'node_modules'))
+    for (const { name, text } of files) writeFileSync(join(folder, name), text)
+
+    for (const { name, text, next } of files) {
+      const isUsed = blocks.some((other) => other.text !== text && other.text.includes(`./${name}`))
+      if (isUsed || FOREIGN.test(text)) continue
+      const { status, stdout, stderr } = run(folder, process.execPath, name)
+      t.equal(status, 0, name, { stdout, stderr })
+      if (next?.language === 'text' && next.before.trim() === '') t.equal(stdout, next.text)
+    }
+
+    if (sessions.length === 0) return
+    const lines = sessions.flatMap(({ text }) => text.split('\n'))
+    const commands = lines.filter((line) => line.startsWith('$ ')).map((line) => line.slice(2))
+    const { status, stdout, stderr } = run(folder, 'bash', '-c', PRELUDE + commands.join('\n'))
+    t.equal(status, 0, 'the commands succeed', { stdout, stderr })
+    for (const shown of lines.filter((line) => line !== '' && !line.startsWith('$ '))) {
+      t.match(stdout + stderr, shown)
+    }
+  })
+}

@@ -1,0 +1,42 @@
+// Every link of the manual leads somewhere, and every page can be reached from the README.
+import { existsSync } from 'node:fs'
+import { dirname, join } from 'node:path/posix'
+import t from 'tap'
+import { ROOT } from '../style/repository.ts'
+import { pages } from './pages.ts'
+
+const all = pages()
+const links = all.flatMap(({ path, prose }) =>
+  [...prose.matchAll(/\]\((?!https?:)([^)#\s]*)(?:#([^)\s]+))?\)/g)].map(([, file, anchor]) => ({
+    from: path,
+    to: file ? join(dirname(path), file) : path,
+    anchor,
+  })),
+)
+
+function anchorsOf(path: string): string[] {
+  const titles = all.find((page) => page.path === path)?.prose.match(/(?<=^#+ ).*/gm) ?? []
+  return titles.map((title) =>
+    title
+      .toLowerCase()
+      .replace(/[^\w -]/g, '')
+      .replaceAll(' ', '-'),
+  )
+}
+
+t.test('links lead to files and headings that exist', async (t) => {
+  const broken = links.filter(
+    ({ to, anchor }) =>
+      !existsSync(join(ROOT, to)) || (anchor !== undefined && !anchorsOf(to).includes(anchor)),
+  )
+  t.same(broken, [])
+})
+
+t.test('the README links every page of the manual', async (t) => {
+  const linked = new Set(links.filter(({ from }) => from === 'README.md').map(({ to }) => to))
+  const manual = all.filter(({ path }) => /^packages\/docs\/(?!README)[^/]+$/.test(path))
+  t.same(
+    manual.map(({ path }) => path).filter((path) => !linked.has(path)),
+    [],
+  )
+})
