@@ -175,6 +175,25 @@ export class BatchBuilder {
     } else if (!this.#fixedBase) this.#baseTimestamp = -1
   }
 
+  /** Copies the record under `cursor` to the next offset. */
+  appendCopy(cursor: RecordCursor): void {
+    const { bytes, offsetStart, end, timestamp } = cursor
+    let keyAt = offsetStart
+    while ((bytes[keyAt++] as number) >= 0x80);
+    const offsetDelta = ++this.#lastOffsetDelta
+    if (this.#count === 0 && !this.#fixedBase) this.#baseTimestamp = timestamp
+    if (timestamp > this.#maxTimestamp) this.#maxTimestamp = timestamp
+    this.#count += 1
+    const timestampDelta = timestamp - this.#baseTimestamp
+    const size = 1 + varlongSize(timestampDelta) + varintSize(offsetDelta) + end - keyAt
+    this.#reserve(size + 5)
+    let at = writeVarint(this.#bytes, this.#at, size)
+    this.#bytes[at++] = 0
+    at = writeVarint(this.#bytes, writeVarlong(this.#bytes, at, timestampDelta), offsetDelta)
+    this.#bytes.set(bytes.subarray(keyAt, end), at)
+    this.#at = at + end - keyAt
+  }
+
   #packed(codec: Codec, fields: BatchFields): Uint8Array {
     const records = this.#bytes.subarray(RecordBatch.HEADER_BYTES, this.#at)
     const packed = codec.compress(records, fields.level)

@@ -8,7 +8,12 @@ export {
   intactBytes,
   stepBatch,
 } from './batch-scan.ts'
-export { type Codec, CodecFault, type CodecName } from './compression/codec.ts'
+export {
+  type Codec,
+  CodecFault,
+  type CodecName,
+  CodecUnavailableError,
+} from './compression/codec.ts'
 export { codecNamed, codecOf, INFLATED_BYTES_MAX } from './compression/index.ts'
 export {
   type ControlBatchFields,

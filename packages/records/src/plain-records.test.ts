@@ -30,7 +30,7 @@ function look(bytes: Uint8Array): number {
 t.test('the fast check accepts common batches, and returns their latest timestamp', async () => {
   fc.assert(
     fc.property(batch, (bytes) => {
-      return look(bytes) === Math.max(0, RecordBatch.maxTimestamp(bytes, 0) - BASE)
+      return look(bytes) === Math.max(-1, RecordBatch.maxTimestamp(bytes, 0) - BASE)
     }),
     { numRuns: 300 },
   )

@@ -1,4 +1,4 @@
-// A scan of all records of an uncompressed batch, as fast as possible because a leader runs it on every append. It
+// A scan of all records of a batch, as fast as possible because a leader runs it on every append. It
 // supports only the encodings of nearly all clients; any other batch is doubtful, and has its records read one by one.
 
 /** Beyond the end of any array, so that all later checks fail. */
@@ -6,11 +6,11 @@ const NOWHERE = 0x3fff_ffff
 
 /**
  * The largest timestamp delta of the `count` records in [start, end); -1 if their lengths, offsets or number are wrong,
- * or may be.
+ * or may be, and if all deltas are negative.
  */
 export function latestDelta(bytes: Uint8Array, start: number, end: number, count: number): number {
   let at = start
-  let latest = 0
+  let latest = -1
   for (let index = 0; index < count; index++) {
     const size = varintAt(bytes, at)
     at += widthOf(size)
@@ -32,7 +32,7 @@ export function latestDelta(bytes: Uint8Array, start: number, end: number, count
     }
     if (at !== next) return -1
   }
-  return at === end ? latest >>> 1 : -1
+  return at === end ? latest >> 1 : -1
 }
 
 /** The position after a length-prefixed field; a length of -1 means null. */

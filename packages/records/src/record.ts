@@ -56,8 +56,8 @@ export class RecordCursor {
   end = 0
   /** Why the bytes are invalid, if they are; the cursor then stops. */
   fault: string | undefined
-  /** Whether `fault` means that the batch exceeds the decompression limit. */
-  faultIsSize = false
+  /** Why the batch could not be decompressed, if that is the `fault`. */
+  codecFault: CodecFault['reason'] | undefined
 
   #bytes: Uint8Array = NO_BYTES
   #at = 0
@@ -78,13 +78,26 @@ export class RecordCursor {
     return this.#bytes
   }
 
-  /** Opens the whole batch at `at`, before its first record. False if it cannot be decompressed. */
-  open(batch: Uint8Array, at: number, inflatedBytesMax: number = INFLATED_BYTES_MAX): boolean {
+  /** Whether `fault` means that the batch exceeds the decompression limit. */
+  get faultIsSize(): boolean {
+    return this.codecFault === 'too-large'
+  }
+
+  /**
+   * Opens the whole batch at `at`, before its first record. False if it cannot be decompressed; `isStrict` as in
+   * `Codec.decompress`.
+   */
+  open(
+    batch: Uint8Array,
+    at: number,
+    inflatedBytesMax: number = INFLATED_BYTES_MAX,
+    isStrict = false,
+  ): boolean {
     const codec = RecordBatch.codecId(batch, at)
     const end = at + RecordBatch.sizeBytes(batch, at)
     const start = at + RecordBatch.HEADER_BYTES
     this.fault = undefined
-    this.faultIsSize = false
+    this.codecFault = undefined
     this.#batch = batch
     this.#batchAt = at
     this.#count = RecordBatch.recordCount(batch, at)
@@ -95,9 +108,9 @@ export class RecordCursor {
       ? RecordBatch.maxTimestamp(batch, at)
       : undefined
     if (codec === 0 || this.#count === 0) return this.#over(batch, start, end)
-    const inflated = inflate(codec, batch.subarray(start, end), inflatedBytesMax)
+    const inflated = inflate(codec, batch.subarray(start, end), inflatedBytesMax, isStrict)
     if (!(inflated instanceof CodecFault)) return this.#over(inflated, 0, inflated.length)
-    this.faultIsSize = inflated.reason === 'too-large'
+    this.codecFault = inflated.reason
     return this.#fail(inflated.message)
   }
 
@@ -185,6 +198,23 @@ export class RecordCursor {
     whole &&= this.#at === this.end
     this.#at = resume
     return whole ? headers : undefined
+  }
+
+  /** Whether the headers' bytes are valid, without an object for each: a record may have millions. */
+  hasWholeHeaders(): boolean {
+    if (this.headerCount === 0) return true
+    const resume = this.#at
+    this.#at = this.#headersStart
+    let isWhole = true
+    for (let field = 0; field < 2 * this.headerCount && isWhole; field++) {
+      const size = this.#varint()
+      if (size > 0) this.#at += size
+      // Only a value may be null.
+      isWhole = size >= -(field & 1) && this.#at <= this.end
+    }
+    isWhole &&= this.#at === this.end
+    this.#at = resume
+    return isWhole
   }
 
   #header(): RecordHeader | undefined {

@@ -1,10 +1,11 @@
 // Rebuilds a batch that cannot be appended as it is: the topic requires another codec than the producer used, or the
 // records' offsets have gaps that must not get into the log.
 import { BatchBuilder } from './batch-builder.ts'
-import type { CodecName } from './compression/codec.ts'
+import { type CodecName, CodecUnavailableError } from './compression/codec.ts'
 import { codecNamed, INFLATED_BYTES_MAX } from './compression/index.ts'
 import { RecordCursor } from './record.ts'
 import * as RecordBatch from './record-batch.ts'
+import { BatchError } from './verdict.ts'
 
 /** Compression of the new batch. */
 export interface Packing {
@@ -15,26 +16,38 @@ export interface Packing {
   readonly inflatedBytesMax?: number
 }
 
-/** The new batch, or why the old one's records cannot be read. */
+/** The new batch, or why there is none; `errorCode` only if the records are not to blame. */
 export type Rewritten =
-  | { readonly batch: Uint8Array; readonly fault?: undefined }
-  | { readonly batch?: undefined; readonly fault: string }
+  | { readonly batch: Uint8Array; readonly fault?: undefined; readonly errorCode?: undefined }
+  | { readonly batch?: undefined; readonly fault: string; readonly errorCode?: number }
 
 /**
  * Copies the records into a new batch with the given codec, and renumbers their offsets from 0 without gaps. Producer,
  * sequence, epoch, timestamps and flags are unchanged.
  */
 export function rewriteBatch(bytes: Uint8Array, at: number, packing: Packing): Rewritten {
+  try {
+    return rewritten(bytes, at, packing)
+  } catch (error) {
+    if (!(error instanceof CodecUnavailableError)) throw error
+    return { fault: error.message, errorCode: BatchError.UNSUPPORTED_COMPRESSION_TYPE }
+  }
+}
+
+function rewritten(bytes: Uint8Array, at: number, packing: Packing): Rewritten {
   const cursor = new RecordCursor()
   if (!cursor.open(bytes, at, packing.inflatedBytesMax ?? INFLATED_BYTES_MAX)) {
     return { fault: cursor.fault ?? 'unreadable' }
   }
   const size = RecordBatch.sizeBytes(bytes, at)
-  const builder = new BatchBuilder(size * 2, RecordBatch.baseTimestamp(bytes, at))
+  const isCompressed = RecordBatch.codecId(bytes, at) !== 0
+  const builder = new BatchBuilder(
+    isCompressed ? cursor.bytes.length + size : size * 2,
+    RecordBatch.baseTimestamp(bytes, at),
+  )
   while (cursor.next()) {
-    const headers = cursor.headers()
-    if (headers === undefined) return { fault: 'a header is cut off' }
-    builder.append(cursor.timestamp, cursor.key(), cursor.value(), headers)
+    if (!cursor.hasWholeHeaders()) return { fault: 'a header is cut off' }
+    builder.appendCopy(cursor)
   }
   if (cursor.fault !== undefined) return { fault: cursor.fault }
   if (builder.recordCount === 0) return { fault: 'no records' }

@@ -195,7 +195,7 @@ t.test(
   },
 )
 
-t.test('the thorough check finds what a compressed batch hides from the quick one', async (t) => {
+t.test('the quick and the thorough check find the same', async (t) => {
   const thorough = { thorough: true }
   const wrongMax = patched((view) => view.setBigInt64(35, BigInt(NOW + 10)))
   for (const depth of [{}, thorough]) {
@@ -214,7 +214,7 @@ t.test('the thorough check finds what a compressed batch hides from the quick on
     view.setInt32(57, 3)
     view.setInt32(23, 2)
   }, packed)
-  t.equal(verdict(missing).errorCode, BatchError.NONE, 'the quick check does not decompress')
+  t.equal(verdict(missing).errorCode, BatchError.INVALID_RECORD)
   t.equal(verdict(missing, thorough).errorCode, BatchError.INVALID_RECORD)
 
   const garbled = patched((view) => view.setUint8(61, 0xff), packed)

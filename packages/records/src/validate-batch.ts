@@ -1,13 +1,20 @@
 // Everything a leader checks before it appends a client's batch, in Kafka's order and with Kafka's error codes. The
-// verdict is a value. For most batches it suffices to check the header, the checksum and a fast scan of the records.
-// They are read one by one if something looks wrong, if the topic has rules for records (keys, old timestamps), or if
-// the caller asks for a thorough check.
+// verdict is a value. For most batches it suffices to check the header, the checksum and a fast scan of the records,
+// decompressed if need be. They are read one by one if something looks wrong, if the topic has rules for records (keys,
+// old timestamps), or if the caller asks for a thorough check.
 import { type BatchRules, needsRecords } from './batch-rules.ts'
 import { codecOf, INFLATED_BYTES_MAX } from './compression/index.ts'
 import { latestDelta } from './plain-records.ts'
+import { RecordCursor } from './record.ts'
 import * as RecordBatch from './record-batch.ts'
 import { validateRecords } from './validate-records.ts'
 import { ACCEPTED, BatchError, type BatchVerdict, refuse } from './verdict.ts'
+
+/**
+ * How much a record may grow when its batch is rebuilt, as compaction does with another base timestamp. The result must
+ * still be within the limit of its readers.
+ */
+const GROWTH_BYTES_MAX = 12
 
 /** Validates the records of one partition in [start, end), which must be exactly one batch. */
 export function validateBatch(
@@ -19,9 +26,7 @@ export function validateBatch(
   return (
     refuseForm(bytes, start, end, rules) ??
     refuseContents(bytes, start, rules) ??
-    (needsRecords(rules) || isDoubtful(bytes, start, rules)
-      ? validateRecords(bytes, start, rules, rules.inflatedBytesMax ?? INFLATED_BYTES_MAX)
-      : ACCEPTED)
+    checkRecords(bytes, start, rules)
   )
 }
 
@@ -109,37 +114,52 @@ function refuseContents(
   return undefined
 }
 
-/**
- * Whether the records do not match the header, or may not: consumers would get stuck at such a batch. Compressed
- * records are not checked, as decompression costs more than the rest of an append; but their first bytes reveal a
- * client that uses a different codec than it declares.
- */
-function isDoubtful(bytes: Uint8Array, at: number, rules: BatchRules): boolean {
-  if (!rules.fromClient) return false
+/** Consumers would get stuck at records that do not match their header, so those of a client are always read. */
+function checkRecords(bytes: Uint8Array, at: number, rules: BatchRules): BatchVerdict {
+  const isOneByOne = needsRecords(rules)
+  if (!isOneByOne && !rules.fromClient) return ACCEPTED
   const start = at + RecordBatch.HEADER_BYTES
   const end = at + RecordBatch.sizeBytes(bytes, at)
-  const id = RecordBatch.codecId(bytes, at)
-  if (id !== 0) {
-    const isLikely = codecOf(id)?.begins(bytes, start, end) === true
-    return !isLikely || hasDoubtfulTime(bytes, at, rules)
+  const count = RecordBatch.recordCount(bytes, at)
+  const isCompressed = RecordBatch.codecId(bytes, at) !== 0
+  if (!isCompressed && !isOneByOne) {
+    if (isPlain(latestDelta(bytes, start, end, count), bytes, at, rules)) return ACCEPTED
   }
-  const delta = latestDelta(bytes, start, end, RecordBatch.recordCount(bytes, at))
-  return delta < 0 || hasDoubtfulTime(bytes, at, rules, delta)
+  const cursor = new RecordCursor()
+  const inflatedBytesMax = rules.inflatedBytesMax ?? INFLATED_BYTES_MAX
+  if (!cursor.open(bytes, at, inflatedBytesMax, true)) return undecodable(cursor, bytes, at)
+  if (isCompressed) {
+    const inflated = cursor.bytes
+    if (inflated.length + count * GROWTH_BYTES_MAX > inflatedBytesMax && count < inflated.length) {
+      const what = `${count} records of ${inflated.length} bytes`
+      return refuse(BatchError.MESSAGE_TOO_LARGE, `${what} may exceed ${inflatedBytesMax} bytes`)
+    }
+    const delta = isOneByOne ? -1 : latestDelta(inflated, 0, inflated.length, count)
+    if (isPlain(delta, bytes, at, rules)) return ACCEPTED
+  }
+  return validateRecords(cursor, bytes, at, rules)
+}
+
+function undecodable(cursor: RecordCursor, bytes: Uint8Array, at: number): BatchVerdict {
+  const { codecFault, fault = 'unreadable' } = cursor
+  if (codecFault === 'too-large') return refuse(BatchError.MESSAGE_TOO_LARGE, fault)
+  if (codecFault === 'unavailable') return refuse(BatchError.UNSUPPORTED_COMPRESSION_TYPE, fault)
+  const codec = codecOf(RecordBatch.codecId(bytes, at))
+  const end = at + RecordBatch.sizeBytes(bytes, at)
+  const isOther = codec?.begins(bytes, at + RecordBatch.HEADER_BYTES, end) === false
+  const hint = isOther ? '; the producer may use another codec than it declares' : ''
+  return refuse(BatchError.INVALID_RECORD, fault + hint)
 }
 
 /**
- * Too-new timestamps need a check of each record, so that a client can drop just those. And some clients do not set the
- * max timestamp (sarama before 1.45.1), which searches by time and retention rely on.
+ * Whether the fast scan, which found `delta`, is enough. Too-new timestamps need a check of each record, so that a
+ * client can drop just those. And some clients do not set the max timestamp (sarama before 1.45.1), which searches by
+ * time and retention rely on.
  */
-function hasDoubtfulTime(
-  bytes: Uint8Array,
-  at: number,
-  rules: BatchRules,
-  delta?: number,
-): boolean {
-  if (rules.logAppendTime) return false
-  const base = RecordBatch.baseTimestamp(bytes, at)
+function isPlain(delta: number, bytes: Uint8Array, at: number, rules: BatchRules): boolean {
+  if (delta < 0) return false
+  if (rules.logAppendTime) return true
   const latest = RecordBatch.maxTimestamp(bytes, at)
-  if (latest > rules.timestamp + rules.timestampAfterMaxMs) return true
-  return delta === undefined ? latest < base : latest !== base + delta
+  if (latest > rules.timestamp + rules.timestampAfterMaxMs) return false
+  return latest === RecordBatch.baseTimestamp(bytes, at) + delta
 }

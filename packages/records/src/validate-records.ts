@@ -1,7 +1,7 @@
 // The checks that need the records themselves: keys on compacted topics, timestamps, the order of offsets, sizes and
 // headers. Every invalid record is reported, so that a client can drop just those.
 import { type BatchRules, timestampMessage } from './batch-rules.ts'
-import { RecordCursor } from './record.ts'
+import type { RecordCursor } from './record.ts'
 import * as RecordBatch from './record-batch.ts'
 import {
   ACCEPTED,
@@ -12,23 +12,22 @@ import {
   refuse,
 } from './verdict.ts'
 
-/** Validates the records of a batch whose header is valid. */
+/** Validates the records of a batch whose header is valid; `cursor` is before the first of them. */
 export function validateRecords(
+  cursor: RecordCursor,
   bytes: Uint8Array,
   at: number,
   rules: BatchRules,
-  inflatedBytesMax: number,
 ): BatchVerdict {
-  const cursor = new RecordCursor()
-  if (!cursor.open(bytes, at, inflatedBytesMax)) return unreadable(cursor)
   const check = new RecordCheck(rules)
   while (cursor.next()) {
-    if (cursor.headers() === undefined) {
+    if (!cursor.hasWholeHeaders()) {
       return refuse(BatchError.INVALID_RECORD, 'the headers of a record are cut off')
     }
     check.take(cursor)
   }
-  return cursor.fault === undefined ? check.verdict(bytes, at) : unreadable(cursor)
+  if (cursor.fault !== undefined) return refuse(BatchError.INVALID_RECORD, cursor.fault)
+  return check.verdict(bytes, at)
 }
 
 class RecordCheck {
@@ -49,11 +48,11 @@ class RecordCheck {
     if (rules.compacted && cursor.keySizeBytes < 0) {
       this.#blame(BatchError.INVALID_RECORD, 'a compacted topic needs a key in every record')
     } else if (!Number.isSafeInteger(timestamp)) {
-      this.#blame(BatchError.INVALID_TIMESTAMP, timestampMessage(timestamp, rules))
+      this.#blameTime(timestamp)
     } else if (!rules.logAppendTime && rules.fromClient && timestamp !== -1) {
       const tooEarly = timestamp < rules.timestamp - rules.timestampBeforeMaxMs
       if (tooEarly || timestamp > rules.timestamp + rules.timestampAfterMaxMs) {
-        this.#blame(BatchError.INVALID_TIMESTAMP, timestampMessage(timestamp, rules))
+        this.#blameTime(timestamp)
       }
     }
     if (timestamp > this.#maxTimestamp) this.#maxTimestamp = timestamp
@@ -67,9 +66,20 @@ class RecordCheck {
     }
     const wrongMax =
       !this.#rules.logAppendTime && this.#maxTimestamp !== RecordBatch.maxTimestamp(bytes, at)
-    const needsRewrite = this.#rules.fromClient && !this.#consecutive
+    // A verdict cannot say that the maximum is "none".
+    const isUntimed = wrongMax && this.#maxTimestamp < 0
+    const needsRewrite = this.#rules.fromClient && (!this.#consecutive || isUntimed)
     if (!wrongMax && !needsRewrite) return ACCEPTED
     return { ...ACCEPTED, needsRewrite, maxTimestamp: wrongMax ? this.#maxTimestamp : -1 }
+  }
+
+  /** Millions of records may be wrong: only those that are reported get a message. */
+  #blameTime(timestamp: number): void {
+    const isReported = this.#errors.length < RECORD_ERRORS_MAX
+    this.#blame(
+      BatchError.INVALID_TIMESTAMP,
+      isReported ? timestampMessage(timestamp, this.#rules) : '',
+    )
   }
 
   #blame(errorCode: number, message: string): void {
@@ -79,9 +89,4 @@ class RecordCheck {
       this.#errors.push({ batchIndex: this.#taken, message })
     }
   }
-}
-
-function unreadable(cursor: RecordCursor): BatchVerdict {
-  const code = cursor.faultIsSize ? BatchError.MESSAGE_TOO_LARGE : BatchError.INVALID_RECORD
-  return refuse(code, cursor.fault ?? 'unreadable')
 }

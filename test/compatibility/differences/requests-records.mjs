@@ -21,6 +21,20 @@ function spoiled(at, value, isSummed = false) {
   return bytes
 }
 
+/** A compressed batch with a valid length and checksum, after `change`. */
+function compressed(codec, change) {
+  const bytes = Buffer.from(batch({ codec }))
+  const changed = change(bytes) ?? bytes
+  changed.writeInt32BE(changed.length - 12, 8)
+  RecordBatch.updateCrc(changed, 0)
+  return changed
+}
+
+const claiming = (count) => (bytes) => {
+  bytes.writeInt32BE(count - 1, 23)
+  bytes.writeInt32BE(count, 57)
+}
+
 const topicIn = (version, idsFrom, told, name = 'orders', key = 'name') =>
   version >= idsFrom ? { topicId: name === 'orders' ? told.orders : NOBODYS } : { [key]: name }
 
@@ -102,6 +116,18 @@ export const recordSteps = [
   produce('as a control batch', spoiled(22, 0x20, true)),
   produce('with a wrong count', spoiled(60, 9, true)),
   produce('with wrong offsets', spoiled(26, 9, true)),
+  ...['gzip', 'snappy', 'lz4', 'zstd'].flatMap((codec) =>
+    Object.entries({
+      'that is whole': () => {},
+      'that is cut off': (bytes) => bytes.subarray(0, bytes.length - 12),
+      'with a record too few': claiming(3),
+      'with a record too many': claiming(1),
+      'that hides a late timestamp': (bytes) => void bytes.writeBigInt64BE(2n ** 42n, 27),
+    }).map(([name, change]) => ({
+      ...produce(`a compressed batch ${name}, ${codec}`, compressed(codec, change)),
+      from: 12,
+    })),
+  ),
   produce('with a wrong base offset', spoiled(7, 5)),
   produce(
     'with sequences of nobody we know',

@@ -5,7 +5,8 @@ export type CodecName = 'none' | 'gzip' | 'snappy' | 'lz4' | 'zstd'
 
 /** Why bytes could not be decompressed. A peer's fault, so it is a value and not thrown. */
 export class CodecFault {
-  readonly reason: 'corrupt' | 'too-large' | 'unknown-codec'
+  /** `unavailable`: the codec's library does not load on this machine; the bytes may be fine. */
+  readonly reason: 'corrupt' | 'too-large' | 'unknown-codec' | 'unavailable'
   readonly message: string
 
   constructor(reason: CodecFault['reason'], message: string) {
@@ -23,8 +24,23 @@ export interface Codec {
   begins(bytes: Uint8Array, start: number, end: number): boolean
   /** `level` is the codec's own scale; a codec without levels ignores it. */
   compress(bytes: Uint8Array, level?: number): Uint8Array
-  /** Decompresses to at most `maxBytes`; larger or invalid input yields a fault. */
-  decompress(bytes: Uint8Array, maxBytes: number): Uint8Array | CodecFault
+  /**
+   * Decompresses to at most `maxBytes`; larger or invalid input yields a fault. With `isStrict`, so does input that we
+   * could read but common consumers could not.
+   */
+  decompress(bytes: Uint8Array, maxBytes: number, isStrict?: boolean): Uint8Array | CodecFault
+}
+
+/** Thrown by a codec whose library does not load on this machine. */
+export class CodecUnavailableError extends Error {
+  override readonly name = 'CodecUnavailableError'
+  readonly code = 'UNSUPPORTED_COMPRESSION_TYPE'
+
+  constructor(codec: CodecName, library: string, cause: unknown) {
+    const why = String(cause instanceof Error ? cause.message : cause).split('\n', 1)[0]
+    const hint = 'reinstall on this machine, with optional dependencies'
+    super(`${codec} is not available, since ${library} does not load (${why}): ${hint}`, { cause })
+  }
 }
 
 /** The fault of bytes that exceed the limit when decompressed. */

@@ -1,5 +1,5 @@
 // Codec id → codec. A new codec is one file and one line here.
-import { type Codec, CodecFault, type CodecName } from './codec.ts'
+import { type Codec, CodecFault, type CodecName, CodecUnavailableError } from './codec.ts'
 import { gzip } from './gzip.ts'
 import { lz4 } from './lz4.ts'
 import { none } from './none.ts'
@@ -22,8 +22,18 @@ export function codecNamed(name: CodecName): Codec {
 }
 
 /** Decompresses bytes with codec `id`. */
-export function inflate(id: number, bytes: Uint8Array, maxBytes: number): Uint8Array | CodecFault {
+export function inflate(
+  id: number,
+  bytes: Uint8Array,
+  maxBytes: number,
+  isStrict = false,
+): Uint8Array | CodecFault {
   const codec = codecOf(id)
   if (codec === undefined) return new CodecFault('unknown-codec', `codec ${id} is not known`)
-  return codec.decompress(bytes, maxBytes)
+  try {
+    return codec.decompress(bytes, maxBytes, isStrict)
+  } catch (error) {
+    if (!(error instanceof CodecUnavailableError)) throw error
+    return new CodecFault('unavailable', error.message)
+  }
 }

@@ -1,13 +1,13 @@
-// LZ4 in its frame format, as Kafka reads it: version 1, independent blocks, a valid header checksum. Optional
-// checksums of blocks and content are not verified, since the batch has its own CRC. The library has only one level, so
-// `compression.lz4.level` has no effect.
+// LZ4 in its frame format, as Kafka reads it: version 1, independent blocks, a valid header checksum. The optional
+// checksums and content size are verified only when strict: consumers do, but a stored batch has its own CRC. The
+// library has only one level, so `compression.lz4.level` has no effect.
 //
 //   04 22 4d 18   flags  block size code  [content size 8]  header checksum   { block } …  00000000
 //   block: uint32 LE size, top bit = stored as it is   bytes   [checksum 4]
 import type * as Lz4 from 'lz4-napi'
 import { type Codec, type CodecFault, corrupt, tooLarge } from './codec.ts'
 import { join } from './join.ts'
-import { load } from './load.ts'
+import { lazyLibrary } from './load.ts'
 import { xxh32Short } from './xxh32-short.ts'
 
 const FRAME_MAGIC = 0x184d_2204
@@ -15,12 +15,7 @@ const STORED_BIT = 0x8000_0000
 /** An LZ4 block never inflates more than this many times. */
 const MAX_RATIO = 255
 
-let library: typeof Lz4 | undefined
-
-function lz4Library(): typeof Lz4 {
-  library ??= load<typeof Lz4>('lz4-napi')
-  return library
-}
+const lz4Library = lazyLibrary<typeof Lz4>('lz4', 'lz4-napi')
 
 export const lz4: Codec = {
   id: 3,
@@ -34,9 +29,15 @@ interface FrameHeader {
   readonly sizeBytes: number
   readonly maxBlockBytes: number
   readonly blockChecksumBytes: number
+  readonly contentChecksumBytes: number
+  readonly hasContentSize: boolean
 }
 
-function decompress(bytes: Uint8Array, maxBytes: number): Uint8Array | CodecFault {
+function decompress(
+  bytes: Uint8Array,
+  maxBytes: number,
+  isStrict = false,
+): Uint8Array | CodecFault {
   const header = readHeader(bytes)
   if (typeof header === 'string') return corrupt('lz4', header)
   const chunks: Uint8Array[] = []
@@ -46,7 +47,10 @@ function decompress(bytes: Uint8Array, maxBytes: number): Uint8Array | CodecFaul
     if (bytes.length - at < 4) return corrupt('lz4', 'the end mark is missing')
     const word = uint32LeAt(bytes, at)
     at += 4
-    if (word === 0) return join(chunks, size)
+    if (word === 0) {
+      const wrong = isStrict ? faultOfFrame(bytes, header, at) : undefined
+      return wrong === undefined ? join(chunks, size) : corrupt('lz4', wrong)
+    }
     const stored = word >= STORED_BIT
     const length = stored ? word - STORED_BIT : word
     if (length > header.maxBlockBytes)
@@ -60,6 +64,20 @@ function decompress(bytes: Uint8Array, maxBytes: number): Uint8Array | CodecFaul
     chunks.push(chunk)
     size += chunk.length
     at += length + header.blockChecksumBytes
+  }
+}
+
+/** The library's frame reader has no limit, so it only gets a frame whose blocks, up to `end`, are within ours. */
+function faultOfFrame(bytes: Uint8Array, header: FrameHeader, end: number): string | undefined {
+  const { blockChecksumBytes, contentChecksumBytes, hasContentSize } = header
+  if (end + contentChecksumBytes !== bytes.length) return 'the frame and the batch end differently'
+  if (blockChecksumBytes + contentChecksumBytes === 0 && !hasContentSize) return undefined
+  const library = lz4Library()
+  try {
+    library.decompressFrameSync(Buffer.from(bytes))
+    return undefined
+  } catch (error) {
+    return (error as Error).message
   }
 }
 
@@ -81,6 +99,8 @@ function readHeader(bytes: Uint8Array): FrameHeader | string {
     sizeBytes: checksumAt + 1,
     maxBlockBytes: 1 << (8 + 2 * code),
     blockChecksumBytes: (flags & 0x10) !== 0 ? 4 : 0,
+    contentChecksumBytes: (flags & 0x04) !== 0 ? 4 : 0,
+    hasContentSize: (flags & 0x08) !== 0,
   }
 }
 
@@ -90,8 +110,9 @@ function inflateBlock(block: Uint8Array, maxBlockBytes: number): Uint8Array | st
   const sized = new Uint8Array(4 + block.length)
   for (let i = 0; i < 4; i++) sized[i] = bound >> (8 * i)
   sized.set(block, 4)
+  const library = lz4Library()
   try {
-    return lz4Library().uncompressSync(sized)
+    return library.uncompressSync(sized)
   } catch (error) {
     return (error as Error).message
   }

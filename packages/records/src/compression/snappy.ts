@@ -9,7 +9,7 @@ import type * as Snappy from 'snappy'
 import { setInt32 } from '../big-endian.ts'
 import { type Codec, CodecFault, corrupt, tooLarge } from './codec.ts'
 import { join } from './join.ts'
-import { load } from './load.ts'
+import { lazyLibrary } from './load.ts'
 
 const STREAM_MAGIC = [0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0x00] as const
 const STREAM_HEADER_BYTES = 16
@@ -17,12 +17,7 @@ const BLOCK_BYTES = 32_768
 /** Instructions of a raw block to check: anything else is invalid within the first few. */
 const GLANCE = 16
 
-let library: typeof Snappy | undefined
-
-function snappyLibrary(): typeof Snappy {
-  library ??= load<typeof Snappy>('snappy')
-  return library
-}
+const snappyLibrary = lazyLibrary<typeof Snappy>('snappy', 'snappy')
 
 export const snappy: Codec = { id: 2, name: 'snappy', begins, compress, decompress }
 
@@ -77,8 +72,9 @@ function inflateBlock(block: Uint8Array, maxBytes: number): Uint8Array | CodecFa
   if (claimed < 0) return corrupt('snappy', 'no uncompressed size')
   if (claimed > maxBytes) return tooLarge('snappy', maxBytes)
   if (claimed > block.length * 64) return corrupt('snappy', 'it claims more than it can hold')
+  const library = snappyLibrary()
   try {
-    return snappyLibrary().uncompressSync(block, { asBuffer: true }) as Uint8Array
+    return library.uncompressSync(block, { asBuffer: true }) as Uint8Array
   } catch (error) {
     return corrupt('snappy', (error as Error).message)
   }

@@ -33,9 +33,9 @@ interface WasmRuntime {
 
 /** `ZSTD_error_dstSize_tooSmall`, as a returned size. */
 const ROOM_TOO_SMALL = -70
-/** First guess at the decompressed size: batches of text shrink four to eight times. */
-const GUESSED_RATIO = 8
-const SMALLEST_ROOM = 65_536
+/** First guess at the decompressed size. It is generous: a wrong one costs a second pass, unused memory nothing. */
+const GUESSED_RATIO = 16
+const SMALLEST_ROOM = 2_097_152
 
 /** Compiles and starts the module: about 10 ms, once per thread. */
 export function zstdWasm(): ZstdLibrary {

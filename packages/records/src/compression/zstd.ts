@@ -3,11 +3,14 @@
 // the first frame, and reports no error for a truncated one (22.23).
 import type * as Zlib from 'node:zlib'
 import { type Codec, type CodecFault, corrupt, tooLarge } from './codec.ts'
-import { load } from './load.ts'
+import { lazyLibrary, load } from './load.ts'
+import { largestWindow } from './zstd-frames.ts'
 import { type ZstdLibrary, zstdWasm } from './zstd-wasm.ts'
 
 /** Kafka's default for `compression.zstd.level`. */
 const DEFAULT_LEVEL = 3
+/** Streaming readers, such as Java's, refuse a frame with a larger window. */
+const WINDOW_BYTES_MAX = 2 ** 27
 
 /** The parts of newer zlib versions used here, which the types of Node 20 lack. */
 interface ZlibWithZstd {
@@ -15,13 +18,8 @@ interface ZlibWithZstd {
   zstdCompressSync(bytes: Uint8Array, options: object): Uint8Array
 }
 
-let wasm: ZstdLibrary | undefined
+const wasmLibrary = lazyLibrary('zstd', '@bokuweb/zstd-wasm', zstdWasm)
 let compressor: ZstdLibrary['compress'] | undefined
-
-function wasmLibrary(): ZstdLibrary {
-  wasm ??= zstdWasm()
-  return wasm
-}
 
 function chooseCompressor(): ZstdLibrary['compress'] {
   const zlib = load<typeof Zlib & Partial<ZlibWithZstd>>('node:zlib')
@@ -39,10 +37,13 @@ export const zstd: Codec = {
     compressor ??= chooseCompressor()
     return compressor(bytes, level)
   },
-  decompress(bytes, maxBytes): Uint8Array | CodecFault {
+  decompress(bytes, maxBytes, isStrict = false): Uint8Array | CodecFault {
     if (bytes.length === 0) return corrupt('zstd', 'no frame')
     const inflated = wasmLibrary().decompress(bytes, maxBytes)
-    if (typeof inflated !== 'string') return inflated
+    if (typeof inflated !== 'string') {
+      const isTooWide = isStrict && largestWindow(bytes) > WINDOW_BYTES_MAX
+      return isTooWide ? corrupt('zstd', 'its window is larger than 128 MiB') : inflated
+    }
     return inflated === 'too-large' ? tooLarge('zstd', maxBytes) : corrupt('zstd', inflated)
   },
 }
