@@ -60,5 +60,9 @@ export const places: readonly string[] = [
   'replica.rotten',
   'retention.dropped',
   'segment.rolled',
+  'transaction.markersRetried',
+  'transaction.preparedLoaded',
+  'transaction.timedOut',
+  'transaction.verificationOvertaken',
   'truncate.diverging',
 ]

@@ -1,0 +1,26 @@
+export {
+  failure,
+  type Markers,
+  type TransactionCall,
+  type TransactionEffect,
+  type TransactionResponse,
+  type TransactionSettings,
+} from './call.ts'
+export { TransactionCoordinator } from './coordinator.ts'
+export {
+  isValidIdPattern,
+  listTransactions,
+  type TransactionFilter,
+  type TransactionListing,
+} from './listing.ts'
+export {
+  decodeTransactionRecord,
+  distinctPartitions,
+  encodeTransactionRecord,
+  type ProducerEpoch,
+  type TopicPartitions,
+  TRANSACTION_STATES,
+  type Transaction,
+  type TransactionRecord,
+} from './transaction.ts'
+export { type Verification, type VerificationEffect, Verifications } from './verification.ts'
