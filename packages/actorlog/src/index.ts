@@ -15,6 +15,8 @@ export {
   type RecordMetadata,
   type Topic,
   type TopicPartition,
+  type Transaction,
+  type TransactionOffsets,
   topic,
 } from '@actorlog/client'
 export type { Chaos, Fault } from './cluster/chaos.ts'

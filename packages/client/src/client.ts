@@ -13,6 +13,7 @@ import { nodeDoors } from './node-doors.ts'
 import { KafkaProducer } from './producer/kafka-producer.ts'
 import type { Producer, ProducerOptions } from './producer/producer.ts'
 import type { AnyTopic, KeyOf, ValueOf } from './topic.ts'
+import { TransactionalProducer } from './transactions/transactional-producer.ts'
 import { warnOfUnknownOptions } from './unknown-options.ts'
 import { Cluster } from './wire/cluster.ts'
 import { wireMs } from './wire-number.ts'
@@ -62,7 +63,8 @@ export class Client implements AsyncDisposable {
 
   producer(options: ProducerOptions = {}): Producer {
     this.#check()
-    return this.#keep((closed) => new KafkaProducer(this.#cluster, options, closed))
+    const Kind = options?.transactionalId === undefined ? KafkaProducer : TransactionalProducer
+    return this.#keep((closed) => new Kind(this.#cluster, options, closed))
   }
 
   consumer<T extends AnyTopic | string>(

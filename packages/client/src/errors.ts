@@ -72,6 +72,7 @@ const hints: Readonly<Record<string, string>> = {
   INTERNAL: 'please report this bug, with the stack trace of the cause',
   INVALID_ARGUMENT: 'correct the argument',
   TIMED_OUT: 'raise timeout, or check the brokers',
+  TRANSACTION_ABORTED: 'none of its records or offsets take effect; run it again if you need them',
   // Kafka's codes.
   COORDINATOR_NOT_AVAILABLE:
     'the offsets topic has no leader; on a small cluster set offsets.topic.replication.factor to the number of brokers',
@@ -80,6 +81,8 @@ const hints: Readonly<Record<string, string>> = {
   INVALID_RECORD: 'nothing was written',
   INVALID_REPLICATION_FACTOR: 'use at most as many replicas as there are running brokers',
   INVALID_TOPIC_EXCEPTION: 'use 1 to 249 of the characters a-z A-Z 0-9 . _ -',
+  INVALID_TRANSACTION_TIMEOUT:
+    "use a transactionTimeout between 1 ms and the brokers' transaction.max.timeout.ms",
   MESSAGE_TOO_LARGE: "send smaller records, or raise the topic's max.message.bytes",
   NETWORK_EXCEPTION: 'the client reconnects automatically',
   NON_EMPTY_GROUP: 'stop the members of the group first',

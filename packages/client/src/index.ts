@@ -27,6 +27,12 @@ export type {
   TopicDescription,
   TopicListing,
 } from './admin/admin.ts'
+export type {
+  ProducerDescription,
+  TransactionDescription,
+  TransactionFilter,
+  TransactionListing,
+} from './admin/transaction-admin.ts'
 export { Client } from './client.ts'
 export type { Bootstrap, ClientOptions } from './client-options.ts'
 export { type Codec, codec } from './codec.ts'
@@ -60,4 +66,9 @@ export {
   topic,
   type ValueOf,
 } from './topic.ts'
+export type {
+  Transaction,
+  TransactionOffset,
+  TransactionOffsets,
+} from './transactions/transaction.ts'
 export { callOptionNames, type OptionNames, warnOfUnknownOptions } from './unknown-options.ts'

@@ -1,6 +1,6 @@
 // What each call does to a transactional id that has no other change under way. Functions of their arguments only.
 //
-//   Empty ──add──▶ Ongoing ──end, fence, timeout──▶ PrepareCommit | PrepareAbort ──markers──▶ Complete… ──add──▶ Ongoing
+//   Empty ──add──▶ Ongoing ──end, fence, timeout──▶ Prepare… ──markers──▶ Complete… ──add──▶ Ongoing
 import { errorCodes } from '@actorlog/protocol'
 import {
   type AddCall,

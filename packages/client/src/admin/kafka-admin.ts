@@ -46,6 +46,19 @@ import {
   describeTopics,
   listTopics,
 } from './topic-calls.ts'
+import type {
+  ProducerDescription,
+  TransactionDescription,
+  TransactionFilter,
+  TransactionListing,
+} from './transaction-admin.ts'
+import {
+  abortById,
+  abortInPartition,
+  describeProducers,
+  describeTransaction,
+  listTransactions,
+} from './transaction-calls.ts'
 
 /** An admin over a cluster. */
 export class KafkaAdmin implements Admin {
@@ -203,6 +216,37 @@ export class KafkaAdmin implements Admin {
     options: CallOptions = {},
   ): Promise<ElectedPartition[]> {
     return await electLeaders(this.#calls(options), kind, partitions)
+  }
+
+  async listTransactions(
+    options: CallOptions & TransactionFilter = {},
+  ): Promise<TransactionListing[]> {
+    const calls = this.#calls(options, { states: true, olderThan: true, pattern: true })
+    return await listTransactions(calls, options)
+  }
+
+  async describeTransactions(
+    transactionalIds: readonly string[],
+    options: CallOptions = {},
+  ): Promise<TransactionDescription[]> {
+    const calls = this.#calls(options)
+    return await Promise.all(transactionalIds.map((id) => describeTransaction(calls, id)))
+  }
+
+  async describeProducers(
+    partitions: readonly TopicPartition[],
+    options: CallOptions = {},
+  ): Promise<ProducerDescription[]> {
+    return await describeProducers(this.#calls(options), partitions)
+  }
+
+  async abortTransaction(
+    transaction: string | (TopicPartition & { readonly startOffset: bigint }),
+    options: CallOptions = {},
+  ): Promise<void> {
+    const calls = this.#calls(options)
+    if (typeof transaction === 'string') await abortById(calls, transaction)
+    else await abortInPartition(calls, transaction)
   }
 
   async apiVersions(broker?: number, options: CallOptions = {}): Promise<ApiVersionRange[]> {

@@ -2,8 +2,10 @@
 // cleanly in a rebalance: the loop finishes its current record, `onRevoked` is awaited, done records are committed,
 // and only then does the member rejoin.
 
+import type { Millis } from '@actorlog/ports'
 import { Deadline } from '../deadline.ts'
 import { ActorlogError } from '../errors.ts'
+import type { TransactionOffsets } from '../transactions/transaction.ts'
 import type { Cluster } from '../wire/cluster.ts'
 import { Coordinators } from '../wire/coordinators.ts'
 import { CallbackFailure } from './callbacks.ts'
@@ -37,6 +39,10 @@ export class GroupSource implements Source {
   #isOut = false
   #leaving: Promise<void> | undefined
   #callbackFailure: CallbackFailure | undefined
+  /** Transactions commit the offsets: a commit of its own would also cover records of aborted ones. */
+  #isTransactional = false
+  /** When partitions were last given up. */
+  #revokedAt: Millis = Number.NEGATIVE_INFINITY
 
   constructor(cluster: Cluster, hooks: SourceHooks, group: string) {
     const { settings, options, lane, topics } = hooks
@@ -85,6 +91,19 @@ export class GroupSource implements Source {
     const next = this.#committing.then(() => this.#commitNow(deadline))
     this.#committing = next.catch(() => {})
     return next
+  }
+
+  transactionOffsets(beganAt: Millis): TransactionOffsets {
+    this.#isTransactional = true
+    // What the transaction made of those partitions' records would be made again by their next reader.
+    if (this.#revokedAt > beganAt) throw revokedMeanwhile(this.#group)
+    const { generation, memberId, groupInstanceId } = this.#membership.committer
+    const offsets = this.#hooks.assigned.flows.flatMap(({ topic, partition, position }) =>
+      position === undefined ? [] : [{ topic, partition, offset: BigInt(position) }],
+    )
+    if (memberId === '' && offsets.length > 0) throw notAMember(this.#group)
+    const instance = groupInstanceId === null ? {} : { groupInstanceId }
+    return { group: this.#group, offsets, generation, memberId, ...instance }
   }
 
   async stop(): Promise<void> {
@@ -139,12 +158,13 @@ export class GroupSource implements Source {
     const partitions = flows.map(({ topic, partition }) => ({ topic, partition }))
     try {
       if (partitions.length > 0) await callbacks.call('onRevoked', partitions)
-      if (settings.commitsItself && !isLost) {
+      if (settings.commitsItself && !this.#isTransactional && !isLost) {
         await this.commit(new Deadline(this.#cluster.doors, {}, commitMs)).catch(() => {
           // The next owner reads those records again: at-least-once.
         })
       }
     } finally {
+      if (partitions.length > 0) this.#revokedAt = this.#cluster.doors.clock.now()
       this.#hooks.flows([])
     }
   }
@@ -172,6 +192,7 @@ export class GroupSource implements Source {
     const { settings } = this.#hooks
     if (!settings.commitsItself || this.#isStopped) return
     this.#cancelCommit = this.#cluster.doors.timer(settings.commitIntervalMs, () => {
+      if (this.#isTransactional) return
       const deadline = new Deadline(this.#cluster.doors, {}, commitMs)
       const done = this.#membership.isIn ? this.commit(deadline) : Promise.resolve()
       void done
@@ -201,6 +222,14 @@ export class GroupSource implements Source {
 
 function isAt(one: TopicPartition, other: TopicPartition): boolean {
   return one.topic === other.topic && one.partition === other.partition
+}
+
+function revokedMeanwhile(group: string): ActorlogError {
+  const message = `group ${group}: partitions were revoked during the transaction`
+  return new ActorlogError('REBALANCE_IN_PROGRESS', message, {
+    group,
+    hint: 'begin and commit a transaction within one turn of the loop, or commit it in onRevoked',
+  })
 }
 
 function notAMember(group: string): ActorlogError {

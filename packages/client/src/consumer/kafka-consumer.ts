@@ -6,6 +6,7 @@ import type { CallOptions } from '../duration.ts'
 import { ActorlogError } from '../errors.ts'
 import { onAbort } from '../on-abort.ts'
 import { type AnyTopic, rawTopic } from '../topic.ts'
+import type { TransactionOffsets } from '../transactions/transaction.ts'
 import { callOptionNames, warnOfUnknownOptions } from '../unknown-options.ts'
 import type { Cluster } from '../wire/cluster.ts'
 import { latestTimestamp, leaderOffsets } from '../wire/leader-offsets.ts'
@@ -124,6 +125,12 @@ export class KafkaConsumer implements Consumer<unknown, unknown> {
     // `onRevoked` may still commit while the consumer is closing.
     this.#check(this.#isClosed)
     await this.#source.commit(new Deadline(this.#cluster.doors, options, '30s'))
+  }
+
+  /** The positions, for a transaction that began at `beganAt` to commit. */
+  transactionOffsets(beganAt: Millis): TransactionOffsets {
+    this.#check(this.#isClosed)
+    return this.#source.transactionOffsets(beganAt)
   }
 
   seek(partition: TopicPartition, offset: bigint | 'earliest' | 'latest' | Date): void {

@@ -1,7 +1,9 @@
 // The source of a consumer's partitions: all partitions of its topics, or those its group assigns.
 
+import type { Millis } from '@actorlog/ports'
 import { Deadline } from '../deadline.ts'
 import { ActorlogError } from '../errors.ts'
+import type { TransactionOffsets } from '../transactions/transaction.ts'
 import type { Cluster } from '../wire/cluster.ts'
 import type { Assigned } from './assigned.ts'
 import type { Callbacks } from './callbacks.ts'
@@ -35,6 +37,8 @@ export interface Source {
   /** The loop asked for the next record. */
   asked(): void
   commit(deadline: Deadline): Promise<void>
+  /** The positions, for a transaction that began at `beganAt` to commit. */
+  transactionOffsets(beganAt: Millis): TransactionOffsets
   /** Gives the partitions up and calls no hook afterwards. Rejects with an error that `onRevoked` throws. */
   stop(): Promise<void>
 }
@@ -79,6 +83,9 @@ export function alone(cluster: Cluster, hooks: SourceHooks): Source {
     start: () => void begin().catch((error: unknown) => hooks.failed(error)),
     asked: () => {},
     commit: () => Promise.reject(nowhere()),
+    transactionOffsets: () => {
+      throw nowhere()
+    },
     stop: () => {
       isStopped = true
       unsubscribe()

@@ -31,7 +31,7 @@ import type {
   RecordMetadata,
 } from './producer.ts'
 import { producerOptionNames } from './producer.ts'
-import { Sender, type SenderOptions } from './sender.ts'
+import { Sender, type SenderOptions, type TransactionalWrites } from './sender.ts'
 import { TopicLane } from './topic-lane.ts'
 
 const defaults = {
@@ -64,12 +64,19 @@ export class KafkaProducer implements Producer {
   #closed: ActorlogError | undefined
   #closing: Promise<void> | undefined
   readonly #ended: () => void
+  readonly #transactional: TransactionalWrites | undefined
 
   /** `closed` is called once all resources are released. */
-  constructor(cluster: Cluster, options: ProducerOptions, closed: () => void) {
+  constructor(
+    cluster: Cluster,
+    options: ProducerOptions,
+    closed: () => void,
+    transactional?: TransactionalWrites,
+  ) {
     warnOfUnknownOptions('producer', options, producerOptionNames)
     const senderOptions = senderOptionsOf(options)
     this.#ended = closed
+    this.#transactional = transactional
     this.#cluster = cluster
     this.#bufferBytes = options.bufferBytes ?? defaults.bufferBytes
     if (!(this.#bufferBytes >= 0)) {
@@ -82,6 +89,7 @@ export class KafkaProducer implements Producer {
     this.#deliveryTimeoutMs = senderOptions.deliveryTimeoutMs
     this.#sender = new Sender(cluster, {
       ...senderOptions,
+      transactional,
       released: (bytes) => this.#released(bytes),
       broken: (error) => this.abandon(error),
       left: (topic, partition) => this.#lanes.get(topic)?.partitioner.batchLeft(partition),
@@ -147,6 +155,33 @@ export class KafkaProducer implements Producer {
     await this.#within(options, () => this.#flush())
   }
 
+  transaction(): Promise<never> {
+    return Promise.reject(notTransactional())
+  }
+
+  initTransactions(): Promise<never> {
+    return Promise.reject(notTransactional())
+  }
+
+  /** Fails all records that are not acknowledged yet; the producer stays usable. */
+  discard(error: ActorlogError): void {
+    for (const lane of this.#lanes.values()) {
+      for (const { record } of lane.takeAll()) this.#forgetWaiting(record.delivery, error)
+    }
+    this.#line.clear()
+    this.#sender.discard(error)
+  }
+
+  /** Sends the batches that a transaction did not admit before. */
+  wake(): void {
+    this.#sender.wake()
+  }
+
+  /** Resolves when no request is in flight. */
+  idle(): Promise<void> {
+    return this.#sender.idle()
+  }
+
   close(): Promise<void> {
     this.#closing ??= this.#close()
     return this.#closing
@@ -189,6 +224,7 @@ export class KafkaProducer implements Producer {
     delivery: Delivery,
   ): void {
     this.#check()
+    this.#transactional?.checkOpen()
     expectTopic(topic)
     expectRecord(record)
     const typed = typeof topic === 'string' ? this.#rawTopic(topic) : topic
@@ -333,7 +369,7 @@ export class KafkaProducer implements Producer {
 
 function senderOptionsOf(
   options: ProducerOptions,
-): Omit<SenderOptions, 'released' | 'broken' | 'left'> {
+): Omit<SenderOptions, 'released' | 'broken' | 'left' | 'transactional'> {
   const acks = options.acks ?? 'all'
   const idempotent = options.idempotent ?? acks === 'all'
   const inFlight = options.inFlight ?? defaults.inFlight
@@ -371,6 +407,12 @@ function senderOptionsOf(
     batchBytes: wireBytes('batchBytes', options.batchBytes ?? defaults.batchBytes),
     requestBytes: wireBytes('requestBytes', options.requestBytes ?? defaults.requestBytes),
   }
+}
+
+function notTransactional(): ActorlogError {
+  return new ActorlogError('INVALID_ARGUMENT', 'the producer has no transactionalId', {
+    hint: "create it with producer({ transactionalId: 'name' })",
+  })
 }
 
 function noSuchPartition(topic: string, partition: number, count: number): ActorlogError {

@@ -107,14 +107,16 @@ export class OutgoingBatch {
   }
 
   /** Writes the producer's identity and the base sequence number into the batch header. */
-  number(identity: ProducerIdentity, sequence: number): void {
+  number(identity: ProducerIdentity, sequence: number, transactional = false): void {
     const bytes = this.bytes
     this.sequence = sequence
     this.producerEpoch = identity.producerEpoch
+    const header = RecordBatch.readHeader(bytes, 0)
     RecordBatch.writeHeader(bytes, 0, bytes.length, {
-      ...RecordBatch.readHeader(bytes, 0),
+      ...header,
       ...identity,
       baseSequence: sequence,
+      attributes: header.attributes | (transactional ? RecordBatch.TRANSACTIONAL_BIT : 0),
     })
   }
 

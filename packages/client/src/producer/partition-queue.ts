@@ -21,6 +21,7 @@ const unresolvedMax = 5
 /** What a partition's queue needs to know about its producer. */
 export interface QueueOptions {
   readonly idempotent: boolean
+  readonly transactional?: boolean
   readonly batchBytes: number
   /** The most batches in flight, including those still pending at a former leader. */
   readonly inFlight: number
@@ -107,7 +108,7 @@ export class PartitionQueue {
     this.#queued.shift()
     if (batch.isOpen) this.#options.releaseBuilder(batch.seal(this.#options.codec))
     if (this.#options.idempotent && batch.sequence < 0) {
-      batch.number(this.#identity, this.#nextSequence)
+      batch.number(this.#identity, this.#nextSequence, this.#options.transactional)
       this.#nextSequence = batch.nextSequence
     }
     batch.attempts += 1
@@ -144,7 +145,7 @@ export class PartitionQueue {
       this.#options.releaseBuilder(half.seal(this.#options.codec))
       half.attempts = 1
       if (sequence < 0) continue
-      half.number(this.#identity, sequence)
+      half.number(this.#identity, sequence, this.#options.transactional)
       sequence = half.nextSequence
     }
     this.#putBack(batch, halves)
@@ -155,6 +156,11 @@ export class PartitionQueue {
     if (this.#writtenTo >= 0 && isBefore(batch.sequence, this.#writtenTo)) return true
     if (this.#lowestUnresolved() === batch.sequence) this.#wantsNewEpoch = true
     return false
+  }
+
+  /** Whether an earlier batch has yet to be written. */
+  followsUnresolved(batch: OutgoingBatch): boolean {
+    return this.#lowestUnresolved() !== batch.sequence
   }
 
   /** Renumbers all queued batches from 0 under the new epoch. */

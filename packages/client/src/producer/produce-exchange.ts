@@ -43,11 +43,16 @@ export function topicIdsOf(
 export function produceRequest(
   batches: readonly OutgoingBatch[],
   ids: TopicIds | undefined,
-  options: { readonly acks: number; readonly version: number; readonly timeoutMs: number },
+  options: {
+    readonly acks: number
+    readonly version: number
+    readonly timeoutMs: number
+    readonly transactionalId?: string | null
+  },
 ): ProduceRequestInput {
   const byTopic = groupBy(batches, (batch) => batch.topic)
   return {
-    transactionalId: null,
+    transactionalId: options.transactionalId ?? null,
     acks: options.acks,
     timeoutMs: options.timeoutMs,
     topicData: [...byTopic].map(([topic, its]) => ({

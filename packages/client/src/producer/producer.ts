@@ -4,6 +4,7 @@
 import type { CallOptions, Duration } from '../duration.ts'
 import type { HeadersInput } from '../record-headers.ts'
 import type { Topic } from '../topic.ts'
+import type { Transaction } from '../transactions/transaction.ts'
 import type { OptionNames } from '../unknown-options.ts'
 
 /** How record batches are compressed. */
@@ -35,6 +36,13 @@ export interface ProducerOptions {
   readonly deliveryTimeout?: Duration
   /** Requests in flight to one broker, 1 to 5. Default 5. */
   readonly inFlight?: number
+  /**
+   * Makes the producer transactional: it sends only within `transaction()`. A new producer with the same id fences
+   * this one, and aborts its open transaction.
+   */
+  readonly transactionalId?: string
+  /** The coordinator aborts a transaction that is open for longer. Default 60 s. */
+  readonly transactionTimeout?: Duration
 }
 
 export const producerOptionNames: OptionNames<ProducerOptions> = {
@@ -47,6 +55,8 @@ export const producerOptionNames: OptionNames<ProducerOptions> = {
   bufferBytes: true,
   deliveryTimeout: true,
   inFlight: true,
+  transactionalId: true,
+  transactionTimeout: true,
 }
 
 /** A key or value whose type includes null may be omitted. */
@@ -110,6 +120,16 @@ export interface Producer extends AsyncDisposable {
   ): Promise<{ count: number; last: RecordMetadata | undefined }>
   /** Resolves when every record sent so far has succeeded or failed, by default within `deliveryTimeout`. */
   flush(options?: CallOptions): Promise<void>
-  /** Flushes, then rejects further sends with CLOSED. */
+  /**
+   * Begins a transaction; a producer has one at a time, and needs a `transactionalId` for it. Rejects with
+   * PRODUCER_FENCED once a newer producer is known to have the id.
+   */
+  transaction(options?: CallOptions): Promise<Transaction>
+  /**
+   * Fences earlier producers of the `transactionalId`, and resolves once their last transaction is complete. The first
+   * `transaction()` does this too.
+   */
+  initTransactions(options?: CallOptions): Promise<void>
+  /** Aborts an open transaction, flushes, then rejects further sends with CLOSED. */
   close(): Promise<void>
 }

@@ -10,7 +10,7 @@ import { backoffMs } from '../retry.ts'
 import type { Cluster } from '../wire/cluster.ts'
 import { movesLeader, refused } from '../wire/refused.ts'
 import { Identity } from './identity.ts'
-import type { OutgoingBatch, OutgoingRecord } from './outgoing-batch.ts'
+import type { OutgoingBatch, OutgoingRecord, ProducerIdentity } from './outgoing-batch.ts'
 import { PartitionQueue, type QueueOptions } from './partition-queue.ts'
 import {
   produceRequest,
@@ -34,8 +34,21 @@ const sequenceTrouble = new Set<number>([
 /** A broker's errors for a batch that exceeds the size limit; half of it may fit. */
 const tooLarge = new Set<number>([errorCodes.MESSAGE_TOO_LARGE, errorCodes.RECORD_LIST_TOO_LARGE])
 
+/** What the sends of a transactional producer depend on. */
+export interface TransactionalWrites {
+  readonly transactionalId: string
+  /** Only the coordinator changes it. */
+  identity(): ProducerIdentity
+  produceVersionMax(): number
+  /** Throws unless a transaction is open. */
+  checkOpen(): void
+  /** Whether batches may be sent to the partition; if not, `wake` is called when they may. */
+  admits(topic: string, partition: number): boolean
+}
+
 /** The sender's settings and callbacks. */
 export interface SenderOptions {
+  readonly transactional?: TransactionalWrites | undefined
   readonly acks: -1 | 0 | 1
   readonly idempotent: boolean
   readonly compression: Compression
@@ -70,6 +83,7 @@ export class Sender {
   readonly #requestsTo = new Map<number, number>()
   readonly #spares: BatchBuilder[] = []
   readonly #flushes = new Set<{ left: Set<OutgoingBatch>; resolve: () => void }>()
+  readonly #whenIdle: (() => void)[] = []
   #isFlushing = false
   #cancelPump: (() => void) | undefined
   #pumpAt = Number.POSITIVE_INFINITY
@@ -83,6 +97,7 @@ export class Sender {
     this.#identity = new Identity(cluster, () => this.#pump())
     this.#queueOptions = {
       idempotent: options.idempotent,
+      transactional: options.transactional !== undefined,
       batchBytes: options.batchBytes,
       inFlight: options.inFlight,
       lingerMs: options.lingerMs,
@@ -133,6 +148,27 @@ export class Sender {
     if (!queue.hasQueued) this.#active.delete(queue)
   }
 
+  /** Fails all remaining batches. Those in flight are not sent again, whatever the response. */
+  discard(error: ActorlogError): void {
+    for (const queues of this.#queues.values()) {
+      for (const { topic, partition } of queues.values()) this.refuse(topic, partition, error)
+    }
+  }
+
+  wake(): void {
+    this.#pumpSoon(0)
+  }
+
+  /** Resolves when no request is in flight. */
+  idle(): Promise<void> {
+    if (this.#isIdle) return Promise.resolve()
+    return new Promise((resolve) => this.#whenIdle.push(resolve))
+  }
+
+  get #isIdle(): boolean {
+    return [...this.#requestsTo.values()].every((count) => count === 0)
+  }
+
   /** Fails all remaining batches and stops sending. */
   close(error: ActorlogError): void {
     this.#unsubscribe()
@@ -178,7 +214,8 @@ export class Sender {
   /** Sends every batch that is due. Later ones set a timer; blocked ones are resumed by an answer. */
   #pump(): void {
     if (this.#active.size === 0 || this.#cluster.isClosed) return
-    if (this.#options.idempotent && !this.#identity.isKnown) {
+    const { idempotent, transactional } = this.#options
+    if (idempotent && transactional === undefined && !this.#identity.isKnown) {
       this.#identity.ask((error) => this.#refuseAll(error))
       return
     }
@@ -214,13 +251,19 @@ export class Sender {
       this.#cluster.seekLeaders()
       return
     }
+    const { transactional } = this.#options
+    if (transactional?.admits(queue.topic, queue.partition) === false) return
     const open = requests.get(leader)
     if (open === undefined && (this.#requestsTo.get(leader) ?? 0) >= this.#options.inFlight) return
     // Batches stay queued during a throttle: they fill up, and one that expires there was certainly not written.
     const throttleMs = open === undefined ? (this.#cluster.link(leader)?.throttleLeftMs ?? 0) : 0
     if (throttleMs > 0) return this.#pumpSoon(throttleMs)
     if (open !== undefined && open.sizeBytes >= this.#options.requestBytes) return
-    const batch = queue.take(now, this.#identity.current, this.#isFlushing)
+    const batch = queue.take(
+      now,
+      transactional?.identity() ?? this.#identity.current,
+      this.#isFlushing,
+    )
     if (batch === undefined) return
     this.#options.left(queue.topic, queue.partition)
     this.#active.delete(queue)
@@ -255,15 +298,22 @@ export class Sender {
     }
     this.#requestsTo.set(leader, (this.#requestsTo.get(leader) ?? 0) + 1)
     const { view, requestTimeoutMs } = this.#cluster
-    const { acks } = this.#options
+    const { acks, transactional } = this.#options
     const ids = topicIdsOf(batches, view)
+    const transactionalId = transactional?.transactionalId ?? null
     const requestFor = (version: number): ProduceRequestInput =>
-      produceRequest(batches, ids, { acks, version, timeoutMs: requestTimeoutMs })
-    const options = { unanswered: acks === 0, ...(ids === undefined ? { maxVersion: 12 } : {}) }
+      produceRequest(batches, ids, { acks, version, timeoutMs: requestTimeoutMs, transactionalId })
+    const maxVersion = Math.min(
+      ids === undefined ? 12 : Number.POSITIVE_INFINITY,
+      transactional?.produceVersionMax() ?? Number.POSITIVE_INFINITY,
+    )
+    const options = { unanswered: acks === 0, maxVersion }
     link
       .call(produceApi, requestFor, options)
       .finally(() => {
         this.#requestsTo.set(leader, (this.#requestsTo.get(leader) ?? 1) - 1)
+        if (this.#whenIdle.length > 0 && this.#isIdle)
+          for (const resolve of this.#whenIdle.splice(0)) resolve()
       })
       .then(
         (answer: ProduceResponse | undefined) => this.#answered(batches, ids, answer),
@@ -311,7 +361,13 @@ export class Sender {
     const error = refused(errorCode, { topic, partition }, verdict.errorMessage)
     const canSplit = batch.recordCount > 1 && !batch.isSettled
     if (tooLarge.has(errorCode) && canSplit) this.#split(batch)
-    else if (sequenceTrouble.has(errorCode) && this.#options.idempotent) {
+    else if (sequenceTrouble.has(errorCode) && this.#options.transactional !== undefined) {
+      // A transaction cannot change its epoch: only a gap that an earlier batch will fill is harmless.
+      const isGap = errorCode === errorCodes.OUT_OF_ORDER_SEQUENCE_NUMBER
+      if (isGap && this.#queue(topic, partition).followsUnresolved(batch))
+        this.#retry(batch, error, batch.attempts === 1)
+      else this.#refuse(batch, () => error)
+    } else if (sequenceTrouble.has(errorCode) && this.#options.idempotent) {
       if (this.#queue(topic, partition).outOfSequence(batch)) this.#written(batch, -1, -1)
       else this.#retry(batch, error, batch.attempts === 1)
     } else if (error.retriable) {

@@ -1,4 +1,4 @@
-// Finds the broker that coordinates a group, and caches it until that broker denies it.
+// Finds the broker that coordinates a group or a transactional id, and caches it until that broker denies it.
 
 import { type Api, errorCodes } from '@actorlog/protocol'
 import { findCoordinatorApi } from '@actorlog/protocol/client/10-find-coordinator'
@@ -6,9 +6,9 @@ import { ActorlogError } from '../errors.ts'
 import type { BrokerLink } from './broker-link.ts'
 import type { Cluster, Lane } from './cluster.ts'
 import type { RequestFor, RequestOptions } from './connection.ts'
-import { expectNone } from './refused.ts'
+import { type Asked, expectNone } from './refused.ts'
 
-const groupKey = 0
+const keyTypes = { group: 0, transaction: 1 } as const
 const firstVersionWithLists = 4
 /** The most groups whose coordinators are cached. */
 const rememberedMax = 1000
@@ -24,12 +24,14 @@ export function movesCoordinator(errorCode: number): boolean {
   return coordinatorMoved.has(errorCode)
 }
 
-/** A cache of group coordinators. */
+/** A cache of coordinators. For those of transactions, `group` stands for the transactional id. */
 export class Coordinators {
   readonly #cluster: Cluster
+  readonly #kind: keyof typeof keyTypes
   readonly #known = new Map<string, number>()
 
-  constructor(cluster: Cluster) {
+  constructor(cluster: Cluster, kind: keyof typeof keyTypes = 'group') {
+    this.#kind = kind
     this.#cluster = cluster
   }
 
@@ -68,25 +70,33 @@ export class Coordinators {
     this.#cluster.refreshSoon()
     throw new ActorlogError(
       'COORDINATOR_NOT_AVAILABLE',
-      `group ${group}: its coordinator is no longer in the cluster`,
+      `${this.#kind} ${group}: its coordinator is no longer in the cluster`,
       {
         errno: errorCodes.COORDINATOR_NOT_AVAILABLE,
         retriable: true,
-        group,
+        ...this.#subject(group),
       },
     )
   }
 
+  #subject(group: string): Asked {
+    if (this.#kind === 'group') return { group }
+    return {
+      hint: 'check that __transaction_state has leaders, and no more replicas than there are brokers',
+    }
+  }
+
   async #find(group: string): Promise<number> {
+    const keyType = keyTypes[this.#kind]
     const answer = await this.#cluster
       .anyLink()
       .call(findCoordinatorApi, (version) =>
         version >= firstVersionWithLists
-          ? { keyType: groupKey, coordinatorKeys: [group] }
-          : { key: group, ...(version >= 1 ? { keyType: groupKey } : {}) },
+          ? { keyType, coordinatorKeys: [group] }
+          : { key: group, ...(version >= 1 ? { keyType } : {}) },
       )
     const found = answer.coordinators[0] ?? answer
-    expectNone(found.errorCode, { group }, found.errorMessage)
+    expectNone(found.errorCode, this.#subject(group), found.errorMessage)
     const { nodeId, host, port } = found
     if (this.#cluster.view.broker(nodeId) === undefined) {
       this.#cluster.view.applyEndpoints([{ nodeId, host, port, rack: null }])

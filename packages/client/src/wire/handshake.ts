@@ -12,8 +12,11 @@ import type { Connection } from './connection.ts'
 import { refused } from './refused.ts'
 import { ApiVersions } from './versions.ts'
 
-const name = 'actorlog'
-const softwareVersion = '0.1.0'
+/** What ApiVersions says about this client, from version 3 on. */
+export const clientSoftware = {
+  clientSoftwareName: 'actorlog',
+  clientSoftwareVersion: '0.1.0',
+} as const
 const unsupportedVersion = errorCodes.UNSUPPORTED_VERSION
 
 /** ApiVersions, extended to decode a version 0 error in answer to a newer request. */
@@ -47,7 +50,6 @@ function ask(
   version: number,
   timeoutMs: number,
 ): Promise<ApiVersionsResponse> {
-  const request =
-    version >= 3 ? { clientSoftwareName: name, clientSoftwareVersion: softwareVersion } : {}
+  const request = version >= 3 ? clientSoftware : {}
   return connection.exchange(lenient, version, request, { timeoutMs })
 }

@@ -1,0 +1,318 @@
+// Implements the Transaction interface: tracks the sends of one transaction, and drives it to its outcome.
+//
+//   open ──commit──▶ committing ──▶ committed
+//     └──abort, or any failure──▶ aborting ──▶ aborted
+//
+// An end that was not confirmed in time stays in `committing` or `aborting`, and is repeated by the next call.
+
+import { errorCodes } from '@actorlog/protocol'
+import type { Consumer, TopicPartition } from '../consumer/consumer.ts'
+import { Deadline } from '../deadline.ts'
+import type { CallOptions } from '../duration.ts'
+import { ActorlogError } from '../errors.ts'
+import { expectRecords } from '../producer/given-record.ts'
+import type { KafkaProducer } from '../producer/kafka-producer.ts'
+import type { ProducerRecord, RecordMetadata } from '../producer/producer.ts'
+import type { AnyTopic } from '../topic.ts'
+import { callOptionNames, warnOfUnknownOptions } from '../unknown-options.ts'
+import type { Cluster } from '../wire/cluster.ts'
+import { offsetsOf } from './given-offsets.ts'
+import { isStaleEpoch, type TransactionSession } from './session.ts'
+import type { Transaction, TransactionOffsets } from './transaction.ts'
+
+/** The default time limit of calls to the coordinator, as Java's `max.block.ms`. */
+export const coordinatorTimeoutMs = 60_000
+
+type AnyRecord = ProducerRecord<unknown, unknown>
+
+/** What a transaction needs of its producer. */
+export interface TransactionParts {
+  readonly cluster: Cluster
+  readonly session: TransactionSession
+  readonly producer: KafkaProducer
+}
+
+/** One transaction of a producer. */
+export class KafkaTransaction implements Transaction {
+  readonly #cluster: Cluster
+  readonly #session: TransactionSession
+  readonly #producer: KafkaProducer
+  readonly #beganAt: number
+  #state: 'open' | 'committing' | 'committed' | 'aborting' | 'aborted' = 'open'
+  /** `commit` was called: nothing may be added, though earlier calls still run. */
+  #isSealed = false
+  /** Why the transaction was aborted. */
+  #error: unknown
+  /** Whether a broker may know of the transaction. */
+  #hasBegun = false
+  #pendingCalls = 0
+  #allSettled: (() => void)[] = []
+  /** The request that ends the transaction, while it is in flight. */
+  #ending: Promise<void> | undefined
+  /** Stops the retries of requests that extend the transaction; made when the first one needs it. */
+  #extending: AbortController | undefined
+  /** In the old protocol: the partitions that the coordinator has (true) or is being told of, as `partition/topic`. */
+  readonly #added = new Map<string, boolean>()
+  #toAdd: TopicPartition[] = []
+  /** The producer needs a new epoch before its next transaction. */
+  needsNewEpoch = false
+
+  constructor({ cluster, session, producer }: TransactionParts) {
+    this.#cluster = cluster
+    this.#session = session
+    this.#producer = producer
+    this.#beganAt = cluster.doors.clock.now()
+  }
+
+  get isOpen(): boolean {
+    return this.#state === 'open'
+  }
+
+  send(
+    topic: AnyTopic | string,
+    record: AnyRecord,
+    options?: CallOptions,
+  ): Promise<RecordMetadata> {
+    return this.#track(() => this.#producer.send(topic, record, options))
+  }
+
+  sendAll(
+    topic: AnyTopic | string,
+    records: Iterable<AnyRecord> | AsyncIterable<AnyRecord>,
+    options?: CallOptions,
+  ): Promise<{ count: number; last: RecordMetadata | undefined }> {
+    return this.#track(async () => {
+      expectRecords(records)
+      return await this.#producer.sendAll(topic, this.#whileOpen(records), options)
+    })
+  }
+
+  flush(options?: CallOptions): Promise<void> {
+    return this.#producer.flush(options)
+  }
+
+  sendOffsets(
+    given: Consumer<unknown, unknown> | TransactionOffsets,
+    options: CallOptions = {},
+  ): Promise<void> {
+    return this.#track(async () => {
+      const offsets = offsetsOf(given, this.#beganAt)
+      if (offsets.offsets.length === 0) return
+      this.#hasBegun = true
+      const deadline = this.#deadline(options)
+      const untilAbort = this.#untilAbort(deadline.remainingMs)
+      await deadline.race(() => this.#session.commitOffsets(offsets, untilAbort))
+    })
+  }
+
+  async commit(options: CallOptions = {}): Promise<void> {
+    const deadline = this.#deadline(options)
+    this.#isSealed = true
+    if (this.#pendingCalls > 0) {
+      this.#producer.flush().catch(() => {})
+      await deadline.race(() => new Promise<void>((resolve) => this.#allSettled.push(resolve)))
+    }
+    if (this.isOpen) this.#state = 'committing'
+    if (this.#state === 'committing') await this.finish(deadline)
+    if (this.#state !== 'committed') throw await this.#explained(this.#error, deadline)
+  }
+
+  async abort(options: CallOptions = {}): Promise<void> {
+    const deadline = this.#deadline(options)
+    if (this.#state === 'committing' || this.#state === 'committed') {
+      const message = `too late to abort: the transaction is ${this.#state}`
+      throw new ActorlogError('INVALID_ARGUMENT', message)
+    }
+    this.#fail(abortedError())
+    await this.finish(deadline)
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    // An error here would hide the one that left the block. The producer's next transaction repeats the abort, and
+    // the coordinator aborts at the timeout in any case.
+    if (this.isOpen || this.#state === 'aborting') await this.abort().catch(() => {})
+  }
+
+  /** The producer is closing: waits for a commit that was asked for, and otherwise aborts. */
+  close(deadline: Deadline): Promise<void> {
+    if (this.#isSealed && this.isOpen) return this.commit({ timeout: deadline.remainingMs })
+    this.#fail(abortedError())
+    return this.finish(deadline)
+  }
+
+  /** Brings a transaction that is no longer open to its outcome; rejects only if that is still unknown. */
+  async finish(deadline: Deadline): Promise<void> {
+    while (this.#state === 'committing' || this.#state === 'aborting') {
+      await deadline.race(() => {
+        this.#ending ??= this.#end(deadline).finally(() => {
+          this.#ending = undefined
+        })
+        return this.#ending
+      })
+    }
+  }
+
+  /** Throws unless records may be added. */
+  checkOpen(): void {
+    if (this.isOpen) return
+    throw this.#error ?? endedError()
+  }
+
+  /** Whether batches may be sent to the partition; if not, the producer is woken when they may. */
+  admits(topic: string, partition: number): boolean {
+    this.#hasBegun = true
+    if (this.#session.hasEpochPerTransaction) return true
+    const key = `${partition}/${topic}`
+    const isAdded = this.#added.get(key)
+    if (isAdded !== undefined) return isAdded
+    this.#added.set(key, false)
+    // All partitions of this turn share a request.
+    if (this.#toAdd.push({ topic, partition }) === 1) queueMicrotask(() => void this.#add())
+    return false
+  }
+
+  async #add(): Promise<void> {
+    const partitions = this.#toAdd
+    this.#toAdd = []
+    try {
+      await this.#session.addPartitions(partitions, this.#untilAbort(coordinatorTimeoutMs))
+      for (const { topic, partition } of partitions) this.#added.set(`${partition}/${topic}`, true)
+      this.#producer.wake()
+    } catch (error) {
+      this.#fail(error)
+    }
+  }
+
+  async *#whileOpen(
+    records: Iterable<AnyRecord> | AsyncIterable<AnyRecord>,
+  ): AsyncIterable<AnyRecord> {
+    for await (const record of records) {
+      // The producer may be in its next transaction by now.
+      this.checkOpen()
+      yield record
+    }
+  }
+
+  #track<T>(begin: () => Promise<T>): Promise<T> {
+    if (this.isOpen && !this.#isSealed) {
+      this.#pendingCalls += 1
+      const outcome = begin().then(
+        (result) => {
+          this.#settled()
+          return result
+        },
+        async (error: unknown) => {
+          this.#fail(error)
+          this.#settled()
+          throw await this.#explained(error, this.#deadline({}))
+        },
+      )
+      return reportedByCommit(outcome)
+    }
+    if (this.#error === undefined) return Promise.reject(endedError())
+    return reportedByCommit(Promise.reject(this.#session.fenced ?? this.#error))
+  }
+
+  #settled(): void {
+    this.#pendingCalls -= 1
+    if (this.#pendingCalls === 0) for (const resolve of this.#allSettled.splice(0)) resolve()
+  }
+
+  /** Aborts without waiting, so that readers of committed records are not held up. */
+  #fail(error: unknown): void {
+    if (!this.isOpen) return
+    this.#state = 'aborting'
+    this.#error = error
+    const reason = error instanceof ActorlogError ? error : abortedError(error)
+    // Only the old protocol keeps the epoch, and with it the gaps that unsent batches leave in the sequence numbers.
+    this.needsNewEpoch = !this.#session.hasEpochPerTransaction && this.#pendingCalls > 0
+    this.#extending?.abort(reason)
+    this.#producer.discard(reason)
+    for (const resolve of this.#allSettled.splice(0)) resolve()
+    this.finish(this.#deadline({})).catch(() => {})
+  }
+
+  async #end(deadline: Deadline): Promise<void> {
+    const committed = this.#state === 'committing'
+    // Brokers without KIP-890 would take a batch that arrives after the marker for the start of a transaction.
+    if (!this.#session.hasEpochPerTransaction) await deadline.race(() => this.#producer.idle())
+    try {
+      if (this.#hasBegun) await this.#session.end(committed, deadline)
+      this.#state = committed ? 'committed' : 'aborted'
+    } catch (error) {
+      const isRefusal = error instanceof ActorlogError && error.errno !== undefined
+      if (!isRefusal || error.retriable || error.errno === errorCodes.UNKNOWN_SERVER_ERROR) {
+        throw unknownOutcome(error, committed)
+      }
+      this.#error ??= error.errno === errorCodes.INVALID_TXN_STATE ? timedOutError(error) : error
+      this.#state = committed ? 'aborting' : 'aborted'
+      this.needsNewEpoch = true
+    }
+  }
+
+  /** A partition only knows that the epoch is old. Whether the producer may go on shows when it aborts. */
+  async #explained(error: unknown, deadline: Deadline): Promise<unknown> {
+    if (!(error instanceof ActorlogError)) return error
+    const isOfEpoch = isStaleEpoch(error.errno)
+    if (isOfEpoch) await this.finish(deadline).catch(() => {})
+    if (this.#session.fenced !== undefined) return this.#session.fenced
+    if (isOfEpoch) return timedOutError(error)
+    if (!error.retriable) return error
+    // Repeating the call cannot help any more, and `retriable` from `commit` means an unknown outcome.
+    const { code, message, errno, topic, partition, group } = error
+    const detail = Object.entries({ errno, topic, partition, group }).filter(
+      ([, it]) => it !== undefined,
+    )
+    return new ActorlogError(code, message, {
+      ...Object.fromEntries(detail),
+      hint: runAgain,
+      cause: error,
+    })
+  }
+
+  #deadline(options: CallOptions): Deadline {
+    warnOfUnknownOptions('transaction', options, callOptionNames)
+    return new Deadline(this.#cluster.doors, options, coordinatorTimeoutMs)
+  }
+
+  #untilAbort(timeout: number): Deadline {
+    this.#extending ??= new AbortController()
+    if (!this.isOpen) this.#extending.abort(this.#error)
+    return this.#deadline({ timeout, signal: this.#extending.signal })
+  }
+}
+
+const runAgain = 'the transaction is aborted; run it again from its beginning'
+
+/** The promise, which is no unhandled rejection if the caller only awaits `commit`. */
+function reportedByCommit<T>(outcome: Promise<T>): Promise<T> {
+  outcome.catch(() => {})
+  return outcome
+}
+
+function abortedError(cause?: unknown): ActorlogError {
+  return new ActorlogError('TRANSACTION_ABORTED', 'the transaction was aborted', { cause })
+}
+
+function endedError(): ActorlogError {
+  return new ActorlogError('INVALID_ARGUMENT', 'the transaction has ended', {
+    hint: 'begin the next one with producer.transaction()',
+  })
+}
+
+function timedOutError(cause: ActorlogError): ActorlogError {
+  return new ActorlogError('TRANSACTION_ABORTED', 'the coordinator has aborted the transaction', {
+    hint: 'run it again; if it needs longer than transactionTimeout, raise that',
+    cause,
+  })
+}
+
+function unknownOutcome(error: unknown, committed: boolean): unknown {
+  if (!(error instanceof ActorlogError) || error.code === 'CLOSED') return error
+  const verb = committed ? 'commit' : 'abort'
+  return new ActorlogError(error.code, `the ${verb} was not confirmed: ${error.message}`, {
+    retriable: true,
+    hint: `call ${verb}() again to learn the outcome`,
+    cause: error,
+  })
+}

@@ -1,0 +1,185 @@
+// A transactional producer's side of the protocol with its coordinator: its id and epoch, and the requests that begin,
+// extend and end transactions. With `transaction.version` 2, brokers add partitions themselves and each transaction
+// has its own epoch (KIP-890); otherwise the producer adds them first.
+
+import { type Api, errorCodes } from '@actorlog/protocol'
+import { apiVersionsApi } from '@actorlog/protocol/client/18-api-versions'
+import { initProducerIdApi } from '@actorlog/protocol/client/22-init-producer-id'
+import { addPartitionsToTxnApi } from '@actorlog/protocol/client/24-add-partitions-to-txn'
+import { addOffsetsToTxnApi } from '@actorlog/protocol/client/25-add-offsets-to-txn'
+import { endTxnApi } from '@actorlog/protocol/client/26-end-txn'
+import { txnOffsetCommitApi } from '@actorlog/protocol/client/28-txn-offset-commit'
+import type { TopicPartition } from '../consumer/consumer.ts'
+import type { Deadline } from '../deadline.ts'
+import { ActorlogError } from '../errors.ts'
+import { groupBy } from '../group-by.ts'
+import type { ProducerIdentity } from '../producer/outgoing-batch.ts'
+import { retrying } from '../retry.ts'
+import type { Cluster } from '../wire/cluster.ts'
+import type { RequestFor } from '../wire/connection.ts'
+import { Coordinators, movesCoordinator } from '../wire/coordinators.ts'
+import { clientSoftware } from '../wire/handshake.ts'
+import { expectNone, refused } from '../wire/refused.ts'
+import type { TransactionOffsets } from './transaction.ts'
+
+/** The last versions in which the producer adds partitions itself. */
+const explicit = { addPartitions: 3, endTxn: 4, txnOffsetCommit: 4 }
+const firstInitWithEpoch = 3
+const firstCommitWithEpochs = 2
+const firstCommitWithMember = 3
+const none: ProducerIdentity = { producerId: -1, producerEpoch: -1 }
+
+interface CoordinatorCall<R> {
+  readonly deadline: Deadline
+  readonly maxVersion?: number | undefined
+  readonly codeOf: (response: R) => number
+}
+
+/** One producer's use of a transactional id. */
+export class TransactionSession {
+  readonly transactionalId: string
+  /** Whether the cluster uses the protocol of KIP-890; known after `initialize`. */
+  hasEpochPerTransaction = false
+  identity: ProducerIdentity = none
+  /** Set once another producer has taken over the id; final. */
+  fenced: ActorlogError | undefined
+  readonly #cluster: Cluster
+  readonly #timeoutMs: number
+  readonly #coordinators: Coordinators
+  readonly #groupCoordinators: Coordinators
+
+  constructor(cluster: Cluster, transactionalId: string, timeoutMs: number) {
+    this.#cluster = cluster
+    this.transactionalId = transactionalId
+    this.#timeoutMs = timeoutMs
+    this.#coordinators = new Coordinators(cluster, 'transaction')
+    this.#groupCoordinators = new Coordinators(cluster)
+  }
+
+  /** Gets a new epoch. The first call fences earlier producers; a later one fails if this one was fenced. */
+  async initialize(deadline: Deadline): Promise<void> {
+    const { transactionalId, identity } = this
+    const { producerId, producerEpoch } = await this.#call(
+      initProducerIdApi,
+      (version) => ({
+        transactionalId,
+        transactionTimeoutMs: this.#timeoutMs,
+        ...(version >= firstInitWithEpoch ? identity : {}),
+      }),
+      { deadline, codeOf: ({ errorCode }) => errorCode },
+    )
+    this.identity = { producerId, producerEpoch }
+    const { finalizedFeatures } = await this.#call(
+      apiVersionsApi,
+      (version) => (version >= 3 ? clientSoftware : {}),
+      { deadline, codeOf: ({ errorCode }) => errorCode },
+    )
+    const feature = finalizedFeatures.find(({ name }) => name === 'transaction.version')
+    this.hasEpochPerTransaction = (feature?.maxVersionLevel ?? 0) >= 2
+  }
+
+  async addPartitions(partitions: readonly TopicPartition[], deadline: Deadline): Promise<void> {
+    const request = {
+      v3AndBelowTransactionalId: this.transactionalId,
+      v3AndBelowProducerId: this.identity.producerId,
+      v3AndBelowProducerEpoch: this.identity.producerEpoch,
+      v3AndBelowTopics: [...groupBy(partitions, (each) => each.topic)].map(([name, its]) => {
+        return { name, partitions: its.map((each) => each.partition) }
+      }),
+    }
+    await this.#call(addPartitionsToTxnApi, () => request, {
+      deadline,
+      maxVersion: explicit.addPartitions,
+      codeOf: ({ resultsByTopicV3AndBelow: topics }) =>
+        topics
+          .flatMap(({ resultsByPartition }) => resultsByPartition)
+          .map(({ partitionErrorCode }) => partitionErrorCode)
+          .find((code) => code !== 0 && code !== errorCodes.OPERATION_NOT_ATTEMPTED) ?? 0,
+    })
+  }
+
+  async commitOffsets(given: TransactionOffsets, deadline: Deadline): Promise<void> {
+    const { group, offsets, memberId = '', generation = -1, groupInstanceId = null } = given
+    const whose = { transactionalId: this.transactionalId, ...this.identity, groupId: group }
+    if (!this.hasEpochPerTransaction) {
+      await this.#call(addOffsetsToTxnApi, () => whose, { deadline, codeOf: (it) => it.errorCode })
+    }
+    const member = { memberId, generationIdOrMemberEpoch: generation, groupInstanceId }
+    const options = this.hasEpochPerTransaction ? {} : { maxVersion: explicit.txnOffsetCommit }
+    await retrying(deadline, this.#cluster.doors.random, async () => {
+      const response = await this.#groupCoordinators.call(
+        group,
+        txnOffsetCommitApi,
+        (version) => ({
+          ...whose,
+          ...(version >= firstCommitWithMember ? member : {}),
+          topics: [...groupBy(offsets, (each) => each.topic)].map(([name, its]) => ({
+            name,
+            partitions: its.map(({ partition, offset, leaderEpoch = -1, metadata = '' }) => ({
+              partitionIndex: partition,
+              committedOffset: Number(offset),
+              committedLeaderEpoch: version >= firstCommitWithEpochs ? leaderEpoch : -1,
+              committedMetadata: metadata,
+            })),
+          })),
+        }),
+        options,
+      )
+      for (const { name: topic, partitions } of response.topics) {
+        for (const { partitionIndex: partition, errorCode } of partitions) {
+          if (movesCoordinator(errorCode)) this.#groupCoordinators.forget(group)
+          expectNone(errorCode, { group, topic, partition })
+        }
+      }
+    })
+  }
+
+  /** May be repeated with the same outcome until it has succeeded. */
+  async end(committed: boolean, deadline: Deadline): Promise<void> {
+    const request = { transactionalId: this.transactionalId, ...this.identity, committed }
+    const { producerId, producerEpoch } = await this.#call(endTxnApi, () => request, {
+      deadline,
+      maxVersion: this.hasEpochPerTransaction ? undefined : explicit.endTxn,
+      codeOf: ({ errorCode }) => errorCode,
+    })
+    if (producerId !== -1) this.identity = { producerId, producerEpoch }
+  }
+
+  #call<Q, QI, R, RI>(
+    api: Api<Q, QI, R, RI>,
+    request: RequestFor<QI>,
+    { deadline, maxVersion, codeOf }: CoordinatorCall<R>,
+  ): Promise<R> {
+    const id = this.transactionalId
+    const options = maxVersion === undefined ? {} : { maxVersion }
+    return retrying(deadline, this.#cluster.doors.random, async () => {
+      if (this.fenced !== undefined) throw this.fenced
+      const response = await this.#coordinators.call(id, api, request, options)
+      const errorCode = codeOf(response)
+      if (errorCode === errorCodes.NONE) return response
+      if (movesCoordinator(errorCode)) this.#coordinators.forget(id)
+      if (!isStaleEpoch(errorCode)) throw refusedTransaction(errorCode, id)
+      this.fenced ??= fencedError(id)
+      throw this.fenced
+    })
+  }
+}
+
+/** Whether the error says that the producer's epoch is no longer the current one. */
+export function isStaleEpoch(errorCode: number | undefined): boolean {
+  return errorCode === errorCodes.PRODUCER_FENCED || errorCode === errorCodes.INVALID_PRODUCER_EPOCH
+}
+
+/** The error for a coordinator's error code. */
+export function refusedTransaction(errorCode: number, transactionalId: string): ActorlogError {
+  const { message } = refused(errorCode, {})
+  return refused(errorCode, {}, `transactional id ${transactionalId}: ${message}`)
+}
+
+function fencedError(transactionalId: string): ActorlogError {
+  const why = 'a newer producer has taken it over, or its transaction timed out'
+  return new ActorlogError('PRODUCER_FENCED', `transactional id ${transactionalId}: ${why}`, {
+    errno: errorCodes.PRODUCER_FENCED,
+    hint: 'close this producer; give each running producer its own transactionalId',
+  })
+}

@@ -1,0 +1,46 @@
+// The transaction interface: records and a group's offsets that take effect together or not at all (KIP-98).
+
+import type { Consumer, TopicPartition } from '../consumer/consumer.ts'
+import type { CallOptions } from '../duration.ts'
+import type { Producer } from '../producer/producer.ts'
+
+/** The offset of the next record that a group should read from a partition. */
+export interface TransactionOffset extends TopicPartition {
+  readonly offset: bigint
+  /** The `leaderEpoch` of the last record read, if known. */
+  readonly leaderEpoch?: number
+  /** Any text to be stored with the offset. */
+  readonly metadata?: string
+}
+
+/** Offsets of a group. With `memberId` and `generation`, the group refuses them once that member has been replaced. */
+export interface TransactionOffsets {
+  readonly group: string
+  readonly offsets: readonly TransactionOffset[]
+  readonly memberId?: string
+  /** The member epoch, in a group of the consumer protocol (KIP-848). */
+  readonly generation?: number
+  readonly groupInstanceId?: string
+}
+
+/**
+ * One transaction. Leaving an `await using` block without `commit` aborts it. So does any `send`, `sendAll` or
+ * `sendOffsets` that fails: `commit` then rejects with that error, so these calls need not be awaited one by one.
+ */
+export interface Transaction extends Pick<Producer, 'send' | 'sendAll' | 'flush'>, AsyncDisposable {
+  /**
+   * Commits a group's offsets with the transaction. For a consumer, these cover every record it has delivered,
+   * including the current one; create it with `commit: 'manual'`. An abort does not move the consumer back.
+   */
+  sendOffsets(
+    offsets: Consumer<unknown, unknown> | TransactionOffsets,
+    options?: CallOptions,
+  ): Promise<void>
+  /**
+   * Waits for all sends, then commits. After an error that is `retriable` the outcome is unknown, and `commit` may be
+   * called again; after any other the transaction is aborted. PRODUCER_FENCED ends the producer too.
+   */
+  commit(options?: CallOptions): Promise<void>
+  /** Aborts; sends that are not yet acknowledged reject with TRANSACTION_ABORTED. */
+  abort(options?: CallOptions): Promise<void>
+}

@@ -1,0 +1,144 @@
+// A producer with a transactional id: it runs one transaction at a time, and sends only within one.
+
+import { Deadline } from '../deadline.ts'
+import type { CallOptions } from '../duration.ts'
+import { ActorlogError } from '../errors.ts'
+import { KafkaProducer } from '../producer/kafka-producer.ts'
+import type { Producer, ProducerOptions } from '../producer/producer.ts'
+import { callOptionNames, warnOfUnknownOptions } from '../unknown-options.ts'
+import type { Cluster } from '../wire/cluster.ts'
+import { wireMs } from '../wire-number.ts'
+import { coordinatorTimeoutMs, KafkaTransaction } from './kafka-transaction.ts'
+import { TransactionSession } from './session.ts'
+import type { Transaction } from './transaction.ts'
+
+const defaultTransactionTimeoutMs = 60_000
+/** The id is the key of a record in the coordinator's log. */
+const idBytesMax = 32_767
+/** The last version of Produce with which brokers do not add the partition to the transaction. */
+const lastExplicitProduce = 11
+/** The coordinator aborts an open transaction by itself later, so closing does not wait long for it. */
+const closeTimeoutMs = 5000
+
+/** A producer of transactions over a cluster. */
+export class TransactionalProducer implements Producer {
+  readonly #cluster: Cluster
+  readonly #session: TransactionSession
+  readonly #producer: KafkaProducer
+  /** The newest transaction, open or not. */
+  #current: KafkaTransaction | undefined
+  #isBeginning = false
+  #isInitialized = false
+  #initializing: Promise<void> | undefined
+  #closing: Promise<void> | undefined
+
+  /** `closed` is called once all resources are released. */
+  constructor(cluster: Cluster, options: ProducerOptions, closed: () => void) {
+    const timeoutMs = wireMs(options.transactionTimeout ?? defaultTransactionTimeoutMs)
+    const session = new TransactionSession(cluster, transactionalIdOf(options), timeoutMs)
+    this.#cluster = cluster
+    this.#session = session
+    this.#producer = new KafkaProducer(cluster, options, closed, {
+      transactionalId: session.transactionalId,
+      identity: () => session.identity,
+      produceVersionMax: () => (session.hasEpochPerTransaction ? Infinity : lastExplicitProduce),
+      checkOpen: () => this.#current?.checkOpen(),
+      admits: (topic, partition) => this.#current?.admits(topic, partition) === true,
+    })
+  }
+
+  send(): Promise<never> {
+    return Promise.reject(outsideTransaction())
+  }
+
+  sendAll(): Promise<never> {
+    return Promise.reject(outsideTransaction())
+  }
+
+  flush(options?: CallOptions): Promise<void> {
+    return this.#producer.flush(options)
+  }
+
+  async initTransactions(options: CallOptions = {}): Promise<void> {
+    warnOfUnknownOptions('initTransactions', options, callOptionNames)
+    await this.#initialize(new Deadline(this.#cluster.doors, options, coordinatorTimeoutMs))
+  }
+
+  async transaction(options: CallOptions = {}): Promise<Transaction> {
+    warnOfUnknownOptions('transaction', options, callOptionNames)
+    this.#check()
+    if (this.#isBeginning || this.#current?.isOpen === true) {
+      throw new ActorlogError('INVALID_ARGUMENT', 'the producer already has an open transaction', {
+        hint: 'commit or abort it first, or use a second producer with another transactionalId',
+      })
+    }
+    const deadline = new Deadline(this.#cluster.doors, options, coordinatorTimeoutMs)
+    this.#isBeginning = true
+    try {
+      await this.#current?.finish(deadline)
+      if (this.#current?.needsNewEpoch === true) this.#isInitialized = false
+      this.#current = undefined
+      await this.#initialize(deadline)
+      this.#check()
+      const parts = { cluster: this.#cluster, session: this.#session, producer: this.#producer }
+      this.#current = new KafkaTransaction(parts)
+      return this.#current
+    } finally {
+      this.#isBeginning = false
+    }
+  }
+
+  close(): Promise<void> {
+    this.#closing ??= this.#close()
+    return this.#closing
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close()
+  }
+
+  /** Fails all unsent records immediately. */
+  abandon(error: ActorlogError): void {
+    this.#producer.abandon(error)
+  }
+
+  async #close(): Promise<void> {
+    const deadline = new Deadline(this.#cluster.doors, {}, closeTimeoutMs)
+    await this.#current?.close(deadline).catch(() => {})
+    await this.#producer.close()
+  }
+
+  async #initialize(deadline: Deadline): Promise<void> {
+    this.#check()
+    if (this.#isInitialized) return
+    this.#initializing ??= this.#session.initialize(deadline).finally(() => {
+      this.#initializing = undefined
+    })
+    await this.#initializing
+    this.#isInitialized = true
+  }
+
+  #check(): void {
+    if (this.#closing !== undefined) throw new ActorlogError('CLOSED', 'the producer is closed')
+    if (this.#session.fenced !== undefined) throw this.#session.fenced
+  }
+}
+
+function transactionalIdOf({ transactionalId: id, acks, idempotent }: ProducerOptions): string {
+  if (typeof id !== 'string' || id === '' || new TextEncoder().encode(id).length > idBytesMax) {
+    const message = `transactionalId must be a string of 1 to ${idBytesMax} bytes`
+    throw new ActorlogError('INVALID_ARGUMENT', message)
+  }
+  if (idempotent === false || (acks ?? 'all') !== 'all') {
+    const message = "a transactional producer is idempotent, and needs acks 'all'"
+    throw new ActorlogError('INVALID_ARGUMENT', message)
+  }
+  return id
+}
+
+function outsideTransaction(): ActorlogError {
+  const message = 'a producer with a transactionalId sends only within a transaction'
+  return new ActorlogError('INVALID_ARGUMENT', message, {
+    hint: 'const tx = await producer.transaction(); await tx.send(…); await tx.commit()',
+  })
+}
