@@ -24,8 +24,14 @@ export type ActorErrorCode =
   | 'ACTOR_NO_DOOR'
   /** Code under simulation accessed real time, timers or randomness. */
   | 'ACTOR_REAL_WORLD'
-  /** An actor failed deliberately, with `fail` or `escalate`. */
+  /** An actor failed: with `fail` or `escalate`, or because a handler threw the error that is the `cause`. */
   | 'ACTOR_FAILED'
+  /** A definition, an id or an option is not valid. */
+  | 'ACTOR_INVALID_ARGUMENT'
+  /** A worker thread cannot load the module of a definition, or does not find the definition in it. */
+  | 'ACTOR_NOT_LOADABLE'
+  /** A newer instance of a durable actor has taken over its journal. */
+  | 'ACTOR_FENCED'
 
 /** Thrown by systems and contexts. `code` is stable; the message says what to do. */
 export class ActorError extends Error {

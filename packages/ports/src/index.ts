@@ -1,4 +1,5 @@
 export type { Clock, Millis } from './clock.ts'
+export { type Duration, parseDuration } from './duration.ts'
 export { type FileCall, type FileFault, type FileOperation, faultyFiles } from './faulty-files.ts'
 export type { DiskSpace, File, Files, FolderLock, Listing, OpenMode } from './files.ts'
 export { FileError } from './files.ts'

@@ -13,6 +13,7 @@ import type { SpawnOptions, Supervision } from '../system.ts'
 import { ActorContext, Escalation } from './actor-context.ts'
 import { type AnyActor, Cell, Restart } from './cell.ts'
 import { Names } from './names.ts'
+import { checkSynchronous } from './synchronous.ts'
 import type { ThreadCore } from './thread-core.ts'
 
 const MAILBOX_CAPACITY = 1024
@@ -167,7 +168,8 @@ export class Lifecycle {
   /** Sends the last signal; an error thrown now is only reported. */
   #signalStopping(cell: Cell): void {
     try {
-      cell.instance?.signal?.({ type: 'stopping' }, cell.context as never)
+      const result: unknown = cell.instance?.signal?.({ type: 'stopping' }, cell.context as never)
+      checkSynchronous(result, 'signal')
     } catch (error) {
       this.#report(cell, error, 'stop')
     }

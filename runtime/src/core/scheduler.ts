@@ -10,6 +10,7 @@ import type { AnyMessage } from './control.ts'
 import { Fifo } from './fifo.ts'
 import { type HeldMessage, OWN, TIMER } from './mailbox.ts'
 import type { Inspected, Order, ThreadCoreOptions } from './options.ts'
+import { checkSynchronous } from './synchronous.ts'
 import type { ThreadCore } from './thread-core.ts'
 
 /** The most messages an actor receives in a row, and the time it may take, before the next actor runs. */
@@ -129,7 +130,7 @@ export class Scheduler {
   /** Delivers a signal immediately; an error it causes is a failure of the actor. */
   signal(cell: Cell, signal: Signal<never>): void {
     try {
-      cell.instance?.signal?.(signal, cell.context as never)
+      checkSynchronous(cell.instance?.signal?.(signal, cell.context as never), 'signal')
     } catch (error) {
       this.#core.lifecycle.fail(cell, error)
     }
@@ -195,7 +196,8 @@ export class Scheduler {
   #receive(cell: Cell, message: AnyMessage): void {
     if (this.#observe !== undefined) this.#observe(cell.ref, message)
     const instance = cell.instance as AnyActor
-    instance.receive(message as never, cell.context as never)
+    const result: unknown = instance.receive(message as never, cell.context as never)
+    if (result !== undefined) checkSynchronous(result, 'receive')
     if (this.#witness !== undefined && instance.inspect !== undefined)
       this.#witness(kindOf(cell.ref), instance as Inspected)
   }

@@ -25,6 +25,19 @@ export const lifeCases: readonly SuiteCase[] = [
     },
   },
   {
+    name: 'a receive that returns a promise fails its actor, and no other',
+    async run(stage) {
+      const anna = await stage.puppet('anna', { supervision: QUICK })
+      const ben = await stage.puppet('ben')
+      stage.system.tell(anna, { type: 'say', text: 'async' })
+      await stage.noted('anna', /^started 1/)
+      deepEqual(await stage.system.ask(ben, { type: 'question', text: 'up?' }), { text: 'up?' })
+      await stage.eventually(async () => stage.events.some(({ type }) => type === 'actorFailed'))
+      const failure = stage.events.find((event) => event.type === 'actorFailed')
+      ok(failure?.error.includes("'receive' returned a promise") === true)
+    },
+  },
+  {
     name: 'the backoff between restarts doubles up to its maximum',
     async run(stage) {
       const supervision = {

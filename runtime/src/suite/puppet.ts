@@ -68,11 +68,14 @@ class Puppet implements Actor<Understood> {
     this.#props = props
   }
 
-  receive(message: MessageOf<Understood>, context: Context<Understood>): void {
+  receive(message: MessageOf<Understood>, context: Context<Understood>): unknown {
+    if (message.type === 'say' && message.text === 'async')
+      return Promise.reject(new Error('thrown in an async receive'))
     if (this.#isReceiving) this.#note(context, 'received two messages at a time')
     this.#isReceiving = true
     this.#take(message, context)
     this.#isReceiving = false
+    return undefined
   }
 
   signal(signal: Signal<Understood>, context: Context<Understood>): void {

@@ -1,12 +1,12 @@
 // Connects the main thread to the mesh. It hosts no actors: its asks and watches are the promises of `Outside`, and
 // its turns only drain, expire and publish.
 import { Sleeper } from 'sharedarraybuffer-ringbuffer'
-import type { AnyRef, ReplyTo } from '../actor.ts'
+import type { ActorRef, AnyRef, MessageOf, ReplyTo } from '../actor.ts'
 import { Arena } from '../arena/arena.ts'
 import type { Admission, AnyMessage, ControlMessage } from '../core/control.ts'
 import { Outside } from '../hosting/outside.ts'
 import type { AnyOutline, KindTable } from '../kinds.ts'
-import { kindOf, threadOf } from '../refs.ts'
+import { kindOf, OUTSIDE, refOf, slotOf, threadOf } from '../refs.ts'
 import type { OutsideAskOptions } from '../system.ts'
 import { Loans } from './codec-memory.ts'
 import type { OutboxOptions } from './lane.ts'
@@ -33,6 +33,8 @@ export class MainHost implements Inbound {
   readonly #askTimeoutMs: number
   readonly #clock = openSharedClock()
   readonly #outside = new Outside()
+  // Methods rather than functions: each takes the messages of its own protocol.
+  readonly #inboxes: { receive(message: unknown): void }[] = []
   readonly #arena: Arena
   readonly #wire: Wire
   readonly #mesh: Mesh
@@ -87,6 +89,11 @@ export class MainHost implements Inbound {
     return answer
   }
 
+  inbox<P>(kind: number, receive: (message: MessageOf<P>) => void): ActorRef<P> {
+    const slot = this.#inboxes.push({ receive }) - 1
+    return refOf({ thread: OUTSIDE, kind, slot, incarnation: 1 })
+  }
+
   stop(target: AnyRef): void {
     this.#wire.control(threadOf(target), { type: 'stop', target })
     this.#loop.turnSoon()
@@ -137,8 +144,10 @@ export class MainHost implements Inbound {
 
   // ---- for the wire ----
 
-  accept(): Admission {
-    return 'dead'
+  accept(to: AnyRef, message: AnyMessage): Admission {
+    const inbox = this.#inboxes[slotOf(to)]
+    inbox?.receive(message)
+    return inbox === undefined ? 'dead' : 'taken'
   }
 
   acceptReply(to: ReplyTo<unknown>, reply: object): void {

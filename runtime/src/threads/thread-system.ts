@@ -3,7 +3,7 @@
 import { randomBytes } from 'node:crypto'
 import { availableParallelism } from 'node:os'
 import { assert } from '@actorlog/assert'
-import type { ActorRef, AnyRef, AskOf, ReplyOf, Sent, TellOf } from '../actor.ts'
+import type { ActorRef, AnyRef, AskOf, MessageOf, ReplyOf, Sent, TellOf } from '../actor.ts'
 import type { AnyMessage } from '../core/control.ts'
 import { ActorError } from '../errors.ts'
 import { type AnyOutline, type KindOutline, KindTable } from '../kinds.ts'
@@ -40,6 +40,8 @@ export interface ThreadSystemOptions extends TopologyOptions, OutboxOptions {
   readonly threads: readonly ThreadOptions[]
   /** Workers from `hireWorkers` for the same module, which speed up the first starts. They end with the system. */
   readonly spares?: readonly WorkerThread[]
+  /** Node's command-line options for the threads. Default: none. */
+  readonly execArgv?: readonly string[]
   /** The seed of all random streams. Default: a random one. */
   readonly seed?: string
   /** The default timeout of asks. Default 30 s. */
@@ -121,6 +123,7 @@ export class ThreadSystem implements ActorSystem {
     this.#supervisor = new Supervisor(threads, {
       topology,
       module: options.kinds.href,
+      execArgv: options.execArgv,
       spares: options.spares ?? [],
       heartbeatTimeoutMs,
       joined: (peer) => this.#main.join(peer),
@@ -177,6 +180,18 @@ export class ThreadSystem implements ActorSystem {
   ): Promise<ReplyOf<P[T]>> {
     this.#checkOpen()
     return (await this.#main.ask(to, message as AnyMessage, options)) as ReplyOf<P[T]>
+  }
+
+  /**
+   * A ref through which actors send tells of `kind`'s protocol to this thread. `receive` is called for each as it
+   * arrives, and must not throw.
+   */
+  inbox<P, Props>(
+    kind: KindOutline<P, Props>,
+    receive: (message: MessageOf<P>) => void,
+  ): ActorRef<P> {
+    this.#checkOpen()
+    return this.#main.inbox(this.#kinds.numberOf(this.#kinds.of(kind)), receive)
   }
 
   async stop(ref: AnyRef): Promise<void> {
