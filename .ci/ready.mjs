@@ -4,11 +4,9 @@ import { spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { env, execPath, exit, stderr } from 'node:process'
-import { fileURLToPath } from 'node:url'
 import { bundle } from './bundle.mjs'
-
-/** The folder of the repository. */
-export const ROOT = fileURLToPath(new URL('..', import.meta.url))
+import { restoreCheckout } from './restore.mjs'
+import { ROOT, workspaceFolders } from './workspaces.mjs'
 
 const STAMPS = join(ROOT, 'node_modules/.cache/actorlog')
 
@@ -18,19 +16,12 @@ const STAMPS = join(ROOT, 'node_modules/.cache/actorlog')
  * @param {...string} projects
  */
 export async function ready(...projects) {
+  for (const folder of ['', ...workspaceFolders()]) restoreCheckout(folder)
   if (!isInstalled()) install()
   const inputs = newestInput()
   const stale = projects.filter((project) => !isBuilt(project, inputs))
   if (stale.length > 0) build(stale, inputs)
   await bundle()
-}
-
-/** Every package of the workspace, as a folder from the root. */
-export function workspaceFolders() {
-  const packages = readdirSync(join(ROOT, 'packages')).map((name) => `packages/${name}`)
-  return [...packages, 'runtime', 'actors', 'test', 'bench'].filter((folder) =>
-    existsSync(join(ROOT, folder, 'package.json')),
-  )
 }
 
 /** Files under a folder of the repository, from the root; none if it is not there. */
@@ -60,10 +51,19 @@ function isInstalled() {
 function install() {
   say('installing, once …')
   const npm = env.npm_execpath === undefined ? ['npm'] : [execPath, env.npm_execpath]
-  const quiet = ['--no-audit', '--no-fund', '--loglevel=error']
-  if (succeeds([...npm, 'ci', ...quiet])) return
+  // An npm that runs us passes its own flags on: those of `npm pack --dry-run` or `npm install -g git+…`.
+  const here = [
+    '--no-dry-run',
+    '--no-json',
+    '--global=false',
+    '--location=project',
+    `--prefix=${ROOT}`,
+  ]
+  const all = ['--include=dev', '--include=optional', '--ignore-scripts']
+  const flags = [...here, ...all, '--no-audit', '--no-fund', '--loglevel=error']
+  if (succeeds([...npm, 'ci', ...flags])) return
   // A registry mirror may lack other platforms' binaries, which `ci` insists on.
-  run([...npm, 'install', '--no-save', ...quiet])
+  run([...npm, 'install', '--no-save', ...flags])
 }
 
 /** How many inputs the compiler has, and when the newest of them was written. */

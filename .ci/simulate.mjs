@@ -4,7 +4,8 @@
 import { join } from 'node:path'
 import { argv, execPath } from 'node:process'
 import { pathToFileURL } from 'node:url'
-import { ROOT, ready } from './ready.mjs'
+import { ready } from './ready.mjs'
+import { ROOT } from './workspaces.mjs'
 
 await ready('packages/actorlog')
 const main = join(ROOT, 'packages/actorlog/dist/cli.js')

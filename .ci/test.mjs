@@ -9,7 +9,8 @@ import { existsSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { argv, env, execPath, exit, stdout } from 'node:process'
-import { filesUnder, ROOT, ready, workspaceFolders } from './ready.mjs'
+import { filesUnder, ready } from './ready.mjs'
+import { ROOT, workspaceFolders } from './workspaces.mjs'
 
 /** A test file that takes longer hangs. Tap would say so after 30 s, which a slow machine may need. */
 const TIMEOUT_MS = 180_000

@@ -1,17 +1,23 @@
-// The entry point behind each addressable file of a bundle: loads the module of that name and re-exports it. A thread
-// has one loader, which stores the code compiled by V8 shortly after the start or on exit. Each bundle contains its
-// own copy of this file, which shares no module with those it loads.
+// The loader of a bundle, behind each of its programs: the command line, the cluster's process, the threads. It stores
+// the code compiled by V8 shortly after the start or on exit. It is built as CommonJS, apart from what it loads.
 
+import { createRequire } from 'node:module'
+import { basename, dirname, join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { runInThisContext } from 'node:vm'
 import { isMainThread } from 'node:worker_threads'
 import { BundledModules, type Exports } from './start/bundled-modules.ts'
 
 /** By then a thread has run its startup code. */
 const STARTED_MS = 2_000
 
+const folder = dirname(fileURLToPath(import.meta.url))
+const requireFile = createRequire(import.meta.url)
+
 let modules: BundledModules | undefined
 
-/** The exports of a module of the bundle in `folder`. */
-export function load(folder: string, name: string): Exports {
+/** The exports of a program of the bundle. */
+export function load(name: string): Exports {
   if (modules === undefined) {
     const first = new BundledModules(folder, name)
     modules = first
@@ -20,4 +26,21 @@ export function load(folder: string, name: string): Exports {
     if (isMainThread) process.once('exit', () => first.keep())
   }
   return modules.load(name)
+}
+
+/** `import(url)` for the bundle's modules. */
+export async function importModule(url: string | URL): Promise<unknown> {
+  const href = String(url)
+  const path = href.startsWith('file:') ? fileURLToPath(href) : undefined
+  if (path !== undefined && dirname(path) === folder) {
+    const name = basename(path, '.js')
+    return modules?.load(name) ?? requireFile(join(folder, 'code', `${name}.js`))
+  }
+  try {
+    return await import(href)
+  } catch (error) {
+    // Jest runs us in a context of its own, where only `require` loads modules.
+    if (runInThisContext('Object') === Object) throw error
+    return requireFile(path ?? href)
+  }
 }

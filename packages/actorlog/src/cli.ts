@@ -39,10 +39,13 @@ for (const [signal, number] of [
   })
 }
 
-const { main } = await loadMain(commandWord)
-process.exitCode = await main(words, io)
+// No top-level `await`, as the bundle is CommonJS. A command that never settles has not succeeded.
+process.exitCode = 1
+void loadMain(commandWord).then(async ({ main }) => {
+  process.exitCode = await main(words, io)
+})
 
-/** A user's scenario imports the modules, so `sim` must run from the same modules and not from the bundle. */
+/** In a checkout a user's scenario imports the modules, so `sim` must run from them too and not from the bundle. */
 async function loadMain(command: string | undefined): Promise<typeof import('./main.ts')> {
   const bundled = command === 'sim' ? undefined : commandLineProgram()
   return bundled === undefined ? await import('./main.ts') : createRequire(import.meta.url)(bundled)

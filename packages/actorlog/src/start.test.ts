@@ -203,7 +203,7 @@ t.test('a file of a process that is gone, or half a file, is no running cluster'
 t.test('a bundle counts as long as it is that of the modules', async (t) => {
   const folder = t.testdir({
     '.tsbuildinfo': '',
-    bundle: { cluster: {} },
+    bundle: {},
     other: { '.tsbuildinfo': '' },
   })
   const isCurrent = (): boolean => isBundleCurrent(pathToFileURL(`${folder}/`))
@@ -214,7 +214,7 @@ t.test('a bundle counts as long as it is that of the modules', async (t) => {
     writeFileSync(stamp, JSON.stringify(Object.fromEntries(times)))
   }
   t.notOk(isCurrent(), 'there is none')
-  writeFileSync(join(folder, 'bundle/cluster/cluster-process.js'), '')
+  writeFileSync(join(folder, 'bundle/actorlog-start-cluster-process.js'), '')
   t.notOk(isCurrent(), 'nobody says what it was made of')
   writeStamp()
   t.ok(isCurrent())

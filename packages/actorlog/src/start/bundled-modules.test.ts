@@ -1,19 +1,26 @@
 // Modules of a bundle, loaded by threads of one kind after each other: each `BundledModules` is such a thread.
 
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { createRequire } from 'node:module'
 import { join } from 'node:path'
-import { pathToFileURL } from 'node:url'
 import t from 'tap'
 import { BundledModules } from './bundled-modules.ts'
 
 const code = {
   'entry.js': `const other = require('./other.js')
 exports.sum = (a, b) => other.plus(a, b)
-exports.place = __filename
-exports.bring = (url) => importModule(url)`,
+exports.place = __filename`,
   'other.js': `require('./entry.js')
 exports.plus = (a, b) => a + b
 exports.join = require('node:path').join`,
+}
+
+const require = createRequire(import.meta.url)
+
+/** The modules of a new thread, whose `require.cache` holds none of them. */
+function newThread(folder: string): BundledModules {
+  for (const name of Object.keys(code)) delete require.cache[join(folder, 'code', name)]
+  return new BundledModules(folder, 'entry')
 }
 
 function keptFiles(folder: string): string[] {
@@ -28,21 +35,21 @@ t.test('modules run once, find each other, and know their addresses', async (t) 
   const entry = modules.load('entry') as { [name: string]: (...given: unknown[]) => unknown }
   t.equal(entry['sum']?.(2, 3), 5)
   t.equal(modules.load('entry'), entry)
-  t.equal(entry['place'], join(folder, 'entry.js'), 'beside the files that have an address')
-  const other = pathToFileURL(join(folder, 'other.js')).href
-  t.equal(
-    await entry['bring']?.(other),
-    modules.load('other'),
-    'its own modules are the same by URL',
-  )
-  t.match(await entry['bring']?.('node:os'), { cpus: Function })
+  t.equal(entry['place'], join(folder, 'code/entry.js'))
+  t.equal(require(join(folder, 'code/other.js')), modules.load('other'), 'the same for Node')
   t.throws(() => modules.load('nothing'), { code: 'ENOENT' })
+})
+
+t.test('a module that Node has loaded is not run again', async (t) => {
+  const folder = t.testdir({ code: { ...code, 'package.json': '{ "type": "commonjs" }' } })
+  const entry = require(join(folder, 'code/entry.js'))
+  t.equal(new BundledModules(folder, 'entry').load('entry'), entry)
 })
 
 t.test('what V8 compiled is kept for the next thread, unless it is damaged', async (t) => {
   const folder = t.testdir({ code })
   const run = (): BundledModules => {
-    const modules = new BundledModules(folder, 'entry')
+    const modules = newThread(folder)
     t.match(modules.load('entry'), { sum: Function })
     return modules
   }
@@ -72,7 +79,7 @@ t.test('other text is compiled anew, even when it is as long', async (t) => {
   modules.keep()
   const path = join(folder, 'code/other.js')
   writeFileSync(path, readFileSync(path, 'utf8').replace('a + b', 'a * b'))
-  const entry = new BundledModules(folder, 'entry').load('entry') as Record<string, typeof Math.max>
+  const entry = newThread(folder).load('entry') as Record<string, typeof Math.max>
   t.equal(entry['sum']?.(2, 3), 6)
 })
 

@@ -3,9 +3,9 @@
 // usual.
 
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
-import { createRequire } from 'node:module'
+import { createRequire, Module } from 'node:module'
+import { join } from 'node:path'
 import { arch, pid, versions } from 'node:process'
-import { pathToFileURL } from 'node:url'
 import { Script } from 'node:vm'
 import { threadId } from 'node:worker_threads'
 import { crc32 } from 'node:zlib'
@@ -23,38 +23,44 @@ type Run = (
   require: (name: string) => unknown,
   module: { exports: Exports },
   filename: string,
-  importModule: (url: string) => Promise<unknown>,
+  dirname: string,
 ) => void
 
-/** The name by which bundled modules call `import`, which a script cannot use directly. */
-export const importName = 'importModule'
-const BEFORE = `(function (exports, require, module, __filename, ${importName}) { `
+const BEFORE = '(function (exports, require, module, __filename, __dirname) { '
 
 /**
- * The modules of one thread. `folder` holds one file for each addressable module, and the source texts in `code/`;
- * `kind` is the first module that the thread loads, as threads of one kind run the same functions.
+ * The modules of one thread, from `code/` in `folder`. They share `require.cache` with programs that import the
+ * package, so each runs once, whoever loads it first. `kind` is the first module that the thread loads, as threads of
+ * one kind run the same functions.
  */
 export class BundledModules {
   readonly #folder: string
   readonly #kept: string
-  readonly #loaded = new Map<string, { exports: Exports }>()
+  readonly #require: NodeJS.Require
   readonly #compiled = new Map<string, { script: Script; text: Buffer }>()
 
   constructor(folder: string, kind: string) {
-    this.#folder = folder
+    this.#folder = join(folder, 'code')
+    this.#require = createRequire(join(this.#folder, `${kind}.js`))
     this.#kept = `${folder}/kept/${versions.v8}-${arch}/${kind}`
   }
 
   /** The exports of a module, which is executed on its first use. */
   load(name: string): Exports {
-    const known = this.#loaded.get(name)
-    if (known !== undefined) return known.exports
-    const module = { exports: {} }
-    this.#loaded.set(name, module)
-    // The folder of the addressable files, which modules expect beside themselves.
-    const filename = `${this.#folder}/${name}.js`
-    const run = this.#compile(name).runInThisContext() as Run
-    run(module.exports, this.#requireFor(filename), module, filename, (url) => this.#import(url))
+    const filename = join(this.#folder, `${name}.js`)
+    const { cache } = this.#require
+    const known = cache[filename]
+    // `import` registers a module before it runs it.
+    if (known !== undefined) return known.loaded ? known.exports : this.#require(filename)
+    const run = this.#compile(name, filename).runInThisContext() as Run
+    const module = Object.assign(new Module(filename), { filename, loaded: true })
+    cache[filename] = module
+    try {
+      run(module.exports, this.#requireByName, module, filename, this.#folder)
+    } catch (error) {
+      delete cache[filename]
+      throw error
+    }
     return module.exports
   }
 
@@ -75,8 +81,7 @@ export class BundledModules {
     this.#compiled.clear()
   }
 
-  #compile(name: string): Script {
-    const filename = `${this.#folder}/code/${name}.js`
+  #compile(name: string, filename: string): Script {
     const text = readFileSync(filename)
     const cachedData = this.#keptCode(name, text)
     const columnOffset = -BEFORE.length
@@ -101,16 +106,8 @@ export class BundledModules {
     return headerOf(text, code).equals(kept.subarray(0, HEADER_BYTES)) ? code : undefined
   }
 
-  #requireFor(filename: string): (name: string) => unknown {
-    const requireOther = createRequire(filename)
-    return (name) => (name.startsWith('./') ? this.load(name.slice(2, -3)) : requireOther(name))
-  }
-
-  async #import(url: string): Promise<unknown> {
-    const own = `${pathToFileURL(this.#folder).href}/`
-    if (url.startsWith(own)) return this.load(url.slice(own.length, -3))
-    return await import(url.startsWith('.') ? new URL(url, own).href : url)
-  }
+  readonly #requireByName = (name: string): unknown =>
+    name.startsWith('./') ? this.load(name.slice(2, -3)) : this.#require(name)
 }
 
 function headerOf(text: Buffer, code: Buffer): Buffer {

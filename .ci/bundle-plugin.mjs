@@ -1,0 +1,97 @@
+// What rolldown must know about our modules: which imports stay outside the bundle, and which modules are run by URL.
+import { existsSync, readFileSync } from 'node:fs'
+import { createRequire, isBuiltin } from 'node:module'
+import { dirname, isAbsolute, join, relative, resolve } from 'node:path'
+import { foldersByName, packageName, ROOT } from './workspaces.mjs'
+
+/** The file of a bundle that loads its programs, compiled from packages/actorlog/src/bundle-main.ts. */
+export const LOADER = 'bundle-main.js'
+
+/** The name in the bundle of a module that is run by its URL: `runtime-threads-worker-main`. */
+export function programName(module) {
+  const parts = relative(ROOT, module).replace(/\.js$/, '').split(/[\\/]/)
+  return parts.filter((part) => part !== 'packages' && part !== 'dist').join('-')
+}
+
+/** The plugin for one bundle. `programs` are run by URL although no module says so. */
+export function bundlePlugin(programs) {
+  const ours = foldersByName()
+  const emitted = new Set()
+  const urlOf = (context, id) => {
+    const fileName = `${programName(id)}.js`
+    if (!emitted.has(id)) {
+      context.emitFile({ type: 'chunk', id, fileName, preserveSignature: 'strict' })
+    }
+    emitted.add(id)
+    return `new URL('../${fileName}', import.meta.url)`
+  }
+  return {
+    name: 'actorlog',
+    buildStart() {
+      for (const id of programs) urlOf(this, id)
+    },
+    resolveId: {
+      filter: { id: /^[^.]|^\.\.\/bundle-main\.js$/ },
+      handler(id, importer) {
+        if (id === `../${LOADER}`) return { id, external: true }
+        if (importer === undefined || isAbsolute(id) || id.startsWith('\0')) return null
+        if (isBuiltin(id)) return { id, external: true, moduleSideEffects: false }
+        if (ours.has(packageName(id)) || importer.includes('node_modules')) return null
+        // Jest cannot require an ES module, so those are compiled into the bundle.
+        return isCommonJs(id, importer) ? { id, external: true, moduleSideEffects: false } : null
+      },
+    },
+    transform: {
+      filter: { code: /import\.meta\.url|import\(/ },
+      handler(code, id) {
+        const edits = editsOf(this.parse(code), id, (module) => urlOf(this, module))
+        const edit = (text, { start, end, to }) => text.slice(0, start) + to + text.slice(end)
+        return edits.toSorted((a, b) => b.start - a.start).reduce(edit, code)
+      },
+    },
+    // Last, as earlier output is printed again: V8 keeps ASCII text as it was read, at one byte per character.
+    generateBundle(_, files) {
+      const escaped = (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`
+      for (const file of Object.values(files)) {
+        file.code = file.code.replace(/^#!.*/, '').replace(/[^\0-\x7f]/g, escaped)
+      }
+    },
+  }
+}
+
+/** The replacements in a module's syntax tree that make its URLs and computed imports work in the bundle. */
+function editsOf(node, id, urlOf) {
+  if (typeof node !== 'object' || node === null) return []
+  const { type, start, end } = node
+  const [first, second] = node.arguments ?? []
+  if (type === 'CallExpression' && node.callee.name === 'createRequire') return []
+  if (type === 'NewExpression' && node.callee.name === 'URL' && isOwnUrl(second)) {
+    if (first.value?.endsWith('/')) return []
+    const module = resolve(dirname(id), String(first.value))
+    if (module.endsWith('.js') && existsSync(module)) return [{ start, end, to: urlOf(module) }]
+    throw new Error(`${id}: the bundle holds only compiled modules, named by a literal URL`)
+  }
+  if (isOwnUrl(node)) return [{ start, end, to: `${urlOf(id)}.href` }]
+  const inner = Object.values(node).flatMap((child) => editsOf(child, id, urlOf))
+  if (type !== 'ImportExpression' || node.source.type === 'Literal') return inner
+  // A script that V8 runs from cached code cannot use `import`.
+  const to = `require('../${LOADER}').importModule`
+  return [{ start, end: start + 'import'.length, to }, ...inner]
+}
+
+function isOwnUrl(node) {
+  return node?.object?.type === 'MetaProperty' && node.property.name === 'url'
+}
+
+function isCommonJs(specifier, importer) {
+  let file
+  try {
+    file = createRequire(importer).resolve(specifier)
+  } catch {
+    return false
+  }
+  if (!file.endsWith('.js')) return !file.endsWith('.mjs')
+  let folder = dirname(file)
+  while (!existsSync(join(folder, 'package.json'))) folder = dirname(folder)
+  return JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')).type !== 'module'
+}

@@ -1,0 +1,85 @@
+// Turns a package of the workspace into one that installs by itself, while npm packs it (decision 0006). npm packs
+// package.json as it finds it, so the one for users takes the place of the checkout's for that moment.
+//
+//   pack.mjs prepack     builds the package in the current folder, and puts the files for users in place
+//   pack.mjs postpack    restores the checkout
+//   pack.mjs prepare     like prepack, in the temporary clone of `npm install git+…`; elsewhere it does nothing
+import { copyFileSync, existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { join, relative } from 'node:path'
+import { argv, cwd, env } from 'node:process'
+import { writeBundle } from './bundle.mjs'
+import { programName } from './bundle-plugin.mjs'
+import { writeDeclarations } from './declarations.mjs'
+import { ready } from './ready.mjs'
+import { CHECKOUT_MANIFEST, restoreCheckout } from './restore.mjs'
+import { exportsOf, MAIN, neededFolders, ROOT, readManifest, thirdParty } from './workspaces.mjs'
+
+const here = relative(ROOT, cwd()).replaceAll('\\', '/')
+const isGitInstall = env._PACOTE_NO_PREPARE_ !== undefined
+const step = argv[2]
+if (step === 'prepack' || (step === 'prepare' && isGitInstall)) await prepack()
+if (step === 'postpack') restoreCheckout(here)
+
+async function prepack() {
+  await ready(MAIN)
+  // The root stands for the main package: a git URL can name no other folder.
+  const folder = here === '' ? MAIN : here
+  const needed = neededFolders(folder)
+  const { scripts: _, devDependencies: __, ...own } = readManifest(folder)
+  const manifest = needed.length === 1 ? own : await bundled(folder, own)
+  const notices = needed.map((each) => join(ROOT, each, 'NOTICE')).filter(existsSync)
+  const notice = notices.map((path) => readFileSync(path, 'utf8')).join('\n')
+  const place = (name) => join(ROOT, here, name)
+  renameSync(place('package.json'), place(CHECKOUT_MANIFEST))
+  writeFileSync(place('package.json'), `${JSON.stringify(manifest, null, 2)}\n`)
+  if (here !== '') copyFileSync(join(ROOT, 'LICENSE'), place('LICENSE'))
+  if (notice !== '') writeFileSync(place('NOTICE'), notice)
+}
+
+/** Bundles a package with its types; resolves to its package.json for users. */
+async function bundled(folder, manifest) {
+  const from = here === folder ? '' : `${folder}/`
+  const bundle = `./${from}dist/bundle`
+  const bins = Object.entries(manifest.bin ?? {})
+  const programs = bins.map(([, path]) => path)
+  if (folder !== MAIN) await writeBundle(folder, programs)
+  writeDeclarations(folder)
+  const binOf = (path) =>
+    path.startsWith('./dist/')
+      ? `${bundle}/${programName(join(ROOT, folder, path))}.js`
+      : `./${from}${path.slice(2)}`
+  const exported = exportsOf(folder)
+  const conditions = (name) => ({
+    import: { types: `${bundle}/${name}.d.mts`, default: `${bundle}/${name}.mjs` },
+    default: { types: `${bundle}/${name}.d.ts`, default: `${bundle}/${name}.js` },
+  })
+  const documents = manifest.files.filter((path) => path.endsWith('.md'))
+  return {
+    ...manifest,
+    bin: Object.fromEntries(bins.map(([name, path]) => [name, binOf(path)])),
+    exports: {
+      ...Object.fromEntries(exported.map(({ subpath, name }) => [subpath, conditions(name)])),
+      './package.json': './package.json',
+    },
+    // For resolvers that know no `exports`, such as TypeScript 5 with `--module commonjs`.
+    main: `${bundle}/index.js`,
+    types: `${bundle}/index.d.ts`,
+    typesVersions: {
+      '*': Object.fromEntries(
+        exported
+          .filter(({ subpath }) => subpath !== '.')
+          .map(({ subpath, name }) => [subpath.slice(2), [`${bundle}/${name}.d.ts`]]),
+      ),
+    },
+    files: [
+      `${from}dist/bundle`,
+      `!${from}dist/bundle/kept`,
+      `!${from}dist/bundle/built-from.json`,
+      'NOTICE',
+      ...documents,
+    ],
+    dependencies: thirdParty(folder),
+    optionalDependencies: thirdParty(folder, 'optionalDependencies'),
+    peerDependencies: { ...readManifest('').peerDependencies, ...manifest.peerDependencies },
+  }
+}
