@@ -5,6 +5,7 @@ import type { ActorRef, AnyRef, AskOf, BodyOf, ReplyOf, ReplyTo, Sent, TellOf } 
 import type { Block } from './arena/block.ts'
 import type { ActorKind } from './kinds.ts'
 import type { SpawnOptions } from './system.ts'
+import type { ThreadScope } from './thread-local.ts'
 
 /** A node's access to the outside world. */
 export interface Doors {
@@ -12,6 +13,8 @@ export interface Doors {
   readonly random: Random
   readonly files: Files
   readonly sockets: Sockets
+  /** For threads that share files: runs a section while none of the others runs one. Left out: nothing is shared. */
+  readonly exclusive?: <Result>(section: () => Result) => Result
 }
 
 /** Bounded memory whose bytes other threads can read without a copy. */
@@ -42,13 +45,15 @@ export interface AskOptions<Carry> {
   readonly carry?: Carry
 }
 
-/** The operations of one actor. May be kept in a field for the lifetime of the instance. */
-export interface Context<Self> {
-  readonly self: ActorRef<Self>
+/** The operations of an actor that do not depend on its protocol: what most helpers of an actor take. */
+export interface BaseContext {
+  readonly self: AnyRef
   /** The actor that spawned this one; undefined for a root, spawned from outside. */
   readonly parent: AnyRef | undefined
   /** The name of the node this actor lives on. */
   readonly node: string
+  /** The key to this thread's `ThreadLocal` values. */
+  readonly thread: ThreadScope
   /** Monotonic time in ms, read once per turn. */
   readonly now: Millis
   /** Wall-clock time in ms since 1970. */
@@ -63,16 +68,6 @@ export interface Context<Self> {
    * as a dead letter.
    */
   tell<P, T extends TellOf<P>>(to: ActorRef<P>, message: Sent<P, T>): boolean
-  /**
-   * Sends an ask. The answer arrives as the actor's own message `then`, a failure as the signal `askFailed`. The
-   * message object now belongs to the runtime, which may add `replyTo` to it; the same holds for replies.
-   */
-  ask<P, T extends AskOf<P>, Carry = undefined>(
-    to: ActorRef<P>,
-    message: Sent<P, T>,
-    then: Accepting<Self, Answer<ReplyOf<P[T]>, Carry>>,
-    options?: AskOptions<Carry>,
-  ): void
   /** Replies to an ask. Only the first reply counts; later ones, and those after the deadline, are ignored. */
   reply<Reply>(to: ReplyTo<Reply>, reply: Reply): void
 
@@ -84,18 +79,8 @@ export interface Context<Self> {
   watch(ref: AnyRef): void
   unwatch(ref: AnyRef): void
 
-  /** Delivers `message` after `afterMs`; replaces a timer with the same key. */
-  startTimer(key: string, afterMs: number, message: Sent<Self, TellOf<Self>>): void
   /** Cancels a timer. Its message is not received afterwards, even if it is already due. */
   cancelTimer(key: string): void
-  /** Delivers `message` once this turn has nothing else to run; at most one per message type. */
-  atTurnEnd(message: Sent<Self, TellOf<Self>>): void
-  /**
-   * Returns a callback for a door: its argument is delivered as the actor's own message `then`. A call outside a turn
-   * runs a turn before it returns. The callback returns false if the actor is dead or far too many messages are
-   * waiting.
-   */
-  device<T extends TellOf<Self>>(then: T): (message: BodyOf<Self[T]>) => boolean
 
   /** Fails this actor as a thrown error would; its supervision applies. */
   fail(reason: string | Error): never
@@ -108,4 +93,32 @@ export interface Context<Self> {
   count(name: string, by?: number): void
   /** Appends a line to this node's trace, a bounded buffer for post-mortems. */
   trace(line: string): void
+}
+
+/**
+ * The operations of one actor. May be kept in a field for the lifetime of the instance. A helper that sends the actor
+ * messages of its own takes the `Context` of just those, and the actor's context fits it.
+ */
+export interface Context<Self> extends BaseContext {
+  readonly self: ActorRef<Self>
+  /**
+   * Sends an ask. The answer arrives as the actor's own message `then`, a failure as the signal `askFailed`. The
+   * message object now belongs to the runtime, which may add `replyTo` to it; the same holds for replies.
+   */
+  ask<P, T extends AskOf<P>, Carry = undefined>(
+    to: ActorRef<P>,
+    message: Sent<P, T>,
+    then: Accepting<Self, Answer<ReplyOf<P[T]>, Carry>>,
+    options?: AskOptions<Carry>,
+  ): void
+  /** Delivers `message` after `afterMs`; replaces a timer with the same key. */
+  startTimer(key: string, afterMs: number, message: Sent<Self, TellOf<Self>>): void
+  /** Delivers `message` once this turn has nothing else to run; at most one per message type. */
+  atTurnEnd(message: Sent<Self, TellOf<Self>>): void
+  /**
+   * Returns a callback for a door: its argument is delivered as the actor's own message `then`. A call outside a turn
+   * runs a turn before it returns. The callback returns false if the actor is dead or far too many messages are
+   * waiting.
+   */
+  device<T extends TellOf<Self>>(then: T): (message: BodyOf<Self[T]>) => boolean
 }

@@ -14,7 +14,8 @@ export type {
 } from './actor.ts'
 export type { Block } from './arena/block.ts'
 export type { BodyCodec, CodecMemory, ProtocolCodec } from './codec/codec.ts'
-export type { Context, Doors, Memory } from './context.ts'
+export { plainCodec } from './codec/plain-codec.ts'
+export type { BaseContext, Context, Doors, Memory } from './context.ts'
 export { ActorError, type ActorErrorCode } from './errors.ts'
 export type { HostedSystemOptions } from './hosting/hosted-system.ts'
 export type { GivenDoors, OpenDoors } from './hosting/node-doors.ts'
@@ -38,6 +39,7 @@ export type {
   Supervision,
   SystemEvent,
 } from './system.ts'
+export { ThreadLocal, type ThreadScope } from './thread-local.ts'
 export type { LinkFaults } from './threads/link-faults.ts'
 export type { ThreadOptions } from './threads/supervisor.ts'
 export type { ThreadModule } from './threads/thread-module.ts'

@@ -2,9 +2,10 @@
 // its messages. All threads of a system have the same kinds in the same order.
 import { assert } from '@actorlog/assert'
 import type { MessageOf } from './actor.ts'
-import type { ProtocolCodec } from './codec/codec.ts'
+import { methodNumber, type ProtocolCodec } from './codec/codec.ts'
 import { ActorError } from './errors.ts'
 import type { MailboxOptions, Supervision } from './system.ts'
+import type { ThreadScope } from './thread-local.ts'
 
 /** A ref reserves 8 bits for the kind. */
 const KINDS_MAX = 256
@@ -32,7 +33,7 @@ export interface KindOutline<P, Props> extends AnyOutline {
 /** A kind of actor that speaks the protocol `P`. */
 export interface ActorKind<P, Props> extends KindOutline<P, Props> {
   /** Creates an instance, at the start and after each failure. It first receives the signal `started`. */
-  readonly create: (props: Props) => Receiver<P>
+  readonly create: (props: Props, thread: ThreadScope) => Receiver<P>
   readonly mailbox?: MailboxOptions
   readonly supervision?: Supervision
 }
@@ -91,7 +92,8 @@ export class KindTable<Kind extends AnyOutline = AnyKind> {
 
   /** Kind and message as one number, which identifies the codec of the reply. */
   methodOf(kind: number, type: string): number {
-    return kind * 256 + (this.#kinds[kind]?.codec?.numbers[type] ?? NO_METHOD)
+    const codec = this.#kinds[kind]?.codec
+    return kind * 256 + ((codec && methodNumber(codec, type)) ?? NO_METHOD)
   }
 
   /** Finds the bytes in messages of a kind; undefined if none of its messages has any. */
@@ -122,7 +124,7 @@ function bytesOfKind(kind: AnyOutline): BytesOf | undefined {
   if (codec === undefined) return undefined
   if (!codec.methods.some((method) => method.message.bytesOf !== undefined)) return undefined
   return (message) => {
-    const number = codec.numbers[(message as { readonly type: string }).type]
+    const number = methodNumber(codec, (message as { readonly type: string }).type)
     return number === undefined ? [] : (codec.methods[number]?.message.bytesOf?.(message) ?? [])
   }
 }

@@ -50,4 +50,11 @@ export interface ProtocolCodec {
   readonly methods: readonly MethodCodec[]
   /** Message type → its number in `methods`. */
   readonly numbers: Readonly<Record<string, number>>
+  /** Replaces `numbers` in a codec that takes messages of any type. */
+  readonly numberOf?: (type: string) => number | undefined
+}
+
+/** The number of a message in `methods`; undefined if it never crosses threads. */
+export function methodNumber(codec: ProtocolCodec, type: string): number | undefined {
+  return codec.numberOf === undefined ? codec.numbers[type] : codec.numberOf(type)
 }

@@ -5,7 +5,7 @@ import type { AnyMessage, RoundTrip } from '../core/control.ts'
 import { ActorError } from '../errors.ts'
 import type { KindTable } from '../kinds.ts'
 import { kindOf } from '../refs.ts'
-import type { BodyCodec, CodecMemory } from './codec.ts'
+import { type BodyCodec, type CodecMemory, methodNumber } from './codec.ts'
 
 const FIRST_BYTES = 4096
 // The size of the placeholder for a `Uint8Array` field.
@@ -26,7 +26,7 @@ export class CodecRoundTrip implements RoundTrip {
 
   message(to: AnyRef, message: AnyMessage): AnyMessage {
     const { codec } = this.#kinds.at(kindOf(to))
-    const number = codec?.numbers[message.type]
+    const number = codec && methodNumber(codec, message.type)
     // A private message of the receiver: it never crosses threads.
     if (codec === undefined || number === undefined) return message
     return this.#through(codec.methods[number]?.message as BodyCodec, message) as AnyMessage

@@ -6,6 +6,7 @@ import type { AskOptions, Context, Doors, Memory } from '../context.ts'
 import { ActorError } from '../errors.ts'
 import type { ActorKind } from '../kinds.ts'
 import type { SpawnOptions } from '../system.ts'
+import type { ThreadScope } from '../thread-local.ts'
 import type { Cell } from './cell.ts'
 import type { AnyMessage } from './control.ts'
 import type { ThreadCore } from './thread-core.ts'
@@ -36,6 +37,10 @@ export class ActorContext implements Record<keyof Context<object>, unknown> {
 
   get node(): string {
     return this.#core.node
+  }
+
+  get thread(): ThreadScope {
+    return this.#core.scope
   }
 
   get now(): number {

@@ -62,7 +62,7 @@ export class Lifecycle {
       ordinal,
       path: `${parent?.parts.path ?? this.#core.node}/${name}`,
       parent,
-      create: () => kind.create(props) as unknown as AnyActor,
+      create: () => kind.create(props, this.#core.scope) as unknown as AnyActor,
       capacity: (options.mailbox ?? kind.mailbox)?.capacity ?? MAILBOX_CAPACITY,
       supervision: options.supervision ?? kind.supervision ?? DEFAULT_SUPERVISION,
       randomKey: (parent?.parts.randomKey ?? this.#core.randomKey).child(name, ordinal),

@@ -8,6 +8,7 @@ import type { KindTable } from '../kinds.ts'
 import type { RandomKey } from '../random/keyed-random.ts'
 import { kindOf, slotOf, THREAD_NUMBERS, threadOf } from '../refs.ts'
 import type { NodeCounters } from '../system.ts'
+import type { ThreadScope } from '../thread-local.ts'
 import { Asking } from './asking.ts'
 import { ActorTimer, type Cell, type Restart } from './cell.ts'
 import type {
@@ -36,6 +37,7 @@ const DEVICE_CAPACITY_FACTOR = 4
 export class ThreadCore {
   readonly thread: number
   readonly node: string
+  readonly scope: ThreadScope
   readonly kinds: KindTable
   readonly doors: Doors
   readonly arena: Memory
@@ -59,6 +61,7 @@ export class ThreadCore {
     })
     this.thread = thread
     this.node = options.node
+    this.scope = { node: options.node }
     this.kinds = options.kinds
     this.doors = options.doors
     this.arena = options.arena

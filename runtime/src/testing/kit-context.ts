@@ -8,6 +8,7 @@ import type { ActorKind } from '../kinds.ts'
 import { RandomKey } from '../random/keyed-random.ts'
 import { refOf } from '../refs.ts'
 import type { SpawnOptions } from '../system.ts'
+import type { ThreadScope } from '../thread-local.ts'
 import type { KitEffect, SeenMessage } from './kit-effects.ts'
 
 /** The parts of a kit's context. */
@@ -23,6 +24,7 @@ export class KitContext implements Record<keyof Context<object>, unknown> {
   readonly self: ActorRef<never> = kitRef(1) as ActorRef<never>
   readonly parent: AnyRef = kitRef(2)
   readonly node = 'kit'
+  readonly thread: ThreadScope = { node: this.node }
   readonly random: Random
   readonly doors: Doors
   readonly arena: Memory = new HeapArena()

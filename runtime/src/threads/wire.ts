@@ -7,7 +7,7 @@
 //   control  see control-codec.ts; its own lane
 import { assert } from '@actorlog/assert'
 import type { AnyRef, ReplyTo } from '../actor.ts'
-import type { MethodCodec, ProtocolCodec } from '../codec/codec.ts'
+import { type MethodCodec, methodNumber, type ProtocolCodec } from '../codec/codec.ts'
 import type {
   Admission,
   AnyMessage,
@@ -67,8 +67,9 @@ export class Wire implements Outbound, Arrivals {
   deliver(to: AnyRef, message: AnyMessage, ask: AskEnvelope | undefined): Admission {
     const link = this.#mesh?.linkTo(threadOf(to))
     if (link === undefined) return 'dead'
-    const { numbers, methods, protocol } = this.#protocolOf(kindOf(to))
-    const number = numbers[message.type]
+    const protocolCodec = this.#protocolOf(kindOf(to))
+    const { methods, protocol } = protocolCodec
+    const number = methodNumber(protocolCodec, message.type)
     const codec = number === undefined ? undefined : methods[number]?.message
     if (number === undefined || codec === undefined) {
       throw new ActorError('ACTOR_NOT_ENCODABLE', `'${protocol}' has no message '${message.type}'.`)
