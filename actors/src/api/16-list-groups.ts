@@ -1,10 +1,12 @@
 // ListGroups: the groups that this broker coordinates; clients ask every broker. Version notes: v4 states, and a
 // filter by them; v5 types, and a filter by them.
+
 import { errorCodes } from '@actorlog/protocol'
 import {
   type ListGroupsResponseInput,
   listGroupsApi,
 } from '@actorlog/protocol/client/16-list-groups'
+import { OFFSETS_TOPIC } from '../view/broker-view.ts'
 import { type ApiHandler, askAll, handler, type Outcome } from './api.ts'
 import { shardAsk, shardCount } from './group-shards.ts'
 
@@ -12,7 +14,9 @@ export const listGroupsHandler: ApiHandler = handler({
   api: listGroupsApi,
   scatter(request, view, caller) {
     if (view.isStopping) return failed(errorCodes.COORDINATOR_NOT_AVAILABLE)
-    const asks = Array.from({ length: shardCount(view) }, (_, index) => view.groupShard(index))
+    const asks = Array.from({ length: shardCount(view) }, (_, index) =>
+      view.coordinator(OFFSETS_TOPIC, index),
+    )
       .filter((shard) => shard !== undefined)
       .map((shard) => shardAsk(shard, 'listGroups', request, caller))
     return askAll(asks, (replies) => {

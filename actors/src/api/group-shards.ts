@@ -32,7 +32,7 @@ export function shardOf(view: BrokerView, groupId: string): FoundShard {
   if (view.isStopping || count === 0) {
     return { shard: undefined, errorCode: errorCodes.COORDINATOR_NOT_AVAILABLE }
   }
-  const shard = view.groupShard(partitionOfId(groupId, count))
+  const shard = view.coordinator(OFFSETS_TOPIC, partitionOfId(groupId, count))
   return shard === undefined
     ? { shard, errorCode: errorCodes.NOT_COORDINATOR }
     : { shard, errorCode: errorCodes.NONE }

@@ -84,7 +84,10 @@ export class LogCleanerActor implements Actor<Own> {
 }
 
 /** One per broker. */
-export const logCleanerKind: ActorKind<LogCleanerProtocol, LogCleanerProps> = actorKind({
+export const logCleanerKind: ActorKind<LogCleanerProtocol, LogCleanerProps> = actorKind<
+  LogCleanerProtocol,
+  LogCleanerProps
+>({
   name: 'log-cleaner',
-  create: (props: LogCleanerProps) => new LogCleanerActor(props) as never,
+  create: (props: LogCleanerProps) => new LogCleanerActor(props),
 })

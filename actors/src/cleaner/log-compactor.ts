@@ -239,7 +239,10 @@ function resourcesFrom(settings: BrokerSettings): CleaningResources {
 }
 
 /** One per broker. */
-export const logCompactorKind: ActorKind<LogCompactorProtocol, LogCompactorProps> = actorKind({
+export const logCompactorKind: ActorKind<LogCompactorProtocol, LogCompactorProps> = actorKind<
+  LogCompactorProtocol,
+  LogCompactorProps
+>({
   name: 'log-compactor',
-  create: (props: LogCompactorProps) => new LogCompactorActor(props) as never,
+  create: (props: LogCompactorProps) => new LogCompactorActor(props),
 })

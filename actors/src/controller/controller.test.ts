@@ -18,11 +18,12 @@ import t from 'tap'
 import { topicOrder } from '../node/topic-orders.ts'
 import type { ControllerProtocol } from '../protocols/controller-protocol.ts'
 import type { GateProtocol } from '../protocols/gate.protocol.ts'
-import { ControllerActor } from './controller.ts'
+import { ControllerActor, type ControllerProps } from './controller.ts'
 import { MetadataLog } from './metadata-log.ts'
 
 const request = topicOrder([{ name: 'orders', partitions: 1, replicas: 1 }])
 
+const NODE = 1004 as ControllerProps['reportTo']
 const settings = new BrokerSettings(NO_LAYERS)
 
 /** Voter 1 of three by default. */
@@ -39,11 +40,14 @@ function voter(
     isController: true,
     dataFolder: '/data',
     directoryId: 'AAAAAAAAAAAAAAAAAAAABw',
-    settings,
-    imageChanged,
-    leaderChanged: () => {},
+    properties: [],
+    reportTo: NODE,
   })
-  return new ActorKit<ControllerProtocol>(actor as never, { files })
+  const kit = new ActorKit<ControllerProtocol>(actor as never, { files })
+  kit.onTold(NODE, (report) => {
+    if (report.type === 'imageChanged') imageChanged(report['image'] as MetadataImage)
+  })
+  return kit
 }
 
 /** Makes the quorum follow this leader; returns the leader's gate. */

@@ -4,7 +4,7 @@
 //   request ──▶ decide ──▶ records ──▶ raft: append ──▶ a majority has it ──▶ the reply is true
 //                            └──▶ replay (here at once, on standbys when committed) ──▶ image ──▶ the node
 import type { Uuid } from '@actorlog/bytes'
-import type { BrokerSettings } from '@actorlog/config'
+import { BrokerSettings, NO_LAYERS } from '@actorlog/config'
 import {
   Controller,
   type Decision,
@@ -25,14 +25,16 @@ import {
   type MessageOf,
   type Signal,
 } from '@actorlog/runtime'
+import { controllerCodec } from '../protocols/codecs.ts'
 import type { ControllerProtocol } from '../protocols/controller-protocol.ts'
 import type { GateProtocol } from '../protocols/gate.protocol.ts'
+import type { ControllerReports } from '../protocols/report-protocols.ts'
 import { readBootstrap, writeBootstrap } from './bootstrap-file.ts'
 import { controllerEndpoints } from './controller-endpoints.ts'
 import {
   type DescribeReply,
   type Forwarded,
-  type ForwardedAnswer,
+  type ForwardMessages,
   failForwarded,
   forwardDecision,
   forwardDescription,
@@ -63,15 +65,12 @@ export interface ControllerProps {
   readonly isController: boolean
   readonly dataFolder: string
   readonly directoryId: Uuid
-  readonly settings: BrokerSettings
-  /** A newer committed image; called at most once per turn. */
-  readonly imageChanged: (image: MetadataImage) => void
-  /** The quorum has a new leader, or none. */
-  readonly leaderChanged: (leaderId: number | undefined, epoch: number) => void
+  /** The node's properties: name and text. */
+  readonly properties: readonly (readonly [string, string])[]
+  readonly reportTo: ActorRef<ControllerReports>
 }
 
-interface Own extends ControllerProtocol, MemberMessages {
-  forwarded(message: ForwardedAnswer & { readonly carry: Forwarded }): void
+interface Own extends ControllerProtocol, MemberMessages, ForwardMessages {
   publishDue(message: object): void
   tickDue(message: object): void
   lookDue(message: object): void
@@ -120,7 +119,7 @@ export class ControllerActor implements Actor<Own> {
       case 'sent':
         return member.answered(message.carry, message.parts)
       case 'forwarded': {
-        const left = replyForwarded(message, message.carry, context as never)
+        const left = replyForwarded(message, message.carry, context)
         return left && this.#park(left, context)
       }
       case 'peerChanged':
@@ -162,7 +161,8 @@ export class ControllerActor implements Actor<Own> {
   }
 
   #start(context: Context<Own>): void {
-    const { nodeId, clusterId, voters, dataFolder, directoryId, settings } = this.#props
+    const { nodeId, clusterId, voters, dataFolder, directoryId, properties } = this.#props
+    const settings = new BrokerSettings({ ...NO_LAYERS, fixed: new Map(properties) })
     const { timestamp, doors, now } = context
     const synced = context.device('synced')
     const log = new MetadataLog({ files: doors.files, dataFolder, timestamp, settings, synced })
@@ -196,7 +196,7 @@ export class ControllerActor implements Actor<Own> {
     const joins = this.#props.isController && settings.flag('controller.quorum.auto.join.enable')
     const who = { nodeId, clusterId, voters, directoryId, listsVoters, endpoints, joins }
     const options = { ...who, timeouts: quorumTimeouts(settings) }
-    this.#member = new QuorumMember(options, log, events, context as never)
+    this.#member = new QuorumMember(options, log, events, context)
     this.#member.start()
     context.atTurnEnd({ type: 'publishDue' })
   }
@@ -211,7 +211,7 @@ export class ControllerActor implements Actor<Own> {
     if (!this.#isActive) {
       const gate = asked.isForwarded ? undefined : this.#member?.leaderGate
       if (gate === undefined) return this.#park(asked, context)
-      return forwardDecision(asked, { gate, from: this.#props.nodeId }, context as never)
+      return forwardDecision(asked, { gate, from: this.#props.nodeId }, context)
     }
     if (this.#pending.isFull) {
       return context.reply(replyTo, undecided(errorCodes.REQUEST_TIMED_OUT))
@@ -232,14 +232,14 @@ export class ControllerActor implements Actor<Own> {
   #park(asked: Undecided, context: Context<Own>): void {
     const { isForwarded, replyTo } = asked
     const mayWait = !isForwarded || this.#member?.raft.role === 'leader'
-    if (mayWait && this.#parked.park(asked, context as never)) return
+    if (mayWait && this.#parked.park(asked, context)) return
     const { NOT_CONTROLLER, NOT_LEADER_OR_FOLLOWER } = errorCodes
     context.reply(replyTo, undecided(isForwarded ? NOT_LEADER_OR_FOLLOWER : NOT_CONTROLLER))
   }
 
   #decideParked(context: Context<Own>): void {
     const isKnown = this.#isActive || this.#member?.leaderGate !== undefined
-    for (const parked of this.#parked.take(isKnown, context as never)) this.#decide(parked, context)
+    for (const parked of this.#parked.take(isKnown, context)) this.#decide(parked, context)
   }
 
   /** False when too many appends wait for the voters: nothing was decided. */
@@ -270,7 +270,7 @@ export class ControllerActor implements Actor<Own> {
     const member = this.#member as QuorumMember
     const gate = member.raft.role === 'leader' ? undefined : member.leaderGate
     if (gate === undefined) return member.ask(request, replyTo)
-    forwardToLeader(request, replyTo, { gate, from: this.#props.nodeId }, context as never)
+    forwardToLeader(request, replyTo, { gate, from: this.#props.nodeId }, context)
   }
 
   #describe(
@@ -285,14 +285,14 @@ export class ControllerActor implements Actor<Own> {
       const response = raft.describeQuorum(request, context.now, context.timestamp)
       return context.reply(replyTo, { response })
     }
-    forwardDescription(request, replyTo, { gate, from: this.#props.nodeId }, context as never)
+    forwardDescription(request, replyTo, { gate, from: this.#props.nodeId }, context)
   }
 
   #askFailed(signal: Signal<Own> & { type: 'askFailed' }, context: Context<Own>): void {
     if (signal.then === 'sent') return this.#member?.unanswered(signal.carry as Sent)
     const isGone = signal.reason === 'dead'
     const code = isGone ? errorCodes.NOT_CONTROLLER : errorCodes.REQUEST_TIMED_OUT
-    failForwarded(code, signal.carry as Forwarded, context as never)
+    failForwarded(code, signal.carry as Forwarded, context)
   }
 
   #peerChanged(
@@ -324,7 +324,7 @@ export class ControllerActor implements Actor<Own> {
 
   #answerCommitted(context: Context<Own>): void {
     const { endOffset } = (this.#controller as Controller).committed
-    this.#pending.answer(endOffset, context as never)
+    this.#pending.answer(endOffset, context)
   }
 
   #activate(context: Context<Own>): void {
@@ -347,13 +347,13 @@ export class ControllerActor implements Actor<Own> {
       const controller = this.#controller as Controller
       controller.deactivate()
       this.#replayedTo = controller.image.endOffset
-      this.#pending.refuseAll(context as never)
+      this.#pending.refuseAll(context)
     }
     // A leader may be known now, and requests wait for one.
     context.atTurnEnd({ type: 'publishDue' })
     // A replica that led before its restart no longer leads, whatever its quorum state says.
     const leaderId = effect.role === 'resigned' ? undefined : effect.leaderId
-    this.#props.leaderChanged(leaderId, effect.epoch)
+    context.tell(this.#props.reportTo, { type: 'leaderChanged', leaderId, epoch: effect.epoch })
   }
 
   /** The leader's snapshot replaces everything that was replayed here. */
@@ -367,8 +367,9 @@ export class ControllerActor implements Actor<Own> {
     this.#decideParked(context)
     const { committed } = this.#controller as Controller
     if (committed === this.#published) return
-    this.#published = committed
-    this.#props.imageChanged(committed)
+    const isTold = context.tell(this.#props.reportTo, { type: 'imageChanged', image: committed })
+    if (isTold) this.#published = committed
+    else context.startTimer('publish', TICK_MS_MIN, { type: 'publishDue' })
     this.#snapshotLater(context)
   }
 
@@ -392,9 +393,13 @@ export class ControllerActor implements Actor<Own> {
   }
 }
 
-export const controllerKind: ActorKind<ControllerProtocol, ControllerProps> = actorKind({
+export const controllerKind: ActorKind<ControllerProtocol, ControllerProps> = actorKind<
+  ControllerProtocol,
+  ControllerProps
+>({
   name: 'controller',
-  create: (props: ControllerProps) => new ControllerActor(props) as never,
+  create: (props: ControllerProps) => new ControllerActor(props),
+  codec: controllerCodec,
   mailbox: { capacity: 16_384 },
   supervision: { onFailure: 'escalate' },
 })

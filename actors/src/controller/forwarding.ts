@@ -4,10 +4,10 @@ import type { ControllerRequest, ControllerResponse } from '@actorlog/metadata'
 import { errorCodes } from '@actorlog/protocol'
 import type { DescribeQuorumRequest, DescribeQuorumResponse } from '@actorlog/protocol/client'
 import type { RaftRequest, RaftResponse } from '@actorlog/raft'
-import type { ActorRef, Context, ReplyTo } from '@actorlog/runtime'
+import type { ActorRef, BaseContext, Context, ReplyTo } from '@actorlog/runtime'
 import type { ControllerAnswer } from '../protocols/controller-protocol.ts'
 import type { GateProtocol } from '../protocols/gate.protocol.ts'
-import { gateAnswer, gateRequest } from '../protocols/gate-request.ts'
+import { type GateRequest, gateAnswer, gateRequest } from '../protocols/gate-request.ts'
 
 /** How long a forwarded decision may take. */
 const FORWARD_TIMEOUT_MS = 10_000
@@ -38,12 +38,18 @@ export interface ForwardedAnswer {
   readonly parts: readonly Uint8Array[]
 }
 
+/** The message with which the leader's answer arrives. */
+export interface ForwardMessages {
+  forwarded(message: ForwardedAnswer & { readonly carry: Forwarded }): void
+}
+
+type ForwardContext = Context<ForwardMessages>
 type Gate = ActorRef<GateProtocol>
 
 export function forwardDecision(
   undecided: Undecided,
   to: { readonly gate: Gate; readonly from: number },
-  context: Context<never>,
+  context: ForwardContext,
 ): void {
   const { api, body } = undecided.request
   send(to.gate, gateRequest(api, to.from, body), { type: 'decide', undecided }, context)
@@ -53,7 +59,7 @@ export function forwardDescription(
   request: DescribeQuorumRequest,
   replyTo: DescribeReply,
   to: { readonly gate: Gate; readonly from: number },
-  context: Context<never>,
+  context: ForwardContext,
 ): void {
   const message = gateRequest('describeQuorum', to.from, request)
   send(to.gate, message, { type: 'describeQuorum', replyTo }, context)
@@ -64,7 +70,7 @@ export function forwardToLeader(
   request: RaftRequest,
   replyTo: QuorumReply,
   to: { readonly gate: Gate; readonly from: number },
-  context: Context<never>,
+  context: ForwardContext,
 ): void {
   const message = gateRequest(request.api, to.from, request.body)
   send(to.gate, message, { type: 'quorum', replyTo, api: request.api }, context)
@@ -77,7 +83,7 @@ export function forwardToLeader(
 export function replyForwarded(
   { errorCode, parts }: ForwardedAnswer,
   carry: Forwarded,
-  context: Context<never>,
+  context: BaseContext,
 ): Undecided | undefined {
   const isElsewhere = errorCode === errorCodes.NOT_LEADER_OR_FOLLOWER
   if (isElsewhere && carry.type === 'decide') return carry.undecided
@@ -98,7 +104,7 @@ export function replyForwarded(
 }
 
 /** There was no answer. */
-export function failForwarded(errorCode: number, carry: Forwarded, context: Context<never>): void {
+export function failForwarded(errorCode: number, carry: Forwarded, context: BaseContext): void {
   if (carry.type === 'quorum') {
     const body = { throttleTimeMs: 0, errorCode, errorMessage: null }
     return context.reply(carry.replyTo, { response: { api: carry.api, body } as RaftResponse })
@@ -107,7 +113,7 @@ export function failForwarded(errorCode: number, carry: Forwarded, context: Cont
   else context.reply(carry.undecided.replyTo, { errorCode, response: undefined })
 }
 
-function send(gate: Gate, message: object, carry: Forwarded, context: Context<never>): void {
-  const options = { timeoutMs: FORWARD_TIMEOUT_MS, carry: carry as never }
-  context.ask(gate, message as never, 'forwarded' as never, options)
+function send(gate: Gate, message: GateRequest, carry: Forwarded, context: ForwardContext): void {
+  const options = { timeoutMs: FORWARD_TIMEOUT_MS, carry }
+  context.ask(gate, message, 'forwarded', options)
 }

@@ -1,7 +1,7 @@
 // Replies of the active controller, in the order of its decisions: each is sent once everything before it is committed.
 import type { ControllerResponse } from '@actorlog/metadata'
 import { errorCodes } from '@actorlog/protocol'
-import type { Context } from '@actorlog/runtime'
+import type { BaseContext } from '@actorlog/runtime'
 import type { ControllerAnswer } from '../protocols/controller-protocol.ts'
 import type { DecideReply } from './forwarding.ts'
 
@@ -28,7 +28,7 @@ export class PendingReplies {
   }
 
   /** Everything below `committed` is on the disks of a majority. */
-  answer(committed: number, context: Context<never>): void {
+  answer(committed: number, context: BaseContext): void {
     let count = 0
     for (const { replyTo, response, endOffset } of this.#waiting) {
       if (endOffset > committed) break
@@ -39,7 +39,7 @@ export class PendingReplies {
   }
 
   /** This replica is no longer the active controller: its decisions may never be committed. */
-  refuseAll(context: Context<never>): void {
+  refuseAll(context: BaseContext): void {
     for (const { replyTo } of this.#waiting.splice(0)) {
       context.reply(replyTo, undecided(errorCodes.NOT_CONTROLLER))
     }

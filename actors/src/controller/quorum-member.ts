@@ -238,8 +238,8 @@ export class QuorumMember {
     // That member is down: the same as a missing answer.
     if (gate === undefined) return void this.#afterwards.push(() => this.unanswered(carry))
     const message = gateRequest(request.api, this.#options.nodeId, request.body)
-    const options = { timeoutMs: QUORUM_TIMEOUT_MS, carry: carry as never }
-    this.#context.ask(gate, message, 'sent' as never, options)
+    const options = { timeoutMs: QUORUM_TIMEOUT_MS, carry: carry }
+    this.#context.ask(gate, message, 'sent', options)
   }
 
   #reply(waiter: Waiter, response: RaftResponse): void {

@@ -26,7 +26,7 @@ import type {
   PartitionProtocol,
 } from '../protocols/partition-protocol.ts'
 import { batchOf, GroupLogReader } from './group-log.ts'
-import { groupShardKind } from './group-shard.ts'
+import { GroupShardActor, groupShardKind } from './group-shard.ts'
 
 /** The state of the partition, and the results of its next calls. */
 interface Fate {
@@ -103,6 +103,11 @@ const partitionKind = actorKind<PartitionProtocol, Fate>({
   create: (fate) => new ModelPartition(fate) as never,
 })
 
+const shardKind: typeof groupShardKind = {
+  ...groupShardKind,
+  create: (props) => new GroupShardActor(props, viewOf()),
+}
+
 function keep(fate: Fate, batch: Uint8Array): void {
   RecordBatch.setBaseOffset(batch, 0, fate.endOffset)
   fate.endOffset = RecordBatch.nextOffset(batch, 0)
@@ -115,10 +120,9 @@ function freshFate(): Fate {
 
 /** A partition, and a function that starts a new shard as its coordinator. */
 async function world(fate: Fate = freshFate()) {
-  const system = await SimulatedSystem.start({ kinds: [partitionKind, groupShardKind], seed: 7 })
+  const system = await SimulatedSystem.start({ kinds: [partitionKind, shardKind], seed: 7 })
   const partition = await system.spawn(partitionKind, fate)
-  const lead = () =>
-    system.spawn(groupShardKind, { partition, index: 3, view: viewOf(), leaderEpoch: 5 })
+  const lead = () => system.spawn(shardKind, { partition, index: 3, leaderEpoch: 5 })
   const call = async <A extends GroupApiName>(
     shard: ActorRef<GroupShardProtocol>,
     api: A,

@@ -3,8 +3,6 @@
 // that epoch; the partition's log outlives it.
 //
 //   started ─▶ read the log to its end ─▶ replicated ─▶ serve: decide ─▶ append ─▶ replicated ─▶ reply
-import { sometimes } from '@actorlog/assert'
-import { MalformedError } from '@actorlog/bytes'
 import {
   type GroupCall,
   GroupCoordinator,
@@ -15,44 +13,24 @@ import { errorCodes } from '@actorlog/protocol'
 import {
   type Actor,
   type ActorKind,
-  type ActorRef,
   actorKind,
   type Context,
   type MessageOf,
   type ReplyTo,
   type Signal,
 } from '@actorlog/runtime'
+import { coordinatorCodec } from '../protocols/codecs.ts'
+import type { CoordinatorProps } from '../protocols/coordinator-protocol.ts'
+import { COORDINATOR_NAMES } from '../protocols/coordinators.ts'
 import type { GroupShardProtocol } from '../protocols/group-shard-protocol.ts'
-import type {
-  AppendAnswer,
-  PartitionFetched,
-  PartitionProtocol,
-} from '../protocols/partition-protocol.ts'
+import type { PartitionFetched } from '../protocols/partition-protocol.ts'
+import { threadView } from '../view/broker-view.ts'
+import { CoordinatorLog, type CoordinatorLogMessages, type OpenWrite } from './coordinator-log.ts'
 import { batchOf, GroupLogReader } from './group-log.ts'
 import { type GroupView, groupSettings, topicDirectory } from './group-view.ts'
 import { uuidText } from './uuid-text.ts'
 
-/** Reads up to the end of the log, not only to the high watermark (Kafka's debugging consumer). */
-const DEBUG_REPLICA_ID = -2
-/** How often a partition is asked that does not lead, yet or any more: in the latter case the node stops this actor. */
-const RETRY_MS = 100
-/** Followers fetch a new leader's records within moments; if they are down, the interval grows up to RETRY_MS. */
-const REPLICATION_MS = 10
-/** A partition answers an append by its deadline; after this much more time, it never will. */
-const GRACE_MS = 5_000
-
-/** What the actor is given by its node. */
-export interface GroupShardProps {
-  readonly partition: ActorRef<PartitionProtocol>
-  readonly index: number
-  readonly view: GroupView
-  readonly leaderEpoch: number
-}
-
-interface Own {
-  fetched(message: PartitionFetched & { readonly carry: LoadingShard }): void
-  retryDue(message: object): void
-  appended(message: AppendAnswer & { readonly carry: OpenWrite }): void
+interface Own extends CoordinatorLogMessages {
   timerDue(message: object): void
   tickDue(message: object): void
 }
@@ -70,25 +48,18 @@ export interface GroupShardReport {
   readonly records?: readonly GroupRecord[]
 }
 
-/** Marks answers that are meant for an earlier coordinator. */
-interface LoadingShard {
-  readonly coordinator: GroupCoordinator<Waiter>
-}
-interface OpenWrite extends LoadingShard {
-  readonly write: number
-}
-
 /** One shard of group coordination. */
 export class GroupShardActor implements Actor<Understood> {
-  readonly #props: GroupShardProps
+  readonly #props: CoordinatorProps
+  readonly #view: GroupView
   #coordinator: GroupCoordinator<Waiter>
-  #reader: GroupLogReader
-  #replicationMs = REPLICATION_MS
+  #log: CoordinatorLog
 
-  constructor(props: GroupShardProps) {
+  constructor(props: CoordinatorProps, view: GroupView) {
     this.#props = props
-    this.#coordinator = new GroupCoordinator(groupSettings(props.view), topicDirectory(props.view))
-    this.#reader = new GroupLogReader(this.#coordinator)
+    this.#view = view
+    this.#coordinator = new GroupCoordinator(groupSettings(view), topicDirectory(view))
+    this.#log = this.#newLog()
   }
 
   receive(message: MessageOf<Understood>, context: Context<Understood>): void {
@@ -97,18 +68,22 @@ export class GroupShardActor implements Actor<Understood> {
 
   inspect(depth?: 'whole'): GroupShardReport {
     const { isActive, writesInFlight } = this.#coordinator
-    const { index, view } = this.#props
-    const report = { broker: view.brokerId, partition: index, isActive, writesInFlight }
+    const report = {
+      broker: this.#view.brokerId,
+      partition: this.#props.index,
+      isActive,
+      writesInFlight,
+    }
     return depth === undefined ? report : { ...report, records: [...this.#coordinator.records()] }
   }
 
   signal(signal: Signal<Understood>, context: Context<Understood>): void {
     if (signal.type === 'started') {
-      this.#readNext(context)
+      this.#log.readNext(context)
     } else if (signal.type === 'stopping') {
       this.#giveUp(context)
     } else if (signal.type === 'askFailed' && signal.then === 'fetched') {
-      context.startTimer('retry', RETRY_MS, { type: 'retryDue' })
+      this.#log.retryLater(context)
     } else if (signal.type === 'askFailed' && signal.then === 'appended') {
       this.#reload(signal.carry as OpenWrite, context)
     }
@@ -121,14 +96,12 @@ export class GroupShardActor implements Actor<Understood> {
       case 'topicsDeleted':
         return this.#coordinator.topicsDeleted(message.topics, context)
       case 'fetched':
-        return message.carry.coordinator === this.#coordinator ? this.#load(message, context) : []
+        return message.carry === this.#log ? this.#load(message, context) : []
       case 'retryDue':
-        this.#readNext(context)
+        this.#log.readNext(context)
         return []
       case 'appended':
-        return message.carry.coordinator === this.#coordinator
-          ? this.#outcome(message, context)
-          : []
+        return message.carry.log === this.#log ? this.#outcome(message, context) : []
       case 'timerDue':
         return this.#coordinator.timerFired(context)
       case 'tickDue':
@@ -155,84 +128,28 @@ export class GroupShardActor implements Actor<Understood> {
     }
   }
 
-  #readNext(context: Context<Understood>): void {
-    const { partition, view, leaderEpoch } = this.#props
-    const fetch = {
-      type: 'fetch',
-      replicaId: DEBUG_REPLICA_ID,
-      brokerEpoch: -1,
-      currentLeaderEpoch: leaderEpoch,
-      fetchOffset: this.#reader.nextOffset,
-      lastFetchedEpoch: -1,
-      logStartOffset: -1,
-      maxBytes: view.settings.number('offsets.load.buffer.size'),
-      minOneBatch: true,
-      readCommitted: false,
-    } as const
-    context.ask(partition, fetch, 'fetched', { carry: { coordinator: this.#coordinator } })
+  #newLog(): CoordinatorLog {
+    const readBytes = this.#view.settings.number('offsets.load.buffer.size')
+    return new CoordinatorLog(this.#props, new GroupLogReader(this.#coordinator), readBytes)
   }
 
   #load(fetched: PartitionFetched, context: Context<Understood>): GroupEffect<Waiter>[] {
-    const isCutOff = fetched.errorCode === errorCodes.OFFSET_OUT_OF_RANGE
-    if (isCutOff && this.#reader.nextOffset < fetched.logStartOffset) {
-      this.#reader.nextOffset = fetched.logStartOffset
-      this.#readNext(context)
-    } else if (fetched.errorCode !== errorCodes.NONE) {
-      context.startTimer('retry', RETRY_MS, { type: 'retryDue' })
-    } else if (fetched.sizeBytes > 0) {
-      const { nextOffset } = this.#reader
-      const fault = this.#replay(fetched.records)
-      if (fault !== undefined) return this.#unreadable(fault, context)
-      if (this.#reader.nextOffset > nextOffset) this.#readNext(context)
-      // The disk has returned an earlier batch, and may do so again.
-      else context.startTimer('retry', RETRY_MS, { type: 'retryDue' })
-    } else if (fetched.highWatermark < this.#reader.nextOffset) {
-      // Unreplicated records would be lost with this leader, so no member may learn of them yet.
-      sometimes('coordinator.unreplicated')
-      context.startTimer('retry', this.#replicationMs, { type: 'retryDue' })
-      this.#replicationMs = Math.min(2 * this.#replicationMs, RETRY_MS)
-    } else {
-      this.#replicationMs = REPLICATION_MS
+    const state = this.#log.fetched(fetched, context)
+    if (state === 'loading') return []
+    if (state === 'loaded') {
       this.#tickLater(context)
       return this.#coordinator.loaded(context)
     }
-    return []
-  }
-
-  #replay(records: readonly Uint8Array[]): string | undefined {
-    try {
-      for (const bytes of records) {
-        const fault = this.#reader.read(bytes)
-        if (fault !== undefined) return fault
-      }
-      return undefined
-    } catch (error) {
-      if (error instanceof MalformedError) return error.message
-      throw error
-    }
-  }
-
-  /** Coordinating these groups would lose what the log says, so they stay unavailable. */
-  #unreadable(fault: string, context: Context<Understood>): GroupEffect<Waiter>[] {
     context.count('groups.unreadable')
-    context.trace(`shard ${this.#props.index} at ${this.#reader.nextOffset}: ${fault}`)
+    context.trace(`shard ${this.#props.index} ${state.fault}`)
     return this.#coordinator.unload(context)
   }
 
   #append(write: number, records: readonly GroupRecord[], context: Context<Understood>): void {
-    const { partition, view } = this.#props
-    const timeoutMs = view.settings.number('offsets.commit.timeout.ms')
-    const codecId = view.settings.number('offsets.topic.compression.codec')
-    const append = {
-      type: 'append',
-      records: batchOf(records, { timestamp: context.timestamp, codecId }),
-      acks: -1,
-      timeoutMs,
-      zstdAllowed: true,
-      origin: 'coordinator',
-    } as const
-    const carry: OpenWrite = { coordinator: this.#coordinator, write }
-    context.ask(partition, append, 'appended', { timeoutMs: timeoutMs + GRACE_MS, carry })
+    const { settings } = this.#view
+    const codecId = settings.number('offsets.topic.compression.codec')
+    const batch = batchOf(records, { timestamp: context.timestamp, codecId })
+    this.#log.append(write, batch, settings.number('offsets.commit.timeout.ms'), context)
   }
 
   #outcome(
@@ -246,14 +163,14 @@ export class GroupShardActor implements Actor<Understood> {
   }
 
   /** Whether the batch is in the log is unknown: the state is loaded again. */
-  #reload({ coordinator }: OpenWrite, context: Context<Understood>): void {
-    if (coordinator !== this.#coordinator) return
+  #reload({ log }: OpenWrite, context: Context<Understood>): void {
+    if (log !== this.#log) return
     context.count('groups.reloaded')
     this.#giveUp(context)
-    const { view } = this.#props
+    const view = this.#view
     this.#coordinator = new GroupCoordinator(groupSettings(view), topicDirectory(view))
-    this.#reader = new GroupLogReader(this.#coordinator)
-    this.#readNext(context)
+    this.#log = this.#newLog()
+    this.#log.readNext(context)
   }
 
   #giveUp(context: Context<Understood>): void {
@@ -263,7 +180,7 @@ export class GroupShardActor implements Actor<Understood> {
   }
 
   #tickLater(context: Context<Understood>): void {
-    const everyMs = this.#props.view.settings.number('offsets.retention.check.interval.ms')
+    const everyMs = this.#view.settings.number('offsets.retention.check.interval.ms')
     context.startTimer('tick', everyMs, { type: 'tickDue' })
   }
 }
@@ -288,10 +205,11 @@ function callOf(
   return { api, apiVersion, ...who, newMemberUuid, request } as GroupCall
 }
 
-export const groupShardKind: ActorKind<GroupShardProtocol, GroupShardProps> = actorKind<
+export const groupShardKind: ActorKind<GroupShardProtocol, CoordinatorProps> = actorKind<
   GroupShardProtocol,
-  GroupShardProps
+  CoordinatorProps
 >({
-  name: 'group-shard',
-  create: (props) => new GroupShardActor(props),
+  name: COORDINATOR_NAMES.__consumer_offsets,
+  create: (props, thread) => new GroupShardActor(props, threadView.of(thread)),
+  codec: coordinatorCodec,
 })

@@ -12,6 +12,7 @@ import {
   type ReplyTo,
   type Signal,
 } from '@actorlog/runtime'
+import { producerIdsCodec } from '../protocols/codecs.ts'
 import type { ControllerAnswer } from '../protocols/controller-protocol.ts'
 import type { ProducerIdsProtocol } from '../protocols/producer-ids-protocol.ts'
 import type { BrokerView } from '../view/broker-view.ts'
@@ -106,4 +107,5 @@ export const producerIdsKind: ActorKind<ProducerIdsProtocol, ProducerIdsProps> =
 >({
   name: 'producer-ids',
   create: (props) => new ProducerIdsActor(props),
+  codec: producerIdsCodec,
 })

@@ -201,16 +201,22 @@ export class AcceptorActor implements Actor<Own> {
   }
 }
 
-export const connectionKind: ActorKind<ConnectionProtocol, ConnectionProps> = actorKind({
+export const connectionKind: ActorKind<ConnectionProtocol, ConnectionProps> = actorKind<
+  ConnectionProtocol,
+  ConnectionProps
+>({
   name: 'connection',
-  create: (props: ConnectionProps) => new ConnectionActor(props) as never,
+  create: (props: ConnectionProps) => new ConnectionActor(props),
   // A connection that failed has lost its place in the stream: only the client can start over.
   supervision: { onFailure: 'stop' },
   mailbox: { capacity: 4096 },
 })
 
-export const acceptorKind: ActorKind<AcceptorProtocol, AcceptorProps> = actorKind({
+export const acceptorKind: ActorKind<AcceptorProtocol, AcceptorProps> = actorKind<
+  AcceptorProtocol,
+  AcceptorProps
+>({
   name: 'acceptor',
-  create: (props: AcceptorProps) => new AcceptorActor(props) as never,
+  create: (props: AcceptorProps) => new AcceptorActor(props),
   supervision: { onFailure: 'escalate' },
 })

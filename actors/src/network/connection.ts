@@ -7,7 +7,7 @@ import { MalformedError, Reader } from '@actorlog/bytes'
 import type { Socket } from '@actorlog/ports'
 import { encodeResponse, type RequestHeader, readRequestHeader } from '@actorlog/protocol'
 import { apiVersionsApi } from '@actorlog/protocol/client/18-api-versions'
-import type { Actor, AnyRef, Block, Context, MessageOf, Signal } from '@actorlog/runtime'
+import type { Actor, ActorRef, AnyRef, Block, Context, MessageOf, Signal } from '@actorlog/runtime'
 import { unsupportedApiVersions } from '../api/18-api-versions.ts'
 import type { ApiHandler, Caller, Outcome, RoomReply } from '../api/api.ts'
 import type { BrokerView } from '../view/broker-view.ts'
@@ -226,7 +226,8 @@ export class ConnectionActor implements Actor<Own> {
           message,
           timeoutMs = ASK_TIMEOUT_MS,
         } = outcome.asks[index] as (typeof outcome.asks)[number]
-        ask(context, to, message, { timeoutMs, carry: { call, index } })
+        const options = { timeoutMs, carry: { call, index } }
+        context.ask<AnyAsk, string, Awaited>(to as ActorRef<AnyAsk>, message, 'replied', options)
       }
       if (call.awaited === 0) this.#perform(call, outcome.gather([]), context)
       return
@@ -379,12 +380,7 @@ function supportsVersion({ versions }: ApiHandler, version: number): boolean {
   return version >= versions[0] && version <= versions[1]
 }
 
-/** Handlers address many kinds of rooms: the protocol of `to` was checked where the ask was made. */
-function ask(
-  context: Context<Own>,
-  to: AnyRef,
-  message: { readonly type: string },
-  options: { readonly timeoutMs: number; readonly carry: Awaited },
-): void {
-  context.ask(to as never, message as never, 'replied' as never, options as never)
+/** Handlers address many kinds of actors: the protocol of `to` was checked where the ask was made. */
+interface AnyAsk {
+  [type: string]: (message: object) => object
 }

@@ -3,7 +3,6 @@
 //
 //   data directory ─▶ controller ─▶ gate ─▶ somebody leads, and the first metadata is committed ─▶ ready
 import { uuidFromBytes } from '@actorlog/bytes'
-import type { MetadataImage } from '@actorlog/metadata'
 import {
   type Actor,
   type ActorKind,
@@ -19,6 +18,7 @@ import { nodeCodec } from '../generated/node.codec.ts'
 import { gateKind } from '../peers/gate.ts'
 import type { GateProtocol } from '../protocols/gate.protocol.ts'
 import type { NodeProtocol } from '../protocols/node.protocol.ts'
+import type { ControllerReports } from '../protocols/report-protocols.ts'
 import type { Rooms } from '../view/broker-view.ts'
 import { LiveView } from '../view/live-view.ts'
 import { DataFolder } from './data-folder.ts'
@@ -28,8 +28,7 @@ import { nodeStatus } from './node-status.ts'
 
 const RESIGN_TIMEOUT_MS = 10_000
 
-interface Own extends NodeProtocol {
-  imageChanged(message: { readonly image: MetadataImage }): void
+interface Own extends NodeProtocol, ControllerReports {
   resigned(message: object): void
 }
 
@@ -80,13 +79,19 @@ export class ControllerNodeActor implements Actor<Own> {
       case 'resign': {
         this.#resign = message.replyTo
         const options = { timeoutMs: RESIGN_TIMEOUT_MS }
-        return context.ask(view.rooms.controller, { type: 'resign' }, 'resigned' as never, options)
+        return context.ask(view.rooms.controller, { type: 'resign' }, 'resigned', options)
       }
       case 'resigned':
         return this.#leave(context)
       case 'imageChanged':
         view.show(message.image)
         return this.#tellReady(context)
+      case 'leaderChanged': {
+        const { leaderId, epoch } = message
+        this.#leaderId = leaderId ?? -1
+        if (leaderId === view.brokerId) this.#events.tell({ event: 'controller', leaderId, epoch })
+        return
+      }
       default:
         return message satisfies never
     }
@@ -107,7 +112,6 @@ export class ControllerNodeActor implements Actor<Own> {
     // Without rooms for records and producer ids: a dedicated controller leads no partition.
     const view = new LiveView(options, context, rooms as Rooms)
     this.#view = view
-    const imageChanged = context.device('imageChanged')
     rooms.controller = context.spawn(
       controllerKind,
       {
@@ -117,12 +121,8 @@ export class ControllerNodeActor implements Actor<Own> {
         isController: true,
         dataFolder,
         directoryId: folder.directoryId,
-        settings: view.settings,
-        imageChanged: (image: MetadataImage) => void imageChanged({ image }),
-        leaderChanged: (leaderId: number | undefined, epoch: number) => {
-          this.#leaderId = leaderId ?? -1
-          if (leaderId === brokerId) this.#events.tell({ event: 'controller', leaderId, epoch })
-        },
+        properties,
+        reportTo: context.self,
       },
       { name: 'controller' },
     )
@@ -144,9 +144,12 @@ export class ControllerNodeActor implements Actor<Own> {
   }
 }
 
-export const controllerNodeKind: ActorKind<NodeProtocol, NodeProps> = actorKind({
+export const controllerNodeKind: ActorKind<NodeProtocol, NodeProps> = actorKind<
+  NodeProtocol,
+  NodeProps
+>({
   name: 'controller-node',
-  create: (props: NodeProps) => new ControllerNodeActor(props) as never,
+  create: (props: NodeProps) => new ControllerNodeActor(props),
   codec: nodeCodec,
   supervision: { onFailure: 'escalate' },
 })

@@ -136,7 +136,7 @@ function byDirectory(places: readonly PlacedDirectory[]) {
 
 /** One per broker. */
 export const directoryAssignerKind: ActorKind<DirectoryAssignerProtocol, DirectoryAssignerProps> =
-  actorKind({
+  actorKind<DirectoryAssignerProtocol, DirectoryAssignerProps>({
     name: 'directory-assigner',
-    create: (props: DirectoryAssignerProps) => new DirectoryAssignerActor(props) as never,
+    create: (props: DirectoryAssignerProps) => new DirectoryAssignerActor(props),
   })

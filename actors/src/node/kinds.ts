@@ -3,7 +3,7 @@ import type { AnyKind } from '@actorlog/runtime'
 import { logCleanerKind } from '../cleaner/log-cleaner.ts'
 import { logCompactorKind } from '../cleaner/log-compactor.ts'
 import { controllerKind } from '../controller/controller.ts'
-import { groupShardKind } from '../coordinators/group-shard.ts'
+import { coordinatorKinds } from '../coordinators/coordinator-kinds.ts'
 import { producerIdsKind } from '../coordinators/producer-ids.ts'
 import { acceptorKind, connectionKind } from '../network/acceptor.ts'
 import { partitionKind } from '../partition/partition.ts'
@@ -29,7 +29,7 @@ export const kinds: readonly AnyKind[] = [
   directoryAssignerKind,
   partitionKind,
   replicaFetcherKind,
-  groupShardKind,
+  ...coordinatorKinds.values(),
   logCleanerKind,
   logCompactorKind,
   controllerNodeKind,

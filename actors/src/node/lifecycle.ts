@@ -133,7 +133,7 @@ export class LifecycleActor implements Actor<Own> {
     const isKnown = this.#brokerEpoch >= 0 && !this.#lacksDirectories
     const request = isKnown ? this.#heartbeat() : this.#registration()
     const then = isKnown ? 'heartbeat' : 'registration'
-    context.ask(controller, { type: 'decide', request }, then as never, options)
+    context.ask(controller, { type: 'decide', request }, then, options)
   }
 
   /** True if it registered before an upgrade of `metadata.version` that added directories. */
@@ -270,8 +270,11 @@ export class LifecycleActor implements Actor<Own> {
   }
 }
 
-export const lifecycleKind: ActorKind<LifecycleProtocol, LifecycleProps> = actorKind({
+export const lifecycleKind: ActorKind<LifecycleProtocol, LifecycleProps> = actorKind<
+  LifecycleProtocol,
+  LifecycleProps
+>({
   name: 'lifecycle',
-  create: (props: LifecycleProps) => new LifecycleActor(props) as never,
+  create: (props: LifecycleProps) => new LifecycleActor(props),
   supervision: { onFailure: 'escalate' },
 })

@@ -143,7 +143,10 @@ export class LogMoverActor implements Actor<Own> {
 }
 
 /** One per broker. */
-export const logMoverKind: ActorKind<LogMoverProtocol, LogMoverProps> = actorKind({
+export const logMoverKind: ActorKind<LogMoverProtocol, LogMoverProps> = actorKind<
+  LogMoverProtocol,
+  LogMoverProps
+>({
   name: 'log-mover',
-  create: (props: LogMoverProps) => new LogMoverActor(props) as never,
+  create: (props: LogMoverProps) => new LogMoverActor(props),
 })

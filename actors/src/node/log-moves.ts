@@ -3,7 +3,7 @@
 import type { Uuid } from '@actorlog/bytes'
 import { FileError } from '@actorlog/ports'
 import { errorCodes } from '@actorlog/protocol'
-import type { ActorRef, Context } from '@actorlog/runtime'
+import type { ActorRef, BaseContext } from '@actorlog/runtime'
 import { type Relocation, StorageError } from '@actorlog/storage'
 import type { LogDir } from '../view/broker-view.ts'
 import type { HostedLog } from './checkpoint-file.ts'
@@ -23,7 +23,7 @@ export interface MovableLog extends HostedLog {
 /** What the moves need of the replicas. */
 export interface LogMovesOptions extends LogMoverProps {
   readonly folders: DataFolders
-  readonly context: Context<never>
+  readonly context: BaseContext
   readonly logs: () => readonly MovableLog[]
   readonly storageFailed: (error: Error) => void
   readonly placed: (place: PlacedDirectory) => void
@@ -188,7 +188,7 @@ class LogMove implements Move {
     this.giveUp(context)
   }
 
-  giveUp(context: Context<never>): void {
+  giveUp(context: BaseContext): void {
     this.isOver = true
     try {
       this.target.dropFuture(this.relocation.folder, this.#log, context.random.bytes(16))

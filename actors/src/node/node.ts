@@ -25,6 +25,7 @@ import type { ControllerAnswer } from '../protocols/controller-protocol.ts'
 import type { GateProtocol } from '../protocols/gate.protocol.ts'
 import type { LifecycleProtocol } from '../protocols/lifecycle-protocol.ts'
 import type { NewTopic, NodeProtocol } from '../protocols/node.protocol.ts'
+import type { ControllerReports, ReplicaReports } from '../protocols/report-protocols.ts'
 import type { LiveView } from '../view/live-view.ts'
 import { Closing } from './closing.ts'
 import { DataFolders } from './data-folders.ts'
@@ -56,12 +57,10 @@ type EndReply = ReplyTo<{ readonly endOffset: number }>
 
 type Step = 'registered' | 'caughtUp' | 'unfenced'
 
-interface Own extends NodeProtocol {
-  imageChanged(message: { readonly image: MetadataImage }): void
+interface Own extends NodeProtocol, ControllerReports, ReplicaReports {
   replicasPaused(message: object): void
   opened(message: { readonly result: Address | { readonly code: string } }): void
   lifecycleChanged(message: { readonly step: Step; readonly epoch: number }): void
-  controllerFound(message: object): void
   failed(message: { readonly reason: string }): void
   diskFailed(message: { readonly error: Error }): void
   lifecycleDone(message: object): void
@@ -131,8 +130,14 @@ export class NodeActor implements Actor<Own> {
         return this.#opened(message.result, context)
       case 'lifecycleChanged':
         return this.#lifecycleChanged(message.step, message.epoch, context)
-      case 'controllerFound':
-        return this.#tellLifecycle(context)
+      case 'leaderChanged':
+        return this.#leaderChanged(message.leaderId, message.epoch, context)
+      case 'replicaFailed': {
+        const error = this.#replicas?.failureOf(message)
+        return error && this.#diskFailed(error, context)
+      }
+      case 'compacted':
+        return this.#replicas?.checkpointCleanPoints()
       case 'failed':
         return context.fail(message.reason)
       case 'diskFailed':
@@ -163,17 +168,8 @@ export class NodeActor implements Actor<Own> {
       clusterId,
       newDirectoryId: () => uuidFromBytes(context.random.bytes(16), 0),
     })
-    const imageChanged = context.device('imageChanged')
-    const controllerFound = context.device('controllerFound')
     const [directoryId] = this.#folders.directoryIds as [Uuid]
-    const { view, gate } = startRooms(this.#props, directoryId, context as never, {
-      imageChanged: (image) => void imageChanged({ image }),
-      leaderChanged: (leaderId, epoch) => {
-        this.#controllerId = leaderId ?? -1
-        if (leaderId !== undefined) controllerFound({})
-        if (leaderId === brokerId) this.#events.tell({ event: 'controller', leaderId, epoch })
-      },
-    })
+    const { view, gate } = startRooms(this.#props, directoryId, context)
     this.#view = view
     this.#gate = gate
     const diskFailed = context.device('diskFailed')
@@ -181,7 +177,7 @@ export class NodeActor implements Actor<Own> {
     this.#replicas = new Replicas({
       view,
       folders: this.#folders,
-      context: context as never,
+      context,
       storageFailed: (error) => void diskFailed({ error }),
       placed: (place) => void context.tell(assigner, { type: 'placed', ...place }),
       tell: (event) => this.#events.tell(event),
@@ -208,6 +204,13 @@ export class NodeActor implements Actor<Own> {
       type: 'recoveryPointDue',
     })
     context.startTimer('tidy', TIDY_MS, { type: 'tidyDue' })
+  }
+
+  #leaderChanged(leaderId: number | undefined, epoch: number, context: Context<Own>): void {
+    this.#controllerId = leaderId ?? -1
+    if (leaderId !== undefined) this.#tellLifecycle(context)
+    if (leaderId === this.#props.brokerId)
+      this.#events.tell({ event: 'controller', leaderId, epoch })
   }
 
   #opened(result: Address | { readonly code: string }, context: Context<Own>): void {
@@ -298,9 +301,9 @@ export class NodeActor implements Actor<Own> {
 
   #createTopics(topics: readonly NewTopic[], replyTo: TopicsReply, context: Context<Own>): void {
     const { controller } = (this.#view as LiveView).rooms
-    const options = { carry: replyTo as never }
+    const options = { carry: replyTo }
     const message = { type: 'decide' as const, request: topicOrder(topics) }
-    context.ask(controller, message, 'topicsMade' as never, options)
+    context.ask(controller, message, 'topicsMade', options)
   }
 
   #shutDown(replyTo: EndReply, context: Context<Own>): void {
@@ -309,20 +312,20 @@ export class NodeActor implements Actor<Own> {
     if (this.#lifecycle === undefined) return this.#closeReplicas(context)
     view.isStopping = true
     const options = { timeoutMs: LEAVE_TIMEOUT_MS }
-    context.ask(this.#lifecycle, { type: 'shutdown' }, 'lifecycleDone' as never, options)
+    context.ask(this.#lifecycle, { type: 'shutdown' }, 'lifecycleDone', options)
   }
 
   #closeReplicas(context: Context<Own>): void {
     const replicas = this.#replicas as Replicas
     if (this.#acceptor !== undefined) context.stop(this.#acceptor)
-    for (const shard of (this.#view as LiveView).groupShards.values()) context.stop(shard)
+    replicas.coordinators.stopAll()
     this.#images?.end()
     this.#lifecycle = undefined
     replicas.stopFetching()
     const refs = [...replicas.refs]
     this.#closing = new Closing(refs.length)
     const options = { timeoutMs: CLOSE_TIMEOUT_MS }
-    for (const ref of refs) context.ask(ref, { type: 'close' }, 'replicaClosed' as never, options)
+    for (const ref of refs) context.ask(ref, { type: 'close' }, 'replicaClosed', options)
     this.#leaveClosed(context)
   }
 
@@ -341,8 +344,8 @@ export class NodeActor implements Actor<Own> {
 
   #askToResign(replyTo: EndReply, context: Context<Own>): void {
     const { controller } = (this.#view as LiveView).rooms
-    const options = { timeoutMs: LEAVE_TIMEOUT_MS, carry: replyTo as never }
-    context.ask(controller, { type: 'resign' }, 'resigned' as never, options)
+    const options = { timeoutMs: LEAVE_TIMEOUT_MS, carry: replyTo }
+    context.ask(controller, { type: 'resign' }, 'resigned', options)
   }
 
   #leave(replyTo: EndReply, context: Context<Own>): void {
@@ -391,9 +394,11 @@ export class NodeActor implements Actor<Own> {
   }
 }
 
-export const nodeKind: ActorKind<NodeProtocol, NodeProps> = actorKind({
+export const nodeKind: ActorKind<NodeProtocol, NodeProps> = actorKind<NodeProtocol, NodeProps>({
   name: 'node',
-  create: (props: NodeProps) => new NodeActor(props) as never,
+  create: (props: NodeProps) => new NodeActor(props),
   codec: nodeCodec,
+  // Every partition may report at once.
+  mailbox: { capacity: 65_536 },
   supervision: { onFailure: 'escalate' },
 })

@@ -3,6 +3,14 @@
 import type { AnyOutline, KindOutline } from '@actorlog/runtime'
 import { gateCodec } from '../generated/gate.codec.ts'
 import { nodeCodec } from '../generated/node.codec.ts'
+import {
+  controllerCodec,
+  coordinatorCodec,
+  fetchCodec,
+  partitionCodec,
+  producerIdsCodec,
+} from '../protocols/codecs.ts'
+import { COORDINATOR_NAMES } from '../protocols/coordinators.ts'
 import type { NodeProtocol } from '../protocols/node.protocol.ts'
 import type { NodeProps } from './node-props.ts'
 
@@ -18,17 +26,17 @@ export const controllerNodeOutline: KindOutline<NodeProtocol, NodeProps> = {
 /** One for each of `kinds`, in the same order: refs carry their numbers. */
 export const outlines: readonly AnyOutline[] = [
   nodeOutline,
-  { name: 'controller' },
+  { name: 'controller', codec: controllerCodec },
   { name: 'gate', codec: gateCodec },
-  { name: 'fetch' },
-  { name: 'producer-ids' },
+  { name: 'fetch', codec: fetchCodec },
+  { name: 'producer-ids', codec: producerIdsCodec },
   { name: 'acceptor' },
   { name: 'connection' },
   { name: 'lifecycle' },
   { name: 'directory-assigner' },
-  { name: 'partition' },
+  { name: 'partition', codec: partitionCodec },
   { name: 'replica-fetcher' },
-  { name: 'group-shard' },
+  ...Object.values(COORDINATOR_NAMES).map((name) => ({ name, codec: coordinatorCodec })),
   { name: 'log-cleaner' },
   { name: 'log-compactor' },
   controllerNodeOutline,

@@ -1,11 +1,11 @@
 // The replica fetchers of one broker: one per leader, spawned when the first replica needs it.
 import type { Uuid } from '@actorlog/bytes'
-import type { ActorRef, Context } from '@actorlog/runtime'
+import type { ActorRef, BaseContext } from '@actorlog/runtime'
 import { type ReplicaFetcherProtocol, replicaFetcherKind } from '../peers/replica-fetcher.ts'
 import { Throttle } from '../peers/throttle.ts'
 import type { GateProtocol } from '../protocols/gate.protocol.ts'
 import type { PartitionProtocol } from '../protocols/partition-protocol.ts'
-import type { BrokerView } from '../view/broker-view.ts'
+import type { LiveView } from '../view/live-view.ts'
 
 /** A replica that may follow a leader. */
 export interface FollowingReplica {
@@ -16,15 +16,14 @@ export interface FollowingReplica {
 
 /** The fetchers of one broker, by leader. */
 export class ReplicaFetchers {
-  readonly #view: BrokerView
-  readonly #context: Context<never>
+  readonly #view: LiveView
+  readonly #context: BaseContext
   readonly #throttle: Throttle
   readonly #fetchers = new Map<number, ActorRef<ReplicaFetcherProtocol>>()
-  readonly #gates = new Map<number, ActorRef<GateProtocol>>()
   /** Leader by replica; without replicas that lead or have no leader. */
   readonly #following = new Map<FollowingReplica, number>()
 
-  constructor(view: BrokerView, context: Context<never>) {
+  constructor(view: LiveView, context: BaseContext) {
     this.#view = view
     this.#context = context
     this.#throttle = new Throttle(view, 'follower')
@@ -32,8 +31,8 @@ export class ReplicaFetchers {
 
   /** Another broker is reachable through `gate`, or no longer reachable. */
   gateChanged(brokerId: number, gate: ActorRef<GateProtocol> | undefined): void {
-    if (gate === undefined) this.#gates.delete(brokerId)
-    else this.#gates.set(brokerId, gate)
+    if (gate === undefined) this.#view.gates.delete(brokerId)
+    else this.#view.gates.set(brokerId, gate)
     const fetcher = this.#fetchers.get(brokerId)
     if (fetcher !== undefined) this.#context.tell(fetcher, { type: 'gateChanged', gate })
   }
@@ -66,7 +65,7 @@ export class ReplicaFetchers {
       const props = { leaderId, view: this.#view, throttle: this.#throttle }
       fetcher = this.#context.spawn(replicaFetcherKind, props, { name: `fetcher-${leaderId}` })
       this.#fetchers.set(leaderId, fetcher)
-      this.#context.tell(fetcher, { type: 'gateChanged', gate: this.#gates.get(leaderId) })
+      this.#context.tell(fetcher, { type: 'gateChanged', gate: this.#view.gates.get(leaderId) })
     }
     return fetcher
   }

@@ -9,8 +9,13 @@ import {
 import { FileError, type Files, faultyFiles, MemoryFiles } from '@actorlog/ports'
 import { errorCodes } from '@actorlog/protocol'
 import { BatchBuilder } from '@actorlog/records'
-import type { ActorRef } from '@actorlog/runtime'
-import { OFFSET_CHECKPOINTS, readOffsetCheckpoint, type StorageError } from '@actorlog/storage'
+import type { ActorRef, AnyRef } from '@actorlog/runtime'
+import {
+  type Log,
+  OFFSET_CHECKPOINTS,
+  readOffsetCheckpoint,
+  type StorageError,
+} from '@actorlog/storage'
 import t from 'tap'
 import { BARE_IMAGE, IMAGE, uuid, viewOf } from '../api/fixtures/small-cluster.ts'
 import type { PartitionProps } from '../partition/partition.ts'
@@ -20,9 +25,11 @@ import type { PlacedDirectory } from './directory-assigner.ts'
 import type { Move } from './log-mover.ts'
 import { Replicas } from './replicas.ts'
 
+type Spawned = PartitionProps & { readonly log: Log; readonly ref: AnyRef }
+
 /** The replicas of broker 1; messages to other actors are only recorded. */
 function hosted(files: Files, { paths = ['/data'], image = IMAGE } = {}) {
-  const spawned: PartitionProps[] = []
+  const spawned: Spawned[] = []
   const failures: Error[] = []
   /** Error codes sent to requests that wait at removed replicas. */
   const reasons = new Set<number | undefined>()
@@ -31,8 +38,9 @@ function hosted(files: Files, { paths = ['/data'], image = IMAGE } = {}) {
   const moves: Move[] = []
   const places: PlacedDirectory[] = []
   const partitions = new Map<string, ActorRef<never>>()
-  const view = { ...viewOf({ image }), partitions, groupShards: new Map([[0, {}]]) }
+  const view = { ...viewOf({ image }), partitions, gates: new Map(), coordinators: new Map() }
   let ids = 101
+  let refs = 0
   const identity = { brokerId: 1, clusterId: 'a-cluster' }
   const folders = new DataFolders({
     files,
@@ -44,7 +52,13 @@ function hosted(files: Files, { paths = ['/data'], image = IMAGE } = {}) {
     timestamp: 1,
     now: 1,
     random: { bytes: (length: number) => new Uint8Array(length) },
-    spawn: (_kind: unknown, props: PartitionProps) => spawned.push(props),
+    thread: {},
+    spawn: (kind: { name: string }, props: PartitionProps) => {
+      const ref = ++refs as AnyRef
+      if (kind.name === 'partition')
+        spawned.push({ ...props, ref, log: replicas.take(props.logId) })
+      return ref
+    },
     tell: (_ref: unknown, message: { type: string; errorCode?: number; move?: Move }) => {
       const { type, errorCode, move } = message
       told.push(type)
@@ -55,7 +69,7 @@ function hosted(files: Files, { paths = ['/data'], image = IMAGE } = {}) {
     count: () => {},
     trace: () => {},
   }
-  const replicas = new Replicas({
+  const replicas: Replicas = new Replicas({
     view: view as unknown as LiveView,
     folders,
     context: context as never,
@@ -148,15 +162,16 @@ t.test(
   'a write error of a replica whose folder was deleted is not reported as a disk failure',
   async (t) => {
     const files = new MemoryFiles()
-    const { show, spawned, failures } = hosted(files)
-    const [{ log, storageFailed }] = spawned as [PartitionProps]
+    const { show, spawned, replicas } = hosted(files)
+    const [{ log, topicId, index, ref }] = spawned as [Spawned]
     log.append(oneRecord(), { leaderEpoch: 6, timestamp: 1 })
+    const report = { topicId, index, replica: ref, failure: { code: 'ENOENT', path: log.folder } }
+    t.match(replicas.failureOf(report), { code: 'ENOENT' }, 'it is while the replica is hosted')
     show(BARE_IMAGE)
     files.removeFolder(log.folder)
     const missed = caught(() => log.roll(2))
     t.match(missed, { code: 'ENOENT' })
-    storageFailed(missed)
-    t.same(failures, [])
+    t.equal(replicas.failureOf(report), undefined)
   },
 )
 
@@ -165,7 +180,7 @@ t.test('a disk failure while flushing an old segment is reported', async (t) => 
   const rule = ({ operation }: { readonly operation: string }) =>
     isBroken && operation === 'sync' ? { code: 'EIO' } : undefined
   const { replicas, spawned, failures } = hosted(faultyFiles(new MemoryFiles(), rule))
-  const [{ log }] = spawned as [PartitionProps]
+  const [{ log }] = spawned as [Spawned]
   log.append(oneRecord(), { leaderEpoch: 6, timestamp: 1 })
   log.roll(2)
   isBroken = true
@@ -239,7 +254,7 @@ t.test('a log whose old disk fails at the end of its move waits for the controll
     image: imageIn(uuid(102)),
   })
   const { replicas, spawned, moves, places } = broker
-  const [{ log }] = spawned as [PartitionProps]
+  const [{ log }] = spawned as [Spawned]
   for (let count = 0; count < 3; count++) log.append(oneRecord(), { leaderEpoch: 6, timestamp: 1 })
   log.highWatermark = 3
   log.advanceLogStart(2)

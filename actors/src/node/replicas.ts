@@ -1,5 +1,6 @@
 // The replicas that one broker hosts, kept in step with the metadata: which to open, which lead, whom the others
 // follow, which to remove. Used by the node; every change of the image passes through here once.
+import { assert } from '@actorlog/assert'
 import {
   type BrokerImage,
   canLead,
@@ -15,20 +16,20 @@ import {
   topicByName,
 } from '@actorlog/metadata'
 import { errorCodes } from '@actorlog/protocol'
-import type { ActorRef, Context } from '@actorlog/runtime'
-import { StorageError } from '@actorlog/storage'
-import { groupShardKind } from '../coordinators/group-shard.ts'
+import type { ActorRef, BodyOf, Context } from '@actorlog/runtime'
+import { type Log, StorageError } from '@actorlog/storage'
 import { logConfig } from '../partition/log-config.ts'
 import { partitionKind } from '../partition/partition.ts'
-import { ReadSpace } from '../partition/read-space.ts'
+import { type ThreadLogs, threadLogs } from '../partition/thread-logs.ts'
 import type { PartitionProtocol } from '../protocols/partition-protocol.ts'
-import { OFFSETS_TOPIC } from '../view/broker-view.ts'
+import type { ReplicaReports } from '../protocols/report-protocols.ts'
 import type { LiveView } from '../view/live-view.ts'
 import { targetKey } from '../view/partition-key.ts'
 import type { HostedLog } from './checkpoint-file.ts'
 import type { PartitionName } from './data-folder.ts'
 import type { DataFolders, PlacedLog } from './data-folders.ts'
 import type { PlacedDirectory } from './directory-assigner.ts'
+import { HostedCoordinators } from './hosted-coordinators.ts'
 import { LogMoves } from './log-moves.ts'
 import { type FollowingReplica, ReplicaFetchers } from './replica-fetchers.ts'
 
@@ -54,7 +55,7 @@ interface Hosted extends HostedLog, FollowingReplica {
 export interface ReplicasOptions {
   readonly view: LiveView
   readonly folders: DataFolders
-  readonly context: Context<never>
+  readonly context: Context<ReplicaReports>
   /** A disk has failed: to be passed to `lose`. */
   readonly storageFailed: (error: Error) => void
   /** The replica lies in a different directory than the metadata says. */
@@ -63,12 +64,15 @@ export interface ReplicasOptions {
 }
 
 /** All replicas of one broker, by topic id and partition. */
-export class Replicas {
+export class Replicas implements ThreadLogs {
+  readonly coordinators: HostedCoordinators
   /** The fetchers of those that follow. */
   readonly fetchers: ReplicaFetchers
   readonly #options: ReplicasOptions
   readonly #hosted = new Map<string, Hosted>()
-  readonly #readSpace = new ReadSpace()
+  /** Logs that their partitions have not taken yet, by `logId`. */
+  readonly #untaken = new Map<number, Log>()
+  #nextLogId = 0
   readonly #moves: LogMoves
   /** Their directory failed while they were being opened, which the controller may not know. */
   readonly #offline: ReplicaChange[] = []
@@ -80,6 +84,8 @@ export class Replicas {
   constructor(options: ReplicasOptions) {
     this.#options = options
     this.fetchers = new ReplicaFetchers(options.view, options.context)
+    this.coordinators = new HostedCoordinators(options.view, options.context)
+    threadLogs.set(options.context.thread, this)
     this.#moves = new LogMoves({ ...options, logs: () => [...this.#hosted.values()] })
     options.view.logDirs = () => this.#moves.describe(options.folders.describe(this.logs))
     options.folders.cordoned = () => options.view.settings.list('cordoned.log.dirs')
@@ -128,7 +134,7 @@ export class Replicas {
     const gone = [...changes.topics.values()].filter(({ after }) => after === undefined)
     const names = gone.map(({ before: topic }) => topic?.name as string)
     // Immediately: offsets committed from now on belong to the next topic of that name.
-    if (names.length > 0) this.#topicsDeleted(names)
+    if (names.length > 0) this.coordinators.topicsDeleted(names)
     const local = localChanges(changes, view.brokerId)
     yield* this.#each(local.delete, (change) => this.#remove(change))
     // Before the in-sync sets: min.insync.replicas decides what a leader may call committed.
@@ -148,6 +154,30 @@ export class Replicas {
       for (const change of changes.slice(from, from + PORTION)) act(change)
       folders.forgetOthers(() => this.logs, storageFailed)
     }
+  }
+
+  take(logId: number): Log {
+    const log = this.#untaken.get(logId)
+    assert(log !== undefined, 'a log has one partition', { logId })
+    this.#untaken.delete(logId)
+    return log
+  }
+
+  recoveryPointFell(): void {
+    const { folders, storageFailed } = this.#options
+    folders.writeRecoveryPoints(this.logs, storageFailed)
+  }
+
+  /** The error to pass to `lose`. None for a replica that was deleted while it was busy: it only misses its folder. */
+  failureOf(report: BodyOf<ReplicaReports['replicaFailed']>): StorageError | undefined {
+    const { topicId, index, replica, failure } = report
+    const isHosted = this.#hosted.get(targetKey(topicId, index))?.ref === replica
+    return isHosted ? new StorageError(failure.code, failure.path) : undefined
+  }
+
+  checkpointCleanPoints(): void {
+    const { folders, storageFailed } = this.#options
+    folders.checkpointCleanPoints(this.logs, storageFailed)
   }
 
   checkpointHighWatermarks(): void {
@@ -243,9 +273,7 @@ export class Replicas {
         : partition.leader
     const isNewEpoch = change.before?.leaderEpoch !== partition.leaderEpoch
     this.fetchers.follow(hosted, leader, isNewEpoch)
-    if (topic.name === OFFSETS_TOPIC) {
-      this.#shard(hosted, partitionId, partition.leader === view.brokerId, change)
-    }
+    this.coordinators.follow(change, hosted.ref)
   }
 
   #open(key: string, change: ReplicaChange): Hosted | undefined {
@@ -276,23 +304,11 @@ export class Replicas {
     if (!isKnown) placed({ topicId: topic.id, index: partitionId, directoryId })
     if (log === undefined) return undefined
     if (log.endOffset === 0) this.#hasUnnamed = true
-    const ref = context.spawn(
-      partitionKind,
-      {
-        topicId: topic.id,
-        topicName: topic.name,
-        index: partitionId,
-        log,
-        view,
-        partition,
-        readSpace: this.#readSpace,
-        // A replica deleted while it was busy misses its folder: the disk is fine.
-        storageFailed: (error) => this.#hosted.get(key)?.log === log && storageFailed(error),
-        recoveryPointFell: () => folders.writeRecoveryPoints(this.logs, storageFailed),
-        compacted: () => folders.checkpointCleanPoints(this.logs, storageFailed),
-      },
-      { name: `partition-${key}` },
-    )
+    const logId = this.#nextLogId++
+    this.#untaken.set(logId, log)
+    const at = { topicId: topic.id, topicName: topic.name, index: partitionId }
+    const props = { ...at, partition, logId, reportTo: context.self }
+    const ref = context.spawn(partitionKind, props, { name: `partition-${key}` })
     const hosted: Hosted = {
       key,
       topicId: topic.id,
@@ -304,27 +320,6 @@ export class Replicas {
     this.#hosted.set(key, hosted)
     view.partitions.set(key, ref)
     return hosted
-  }
-
-  /** A shard of group coordination lives with the leader of its partition, for one leader epoch. */
-  #shard(hosted: Hosted, index: number, leads: boolean, change: ReplicaChange): void {
-    const { view, context } = this.#options
-    const isNewEpoch = change.before?.leaderEpoch !== change.partition.leaderEpoch
-    const present = view.groupShards.get(index)
-    if (present !== undefined && (!leads || isNewEpoch)) {
-      view.groupShards.delete(index)
-      context.stop(present)
-    }
-    if (leads && view.groupShards.get(index) === undefined) {
-      const { leaderEpoch } = change.partition
-      const shard = context.spawn(groupShardKind, {
-        partition: hosted.ref,
-        index,
-        view,
-        leaderEpoch,
-      })
-      view.groupShards.set(index, shard)
-    }
   }
 
   #remove({ topic, partitionId }: ReplicaChange): void {
@@ -345,11 +340,7 @@ export class Replicas {
     this.fetchers.follow(hosted, undefined)
     this.#hosted.delete(key)
     view.partitions.delete(key)
-    const shard = topic === OFFSETS_TOPIC ? view.groupShards.get(partition) : undefined
-    if (shard !== undefined) {
-      view.groupShards.delete(partition)
-      context.stop(shard)
-    }
+    this.coordinators.stop(topic, partition)
     context.tell(hosted.ref, { type: 'remove', errorCode })
   }
 
@@ -372,13 +363,6 @@ export class Replicas {
       const isEligible = canLead(view.image, partition, replicaId)
       const message = { type: 'brokerChanged' as const, replicaId, brokerEpoch, isEligible }
       context.tell(ref, message)
-    }
-  }
-
-  #topicsDeleted(topics: readonly string[]): void {
-    const { view, context } = this.#options
-    for (const shard of view.groupShards.values()) {
-      context.tell(shard, { type: 'topicsDeleted', topics })
     }
   }
 }

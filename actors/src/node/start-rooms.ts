@@ -1,7 +1,6 @@
 // The rooms that exist once per broker, and the view that they share; the node starts them before any request can
 // arrive.
 import type { Uuid } from '@actorlog/bytes'
-import type { MetadataImage } from '@actorlog/metadata'
 import type { ActorRef, Context } from '@actorlog/runtime'
 import { logCleanerKind } from '../cleaner/log-cleaner.ts'
 import { controllerKind } from '../controller/controller.ts'
@@ -9,24 +8,18 @@ import { producerIdsKind } from '../coordinators/producer-ids.ts'
 import { fetchKind } from '../peers/fetch.ts'
 import { gateKind } from '../peers/gate.ts'
 import type { GateProtocol } from '../protocols/gate.protocol.ts'
-import type { Rooms } from '../view/broker-view.ts'
+import type { ControllerReports } from '../protocols/report-protocols.ts'
+import { type Rooms, threadView } from '../view/broker-view.ts'
 import { LiveView } from '../view/live-view.ts'
 import type { NodeProps } from './node-props.ts'
 
 const LISTENER = 'PLAINTEXT'
 
-/** The controller's callbacks to the node. */
-export interface ControllerNews {
-  readonly imageChanged: (image: MetadataImage) => void
-  readonly leaderChanged: (leaderId: number | undefined, epoch: number) => void
-}
-
 /** Starts them as children of the caller. `directoryId` is that of the metadata's directory. */
 export function startRooms(
   { brokerId, clusterId, voters, isController, dataFolder, properties }: NodeProps,
   directoryId: Uuid,
-  context: Context<never>,
-  news: ControllerNews,
+  context: Context<ControllerReports>,
 ): { readonly view: LiveView; readonly gate: ActorRef<GateProtocol> } {
   // The rooms need the view, and the view needs the rooms: their refs are filled in as they are spawned.
   const rooms: { -readonly [Room in keyof Rooms]: Rooms[Room] | undefined } = {
@@ -36,6 +29,7 @@ export function startRooms(
   }
   const options = { brokerId, clusterId, listenerName: LISTENER, fixed: new Map(properties) }
   const view = new LiveView(options, context, rooms as Rooms)
+  threadView.set(context.thread, view)
   rooms.controller = context.spawn(
     controllerKind,
     {
@@ -45,8 +39,8 @@ export function startRooms(
       isController,
       dataFolder,
       directoryId,
-      settings: view.settings,
-      ...news,
+      properties,
+      reportTo: context.self,
     },
     { name: 'controller' },
   )

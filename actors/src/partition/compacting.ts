@@ -1,6 +1,6 @@
 // A replica's part in compaction. The compactor reads and writes beside the log; the replica says what there is to do,
 // and swaps the new segments in.
-import type { Context } from '@actorlog/runtime'
+import type { BaseContext } from '@actorlog/runtime'
 import type { CleaningAnswer, CleaningOrder } from '../protocols/cleaning-protocol.ts'
 import type { ReplicaLog } from './replica-log.ts'
 
@@ -11,7 +11,7 @@ export const NOT_CLEANED: CleaningAnswer = { goesOn: false }
 export function clean(
   order: CleaningOrder,
   { log, config }: ReplicaLog,
-  { timestamp }: Pick<Context<never>, 'timestamp'>,
+  { timestamp }: Pick<BaseContext, 'timestamp'>,
 ): CleaningAnswer {
   // The policy may change during a round: then nothing more is removed.
   if (!config.isCompacted) return NOT_CLEANED

@@ -1,7 +1,7 @@
 // DeleteRecords at the leader: raises its log start immediately, and answers when every live replica has done so.
 import { errorCodes } from '@actorlog/protocol'
 import { type DeletionAnswer, deletionOf, WaitingDeletions } from '@actorlog/replication'
-import type { Context, ReplyTo } from '@actorlog/runtime'
+import type { BaseContext, ReplyTo } from '@actorlog/runtime'
 import type { DeletionRequest, RecordsDeleted } from '../protocols/partition-protocol.ts'
 import type { Readers } from './readers.ts'
 import type { ReplicaLog } from './replica-log.ts'
@@ -24,11 +24,7 @@ export class Deleting {
     this.#waiting = before === undefined ? new WaitingDeletions() : before.#waiting
   }
 
-  delete(
-    request: DeletionRequest,
-    replyTo: ReplyTo<RecordsDeleted>,
-    context: Context<never>,
-  ): void {
+  delete(request: DeletionRequest, replyTo: ReplyTo<RecordsDeleted>, context: BaseContext): void {
     const { data, readers } = this.#options
     const { log, config } = data
     const mayDelete = config.isDeleted || !config.isCompacted
@@ -52,19 +48,16 @@ export class Deleting {
   }
 
   /** A follower has fetched, or time has passed. */
-  settle(context: Context<never>): void {
+  settle(context: BaseContext): void {
     if (this.#waiting.size === 0) return
     this.#answer(this.#waiting.settle(this.#options.lowWatermark(), context.now), context)
   }
 
-  resign(errorCode: number, context: Context<never>): void {
+  resign(errorCode: number, context: BaseContext): void {
     this.#answer(this.#waiting.takeAll(errorCode), context)
   }
 
-  #answer(
-    answers: readonly DeletionAnswer<ReplyTo<RecordsDeleted>>[],
-    context: Context<never>,
-  ): void {
+  #answer(answers: readonly DeletionAnswer<ReplyTo<RecordsDeleted>>[], context: BaseContext): void {
     for (const { waiter, errorCode, lowWatermark } of answers) {
       context.reply(waiter, { errorCode, lowWatermark })
     }

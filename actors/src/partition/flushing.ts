@@ -6,7 +6,7 @@
 //   flush.ms > 0     ──▶ so long after an append at the latest; answers do not wait
 import { LONG_MAX } from '@actorlog/bytes'
 import type { TopicConfig } from '@actorlog/config'
-import type { Context, ReplyTo } from '@actorlog/runtime'
+import type { BaseContext, Context, ReplyTo } from '@actorlog/runtime'
 import type { Log } from '@actorlog/storage'
 
 /** The message that the partition sends itself, and answers by calling `flush`. */
@@ -50,7 +50,7 @@ export class Flushing {
 
   /** Replies once everything appended so far is as durable as the settings demand. */
   reply<Reply extends object>(
-    context: Context<never>,
+    context: BaseContext,
     replyTo: ReplyTo<Reply>,
     reply: Reply,
     refusal: (reply: Reply) => Reply,
@@ -60,14 +60,14 @@ export class Flushing {
   }
 
   /** At the end of the turn, or of the interval. Throws StorageError; then call `refuse`. */
-  flush(context: Context<never>): void {
+  flush(context: BaseContext): void {
     this.#hasTimer = false
     this.#log.flush()
     for (const { replyTo, reply } of this.#take()) context.reply(replyTo, reply)
   }
 
   /** The disk has failed: the answers held back are no longer true. */
-  refuse(context: Context<never>): void {
+  refuse(context: BaseContext): void {
     for (const { replyTo, reply, refusal } of this.#take()) {
       context.reply(replyTo, refusal(reply as never))
     }

@@ -4,7 +4,7 @@ import type { PartitionImage } from '@actorlog/metadata'
 import { errorCodes } from '@actorlog/protocol'
 import { RecordBatch } from '@actorlog/records'
 import { type FollowerEffect, followerEffects } from '@actorlog/replication'
-import type { Context } from '@actorlog/runtime'
+import type { BaseContext } from '@actorlog/runtime'
 import type { Log } from '@actorlog/storage'
 import type { FetchPosition, LeaderNews } from '../protocols/partition-protocol.ts'
 import type { BrokerView } from '../view/broker-view.ts'
@@ -22,7 +22,7 @@ export function follow(
   replica: FollowingReplica,
   partition: Pick<PartitionImage, 'isr' | 'leaderEpoch'>,
   news: LeaderNews,
-  context: Context<never>,
+  context: BaseContext,
 ): void {
   let recordsSizeBytes = 0
   for (const view of news.records) recordsSizeBytes += view.length
@@ -69,7 +69,7 @@ function perform(
   { isr }: Pick<PartitionImage, 'isr'>,
   effect: FollowerEffect,
   news: LeaderNews,
-  context: Context<never>,
+  context: BaseContext,
 ): void {
   const { log } = replica
   switch (effect.type) {
@@ -102,7 +102,7 @@ function append(
   replica: FollowingReplica,
   leaderEpochLimit: number,
   news: LeaderNews,
-  context: Context<never>,
+  context: BaseContext,
 ): void {
   const { log } = replica
   const { records, isLent = false } = news

@@ -10,7 +10,7 @@ import {
   type PartitionState,
   preferredReadReplica,
 } from '@actorlog/replication'
-import type { Context, ReplyTo } from '@actorlog/runtime'
+import type { BaseContext, Context, ReplyTo } from '@actorlog/runtime'
 import type {
   AppendAnswer,
   AppendRequest,
@@ -21,8 +21,9 @@ import type {
 } from '../protocols/partition-protocol.ts'
 import { refused } from './append-answers.ts'
 import { Deleting } from './deleting.ts'
+import type { Flushable } from './flushing.ts'
 import { IsrKeeper, type ProposalAnswer } from './isr-keeper.ts'
-import type { PartitionProps } from './partition.ts'
+import type { ReplicaParts } from './partition.ts'
 import type { Readers } from './readers.ts'
 import type { ReplicaLog } from './replica-log.ts'
 
@@ -39,7 +40,7 @@ export interface ProposalCarry {
 
 /** What a replica gives its leadership. */
 export interface LeadingOptions {
-  readonly props: PartitionProps
+  readonly props: ReplicaParts
   readonly data: ReplicaLog
   readonly readers: Readers
   readonly state: PartitionState
@@ -54,7 +55,7 @@ export class Leading {
   readonly #leader: PartitionLeader<Waiter>
   readonly #deleting: Deleting
 
-  constructor(options: LeadingOptions, context: Context<never>, before?: Leading) {
+  constructor(options: LeadingOptions, context: BaseContext, before?: Leading) {
     const { props, data, readers, state } = options
     const { view } = props
     this.#options = options
@@ -120,7 +121,11 @@ export class Leading {
     return this.#keeper.dueAfterMs
   }
 
-  append(request: AppendRequest, replyTo: ReplyTo<AppendAnswer>, context: Context<never>): void {
+  append(
+    request: AppendRequest,
+    replyTo: ReplyTo<AppendAnswer>,
+    context: Context<Flushable>,
+  ): void {
     const { data, readers, props } = this.#options
     const { leaderEpoch } = this
     const at = { leaderId: props.view.brokerId, leaderEpoch, timestamp: context.timestamp }
@@ -131,7 +136,7 @@ export class Leading {
     }
     const answer = data.append(request, at)
     if (answer.errorCode !== 0) return context.reply(replyTo, answer)
-    data.flushing.appended(context as never)
+    data.flushing.appended(context)
     this.#perform(this.#leader.appended(data.log.endOffset, context.now), context)
     readers.endMoved(context)
     if (request.acks !== -1) return this.#reply(replyTo, answer, context)
@@ -139,7 +144,7 @@ export class Leading {
     this.#perform(this.#leader.wait(answer.endOffset, { replyTo, answer }, deadline), context)
   }
 
-  followerFetched(fetch: PartitionFetch, context: Context<never>): void {
+  followerFetched(fetch: PartitionFetch, context: BaseContext): void {
     const { replicaId, brokerEpoch, fetchOffset, logStartOffset } = fetch
     const broker = this.#options.props.view.image.brokers.get(replicaId)
     const isEligible = isActive(broker) && (brokerEpoch < 0 || broker?.epoch === brokerEpoch)
@@ -156,7 +161,7 @@ export class Leading {
   foundNothing(
     fetch: PartitionFetch,
     { errorCode, isWithheld }: PartitionFetched,
-    context: Context<never>,
+    context: BaseContext,
   ): void {
     const { endOffset } = this.#options.data.log
     const isAtGap = errorCode === errorCodes.NONE && !isWithheld && fetch.fetchOffset < endOffset
@@ -168,7 +173,7 @@ export class Leading {
   deleteRecords(
     request: DeletionRequest,
     replyTo: ReplyTo<RecordsDeleted>,
-    context: Context<never>,
+    context: BaseContext,
   ): void {
     this.#deleting.delete(request, replyTo, context)
   }
@@ -194,11 +199,7 @@ export class Leading {
    * Also covers changed directories: after a disk was replaced, a replica gets its new directory later than its broker
    * comes back, and may only then join the in-sync set.
    */
-  partitionChanged(
-    partition: PartitionImage,
-    state: PartitionState,
-    context: Context<never>,
-  ): void {
+  partitionChanged(partition: PartitionImage, state: PartitionState, context: BaseContext): void {
     this.#perform(this.#leader.stateChanged(state, context.now), context)
     const { image } = this.#options.props.view
     for (const replicaId of partition.replicas) {
@@ -208,16 +209,16 @@ export class Leading {
     }
   }
 
-  minInsyncReplicasChanged(minInsyncReplicas: number, context: Context<never>): void {
+  minInsyncReplicasChanged(minInsyncReplicas: number, context: BaseContext): void {
     const effects = this.#leader.minInsyncReplicasChanged(minInsyncReplicas, context.now)
     this.#perform(effects, context)
   }
 
-  brokerChanged(broker: FollowerBroker, context: Context<never>): void {
+  brokerChanged(broker: FollowerBroker, context: BaseContext): void {
     this.#perform(this.#leader.brokerChanged(broker, context.now), context)
   }
 
-  proposalAnswered(answer: ProposalAnswer, context: Context<never>): void {
+  proposalAnswered(answer: ProposalAnswer, context: BaseContext): void {
     const outcome = this.#keeper.outcome(answer, this.#leader.state)
     const { now } = context
     const effects =
@@ -227,23 +228,23 @@ export class Leading {
     this.#perform(effects, context)
   }
 
-  due(context: Context<never>): void {
+  due(context: BaseContext): void {
     this.#perform(this.#leader.due(context.now), context)
     this.#deleting.settle(context)
   }
 
   /** The leadership ends: all pending requests fail with `errorCode`. */
-  resign(errorCode: number, context: Context<never>): void {
+  resign(errorCode: number, context: BaseContext): void {
     this.#perform(this.#leader.resign(errorCode), context)
     this.#deleting.resign(errorCode, context)
     this.#options.data.forgetTail()
   }
 
-  #reply(replyTo: ReplyTo<AppendAnswer>, answer: AppendAnswer, context: Context<never>): void {
+  #reply(replyTo: ReplyTo<AppendAnswer>, answer: AppendAnswer, context: BaseContext): void {
     this.#options.data.flushing.reply(context, replyTo, answer, unsaved)
   }
 
-  #perform(effects: readonly LeaderEffect<Waiter>[], context: Context<never>): void {
+  #perform(effects: readonly LeaderEffect<Waiter>[], context: BaseContext): void {
     const { data, readers, propose } = this.#options
     for (const effect of effects) {
       switch (effect.type) {

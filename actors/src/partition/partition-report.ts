@@ -3,7 +3,7 @@ import type { Uuid } from '@actorlog/bytes'
 import type { PartitionImage } from '@actorlog/metadata'
 import type { ProducerView } from '@actorlog/storage'
 import type { Leading } from './leading.ts'
-import type { PartitionProps } from './partition.ts'
+import type { ReplicaParts } from './partition.ts'
 import type { ReplicaLog } from './replica-log.ts'
 
 /** One replica, between two messages. */
@@ -47,7 +47,7 @@ export interface PartitionReport {
 
 /** The replica to report on. */
 export interface ReportedReplica {
-  readonly props: PartitionProps
+  readonly props: ReplicaParts
   readonly partition: PartitionImage
   readonly data: ReplicaLog
   readonly leading: Leading | undefined

@@ -13,9 +13,8 @@ import type {
   PartitionProtocol,
 } from '../protocols/partition-protocol.ts'
 import type { BrokerView } from '../view/broker-view.ts'
-import { PartitionActor } from './partition.ts'
+import { PartitionActor, type PartitionProps } from './partition.ts'
 import type { PartitionReport } from './partition-report.ts'
-import { ReadSpace } from './read-space.ts'
 
 /** This broker leads, with a follower. */
 export const LED: PartitionImage = IMAGE.topics.get(ORDERS)?.partitions[0] as PartitionImage
@@ -70,19 +69,19 @@ export function replica(
   const failed: unknown[] = []
   const fallen: number[] = []
   const compacted: unknown[] = []
-  const actor = new PartitionActor({
-    topicId: ORDERS,
-    topicName: 'orders',
-    index: 0,
-    log,
-    view: viewOf({ topicConfig: () => config, ...view }),
-    partition,
-    readSpace: new ReadSpace(),
-    storageFailed: (error) => failed.push(error),
-    recoveryPointFell: () => fallen.push(log.recoveryPoint),
-    compacted: () => compacted.push(log.compaction.firstDirtyOffset),
-  })
+  const reportTo = 1004 as PartitionProps['reportTo']
+  const actor = new PartitionActor(
+    { topicId: ORDERS, topicName: 'orders', index: 0, partition, logId: 0, reportTo },
+    {
+      view: viewOf({ topicConfig: () => config, ...view }),
+      logs: { take: () => log, recoveryPointFell: () => void fallen.push(log.recoveryPoint) },
+    },
+  )
   const kit = new ActorKit<PartitionProtocol>(actor as never)
+  kit.onTold(reportTo, (report) => {
+    if (report.type === 'replicaFailed') failed.push(report['failure'])
+    else compacted.push(log.compaction.firstDirtyOffset)
+  })
   syncs = 0
   const append = (acks: number) =>
     kit.ask({

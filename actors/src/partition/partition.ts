@@ -1,4 +1,4 @@
-// One replica. Lives on its broker's thread (placement may move it), spawned by the node; knows its own log and
+// One replica. Lives on the thread that placement picks, spawned by that thread's root; knows its own log and
 // what the metadata says of its partition.
 //
 //   append ──▶ validate ──▶ log: one write ──▶ readers are told ──▶ (acks=all) wait for the followers
@@ -12,6 +12,7 @@ import { leaderEpochError, type PartitionState } from '@actorlog/replication'
 import {
   type Actor,
   type ActorKind,
+  type ActorRef,
   actorKind,
   type Context,
   type MessageOf,
@@ -19,6 +20,7 @@ import {
   type Signal,
 } from '@actorlog/runtime'
 import { type Log, StorageError } from '@actorlog/storage'
+import { partitionCodec } from '../protocols/codecs.ts'
 import type {
   FetchPosition,
   LeaderNews,
@@ -26,41 +28,49 @@ import type {
   PartitionFetched,
   PartitionProtocol,
 } from '../protocols/partition-protocol.ts'
-import type { BrokerView } from '../view/broker-view.ts'
+import type { ReplicaReports } from '../protocols/report-protocols.ts'
+import { type BrokerView, threadView } from '../view/broker-view.ts'
 import { refused } from './append-answers.ts'
 import { clean, NOT_CLEANED } from './compacting.ts'
 import { fetchPosition, follow, nowhere } from './following.ts'
 import type { ProposalAnswer } from './isr-keeper.ts'
-import { Leading, type ProposalCarry } from './leading.ts'
+import { Leading, type LeadingOptions, type ProposalCarry } from './leading.ts'
 import { logConfig } from './log-config.ts'
 import { findOffset } from './offset-search.ts'
 import { type PartitionReport, partitionReport } from './partition-report.ts'
-import type { ReadSpace } from './read-space.ts'
 import { Readers } from './readers.ts'
 import { nearerElsewhere, obstacle, read, unreadable } from './reading.ts'
 import { ReplicaLog } from './replica-log.ts'
+import { type ThreadLogs, threadLogs } from './thread-logs.ts'
 import { Trimming } from './trimming.ts'
 
 /** Readers pull the data, so few messages wait: more than this means a client that does not stop. */
 const MAILBOX_CAPACITY = 8192
 const DUE_TIMER = 'due'
 
-/** What the node gives a replica: its open log, and what the metadata says of it. */
+/** What a replica is started with. */
 export interface PartitionProps {
   readonly topicId: Uuid
   readonly topicName: string
   readonly index: number
-  readonly log: Log
-  readonly view: BrokerView
   readonly partition: PartitionImage
-  /** One for all replicas of the broker. */
-  readonly readSpace: ReadSpace
-  /** The log is unusable: the broker's directory has failed. */
-  readonly storageFailed: (error: StorageError) => void
-  /** The log was truncated below its recovery point, or its start: a checkpoint must say so before it grows again. */
+  /** Identifies its log to its thread's data directories. */
+  readonly logId: number
+  readonly reportTo: ActorRef<ReplicaReports>
+}
+
+/** What a replica takes from the thread it lives on. */
+export interface PartitionThread {
+  readonly view: BrokerView
+  readonly logs: ThreadLogs
+}
+
+/** All that a replica and its helpers know for its lifetime. */
+export interface ReplicaParts extends PartitionProps {
+  readonly view: BrokerView
+  readonly log: Log
+  /** A checkpoint has the log's recovery point and start when this returns. */
   readonly recoveryPointFell: () => void
-  /** Compaction has advanced: the checkpoint must follow. */
-  readonly compacted: () => void
 }
 
 interface Own extends PartitionProtocol {
@@ -72,7 +82,7 @@ interface Own extends PartitionProtocol {
 
 /** One replica: it leads, follows, or waits for a leader. */
 export class PartitionActor implements Actor<Own> {
-  readonly #props: PartitionProps
+  readonly #props: ReplicaParts
   readonly #readers: Readers
   #data: ReplicaLog | undefined
   #trimming: Trimming | undefined
@@ -85,17 +95,17 @@ export class PartitionActor implements Actor<Own> {
   /** Its disk has failed: it is about to be removed. */
   #hasFailed = false
 
-  constructor(props: PartitionProps) {
-    this.#props = props
+  constructor(props: PartitionProps, { view, logs }: PartitionThread) {
+    const recoveryPointFell = (): void => logs.recoveryPointFell()
+    this.#props = { ...props, view, log: logs.take(props.logId), recoveryPointFell }
     this.#partition = props.partition
-    this.#readers = new Readers(props)
+    this.#readers = new Readers(this.#props)
   }
 
   signal(signal: Signal<Own>, context: Context<Own>): void {
     if (signal.type === 'started') {
       const config = this.#props.view.topicConfig(this.#props.topicName)
-      const memory = { arena: context.arena, space: this.#props.readSpace }
-      this.#data = new ReplicaLog(this.#props.log, memory, config)
+      this.#data = new ReplicaLog(this.#props.log, context.arena, config)
       this.#trimming = new Trimming(this.#data)
       this.#beginEpoch(context)
     } else if (signal.type === 'askFailed') {
@@ -114,8 +124,8 @@ export class PartitionActor implements Actor<Own> {
       if (error.code === 'CORRUPT') return this.#cannotRead(message, error, context)
       sometimes('replica.offline')
       this.#hasFailed = true
-      this.#props.storageFailed(error)
-      this.#log.flushing.refuse(context as never)
+      this.#reportFailure(error, context)
+      this.#log.flushing.refuse(context)
       this.#resign(errorCodes.KAFKA_STORAGE_ERROR, context)
       this.#refuse(message, errorCodes.KAFKA_STORAGE_ERROR, context)
     }
@@ -132,12 +142,16 @@ export class PartitionActor implements Actor<Own> {
     switch (message.type) {
       case 'append':
         if (this.#leading === undefined) return this.#refuse(message, NOT_LEADER, context)
-        return this.#leading.append(message, message.replyTo, context as never)
+        return this.#leading.append(message, message.replyTo, context)
       case 'deleteRecords':
         if (this.#leading === undefined) return this.#refuse(message, NOT_LEADER, context)
-        return this.#leading.deleteRecords(message, message.replyTo, context as never)
+        return this.#leading.deleteRecords(message, message.replyTo, context)
       case 'fetch':
-        return context.reply(message.replyTo, this.#fetch(message, context))
+        try {
+          return context.reply(message.replyTo, this.#fetch(message, context))
+        } finally {
+          this.#log.endRead()
+        }
       case 'follow':
         return this.#follow(message, message.replyTo, context)
       case 'position':
@@ -159,31 +173,32 @@ export class PartitionActor implements Actor<Own> {
       case 'metadataChanged':
         return this.#metadataChanged(message.partition, message.topicConfigChanged, context)
       case 'brokerChanged':
-        return this.#leading?.brokerChanged(message, context as never)
+        return this.#leading?.brokerChanged(message, context)
       case 'proposalAnswered':
         return this.#proposalAnswered(message, message.carry, context)
       case 'due':
         return this.#due(context)
       case 'flushDue':
-        return this.#log.flushing.flush(context as never)
+        return this.#log.flushing.flush(context)
       case 'retain':
         if (message.expiresProducers) log.expireProducers(context.timestamp)
-        if (this.#trimming?.retain(context as never)) this.#readers.startMoved(context as never)
+        if (this.#trimming?.retain(context)) this.#readers.startMoved(context)
         return context.reply(message.replyTo, { logStartOffset: log.logStartOffset })
       case 'clean': {
         const answer = clean(message, this.#log, context)
-        if (message.order === 'swap') this.#trimming?.segmentsDropped(context as never)
-        if (message.order === 'swap' || message.order === 'finish') this.#props.compacted()
+        if (message.order === 'swap') this.#trimming?.segmentsDropped(context)
+        if (message.order === 'swap' || message.order === 'finish')
+          context.tell(this.#props.reportTo, { type: 'compacted' })
         return context.reply(message.replyTo, answer)
       }
       case 'removalDue':
-        return this.#trimming?.removeDropped(context as never)
+        return this.#trimming?.removeDropped(context)
       case 'remove':
         context.stop(context.self)
         this.#isOver = true
         this.#resign(message.errorCode, context)
-        this.#readers.leadershipChanged(context as never)
-        this.#log.flushing.refuse(context as never)
+        this.#readers.leadershipChanged(context)
+        this.#log.flushing.refuse(context)
         return log.close(false)
       case 'close':
         return this.#close(message.replyTo, context)
@@ -205,13 +220,13 @@ export class PartitionActor implements Actor<Own> {
     const refusal = obstacle(fetch, replica)
     if (refusal !== undefined) return refusal
     // The follower's progress counts before its read: others may be waiting for it.
-    if (fetch.replicaId >= 0) this.#leading?.followerFetched(fetch, context as never)
+    if (fetch.replicaId >= 0) this.#leading?.followerFetched(fetch, context)
     const { brokerId } = this.#props.view
     const nearest = this.#leading?.nearestReplica(fetch) ?? brokerId
     if (nearest !== brokerId) return nearerElsewhere(nearest, replica)
     const result = read(fetch, replica)
     if (result.sizeBytes < (fetch.minBytes ?? 1)) this.#readers.watch(fetch.replicaId)
-    if (result.sizeBytes === 0) this.#leading?.foundNothing(fetch, result, context as never)
+    if (result.sizeBytes === 0) this.#leading?.foundNothing(fetch, result, context)
     return result
   }
 
@@ -221,26 +236,26 @@ export class PartitionActor implements Actor<Own> {
     const { log, flushing } = this.#log
     // The position acknowledges everything below it.
     const position = fetchPosition(log, leaderEpoch)
-    flushing.reply(context as never, replyTo, position, unsaved)
+    flushing.reply(context, replyTo, position, unsaved)
   }
 
   #takeOver(news: LeaderNews, context: Context<Own>): void {
     const { log, flushing } = this.#log
     const { endOffset, highWatermark, logStartOffset, recoveryPoint } = log
     const { firstDirtyOffset } = log.compaction
-    follow(this.#props, this.#partition, news, context as never)
+    follow(this.#props, this.#partition, news, context)
     const isOtherwise = log.compaction.firstDirtyOffset !== firstDirtyOffset
     const isDirtyAgain = isOtherwise && firstDirtyOffset !== undefined
     const isLower = log.recoveryPoint < recoveryPoint || log.logStartOffset < logStartOffset
     if (isLower || isDirtyAgain) this.#props.recoveryPointFell()
-    else if (isOtherwise) this.#props.compacted()
-    this.#trimming?.segmentsDropped(context as never)
-    if (log.endOffset > endOffset) flushing.appended(context as never)
+    else if (isOtherwise) context.tell(this.#props.reportTo, { type: 'compacted' })
+    this.#trimming?.segmentsDropped(context)
+    if (log.endOffset > endOffset) flushing.appended(context)
     const hasMoved =
       endOffset !== log.endOffset ||
       highWatermark !== log.highWatermark ||
       logStartOffset !== log.logStartOffset
-    if (hasMoved) this.#readers.boundsMoved(context as never)
+    if (hasMoved) this.#readers.boundsMoved(context)
   }
 
   #endOffsetForEpoch(ask: { readonly currentLeaderEpoch: number; readonly leaderEpoch: number }) {
@@ -258,35 +273,33 @@ export class PartitionActor implements Actor<Own> {
       const config = view.topicConfig(topicName)
       this.#log.config = config
       this.#log.log.config = logConfig(config, view)
-      this.#leading?.minInsyncReplicasChanged(config.minInsyncReplicas, context as never)
+      this.#leading?.minInsyncReplicasChanged(config.minInsyncReplicas, context)
     }
     if (next.partitionEpoch < this.#partition.partitionEpoch) return
     const isNewEpoch = next.leaderEpoch !== this.#partition.leaderEpoch
     this.#partition = next
     if (isNewEpoch) this.#beginEpoch(context)
-    else this.#leading?.partitionChanged(next, stateOf(next), context as never)
+    else this.#leading?.partitionChanged(next, stateOf(next), context)
   }
 
   #beginEpoch(context: Context<Own>): void {
     if (this.#partition.leader === this.#props.view.brokerId) this.#lead(context)
     else this.#resign(errorCodes.NOT_LEADER_OR_FOLLOWER, context)
-    this.#readers.leadershipChanged(context as never)
+    this.#readers.leadershipChanged(context)
   }
 
   #lead(context: Context<Own>): void {
     const props = this.#props
     const { controller } = props.view.rooms
-    const options = {
+    const options: LeadingOptions = {
       props,
       data: this.#log,
       readers: this.#readers,
       state: stateOf(this.#partition),
-      propose: (request: never, carry: ProposalCarry) =>
-        context.ask(controller, { type: 'decide', request }, 'proposalAnswered' as never, {
-          carry: carry as never,
-        }),
+      propose: (request, carry) =>
+        context.ask(controller, { type: 'decide', request }, 'proposalAnswered', { carry }),
     }
-    this.#leading = new Leading(options as never, context as never, this.#leading)
+    this.#leading = new Leading(options, context, this.#leading)
     this.#setDue(context)
   }
 
@@ -303,17 +316,17 @@ export class PartitionActor implements Actor<Own> {
     this.#leading = undefined
     this.#isDueSet = false
     context.cancelTimer(DUE_TIMER)
-    leading.resign(errorCode, context as never)
+    leading.resign(errorCode, context)
   }
 
   #due(context: Context<Own>): void {
     this.#isDueSet = false
-    this.#leading?.due(context as never)
+    this.#leading?.due(context)
   }
 
   #proposalAnswered(answer: ProposalAnswer, carry: ProposalCarry, context: Context<Own>): void {
     if (this.#leading?.leaderEpoch !== carry.leaderEpoch) return
-    this.#leading.proposalAnswered(answer, context as never)
+    this.#leading.proposalAnswered(answer, context)
   }
 
   #close(
@@ -322,12 +335,24 @@ export class PartitionActor implements Actor<Own> {
   ): void {
     this.#resign(errorCodes.NOT_LEADER_OR_FOLLOWER, context)
     const { log } = this.#log
-    this.#log.flushing.flush(context as never)
+    this.#log.flushing.flush(context)
     const { endOffset, highWatermark } = log
     log.close()
     this.#isOver = true
     context.reply(replyTo, { endOffset, highWatermark })
     context.stop(context.self)
+  }
+
+  #reportFailure({ code, folder }: StorageError, context: Context<Own>): void {
+    const { topicId, index, reportTo } = this.#props
+    const failure = { code, path: folder }
+    context.tell(reportTo, {
+      type: 'replicaFailed',
+      topicId,
+      index,
+      replica: context.self,
+      failure,
+    })
   }
 
   /** Bit rot: as in Apache Kafka, only requests for the damaged records fail; all others are served as before. */
@@ -384,9 +409,14 @@ function stateOf(partition: PartitionImage): PartitionState {
   return { replicas, isr, leaderEpoch, partitionEpoch, recovering }
 }
 
-export const partitionKind: ActorKind<PartitionProtocol, PartitionProps> = actorKind({
+export const partitionKind: ActorKind<PartitionProtocol, PartitionProps> = actorKind<
+  PartitionProtocol,
+  PartitionProps
+>({
   name: 'partition',
-  create: (props: PartitionProps) => new PartitionActor(props) as never,
+  create: (props, thread) =>
+    new PartitionActor(props, { view: threadView.of(thread), logs: threadLogs.of(thread) }),
+  codec: partitionCodec,
   mailbox: { capacity: MAILBOX_CAPACITY },
   // Its log is the truth, and after a bug in its keeper the broker must not go on: it recovers from disk.
   supervision: { onFailure: 'escalate' },

@@ -2,7 +2,7 @@
 // room knows who they are; the replica only knows whether there may be any, and what they wait for.
 import type { Uuid } from '@actorlog/bytes'
 import { CONSUMER_ID, type PartitionChange } from '@actorlog/replication'
-import type { Context } from '@actorlog/runtime'
+import type { BaseContext } from '@actorlog/runtime'
 import type { BrokerView } from '../view/broker-view.ts'
 
 /** The replica whose readers they are. */
@@ -29,36 +29,36 @@ export class Readers {
     if (replicaId !== CONSUMER_ID) this.#watchEnd = true
   }
 
-  endMoved(context: Context<never>): void {
+  endMoved(context: BaseContext): void {
     if (!this.#watchEnd) return
     this.#watchEnd = false
     this.#tell('end', context)
   }
 
   /** Also when only the last stable offset has moved. */
-  boundsMoved(context: Context<never>): void {
+  boundsMoved(context: BaseContext): void {
     if (!this.#watchHighWatermark) return
     this.#watchHighWatermark = false
     this.#tell('highWatermark', context)
   }
 
   /** Followers raise their log start to their leader's. */
-  startMoved(context: Context<never>): void {
+  startMoved(context: BaseContext): void {
     this.#tellAll(context)
   }
 
   /** Pending readers must look for another leader. */
-  leadershipChanged(context: Context<never>): void {
+  leadershipChanged(context: BaseContext): void {
     this.#tellAll(context)
   }
 
-  #tellAll(context: Context<never>): void {
+  #tellAll(context: BaseContext): void {
     if (!this.#watchEnd && !this.#watchHighWatermark) return
     this.#watchEnd = this.#watchHighWatermark = false
     this.#tell('all', context)
   }
 
-  #tell(change: PartitionChange, context: Context<never>): void {
+  #tell(change: PartitionChange, context: BaseContext): void {
     const { topicId, index, view } = this.#options
     context.tell(view.rooms.fetch, { type: 'changed', topicId, partition: index, change })
   }

@@ -59,7 +59,7 @@ export function read(fetch: PartitionFetch, replica: ReadReplica): PartitionFetc
   const upTo = readBound(fetch, log)
   const found = data.read(fetch, upTo)
   if (found === undefined) return fetched(errorCodes.CORRUPT_MESSAGE, replica)
-  const { views, sizeBytes, endOffset, blocks } = found
+  const { views, sizeBytes, endOffset } = found
   const abortedTransactions = fetch.readCommitted
     ? sizeBytes === 0
       ? []
@@ -75,7 +75,7 @@ export function read(fetch: PartitionFetch, replica: ReadReplica): PartitionFetc
     views,
     sizeBytes,
     endOffset,
-    blocks,
+    isLent: fetch.borrows === true,
   }
   return fetched(errorCodes.NONE, replica, about)
 }
@@ -101,7 +101,7 @@ export function unreadable(errorCode: number): PartitionFetched {
     endsSegment: false,
     records: [],
     sizeBytes: 0,
-    blocks: [],
+    isLent: false,
   }
 }
 
@@ -110,6 +110,7 @@ interface Found extends LogRead {
   readonly abortedTransactions: PartitionFetched['abortedTransactions']
   readonly isWithheld: boolean
   readonly endsSegment: boolean
+  readonly isLent: boolean
 }
 
 const NOTHING: Found = {
@@ -119,7 +120,7 @@ const NOTHING: Found = {
   views: [],
   sizeBytes: 0,
   endOffset: -1,
-  blocks: [],
+  isLent: false,
 }
 
 // Every field by name, in one order, to keep one shape: made for each partition of each Fetch, and read all the way to
@@ -146,6 +147,6 @@ function fetched(
     endsSegment: found.endsSegment,
     records: found.views,
     sizeBytes: found.sizeBytes,
-    blocks: found.blocks,
+    isLent: found.isLent,
   }
 }

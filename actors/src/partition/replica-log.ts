@@ -23,8 +23,10 @@ import type {
 } from '../protocols/partition-protocol.ts'
 import { appended, refused, rejected } from './append-answers.ts'
 import { Flushing } from './flushing.ts'
-import type { ReadSpace } from './read-space.ts'
 import { Tail } from './tail.ts'
+
+/** The share of the arena that reads may fill: the rest is for passing records on. Beyond it they go to the heap. */
+const READING_SHARE_MAX = 0.7
 
 const WITHOUT_START: ReadonlySet<number> = new Set([
   errorCodes.CORRUPT_MESSAGE,
@@ -39,39 +41,30 @@ export interface AppendMoment {
   readonly timestamp: number
 }
 
-/** The result of a read: views of memory that stays valid as long as the reader holds it. */
+/** The result of a read: views of memory that stays valid until `endRead`. */
 export interface LogRead {
   readonly views: readonly Uint8Array[]
   readonly sizeBytes: number
   /** The offset after the last record; -1 without any. */
   readonly endOffset: number
-  /** Held for the reader. */
-  readonly blocks: readonly Block[]
 }
 
-const NOTHING_READ: LogRead = { views: [], sizeBytes: 0, endOffset: -1, blocks: [] }
-
-/** The memory that a replica's bytes live in. */
-export interface ReplicaMemory {
-  readonly arena: Memory
-  /** For reads from the file. */
-  readonly space: ReadSpace
-}
+const NOTHING_READ: LogRead = { views: [], sizeBytes: 0, endOffset: -1 }
 
 /** A replica's log together with the newest batches in memory. */
 export class ReplicaLog {
   readonly log: Log
   readonly flushing: Flushing
   readonly #arena: Memory
-  readonly #space: ReadSpace
   readonly #tail = new Tail()
   #config: TopicConfig
+  /** The memory of the read in progress. */
+  #readBlock: Block | undefined
 
-  constructor(log: Log, memory: ReplicaMemory, config: TopicConfig) {
+  constructor(log: Log, arena: Memory, config: TopicConfig) {
     this.log = log
     this.flushing = new Flushing(log, config)
-    this.#arena = memory.arena
-    this.#space = memory.space
+    this.#arena = arena
     this.#config = config
   }
 
@@ -125,27 +118,21 @@ export class ReplicaLog {
     const { fetchOffset, maxBytes, minOneBatch, borrows = false, replicaId } = fetch
     if (fetchOffset >= upTo) return NOTHING_READ
     const recent = borrows ? this.#tail.from(fetchOffset, upTo, maxBytes) : undefined
-    if (recent !== undefined && (minOneBatch || recent.sizeBytes <= maxBytes)) {
-      for (const block of recent.blocks) block.retain()
-      return recent
-    }
+    if (recent !== undefined && (minOneBatch || recent.sizeBytes <= maxBytes)) return recent
     const slice = this.log.read(fetchOffset, { maxBytes, upTo, minOneBatch })
     if (slice === undefined || slice.sizeBytes === 0) return NOTHING_READ
-    const block = borrows ? this.#space.take(this.#arena, slice.sizeBytes) : undefined
-    const target = block?.bytes ?? Buffer.allocUnsafeSlow(slice.sizeBytes)
-    try {
-      const { sizeBytes: filled, endOffset } = slice.readInto(target)
-      const sizeBytes = borrows && replicaId >= 0 ? intactBytes(target, filled) : filled
-      if (filled > 0 && sizeBytes === 0) {
-        block?.release()
-        return undefined
-      }
-      const views = [firstBytes(target, sizeBytes)]
-      return { views, sizeBytes, endOffset, blocks: block === undefined ? [] : [block] }
-    } catch (error) {
-      block?.release()
-      throw error
-    }
+    if (borrows) this.#readBlock = this.#arena.allocate(slice.sizeBytes, READING_SHARE_MAX)
+    const target = this.#readBlock?.bytes ?? Buffer.allocUnsafeSlow(slice.sizeBytes)
+    const { sizeBytes: filled, endOffset } = slice.readInto(target)
+    const sizeBytes = borrows && replicaId >= 0 ? intactBytes(target, filled) : filled
+    if (filled > 0 && sizeBytes === 0) return undefined
+    return { views: [firstBytes(target, sizeBytes)], sizeBytes, endOffset }
+  }
+
+  /** Follows every read, once its result is sent: the reply holds the memory from then on. */
+  endRead(): void {
+    this.#readBlock?.release()
+    this.#readBlock = undefined
   }
 
   /** Everything below is replicated: no follower needs it from memory. */

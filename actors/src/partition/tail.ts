@@ -14,17 +14,15 @@ interface TailBatch {
   readonly block: Block | undefined
 }
 
-/** Whole batches, one view each. */
+/** Whole batches, one view each; valid while they are in the tail. */
 export interface TailSlice {
   readonly views: readonly Uint8Array[]
   readonly sizeBytes: number
   /** The offset after the last of them; -1 without any. */
   readonly endOffset: number
-  /** The blocks of the views, each held by the tail: a caller that keeps the views must retain them. */
-  readonly blocks: readonly Block[]
 }
 
-const NOTHING: TailSlice = { views: [], sizeBytes: 0, endOffset: -1, blocks: [] }
+const NOTHING: TailSlice = { views: [], sizeBytes: 0, endOffset: -1 }
 
 /** Invariant: the batches follow one another without a gap, and the last one ends where the log ends. */
 export class Tail {
@@ -51,16 +49,14 @@ export class Tail {
     let sizeBytes = 0
     let end = -1
     const views: Uint8Array[] = []
-    const blocks: Block[] = []
     for (let at = first; at < this.#batches.length; at++) {
-      const { bytes, endOffset, block } = this.#batches[at] as TailBatch
+      const { bytes, endOffset } = this.#batches[at] as TailBatch
       if (endOffset > upTo || (views.length > 0 && sizeBytes + bytes.length > maxBytes)) break
       views.push(bytes)
-      if (block !== undefined) blocks.push(block)
       sizeBytes += bytes.length
       end = endOffset
     }
-    return views.length === 0 ? NOTHING : { views, sizeBytes, endOffset: end, blocks }
+    return views.length === 0 ? NOTHING : { views, sizeBytes, endOffset: end }
   }
 
   /** Everything below `offset` is replicated. */

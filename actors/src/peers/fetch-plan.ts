@@ -2,7 +2,8 @@
 // respect the request's byte limit without reading in vain.
 import type { FetchRequest } from '@actorlog/protocol/client/01-fetch'
 import { CONSUMER_ID, type FetchRead, type FetchTarget } from '@actorlog/replication'
-import type { PartitionFetch, PartitionFetched } from '../protocols/partition-protocol.ts'
+import type { PartitionFetch } from '../protocols/partition-protocol.ts'
+import type { HeldRead } from './read-space.ts'
 
 /** The request, and its limits. */
 export interface FetchPlanOptions {
@@ -17,7 +18,7 @@ export interface FetchPlanOptions {
 
 /** A partition that was read, and the result. */
 export interface PartitionRead extends FetchRead {
-  readonly found: PartitionFetched
+  readonly found: HeldRead
 }
 
 /** The progress of the reads for one request. */
@@ -90,7 +91,7 @@ export class FetchPlan {
   }
 
   /** Keeps a result; within a wave, only the first may exceed the limits. */
-  take(target: FetchTarget, result: PartitionFetched): void {
+  take(target: FetchTarget, result: HeldRead): void {
     const bytesMax = Math.min(this.#bytesLeft, target.want.partitionMaxBytes)
     const isTooMuch = this.#sizeBytes > 0 && result.sizeBytes > bytesMax
     if (isTooMuch) release(result)
@@ -118,7 +119,7 @@ export class FetchPlan {
   }
 }
 
-function release({ blocks = [] }: PartitionFetched): void {
+function release({ blocks = [] }: HeldRead): void {
   for (const block of blocks) block.release()
 }
 

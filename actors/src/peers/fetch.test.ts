@@ -1,4 +1,5 @@
 // The fetch room: which partitions it reads, when it responds, and at what cost.
+
 import { BrokerSettings, NO_LAYERS, topicConfig } from '@actorlog/config'
 import { decodeMessage, encodeParts, errorCodes } from '@actorlog/protocol'
 import {
@@ -18,6 +19,7 @@ import type { PartitionFetched } from '../protocols/partition-protocol.ts'
 import type { BrokerView } from '../view/broker-view.ts'
 import { FetchActor } from './fetch.ts'
 import { fetchAnswerOf } from './fetch-answer.ts'
+import type { HeldRead } from './read-space.ts'
 
 const VERSION = fetchApi.latestStable
 const FIRST = 5000
@@ -62,7 +64,7 @@ function roundTrip(input: FetchRequestInput): FetchRequest {
 /** The fetch room, with replicas that answer from `state`. */
 function room(seen: BrokerView = view) {
   const kit = new ActorKit<FetchProtocol>(new FetchActor({ view: seen }) as never)
-  const state = new Map<number, PartitionFetched>()
+  const state = new Map<number, HeldRead>()
   let reads = 0
   const serve = (): void => {
     for (let asked = kit.asked; asked.length > 0; asked = kit.asked) {
@@ -85,11 +87,7 @@ function room(seen: BrokerView = view) {
     serve()
     return replies
   }
-  const change = (
-    partition: number,
-    now: PartitionFetched,
-    what: PartitionChange = 'all',
-  ): void => {
+  const change = (partition: number, now: HeldRead, what: PartitionChange = 'all'): void => {
     state.set(partition, now)
     kit.tell({ type: 'changed', topicId: ORDERS, partition, change: what })
     serve()

@@ -26,12 +26,14 @@ import {
   type Signal,
 } from '@actorlog/runtime'
 import { unreadable } from '../partition/reading.ts'
+import { fetchCodec } from '../protocols/codecs.ts'
 import type { FetchProtocol, HoldBlock } from '../protocols/fetch-protocol.ts'
 import type { PartitionFetched } from '../protocols/partition-protocol.ts'
 import type { BrokerView } from '../view/broker-view.ts'
 import { targetKey } from '../view/partition-key.ts'
 import { fetchAnswerOf } from './fetch-answer.ts'
 import { FetchPlan, type FetchPlanOptions, type PartitionRead, replicaIdOf } from './fetch-plan.ts'
+import { ReadSpace } from './read-space.ts'
 import { Throttle } from './throttle.ts'
 
 /** The first version that names topics by id. */
@@ -106,6 +108,7 @@ export class FetchActor implements Actor<Own> {
   /** The newest request in flight of each session. */
   readonly #inFlight = new Map<FetchSession, Fetch>()
   readonly #throttle: Throttle
+  readonly #readSpace = new ReadSpace()
   /** Partitions with throttled followers. */
   readonly #throttled = new Set<string>()
   #timerAt = Number.POSITIVE_INFINITY
@@ -254,7 +257,7 @@ export class FetchActor implements Actor<Own> {
         ask.replicaId >= 0 && this.#throttleFollower(target, ask.replicaId, context)
       const carry: ReadCarry = { fetch, plan, target, isThrottled }
       const message = isThrottled ? { ...ask, maxBytes: 0, minOneBatch: false } : ask
-      context.ask(partition, message, 'read' as never, { carry: carry as never })
+      context.ask(partition, message, 'read', { carry })
     }
     if (fetch.awaited === 0) this.#decide(fetch, context)
   }
@@ -287,6 +290,8 @@ export class FetchActor implements Actor<Own> {
 
   #take(carry: ReadCarry, read: PartitionFetched, context: Context<Own>): void {
     const { fetch, plan, target, isThrottled } = carry
+    const { request, apiVersion } = fetch.options
+    this.#readSpace.hold(read, context.arena, replicaIdOf(request, apiVersion) >= 0)
     // A throttled partition is due again once its quota allows.
     plan.take(target, isThrottled ? { ...read, isWithheld: false } : read)
     if (--fetch.awaited === 0) this.#decide(fetch, context)
@@ -358,9 +363,12 @@ export class FetchActor implements Actor<Own> {
 }
 
 /** One per broker. */
-export const fetchKind: ActorKind<FetchProtocol, FetchProps> = actorKind({
-  name: 'fetch',
-  create: (props: FetchProps) => new FetchActor(props) as never,
-  mailbox: { capacity: 65_536 },
-  supervision: { onFailure: 'escalate' },
-})
+export const fetchKind: ActorKind<FetchProtocol, FetchProps> = actorKind<FetchProtocol, FetchProps>(
+  {
+    name: 'fetch',
+    create: (props: FetchProps) => new FetchActor(props),
+    codec: fetchCodec,
+    mailbox: { capacity: 65_536 },
+    supervision: { onFailure: 'escalate' },
+  },
+)

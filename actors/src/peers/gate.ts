@@ -15,7 +15,6 @@ import {
   type Signal,
 } from '@actorlog/runtime'
 import { gateCodec } from '../generated/gate.codec.ts'
-import type { ControllerProtocol } from '../protocols/controller-protocol.ts'
 import type { GateProtocol } from '../protocols/gate.protocol.ts'
 import { type GateApi, gateApis } from '../protocols/gate-apis.ts'
 import type { BrokerView } from '../view/broker-view.ts'
@@ -106,8 +105,8 @@ export class GateActor implements Actor<Own> {
       // A follower may ask for a long wait. If this ask timed out first, the follower would miss what the leader writes
       // then.
       const timeoutMs = Math.max(0, (body as FetchRequest).maxWaitMs) + ASK_TIMEOUT_MS
-      const options = { carry: carry as never, timeoutMs }
-      return context.ask(this.#view.rooms.fetch, fetch, 'fetched' as never, options)
+      const options = { carry, timeoutMs }
+      return context.ask(this.#view.rooms.fetch, fetch, 'fetched', options)
     }
     this.#askController(api, from, body, carry, context)
   }
@@ -120,32 +119,22 @@ export class GateActor implements Actor<Own> {
     context: Context<Own>,
   ): void {
     const { controller } = this.#view.rooms
-    const options = { carry: carry as never, timeoutMs: ASK_TIMEOUT_MS }
+    const options = { carry, timeoutMs: ASK_TIMEOUT_MS }
     const request = { api: name, body } as unknown
     if (!isQuorum) this.#undecided.add(carry)
     if (name === 'describeQuorum') {
       const message = { type: 'describeQuorum' as const, request: body as never, isForwarded: true }
-      context.ask<ControllerProtocol, 'describeQuorum'>(
-        controller,
-        message,
-        'fetched' as never,
-        options,
-      )
+      context.ask(controller, message, 'fetched', options)
     } else if (isQuorum) {
       const message = { type: 'quorum' as const, from, request: request as RaftRequest }
-      context.ask<ControllerProtocol, 'quorum'>(
-        controller,
-        message,
-        'quorumAnswered' as never,
-        options,
-      )
+      context.ask(controller, message, 'quorumAnswered', options)
     } else {
       const message = {
         type: 'decide' as const,
         request: request as ControllerRequest,
         isForwarded: true,
       }
-      context.ask<ControllerProtocol, 'decide'>(controller, message, 'decided' as never, options)
+      context.ask(controller, message, 'decided', options)
     }
   }
 
@@ -175,9 +164,9 @@ function isQuorumFetch(body: unknown): boolean {
   return first?.topicId === METADATA_TOPIC_ID || first?.topic === METADATA_TOPIC
 }
 
-export const gateKind: ActorKind<GateProtocol, GateProps> = actorKind({
+export const gateKind: ActorKind<GateProtocol, GateProps> = actorKind<GateProtocol, GateProps>({
   name: 'gate',
-  create: (props: GateProps) => new GateActor(props) as never,
+  create: (props: GateProps) => new GateActor(props),
   codec: gateCodec,
   mailbox: { capacity: MAILBOX_CAPACITY },
   supervision: { onFailure: 'escalate' },

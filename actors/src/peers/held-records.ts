@@ -1,5 +1,5 @@
 // The records of a leader's answer, on their way into a replica: they stay where the link has put them.
-import type { Block, Context } from '@actorlog/runtime'
+import type { BaseContext, Block } from '@actorlog/runtime'
 import type { FetchAnswer } from '../protocols/gate-request.ts'
 
 /** Views in order, and their blocks, each of which is released once after the views are written. */
@@ -14,7 +14,7 @@ const NO_RECORDS: HeldRecords = { records: [], blocks: [] }
 export function held(
   records: Uint8Array | null,
   views: FetchAnswer['views'],
-  { arena }: Pick<Context<never>, 'arena'>,
+  { arena }: Pick<BaseContext, 'arena'>,
 ): HeldRecords {
   if (records === null || records.length === 0) return NO_RECORDS
   const several = views.get(records) ?? [records]

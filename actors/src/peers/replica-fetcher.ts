@@ -213,8 +213,8 @@ export class ReplicaFetcherActor implements Actor<Own> {
   }
 
   #askPosition(followed: Followed, context: Context<Own>): void {
-    const options = { carry: followed as never }
-    context.ask(followed.replica, { type: 'position' }, 'positioned' as never, options)
+    const options = { carry: followed }
+    context.ask(followed.replica, { type: 'position' }, 'positioned', options)
   }
 
   /** The replica's new position: included in the next Fetch if it has changed. */
@@ -249,8 +249,8 @@ export class ReplicaFetcherActor implements Actor<Own> {
     if (planned === undefined) return
     for (const followed of planned.named) followed.sent = followed.position
     const message = gateRequest('fetch', this.#props.view.brokerId, this.#request(planned))
-    const options = { timeoutMs: this.#options.waitMs + GRACE_MS, carry: planned as never }
-    context.ask(this.#gate, message, 'answered' as never, options)
+    const options = { timeoutMs: this.#options.waitMs + GRACE_MS, carry: planned }
+    context.ask(this.#gate, message, 'answered', options)
   }
 
   #request(planned: Planned): FetchRequestInput {
@@ -319,7 +319,7 @@ export class ReplicaFetcherActor implements Actor<Own> {
     this.#props.throttle.copied(this.#copied(followed), sizeBytes)
     const mustMove = records.length > 0 || !isConsistent(data)
     const taken: Taken = { followed, blocks, leaves: mustMove ? sent : undefined }
-    context.ask(followed.replica, news, 'appended' as never, { carry: taken as never })
+    context.ask(followed.replica, news, 'appended', { carry: taken })
   }
 
   /** Whatever happened to one replica, the others of the same answer must not wait for it. */
@@ -390,11 +390,12 @@ function wanted(
   }
 }
 
-export const replicaFetcherKind: ActorKind<ReplicaFetcherProtocol, ReplicaFetcherProps> = actorKind(
-  {
-    name: 'replica-fetcher',
-    create: (props: ReplicaFetcherProps) => new ReplicaFetcherActor(props) as never,
-    mailbox: { capacity: 32_768 },
-    supervision: { onFailure: 'escalate' },
-  },
-)
+export const replicaFetcherKind: ActorKind<ReplicaFetcherProtocol, ReplicaFetcherProps> = actorKind<
+  ReplicaFetcherProtocol,
+  ReplicaFetcherProps
+>({
+  name: 'replica-fetcher',
+  create: (props: ReplicaFetcherProps) => new ReplicaFetcherActor(props),
+  mailbox: { capacity: 32_768 },
+  supervision: { onFailure: 'escalate' },
+})

@@ -1,6 +1,7 @@
 // What one shard of group coordination understands: the requests of groups whose partition of
 // __consumer_offsets this broker leads. Bodies are decoded messages of the protocol.
 import type { GroupApiName } from '@actorlog/groups'
+import type { CoordinatorProtocol } from './coordinator-protocol.ts'
 
 /** One request of a group API, with what only its connection knows. */
 export interface GroupRequest {
@@ -13,8 +14,6 @@ export interface GroupRequest {
 }
 
 /** What a shard of group coordination understands. */
-export interface GroupShardProtocol {
+export interface GroupShardProtocol extends CoordinatorProtocol {
   call(message: GroupRequest): { readonly response: object }
-  /** Deleted topics: their committed offsets are deleted too. */
-  topicsDeleted(message: { readonly topics: readonly string[] }): void
 }

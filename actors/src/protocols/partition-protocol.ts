@@ -1,8 +1,8 @@
-// What a replica understands. Offsets, epochs and error codes are Kafka's.
+// What a replica understands. Offsets, epochs and error codes are Kafka's. Messages and replies are plain data, as
+// they may cross threads; the `records` of a message are valid until it is handled, or while their block is retained.
 import type { PartitionImage } from '@actorlog/metadata'
 import type { RecordError } from '@actorlog/records'
 import type { FollowerBroker } from '@actorlog/replication'
-import type { Block } from '@actorlog/runtime'
 import type { AbortedTransaction, ProducerView } from '@actorlog/storage'
 import type { CleaningAnswer, CleaningOrder } from './cleaning-protocol.ts'
 
@@ -49,7 +49,7 @@ export interface PartitionFetch {
   readonly readCommitted: boolean
   /** The consumer's rack, "" for none; only consumers that state it may read from a follower (KIP-392). */
   readonly rack?: string | undefined
-  /** The reader releases the blocks of the answer; without it, records are copied to the heap. */
+  /** The reader accepts lent records; without it, they are copied to the heap. */
   readonly borrows?: boolean
 }
 
@@ -72,8 +72,8 @@ export interface PartitionFetched {
   readonly endsSegment: boolean
   readonly records: readonly Uint8Array[]
   readonly sizeBytes: number
-  /** The memory of the records, held for a reader that borrows, which releases each block once. */
-  readonly blocks?: readonly Block[]
+  /** The records are valid only until this reply is handled, or while their blocks are retained. */
+  readonly isLent?: boolean
 }
 
 /** A search for an offset: by time, or one of ListOffsets' special timestamps. */
@@ -161,7 +161,7 @@ export interface PartitionProtocol {
   brokerChanged(message: FollowerBroker): void
   /** Applies the topic's retention, and expires idle producers if asked to. */
   retain(message: { readonly expiresProducers: boolean }): { readonly logStartOffset: number }
-  /** Its part in the compaction of its log. */
+  /** Its part in the compaction of its log; only from its own thread. */
   clean(message: CleaningOrder): CleaningAnswer
   /** Stops serving: the topic is gone, or the disk has failed. Pending requests fail with the error. */
   remove(message: { readonly errorCode: number }): void

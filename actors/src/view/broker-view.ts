@@ -1,12 +1,13 @@
-// What every room of one broker may read: the cluster's image, this broker's settings and its other rooms. One object
-// per broker, on that broker's thread; only the node changes it.
+// What every actor of one broker may read: the cluster's image, this broker's settings and its other actors. Each
+// thread of the broker has its own, which only that thread's root changes.
 import type { Uuid } from '@actorlog/bytes'
 import type { BrokerSettings, TopicConfig } from '@actorlog/config'
 import type { MetadataImage } from '@actorlog/metadata'
-import type { ActorRef } from '@actorlog/runtime'
+import { type ActorRef, ThreadLocal } from '@actorlog/runtime'
 import type { ControllerProtocol } from '../protocols/controller-protocol.ts'
+import type { CoordinatedTopic, CoordinatorProtocols } from '../protocols/coordinators.ts'
 import type { FetchProtocol } from '../protocols/fetch-protocol.ts'
-import type { GroupShardProtocol } from '../protocols/group-shard-protocol.ts'
+import type { GateProtocol } from '../protocols/gate.protocol.ts'
 import type { PartitionProtocol } from '../protocols/partition-protocol.ts'
 import type { ProducerIdsProtocol } from '../protocols/producer-ids-protocol.ts'
 
@@ -66,9 +67,17 @@ export interface BrokerView {
   logDirs(): readonly LogDir[]
   /** Moves the replica of a partition to another directory of this broker; returns the error. */
   moveReplica(at: { readonly topic: string; readonly partition: number }, path: string): number
-  /** The shard of group coordination that this broker leads. */
-  groupShard(index: number): ActorRef<GroupShardProtocol> | undefined
+  /** The coordinator of a partition of an internal topic, if this broker leads it. */
+  coordinator<Topic extends CoordinatedTopic>(
+    topic: Topic,
+    index: number,
+  ): ActorRef<CoordinatorProtocols[Topic]> | undefined
+  /** Where another broker takes requests; undefined while it is down. */
+  gate(brokerId: number): ActorRef<GateProtocol> | undefined
 }
+
+/** The view of the thread that an actor lives on. */
+export const threadView: ThreadLocal<BrokerView> = new ThreadLocal('view of the broker')
 
 /** Kafka's topic of groups and offsets. */
 export const OFFSETS_TOPIC = '__consumer_offsets'

@@ -10,7 +10,9 @@ import {
 } from '@actorlog/metadata'
 import { errorCodes } from '@actorlog/protocol'
 import type { ActorRef, Context } from '@actorlog/runtime'
-import type { GroupShardProtocol } from '../protocols/group-shard-protocol.ts'
+import type { CoordinatorProtocol } from '../protocols/coordinator-protocol.ts'
+import type { CoordinatedTopic, CoordinatorProtocols } from '../protocols/coordinators.ts'
+import type { GateProtocol } from '../protocols/gate.protocol.ts'
 import type { PartitionProtocol } from '../protocols/partition-protocol.ts'
 import type { BrokerView, Rooms } from './broker-view.ts'
 import { targetKey } from './partition-key.ts'
@@ -37,7 +39,9 @@ export class LiveView implements BrokerView {
   settings: BrokerSettings
   rooms: Rooms
   readonly partitions: Map<string, ActorRef<PartitionProtocol>> = new Map()
-  readonly groupShards: Map<number, ActorRef<GroupShardProtocol>> = new Map()
+  /** By the key of their partition's topic name and index. */
+  readonly coordinators: Map<string, ActorRef<CoordinatorProtocol>> = new Map()
+  readonly gates: Map<number, ActorRef<GateProtocol>> = new Map()
   /** Set by `Replicas`. */
   logDirs: BrokerView['logDirs'] = () => []
   moveReplica: BrokerView['moveReplica'] = () => errorCodes.REPLICA_NOT_AVAILABLE
@@ -81,8 +85,16 @@ export class LiveView implements BrokerView {
     return this.partitions.get(targetKey(topicId, index))
   }
 
-  groupShard(index: number): ActorRef<GroupShardProtocol> | undefined {
-    return this.groupShards.get(index)
+  coordinator<Topic extends CoordinatedTopic>(
+    topic: Topic,
+    index: number,
+  ): ActorRef<CoordinatorProtocols[Topic]> | undefined {
+    // It was spawned from the table of kinds, which has the topic's protocol.
+    return this.coordinators.get(targetKey(topic, index)) as ActorRef<CoordinatorProtocols[Topic]>
+  }
+
+  gate(brokerId: number): ActorRef<GateProtocol> | undefined {
+    return this.gates.get(brokerId)
   }
 
   /** Switches to another image, and drops cached settings that may have changed. */

@@ -52,6 +52,7 @@ export class ActorKit<P> {
   readonly #waiting: SeenMessage[] = []
   // biome-ignore lint/suspicious/noExplicitAny: replies to asks of different types.
   readonly #replies = new Map<number, any[]>()
+  readonly #listeners = new Map<AnyRef, (message: SeenMessage) => void>()
   #isReceiving = false
   #asks = 0
 
@@ -120,6 +121,11 @@ export class ActorKit<P> {
     )
   }
 
+  /** Calls `listener` with every message sent to `ref` from now on. */
+  onTold(ref: AnyRef, listener: (message: SeenMessage) => void): void {
+    this.#listeners.set(ref, listener)
+  }
+
   /** The asks sent since the last `takeEffects`. */
   get asked(): AskedEffect[] {
     return this.#effects.filter((effect) => effect.type === 'asked')
@@ -170,7 +176,9 @@ export class ActorKit<P> {
 
   #record(effect: KitEffect): void {
     this.#effects.push(effect)
-    if (effect.type === 'replied') {
+    if (effect.type === 'told') {
+      this.#listeners.get(effect.to)?.(effect.message)
+    } else if (effect.type === 'replied') {
       this.#replies.get(effect.to.ask)?.push(effect.reply)
     } else if (effect.type === 'timerStarted') {
       const { key, afterMs, message } = effect

@@ -7,7 +7,7 @@ export const lonelyCommit: Mutant = {
   summary: 'offset commits are acknowledged before they are replicated',
   edits: [
     {
-      in: 'actors/coordinators/group-shard',
+      in: 'actors/coordinators/coordinator-log',
       find: 'acks: -1, timeoutMs,',
       put: 'acks: 1, timeoutMs,',
     },

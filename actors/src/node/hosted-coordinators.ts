@@ -1,0 +1,58 @@
+// The coordinators of one thread: one per led partition of an internal topic, next to it, for one leader epoch.
+import type { ReplicaChange } from '@actorlog/metadata'
+import type { ActorRef, BaseContext } from '@actorlog/runtime'
+import { coordinatorKinds } from '../coordinators/coordinator-kinds.ts'
+import type { CoordinatorProtocol } from '../protocols/coordinator-protocol.ts'
+import type { PartitionProtocol } from '../protocols/partition-protocol.ts'
+import type { LiveView } from '../view/live-view.ts'
+import { targetKey } from '../view/partition-key.ts'
+
+/** Starts and stops coordinators, and lists them in the view. */
+export class HostedCoordinators {
+  readonly #view: LiveView
+  readonly #context: BaseContext
+  readonly #running = new Map<string, ActorRef<CoordinatorProtocol>>()
+  #started = 0
+
+  constructor(view: LiveView, context: BaseContext) {
+    this.#view = view
+    this.#context = context
+  }
+
+  /** The metadata of a hosted replica has changed. */
+  follow(change: ReplicaChange, partition: ActorRef<PartitionProtocol>): void {
+    const { topic, partitionId: index, before } = change
+    const kind = coordinatorKinds.get(topic.name)
+    if (kind === undefined) return
+    const { leader, leaderEpoch } = change.partition
+    const leads = leader === this.#view.brokerId
+    if (!leads || before?.leaderEpoch !== leaderEpoch) this.stop(topic.name, index)
+    const key = targetKey(topic.name, index)
+    if (!leads || this.#running.has(key)) return
+    // Numbered, since its predecessor may not have stopped yet.
+    const name = `${kind.name}-${index}.${this.#started++}`
+    const ref = this.#context.spawn(kind, { partition, index, leaderEpoch }, { name })
+    this.#running.set(key, ref)
+    this.#view.coordinators.set(key, ref)
+  }
+
+  /** Stops the coordinator of that partition, if it has one. */
+  stop(topic: string, index: number): void {
+    const key = targetKey(topic, index)
+    const ref = this.#running.get(key)
+    if (ref === undefined) return
+    this.#running.delete(key)
+    this.#view.coordinators.delete(key)
+    this.#context.stop(ref)
+  }
+
+  stopAll(): void {
+    for (const ref of this.#running.values()) this.#context.stop(ref)
+  }
+
+  topicsDeleted(topics: readonly string[]): void {
+    for (const ref of this.#running.values()) {
+      this.#context.tell(ref, { type: 'topicsDeleted', topics })
+    }
+  }
+}

@@ -1,0 +1,15 @@
+// The internal topics that have coordinators, and the protocol of each.
+import type { GroupShardProtocol } from './group-shard-protocol.ts'
+
+/** By the name of the topic. */
+export interface CoordinatorProtocols {
+  readonly __consumer_offsets: GroupShardProtocol
+}
+
+/** A topic with one coordinator per partition. */
+export type CoordinatedTopic = keyof CoordinatorProtocols
+
+/** The name of each topic's kind of actor. */
+export const COORDINATOR_NAMES: { readonly [Topic in CoordinatedTopic]: string } = {
+  __consumer_offsets: 'group-shard',
+}
