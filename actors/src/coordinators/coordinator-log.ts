@@ -14,7 +14,7 @@ import type {
 
 /** Reads up to the end of the log, not only to the high watermark (Kafka's debugging consumer). */
 const DEBUG_REPLICA_ID = -2
-/** How often a partition is asked that does not lead, yet or any more: in the latter case the node stops its coordinator. */
+/** How often a partition is asked that does not lead, yet or any more: in the latter case the coordinator stops. */
 const RETRY_MS = 100
 /** Followers fetch a new leader's records within moments; if they are down, the interval grows up to RETRY_MS. */
 const REPLICATION_MS = 10

@@ -1,5 +1,5 @@
-// What a partition needs of its thread's data directories. They choose where a log lies and recover it, since all logs of
-// a directory share its checkpoint files; from then on only the partition changes the log.
+// What a partition needs of its thread's data directories. They choose where a log lies and recover it, since all logs
+// of a directory share its checkpoint files; from then on only the partition changes the log.
 import { ThreadLocal } from '@actorlog/runtime'
 import type { Log } from '@actorlog/storage'
 

@@ -25,7 +25,7 @@ export interface ReplicaReports {
 
 /** Reports of the controller. */
 export interface ControllerReports {
-  /** A newer committed image; at most one per turn. It shares structure with the last one, so it stays on its thread. */
+  /** A newer committed image, at most one per turn. It shares structure with the last, so it stays on its thread. */
   imageChanged(message: { readonly image: MetadataImage }): void
   /** The quorum has a new leader, or none. */
   leaderChanged(message: { readonly leaderId: number | undefined; readonly epoch: number }): void

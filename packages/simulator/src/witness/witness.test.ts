@@ -15,7 +15,10 @@ import { simulate } from '../run/simulate.ts'
 // One run per invariant.
 t.setTimeout(180_000)
 
-type Create = (props: never) => {
+type Create = (
+  props: never,
+  thread: never,
+) => {
   inspect(depth?: 'whole'): object
   receive(message: Received, context: Answering): unknown
 }
@@ -160,8 +163,8 @@ function mild(kind: string): WorkloadPlan {
 async function whileLying({ kind, told, isHasty }: Lie, plan: Plan) {
   const liar = kinds.find(({ name }) => name === kind) as { create: Create }
   const { create } = liar
-  liar.create = (props) => {
-    const actor = create(props)
+  liar.create = (props, thread) => {
+    const actor = create(props, thread)
     const inspect = actor.inspect.bind(actor)
     const receive = actor.receive.bind(actor)
     return Object.assign(actor, {

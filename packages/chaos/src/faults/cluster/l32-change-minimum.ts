@@ -17,7 +17,14 @@ export const changeMinimum: FaultKind<Record<string, never>> = {
   params: {},
   lasts: { msMin: 500, msMax: 30000 },
   begin(world, fault) {
-    const place = somePartition(world, fault, 2)
+    const hasMinimum = ({ topic }: { readonly topic: string }): boolean =>
+      world.cluster.madeWith(topic)?.[NAME] !== undefined
+    const drawn = somePartition(world, fault, 2)
+    // Topics that a workload creates have no minimum to return to.
+    const place =
+      drawn === undefined || hasMinimum(drawn)
+        ? drawn
+        : world.cluster.partitions().find((it) => hasMinimum(it) && it.replicas.length >= 2)
     const usual = place && world.cluster.madeWith(place.topic)?.[NAME]
     if (place === undefined || usual === undefined) return undefined
     const { topic, partition } = place
