@@ -34,6 +34,10 @@ import type {
   ListGroupsResponseInput,
 } from '@actorlog/protocol/client/16-list-groups'
 import type {
+  TxnOffsetCommitRequest,
+  TxnOffsetCommitResponseInput,
+} from '@actorlog/protocol/client/28-txn-offset-commit'
+import type {
   DeleteGroupsRequest,
   DeleteGroupsResponseInput,
 } from '@actorlog/protocol/client/42-delete-groups'
@@ -41,6 +45,15 @@ import type {
   OffsetDeleteRequest,
   OffsetDeleteResponseInput,
 } from '@actorlog/protocol/client/47-offset-delete'
+
+/** One marker of a WriteTxnMarkers request. */
+export interface TxnMarkerRequest {
+  readonly producerId: number
+  readonly producerEpoch: number
+  readonly committed: boolean
+  readonly coordinatorEpoch: number
+  readonly transactionVersion: number
+}
 
 /** The requests of group coordination, by the name of their API. */
 export interface GroupRequests {
@@ -54,6 +67,8 @@ export interface GroupRequests {
   readonly describeGroups: DescribeGroupsRequest
   readonly listGroups: ListGroupsRequest
   readonly deleteGroups: DeleteGroupsRequest
+  readonly txnOffsetCommit: TxnOffsetCommitRequest
+  readonly writeTxnMarker: TxnMarkerRequest
 }
 
 /** The response to each of them. */
@@ -68,6 +83,8 @@ export interface GroupResponses {
   readonly describeGroups: DescribeGroupsResponseInput
   readonly listGroups: ListGroupsResponseInput
   readonly deleteGroups: DeleteGroupsResponseInput
+  readonly txnOffsetCommit: TxnOffsetCommitResponseInput
+  readonly writeTxnMarker: { readonly errorCode: number }
 }
 
 export type GroupApiName = keyof GroupRequests

@@ -5,6 +5,7 @@ import { assert } from '@actorlog/assert'
 import { ZERO_UUID } from '@actorlog/bytes'
 import type { GroupMetadataValue, OffsetCommitValue } from '@actorlog/protocol/group'
 import { type Cell, candidates, emptyCell, isBlank, latest, put, revert, settle } from './cell.ts'
+import type { TransactionalWrite } from './effects.ts'
 import {
   type GroupRecord,
   groupRecord,
@@ -24,7 +25,7 @@ export type Origin =
 
 /** A committed offset, and its position in the log: the end of an older transaction must not overwrite it. */
 export interface Committed extends OffsetCommitValue {
-  /** Infinity for records written by this leader, which come after everything that was loaded. */
+  /** For records written by this leader, which come after everything that was loaded, see `positionOf`. */
   readonly recordOffset: number
 }
 
@@ -32,6 +33,9 @@ interface GroupEntry {
   readonly metadata: Cell<GroupMetadataValue>
   readonly topics: Map<string, Map<number, Cell<Committed>>>
 }
+
+/** Beyond any offset of the log. */
+const FIRST_WRITE_POSITION = 2 ** 52
 
 /** Defaults of fields that records in old logs do not have. */
 const NEWER_FIELDS = { leaderEpoch: -1, expireTimestamp: -1, topicId: ZERO_UUID } as const
@@ -43,6 +47,8 @@ export class CommittedState {
   readonly #open = new TransactionalOffsets()
   /** The records of each write in flight. */
   readonly #writes = new Map<number, GroupRecord[]>()
+  /** What writes in flight do to open transactions, in the order of the writes. */
+  readonly #openChanges = new Map<number, { settle(): void; revert(): void }[]>()
 
   /** Applies a record to the state. Records of streams groups are ignored. */
   replay(record: GroupRecord, origin: Origin): void {
@@ -61,17 +67,51 @@ export class CommittedState {
   }
 
   /** The producer's transaction ended: its offsets are committed or dropped. */
-  endTransaction(producerId: number, committed: boolean): void {
-    for (const { key, value } of this.#open.end(producerId)) {
+  endTransaction(
+    producerId: number,
+    committed: boolean,
+    position: number = FIRST_WRITE_POSITION,
+  ): void {
+    for (const { key, value } of this.#open.end(producerId, position)) {
       if (!committed) continue
-      const current = this.offset(key)
+      const current = this.settledOffset(key)
       if (current !== null && current.recordOffset > value.recordOffset) continue
-      put(this.#cell(key), value, undefined)
+      // As a write of its own, it also supersedes earlier commits that have timed out and not settled yet.
+      const write = value.recordOffset - FIRST_WRITE_POSITION
+      put(this.#cell(key), value, write)
+      settle(this.#cell(key), write)
     }
+  }
+
+  /** This leader writes offsets of a transaction, which are unstable from now on, or the marker that ends it. */
+  writeTransactional(
+    write: number,
+    records: readonly GroupRecord[],
+    { producerId, marker }: TransactionalWrite,
+  ): void {
+    const position = positionOf(write)
+    this.#writes.set(write, [])
+    for (const { type, key, value } of records) {
+      assert(type === 'offsetCommit' && value !== null, 'a transaction commits offsets')
+      this.#open.put(producerId, key, { ...value, recordOffset: position })
+      this.#changeOpen(
+        write,
+        () => this.#open.settle(producerId, key, position),
+        () => this.#open.revert(producerId, key, position),
+      )
+    }
+    if (marker === undefined) return
+    this.#changeOpen(write, () => this.endTransaction(producerId, marker.committed, position))
   }
 
   /** The records of this write are replicated. */
   settle(write: number): void {
+    // The log is replicated in order, so this includes earlier writes that have timed out.
+    for (const [earlier, changes] of this.#openChanges) {
+      if (earlier > write) break
+      this.#openChanges.delete(earlier)
+      for (const change of changes) change.settle()
+    }
     for (const record of this.#taken(write)) {
       const cell = this.#cellOf(record)
       if (cell !== undefined) settle(cell, write)
@@ -81,6 +121,8 @@ export class CommittedState {
 
   /** The records of this write are not in the log. */
   revert(write: number): void {
+    for (const change of this.#openChanges.get(write) ?? []) change.revert()
+    this.#openChanges.delete(write)
     for (const record of this.#taken(write)) {
       const cell = this.#cellOf(record)
       if (cell !== undefined) revert(cell, write)
@@ -177,15 +219,26 @@ export class CommittedState {
   }
 
   #replayOffset(key: OffsetKey, value: OffsetCommitValue | null, origin: Origin): void {
-    const recordOffset = 'write' in origin ? Number.POSITIVE_INFINITY : origin.offset
+    const recordOffset = 'write' in origin ? positionOf(origin.write) : origin.offset
     const committed = value === null ? null : { ...value, recordOffset }
     if ('producerId' in origin && origin.producerId !== -1 && committed !== null) {
       this.#open.put(origin.producerId, key, committed)
+      this.#open.settle(origin.producerId, key, recordOffset)
       return
     }
-    if (committed === null) this.#open.remove(key)
+    if (committed === null && this.#open.has(key)) {
+      const remove = (): void => this.#open.remove(key, recordOffset)
+      if ('write' in origin) this.#changeOpen(origin.write, remove)
+      else remove()
+    }
     put(this.#cell(key), committed, writeOf(origin))
     if (committed === null) this.#dropIfBlank(offsetTombstone(key))
+  }
+
+  #changeOpen(write: number, settle: () => void, revert: () => void = () => {}): void {
+    const changes = this.#openChanges.get(write)
+    if (changes === undefined) this.#openChanges.set(write, [{ settle, revert }])
+    else changes.push({ settle, revert })
   }
 
   #remember(write: number, record: GroupRecord): void {
@@ -255,6 +308,11 @@ export class CommittedState {
 function groupOf(record: GroupRecord): string {
   assert('group' in record.key, 'a leader writes groups and offsets')
   return record.key.group
+}
+
+/** Orders the records of this leader's writes among each other, and after those that were loaded. */
+function positionOf(write: number): number {
+  return FIRST_WRITE_POSITION + write
 }
 
 function writeOf(origin: Origin): number | undefined {

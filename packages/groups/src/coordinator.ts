@@ -14,6 +14,8 @@ import { leaveGroup } from './13-leave-group.ts'
 import { syncGroup } from './14-sync-group.ts'
 import { describeGroups } from './15-describe-groups.ts'
 import { listGroups } from './16-list-groups.ts'
+import { writeTxnMarker } from './27-write-txn-markers.ts'
+import { txnOffsetCommit } from './28-txn-offset-commit.ts'
 import { deleteGroups } from './42-delete-groups.ts'
 import { offsetDelete } from './47-offset-delete.ts'
 import type {
@@ -184,6 +186,8 @@ const decisions: {
   describeGroups,
   listGroups,
   deleteGroups,
+  txnOffsetCommit,
+  writeTxnMarker,
 }
 
 function decide<W, A extends GroupApiName>(shard: Shard<W>, call: CallOf<A>, waiter: W): void {

@@ -2,10 +2,26 @@
 import type { GroupResponse } from './call.ts'
 import type { GroupRecord } from './group-record.ts'
 
+/** The producer whose transaction a write belongs to. With a marker, the write has no records and ends it. */
+export interface TransactionalWrite {
+  readonly producerId: number
+  readonly producerEpoch: number
+  readonly marker?: {
+    readonly committed: boolean
+    readonly coordinatorEpoch: number
+    readonly transactionVersion: number
+  }
+}
+
 /** An effect of a decision. */
 export type GroupEffect<Waiter> =
   /** Write these records as one batch; report the result with `written` or `writeFailed`. */
-  | { readonly type: 'append'; readonly write: number; readonly records: readonly GroupRecord[] }
+  | {
+      readonly type: 'append'
+      readonly write: number
+      readonly records: readonly GroupRecord[]
+      readonly transaction?: TransactionalWrite
+    }
   | { readonly type: 'reply'; readonly waiter: Waiter; readonly response: GroupResponse }
   /** Call `timerFired` after that time; replaces the previous timer. */
   | { readonly type: 'startTimer'; readonly afterMs: number }

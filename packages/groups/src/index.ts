@@ -1,4 +1,6 @@
 // Decisions of group coordination for one shard, which is one partition of __consumer_offsets.
+
+export { txnOffsetCommitRefused } from './28-txn-offset-commit.ts'
 export type {
   CallOf,
   GroupApiName,
@@ -12,6 +14,6 @@ export type {
 } from './call.ts'
 export { CommittedState } from './committed-state.ts'
 export { GroupCoordinator, type WriteFailure } from './coordinator.ts'
-export type { GroupEffect } from './effects.ts'
+export type { GroupEffect, TransactionalWrite } from './effects.ts'
 export { decodeGroupRecord, encodeGroupRecord, type GroupRecord } from './group-record.ts'
 export { refusal } from './refusal.ts'

@@ -1,6 +1,7 @@
 // The response of a shard that cannot decide: each API has its own fields for errors.
 import { errorCodes } from '@actorlog/protocol'
 import { offsetFetchRefused } from './09-offset-fetch.ts'
+import { txnOffsetCommitRefused } from './28-txn-offset-commit.ts'
 import type { GroupCall, GroupResponse } from './call.ts'
 import { NO_BYTES } from './classic-member.ts'
 import { joinRefused } from './rebalance.ts'
@@ -15,6 +16,9 @@ export function refusal(call: GroupCall, errorCode: number): GroupResponse {
     case 'heartbeat':
       // Clients treat this error as fatal in a heartbeat. No session can expire during loading, so 0 is safe.
       return { errorCode: errorCode === errorCodes.COORDINATOR_LOAD_IN_PROGRESS ? 0 : errorCode }
+    case 'txnOffsetCommit':
+      return txnOffsetCommitRefused(call.request, call.apiVersion, errorCode)
+    case 'writeTxnMarker':
     case 'leaveGroup':
       return { errorCode }
     case 'offsetCommit':

@@ -219,6 +219,8 @@ const LATEST: Readonly<Record<GroupApiName, number>> = {
   describeGroups: 6,
   listGroups: 5,
   deleteGroups: 2,
+  txnOffsetCommit: 5,
+  writeTxnMarker: 2,
 }
 
 const text = new TextEncoder()

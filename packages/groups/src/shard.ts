@@ -7,7 +7,7 @@ import { ClassicGroup } from './classic-group.ts'
 import type { ClassicMember } from './classic-member.ts'
 import { CommittedState } from './committed-state.ts'
 import { Deadlines } from './deadlines.ts'
-import type { GroupEffect } from './effects.ts'
+import type { GroupEffect, TransactionalWrite } from './effects.ts'
 import { encodeGroupRecord, type GroupRecord } from './group-record.ts'
 import type { ModernGroup } from './modern-group.ts'
 import { modernGroupTypes } from './modern-group-types.ts'
@@ -157,6 +157,21 @@ export class Shard<Waiter> {
     }
     this.#writes.set(write, [outcome])
     this.#effects.push(...this.#order.add({ type: 'append', write, records }, groupIds))
+  }
+
+  /** Writes offsets within a producer's transaction, or the marker that ends it. */
+  appendTransactional(
+    records: readonly GroupRecord[],
+    transaction: TransactionalWrite,
+    outcome: WriteOutcome,
+  ): void {
+    this.#lastWrite += 1
+    const write = this.#lastWrite
+    this.state.writeTransactional(write, records, transaction)
+    this.#writes.set(write, [outcome])
+    this.#effects.push(
+      ...this.#order.add({ type: 'append', write, records, transaction }, new Set()),
+    )
   }
 
   /** Waits until the state of a modern group is replicated, so that a response may reveal it. */
@@ -321,6 +336,9 @@ export function clientError(errorCode: number): number {
     case errorCodes.FENCED_LEADER_EPOCH:
     case errorCodes.KAFKA_STORAGE_ERROR:
       return errorCodes.NOT_COORDINATOR
+    case errorCodes.INVALID_PRODUCER_EPOCH:
+    case errorCodes.TRANSACTION_COORDINATOR_FENCED:
+      return errorCode
     default:
       return errorCodes.UNKNOWN_SERVER_ERROR
   }
