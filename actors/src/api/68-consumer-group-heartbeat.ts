@@ -1,17 +1,42 @@
-// ConsumerGroupHeartbeat: only classic groups are served. Kafka answers the same when configured so, and for librdkafka
-// no other error is final: without the API it would retry forever. Version notes: v1 subscriptions by pattern.
+// ConsumerGroupHeartbeat: a member of a consumer group (KIP-848) joins, follows its assignment and leaves. Version
+// notes: v0 the broker chooses the member id; v1 the client does, and may subscribe by regular expression.
+import { heartbeatRefused, heartbeatRequestFault } from '@actorlog/groups'
+import { featureFault } from '@actorlog/metadata'
 import { errorCodes } from '@actorlog/protocol'
 import { consumerGroupHeartbeatApi } from '@actorlog/protocol/client/68-consumer-group-heartbeat'
-import { type ApiHandler, handler } from './api.ts'
+import { groupSettings } from '../coordinators/group-view.ts'
+import { uuidText } from '../coordinators/uuid-text.ts'
+import type { BrokerView } from '../view/broker-view.ts'
+import { type ApiHandler, askOne, handler } from './api.ts'
+import { shardAsk, shardOf } from './group-shards.ts'
 
 export const consumerGroupHeartbeatHandler: ApiHandler = handler({
   api: consumerGroupHeartbeatApi,
-  scatter: () => ({
-    answer: {
-      throttleTimeMs: 0,
-      errorCode: errorCodes.UNSUPPORTED_VERSION,
-      memberEpoch: 0,
-      heartbeatIntervalMs: 0,
-    },
-  }),
+  scatter(request, view, caller) {
+    const errorMessage = whyNoConsumerGroups(view)
+    const fault =
+      errorMessage === undefined
+        ? heartbeatRequestFault(request, caller.apiVersion, groupSettings(view))
+        : { errorCode: errorCodes.UNSUPPORTED_VERSION, errorMessage }
+    if (fault !== undefined) return { answer: heartbeatRefused(fault) }
+    const { shard, errorCode } = shardOf(view, request.groupId)
+    if (shard === undefined) return { answer: heartbeatRefused({ errorCode }) }
+    const memberId =
+      request.memberId.trim() === ''
+        ? uuidText(Uint8Array.from({ length: 16 }, () => view.draw() * 256))
+        : request.memberId
+    const ask = shardAsk(shard, 'consumerGroupHeartbeat', { ...request, memberId }, caller)
+    return askOne(ask, (reply) => ({
+      answer:
+        reply?.response ?? heartbeatRefused({ errorCode: errorCodes.COORDINATOR_NOT_AVAILABLE }),
+    }))
+  },
 })
+
+/** The message for a client of the consumer protocol where it is not enabled; undefined if it is. */
+export function whyNoConsumerGroups({ image, settings }: BrokerView): string | undefined {
+  const protocols = settings.list('group.coordinator.rebalance.protocols')
+  return protocols.some((name) => name.toLowerCase() === 'consumer')
+    ? featureFault(image, 'group.version', 1)
+    : 'The broker setting group.coordinator.rebalance.protocols does not include "consumer".'
+}

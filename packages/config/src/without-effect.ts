@@ -6,10 +6,7 @@ const REASONS: readonly (readonly [why: string, names: RegExp])[] = [
     'use --brokers, --port and --dir instead',
     /^(advertised\.listeners|broker\.id|early\.start\.listeners|inter\.broker\.listener\.name|listeners|listener\.security\.protocol\.map|log\.dirs?|metadata\.log\.dir|process\.roles)$/,
   ],
-  [
-    'only classic consumer groups are supported',
-    /^group\.(coordinator\.rebalance|consumer\.(?!assignors|max\.size|migration))/,
-  ],
+  ['regular expressions are matched again whenever topics change', /^group\.consumer\.regex\./],
   ['streams groups are not supported', /^group\.streams\./],
   [
     'share groups are not supported',

@@ -6,6 +6,9 @@ import { errorCodes } from '@actorlog/protocol'
 import type { CallOf } from './call.ts'
 import type { ClassicGroup } from './classic-group.ts'
 import { ClassicMember, type Membership } from './classic-member.ts'
+import { joinConsumerGroup } from './consumer/classic-members.ts'
+import { consumerGroupOf } from './consumer/consumer-group.ts'
+import { deleteForClassic } from './consumer/migration.ts'
 import { groupRecord } from './group-record.ts'
 import { memberFault } from './member-fault.ts'
 import {
@@ -39,15 +42,20 @@ export interface Joining<W> {
 export function joinGroup<W>(shard: Shard<W>, call: CallOf<'joinGroup'>, waiter: W): void {
   const { request } = call
   const known = shard.group(request.groupId)
-  let fault = requestFault(shard, call, known !== undefined)
-  if (fault === 0) {
+  const consumers = consumerGroupOf(shard, request.groupId)
+  const isMixed = consumers !== undefined && consumers.members.size > 0
+  const joining: Joining<W> = { call, waiter, membership: membershipOf(call) }
+  let fault = requestFault(shard, call, known !== undefined || isMixed)
+  if (fault === 0 && isMixed) {
+    fault = joinConsumerGroup(shard, consumers, joining)
+  } else if (fault === 0) {
+    if (consumers !== undefined) deleteForClassic(shard, consumers.id)
     const group = known ?? shard.create(request.groupId)
-    const joining: Joining<W> = { call, waiter, membership: membershipOf(call) }
     fault = join(shard, group, joining)
     if (known === undefined) writeFirstRecord(shard, group)
   }
   if (fault === 0) return
-  const memberId = fault === errorCodes.GROUP_MAX_SIZE_REACHED ? '' : request.memberId
+  const memberId = fault === errorCodes.GROUP_MAX_SIZE_REACHED || isMixed ? '' : request.memberId
   shard.reply(waiter, joinRefused(call.apiVersion, fault, memberId))
 }
 
@@ -62,8 +70,7 @@ function requestFault<W>(
   if (sessionTimeoutMs < sessionTimeoutMsMin || sessionTimeoutMs > sessionTimeoutMsMax) {
     return errorCodes.INVALID_SESSION_TIMEOUT
   }
-  if (shard.state.modern.typeOf(groupId) !== undefined)
-    return errorCodes.INCONSISTENT_GROUP_PROTOCOL
+  if (shard.state.modern.typeOf(groupId) === 'share') return errorCodes.INCONSISTENT_GROUP_PROTOCOL
   if (memberId === '' && (groupInstanceId ?? clientId).length > NAME_LENGTH_MAX) {
     return errorCodes.INVALID_REQUEST
   }

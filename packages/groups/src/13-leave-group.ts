@@ -4,9 +4,12 @@ import { errorCodes } from '@actorlog/protocol'
 import type {
   LeaveGroupRequest,
   LeaveGroupRequestMemberIdentity,
+  LeaveGroupResponseInput,
 } from '@actorlog/protocol/client/13-leave-group'
 import type { CallOf } from './call.ts'
 import type { ClassicGroup } from './classic-group.ts'
+import { leaveConsumerGroup } from './consumer/classic-members.ts'
+import { consumerGroupOf } from './consumer/consumer-group.ts'
 import { memberFault } from './member-fault.ts'
 import { afterDepartures, removeMember } from './rebalance.ts'
 import type { Shard } from './shard.ts'
@@ -21,21 +24,28 @@ export function leaveGroup<W>(shard: Shard<W>, call: CallOf<'leaveGroup'>, waite
     shard.reply(waiter, { errorCode: errorCodes.INVALID_GROUP_ID })
     return
   }
+  const leavers = leaversOf(request, apiVersion)
+  const responseOf = (errors: readonly number[]): LeaveGroupResponseInput => {
+    if (apiVersion < VERSION_WITH_MANY_MEMBERS) return { errorCode: errors[0] ?? 0 }
+    const members = leavers.map(({ memberId, groupInstanceId }, index) => {
+      return { memberId, groupInstanceId, errorCode: errors[index] ?? 0 }
+    })
+    return { errorCode: 0, members }
+  }
+  const consumers = consumerGroupOf(shard, request.groupId)
+  if (consumers !== undefined) {
+    leaveConsumerGroup(shard, consumers, leavers, (errorCode, errors) =>
+      shard.reply(waiter, errorCode === 0 ? responseOf(errors) : { errorCode }),
+    )
+    return
+  }
   const group = shard.group(request.groupId)
-  const members = leaversOf(request, apiVersion).map(({ memberId, groupInstanceId }) => ({
-    memberId,
-    groupInstanceId,
-    errorCode:
-      group === undefined
-        ? errorCodes.UNKNOWN_MEMBER_ID
-        : leave(shard, group, { memberId, groupInstanceId }),
-  }))
-  const response =
-    apiVersion >= VERSION_WITH_MANY_MEMBERS
-      ? { errorCode: 0, members }
-      : { errorCode: members[0]?.errorCode ?? 0 }
+  const errors = leavers.map((leaver) =>
+    group === undefined ? errorCodes.UNKNOWN_MEMBER_ID : leave(shard, group, leaver),
+  )
+  const response = responseOf(errors)
   const writeBefore = shard.lastWrite
-  if (group !== undefined && members.some(({ errorCode }) => errorCode === 0)) {
+  if (group !== undefined && errors.includes(0)) {
     afterDepartures(shard, group)
   }
   if (shard.lastWrite === writeBefore) {

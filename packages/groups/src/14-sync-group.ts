@@ -4,6 +4,8 @@ import { errorCodes } from '@actorlog/protocol'
 import type { CallOf } from './call.ts'
 import { assignmentIn, type ClassicGroup } from './classic-group.ts'
 import { type ClassicMember, NO_BYTES } from './classic-member.ts'
+import { syncConsumerGroup } from './consumer/classic-members.ts'
+import { consumerGroupOf } from './consumer/consumer-group.ts'
 import { groupRecord } from './group-record.ts'
 import { memberFault } from './member-fault.ts'
 import { answerSyncs, keepAlive, rebalance } from './rebalance.ts'
@@ -11,6 +13,11 @@ import { type Shard, syncKey } from './shard.ts'
 
 export function syncGroup<W>(shard: Shard<W>, call: CallOf<'syncGroup'>, waiter: W): void {
   const { request } = call
+  const consumers = consumerGroupOf(shard, request.groupId)
+  if (consumers !== undefined) {
+    syncConsumerGroup(shard, consumers, call, waiter)
+    return
+  }
   const group = shard.group(request.groupId)
   const fault = syncFault(group, request)
   const member = group?.members.get(request.memberId)

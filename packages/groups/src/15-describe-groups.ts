@@ -24,7 +24,8 @@ function describe<W>(
   if (group === undefined) {
     const dead = { groupId, groupState: 'Dead', protocolType: '', protocolData: '', members: [] }
     if (apiVersion < VERSION_WITH_NOT_FOUND) return { ...dead, errorCode: 0 }
-    const errorMessage = `Group ${groupId} not found.`
+    const isModern = shard.modernGroup(groupId) !== undefined
+    const errorMessage = `Group ${groupId} ${isModern ? 'is not a classic group' : 'not found'}.`
     return { ...dead, errorCode: errorCodes.GROUP_ID_NOT_FOUND, errorMessage }
   }
   // Members' metadata and assignments are only meaningful once the group is stable.

@@ -45,6 +45,14 @@ import type {
   OffsetDeleteRequest,
   OffsetDeleteResponseInput,
 } from '@actorlog/protocol/client/47-offset-delete'
+import type {
+  ConsumerGroupHeartbeatRequest,
+  ConsumerGroupHeartbeatResponseInput,
+} from '@actorlog/protocol/client/68-consumer-group-heartbeat'
+import type {
+  ConsumerGroupDescribeRequest,
+  ConsumerGroupDescribeResponseInput,
+} from '@actorlog/protocol/client/69-consumer-group-describe'
 
 /** One marker of a WriteTxnMarkers request. */
 export interface TxnMarkerRequest {
@@ -61,6 +69,8 @@ export interface GroupRequests {
   readonly syncGroup: SyncGroupRequest
   readonly heartbeat: HeartbeatRequest
   readonly leaveGroup: LeaveGroupRequest
+  readonly consumerGroupHeartbeat: ConsumerGroupHeartbeatRequest
+  readonly consumerGroupDescribe: ConsumerGroupDescribeRequest
   readonly offsetCommit: OffsetCommitRequest
   readonly offsetFetch: OffsetFetchRequest
   readonly offsetDelete: OffsetDeleteRequest
@@ -77,6 +87,8 @@ export interface GroupResponses {
   readonly syncGroup: SyncGroupResponseInput
   readonly heartbeat: HeartbeatResponseInput
   readonly leaveGroup: LeaveGroupResponseInput
+  readonly consumerGroupHeartbeat: ConsumerGroupHeartbeatResponseInput
+  readonly consumerGroupDescribe: ConsumerGroupDescribeResponseInput
   readonly offsetCommit: OffsetCommitResponseInput
   readonly offsetFetch: OffsetFetchResponseInput
   readonly offsetDelete: OffsetDeleteResponseInput

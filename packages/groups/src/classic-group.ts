@@ -260,7 +260,7 @@ export class ClassicGroup<Waiter> {
     const topics = new Set<string>()
     try {
       for (const member of this.members.values()) {
-        const subscription = decodeSubscription(member.metadata(this.protocol))
+        const subscription = decodeSubscription(asVersion0(member.metadata(this.protocol)))
         for (const topic of subscription.topics) topics.add(topic)
       }
     } catch (error) {
@@ -269,6 +269,11 @@ export class ClassicGroup<Waiter> {
     }
     return topics
   }
+}
+
+/** As in Kafka, only the fields of version 0 are read: some clients name a later version and omit its fields. */
+function asVersion0(subscription: Uint8Array): Uint8Array {
+  return Uint8Array.from(subscription).fill(0, 0, 2)
 }
 
 /** The assignment of each member from a SyncGroup; members that the leader omitted get an empty one. */

@@ -18,6 +18,8 @@ import { writeTxnMarker } from './27-write-txn-markers.ts'
 import { txnOffsetCommit } from './28-txn-offset-commit.ts'
 import { deleteGroups } from './42-delete-groups.ts'
 import { offsetDelete } from './47-offset-delete.ts'
+import { consumerGroupHeartbeat } from './68-consumer-group-heartbeat.ts'
+import { consumerGroupDescribe } from './69-consumer-group-describe.ts'
 import type {
   CallOf,
   GroupApiName,
@@ -29,6 +31,7 @@ import type {
 import type { GroupEffect } from './effects.ts'
 import { expireOffsets, forgetTopics } from './expiry.ts'
 import type { GroupRecord } from './group-record.ts'
+import { modernGroupTypes } from './modern-group-types.ts'
 import { answerParked, keepAlive, prepare } from './rebalance.ts'
 import { refusal } from './refusal.ts'
 import { Shard } from './shard.ts'
@@ -50,7 +53,7 @@ export class GroupCoordinator<Waiter> {
   #phase: 'loading' | 'active' | 'unloaded' = 'loading'
 
   constructor(settings: GroupSettings, topics: TopicDirectory) {
-    this.#shard = new Shard(settings, topics)
+    this.#shard = new Shard(settings, topics, modernGroupTypes)
   }
 
   get isActive(): boolean {
@@ -180,6 +183,8 @@ const decisions: {
   syncGroup,
   heartbeat,
   leaveGroup,
+  consumerGroupHeartbeat,
+  consumerGroupDescribe,
   offsetCommit,
   offsetFetch,
   offsetDelete,

@@ -7,11 +7,13 @@ import {
   type OffsetKey,
   offsetTombstone,
 } from './group-record.ts'
+import type { ModernGroup } from './modern-group.ts'
 import type { Shard } from './shard.ts'
 
 /** Writes tombstones for expired offsets and groups. */
 export function expireOffsets<W>(shard: Shard<W>): void {
   for (const group of [...shard.groups()]) expireGroup(shard, group)
+  for (const group of shard.modernGroups()) if (group.type === 'consumer') expireGroup(shard, group)
 }
 
 /** Writes tombstones for the offsets of deleted topics. */
@@ -26,7 +28,7 @@ export function forgetTopics<W>(shard: Shard<W>, topicNames: readonly string[]):
   if (records.length > 0) shard.appendInParts(records, () => {})
 }
 
-function expireGroup<W>(shard: Shard<W>, group: ClassicGroup<W>): void {
+function expireGroup<W>(shard: Shard<W>, group: ClassicGroup<W> | ModernGroup): void {
   const since = countsFrom(group)
   if (since === undefined) return
   const records: GroupRecord[] = []
@@ -37,16 +39,21 @@ function expireGroup<W>(shard: Shard<W>, group: ClassicGroup<W>): void {
     if (hasExpired(shard, group, key, committed, since)) records.push(offsetTombstone(key))
     else isLeft = true
   }
-  const isOver = !isLeft && group.state === 'Empty' && group.pendingIds.size === 0
-  if (isOver && shard.state.metadata(group.id) !== null) records.push(groupTombstone(group.id))
-  if (isOver) shard.removeGroup(group)
+  const isOver = !isLeft && group.state === 'Empty'
+  if (isOver && group.type !== 'classic') records.push(...shard.state.modern.tombstones(group.id))
+  if (isOver && group.type === 'classic' && group.pendingIds.size === 0) {
+    if (shard.state.metadata(group.id) !== null) records.push(groupTombstone(group.id))
+    shard.removeGroup(group)
+  }
   if (records.length > 0) shard.appendInParts(records, () => {})
 }
 
 /** The time from which the retention of an offset counts; undefined while the group's offsets do not expire. */
-function countsFrom<W>(group: ClassicGroup<W>): ((committed: Committed) => number) | undefined {
+function countsFrom<W>(
+  group: ClassicGroup<W> | ModernGroup,
+): ((committed: Committed) => number) | undefined {
   const byCommit = ({ commitTimestamp }: Committed): number => commitTimestamp
-  if (group.protocolType === null) return byCommit
+  if (group.type !== 'classic' || group.protocolType === null) return byCommit
   if (group.state === 'Empty') {
     // Records in old logs do not have the time at which the group became empty.
     return group.stateTimestamp === -1 ? byCommit : () => group.stateTimestamp
@@ -57,7 +64,7 @@ function countsFrom<W>(group: ClassicGroup<W>): ((committed: Committed) => numbe
 
 function hasExpired<W>(
   shard: Shard<W>,
-  group: ClassicGroup<W>,
+  group: ClassicGroup<W> | ModernGroup,
   key: OffsetKey,
   committed: Committed,
   since: (committed: Committed) => number,

@@ -1,6 +1,8 @@
 // Decisions of group coordination for one shard, which is one partition of __consumer_offsets.
 
 export { txnOffsetCommitRefused } from './28-txn-offset-commit.ts'
+export { heartbeatRefused } from './68-consumer-group-heartbeat.ts'
+export { undescribedGroup } from './69-consumer-group-describe.ts'
 export type {
   CallOf,
   GroupApiName,
@@ -13,6 +15,7 @@ export type {
   TopicDirectory,
 } from './call.ts'
 export { CommittedState } from './committed-state.ts'
+export { heartbeatRequestFault } from './consumer/heartbeat-request.ts'
 export { GroupCoordinator, type WriteFailure } from './coordinator.ts'
 export type { GroupEffect, TransactionalWrite } from './effects.ts'
 export { decodeGroupRecord, encodeGroupRecord, type GroupRecord } from './group-record.ts'

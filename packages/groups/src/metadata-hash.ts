@@ -1,6 +1,6 @@
-// The hash of the topics that a modern group subscribes to. It is stored with the group's epoch, so that any coordinator
-// notices a topic that was created, deleted or given more partitions. Apache Kafka computes another value, which costs a
-// group one new epoch when its directory moves.
+// The hash of the topics that a modern group subscribes to. It is stored with the group's epoch, so that any
+// coordinator notices a topic that was created, deleted or given more partitions. Apache Kafka computes another value,
+// which costs a group one new epoch when its directory moves.
 import type { TopicDirectory } from './call.ts'
 
 const FNV_OFFSET = 0x811c9dc5

@@ -1,5 +1,5 @@
-// What the shard needs of a group that is not classic: a consumer group (KIP-848) or a share group (KIP-932). Kafka calls
-// these modern. All of their state is in records, so the shard can rebuild one at any time.
+// What the shard needs of a group that is not classic: a consumer group (KIP-848) or a share group (KIP-932). Kafka
+// calls these modern. All of their state is in records, so the shard can rebuild one at any time.
 import type { GroupRecord, OffsetKey } from './group-record.ts'
 import type { Shard } from './shard.ts'
 
@@ -35,3 +35,6 @@ export interface ModernGroup {
   /** Whether members may be consuming the topic, whose offsets must then stay. */
   mayRead(topic: string): boolean
 }
+
+/** Makes a group without any state, by type. */
+export type ModernGroupTypes = { readonly [T in ModernGroupType]?: (id: string) => ModernGroup }

@@ -2,6 +2,8 @@
 import { errorCodes } from '@actorlog/protocol'
 import { offsetFetchRefused } from './09-offset-fetch.ts'
 import { txnOffsetCommitRefused } from './28-txn-offset-commit.ts'
+import { heartbeatRefused } from './68-consumer-group-heartbeat.ts'
+import { undescribedGroup } from './69-consumer-group-describe.ts'
 import type { GroupCall, GroupResponse } from './call.ts'
 import { NO_BYTES } from './classic-member.ts'
 import { joinRefused } from './rebalance.ts'
@@ -21,6 +23,13 @@ export function refusal(call: GroupCall, errorCode: number): GroupResponse {
     case 'writeTxnMarker':
     case 'leaveGroup':
       return { errorCode }
+    case 'consumerGroupHeartbeat':
+      return heartbeatRefused({ errorCode })
+    case 'consumerGroupDescribe':
+      return {
+        throttleTimeMs: 0,
+        groups: call.request.groupIds.map((groupId) => undescribedGroup(groupId, errorCode)),
+      }
     case 'offsetCommit':
       return {
         topics: call.request.topics.map(({ name, topicId, partitions }) => ({

@@ -213,6 +213,8 @@ const LATEST: Readonly<Record<GroupApiName, number>> = {
   syncGroup: 5,
   heartbeat: 4,
   leaveGroup: 5,
+  consumerGroupHeartbeat: 1,
+  consumerGroupDescribe: 1,
   offsetCommit: 9,
   offsetFetch: 9,
   offsetDelete: 0,

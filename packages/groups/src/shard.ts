@@ -9,8 +9,7 @@ import { CommittedState } from './committed-state.ts'
 import { Deadlines } from './deadlines.ts'
 import type { GroupEffect, TransactionalWrite } from './effects.ts'
 import { encodeGroupRecord, type GroupRecord } from './group-record.ts'
-import type { ModernGroup } from './modern-group.ts'
-import { modernGroupTypes } from './modern-group-types.ts'
+import type { ModernGroup, ModernGroupTypes } from './modern-group.ts'
 import { isModern } from './modern-records.ts'
 import { WriteOrder } from './write-order.ts'
 
@@ -32,6 +31,7 @@ export class Shard<Waiter> {
   isLoaded = false
 
   readonly #groups = new Map<string, ClassicGroup<Waiter>>()
+  readonly #modernTypes: ModernGroupTypes
   readonly #modernGroups = new Map<string, ModernGroup>()
   readonly #order = new WriteOrder<Waiter>()
   readonly #deadlines = new Deadlines()
@@ -41,7 +41,8 @@ export class Shard<Waiter> {
   #lastWrite = 0
   #effects: GroupEffect<Waiter>[] = []
 
-  constructor(settings: GroupSettings, topics: TopicDirectory) {
+  constructor(settings: GroupSettings, topics: TopicDirectory, modernTypes: ModernGroupTypes) {
+    this.#modernTypes = modernTypes
     this.settings = settings
     this.topics = topics
   }
@@ -96,7 +97,7 @@ export class Shard<Waiter> {
     const living = this.#modernGroups.get(id)
     if (living !== undefined) return living
     const type = this.state.modern.typeOf(id)
-    const group = type === undefined ? undefined : modernGroupTypes[type]?.(id)
+    const group = type === undefined ? undefined : this.#modernTypes[type]?.(id)
     if (group === undefined) return undefined
     for (const record of this.state.modern.of(id)) group.replay(record)
     this.#modernGroups.set(id, group)
@@ -148,6 +149,10 @@ export class Shard<Waiter> {
     const groupIds = new Set<string>()
     for (const record of records) {
       this.state.replay(record, { write })
+      // A classic generation builds on the conversion of its group, if that is still in flight.
+      if (record.type === 'groupMetadata' && this.#order.newestOf(record.key.group) !== undefined) {
+        groupIds.add(record.key.group)
+      }
       if (!isModern(record)) continue
       groupIds.add(record.key.groupId)
       this.#modernGroups.get(record.key.groupId)?.replay(record)

@@ -119,7 +119,7 @@ class Teller {
 
   #reply(who: string, verb: string, response: GroupResponses[keyof GroupResponses]): string {
     if ('generationId' in response || 'leader' in response) return this.#joined(who, response)
-    if ('assignment' in response) {
+    if ('assignment' in response && response.assignment instanceof Uint8Array) {
       const text = new TextDecoder().decode(response.assignment)
       return response.errorCode === 0 ? `assigned '${text}'` : nameOf(response.errorCode)
     }

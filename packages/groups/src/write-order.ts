@@ -1,6 +1,7 @@
 // When a write may be sent to the partition. The records of a modern group are changes that build on each other: if one
 // write failed and the next succeeded, the log could give a partition to two members. So a group has one write at the
-// partition at a time, and a failure also fails the writes that wait. Writes are always sent in the order of their numbers.
+// partition at a time, and a failure also fails the writes that wait. Writes are always sent in the order of their
+// numbers.
 import type { GroupEffect } from './effects.ts'
 
 type Append<W> = Extract<GroupEffect<W>, { type: 'append' }>

@@ -10,7 +10,11 @@ import { Cluster, uuid } from './cluster.test.kit.ts'
 
 t.test('the first leader finalizes the feature levels', async (t) => {
   const { image, controller, now, nextOffset } = new Cluster()
-  const levels = { 'metadata.version': 30, 'eligible.leader.replicas.version': 1 }
+  const levels = {
+    'metadata.version': 30,
+    'group.version': 1,
+    'eligible.leader.replicas.version': 1,
+  }
   t.same(Object.fromEntries(image.features), levels, 'the supported ones')
   t.equal(image.configs.get('4:')?.get('min.insync.replicas'), '1', 'required for ELR')
   t.same(controller.activate({ now, nextOffset }), [], 'later leaders write none')

@@ -31,6 +31,7 @@ export const SUPPORTED_FEATURES: readonly SupportedFeature[] = [
  */
 export const BOOTSTRAP_LEVELS: readonly (readonly [name: string, level: number])[] = [
   [METADATA_VERSION, NEWEST_METADATA_VERSION],
+  ['group.version', 1],
   [ELIGIBLE_LEADERS, 1],
 ]
 

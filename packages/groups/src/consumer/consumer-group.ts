@@ -1,0 +1,203 @@
+// One consumer group (KIP-848), as its records describe it. It makes no decisions.
+//
+//   a member or a topic changes ─▶ group epoch + 1     Assigning
+//   the assignor runs           ─▶ assignment epoch    Reconciling
+//   every member has its target ─▶ member epochs       Stable
+import { sometimes } from '@actorlog/assert'
+import type { Uuid } from '@actorlog/bytes'
+import { errorCodes } from '@actorlog/protocol'
+import { CONSUMER_PROTOCOL_TYPE } from '../classic-group.ts'
+import type { GroupRecord, OffsetKey } from '../group-record.ts'
+import type { Committer, ModernGroup } from '../modern-group.ts'
+import type { Shard } from '../shard.ts'
+import {
+  assignmentEpochs,
+  isClassic,
+  type Member,
+  MemberState,
+  NO_SUBSCRIPTION,
+  NOTHING_HELD,
+} from './member.ts'
+import type { TopicMatcher } from './regular-expression.ts'
+import { cancelTimers, startTimers } from './timers.ts'
+
+const COMMIT_VERSION_WITH_MEMBER_EPOCH = 9
+/** A new group has this epoch and an empty target for it, so a member never has epoch 0, which means "join". */
+const FIRST_EPOCH = 1
+
+/** Decides about a member that has missed a deadline. */
+type OnTimeout = <W>(shard: Shard<W>, groupId: string, memberId: string) => void
+
+/** Members, epochs and the topics that regular expressions match. */
+export class ConsumerGroup implements ModernGroup {
+  readonly type = 'consumer'
+  readonly protocolType: string = CONSUMER_PROTOCOL_TYPE
+  readonly id: string
+  readonly onTimeout: OnTimeout
+  epoch: number = FIRST_EPOCH
+  metadataHash = 0n
+  assignmentEpoch: number = FIRST_EPOCH
+  /** Wall-clock time of the last assignment; 0 if unknown. */
+  assignmentTimestamp = 0
+  readonly members: Map<string, Member> = new Map()
+  /** The topics that each regular expression matches. */
+  readonly resolved: Map<string, readonly string[]> = new Map()
+
+  /** Soft state: the version of the cluster's topics that `metadataHash` and `resolved` were checked against. */
+  topicsVersion: unknown
+  /** Soft state: the compiled regular expressions. */
+  readonly matchers: Map<string, TopicMatcher> = new Map()
+  /** Soft state: classic members that were told to rejoin, and whose time for it is running. */
+  readonly rejoining: Set<string> = new Set()
+
+  readonly #instances = new Map<string, string>()
+  /** How many members hold each partition. A count does not depend on the order of the records. */
+  readonly #holders = new Map<Uuid, Map<number, number>>()
+
+  constructor(id: string, onTimeout: OnTimeout) {
+    this.onTimeout = onTimeout
+    this.id = id
+  }
+
+  get state(): 'Empty' | 'Assigning' | 'Reconciling' | 'Stable' {
+    if (this.members.size === 0) return 'Empty'
+    if (this.epoch > this.assignmentEpoch) return 'Assigning'
+    for (const member of this.members.values()) if (!this.isReconciled(member)) return 'Reconciling'
+    return 'Stable'
+  }
+
+  isReconciled({ current }: Member): boolean {
+    return current.state === MemberState.stable && current.memberEpoch === this.assignmentEpoch
+  }
+
+  isHeld(topicId: Uuid, partition: number): boolean {
+    return this.#holders.get(topicId)?.has(partition) ?? false
+  }
+
+  staticMember(instanceId: string): Member | undefined {
+    const memberId = this.#instances.get(instanceId)
+    return memberId === undefined ? undefined : this.members.get(memberId)
+  }
+
+  /** The topics that a member subscribes to, by name or by regular expression. */
+  topicsOf({ subscription }: Member): readonly string[] {
+    const matched = this.resolved.get(subscription.subscribedTopicRegex ?? '')
+    return subscription.subscribedTopicNames.concat(matched ?? [])
+  }
+
+  subscribedTopics(): Set<string> {
+    const names = new Set<string>()
+    for (const member of this.members.values()) {
+      for (const name of this.topicsOf(member)) names.add(name)
+    }
+    return names
+  }
+
+  mayRead(topic: string): boolean {
+    for (const member of this.members.values())
+      if (this.topicsOf(member).includes(topic)) return true
+    return false
+  }
+
+  replay({ type, key, value }: GroupRecord): void {
+    if (type === 'consumerGroupMetadata' && value !== null) {
+      this.epoch = value.epoch
+      this.metadataHash = value.metadataHash
+    } else if (type === 'consumerGroupTargetAssignmentMetadata' && value !== null) {
+      this.assignmentEpoch = value.assignmentEpoch
+      this.assignmentTimestamp = value.assignmentTimestamp
+    } else if (type === 'consumerGroupRegularExpression') {
+      if (value === null) this.resolved.delete(key.regularExpression)
+      else this.resolved.set(key.regularExpression, value.topics)
+    } else if (type === 'consumerGroupMemberMetadata') {
+      if (value === null) this.#remove(key.memberId)
+      else this.#update(key.memberId, { subscription: value })
+    } else if (type === 'consumerGroupTargetAssignmentMember') {
+      if (value === null && !this.members.has(key.memberId)) return
+      this.#update(key.memberId, { target: value?.topicPartitions ?? [] })
+    } else if (type === 'consumerGroupCurrentMemberAssignment') {
+      if (value === null && !this.members.has(key.memberId)) return
+      this.#update(key.memberId, { current: value ?? NOTHING_HELD })
+    }
+  }
+
+  start<W>(shard: Shard<W>): void {
+    for (const member of this.members.values()) startTimers(shard, this, member)
+  }
+
+  stop<W>(shard: Shard<W>): void {
+    for (const memberId of this.members.keys()) cancelTimers(shard, this.id, memberId)
+  }
+
+  commitFault<W>(shard: Shard<W>, committer: Committer, keys: readonly OffsetKey[]): number {
+    const { memberId, instanceId, epoch, apiVersion, isTransactional } = committer
+    if (epoch < 0 && this.members.size === 0) return 0
+    // Producers may send offsets with the name of the group alone.
+    if (isTransactional && epoch < 0 && memberId === '' && instanceId === null) return 0
+    const member = this.members.get(memberId)
+    if (member === undefined) return errorCodes.UNKNOWN_MEMBER_ID
+    const { current } = member
+    if (isClassic(member)) return epoch === current.memberEpoch ? 0 : errorCodes.ILLEGAL_GENERATION
+    if (!isTransactional && apiVersion < COMMIT_VERSION_WITH_MEMBER_EPOCH) {
+      return errorCodes.UNSUPPORTED_VERSION
+    }
+    if (epoch === current.memberEpoch) return 0
+    // An older epoch is enough for partitions that the member has held since then (KIP-1251).
+    const epochOf = assignmentEpochs(current)
+    const isStillOwner = ({ topic, partition }: OffsetKey): boolean => {
+      const topicId = shard.topics.idOf(topic)
+      const since = topicId === undefined ? undefined : epochOf(topicId, partition)
+      return since !== undefined && since <= epoch
+    }
+    if (epoch < current.memberEpoch && keys.every(isStillOwner)) return 0
+    sometimes('consumerGroup.staleCommit')
+    return isTransactional ? errorCodes.ILLEGAL_GENERATION : errorCodes.STALE_MEMBER_EPOCH
+  }
+
+  fetchFault(memberId: string | null, epoch: number): number {
+    if (memberId === null && epoch < 0) return 0
+    const member = this.members.get(memberId ?? '')
+    if (member === undefined) return errorCodes.UNKNOWN_MEMBER_ID
+    if (epoch === member.current.memberEpoch) return 0
+    return isClassic(member) ? errorCodes.ILLEGAL_GENERATION : errorCodes.STALE_MEMBER_EPOCH
+  }
+
+  #update(id: string, changes: Partial<Member>): void {
+    const old = this.members.get(id)
+    const blank = { id, subscription: NO_SUBSCRIPTION, target: [], current: NOTHING_HELD }
+    const member: Member = { ...(old ?? blank), ...changes }
+    if (old !== undefined) this.#index(old, -1)
+    this.#index(member, 1)
+    this.members.set(id, member)
+  }
+
+  #remove(id: string): void {
+    const member = this.members.get(id)
+    if (member !== undefined) this.#index(member, -1)
+    this.members.delete(id)
+    this.rejoining.delete(id)
+  }
+
+  #index({ id, subscription: { instanceId }, current }: Member, by: 1 | -1): void {
+    if (instanceId !== null && by === 1) this.#instances.set(instanceId, id)
+    else if (instanceId !== null && this.#instances.get(instanceId) === id) {
+      this.#instances.delete(instanceId)
+    }
+    for (const held of [...current.assignedPartitions, ...current.partitionsPendingRevocation]) {
+      const holders = this.#holders.get(held.topicId) ?? new Map<number, number>()
+      for (const partition of held.partitions) {
+        const count = (holders.get(partition) ?? 0) + by
+        if (count === 0) holders.delete(partition)
+        else holders.set(partition, count)
+      }
+      if (holders.size === 0) this.#holders.delete(held.topicId)
+      else this.#holders.set(held.topicId, holders)
+    }
+  }
+}
+
+/** The consumer group of that name; undefined if there is none, or a group of another type. */
+export function consumerGroupOf<W>(shard: Shard<W>, groupId: string): ConsumerGroup | undefined {
+  const group = shard.modernGroup(groupId)
+  return group instanceof ConsumerGroup ? group : undefined
+}
