@@ -272,17 +272,34 @@ t.test('OffsetDelete: unknown partitions get their own error', async (t) => {
 })
 
 t.test(
-  'members of the new protocol get a permanent error, as librdkafka would retry others forever',
+  'without group.version, members get a permanent error, as librdkafka would retry others forever',
   async (t) => {
-    const { answer, asks } = send(NEWER_HEARTBEAT, 1, {
-      groupId: HERE,
-      memberId: '',
-      memberEpoch: 0,
+    const view = viewOf({
+      image: { ...BARE_IMAGE, features: BARE_IMAGE.features.delete('group.version') },
     })
-    t.match(answer, { errorCode: errorCodes.UNSUPPORTED_VERSION })
+    const request = { groupId: HERE, memberId: '', memberEpoch: 0 }
+    const { answer, asks } = send(NEWER_HEARTBEAT, 1, request, { view })
+    t.match(answer, {
+      errorCode: errorCodes.UNSUPPORTED_VERSION,
+      errorMessage: /actorlog feature upgrade/,
+    })
     t.same(asks, [])
   },
 )
+
+t.test('ConsumerGroupHeartbeat: only version 0 leaves the member id to the broker', async (t) => {
+  const request = {
+    groupId: HERE,
+    memberId: '',
+    memberEpoch: 0,
+    rebalanceTimeoutMs: 1000,
+    subscribedTopicNames: ['orders'],
+    topicPartitions: [],
+  }
+  const { answer } = send(NEWER_HEARTBEAT, 0, request, { room: DECIDING })
+  t.match(answer, { errorCode: 0, memberId: /^[0-9a-f-]{36}$/, heartbeatIntervalMs: 5000 })
+  t.match(send(NEWER_HEARTBEAT, 1, request).answer, { errorCode: errorCodes.INVALID_REQUEST })
+})
 
 t.test(
   'a real shard accepts commits by name and by id, and returns the one used in the request',

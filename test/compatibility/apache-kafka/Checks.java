@@ -123,14 +123,6 @@ final class Checks {
       same(1L, get(deleted.lowWatermarks().get(partition)).lowWatermark());
       same(1L, get(admin.listOffsets(Map.of(partition, OffsetSpec.earliest())).all()).get(partition).offset());
     });
-    check("Java: what is not offered is said to be unsupported", () -> {
-      refused(UnsupportedVersionException.class, () -> {
-        try (var consumer = consumer(Map.of("group.id", "next", "group.protocol", "consumer"))) {
-          consumer.subscribe(List.of("times"));
-          for (int i = 0; i < 50; i += 1) consumer.poll(Duration.ofMillis(100));
-        }
-      });
-    });
   }
 
   /** Two members that rebalance cooperatively; one polls after the other on this thread. */

@@ -99,18 +99,6 @@ def offsets():
 
 
 @check
-def newer_groups():
-    """a consumer of the newer protocol is told that there is none"""
-    consumer = Consumer({**servers, "group.id": "newer", "group.protocol": "consumer"})
-    consumer.subscribe(["orders"])
-    answer = consumer.poll(20)
-    assert answer is not None, "it waits for ever"
-    error = answer.error()
-    assert error.code() == KafkaError._FATAL and "not supported" in error.str(), error
-    consumer.close()
-
-
-@check
 def transactions():
     """a transactional producer is told that there are none"""
     producer = Producer({**servers, "transactional.id": "payments"})

@@ -132,16 +132,6 @@ export const groupSteps = [
     }),
   })),
   {
-    api: 'ConsumerGroupHeartbeat',
-    name: 'where groups are classic',
-    body: () => ({
-      groupId: GROUP,
-      memberId: 'anna',
-      memberEpoch: 0,
-      subscribedTopicNames: ['orders'],
-    }),
-  },
-  {
     api: 'DeleteGroups',
     name: 'known, unknown, nameless, twice',
     body: () => ({ groupsNames: [GROUP, 'none', '', 'none'] }),

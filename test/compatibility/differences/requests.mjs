@@ -2,6 +2,7 @@
 // version that both speak, unless it says `once`, `from` or `to`; `turns` times if it says so.
 import { clusterSteps } from './requests-cluster.mjs'
 import { configSteps } from './requests-configs.mjs'
+import { consumerGroupSteps, consumerGroupTopicSteps } from './requests-consumer-groups.mjs'
 import { groupSteps } from './requests-groups.mjs'
 import { recordSteps } from './requests-records.mjs'
 import { goodbyeSteps, topicSteps } from './requests-topics.mjs'
@@ -9,8 +10,10 @@ import { valueSteps } from './requests-values.mjs'
 
 export const steps = [
   ...topicSteps,
+  ...consumerGroupTopicSteps,
   ...recordSteps,
   ...groupSteps,
+  ...consumerGroupSteps,
   ...configSteps,
   ...valueSteps,
   ...clusterSteps,
