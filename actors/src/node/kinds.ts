@@ -1,4 +1,5 @@
 // All kinds of actors of a broker. Every thread has the same table, in the same order.
+
 import type { AnyKind } from '@actorlog/runtime'
 import { logCleanerKind } from '../cleaner/log-cleaner.ts'
 import { logCompactorKind } from '../cleaner/log-compactor.ts'
@@ -6,6 +7,7 @@ import { controllerKind } from '../controller/controller.ts'
 import { coordinatorKinds } from '../coordinators/coordinator-kinds.ts'
 import { producerIdsKind } from '../coordinators/producer-ids.ts'
 import { acceptorKind, connectionKind } from '../network/acceptor.ts'
+import { brokerApiKind } from '../network/broker-api.ts'
 import { partitionKind } from '../partition/partition.ts'
 import { fetchKind } from '../peers/fetch.ts'
 import { gateKind } from '../peers/gate.ts'
@@ -34,4 +36,5 @@ export const kinds: readonly AnyKind[] = [
   logCompactorKind,
   controllerNodeKind,
   logMoverKind,
+  brokerApiKind,
 ]

@@ -41,4 +41,5 @@ export const outlines: readonly AnyOutline[] = [
   { name: 'log-compactor' },
   controllerNodeOutline,
   { name: 'log-mover' },
+  { name: 'broker-api', codec: gateCodec },
 ]

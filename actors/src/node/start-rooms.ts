@@ -1,10 +1,12 @@
 // The rooms that exist once per broker, and the view that they share; the node starts them before any request can
 // arrive.
+
 import type { Uuid } from '@actorlog/bytes'
 import type { ActorRef, Context } from '@actorlog/runtime'
 import { logCleanerKind } from '../cleaner/log-cleaner.ts'
 import { controllerKind } from '../controller/controller.ts'
 import { producerIdsKind } from '../coordinators/producer-ids.ts'
+import { brokerApiKind } from '../network/broker-api.ts'
 import { fetchKind } from '../peers/fetch.ts'
 import { gateKind } from '../peers/gate.ts'
 import type { GateProtocol } from '../protocols/gate.protocol.ts'
@@ -23,6 +25,7 @@ export function startRooms(
 ): { readonly view: LiveView; readonly gate: ActorRef<GateProtocol> } {
   // The rooms need the view, and the view needs the rooms: their refs are filled in as they are spawned.
   const rooms: { -readonly [Room in keyof Rooms]: Rooms[Room] | undefined } = {
+    brokerApi: undefined,
     controller: undefined,
     fetch: undefined,
     producerIds: undefined,
@@ -46,6 +49,7 @@ export function startRooms(
   )
   rooms.fetch = context.spawn(fetchKind, { view }, { name: 'fetch' })
   rooms.producerIds = context.spawn(producerIdsKind, { view }, { name: 'producer-ids' })
+  rooms.brokerApi = context.spawn(brokerApiKind, { view }, { name: 'broker-api' })
   context.spawn(logCleanerKind, { view }, { name: 'log-cleaner' })
   return { view, gate: context.spawn(gateKind, { view }, { name: 'gate' }) }
 }

@@ -16,7 +16,7 @@ import {
 } from '@actorlog/runtime'
 import { gateCodec } from '../generated/gate.codec.ts'
 import type { GateProtocol } from '../protocols/gate.protocol.ts'
-import { type GateApi, gateApis } from '../protocols/gate-apis.ts'
+import { type GateApi, gateApis, handledApiKeys } from '../protocols/gate-apis.ts'
 import type { BrokerView } from '../view/broker-view.ts'
 
 /** Requests of all other brokers together; each has only a few in flight. */
@@ -39,6 +39,7 @@ interface Carry {
 }
 
 interface Own extends GateProtocol {
+  handled(message: Parts & { readonly carry: Carry }): void
   fetched(message: { readonly response: unknown; readonly carry: Carry }): void
   decided(message: {
     readonly response: unknown
@@ -73,6 +74,10 @@ export class GateActor implements Actor<Own> {
     switch (message.type) {
       case 'request':
         return this.#request(message, context)
+      case 'handled': {
+        const { errorCode, parts } = message
+        return context.reply(message.carry.replyTo, { errorCode, parts })
+      }
       case 'fetched':
         if (message.response === undefined) {
           return this.#refuse(message.carry, errorCodes.NOT_CONTROLLER, context)
@@ -94,9 +99,16 @@ export class GateActor implements Actor<Own> {
     const { from, apiKey, apiVersion, parts, replyTo } = message
     const api = gateApis.get(apiKey)
     if (api === undefined) return context.count('gate.unknown')
-    const body = decodeParts(api.api.request, parts, apiVersion)
     const response = api.api.response as never
     const carry: Carry = { replyTo, apiVersion, response, blocks: undefined }
+    if (handledApiKeys.has(apiKey)) {
+      // The link's memory is only valid during this message.
+      const copies = parts.map((part) => new Uint8Array(part))
+      const request = { type: 'request' as const, from, apiKey, apiVersion, parts: copies }
+      const options = { carry, timeoutMs: ASK_TIMEOUT_MS }
+      return context.ask(this.#view.rooms.brokerApi, request, 'handled', options)
+    }
+    const body = decodeParts(api.api.request, parts, apiVersion)
     if (apiKey === fetchApi.key && !isQuorumFetch(body)) {
       carry.blocks = []
       // The link passes them on to the follower's thread together with the answer.

@@ -1,6 +1,8 @@
 // The APIs between brokers, and their versions: both sides run this same software.
+
 import type { AnyApi } from '@actorlog/protocol'
 import { fetchApi } from '@actorlog/protocol/client/01-fetch'
+import { listOffsetsApi } from '@actorlog/protocol/client/02-list-offsets'
 import { createTopicsApi } from '@actorlog/protocol/client/19-create-topics'
 import { deleteTopicsApi } from '@actorlog/protocol/client/20-delete-topics'
 import { alterConfigsApi } from '@actorlog/protocol/client/33-alter-configs'
@@ -38,7 +40,14 @@ function of(name: string, api: unknown, isQuorum = false): GateApi {
   return { name, api: api as AnyApi, isQuorum }
 }
 
+/** Served by the receiving broker's API handlers, not by a controller. */
+const handled: readonly GateApi[] = [of('listOffsets', listOffsetsApi)]
+
+/** The API keys of those. */
+export const handledApiKeys: ReadonlySet<number> = new Set(handled.map(({ api }) => api.key))
+
 const all: readonly GateApi[] = [
+  ...handled,
   of('fetch', fetchApi, true),
   of('fetchSnapshot', fetchSnapshotApi, true),
   of('vote', voteApi, true),

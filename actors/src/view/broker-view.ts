@@ -13,6 +13,7 @@ import type { ProducerIdsProtocol } from '../protocols/producer-ids-protocol.ts'
 
 /** The rooms that exist once per broker. */
 export interface Rooms {
+  readonly brokerApi: ActorRef<GateProtocol>
   readonly controller: ActorRef<ControllerProtocol>
   readonly fetch: ActorRef<FetchProtocol>
   readonly producerIds: ActorRef<ProducerIdsProtocol>
@@ -74,6 +75,14 @@ export interface BrokerView {
   ): ActorRef<CoordinatorProtocols[Topic]> | undefined
   /** Where another broker takes requests; undefined while it is down. */
   gate(brokerId: number): ActorRef<GateProtocol> | undefined
+}
+
+/** Where a broker, also this one, takes the requests in `handledApiKeys`; undefined while it is down. */
+export function brokerApiOf(
+  view: BrokerView,
+  brokerId: number,
+): ActorRef<GateProtocol> | undefined {
+  return brokerId === view.brokerId ? view.rooms.brokerApi : view.gate(brokerId)
 }
 
 /** The view of the thread that an actor lives on. */
