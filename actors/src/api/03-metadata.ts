@@ -2,7 +2,7 @@
 // replicas whose broker is down; v4 the request says whether missing topics may be created; v8–10 operations of the
 // cluster; v10 topic ids in answers, v12 in requests; v13 a top-level error.
 import { ZERO_UUID } from '@actorlog/bytes'
-import type { TopicImage } from '@actorlog/metadata'
+import { PARTITIONS_PER_REQUEST_MAX, type TopicImage } from '@actorlog/metadata'
 import { errorCodes } from '@actorlog/protocol'
 import {
   type MetadataRequest,
@@ -23,7 +23,7 @@ import {
   type PartitionAnswer,
   partitionAnswer,
 } from './cluster-answers.ts'
-import { createTopicsAsk } from './topic-creation.ts'
+import { createTopicsAsk, refusedNames } from './topic-creation.ts'
 import { topicOf } from './topic-identity.ts'
 
 /** The first version that may name topics by id, and leave a name out. */
@@ -34,14 +34,24 @@ export const metadataHandler: ApiHandler = handler({
   scatter(request, view, caller) {
     const topics = topicsAsked(request, view, caller)
     const missing = request.allowAutoTopicCreation ? missingNames(request, topics) : []
-    if (missing.length === 0 || !view.settings.flag('auto.create.topics.enable')) {
+    // The controller would refuse them all, as Kafka's does.
+    const isTooMany = missing.length > PARTITIONS_PER_REQUEST_MAX
+    if (missing.length === 0 || isTooMany || !view.settings.flag('auto.create.topics.enable')) {
       reportErrors(topics, caller)
       return { answer: answerOf(request, view, topics) }
     }
     // The topic may exist by the time the controller has answered; if not, clients ask again.
-    return askOne(createTopicsAsk(view, missing), () => ({
-      answer: answerOf(request, view, topicsAsked(request, view, caller)),
-    }))
+    return askOne(createTopicsAsk(view, missing), (reply) => {
+      const refusals = refusedNames(reply)
+      const answers = topicsAsked(request, view, caller).map((topic) => {
+        const why = refusals.get(topic.name ?? '')
+        if (why === undefined) return topic
+        // The response has no text, so the cause goes to the log.
+        caller.reportError(errorCodes.INVALID_TOPIC_EXCEPTION, why)
+        return { ...topic, errorCode: errorCodes.INVALID_TOPIC_EXCEPTION }
+      })
+      return { answer: answerOf(request, view, answers) }
+    })
   },
 })
 

@@ -14,6 +14,7 @@ import {
 import type { BrokerView } from '../view/broker-view.ts'
 import { type ApiHandler, askAll, askOne, type Caller, handler, type Outcome } from './api.ts'
 import { byShard, shardAsk, shardOf } from './group-shards.ts'
+import { limitRepeats } from './repeats.ts'
 import { identified, topicOf } from './topic-identity.ts'
 
 /** The first version that asks for several groups. */
@@ -59,7 +60,8 @@ function fetchGroups(
   caller: Caller,
 ): Outcome<OffsetFetchResponseInput> {
   const usesIds = caller.apiVersion >= IDS_FROM
-  const asked = request.groups.map((group) => (usesIds ? knownTopics(group, view) : group))
+  const wanted = limitRepeats(request.groups, ({ groupId }) => groupId)
+  const asked = wanted.map((group) => (usesIds ? knownTopics(group, view) : group))
   const { shards, errorOf } = byShard(view, asked, ({ groupId }) => groupId)
   const asks = shards.map(({ shard, items }) =>
     shardAsk(shard, 'offsetFetch', { ...request, groups: items }, caller),
@@ -68,9 +70,11 @@ function fetchGroups(
     // A request may name the same group twice, with different topics.
     const found = new Map<string, OffsetFetchResponseGroupInput[]>()
     for (const its of replies.flatMap((reply) => reply?.response.groups ?? [])) {
-      found.set(its.groupId, [...(found.get(its.groupId) ?? []), its])
+      const answers = found.get(its.groupId)
+      if (answers === undefined) found.set(its.groupId, [its])
+      else answers.push(its)
     }
-    const groups = request.groups.map((group): OffsetFetchResponseGroupInput => {
+    const groups = wanted.map((group): OffsetFetchResponseGroupInput => {
       const { groupId } = group
       const fetched = found.get(groupId)?.shift()
       if (fetched === undefined) {

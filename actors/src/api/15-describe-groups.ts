@@ -9,12 +9,14 @@ import {
 import { type ApiHandler, askAll, handler } from './api.ts'
 import { ALL_GROUP_OPERATIONS } from './cluster-answers.ts'
 import { byShard, shardAsk } from './group-shards.ts'
+import { limitRepeats } from './repeats.ts'
 
 export const describeGroupsHandler: ApiHandler = handler({
   api: describeGroupsApi,
   scatter(request, view, caller) {
     const { includeAuthorizedOperations } = request
-    const { shards, errorOf } = byShard(view, request.groups, (groupId) => groupId)
+    const wanted = limitRepeats(request.groups, (groupId) => groupId)
+    const { shards, errorOf } = byShard(view, wanted, (groupId) => groupId)
     const asks = shards.map(({ shard, items }) =>
       shardAsk(shard, 'describeGroups', { groups: items, includeAuthorizedOperations }, caller),
     )
@@ -22,7 +24,7 @@ export const describeGroupsHandler: ApiHandler = handler({
       const described = new Map(
         replies.flatMap((reply) => reply?.response.groups ?? []).map((it) => [it.groupId, it]),
       )
-      const groups = request.groups.map((groupId) => {
+      const groups = wanted.map((groupId) => {
         const group = described.get(groupId)
         if (group === undefined) {
           return unknown(groupId, errorOf.get(groupId) ?? errorCodes.COORDINATOR_NOT_AVAILABLE)

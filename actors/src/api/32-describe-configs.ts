@@ -30,10 +30,26 @@ type Described =
   | { readonly configs: readonly DescribedConfig[] }
   | { readonly errorCode: number; readonly errorMessage: string }
 
+/** The most settings in one response, enough for 10,000 topics. A long value counts once more for each 128 bytes. */
+const CONFIGS_MAX = 400_000
+const CONFIGS_OF_RESOURCE_MIN = 8
+const TOO_MANY: Described = {
+  errorCode: errorCodes.POLICY_VIOLATION,
+  errorMessage: 'The response is too large: describe fewer resources at once.',
+}
+
 export const describeConfigsHandler: ApiHandler = handler({
   api: describeConfigsApi,
   scatter: (request, view) => {
-    const results = request.resources.map((resource) => resultOf(request, resource, view))
+    let left = CONFIGS_MAX
+    const results = request.resources.map((resource) => {
+      const result = resultOf(request, resource, left > 0 ? describe(resource, view) : TOO_MANY)
+      if (result.errorCode !== errorCodes.NONE) return result
+      // A resource is work even if few of its settings are wanted.
+      left -= Math.max(result.configs.length, CONFIGS_OF_RESOURCE_MIN)
+      for (const { value } of result.configs) left -= (value?.length ?? 0) >> 7
+      return result
+    })
     return { answer: { throttleTimeMs: 0, results } }
   },
 })
@@ -41,10 +57,9 @@ export const describeConfigsHandler: ApiHandler = handler({
 function resultOf(
   request: DescribeConfigsRequest,
   resource: Resource,
-  view: BrokerView,
+  described: Described,
 ): DescribeConfigsResponseDescribeConfigsResultInput {
   const { resourceType, resourceName } = resource
-  const described = describe(resource, view)
   if ('errorCode' in described) return { ...described, resourceType, resourceName, configs: [] }
   return {
     errorCode: errorCodes.NONE,

@@ -1,5 +1,7 @@
 // Topics created on demand: for a client's Metadata request, or for a coordinator that needs one to keep its state in.
 // The controller decides; the caller polls until the topic exists.
+import type { ControllerResponse } from '@actorlog/metadata'
+import { errorCodes } from '@actorlog/protocol'
 import type { CreateTopicsRequestCreatableTopic } from '@actorlog/protocol/client/19-create-topics'
 import { type BrokerView, OFFSETS_TOPIC } from '../view/broker-view.ts'
 import { type RoomAsk, roomAsk } from './api.ts'
@@ -9,12 +11,22 @@ const CREATE_TIMEOUT_MS = 1_000
 /** Kafka's minimum for segment.bytes; smaller segments need an internal setting. */
 const SEGMENT_BYTES_MIN = 1_048_576
 
+/** The controller's answer to `createTopicsAsk`. */
+type Created = { readonly response?: ControllerResponse | undefined }
+
 /** Asks the controller to create topics with these names, in the shape that the broker's settings give. */
-export function createTopicsAsk(view: BrokerView, names: readonly string[]): RoomAsk<object> {
+export function createTopicsAsk(view: BrokerView, names: readonly string[]): RoomAsk<Created> {
   const topics = names.map((name) => creatableTopic(view, name))
   const body = { topics, timeoutMs: CREATE_TIMEOUT_MS, validateOnly: false }
   const request = { api: 'createTopics', body } as const
   return roomAsk(view.rooms.controller, { type: 'decide', request }, CREATE_TIMEOUT_MS)
+}
+
+/** The names that can never be created, so that asking again is useless, each with the reason. */
+export function refusedNames(reply: Created | undefined): ReadonlyMap<string, string> {
+  const topics = reply?.response?.api === 'createTopics' ? reply.response.body.topics : []
+  const refused = topics.filter(({ errorCode }) => errorCode === errorCodes.INVALID_TOPIC_EXCEPTION)
+  return new Map(refused.map(({ name, errorMessage }) => [name, errorMessage ?? name]))
 }
 
 function creatableTopic(view: BrokerView, name: string): CreateTopicsRequestCreatableTopic {

@@ -1,6 +1,6 @@
 // The data directory of one broker: locked at start, checkpointed while it runs, marked clean at a controlled shutdown.
 import type { Uuid } from '@actorlog/bytes'
-import { FileError, type Files, folderOf } from '@actorlog/ports'
+import { FileError, type Files, makeDurableFolder } from '@actorlog/ports'
 import { errorCodes } from '@actorlog/protocol'
 import {
   asideFolderName,
@@ -24,7 +24,7 @@ import { CheckpointFile, type HostedLog } from './checkpoint-file.ts'
 /** Why a directory cannot be used, in words for the operator. */
 export class DataFolderError extends Error {
   override readonly name = 'DataFolderError'
-  readonly code: 'INCONSISTENT_CLUSTER_ID' | 'INCONSISTENT_NODE_ID' | 'LOCKED'
+  readonly code: 'INCONSISTENT_CLUSTER_ID' | 'INCONSISTENT_NODE_ID' | 'LOCKED' | 'FOLDER_SHARED'
 
   constructor(code: DataFolderError['code'], message: string) {
     super(message)
@@ -49,7 +49,12 @@ export interface PartitionName {
 /** The replica whose log is opened. */
 export interface OpenedReplica extends PartitionName {
   readonly topicId: Uuid
+  /** The name of the topic with that id, if it still exists. */
+  readonly nameOfTopic?: (topicId: Uuid) => string | undefined
 }
+
+/** On a case-insensitive disk, a replica may find the folder of a topic whose name differs only in case. */
+type FolderOwner = 'replica' | 'nobody' | { readonly topic: string }
 
 /** The time of the opening, and what to expect of the log. */
 export interface OpenMoment {
@@ -108,7 +113,7 @@ export class DataFolder {
   constructor({ files, path, brokerId, clusterId, directoryId }: DataFolderOptions) {
     this.#files = files
     this.path = path
-    makeDurable(files, path)
+    makeDurableFolder(files, path)
     this.#lock = files.lock(path)
     const known = readMetaProperties(files, path)
     if (known !== undefined && known.clusterId !== clusterId) {
@@ -145,9 +150,17 @@ export class DataFolder {
     return this.#files.exists(this.logFolder(at))
   }
 
+  /** Whose folder it is that `holds` has found. */
+  ownerOf(at: OpenedReplica): FolderOwner {
+    const topicId = readTopicId(this.#files, this.logFolder(at))
+    if (topicId === at.topicId) return 'replica'
+    const topic = topicId === undefined ? undefined : at.nameOfTopic?.(topicId)
+    return topic?.toLowerCase() === at.topic.toLowerCase() ? { topic } : 'nobody'
+  }
+
   /**
    * Opens the replica's log, or makes a new one; a folder of an earlier topic of that name is set aside. `isThere` is
-   * what `holds` says.
+   * what `holds` says. Throws DataFolderError FOLDER_SHARED, and changes nothing, if the folder is another topic's.
    */
   open(
     at: OpenedReplica,
@@ -158,7 +171,14 @@ export class DataFolder {
     const { topic, partition, topicId } = at
     const name = logFolderName(topic, partition)
     const folder = this.logFolder(at)
-    const isSame = isThere && readTopicId(this.#files, folder) === topicId
+    const owner = isThere ? this.ownerOf(at) : 'nobody'
+    if (typeof owner === 'object') {
+      throw new DataFolderError(
+        'FOLDER_SHARED',
+        `${name} stays offline: ${this.path} is case-insensitive, and its folder holds the topic ${owner.topic}. Move the directory to a case-sensitive disk, or delete one of the topics and restart`,
+      )
+    }
+    const isSame = owner === 'replica'
     if (isThere && !isSame) this.setStray(at, moment.random(16))
     // Checkpoints go by name: the offsets of an earlier topic do not apply to this one.
     const earlier = (file: CheckpointFile) => {
@@ -381,12 +401,4 @@ function cleaned(logs: readonly HostedLog[]): HostedLog[] {
 /** Kafka omits starts that coincide with a segment's; a closed log cannot tell which do, and Kafka reads both. */
 function raised(logs: readonly HostedLog[]): HostedLog[] {
   return logs.filter(({ log }) => log.logStartOffset > 0)
-}
-
-/** Creates a folder and makes its name durable: otherwise a power loss takes everything synced below it. */
-function makeDurable(files: Files, path: string): void {
-  const missing: string[] = []
-  for (let at = path; !files.exists(at); at = folderOf(at)) missing.push(at)
-  files.makeFolder(path)
-  for (const made of missing) files.syncFolder(folderOf(made))
 }

@@ -2,7 +2,7 @@
 import { uuidFromBytes, ZERO_UUID } from '@actorlog/bytes'
 import { faultyFiles, MemoryFiles } from '@actorlog/ports'
 import { BatchBuilder } from '@actorlog/records'
-import { type Log, type LogConfig, StorageError } from '@actorlog/storage'
+import { Log, type LogConfig, StorageError } from '@actorlog/storage'
 import t from 'tap'
 import { DataFolders } from './data-folders.ts'
 
@@ -200,4 +200,39 @@ t.test('a directory that cannot be listed fails only its own replicas', async (t
   folders.removeDeleted({ now: 1, delayMs: 0 }, (error) => failures.push(error))
   t.match(failures, [{ operation: 'list', path: '/b' }])
   t.same(folders.fail(failures[0] as Error), { path: '/b', isNews: true })
+})
+
+t.test('the folder of an earlier topic is not taken for the replica', async (t) => {
+  const files = new MemoryFiles()
+  const before = opened(files)
+  const [first = '', second = '', third = ''] = before.directoryIds
+  const log = place(before, 0, third)?.log as Log
+  const builder = new BatchBuilder(100)
+  builder.append(1, null, new Uint8Array(9))
+  log.append(builder.build(), { leaderEpoch: 0, timestamp: 1 })
+  log.close()
+  before.release()
+  const stale = () => {
+    const options = { config: CONFIG, timestamp: 1, topicId: 'bWFkZS1mb3ItdGVzdHMtMg' }
+    Log.open(files, { ...options, folder: '/b/t-0' }).log.close()
+  }
+  stale()
+  const withoutThird = opened(files, ['/c'])
+  t.equal(place(withoutThird, 0, third), undefined, 'not while its own directory has failed')
+  withoutThird.release()
+  for (const assigned of [first, second]) {
+    for (const name of files.list('/b').folders) files.removeFolder(`/b/${name}`)
+    stale()
+    const folders = opened(files)
+    t.match(place(folders, 0, assigned)?.log, { folder: '/c/t-0', endOffset: 1 })
+    t.match(files.list('/b').folders, [/-stray$/])
+    folders.release()
+  }
+})
+
+t.test('a further directory that is in use is not a failed one: the start fails', async (t) => {
+  const files = new MemoryFiles()
+  files.makeFolder('/b')
+  files.lock('/b')
+  t.throws(() => opened(files), { code: 'EBUSY', path: '/b' })
 })

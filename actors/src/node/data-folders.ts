@@ -65,14 +65,15 @@ export class DataFolders {
   /** The paths of cordoned directories, or `*`: the current value of the setting. */
   cordoned: () => readonly string[] = () => []
 
-  /** Locks the directories. A disk error is fatal only in the first one; a directory of another broker always is. */
+  /** Locks the directories. A disk error is fatal only in the first one; another broker's directory always is. */
   constructor({ paths, newDirectoryId, ...options }: DataFoldersOptions) {
     this.#folders = paths.map((path, index) => {
       try {
         const folder = new DataFolder({ ...options, path, directoryId: newDirectoryId() })
         return { path, folder }
       } catch (error) {
-        if (index === 0 || !isOfDisk(error)) throw error
+        const isLocked = error instanceof FileError && error.code === 'EBUSY'
+        if (index === 0 || isLocked || !isOfDisk(error)) throw error
         return { path, folder: undefined }
       }
     })
@@ -117,7 +118,8 @@ export class DataFolders {
     const home = this.#homeOf(at, moment.random)
     const folder = home ?? this.#newHomeOf(at)
     if (folder === undefined) return undefined
-    const log = folder.open(at, config, moment, home !== undefined)
+    const isThere = home !== undefined || (this.#folders.length > 1 && folder.holds(at))
+    const log = folder.open(at, config, moment, isThere)
     folder.logCount += 1
     return { log, directoryId: folder.directoryId }
   }
@@ -276,10 +278,16 @@ export class DataFolders {
   /** The directory that holds the replica. */
   #homeOf(at: PlacedReplica, random: OpenMoment['random']): DataFolder | undefined {
     const present = this.#working.filter((folder) => folder.holds(at))
+    // With one directory there is no choice, and opening the log looks at its topic id anyway.
+    if (this.#folders.length === 1) return present[0] ?? this.#abandonedHomeOf(at)
+    const owners = new Map(present.map((folder) => [folder, folder.ownerOf(at)]))
+    const copies = present.filter((folder) => owners.get(folder) === 'replica')
     // A disk that was away while its replicas were re-created brings stale ones back: the metadata knows which is
     // current.
-    const home = present.find(({ directoryId }) => directoryId === at.assigned) ?? present[0]
-    for (const folder of present) if (folder !== home) folder.setStray(at, random(16))
+    const home = copies.find(({ directoryId }) => directoryId === at.assigned) ?? copies[0]
+    for (const [folder, owner] of owners) {
+      if (folder !== home && typeof owner === 'string') folder.setStray(at, random(16))
+    }
     return home ?? this.#abandonedHomeOf(at)
   }
 

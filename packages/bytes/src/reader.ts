@@ -9,6 +9,9 @@ import { type Uuid, uuidFromBytes } from './uuid.ts'
 /** Maximum number of array elements in one message: about 4 million. */
 export const ELEMENTS_MAX = 4_194_304
 
+/** V8 hashes strings from about this size by their length alone, so a Map of many of them takes quadratic time. */
+const LONG_TEXT_BYTES = 16_000
+
 /** The nearest number to Java's Long.MAX_VALUE, which some schemas have as a default. */
 export const LONG_MAX: number = 2 ** 63
 
@@ -29,7 +32,12 @@ export class Reader {
   #origin: number
   /** Size of all parts. */
   #total: number
-  #elementsLeft = ELEMENTS_MAX
+  /** Maximum number of array elements. */
+  elementsMax: number = ELEMENTS_MAX
+  /** What has been read so far: the array elements, the size of the longest string, and the strings that are long. */
+  elements = 0
+  longestTextBytes = 0
+  longTexts = 0
   /** Maximum size of a compact string. Kafka limits all strings to 32,767 bytes; our own may be longer. */
   textLengthMax = 0x7fff_ffff
 
@@ -336,6 +344,8 @@ export class Reader {
 
   #text(length: number): string {
     const at = this.#advance(length)
+    if (length > this.longestTextBytes) this.longestTextBytes = length
+    if (length > LONG_TEXT_BYTES) this.longTexts += 1
     return readUtf8(this.#bytes, at, at + length)
   }
 
@@ -349,8 +359,10 @@ export class Reader {
 
   #checkedCount(count: number, elementSize: number): number {
     if (count * elementSize > this.remaining) this.fail(`${count} elements in too few bytes`)
-    this.#elementsLeft -= count
-    if (this.#elementsLeft < 0) this.fail(`more than ${ELEMENTS_MAX} elements in one message`)
+    this.elements += count
+    if (this.elements > this.elementsMax) {
+      this.fail(`more than ${this.elementsMax} elements in one message`)
+    }
     return count
   }
 

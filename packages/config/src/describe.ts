@@ -187,8 +187,9 @@ function chosen(
   names: readonly string[] | null,
   set: ConfigTexts,
 ): ConfigKey[] {
+  const wanted = names && new Set(names)
   return [...catalogue].filter(
-    (key) => (!key.internal || set.has(key.name)) && (names === null || names.includes(key.name)),
+    (key) => (!key.internal || set.has(key.name)) && (wanted === null || wanted.has(key.name)),
   )
 }
 

@@ -13,14 +13,18 @@ export function closestName(name: string, names: Iterable<string>): string | und
   let bestEdits = Math.min(EDITS_MAX, Math.ceil(wanted.length / 3)) + 1
   for (const candidate of known) {
     if (Math.abs(candidate.length - wanted.length) >= bestEdits) continue
-    const edits = editDistance(wanted, candidate)
+    const edits = editDistance(wanted, candidate, bestEdits)
     if (edits < bestEdits) [best, bestEdits] = [candidate, edits]
   }
-  return best ?? known.find((candidate) => sameWords(wanted, candidate))
+  if (best !== undefined) return best
+  const words = wordsOf(wanted)
+  return known.find(
+    (candidate) => candidate.length === words.length && wordsOf(candidate) === words,
+  )
 }
 
-/** Levenshtein's distance, one row at a time. */
-function editDistance(a: string, b: string): number {
+/** Levenshtein's distance, one row at a time; `bound` as soon as it cannot be less. */
+function editDistance(a: string, b: string, bound: number): number {
   let row = Array.from({ length: b.length + 1 }, (_, i) => i)
   for (let i = 1; i <= a.length; i++) {
     const next = [i]
@@ -28,18 +32,17 @@ function editDistance(a: string, b: string): number {
       const replaced = (row[j - 1] as number) + (a[i - 1] === b[j - 1] ? 0 : 1)
       next.push(Math.min(replaced, (row[j] as number) + 1, (next[j - 1] as number) + 1))
     }
+    if (next.every((edits) => edits >= bound)) return bound
     row = next
   }
   return row[b.length] as number
 }
 
-/** The same words in another order or with other separators: `insync.min_replicas`. */
-function sameWords(a: string, b: string): boolean {
-  const words = (name: string): string =>
-    name
-      .toLowerCase()
-      .split(/[^a-z0-9]+/)
-      .sort()
-      .join(' ')
-  return words(a) === words(b)
+/** Equal for the same words in another order or with other separators: `insync.min_replicas`. */
+function wordsOf(name: string): string {
+  return name
+    .toLowerCase()
+    .split(/[^a-z0-9]+/)
+    .sort()
+    .join(' ')
 }

@@ -62,7 +62,9 @@ function parseType(key: ConfigKey, text: string): Parsed {
     case 'double':
       return parseDouble(trimmed)
     case 'list':
-      return { value: trimmed === '' ? [] : [...new Set(trimmed.split(/\s*,\s*/))] }
+      return {
+        value: trimmed === '' ? [] : [...new Set(trimmed.split(',').map((item) => item.trim()))],
+      }
     case 'password':
       return { value: text }
     case 'string':

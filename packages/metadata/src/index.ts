@@ -3,6 +3,7 @@
 export { decodeBatch, encodeBatch } from './batch.ts'
 export { Controller, type ControllerOptions } from './controller/controller.ts'
 export { knowsCordons } from './controller/cordoned-dirs.ts'
+export { PARTITIONS_PER_REQUEST_MAX } from './controller/create-topics.ts'
 export type {
   ControllerApis,
   ControllerRequest,

@@ -146,7 +146,8 @@ export const NETWORK_KEYS: readonly ConfigKey[] = [
 ]
 
 function hostCounts(value: ConfigValue): string | undefined {
-  return /^(\S+:\d+(\s*,\s*(?!$)|$))*$/.test(String(value))
+  const entries = value === '' ? [] : String(value).split(',')
+  return entries.every((entry) => /^\S+:\d+$/.test(entry.trim()))
     ? undefined
     : 'max.connections.per.ip.overrides is a list of host:count, with commas between'
 }

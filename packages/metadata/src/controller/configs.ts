@@ -37,6 +37,11 @@ const SUBTRACT = 3
 /** Kafka's limit on strings: its controllers and older clients could not read a longer value. */
 const VALUE_LENGTH_MAX = 32_767
 
+/** The changes of one request are one batch of the metadata log, which Kafka limits to 8 MiB. */
+const CONFIG_BYTES_MAX = 6 * 1024 * 1024
+const RECORD_OVERHEAD_BYTES = 20
+const RESOURCES_MAX = 10_000
+
 interface Resource {
   readonly resourceType: number
   readonly resourceName: string
@@ -77,7 +82,25 @@ export function alterConfigs(
   })
 }
 
-function alterEach<R extends Resource>(
+/** A resource with the settings that a request gives for it. */
+interface Configured {
+  readonly resourceName: string
+  readonly configs: readonly { readonly name: string; readonly value: string | null }[]
+}
+
+/** The error for a request that changes too much at once. */
+export function faultOfVolume(resources: readonly Configured[]): Fault | undefined {
+  let sizeBytes = 0
+  for (const { resourceName, configs } of resources) {
+    for (const { name, value } of configs) {
+      sizeBytes += RECORD_OVERHEAD_BYTES + resourceName.length + name.length + (value?.length ?? 0)
+    }
+  }
+  if (resources.length <= RESOURCES_MAX && sizeBytes <= CONFIG_BYTES_MAX) return undefined
+  return fault('POLICY_VIOLATION', 'Unable to perform excessively large batch operation.')
+}
+
+function alterEach<R extends Resource & Configured>(
   view: View,
   request: { readonly resources: readonly R[]; readonly validateOnly: boolean },
   alter: (resource: R, current: ConfigImage) => ConfigImage | Fault,
@@ -88,12 +111,13 @@ function alterEach<R extends Resource>(
   for (const resource of request.resources) {
     times.set(keyOf(resource), (times.get(keyOf(resource)) ?? 0) + 1)
   }
+  const excess = faultOfVolume(request.resources)
   const responses = request.resources.map((resource) => {
     const { resourceType, resourceName } = resource
     const isRepeated = (times.get(keyOf(resource)) ?? 0) > 1
     const wrong = isRepeated
       ? fault('INVALID_REQUEST', 'The resource is named more than once.')
-      : alterOne(view, resource, alter, records)
+      : (excess ?? alterOne(view, resource, alter, records))
     const errorCode = wrong?.errorCode ?? errorCodes.NONE
     return { errorCode, errorMessage: wrong?.message ?? null, resourceType, resourceName }
   })
@@ -242,10 +266,11 @@ function applyOne(
   }
   const items = itemsOf(next.get(name) ?? formatValue(key.default) ?? '').filter(Boolean)
   const given = itemsOf(value)
+  const [known, named] = [new Set(items), new Set(given)]
   const changed =
     configOperation === APPEND
-      ? [...items, ...given.filter((item) => !items.includes(item))]
-      : items.filter((item) => !given.includes(item))
+      ? [...items, ...given.filter((item) => !known.has(item))]
+      : items.filter((item) => !named.has(item))
   next.set(name, changed.join(','))
   return undefined
 }

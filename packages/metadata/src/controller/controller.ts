@@ -29,7 +29,7 @@ import { alterPartition, preferredLeaders, uncleanLeaders } from './partitions.t
 import { allocateProducerIds } from './producer-ids.ts'
 import { alterPartitionReassignments, listPartitionReassignments } from './reassign-partitions.ts'
 import { Sessions } from './sessions.ts'
-import { clusterSettings, type Draw, type View } from './settings.ts'
+import { clusterSettings, type DiskNames, type Draw, type View } from './settings.ts'
 import { createPartitions, deleteTopics } from './topics.ts'
 import { updateFeatures } from './update-features.ts'
 
@@ -56,6 +56,7 @@ export interface ControllerOptions {
   readonly image?: MetadataImage
   /** The first records of a cluster without metadata.version; by default those of this software. */
   readonly bootstrap?: readonly MetadataRecord[] | undefined
+  readonly diskNames?: DiskNames | undefined
 }
 
 /** One controller's image and decisions. */
@@ -65,6 +66,7 @@ export class Controller {
   readonly #draw: Draw
   readonly #settings: BrokerSettings
   readonly #bootstrap: readonly MetadataRecord[]
+  readonly #diskNames: DiskNames | undefined
   readonly #sessions: Sessions = new Sessions()
   /** Offset of each broker's controlled shutdown: all others must have read it before the broker may stop. */
   readonly #shutdowns: Map<number, number> = new Map()
@@ -79,6 +81,7 @@ export class Controller {
     this.#nodeId = options.nodeId
     this.#clusterId = options.clusterId
     this.#draw = options.draw
+    this.#diskNames = options.diskNames
     this.#settings = options.settings ?? new BrokerSettings(NO_LAYERS)
     this.#bootstrap = options.bootstrap ?? bootstrapRecords()
     this.#image = options.image ?? EMPTY_IMAGE
@@ -271,6 +274,7 @@ export class Controller {
       clusterId: this.#clusterId,
       settings: this.#settings,
       draw: this.#draw,
+      diskNames: this.#diskNames,
     }
   }
 

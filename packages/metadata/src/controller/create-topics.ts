@@ -11,11 +11,11 @@ import type {
 import { ConfigResource } from '../image.ts'
 import type { MetadataRecord } from '../metadata-record.ts'
 import { type Fault, fault, faultOfAssignment, newPartition } from './assignments.ts'
-import { faultOfLength } from './configs.ts'
+import { faultOfLength, faultOfVolume } from './configs.ts'
 import type { Decision } from './decision.ts'
 import { type Assignment, place } from './placement.ts'
 import { clusterLayers, clusterSettings, type View } from './settings.ts'
-import { collidingTopic, faultOfTopicName } from './topic-names.ts'
+import { faultOfTopicName, NewNames, uniqueByName } from './topic-names.ts'
 
 /** Maximum partitions in one request: they must fit into one batch. */
 export const PARTITIONS_PER_REQUEST_MAX = 10_000
@@ -29,38 +29,41 @@ export function createTopics(
   view: View,
   request: CreateTopicsRequest,
 ): Decision<CreateTopicsResponse> {
-  const counts = new Map<string, number>()
-  for (const { name } of request.topics) counts.set(name, (counts.get(name) ?? 0) + 1)
   const defaultCount = clusterSettings(view).number('num.partitions')
   const partitions = request.topics.reduce((sum, { numPartitions, assignments }) => {
     if (assignments.length > 0) return sum + assignments.length
     return sum + (numPartitions === -1 ? defaultCount : Math.max(0, numPartitions))
   }, 0)
   const records: MetadataRecord[] = []
-  const taken = new Map<string, string>()
+  const excess = faultOfExcess(request, partitions)
+  const names = new NewNames(view)
   const topics: Result[] = []
-  for (const [name, count] of counts) {
-    const topic = request.topics.find((it) => it.name === name)
-    if (topic === undefined) continue
-    if (count > 1) {
+  for (const [name, topic] of uniqueByName(request.topics)) {
+    if (topic === undefined) {
       topics.push(refused(name, fault('INVALID_REQUEST', 'Duplicate topic name.')))
-    } else if (partitions > PARTITIONS_PER_REQUEST_MAX) {
-      const message = 'Excessively large number of partitions per request.'
-      topics.push(refused(name, fault('POLICY_VIOLATION', message)))
-    } else topics.push(createTopic(view, topic, taken, records))
+    } else if (excess !== undefined) topics.push(refused(name, excess))
+    else topics.push(createTopic(view, topic, names, records))
   }
   return { records: request.validateOnly ? [] : records, reply: { throttleTimeMs: 0, topics } }
+}
+
+function faultOfExcess({ topics }: CreateTopicsRequest, partitions: number): Fault | undefined {
+  // Every topic needs a partition, even one that asks for none.
+  if (Math.max(partitions, topics.length) > PARTITIONS_PER_REQUEST_MAX) {
+    return fault('POLICY_VIOLATION', 'Excessively large number of partitions per request.')
+  }
+  return faultOfVolume(topics.map(({ name, configs }) => ({ resourceName: name, configs })))
 }
 
 function createTopic(
   view: View,
   topic: CreateTopicsRequestCreatableTopic,
-  taken: Map<string, string>,
+  names: NewNames,
   records: MetadataRecord[],
 ): Result {
   const { name } = topic
   const overrides = new Map(topic.configs.map((config) => [config.name, config.value ?? '']))
-  const found = faultOfTopic(view, topic, taken) ?? faultOfConfigs(view, topic, overrides)
+  const found = faultOfTopic(view, topic, names) ?? faultOfConfigs(view, topic, overrides)
   if (found !== undefined) return refused(name, found)
   const assignments = assign(view, topic)
   if ('errorCode' in assignments) return refused(name, assignments)
@@ -73,7 +76,7 @@ function createTopic(
     records.push({ type: 'config', body })
   }
   records.push(...made)
-  taken.set(name.replaceAll('.', '_'), name)
+  names.add(name)
   return {
     name,
     topicId,
@@ -95,7 +98,7 @@ function createTopic(
 function faultOfTopic(
   { image }: View,
   { name }: CreateTopicsRequestCreatableTopic,
-  taken: ReadonlyMap<string, string>,
+  names: NewNames,
 ): Fault | undefined {
   if (name === METADATA_TOPIC) {
     return fault('INVALID_REQUEST', `Creation of internal topic ${name} is prohibited.`)
@@ -105,12 +108,8 @@ function faultOfTopic(
   if (image.topicIds.has(name)) {
     return fault('TOPIC_ALREADY_EXISTS', `Topic '${name}' already exists.`)
   }
-  const other = collidingTopic(image, name) ?? taken.get(name.replaceAll('.', '_'))
-  if (other !== undefined) {
-    const message = `Topic '${name}' collides with existing topic: ${other}`
-    return fault('INVALID_TOPIC_EXCEPTION', message)
-  }
-  return undefined
+  const conflict = names.conflictOf(name)
+  return conflict === undefined ? undefined : fault('INVALID_TOPIC_EXCEPTION', conflict)
 }
 
 function faultOfConfigs(

@@ -10,6 +10,12 @@ export interface Draw {
   bytes(length: number): Uint8Array
 }
 
+/** What the brokers' disks do to the names of folders. */
+export interface DiskNames {
+  readonly ignoresCase: boolean
+  readonly reservesDevices: boolean
+}
+
 /** Everything that a decision reads, and never changes. */
 export interface View {
   readonly image: MetadataImage
@@ -18,6 +24,8 @@ export interface View {
   readonly nodeId: number
   readonly settings: BrokerSettings
   readonly draw: Draw
+  /** Left out: they keep every name. */
+  readonly diskNames?: DiskNames | undefined
 }
 
 /** The config layers for topics and groups: the cluster's dynamic defaults over the controller's file. */

@@ -17,6 +17,7 @@ import { PARTITIONS_PER_REQUEST_MAX } from './create-topics.ts'
 import type { Decision } from './decision.ts'
 import { type Assignment, place } from './placement.ts'
 import { clusterSettings, type View } from './settings.ts'
+import { uniqueByName } from './topic-names.ts'
 
 /** Deletes by name or by id, with one answer for each topic; the partitions go with their topic. */
 export function deleteTopics(
@@ -29,7 +30,9 @@ export function deleteTopics(
   const wanted = new Map<string, DeleteTopicsRequestDeleteTopicState[]>()
   for (const topic of named) {
     const key = keyOf(view.image, topic)
-    wanted.set(key, [...(wanted.get(key) ?? []), topic])
+    const times = wanted.get(key)
+    if (times === undefined) wanted.set(key, [topic])
+    else times.push(topic)
   }
   const records: MetadataRecord[] = []
   const responses = [...wanted.values()].map((times): DeleteTopicsResponseDeletableTopicResult => {
@@ -55,12 +58,9 @@ export function createPartitions(
   request: CreatePartitionsRequest,
 ): Decision<CreatePartitionsResponse> {
   const records: MetadataRecord[] = []
-  const times = new Map<string, number>()
-  for (const { name } of request.topics) times.set(name, (times.get(name) ?? 0) + 1)
-  const results = [...times].map(([name, count]) => {
-    const topic = request.topics.find((it) => it.name === name)
+  const results = [...uniqueByName(request.topics)].map(([name, topic]) => {
     const found =
-      count > 1 || topic === undefined
+      topic === undefined
         ? fault('INVALID_REQUEST', 'Duplicate topic name.')
         : growTopic(view, topic, records)
     if (found === undefined) return { name, errorCode: errorCodes.NONE, errorMessage: null }

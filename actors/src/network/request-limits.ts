@@ -1,0 +1,28 @@
+// Bounds the work of one request, beyond its size in bytes: all clients of a broker share its thread.
+import { Reader } from '@actorlog/bytes'
+
+/** The longest string in bytes, as in Apache Kafka. Many end up in records that cannot hold a longer one. */
+const TEXT_LENGTH_MAX = 0x7fff
+/** The entries of all lists of a request together. */
+const ENTRIES_MAX = 500_000
+/** Strings of more than 16,000 bytes. */
+const LONG_TEXTS_MAX = 256
+/** The longest string times the entries: the answer for each partition may repeat the name of its topic. */
+const ECHO_BYTES_MAX = 128 * 1024 * 1024
+
+/** A reader of one request that throws MalformedError for a string or list that is too long. */
+export function requestReader(frame: Uint8Array): Reader {
+  const reader = new Reader(frame)
+  reader.textLengthMax = TEXT_LENGTH_MAX
+  reader.elementsMax = ENTRIES_MAX
+  return reader
+}
+
+/** Throws MalformedError if the request that was just read is too large as a whole. */
+export function expectWithinLimits(reader: Reader): void {
+  const { elements, longestTextBytes, longTexts } = reader
+  if (longTexts > LONG_TEXTS_MAX) reader.fail(`more than ${LONG_TEXTS_MAX} very long strings`)
+  if (elements * longestTextBytes > ECHO_BYTES_MAX) {
+    reader.fail(`${elements} entries together with a string of ${longestTextBytes} bytes`)
+  }
+}
