@@ -199,7 +199,8 @@ export class LogCompactorActor implements Actor<Own> {
 
   /** A log with a damaged batch is left as it is, for the operator; any other failure may be gone next time. */
   #failed(error: Error & { readonly code: string }, context: Context<Own>): void {
-    const isBroken = error.code === 'CORRUPT' && this.#round?.isIntact === true
+    const isBroken =
+      error instanceof StorageError && error.isOfOneBatch && this.#round?.isIntact === true
     if (isBroken && this.#dirtiest !== undefined) {
       this.#uncleanable.add(this.#dirtiest.replica)
       context.count('compaction.uncleanable')

@@ -13,6 +13,7 @@ import {
   type MetadataRecord,
   metadataVersionOf,
 } from '@actorlog/metadata'
+import type { NameRules } from '@actorlog/ports'
 import { errorCodes } from '@actorlog/protocol'
 import type { DescribeQuorumRequest } from '@actorlog/protocol/client'
 import type { RaftEffect, RaftRequest } from '@actorlog/raft'
@@ -65,6 +66,7 @@ export interface ControllerProps {
   readonly isController: boolean
   readonly dataFolder: string
   readonly directoryId: Uuid
+  readonly diskNames?: NameRules | undefined
   /** The node's properties: name and text. */
   readonly properties: readonly (readonly [string, string])[]
   readonly reportTo: ActorRef<ControllerReports>
@@ -179,6 +181,7 @@ export class ControllerActor implements Actor<Own> {
       settings,
       image,
       bootstrap,
+      diskNames: this.#props.diskNames,
     })
     this.#replayedTo = image.endOffset
     this.#snapshots = new SnapshotTaking(log, settings, now, context.device('snapshotKept'))

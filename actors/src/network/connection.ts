@@ -3,7 +3,7 @@
 //   bytes ─▶ intake ─▶ frames ─▶ header, body ─▶ handler: scatter ─▶ asks ─▶ rooms
 //   bytes ◀─ one write a turn ◀─ answers in request order ◀─ gather ◀─ replies
 import { sometimes } from '@actorlog/assert'
-import { MalformedError, Reader } from '@actorlog/bytes'
+import { MalformedError } from '@actorlog/bytes'
 import type { Socket } from '@actorlog/ports'
 import { encodeResponse, type RequestHeader, readRequestHeader } from '@actorlog/protocol'
 import { apiVersionsApi } from '@actorlog/protocol/client/18-api-versions'
@@ -17,12 +17,11 @@ import type { Idleness } from './idleness.ts'
 import { Intake } from './intake.ts'
 import type { Nursery } from './nursery.ts'
 import { Outbox } from './outbox.ts'
+import { expectWithinLimits, requestReader } from './request-limits.ts'
 import { ResponseQueue } from './response-queue.ts'
 
 /** Requests of one connection in flight; beyond it the socket is not read. */
 const REQUESTS_MAX = 512
-/** The longest string in bytes, as in Apache Kafka. Many end up in records that have no room for a longer one. */
-const TEXT_LENGTH_MAX = 0x7fff
 /** Answer bytes that the peer has not read; beyond it the socket is not read. */
 const PENDING_BYTES_MAX = 8 * 1024 * 1024
 /** How long another room may take, unless the request has its own timeout. */
@@ -71,6 +70,10 @@ export class ConnectionActor implements Actor<Own> {
   #intake: Intake | undefined
   readonly #calls = new Set<Call>()
   readonly #outbox: Outbox
+  /** Copies of requests that wait until the client has read earlier answers, which may be far larger than they. */
+  readonly #deferred: Uint8Array[] = []
+  /** Of answers since the last write. */
+  #unwrittenBytes = 0
   #isPaused = false
   #isClosed = false
   /** The client has half-closed the connection, and may still await responses. */
@@ -98,7 +101,10 @@ export class ConnectionActor implements Actor<Own> {
     // The mailbox was too full for the message, and the client may send nothing more before it gets an answer.
     if (this.#intake?.needsTake === true) this.#readFrames(context)
     if (this.#missedClose !== undefined) this.#closed(this.#missedClose.code, context)
-    if (this.#isLast && this.#calls.size === 0 && this.#outbox.isEmpty) this.#socket.end()
+    if (this.#deferred.length > 0) {
+      if (!this.#isClosed && !this.#isBacklogged)
+        context.startTimer('deferred', 0, { type: 'arrived' })
+    } else if (this.#isLast && this.#calls.size === 0 && this.#outbox.isEmpty) this.#socket.end()
   }
 
   #handle(message: MessageOf<Own>, context: Context<Own>): void {
@@ -157,9 +163,12 @@ export class ConnectionActor implements Actor<Own> {
     try {
       const { frames, block } = this.#intake.take()
       suspect = 'malformed_request'
+      if (this.#deferred.length > 0) this.#takeDeferred(context)
       for (const frame of frames) {
         if (this.#isClosed) return
-        this.#request(frame, block, context)
+        if (this.#deferred.length > 0 || this.#isBacklogged)
+          this.#deferred.push(new Uint8Array(frame))
+        else this.#request(frame, block, context)
       }
     } catch (error) {
       if (!(error instanceof MalformedError)) throw error
@@ -168,9 +177,20 @@ export class ConnectionActor implements Actor<Own> {
     this.#pauseReading(context)
   }
 
+  get #isBacklogged(): boolean {
+    return this.#unwrittenBytes + this.#socket.pendingBytes >= PENDING_BYTES_MAX
+  }
+
+  #takeDeferred(context: Context<Own>): void {
+    for (const frame of this.#deferred.splice(0)) {
+      if (this.#isClosed) return
+      if (this.#isBacklogged) this.#deferred.push(frame)
+      else this.#request(frame, undefined, context)
+    }
+  }
+
   #request(frame: Uint8Array, block: Block | undefined, context: Context<Own>): void {
-    const reader = new Reader(frame)
-    reader.textLengthMax = TEXT_LENGTH_MAX
+    const reader = requestReader(frame)
     const header = readRequestHeader(reader)
     const { apiKey, apiVersion } = header
     this.#faults.clientId = header.clientId
@@ -183,6 +203,7 @@ export class ConnectionActor implements Actor<Own> {
       return this.#cut(kind, `API ${apiKey} version ${apiVersion} is not supported`, context)
     }
     const request = handler.api.request.decode(reader, apiVersion)
+    expectWithinLimits(reader)
     const call = newCall(this.#queue.enter(), header, handler)
     this.#calls.add(call)
     const caller = this.#caller(call, block)
@@ -243,6 +264,7 @@ export class ConnectionActor implements Actor<Own> {
     const { place, header, handler, answerBlocks: blocks } = call
     // Until it is encoded, its memory belongs to the call, so that a stopping connection releases it.
     const parts = answer === null ? [] : encodeResponse(handler.api, header, answer as never)
+    for (const { length } of parts) this.#unwrittenBytes += length
     this.#calls.delete(call)
     releaseAll(call.blocks)
     this.#queue.settle(place, { parts, blocks })
@@ -270,6 +292,7 @@ export class ConnectionActor implements Actor<Own> {
   #flush(context: Context<Own>): void {
     if (this.#outbox.isEmpty || this.#isClosed) return
     this.#outbox.write()
+    this.#unwrittenBytes = 0
     this.#idleness.activeAt = context.now
     this.#pauseReading(context)
   }
@@ -277,7 +300,7 @@ export class ConnectionActor implements Actor<Own> {
   /** Backpressure: stops reading from a peer that sends faster than it is served, or does not read its answers. */
   #pauseReading(context: Context<Own>): void {
     if (this.#isPaused || this.#isClosed) return
-    const isBusy = this.#queue.length >= REQUESTS_MAX
+    const isBusy = this.#queue.length >= REQUESTS_MAX || this.#deferred.length > 0
     const isSlow = this.#socket.pendingBytes >= PENDING_BYTES_MAX
     if (!isBusy && !isSlow) return
     this.#isPaused = true
@@ -286,7 +309,7 @@ export class ConnectionActor implements Actor<Own> {
   }
 
   #resumeReading(context: Context<Own>): void {
-    if (!this.#isPaused || this.#isClosed) return
+    if (!this.#isPaused || this.#isClosed || this.#deferred.length > 0) return
     if (this.#queue.length > REQUESTS_MAX / 2 || this.#socket.pendingBytes > 0) return
     this.#isPaused = false
     this.#socket.resume()

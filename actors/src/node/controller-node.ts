@@ -121,6 +121,7 @@ export class ControllerNodeActor implements Actor<Own> {
         isController: true,
         dataFolder,
         directoryId: folder.directoryId,
+        diskNames: this.#props.diskNames,
         properties,
         reportTo: context.self,
       },

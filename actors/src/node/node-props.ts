@@ -1,5 +1,5 @@
 // What the owner of a cluster starts a node with.
-import type { Address } from '@actorlog/ports'
+import type { Address, NameRules } from '@actorlog/ports'
 
 /** Plain data, since it may come from another thread. */
 export interface NodeProps {
@@ -12,6 +12,8 @@ export interface NodeProps {
   readonly dataFolder: string
   /** Further directories, for replicas only: the broker survives the loss of each. */
   readonly moreDataFolders?: readonly string[]
+  /** What the disks of all brokers do to names; left out: they keep every name. */
+  readonly diskNames?: NameRules
   readonly address: Address
   /** What clients are told to connect to; defaults to the address. */
   readonly advertisedHost?: string

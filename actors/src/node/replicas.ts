@@ -26,7 +26,7 @@ import type { ReplicaReports } from '../protocols/report-protocols.ts'
 import type { LiveView } from '../view/live-view.ts'
 import { targetKey } from '../view/partition-key.ts'
 import type { HostedLog } from './checkpoint-file.ts'
-import type { PartitionName } from './data-folder.ts'
+import { DataFolderError, type PartitionName } from './data-folder.ts'
 import type { DataFolders, PlacedLog } from './data-folders.ts'
 import type { PlacedDirectory } from './directory-assigner.ts'
 import { HostedCoordinators } from './hosted-coordinators.ts'
@@ -286,7 +286,14 @@ export class Replicas implements ThreadLogs {
     let opened: PlacedLog | undefined
     try {
       opened = folders.open(
-        { topic: topic.name, partition: partitionId, topicId: topic.id, assigned, hasRecords },
+        {
+          topic: topic.name,
+          partition: partitionId,
+          topicId: topic.id,
+          assigned,
+          hasRecords,
+          nameOfTopic: (id) => view.image.topics.get(id)?.name,
+        },
         logConfig(config, view),
         {
           timestamp: context.timestamp,
@@ -295,9 +302,15 @@ export class Replicas implements ThreadLogs {
         },
       )
     } catch (error) {
-      this.#offline.push(change)
-      storageFailed(error as StorageError)
-      return undefined
+      if (!(error instanceof DataFolderError)) {
+        this.#offline.push(change)
+        storageFailed(error as StorageError)
+        return undefined
+      }
+      const { timestamp } = context
+      const about = { component: 'actorlog.storage', event: 'folder_shared', fields: {} }
+      const line = { timestamp, level: 'error', message: error.message, ...about }
+      this.#options.tell({ event: 'log', broker: view.brokerId, line })
     }
     const { log, directoryId } = opened ?? { directoryId: LOST_DIRECTORY }
     const isKnown = directoryId === assigned || (log === undefined && !folders.works(assigned))

@@ -19,7 +19,7 @@ const LISTENER = 'PLAINTEXT'
 
 /** Starts them as children of the caller. `directoryId` is that of the metadata's directory. */
 export function startRooms(
-  { brokerId, clusterId, voters, isController, dataFolder, properties }: NodeProps,
+  { brokerId, clusterId, voters, diskNames, isController, dataFolder, properties }: NodeProps,
   directoryId: Uuid,
   context: Context<ControllerReports>,
 ): { readonly view: LiveView; readonly gate: ActorRef<GateProtocol> } {
@@ -42,6 +42,7 @@ export function startRooms(
       isController,
       dataFolder,
       directoryId,
+      diskNames,
       properties,
       reportTo: context.self,
     },

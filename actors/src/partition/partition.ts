@@ -121,7 +121,7 @@ export class PartitionActor implements Actor<Own> {
       if (!this.#isDueSet) this.#setDue(context)
     } catch (error) {
       if (!(error instanceof StorageError)) throw error
-      if (error.code === 'CORRUPT') return this.#cannotRead(message, error, context)
+      if (error.isOfOneBatch) return this.#cannotRead(message, error, context)
       sometimes('replica.offline')
       this.#hasFailed = true
       this.#reportFailure(error, context)
@@ -360,7 +360,12 @@ export class PartitionActor implements Actor<Own> {
     sometimes('replica.rotten')
     context.count('log.rotten')
     context.trace(`cannot be read: ${error.message}`)
-    this.#refuse(message, errorCodes.CORRUPT_MESSAGE, context)
+    const { CORRUPT_MESSAGE, UNSUPPORTED_COMPRESSION_TYPE } = errorCodes
+    this.#refuse(
+      message,
+      error.code === 'CORRUPT' ? CORRUPT_MESSAGE : UNSUPPORTED_COMPRESSION_TYPE,
+      context,
+    )
   }
 
   /** The request cannot be served here: each kind is refused in its own shape. */

@@ -188,12 +188,12 @@ export class ReplicaLog {
   #rewritten(records: Uint8Array, wanted: CodecName | undefined): Uint8Array | BatchVerdict {
     const codec = wanted ?? codecOf(RecordBatch.codecId(records, 0))?.name ?? 'none'
     const level = this.#levelOf(codec)
-    const { batch, fault } = rewriteBatch(
-      records,
-      0,
-      level === undefined ? { codec } : { codec, level },
-    )
-    if (batch === undefined) return refusal(errorCodes.INVALID_RECORD, fault)
+    const {
+      batch,
+      fault,
+      errorCode = errorCodes.INVALID_RECORD,
+    } = rewriteBatch(records, 0, level === undefined ? { codec } : { codec, level })
+    if (batch === undefined) return refusal(errorCode, fault)
     const { maxMessageBytes } = this.#config
     if (batch.length <= maxMessageBytes) return batch
     const why = `compressed as ${codec}, the batch has ${batch.length} bytes; max.message.bytes is ${maxMessageBytes}`

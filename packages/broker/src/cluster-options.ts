@@ -1,4 +1,5 @@
 // The options of a cluster, and the defaults for a first cluster on one machine.
+import type { NameRules } from '@actorlog/ports'
 import type { Home } from './homes.ts'
 
 /** Options for starting a cluster. */
@@ -13,6 +14,8 @@ export interface ClusterOptions {
   readonly folder: string | undefined
   /** The brokers' data directories; left out: new folders named after their ids. */
   readonly homes?: readonly Home[]
+  /** What the disks of `homes` do to names; left out: they keep every name. */
+  readonly diskNames?: NameRules | undefined
   /** Folders on other disks, for replicas only. */
   readonly moreFolders?: readonly string[]
   /** The rack of each broker, starting with the first; left out: none. */

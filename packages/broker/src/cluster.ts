@@ -252,7 +252,9 @@ export class Cluster implements AsyncDisposable {
 
   async #spawn(member: Member): Promise<void> {
     const { node } = member
-    const props = propsOf(member, this.#members, this.clusterId, this.#options)
+    const { diskNames } = this.#options
+    const own = propsOf(member, this.#members, this.clusterId, this.#options)
+    const props = diskNames === undefined ? own : { ...own, diskNames }
     const kind = member.isController === true ? controllerNodeOutline : nodeOutline
     const { system } = this.#host
     const failed = failureOf(system, node)

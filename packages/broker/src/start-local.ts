@@ -14,6 +14,7 @@ import { LocalSystem } from '@actorlog/runtime'
 import { Cluster } from './cluster.ts'
 import type { ClusterOptions } from './cluster-options.ts'
 import { descriptorBudget } from './descriptor-budget.ts'
+import { diskNamesOf } from './disk-names.ts'
 import { findHomes } from './homes.ts'
 import { processTime } from './host.ts'
 import { nodeName } from './member.ts'
@@ -24,7 +25,10 @@ import { OwnedSockets } from './owned-sockets.ts'
 export interface LocalClusterOptions extends ClusterOptions {
   /** Uses no TCP ports: clients must connect through `sockets` of the result. */
   readonly isInternal: boolean
-  /** Opens the disk of each node, once per cluster; left out: this machine's disk, or memory. */
+  /**
+   * Opens the disk of each node, once per cluster; left out: this machine's disk, or memory. Existing directories in
+   * `folder` are looked for on that of broker 1.
+   */
   readonly openDisk?: (node: string) => Files
 }
 
@@ -42,22 +46,26 @@ function diskOf({ folder }: LocalClusterOptions, filesMax: number): () => Files 
 
 /** Starts the brokers on this thread; resolves when all of them serve requests. */
 export async function startLocal(options: LocalClusterOptions): Promise<LocalCluster> {
-  const { clusterId = uuidFromBytes(randomBytes(16), 0), homes } = findHomes(nodeFiles, options)
+  const shared = options.folder === undefined ? undefined : options.openDisk?.(nodeName(1))
+  const found = findHomes(shared ?? nodeFiles, options)
+  const { clusterId = uuidFromBytes(randomBytes(16), 0), homes } = found
   // Files outlive their node, so that a killed broker finds its disk again; its locks and open files do not.
-  const disks = new Map<string, Files>()
+  const disks = new Map<string, Files>(shared && [[nodeName(1), shared]])
   const owned = new Map<string, { readonly files: OwnedFiles; readonly sockets: OwnedSockets }>()
   const budget = descriptorBudget(options.folder === undefined ? 0 : homes.length)
   const network = options.isInternal ? new MemorySockets(setImmediate) : new NodeSockets(budget)
+  const diskOfNode = (node: string): Files => {
+    const disk = disks.get(node) ?? (options.openDisk ?? diskOf(options, budget.filesMax))(node)
+    disks.set(node, disk)
+    return disk
+  }
+  const diskNames =
+    options.folder === undefined ? undefined : diskNamesOf(homes, (id) => diskOfNode(nodeName(id)))
   const system = await LocalSystem.start({
     kinds,
     nodes: homes.map(({ id }) => nodeName(id)),
     doors: (node) => {
-      let disk = disks.get(node)
-      if (disk === undefined) {
-        disk = (options.openDisk ?? diskOf(options, budget.filesMax))(node)
-        disks.set(node, disk)
-      }
-      const doors = { files: ownedFiles(disk), sockets: new OwnedSockets(network) }
+      const doors = { files: ownedFiles(diskOfNode(node)), sockets: new OwnedSockets(network) }
       owned.set(node, doors)
       return doors
     },
@@ -74,6 +82,6 @@ export async function startLocal(options: LocalClusterOptions): Promise<LocalClu
     pause: async (node: string) => system.pauseNode(node),
     resume: (node: string) => system.resumeNode(node),
   }
-  const cluster = await Cluster.start(host, clusterId, { ...options, homes })
+  const cluster = await Cluster.start(host, clusterId, { ...options, homes, diskNames })
   return { cluster, sockets: network }
 }

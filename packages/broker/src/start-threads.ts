@@ -10,6 +10,7 @@ import type { WorkerThread } from '@actorlog/runtime/hire'
 import { Cluster } from './cluster.ts'
 import type { ClusterOptions } from './cluster-options.ts'
 import { descriptorBudget } from './descriptor-budget.ts'
+import { diskNamesOf } from './disk-names.ts'
 import { findHomes } from './homes.ts'
 import { processTime } from './host.ts'
 import { nodeName } from './member.ts'
@@ -21,6 +22,7 @@ export async function startThreads(
   spares: readonly WorkerThread[] = [],
 ): Promise<Cluster> {
   const { clusterId = uuidFromBytes(randomBytes(16), 0), homes } = findHomes(nodeFiles, options)
+  const diskNames = options.folder === undefined ? undefined : diskNamesOf(homes, () => nodeFiles)
   const threads = homes.map(({ id }) => ({
     name: nodeName(id),
     doors: doorsOf(options, homes.length),
@@ -35,7 +37,7 @@ export async function startThreads(
     pause: (node: string, woke: () => void) => system.pauseNode(node, PAUSE_MS_MAX, woke),
     resume: (node: string) => system.resumeNode(node),
   }
-  return Cluster.start(host, clusterId, { ...options, homes })
+  return Cluster.start(host, clusterId, { ...options, homes, diskNames })
 }
 
 /** Files in memory belong to this thread, so that a killed broker finds them again, like a disk. */

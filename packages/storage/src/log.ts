@@ -384,7 +384,7 @@ export class Log {
    * that hits it.
    */
   #failed(error: unknown): unknown {
-    if (!(error instanceof StorageError && error.code === 'CORRUPT')) this.#state = 'offline'
+    if (!(error instanceof StorageError && error.isOfOneBatch)) this.#state = 'offline'
     return toStorageError(error, this.folder)
   }
 }

@@ -6,6 +6,7 @@ import type { BatchScanner } from './batch-scanner.ts'
 import type { LogParts } from './log-parts.ts'
 import type { TimestampedOffset } from './log-types.ts'
 import { StorageError } from './storage-error.ts'
+import { unreadable } from './unreadable.ts'
 
 const SEARCH_BUFFER_BYTES = 64 * 1024
 
@@ -66,6 +67,6 @@ function findRecord(
     if (wanted(cursor)) return { timestamp: cursor.timestamp, offset: cursor.offset, leaderEpoch }
   }
   const isDamaged = cursor.fault !== undefined || !RecordBatch.crcMatches(bytes, at)
-  if (isDamaged) throw new StorageError('CORRUPT', folder)
+  if (isDamaged) throw unreadable(cursor, folder)
   return undefined
 }

@@ -1,5 +1,5 @@
 // The only error that callers of this package must expect: the environment failed (disk full, I/O error, inconsistent
-// files). Unless the code is `CORRUPT`, the log is then offline; opening it again recovers it.
+// files). Unless it is `isOfOneBatch`, the log is then offline; opening it again recovers it.
 
 import { FileError } from '@actorlog/ports'
 
@@ -14,15 +14,22 @@ export class StorageError extends Error {
     this.code = code
     this.folder = folder
   }
+
+  /** Only reads of the affected bytes fail; the log stays online. */
+  get isOfOneBatch(): boolean {
+    return this.code === 'CORRUPT' || this.code === 'CANNOT_DECOMPRESS'
+  }
 }
 
 /**
  * Codes that do not come from the system. `OFFLINE`: the log failed before. `INCONSISTENT_TOPIC_ID`: the
  * folder belongs to another topic. `CORRUPT`: a file is damaged. `SEGMENT_OFFSET_OVERFLOW`: a segment spans more
  * than 2^31 offsets, as only Kafka before 2.0 wrote them (KAFKA-6264). `OLD_MESSAGE_FORMAT`: it has messages from
- * before Kafka 0.11. `NUMBER_TOO_LARGE`: a valid batch has a timestamp or an id beyond 2^53.
+ * before Kafka 0.11. `NUMBER_TOO_LARGE`: a valid batch has a timestamp or an id beyond 2^53. `CANNOT_DECOMPRESS`: a
+ * batch's codec does not load on this machine, or it inflates beyond the limit.
  */
 export type StorageErrorCode =
+  | 'CANNOT_DECOMPRESS'
   | 'CORRUPT'
   | 'INCONSISTENT_TOPIC_ID'
   | 'NUMBER_TOO_LARGE'

@@ -143,8 +143,7 @@ export class FetchedChunk {
       const next = RecordBatch.nextOffset(bytes, at)
       if (next > this.#from && !this.#isHidden(at)) {
         if (!RecordBatch.crcMatches(bytes, at)) this.#corrupt('checksum mismatch')
-        if (!this.#cursor.open(bytes, at))
-          this.#corrupt(this.#cursor.fault ?? 'a batch is unreadable')
+        if (!this.#cursor.open(bytes, at)) this.#undecodable()
         this.leaderEpoch = RecordBatch.partitionLeaderEpoch(bytes, at)
         this.isLogAppendTime = RecordBatch.isLogAppendTime(bytes, at)
         this.#batchEnd = next
@@ -185,12 +184,22 @@ export class FetchedChunk {
     return key !== null && key.length >= 4 && key[2] === 0 && key[3] === abortMarker
   }
 
-  #corrupt(why: string): never {
-    const { topic, partition } = this
-    throw new ActorlogError(
-      'CORRUPT_MESSAGE',
-      `${topic}-${partition} near offset ${this.nextOffset}: ${why}`,
-      { errno: errorCodes.CORRUPT_MESSAGE, topic, partition },
+  /** A batch that cannot be decompressed here need not be corrupt. */
+  #undecodable(): never {
+    const { codecFault, fault = 'a batch is unreadable' } = this.#cursor
+    if (codecFault === 'unavailable') return this.#corrupt(fault, 'UNSUPPORTED_COMPRESSION_TYPE')
+    return this.#corrupt(
+      fault,
+      codecFault === 'too-large' ? 'MESSAGE_TOO_LARGE' : 'CORRUPT_MESSAGE',
     )
+  }
+
+  #corrupt(why: string, code: keyof typeof errorCodes = 'CORRUPT_MESSAGE'): never {
+    const { topic, partition } = this
+    throw new ActorlogError(code, `${topic}-${partition} near offset ${this.nextOffset}: ${why}`, {
+      errno: errorCodes[code],
+      topic,
+      partition,
+    })
   }
 }

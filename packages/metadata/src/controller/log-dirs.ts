@@ -6,8 +6,13 @@ import type {
   AssignReplicasToDirsResponse,
 } from '@actorlog/protocol/client'
 import { MV_DIRECTORIES } from '../batch.ts'
-import { directoryOfReplica, isOnline, isReservedDirectory } from '../directories.ts'
-import type { BrokerImage, MetadataImage, PartitionImage } from '../image.ts'
+import {
+  directoryOfReplica,
+  isOnline,
+  isReservedDirectory,
+  LOST_DIRECTORY,
+} from '../directories.ts'
+import { type BrokerImage, type MetadataImage, NO_LEADER, type PartitionImage } from '../image.ts'
 import type { MetadataRecord } from '../metadata-record.ts'
 import { brokerEpochError } from './broker-epoch.ts'
 import type { Decision } from './decision.ts'
@@ -85,8 +90,15 @@ function assignOne(
     ? { isr: partition.isr.filter((id) => id !== broker.id), uncleanlyStopped: broker.id }
     : withoutReplica(view, partition, broker.id)
   const place = { topicId, partitionId, partition }
+  // A replica that was reported lost is back, and nothing else would give its partition a leader.
+  const isBack =
+    known === LOST_DIRECTORY && before.leader === NO_LEADER && !isMissed(before, broker.id)
   const change =
-    isOffline || isRemade ? changePartition(view.image, place, rules, wanted) : undefined
+    isOffline || isRemade
+      ? changePartition(view.image, place, rules, wanted)
+      : isBack
+        ? changePartition(view.image, place, rules, { election: 'online' })
+        : undefined
   if (change !== undefined || known !== directory) {
     // The change may have finished a reassignment, and with it removed replicas and their directories.
     const left = change?.directories ?? directories

@@ -4,6 +4,7 @@
 import { BatchBuilder, type Codec, codecOf, RecordBatch, RecordCursor } from '@actorlog/records'
 import { StorageError } from '../storage-error.ts'
 import type { AbortedEntry } from '../transaction-index.ts'
+import { unreadable } from '../unreadable.ts'
 import type { CleanedTransactions } from './cleaned-transactions.ts'
 import type { OffsetMap } from './offset-map.ts'
 
@@ -116,7 +117,7 @@ export class BatchFilter {
     if (RecordBatch.codecId(bytes, at) !== 0) this.workedBytes = cursor.bytes.length
     let lastDelta = -1
     for (let index = 0; cursor.next(); index++) {
-      // Leaders append many batches without reading their records, so these offsets are unchecked.
+      // Earlier releases appended compressed batches without reading their records.
       if (cursor.offsetDelta <= lastDelta) throw new StorageError('CORRUPT', this.#rules.folder)
       lastDelta = cursor.offsetDelta
       const stays = isControl || this.#stays(cursor, isDue)
@@ -125,7 +126,7 @@ export class BatchFilter {
       this.#kept++
       if (cursor.valueSizeBytes < 0) this.#hasTombstone = true
     }
-    if (cursor.fault !== undefined) throw new StorageError('CORRUPT', this.#rules.folder)
+    if (cursor.fault !== undefined) throw unreadable(cursor, this.#rules.folder)
     counts.recordsRead += count
     counts.recordsKept += this.#kept
   }
