@@ -1,0 +1,161 @@
+// `actor()`: an actor as a name, a state and handlers. A definition is plain data and functions, so that it works with
+// any copy of this library that a worker thread has loaded.
+import type { Duration } from '@actorlog/ports'
+import type { OpenJournal } from './extension.ts'
+import { checkSpawnSettings, invalid, type SpawnSettings } from './options.ts'
+import type { AnyMessages, Ref } from './ref.ts'
+
+/** The handlers of an actor: each takes the state, then the arguments of its message. */
+// biome-ignore lint/suspicious/noExplicitAny: a parameter without an annotation accepts every value.
+export type Handlers<State> = Record<string, (state: State, ...args: any[]) => unknown>
+
+/** The messages that handlers understand, as their senders see them. */
+export type MessagesOf<On> = {
+  [Name in keyof On]: On[Name] extends (state: never, ...args: infer Args) => infer Reply
+    ? (...args: Args) => Awaited<Reply>
+    : never
+}
+
+/** The type of the refs of a definition: `RefOf<typeof counter>`. */
+export type RefOf<Definition> =
+  Definition extends ActorDefinition<infer Messages, infer _> ? Ref<Messages> : never
+
+/** The options of `spawn`; `input` is required if `state` needs one. */
+export type SpawnArguments<Input, Options> = undefined extends Input
+  ? [options?: Options & { readonly input?: Input }]
+  : [options: Options & { readonly input: Input }]
+
+/** A running timer. */
+export interface Timer {
+  /** Its message is not handled afterwards, even if it is already due. */
+  cancel(): void
+}
+
+/** What an actor can do: `this` in its handlers and hooks, and the second argument of `state`. */
+export interface ActorContext<Event = never> {
+  readonly id: string
+  /** Its messages are not typed: they are inferred from the handlers that use it. */
+  readonly self: Ref
+  /** The actor that spawned this one; undefined if the system did. */
+  readonly parent: Ref | undefined
+  /** The number of this actor's worker thread, from 1; 0 with `workers: 0`. */
+  readonly worker: number
+  /** Aborted when this instance ends, by a stop or a restart. */
+  readonly signal: AbortSignal
+  /** Starts a child on this thread. It stops when this actor stops or restarts. */
+  spawn<Child, Input>(
+    definition: ActorDefinition<Child, Input>,
+    id: string,
+    ...options: SpawnArguments<Input, SpawnSettings>
+  ): Ref<Child>
+  /** The living child with this id. */
+  child<Child, Input>(definition: ActorDefinition<Child, Input>, id: string): Ref<Child> | undefined
+  /** The living actor or pool that the system spawned with this id. */
+  lookup<Other, Input>(
+    definition: ActorDefinition<Other, Input>,
+    id: string,
+  ): Promise<Ref<Other> | undefined>
+  /** Stops this actor after the current message; with a ref, that actor after the messages already sent to it. */
+  stop(ref?: Ref<unknown>): void
+  /** Calls the hook `terminated` when that actor has stopped, also if it already has. A restart is not a stop. */
+  watch(ref: Ref<unknown>): void
+  unwatch(ref: Ref<unknown>): void
+  /** Sends this actor a message after a delay. Timers end with the instance. */
+  after(delay: Duration, message: string, ...args: unknown[]): Timer
+  /** Like `after`, repeatedly. The next interval begins when the handler is called, so messages never pile up. */
+  every(interval: Duration, message: string, ...args: unknown[]): Timer
+  /** In a durable actor: applies the event to the state now, and writes it to the journal before the reply is sent. */
+  persist(event: Event): void
+}
+
+/** The parts of an actor. `supervise` and `mailbox` are the defaults of its `spawn`. */
+export interface ActorOptions<State, On, Input, Event = never> extends SpawnSettings {
+  /** `import.meta.url` (or `__filename`) of the file that exports the definition; worker threads import it. */
+  readonly module?: string | URL
+  /** Creates the state, at the start and after each failure. */
+  readonly state?: (input: Input, context: ActorContext) => State | Promise<State>
+  /** One message at a time: the next waits until an async handler has settled. */
+  readonly on: On & Handlers<NoInfer<State>> & ThisType<ActorContext<Event>>
+  /** Runs after `state`, before the first message of each instance. */
+  readonly start?: Hook<State, Event, []>
+  /** Runs when an instance ends, before a restart too; not when its thread dies. */
+  readonly stop?: Hook<State, Event, []>
+  /** Runs like a handler when a watched actor has stopped. */
+  readonly terminated?: Hook<State, Event, [ref: Ref]>
+}
+
+type Hook<State, Event, Args extends unknown[]> = (
+  this: ActorContext<NoInfer<Event>>,
+  state: NoInfer<State>,
+  ...args: Args
+) => unknown
+
+/** What threads run of a definition. Methods rather than functions, so that those of any state type fit. */
+export interface Behavior extends SpawnSettings {
+  readonly on: Readonly<Record<string, { handle(...args: unknown[]): unknown }['handle']>>
+  state?(input: unknown, context: unknown): unknown
+  start?(state: unknown): unknown
+  stop?(state: unknown): unknown
+  terminated?(state: unknown, ref: unknown): unknown
+}
+
+/** What the system needs of a definition, whatever its types. */
+export interface AnyDefinition {
+  readonly kind: 'actorlog.actor'
+  readonly name: string
+  readonly module: string | undefined
+  readonly behavior: Behavior
+  /** Present in durable actors. */
+  readonly openJournal?: OpenJournal
+}
+
+/** What `actor` returns and `spawn` takes. */
+export interface ActorDefinition<Messages = AnyMessages, Input = undefined> extends AnyDefinition {
+  /** Never set: carries the types for the compiler. */
+  readonly types?: (input: Input) => Messages
+}
+
+const HOOKS = ['state', 'start', 'stop', 'terminated'] as const
+const KEYS: readonly string[] = ['module', 'on', 'supervise', 'mailbox', ...HOOKS]
+
+/** Defines an actor. Nothing runs until it is spawned. */
+export function actor<State, On extends Handlers<never>, Input = undefined, Event = never>(
+  name: string,
+  options: ActorOptions<State, On, Input, Event>,
+): ActorDefinition<MessagesOf<On>, Input> {
+  if (typeof name !== 'string' || name === '')
+    throw invalid("An actor needs a name: actor('counter', { module, state, on }).")
+  if (typeof options?.on !== 'object' || options.on === null)
+    throw invalid(`The actor '${name}' needs 'on', an object of handlers.`)
+  for (const key of Object.keys(options)) {
+    if (!KEYS.includes(key)) throw invalid(`The actor '${name}' has an unknown option '${key}'.`)
+  }
+  for (const [message, handler] of Object.entries(options.on)) {
+    if (typeof handler !== 'function')
+      throw invalid(`The handler '${message}' of the actor '${name}' is not a function.`)
+  }
+  for (const hook of HOOKS) {
+    if (options[hook] !== undefined && typeof options[hook] !== 'function')
+      throw invalid(`'${hook}' of the actor '${name}' must be a function.`)
+  }
+  checkSpawnSettings(options)
+  return { kind: 'actorlog.actor', name, module: options.module?.toString(), behavior: options }
+}
+
+/** Whether a value came from `actor`. */
+export function isDefinition(value: unknown): value is AnyDefinition {
+  return (value as Partial<AnyDefinition> | null | undefined)?.kind === 'actorlog.actor'
+}
+
+/** Checks the first two arguments of `spawn` and `lookup`. */
+export function checkIdentity(definition: unknown, id: unknown): void {
+  if (!isDefinition(definition))
+    throw invalid('The first argument must be a definition, as actor() returns it.')
+  if (typeof id !== 'string' || id === '')
+    throw invalid(`The id of a '${definition.name}' actor must be a string that is not empty.`)
+}
+
+/** Identifies an actor among its siblings. */
+export function identityOf(name: string, id: string): string {
+  return `${name.length}:${name}:${id}`
+}

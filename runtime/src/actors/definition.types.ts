@@ -1,0 +1,68 @@
+// The types that `actor` infers; this file is only compiled.
+import { expectTypeOf } from 'expect-type'
+import { actor, type Ref, type RefOf, System } from './index.ts'
+
+const counter = actor('counter', {
+  module: import.meta.url,
+  state: () => ({ n: 0n }),
+  on: {
+    add: (s, by: bigint) => {
+      s.n += by
+    },
+    get: async (s) => s.n,
+    later(s, by: bigint) {
+      expectTypeOf(s).toEqualTypeOf<{ n: bigint }>()
+      this.after('1s', 'add', by)
+      void this.self.tell.add(by)
+      // @ts-expect-error an actor without a journal has no events
+      this.persist({ by })
+    },
+  },
+  start(s) {
+    expectTypeOf(s.n).toEqualTypeOf<bigint>()
+    this.every('1s', 'add', 1n)
+  },
+})
+
+const cart = actor('cart', {
+  state: async (input: { owner: string }, context) => ({ ...input, id: context.id }),
+  on: {
+    owner: (s) => s.owner,
+    read: (_, from: RefOf<typeof counter>) => from.ask.get(),
+    child(_, id: string) {
+      return this.spawn(counter, id)
+    },
+  },
+})
+
+const stateless = actor('stateless', { on: { double: (_, n: number) => n * 2 } })
+
+export async function check(): Promise<void> {
+  await using system = await System.start({ workers: 2 })
+  const ref = await system.spawn(counter, 'cart-42')
+  expectTypeOf(ref).toEqualTypeOf<RefOf<typeof counter>>()
+  expectTypeOf(ref.ask.get()).toEqualTypeOf<Promise<bigint>>()
+  expectTypeOf(ref.with({ timeout: '1s' }).ask.add(1n)).toEqualTypeOf<Promise<void>>()
+  expectTypeOf(ref.tell.get()).toEqualTypeOf<Promise<void>>()
+  expectTypeOf(system.lookup(counter, 'x')).toEqualTypeOf<typeof ref | undefined>()
+  // @ts-expect-error a string is no bigint
+  ref.tell.add('2')
+  // @ts-expect-error an argument is missing
+  ref.tell.add()
+  // @ts-expect-error no such message
+  ref.ask.total()
+  // @ts-expect-error the state needs an input
+  await system.spawn(cart, 'a')
+  // @ts-expect-error of another type
+  await system.spawn(cart, 'a', { input: { owner: 1 } })
+  const owned = await system.spawn(cart, 'a', { input: { owner: 'ada' } })
+  expectTypeOf(owned.ask.read(ref)).toEqualTypeOf<Promise<bigint>>()
+  expectTypeOf(await owned.ask.child('c')).toEqualTypeOf<typeof ref>()
+  // @ts-expect-error a ref of another actor
+  owned.ask.read(owned)
+  const pool = await system.pool(stateless, 'p')
+  expectTypeOf(pool.ask.double(2)).toEqualTypeOf<Promise<number>>()
+  const any: Ref = ref
+  await system.stop(any)
+  await system.stop(ref)
+}

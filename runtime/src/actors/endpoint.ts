@@ -1,0 +1,214 @@
+// One thread's end of a system: it sends messages, calls and watches, and dispatches the frames that arrive.
+import type { Clock, Millis } from '@actorlog/ports'
+import { ActorError } from '../errors.ts'
+import { openSharedClock } from '../threads/shared-clock.ts'
+import { type ChannelOwner, Channels } from './channels.ts'
+import type { ActorEvent } from './events.ts'
+import type { Service, Thread } from './extension.ts'
+import {
+  CALL,
+  CREDIT,
+  FAILURE,
+  type Frame,
+  MESSAGE,
+  type MessageFrame,
+  REPLY,
+  TERMINATED,
+  WATCH,
+} from './frames.ts'
+import { OpenAsks } from './open-asks.ts'
+import { type Peer, Peers } from './peers.ts'
+import { type Address, RefTable, type Target } from './ref.ts'
+import { packThrown, unpackThrown } from './thrown.ts'
+import { type Packed, pack, unpack } from './values.ts'
+
+/** The number of the thread that started the system. */
+export const MAIN = 0
+
+/** What all threads of a system share. */
+export interface EndpointOptions {
+  readonly askTimeoutMs: Millis
+  readonly data: unknown
+}
+
+/** The actors of a thread, as its endpoint sees them. */
+export interface Receiver {
+  deliver(from: Peer, frame: MessageFrame): void
+  watch(from: Peer, key: string): void
+}
+
+/** A thread's connection to the actors of all threads. */
+export class Endpoint implements Thread, ChannelOwner {
+  readonly index: number
+  readonly data: unknown
+  readonly askTimeoutMs: Millis
+  readonly clock: Clock = openSharedClock()
+  readonly peers: Peers
+  readonly asks: OpenAsks = new OpenAsks(this.clock)
+  readonly channels: Channels = new Channels(this)
+  readonly refs: RefTable = new RefTable((address) => this.channels.outletOf(address))
+  /** Undefined on a main thread that has workers. */
+  receiver: Receiver | undefined
+  readonly #services = new Map<string, Service>()
+  readonly #watches = new Map<string, { worker: number; listeners: Set<() => void> }>()
+  readonly #deathListeners: ((thread: number) => void)[] = []
+  readonly #closers: (() => Promise<void>)[] = []
+  #deathReason: string | undefined
+  isClosed = false
+
+  constructor(index: number, options: EndpointOptions) {
+    this.index = index
+    this.data = options.data
+    this.askTimeoutMs = options.askTimeoutMs
+    this.peers = new Peers(index, {
+      received: (peer, frame) => this.#received(peer, frame),
+      died: (thread) => this.#died(thread),
+    })
+  }
+
+  serve(name: string, service: Service): void {
+    this.#services.set(name, service)
+  }
+
+  notify(thread: number, name: string, ...args: unknown[]): void {
+    this.peers.at(thread).send([CALL, 0, name, pack(args, this.refs)])
+  }
+
+  /** Calls a service, without a deadline. `label` names what the call is about, in errors. */
+  call<Result>(thread: number, label: string, name: string, ...args: unknown[]): Promise<Result> {
+    return new Promise<unknown>((resolve, reject) => {
+      this.checkOpen()
+      const packed = pack(args, this.refs)
+      const ask = this.asks.open(label, name, Number.POSITIVE_INFINITY, resolve, reject)
+      ask.worker = thread
+      this.peers.at(thread).send([CALL, ask.number, name, packed])
+    }) as Promise<Result>
+  }
+
+  /** Calls `stopped` once all actors of an address have stopped; the returned function cancels that. */
+  watch({ targets }: Pick<Address, 'targets'>, stopped: () => void): () => void {
+    let left = targets.length
+    const listener = (): void => {
+      if (--left === 0) stopped()
+    }
+    const sets = targets.map((target) => this.#listenersOf(target).add(listener))
+    return () => {
+      for (const listeners of sets) listeners.delete(listener)
+    }
+  }
+
+  /** Sends an event to the system's listeners. */
+  report(event: ActorEvent): void {
+    const error = 'error' in event ? packThrown(event.error, this.refs) : undefined
+    this.notify(MAIN, 'report', 'error' in event ? { ...event, error } : event)
+  }
+
+  rejected({ name, id }: Address, message: string): void {
+    this.report({ type: 'deadLetter', name, id, message, reason: 'full' })
+  }
+
+  /** A start of a thread has ended; `reason` becomes part of the errors of its asks. */
+  threadDown(thread: number, generation: number, reason: string): void {
+    this.#deathReason = reason
+    this.peers.down(thread, generation)
+    this.#deathReason = undefined
+  }
+
+  onThreadDied(listener: (thread: number) => void): void {
+    this.#deathListeners.push(listener)
+  }
+
+  onClose(close: () => Promise<void>): void {
+    this.#closers.push(close)
+  }
+
+  /** Closes what extensions have opened on this thread. */
+  async release(): Promise<void> {
+    await Promise.allSettled(this.#closers.splice(0).map((close) => close()))
+  }
+
+  checkOpen(): void {
+    if (this.isClosed) throw closedError()
+  }
+
+  /** Rejects the open asks and ends the watches. */
+  close(): void {
+    this.isClosed = true
+    this.peers.close()
+    this.asks.close(closedError())
+    this.channels.close()
+    for (const key of [...this.#watches.keys()]) this.#terminated(key)
+  }
+
+  #received(from: Peer, frame: Frame): void {
+    switch (frame[0]) {
+      case MESSAGE:
+        return this.receiver?.deliver(from, frame)
+      case REPLY:
+        this.channels.credit(frame[1], 1)
+        return this.#answered(frame[2], frame[3])
+      case FAILURE:
+        this.channels.credit(frame[1], 1)
+        return this.asks.take(frame[2])?.reject(unpackThrown(frame[3], this.refs))
+      case CREDIT:
+        return this.channels.credit(frame[1], frame[2])
+      case CALL:
+        return void this.#called(from, frame[1], frame[2], frame[3])
+      case WATCH:
+        return this.receiver?.watch(from, frame[1])
+      case TERMINATED:
+        return this.#terminated(frame[1])
+    }
+  }
+
+  #answered(number: number, value: Packed): void {
+    const ask = this.asks.take(number)
+    try {
+      ask?.resolve(unpack(value, this.refs))
+    } catch (error) {
+      ask?.reject(error)
+    }
+  }
+
+  async #called(from: Peer, ask: number, name: string, args: Packed): Promise<void> {
+    try {
+      const service = this.#services.get(name)
+      const result = service?.(from.index, ...(unpack(args, this.refs) as unknown[]))
+      if (ask !== 0) from.send([REPLY, 0, ask, pack(await result, this.refs)])
+    } catch (error) {
+      if (ask === 0) throw error
+      from.send([FAILURE, 0, ask, packThrown(error, this.refs)])
+    }
+  }
+
+  /** One watch per actor serves all listeners of this thread. */
+  #listenersOf({ worker, key }: Target): Set<() => void> {
+    let watch = this.#watches.get(key)
+    if (watch === undefined) {
+      watch = { worker, listeners: new Set() }
+      this.#watches.set(key, watch)
+      this.peers.at(worker).send([WATCH, key])
+    }
+    return watch.listeners
+  }
+
+  #terminated(key: string): void {
+    const watch = this.#watches.get(key)
+    this.#watches.delete(key)
+    for (const listener of watch?.listeners ?? []) listener()
+  }
+
+  #died(thread: number): void {
+    this.asks.threadDied(thread, this.#deathReason)
+    this.channels.threadDied(thread)
+    // The thread's next start knows which of its actors have come back.
+    for (const [key, { worker }] of this.#watches)
+      if (worker === thread) this.peers.at(thread).send([WATCH, key])
+    for (const listener of this.#deathListeners) listener(thread)
+  }
+}
+
+/** The error of a call to a closed system. */
+export function closedError(): ActorError {
+  return new ActorError('ACTOR_SYSTEM_CLOSED', 'The system is closed.')
+}

@@ -1,0 +1,39 @@
+// What a system reports to its listeners, and the warning that stands in for a listener.
+import { describeError } from '../errors.ts'
+import { labelOf } from './ref.ts'
+
+/** Something that went wrong, or was repaired. `name` and `id` are those of the actor. */
+export type ActorEvent =
+  /** A handler or hook threw; `isAsk` says whether an asker got the error too. */
+  | {
+      readonly type: 'actorFailed'
+      readonly name: string
+      readonly id: string
+      readonly handler: string
+      readonly error: unknown
+      readonly isAsk: boolean
+    }
+  /** A tell was not handled: its actor had stopped, or its mailbox was full and rejects. */
+  | {
+      readonly type: 'deadLetter'
+      readonly name: string
+      readonly id: string
+      readonly message: string
+      readonly reason: 'stopped' | 'full'
+    }
+  | { readonly type: 'workerDied'; readonly worker: number; readonly reason: string }
+  /** A worker thread that had died is running again, and its actors are starting. */
+  | { readonly type: 'workerRestarted'; readonly worker: number }
+  /** `close` ended the system while actors were still busy. */
+  | { readonly type: 'closeTimedOut'; readonly timeoutMs: number }
+
+/** The warning for an event that nobody would notice otherwise; undefined for the others. */
+export function warningOf(event: ActorEvent): string | undefined {
+  if (event.type === 'actorFailed' && !event.isAsk)
+    return `${labelOf(event)} failed in '${event.handler}': ${describeError(event.error)}`
+  if (event.type === 'workerDied')
+    return `Worker ${event.worker} died and restarts: ${event.reason}`
+  if (event.type === 'closeTimedOut')
+    return `Actors were still busy ${event.timeoutMs} ms after close(); their messages were dropped.`
+  return undefined
+}

@@ -1,0 +1,38 @@
+// What the threads of a system say to each other. Frames are arrays, because a serializer writes no keys for them.
+import type { Thrown } from './thrown.ts'
+import type { Packed } from './values.ts'
+
+export const MESSAGE = 0
+export const REPLY = 1
+export const FAILURE = 2
+export const CREDIT = 3
+export const CALL = 4
+export const WATCH = 5
+export const TERMINATED = 6
+
+/** The `message` that stops its receiver. */
+export const STOP = null
+
+/**
+ * A message for an actor. `ask` is 0 for a tell. Each one takes a credit of the sender's `window`, which its REPLY, its
+ * FAILURE or a CREDIT returns.
+ */
+export type MessageFrame = [
+  type: typeof MESSAGE,
+  key: string,
+  window: number,
+  ask: number,
+  deadline: number,
+  message: string | typeof STOP,
+  args: Packed,
+]
+
+export type Frame =
+  | MessageFrame
+  | [type: typeof REPLY, window: number, ask: number, value: Packed]
+  | [type: typeof FAILURE, window: number, ask: number, error: Thrown]
+  | [type: typeof CREDIT, window: number, count: number]
+  /** Calls a service of the thread; answered like an ask, with window 0. */
+  | [type: typeof CALL, ask: number, service: string, args: Packed]
+  | [type: typeof WATCH, key: string]
+  | [type: typeof TERMINATED, key: string]

@@ -1,0 +1,212 @@
+// `this` in the handlers of one instance. After the instance has ended, what is left of its async code can start
+// nothing.
+import type { Duration, Millis } from '@actorlog/ports'
+import { ActorError } from '../errors.ts'
+import {
+  type ActorContext,
+  type AnyDefinition,
+  checkIdentity,
+  identityOf,
+  type Timer,
+} from './definition.ts'
+import { type Endpoint, MAIN } from './endpoint.ts'
+import type { Thread } from './extension.ts'
+import type { ActorParts, Handler, HostedActor } from './hosted-actor.ts'
+import { actorKey, addressOf } from './keys.ts'
+import { checkKeys, invalid, millisOf, type SpawnSettings, settingsOf } from './options.ts'
+import { labelOf, type Ref } from './ref.ts'
+import { copy, type Packed, pack } from './values.ts'
+
+/** What a context uses of its thread. */
+export interface Spawner {
+  readonly endpoint: Endpoint
+  /** True once the system has begun to close: timers no longer fire. */
+  readonly isClosing: boolean
+  add(parts: ActorParts): HostedActor
+}
+
+/** What a context uses of its cell. */
+export interface CellOperations {
+  state(): unknown
+  spawn(child: HostedActor, definition: AnyDefinition): void
+  startTimer(key: string, afterMs: Millis, due: () => void): void
+  cancelTimer(key: string): void
+}
+
+/** The context of one instance; its messages are checked by the compiler only. */
+export class HandlerContext implements Record<keyof ActorContext, unknown> {
+  readonly #host: Spawner
+  readonly #actor: HostedActor
+  readonly #definition: AnyDefinition
+  readonly #cell: CellOperations
+  #controller: AbortController | undefined
+  #watches: Map<unknown, () => void> | undefined
+  #timers = 0
+  #isOver = false
+
+  constructor(host: Spawner, actor: HostedActor, definition: AnyDefinition, cell: CellOperations) {
+    this.#host = host
+    this.#actor = actor
+    this.#definition = definition
+    this.#cell = cell
+  }
+
+  /** Static, so that handlers do not see it. */
+  static end(context: HandlerContext): void {
+    context.#isOver = true
+    for (const cancel of context.#watches?.values() ?? []) cancel()
+    context.#watches = undefined
+    context.#controller?.abort(context.#endedError())
+  }
+
+  /** For the actors that packages above the runtime define. */
+  get thread(): Thread {
+    return this.#host.endpoint
+  }
+
+  get id(): string {
+    return this.#actor.parts.address.id
+  }
+
+  get self(): Ref {
+    return this.#refOf(this.#actor)
+  }
+
+  get parent(): Ref | undefined {
+    const { parent } = this.#actor.parts
+    return parent && this.#refOf(parent)
+  }
+
+  get worker(): number {
+    return this.#host.endpoint.index
+  }
+
+  get signal(): AbortSignal {
+    this.#controller ??= new AbortController()
+    if (this.#isOver) this.#controller.abort(this.#endedError())
+    return this.#controller.signal
+  }
+
+  spawn(
+    definition: AnyDefinition,
+    id: string,
+    options: SpawnSettings & { input?: unknown } = {},
+  ): Ref {
+    checkIdentity(definition, id)
+    checkKeys(options, ['input', 'supervise', 'mailbox'], "A child's spawn()")
+    if (this.#isOver) throw this.#endedError()
+    const parent = this.#actor
+    const { name, behavior } = definition
+    if (parent.children.has(identityOf(name, id))) {
+      const text = `${labelOf(parent.parts.address)} already has the child ${labelOf({ name, id })}.`
+      throw new ActorError('ACTOR_NAME_TAKEN', text)
+    }
+    const { endpoint } = this.#host
+    const settings = settingsOf(behavior, options)
+    const key = actorKey(parent.parts.key, name, id)
+    const address = addressOf(definition, id, settings, [{ worker: endpoint.index, key }])
+    const input = pack(options.input, endpoint.refs)
+    const child = this.#host.add({ key, address, settings, input, parent })
+    this.#cell.spawn(child, definition)
+    return this.#refOf(child)
+  }
+
+  child(definition: AnyDefinition, id: string): Ref | undefined {
+    checkIdentity(definition, id)
+    const child = this.#actor.children.get(identityOf(definition.name, id))
+    return child && this.#refOf(child)
+  }
+
+  async lookup(definition: AnyDefinition, id: string): Promise<Ref | undefined> {
+    checkIdentity(definition, id)
+    const { name } = definition
+    return this.#host.endpoint.call(MAIN, labelOf({ name, id }), 'lookup', name, id)
+  }
+
+  stop(ref?: Ref): void {
+    if (ref !== undefined) return this.#host.endpoint.refs.partsOf(ref).outlet.stop()
+    if (this.#isOver) return
+    this.#actor.isStopRequested = true
+    void this.#actor.stopInOrder()
+  }
+
+  watch(ref: Ref): void {
+    const { endpoint } = this.#host
+    const { address } = endpoint.refs.partsOf(ref)
+    const { terminated } = this.#definition.behavior
+    if (terminated === undefined)
+      throw invalid(
+        `To watch others, the actor '${this.#definition.name}' needs the hook 'terminated'.`,
+      )
+    if (this.#isOver || this.#watches?.has(ref)) return
+    const isWatched = (): boolean => this.#watches?.get(ref) === cancel && this.#watches.delete(ref)
+    const cancel = endpoint.watch(address, () =>
+      this.#enqueue('terminated', [ref], () => (isWatched() ? terminated : undefined)),
+    )
+    this.#watches ??= new Map()
+    this.#watches.set(ref, cancel)
+  }
+
+  unwatch(ref: Ref): void {
+    this.#watches?.get(ref)?.()
+    this.#watches?.delete(ref)
+  }
+
+  after(delay: Duration, message: string, ...args: unknown[]): Timer {
+    return this.#startTimer(millisOf(delay, 'after'), message, args, false)
+  }
+
+  every(interval: Duration, message: string, ...args: unknown[]): Timer {
+    return this.#startTimer(millisOf(interval, 'every'), message, args, true)
+  }
+
+  persist(event: unknown): void {
+    const { journal } = this.#actor
+    if (this.#isOver) throw this.#endedError()
+    if (journal === undefined)
+      throw invalid(
+        `To persist events, the actor '${this.#definition.name}' needs 'journal' and 'apply'.`,
+      )
+    journal.persist(this.#cell.state(), event)
+  }
+
+  #startTimer(afterMs: Millis, message: string, given: unknown[], repeats: boolean): Timer {
+    const { name, behavior } = this.#definition
+    const handler = Object.hasOwn(behavior.on, message) ? behavior.on[message] : undefined
+    if (handler === undefined)
+      throw invalid(`The actor '${name}' has no handler '${message}' for the timer.`)
+    const { refs } = this.#host.endpoint
+    const args = copy(given, refs)
+    const key = String(++this.#timers)
+    let isCanceled = false
+    const take = (): Handler | undefined => {
+      if (isCanceled || this.#isOver || this.#host.isClosing) return undefined
+      if (repeats) start()
+      return handler
+    }
+    const start = (): void =>
+      this.#cell.startTimer(key, afterMs, () => this.#enqueue(message, pack(args, refs), take))
+    start()
+    return {
+      cancel: () => {
+        isCanceled = true
+        this.#cell.cancelTimer(key)
+      },
+    }
+  }
+
+  #enqueue(message: string, args: Packed, take: () => Handler | undefined): void {
+    this.#actor.enqueue({ from: undefined, window: 0, ask: 0, deadline: 0, message, args, take })
+  }
+
+  #refOf(actor: HostedActor): Ref {
+    return this.#host.endpoint.refs.refOf(actor.parts.address)
+  }
+
+  #endedError(): ActorError {
+    return new ActorError(
+      'ACTOR_DEAD',
+      `This instance of ${labelOf(this.#actor.parts.address)} has ended.`,
+    )
+  }
+}

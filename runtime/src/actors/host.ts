@@ -1,0 +1,141 @@
+// The defined actors of one thread: it starts them, finds them by key, and stops them when the system closes.
+import type { AnyRef } from '../actor.ts'
+import type { CellProps } from './cell.ts'
+import { type AnyDefinition, identityOf } from './definition.ts'
+import type { Endpoint, Receiver } from './endpoint.ts'
+import { type MessageFrame, TERMINATED } from './frames.ts'
+import type { Spawner } from './handler-context.ts'
+import { type ActorHost, type ActorParts, HostedActor, refuse } from './hosted-actor.ts'
+import { identityIn } from './keys.ts'
+import type { Peer } from './peers.ts'
+
+/** An actor that the system spawns. */
+export interface SpawnOrder extends Omit<ActorParts, 'parent'> {
+  readonly module: string | undefined
+}
+
+/** Whether a thread has work, and a number that changes whenever it sends. */
+export interface Activity {
+  readonly isIdle: boolean
+  readonly sent: number
+}
+
+/** What a host uses of the runtime. */
+export interface HostRuntime {
+  spawnGuardian(props: CellProps): void
+  stop(cell: AnyRef): void
+}
+
+/** The actors of one thread. */
+export class Host implements Receiver, ActorHost, Spawner {
+  readonly endpoint: Endpoint
+  isYielding = false
+  isClosing = false
+  readonly #runtime: HostRuntime
+  readonly #actors = new Map<string, HostedActor>()
+
+  constructor(endpoint: Endpoint, runtime: HostRuntime) {
+    this.endpoint = endpoint
+    this.#runtime = runtime
+    endpoint.receiver = this
+    endpoint.serve('kill', (_, key: string) => this.#kill(key))
+    endpoint.serve('activity', () => this.#activity())
+    endpoint.serve('close', () => this.#close())
+  }
+
+  /** Resolves when the actor has started. Its messages wait from now on, while the definition loads. */
+  spawn(order: SpawnOrder, definition: Promise<AnyDefinition>): Promise<void> {
+    return new Promise((resolve, reject) => {
+      const actor = this.add({ ...order, parent: undefined })
+      actor.firstStart = { resolve, reject }
+      this.#startWhenLoaded(actor, definition, reject)
+    })
+  }
+
+  /** Starts an actor of a thread that has died; its supervision applies from its first start. */
+  respawn(order: SpawnOrder, definition: Promise<AnyDefinition>): void {
+    const { name, id } = order.address
+    this.#startWhenLoaded(this.add({ ...order, parent: undefined }), definition, (error) =>
+      this.endpoint.report({
+        type: 'actorFailed',
+        name,
+        id,
+        handler: 'start',
+        error,
+        isAsk: false,
+      }),
+    )
+  }
+
+  add(parts: ActorParts): HostedActor {
+    const actor = new HostedActor(this, parts)
+    this.#actors.set(parts.key, actor)
+    parts.parent?.children.set(identityOf(parts.address.name, parts.address.id), actor)
+    return actor
+  }
+
+  remove(actor: HostedActor): void {
+    const { key, parent, address } = actor.parts
+    this.#actors.delete(key)
+    parent?.children.delete(identityOf(address.name, address.id))
+    for (const peer of actor.watchers ?? []) peer.send([TERMINATED, key])
+  }
+
+  deliver(from: Peer, frame: MessageFrame): void {
+    const [, key, window, ask, deadline, message, args] = frame
+    const envelope = { from, window, ask, deadline, message, args }
+    const actor = this.#actors.get(key)
+    if (actor === undefined) refuse(this.endpoint, envelope, identityIn(key))
+    else actor.enqueue(envelope)
+  }
+
+  watch(from: Peer, key: string): void {
+    const actor = this.#actors.get(key)
+    if (actor === undefined) return from.send([TERMINATED, key])
+    actor.watchers ??= new Set()
+    actor.watchers.add(from)
+  }
+
+  yield(resume: () => void): void {
+    // Until then the other actors yield too, so that replies leave and the thread's heartbeat continues.
+    this.isYielding = true
+    setImmediate(() => {
+      this.isYielding = false
+      resume()
+    })
+  }
+
+  #startWhenLoaded(
+    actor: HostedActor,
+    loading: Promise<AnyDefinition>,
+    failed: (error: unknown) => void,
+  ): void {
+    loading
+      .then((definition) => this.#runtime.spawnGuardian({ host: this, actor, definition }))
+      .catch((error: unknown) => {
+        failed(error)
+        actor.finish()
+      })
+  }
+
+  #kill(key: string): void {
+    const actor = this.#actors.get(key)
+    if (actor?.cell === undefined) actor?.finish()
+    else this.#runtime.stop(actor.cell)
+  }
+
+  #activity(): Activity {
+    this.isClosing = true
+    const { active, sent } = this.endpoint.channels
+    return {
+      isIdle: active.size === 0 && [...this.#actors.values()].every((each) => each.isIdle),
+      sent,
+    }
+  }
+
+  async #close(): Promise<void> {
+    const roots = [...this.#actors.values()].filter(({ parts }) => parts.parent === undefined)
+    await Promise.all(roots.reverse().map((root) => root.stopInOrder()))
+    await this.endpoint.release()
+  }
+}

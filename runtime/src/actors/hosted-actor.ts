@@ -1,0 +1,423 @@
+// One actor on its thread: its mailbox, and the calls of its handlers. An actor of the runtime (its cell) gives it
+// supervision, children and timers; the mailbox is kept here, because it stays closed while an async handler runs.
+import type { Millis } from '@actorlog/ports'
+import type { AnyRef } from '../actor.ts'
+import { Fifo } from '../core/fifo.ts'
+import { ActorError } from '../errors.ts'
+import type { AnyDefinition } from './definition.ts'
+import type { Endpoint } from './endpoint.ts'
+import type { Journal } from './extension.ts'
+import { FAILURE, REPLY, STOP } from './frames.ts'
+import type { Settings } from './options.ts'
+import type { Peer } from './peers.ts'
+import { type Address, labelOf } from './ref.ts'
+import { codeOf, messageOf, packThrown } from './thrown.ts'
+import { copy, type Packed, pack, unpack } from './values.ts'
+
+/** A message in a mailbox. */
+export interface Envelope {
+  /** Undefined for what the actor requested itself: a timer, a watch. */
+  readonly from: Peer | undefined
+  readonly window: number
+  /** 0 for a tell. */
+  readonly ask: number
+  readonly deadline: Millis
+  readonly message: string | typeof STOP
+  readonly args: Packed
+  /** For an own message: returns its handler when its turn has come, or undefined if it was canceled. */
+  readonly take?: () => Handler | undefined
+}
+
+export type Handler = (state: unknown, ...args: unknown[]) => unknown
+
+/** One instance of an actor, from a start to the next failure or the stop. */
+export interface Instance {
+  /** `this` of its handlers. */
+  readonly context: object
+  state: unknown
+  /** Has the cell call `run`. */
+  schedule(): void
+  /** Hands a failure to the cell's supervision. */
+  fail(error: unknown): void
+  /** Stops the cell. */
+  stop(): void
+  /** Cancels what the instance has started. */
+  end(): void
+}
+
+/** What an actor uses of its thread. */
+export interface ActorHost {
+  readonly endpoint: Endpoint
+  /** True from a handler that took long until the event loop has run. */
+  readonly isYielding: boolean
+  /** Calls `resume` after the event loop has run. */
+  yield(resume: () => void): void
+  /** The actor has stopped for good. */
+  remove(actor: HostedActor): void
+}
+
+/** What identifies and configures an actor. */
+export interface ActorParts {
+  readonly key: string
+  readonly address: Address
+  readonly settings: Settings
+  readonly input: Packed
+  readonly parent: HostedActor | undefined
+}
+
+/** For how long an actor handles messages before the event loop runs. */
+const SLICE_MS = 2
+
+/** An actor across its instances. */
+export class HostedActor {
+  readonly parts: ActorParts
+  readonly children: Map<string, HostedActor> = new Map()
+  /** The threads that watch this actor. */
+  watchers: Set<Peer> | undefined
+  cell: AnyRef | undefined
+  journal: Journal | undefined
+  /** Told the outcome of the first start; if it fails, the actor stops instead of being supervised. */
+  firstStart: { resolve(): void; reject(error: unknown): void } | undefined
+  /** Stop after the current message. */
+  isStopRequested = false
+  isGone = false
+  readonly #host: ActorHost
+  readonly #mailbox = new Fifo<Envelope>()
+  #definition: AnyDefinition | undefined
+  #instance: Instance | undefined
+  // True while no message may be handled: before and between instances, and during async handlers and hooks.
+  #isHeld = true
+  #isScheduled = false
+  #isStarted = false
+  #isFailing = false
+  #current: Envelope | undefined
+  #sliceEndsAt: Millis = 0
+  #cleanup: Promise<unknown> | undefined
+  #gone: { promise: Promise<void>; resolve: () => void } | undefined
+
+  constructor(host: ActorHost, parts: ActorParts) {
+    this.#host = host
+    this.parts = parts
+  }
+
+  get isIdle(): boolean {
+    return this.#current === undefined && this.#mailbox.count === 0
+  }
+
+  /** The ids of its ancestors and its own. */
+  get path(): string {
+    const { parent, address } = this.parts
+    return parent === undefined
+      ? address.id
+      : `${parent.parts.address.name}/${parent.path}/${address.id}`
+  }
+
+  enqueue(envelope: Envelope): void {
+    this.#mailbox.push(envelope)
+    if (this.#isHeld || this.#isScheduled) return
+    this.#isScheduled = true
+    this.#instance?.schedule()
+  }
+
+  /** Stops after the messages in the mailbox; resolves when the actor has stopped. */
+  stopInOrder(): Promise<void> {
+    if (this.isGone) return Promise.resolve()
+    if (this.#gone === undefined) {
+      let resolve = (): void => {}
+      const promise = new Promise<void>((done) => {
+        resolve = done
+      })
+      this.#gone = { promise, resolve }
+      this.enqueue({
+        from: undefined,
+        window: 0,
+        ask: 0,
+        deadline: 0,
+        message: STOP,
+        args: undefined,
+      })
+    }
+    return this.#gone.promise
+  }
+
+  // ---- called by its cell ----
+
+  async begin(definition: AnyDefinition, instance: Instance): Promise<void> {
+    this.#definition = definition
+    this.#instance = instance
+    this.#isFailing = false
+    const { behavior } = definition
+    const { endpoint } = this.#host
+    try {
+      await this.#cleanup
+      if (this.#instance !== instance) return
+      // Copied again, so that no instance sees what an earlier one did to its input.
+      const input = copy(unpack(this.parts.input, endpoint.refs), endpoint.refs)
+      instance.state = await behavior.state?.call(instance.context, input, instance.context)
+      if (this.#instance !== instance) return
+      this.journal ??= definition.openJournal?.(endpoint, this.path)
+      if (this.journal !== undefined) instance.state = await this.journal.recover(instance.state)
+      if (this.#instance !== instance) return
+      await behavior.start?.call(instance.context, instance.state)
+      if (this.#instance !== instance) return
+      await this.journal?.commit(instance.state)
+    } catch (error) {
+      if (this.#instance === instance) this.#startFailed(instance, error)
+      return
+    }
+    if (this.#instance !== instance) return
+    this.#isStarted = true
+    this.firstStart?.resolve()
+    this.firstStart = undefined
+    this.#isHeld = false
+    this.run()
+  }
+
+  run(): void {
+    if (this.#host.isYielding) this.#yield()
+    else this.#runSlice()
+  }
+
+  /** The instance has ended, and its children with it. */
+  end(): void {
+    const instance = this.#instance
+    if (instance === undefined) return
+    this.#instance = undefined
+    this.#isHeld = true
+    this.#isScheduled = false
+    instance.end()
+    for (const child of [...this.children.values()]) child.finish()
+    const current = this.#current
+    this.#current = undefined
+    if (current !== undefined) this.#refuse(current)
+    if (this.#isStarted) this.#cleanup = this.#callStop(instance)
+  }
+
+  /** No instance follows. */
+  finish(): void {
+    if (this.isGone) return
+    this.isGone = true
+    this.end()
+    this.#host.remove(this)
+    this.firstStart?.reject(stoppedError(this.parts.address))
+    for (let next = this.#mailbox.shift(); next !== undefined; next = this.#mailbox.shift())
+      this.#refuse(next)
+    this.journal?.close().catch(() => {})
+    this.#gone?.resolve()
+  }
+
+  // ---- messages ----
+
+  #yield(): void {
+    this.#isScheduled = true
+    this.#host.yield(() => this.#runSlice())
+  }
+
+  #runSlice(): void {
+    this.#isScheduled = false
+    this.#sliceEndsAt = this.#host.endpoint.clock.now() + SLICE_MS
+    this.#continue()
+  }
+
+  #continue(): void {
+    const instance = this.#instance
+    if (instance === undefined) return
+    while (!this.#isHeld) {
+      if (this.isStopRequested) return void this.#stop(instance)
+      const now = this.#host.endpoint.clock.now()
+      if (now > this.#sliceEndsAt) return this.#yield()
+      const envelope = this.#mailbox.shift()
+      if (envelope === undefined) return
+      this.#handle(instance, envelope, now)
+    }
+  }
+
+  #handle(instance: Instance, envelope: Envelope, now: Millis): void {
+    const { message, take } = envelope
+    if (message === STOP) this.isStopRequested = true
+    if (message === STOP || (envelope.ask !== 0 && envelope.deadline <= now))
+      return envelope.from?.credit(envelope.window)
+    const handler = take === undefined ? this.#handlerOf(message) : take()
+    if (handler === undefined) return
+    this.#current = envelope
+    let result: unknown
+    try {
+      const args = unpack(envelope.args, this.#host.endpoint.refs) as unknown[]
+      result = handler.call(instance.context, instance.state, ...args)
+      if (!isThenable(result)) return this.#succeeded(instance, envelope, result)
+    } catch (error) {
+      return this.#threw(instance, envelope, error)
+    }
+    this.#isHeld = true
+    void this.#await(instance, envelope, result)
+  }
+
+  #handlerOf(message: string): Handler {
+    return (
+      this.#definition?.behavior.on[message] ??
+      (() => {
+        throw new ActorError(
+          'ACTOR_NOT_LOADABLE',
+          `The module has changed: it has no handler '${message}'.`,
+        )
+      })
+    )
+  }
+
+  async #await(
+    instance: Instance,
+    envelope: Envelope,
+    result: PromiseLike<unknown>,
+  ): Promise<void> {
+    try {
+      const value = await result
+      if (this.#instance !== instance) return
+      this.#isHeld = this.#isFailing
+      this.#succeeded(instance, envelope, value)
+    } catch (error) {
+      if (this.#instance !== instance) return
+      this.#isHeld = this.#isFailing
+      this.#threw(instance, envelope, error)
+    }
+    this.#continue()
+  }
+
+  #succeeded(instance: Instance, envelope: Envelope, value: unknown): void {
+    const durable = this.journal?.commit(instance.state)
+    this.#current = undefined
+    const { from, window, ask } = envelope
+    let packed: Packed
+    let refusal: unknown
+    try {
+      if (ask !== 0) packed = pack(value, this.#host.endpoint.refs)
+    } catch (cause) {
+      // The handler has done its work, so the state stays.
+      const text = `The result of '${envelope.message}' of ${labelOf(this.parts.address)} cannot be sent: ${messageOf(cause)}`
+      refusal = new ActorError('ACTOR_NOT_ENCODABLE', text)
+    }
+    const answer = (): void => {
+      if (refusal !== undefined) this.#reject(envelope, refusal)
+      else if (ask === 0) from?.credit(window)
+      else from?.send([REPLY, window, ask, packed])
+    }
+    if (durable === undefined) answer()
+    else durable.then(answer, (error: unknown) => this.#notDurable(instance, envelope, error))
+  }
+
+  // ---- failures ----
+
+  #threw(instance: Instance, envelope: Envelope, error: unknown): void {
+    this.#current = undefined
+    this.#report(String(envelope.message), error, envelope.ask !== 0)
+    this.#reject(envelope, this.#failure(`'${envelope.message}'`, error))
+    // The state of a durable actor may hold changes that its journal does not.
+    if (this.parts.settings.supervise !== 'resume' || this.journal !== undefined)
+      this.#fail(instance, error)
+  }
+
+  #notDurable(instance: Instance, envelope: Envelope, error: unknown): void {
+    const isFenced = codeOf(error) === 'ACTOR_FENCED'
+    this.#reject(
+      envelope,
+      isFenced ? error : this.#failure(`the journal of '${envelope.message}'`, error),
+    )
+    if (this.#instance !== instance || this.#isFailing) return
+    this.#report('journal', error, envelope.ask !== 0)
+    if (isFenced) this.#abort(instance)
+    else this.#fail(instance, error)
+  }
+
+  #startFailed(instance: Instance, error: unknown): void {
+    const { firstStart } = this
+    this.#report('start', error, firstStart !== undefined)
+    if (firstStart === undefined && codeOf(error) !== 'ACTOR_FENCED')
+      return this.#fail(instance, error)
+    const failure = this.#failure("'start'", error)
+    // Rejected by `finish`, when the id is free again.
+    if (firstStart !== undefined)
+      this.firstStart = { ...firstStart, reject: () => firstStart.reject(failure) }
+    this.#abort(instance)
+  }
+
+  #fail(instance: Instance, error: unknown): void {
+    if (this.#isFailing) return
+    if (this.isStopRequested) return this.#abort(instance)
+    this.#isHeld = true
+    this.#isFailing = true
+    instance.fail(error)
+  }
+
+  #abort(instance: Instance): void {
+    this.#isHeld = true
+    this.#isFailing = true
+    instance.stop()
+  }
+
+  #failure(place: string, cause: unknown): ActorError {
+    const text = `${labelOf(this.parts.address)} failed in ${place}: ${messageOf(cause)}`
+    return new ActorError('ACTOR_FAILED', text, { cause })
+  }
+
+  #report(handler: string, error: unknown, isAsk: boolean): void {
+    const { name, id } = this.parts.address
+    this.#host.endpoint.report({ type: 'actorFailed', name, id, handler, error, isAsk })
+  }
+
+  #reject({ from, window, ask }: Envelope, error: unknown): void {
+    if (ask === 0) from?.credit(window)
+    else from?.send([FAILURE, window, ask, packThrown(error, this.#host.endpoint.refs)])
+  }
+
+  #refuse(envelope: Envelope): void {
+    refuse(this.#host.endpoint, envelope, this.parts.address)
+  }
+
+  // ---- stopping ----
+
+  async #stop(instance: Instance): Promise<void> {
+    this.#isHeld = true
+    for (const child of [...this.children.values()].reverse()) await child.stopInOrder()
+    if (this.#instance !== instance) return
+    await this.#callStop(instance)
+    await this.journal?.close().catch(() => {})
+    instance.stop()
+  }
+
+  async #callStop(instance: Instance): Promise<void> {
+    this.#isStarted = false
+    try {
+      await this.#definition?.behavior.stop?.call(instance.context, instance.state)
+    } catch (error) {
+      this.#report('stop', error, false)
+    }
+  }
+}
+
+/** Answers a message whose actor has stopped: an ask fails, a tell is a dead letter. */
+export function refuse(
+  endpoint: Endpoint,
+  envelope: Envelope,
+  actor: Pick<Address, 'name' | 'id'>,
+): void {
+  const { from, window, ask, message } = envelope
+  if (from === undefined) return
+  if (ask !== 0)
+    return from.send([FAILURE, window, ask, packThrown(stoppedError(actor), endpoint.refs)])
+  from.credit(window)
+  if (message === STOP) return
+  endpoint.report({
+    type: 'deadLetter',
+    name: actor.name,
+    id: actor.id,
+    message,
+    reason: 'stopped',
+  })
+}
+
+function stoppedError(actor: Pick<Address, 'name' | 'id'>): ActorError {
+  return new ActorError('ACTOR_DEAD', `${labelOf(actor)} has stopped.`)
+}
+
+function isThenable(value: unknown): value is PromiseLike<unknown> {
+  return typeof (value as Partial<PromiseLike<unknown>> | null | undefined)?.then === 'function'
+}

@@ -1,0 +1,37 @@
+export { ActorError, type ActorErrorCode } from '../errors.ts'
+export { isActorThread } from './actor-thread.ts'
+export {
+  type ActorContext,
+  type ActorDefinition,
+  type ActorOptions,
+  type AnyDefinition,
+  actor,
+  type Handlers,
+  type MessagesOf,
+  type RefOf,
+  type SpawnArguments,
+  type Timer,
+} from './definition.ts'
+export type { ActorEvent } from './events.ts'
+export type { Journal, Thread } from './extension.ts'
+export {
+  checkInteger,
+  checkKeys,
+  invalid,
+  type MailboxSettings,
+  millisOf,
+  type RestartOptions,
+  type Supervise,
+} from './options.ts'
+export type { AskOptions, Ref } from './ref.ts'
+export {
+  type PoolOptions,
+  type SpawnOptions,
+  SYSTEM_OPTIONS,
+  System,
+  type SystemOptions,
+  type SystemParts,
+  startParts,
+} from './system.ts'
+export { codeOf, messageOf } from './thrown.ts'
+export { deserialize, serialize } from './values.ts'

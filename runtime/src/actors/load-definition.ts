@@ -1,0 +1,154 @@
+// Finds a definition on a worker thread, by importing its module. A worker inherits no loader from the main thread, so
+// TypeScript that Node cannot run goes through the tool that the project has installed: tsx, or Vite (as under vitest).
+import { createRequire } from 'node:module'
+import { dirname, isAbsolute } from 'node:path'
+import { fileURLToPath, pathToFileURL } from 'node:url'
+import { ActorError } from '../errors.ts'
+import { type AnyDefinition, isDefinition } from './definition.ts'
+import type { SpawnOrder } from './host.ts'
+import { codeOf, messageOf } from './thrown.ts'
+
+type Exports = Readonly<Record<string, unknown>>
+type Import = (url: string) => Promise<Exports>
+
+/** Node refuses with these before it runs any of a module's code, so another loader may try. */
+const NEEDS_LOADER: readonly unknown[] = [
+  'ERR_UNKNOWN_FILE_EXTENSION',
+  'ERR_UNSUPPORTED_TYPESCRIPT_SYNTAX',
+  'ERR_UNSUPPORTED_NODE_MODULES_TYPE_STRIPPING',
+  'ERR_UNSUPPORTED_DIR_IMPORT',
+  'ERR_MODULE_NOT_FOUND',
+]
+const TYPESCRIPT = /\.[cm]?tsx?$/
+const TYPESCRIPT_HINT =
+  'To run TypeScript on worker threads, install tsx (npm install -D tsx), use Node 22.18 or later with types that it can strip, or compile first.'
+
+/** The `module` of a definition as a URL; throws if a worker could not import it. */
+export function moduleUrlOf({ name, module }: AnyDefinition): string {
+  if (module !== undefined && isAbsolute(module)) return pathToFileURL(module).href
+  if (module !== undefined && /^(file|data):/.test(module)) return module
+  const problem =
+    module === undefined
+      ? "has no 'module'"
+      : `has the 'module' '${module}', which is no file URL or absolute path`
+  throw new ActorError(
+    'ACTOR_NOT_LOADABLE',
+    `The actor '${name}' ${problem}, so a worker thread cannot load it. Add "module: import.meta.url" (in CommonJS: __filename) and export it, or start the system with "workers: 0".`,
+  )
+}
+
+/** Loads the definitions of one thread. */
+export class DefinitionLoader {
+  readonly #tsx: string | undefined
+  readonly #modules = new Map<string, Promise<Exports>>()
+  #fallback: Promise<Import | undefined> | undefined
+
+  /** `tsx` is the URL of that tool's loader, if the main thread runs under it. */
+  constructor(tsx: string | undefined) {
+    this.#tsx = tsx
+  }
+
+  async load({ module = '', address: { name } }: SpawnOrder): Promise<AnyDefinition> {
+    const loading = this.#modules.get(module) ?? this.#import(module)
+    this.#modules.set(module, loading)
+    const exports = await loading.catch((cause: unknown) => {
+      const hint = hintOf(module, cause)
+      const text = `A worker thread cannot load the actor '${name}' from ${module}: ${messageOf(cause)}${hint}`
+      throw new ActorError('ACTOR_NOT_LOADABLE', text, { cause })
+    })
+    // The exports of a CommonJS module are the fields of its default export.
+    const values = [...Object.values(exports), ...Object.values(exports['default'] ?? {})]
+    const found = new Set(values.filter(isDefinition).filter((each) => each.name === name))
+    const [definition] = found
+    if (definition !== undefined && found.size === 1) return definition
+    throw new ActorError(
+      'ACTOR_NOT_LOADABLE',
+      definition === undefined
+        ? `${module} does not export the actor '${name}'. Worker threads find it among the exports: write "export const … = actor('${name}', …)".`
+        : `${module} exports ${found.size} actors named '${name}'. Give each its own name.`,
+    )
+  }
+
+  async #import(url: string): Promise<Exports> {
+    const tsx = this.#tsx === undefined ? undefined : await this.#loader(url)
+    if (tsx !== undefined) return tsx(url)
+    try {
+      return await import(url)
+    } catch (error) {
+      // Type stripping keeps an import of a type that is not marked as one, and then fails to link.
+      const isLinkError = error instanceof SyntaxError && TYPESCRIPT.test(url)
+      const fallback =
+        NEEDS_LOADER.includes(codeOf(error)) || isLinkError ? await this.#loader(url) : undefined
+      if (fallback === undefined) throw error
+      return fallback(url)
+    }
+  }
+
+  #loader(url: string): Promise<Import | undefined> {
+    this.#fallback ??= findLoader(url, this.#tsx)
+    return this.#fallback
+  }
+}
+
+async function findLoader(
+  url: string,
+  runningTsx: string | undefined,
+): Promise<Import | undefined> {
+  const vitest = resolve('vitest/package.json', url)
+  const vite = resolve('vite/package.json', vitest ?? url)
+  const tsx = resolve('tsx/package.json', runningTsx ?? url)
+  const prefersVite = runningTsx === undefined && process.env['VITEST'] !== undefined
+  if (vite !== undefined && (prefersVite || tsx === undefined)) return viteImport(vite, url)
+  return tsx === undefined ? undefined : tsxImport(tsx, runningTsx !== undefined)
+}
+
+/** The URL of a package's file, as the module `from` would find it. */
+function resolve(specifier: string, from: string): string | undefined {
+  try {
+    return pathToFileURL(createRequire(from).resolve(specifier)).href
+  } catch {
+    return undefined
+  }
+}
+
+async function tsxImport(manifest: string, isFirstImport: boolean): Promise<Import> {
+  const require = createRequire(manifest)
+  const commonJs: { register(): void } = require('tsx/cjs/api')
+  const esm: {
+    register(options?: { namespace: string }): {
+      import(url: string, parent: string): Promise<Exports>
+    }
+  } = await import(new URL('dist/esm/api/index.mjs', manifest).href)
+  commonJs.register()
+  if (isFirstImport) {
+    esm.register()
+    return async (url) => await import(url)
+  }
+  // Node remembers the modules that failed to load; in a namespace they have other URLs.
+  const scoped = esm.register({ namespace: 'actorlog' })
+  return (url) => scoped.import(url, url)
+}
+
+async function viteImport(manifest: string, first: string): Promise<Import> {
+  const vite: { createServer(config: object): Promise<{ ssrLoadModule: Import }> } = await import(
+    new URL('dist/node/index.js', manifest).href
+  )
+  const server = await vite.createServer({
+    root: dirname(fileURLToPath(first)),
+    configFile: false,
+    appType: 'custom',
+    logLevel: 'silent',
+    server: { middlewareMode: true, hmr: false, ws: false, watch: null },
+    optimizeDeps: { noDiscovery: true, include: [] },
+  })
+  return (url) => server.ssrLoadModule(fileURLToPath(url))
+}
+
+function hintOf(module: string, cause: unknown): string {
+  const isTypeScript = TYPESCRIPT.test(module) || codeOf(cause) === 'ERR_UNKNOWN_FILE_EXTENSION'
+  if (isTypeScript && (NEEDS_LOADER.includes(codeOf(cause)) || cause instanceof SyntaxError))
+    return `\n${TYPESCRIPT_HINT}`
+  if (/\.(test|spec)\.\w+$/.test(module))
+    return '\nA worker cannot import a test file. Move the actor to a file of its own, or use "workers: 0".'
+  return ''
+}

@@ -1,0 +1,137 @@
+// The asks of one thread that wait for an answer: each ends with its reply, its deadline, its signal, or the death of
+// the thread that it was sent to.
+import { type Clock, Due, type Millis, TimerHeap } from '@actorlog/ports'
+import { ActorError } from '../errors.ts'
+
+// The longest delay of a Node timer.
+const TIMER_MS_MAX = 2 ** 31 - 1
+
+/** One ask. */
+export interface OpenAsk {
+  readonly number: number
+  /** The actor and the message, for errors. */
+  readonly label: string
+  readonly message: string
+  readonly timeoutMs: Millis
+  readonly due: Due<number>
+  readonly resolve: (value: unknown) => void
+  readonly reject: (error: unknown) => void
+  /** Undefined until a pool has chosen a member. */
+  worker: number | undefined
+  unlisten: (() => void) | undefined
+}
+
+/** The open asks of a thread, with one timer for all their deadlines. */
+export class OpenAsks {
+  readonly #clock: Clock
+  readonly #asks = new Map<number, OpenAsk>()
+  readonly #deadlines = new TimerHeap<number>()
+  // One listener per signal, as Node warns from the eleventh on.
+  readonly #bySignal = new Map<AbortSignal, { asks: Set<number>; abort: () => void }>()
+  #timer: NodeJS.Timeout | undefined
+  #timerAt: Millis = Number.POSITIVE_INFINITY
+  #last = 0
+
+  constructor(clock: Clock) {
+    this.#clock = clock
+  }
+
+  // Positional, because it runs once per ask.
+  open(
+    label: string,
+    message: string,
+    timeoutMs: Millis,
+    resolve: (value: unknown) => void,
+    reject: (error: unknown) => void,
+  ): OpenAsk {
+    const number = ++this.#last
+    const due = new Due(this.#clock.now() + timeoutMs, number)
+    const ask = {
+      number,
+      label,
+      message,
+      timeoutMs,
+      due,
+      resolve,
+      reject,
+      worker: undefined,
+      unlisten: undefined,
+    }
+    this.#asks.set(number, ask)
+    this.#deadlines.add(due)
+    if (due.dueAt < this.#timerAt) this.#setTimer()
+    return ask
+  }
+
+  /** Rejects the ask when the signal is aborted. */
+  listen(ask: OpenAsk, signal: AbortSignal): void {
+    const listener = this.#bySignal.get(signal) ?? this.#listenTo(signal)
+    listener.asks.add(ask.number)
+    ask.unlisten = () => {
+      listener.asks.delete(ask.number)
+      if (listener.asks.size > 0) return
+      signal.removeEventListener('abort', listener.abort)
+      this.#bySignal.delete(signal)
+    }
+  }
+
+  isOpen(ask: OpenAsk): boolean {
+    return this.#asks.has(ask.number)
+  }
+
+  /** Ends an ask, for the caller to settle it; undefined if it has already ended. */
+  take(number: number): OpenAsk | undefined {
+    const ask = this.#asks.get(number)
+    if (ask === undefined) return undefined
+    this.#asks.delete(number)
+    if (ask.due.place >= 0) this.#deadlines.remove(ask.due)
+    ask.unlisten?.()
+    return ask
+  }
+
+  /** Rejects the asks to a dead thread. */
+  threadDied(worker: number, reason: string | undefined): void {
+    for (const ask of [...this.#asks.values()]) {
+      if (ask.worker !== worker) continue
+      const text = `The worker thread of ${ask.label} died before '${ask.message}' was answered`
+      const error = new ActorError(
+        'ACTOR_DEAD',
+        reason === undefined ? `${text}.` : `${text}: ${reason}`,
+      )
+      this.take(ask.number)?.reject(error)
+    }
+  }
+
+  close(error: ActorError): void {
+    for (const number of [...this.#asks.keys()]) this.take(number)?.reject(error)
+    clearTimeout(this.#timer)
+  }
+
+  #listenTo(signal: AbortSignal): { asks: Set<number>; abort: () => void } {
+    const asks = new Set<number>()
+    const abort = (): void => {
+      for (const number of [...asks]) this.take(number)?.reject(signal.reason)
+    }
+    signal.addEventListener('abort', abort)
+    this.#bySignal.set(signal, { asks, abort })
+    return { asks, abort }
+  }
+
+  #setTimer(): void {
+    clearTimeout(this.#timer)
+    this.#timerAt = this.#deadlines.nextDueAt
+    if (this.#timerAt === Number.POSITIVE_INFINITY) return
+    const delayMs = Math.ceil(this.#timerAt - this.#clock.now())
+    this.#timer = setTimeout(() => this.#expire(), Math.max(1, Math.min(delayMs, TIMER_MS_MAX)))
+  }
+
+  #expire(): void {
+    const now = this.#clock.now()
+    for (let due = this.#deadlines.take(now); due !== undefined; due = this.#deadlines.take(now)) {
+      const ask = this.take(due)
+      const text = `${ask?.label} did not answer '${ask?.message}' within ${ask?.timeoutMs} ms.`
+      ask?.reject(new ActorError('ACTOR_ASK_DEADLINE', text))
+    }
+    this.#setTimer()
+  }
+}

@@ -1,0 +1,124 @@
+// The options of one actor, their validation, and their translation into the runtime's supervision.
+import { type Duration, type Millis, parseDuration } from '@actorlog/ports'
+import { ActorError } from '../errors.ts'
+import type { Supervision } from '../system.ts'
+
+/** Restarts with a back-off that doubles from `backoff` up to `maxBackoff`. */
+export interface RestartOptions {
+  /** One failure more escalates; the count starts over when an instance has lived for `resetAfter`. Default: no limit. */
+  readonly maxRestarts?: number
+  /** Default 10 ms. */
+  readonly backoff?: Duration
+  /** Default 1 s. */
+  readonly maxBackoff?: Duration
+  /** Default 10 s with `maxRestarts`, otherwise 1 s. */
+  readonly resetAfter?: Duration
+}
+
+/**
+ * What follows a throw: a fresh state ('restart'), the same state ('resume'), the end of the actor ('stop'), or a
+ * failure of its parent ('escalate'), which stops an actor that has none.
+ */
+export type Supervise = 'restart' | 'resume' | 'stop' | 'escalate' | RestartOptions
+
+/** The bound of a mailbox. */
+export interface MailboxSettings {
+  /** How many messages from one thread may be in the mailbox, the one being handled included. Default 1,024. */
+  readonly capacity?: number
+  /** Further messages wait at the sender ('block', the default), or fail with ACTOR_OVERLOADED ('reject'). */
+  readonly overflow?: 'block' | 'reject'
+}
+
+/** The options that a definition and `spawn` share. */
+export interface SpawnSettings {
+  /** Default 'restart'. */
+  readonly supervise?: Supervise
+  readonly mailbox?: MailboxSettings
+}
+
+/** The settings of one actor, with all defaults applied. */
+export interface Settings {
+  readonly supervise: Supervise
+  readonly capacity: number
+  readonly overflow: 'block' | 'reject'
+}
+
+const CAPACITY = 1024
+const DIRECTIVES: readonly unknown[] = ['restart', 'resume', 'stop', 'escalate']
+const RESTART_KEYS: readonly string[] = ['maxRestarts', 'backoff', 'maxBackoff', 'resetAfter']
+
+/** The error for a wrong argument. */
+export function invalid(message: string): ActorError {
+  return new ActorError('ACTOR_INVALID_ARGUMENT', message)
+}
+
+/** A duration in ms; throws if it is malformed. */
+export function millisOf(duration: Duration, option: string): Millis {
+  const ms = parseDuration(duration)
+  if (ms !== undefined) return ms
+  throw invalid(
+    `'${option}' takes milliseconds or text such as '500ms' or '10s', not '${duration}'.`,
+  )
+}
+
+/** Throws unless `value` is an integer within the bounds. */
+export function checkInteger(value: number, option: string, min: number, max?: number): void {
+  if (Number.isSafeInteger(value) && value >= min && value <= (max ?? value)) return
+  const range = max === undefined ? `of at least ${min}` : `from ${min} to ${max}`
+  throw invalid(`'${option}' takes an integer ${range}, not '${value}'.`)
+}
+
+/** Throws if an option is not among the known ones, so that a misspelled one is not ignored. */
+export function checkKeys(options: object, known: readonly string[], owner: string): void {
+  const unknown = Object.keys(options).find((key) => !known.includes(key))
+  if (unknown !== undefined)
+    throw invalid(`${owner} has no option '${unknown}'. It has: ${known.join(', ')}.`)
+}
+
+export function checkSpawnSettings({ supervise = 'restart', mailbox = {} }: SpawnSettings): void {
+  if (typeof supervise === 'object' && supervise !== null) {
+    checkKeys(supervise, RESTART_KEYS, "'supervise'")
+    checkInteger(supervise.maxRestarts ?? 0, 'maxRestarts', 0)
+    supervisionOf(supervise)
+  } else if (!DIRECTIVES.includes(supervise)) {
+    throw invalid(`'supervise' takes ${DIRECTIVES.join(', ')} or an object, not '${supervise}'.`)
+  }
+  if (typeof mailbox !== 'object' || mailbox === null)
+    throw invalid("'mailbox' takes an object: { capacity, overflow }.")
+  checkKeys(mailbox, ['capacity', 'overflow'], "'mailbox'")
+  checkInteger(mailbox.capacity ?? CAPACITY, 'capacity', 1)
+  const { overflow = 'block' } = mailbox
+  if (overflow !== 'block' && overflow !== 'reject')
+    throw invalid(`'overflow' takes block or reject, not '${overflow}'.`)
+}
+
+/** The options of `spawn` over those of the definition, over the defaults. */
+export function settingsOf(
+  definition: SpawnSettings,
+  options: SpawnSettings,
+  capacity: number = CAPACITY,
+): Settings {
+  checkSpawnSettings(options)
+  return {
+    supervise: options.supervise ?? definition.supervise ?? 'restart',
+    capacity: options.mailbox?.capacity ?? definition.mailbox?.capacity ?? capacity,
+    overflow: options.mailbox?.overflow ?? definition.mailbox?.overflow ?? 'block',
+  }
+}
+
+/** The runtime's supervision. With 'resume' it applies only to an instance that fails to start. */
+export function supervisionOf(supervise: Supervise): Supervision {
+  if (supervise === 'stop' || supervise === 'escalate') return { onFailure: supervise }
+  const options: RestartOptions = typeof supervise === 'object' ? supervise : {}
+  const { maxRestarts, backoff = 10, maxBackoff = '1s' } = options
+  return {
+    onFailure: 'restart',
+    backoffMsMin: millisOf(backoff, 'backoff'),
+    backoffMsMax: Math.max(millisOf(backoff, 'backoff'), millisOf(maxBackoff, 'maxBackoff')),
+    quietMs: millisOf(
+      options.resetAfter ?? (maxRestarts === undefined ? '1s' : '10s'),
+      'resetAfter',
+    ),
+    ...(maxRestarts === undefined ? {} : { restartsMax: maxRestarts }),
+  }
+}

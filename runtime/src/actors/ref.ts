@@ -1,0 +1,213 @@
+// Refs: the address of an actor or a pool, with a method for each of its messages.
+import { inspect } from 'node:util'
+import type { Duration } from '@actorlog/ports'
+import { checkKeys, invalid, millisOf } from './options.ts'
+
+/** The messages of an actor whose definition is not known. */
+// biome-ignore lint/suspicious/noExplicitAny: such a ref accepts every message.
+export type AnyMessages = any
+
+/** Limits of an ask. Both end only the wait: a handler that has begun runs to its end. */
+export interface AskOptions {
+  /** The ask rejects with ACTOR_ASK_DEADLINE after this time. Default: the system's `askTimeout`. */
+  readonly timeout?: Duration
+  /** Aborting it rejects the ask with the signal's reason. */
+  readonly signal?: AbortSignal
+}
+
+/** A method per message that resolves with the handler's result. */
+export type Asks<Messages> = {
+  readonly [Name in keyof Messages]: Messages[Name] extends (...args: infer Args) => infer Reply
+    ? (...args: Args) => Promise<Reply>
+    : never
+}
+
+/** A method per message that resolves as soon as the mailbox has space for it. */
+export type Tells<Messages> = {
+  readonly [Name in keyof Messages]: Messages[Name] extends (...args: infer Args) => unknown
+    ? (...args: Args) => Promise<void>
+    : never
+}
+
+/** The address of an actor or a pool. It can be sent in messages, and compared with `===`. */
+export interface Ref<Messages = AnyMessages> {
+  /** The name of the definition. */
+  readonly name: string
+  readonly id: string
+  /** Sends a message without waiting for its result. Awaiting it slows the sender down to the actor's pace. */
+  readonly tell: 0 extends 1 & Messages ? AnyMessages : Tells<Messages>
+  /** Sends a message. If the handler throws, it rejects with ACTOR_FAILED, and that error as `cause`. */
+  readonly ask: 0 extends 1 & Messages ? AnyMessages : Asks<Messages>
+  /** Asks with limits: `ref.with({ timeout: '1s', signal }).ask.get()`. */
+  with(options: AskOptions): Pick<Ref<Messages>, 'ask'>
+}
+
+/** One actor: its thread, and its key there. The key is the same after restarts of both. */
+export interface Target {
+  readonly worker: number
+  readonly key: string
+}
+
+/** A ref as plain data. */
+export interface Address {
+  readonly name: string
+  readonly id: string
+  readonly messages: readonly string[]
+  readonly capacity: number
+  readonly overflow: 'block' | 'reject'
+  /** One actor, or the members of a pool. */
+  readonly targets: readonly Target[]
+}
+
+/** Validated `AskOptions`. */
+export interface AskLimits {
+  readonly timeoutMs?: number | undefined
+  readonly signal?: AbortSignal | undefined
+}
+
+/** Sends the messages of one ref. */
+export interface Outlet {
+  tell(message: string, args: unknown[]): Promise<void>
+  ask(message: string, args: unknown[], limits: AskLimits): Promise<unknown>
+  /** Stops the actors after the messages sent so far. */
+  stop(): void
+}
+
+/** The only enumerable property of a ref, and so all that a serializer writes of it. */
+export const ADDRESS_KEY = '$actorlog.ref'
+
+let onSerialized: ((ref: ThreadRef) => void) | undefined
+
+/** Runs `serialize`, and returns the refs that it met. V8's serializer has no hook for objects of a class. */
+export function refsMetBy(serialize: () => void): ThreadRef[] {
+  const met: ThreadRef[] = []
+  const outer = onSerialized
+  onSerialized = (ref) => met.push(ref)
+  try {
+    serialize()
+  } finally {
+    onSerialized = outer
+  }
+  return met
+}
+
+type Methods = Record<string, (...args: unknown[]) => Promise<unknown>>
+
+/** A ref on the thread that uses it. */
+export class ThreadRef implements Ref {
+  readonly #address: Address
+  readonly #outlet: Outlet
+  readonly #table: RefTable
+  #tell: Methods | undefined
+  #ask: Methods | undefined
+
+  constructor(address: Address, outlet: Outlet, table: RefTable) {
+    this.#address = address
+    this.#outlet = outlet
+    this.#table = table
+    Object.defineProperty(this, ADDRESS_KEY, {
+      enumerable: true,
+      get: () => {
+        onSerialized?.(this)
+        return address
+      },
+    })
+  }
+
+  /** The parts of a ref of `table`; undefined for any other value. */
+  static partsOf(ref: unknown, table: RefTable): { address: Address; outlet: Outlet } | undefined {
+    if (!(ref instanceof ThreadRef) || ref.#table !== table) return undefined
+    return { address: ref.#address, outlet: ref.#outlet }
+  }
+
+  get name(): string {
+    return this.#address.name
+  }
+
+  get id(): string {
+    return this.#address.id
+  }
+
+  get tell(): AnyMessages {
+    this.#tell ??= this.#methods((message, args) => this.#outlet.tell(message, args))
+    return this.#tell
+  }
+
+  get ask(): AnyMessages {
+    this.#ask ??= this.#asks({})
+    return this.#ask
+  }
+
+  with(options: AskOptions): { readonly ask: AnyMessages } {
+    checkKeys(options, ['timeout', 'signal'], 'ref.with()')
+    const { timeout, signal } = options
+    const timeoutMs = timeout === undefined ? undefined : millisOf(timeout, 'timeout')
+    return { ask: this.#asks({ timeoutMs, signal }) }
+  }
+
+  toString(): string {
+    return labelOf(this.#address)
+  }
+
+  toJSON(): string {
+    return this.toString()
+  }
+
+  static {
+    Reflect.set(ThreadRef.prototype, inspect.custom, function (this: ThreadRef) {
+      return `Ref(${this})`
+    })
+  }
+
+  #asks(limits: AskLimits): Methods {
+    return this.#methods((message, args) => this.#outlet.ask(message, args, limits))
+  }
+
+  #methods(send: (message: string, args: unknown[]) => Promise<unknown>): Methods {
+    const methods: Methods = {}
+    for (const message of this.#address.messages)
+      methods[message] = (...args) => send(message, args)
+    return methods
+  }
+}
+
+/** How errors and events name an actor. */
+export function labelOf({ name, id }: Pick<Address, 'name' | 'id'>): string {
+  return `${name}/${id}`
+}
+
+/** The refs of one thread: one object per address, for as long as it is in use. */
+export class RefTable {
+  readonly #refs = new Map<string, WeakRef<ThreadRef>>()
+  readonly #outletOf: (address: Address) => Outlet
+  readonly #collected = new FinalizationRegistry<string>((key) => {
+    if (this.#refs.get(key)?.deref() === undefined) this.#refs.delete(key)
+  })
+
+  constructor(outletOf: (address: Address) => Outlet) {
+    this.#outletOf = outletOf
+  }
+
+  refOf(address: Address): Ref {
+    const key = keyOf(address)
+    let ref = this.#refs.get(key)?.deref()
+    if (ref === undefined) {
+      ref = new ThreadRef(address, this.#outletOf(address), this)
+      this.#refs.set(key, new WeakRef(ref))
+      this.#collected.register(ref, key)
+    }
+    return ref
+  }
+
+  /** The parts of a ref that a caller passed in; throws if it is none of this system's. */
+  partsOf(ref: unknown): { address: Address; outlet: Outlet } {
+    const parts = ThreadRef.partsOf(ref, this)
+    if (parts === undefined) throw invalid('The argument is not a ref of this system.')
+    return parts
+  }
+}
+
+/** Identifies an address within its system. */
+export function keyOf({ targets }: Address): string {
+  return `${targets.length} ${targets[0]?.key}`
+}

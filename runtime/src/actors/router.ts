@@ -1,0 +1,81 @@
+// The first actor of a worker thread. It joins the thread's endpoint to the rings, and is the parent of all others.
+import type { Actor, MessageOf, Signal } from '../actor.ts'
+import type { Context } from '../context.ts'
+import { routerCodec } from '../generated/router.codec.ts'
+import { type ActorKind, type AnyKind, actorKind } from '../kinds.ts'
+import { cell, guardian } from './cell.ts'
+import { Endpoint, type EndpointOptions } from './endpoint.ts'
+import { Host, type SpawnOrder } from './host.ts'
+import { DefinitionLoader } from './load-definition.ts'
+import type { Route } from './peers.ts'
+import type { RouterProtocol } from './router.protocol.ts'
+
+/** What a worker thread needs to join its system. */
+export interface RouterProps extends EndpointOptions {
+  readonly index: number
+  readonly generation: number
+  readonly main: Route
+  /** The actors of the thread's previous start. */
+  readonly actors: readonly SpawnOrder[]
+  /** The URL of tsx's loader, if the main thread runs under it. */
+  readonly tsx: string | undefined
+}
+
+interface Understood extends RouterProtocol {
+  publish(message: object): void
+}
+
+class Router implements Actor<Understood> {
+  readonly #props: RouterProps
+  readonly #endpoint: Endpoint
+
+  constructor(props: RouterProps) {
+    this.#props = props
+    this.#endpoint = new Endpoint(props.index, props)
+  }
+
+  receive(message: MessageOf<Understood>): void {
+    if (message.type === 'chunk') this.#endpoint.peers.arrived(message)
+  }
+
+  signal(signal: Signal<Understood>, context: Context<Understood>): void {
+    if (signal.type !== 'started') return
+    const endpoint = this.#endpoint
+    const { index, generation, main, actors, tsx } = this.#props
+    // A device's event runs a turn, and a turn ends by publishing.
+    const publish = context.device('publish')
+    endpoint.peers.attach({
+      route: { from: index, generation, router: context.self },
+      tell: (router, chunk) => context.tell(router, chunk),
+      publish: () => publish({}),
+    })
+    endpoint.peers.up(main)
+    const loader = new DefinitionLoader(tsx)
+    const host = new Host(endpoint, {
+      spawnGuardian: (props) => context.spawn(guardian, props),
+      stop: (ref) => context.stop(ref),
+    })
+    endpoint.serve('spawn', (_, order: SpawnOrder) => host.spawn(order, loader.load(order)))
+    endpoint.serve('up', (_, route: Route) => endpoint.peers.up(route))
+    endpoint.serve('down', (_, thread: number, start: number, reason: string) =>
+      endpoint.threadDown(thread, start, reason),
+    )
+    for (const order of actors) host.respawn(order, loader.load(order))
+  }
+}
+
+/** The kind of the routers. */
+export const router: ActorKind<RouterProtocol, RouterProps> = actorKind<
+  RouterProtocol,
+  RouterProps
+>({
+  name: 'router',
+  codec: routerCodec,
+  create: (props) => new Router(props),
+  // A chunk must never be dropped; the senders' windows bound their number.
+  mailbox: { capacity: Number.POSITIVE_INFINITY },
+  supervision: { onFailure: 'escalate' },
+})
+
+/** The kinds of every worker thread. */
+export const kinds: readonly AnyKind[] = [router, guardian, cell]

@@ -1,0 +1,373 @@
+// The system of defined actors, as the main thread uses it.
+import { availableParallelism } from 'node:os'
+import type { Duration, Millis } from '@actorlog/ports'
+import { ActorError } from '../errors.ts'
+import { THREADS_MAX } from '../threads/topology.ts'
+import { isActorThread } from './actor-thread.ts'
+import {
+  type ActorDefinition,
+  type AnyDefinition,
+  checkIdentity,
+  type SpawnArguments,
+} from './definition.ts'
+import { Directory } from './directory.ts'
+import { closedError, Endpoint, MAIN } from './endpoint.ts'
+import { type ActorEvent, warningOf } from './events.ts'
+import type { Thread } from './extension.ts'
+import type { Activity, SpawnOrder } from './host.ts'
+import { actorKey, addressOf } from './keys.ts'
+import {
+  checkInteger,
+  checkKeys,
+  invalid,
+  millisOf,
+  type Settings,
+  type SpawnSettings,
+  settingsOf,
+} from './options.ts'
+import type { Ref } from './ref.ts'
+import { type Thrown, unpackThrown } from './thrown.ts'
+import { pack } from './values.ts'
+import { startInline, type Workers, WorkerThreads } from './workers.ts'
+
+/** Options of `System.start`. */
+export interface SystemOptions {
+  /** The number of worker threads; 0 runs the actors on the caller's thread. Default: one per core, at most 8. */
+  readonly workers?: number
+  /** The default timeout of asks. Default 30 s. */
+  readonly askTimeout?: Duration
+  /** A worker whose event loop is blocked for this long, as by an endless loop, is restarted. Default 10 s. */
+  readonly blockedTimeout?: Duration
+}
+
+/** Options of `system.spawn`. */
+export interface SpawnOptions extends SpawnSettings {
+  /** The worker thread, from 1. Default: the one with the fewest actors. */
+  readonly worker?: number
+}
+
+/** Options of `system.pool`. `mailbox` is that of each member; its default capacity is 1, so a free member gets the work. */
+export interface PoolOptions extends SpawnSettings {
+  /** The number of members. Default: one per worker thread. */
+  readonly size?: number
+}
+
+/** The parts of a started system. */
+export interface SystemParts {
+  readonly endpoint: Endpoint
+  readonly workers: Workers
+  readonly directory: Directory
+}
+
+const DEFAULT_WORKERS_MAX = 8
+const BLOCKED_TIMEOUT_MS_MIN = 100
+const TIMER_MS_MAX = 2 ** 31 - 1
+const POOL_SIZE_MAX = 10_000
+const CLOSE_TIMEOUT = '5s'
+const IDLE_POLL_MS = 2
+
+/** Actors and the threads they run on. Leaving an `await using` block closes it. */
+export class System implements AsyncDisposable {
+  readonly #endpoint: Endpoint
+  readonly #workers: Workers
+  readonly #directory: Directory
+  readonly #listeners = new Set<(event: ActorEvent) => void>()
+  #serial = 0
+  #closing: Promise<void> | undefined
+
+  /** Resolves when all worker threads are running. */
+  static async start(options: SystemOptions = {}): Promise<System> {
+    checkKeys(options, SYSTEM_OPTIONS, 'System.start()')
+    return new System(await startParts(options, undefined))
+  }
+
+  protected constructor({ endpoint, workers, directory }: SystemParts) {
+    this.#endpoint = endpoint
+    this.#workers = workers
+    this.#directory = directory
+    endpoint.serve('lookup', (_, name: string, id: string) => this.#find(name, id))
+    endpoint.serve('report', (_, event: ActorEvent) => {
+      if (event.type !== 'actorFailed') return this.#emit(event)
+      return this.#emit({ ...event, error: unpackThrown(event.error as Thrown, endpoint.refs) })
+    })
+  }
+
+  /** The number of worker threads. */
+  get workers(): number {
+    return this.#workers.indexes.filter((index) => index !== MAIN).length
+  }
+
+  /** Starts an actor; resolves when its state is ready, and rejects if that fails. The id is unique per definition. */
+  spawn<Messages, Input>(
+    definition: ActorDefinition<Messages, Input>,
+    id: string,
+    ...options: SpawnArguments<Input, SpawnOptions>
+  ): Promise<Ref<Messages>>
+  async spawn(
+    definition: AnyDefinition,
+    id: string,
+    options: SpawnOptions & { input?: unknown } = {},
+  ): Promise<Ref> {
+    checkIdentity(definition, id)
+    checkKeys(options, ['input', 'supervise', 'mailbox', 'worker'], 'spawn()')
+    const { worker } = options
+    // Ignored without worker threads, so that a program runs unchanged with `workers: 0`.
+    const isPlaced = worker !== undefined && this.workers > 0
+    if (isPlaced) checkInteger(worker, 'worker', 1, this.workers)
+    const workers = isPlaced ? [worker] : this.#directory.place(this.#workers.indexes, 1)
+    const settings = settingsOf(definition.behavior, options)
+    return this.#spawn(definition, id, settings, options.input, workers, () => id)
+  }
+
+  /** Starts several actors behind one ref, spread over the threads. Each message goes to the least busy one. */
+  pool<Messages, Input>(
+    definition: ActorDefinition<Messages, Input>,
+    id: string,
+    ...options: SpawnArguments<Input, PoolOptions>
+  ): Promise<Ref<Messages>>
+  async pool(
+    definition: AnyDefinition,
+    id: string,
+    options: PoolOptions & { input?: unknown } = {},
+  ): Promise<Ref> {
+    checkIdentity(definition, id)
+    checkKeys(options, ['input', 'supervise', 'mailbox', 'size'], 'pool()')
+    const { size = this.#workers.indexes.length } = options
+    checkInteger(size, 'size', 1, POOL_SIZE_MAX)
+    const settings = settingsOf(definition.behavior, options, 1)
+    if (settings.supervise === 'stop' || settings.supervise === 'escalate')
+      throw invalid(
+        `The members of a pool restart or resume; with '${settings.supervise}' it would lose them.`,
+      )
+    const workers = this.#directory.place(this.#workers.indexes, size)
+    return this.#spawn(
+      definition,
+      id,
+      settings,
+      options.input,
+      workers,
+      (member) => `${id}#${member}`,
+    )
+  }
+
+  /** The living actor or pool that was spawned with this id. */
+  lookup<Messages, Input>(
+    definition: ActorDefinition<Messages, Input>,
+    id: string,
+  ): Ref<Messages> | undefined
+  lookup(definition: AnyDefinition, id: string): Ref | undefined {
+    checkIdentity(definition, id)
+    return this.#find(definition.name, id)
+  }
+
+  /**
+   * Stops an actor after the messages already sent from this thread; resolves when it has stopped. After `timeout`
+   * (default: `askTimeout`) it is stopped without waiting for its handler.
+   */
+  async stop(ref: Ref<unknown>, options: { readonly timeout?: Duration } = {}): Promise<void> {
+    const endpoint = this.#endpoint
+    const { address, outlet } = endpoint.refs.partsOf(ref)
+    const timeoutMs = millisOf(options.timeout ?? endpoint.askTimeoutMs, 'timeout')
+    const stopped = this.terminated(ref)
+    for (const { key } of address.targets) this.#directory.stopping(key)
+    outlet.stop()
+    if (await isInTime(stopped, timeoutMs)) return
+    for (const { worker, key } of address.targets) endpoint.notify(worker, 'kill', key)
+    await stopped
+  }
+
+  /** Resolves when the actor has stopped, or the system has closed. Rejects with the signal's reason. */
+  terminated(ref: Ref<unknown>, options: { readonly signal?: AbortSignal } = {}): Promise<void> {
+    return new Promise((resolve, reject) => {
+      const { signal } = options
+      signal?.throwIfAborted()
+      const { address } = this.#endpoint.refs.partsOf(ref)
+      if (this.#endpoint.isClosed) return resolve()
+      const abort = (): void => {
+        cancel()
+        reject(signal?.reason)
+      }
+      const cancel = this.#endpoint.watch(address, () => {
+        signal?.removeEventListener('abort', abort)
+        resolve()
+      })
+      signal?.addEventListener('abort', abort, { once: true })
+    })
+  }
+
+  /**
+   * Calls `listener` for each event; the returned function unsubscribes. Without a listener, failures that no asker
+   * receives become process warnings.
+   */
+  watch(listener: (event: ActorEvent) => void): () => void {
+    this.#listeners.add(listener)
+    return () => void this.#listeners.delete(listener)
+  }
+
+  /** Ends a worker thread as a crash would, to test what survives. It restarts, and so do its actors. */
+  async killWorker(worker: number): Promise<void> {
+    this.checkOpen()
+    if (this.workers === 0) throw invalid('The system has no worker threads.')
+    checkInteger(worker, 'worker', 1, this.workers)
+    await this.#workers.kill(worker)
+  }
+
+  /**
+   * Lets the actors finish the messages they have, stops them, and ends the threads. What is unfinished after `timeout`
+   * (default 5 s) is dropped. Idempotent.
+   */
+  async close(options: { readonly timeout?: Duration } = {}): Promise<void> {
+    const timeoutMs = millisOf(options.timeout ?? CLOSE_TIMEOUT, 'timeout')
+    this.#closing ??= this.#close(timeoutMs)
+    await this.#closing
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close()
+  }
+
+  /** The main thread, for a subclass that offers services to the workers. */
+  protected get thread(): Thread {
+    return this.#endpoint
+  }
+
+  /** The first step of `close`, for a subclass whose actors never become idle by themselves. */
+  protected async quiesce(): Promise<void> {}
+
+  protected checkOpen(): void {
+    if (this.#closing !== undefined) throw closedError()
+  }
+
+  async #spawn(
+    definition: AnyDefinition,
+    id: string,
+    settings: Settings,
+    given: unknown,
+    workers: readonly number[],
+    idOf: (member: number) => string,
+  ): Promise<Ref> {
+    this.checkOpen()
+    const endpoint = this.#endpoint
+    const directory = this.#directory
+    const module = this.#workers.moduleOf(definition)
+    const input = pack(given, endpoint.refs)
+    const members = workers.map((worker, i) => {
+      const target = { worker, key: actorKey(++this.#serial, definition.name, idOf(i)) }
+      const address = addressOf(definition, idOf(i), settings, [target])
+      const order: SpawnOrder = { key: target.key, address, settings, input, module }
+      return { target, order }
+    })
+    const address = addressOf(
+      definition,
+      id,
+      settings,
+      members.map(({ target }) => target),
+    )
+    directory.add(address)
+    const starts = members.map(async ({ target, order }) => {
+      let isStopped = false
+      const starting = this.#workers.spawn(target.worker, order, definition)
+      endpoint.watch(order.address, () => {
+        isStopped = true
+        directory.stopping(order.key)
+      })
+      await starting
+      if (!isStopped) directory.started(order)
+    })
+    endpoint.watch(address, () => directory.remove(address))
+    const failure = (await Promise.allSettled(starts)).find((each) => each.status === 'rejected')
+    const ref = endpoint.refs.refOf(address)
+    if (failure === undefined) return ref
+    directory.remove(address)
+    if (members.length > 1) await this.stop(ref)
+    throw failure.reason
+  }
+
+  #find(name: string, id: string): Ref | undefined {
+    const address = this.#directory.find(name, id)
+    return address && this.#endpoint.refs.refOf(address)
+  }
+
+  async #close(timeoutMs: Millis): Promise<void> {
+    const isDone = await isInTime(this.#stopActors(), timeoutMs)
+    if (!isDone) this.#emit({ type: 'closeTimedOut', timeoutMs })
+    await this.#endpoint.release()
+    this.#endpoint.close()
+    await this.#workers.close(!isDone)
+  }
+
+  async #stopActors(): Promise<void> {
+    await this.quiesce()
+    const endpoint = this.#endpoint
+    const { indexes } = this.#workers
+    // Messages pass between threads while they are asked, so only two equal answers in a row prove that none is left.
+    for (let before = -1; !endpoint.isClosed; ) {
+      const asked = indexes.map((index) => endpoint.call<Activity>(index, 'the system', 'activity'))
+      const answers: Activity[] = await Promise.all(asked).catch(() => [{ isIdle: false, sent: 0 }])
+      const isIdle = endpoint.channels.active.size === 0 && answers.every((each) => each.isIdle)
+      const sent = answers.reduce((sum, each) => sum + each.sent, endpoint.channels.sent)
+      if (isIdle && sent === before) break
+      before = isIdle ? sent : -1
+      if (!isIdle) await new Promise((resolve) => setTimeout(resolve, IDLE_POLL_MS))
+    }
+    await Promise.allSettled(indexes.map((index) => endpoint.call(index, 'the system', 'close')))
+  }
+
+  #emit(event: ActorEvent): void {
+    const warning = this.#listeners.size === 0 ? warningOf(event) : undefined
+    if (warning !== undefined) process.emitWarning(warning, 'ActorWarning')
+    for (const listener of [...this.#listeners]) {
+      try {
+        listener(event)
+      } catch (error) {
+        // A listener's error must not drop the frames that arrived with the event.
+        queueMicrotask(() => {
+          throw error
+        })
+      }
+    }
+  }
+}
+
+/** The names of `SystemOptions`. */
+export const SYSTEM_OPTIONS: readonly string[] = ['workers', 'askTimeout', 'blockedTimeout']
+
+/** Starts the threads of a system; each gets `data` as `Thread.data`. */
+export async function startParts(options: SystemOptions, data: unknown): Promise<SystemParts> {
+  const { workers: count = Math.min(availableParallelism(), DEFAULT_WORKERS_MAX) } = options
+  if (isActorThread()) {
+    throw new ActorError(
+      'ACTOR_NOT_LOADABLE',
+      'System.start() was called on a worker thread, which imports the file that defines its actors. Move the definitions to a file of their own, or put the main part in "if (!isActorThread()) { … }" (from \'actorlog/actors\').',
+    )
+  }
+  checkInteger(count, 'workers', 0, THREADS_MAX - 1)
+  const askTimeoutMs = millisOf(options.askTimeout ?? '30s', 'askTimeout')
+  const blockedTimeoutMs = Math.min(
+    TIMER_MS_MAX,
+    millisOf(options.blockedTimeout ?? '10s', 'blockedTimeout'),
+  )
+  if (blockedTimeoutMs < BLOCKED_TIMEOUT_MS_MIN)
+    throw invalid(`'blockedTimeout' must be at least ${BLOCKED_TIMEOUT_MS_MIN} ms.`)
+  const endpoint = new Endpoint(MAIN, { askTimeoutMs, data })
+  const directory = new Directory()
+  const actorsOf = (worker: number): SpawnOrder[] => directory.actorsOf(worker)
+  const workers =
+    count === 0
+      ? await startInline(endpoint)
+      : await WorkerThreads.start(endpoint, { count, blockedTimeoutMs, actorsOf })
+  return { endpoint, workers, directory }
+}
+
+/** Waits for `work`, at most `timeoutMs`. */
+async function isInTime(work: Promise<void>, timeoutMs: Millis): Promise<boolean> {
+  let timer: NodeJS.Timeout | undefined
+  const late = new Promise<boolean>((resolve) => {
+    timer = setTimeout(resolve, Math.min(timeoutMs, TIMER_MS_MAX), false)
+  })
+  try {
+    return await Promise.race([work.then(() => true), late])
+  } finally {
+    clearTimeout(timer)
+  }
+}

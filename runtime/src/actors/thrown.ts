@@ -1,0 +1,81 @@
+// Carries a thrown value to another thread. Structured clone alone would drop an error's name and its own fields,
+// such as `code`, and would refuse the whole error for one field that holds a function.
+import { inspect, types } from 'node:util'
+import { ActorError, type ActorErrorCode } from '../errors.ts'
+import type { RefTable } from './ref.ts'
+import { type Packed, pack, unpack } from './values.ts'
+
+/** A thrown value as plain data. */
+export type Thrown =
+  | { readonly value: Packed }
+  | { readonly errors: readonly Thrown[] }
+  | {
+      readonly name: string
+      readonly message: string
+      readonly stack: string | undefined
+      readonly fields: readonly (readonly [key: string, value: Thrown, enumerable: boolean])[]
+    }
+
+const DEPTH_MAX = 8
+const CLASSES = [EvalError, RangeError, ReferenceError, SyntaxError, TypeError, URIError]
+
+/** Whether a value is an error, of this realm or another. */
+export function isError(value: unknown): value is Error {
+  return value instanceof Error || types.isNativeError(value)
+}
+
+/** The message of an error, or the text of any other thrown value. */
+export function messageOf(thrown: unknown): string {
+  if (isError(thrown)) return String(thrown.message)
+  return typeof thrown === 'string' ? thrown : inspect(thrown)
+}
+
+/** Never throws: what cannot be cloned is replaced by its description. */
+export function packThrown(
+  thrown: unknown,
+  refs: RefTable,
+  outer: readonly unknown[] = [],
+): Thrown {
+  try {
+    if (outer.length === DEPTH_MAX || outer.includes(thrown)) return { value: messageOf(thrown) }
+    const inner = (value: unknown): Thrown => packThrown(value, refs, [...outer, thrown])
+    if (Array.isArray(thrown) && thrown.some(isError)) return { errors: thrown.map(inner) }
+    if (!isError(thrown)) return { value: pack(thrown, refs) }
+    const enumerable = Object.keys(thrown)
+    const fields = Object.getOwnPropertyNames(thrown)
+      .filter((key) => key !== 'stack' && key !== 'message' && key !== 'name')
+      .map((key) => [key, inner(Reflect.get(thrown, key)), enumerable.includes(key)] as const)
+    const stack = typeof thrown.stack === 'string' ? thrown.stack : undefined
+    return { name: String(thrown.name), message: messageOf(thrown), stack, fields }
+  } catch {
+    return { value: inspect(thrown) }
+  }
+}
+
+/** An error of a built-in class keeps its class; any other becomes an Error with the same name and fields. */
+export function unpackThrown(thrown: Thrown, refs: RefTable): unknown {
+  if ('value' in thrown) return unpack(thrown.value, refs)
+  if ('errors' in thrown) return thrown.errors.map((each) => unpackThrown(each, refs))
+  const error = errorOf(thrown.name, thrown.message)
+  const define = (key: string, value: unknown, enumerable: boolean): unknown =>
+    Object.defineProperty(error, key, { value, enumerable, writable: true, configurable: true })
+  if (error.name !== thrown.name) define('name', thrown.name, false)
+  define('stack', thrown.stack, false)
+  for (const [key, value, enumerable] of thrown.fields)
+    define(key, unpackThrown(value, refs), enumerable)
+  return error
+}
+
+/** The `code` of an error, if it has one. */
+export function codeOf(error: unknown): ActorErrorCode | (string & {}) | undefined {
+  return isError(error) && 'code' in error && typeof error.code === 'string'
+    ? error.code
+    : undefined
+}
+
+function errorOf(name: string, message: string): Error {
+  // Its own `code` is among the fields.
+  if (name === 'ActorError') return new ActorError('ACTOR_FAILED', message)
+  if (name === 'AggregateError') return new AggregateError([], message)
+  return new (CLASSES.find((each) => each.name === name) ?? Error)(message)
+}
