@@ -112,8 +112,7 @@ function resolve(specifier: string, from: string): string | undefined {
 }
 
 async function tsxImport(manifest: string, isFirstImport: boolean): Promise<Import> {
-  const require = createRequire(manifest)
-  const commonJs: { register(): void } = require('tsx/cjs/api')
+  const commonJs: { register(): void } = createRequire(manifest)('./dist/cjs/api/index.cjs')
   const esm: {
     register(options?: { namespace: string }): {
       import(url: string, parent: string): Promise<Exports>

@@ -1,0 +1,17 @@
+// TypeScript as bundlers take it: an import without an extension.
+import { actor } from 'actorlog/actors'
+import { Light } from './light'
+
+export const lamp = actor('lamp', {
+  module: import.meta.url,
+  state: () => ({ light: Light.Off, switched: 0n }),
+  on: {
+    toggle(s) {
+      s.light = s.light === Light.On ? Light.Off : Light.On
+      return ++s.switched
+    },
+    fail: () => {
+      throw new RangeError('burnt out')
+    },
+  },
+})

@@ -1,0 +1,5 @@
+// An enum, which type stripping refuses.
+export enum Light {
+  Off,
+  On,
+}

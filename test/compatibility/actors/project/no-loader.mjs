@@ -1,0 +1,12 @@
+// A main thread without a loader, whose workers meet TypeScript.
+import { System } from 'actorlog/actors'
+import { counter } from './counter.mjs'
+
+const system = await System.start({ workers: 1 })
+const ref = await system.spawn(
+  { ...counter, module: `${new URL('counter.mts', import.meta.url)}` },
+  'c',
+)
+ref.tell.add(2n)
+console.log(await ref.ask.get())
+await system.close()
