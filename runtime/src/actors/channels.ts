@@ -1,5 +1,5 @@
-// The sending side of mailboxes. A thread may have `capacity` messages at an actor (its window); further ones wait here,
-// in order, until the actor returns credits. A pool is one queue with a window per member.
+// The sending side of mailboxes. A thread may have `capacity` messages at an actor (its window); further ones wait
+// here, in order, until the actor returns credits. A pool is one queue with a window per member.
 import type { Millis } from '@actorlog/ports'
 import { Fifo } from '../core/fifo.ts'
 import { ActorError } from '../errors.ts'

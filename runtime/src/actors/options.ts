@@ -5,7 +5,7 @@ import type { Supervision } from '../system.ts'
 
 /** Restarts with a back-off that doubles from `backoff` up to `maxBackoff`. */
 export interface RestartOptions {
-  /** One failure more escalates; the count starts over when an instance has lived for `resetAfter`. Default: no limit. */
+  /** One failure more escalates; an instance that lives for `resetAfter` resets the count. Default: no limit. */
   readonly maxRestarts?: number
   /** Default 10 ms. */
   readonly backoff?: Duration

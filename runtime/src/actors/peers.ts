@@ -1,8 +1,8 @@
 // Carries frames to the other threads, in order and without loss while both ends live. The frames of one tick form a
 // batch; a batch crosses the ring in chunks, so that a value may be larger than any ring or arena.
-import { deserialize, serialize } from 'node:v8'
 import type { ActorRef, MessageOf } from '../actor.ts'
 import { Fifo } from '../core/fifo.ts'
+import { BatchReader, BatchWriter } from './batch.ts'
 import { CREDIT, type Frame } from './frames.ts'
 import type { RouterProtocol } from './router.protocol.ts'
 
@@ -33,7 +33,8 @@ export interface PeerEvents {
 
 // Small enough to be copied into a default ring, rather than lent from the arena.
 const CHUNK_BYTES = 30 * 1024
-const BATCH_FRAMES_MAX = 256
+// A batch is handled only when it is complete, so most fit one chunk.
+const BATCH_BYTES = 24 * 1024
 const RETRY_MS = 1
 
 /** One start of a thread, or its next one. Its queues are bounded by the senders' windows. */
@@ -71,6 +72,7 @@ export class Peer {
 export class Peers {
   readonly #events: PeerEvents
   readonly #self: Peer
+  readonly #writer = new BatchWriter()
   readonly #peers = new Map<number, Peer>()
   // The latest start of each thread that this one has heard of. News arrive from several threads, in any order.
   readonly #generations = new Map<number, number>()
@@ -129,8 +131,9 @@ export class Peers {
     if (!chunk.isLast) return
     const batch = peer.received.length === 1 ? bytes : Buffer.concat(peer.received)
     peer.received = []
-    const frames: Frame[] = deserialize(batch)
-    for (const frame of frames) this.#events.received(peer, frame)
+    const reader = new BatchReader(batch)
+    for (let frame = reader.next(); frame !== undefined; frame = reader.next())
+      this.#events.received(peer, frame)
   }
 
   close(): void {
@@ -157,7 +160,7 @@ export class Peers {
     if (this.#isClosed || rings === undefined) return
     for (const peer of this.#peers.values()) {
       if (peer.route === undefined) continue
-      if (peer.frames.length > 0) seal(peer)
+      if (peer.frames.length > 0) seal(peer, this.#writer)
       if (transmit(peer, peer.route, rings)) continue
       this.#retry ??= setTimeout(() => {
         this.#retry = undefined
@@ -168,17 +171,13 @@ export class Peers {
   }
 }
 
-/** Serializes the waiting frames. A large value ends its batch, so that no batch exceeds the size of a Buffer. */
-function seal(peer: Peer): void {
-  let batch: Frame[] = []
+/** Turns the waiting frames into batches. */
+function seal(peer: Peer, writer: BatchWriter): void {
   for (const frame of peer.frames) {
-    const payload = frame.at(-1)
-    const isLarge = ArrayBuffer.isView(payload) && payload.byteLength > CHUNK_BYTES
-    if (batch.push(frame) < BATCH_FRAMES_MAX && !isLarge) continue
-    peer.batches.push(serialize(batch))
-    batch = []
+    writer.add(frame)
+    if (writer.sizeBytes >= BATCH_BYTES) peer.batches.push(writer.take())
   }
-  if (batch.length > 0) peer.batches.push(serialize(batch))
+  if (writer.sizeBytes > 0) peer.batches.push(writer.take())
   peer.frames = []
 }
 

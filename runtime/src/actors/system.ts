@@ -46,7 +46,7 @@ export interface SpawnOptions extends SpawnSettings {
   readonly worker?: number
 }
 
-/** Options of `system.pool`. `mailbox` is that of each member; its default capacity is 1, so a free member gets the work. */
+/** Options of `system.pool`. `mailbox` is each member's; its default capacity is 1, so a free member gets the work. */
 export interface PoolOptions extends SpawnSettings {
   /** The number of members. Default: one per worker thread. */
   readonly size?: number

@@ -1,5 +1,5 @@
 // Copies the values of messages when they are sent, by the rules of structured clone. Small plain data is copied as it
-// is and serialized later with its whole batch, as a call of V8's serializer costs more than the rest of an ask.
+// is and written later with its batch (batch.ts), as a call of V8's serializer costs more than the rest of an ask.
 import { types } from 'node:util'
 import { DefaultDeserializer, DefaultSerializer } from 'node:v8'
 import { ActorError } from '../errors.ts'
@@ -21,13 +21,15 @@ export function pack(value: unknown, refs: RefTable): Packed {
 
 /** Like `pack`, for an array of arguments that belongs to the callee. */
 export function packArguments(args: unknown[], refs: RefTable): Packed {
-  for (const arg of args) if (!isPlainPrimitive(arg)) return pack(args, refs)
-  return args
+  if (args.every(isPlainPrimitive)) return args
+  const seen: object[] = []
+  const copies = args.map((arg) => plainCopy(arg, seen))
+  return copies.includes(NOT_PLAIN) ? serialize(args, refs) : copies
 }
 
 /** The value again, with this thread's refs. Called once per packed value. */
 export function unpack(packed: Packed, refs: RefTable): unknown {
-  return types.isUint8Array(packed) ? deserialize(packed, refs) : packed
+  return isBytes(packed) ? deserialize(packed, refs) : packed
 }
 
 /** A structured clone that keeps refs. */
@@ -76,6 +78,11 @@ class CopyingDeserializer extends DefaultDeserializer {
     const copied = view.buffer.slice(view.byteOffset, view.byteOffset + view.byteLength)
     return Buffer.isBuffer(view) ? Buffer.from(copied) : new DataView(copied)
   }
+}
+
+// Not `instanceof`, which fails across the realms of a test runner.
+function isBytes(packed: Packed): packed is Uint8Array {
+  return ArrayBuffer.isView(packed)
 }
 
 function isPlainPrimitive(value: unknown): boolean {
