@@ -18,12 +18,14 @@ import { kcatLine, type RawConsumedRecord, recordFields } from '../records/recor
 import { withClient } from '../session.ts'
 
 type Isolation = 'read_committed' | 'read_uncommitted'
+type GroupProtocol = 'classic' | 'consumer'
 type Options = {
   readonly topic: readonly string[]
   readonly offset: readonly string[]
   readonly partitions?: string
   readonly partition?: string
   readonly group?: string
+  readonly groupProtocol?: GroupProtocol
   readonly num?: string
   readonly maxMessages?: string
   readonly count?: string
@@ -53,6 +55,12 @@ export function consumeCommand(io: Io): Command {
     .option('-p, --partitions <list>', 'only these partitions, comma-separated')
     .option('--partition <list>', 'same as --partitions')
     .option('-g, --group <group>', 'join a consumer group and commit offsets')
+    .addOption(
+      new Option(
+        '--group-protocol <name>',
+        'with -g: consumer lets the broker assign (KIP-848)',
+      ).choices(['classic', 'consumer']),
+    )
     .option('-n, --num <count>', 'stop after this many records')
     .option('--max-messages <count>', 'same as --num')
     .option('-c, --count <count>', 'same as --num')
@@ -80,6 +88,7 @@ interface Job {
   readonly topics: readonly string[]
   readonly partitions: readonly number[] | undefined
   readonly group: string | undefined
+  readonly groupProtocol: GroupProtocol
   /** Undefined in a group. */
   readonly range: OffsetRange | undefined
   readonly limit: number | undefined
@@ -100,6 +109,9 @@ function jobFor(named: readonly string[], options: Options): Job {
   if (group !== undefined && offset.some((word) => word !== 'stored')) {
     throw usageError('a group resumes at its committed offsets: omit either -g or the offset')
   }
+  if (group === undefined && options.groupProtocol !== undefined) {
+    throw usageError('--group-protocol needs a group: -g GROUP')
+  }
   if (group === undefined && offset.includes('stored')) {
     throw usageError('-o stored needs the group that stored the offsets: -g GROUP')
   }
@@ -109,6 +121,7 @@ function jobFor(named: readonly string[], options: Options): Job {
       ?.split(',')
       .map((word) => wholeNumber(word.trim(), '-p', { min: 0 }) as number),
     group,
+    groupProtocol: options.groupProtocol ?? 'classic',
     range: group === undefined ? offsetRanges(offset, Date.now()) : undefined,
     limit: wholeNumber(options.num ?? options.maxMessages ?? options.count, '-n', { min: 0 }),
     exits: options.exit === true,
@@ -139,7 +152,7 @@ async function consume(io: Io, client: Client, job: Job, cutoff: Cutoff): Promis
   cutoff.onReached(() => stop.abort())
   const consumer: RawConsumer = client.consumer({
     topics,
-    ...(group === undefined ? {} : { group }),
+    ...(group === undefined ? {} : { group, groupProtocol: job.groupProtocol }),
     ...(partitions === undefined ? {} : { partitions }),
     // Without a group this applies only if records are deleted before they are read: what is left is not skipped.
     from: group === undefined ? 'earliest' : 'committed',

@@ -21,7 +21,9 @@ export interface ConsumedRecord<K, V> {
   readonly offset: bigint
   /** Set by the producer, or by the broker if the topic's `message.timestamp.type` is LogAppendTime. */
   readonly timestamp: Date
-  /** Present only if the producer wrote a time that no Date can hold, such as nanoseconds; `timestamp` is then invalid. */
+  /**
+   * Present only if the producer wrote a time that no Date can hold, such as nanoseconds; `timestamp` is then invalid.
+   */
   readonly rawTimestamp?: bigint
   /** Present only if the broker set the timestamp. */
   readonly timestampType?: 'LogAppendTime'
@@ -52,6 +54,14 @@ export interface ConsumerOptions<T extends AnyTopic | string = AnyTopic | string
   readonly topics: T | readonly T[]
   /** Shares the topics' partitions with the group's other members. Left out: reads all partitions, without a group. */
   readonly group?: string
+  /**
+   * With 'consumer' (KIP-848) the broker assigns, and a rebalance stops only the partitions that move. The group's
+   * settings then replace `sessionTimeout` and `heartbeatInterval`, and `serverAssignor` replaces `assignors`. Default
+   * 'classic'.
+   */
+  readonly groupProtocol?: 'classic' | 'consumer'
+  /** The broker's assignor, such as 'uniform' or 'range'; only with `groupProtocol: 'consumer'`. Default: its first. */
+  readonly serverAssignor?: string
   /** A static member id (KIP-345): a restart within `sessionTimeout` causes no rebalance. */
   readonly groupInstanceId?: string
   /** The partitions to read; only without a group. Left out: all. */

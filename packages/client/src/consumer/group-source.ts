@@ -8,10 +8,12 @@ import { ActorlogError } from '../errors.ts'
 import type { TransactionOffsets } from '../transactions/transaction.ts'
 import type { Cluster } from '../wire/cluster.ts'
 import { Coordinators } from '../wire/coordinators.ts'
+import { placeOf } from './assigned.ts'
 import { CallbackFailure } from './callbacks.ts'
 import type { TopicPartition } from './consumer.ts'
 import { type CommittedOffset, GroupOffsets } from './group-offsets.ts'
-import { Membership } from './membership.ts'
+import { HeartbeatMembership } from './heartbeat-membership.ts'
+import { type GroupMember, Membership } from './membership.ts'
 import { PartitionFlow } from './partition-flow.ts'
 import type { Source, SourceHooks } from './source.ts'
 
@@ -29,7 +31,7 @@ export class GroupSource implements Source {
   readonly #hooks: SourceHooks
   readonly #group: string
   readonly #offsets: GroupOffsets
-  readonly #membership: Membership
+  readonly #membership: GroupMember
   #committing: Promise<void> = Promise.resolve()
   #cancelCommit: (() => void) | undefined
   #cancelWatch: (() => void) | undefined
@@ -51,17 +53,19 @@ export class GroupSource implements Source {
     this.#group = group
     const coordinators = new Coordinators(cluster)
     this.#offsets = new GroupOffsets(group, cluster, coordinators, lane)
-    this.#membership = new Membership(cluster, coordinators, {
+    const Member = options.groupProtocol === 'consumer' ? HeartbeatMembership : Membership
+    this.#membership = new Member(cluster, coordinators, {
       group,
       groupInstanceId: options.groupInstanceId ?? null,
       topics,
       assignors: options.assignors ?? assignorNames,
+      serverAssignor: options.serverAssignor ?? null,
       sessionTimeoutMs: settings.sessionTimeoutMs,
       rebalanceTimeoutMs: settings.maxPollIntervalMs,
       heartbeatIntervalMs: settings.heartbeatIntervalMs,
       lane,
       assigned: (partitions) => this.#taken(partitions),
-      revoked: (isLost) => this.#given(isLost),
+      revoked: (isLost, only) => this.#given(isLost, only),
       failed: (error) => this.#failed(error),
     })
   }
@@ -146,15 +150,21 @@ export class GroupSource implements Source {
       else flow.restart(settings.from)
     }
     // Assigned before the callback, so that `onAssigned` may seek; fetched only after it.
-    this.#hooks.assigned.flows = flows
+    const kept = this.#hooks.assigned.flows
+    const all = [...kept, ...flows]
+    this.#hooks.assigned.flows = all
     await callbacks.call('onAssigned', partitions)
-    if (!this.#isStopped) this.#hooks.flows(flows)
+    if (this.#isStopped) return
+    if (kept.length === 0) this.#hooks.flows(all)
+    else this.#hooks.added(all)
   }
 
-  async #given(isLost: boolean): Promise<void> {
+  async #given(isLost: boolean, only?: readonly TopicPartition[]): Promise<void> {
     const { assigned, callbacks, settings } = this.#hooks
     if (!this.#isOut && !this.#isStopped) await this.#hooks.quiet()
-    const { flows } = assigned
+    const places = new Set((only ?? assigned.flows).map(placeOf))
+    const flows = assigned.flows.filter((flow) => places.has(placeOf(flow)))
+    const kept = assigned.flows.filter((flow) => !places.has(placeOf(flow)))
     const partitions = flows.map(({ topic, partition }) => ({ topic, partition }))
     try {
       if (partitions.length > 0) await callbacks.call('onRevoked', partitions)
@@ -165,7 +175,8 @@ export class GroupSource implements Source {
       }
     } finally {
       if (partitions.length > 0) this.#revokedAt = this.#cluster.doors.clock.now()
-      this.#hooks.flows([])
+      if (kept.length === 0) this.#hooks.flows([])
+      else this.#hooks.removed(flows, kept)
     }
   }
 
@@ -182,7 +193,16 @@ export class GroupSource implements Source {
     )
     const { committer } = this.#membership
     if (committer.memberId === '') throw notAMember(this.#group)
-    await this.#offsets.commit(offsets, committer, deadline)
+    try {
+      await this.#offsets.commit(offsets, committer, deadline)
+    } catch (error) {
+      // A heartbeat has moved the member to the next epoch meanwhile.
+      const isStale = error instanceof ActorlogError && error.code === 'STALE_MEMBER_EPOCH'
+      const isNewer =
+        this.#membership.isIn && this.#membership.committer.generation > committer.generation
+      if (isStale && isNewer) return await this.#commitNow(deadline)
+      throw error
+    }
     for (const [index, flow] of flows.entries()) {
       flow.committedOffset = (offsets[index] as CommittedOffset).offset
     }

@@ -96,6 +96,10 @@ export class KafkaConsumer implements Consumer<unknown, unknown> {
         this.#assigned.flows = flows
         this.#fetcher.flows = flows
       },
+      removed: (gone: readonly PartitionFlow[], kept: readonly PartitionFlow[]) => {
+        for (const flow of gone) flow.abandon()
+        this.#deliver(kept)
+      },
       quiet: () => this.#quiet(),
       failed: (error: unknown) => this.#fail(error),
       lastPollAt: () => this.#delivery.processingSince ?? this.#idleSince,
@@ -288,8 +292,12 @@ export class KafkaConsumer implements Consumer<unknown, unknown> {
 
   /** Replaces the partitions; records fetched for others are dropped. */
   #read(flows: readonly PartitionFlow[]): void {
-    this.#assigned.flows = flows
     this.#delivery.clear()
+    this.#deliver(flows)
+  }
+
+  #deliver(flows: readonly PartitionFlow[]): void {
+    this.#assigned.flows = flows
     this.#isGateOpen = true
     this.#fetcher.flows = flows
     this.#serve()

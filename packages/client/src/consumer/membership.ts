@@ -43,19 +43,31 @@ export interface MembershipOptions {
   readonly groupInstanceId: string | null
   readonly topics: readonly string[]
   readonly assignors: readonly ('range' | 'roundrobin')[]
+  readonly serverAssignor: string | null
   readonly sessionTimeoutMs: number
   readonly rebalanceTimeoutMs: number
   readonly heartbeatIntervalMs: number
   readonly lane: Lane
-  /** The partitions assigned in a new generation. */
+  /** The partitions assigned in a new generation, or added to those of a member of a consumer group. */
   assigned(partitions: readonly TopicPartition[]): Promise<void>
-  /** Gives the partitions up before the member rejoins. `isLost`: others may own them already, so commits fail. */
-  revoked(isLost: boolean): Promise<void>
-  failed(error: ActorlogError): void
+  /** Gives up all partitions, or `only` these. `isLost`: others may own them already, so commits fail. */
+  revoked(isLost: boolean, only?: readonly TopicPartition[]): Promise<void>
+  failed(error: unknown): void
+}
+
+/** A member of a group, in either protocol. */
+export interface GroupMember {
+  /** The identity under which it commits. */
+  readonly committer: Committer
+  readonly isIn: boolean
+  /** Joins the group and stays in it until `leave`. */
+  run(): void
+  /** Gives up the partitions and leaves. */
+  leave(): Promise<void>
 }
 
 /** One member of a group, from `run` until `leave`. */
-export class Membership {
+export class Membership implements GroupMember {
   readonly #cluster: Cluster
   readonly #coordinators: Coordinators
   readonly #options: MembershipOptions

@@ -91,6 +91,12 @@ export class PartitionFlow implements TopicPartition {
     this.buffered = 0
   }
 
+  /** The partition is no longer read: what was fetched, or still is being fetched, is void. */
+  abandon(): void {
+    this.round += 1
+    this.buffered = 0
+  }
+
   /** The topic was recreated under the same name: all its records are new, and none is done. */
   beginAnew(): void {
     this.restart('earliest')

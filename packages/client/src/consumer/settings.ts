@@ -22,6 +22,8 @@ const defaults = {
 const optionNames: OptionNames<ConsumerOptions> = {
   topics: true,
   group: true,
+  groupProtocol: true,
+  serverAssignor: true,
   groupInstanceId: true,
   partitions: true,
   from: true,
@@ -63,6 +65,7 @@ export function settingsOf(options: ConsumerOptions): Settings {
   }
   expectOneOf('commit', options.commit, ['auto', 'manual'])
   expectOneOf('isolation', options.isolation, ['read_committed', 'read_uncommitted'])
+  checkProtocol(options)
   const isGrouped = options.group !== undefined
   // In plain JavaScript no type check catches a missing name.
   if ([options.topics].flat().filter(Boolean).length === 0) {
@@ -82,6 +85,25 @@ export function settingsOf(options: ConsumerOptions): Settings {
   }
   if (!(settings.prefetchBytes > 0)) throw invalid('prefetchBytes must be greater than 0')
   return settings
+}
+
+function checkProtocol(options: ConsumerOptions): void {
+  expectOneOf('groupProtocol', options.groupProtocol, ['classic', 'consumer'])
+  if (options.groupProtocol !== 'consumer') {
+    if (options.serverAssignor !== undefined)
+      throw invalid("serverAssignor needs groupProtocol 'consumer'")
+    return
+  }
+  if (options.group === undefined)
+    throw invalid('groupProtocol needs a group', "pass group: 'name'")
+  for (const [option, hint] of [
+    ['assignors', 'use serverAssignor'],
+    ['sessionTimeout', "set the group's consumer.session.timeout.ms"],
+    ['heartbeatInterval', "set the group's consumer.heartbeat.interval.ms"],
+  ] as const) {
+    if (options[option] !== undefined)
+      throw invalid(`${option} cannot be combined with groupProtocol 'consumer'`, hint)
+  }
 }
 
 function filled(options: ConsumerOptions, from: Reset | number): Settings {

@@ -25,7 +25,9 @@ export interface SourceHooks {
   flows(flows: readonly PartitionFlow[]): void
   /** Adds partitions to those being read. */
   added(flows: readonly PartitionFlow[]): void
-  /** Stops delivery until `flows` is called, and resolves once the loop holds nothing. */
+  /** Stops reading some partitions; what was fetched for the `kept` ones is still delivered. */
+  removed(gone: readonly PartitionFlow[], kept: readonly PartitionFlow[]): void
+  /** Stops delivery until `flows` or `removed` is called, and resolves once the loop holds nothing. */
   quiet(): Promise<void>
   failed(error: unknown): void
   lastPollAt(): number | undefined
