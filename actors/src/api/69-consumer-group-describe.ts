@@ -7,11 +7,13 @@ import { whyNoConsumerGroups } from './68-consumer-group-heartbeat.ts'
 import { type ApiHandler, askAll, handler } from './api.ts'
 import { ALL_GROUP_OPERATIONS } from './cluster-answers.ts'
 import { byShard, shardAsk } from './group-shards.ts'
+import { limitRepeats } from './repeats.ts'
 
 export const consumerGroupDescribeHandler: ApiHandler = handler({
   api: consumerGroupDescribeApi,
   scatter(request, view, caller) {
-    const { groupIds, includeAuthorizedOperations } = request
+    const { includeAuthorizedOperations } = request
+    const groupIds = limitRepeats(request.groupIds, (groupId) => groupId)
     const disabled = whyNoConsumerGroups(view)
     if (disabled !== undefined) {
       const groups = groupIds.map((id) =>

@@ -153,12 +153,12 @@ function isCompatible(
   group: ConsumerGroup,
   { protocolType, protocols }: CallOf<'joinGroup'>['request'],
 ): boolean {
-  const supported = [...group.members.values()].flatMap(({ subscription }) => {
-    return subscription.classicMemberMetadata ?? []
-  })
-  const isCommon = ({ name }: { readonly name: string }): boolean =>
-    supported.every(({ supportedProtocols }) => supportedProtocols.some((it) => it.name === name))
-  return protocolType === CONSUMER_PROTOCOL_TYPE && protocols.some(isCommon)
+  let common = new Set(protocols.map(({ name }) => name))
+  for (const { subscription } of group.members.values()) {
+    const names = subscription.classicMemberMetadata?.supportedProtocols.map(({ name }) => name)
+    if (names !== undefined) common = new Set(names.filter((name) => common.has(name)))
+  }
+  return protocolType === CONSUMER_PROTOCOL_TYPE && common.size > 0
 }
 
 /** The member that sent the request, or the error. */

@@ -50,6 +50,7 @@ export class ConsumerGroup implements ModernGroup {
   /** Soft state: classic members that were told to rejoin, and whose time for it is running. */
   readonly rejoining: Set<string> = new Set()
 
+  #subscribed: ReadonlySet<string> | undefined
   readonly #instances = new Map<string, string>()
   /** How many members hold each partition. A count does not depend on the order of the records. */
   readonly #holders = new Map<Uuid, Map<number, number>>()
@@ -85,18 +86,13 @@ export class ConsumerGroup implements ModernGroup {
     return subscription.subscribedTopicNames.concat(matched ?? [])
   }
 
-  subscribedTopics(): Set<string> {
-    const names = new Set<string>()
-    for (const member of this.members.values()) {
-      for (const name of this.topicsOf(member)) names.add(name)
-    }
-    return names
+  subscribedTopics(): ReadonlySet<string> {
+    this.#subscribed ??= new Set([...this.members.values()].flatMap((it) => this.topicsOf(it)))
+    return this.#subscribed
   }
 
   mayRead(topic: string): boolean {
-    for (const member of this.members.values())
-      if (this.topicsOf(member).includes(topic)) return true
-    return false
+    return this.subscribedTopics().has(topic)
   }
 
   replay({ type, key, value }: GroupRecord): void {
@@ -107,9 +103,11 @@ export class ConsumerGroup implements ModernGroup {
       this.assignmentEpoch = value.assignmentEpoch
       this.assignmentTimestamp = value.assignmentTimestamp
     } else if (type === 'consumerGroupRegularExpression') {
+      this.#subscribed = undefined
       if (value === null) this.resolved.delete(key.regularExpression)
       else this.resolved.set(key.regularExpression, value.topics)
     } else if (type === 'consumerGroupMemberMetadata') {
+      this.#subscribed = undefined
       if (value === null) this.#remove(key.memberId)
       else this.#update(key.memberId, { subscription: value })
     } else if (type === 'consumerGroupTargetAssignmentMember') {
