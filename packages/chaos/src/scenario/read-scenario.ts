@@ -1,5 +1,5 @@
 // Scenario files: YAML, which includes JSON.
-import { parse, YAMLParseError } from 'yaml'
+import { type Document, isNode, isScalar, LineCounter, parseDocument, visit } from 'yaml'
 import { Field } from './field.ts'
 import type { Scenario } from './scenario.ts'
 import { ScenarioError } from './scenario-error.ts'
@@ -7,23 +7,97 @@ import { ScenarioError } from './scenario-error.ts'
 /** More than anyone writes by hand. */
 const SCENARIO_CHARACTERS_MAX = 1_000_000
 /** Aliases can expand a few lines enormously; scenarios hardly need any. */
-const ALIASES_MAX = 100
+const EXPANSIONS_MAX = 100
+/** Resolving an alias searches the whole document. */
+const ALIASES_MAX = 1_000
+const NESTING_MAX = 64
 
-/** Reads a scenario from a file's text; its contents are validated when it is compiled. */
-export function readScenario(text: string): Scenario {
+/**
+ * Reads a scenario from a file's text; its contents are validated when it is compiled. `warn` hears what YAML ignores,
+ * such as an unknown tag.
+ */
+export function readScenario(text: string, warn?: (message: string) => void): Scenario {
   if (text.length > SCENARIO_CHARACTERS_MAX)
     throw new ScenarioError('', `a scenario has at most ${SCENARIO_CHARACTERS_MAX} characters`)
-  const field = new Field(parsed(text))
+  const field = new Field(parsed(text, warn))
   if (!field.isFields) throw field.wrong('a scenario: name, topics, workloads, faults')
   return field.value as Scenario
 }
 
-function parsed(text: string): unknown {
-  try {
-    return parse(text, { maxAliasCount: ALIASES_MAX, prettyErrors: true })
-  } catch (error) {
-    if (!(error instanceof YAMLParseError)) throw error
-    const line = error.linePos?.[0].line
-    throw new ScenarioError(line === undefined ? '' : `line ${line}`, error.message)
+function parsed(text: string, warn: ((message: string) => void) | undefined): unknown {
+  const lineCounter = new LineCounter()
+  const lineAt = (offset = 0): string => `line ${lineCounter.linePos(offset).line}`
+  // The library compares every key with every other, and quotes the source for each error: both take quadratic time.
+  const options = {
+    lineCounter,
+    uniqueKeys: false,
+    prettyErrors: false,
+    logLevel: 'error',
+  } as const
+  const document = parseDocument(text, options)
+  const [error] = document.errors
+  if (error !== undefined) {
+    const reason = OWN_WORDS[error.code] ?? error.message
+    throw new ScenarioError(lineAt(error.pos[0]), reason)
   }
+  for (const { pos, message } of document.warnings.slice(0, 10))
+    warn?.(`${lineAt(pos[0])}: ${message}`)
+  check(document, (node, reason) => {
+    return new ScenarioError(lineAt(isNode(node) ? node.range?.[0] : 0), reason)
+  })
+  try {
+    return document.toJS({ maxAliasCount: EXPANSIONS_MAX })
+  } catch (cause) {
+    const reason = cause instanceof Error ? cause.message : String(cause)
+    const isExcessive = reason.includes('alias count')
+    throw new ScenarioError(
+      '',
+      isExcessive ? `aliases expand more than ${EXPANSIONS_MAX} times` : reason,
+    )
+  }
+}
+
+const TOO_DEEP = `is nested more than ${NESTING_MAX} levels deep`
+
+/** For errors whose own message speaks to a programmer. */
+const OWN_WORDS: Readonly<Record<string, string>> = {
+  MULTIPLE_DOCS: 'a second document begins; a file holds one scenario',
+  RESOURCE_EXHAUSTION: TOO_DEEP,
+}
+
+/** Refuses what is valid syntax but no finite, unambiguous data. */
+function check(document: Document, fault: (node: unknown, reason: string) => Error): void {
+  const anchors = new Map<string, unknown>()
+  let aliases = 0
+  const enter = (node: { readonly anchor?: string }, path: readonly unknown[]): void => {
+    // The path holds the document, and a pair for each level of a map.
+    if (path.filter(isNode).length > NESTING_MAX + 1) throw fault(node, TOO_DEEP)
+    if (node.anchor !== undefined) anchors.set(node.anchor, node)
+  }
+  visit(document, {
+    Scalar: (_, node, path) => enter(node, path),
+    Seq: (_, node, path) => enter(node, path),
+    Map: (_, node, path) => {
+      enter(node, path)
+      const names = new Set<unknown>()
+      for (const { key } of node.items) {
+        if (!isScalar(key)) continue
+        if (names.has(key.value)) throw fault(key, `${String(key.value)} is given twice`)
+        names.add(key.value)
+      }
+    },
+    Alias: (_, node, path) => {
+      const { source } = node
+      const target = anchors.get(source)
+      aliases += 1
+      if (aliases > ALIASES_MAX) throw fault(node, `a scenario has at most ${ALIASES_MAX} aliases`)
+      if (target === undefined) {
+        throw fault(
+          node,
+          `*${source} refers to no anchor &${source}; if it is text, write '*${source}'`,
+        )
+      }
+      if (path.some((each) => each === target)) throw fault(node, `*${source} contains itself`)
+    },
+  })
 }

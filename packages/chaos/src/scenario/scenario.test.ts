@@ -61,6 +61,26 @@ function compile(words: Scenario, seed?: string): Plan {
   return compileScenario(words, { catalogue, ...(seed === undefined ? {} : { seed }) })
 }
 
+t.test('mistakes in the YAML itself are told with their line, and its size is bounded', (t) => {
+  const bomb = [...'bcdefgh'].map((name, at) => {
+    return `${name}: &${name} [${Array(9).fill(`*${'abcdefg'[at]}`)}]`
+  })
+  const cases: [string, RegExp][] = [
+    ['seed: 1\nname: *day', /^line 2: \*day refers to no anchor &day; .* '\*day'/],
+    ['faults: &all [*all]', /^line 1: \*all contains itself/],
+    ['name: a\nname: b', /^line 2: name is given twice/],
+    ['name: a\n---\nname: b', /^line 2: a second document/],
+    [`name: ${'['.repeat(100)}${']'.repeat(100)}`, /nested more than 64 levels/],
+    [`name: ${'['.repeat(20_000)}${']'.repeat(20_000)}`, /nested more than 64 levels/],
+    [['a: &a [x]', ...bomb].join('\n'), /aliases expand more than 100 times/],
+  ]
+  for (const [text, message] of cases) {
+    t.throws(() => readScenario(text), { name: 'ScenarioError', message }, text.slice(0, 30))
+  }
+  t.same(readScenario('name: &day monday\nseed: *day'), { name: 'monday', seed: 'monday' })
+  t.end()
+})
+
 t.test('a YAML scenario compiles to a plan', async (t) => {
   const plan = compile(readScenario(YAML))
   t.match(plan, {
