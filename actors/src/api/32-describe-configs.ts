@@ -8,6 +8,7 @@ import {
   describeClientMetricsConfigs,
   describeGroupConfigs,
   describeTopicConfigs,
+  withListeners,
 } from '@actorlog/config'
 import { ConfigResource, configOf } from '@actorlog/metadata'
 import { errorCodes } from '@actorlog/protocol'
@@ -122,7 +123,7 @@ function layersOf({ image, brokerId, settings }: BrokerView): BrokerLayers {
   return {
     dynamicBroker: configOf(image, ConfigResource.broker, String(brokerId)),
     dynamicDefault: configOf(image, ConfigResource.broker, ''),
-    fixed: settings.layers.fixed,
+    fixed: withListeners(settings.layers.fixed, image.brokers.get(brokerId)?.listeners ?? []),
   }
 }
 

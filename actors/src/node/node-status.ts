@@ -30,6 +30,8 @@ export interface NodeStatus {
   /** Partitions that each broker leads, by broker id. */
   readonly leads: Readonly<Record<string, number>>
   readonly replicas: readonly HostedStatus[]
+  /** The metadata records that are preserved but not interpreted, such as ACLs, counted by type. */
+  readonly keptRecords: Readonly<Record<string, number>>
 }
 
 /** Sums up what the view shows and what the broker holds. */
@@ -51,11 +53,18 @@ export function nodeStatus(
     metadataOffset: image.endOffset,
     controllerId,
     ...countsOf(image),
+    keptRecords: keptRecordsOf(image),
     replicas: logs.map(({ topic, partition, log }) => {
       const { logStartOffset, highWatermark, endOffset, sizeBytes } = log
       return { topic, partition, logStartOffset, highWatermark, endOffset, sizeBytes }
     }),
   }
+}
+
+function keptRecordsOf(image: MetadataImage): Record<string, number> {
+  const counts: Record<string, number> = {}
+  for (const { type } of image.kept.values()) counts[type] = (counts[type] ?? 0) + 1
+  return counts
 }
 
 function countsOf(image: MetadataImage) {

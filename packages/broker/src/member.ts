@@ -1,6 +1,8 @@
 // The owner's record of one node: a broker, which is also a controller unless there are dedicated ones, or a dedicated
 // controller.
+
 import type { NodeProps, NodeProtocol } from '@actorlog/actors'
+import { withPlacement } from '@actorlog/config'
 import { VOTERS_MAX } from '@actorlog/raft'
 import type { ActorRef } from '@actorlog/runtime'
 import { type ClusterOptions, effectiveProperties } from './cluster-options.ts'
@@ -63,7 +65,12 @@ export function propsOf(
     dataFolder: folder,
     moreDataFolders: moreFolders,
     address: { host, port },
-    properties: [...effectiveProperties(options), ...own],
+    properties: withPlacement([...effectiveProperties(options), ...own], {
+      id,
+      roles:
+        apart.length === 0 ? ['broker', 'controller'] : [isController ? 'controller' : 'broker'],
+      directories: [folder, ...(moreFolders ?? [])],
+    }),
   }
 }
 

@@ -1,4 +1,5 @@
 // A cluster for the command line: on threads, with its topics created and its events described to people.
+
 import { FileError } from '@actorlog/ports'
 import type { WorkerThread } from '@actorlog/runtime/hire'
 import type { LogLine } from '@actorlog/telemetry'
@@ -8,6 +9,7 @@ import { describeEvent, type ToldEvent } from './describe-event.ts'
 import type { BrokerState } from './member.ts'
 import { StartError } from './start-error.ts'
 import { startThreads } from './start-threads.ts'
+import { unenforcedWarnings } from './unenforced.ts'
 
 /** The command line's options for a cluster. */
 export interface StartOptions {
@@ -45,6 +47,8 @@ export interface ClusterSummary {
   readonly partitions: number
   readonly underReplicated: number
   readonly offline: number
+  /** Protection that the data directory asks for and does not get. */
+  readonly warnings: readonly string[]
 }
 
 /** Starts a cluster, using `spares` first; resolves when all brokers serve requests and the topics exist. */
@@ -125,6 +129,7 @@ export class StartedCluster implements AsyncDisposable {
       partitions: newest?.partitions ?? 0,
       underReplicated: newest?.underReplicated ?? 0,
       offline: newest?.offline ?? 0,
+      warnings: unenforcedWarnings(statuses),
     }
   }
 

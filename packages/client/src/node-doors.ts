@@ -9,6 +9,12 @@ export function nodeDoors(): ClientDoors {
     clock: nodeClock,
     random: new NodeRandom(),
     sockets: new NodeSockets(),
+    warn: (message) => {
+      process.emitWarning(message, {
+        type: 'ActorlogWarning',
+        code: 'ACTORLOG_SETTING_WITHOUT_EFFECT',
+      })
+    },
     timer: (afterMs, due) => {
       if (afterMs <= 0) {
         const immediate = setImmediate(due)

@@ -1,5 +1,7 @@
 // A catalogue: all settings of one kind of resource, by name.
+
 import { assert } from '@actorlog/assert'
+import { settingOfVariable } from './container-name.ts'
 import { closestName } from './did-you-mean.ts'
 import type { ConfigKey } from './key.ts'
 import { parseValue } from './parse.ts'
@@ -36,7 +38,7 @@ export class Catalogue implements Iterable<ConfigKey> {
 
   /** The known name that is closest to an unknown one. */
   closest(name: string): string | undefined {
-    return closestName(name, this.#keys.keys())
+    return closestName(settingOfVariable(name) ?? name, this.#keys.keys())
   }
 
   /** Why a name or its value is invalid, in one sentence; undefined if both are valid. */

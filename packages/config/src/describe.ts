@@ -15,8 +15,9 @@ import {
   type SourcedValue,
 } from './layers.ts'
 import { formatValue, parseValue } from './parse.ts'
+import { isPlacementSetting } from './placement-settings.ts'
+import { type SettingOwner, whyIgnored, withIgnoredNote } from './setting-warnings.ts'
 import { TOPIC_KEYS } from './topic-keys.ts'
-import { whyWithoutEffect } from './without-effect.ts'
 
 /** One source that has a value for a setting. */
 export interface DescribedSynonym {
@@ -74,10 +75,11 @@ export function describeTopicConfigs(
     const [best] = key.synonyms
     const below = best === undefined ? [] : brokerPlaces(best.name, layers)
     const override = { texts: overrides, source: ConfigSource.TOPIC }
-    return described(key, overrideSources(key, overrides, ConfigSource.TOPIC, layers), [
+    const config = described(key, overrideSources(key, overrides, ConfigSource.TOPIC, layers), [
       ...overridePlaces(key, override),
       ...below,
     ])
+    return noted('topic', config)
   })
 }
 
@@ -88,9 +90,8 @@ export function describeBrokerConfigs(
 ): DescribedConfig[] {
   return chosen(BROKER_KEYS, names, layers.fixed).map((key) => {
     const config = described(key, brokerSources(key, layers), brokerPlaces(key.name, layers))
-    const why = whyWithoutEffect(key.name)
-    const documentation = `${key.documentation} It has no effect here: ${why}.`
-    return why === undefined ? config : { ...config, documentation }
+    // Its value is the true one, whatever was given.
+    return isPlacementSetting(key.name) ? config : noted('broker', config)
   })
 }
 
@@ -106,7 +107,7 @@ export function describeBrokerDefaults(
       const set = brokerPlaces(key.name, layers).filter(
         ({ source }) => source === ConfigSource.DYNAMIC_DEFAULT,
       )
-      return described(key, brokerSources(key, layers), set)
+      return noted('broker', described(key, brokerSources(key, layers), set))
     })
 }
 
@@ -120,10 +121,11 @@ export function describeGroupConfigs(
     const [best] = key.synonyms
     const below = best === undefined ? defaultPlaces(key) : brokerPlaces(best.name, layers)
     const override = { texts: overrides, source: ConfigSource.GROUP }
-    return described(key, overrideSources(key, overrides, ConfigSource.GROUP, layers), [
+    const config = described(key, overrideSources(key, overrides, ConfigSource.GROUP, layers), [
       ...overridePlaces(key, override),
       ...below,
     ])
+    return noted('group', config)
   })
 }
 
@@ -144,6 +146,13 @@ export function describeClientMetricsConfigs(
       documentation: null,
       synonyms: [],
     }))
+}
+
+/** Adds to the documentation why the setting has no effect, if it has none. */
+function noted(owner: SettingOwner, config: DescribedConfig): DescribedConfig {
+  const why = whyIgnored(owner, config.name, config.value ?? undefined)
+  if (why === undefined) return config
+  return { ...config, documentation: withIgnoredNote(config.documentation ?? '', why) }
 }
 
 /** The sources of a broker setting, and of the settings in its family with lower precedence. */

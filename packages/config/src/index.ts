@@ -3,6 +3,7 @@ export { BROKER_KEYS, isKnownToKafkaOnly } from './broker-keys.ts'
 export { faultOfBrokerLayers } from './broker-rules.ts'
 export { BrokerSettings, faultOfDynamicBrokerConfig } from './broker-settings.ts'
 export { Catalogue, type ConfigKind } from './catalogue.ts'
+export { settingOfVariable } from './container-name.ts'
 export {
   type DescribedConfig,
   type DescribedSynonym,
@@ -18,7 +19,9 @@ export { CLIENT_METRICS_KEYS, GROUP_KEYS } from './group-keys.ts'
 export type { ConfigKey, ConfigType, ConfigValue, UpdateMode } from './key.ts'
 export { type BrokerLayers, ConfigSource, type ConfigTexts, NO_LAYERS } from './layers.ts'
 export { formatValue, type Parsed, parseValue } from './parse.ts'
-export { formatProperties, parseProperties } from './properties.ts'
+export { isPlacementSetting, withListeners, withPlacement } from './placement-settings.ts'
+export { formatProperties, parseProperties, propertyEntries } from './properties.ts'
+export { ignoredWarnings, securityWarnings, whyIgnored } from './setting-warnings.ts'
 export {
   type CompressionType,
   faultOfTopicConfig,

@@ -3,12 +3,15 @@
 
 /** Names and values in file order; the last value of a duplicate name counts. */
 export function parseProperties(source: string): Map<string, string> {
-  const properties = new Map<string, string>()
+  return new Map(propertyEntries(source))
+}
+
+/** Names and values in file order, duplicates included. */
+export function* propertyEntries(source: string): Generator<[name: string, value: string]> {
   for (const line of logicalLines(source)) {
     const { name, value } = splitLine(line)
-    properties.set(unescaped(name), unescaped(value))
+    yield [unescaped(name), unescaped(value)]
   }
-  return properties
 }
 
 /** Formats names and values such that Java reads back the same. */
@@ -36,7 +39,8 @@ function* logicalLines(source: string): Generator<string> {
 }
 
 function endsWithOddBackslashes(line: string): boolean {
-  const run = /\\*$/.exec(line)?.[0].length ?? 0
+  let run = 0
+  while (line[line.length - 1 - run] === '\\') run += 1
   return run % 2 === 1
 }
 

@@ -83,6 +83,8 @@ export interface ConfigDescription {
   readonly source: string
   readonly readOnly: boolean
   readonly sensitive: boolean
+  /** Present if an actorlog broker accepts the setting but ignores it: the reason. */
+  readonly withoutEffect?: string
 }
 
 /** The owner of some settings. For a broker `name` is its id, or empty for the defaults of all brokers. */

@@ -1,5 +1,6 @@
 // Admin calls for the settings of topics, brokers and groups.
 
+import { ignoredNoteOf, ignoredWarnings } from '@actorlog/config/setting-warnings'
 import { describeConfigsApi } from '@actorlog/protocol/client/32-describe-configs'
 import { incrementalAlterConfigsApi } from '@actorlog/protocol/client/44-incremental-alter-configs'
 import { ActorlogError } from '../errors.ts'
@@ -23,19 +24,21 @@ const configSources: readonly string[] = [
   'GROUP_CONFIG',
 ]
 
-/** The settings of a topic, broker or group. */
+/** The settings of a topic, broker or group: all, or the named ones. */
 export async function describeConfigs(
   calls: Calls,
   resource: ConfigResource,
+  names: readonly string[] | null = null,
 ): Promise<ConfigDescription[]> {
   const request = () => ({
     resources: [
       {
         resourceType: resourceTypes[resource.type],
         resourceName: resource.name,
-        configurationKeys: null,
+        configurationKeys: names,
       },
     ],
+    includeDocumentation: true,
   })
   const broker = brokerOf(resource)
   const answer =
@@ -45,13 +48,19 @@ export async function describeConfigs(
   const result = answer.results[0]
   if (result === undefined) return []
   expectNone(result.errorCode, askedOf(resource), result.errorMessage)
-  return result.configs.map(({ name, value, configSource, readOnly, isSensitive }) => ({
-    name,
-    value,
-    source: configSources[configSource] ?? 'UNKNOWN',
-    readOnly,
-    sensitive: isSensitive,
-  }))
+  return result.configs.map(
+    ({ name, value, configSource, readOnly, isSensitive, documentation }) => {
+      const withoutEffect = ignoredNoteOf(documentation)
+      return {
+        name,
+        value,
+        source: configSources[configSource] ?? 'UNKNOWN',
+        readOnly,
+        sensitive: isSensitive,
+        ...(withoutEffect === undefined ? {} : { withoutEffect }),
+      }
+    },
+  )
 }
 
 /** Changes settings of one resource, all or none; other settings are unaffected. */
@@ -83,6 +92,31 @@ export async function alterConfigs(
   for (const { errorCode, errorMessage } of answer.responses) {
     expectNone(errorCode, askedOf(resource), errorMessage)
   }
+  const given = changes.filter(({ operation }) => operation !== 'delete')
+  await warnOfIgnored(
+    calls,
+    resource.type,
+    given.map(({ name, value }) => [name, value ?? '']),
+  )
+}
+
+/** A setting that no actorlog broker acts on, and says so in its documentation. */
+const PROBE = 'metric.reporters'
+
+/** Warns of accepted settings that have no effect, unless the cluster is another Kafka, where they have one. */
+export async function warnOfIgnored(
+  calls: Calls,
+  owner: ConfigResource['type'],
+  settings: readonly (readonly [name: string, value: string])[],
+): Promise<void> {
+  const warnings = ignoredWarnings(owner, settings)
+  if (warnings.length === 0) return
+  const { brokers, controllerId } = calls.cluster.view
+  const name = String((brokers.find(({ id }) => id === controllerId) ?? brokers[0])?.id)
+  // The change has been made; a failure to describe it must not fail the call.
+  const [probe] = await describeConfigs(calls, { type: 'broker', name }, [PROBE]).catch(() => [])
+  if (probe?.withoutEffect === undefined) return
+  for (const warning of warnings) calls.cluster.doors.warn?.(warning)
 }
 
 function askedOf({ type, name }: ConfigResource): { topic?: string; group?: string } {

@@ -20,6 +20,7 @@ import type {
   TopicListing,
 } from './admin.ts'
 import type { Calls } from './calls.ts'
+import { warnOfIgnored } from './config-calls.ts'
 
 /** The broker's share of the call's timeout; the rest is for the answer. */
 const brokerTimeoutMs = 30_000
@@ -66,6 +67,13 @@ export async function createTopics(
       failure ??= refused(each.errorCode, { topic: each.name }, each.errorMessage)
     }
   }
+  const settings = topics.flatMap(({ config = {} }) => Object.entries(config))
+  if (created.length > 0)
+    await warnOfIgnored(
+      calls,
+      'topic',
+      settings.map(([name, value]) => [name, String(value)]),
+    )
   if (failure !== undefined) throw failure
   return created
 }

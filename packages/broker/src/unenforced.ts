@@ -1,0 +1,22 @@
+// Warns of what Apache Kafka left in a data directory to protect it: such records are kept, but nothing enforces them.
+
+/** The warnings for the statuses of a cluster's brokers. */
+export function unenforcedWarnings(
+  statuses: readonly { readonly keptRecords: Readonly<Record<string, number>> }[],
+): string[] {
+  const warning = (type: string, what: string, text: (found: string) => string): string[] => {
+    const count = Math.max(0, ...statuses.map(({ keptRecords }) => keptRecords[type] ?? 0))
+    if (count === 0) return []
+    return [text(`the data directory holds ${count} ${what}${count === 1 ? '' : 's'}`)]
+  }
+  const unauthenticated = (found: string): string =>
+    `CLIENTS ARE NOT AUTHENTICATED: ${found}, but no client is asked for a password`
+  return [
+    ...warning('accessControlEntry', 'ACL', (found) => {
+      return `ACCESS IS NOT CONTROLLED: ${found}, but every client may read, write and delete everything`
+    }),
+    ...warning('userScramCredential', 'SCRAM credential', unauthenticated),
+    ...warning('delegationToken', 'delegation token', unauthenticated),
+    ...warning('clientQuota', 'client quota', (found) => `${found}, but no client is throttled`),
+  ]
+}

@@ -1,0 +1,94 @@
+// What to tell somebody who gives a setting that is accepted but does nothing, on any route: a file, a flag, an admin
+// call. It loads no catalog, so that clients can use it.
+import { isPlacementSetting } from './placement-settings.ts'
+import { whyWithoutEffect } from './without-effect.ts'
+
+/** The kinds of resources whose settings users change. */
+export type SettingOwner = 'topic' | 'broker' | 'group'
+
+/** Topic settings; with `log.` in front, or as they are, they name the brokers' defaults for them. */
+const TOPIC_REASONS: readonly (readonly [why: string, names: RegExp])[] = [
+  ['segments are not preallocated', /^preallocate$/],
+  ['tiered storage is not supported', /^(local\.retention|remote\.log)\./],
+  ['the lz4 codec has one level', /^compression\.lz4\.level$/],
+]
+
+/** Precedes the reason in the documentation that DescribeConfigs returns. */
+const NO_EFFECT = ' It has no effect here: '
+
+/** Why a setting has no effect; undefined if it has one. Without `value`, only if no value would have one. */
+export function whyIgnored(owner: SettingOwner, name: string, value?: string): string | undefined {
+  const ofTopic = (its: string): string | undefined =>
+    TOPIC_REASONS.find(([, names]) => names.test(its))?.[0]
+  if (owner === 'topic') return ofTopic(name)
+  // A group's setting overrides the broker's of the same name.
+  if (owner === 'group') return whyWithoutEffect(`group.${name}`)
+  if (
+    name === 'replica.selector.class' &&
+    !/^\s*$|RackAwareReplicaSelector\s*$/.test(value ?? '')
+  ) {
+    return 'Java classes cannot be loaded; only RackAwareReplicaSelector is built in'
+  }
+  // A prefix limits a setting to one listener.
+  const plain = name.replace(/^listener\.name\.[^.]+\./, '')
+  const like = isPlacementSetting(plain) ? 'broker.id' : plain
+  return whyWithoutEffect(like) ?? ofTopic(plain.replace(/^log\./, ''))
+}
+
+/** One sentence for each reason that applies to some of the settings. */
+export function ignoredWarnings(
+  owner: SettingOwner,
+  settings: Iterable<readonly [name: string, value: string]>,
+): string[] {
+  const byReason = new Map<string, Set<string>>()
+  for (const [name, value] of settings) {
+    const why = whyIgnored(owner, name, value)
+    if (why !== undefined) byReason.set(why, (byReason.get(why) ?? new Set<string>()).add(name))
+  }
+  return Array.from(byReason, ([why, names]) => {
+    return `${[...names].join(', ')} ${names.size === 1 ? 'has' : 'have'} no effect here: ${why}`
+  })
+}
+
+/** The documentation of a setting, with the reason why it has no effect. */
+export function withIgnoredNote(documentation: string, why: string): string {
+  return `${documentation}${NO_EFFECT}${why}.`
+}
+
+/** The reason in such a documentation; undefined in any other, such as Apache Kafka's. */
+export function ignoredNoteOf(documentation: string | null): string | undefined {
+  return documentation?.split(NO_EFFECT)[1]?.slice(0, -1)
+}
+
+/** Warnings for broker settings that would protect a Kafka cluster, and leave this one open. */
+export function securityWarnings(settings: ReadonlyMap<string, string>): string[] {
+  const warnings: string[] = []
+  if ((settings.get('authorizer.class.name') ?? '').trim() !== '') {
+    warnings.push(
+      'ACCESS IS NOT CONTROLLED: an authorizer is configured, but none runs; every client may read, write and delete everything',
+    )
+  }
+  const secured = securedProtocols(settings)
+  if (secured.length > 0) {
+    warnings.push(
+      `CONNECTIONS ARE NOT SECURED: ${secured.join(' and ')} is configured, but brokers listen in PLAINTEXT, without authentication`,
+    )
+  }
+  return warnings
+}
+
+/** Kafka's sample file maps every protocol, so only those of listeners in use count. */
+function securedProtocols(settings: ReadonlyMap<string, string>): string[] {
+  const items = (name: string): string[][] =>
+    (settings.get(name) ?? '')
+      .toUpperCase()
+      .split(',')
+      .map((item) => item.split(':').map((part) => part.trim()))
+  const protocols = new Map(
+    items('listener.security.protocol.map').map(([name, its]) => [name, its]),
+  )
+  const used = ['listeners', 'advertised.listeners', 'security.inter.broker.protocol']
+    .flatMap(items)
+    .map(([name = '']) => protocols.get(name) ?? name)
+  return [...new Set(used.filter((protocol) => /^(SSL|SASL_(SSL|PLAINTEXT))$/.test(protocol)))]
+}
