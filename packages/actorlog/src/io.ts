@@ -33,9 +33,11 @@ export interface Styles {
   readonly dim: Style
 }
 
-/** The styles for a stream: none if it is not a terminal or NO_COLOR is set. */
+/** The styles for a stream: none if it is not a terminal or NO_COLOR is set, unless FORCE_COLOR decides. */
 export function stylesFor(out: Out, env: Io['env']): Styles {
-  const isOn = env['FORCE_COLOR'] !== undefined || (out.isTTY === true && showsColour(env))
+  const forced = env['FORCE_COLOR']
+  const isOn =
+    forced === undefined ? out.isTTY === true && showsColour(env) : !/^(0|false)$/.test(forced)
   const style =
     (format: 'bold' | 'cyan' | 'green' | 'yellow' | 'red' | 'dim'): Style =>
     (text) =>

@@ -9,7 +9,10 @@ import { version } from './version.ts'
 import { commandFirst } from './words.ts'
 
 /** Runs one command; resolves to its exit code and never rejects. */
-export async function main(words: readonly string[], io: Io): Promise<number> {
+export async function main(words: readonly string[], given: Io): Promise<number> {
+  const io = words.includes('--no-color')
+    ? { ...given, env: { ...given.env, FORCE_COLOR: '0' } }
+    : given
   try {
     return await run(words, io)
   } catch (error) {

@@ -226,6 +226,27 @@ t.test('tables are aligned, and cut on a terminal only', (t) => {
   t.end()
 })
 
+t.test('names stay text, and terminals of any kind are served', async (t) => {
+  const name = 'a\u001b[2J\n\u009b\u202eb'
+  const shown = 'a\\u001b[2J\\n\\u009b\\u202eb'
+  t.equal(table(['GROUP'], [[name]], 0), `GROUP\n${shown}\n`)
+  t.equal(errorText(usageError(name, name), plain, false), `error: ${shown}\n  try:  ${shown}\n`)
+  t.match(errorJson(usageError(name)), shown)
+  t.match(eventLine({ type: 'group', timestamp: 0, text: name, detail: {} }, plain), shown)
+  const line = { timestamp: 0, level: 'warn', component: 'c', event: 'e', message: name } as const
+  for (const isTTY of [true, false]) {
+    t.notMatch(logText(line, caught({}, isTTY).io, globalsOf({})).trimEnd(), /[\p{Cc}\u202e]/u)
+  }
+  const isColored = async (env: Io['env'], ...words: string[]) => {
+    const { io, stderr } = caught(env, true)
+    await main(['status', ...words], io)
+    return stderr.text.includes('\u001b')
+  }
+  t.ok(await isColored({}))
+  t.notOk(await isColored({ FORCE_COLOR: '1' }, '--no-color'))
+  t.notOk(await isColored({ FORCE_COLOR: '0' }))
+})
+
 t.test('colour only where it is wanted, signs only where they can be shown', (t) => {
   const bold = (env: Io['env'], isTTY: boolean) =>
     stylesFor(new Caught(isTTY), env).bold('x') !== 'x'
@@ -353,5 +374,5 @@ t.test('keys: status, kill the one with most leaders, bring back, quit', async (
   t.match(stdout.text, /no running broker '3'/)
   t.match(stdout.text, /h \+ enter for help/)
   await keys.line('s')
-  t.match(stdout.text, /1 topics, 3 partitions/)
+  t.match(stdout.text, /1 topic, 3 partitions/)
 })

@@ -20,6 +20,8 @@ export interface StartOptions {
   readonly fsync: 'os' | 'group' | 'always'
   /** Kafka's broker settings, under Kafka's names. */
   readonly properties: Readonly<Record<string, string>>
+  /** Protection that the settings ask for and do not get. */
+  readonly warnings?: readonly string[]
   /** Topics to create before the cluster counts as ready. */
   readonly topics: readonly StartTopic[]
 }
@@ -65,6 +67,8 @@ export interface ClusterStatus {
   readonly underReplicated: number
   /** Partitions without a leader. */
   readonly offline: number
+  /** Protection that the data directory asks for and does not get, such as its ACLs. */
+  readonly warnings?: readonly string[]
 }
 
 /** An event of interest to people. `text` is one line without the time; `detail` has the same content as fields. */

@@ -9,6 +9,7 @@ import { type Cutoff, withCutoff } from './cutoff.ts'
 import { exitCodes } from './exit-codes.ts'
 import type { Globals } from './globals.ts'
 import type { Io } from './io.ts'
+import { warner } from './output/warning.ts'
 
 const standardAddress = 'localhost:9092'
 const CONNECT_MS = 10_000
@@ -19,15 +20,16 @@ const FINISH_MS = 3_000
 const variables = ['KAFKA_BOOTSTRAP_SERVERS', 'KAFKA_BROKERS', 'RPK_BROKERS', 'ACTORLOG_BROKERS']
 
 /** The bootstrap addresses; undefined if none are given and no cluster is known to be running. */
-function bootstrapFor(io: Io, globals: Globals): string | undefined {
+async function bootstrapFor(io: Io, globals: Globals): Promise<string | undefined> {
   if (globals.brokers !== undefined) return globals.brokers
   // An explicitly named cluster takes precedence over the environment.
-  if (globals.name !== undefined) return expectRunning(io.env, globals.name).bootstrapServers
+  if (globals.name !== undefined)
+    return (await expectRunning(io.env, globals.name)).bootstrapServers
   for (const variable of variables) {
     const value = io.env[variable]
     if (value !== undefined && value !== '') return value
   }
-  return findRunning(io.env, undefined)?.bootstrapServers
+  return (await findRunning(io.env, undefined))?.bootstrapServers
 }
 
 /** How a command uses its client. */
@@ -49,10 +51,15 @@ export async function withClient<T>(
   { guessMs = GUESS_MS, endsItself = false }: SessionOptions = {},
 ): Promise<T> {
   const { Client, ActorlogError } = await import('@actorlog/client')
-  const bootstrap = bootstrapFor(io, globals)
+  const bootstrap = await bootstrapFor(io, globals)
   const timeout = Math.min(globals.timeoutMs, bootstrap === undefined ? guessMs : CONNECT_MS)
   return await withCutoff(io, globals.limitMs, async (cutoff) => {
-    const options = { clientId: 'actorlog-cli', timeout, signal: io.interrupted }
+    const options = {
+      clientId: 'actorlog-cli',
+      timeout,
+      signal: io.interrupted,
+      doors: { warn: warner(io, globals) },
+    }
     const client = await Client.connect(bootstrap ?? standardAddress, options).catch(
       (cause: unknown) => {
         if (io.interrupted.aborted) throw cutoff.error('not connected yet, nothing was done')

@@ -2,14 +2,14 @@
 // is sent.
 
 import type { ConfigChange, ConfigDescription } from '@actorlog/client'
+import type { Catalogue } from '@actorlog/config'
+import type { SettingOwner } from '@actorlog/config/setting-warnings'
 import { usageError } from './command-error.ts'
 import type { Globals } from './globals.ts'
 import type { Io } from './io.ts'
 import { jsonLine } from './output/json.ts'
 import { table } from './output/table.ts'
-
-/** The kinds of objects that have settings. */
-export type SettingOwner = 'topic' | 'broker' | 'group'
+import { type Warn, warnLoudly } from './output/warning.ts'
 
 /** Parses `key=value` words. */
 export async function settingsOf(
@@ -18,17 +18,25 @@ export async function settingsOf(
 ): Promise<Record<string, string>> {
   const settings: Record<string, string> = {}
   if (words.length === 0) return settings
-  const { BROKER_KEYS, TOPIC_KEYS } = await import('@actorlog/config')
-  const known = { topic: TOPIC_KEYS, broker: BROKER_KEYS, group: undefined }[owner]
+  const known = await catalogueOf(owner)
   for (const word of words) {
     const at = word.indexOf('=')
     if (at < 1) throw usageError(`invalid setting '${word}': expected key=value`)
-    const name = word.slice(0, at)
-    const fault = known?.fault(name, word.slice(at + 1))
+    const name = word.slice(0, at).trim()
+    const typed = word.slice(at + 1)
+    // Kafka's tool puts a list in brackets: cleanup.policy=[compact,delete].
+    const value = known?.get(name)?.type === 'list' ? typed.replace(/^\[(.*)\]$/s, '$1') : typed
+    const fault = known?.fault(name, value)
     if (fault !== undefined) throw usageError(fault)
-    settings[name] = word.slice(at + 1)
+    settings[name] = value
   }
   return settings
+}
+
+/** Undefined for groups, whose settings the cluster checks against its own limits. */
+async function catalogueOf(owner: SettingOwner): Promise<Catalogue | undefined> {
+  const { BROKER_KEYS, TOPIC_KEYS } = await import('@actorlog/config')
+  return { topic: TOPIC_KEYS, broker: BROKER_KEYS, group: undefined }[owner]
 }
 
 /** The requested changes: `key=value` sets a value, and each of `deleted` returns to its default. */
@@ -36,8 +44,14 @@ export async function changesOf(
   owner: SettingOwner,
   words: readonly string[],
   deleted: readonly string[],
+  warn: Warn,
 ): Promise<ConfigChange[]> {
   const settings = Object.entries(await settingsOf(owner, words))
+  // Kafka accepts the deletion of any name, so a misspelled one would leave the setting in force.
+  const known = deleted.length === 0 ? undefined : await catalogueOf(owner)
+  const misspelled = deleted.find((name) => known?.get(name) === undefined && known?.closest(name))
+  if (misspelled !== undefined)
+    warn(`unknown setting '${misspelled}'; did you mean ${known?.closest(misspelled)}?`)
   return [
     ...settings.map(([name, value]) => ({ name, value, operation: 'set' as const })),
     ...deleted.map((name) => ({ name, operation: 'delete' as const })),
@@ -62,16 +76,25 @@ export async function showSettings(
   const shown = settings.filter(({ name, source }) =>
     names.length > 0 ? names.includes(name) : all || source !== 'DEFAULT_CONFIG',
   )
+  const { securityWarnings } = await import('@actorlog/config')
+  const ignored = shown.filter(({ withoutEffect }) => withoutEffect !== undefined)
+  warnLoudly(
+    io,
+    globals,
+    securityWarnings(new Map(ignored.map(({ name, value }) => [name, value ?? '']))),
+  )
   if (globals.json) {
     for (const setting of shown) io.stdout.write(jsonLine(setting))
     return
   }
-  const rows = shown.map(({ name, value, source, sensitive }) => [
+  const rows = shown.map(({ name, value, source, sensitive, withoutEffect }) => [
     name,
     sensitive ? '(hidden)' : (value ?? '-'),
     source,
+    withoutEffect === undefined ? '' : `no effect: ${withoutEffect}`,
   ])
-  io.stdout.write(table(['KEY', 'VALUE', 'SOURCE'], rows, io.stdout.columns))
+  // Not cut to the terminal's width, which one long path would use up.
+  io.stdout.write(table(['KEY', 'VALUE', 'SOURCE', ...(ignored.length > 0 ? ['NOTE'] : [])], rows))
 }
 
 async function unknownSetting(

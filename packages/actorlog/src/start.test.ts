@@ -1,7 +1,17 @@
 // The program itself, as processes: started, found, broken, crashed, stopped. The cluster only pretends.
 
-import { existsSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs'
+import { once } from 'node:events'
+import {
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs'
 import { request } from 'node:http'
+import { type AddressInfo, createServer } from 'node:net'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import t from 'tap'
@@ -199,6 +209,32 @@ t.test('a file of a process that is gone, or half a file, is no running cluster'
   started.child.kill('SIGTERM')
   await started.finished
 })
+
+t.test(
+  'a stale file whose pid another process has now blocks neither start nor stop',
+  async (t) => {
+    const home = new CommandHome()
+    t.teardown(() => home.end())
+    const stranger = createServer((socket) =>
+      socket.on('error', () => {}).end('SSH-2.0\r\n'),
+    ).listen(0, '127.0.0.1')
+    await once(stranger, 'listening')
+    const { port } = stranger.address() as AddressInfo
+    mkdirSync(join(home.folder, 'run'))
+    const stale = { name: 'default', pid: process.pid, control: { port, token: 'old' } }
+    const leave = () => writeFileSync(join(home.folder, 'run/default.json'), JSON.stringify(stale))
+    const startAndStop = async (what: string) => {
+      leave()
+      t.match(await home.run('start', '-d', '--memory', '-p', 'auto'), { code: 0 }, what)
+      t.match(await home.run('stop'), { code: 0 })
+    }
+    await startAndStop('another program has the port too')
+    stranger.close()
+    await startAndStop('the port is closed')
+    leave()
+    t.match(await home.run('stop'), { code: 9, stderr: /no cluster is running/ })
+  },
+)
 
 t.test('a bundle counts as long as it is that of the modules', async (t) => {
   const folder = t.testdir({

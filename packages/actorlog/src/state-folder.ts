@@ -1,9 +1,10 @@
 // The locations of files: runtime state in the state directory, data in the data directory, both following the
 // platform's conventions. ACTORLOG_HOME overrides both.
 
-import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { chmodSync, existsSync, readdirSync, readFileSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
+import { nodeFiles } from '@actorlog/node-ports'
 import { usageError } from './command-error.ts'
 import type { Io } from './io.ts'
 
@@ -15,6 +16,16 @@ export function runFolder(env: Io['env']): string {
   if (home !== undefined && home !== '') return join(home, 'run')
   const state = env['XDG_STATE_HOME'] || join(homedir(), '.local', 'state')
   return join(state, 'actorlog', 'run')
+}
+
+/** Creates that folder, for its owner only; returns its path. */
+export function makeRunFolder(env: Io['env']): string {
+  const folder = runFolder(env)
+  if (existsSync(folder)) return folder
+  // Node's own recursive `mkdir` never returns for a path below `/proc`.
+  nodeFiles.makeFolder(folder)
+  chmodSync(folder, 0o700)
+  return folder
 }
 
 /** The folder of a cluster's data. */

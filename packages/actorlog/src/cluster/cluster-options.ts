@@ -4,7 +4,13 @@ import { resolve } from 'node:path'
 import { env } from 'node:process'
 import type { ClusterOptions as BrokerOptions } from '@actorlog/broker'
 import { ActorlogError, type OptionNames, warnOfUnknownOptions } from '@actorlog/client'
-import { BROKER_KEYS, faultOfBrokerLayers, NO_LAYERS } from '@actorlog/config'
+import {
+  BROKER_KEYS,
+  faultOfBrokerLayers,
+  ignoredWarnings,
+  NO_LAYERS,
+  securityWarnings,
+} from '@actorlog/config'
 import { checkedName, dataFolder } from '../state-folder.ts'
 
 const host = '127.0.0.1'
@@ -92,7 +98,18 @@ function propertiesOf({ config = {} }: ClusterOptions): Record<string, string> {
   const fault = faultOfBrokerLayers({ ...NO_LAYERS, fixed })
   if (fault !== undefined)
     throw new ActorlogError('INVALID_CONFIG', fault, { errno: invalidConfig })
+  warnOfSettings([...ignoredWarnings('broker', fixed), ...securityWarnings(fixed)])
   return properties
+}
+
+/** Emits an ActorlogWarning for each message about settings that do nothing. */
+export function warnOfSettings(messages: readonly string[]): void {
+  for (const message of messages) {
+    process.emitWarning(message, {
+      type: 'ActorlogWarning',
+      code: 'ACTORLOG_SETTING_WITHOUT_EFFECT',
+    })
+  }
 }
 
 function invalid(message: string, hint?: string): ActorlogError {

@@ -8,10 +8,11 @@ import {
   StartError,
   startLocal,
   startThreads,
+  unenforcedWarnings,
 } from '@actorlog/broker'
 import { ActorlogError, Client, type ClientDoors, type ClientOptions } from '@actorlog/client'
 import { type Chaos, ClusterChaos } from './chaos.ts'
-import { brokerOptions, type ClusterOptions } from './cluster-options.ts'
+import { brokerOptions, type ClusterOptions, warnOfSettings } from './cluster-options.ts'
 import { ConnectedCluster } from './connected-cluster.ts'
 import { type ClusterEvent, type EventOptions, EventStreams } from './event-stream.ts'
 import { AdminUntil } from './until.ts'
@@ -46,6 +47,8 @@ export class Cluster extends ConnectedCluster {
     try {
       options.signal?.throwIfAborted()
       const { brokers, sockets } = started
+      if (options.storage === 'durable')
+        warnOfSettings(unenforcedWarnings(await brokers.statuses()))
       const addresses = brokers.brokers.map(({ host, port }) => ({ host, port }))
       const doors = sockets === undefined ? {} : { doors: { sockets } }
       const client = await Client.connect(addresses, doors)

@@ -4,6 +4,7 @@ import { randomBytes } from 'node:crypto'
 import type { Client, ProducerOptions } from '@actorlog/client'
 import type { Command } from 'commander'
 import { usageError } from '../command-error.ts'
+import type { Cutoff } from '../cutoff.ts'
 import {
   command,
   type Globals,
@@ -15,6 +16,7 @@ import {
 import type { Io } from '../io.ts'
 import { jsonLine } from '../output/json.ts'
 import { kafkaLine, Latencies, type Measured, measuredLine } from '../output/latencies.ts'
+import { plural } from '../output/plural.ts'
 import { compressionOf } from '../records/compression-word.ts'
 import { withClient } from '../session.ts'
 
@@ -36,17 +38,17 @@ export function benchCommand(io: Io): Command {
   const produce = sending(
     withGlobals(command('produce', 'measure how fast records are written')),
   ).action((topic: string, options: Options) =>
-    measure(io, options, (client) => benchProduce(io, client, topic, options)),
+    measure(io, options, (client, cutoff) => benchProduce(cutoff, client, topic, options)),
   )
   const consume = counted(
     withGlobals(command('consume', 'measure how fast records are read')),
   ).action((topic: string, options: Options) =>
-    measure(io, options, (client) => benchConsume(io, client, topic, options)),
+    measure(io, options, (client, cutoff) => benchConsume(cutoff, client, topic, options)),
   )
   const through = sending(
     withGlobals(command('e2e', 'measure the latency from send to receive')),
   ).action((topic: string, options: Options) =>
-    measure(io, options, (client) => benchThrough(io, client, topic, options)),
+    measure(io, options, (client, cutoff) => benchThrough(cutoff, client, topic, options)),
   )
   return bench.addCommand(produce).addCommand(consume).addCommand(through)
 }
@@ -72,43 +74,41 @@ function sending(to: Command): Command {
 async function measure(
   io: Io,
   options: Options,
-  run: (client: Client) => Promise<Measured>,
+  run: (client: Client, cutoff: Cutoff) => Promise<Measured>,
 ): Promise<void> {
   const globals: Globals = globalsOf(options)
-  await withClient(io, globals, async (client) => {
-    const measured = await run(client)
-    if (globals.json) io.stdout.write(jsonLine(measured))
-    else
-      io.stdout.write(
-        options['kafkaFormat'] === true ? kafkaLine(measured) : measuredLine(measured),
-      )
-  })
+  const line = options['kafkaFormat'] === true ? kafkaLine : measuredLine
+  const report = async (client: Client, cutoff: Cutoff): Promise<void> => {
+    const measured = await run(client, cutoff)
+    io.stdout.write(globals.json ? jsonLine(measured) : line(measured))
+    if (cutoff.isReached)
+      throw cutoff.error(`the figures are of ${plural(measured.records, 'record')}`)
+  }
+  await withClient(io, globals, report, { endsItself: true })
 }
 
 /** When a run ends: after a number of records, after a duration, or at a signal. */
 class Goal {
   readonly #count: number
   readonly #endAt: number
-  readonly #io: Io
+  readonly #cutoff: Cutoff
 
-  constructor(io: Io, options: Options, standardCount: number) {
+  constructor(cutoff: Cutoff, options: Options, standardCount: number) {
     const durationMs = milliseconds(options['duration'] as string | undefined, '--duration')
     const count = wholeNumber(options['numRecords'] as string | undefined, '-n', { min: 1 })
     const unlimited = durationMs === undefined ? standardCount : Number.POSITIVE_INFINITY
-    this.#io = io
+    this.#cutoff = cutoff
     this.#count = count ?? unlimited
     this.#endAt = performance.now() + (durationMs ?? Number.POSITIVE_INFINITY)
   }
 
   isReached(records: number): boolean {
-    return (
-      records >= this.#count || performance.now() >= this.#endAt || this.#io.interrupted.aborted
-    )
+    return records >= this.#count || performance.now() >= this.#endAt || this.#cutoff.isReached
   }
 }
 
 async function benchProduce(
-  io: Io,
+  cutoff: Cutoff,
   client: Client,
   topic: string,
   options: Options,
@@ -116,9 +116,11 @@ async function benchProduce(
   await client.admin.describeTopics([topic])
   const producer = client.producer(producerOptions(options))
   const value = randomBytes(sizeOf(options))
-  const rate = wholeNumber(options['throughput'] as string | undefined, '--throughput', { min: 1 })
+  // Kafka's tool spells "no limit" as -1.
+  const typedRate = options['throughput'] === '-1' ? undefined : options['throughput']
+  const rate = wholeNumber(typedRate as string | undefined, '--throughput', { min: 1 })
   const latencies = new Latencies()
-  const goal = new Goal(io, options, 1_000_000)
+  const goal = new Goal(cutoff, options, 1_000_000)
   const room = new Room(unacknowledgedMax)
   const begun = performance.now()
   let failure: unknown
@@ -132,7 +134,7 @@ async function benchProduce(
         room.leave()
       },
       (error: unknown) => {
-        failure ??= error
+        if (!cutoff.isReached) failure ??= error
         room.leave()
       },
     )
@@ -145,7 +147,7 @@ async function benchProduce(
 }
 
 async function benchConsume(
-  io: Io,
+  cutoff: Cutoff,
   client: Client,
   topic: string,
   options: Options,
@@ -156,9 +158,9 @@ async function benchConsume(
     0,
   )
   if (there === 0) throw usageError(`topic ${topic} is empty`, `actorlog bench produce ${topic}`)
-  const goal = new Goal(io, options, there)
+  const goal = new Goal(cutoff, options, there)
   const latencies = new Latencies()
-  const consumer = client.consumer({ topics: topic, from: 'earliest', signal: io.interrupted })
+  const consumer = client.consumer({ topics: topic, from: 'earliest', signal: cutoff.signal })
   const begun = performance.now()
   let asked = begun
   for await (const { records } of consumer.batches()) {
@@ -176,7 +178,7 @@ async function benchConsume(
 
 /** Sends one record at a time, each after the previous one was consumed. */
 async function benchThrough(
-  io: Io,
+  cutoff: Cutoff,
   client: Client,
   topic: string,
   options: Options,
@@ -184,24 +186,25 @@ async function benchThrough(
   const producer = client.producer(producerOptions(options))
   const mark = randomBytes(8).toString('hex')
   const value = randomBytes(sizeOf(options))
-  const consumer = client.consumer({ topics: topic, from: 'latest', signal: io.interrupted })
+  const consumer = client.consumer({ topics: topic, from: 'latest', signal: cutoff.signal })
   const reading = consumer[Symbol.asyncIterator]()
   const latencies = new Latencies()
-  const goal = new Goal(io, options, 1000)
+  const goal = new Goal(cutoff, options, 1000)
   // The first record only makes sure that the consumer is at the end before measuring starts.
   let next = reading.next()
-  await positioned(consumer, io)
+  await positioned(consumer, cutoff)
   const begun = performance.now()
   for (let sent = 0; !goal.isReached(sent); sent += 1) {
     const key = `${mark}-${sent}`
     const at = performance.now()
-    await producer.send(topic, { key, value })
+    await producer.send(topic, { key, value }).catch((error: unknown) => {
+      if (!cutoff.isReached) throw error
+    })
     for (let isBack = false; !isBack; next = reading.next()) {
       const { done, value: record } = await next
-      if (done === true) throw usageError('interrupted before the last record was received')
-      isBack = Buffer.from(record.key ?? []).toString() === key
+      isBack = done === true || Buffer.from(record.key ?? []).toString() === key
     }
-    latencies.record(performance.now() - at, value.length)
+    if (!cutoff.isReached) latencies.record(performance.now() - at, value.length)
   }
   const ms = performance.now() - begun
   next.catch(() => {})
@@ -210,11 +213,11 @@ async function benchThrough(
 }
 
 /** Waits until the consumer knows its position in every partition; records sent earlier would be missed. */
-async function positioned(consumer: ReturnType<Client['consumer']>, io: Io): Promise<void> {
+async function positioned(consumer: ReturnType<Client['consumer']>, cutoff: Cutoff): Promise<void> {
   for (;;) {
     const assigned = consumer.assignment()
     const isThere = assigned.every((place) => consumer.position(place) !== undefined)
-    if ((assigned.length > 0 && isThere) || io.interrupted.aborted) return
+    if ((assigned.length > 0 && isThere) || cutoff.isReached) return
     await new Promise((resolve) => setTimeout(resolve, paceMs))
   }
 }

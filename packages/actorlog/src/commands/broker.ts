@@ -7,6 +7,8 @@ import { exitCodes } from '../exit-codes.ts'
 import { command, type Globals, globalsOf, wholeNumber, withGlobals } from '../globals.ts'
 import type { Io } from '../io.ts'
 import { jsonLine } from '../output/json.ts'
+import { plural } from '../output/plural.ts'
+import { printable } from '../output/printable.ts'
 import { table } from '../output/table.ts'
 import { withClient } from '../session.ts'
 
@@ -82,10 +84,10 @@ async function describe(io: Io, globals: Globals, id: number): Promise<void> {
       each.inSync ? 'yes' : 'no',
     ])
     const where = `${broker.host}:${broker.port}${broker.rack === null ? '' : `  rack ${broker.rack}`}`
-    const share = `leads ${broker.leads} of ${broker.replicas} replicas`
-    const lines = chosen.map(({ name, value }) => `  ${name}=${value ?? ''}\n`)
+    const share = `leads ${broker.leads} of ${plural(broker.replicas, 'replica')}`
+    const lines = chosen.map(({ name, value }) => `  ${printable(`${name}=${value ?? ''}`)}\n`)
     const its = table(['TOPIC', 'PARTITION', 'ROLE', 'IN-SYNC'], rows, io.stdout.columns)
-    io.stdout.write(`broker ${id}  ${where}  ${share}\n${lines.join('')}\n${its}`)
+    io.stdout.write(`broker ${id}  ${printable(where)}  ${share}\n${lines.join('')}\n${its}`)
   })
 }
 

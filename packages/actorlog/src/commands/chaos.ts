@@ -41,8 +41,8 @@ function verbCommand(io: Io, verb: ChaosVerb): Command {
     const options = given[count] as Record<string, unknown>
     const globals = globalsOf(options)
     const brokers = words.map((word) => wholeNumber(word, 'broker', { min: 0 }) as number)
-    const file = expectRunning(io.env, globals.name)
-    await askChaos(file, verb, brokers, globals.timeoutMs)
+    const file = await expectRunning(io.env, globals.name)
+    await askChaos(file, verb, brokers, globals.timeoutMs, io.interrupted)
     if (globals.json) io.stdout.write(jsonLine({ verb, brokers, done: true }))
     else if (!globals.quiet) io.stderr.write(`${[verb, ...brokers].join(' ')}: done\n`)
   })

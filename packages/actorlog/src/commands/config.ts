@@ -5,6 +5,7 @@ import type { Command } from 'commander'
 import { usageError } from '../command-error.ts'
 import { command, globalsOf, repeated, wholeNumber, withGlobals } from '../globals.ts'
 import type { Io } from '../io.ts'
+import { warner } from '../output/warning.ts'
 import { withClient } from '../session.ts'
 import { changesOf, showSettings } from '../settings.ts'
 
@@ -57,7 +58,7 @@ function setCommand(io: Io): Command {
       const globals = globalsOf(options)
       const timeout = globals.timeoutMs
       const resource = ownerOf(options)
-      const changes = await changesOf(resource.type, words, options['delete'])
+      const changes = await changesOf(resource.type, words, options['delete'], warner(io, globals))
       if (changes.length === 0) throw usageError('nothing to set: use key=value or --delete KEY')
       const validateOnly = options['dryRun'] === true
       await withClient(io, globals, async ({ admin }) => {

@@ -1,8 +1,10 @@
 // `actorlog dump-log`: the content of a data directory's files, in the format of Kafka's own dump tool.
 
+import { setImmediate } from 'node:timers/promises'
 import type { Files } from '@actorlog/ports'
 import type { Command } from 'commander'
 import { CommandError, usageError } from '../command-error.ts'
+import { type Cutoff, withCutoff } from '../cutoff.ts'
 import { type DumpOptions, dumpFile, filesAt } from '../dump/dump.ts'
 import { entryJson } from '../dump/entry-json.ts'
 import { entryText } from '../dump/entry-text.ts'
@@ -12,11 +14,14 @@ import { exitCodes } from '../exit-codes.ts'
 import { command, type Globals, globalsOf, wholeNumber, withGlobals } from '../globals.ts'
 import { type Io, written } from '../io.ts'
 import { jsonLine } from '../output/json.ts'
+import { plural } from '../output/plural.ts'
+import { printable, printableJson } from '../output/printable.ts'
 
 type Options = Readonly<Record<string, unknown>>
 
 /** Output is buffered up to this size. */
 const CHUNK_CHARACTERS = 64 * 1024
+const CHECK_EVERY_MS = 50
 
 /** The option of each decoder, and Kafka's spelling of it. */
 const DECODERS: readonly (readonly [DecoderName, string, string])[] = [
@@ -54,9 +59,11 @@ export function dumpLogCommand(io: Io, exit: (code: number) => void): Command {
       }
       const isVerifying = options['verify'] === true
       const dump = new Dump(io, globals, nodeFiles, options)
-      for (const path of all) {
-        for (const file of filesAt(nodeFiles, path)) await dump.file(file, isVerifying)
-      }
+      await withCutoff(io, globals.limitMs, async (cutoff) => {
+        for (const path of all) {
+          for (const file of filesAt(nodeFiles, path)) await dump.file(file, isVerifying, cutoff)
+        }
+      })
       await dump.end(isVerifying)
       if (isVerifying && dump.findings.count > 0) exit(exitCodes.corrupt)
     })
@@ -79,6 +86,7 @@ class Dump {
   readonly #onlyContents: boolean
   #text = ''
   #fileCount = 0
+  #checkAt = 0
 
   constructor(io: Io, { json }: Globals, files: Files, options: Options) {
     this.#io = io
@@ -88,25 +96,39 @@ class Dump {
     this.#onlyContents = options['skipRecordMetadata'] === true
     const isVerifying = options['verify'] === true
     this.findings = new Findings((file, finding) => {
-      const text = json ? jsonLine({ type: 'finding', file, finding }) : `${file}: ${finding}\n`
+      const text = json
+        ? jsonLine({ type: 'finding', file, finding })
+        : `${printable(`${file}: ${finding}`)}\n`
       if (isVerifying || json) this.#text += text
       else io.stderr.write(text)
     }, isVerifying)
   }
 
   /** Dumps one file, or checks all of it and reports only what is wrong. */
-  async file(path: string, isVerifying: boolean): Promise<void> {
+  async file(path: string, isVerifying: boolean, cutoff: Cutoff): Promise<void> {
+    await this.#check(path, cutoff)
     this.#fileCount += 1
     const entries = dumpFile(this.#files, path, this.#options, this.findings)
     if (!isVerifying) this.#print({ type: 'file', path })
     if (entries === undefined) {
-      this.#io.stderr.write(`Ignoring unknown file ${path}\n`)
+      this.#io.stderr.write(`Ignoring unknown file ${printable(path)}\n`)
       return
     }
     for (const entry of entries) {
       if (!isVerifying) this.#print(entry)
       if (this.#text.length > CHUNK_CHARACTERS) await this.#flush()
+      if (performance.now() >= this.#checkAt) await this.#check(path, cutoff)
     }
+  }
+
+  /** Files are read synchronously, so signals and timers need a turn of the event loop now and then. */
+  async #check(path: string, cutoff: Cutoff): Promise<void> {
+    await setImmediate()
+    this.#checkAt = performance.now() + CHECK_EVERY_MS
+    if (!cutoff.isReached) return
+    await this.#flush()
+    const found = `${plural(this.findings.count, 'finding')} in ${plural(this.#fileCount, 'file')}`
+    throw cutoff.error(`stopped at ${path}; ${found} so far`)
   }
 
   async end(isVerifying: boolean): Promise<void> {
@@ -116,11 +138,16 @@ class Dump {
     const { count } = this.findings
     const said =
       count === 0 ? 'no damage found' : `${count} ${count === 1 ? 'finding' : 'findings'}`
-    this.#io.stderr.write(`${this.#fileCount} files: ${said}\n`)
+    this.#io.stderr.write(`${plural(this.#fileCount, 'file')}: ${said}\n`)
   }
 
   #print(entry: Parameters<typeof entryText>[0]): void {
-    this.#text += this.#isJson ? entryJson(entry) : entryText(entry, this.#onlyContents)
+    const text = this.#isJson ? entryJson(entry) : entryText(entry, this.#onlyContents)
+    // A pipe gets exactly the text of Kafka's tool; a terminal must not act on the contents of records.
+    this.#text +=
+      this.#io.stdout.isTTY === true
+        ? text.replace(/^.*(?=\n$)/s, this.#isJson ? printableJson : printable)
+        : text
   }
 
   async #flush(): Promise<void> {

@@ -4,21 +4,29 @@ import type { Admin, GroupDescription, TopicPartition } from '@actorlog/client'
 import type { Command } from 'commander'
 import { CommandError, usageError } from '../command-error.ts'
 import { exitCodes } from '../exit-codes.ts'
-import { command, type Globals, globalsOf, wholeNumber, withGlobals } from '../globals.ts'
+import { command, type Globals, globalsOf, repeated, wholeNumber, withGlobals } from '../globals.ts'
 import type { Io } from '../io.ts'
 import { jsonLine } from '../output/json.ts'
+import { shellWord } from '../output/printable.ts'
 import { table } from '../output/table.ts'
+import { type Warn, warner } from '../output/warning.ts'
 import { noPartition } from '../partitions/no-partition.ts'
+import { offsetsCsv } from '../partitions/offsets-file.ts'
 import { partitionName } from '../partitions/partition-name.ts'
-import { timestampOf } from '../records/offset-range.ts'
+import { type Goal, type GoalFlags, goalOf } from '../partitions/seek-goal.ts'
 import { withClient } from '../session.ts'
 
-type Options = Readonly<Record<string, string | boolean | undefined>>
+type Options = GoalFlags & {
+  readonly topics?: string
+  readonly topic: readonly string[]
+  readonly partitions?: string
+  readonly export?: true
+  readonly execute?: true
+  readonly dryRun?: true
+}
 
-/** The target: an end of the log or a time, an offset, or a shift from the committed offset. */
-type Goal =
-  | { readonly kind: 'place'; readonly at: 'earliest' | 'latest' | Date }
-  | { readonly kind: 'offset' | 'shift'; readonly by: bigint }
+/** Topics, each with the partitions that are meant; undefined: all of them. */
+type Chosen = ReadonlyMap<string, readonly number[] | undefined>
 
 interface Place extends TopicPartition {
   /** The committed offset; undefined if there is none. */
@@ -36,87 +44,115 @@ export function groupSeekCommand(io: Io): Command {
     .option('--to <place>', 'start, end, or a time: 2026-12-24T10:00Z, or -2h for two hours ago')
     .option('--to-offset <offset>', 'move to this offset')
     .option('--shift-by <count>', 'move forward by this many records, or back: -100')
+    .option('--from-file <file>', "move to the offsets in Kafka's CSV: topic,partition,offset")
+    .option('--to-earliest', 'same as --to start')
+    .option('--to-latest', 'same as --to end')
+    .option('--to-current', 'keep the committed offsets; with --export, saves them')
+    .option('--to-datetime <time>', 'like --to, but UTC unless the time has a zone')
+    .option('--by-duration <duration>', 'move to that long ago: PT2H or 2h')
     .option(
       '--topics <names>',
       'only these topics, comma-separated; default: all with committed offsets',
     )
+    .option(
+      '--topic <name[:0,1]>',
+      'only this topic, or these partitions of it (repeatable)',
+      repeated,
+      [],
+    )
+    .option('--all-topics', 'the default')
     .option('--partitions <numbers>', 'only these partitions, comma-separated')
+    .option('--export', 'print the new offsets as CSV, for --from-file')
     .option('-d, --dry-run', 'preview only, even with --execute')
     .option('--execute', 'commit the new offsets; the group must have no members')
     .action(async (group: string, _own: Options, its: Command) => {
       const options: Options = its.optsWithGlobals()
-      const globals = globalsOf(options)
-      const goal = goalOf(options, `actorlog group seek ${group} --to start`)
+      const globals = globalsOf({ ...options })
+      const warn = warner(io, globals)
+      const goal = goalOf(
+        options,
+        group,
+        `actorlog group seek ${shellWord(group)} --to start`,
+        warn,
+      )
+      const chosen = chosenBy(options, goal)
       const timeout = globals.timeoutMs
       await withClient(io, globals, async ({ admin }) => {
-        const places = await placesOf(admin, group, options, timeout)
-        const seeks = await seeksOf(admin, places, goal, timeout)
-        const isMeant = options['execute'] === true && options['dryRun'] !== true
-        if (isMeant) {
-          const offsets = seeks.map(({ topic, partition, to }) => ({
-            topic,
-            partition,
-            offset: to,
-          }))
-          await admin.alterGroupOffsets(group, offsets, { timeout })
-        }
-        tell(io, globals, seeks)
+        const places = await placesOf(
+          admin,
+          group,
+          { chosen, only: numbersIn(options.partitions) },
+          timeout,
+        )
+        const seeks = await seeksOf(admin, places, goal, { timeout, warn })
+        const isMeant = options.execute === true && options.dryRun !== true
+        const offsets = seeks.map(({ topic, partition, to }) => ({ topic, partition, offset: to }))
+        if (isMeant) await admin.alterGroupOffsets(group, offsets, { timeout })
+        if (options.export) io.stdout.write(offsetsCsv(offsets))
+        else tell(io, globals, seeks)
         if (!isMeant && !globals.quiet) {
-          const advice = options['dryRun'] === true ? '' : ': add --execute'
+          const advice = options.dryRun === true ? '' : ': add --execute'
           io.stderr.write(`nothing changed yet${advice}\n`)
         }
       })
     })
 }
 
-function goalOf(options: Options, example: string): Goal {
-  const to = options['to'] as string | undefined
-  const offset = wholeNumber(options['toOffset'] as string | undefined, '--to-offset', { min: 0 })
-  const shift = wholeNumber(options['shiftBy'] as string | undefined, '--shift-by', {
-    min: Number.MIN_SAFE_INTEGER,
-  })
-  if ([to, offset, shift].filter((each) => each !== undefined).length !== 1) {
-    throw usageError('group seek needs one of --to, --to-offset and --shift-by', example)
+/** Undefined: the topics in which the group has committed offsets. */
+function chosenBy({ topics, topic, partitions }: Options, goal: Goal): Chosen | undefined {
+  const words = [...(topics?.split(',') ?? []), ...topic]
+  const chosen = new Map<string, number[] | undefined>()
+  const add = (name: string, numbers: readonly number[] | undefined): void => {
+    const before = chosen.has(name) ? chosen.get(name) : []
+    chosen.set(name, before && numbers && [...before, ...numbers])
   }
-  if (offset !== undefined) return { kind: 'offset', by: BigInt(offset) }
-  if (shift !== undefined) return { kind: 'shift', by: BigInt(shift) }
-  if (to === 'start') return { kind: 'place', at: 'earliest' }
-  if (to === 'end') return { kind: 'place', at: 'latest' }
-  const timestamp = timestampOf(to as string, Date.now())
-  if (timestamp === undefined) {
-    throw usageError(`invalid position '${to}': expected start, end, a time or -2h`, example)
+  for (const [name = '', numbers] of words.map((word) => word.trim().split(':'))) {
+    add(name, numbersIn(numbers))
   }
-  return { kind: 'place', at: new Date(timestamp) }
+  if (goal.kind === 'listed') {
+    if (words.length > 0 || partitions !== undefined) {
+      throw usageError('--from-file names the partitions itself: omit --topics and --partitions')
+    }
+    for (const each of goal.offsets) add(each.topic, [each.partition])
+  }
+  return chosen.size === 0 ? undefined : chosen
 }
 
-/** The partitions of the topics in --topics, or those with committed offsets. */
+function numbersIn(list: string | undefined): number[] | undefined {
+  return list
+    ?.split(',')
+    .map((typed) => wholeNumber(typed.trim(), '--partitions', { min: 0 }) as number)
+}
+
+/** The chosen partitions, or those with committed offsets; `only` limits every topic. */
 async function placesOf(
   admin: Admin,
   group: string,
-  options: Options,
+  {
+    chosen,
+    only,
+  }: { readonly chosen: Chosen | undefined; readonly only: readonly number[] | undefined },
   timeout: number,
 ): Promise<Place[]> {
-  const names = (options['topics'] as string | undefined)?.split(',')
-  const only = (options['partitions'] as string | undefined)?.split(',').map((typed) => {
-    return wholeNumber(typed, '--partitions', { min: 0 }) as number
-  })
+  const names = chosen === undefined ? undefined : [...chosen.keys()]
   const known = await describe(admin, group, { mayBeNew: names !== undefined, timeout })
   if ((known?.members.length ?? 0) > 0) throw isRead(group)
   const committed = (known?.offsets ?? []).filter((each) => each.committed !== undefined)
   const topics = names ?? [...new Set(committed.map(({ topic }) => topic))]
   const described = await admin.describeTopics(topics, { timeout, offsets: false })
   const places = described.flatMap(({ name: topic, partitions }) => {
-    const missing = only?.find((partition) => partition >= partitions.length)
+    const meant = chosen?.get(topic) ?? only
+    const missing = meant?.find((partition) => partition >= partitions.length)
     if (missing !== undefined) throw noPartition(topic, missing, partitions.length)
-    return partitions.map(({ partition }): Place => {
-      const its = committed.find((each) => each.topic === topic && each.partition === partition)
-      return { topic, partition, from: its?.committed }
-    })
+    return partitions
+      .filter(({ partition }) => meant?.includes(partition) ?? true)
+      .map(({ partition }): Place => {
+        const its = committed.find((each) => each.topic === topic && each.partition === partition)
+        return { topic, partition, from: its?.committed }
+      })
   })
-  const chosen = places.filter(({ partition, from }) => {
-    return (only?.includes(partition) ?? true) && (names !== undefined || from !== undefined)
-  })
-  if (chosen.length > 0) return chosen
+  const found = places.filter(({ from }) => names !== undefined || from !== undefined)
+  if (found.length > 0) return found
   throw usageError(`group ${group} has no committed offsets there: choose topics with --topics`)
 }
 
@@ -141,7 +177,7 @@ async function seeksOf(
   admin: Admin,
   places: readonly Place[],
   goal: Goal,
-  timeout: number,
+  { timeout, warn }: { readonly timeout: number; readonly warn: Warn },
 ): Promise<Seek[]> {
   const offsetsAt = async (at: 'earliest' | 'latest' | Date) => {
     const found = await admin.listOffsets(places, at, { timeout })
@@ -149,24 +185,30 @@ async function seeksOf(
   }
   const starts = await offsetsAt('earliest')
   const ends = await offsetsAt('latest')
-  const sought = goal.kind === 'place' ? await offsetsAt(goal.at) : undefined
+  const sought = goal.kind === 'place' ? await offsetsAt(goal.at) : listedIn(goal)
   return places.map((place) => {
-    const [start = 0n, end = 0n] = [
-      starts.get(partitionName(place)),
-      ends.get(partitionName(place)),
-    ]
-    // No record is that recent.
-    const wanted =
-      goal.kind === 'place' ? (sought?.get(partitionName(place)) ?? end) : moved(place, goal)
-    if (wanted < start) return { ...place, to: start }
-    if (wanted > end) return { ...place, to: end }
-    return { ...place, to: wanted }
+    const name = partitionName(place)
+    const [start = 0n, end = 0n] = [starts.get(name), ends.get(name)]
+    // Without one: no record is that recent, or nothing is committed.
+    const wanted = sought.get(name) ?? moved(place, goal) ?? end
+    let to = wanted
+    if (wanted < start) to = start
+    else if (wanted > end) to = end
+    if (to !== wanted) warn(`${name}: offset ${wanted} is outside the log; the nearest is ${to}`)
+    return { ...place, to }
   })
 }
 
-function moved(place: Place, { kind, by }: Goal & { readonly by: bigint }): bigint {
-  if (kind === 'offset') return by
-  if (place.from !== undefined) return place.from + by
+function listedIn(goal: Goal): Map<string, bigint> {
+  const offsets = goal.kind === 'listed' ? goal.offsets : []
+  return new Map(offsets.map((each) => [partitionName(each), each.offset]))
+}
+
+function moved(place: Place, goal: Goal): bigint | undefined {
+  if (goal.kind === 'offset') return goal.by
+  if (goal.kind === 'current') return place.from
+  if (goal.kind !== 'shift') return undefined
+  if (place.from !== undefined) return place.from + goal.by
   throw usageError(`${partitionName(place)} has no committed offset to shift`)
 }
 
@@ -188,6 +230,6 @@ function isRead(group: string): CommandError {
     code: 'NON_EMPTY_GROUP',
     exitCode: exitCodes.clusterError,
     why: ['stop its consumers first; to list them:'],
-    tries: [`actorlog group describe ${group}`],
+    tries: [`actorlog group describe ${shellWord(group)}`],
   })
 }

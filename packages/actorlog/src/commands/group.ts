@@ -5,6 +5,8 @@ import type { Command } from 'commander'
 import { command, type Globals, globalsOf, withGlobals } from '../globals.ts'
 import { type Io, type Styles, stylesFor } from '../io.ts'
 import { jsonLine } from '../output/json.ts'
+import { plural } from '../output/plural.ts'
+import { printable } from '../output/printable.ts'
 import { table } from '../output/table.ts'
 import { partitionName } from '../partitions/partition-name.ts'
 import { withClient } from '../session.ts'
@@ -81,8 +83,8 @@ function text(group: GroupDescription, styles: Styles, columns: number | undefin
     'HOST',
   ]
   const head = [
-    `${styles.bold(group.group)}  ${group.state}  ${group.protocol || 'no protocol'}`,
-    `coordinator ${group.coordinator}  ${group.members.length} members  lag ${group.lag}`,
+    `${styles.bold(printable(group.group))}  ${group.state}  ${printable(group.protocol || 'no protocol')}`,
+    `coordinator ${group.coordinator}  ${plural(group.members.length, 'member')}  lag ${group.lag}`,
   ].join('  ')
   return `${head}\n\n${table(heads, rows, columns)}`
 }

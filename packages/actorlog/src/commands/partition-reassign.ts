@@ -2,15 +2,22 @@
 // and removes the throttle when there are none.
 //
 //   what, and where to ──▶ a plan ──▶ --dry-run: prints it, for --plan ──▶ in progress ──▶ --wait: done
-import { readFileSync } from 'node:fs'
-import { setTimeout as pause } from 'node:timers/promises'
-import type { Admin, TopicPartition } from '@actorlog/client'
+import type { Admin, Client, TopicPartition } from '@actorlog/client'
 import type { Command } from 'commander'
 import { usageError } from '../command-error.ts'
+import type { Cutoff } from '../cutoff.ts'
 import { command, type Globals, globalsOf, wholeNumber, withGlobals } from '../globals.ts'
 import type { Io } from '../io.ts'
 import { jsonLine } from '../output/json.ts'
+import { plural } from '../output/plural.ts'
 import { table } from '../output/table.ts'
+import { warner } from '../output/warning.ts'
+import {
+  expectDirectories,
+  misplacedCount,
+  moveToDirectories,
+} from '../partitions/directory-moves.ts'
+import { kafkaPlanLine, readPlan, type Target } from '../partitions/plan-file.ts'
 import { type Placed, spread } from '../partitions/spread.ts'
 import { endThrottle, type Move, throttle } from '../partitions/throttling.ts'
 import { withClient } from '../session.ts'
@@ -24,8 +31,15 @@ export function reassignCommand(io: Io): Command {
   return withGlobals(command('reassign', 'move partitions to other brokers'))
     .argument('[topic...]', 'orders, orders:0 or orders:0=2,3,1; default: show moves in progress')
     .option('--to <brokers>', 'spread partitions over these brokers; default: all')
+    .option('--broker-list <brokers>', 'same as --to')
     .option('-r, --replicas <count>', 'new replication factor; default: unchanged')
-    .option('--plan <file>', 'apply a plan printed by --dry-run --json')
+    .option(
+      '--plan <file>',
+      "apply a plan printed by --dry-run --json, or a JSON file of Kafka's tool",
+    )
+    .option('--reassignment-json-file <file>', 'same as --plan')
+    .option('--topics-to-move-json-file <file>', 'same as --plan')
+    .option('--kafka-format', "print the plan as Kafka's reassignment JSON")
     .option('--throttle <bytes>', 'maximum bytes per second that a broker copies')
     .option('-d, --dry-run', 'print the plan only')
     .option('--cancel', 'cancel moves: all, or those of the named partitions')
@@ -33,31 +47,63 @@ export function reassignCommand(io: Io): Command {
     .action(async (words: string[], _own: Options, its: Command) => {
       const options: Options = its.optsWithGlobals()
       const globals = globalsOf(options)
-      await withClient(io, globals, async ({ admin }) => {
+      const request = requestOf(io, globals, words, options)
+      const rate = wholeNumber(options['throttle'] as string | undefined, '--throttle', { min: 1 })
+      const timeout = globals.timeoutMs
+      const isDry = options['dryRun'] === true
+      if (isDry && options['cancel'] === true) throw usageError('--cancel has no --dry-run')
+      const reassign = async ({ admin }: Client, cutoff: Cutoff): Promise<void> => {
         let moves: readonly Move[] = []
-        if (options['cancel'] === true) await cancel(admin, words, globals.timeoutMs)
-        else if (words.length > 0 || options['plan'] !== undefined) {
-          moves = await planned(admin, words, options, globals.timeoutMs)
-          printMoves(io, globals, moves)
-          if (options['dryRun'] === true) return
-          await begin(admin, moves, options, globals.timeoutMs)
+        let targets: readonly Target[] = []
+        if (options['cancel'] === true) await cancel(admin, request, timeout)
+        else if (request !== undefined) {
+          targets = request.exact
+          const all = await planned(admin, request, options, timeout)
+          moves = all.filter(({ replicas, to }) => replicas.join() !== to.join())
+          await expectDirectories(admin, targets, timeout)
+          if (options['kafkaFormat'] === true) io.stdout.write(kafkaPlanLine(all))
+          else printMoves(io, globals, moves, targets)
+          if (isDry) return
+          await begin(admin, moves, rate, timeout)
+          await moveToDirectories(admin, targets, cutoff, timeout)
           if (options['wait'] !== true) return
         }
-        await printRemaining(io, admin, globals, options['wait'] === true ? moves : undefined)
-      })
+        if (options['wait'] === true) await completion(admin, targets, cutoff, timeout)
+        await printRemaining(io, admin, globals, moves)
+      }
+      await withClient(io, globals, reassign, { endsItself: true })
     })
 }
 
-/** Contains only moves that change something. */
+/** What to move: partitions with their replicas, and topics or partitions (`orders:0`) to spread. */
+interface Request {
+  readonly exact: readonly Target[]
+  readonly others: readonly string[]
+}
+
+/** Undefined if neither the words nor a file name anything. */
+function requestOf(
+  io: Io,
+  globals: Globals,
+  words: readonly string[],
+  options: Options,
+): Request | undefined {
+  const file = options['plan'] ?? options['reassignmentJsonFile'] ?? options['topicsToMoveJsonFile']
+  if (typeof file !== 'string' && words.length === 0) return undefined
+  const plan = typeof file === 'string' ? readPlan(file, warner(io, globals)) : undefined
+  return {
+    exact: [...(plan?.targets ?? []), ...words.flatMap(exactly)],
+    others: [...(plan?.topics ?? []), ...words.filter((word) => !word.includes('='))],
+  }
+}
+
+/** The target of every requested partition, also of those that are there already. */
 async function planned(
   admin: Admin,
-  words: readonly string[],
+  { exact, others }: Request,
   options: Options,
   timeout: number,
 ): Promise<Move[]> {
-  const file = options['plan'] as string | undefined
-  const exact = file === undefined ? words.flatMap(exactly) : readPlan(file)
-  const others = words.filter((word) => !word.includes('='))
   const topics = new Set([...exact.map(({ topic }) => topic), ...others.map(topicOf)])
   const placed = await placesOf(admin, [...topics], timeout)
   const goals = new Map(exact.map((each) => [nameOf(each), each]))
@@ -67,9 +113,16 @@ async function planned(
     const isFree = !goals.has(nameOf(each))
     return isFree && (others.includes(each.topic) || others.includes(nameOf(each)))
   }
+  const byName = new Map(placed.map((each) => [nameOf(each), each]))
+  const missing = [...others, ...goals.keys()].find(
+    (name) => name.includes(':') && !byName.has(name),
+  )
+  if (missing !== undefined) throw usageError(`partition ${missing} does not exist`, EXAMPLE)
   const free = placed.filter(isNamed)
   const { brokers } = await admin.describeCluster({ timeout })
-  const wanted = (options['to'] as string | undefined)?.split(',').map(brokerId)
+  const wanted = ((options['to'] ?? options['brokerList']) as string | undefined)
+    ?.split(',')
+    .map(brokerId)
   const unknown = wanted?.find((id) => !brokers.some((broker) => broker.id === id))
   if (unknown !== undefined) throw usageError(`broker ${unknown} is not running`, EXAMPLE)
   const over = brokers.filter(({ id }) => wanted?.includes(id) ?? true)
@@ -79,51 +132,65 @@ async function planned(
   })
   const places = spread(free, over, count)
   const moves: Move[] = free.map((each, at) => ({ ...each, to: places[at] ?? [] }))
-  for (const { topic, partition, to } of exact) {
-    const its = placed.find((each) => each.topic === topic && each.partition === partition)
-    if (its === undefined)
-      throw usageError(`partition ${topic}:${partition} does not exist`, EXAMPLE)
-    moves.push({ ...its, to })
+  for (const target of exact) {
+    moves.push({ ...target, replicas: byName.get(nameOf(target))?.replicas ?? [] })
   }
-  return moves.filter(({ replicas, to }) => replicas.join() !== to.join())
+  return moves
 }
 
 async function begin(
   admin: Admin,
   moves: readonly Move[],
-  options: Options,
+  rate: number | undefined,
   timeout: number,
 ): Promise<void> {
-  const rate = wholeNumber(options['throttle'] as string | undefined, '--throttle', { min: 1 })
   if (moves.length === 0) return
   if (rate !== undefined) await throttle(admin, moves, rate, timeout)
   const targets = moves.map(({ topic, partition, to }) => ({ topic, partition, replicas: to }))
   await admin.reassignPartitions(targets, { timeout })
 }
 
-async function cancel(admin: Admin, words: readonly string[], timeout: number): Promise<void> {
+async function cancel(admin: Admin, request: Request | undefined, timeout: number): Promise<void> {
+  const names = new Set([...(request?.others ?? []), ...(request?.exact.map(nameOf) ?? [])])
   const moving = await admin.listReassignments({ timeout })
   const back = moving.filter(({ topic, partition }) => {
-    return words.length === 0 || words.includes(topic) || words.includes(`${topic}:${partition}`)
+    return request === undefined || names.has(topic) || names.has(`${topic}:${partition}`)
   })
   const targets = back.map(({ topic, partition }) => ({ topic, partition, replicas: null }))
   if (targets.length > 0) await admin.reassignPartitions(targets, { timeout })
 }
 
-/** Shows the moves in progress; there are none if these moves were awaited. */
+/** Waits until nothing moves any more. */
+async function completion(
+  admin: Admin,
+  targets: readonly Target[],
+  cutoff: Cutoff,
+  timeout: number,
+): Promise<void> {
+  for (;;) {
+    const moving = await admin.listReassignments({ timeout })
+    const left = moving.length || (await misplacedCount(admin, targets, timeout))
+    if (left === 0) return
+    await cutoff.pause(LOOK_MS)
+    if (!cutoff.isReached) continue
+    throw cutoff.error(
+      `${plural(left, 'move')} still in progress; the cluster carries on`,
+      'actorlog partition reassign --wait',
+      'actorlog partition reassign --cancel',
+    )
+  }
+}
+
+/** Shows the moves in progress; if there are none, the throttle of the `completed` ones ends. */
 async function printRemaining(
   io: Io,
   admin: Admin,
   globals: Globals,
-  awaited: readonly Move[] | undefined,
+  completed: readonly Move[],
 ): Promise<void> {
   const timeout = globals.timeoutMs
-  let moving = await admin.listReassignments({ timeout })
-  while (awaited !== undefined && moving.length > 0) {
-    await pause(LOOK_MS)
-    moving = await admin.listReassignments({ timeout })
-  }
-  if (moving.length === 0) await endThrottle(admin, awaited ?? [], timeout)
+  const moving = await admin.listReassignments({ timeout })
+  if (moving.length === 0) await endThrottle(admin, completed, timeout)
   if (globals.json) {
     for (const each of moving) io.stdout.write(jsonLine(each))
     return
@@ -140,15 +207,25 @@ async function printRemaining(
   io.stdout.write(table(heads, rows, io.stdout.columns))
 }
 
-function printMoves(io: Io, globals: Globals, moves: readonly Move[]): void {
+function printMoves(
+  io: Io,
+  globals: Globals,
+  moves: readonly Move[],
+  targets: readonly Target[],
+): void {
   if (globals.json) {
     for (const { topic, partition, replicas: from, to } of moves) {
       io.stdout.write(jsonLine({ topic, partition, from, to }))
     }
     return
   }
-  if (moves.length === 0) io.stdout.write('nothing to move\n')
-  else {
+  const placements = targets.flatMap(({ topic, partition, directories = [] }) =>
+    directories.map(({ broker, path }) => [topic, partition, broker, path]),
+  )
+  if (placements.length > 0) {
+    io.stdout.write(table(['TOPIC', 'PARTITION', 'BROKER', 'DIRECTORY'], placements))
+  } else if (moves.length === 0) io.stdout.write('nothing to move\n')
+  if (moves.length > 0) {
     const rows = moves.map((it) => [it.topic, it.partition, listed(it.replicas), listed(it.to)])
     io.stdout.write(table(['TOPIC', 'PARTITION', 'FROM', 'TO'], rows, io.stdout.columns))
   }
@@ -171,10 +248,8 @@ async function placesOf(
   )
 }
 
-type Wanted = Pick<Move, 'topic' | 'partition' | 'to'>
-
 /** Parses words such as `orders:0=2,3,1`. */
-function exactly(word: string): Wanted[] {
+function exactly(word: string): Target[] {
   if (!word.includes('=')) return []
   const [, topic = '', partition, brokers = ''] = /^(.+):(\d+)=([\d,]+)$/.exec(word) ?? []
   if (partition === undefined) {
@@ -186,24 +261,6 @@ function exactly(word: string): Wanted[] {
   return [{ topic, partition: Number(partition), to: brokers.split(',').map(brokerId) }]
 }
 
-function readPlan(file: string): Wanted[] {
-  const lines = readFileSync(file, 'utf8').split('\n')
-  return lines.filter((line) => line.trim() !== '').map((line) => moveOf(line, file))
-}
-
-function moveOf(line: string, file: string): Wanted {
-  try {
-    const { topic, partition, to } = JSON.parse(line) as Partial<Wanted>
-    const isWhole = typeof topic === 'string' && Number.isInteger(partition)
-    if (isWhole && Array.isArray(to) && to.every(Number.isInteger)) {
-      return { topic, partition: partition as number, to }
-    }
-  } catch {
-    // Reported below, like any other line that is not a move.
-  }
-  throw usageError(`${file} is not a plan: '${line.slice(0, 40)}'`, `${EXAMPLE} --dry-run --json`)
-}
-
 function nameOf({ topic, partition }: TopicPartition): string {
   return `${topic}:${partition}`
 }
@@ -213,7 +270,7 @@ function topicOf(word: string): string {
 }
 
 function brokerId(text: string): number {
-  return wholeNumber(text, '--to', { min: 0 }) ?? -1
+  return wholeNumber(text.trim(), '--to', { min: 0 }) ?? -1
 }
 
 function listed(ids: readonly number[]): string {

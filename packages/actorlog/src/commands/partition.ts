@@ -8,6 +8,8 @@ import type { Io } from '../io.ts'
 import { jsonLine } from '../output/json.ts'
 import { type Outcome, printOutcomes } from '../output/outcomes.ts'
 import { table } from '../output/table.ts'
+import { warner } from '../output/warning.ts'
+import { readPartitionFile } from '../partitions/partition-file.ts'
 import { withClient } from '../session.ts'
 import { reassignCommand } from './partition-reassign.ts'
 
@@ -78,16 +80,26 @@ function electCommand(io: Io, exit: (code: number) => void): Command {
   return withGlobals(command('elect', 'elect preferred leaders'))
     .argument('[topic:partition...]', 'a topic alone means all its partitions')
     .option('--all', 'every partition of the cluster')
+    .option('--all-topic-partitions', 'same as --all')
+    .option('--path-to-json-file <file>', 'the partitions in a file of kafka-leader-election')
+    .option('--election-type <type>', 'preferred (default), or unclean: same as --unclean')
     .option('--unclean', 'where no replica is in sync, elect any live one; loses records')
     .option('-y, --yes', 'skip the confirmation')
-    .action(async (words: string[], _own: Options, its: Command) => {
+    .action(async (typed: string[], _own: Options, its: Command) => {
       const options = its.optsWithGlobals()
       const globals = globalsOf(options)
       const timeout = globals.timeoutMs
-      if (words.length === 0 && options['all'] !== true) {
+      const file: string | undefined = options['pathToJsonFile']
+      const listed = file === undefined ? [] : readPartitionFile(file, [], warner(io, globals))
+      const words = [...typed, ...listed.map(({ topic, partition }) => `${topic}:${partition}`)]
+      const type = String(options['electionType'] ?? 'preferred').toLowerCase()
+      if (type !== 'preferred' && type !== 'unclean') {
+        throw usageError(`--election-type must be preferred or unclean, not '${type}'`)
+      }
+      if (words.length === 0 && (options['all'] ?? options['allTopicPartitions']) !== true) {
         throw usageError('elect needs partitions, or --all', 'actorlog partition elect --all')
       }
-      const isUnclean = options['unclean'] === true
+      const isUnclean = options['unclean'] === true || type === 'unclean'
       if (isUnclean && options['yes'] !== true) {
         throw usageError('an unclean election can lose acknowledged records: confirm with --yes')
       }

@@ -1,30 +1,31 @@
 // `actorlog start`: a cluster on this machine. This process only supervises: the cluster runs in another one, which is
 // restarted if it crashes.
 
-import { spawn } from 'node:child_process'
-import { mkdirSync, openSync, readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import type { Command } from 'commander'
+import { type Command, Option } from 'commander'
 import { CommandError } from '../command-error.ts'
-import { runningClusters } from '../control/run-file.ts'
+import { askStatus } from '../control/control-client.ts'
+import { findRunning, readRunFile } from '../control/run-file.ts'
+import { Cutoff } from '../cutoff.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { command, type Globals, globalsOf, repeated, withGlobals } from '../globals.ts'
 import { type Io, signsFor, stylesFor } from '../io.ts'
 import { logText } from '../output/log-text.ts'
+import { warner, warnLoudly } from '../output/warning.ts'
 import type { StartOptions } from '../running-cluster.ts'
 import { banner, eventJson, eventLine, readyJson } from '../start/banner.ts'
+import { DETACHED_FLAG, detach, receivedOptions, reportStart } from '../start/detach.ts'
 import { failureError } from '../start/failure.ts'
 import { hasKeys, type KeyActions, readKeys } from '../start/keys.ts'
 import type { Failure, FromCluster, Ready } from '../start/messages.ts'
 import { expectFreePorts } from '../start/ports.ts'
 import { startOptions } from '../start/start-flags.ts'
 import { Supervisor } from '../start/supervisor.ts'
-import { logFile, runFolder } from '../state-folder.ts'
 
 type Options = Record<string, unknown>
 
 const program = fileURLToPath(new URL('../cli.js', import.meta.url))
-const lookEveryMs = 50
+const PROBE_MS = 2_000
 
 export function startCommand(io: Io, exit: (code: number) => void): Command {
   return withGlobals(command('start', 'start a Kafka-compatible cluster on this machine'), {
@@ -52,19 +53,30 @@ export function startCommand(io: Io, exit: (code: number) => void): Command {
     )
     .option('--fsync <mode>', 'when to sync writes to disk: os, group or always', 'os')
     .option('-d, --detach', 'run in the background')
+    .addOption(new Option(DETACHED_FLAG).hideHelp())
     .action(async (flags: Options) => {
       const globals = globalsOf(flags)
-      const options = await startOptions(io, flags)
-      expectNotRunning(io, options.name)
+      if (flags['detachedProcess'] === true) {
+        return exit(await attended(io, globals, await receivedOptions(), reportStart))
+      }
+      const options = await startOptions(io, flags, warner(io, globals))
+      await expectNotRunning(io, options.name)
       await expectFreePorts(options)
-      if (flags['detach'] === true) await detach(io, globals, options)
-      else exit(await attended(io, globals, options))
+      if (flags['detach'] !== true) return exit(await attended(io, globals, options))
+      const ready = await detach(io, globals, options, program)
+      showReady(io, globals, ready, { keys: false, pid: readRunFile(io.env, options.name)?.pid })
     })
 }
 
-function expectNotRunning(io: Io, name: string): void {
-  const running = runningClusters(io.env).find((file) => file.name === name)
+async function expectNotRunning(io: Io, name: string): Promise<void> {
+  const running = await findRunning(io.env, name)
   if (running === undefined) return
+  // After a reboot, other programs may have both the pid and the port. A cluster knows the token, or is too busy to say.
+  const isOurs = await askStatus(running, PROBE_MS).then(
+    () => true,
+    (error: unknown) => !(error instanceof CommandError && error.code === 'UNREACHABLE'),
+  )
+  if (!isOurs) return
   throw new CommandError(`cluster "${name}" is already running at ${running.bootstrapServers}`, {
     code: 'RUNNING',
     exitCode: exitCodes.taken,
@@ -73,13 +85,22 @@ function expectNotRunning(io: Io, name: string): void {
 }
 
 /** Runs until it is asked to stop; resolves to the exit code. */
-function attended(io: Io, globals: Globals, options: StartOptions): Promise<number> {
+function attended(
+  io: Io,
+  globals: Globals,
+  options: StartOptions,
+  heard?: (message: FromCluster) => void,
+): Promise<number> {
   return new Promise((resolve, reject) => {
+    // --timeout limits the start, not the life of the cluster.
+    const starting = new Cutoff(io, globals.limitMs)
     let failure: Failure | undefined
     let closeKeys: (() => void) | undefined
     let isStopping = false
     const supervisor = new Supervisor(options, {
       heard: (message) => {
+        heard?.(message)
+        if (message.type === 'ready') starting.end()
         if (message.type === 'failed') failure = message.failure
         if (message.type === 'ready' && hasKeys(io) && !globals.json) {
           closeKeys ??= readKeys(io, actionsOf(supervisor))
@@ -94,7 +115,10 @@ function attended(io: Io, globals: Globals, options: StartOptions): Promise<numb
       },
       ended: (isClean, how) => {
         closeKeys?.()
+        starting.end()
         if (failure !== undefined) reject(failureError(failure))
+        else if (starting.isTimedOut)
+          reject(starting.error('the cluster was not ready, and was stopped'))
         else if (isClean) resolve(exitCodes.done)
         else reject(died(how))
       },
@@ -103,6 +127,9 @@ function attended(io: Io, globals: Globals, options: StartOptions): Promise<numb
     io.interrupted.addEventListener('abort', stop, { once: true })
     supervisor.start()
     if (io.interrupted.aborted) stop()
+    starting.onReached(() => {
+      if (starting.isTimedOut) supervisor.stop(true)
+    })
   })
 }
 
@@ -116,7 +143,7 @@ function actionsOf(supervisor: Supervisor): KeyActions {
 
 function show(io: Io, globals: Globals, message: FromCluster): void {
   const styles = stylesFor(io.stdout, io.env)
-  if (message.type === 'ready') showReady(io, globals, message.ready, hasKeys(io))
+  if (message.type === 'ready') showReady(io, globals, message.ready, { keys: hasKeys(io) })
   else if (message.type === 'log') io.stderr.write(logText(message.line, io, globals))
   else if (message.type === 'event') {
     const { event } = message
@@ -132,87 +159,18 @@ function show(io: Io, globals: Globals, message: FromCluster): void {
   }
 }
 
-function showReady(io: Io, globals: Globals, ready: Ready, keys: boolean): void {
+function showReady(
+  io: Io,
+  globals: Globals,
+  ready: Ready,
+  { keys, pid = process.pid }: { readonly keys: boolean; readonly pid?: number | undefined },
+): void {
   const styles = stylesFor(io.stdout, io.env)
+  // Scripts go on at the ready line, so the warnings are written before it.
+  warnLoudly(io, globals, ready.warnings)
   io.stdout.write(
-    globals.json ? readyJson(ready, process.pid) : banner(ready, styles, signsFor(io.env), keys),
+    globals.json ? readyJson(ready, pid) : banner(ready, styles, signsFor(io.env), keys),
   )
-}
-
-/** Starts the same command in the background and waits until the cluster is ready. */
-async function detach(io: Io, globals: Globals, options: StartOptions): Promise<void> {
-  mkdirSync(runFolder(io.env), { recursive: true, mode: 0o700 })
-  const path = logFile(io.env, options.name)
-  const log = openSync(path, 'w', 0o600)
-  const begun = performance.now()
-  const child = spawn(process.execPath, [program, ...attendedWords(options)], {
-    detached: true,
-    stdio: ['ignore', log, log],
-    env: io.env as NodeJS.ProcessEnv,
-  })
-  let exited: number | undefined
-  child.once('exit', (code) => {
-    exited = code ?? exitCodes.clusterError
-  })
-  child.unref()
-  const deadline = begun + globals.timeoutMs
-  for (;;) {
-    const file = runningClusters(io.env).find((each) => each.name === options.name)
-    if (file !== undefined) {
-      const { name, clusterId, brokers, bootstrapServers, folder, pid } = file
-      const ms = Math.round(performance.now() - begun)
-      const ready = { name, clusterId, brokers, bootstrapServers, folder, ms }
-      if (globals.json) io.stdout.write(readyJson(ready, pid))
-      else showReady(io, globals, ready, false)
-      return
-    }
-    if (exited !== undefined) throw startedBadly(path, exited)
-    if (performance.now() > deadline) {
-      child.kill('SIGTERM')
-      throw new CommandError(`the cluster was not ready within ${globals.timeoutMs} ms`, {
-        code: 'TIMED_OUT',
-        exitCode: exitCodes.unreachable,
-        why: [`log: ${path}`],
-      })
-    }
-    await new Promise((resolve) => setTimeout(resolve, lookEveryMs))
-  }
-}
-
-/** The arguments for a foreground start with the same options; all are explicit, as defaults may differ. */
-function attendedWords(options: StartOptions): string[] {
-  const first = options.ports[0] ?? 0
-  return [
-    'start',
-    '--name',
-    options.name,
-    '--brokers',
-    String(options.brokers),
-    '--controllers',
-    String(options.controllers),
-    '--port',
-    first === 0 ? 'auto' : String(first),
-    ...(options.folder === undefined
-      ? ['--memory']
-      : ['--dir', [options.folder, ...(options.moreFolders ?? [])].join(',')]),
-    '--fsync',
-    options.fsync,
-    ...Object.entries(options.properties).flatMap(([key, value]) => ['--set', `${key}=${value}`]),
-    ...options.topics.flatMap((topic) => [
-      '--topic',
-      `${topic.name}:${topic.partitions}:${topic.replicas}`,
-    ]),
-  ]
-}
-
-function startedBadly(path: string, exitCode: number): CommandError {
-  const lines = readFileSync(path, 'utf8').trim().split('\n').slice(-5)
-  const what = (lines[0] ?? '').replace(/^error: /, '')
-  return new CommandError(what === '' ? 'the cluster did not start' : what, {
-    code: 'START_FAILED',
-    exitCode,
-    why: [...lines.slice(1).map((line) => line.trim()), `log: ${path}`],
-  })
 }
 
 function died(how: string): CommandError {

@@ -7,7 +7,10 @@ import { exitCodes } from '../exit-codes.ts'
 import { command, globalsOf, withGlobals } from '../globals.ts'
 import { type Io, type Styles, stylesFor } from '../io.ts'
 import { jsonLine } from '../output/json.ts'
+import { plural } from '../output/plural.ts'
+import { printable } from '../output/printable.ts'
 import { table } from '../output/table.ts'
+import { warnLoudly } from '../output/warning.ts'
 import type { BrokerState, ClusterStatus } from '../running-cluster.ts'
 import { shortPath } from '../state-folder.ts'
 
@@ -16,9 +19,11 @@ export function statusCommand(io: Io, exit: (code: number) => void): Command {
     talks: false,
   }).action(async (options: Record<string, unknown>) => {
     const globals = globalsOf(options)
-    const file = expectRunning(io.env, globals.name)
-    const status = await askStatus(file, globals.timeoutMs)
-    if (globals.json) io.stdout.write(jsonLine(asJson(file, status)))
+    const file = await expectRunning(io.env, globals.name)
+    const status = await askStatus(file, globals.timeoutMs, io.interrupted)
+    const warnings = [...(file.warnings ?? []), ...(status.warnings ?? [])]
+    warnLoudly(io, globals, warnings)
+    if (globals.json) io.stdout.write(jsonLine(asJson(file, { ...status, warnings })))
     else io.stdout.write(asText(file, status, stylesFor(io.stdout, io.env)))
     if (!isHealthy(status)) exit(exitCodes.foundWanting)
   })
@@ -48,7 +53,7 @@ function asText(file: RunFile, status: ClusterStatus, styles: Styles): string {
     unhealthy: styles.red,
   }
   const health = healthOf(status)
-  const place = file.folder === undefined ? 'in memory' : `in ${shortPath(file.folder)}`
+  const place = file.folder === undefined ? 'in memory' : `in ${printable(shortPath(file.folder))}`
   const rows = status.brokers.map((broker) => [
     broker.id === status.controllerId ? `${broker.id}*` : broker.id,
     `${broker.host}:${broker.port}`,
@@ -58,7 +63,7 @@ function asText(file: RunFile, status: ClusterStatus, styles: Styles): string {
   ])
   return [
     `${styles.bold(file.name)}  ${paint[health](health)}  pid ${file.pid}  ${place}\n`,
-    `${status.topics} topics, ${status.partitions} partitions, `,
+    `${plural(status.topics, 'topic')}, ${plural(status.partitions, 'partition')}, `,
     `${status.underReplicated} under-replicated, ${status.offline} offline\n\n`,
     table(['BROKER', 'ADDRESS', 'STATE', 'LEADS', 'REPLICAS'], rows),
   ].join('')

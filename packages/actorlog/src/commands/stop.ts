@@ -1,10 +1,10 @@
 // `actorlog stop`: shuts a running cluster down cleanly, and waits until it has ended.
 
+import { isProcessAlive } from '@actorlog/node-ports'
 import type { Command } from 'commander'
-import { CommandError } from '../command-error.ts'
 import { askStop } from '../control/control-client.ts'
-import { expectRunning, runningClusters } from '../control/run-file.ts'
-import { exitCodes } from '../exit-codes.ts'
+import { expectRunning, type RunFile, readRunFile } from '../control/run-file.ts'
+import { type Cutoff, withCutoff } from '../cutoff.ts'
 import { command, globalsOf, withGlobals } from '../globals.ts'
 import type { Io } from '../io.ts'
 import { jsonLine } from '../output/json.ts'
@@ -16,26 +16,26 @@ export function stopCommand(io: Io): Command {
     .option('--now', 'stop without moving leaders or flushing, as in a crash')
     .action(async (options: Record<string, unknown>) => {
       const globals = globalsOf(options)
-      const file = expectRunning(io.env, globals.name)
+      const file = await expectRunning(io.env, globals.name)
       const begun = performance.now()
-      await askStop(file, options['now'] === true, globals.timeoutMs)
-      await gone(io, file.name, file.pid, globals.timeoutMs)
+      await withCutoff(io, globals.timeoutMs, async (cutoff) => {
+        await askStop(file, options['now'] === true, globals.timeoutMs, io.interrupted)
+        await gone(io, file, cutoff)
+      })
       const ms = Math.round(performance.now() - begun)
       if (globals.json) io.stdout.write(jsonLine({ name: file.name, stopped: true, ms }))
       else if (!globals.quiet) io.stderr.write(`stopped "${file.name}" in ${ms} ms\n`)
     })
 }
 
-async function gone(io: Io, name: string, pid: number, timeoutMs: number): Promise<void> {
-  const deadline = performance.now() + timeoutMs
-  while (runningClusters(io.env).some((file) => file.name === name && file.pid === pid)) {
-    if (performance.now() > deadline) {
-      throw new CommandError(`cluster "${name}" did not stop within ${timeoutMs} ms`, {
-        code: 'TIMED_OUT',
-        exitCode: exitCodes.unreachable,
-        tries: [`actorlog stop --now --name ${name}`],
-      })
+async function gone(io: Io, { name, pid }: RunFile, cutoff: Cutoff): Promise<void> {
+  while (readRunFile(io.env, name)?.pid === pid && isProcessAlive(pid)) {
+    if (cutoff.isReached) {
+      throw cutoff.error(
+        `cluster "${name}" is still stopping`,
+        `actorlog stop --now --name ${name}`,
+      )
     }
-    await new Promise((resolve) => setTimeout(resolve, lookEveryMs))
+    await cutoff.pause(lookEveryMs)
   }
 }

@@ -5,6 +5,7 @@ import { usageError } from '../command-error.ts'
 import { command, globalsOf, repeated, wholeNumber, withGlobals } from '../globals.ts'
 import type { Io } from '../io.ts'
 import { eachOf } from '../output/outcomes.ts'
+import { warner } from '../output/warning.ts'
 import { withClient } from '../session.ts'
 import { changesOf, showSettings } from '../settings.ts'
 
@@ -23,7 +24,7 @@ export function topicAlterCommand(io: Io, exit: (code: number) => void): Command
       const timeout = globals.timeoutMs
       const partitions = wholeNumber(options['partitions'], '-p', { min: 1 })
       const words = [...options['topicConfig'], ...options['config']]
-      const changes = await changesOf('topic', words, options['deleteConfig'])
+      const changes = await changesOf('topic', words, options['deleteConfig'], warner(io, globals))
       if (partitions === undefined && changes.length === 0) {
         throw usageError('nothing to alter: use -p, -c or --delete-config')
       }
@@ -50,7 +51,7 @@ export function topicConfigCommand(io: Io): Command {
       const globals = globalsOf(options)
       const timeout = globals.timeoutMs
       const sets = words.filter((word) => word.includes('='))
-      const changes = await changesOf('topic', sets, options['delete'])
+      const changes = await changesOf('topic', sets, options['delete'], warner(io, globals))
       await withClient(io, globals, async ({ admin }) => {
         const resource = { type: 'topic', name } as const
         if (changes.length > 0) await admin.alterConfigs(resource, changes, { timeout })

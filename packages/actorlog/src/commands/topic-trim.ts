@@ -1,5 +1,6 @@
 // `actorlog topic trim`: permanently deletes a topic's oldest records.
 
+import type { Admin, RecordDeletion } from '@actorlog/client'
 import type { Command } from 'commander'
 import { CommandError, usageError } from '../command-error.ts'
 import { exitCodes } from '../exit-codes.ts'
@@ -7,54 +8,115 @@ import { command, globalsOf, wholeNumber, withGlobals } from '../globals.ts'
 import type { Io } from '../io.ts'
 import { confirmed } from '../output/confirmed.ts'
 import { jsonLine } from '../output/json.ts'
+import { plural } from '../output/plural.ts'
+import { shellWord } from '../output/printable.ts'
 import { table } from '../output/table.ts'
+import { type Warn, warner } from '../output/warning.ts'
 import { noPartition } from '../partitions/no-partition.ts'
+import { readPartitionFile } from '../partitions/partition-file.ts'
 import { withClient } from '../session.ts'
 
 export function trimCommand(io: Io): Command {
   return withGlobals(command('trim', 'delete the oldest records of a topic, or all of them'))
-    .argument('<topic>')
+    .argument('[topic]')
     .option('-p, --partition <number>', 'only in this partition')
     .option('--before <offset>', 'keep records from this offset on')
+    .option(
+      '--offset-json-file <file>',
+      'the partitions and offsets in a file of kafka-delete-records',
+    )
     .option('-y, --yes', 'skip the confirmation')
-    .action(async (topic: string, _own: Options, its: Command) => {
+    .action(async (topic: string | undefined, _own: Options, its: Command) => {
       const options: Options = its.optsWithGlobals()
       const globals = globalsOf(options)
-      const partition = wholeNumber(options['partition'] as string | undefined, '-p', { min: 0 })
-      const before = wholeNumber(options['before'] as string | undefined, '--before', { min: 0 })
-      const example = `actorlog topic trim ${topic} -p 0 --before ${before ?? 1000}`
-      if (before !== undefined && partition === undefined) {
-        throw usageError('--before needs a partition: -p NUMBER', example)
+      const file = options['offsetJsonFile']
+      const isNamed = (topic ?? options['partition'] ?? options['before']) !== undefined
+      if (typeof file === 'string' && isNamed) {
+        throw usageError('--offset-json-file cannot be combined with a topic, -p or --before')
       }
-      const what = before === undefined ? 'all records' : `all records before offset ${before}`
-      const where = partition === undefined ? topic : `${topic}-${partition}`
-      if (
-        !(await confirmed(io, options['yes'] === true, `delete ${what} from ${where}`, example))
-      ) {
-        return
-      }
+      const { trims, what, example } =
+        typeof file === 'string' ? listedIn(file, warner(io, globals)) : named(topic, options)
+      if (!(await confirmed(io, options['yes'] === true, what, example))) return
       await withClient(io, globals, async ({ admin }) => {
-        const callOptions = { timeout: globals.timeoutMs }
-        const [found] = await admin.describeTopics([topic], { ...callOptions, offsets: false })
-        const all = found?.partitions ?? []
-        const partitions = all.filter((each) => each.partition === (partition ?? each.partition))
-        if (partitions.length === 0) throw noPartition(topic, partition ?? 0, all.length)
-        const dead = partitions.find(({ leader }) => leader < 0)
-        if (dead !== undefined) throw withoutLeader(topic, dead.partition)
-        const deletions = partitions.map((each) => ({
-          topic,
-          partition: each.partition,
-          before: before === undefined ? undefined : BigInt(before),
-        }))
-        const starts = await admin.deleteRecords(deletions, callOptions)
-        if (globals.json) for (const start of starts) io.stdout.write(jsonLine(start))
-        else {
-          const inOrder = starts.toSorted((a, b) => a.partition - b.partition)
-          const rows = inOrder.map((start) => [start.partition, start.logStartOffset])
-          io.stdout.write(table(['PARTITION', 'LOG-START-OFFSET'], rows, io.stdout.columns))
+        const timeout = globals.timeoutMs
+        const starts = await admin.deleteRecords(await deletionsOf(admin, trims, timeout), {
+          timeout,
+        })
+        if (globals.json) {
+          for (const start of starts) io.stdout.write(jsonLine(start))
+          return
         }
+        // The topic has a column only if it may differ from row to row.
+        const first = topic === undefined ? 0 : 1
+        const rows = starts
+          .toSorted((a, b) => a.topic.localeCompare(b.topic) || a.partition - b.partition)
+          .map((start) => [start.topic, start.partition, start.logStartOffset].slice(first))
+        const heads = ['TOPIC', 'PARTITION', 'LOG-START-OFFSET'].slice(first)
+        io.stdout.write(table(heads, rows, io.stdout.columns))
       })
     })
+}
+
+/** Without `partition`, every partition; without `before`, every record. */
+interface Trim {
+  readonly topic: string
+  readonly partition: number | undefined
+  readonly before: number | undefined
+}
+
+/** What to delete, and the question and the example for its confirmation. */
+interface Request {
+  readonly trims: readonly Trim[]
+  readonly what: string
+  readonly example: string
+}
+
+function named(topic: string | undefined, options: Options): Request {
+  if (topic === undefined)
+    throw usageError("missing required argument 'topic'", 'actorlog topic trim --help')
+  const partition = wholeNumber(options['partition'] as string | undefined, '-p', { min: 0 })
+  const before = wholeNumber(options['before'] as string | undefined, '--before', { min: 0 })
+  const example = `actorlog topic trim ${shellWord(topic)} -p ${partition ?? 0} --before ${before ?? 1000}`
+  if (before !== undefined && partition === undefined) {
+    throw usageError('--before needs a partition: -p NUMBER', example)
+  }
+  const records = before === undefined ? 'all records' : `all records before offset ${before}`
+  const where = partition === undefined ? topic : `${topic}-${partition}`
+  return { trims: [{ topic, partition, before }], what: `delete ${records} from ${where}`, example }
+}
+
+function listedIn(file: string, warn: Warn): Request {
+  const trims = readPartitionFile(file, ['offset'], warn).map(
+    ({ topic, partition, fields, fault }) => {
+      const { offset } = fields
+      if (typeof offset !== 'number' || !Number.isSafeInteger(offset) || offset < -1) {
+        throw fault('needs an "offset": the first one to keep, or -1 to keep nothing')
+      }
+      return { topic, partition, before: offset === -1 ? undefined : offset }
+    },
+  )
+  if (trims.length === 0) throw usageError(`${file} lists no partitions`)
+  const example = `actorlog topic trim --offset-json-file ${shellWord(file)}`
+  return { trims, what: `delete records from ${plural(trims.length, 'partition')}`, example }
+}
+
+async function deletionsOf(
+  admin: Admin,
+  trims: readonly Trim[],
+  timeout: number,
+): Promise<RecordDeletion[]> {
+  const names = [...new Set(trims.map(({ topic }) => topic))]
+  const described = await admin.describeTopics(names, { timeout, offsets: false })
+  const topics = new Map(described.map(({ name, partitions }) => [name, partitions]))
+  return trims.flatMap(({ topic, partition, before }) => {
+    const all = topics.get(topic) ?? []
+    const partitions = all.filter((each) => each.partition === (partition ?? each.partition))
+    if (partitions.length === 0) throw noPartition(topic, partition ?? 0, all.length)
+    const dead = partitions.find(({ leader }) => leader < 0)
+    if (dead !== undefined) throw withoutLeader(topic, dead.partition)
+    const offset = before === undefined ? undefined : BigInt(before)
+    return partitions.map((each) => ({ topic, partition: each.partition, before: offset }))
+  })
 }
 
 /** Checked before anything is deleted. To trim the other partitions anyway, name them explicitly. */

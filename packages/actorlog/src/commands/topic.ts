@@ -7,6 +7,8 @@ import type { Io } from '../io.ts'
 import { confirmed } from '../output/confirmed.ts'
 import { jsonLine } from '../output/json.ts'
 import { eachOf } from '../output/outcomes.ts'
+import { plural } from '../output/plural.ts'
+import { printable } from '../output/printable.ts'
 import { table } from '../output/table.ts'
 import { withClient } from '../session.ts'
 import { settingsOf } from '../settings.ts'
@@ -148,8 +150,8 @@ async function described(
   if (onlyPartitions) return partitions
   const settings = await client.admin.describeConfigs({ type: 'topic', name: topic.name })
   const own = settings.filter((setting) => setting.source === 'DYNAMIC_TOPIC_CONFIG')
-  const lines = own.map((setting) => `  ${setting.name}=${setting.value ?? ''}\n`)
-  const head = `${topic.name}  id ${topic.id}  ${topic.partitions.length} partitions\n`
+  const lines = own.map((setting) => `  ${printable(`${setting.name}=${setting.value ?? ''}`)}\n`)
+  const head = `${topic.name}  id ${topic.id}  ${plural(topic.partitions.length, 'partition')}\n`
   return `${head}${lines.join('')}\n${partitions}`
 }
 

@@ -5,6 +5,7 @@ import type { Command } from 'commander'
 import { CommandError, usageError } from '../command-error.ts'
 import { askStatus } from '../control/control-client.ts'
 import { findRunning } from '../control/run-file.ts'
+import { type Cutoff, withCutoff } from '../cutoff.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { command, type Globals, globalsOf, wholeNumber, withGlobals } from '../globals.ts'
 import type { Io } from '../io.ts'
@@ -32,7 +33,9 @@ export function waitCommand(io: Io): Command {
   })
   ready.action(async (options: Record<string, unknown>) => {
     const globals = globalsOf(options)
-    await until(io, globals, () => lookReady(io, globals))
+    await withCutoff(io, globals.timeoutMs, (cutoff) =>
+      until(globals, cutoff, () => lookReady(io, globals)),
+    )
   })
   const leader = withGlobals(command('leader', 'wait until partitions have a leader'))
     .argument('<topic>')
@@ -82,30 +85,34 @@ async function untilPartitions(
   wanted: Wanted,
   missing: Missing,
 ): Promise<void> {
-  const wait = (client: Client) => until(io, globals, () => lookAt(client, wanted, missing))
-  await withClient(io, globals, wait, { guessMs: globals.timeoutMs, endsItself: true })
+  const wait = (client: Client, cutoff: Cutoff): Promise<void> =>
+    until(globals, cutoff, () => lookAt(client, wanted, missing))
+  await withClient(io, { ...globals, limitMs: globals.timeoutMs }, wait, {
+    guessMs: globals.timeoutMs,
+    endsItself: true,
+  })
 }
 
-async function until(io: Io, globals: Globals, look: Look): Promise<void> {
-  const deadline = performance.now() + globals.timeoutMs
+async function until(globals: Globals, cutoff: Cutoff, look: Look): Promise<void> {
   for (;;) {
     const missing = await look()
     if (missing === undefined) return
-    if (performance.now() >= deadline || io.interrupted.aborted) {
+    await cutoff.pause(lookEveryMs)
+    if (cutoff.isTimedOut) {
       throw new CommandError(`timed out after ${globals.timeoutMs} ms: ${missing}`, {
         code: 'FOUND_WANTING',
         exitCode: exitCodes.foundWanting,
       })
     }
-    await new Promise((resolve) => setTimeout(resolve, lookEveryMs))
+    if (cutoff.isReached) throw cutoff.error(missing)
   }
 }
 
 async function lookReady(io: Io, globals: Globals): Promise<string | undefined> {
-  const file = findRunning(io.env, globals.name)
+  const file = await findRunning(io.env, globals.name)
   if (file === undefined) return 'no cluster is running'
   try {
-    const health = healthOf(await askStatus(file, globals.timeoutMs))
+    const health = healthOf(await askStatus(file, globals.timeoutMs, io.interrupted))
     return health === 'healthy' ? undefined : `the cluster is ${health}`
   } catch (error) {
     return error instanceof Error ? error.message : String(error)

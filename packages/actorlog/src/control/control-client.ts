@@ -1,7 +1,8 @@
 // The client of the control channel: sends commands to a cluster in another process.
 
-import { request as httpRequest } from 'node:http'
+import { Agent, request as httpRequest, type IncomingMessage } from 'node:http'
 import { CommandError } from '../command-error.ts'
+import { withCutoff } from '../cutoff.ts'
 import { exitCodes } from '../exit-codes.ts'
 import type { ClusterStatus } from '../running-cluster.ts'
 import type { RunFile } from './run-file.ts'
@@ -9,14 +10,28 @@ import type { ChaosVerb } from './verbs.ts'
 
 const answerBytesMax = 4 * 1024 * 1024
 
-/** The cluster's current status. */
-export async function askStatus(file: RunFile, timeoutMs: number): Promise<ClusterStatus> {
-  return (await ask(file, 'GET', '/v1/status', undefined, timeoutMs)) as ClusterStatus
+/** The cluster's current status. Each request ends after `timeoutMs`, or when `interrupted` aborts. */
+export async function askStatus(
+  file: RunFile,
+  timeoutMs: number,
+  interrupted?: AbortSignal,
+): Promise<ClusterStatus> {
+  return (await ask(
+    file,
+    { method: 'GET', path: '/v1/status' },
+    timeoutMs,
+    interrupted,
+  )) as ClusterStatus
 }
 
 /** Asks the cluster to shut down. */
-export async function askStop(file: RunFile, now: boolean, timeoutMs: number): Promise<void> {
-  await ask(file, 'POST', '/v1/stop', { now }, timeoutMs)
+export async function askStop(
+  file: RunFile,
+  now: boolean,
+  timeoutMs: number,
+  interrupted?: AbortSignal,
+): Promise<void> {
+  await ask(file, { method: 'POST', path: '/v1/stop', body: { now } }, timeoutMs, interrupted)
 }
 
 /** Injects or heals faults. */
@@ -25,49 +40,66 @@ export async function askChaos(
   verb: ChaosVerb,
   brokers: readonly number[],
   timeoutMs: number,
+  interrupted?: AbortSignal,
 ): Promise<void> {
-  await ask(file, 'POST', '/v1/chaos', { verb, brokers }, timeoutMs)
+  await ask(
+    file,
+    { method: 'POST', path: '/v1/chaos', body: { verb, brokers } },
+    timeoutMs,
+    interrupted,
+  )
+}
+
+interface Request {
+  readonly method: string
+  readonly path: string
+  readonly body?: object
 }
 
 function ask(
   file: RunFile,
-  method: string,
-  path: string,
-  body: unknown,
+  request: Request,
   timeoutMs: number,
+  interrupted: AbortSignal = new AbortController().signal,
 ): Promise<unknown> {
-  const signal = AbortSignal.timeout(timeoutMs)
-  return new Promise((resolve, reject) => {
-    const request = httpRequest(
-      {
-        host: '127.0.0.1',
-        port: file.control.port,
-        method,
-        path,
-        headers: { authorization: `Bearer ${file.control.token}` },
-        signal,
-      },
-      (response) => {
-        let text = ''
-        response.setEncoding('utf8')
-        response.on('data', (chunk: string) => {
-          text += chunk
-          if (text.length > answerBytesMax) request.destroy(new Error('the response is too large'))
-        })
-        response.on('end', () => {
-          try {
-            resolve(judged(response.statusCode ?? 0, JSON.parse(text)))
-          } catch (error) {
-            reject(error)
-          }
-        })
+  return withCutoff({ interrupted }, timeoutMs, async (cutoff) => {
+    const { status, body } = await exchange(file, request, cutoff.signal).catch(
+      (cause: unknown) => {
+        if (cutoff.isTimedOut) throw late(file, timeoutMs)
+        if (cutoff.isReached)
+          throw cutoff.error(`cluster "${file.name}" may still carry the request out`)
+        throw silent(file, cause)
       },
     )
-    request.on('error', (cause) => {
-      reject(signal.aborted ? late(file, timeoutMs) : silent(file, cause))
-    })
-    request.end(body === undefined ? undefined : JSON.stringify(body))
+    return judged(status, body)
   })
+}
+
+async function exchange(
+  { control }: RunFile,
+  { method, path, body }: Request,
+  signal: AbortSignal,
+): Promise<{ status: number; body: unknown }> {
+  const response = await new Promise<IncomingMessage>((resolve, reject) => {
+    const headers = { authorization: `Bearer ${control.token}` }
+    // The global agent may send requests through a proxy (NODE_USE_ENV_PROXY), which would see the token.
+    const agent = new Agent()
+    httpRequest(
+      { host: '127.0.0.1', port: control.port, method, path, headers, signal, agent },
+      resolve,
+    )
+      .on('error', reject)
+      .end(body === undefined ? undefined : JSON.stringify(body))
+  })
+  let text = ''
+  for await (const chunk of response.setEncoding('utf8')) {
+    text += chunk
+    if (text.length > answerBytesMax) throw new Error('the response is too large')
+  }
+  const status = response.statusCode ?? 0
+  if (status === 401 || !text.startsWith('{'))
+    throw new Error('another program has its control port')
+  return { status, body: JSON.parse(text) }
 }
 
 function judged(status: number, body: unknown): unknown {

@@ -1,13 +1,18 @@
 // Lets commands find a running cluster: a file, readable only by its owner, contains the cluster's addresses and the
-// secret of its control channel. A file is stale once its process is dead.
+// secret of its control channel. A file is stale once its process is dead or its control port is closed: after a
+// crash or a reboot, the pid may belong to another program.
 
-import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { connect } from 'node:net'
 import { join } from 'node:path'
 import { isProcessAlive } from '@actorlog/node-ports'
 import { CommandError } from '../command-error.ts'
 import { exitCodes } from '../exit-codes.ts'
 import type { Io } from '../io.ts'
-import { runFolder } from '../state-folder.ts'
+import { makeRunFolder, runFolder } from '../state-folder.ts'
+
+/** A refusal on loopback is immediate; a process that does not even refuse is busy. */
+const CONNECT_MS = 3_000
 
 /** The content of the file. */
 export interface RunFile {
@@ -22,13 +27,13 @@ export interface RunFile {
   readonly control: { readonly port: number; readonly token: string }
   /** Undefined: in memory. */
   readonly folder?: string | undefined
+  /** Protection that the settings ask for and do not get. */
+  readonly warnings?: readonly string[]
 }
 
 /** Writes the file atomically. */
 export function writeRunFile(env: Io['env'], file: RunFile): void {
-  const folder = runFolder(env)
-  mkdirSync(folder, { recursive: true, mode: 0o700 })
-  const path = join(folder, `${file.name}.json`)
+  const path = join(makeRunFolder(env), `${file.name}.json`)
   const draft = `${path}.${process.pid}`
   writeFileSync(draft, `${JSON.stringify(file, undefined, 2)}\n`, { mode: 0o600 })
   renameSync(draft, path)
@@ -40,19 +45,35 @@ export function removeRunFile(env: Io['env'], name: string, pid: number): void {
   rmSync(join(runFolder(env), `${name}.json`), { force: true })
 }
 
-/** All running clusters, by name. */
-export function runningClusters(env: Io['env']): RunFile[] {
-  return listed(runFolder(env))
+/** The running clusters: all, or the one with that name. */
+async function runningClusters(env: Io['env'], name: string | undefined): Promise<RunFile[]> {
+  const files = listed(runFolder(env))
     .filter((entry) => entry.endsWith('.json'))
     .map((entry) => readRunFile(env, entry.slice(0, -'.json'.length)))
     .filter((file) => file !== undefined)
-    .filter((file) => isProcessAlive(file.pid))
+    .filter((file) => file.name === (name ?? file.name) && isProcessAlive(file.pid))
+  const areOpen = await Promise.all(files.map((file) => isListening(file.control.port)))
+  return files.filter((_, at) => areOpen[at])
+}
+
+function isListening(port: number): Promise<boolean> {
+  return new Promise((resolve) => {
+    const socket = connect({ host: '127.0.0.1', port, timeout: CONNECT_MS })
+    const end = (isOpen: boolean): void => {
+      socket.destroy()
+      resolve(isOpen)
+    }
+    socket.once('connect', () => end(true)).once('timeout', () => end(true))
+    socket.on('error', (error: NodeJS.ErrnoException) => end(error.code !== 'ECONNREFUSED'))
+  })
 }
 
 /** Picks the named cluster, the only one, or the one called `default`. */
-export function findRunning(env: Io['env'], name: string | undefined): RunFile | undefined {
-  const running = runningClusters(env)
-  if (name !== undefined) return running.find((file) => file.name === name)
+export async function findRunning(
+  env: Io['env'],
+  name: string | undefined,
+): Promise<RunFile | undefined> {
+  const running = await runningClusters(env, name)
   if (running.length <= 1) return running[0]
   const standard = running.find((file) => file.name === 'default')
   if (standard !== undefined) return standard
@@ -65,8 +86,8 @@ export function findRunning(env: Io['env'], name: string | undefined): RunFile |
 }
 
 /** Like `findRunning`, but throws an error that says how to start a cluster. */
-export function expectRunning(env: Io['env'], name: string | undefined): RunFile {
-  const found = findRunning(env, name)
+export async function expectRunning(env: Io['env'], name: string | undefined): Promise<RunFile> {
+  const found = await findRunning(env, name)
   if (found !== undefined) return found
   throw new CommandError(
     name === undefined ? 'no cluster is running' : `no cluster "${name}" is running`,
@@ -78,9 +99,12 @@ export function expectRunning(env: Io['env'], name: string | undefined): RunFile
   )
 }
 
-function readRunFile(env: Io['env'], name: string): RunFile | undefined {
+/** The file of that name, stale or not. */
+export function readRunFile(env: Io['env'], name: string): RunFile | undefined {
   try {
-    return JSON.parse(readFileSync(join(runFolder(env), `${name}.json`), 'utf8')) as RunFile
+    const file = JSON.parse(readFileSync(join(runFolder(env), `${name}.json`), 'utf8')) as RunFile
+    const { port } = file.control
+    return file.pid > 0 && Number.isInteger(port) && port > 0 && port < 65_536 ? file : undefined
   } catch {
     // Missing, or not a valid run file.
     return undefined

@@ -1,6 +1,7 @@
 // The commands that a running cluster accepts, whether from a key at its terminal or over the control channel. They
 // are validated and executed in one place.
 
+import { plural } from '../output/plural.ts'
 import type { RunningCluster } from '../running-cluster.ts'
 
 /** Injects or heals faults. */
@@ -41,7 +42,10 @@ export async function performVerb(
 ): Promise<void> {
   const wanted = brokersOf[verb]
   if (brokers.length !== wanted) {
-    throw new VerbRefused('usage', `${verb} takes ${wanted} broker ids, not ${brokers.length}`)
+    throw new VerbRefused(
+      'usage',
+      `${verb} takes ${plural(wanted, 'broker id')}, not ${brokers.length}`,
+    )
   }
   const known = [...cluster.brokers, ...cluster.controllers].map(({ id }) => id)
   const unknown = brokers.find((id) => !known.includes(id))

@@ -1,8 +1,10 @@
 // Asks for confirmation before an irreversible action.
 
+import { addAbortSignal } from 'node:stream'
 import { CommandError, usageError } from '../command-error.ts'
 import { exitCodes } from '../exit-codes.ts'
 import type { Io } from '../io.ts'
+import { printable } from './printable.ts'
 
 /** Whether to proceed; `isSure` skips the question. `example` shows the command with its confirmation flag. */
 export async function confirmed(
@@ -15,10 +17,18 @@ export async function confirmed(
   if (io.stdin.isTTY !== true) {
     throw usageError('deleting needs --yes when stdin is not a terminal', `${example} --yes`)
   }
-  io.stderr.write(`${what}? [y/N] `)
-  for await (const chunk of io.stdin) {
-    if (/^y(es)?$/i.test(String(chunk).trim())) return true
-    throw new CommandError('nothing was deleted', { code: 'REFUSED', exitCode: exitCodes.usage })
+  io.stderr.write(`${printable(what)}? [y/N] `)
+  // Ends the read, which would not notice Ctrl-C.
+  addAbortSignal(io.interrupted, io.stdin)
+  try {
+    for await (const chunk of io.stdin) {
+      if (/^y(es)?$/i.test(String(chunk).trim())) return true
+      throw new CommandError('nothing was deleted', { code: 'REFUSED', exitCode: exitCodes.usage })
+    }
+  } catch (error) {
+    if (!io.interrupted.aborted) throw error
+    const detail = { code: 'INTERRUPTED', exitCode: exitCodes.interrupted }
+    throw new CommandError('interrupted: nothing was deleted', detail)
   }
   return false
 }

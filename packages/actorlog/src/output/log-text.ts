@@ -3,6 +3,7 @@
 import { formatLogLine, isEnabled, type LogLine } from '@actorlog/telemetry'
 import type { Globals } from '../globals.ts'
 import type { Io } from '../io.ts'
+import { printable, printableJson } from './printable.ts'
 
 const minuteMs = 60_000
 
@@ -10,8 +11,9 @@ const minuteMs = 60_000
 export function logText(line: LogLine, io: Io, globals: Globals): string {
   const least = globals.quiet ? 'error' : globals.verbose ? 'info' : 'warn'
   if (!isEnabled(line.level, least)) return ''
-  if (globals.json || io.stderr.isTTY !== true) return `${formatLogLine(line, 'json')}\n`
+  if (globals.json || io.stderr.isTTY !== true)
+    return `${printableJson(formatLogLine(line, 'json'))}\n`
   // Convert to local time, like all other times on the screen.
   const offsetMs = new Date(line.timestamp).getTimezoneOffset() * minuteMs
-  return `${formatLogLine({ ...line, timestamp: line.timestamp - offsetMs }, 'text')}\n`
+  return `${printable(formatLogLine({ ...line, timestamp: line.timestamp - offsetMs }, 'text'))}\n`
 }

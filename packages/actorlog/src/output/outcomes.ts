@@ -29,6 +29,14 @@ export async function eachOf(
       outcomes.push({ name, status: await act(name) })
     } catch (error) {
       if (names.length === 1) throw error
+      // Ctrl-C or --timeout has closed the client.
+      if (error instanceof ActorlogError && error.code === 'CLOSED') {
+        const rest = names.slice(outcomes.length).map((each, at) => {
+          return { name: each, status: at === 0 ? 'UNKNOWN' : 'NOT ATTEMPTED' }
+        })
+        printOutcomes(io, exit, globals, { head, outcomes: [...outcomes, ...rest] })
+        throw error
+      }
       outcomes.push({ name, error })
     }
   }

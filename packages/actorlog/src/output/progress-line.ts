@@ -27,7 +27,7 @@ export class ProgressLine {
     this.#shownAtMs = nowMs
     this.#isDrawn = isTerminal
     const line = `  ${text()}`
-    this.#out.write(isTerminal ? CLEAR + line.slice(0, (this.#out.columns ?? 80) - 1) : `${line}\n`)
+    this.#out.write(isTerminal ? CLEAR + line.slice(0, (this.#out.columns || 80) - 1) : `${line}\n`)
   }
 
   /** Removes the line. */

@@ -7,6 +7,20 @@ import { printable } from './printable.ts'
 /** Reports one warning. */
 export type Warn = (message: string) => void
 
+/** Writes warnings of missing protection: in red, and even with `-q`. */
+export function warnLoudly(
+  io: Io,
+  { json }: { readonly json: boolean },
+  messages: readonly string[] = [],
+): void {
+  const { bold, red } = stylesFor(io.stderr, io.env)
+  for (const message of messages) {
+    io.stderr.write(
+      json ? jsonLine({ warning: { message } }) : `${red(bold(`WARNING: ${message}`))}\n`,
+    )
+  }
+}
+
 /** Writes warnings to stderr, each text once: as `warning: …`, as JSON with `--json`, and not at all with `-q`. */
 export function warner(io: Io, flags: { readonly json: boolean; readonly quiet: boolean }): Warn {
   const given = new Set<string>()

@@ -1,7 +1,8 @@
 // Finds seeds that failed before, from their repro files. Only the seed is used, as the scenario may have changed.
-import { readdirSync, readFileSync } from 'node:fs'
+import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseRepro } from '@actorlog/simulator/repro'
+import { readTextFile } from '../input/text-file.ts'
 import type { Subject } from './subject.ts'
 
 /** The most repro files to read. */
@@ -13,7 +14,7 @@ export function failedSeeds(folder: string, subject: Subject): readonly string[]
     'swarm' in subject ? name.startsWith('seed ') : name === (subject.name ?? 'scenario')
   return namesIn(folder).flatMap((name) => {
     try {
-      const { plan } = parseRepro(readFileSync(join(folder, name), 'utf8'))
+      const { plan } = parseRepro(readTextFile(join(folder, name), () => {}))
       return isOurs(plan.name) ? [plan.seed] : []
     } catch {
       return [] // From another version, or not a repro file.

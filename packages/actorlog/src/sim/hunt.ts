@@ -1,8 +1,10 @@
 // Simulates a subject with many seeds and explains the findings: each broken guarantee once, shrunk, with a file that
 // reproduces it and an HTML report.
-import { mkdirSync, writeFileSync } from 'node:fs'
-import { join, relative } from 'node:path'
+
+import { writeFileSync } from 'node:fs'
+import { join, relative, resolve } from 'node:path'
 import type { Plan } from '@actorlog/chaos/plan'
+import { nodeFiles } from '@actorlog/node-ports'
 import type { ShrinkStep, Verdict } from '@actorlog/simulator'
 import { type PooledRun, SimulationPool } from '@actorlog/simulator/pool'
 import {
@@ -104,14 +106,23 @@ async function explain(
   const file = join(folder, fileStem(verdict.plan))
   const [reproFile, reportFile] = [`${file}.json`, `${file}.html`]
   const replay = `npx actorlog sim --replay ${relative('.', reproFile)}`
-  const isOver = signal?.aborted === true
-  const examined = await examine(pool, verdict, {
-    shrinkMsMax: isOver ? 0 : shrinkMsMax,
-    version,
-    replay,
-    ...(shrunk === undefined ? {} : { told: shrunk }),
-  })
-  mkdirSync(folder, { recursive: true })
+  const unshrunk = (): Promise<Examined> =>
+    examine(pool, verdict, { shrinkMsMax: 0, version, replay })
+  // Shrinking ends at the signal, but the failure is still reported.
+  const examined = signal?.aborted
+    ? await unshrunk()
+    : await examine(pool, verdict, {
+        shrinkMsMax,
+        version,
+        replay,
+        ...(signal === undefined ? {} : { signal }),
+        ...(shrunk === undefined ? {} : { told: shrunk }),
+      }).catch((error: unknown) => {
+        if (signal?.aborted) return unshrunk()
+        throw error
+      })
+  // Node's own recursive `mkdir` never returns for a path below `/proc`.
+  nodeFiles.makeFolder(resolve(folder))
   writeFileSync(reportFile, examined.page)
   if (examined.repro !== undefined) writeFileSync(reproFile, examined.repro)
   return {

@@ -1,15 +1,21 @@
 // Loads scenarios from files: YAML and JSON are parsed; JavaScript is imported and must export one as its default.
-import { readFileSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { readScenario, type Scenario, type ScenarioWorkload } from '@actorlog/chaos/scenario'
 import { CommandError } from '../command-error.ts'
 import { exitCodes } from '../exit-codes.ts'
+import { readTextFile } from '../input/text-file.ts'
+import type { Warn } from '../output/warning.ts'
 import type { Subject } from './subject.ts'
 
 /** The subject defined in a file. */
-export async function readSubject(path: string): Promise<Subject> {
-  if (!/\.[cm]?[jt]s$/.test(path)) return withModules(readScenario(readText(path)), path)
+export async function readSubject(path: string, warn: Warn): Promise<Subject> {
+  if (!/\.[cm]?[jt]s$/.test(path)) {
+    const scenario = readScenario(readText(path, warn), (message) => warn(`${path}: ${message}`))
+    return withModules(scenario, path)
+  }
+  expectFile(path)
   const loaded = (await import(pathToFileURL(resolve(path)).href)) as { default?: unknown }
   if (typeof loaded.default === 'object' && loaded.default !== null)
     return loaded.default as Subject
@@ -32,13 +38,16 @@ function withModules(scenario: Scenario, path: string): Scenario {
   return { ...scenario, workloads }
 }
 
-/** Reads a file; failures become a CommandError. */
-export function readText(path: string): string {
-  try {
-    return readFileSync(path, 'utf8')
-  } catch (cause) {
-    const { code = '' } = cause as NodeJS.ErrnoException
-    const what = code === 'ENOENT' ? `${path} does not exist` : `cannot read ${path}: ${code}`
-    throw new CommandError(what, { code: 'NO_FILE', exitCode: exitCodes.notFound, cause })
-  }
+/** The text of a scenario or a repro file. */
+export function readText(path: string, warn: Warn): string {
+  expectFile(path)
+  return readTextFile(path, warn)
+}
+
+function expectFile(path: string): void {
+  if (existsSync(path)) return
+  throw new CommandError(`${path} does not exist`, {
+    code: 'NO_FILE',
+    exitCode: exitCodes.notFound,
+  })
 }

@@ -6,11 +6,14 @@ import { chosenKinds } from '@actorlog/chaos/swarm'
 import { parseRepro } from '@actorlog/simulator/repro'
 import { storyOf } from '@actorlog/simulator/search'
 import { CommandError } from '../command-error.ts'
+import { Cutoff } from '../cutoff.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { type Io, type Styles, stylesFor } from '../io.ts'
 import { jsonLine } from '../output/json.ts'
 import { count, plural } from '../output/plural.ts'
+import { printable, printableLines } from '../output/printable.ts'
 import { ProgressLine } from '../output/progress-line.ts'
+import { type Warn, warner } from '../output/warning.ts'
 import { coverageText, neverReached } from './coverage-text.ts'
 import { FIRST_LOOK } from './first-look.ts'
 import { type Hunt, type HuntOptions, hunt } from './hunt.ts'
@@ -28,7 +31,7 @@ export async function simulate(io: Io, flags: SimFlags): Promise<number> {
   const isFirstLook =
     flags.file === undefined &&
     [flags.seeds, flags.seed, flags.faults, flags.timeMs].every((each) => each === undefined)
-  const subject = isFirstLook ? readScenario(FIRST_LOOK) : await subjectOf(flags)
+  const subject = isFirstLook ? readScenario(FIRST_LOOK) : await subjectOf(flags, warner(io, flags))
   const seeds = flags.seeds ?? 1
   const found = await told(io, flags, seeds, plansFor(subject, flags, seeds))
   if (isFirstLook && !flags.json && !flags.quiet) io.stdout.write(goOn(io))
@@ -37,7 +40,7 @@ export async function simulate(io: Io, flags: SimFlags): Promise<number> {
 
 /** Runs the plan of a repro again, unchanged. */
 export async function replay(io: Io, flags: SimFlags, path: string): Promise<number> {
-  const repro = understood(path, () => parseRepro(readText(path)))
+  const repro = understood(path, () => parseRepro(readText(path, warner(io, flags))))
   const found = await told(io, { ...flags, shrinks: false }, 1, [repro.plan])
   const hash = found.last?.verdict.hash
   if (!flags.json && !flags.quiet && hash !== undefined) {
@@ -45,7 +48,7 @@ export async function replay(io: Io, flags: SimFlags, path: string): Promise<num
     const what = isSame
       ? 'same events as in the recorded run'
       : `events differ from the recorded run, made by actorlog ${repro.actorlog} on ${repro.node}`
-    io.stdout.write(`  ${what}\n\n`)
+    io.stdout.write(`  ${printable(what)}\n\n`)
   }
   return exitCodeOf(found, flags)
 }
@@ -55,8 +58,8 @@ export function printExample(io: Io): void {
   io.stdout.write(FIRST_LOOK)
 }
 
-async function subjectOf({ file, faults }: SimFlags): Promise<Subject> {
-  if (file !== undefined) return await understoodLater(file, () => readSubject(file))
+async function subjectOf({ file, faults }: SimFlags, warn: Warn): Promise<Subject> {
+  if (file !== undefined) return await understoodLater(file, () => readSubject(file, warn))
   return swarm(faults === undefined ? {} : { faults })
 }
 
@@ -84,12 +87,12 @@ async function told(io: Io, flags: SimFlags, seeds: number, plans: Iterable<Plan
   const line = new ProgressLine(io.stderr)
   const begunMs = performance.now()
   const { timeoutMs, workers } = flags
-  const signals = timeoutMs === undefined ? [] : [AbortSignal.timeout(timeoutMs)]
+  const cutoff = new Cutoff(io, timeoutMs)
   const options: HuntOptions = {
     bail: flags.bails,
     folder: flags.folder,
     keepsTimeline: seeds === 1,
-    signal: AbortSignal.any([io.interrupted, ...signals]),
+    signal: cutoff.signal,
     ...(workers === undefined ? {} : { workers }),
     ...(flags.shrinks ? {} : { shrinkMsMax: 0 }),
     ...(flags.showsHashes
@@ -103,9 +106,18 @@ async function told(io: Io, flags: SimFlags, seeds: number, plans: Iterable<Plan
     shrunk: ({ replays, faults, operations }) =>
       line.show(() => `shrinking, run ${replays}: ${faults} faults, ${operations} operations`),
   }
-  const found = await hunt(plans, options).finally(() => line.end())
+  const found = await hunt(plans, options).finally(() => {
+    line.end()
+    cutoff.end()
+  })
   if (flags.json) io.stdout.write(jsonLine(huntJson(found, flags.showsCoverage)))
   else (flags.showsHashes ? io.stderr : io.stdout).write(huntText(io, flags, found))
+  if (cutoff.isReached && found.runs < seeds) {
+    const error = cutoff.error(`${count(found.runs)} of ${plural(seeds, 'seed')} finished`)
+    // A search with --timeout is meant to end that way, and a failure has its own exit code.
+    if (!cutoff.isTimedOut && found.failed === 0) throw error
+    warner(io, flags)(error.message)
+  }
   return found
 }
 
@@ -116,13 +128,13 @@ function huntText(io: Io, flags: SimFlags, found: Hunt): string {
   if (last !== undefined && last.timeline.length > 0 && !flags.quiet) {
     const { plan, counts } = last.verdict
     const size = `${plural(plan.cluster.brokers, 'broker')}, ${plural(plan.faults.length, 'fault')}`
-    lines.push(`${styles.bold(plan.name)}  ${size}, seed ${plan.seed}`, '')
+    lines.push(`${styles.bold(printable(plan.name))}  ${size}, seed ${printable(plan.seed)}`, '')
     if (failed === 0 || flags.traces) {
       const { timeline } = last
       const entries = flags.traces
         ? timeline.toSorted((a, b) => a.atUs - b.atUs)
         : storyOf(timeline)
-      lines.push(...storyLines(entries), '')
+      lines.push(...storyLines(entries).map(printable), '')
     }
     const done =
       counts.acknowledged > 0
@@ -130,7 +142,7 @@ function huntText(io: Io, flags: SimFlags, found: Hunt): string {
         : `${plural(counts.ok, 'operation')} done`
     if (failed === 0) lines.push(`${done}, and every promise was kept`)
   }
-  for (const failure of failures) lines.push(failureText(failure), '')
+  for (const failure of failures) lines.push(printableLines(failureText(failure)), '')
   lines.push(`${spanLine(found)}  ${verdictOf(found, styles)}`)
   const never = flags.showsCoverage ? undefined : neverFiredText(found)
   if (never !== undefined) lines.push(styles.yellow(never))

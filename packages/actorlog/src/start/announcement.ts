@@ -24,6 +24,8 @@ export async function announce(
 ): Promise<Announcement> {
   const { name, folder } = options
   const { clusterId } = cluster
+  const stored = folder === undefined ? [] : ((await cluster.status()).warnings ?? [])
+  const given = options.warnings ?? []
   const control = await serveControl(cluster, stop)
   const brokers = cluster.brokers.map(({ id, host, port }) => ({ id, host, port }))
   const bootstrapServers = brokers.map(({ host, port }) => `${host}:${port}`).join(',')
@@ -37,6 +39,7 @@ export async function announce(
     bootstrapServers,
     control: { port: control.port, token: control.token },
     ...(folder === undefined ? {} : { folder }),
+    ...(given.length === 0 ? {} : { warnings: given }),
   })
   const withdraw = (): void => removeRunFile(process.env, name, process.pid)
   return {
@@ -47,6 +50,7 @@ export async function announce(
       bootstrapServers,
       folder,
       ms: Math.round(performance.now()),
+      warnings: [...given, ...stored],
     },
     withdraw,
     async close() {

@@ -2,6 +2,7 @@
 
 import type { Signs, Styles } from '../io.ts'
 import { jsonLine } from '../output/json.ts'
+import { printable } from '../output/printable.ts'
 import type { ClusterEvent } from '../running-cluster.ts'
 import { shortPath } from '../state-folder.ts'
 import { version } from '../version.ts'
@@ -18,7 +19,7 @@ export function banner(ready: Ready, styles: Styles, signs: Signs, hasKeys: bool
   const place =
     ready.folder === undefined
       ? 'in memory, lost when the cluster stops'
-      : `${ready.name}, durable, in ${shortPath(ready.folder)}`
+      : `${ready.name}, durable, in ${printable(shortPath(ready.folder))}`
   const lines = [
     '',
     `  ${bold('actorlog')} v${version}  ${dim(`ready in ${ready.ms} ms`)}`,
@@ -56,8 +57,8 @@ export function eventLine(event: ClusterEvent, styles: Styles): string {
     verdict: styles.bold,
   }
   const type = (paint[event.type] ?? styles.green)(event.type.padEnd(typeColumns))
-  const text = event.note === undefined ? event.text : event.text.padEnd(textColumns)
-  const note = event.note === undefined ? '' : `  ${styles.dim(event.note)}`
+  const text = printable(event.text).padEnd(event.note === undefined ? 0 : textColumns)
+  const note = event.note === undefined ? '' : `  ${styles.dim(printable(event.note))}`
   return `  ${styles.dim(clockTime(event.timestamp))}  ${type}  ${text}${note}\n`
 }
 

@@ -3,6 +3,7 @@
 import { createInterface } from 'node:readline'
 import type { ChaosVerb } from '../control/verbs.ts'
 import { type Io, type Signs, type Styles, signsFor, stylesFor } from '../io.ts'
+import { plural } from '../output/plural.ts'
 import type { BrokerStatus, ClusterStatus } from '../running-cluster.ts'
 
 /** The actions of the keys. */
@@ -102,7 +103,7 @@ export class Keys {
         `  ${this.#styles.bold(String(id))}  ${host}:${port}  ${state}  leads ${leads}\n`,
     )
     const { topics, partitions, underReplicated, offline } = status
-    const last = `  ${topics} topics, ${partitions} partitions, ${underReplicated} under-replicated, ${offline} offline\n\n`
+    const last = `  ${plural(topics, 'topic')}, ${plural(partitions, 'partition')}, ${underReplicated} under-replicated, ${offline} offline\n\n`
     return `\n${lines.join('')}${last}`
   }
 }

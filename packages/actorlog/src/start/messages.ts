@@ -26,6 +26,8 @@ export interface Ready {
   readonly folder: string | undefined
   /** The time from the start of the process until the cluster was ready. */
   readonly ms: number
+  /** Protection that the settings or the data directory ask for and do not get. */
+  readonly warnings?: readonly string[]
 }
 
 /** Why a cluster failed to start, in the parts of a CommandError. */

@@ -1,30 +1,88 @@
-// Reads the broker settings from Apache Kafka's own `server.properties`, except for identity, addresses and folders,
-// which are options of `start`.
+// Reads the broker settings from Apache Kafka's own `server.properties`, or from the variables of its container image.
+// Each line is applied, refused, or named in a warning.
 
-import { readFileSync } from 'node:fs'
-import { BROKER_KEYS, parseProperties } from '@actorlog/config'
+import {
+  BROKER_KEYS,
+  ignoredWarnings,
+  isKnownToKafkaOnly,
+  isPlacementSetting,
+  propertyEntries,
+  securityWarnings,
+  settingOfVariable,
+} from '@actorlog/config'
 import { usageError } from '../command-error.ts'
+import { readTextFile } from '../input/text-file.ts'
+import { plural } from '../output/plural.ts'
+import type { Warn } from '../output/warning.ts'
 
-/** Ids, roles, addresses and folders. */
-const PLACE =
-  /^(node\.id|broker\.id|process\.roles|log\.dirs?|metadata\.log\.dir|controller\.quorum\.(voters|bootstrap\.servers))$|listener|^(ssl|sasl)\./
+/** The addresses of the former cluster's controllers. */
+const QUORUM = /^controller\.(quorum\.(voters|bootstrap\.servers)|listener\.names)$/
+/** These may hold passwords, which a cluster that does not use them should not keep. */
+const SECURITY = /^(ssl|sasl|listener\.name)\.|^(super\.users|allow\.everyone\.if\.no\.acl\.found)$/
+/** More unknown names than this are only counted: it is probably another kind of file. */
+const UNKNOWN_SHOWN_MAX = 20
+const NAME_SHOWN_MAX = 100
 
-/** The applicable settings of the file; unknown ones are ignored, as in Kafka. */
-export function serverProperties(path: string): Record<string, string> {
-  const properties: Record<string, string> = {}
-  for (const [name, value] of parseProperties(readText(path))) {
-    if (PLACE.test(name) || BROKER_KEYS.get(name) === undefined) continue
-    const fault = BROKER_KEYS.fault(name, value)
-    if (fault !== undefined) throw usageError(`${path}: ${fault}`)
-    properties[name] = value
-  }
-  return properties
+/** What a file contributes to a cluster. */
+export interface ServerProperties {
+  readonly properties: Record<string, string>
+  /** Protection that the file asks for and does not get. */
+  readonly securityWarnings: readonly string[]
 }
 
-function readText(path: string): string {
-  try {
-    return readFileSync(path, 'utf8')
-  } catch (error) {
-    throw usageError(`cannot read ${path}: ${(error as NodeJS.ErrnoException).code}`)
+/** The applicable settings of the file. Unknown ones are no error, as in Kafka. */
+export function serverProperties(path: string, warn: Warn): ServerProperties {
+  const warnOf = (message: string): void => warn(`${path}: ${message}`)
+  const given = settingsIn(readTextFile(path, warn), warnOf)
+  const properties: Record<string, string> = {}
+  const placement: string[] = []
+  const unsupported: string[] = []
+  const unknown: string[] = []
+  for (const [name, value] of given) {
+    if (isPlacementSetting(name) || QUORUM.test(name)) placement.push(name)
+    else if (SECURITY.test(name) || isKnownToKafkaOnly(name)) unsupported.push(name)
+    else if (BROKER_KEYS.get(name) === undefined) unknown.push(name)
+    else {
+      const fault = BROKER_KEYS.fault(name, value)
+      if (fault !== undefined) throw usageError(`${path}: ${fault}`)
+      properties[name] = value
+    }
   }
+  const ignored = (names: readonly string[], why: string): void => {
+    if (names.length === 0) return
+    warnOf(`${names.join(', ')} ${names.length === 1 ? 'has' : 'have'} no effect here: ${why}`)
+  }
+  ignored(placement, 'use --brokers, --port and --dir instead')
+  ignored(unsupported, 'not supported')
+  for (const message of ignoredWarnings('broker', Object.entries(properties))) warnOf(message)
+  for (const name of unknown.slice(0, UNKNOWN_SHOWN_MAX)) {
+    const meant = BROKER_KEYS.closest(name)
+    const hint = meant === undefined ? '' : `; did you mean ${meant}?`
+    warnOf(`unknown setting '${name.slice(0, NAME_SHOWN_MAX)}' is ignored${hint}`)
+  }
+  if (unknown.length > UNKNOWN_SHOWN_MAX) {
+    warnOf(`and ${plural(unknown.length - UNKNOWN_SHOWN_MAX, 'more unknown setting')}`)
+  }
+  return { properties, securityWarnings: securityWarnings(given) }
+}
+
+/** Values by Kafka's names; of two for one name the last counts, as in Java. */
+function settingsIn(text: string, warn: Warn): Map<string, string> {
+  const settings = new Map<string, string>()
+  // As lines of a shell script, or of a Compose file's list.
+  const variables = text.replace(/^[ \t]*(?:export|-)[ \t]+(?=KAFKA_)/gm, '')
+  for (const [written, writtenValue] of propertyEntries(variables)) {
+    // Also removes a no-break space, and the byte order mark of an appended file.
+    const trimmed = written.trim()
+    if (trimmed === '' && writtenValue.trim() === '') continue
+    const ofVariable = settingOfVariable(trimmed)
+    const name = ofVariable ?? trimmed
+    const value =
+      ofVariable === undefined ? writtenValue : writtenValue.trim().replace(/^(["'])(.*)\1$/s, '$2')
+    if ((settings.get(name) ?? value) !== value) {
+      warn(`${name.slice(0, NAME_SHOWN_MAX)} is set more than once; the last value counts`)
+    }
+    settings.set(name, value)
+  }
+  return settings
 }

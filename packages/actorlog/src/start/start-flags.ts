@@ -4,8 +4,10 @@ import { resolve } from 'node:path'
 import { usageError } from '../command-error.ts'
 import { wholeNumber } from '../globals.ts'
 import type { Io } from '../io.ts'
+import type { Warn } from '../output/warning.ts'
 import type { StartOptions, StartTopic } from '../running-cluster.ts'
 import { checkedName, dataFolder, homesIn, isMadeByKafka } from '../state-folder.ts'
+import type { ServerProperties } from './server-properties.ts'
 
 const firstPort = 9092
 const brokersByDefault = 3
@@ -25,8 +27,12 @@ const KEEPS_ALL = `Apache Kafka created this data directory, which does not cont
 
 type Flags = Readonly<Record<string, unknown>>
 
-/** Validates all flags and fills in the defaults. */
-export async function startOptions(io: Io, flags: Flags): Promise<StartOptions> {
+/** Validates all flags and fills in the defaults; `warn` hears what is not taken from the properties file. */
+export async function startOptions(
+  io: Io,
+  flags: Flags,
+  warn: Warn = () => {},
+): Promise<StartOptions> {
   const text = (key: string): string | undefined => flags[key] as string | undefined
   const name = checkedName(text('name') ?? 'default')
   if (flags['memory'] === true && flags['dir'] !== undefined) {
@@ -43,10 +49,9 @@ export async function startOptions(io: Io, flags: Flags): Promise<StartOptions> 
     min: 0,
     max: controllersMax,
   }) as number
-  const properties = {
-    ...(await fileProperties(text('properties'))),
-    ...(await propertiesFor(io, (flags['set'] ?? []) as readonly string[])),
-  }
+  const file = await fileProperties(text('properties'), warn)
+  const set = await propertiesFor(io, (flags['set'] ?? []) as readonly string[])
+  const properties = { ...file.properties, ...set.properties }
   await checkTogether(properties)
   const hasSettings = text('properties') !== undefined || isRetentionSet(properties)
   if (isKept && !hasSettings && isMadeByKafka(folder)) {
@@ -63,6 +68,7 @@ export async function startOptions(io: Io, flags: Flags): Promise<StartOptions> 
     ...(others.length === 0 ? {} : { moreFolders: others.map((each) => resolve(each)) }),
     fsync: fsyncFor(text('fsync') ?? 'os'),
     properties,
+    warnings: [...new Set([...file.securityWarnings, ...set.securityWarnings])],
     topics: ((flags['topic'] ?? []) as readonly string[]).map((word) => topicFor(word, count)),
   }
 }
@@ -84,16 +90,16 @@ function fsyncFor(typed: string): StartOptions['fsync'] {
   throw usageError(`--fsync must be os, group or always, not '${typed}'`)
 }
 
-async function fileProperties(path: string | undefined): Promise<Record<string, string>> {
-  if (path === undefined) return {}
+async function fileProperties(path: string | undefined, warn: Warn): Promise<ServerProperties> {
+  if (path === undefined) return { properties: {}, securityWarnings: [] }
   const { serverProperties } = await import('./server-properties.ts')
-  return serverProperties(resolve(path))
+  return serverProperties(resolve(path), warn)
 }
 
-async function propertiesFor(io: Io, words: readonly string[]): Promise<Record<string, string>> {
+async function propertiesFor(io: Io, words: readonly string[]): Promise<ServerProperties> {
   const properties: Record<string, string> = {}
-  if (words.length === 0) return properties
-  const { BROKER_KEYS, whyWithoutEffect } = await import('@actorlog/config')
+  if (words.length === 0) return { properties, securityWarnings: [] }
+  const { BROKER_KEYS, securityWarnings, whyIgnored } = await import('@actorlog/config')
   for (const word of words) {
     const at = word.indexOf('=')
     if (at < 1) throw usageError(`invalid setting '${word}': expected --set key=value`)
@@ -104,11 +110,11 @@ async function propertiesFor(io: Io, words: readonly string[]): Promise<Record<s
     if (fault !== undefined) {
       throw usageError(fault, ...(meant === undefined ? [] : [`--set ${meant}=${value}`]))
     }
-    const why = whyWithoutEffect(name)
+    const why = whyIgnored('broker', name, value)
     if (why !== undefined) io.stderr.write(`${name} has no effect here: ${why}\n`)
     properties[name] = value
   }
-  return properties
+  return { properties, securityWarnings: securityWarnings(new Map(Object.entries(properties))) }
 }
 
 /** Checks settings that are valid individually but may conflict. */

@@ -43,7 +43,7 @@ export class CommandHome {
   start(...words: readonly string[]): Running {
     // The test runner's options and colors must not affect the program.
     const { NODE_OPTIONS: _, FORCE_COLOR: __, ...rest } = process.env
-    const env = { ...rest, ...this.#env, ACTORLOG_HOME: this.folder, [moduleVariable]: pretended }
+    const env = { ...rest, [moduleVariable]: pretended, ...this.#env, ACTORLOG_HOME: this.folder }
     const child = spawn(process.execPath, [program, ...words], { env })
     this.#children.push(child)
     let stdout = ''
