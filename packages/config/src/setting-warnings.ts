@@ -13,6 +13,9 @@ const TOPIC_REASONS: readonly (readonly [why: string, names: RegExp])[] = [
   ['the lz4 codec has one level', /^compression\.lz4\.level$/],
 ]
 
+/** A setting that no broker here acts on; its documentation tells a client that this is not Apache Kafka. */
+export const ALWAYS_IGNORED = 'metric.reporters'
+
 /** Precedes the reason in the documentation that DescribeConfigs returns. */
 const NO_EFFECT = ' It has no effect here: '
 

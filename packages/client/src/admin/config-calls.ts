@@ -1,6 +1,6 @@
 // Admin calls for the settings of topics, brokers and groups.
 
-import { ignoredNoteOf, ignoredWarnings } from '@actorlog/config/setting-warnings'
+import { ALWAYS_IGNORED, ignoredNoteOf, ignoredWarnings } from '@actorlog/config/setting-warnings'
 import { describeConfigsApi } from '@actorlog/protocol/client/32-describe-configs'
 import { incrementalAlterConfigsApi } from '@actorlog/protocol/client/44-incremental-alter-configs'
 import { ActorlogError } from '../errors.ts'
@@ -100,9 +100,6 @@ export async function alterConfigs(
   )
 }
 
-/** A setting that no actorlog broker acts on, and says so in its documentation. */
-const PROBE = 'metric.reporters'
-
 /** Warns of accepted settings that have no effect, unless the cluster is another Kafka, where they have one. */
 export async function warnOfIgnored(
   calls: Calls,
@@ -114,7 +111,9 @@ export async function warnOfIgnored(
   const { brokers, controllerId } = calls.cluster.view
   const name = String((brokers.find(({ id }) => id === controllerId) ?? brokers[0])?.id)
   // The change has been made; a failure to describe it must not fail the call.
-  const [probe] = await describeConfigs(calls, { type: 'broker', name }, [PROBE]).catch(() => [])
+  const [probe] = await describeConfigs(calls, { type: 'broker', name }, [ALWAYS_IGNORED]).catch(
+    () => [],
+  )
   if (probe?.withoutEffect === undefined) return
   for (const warning of warnings) calls.cluster.doors.warn?.(warning)
 }
