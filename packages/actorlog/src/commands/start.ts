@@ -71,7 +71,7 @@ export function startCommand(io: Io, exit: (code: number) => void): Command {
 async function expectNotRunning(io: Io, name: string): Promise<void> {
   const running = await findRunning(io.env, name)
   if (running === undefined) return
-  // After a reboot, other programs may have both the pid and the port. A cluster knows the token, or is too busy to say.
+  // After a reboot, other programs may have both the pid and the port. A cluster knows the token, or is busy.
   const isOurs = await askStatus(running, PROBE_MS).then(
     () => true,
     (error: unknown) => !(error instanceof CommandError && error.code === 'UNREACHABLE'),
