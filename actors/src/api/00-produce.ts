@@ -10,7 +10,6 @@ import {
   type ProduceResponsePartitionProduceResponseInput,
   produceApi,
 } from '@actorlog/protocol/client/00-produce'
-import { RecordBatch } from '@actorlog/records'
 import type { AppendAnswer, AppendRequest } from '../protocols/partition-protocol.ts'
 import { type BrokerView, INTERNAL_TOPICS } from '../view/broker-view.ts'
 import { endpointById } from '../view/endpoints.ts'
@@ -25,7 +24,7 @@ import {
 } from './api.ts'
 import { replicaOf } from './leader-questions.ts'
 import { topicOf, unknownTopicError } from './topic-identity.ts'
-import { NO_TRANSACTIONS } from './transactions.ts'
+import { transactionRefusal, verificationError, verificationOf } from './transactional-produce.ts'
 
 /** Kafka's own admin client may write to internal topics. */
 const ADMIN_CLIENT_ID = '__admin_client'
@@ -75,6 +74,7 @@ export const produceHandler: ApiHandler = handler({
         const message = appendMessage(
           request,
           records === null ? null : caller.keep(records),
+          view,
           caller,
         )
         const timeoutMs = Math.max(0, request.timeoutMs) + GRACE_MS
@@ -86,28 +86,28 @@ export const produceHandler: ApiHandler = handler({
 })
 
 function appendMessage(
-  { acks, timeoutMs }: ProduceRequest,
+  { acks, timeoutMs, transactionalId }: ProduceRequest,
   records: Uint8Array | null,
+  view: BrokerView,
   { apiVersion }: Caller,
 ): { readonly type: 'append' } & AppendRequest {
   const zstdAllowed = apiVersion >= ZSTD_FROM
-  return { type: 'append', records, acks, timeoutMs, zstdAllowed, origin: 'client' }
+  const append = {
+    type: 'append',
+    records,
+    acks,
+    timeoutMs,
+    zstdAllowed,
+    origin: 'client',
+  } as const
+  const transaction = verificationOf(transactionalId, records, view, apiVersion)
+  return transaction === undefined ? append : { ...append, transaction }
 }
 
 /** What is wrong with the request as a whole; NONE otherwise. */
 function refusalOfAll(request: ProduceRequest): number {
   if (request.acks < -1 || request.acks > 1) return errorCodes.INVALID_REQUIRED_ACKS
-  const isTransactional =
-    request.transactionalId !== null ||
-    request.topicData.some(({ partitionData }) =>
-      partitionData.some(({ records }) => records !== null && isTransactionalBatch(records)),
-    )
-  return isTransactional ? NO_TRANSACTIONS.errorCode : errorCodes.NONE
-}
-
-/** No one could end such a transaction, and readers of committed records would wait forever. */
-function isTransactionalBatch(records: Uint8Array): boolean {
-  return records.length >= RecordBatch.HEADER_BYTES && RecordBatch.isTransactional(records, 0)
+  return transactionRefusal(request)
 }
 
 function refusalOf(topic: TopicImage | undefined, { apiVersion, clientId }: Caller): number {
@@ -117,7 +117,7 @@ function refusalOf(topic: TopicImage | undefined, { apiVersion, clientId }: Call
 }
 
 function outcomeOf(
-  { acks, topicData }: ProduceRequest,
+  { acks, topicData, transactionalId }: ProduceRequest,
   slots: readonly Slot[],
   replies: readonly (AppendAnswer | undefined)[],
   view: BrokerView,
@@ -127,7 +127,8 @@ function outcomeOf(
   const answers = topicData.map((): ProduceResponsePartitionProduceResponseInput[] => [])
   let failed: number = errorCodes.NONE
   for (const slot of slots) {
-    const reply = replies[slot.place]
+    const given = replies[slot.place]
+    const reply = transactionalId === null ? given : given && verificationError(given, apiVersion)
     const errorCode = errorOf(slot, reply)
     if (errorCode !== errorCodes.NONE) {
       failed = errorCode

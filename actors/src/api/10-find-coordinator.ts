@@ -1,5 +1,6 @@
-// FindCoordinator: the broker that coordinates a group. Version notes: v1 key type and error text; v4 several keys,
-// each with an answer of its own; v6 share groups. Creates __consumer_offsets when it is missing.
+// FindCoordinator: the broker that coordinates a group or a transactional id. Version notes: v1 key type and error
+// text; v4 several keys, each with an answer of its own; v6 share groups. Creates the coordinators' topic when it is
+// missing.
 import { partitionOfId } from '@actorlog/bytes'
 import { topicByName } from '@actorlog/metadata'
 import { errorCodes } from '@actorlog/protocol'
@@ -7,17 +8,15 @@ import {
   type FindCoordinatorResponseInput,
   findCoordinatorApi,
 } from '@actorlog/protocol/client/10-find-coordinator'
-import { type BrokerView, OFFSETS_TOPIC } from '../view/broker-view.ts'
+import { type BrokerView, OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from '../view/broker-view.ts'
 import { endpointById } from '../view/endpoints.ts'
 import { type ApiHandler, askOne, handler } from './api.ts'
-import { shardCount } from './group-shards.ts'
 import { createTopicsAsk } from './topic-creation.ts'
-import { NO_TRANSACTIONS } from './transactions.ts'
 
 /** The first version that asks for several keys. */
 const KEYS_FROM = 4
-const GROUP = 0
-const TRANSACTION = 1
+/** The coordinators' topic, by the type of key. */
+const TOPICS: readonly string[] = [OFFSETS_TOPIC, TRANSACTIONS_TOPIC]
 
 /** A coordinator's address, or the reason why there is none. */
 interface Coordinator {
@@ -38,20 +37,20 @@ export const findCoordinatorHandler: ApiHandler = handler({
       keys.map((key) => coordinatorOf(view, keyType, key)),
       apiVersion,
     )
-    if (keyType !== GROUP || keys.length === 0 || shardCount(view) > 0) return { answer }
+    const topic = TOPICS[keyType]
+    if (topic === undefined || keys.length === 0 || topicByName(view.image, topic) !== undefined)
+      return { answer }
     // This answer still says that there is no coordinator: clients ask again until the topic has leaders.
-    return askOne(createTopicsAsk(view, [OFFSETS_TOPIC]), () => ({ answer }))
+    return askOne(createTopicsAsk(view, [topic]), () => ({ answer }))
   },
 })
 
 function coordinatorOf(view: BrokerView, keyType: number, key: string): Coordinator {
-  if (keyType === TRANSACTION) {
-    return nowhere(key, NO_TRANSACTIONS.errorCode, NO_TRANSACTIONS.errorMessage)
-  }
-  if (keyType !== GROUP) {
+  const topic = TOPICS[keyType]
+  if (topic === undefined) {
     return nowhere(key, errorCodes.INVALID_REQUEST, `Unknown coordinator type ${keyType}.`)
   }
-  const partitions = topicByName(view.image, OFFSETS_TOPIC)?.partitions ?? []
+  const partitions = topicByName(view.image, topic)?.partitions ?? []
   const partition = partitions[partitionOfId(key, partitions.length)]
   const endpoint = partition === undefined ? undefined : endpointById(view, partition.leader)
   if (endpoint === undefined) {

@@ -1,18 +1,36 @@
-// InitProducerId: an id for an idempotent producer. Version notes: v3 the request may carry the current id (KIP-360);
-// without a transactional id it is replaced by a fresh one.
+// InitProducerId: an id for an idempotent producer, or the next epoch of a transactional id. Version notes: v3 the
+// request may carry the current id (KIP-360), which without a transactional id is replaced by a fresh one; v4
+// PRODUCER_FENCED.
 import { errorCodes } from '@actorlog/protocol'
 import {
   type InitProducerIdRequest,
   initProducerIdApi,
 } from '@actorlog/protocol/client/22-init-producer-id'
 import { type ApiHandler, askOne, handler, roomAsk } from './api.ts'
-import { NO_TRANSACTIONS } from './transactions.ts'
+import { callCoordinators, fencedAs } from './transaction-shards.ts'
+
+const FENCED_FROM = 4
 
 export const initProducerIdHandler: ApiHandler = handler({
   api: initProducerIdApi,
-  scatter(request, view) {
+  scatter(request, view, { apiVersion }) {
     const errorCode = refusalOf(request)
     if (errorCode !== errorCodes.NONE) return { answer: refused(errorCode) }
+    const { transactionalId, transactionTimeoutMs: timeoutMs, producerId, producerEpoch } = request
+    if (transactionalId !== null) {
+      const call = {
+        api: 'initProducerId',
+        transactionalId,
+        timeoutMs,
+        producerId,
+        producerEpoch,
+      } as const
+      return callCoordinators(view, [call], (responseTo) => {
+        const response = responseTo(call)
+        const shown = fencedAs(response.errorCode, apiVersion >= FENCED_FROM)
+        return { ...response, throttleTimeMs: 0, errorCode: shown }
+      })
+    }
     return askOne(roomAsk(view.rooms.producerIds, { type: 'allocate' }), (reply) => {
       // Clients retry after this error, as when Kafka waits for its next block of ids.
       if (reply === undefined) return { answer: refused(errorCodes.COORDINATOR_LOAD_IN_PROGRESS) }
@@ -28,8 +46,7 @@ export const initProducerIdHandler: ApiHandler = handler({
 
 function refusalOf({ transactionalId, producerId, producerEpoch }: InitProducerIdRequest): number {
   const isHalf = (producerId === -1) !== (producerEpoch === -1)
-  if (isHalf || transactionalId === '') return errorCodes.INVALID_REQUEST
-  return transactionalId === null ? errorCodes.NONE : NO_TRANSACTIONS.errorCode
+  return isHalf || transactionalId === '' ? errorCodes.INVALID_REQUEST : errorCodes.NONE
 }
 
 function refused(errorCode: number) {

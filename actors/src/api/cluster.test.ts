@@ -289,15 +289,21 @@ t.test('FindCoordinator creates the offsets topic, and makes clients retry', asy
   t.match((answer as FindCoordinatorResponse).coordinators, [nowhere, nowhere])
 })
 
-t.test('FindCoordinator rejects transactions, share groups and unknown types', async (t) => {
-  const errorOf = (keyType: number) =>
-    (send(FIND, 6, { coordinatorKeys: ['a'], keyType }).answer as FindCoordinatorResponse)
-      .coordinators[0]?.errorCode
-  t.equal(errorOf(1), errorCodes.TRANSACTIONAL_ID_AUTHORIZATION_FAILED)
-  t.equal(errorOf(2), errorCodes.INVALID_REQUEST)
-  t.equal(errorOf(7), errorCodes.INVALID_REQUEST)
-  t.same(send(FIND, 1, { key: 'a', keyType: 1 }, { view: BARE }).asks, [], 'no topic is created')
-})
+t.test(
+  'FindCoordinator creates the topic of transactions, and rejects share groups and unknown types',
+  async (t) => {
+    const errorOf = (keyType: number) =>
+      (send(FIND, 6, { coordinatorKeys: ['a'], keyType }).answer as FindCoordinatorResponse)
+        .coordinators[0]?.errorCode
+    t.equal(errorOf(1), errorCodes.COORDINATOR_NOT_AVAILABLE)
+    t.equal(errorOf(2), errorCodes.INVALID_REQUEST)
+    t.equal(errorOf(7), errorCodes.INVALID_REQUEST)
+    const { asks } = send(FIND, 1, { key: 'a', keyType: 1 }, { view: BARE })
+    t.match(asks, [
+      { message: { request: { body: { topics: [{ name: '__transaction_state' }] } } } },
+    ])
+  },
+)
 
 t.test('a coordinator on a fenced broker is not available', async (t) => {
   const offsets = topicByName(IMAGE, '__consumer_offsets')

@@ -105,10 +105,6 @@ t.test('acks=0 has no response, and an error closes the connection', async (t) =
 t.test('an invalid request is rejected without asking any partition', async (t) => {
   const cases: readonly [object, number][] = [
     [produce(2, [0]), errorCodes.INVALID_REQUIRED_ACKS],
-    [
-      { ...produce(-1, [0]), transactionalId: 'tx' },
-      errorCodes.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
-    ],
     [produce(-1, [0], batch(true)), errorCodes.TRANSACTIONAL_ID_AUTHORIZATION_FAILED],
   ]
   for (const [request, errorCode] of cases) {
@@ -263,23 +259,29 @@ t.test('only the leader returns the end offset of an epoch', async (t) => {
   ])
 })
 
-t.test('idempotent producers get an id, and transactional ones a permanent error', async (t) => {
-  const init = { transactionalId: null, transactionTimeoutMs: 1 }
-  const at = (request: object, room = WILLING) =>
-    send(INIT_PRODUCER_ID, 4, request, { room }).answer
-  t.match(at(init), { errorCode: 0, producerId: 4711, producerEpoch: 0 })
-  t.match(at({ ...init, producerId: 3, producerEpoch: 1 }), { errorCode: 0, producerId: 4711 })
-  t.match(at({ ...init, producerId: 3 }), { errorCode: errorCodes.INVALID_REQUEST, producerId: -1 })
-  t.match(at({ ...init, transactionalId: '' }), { errorCode: errorCodes.INVALID_REQUEST })
-  const errorCode = errorCodes.TRANSACTIONAL_ID_AUTHORIZATION_FAILED
-  t.match(at({ ...init, transactionalId: 'tx' }), { errorCode })
-  const retriable = { errorCode: errorCodes.COORDINATOR_LOAD_IN_PROGRESS, producerId: -1 }
-  t.match(at(init, FAILING), retriable)
-  t.match(
-    at(init, () => undefined),
-    retriable,
-  )
-})
+t.test(
+  'idempotent producers get an id, and transactional ones need their coordinator',
+  async (t) => {
+    const init = { transactionalId: null, transactionTimeoutMs: 1 }
+    const at = (request: object, room = WILLING) =>
+      send(INIT_PRODUCER_ID, 4, request, { room }).answer
+    t.match(at(init), { errorCode: 0, producerId: 4711, producerEpoch: 0 })
+    t.match(at({ ...init, producerId: 3, producerEpoch: 1 }), { errorCode: 0, producerId: 4711 })
+    t.match(at({ ...init, producerId: 3 }), {
+      errorCode: errorCodes.INVALID_REQUEST,
+      producerId: -1,
+    })
+    t.match(at({ ...init, transactionalId: '' }), { errorCode: errorCodes.INVALID_REQUEST })
+    const errorCode = errorCodes.NOT_COORDINATOR
+    t.match(at({ ...init, transactionalId: 'tx' }), { errorCode })
+    const retriable = { errorCode: errorCodes.COORDINATOR_LOAD_IN_PROGRESS, producerId: -1 }
+    t.match(at(init, FAILING), retriable)
+    t.match(
+      at(init, () => undefined),
+      retriable,
+    )
+  },
+)
 
 t.test('a replica in the metadata that has not started yet returns an error', async (t) => {
   const view = viewOf({ image: IMAGE, partition: () => undefined })

@@ -3,7 +3,7 @@
 import type { ControllerResponse } from '@actorlog/metadata'
 import { errorCodes } from '@actorlog/protocol'
 import type { CreateTopicsRequestCreatableTopic } from '@actorlog/protocol/client/19-create-topics'
-import { type BrokerView, OFFSETS_TOPIC } from '../view/broker-view.ts'
+import { type BrokerView, OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from '../view/broker-view.ts'
 import { type RoomAsk, roomAsk } from './api.ts'
 
 /** The caller's own answer must not wait longer: it has to come even without a controller. */
@@ -29,25 +29,42 @@ export function refusedNames(reply: Created | undefined): ReadonlyMap<string, st
   return new Map(refused.map(({ name, errorMessage }) => [name, errorMessage ?? name]))
 }
 
-function creatableTopic(view: BrokerView, name: string): CreateTopicsRequestCreatableTopic {
-  const { settings } = view
-  if (name !== OFFSETS_TOPIC) {
-    return { name, numPartitions: -1, replicationFactor: -1, assignments: [], configs: [] }
+function creatableTopic({ settings }: BrokerView, name: string): CreateTopicsRequestCreatableTopic {
+  if (name === OFFSETS_TOPIC) {
+    return {
+      name,
+      numPartitions: settings.number('offsets.topic.num.partitions'),
+      replicationFactor: settings.number('offsets.topic.replication.factor'),
+      assignments: [],
+      configs: [
+        { name: 'cleanup.policy', value: 'compact' },
+        { name: 'compression.type', value: 'producer' },
+        segmentConfig(settings.number('offsets.topic.segment.bytes')),
+      ],
+    }
   }
-  const segmentBytes = settings.number('offsets.topic.segment.bytes')
-  const isSmall = segmentBytes < SEGMENT_BYTES_MIN
-  return {
-    name,
-    numPartitions: settings.number('offsets.topic.num.partitions'),
-    replicationFactor: settings.number('offsets.topic.replication.factor'),
-    assignments: [],
-    configs: [
-      { name: 'cleanup.policy', value: 'compact' },
-      { name: 'compression.type', value: 'producer' },
-      {
-        name: isSmall ? 'internal.segment.bytes' : 'segment.bytes',
-        value: String(segmentBytes),
-      },
-    ],
+  if (name === TRANSACTIONS_TOPIC) {
+    return {
+      name,
+      numPartitions: settings.number('transaction.state.log.num.partitions'),
+      replicationFactor: settings.number('transaction.state.log.replication.factor'),
+      assignments: [],
+      configs: [
+        { name: 'cleanup.policy', value: 'compact' },
+        { name: 'compression.type', value: 'uncompressed' },
+        {
+          name: 'min.insync.replicas',
+          value: String(settings.number('transaction.state.log.min.isr')),
+        },
+        { name: 'unclean.leader.election.enable', value: 'false' },
+        segmentConfig(settings.number('transaction.state.log.segment.bytes')),
+      ],
+    }
   }
+  return { name, numPartitions: -1, replicationFactor: -1, assignments: [], configs: [] }
+}
+
+function segmentConfig(segmentBytes: number): { readonly name: string; readonly value: string } {
+  const name = segmentBytes < SEGMENT_BYTES_MIN ? 'internal.segment.bytes' : 'segment.bytes'
+  return { name, value: String(segmentBytes) }
 }

@@ -8,6 +8,7 @@ import type { Context } from '@actorlog/runtime'
 import type { CoordinatorProps } from '../protocols/coordinator-protocol.ts'
 import type {
   AppendAnswer,
+  AppendRequest,
   PartitionFetched,
   PartitionProtocol,
 } from '../protocols/partition-protocol.ts'
@@ -122,6 +123,16 @@ export class CoordinatorLog {
       zstdAllowed: true,
       origin: 'coordinator',
     } as const
+    this.send(write, append, context)
+  }
+
+  /** As `append`, for a message that the caller has made. */
+  send(
+    write: number,
+    append: { readonly type: 'append' } & AppendRequest,
+    context: LogContext,
+  ): void {
+    const { timeoutMs } = append
     const carry: OpenWrite = { log: this, write }
     const options = { timeoutMs: timeoutMs + GRACE_MS, carry }
     context.ask(this.#props.partition, append, 'appended', options)

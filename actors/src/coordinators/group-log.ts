@@ -18,17 +18,24 @@ import {
 /** Enough for most decisions; the buffer grows when needed. */
 const FEW_RECORDS_BYTES = 1024
 
-/** One batch with all records of a decision, so that all are written or none. `codecId` is Kafka's. */
+/**
+ * One batch with all records of a decision, so that all are written or none. `codecId` is Kafka's. With a producer, the
+ * batch belongs to its transaction.
+ */
 export function batchOf(
   records: readonly GroupRecord[],
   { timestamp, codecId }: { readonly timestamp: number; readonly codecId: number },
+  producer?: { readonly producerId: number; readonly producerEpoch: number },
 ): Uint8Array {
   const builder = new BatchBuilder(FEW_RECORDS_BYTES)
   for (const record of records) {
     const { key, value } = encodeGroupRecord(record)
     builder.append(timestamp, key, value)
   }
-  return builder.build({ codec: codecOf(codecId)?.name ?? 'none' })
+  const codec = codecOf(codecId)?.name ?? 'none'
+  if (producer === undefined) return builder.build({ codec })
+  const { producerId, producerEpoch } = producer
+  return builder.build({ codec, producerId, producerEpoch, baseSequence: 0, transactional: true })
 }
 
 /** The receiver of the records: a coordinator that is loading, or a stand-in. */

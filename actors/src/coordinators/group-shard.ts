@@ -19,6 +19,8 @@ import {
   type ReplyTo,
   type Signal,
 } from '@actorlog/runtime'
+import type { CheckCarry, CheckMessages } from '../partition/coordinator-check.ts'
+import { markerAppend } from '../partition/marker-append.ts'
 import { coordinatorCodec } from '../protocols/codecs.ts'
 import type { CoordinatorProps } from '../protocols/coordinator-protocol.ts'
 import { COORDINATOR_NAMES } from '../protocols/coordinators.ts'
@@ -28,9 +30,10 @@ import { threadView } from '../view/broker-view.ts'
 import { CoordinatorLog, type CoordinatorLogMessages, type OpenWrite } from './coordinator-log.ts'
 import { batchOf, GroupLogReader } from './group-log.ts'
 import { type GroupView, groupSettings, topicDirectory } from './group-view.ts'
+import { type AskedCall, TransactionalCommits } from './transactional-commits.ts'
 import { uuidText } from './uuid-text.ts'
 
-interface Own extends CoordinatorLogMessages {
+interface Own extends CoordinatorLogMessages, CheckMessages {
   timerDue(message: object): void
   tickDue(message: object): void
 }
@@ -52,12 +55,14 @@ export interface GroupShardReport {
 export class GroupShardActor implements Actor<Understood> {
   readonly #props: CoordinatorProps
   readonly #view: GroupView
+  readonly #commits: TransactionalCommits
   #coordinator: GroupCoordinator<Waiter>
   #log: CoordinatorLog
 
   constructor(props: CoordinatorProps, view: GroupView) {
     this.#props = props
     this.#view = view
+    this.#commits = new TransactionalCommits(view, props.index)
     this.#coordinator = new GroupCoordinator(groupSettings(view), topicDirectory(view))
     this.#log = this.#newLog()
   }
@@ -81,7 +86,11 @@ export class GroupShardActor implements Actor<Understood> {
     if (signal.type === 'started') {
       this.#log.readNext(context)
     } else if (signal.type === 'stopping') {
+      this.#commits.stop(context)
       this.#giveUp(context)
+    } else if (signal.type === 'askFailed' && signal.then === 'coordinatorAnswered') {
+      const calls = this.#commits.answered(undefined, signal.carry as CheckCarry, context)
+      for (const effect of this.#call(calls, context)) this.#perform(effect, context)
     } else if (signal.type === 'askFailed' && signal.then === 'fetched') {
       this.#log.retryLater(context)
     } else if (signal.type === 'askFailed' && signal.then === 'appended') {
@@ -91,8 +100,12 @@ export class GroupShardActor implements Actor<Understood> {
 
   #decide(message: MessageOf<Understood>, context: Context<Understood>): GroupEffect<Waiter>[] {
     switch (message.type) {
-      case 'call':
-        return this.#coordinator.call(callOf(message, context), message.replyTo, context)
+      case 'call': {
+        const asked = { call: callOf(message, context), waiter: message.replyTo }
+        return this.#call(this.#commits.admit(asked, context), context)
+      }
+      case 'coordinatorAnswered':
+        return this.#call(this.#commits.answered(message, message.carry, context), context)
       case 'topicsDeleted':
         return this.#coordinator.topicsDeleted(message.topics, context)
       case 'fetched':
@@ -112,10 +125,14 @@ export class GroupShardActor implements Actor<Understood> {
     }
   }
 
+  #call(calls: readonly AskedCall[], context: Context<Understood>): GroupEffect<Waiter>[] {
+    return calls.flatMap(({ call, waiter }) => this.#coordinator.call(call, waiter, context))
+  }
+
   #perform(effect: GroupEffect<Waiter>, context: Context<Understood>): void {
     switch (effect.type) {
       case 'append':
-        this.#append(effect.write, effect.records, context)
+        this.#append(effect, context)
         break
       case 'reply':
         context.reply(effect.waiter, { response: effect.response })
@@ -145,11 +162,25 @@ export class GroupShardActor implements Actor<Understood> {
     return this.#coordinator.unload(context)
   }
 
-  #append(write: number, records: readonly GroupRecord[], context: Context<Understood>): void {
+  #append(
+    { write, records, transaction }: GroupEffect<Waiter> & { type: 'append' },
+    context: Context<Understood>,
+  ): void {
     const { settings } = this.#view
     const codecId = settings.number('offsets.topic.compression.codec')
-    const batch = batchOf(records, { timestamp: context.timestamp, codecId })
-    this.#log.append(write, batch, settings.number('offsets.commit.timeout.ms'), context)
+    const timeoutMs = settings.number('offsets.commit.timeout.ms')
+    const { timestamp } = context
+    if (transaction?.marker === undefined) {
+      this.#log.append(
+        write,
+        batchOf(records, { timestamp, codecId }, transaction),
+        timeoutMs,
+        context,
+      )
+    } else {
+      const { marker, ...producer } = transaction
+      this.#log.send(write, markerAppend({ ...producer, ...marker }, timestamp, timeoutMs), context)
+    }
   }
 
   #outcome(

@@ -5,7 +5,7 @@ import { ConfigResource, configOf, topicByName } from '@actorlog/metadata'
 import type { BrokerView } from '../view/broker-view.ts'
 
 /** The part of the view that a shard reads. */
-export type GroupView = Pick<BrokerView, 'brokerId' | 'settings' | 'image'>
+export type GroupView = Pick<BrokerView, 'brokerId' | 'settings' | 'image' | 'rooms' | 'gate'>
 
 const MS_PER_MINUTE = 60_000
 

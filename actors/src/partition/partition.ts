@@ -32,6 +32,7 @@ import type { ReplicaReports } from '../protocols/report-protocols.ts'
 import { type BrokerView, threadView } from '../view/broker-view.ts'
 import { refused } from './append-answers.ts'
 import { clean, NOT_CLEANED } from './compacting.ts'
+import type { CheckCarry, CheckMessages } from './coordinator-check.ts'
 import { fetchPosition, follow, nowhere } from './following.ts'
 import type { ProposalAnswer } from './isr-keeper.ts'
 import { Leading, type LeadingOptions, type ProposalCarry } from './leading.ts'
@@ -42,6 +43,7 @@ import { Readers } from './readers.ts'
 import { nearerElsewhere, obstacle, read, unreadable } from './reading.ts'
 import { ReplicaLog } from './replica-log.ts'
 import { type ThreadLogs, threadLogs } from './thread-logs.ts'
+import { TransactionalAppends } from './transactional-appends.ts'
 import { Trimming } from './trimming.ts'
 
 /** Readers pull the data, so few messages wait: more than this means a client that does not stop. */
@@ -73,7 +75,7 @@ export interface ReplicaParts extends PartitionProps {
   readonly recoveryPointFell: () => void
 }
 
-interface Own extends PartitionProtocol {
+interface Own extends PartitionProtocol, CheckMessages {
   proposalAnswered(message: ProposalAnswer & { readonly carry: ProposalCarry }): void
   due(message: object): void
   flushDue(message: object): void
@@ -88,6 +90,8 @@ export class PartitionActor implements Actor<Own> {
   #trimming: Trimming | undefined
   #partition: PartitionImage
   #leading: Leading | undefined
+  /** Made for a leader's first batch of a transaction. */
+  #transactional: TransactionalAppends | undefined
   /** The timer of the leader's next check is set. */
   #isDueSet = false
   /** Its log is closed. */
@@ -108,11 +112,16 @@ export class PartitionActor implements Actor<Own> {
       this.#data = new ReplicaLog(this.#props.log, context.arena, config)
       this.#trimming = new Trimming(this.#data)
       this.#beginEpoch(context)
+    } else if (signal.type === 'askFailed' && signal.then === 'coordinatorAnswered') {
+      this.#transactional?.answered(undefined, signal.carry as CheckCarry, context)
     } else if (signal.type === 'askFailed') {
       const answer = { response: undefined, errorCode: errorCodes.REQUEST_TIMED_OUT }
       this.#proposalAnswered(answer, signal.carry as ProposalCarry, context)
       this.#setDue(context)
-    } else if (signal.type === 'stopping') this.#data?.forgetTail()
+    } else if (signal.type === 'stopping') {
+      this.#transactional?.resign(NOT_LEADER, context)
+      this.#data?.forgetTail()
+    }
   }
 
   receive(message: MessageOf<Own>, context: Context<Own>): void {
@@ -142,7 +151,15 @@ export class PartitionActor implements Actor<Own> {
     switch (message.type) {
       case 'append':
         if (this.#leading === undefined) return this.#refuse(message, NOT_LEADER, context)
-        return this.#leading.append(message, message.replyTo, context)
+        if (message.transaction === undefined || message.records === null) {
+          return this.#leading.append(message, message.replyTo, context)
+        }
+        this.#transactional ??= new TransactionalAppends(this.#props, (request, now) =>
+          this.#leading?.append(request, request.replyTo, now),
+        )
+        return this.#transactional.append(message, message.records, context)
+      case 'coordinatorAnswered':
+        return this.#transactional?.answered(message, message.carry, context)
       case 'deleteRecords':
         if (this.#leading === undefined) return this.#refuse(message, NOT_LEADER, context)
         return this.#leading.deleteRecords(message, message.replyTo, context)
@@ -317,6 +334,8 @@ export class PartitionActor implements Actor<Own> {
     this.#isDueSet = false
     context.cancelTimer(DUE_TIMER)
     leading.resign(errorCode, context)
+    this.#transactional?.resign(errorCode, context)
+    this.#transactional = undefined
   }
 
   #due(context: Context<Own>): void {

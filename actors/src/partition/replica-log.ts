@@ -83,7 +83,7 @@ export class ReplicaLog {
 
   /** Validates one batch as a leader does, assigns its offsets and writes it. */
   append(request: AppendRequest, at: AppendMoment): AppendAnswer {
-    const { records, origin } = request
+    const { records, origin, transaction } = request
     if (records === null || records.length === 0) {
       return {
         ...refused(errorCodes.INVALID_RECORD, at),
@@ -98,6 +98,7 @@ export class ReplicaLog {
       leaderEpoch: at.leaderEpoch,
       timestamp: at.timestamp,
       origin,
+      markersRaiseEpoch: transaction?.type === 'marker' && transaction.raisesEpoch,
     })
     if (result.error !== undefined) return this.#withStart(refused(errorCodes[result.error], at))
     const { baseOffset, lastOffset, duplicate, maxTimestamp } = result

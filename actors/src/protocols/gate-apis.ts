@@ -5,6 +5,8 @@ import { fetchApi } from '@actorlog/protocol/client/01-fetch'
 import { listOffsetsApi } from '@actorlog/protocol/client/02-list-offsets'
 import { createTopicsApi } from '@actorlog/protocol/client/19-create-topics'
 import { deleteTopicsApi } from '@actorlog/protocol/client/20-delete-topics'
+import { addPartitionsToTxnApi } from '@actorlog/protocol/client/24-add-partitions-to-txn'
+import { writeTxnMarkersApi } from '@actorlog/protocol/client/27-write-txn-markers'
 import { alterConfigsApi } from '@actorlog/protocol/client/33-alter-configs'
 import { createPartitionsApi } from '@actorlog/protocol/client/37-create-partitions'
 import { electLeadersApi } from '@actorlog/protocol/client/43-elect-leaders'
@@ -41,7 +43,11 @@ function of(name: string, api: unknown, isQuorum = false): GateApi {
 }
 
 /** Served by the receiving broker's API handlers, not by a controller. */
-const handled: readonly GateApi[] = [of('listOffsets', listOffsetsApi)]
+const handled: readonly GateApi[] = [
+  of('listOffsets', listOffsetsApi),
+  of('addPartitionsToTxn', addPartitionsToTxnApi),
+  of('writeTxnMarkers', writeTxnMarkersApi),
+]
 
 /** The API keys of those. */
 export const handledApiKeys: ReadonlySet<number> = new Set(handled.map(({ api }) => api.key))

@@ -15,6 +15,9 @@ export interface AppendRequest {
   readonly zstdAllowed: boolean
   /** Coordinators write control batches and internal topics; clients may not. */
   readonly origin: 'client' | 'coordinator'
+  readonly transaction?: /** Unless its transaction is open here, the batch waits until the coordinator has confirmed it (KIP-890). */
+    | { readonly type: 'verify'; readonly transactionalId: string; readonly verifyOnly: boolean }
+    | { readonly type: 'marker'; readonly raisesEpoch: boolean }
 }
 
 /** What became of one append; offsets are -1 when nothing was written. */

@@ -79,7 +79,7 @@ export interface BrokerView {
 
 /** Where a broker, also this one, takes the requests in `handledApiKeys`; undefined while it is down. */
 export function brokerApiOf(
-  view: BrokerView,
+  view: Pick<BrokerView, 'brokerId' | 'rooms' | 'gate'>,
   brokerId: number,
 ): ActorRef<GateProtocol> | undefined {
   return brokerId === view.brokerId ? view.rooms.brokerApi : view.gate(brokerId)
@@ -90,9 +90,11 @@ export const threadView: ThreadLocal<BrokerView> = new ThreadLocal('view of the 
 
 /** Kafka's topic of groups and offsets. */
 export const OFFSETS_TOPIC = '__consumer_offsets'
+/** Kafka's topic of transactional ids. */
+export const TRANSACTIONS_TOPIC = '__transaction_state'
 /** Topics that clients read but may not write. */
 export const INTERNAL_TOPICS: ReadonlySet<string> = new Set([
   OFFSETS_TOPIC,
-  '__transaction_state',
+  TRANSACTIONS_TOPIC,
   '__share_group_state',
 ])

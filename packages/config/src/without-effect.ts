@@ -12,10 +12,7 @@ const REASONS: readonly (readonly [why: string, names: RegExp])[] = [
     'share groups are not supported',
     /^(group\.share|share\.fetch)\.|^share\.coordinator\.(?!state\.topic\.(min|repl))/,
   ],
-  [
-    'transactions are not supported yet',
-    /^(add\.partitions\.to\.txn\.|transactional\.id\.|transaction\.(abort|max|partition|remove|two)\.|transaction\.state\.log\.(load|segment))/,
-  ],
+  ['two-phase commit (KIP-939) is not supported', /^transaction\.two\./],
   [
     'authentication and authorization are not supported yet',
     /^(authorizer|delegation|principal|sasl|security)\.|^connection(s\.max\.reauth|\.failed)/,

@@ -30,10 +30,8 @@ export function txnOffsetCommit<W>(
   )
   const { memberId, groupInstanceId: instanceId, generationIdOrMemberEpoch: epoch } = request
   const committer = { memberId, instanceId, epoch, apiVersion, isTransactional: true }
-  const found =
+  const fault =
     shard.modernGroup(group)?.commitFault(shard, committer, keys) ?? classicFault(shard, request)
-  // Producers do not know the error of the consumer protocol.
-  const fault = found === errorCodes.STALE_MEMBER_EPOCH ? errorCodes.ILLEGAL_GENERATION : found
   const records: GroupRecord[] = []
   const topics = request.topics.map(({ name, partitions }) => ({
     name,

@@ -16,6 +16,7 @@ export type {
 } from './call.ts'
 export { CommittedState } from './committed-state.ts'
 export { heartbeatRequestFault } from './consumer/heartbeat-request.ts'
+export { topicMatcher } from './consumer/regular-expression.ts'
 export { GroupCoordinator, type WriteFailure } from './coordinator.ts'
 export type { GroupEffect, TransactionalWrite } from './effects.ts'
 export { decodeGroupRecord, encodeGroupRecord, type GroupRecord } from './group-record.ts'

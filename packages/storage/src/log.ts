@@ -299,6 +299,13 @@ export class Log {
     return segments.indexOf(offset) < segments.indexOf(later)
   }
 
+  /** The producer's epoch, and where its open transaction starts or -1; undefined if it is not known. */
+  producer(
+    producerId: number,
+  ): { readonly epoch: number; readonly transactionStartOffset: number } | undefined {
+    return this.#parts.producers.entry(producerId)
+  }
+
   /** The state of each known producer. */
   producers(): ProducerView[] {
     return this.#parts.producers.views()

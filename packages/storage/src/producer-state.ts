@@ -64,6 +64,10 @@ export class ProducerState {
     }
   }
 
+  entry(producerId: number): ProducerEntry | undefined {
+    return this.#producers.get(producerId)
+  }
+
   entries(): Iterable<ProducerEntry> {
     return this.#producers.values()
   }

@@ -1,5 +1,10 @@
 // Inputs and outputs of a transaction coordinator, as plain data.
+import { utf8Length } from '@actorlog/bytes'
+import { errorCodes } from '@actorlog/protocol'
 import type { ProducerEpoch, TopicPartitions, TransactionRecord } from './transaction.ts'
+
+/** What the key of a record can hold. */
+const ID_BYTES_MAX = 32_767
 
 interface Call extends ProducerEpoch {
   readonly transactionalId: string
@@ -84,4 +89,14 @@ export interface TransactionSettings {
 /** A response that only reports an error. */
 export function failure(errorCode: number): TransactionResponse {
   return { errorCode, producerId: -1, producerEpoch: -1 }
+}
+
+/** The error of a call that no coordinator would accept; NONE for any other. */
+export function invalidCallError(call: TransactionCall, settings: TransactionSettings): number {
+  if (call.transactionalId === '') return errorCodes.INVALID_REQUEST
+  if (call.api !== 'initProducerId') return errorCodes.NONE
+  // Bytes that are not UTF-8 grow when they are decoded.
+  if (utf8Length(call.transactionalId) > ID_BYTES_MAX) return errorCodes.INVALID_REQUEST
+  const isInRange = call.timeoutMs > 0 && call.timeoutMs <= settings.timeoutMsMax
+  return isInRange ? errorCodes.NONE : errorCodes.INVALID_TRANSACTION_TIMEOUT
 }

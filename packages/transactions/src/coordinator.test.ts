@@ -3,7 +3,7 @@ import { errorCodes, errorOf } from '@actorlog/protocol'
 import t from 'tap'
 import type { Markers, TransactionCall, TransactionEffect } from './call.ts'
 import { TransactionCoordinator } from './coordinator.ts'
-import { isValidIdPattern, listTransactions } from './listing.ts'
+import { listTransactions } from './listing.ts'
 import {
   decodeTransactionRecord,
   encodeTransactionRecord,
@@ -252,11 +252,10 @@ t.test('waiting clients learn that the coordinator has moved', async (t) => {
 
 t.test('lists are filtered', async (t) => {
   const { coordinator } = new World(2, { state: 'Ongoing', startTimestamp: 10 })
-  const all = { states: [], producerIds: [], durationMs: -1, idPattern: '' }
+  const all = { states: [], producerIds: [], durationMs: -1 }
   const count = (filter: object) =>
     listTransactions(coordinator.transactions, { ...all, ...filter }, 20).length
-  t.equal(count({ states: ['Ongoing'], producerIds: [100], durationMs: 9, idPattern: '[a-c]' }), 1)
-  const none = [{ states: ['x'] }, { producerIds: [1] }, { durationMs: 10 }, { idPattern: 'a.' }]
-  t.same(none.map(count), [0, 0, 0, 0])
-  t.same(['a.*', '('].map(isValidIdPattern), [true, false])
+  t.equal(count({ states: ['Ongoing'], producerIds: [100], durationMs: 9 }), 1)
+  const none = [{ states: ['x'] }, { producerIds: [1] }, { durationMs: 10 }]
+  t.same(none.map(count), [0, 0, 0])
 })

@@ -9,6 +9,7 @@ import { assert, sometimes } from '@actorlog/assert'
 import { errorCodes } from '@actorlog/protocol'
 import {
   failure,
+  invalidCallError,
   type TransactionCall,
   type TransactionEffect,
   type TransactionResponse,
@@ -277,11 +278,8 @@ export class TransactionCoordinator<Waiter> {
   }
 
   #refusalOf(call: TransactionCall): number {
-    if (call.transactionalId === '') return errorCodes.INVALID_REQUEST
-    const isInit = call.api === 'initProducerId'
-    if (isInit && (call.timeoutMs <= 0 || call.timeoutMs > this.#settings.timeoutMsMax)) {
-      return errorCodes.INVALID_TRANSACTION_TIMEOUT
-    }
+    const invalid = invalidCallError(call, this.#settings)
+    if (invalid !== errorCodes.NONE) return invalid
     const isFull = this.#changes.size + this.#waitingCount >= WAITING_MAX
     return this.errorCode || (isFull ? errorCodes.COORDINATOR_NOT_AVAILABLE : errorCodes.NONE)
   }

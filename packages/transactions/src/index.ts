@@ -1,5 +1,6 @@
 export {
   failure,
+  invalidCallError,
   type Markers,
   type TransactionCall,
   type TransactionEffect,
@@ -8,7 +9,6 @@ export {
 } from './call.ts'
 export { TransactionCoordinator } from './coordinator.ts'
 export {
-  isValidIdPattern,
   listTransactions,
   type TransactionFilter,
   type TransactionListing,

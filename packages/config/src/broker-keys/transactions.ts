@@ -86,10 +86,15 @@ export const TRANSACTION_KEYS: readonly ConfigKey[] = [
   int(
     'add.partitions.to.txn.retry.backoff.ms',
     20,
-    'Pause before a failed attempt to add a partition to a transaction is retried.',
+    'Pause before a coordinator writes a marker or a record again.',
     positive,
   ),
-  int('add.partitions.to.txn.retry.backoff.max.ms', 100, 'The maximum of that pause.', {
-    valid: atLeast(0),
-  }),
+  int(
+    'add.partitions.to.txn.retry.backoff.max.ms',
+    100,
+    'How long a request waits for the previous transaction of its producer to complete.',
+    {
+      valid: atLeast(0),
+    },
+  ),
 ]

@@ -13,6 +13,7 @@ t.test('the first leader finalizes the feature levels', async (t) => {
   const levels = {
     'metadata.version': 30,
     'group.version': 1,
+    'transaction.version': 2,
     'eligible.leader.replicas.version': 1,
   }
   t.same(Object.fromEntries(image.features), levels, 'the supported ones')

@@ -33,6 +33,7 @@ export const BOOTSTRAP_LEVELS: readonly (readonly [name: string, level: number])
   [METADATA_VERSION, NEWEST_METADATA_VERSION],
   ['group.version', 1],
   [ELIGIBLE_LEADERS, 1],
+  ['transaction.version', 2],
 ]
 
 /** The finalized metadata.version, or the default of a new cluster. */
