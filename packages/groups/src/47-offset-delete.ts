@@ -14,16 +14,19 @@ export function offsetDelete<W>(shard: Shard<W>, call: CallOf<'offsetDelete'>, w
     shard.reply(waiter, { errorCode: fault, topics: [] })
     return
   }
-  const records: GroupRecord[] = []
+  const tombstones = new Map<string, GroupRecord>()
   const topics = request.topics.map(({ name, partitions }) => ({
     name,
     partitions: partitions.map(({ partitionIndex }) => {
       const key = { group: group.id, topic: name, partition: partitionIndex }
       const errorCode = partitionFault(shard, group, name, partitionIndex)
-      if (errorCode === 0 && shard.state.mayHaveOffset(key)) records.push(offsetTombstone(key))
+      if (errorCode === 0 && shard.state.mayHaveOffset(key)) {
+        tombstones.set(`${name} ${partitionIndex}`, offsetTombstone(key))
+      }
       return { partitionIndex, errorCode }
     }),
   }))
+  const records = [...tombstones.values()]
   if (records.length === 0) {
     shard.reply(waiter, { errorCode: 0, topics })
     return

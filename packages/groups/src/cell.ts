@@ -16,6 +16,8 @@ export function put<V>(cell: Cell<V>, value: V | null, write: number | undefined
     cell.settled = value
   } else {
     cell.pending ??= []
+    // A write is atomic, so only its last value for a key counts, however many a request has.
+    if (cell.pending.at(-1)?.write === write) cell.pending.pop()
     cell.pending.push({ write, value })
   }
 }

@@ -15,6 +15,8 @@ import { FILLINGS, fieldsOf, listsOf, structOf } from './cases.mjs'
 const [servers, outputPath, word = '', count = '50000'] = argv.slice(2)
 const ALL = [...apis.values()]
 const named = (name) => ALL.find((api) => api.name === name)
+/** Entries below a long name: within the limit on both together. */
+const LONG_COUNT = 1000
 const ANSWER_MS_MAX = 30_000
 
 const frameOf = (api, apiVersion, body) =>
@@ -109,7 +111,12 @@ for (const { apiKey, maxVersion } of apiKeys) {
         const name = `${api.name} v${version} ${path.join('.')} ${filling}`
         if (!isWanted(name) || (filling === 'long' && !sample.includes('"known"'))) continue
         if (filling === 'long' && path.length === 1) continue
-        const wish = { version, filling, count: Number(count), topicId: known.topicId }
+        const wish = {
+          version,
+          filling,
+          count: filling === 'long' ? LONG_COUNT : Number(count),
+          topicId: known.topicId,
+        }
         const isOfGroup = /group|^Offset(Commit|Fetch|Delete)/i.test(api.name)
         const broker = isOfGroup ? known.coordinator : known.leader
         await check(name, broker, frameOf(api, version, structOf(fields, path, wish)))
@@ -146,6 +153,17 @@ const special = {
   ],
   'long names that differ at their ends': [
     () => metadataOf(many(2500, (at) => ({ name: String(at).padStart(32_000, 'x') }))),
+    { expected: 'closed' },
+  ],
+  'many entries below a long name': [
+    () => {
+      const topicPartitions = [{ topic: 'x'.repeat(32_000), partitions: many(100_000, (at) => at) }]
+      return frameOf(named('ElectLeaders'), 2, {
+        electionType: 0,
+        topicPartitions,
+        timeoutMs: 5000,
+      })
+    },
     { expected: 'closed' },
   ],
   'many requests at once, with large answers': [
