@@ -1,8 +1,10 @@
 // Options for connecting to a cluster.
 
+import type { TlsOptions } from '@actorlog/node-ports'
 import type { Address } from '@actorlog/ports'
 import type { ClientDoors } from './doors.ts'
 import type { CallOptions, Duration } from './duration.ts'
+import type { SaslOptions } from './security/sasl-options.ts'
 import { callOptionNames, type OptionNames } from './unknown-options.ts'
 
 /** Options of `Client.connect`. `timeout` limits connecting; default 10 s, or `requestTimeout` if longer. */
@@ -13,6 +15,10 @@ export interface ClientOptions extends CallOptions {
   readonly doors?: Partial<ClientDoors>
   /** The timeout of a single request. Default 30 s. */
   readonly requestTimeout?: Duration
+  /** Encrypts all connections; `true` trusts the authorities that Node trusts. */
+  readonly tls?: boolean | TlsOptions
+  /** Authenticates all connections, and again before their sessions end. */
+  readonly sasl?: SaslOptions
 }
 
 export const clientOptionNames: OptionNames<ClientOptions> = {
@@ -20,6 +26,19 @@ export const clientOptionNames: OptionNames<ClientOptions> = {
   clientId: true,
   doors: true,
   requestTimeout: true,
+  tls: true,
+  sasl: true,
+}
+
+export const tlsOptionNames: OptionNames<TlsOptions> = {
+  ca: true,
+  cert: true,
+  key: true,
+  pfx: true,
+  passphrase: true,
+  servername: true,
+  verifyHostname: true,
+  rejectUnauthorized: true,
 }
 
 /** `'host:port,host:port'`, or a list of such strings and address objects. The default port is 9092. */

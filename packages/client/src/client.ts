@@ -1,17 +1,25 @@
 // One client of one cluster; the producers, consumers and the admin created from it share its connections.
 
+import { tlsClientSockets } from '@actorlog/node-ports'
 import type { Address } from '@actorlog/ports'
 import type { Admin } from './admin/admin.ts'
 import { KafkaAdmin } from './admin/kafka-admin.ts'
-import { type Bootstrap, type ClientOptions, clientOptionNames } from './client-options.ts'
+import {
+  type Bootstrap,
+  type ClientOptions,
+  clientOptionNames,
+  tlsOptionNames,
+} from './client-options.ts'
 import type { Consumer, ConsumerOptions } from './consumer/consumer.ts'
 import { KafkaConsumer } from './consumer/kafka-consumer.ts'
 import { Deadline } from './deadline.ts'
+import type { ClientDoors } from './doors.ts'
 import { type CallOptions, durationMs } from './duration.ts'
 import { ActorlogError } from './errors.ts'
 import { nodeDoors } from './node-doors.ts'
 import { KafkaProducer } from './producer/kafka-producer.ts'
 import type { Producer, ProducerOptions } from './producer/producer.ts'
+import { checkedSasl } from './security/sasl-options.ts'
 import type { AnyTopic, KeyOf, ValueOf } from './topic.ts'
 import { TransactionalProducer } from './transactions/transactional-producer.ts'
 import { warnOfUnknownOptions } from './unknown-options.ts'
@@ -46,7 +54,8 @@ export class Client implements AsyncDisposable {
   static async connect(bootstrap: Bootstrap, options: ClientOptions = {}): Promise<Client> {
     warnOfUnknownOptions('connect', options, clientOptionNames)
     const cluster = new Cluster(addressesOf(bootstrap), {
-      doors: { ...nodeDoors(), ...options.doors },
+      doors: { ...nodeDoors(), ...options.doors, ...tlsSockets(options) },
+      sasl: options.sasl ? checkedSasl(options.sasl) : undefined,
       clientId: options.clientId ?? defaultClientId,
       requestTimeoutMs: wireMs(options.requestTimeout ?? defaultRequestTimeoutMs),
     })
@@ -124,6 +133,24 @@ export class Client implements AsyncDisposable {
   #abandon(): void {
     this.#cluster.close(closedError())
     for (const made of [...this.#made]) made.abandon?.(closedError())
+  }
+}
+
+function tlsSockets({ tls, doors }: ClientOptions): Partial<Pick<ClientDoors, 'sockets'>> {
+  if (!tls) return {}
+  if (doors?.sockets !== undefined) {
+    throw new ActorlogError('INVALID_ARGUMENT', 'tls needs TCP, not sockets of another kind')
+  }
+  const options = tls === true ? {} : tls
+  warnOfUnknownOptions('tls', options, tlsOptionNames)
+  try {
+    return { sockets: tlsClientSockets(options) }
+  } catch (cause) {
+    const why = cause instanceof Error ? cause.message : String(cause)
+    throw new ActorlogError('INVALID_ARGUMENT', `a certificate or key cannot be used: ${why}`, {
+      cause,
+      hint: 'check that key and certificate belong together, and the passphrase',
+    })
   }
 }
 

@@ -91,6 +91,8 @@ const hints: Readonly<Record<string, string>> = {
   NOT_ENOUGH_REPLICAS_AFTER_APPEND:
     'the record was written, but to fewer replicas than min.insync.replicas requires',
   OFFSET_OUT_OF_RANGE: 'the offset is no longer, or not yet, in the log; seek to another',
+  SASL_AUTHENTICATION_FAILED: 'check the user name, the password and the mechanism',
+  SECURITY_DISABLED: 'start the cluster with an authorizer',
   TOPIC_ALREADY_EXISTS: 'choose another name, or use the existing topic',
   UNKNOWN_TOPIC_ID: 'the topic was deleted, and possibly recreated',
   UNKNOWN_TOPIC_OR_PARTITION: 'create the topic first, or check its name and partition number',

@@ -28,6 +28,17 @@ export type {
   TopicListing,
 } from './admin/admin.ts'
 export type {
+  Acl,
+  AclFilter,
+  AclOperation,
+  AclResourceType,
+  DelegationToken,
+  Quota,
+  QuotaEntity,
+  ScramCredential,
+  ScramUser,
+} from './admin/security-admin.ts'
+export type {
   ProducerDescription,
   TransactionDescription,
   TransactionFilter,
@@ -57,6 +68,7 @@ export type {
   RecordMetadata,
 } from './producer/producer.ts'
 export { type HeadersInput, RecordHeaders } from './record-headers.ts'
+export type { SaslOptions, ScramMechanism } from './security/sasl-options.ts'
 export type { StandardSchemaV1 } from './standard-schema.ts'
 export {
   type AnyTopic,

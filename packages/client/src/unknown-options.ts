@@ -26,6 +26,7 @@ const foreignNames: ReadonlyMap<string, string> = new Map([
   ['readuncommitted', 'isolation'],
   ['replicaassignment', 'assignment'],
   ['replicationfactor', 'replicas'],
+  ['ssl', 'tls'],
 ])
 
 /** Each warning is given once; after this many different ones, no more. */

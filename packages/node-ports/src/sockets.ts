@@ -136,6 +136,11 @@ function adopt(socket: NetSocket): NodeSocket {
   return new NodeSocket(socket)
 }
 
+/** A socket whose bytes arrive as 'data' events: those of a TLS socket are not its handle's. */
+export function copyingSocket(socket: NetSocket): Socket {
+  return new NodeSocket(socket, true)
+}
+
 class NodeSocket implements Socket {
   readonly remote: Address
   #socket: NetSocket
@@ -143,8 +148,10 @@ class NodeSocket implements Socket {
   #paused = false
   #code: string | undefined
   #waiting = false
+  readonly #copies: boolean
 
-  constructor(socket: NetSocket) {
+  constructor(socket: NetSocket, copies = false) {
+    this.#copies = copies
     this.remote = { host: socket.remoteAddress ?? '', port: socket.remotePort ?? 0 }
     this.#socket = socket
     // Without a listener, an error before `start` would be uncaught. It is reported once there is a receiver.
@@ -160,7 +167,7 @@ class NodeSocket implements Socket {
     }
     const withHandle = this.#socket as unknown as WithHandle
     const handle = withHandle._handle
-    if (handle === null || handle === undefined) this.#startByCopy(receiver)
+    if (this.#copies || handle === null || handle === undefined) this.#startByCopy(receiver)
     else {
       withHandle._handle = null
       this.#socket = this.#adopted(handle, receiver)

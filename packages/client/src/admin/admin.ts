@@ -5,6 +5,7 @@ import type { TopicPartition } from '../consumer/consumer.ts'
 import type { CallOptions } from '../duration.ts'
 import type { ActorlogError } from '../errors.ts'
 import type { AnyTopic } from '../topic.ts'
+import type { SecurityAdmin } from './security-admin.ts'
 import type { TransactionAdmin } from './transaction-admin.ts'
 
 /** A topic to create, described without codecs. */
@@ -236,7 +237,7 @@ export interface ApiVersionRange {
  * fail with an ActorlogError whose `code` is Kafka's error name; in a call for several items, one failure does not
  * undo the others.
  */
-export interface Admin extends TransactionAdmin {
+export interface Admin extends SecurityAdmin, TransactionAdmin {
   /** Resolves with the topics created. TOPIC_ALREADY_EXISTS unless `ifNotExists`; `validateOnly` creates nothing. */
   createTopics(
     topics: AnyTopic | NewTopic | readonly (AnyTopic | NewTopic)[],

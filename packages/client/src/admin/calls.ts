@@ -8,6 +8,7 @@ import type { CallOptions } from '../duration.ts'
 import { ActorlogError } from '../errors.ts'
 import { groupBy } from '../group-by.ts'
 import { backoffMs, retrying } from '../retry.ts'
+import { callOptionNames, warnOfUnknownOptions } from '../unknown-options.ts'
 import type { BrokerLink } from '../wire/broker-link.ts'
 import type { Cluster } from '../wire/cluster.ts'
 import type { RequestFor } from '../wire/connection.ts'
@@ -24,6 +25,16 @@ interface TopicResult {
   /** Null only where the request names a topic by id. */
   readonly name: string | null
   readonly errorCode: number
+}
+
+/** Begins an admin call. `ownNames`: the options that it takes beside those of every call. */
+export function callsFor(
+  cluster: Cluster,
+  options: CallOptions,
+  ownNames: Readonly<Record<string, true>> = {},
+): Calls {
+  warnOfUnknownOptions('admin', options, { ...callOptionNames, ...ownNames })
+  return new Calls(cluster, options)
 }
 
 /** One admin call and its deadline. */

@@ -4,7 +4,6 @@ import { apiKeyOf, errorCodes } from '@actorlog/protocol'
 import type { TopicPartition } from '../consumer/consumer.ts'
 import type { CallOptions } from '../duration.ts'
 import type { AnyTopic } from '../topic.ts'
-import { callOptionNames, warnOfUnknownOptions } from '../unknown-options.ts'
 import type { Cluster } from '../wire/cluster.ts'
 import { earliestTimestamp, latestTimestamp, leaderOffsets } from '../wire/leader-offsets.ts'
 import { refused } from '../wire/refused.ts'
@@ -32,10 +31,11 @@ import type {
   TopicDescription,
   TopicListing,
 } from './admin.ts'
-import { Calls } from './calls.ts'
+import { type Calls, callsFor } from './calls.ts'
 import { alterConfigs, describeConfigs } from './config-calls.ts'
 import { describeDirectories, moveReplicas } from './directory-calls.ts'
 import { alterGroupOffsets, deleteGroup, describeGroup, listGroups } from './group-calls.ts'
+import { KafkaSecurityAdmin } from './kafka-security-admin.ts'
 import { listReassignments, reassignPartitions } from './partition-calls.ts'
 import { describeQuorum, electLeaders } from './quorum-calls.ts'
 import { deleteRecords } from './record-calls.ts'
@@ -61,10 +61,11 @@ import {
 } from './transaction-calls.ts'
 
 /** An admin over a cluster. */
-export class KafkaAdmin implements Admin {
+export class KafkaAdmin extends KafkaSecurityAdmin implements Admin {
   readonly #cluster: Cluster
 
   constructor(cluster: Cluster) {
+    super(cluster)
     this.#cluster = cluster
   }
 
@@ -265,10 +266,8 @@ export class KafkaAdmin implements Admin {
       .sort((a, b) => a.apiKey - b.apiKey)
   }
 
-  /** `ownNames`: the options that this call takes beside those of every call. */
-  #calls(options: CallOptions, ownNames: Readonly<Record<string, true>> = {}): Calls {
-    warnOfUnknownOptions('admin', options, { ...callOptionNames, ...ownNames })
-    return new Calls(this.#cluster, options)
+  #calls(options: CallOptions, ownNames?: Readonly<Record<string, true>>): Calls {
+    return callsFor(this.#cluster, options, ownNames)
   }
 }
 

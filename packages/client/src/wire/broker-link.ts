@@ -1,20 +1,27 @@
 // The link to one broker: connects on demand, reconnects after a loss, and backs off longer after each failure.
 
+import { TLS_FAILURE } from '@actorlog/node-ports'
 import type { Address, Socket } from '@actorlog/ports'
 import type { Api } from '@actorlog/protocol'
 import type { ClientDoors } from '../doors.ts'
 import { ActorlogError } from '../errors.ts'
 import { backoffMs } from '../retry.ts'
+import { authenticate } from '../security/authenticate.ts'
+import type { SaslOptions } from '../security/sasl-options.ts'
+import { tlsError } from '../security/tls-errors.ts'
 import { Connection, type RequestFor, type RequestOptions } from './connection.ts'
 import { agree } from './handshake.ts'
 
 const connectTimeoutMs = 10_000
+/** The part of a SASL session after which it is renewed. */
+const sessionPart = 0.85
 
 /** What a link needs from its client. */
 export interface LinkOptions {
   readonly doors: ClientDoors
   readonly clientId: string
   readonly requestTimeoutMs: number
+  readonly sasl?: SaslOptions | undefined
 }
 
 /** Events of a link. */
@@ -33,6 +40,8 @@ export class BrokerLink {
   #failedAttempts = 0
   #failures = 0
   #nextAttemptAt = 0
+  /** From when on the connection must authenticate again before its next call; undefined: never. */
+  #renewAt: number | undefined
   #closed: ActorlogError | undefined
   /** Aborts a connection attempt, whatever it waits for: the back-off, the socket or the handshake. */
   #giveUp: ((error: ActorlogError) => void) | undefined
@@ -64,7 +73,7 @@ export class BrokerLink {
     request: RequestFor<QI>,
     options: Partial<RequestOptions> = {},
   ): Promise<R> {
-    const connection = this.isOpen ? (this.#connection as Connection) : await this.connection()
+    const connection = this.#usable() ?? (await this.connection())
     const timeoutMs = this.#options.requestTimeoutMs
     const answer = await connection.call(api, request, { timeoutMs, ...options })
     this.#failures = 0
@@ -74,8 +83,10 @@ export class BrokerLink {
   /** The open connection, or the one being opened, which concurrent callers share. */
   connection(): Promise<Connection> {
     if (this.#closed !== undefined) return Promise.reject(this.#closed)
-    if (this.#connection?.isOpen === true) return Promise.resolve(this.#connection)
-    this.#connecting ??= this.#connect().finally(() => {
+    const usable = this.#usable()
+    if (usable !== undefined) return Promise.resolve(usable)
+    const open = this.isOpen ? this.#connection : undefined
+    this.#connecting ??= (open === undefined ? this.#connect() : this.#renew(open)).finally(() => {
       this.#connecting = undefined
     })
     return this.#connecting
@@ -86,6 +97,33 @@ export class BrokerLink {
     this.#closed = error
     this.#giveUp?.(error)
     this.#connection?.close(error)
+  }
+
+  #usable(): Connection | undefined {
+    const isDue = this.#renewAt !== undefined && this.#options.doors.clock.now() >= this.#renewAt
+    return this.isOpen && !isDue ? this.#connection : undefined
+  }
+
+  /** Calls wait meanwhile: a broker closes a connection that sends anything else during authentication. */
+  async #renew(connection: Connection): Promise<Connection> {
+    try {
+      await this.#authenticate(connection)
+      return connection
+    } catch (error) {
+      // The calls in flight were sent in a valid session, so their batches must be retried, not failed.
+      const lost = this.#unreachable('re-authentication failed')
+      connection.close(lost)
+      // Kafka refuses to renew a session within its first second, but accepts a new connection.
+      throw error instanceof ActorlogError && error.code === 'ILLEGAL_SASL_STATE' ? lost : error
+    }
+  }
+
+  async #authenticate(connection: Connection): Promise<void> {
+    const { sasl, doors, requestTimeoutMs: timeoutMs } = this.#options
+    if (sasl === undefined) return
+    const startedAt = doors.clock.now()
+    const lifetimeMs = await authenticate(connection, sasl, { random: doors.random, timeoutMs })
+    this.#renewAt = lifetimeMs > 0 ? startedAt + lifetimeMs * sessionPart : undefined
   }
 
   async #connect(): Promise<Connection> {
@@ -137,6 +175,7 @@ export class BrokerLink {
     if (this.#closed !== undefined) connection.close(this.#closed)
     try {
       connection.versions = await agree(connection, this.#options.requestTimeoutMs)
+      if (this.#options.sasl !== undefined) await this.#authenticate(connection)
       return connection
     } catch (error) {
       // A broker that rejects the handshake keeps the connection open.
@@ -178,6 +217,7 @@ export class BrokerLink {
   }
 
   #unreachable(code: string): ActorlogError {
+    if (code.startsWith(TLS_FAILURE)) return tlsError(this.address, code.slice(TLS_FAILURE.length))
     const { host, port } = this.address
     const why = reasons[code] ?? code
     return new ActorlogError('BROKER_UNREACHABLE', `cannot reach ${host}:${port}: ${why}`, {

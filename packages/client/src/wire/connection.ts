@@ -7,11 +7,14 @@ import type { Address, Socket } from '@actorlog/ports'
 import { type Api, encodeRequest, readResponseHeader } from '@actorlog/protocol'
 import type { ClientDoors } from '../doors.ts'
 import { ActorlogError } from '../errors.ts'
+import { tlsError } from '../security/tls-errors.ts'
 import { FrameReader } from './frame-reader.ts'
 import type { ApiVersions } from './versions.ts'
 
 /** The most calls in flight on one connection; more are rejected with BUFFER_EXHAUSTED. */
 const callsMax = 4096
+/** The first two bytes of a TLS alert, read as the upper half of a frame's size. */
+const tlsAlert = 0x1503
 
 /** Options of one call. */
 export interface RequestOptions {
@@ -58,6 +61,7 @@ export class Connection {
   /** Calls without an answer whose bytes are still in the socket's send buffer. */
   #unsent: Unsent[] = []
   #correlationId = 0
+  #answers = 0
   #error: ActorlogError | undefined
   #cancelTimer: (() => void) | undefined
   #timerAt = Number.POSITIVE_INFINITY
@@ -72,14 +76,11 @@ export class Connection {
     this.#options = options
     const reader = new FrameReader(
       (frame) => this.#answered(frame),
-      (size) => this.close(this.#lost(`sent a frame with an invalid size of ${size} bytes`)),
+      (size) => this.close(this.#misframed(size)),
     )
     socket.start(reader, {
       drained: () => this.#drained(),
-      closed: (code) =>
-        this.close(
-          this.#lost(code === undefined ? 'closed the connection' : `disconnected: ${code}`),
-        ),
+      closed: (code) => this.close(this.#closedBy(code)),
     })
   }
 
@@ -223,6 +224,7 @@ export class Connection {
       this.close(this.#lost('sent an unexpected response'))
       return
     }
+    this.#answers += 1
     try {
       oldest.decode(frame)
     } catch (cause) {
@@ -257,12 +259,36 @@ export class Connection {
     if (next !== Number.POSITIVE_INFINITY) this.#watch(next - now)
   }
 
-  #lost(why: string, cause?: unknown): ActorlogError {
+  #misframed(size: number): ActorlogError {
+    if (this.#answers > 0 || size >>> 16 !== tlsAlert) {
+      return this.#lost(`sent a frame with an invalid size of ${size} bytes`)
+    }
+    const { host, port } = this.address
+    return new ActorlogError('TLS_FAILED', `${host}:${port} speaks only TLS`, {
+      hint: 'connect with tls, or --tls',
+    })
+  }
+
+  #closedBy(code: string | undefined): ActorlogError {
+    // In TLS 1.3 a client learns that its certificate was refused only after its handshake.
+    if (this.#answers === 0 && code?.startsWith('ERR_SSL') === true)
+      return tlsError(this.address, code)
+    const why = code === undefined ? 'closed the connection' : `disconnected: ${code}`
+    // A secured listener hangs up without a word: on ApiVersions if it wants TLS, right after it if it wants SASL.
+    const hints = [
+      'if this persists, the listener may need TLS, or a client certificate',
+      'if this persists, the listener may need SASL: pass a user and a password',
+    ]
+    return this.#lost(why, undefined, hints[this.#answers])
+  }
+
+  #lost(why: string, cause?: unknown, hint?: string): ActorlogError {
     const { host, port } = this.address
     return new ActorlogError('NETWORK_EXCEPTION', `${host}:${port} ${why}`, {
       errno: 13,
       retriable: true,
       cause,
+      ...(hint === undefined ? {} : { hint }),
     })
   }
 

@@ -2,6 +2,7 @@
 // by the stagger, and a slow one still has its whole request timeout.
 
 import type { ClientDoors } from '../doors.ts'
+import { isSecurityFailure } from '../security/tls-errors.ts'
 
 /** A broker that has not answered within this time is no longer waited for alone. */
 export const staggerMs = 1500
@@ -35,8 +36,9 @@ export function firstAnswer<T>(
           if (isSettled) return
           if (!isRetry) waiting -= 1
           failed.push(ask)
-          if (untried.length > 0) return next()
-          if (waiting > 0) return
+          const isFinal = isSecurityFailure(error)
+          if (untried.length > 0 && !isFinal) return next()
+          if (waiting > 0 && !isFinal) return
           settle()
           reject(error)
         },
