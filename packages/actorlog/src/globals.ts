@@ -7,8 +7,27 @@ import { usageError } from './command-error.ts'
 const defaultTimeoutMs = 30_000
 const help = new Help()
 
+/** The flags that stand for one client property each. */
+const propertyFlags = {
+  user: 'sasl.username',
+  password: 'sasl.password',
+  saslMechanism: 'sasl.mechanism',
+  tlsCa: 'ssl.ca.location',
+}
+
+/** How the command line configures its client. */
+export interface ClientFlags {
+  readonly file: string | undefined
+  /** As `key=value`, the strongest last. */
+  readonly properties: readonly string[]
+  /** Whether a flag asks for it, whatever `security.protocol` says. */
+  readonly tls: boolean
+  readonly sasl: boolean
+}
+
 /** The values of the shared options. */
 export interface Globals {
+  readonly client: ClientFlags
   readonly brokers: string | undefined
   readonly name: string | undefined
   readonly json: boolean
@@ -48,6 +67,7 @@ export function withGlobals(
       'bootstrap servers of any Kafka cluster, comma-separated',
     )
     to.option('--bootstrap-server <host:port>', 'same as --brokers')
+    withClientFlags(to)
   }
   if (options.isEndless === true)
     to.option('--timeout <duration>', 'stop after this time: 500ms, 10s, 2m')
@@ -61,12 +81,47 @@ export function withGlobals(
     .option('-v, --verbose', 'log more, and show stack traces')
 }
 
+function withClientFlags(to: Command): void {
+  const fromEnv = (flags: string, help: string, variable: string): Option =>
+    new Option(flags, help).env(`ACTORLOG_${variable}`)
+  const collect = (value: string, before: readonly string[] = []): string[] => [...before, value]
+  to.addOption(
+    fromEnv(
+      '-F, --command-config <file>',
+      "client properties, Java's or librdkafka's",
+      'COMMAND_CONFIG',
+    ),
+  )
+    .option('-X, --command-property <key=value>', 'one client property (repeatable)', collect)
+    .addOption(fromEnv('--user <name>', 'authenticate with SASL', 'USER'))
+    .addOption(fromEnv('--password <password>', 'the password of --user', 'PASSWORD'))
+    .addOption(
+      fromEnv(
+        '--sasl-mechanism <name>',
+        'PLAIN (default), SCRAM-SHA-256, SCRAM-SHA-512',
+        'SASL_MECHANISM',
+      ),
+    )
+    .option('--tls', 'connect with TLS')
+    .addOption(fromEnv('--tls-ca <file>', 'connect with TLS, and trust this authority', 'TLS_CA'))
+}
+
 /** Extracts the shared options from those that commander parsed. */
 export function globalsOf(options: Readonly<Record<string, unknown>>): Globals {
   const text = (key: string): string | undefined =>
     typeof options[key] === 'string' ? (options[key] as string) : undefined
   const limitMs = milliseconds(text('timeout'), '--timeout')
+  const properties = [options['commandProperty'] ?? []].flat().map(String)
+  for (const [flag, property] of Object.entries(propertyFlags)) {
+    if (text(flag)) properties.push(`${property}=${text(flag)}`)
+  }
   return {
+    client: {
+      file: text('commandConfig') || undefined,
+      properties,
+      tls: options['tls'] === true || Boolean(text('tlsCa')),
+      sasl: Boolean(text('user')),
+    },
     brokers: text('brokers') ?? text('bootstrapServer'),
     name: text('name'),
     json: options['json'] === true,

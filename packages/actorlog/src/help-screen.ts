@@ -10,17 +10,20 @@ export const helpScreen: string = `
   groups     group list|describe|seek
   cluster    broker list|describe  partition list|elect|reassign  quorum status
              config get|set
+  security   acl list|create|delete  user list|create|update|delete
+             quota describe|alter
   measure    bench produce|consume|e2e
   break      chaos kill|pause|resume|restart|cut|heal  sim
   inspect    dump-log  api-versions
 
   options    -b HOST:PORT    any Kafka cluster instead of the running one
              --name NAME     the cluster to use, if several are running
+             -F FILE  -X K=V client properties; or --tls, --user, --password
              --json          print JSON
              --timeout 10s   time limit of a command
              --version  --help  --no-color  -q  -v
 
-  start here    npx actorlog start --brokers 3
+  start here    actorlog start --brokers 3
   learn more    actorlog <command> --help
 
 `

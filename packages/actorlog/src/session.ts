@@ -4,7 +4,8 @@
 import type { Client } from '@actorlog/client'
 import { startTimer } from '@actorlog/node-ports'
 import { CommandError } from './command-error.ts'
-import { expectRunning, findRunning } from './control/run-file.ts'
+import type { ClientSettings } from './connection/client-settings.ts'
+import { expectRunning, findRunning, type RunFile } from './control/run-file.ts'
 import { type Cutoff, withCutoff } from './cutoff.ts'
 import { exitCodes } from './exit-codes.ts'
 import type { Globals } from './globals.ts'
@@ -19,17 +20,44 @@ const FINISH_MS = 3_000
 /** The environment variables that other tools use for the same purpose. */
 const variables = ['KAFKA_BOOTSTRAP_SERVERS', 'KAFKA_BROKERS', 'RPK_BROKERS', 'ACTORLOG_BROKERS']
 
-/** The bootstrap addresses; undefined if none are given and no cluster is known to be running. */
-async function bootstrapFor(io: Io, globals: Globals): Promise<string | undefined> {
-  if (globals.brokers !== undefined) return globals.brokers
-  // An explicitly named cluster takes precedence over the environment.
-  if (globals.name !== undefined)
-    return (await expectRunning(io.env, globals.name)).bootstrapServers
-  for (const variable of variables) {
-    const value = io.env[variable]
-    if (value !== undefined && value !== '') return value
+/** The addresses and settings of the command's client; no addresses if none are given and no cluster is known to run. */
+async function settingsFor(io: Io, globals: Globals): Promise<ClientSettings> {
+  const warn = warner(io, globals)
+  const read = async (defaults: RunFile['clientProperties']): Promise<ClientSettings> => {
+    const { file, properties, tls } = globals.client
+    if (file === undefined && properties.length === 0 && !tls && defaults === undefined) {
+      return { bootstrap: undefined, client: {}, producer: {}, consumer: {} }
+    }
+    const { clientSettings } = await import('./connection/client-settings.ts')
+    return await clientSettings(globals.client, defaults ?? {}, warn)
   }
-  return (await findRunning(io.env, undefined))?.bootstrapServers
+  // A cluster's own credentials go only to the addresses in its run file.
+  const of = async ({ clientProperties, bootstrapServers }: RunFile): Promise<ClientSettings> => ({
+    ...(await read(clientProperties)),
+    bootstrap: bootstrapServers,
+  })
+  if (globals.brokers !== undefined)
+    return { ...(await read(undefined)), bootstrap: globals.brokers }
+  // An explicitly named cluster takes precedence over the environment.
+  if (globals.name !== undefined) return await of(await expectRunning(io.env, globals.name))
+  const { file, properties } = globals.client
+  const mayNameBrokers =
+    file !== undefined || properties.some((it) => /^(bootstrap|metadata\.broker)/.test(it))
+  const own = mayNameBrokers ? await read(undefined) : undefined
+  if (own?.bootstrap !== undefined) return own
+  const bootstrap = variables.map((name) => io.env[name]).find(Boolean)
+  const running = bootstrap === undefined ? await findRunning(io.env, undefined) : undefined
+  return running === undefined
+    ? { ...(own ?? (await read(undefined))), bootstrap }
+    : await of(running)
+}
+
+/** Makes the properties for producers and consumers count, over the defaults of the command's own flags. */
+function applyProperties(client: Client, settings: ClientSettings): void {
+  const producer = client.producer.bind(client)
+  const consumer = client.consumer.bind(client)
+  client.producer = (options) => producer({ ...options, ...settings.producer })
+  client.consumer = (options) => consumer({ ...options, ...settings.consumer })
 }
 
 /** How a command uses its client. */
@@ -51,7 +79,8 @@ export async function withClient<T>(
   { guessMs = GUESS_MS, endsItself = false }: SessionOptions = {},
 ): Promise<T> {
   const { Client, ActorlogError } = await import('@actorlog/client')
-  const bootstrap = await bootstrapFor(io, globals)
+  const settings = await settingsFor(io, globals)
+  const { bootstrap } = settings
   const timeout = Math.min(globals.timeoutMs, bootstrap === undefined ? guessMs : CONNECT_MS)
   return await withCutoff(io, globals.limitMs, async (cutoff) => {
     const options = {
@@ -59,13 +88,16 @@ export async function withClient<T>(
       timeout,
       signal: io.interrupted,
       doors: { warn: warner(io, globals) },
+      ...settings.client,
     }
     const client = await Client.connect(bootstrap ?? standardAddress, options).catch(
       (cause: unknown) => {
         if (io.interrupted.aborted) throw cutoff.error('not connected yet, nothing was done')
-        throw bootstrap === undefined ? nothingRuns(cause) : cause
+        const isRefused = cause instanceof ActorlogError && !cause.retriable
+        throw bootstrap === undefined && !isRefused ? nothingRuns(cause) : cause
       },
     )
+    applyProperties(client, settings)
     let cancelClose = (): void => {}
     cutoff.onReached(() => {
       cancelClose = startTimer(endsItself ? FINISH_MS : 0, () => {

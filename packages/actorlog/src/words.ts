@@ -2,7 +2,21 @@
 // `actorlog -b host:9092 topic list`.
 
 /** Options that are followed by a value. */
-const VALUED = new Set(['-b', '--brokers', '--bootstrap-server', '--name', '--timeout'])
+const VALUED = new Set([
+  '-b',
+  '--brokers',
+  '--bootstrap-server',
+  '--name',
+  '--timeout',
+  '-X',
+  '--command-property',
+  '-F',
+  '--command-config',
+  '--user',
+  '--password',
+  '--sasl-mechanism',
+  '--tls-ca',
+])
 
 /** Returns the command first, then its own arguments, then the options that preceded it. */
 export function commandFirst(words: readonly string[]): string[] {

@@ -16,6 +16,7 @@ export {
 export { closestName } from './did-you-mean.ts'
 export { faultOfGroupConfig, type GroupConfig, groupConfig } from './group-config.ts'
 export { CLIENT_METRICS_KEYS, GROUP_KEYS } from './group-keys.ts'
+export { type JaasEntry, parseJaas } from './jaas.ts'
 export type { ConfigKey, ConfigType, ConfigValue, UpdateMode } from './key.ts'
 export { type BrokerLayers, ConfigSource, type ConfigTexts, NO_LAYERS } from './layers.ts'
 export { formatValue, type Parsed, parseValue } from './parse.ts'

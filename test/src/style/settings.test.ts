@@ -7,7 +7,8 @@ t.test('every broker setting is read by somebody, or known to have no effect', a
   const code = workspaces()
     .filter(({ folder }) => folder !== 'packages/config' && folder !== 'test')
     .flatMap(codeOf)
-    .filter(({ path }) => !/\.test\.ts$|\/testing\//.test(path))
+    // Client properties in connection/ share some names with the settings of brokers.
+    .filter(({ path }) => !/\.test\.ts$|\/testing\/|actorlog\/src\/connection\//.test(path))
   // The default and the limits of a group's setting are read with its field of GroupConfig.
   const fieldOf = (name: string) =>
     /^group\.(consumer|share|streams)\./.test(name)

@@ -24,6 +24,8 @@ export interface RunFile {
   readonly clusterId: string
   readonly brokers: readonly { readonly id: number; readonly host: string; readonly port: number }[]
   readonly bootstrapServers: string
+  /** What a client needs to be let in, as Kafka's client properties; left out if nothing. */
+  readonly clientProperties?: Readonly<Record<string, string>> | undefined
   readonly control: { readonly port: number; readonly token: string }
   /** Undefined: in memory. */
   readonly folder?: string | undefined

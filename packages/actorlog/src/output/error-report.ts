@@ -38,7 +38,7 @@ export function exitCodeOf(error: unknown): number {
   if (notFound.has(error.code)) return exitCodes.notFound
   if (unreachable.has(error.code)) return exitCodes.unreachable
   if (error.code === 'INVALID_ARGUMENT') return exitCodes.usage
-  if (/AUTHORIZATION_FAILED$|^SASL_/.test(error.code)) return exitCodes.accessDenied
+  if (/AUTHORIZATION_FAILED$|SASL_|^TLS_/.test(error.code)) return exitCodes.accessDenied
   return exitCodes.clusterError
 }
 
