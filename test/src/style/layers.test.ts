@@ -34,6 +34,7 @@ const RANKS: Readonly<Record<string, number>> = {
   '@actorlog/metadata': 2,
   '@actorlog/replication': 2,
   '@actorlog/groups': 2,
+  '@actorlog/share-groups': 2,
   '@actorlog/transactions': 2,
   '@actorlog/access': 2,
   '@actorlog/runtime': 2,
@@ -58,7 +59,7 @@ const BLIND: Readonly<Record<string, { to: RegExp; why: string }>> = {
     why: 'the runtime knows no Kafka: pass what it needs as an opaque message',
   },
   '@actorlog/client': {
-    to: /^@actorlog\/(actors|runtime|storage|raft|metadata|replication|groups)$/,
+    to: /^@actorlog\/(actors|runtime|storage|raft|metadata|replication|groups|share-groups)$/,
     why: 'the client works with any Kafka cluster: it knows the protocol, not our broker',
   },
   '@actorlog/chaos': {

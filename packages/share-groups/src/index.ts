@@ -1,0 +1,21 @@
+// Decisions of share groups (KIP-932): delivery of records on partition leaders, and the share coordinator.
+export type {
+  Leadership,
+  PartitionHandle,
+  ShareBroker,
+  ShareEffect,
+  ShareGroupSettings,
+} from './leader-effects.ts'
+export { isUnavailable } from './led-partition.ts'
+export { errorResponse } from './pending-request.ts'
+export { ShareCoordinator, type ShareCoordinatorEffect } from './share-coordinator.ts'
+export { SharePartitionManager } from './share-partition-manager.ts'
+export { decodeShareRecord, encodeShareRecord, type ShareRecord } from './share-state.ts'
+export {
+  coordinatorKey,
+  parseCoordinatorKey,
+  type SharePartitionKey,
+  type StateCall,
+  type StateResult,
+  stateResult,
+} from './state-calls.ts'

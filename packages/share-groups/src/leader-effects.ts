@@ -1,0 +1,74 @@
+// Inputs and outputs of the share partitions that a broker leads: what they read of the broker, and their effects.
+import type { Uuid } from '@actorlog/bytes'
+import type { Millis } from '@actorlog/ports'
+import type { ShareFetchResponseInput } from '@actorlog/protocol/client/78-share-fetch'
+import type { AbortedTransaction } from './log-batches.ts'
+import type { DeliverySettings } from './share-partition.ts'
+import type { TopicIdPartition } from './share-sessions.ts'
+import type { StateCall } from './state-calls.ts'
+
+/** A group's settings. */
+export interface ShareGroupSettings extends DeliverySettings {
+  /** `latest`, `earliest` or `by_duration:` and an ISO 8601 duration. */
+  readonly autoOffsetReset: string
+  readonly readCommitted: boolean
+}
+
+/** The leader of a partition; `errorCode` says why it is not this broker. */
+export interface Leadership {
+  readonly errorCode: number
+  readonly leaderId: number
+  readonly leaderEpoch: number
+}
+
+/** What share partitions read of their broker, again for each decision. */
+export interface ShareBroker {
+  readonly sessionsMax: number
+  readonly fetchBytesMax: number
+  settings(groupId: string): ShareGroupSettings
+  leadership(topicId: Uuid, partition: number): Leadership
+}
+
+/** The time of a call: `now` is monotonic and drives timers, `timestamp` is wall-clock time. */
+export interface ShareTime {
+  readonly now: Millis
+  readonly timestamp: number
+}
+
+/** The result of a `readLog` effect. */
+export interface LogRead {
+  readonly errorCode: number
+  readonly logStartOffset: number
+  readonly records: readonly Uint8Array[]
+  readonly abortedTransactions: readonly AbortedTransaction[] | null
+}
+
+/** Identifies the share partition that an effect belongs to, as long as it is loaded; returned with the result. */
+export type PartitionHandle = number
+
+interface OfLog extends TopicIdPartition {
+  readonly handle: PartitionHandle
+  readonly leaderEpoch: number
+}
+
+/** An effect of a decision. Each of the first three is answered exactly once, with an error if need be. */
+export type ShareEffect<Waiter> =
+  /** Report with `stateAnswered`. */
+  | { readonly type: 'callCoordinator'; readonly handle: PartitionHandle; readonly call: StateCall }
+  /** As in ListOffsets; report with `offsetFound`. */
+  | ({ readonly type: 'findOffset'; readonly timestamp: number } & OfLog)
+  /**
+   * Reads at least one batch; report with `logRead`. After a read of fewer than `minBytes`, call `logChanged` when
+   * there is more.
+   */
+  | ({
+      readonly type: 'readLog'
+      readonly fetchOffset: number
+      readonly minBytes: number
+      readonly maxBytes: number
+      readonly readCommitted: boolean
+    } & OfLog)
+  /** The response to a ShareAcknowledge has the same form, with its errors in `acknowledgeErrorCode`. */
+  | { readonly type: 'reply'; readonly waiter: Waiter; readonly response: ShareFetchResponseInput }
+  /** Call `timerFired` after that time; replaces the previous timer. */
+  | { readonly type: 'startTimer'; readonly afterMs: number }
