@@ -1,6 +1,7 @@
 // FindCoordinator: the broker that coordinates a group or a transactional id. Version notes: v1 key type and error
 // text; v4 several keys, each with an answer of its own; v6 share groups. Creates the coordinators' topic when it is
 // missing.
+
 import { partitionOfId } from '@actorlog/bytes'
 import { topicByName } from '@actorlog/metadata'
 import { errorCodes } from '@actorlog/protocol'
@@ -8,6 +9,8 @@ import {
   type FindCoordinatorResponseInput,
   findCoordinatorApi,
 } from '@actorlog/protocol/client/10-find-coordinator'
+import { coordinatorKey, parseCoordinatorKey } from '@actorlog/share-groups'
+import { SHARE_STATE_TOPIC } from '../protocols/share-protocols.ts'
 import { type BrokerView, OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from '../view/broker-view.ts'
 import { endpointById } from '../view/endpoints.ts'
 import { type ApiHandler, askOne, handler } from './api.ts'
@@ -16,7 +19,9 @@ import { createTopicsAsk } from './topic-creation.ts'
 /** The first version that asks for several keys. */
 const KEYS_FROM = 4
 /** The coordinators' topic, by the type of key. */
-const TOPICS: readonly string[] = [OFFSETS_TOPIC, TRANSACTIONS_TOPIC]
+const TOPICS: readonly string[] = [OFFSETS_TOPIC, TRANSACTIONS_TOPIC, SHARE_STATE_TOPIC]
+/** The first version with keys of share partitions. */
+const SHARE_FROM = 6
 
 /** A coordinator's address, or the reason why there is none. */
 interface Coordinator {
@@ -33,25 +38,34 @@ export const findCoordinatorHandler: ApiHandler = handler({
   scatter(request, view, { apiVersion }) {
     const { keyType } = request
     const keys = apiVersion >= KEYS_FROM ? request.coordinatorKeys : [request.key]
-    const answer = answerOf(
-      keys.map((key) => coordinatorOf(view, keyType, key)),
-      apiVersion,
+    const topic =
+      TOPICS[keyType] === SHARE_STATE_TOPIC && apiVersion < SHARE_FROM ? undefined : TOPICS[keyType]
+    const coordinators = keys.map((key) =>
+      topic === undefined
+        ? nowhere(key, errorCodes.INVALID_REQUEST, `Unknown coordinator type ${keyType}.`)
+        : coordinatorOf(view, topic, key),
     )
-    const topic = TOPICS[keyType]
-    if (topic === undefined || keys.length === 0 || topicByName(view.image, topic) !== undefined)
+    const answer = answerOf(coordinators, apiVersion)
+    const hasValidKey = coordinators.some(
+      ({ errorCode }) => errorCode !== errorCodes.INVALID_REQUEST,
+    )
+    if (topic === undefined || !hasValidKey || topicByName(view.image, topic) !== undefined)
       return { answer }
     // This answer still says that there is no coordinator: clients ask again until the topic has leaders.
     return askOne(createTopicsAsk(view, [topic]), () => ({ answer }))
   },
 })
 
-function coordinatorOf(view: BrokerView, keyType: number, key: string): Coordinator {
-  const topic = TOPICS[keyType]
-  if (topic === undefined) {
-    return nowhere(key, errorCodes.INVALID_REQUEST, `Unknown coordinator type ${keyType}.`)
+function coordinatorOf(view: BrokerView, topic: string, key: string): Coordinator {
+  let hashed = key
+  if (topic === SHARE_STATE_TOPIC) {
+    const parsed = parseCoordinatorKey(key)
+    if (parsed === undefined)
+      return nowhere(key, errorCodes.INVALID_REQUEST, 'The key is not group:topicId:partition.')
+    hashed = coordinatorKey(parsed)
   }
   const partitions = topicByName(view.image, topic)?.partitions ?? []
-  const partition = partitions[partitionOfId(key, partitions.length)]
+  const partition = partitions[partitionOfId(hashed, partitions.length)]
   const endpoint = partition === undefined ? undefined : endpointById(view, partition.leader)
   if (endpoint === undefined) {
     const errorMessage = 'The coordinator is not available.'

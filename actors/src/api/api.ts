@@ -4,7 +4,7 @@
 //   request ──▶ scatter ──▶ an answer at once
 //                      └──▶ asks ──▶ gather(replies) ──▶ an answer, or further asks
 import type { AnyApi, Api } from '@actorlog/protocol'
-import type { ActorRef, AnyRef, AskOf, Block, ReplyOf, Sent } from '@actorlog/runtime'
+import type { ActorRef, AnyRef, AskOf, BaseContext, Block, ReplyOf, Sent } from '@actorlog/runtime'
 import type { BrokerView } from '../view/broker-view.ts'
 
 declare const replied: unique symbol
@@ -57,6 +57,8 @@ export interface ApiHandler {
   readonly versions: readonly [min: number, max: number]
   readonly advertisedFrom?: number
   scatter(request: never, view: BrokerView, caller: Caller): Outcome<unknown>
+  /** Called when a connection that has used this API ends. */
+  closed?(view: BrokerView, connectionId: number, context: BaseContext): void
 }
 
 /** A handler with its types checked, as `api/index.ts` lists them. It serves the versions that Kafka 4.3 serves. */
@@ -64,6 +66,7 @@ export function handler<Q, QI, R, RI>(of: {
   readonly api: Api<Q, QI, R, RI>
   readonly advertisedFrom?: number
   readonly scatter: (request: Q, view: BrokerView, caller: Caller) => Outcome<RI>
+  readonly closed?: NonNullable<ApiHandler['closed']>
 }): ApiHandler {
   const versions = [of.api.versions[0], of.api.latestStable] as const
   return { ...of, versions }

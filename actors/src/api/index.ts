@@ -50,8 +50,22 @@ import { consumerGroupHeartbeatHandler } from './68-consumer-group-heartbeat.ts'
 import { consumerGroupDescribeHandler } from './69-consumer-group-describe.ts'
 import { listConfigResourcesHandler } from './74-list-config-resources.ts'
 import { describeTopicPartitionsHandler } from './75-describe-topic-partitions.ts'
+import { shareGroupHeartbeatHandler } from './76-share-group-heartbeat.ts'
+import { shareGroupDescribeHandler } from './77-share-group-describe.ts'
+import { shareFetchHandler } from './78-share-fetch.ts'
+import { shareAcknowledgeHandler } from './79-share-acknowledge.ts'
 import { addRaftVoterHandler } from './80-add-raft-voter.ts'
 import { removeRaftVoterHandler } from './81-remove-raft-voter.ts'
+import {
+  deleteShareGroupStateHandler,
+  initializeShareGroupStateHandler,
+  readShareGroupStateHandler,
+  readShareGroupStateSummaryHandler,
+  writeShareGroupStateHandler,
+} from './83-87-share-group-state.ts'
+import { describeShareGroupOffsetsHandler } from './90-describe-share-group-offsets.ts'
+import { alterShareGroupOffsetsHandler } from './91-alter-share-group-offsets.ts'
+import { deleteShareGroupOffsetsHandler } from './92-delete-share-group-offsets.ts'
 import type { ApiHandler } from './api.ts'
 
 /** The table that ApiVersions shows. */
@@ -105,8 +119,20 @@ export const HANDLERS: readonly ApiHandler[] = [
   consumerGroupDescribeHandler,
   listConfigResourcesHandler,
   describeTopicPartitionsHandler,
+  shareGroupHeartbeatHandler,
+  shareGroupDescribeHandler,
+  shareFetchHandler,
+  shareAcknowledgeHandler,
   addRaftVoterHandler,
   removeRaftVoterHandler,
+  initializeShareGroupStateHandler,
+  readShareGroupStateHandler,
+  writeShareGroupStateHandler,
+  deleteShareGroupStateHandler,
+  readShareGroupStateSummaryHandler,
+  describeShareGroupOffsetsHandler,
+  alterShareGroupOffsetsHandler,
+  deleteShareGroupOffsetsHandler,
 ]
 
 const BY_KEY: ReadonlyMap<number, ApiHandler> = new Map(

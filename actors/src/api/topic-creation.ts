@@ -1,8 +1,11 @@
 // Topics created on demand: for a client's Metadata request, or for a coordinator that needs one to keep its state in.
 // The controller decides; the caller polls until the topic exists.
+
 import type { ControllerResponse } from '@actorlog/metadata'
 import { errorCodes } from '@actorlog/protocol'
 import type { CreateTopicsRequestCreatableTopic } from '@actorlog/protocol/client/19-create-topics'
+import { shareStateTopic } from '../coordinators/share-view.ts'
+import { SHARE_STATE_TOPIC } from '../protocols/share-protocols.ts'
 import { type BrokerView, OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from '../view/broker-view.ts'
 import { type RoomAsk, roomAsk } from './api.ts'
 
@@ -30,6 +33,7 @@ export function refusedNames(reply: Created | undefined): ReadonlyMap<string, st
 }
 
 function creatableTopic({ settings }: BrokerView, name: string): CreateTopicsRequestCreatableTopic {
+  if (name === SHARE_STATE_TOPIC) return shareStateTopic({ settings })
   if (name === OFFSETS_TOPIC) {
     return {
       name,

@@ -6,14 +6,8 @@ import {
   type GroupCoordinator,
   type GroupRecord,
 } from '@actorlog/groups'
-import {
-  BatchBuilder,
-  codecOf,
-  controlTypeOf,
-  forEachBatch,
-  RecordBatch,
-  RecordCursor,
-} from '@actorlog/records'
+import { BatchBuilder, codecOf } from '@actorlog/records'
+import { RecordReplay } from './record-log.ts'
 
 /** Enough for most decisions; the buffer grows when needed. */
 const FEW_RECORDS_BYTES = 1024
@@ -42,54 +36,14 @@ export function batchOf(
 export type Loading = Pick<GroupCoordinator<unknown>, 'replay' | 'endTransaction'>
 
 /** Replays fetched bytes into a coordinator that is loading. */
-export class GroupLogReader {
-  /** Where to continue. */
-  nextOffset = 0
-  readonly #loading: Loading
-  readonly #cursor = new RecordCursor()
-
+export class GroupLogReader extends RecordReplay {
   constructor(loading: Loading) {
-    this.#loading = loading
-  }
-
-  /**
-   * Replays whole batches from `nextOffset` on. Throws MalformedError for a record that only a later version
-   * understands; returns what is wrong with a damaged batch.
-   */
-  read(bytes: Uint8Array): string | undefined {
-    let fault: string | undefined
-    const end = forEachBatch(bytes, 0, bytes.length, (at) => {
-      fault ??= this.#readBatch(bytes, at)
-    })
-    return fault ?? (typeof end === 'number' ? undefined : end.reason)
-  }
-
-  #readBatch(bytes: Uint8Array, at: number): string | undefined {
-    const cursor = this.#cursor
-    const isControl = RecordBatch.isControl(bytes, at)
-    const writer = RecordBatch.producerId(bytes, at)
-    const producerId = RecordBatch.isTransactional(bytes, at) ? writer : -1
-    if (!cursor.open(bytes, at)) return cursor.fault
-    while (cursor.next()) {
-      if (cursor.offset < this.nextOffset) continue // A fetch may begin inside a batch.
-      const key = cursor.key()
-      if (isControl) this.#endTransaction(key, writer)
-      else if (key !== null) this.#replay(key, producerId)
-    }
-    // Compaction may have removed the last records of a batch, but not their offsets.
-    this.nextOffset = Math.max(this.nextOffset, RecordBatch.nextOffset(bytes, at))
-    return cursor.fault
-  }
-
-  #replay(key: Uint8Array, producerId: number): void {
-    const { offset } = this.#cursor
-    const record = decodeGroupRecord({ key, value: this.#cursor.value() })
-    if (record !== undefined) this.#loading.replay(record, { offset, producerId })
-  }
-
-  #endTransaction(key: Uint8Array | null, producerId: number): void {
-    const type = controlTypeOf(key)
-    if (type !== 'commit' && type !== 'abort') return
-    this.#loading.endTransaction(producerId, type === 'commit')
+    super(
+      (bytes, offset, producerId) => {
+        const record = decodeGroupRecord(bytes)
+        if (record !== undefined) loading.replay(record, { offset, producerId })
+      },
+      (producerId, committed) => loading.endTransaction(producerId, committed),
+    )
   }
 }

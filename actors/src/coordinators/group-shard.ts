@@ -3,6 +3,7 @@
 // that epoch; the partition's log outlives it.
 //
 //   started ─▶ read the log to its end ─▶ replicated ─▶ serve: decide ─▶ append ─▶ replicated ─▶ reply
+
 import {
   type GroupCall,
   GroupCoordinator,
@@ -26,14 +27,19 @@ import type { CoordinatorProps } from '../protocols/coordinator-protocol.ts'
 import { COORDINATOR_NAMES } from '../protocols/coordinators.ts'
 import type { GroupShardProtocol } from '../protocols/group-shard-protocol.ts'
 import type { PartitionFetched } from '../protocols/partition-protocol.ts'
-import { threadView } from '../view/broker-view.ts'
+import { PERSIST_ASK_MS } from '../protocols/share-protocols.ts'
+import { type BrokerView, threadView } from '../view/broker-view.ts'
 import { CoordinatorLog, type CoordinatorLogMessages, type OpenWrite } from './coordinator-log.ts'
 import { batchOf, GroupLogReader } from './group-log.ts'
-import { type GroupView, groupSettings, topicDirectory } from './group-view.ts'
+import { groupSettings, topicDirectory } from './group-view.ts'
 import { type AskedCall, TransactionalCommits } from './transactional-commits.ts'
 import { uuidText } from './uuid-text.ts'
 
 interface Own extends CoordinatorLogMessages, CheckMessages {
+  persisted(message: {
+    readonly results: readonly { readonly errorCode: number }[]
+    readonly carry: OpenWrite
+  }): void
   timerDue(message: object): void
   tickDue(message: object): void
 }
@@ -54,12 +60,12 @@ export interface GroupShardReport {
 /** One shard of group coordination. */
 export class GroupShardActor implements Actor<Understood> {
   readonly #props: CoordinatorProps
-  readonly #view: GroupView
+  readonly #view: BrokerView
   readonly #commits: TransactionalCommits
   #coordinator: GroupCoordinator<Waiter>
   #log: CoordinatorLog
 
-  constructor(props: CoordinatorProps, view: GroupView) {
+  constructor(props: CoordinatorProps, view: BrokerView) {
     this.#props = props
     this.#view = view
     this.#commits = new TransactionalCommits(view, props.index)
@@ -95,6 +101,8 @@ export class GroupShardActor implements Actor<Understood> {
       this.#log.retryLater(context)
     } else if (signal.type === 'askFailed' && signal.then === 'appended') {
       this.#reload(signal.carry as OpenWrite, context)
+    } else if (signal.type === 'askFailed' && signal.then === 'persisted') {
+      this.receive({ type: 'persisted', results: [], carry: signal.carry as OpenWrite }, context)
     }
   }
 
@@ -115,6 +123,11 @@ export class GroupShardActor implements Actor<Understood> {
         return []
       case 'appended':
         return message.carry.log === this.#log ? this.#outcome(message, context) : []
+      case 'persisted': {
+        if (message.carry.log !== this.#log) return []
+        const codes = message.results.map(({ errorCode }) => errorCode)
+        return this.#coordinator.shareStateAnswered(message.carry.write, codes, context)
+      }
       case 'timerDue':
         return this.#coordinator.timerFired(context)
       case 'tickDue':
@@ -137,6 +150,19 @@ export class GroupShardActor implements Actor<Understood> {
       case 'reply':
         context.reply(effect.waiter, { response: effect.response })
         break
+      case 'callShareCoordinator': {
+        const options = {
+          timeoutMs: PERSIST_ASK_MS,
+          carry: { log: this.#log, write: effect.request },
+        }
+        context.ask(
+          this.#view.rooms.sharePersister,
+          { type: 'persist', calls: effect.calls },
+          'persisted',
+          options,
+        )
+        break
+      }
       case 'startTimer':
         context.startTimer('deadline', effect.afterMs, { type: 'timerDue' })
         break

@@ -18,6 +18,9 @@ export function groupSettings(view: GroupView): GroupSettings {
     get consumerMembersMax() {
       return view.settings.number('group.consumer.max.size')
     },
+    get shareMembersMax() {
+      return view.settings.number('group.share.max.size')
+    },
     get assignors() {
       return view.settings.list('group.consumer.assignors')
     },

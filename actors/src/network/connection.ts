@@ -69,6 +69,8 @@ export class ConnectionActor implements Actor<Own> {
   readonly #idleness: Idleness
   #intake: Intake | undefined
   readonly #calls = new Set<Call>()
+  /** The handlers that keep something for this connection. */
+  readonly #closeListeners = new Set<ApiHandler>()
   readonly #outbox: Outbox
   /** Copies of requests that wait until the client has read earlier answers, which may be far larger than they. */
   readonly #deferred: Uint8Array[] = []
@@ -93,7 +95,7 @@ export class ConnectionActor implements Actor<Own> {
   signal(signal: Signal<Own>, context: Context<Own>): void {
     if (signal.type === 'started') this.#start(context)
     else if (signal.type === 'askFailed') this.#take(signal.carry as Awaited, undefined, context)
-    else if (signal.type === 'stopping') this.#stop()
+    else if (signal.type === 'stopping') this.#stop(context)
   }
 
   receive(message: MessageOf<Own>, context: Context<Own>): void {
@@ -206,6 +208,7 @@ export class ConnectionActor implements Actor<Own> {
     expectWithinLimits(reader)
     const call = newCall(this.#queue.enter(), header, handler)
     this.#calls.add(call)
+    if (handler.closed !== undefined) this.#closeListeners.add(handler)
     const caller = this.#caller(call, block)
     const outcome = handler.scatter(request as never, this.#props.view, caller)
     this.#perform(call, outcome, context)
@@ -367,7 +370,7 @@ export class ConnectionActor implements Actor<Own> {
   /** Rooms may still read the records of its requests: the actor stays until they have replied, or timed out. */
   #end(context: Context<Own>): void {
     if (this.#isClosed) return
-    this.#leave()
+    this.#leave(context)
     if (this.#calls.size === 0) context.stop(context.self as AnyRef)
   }
 
@@ -379,18 +382,20 @@ export class ConnectionActor implements Actor<Own> {
     if (this.#calls.size === 0) context.stop(context.self as AnyRef)
   }
 
-  #leave(): void {
+  #leave(context: Context<Own>): void {
     if (this.#isClosed) return
     this.#isClosed = true
     this.#props.ended()
+    const { view, id } = this.#props
+    for (const handler of this.#closeListeners) handler.closed?.(view, id, context)
     this.#intake?.close()
     this.#socket.destroy()
     this.#queue.close()
     this.#outbox.close()
   }
 
-  #stop(): void {
-    this.#leave()
+  #stop(context: Context<Own>): void {
+    this.#leave(context)
     for (const { blocks, answerBlocks } of this.#calls) {
       releaseAll(blocks)
       releaseAll(answerBlocks)

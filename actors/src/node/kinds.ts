@@ -6,6 +6,8 @@ import { logCompactorKind } from '../cleaner/log-compactor.ts'
 import { controllerKind } from '../controller/controller.ts'
 import { coordinatorKinds } from '../coordinators/coordinator-kinds.ts'
 import { producerIdsKind } from '../coordinators/producer-ids.ts'
+import { shareFetchKind } from '../coordinators/share-fetch.ts'
+import { sharePersisterKind } from '../coordinators/share-persister.ts'
 import { acceptorKind, connectionKind } from '../network/acceptor.ts'
 import { brokerApiKind } from '../network/broker-api.ts'
 import { partitionKind } from '../partition/partition.ts'
@@ -37,4 +39,6 @@ export const kinds: readonly AnyKind[] = [
   controllerNodeKind,
   logMoverKind,
   brokerApiKind,
+  shareFetchKind,
+  sharePersisterKind,
 ]

@@ -9,6 +9,8 @@ import {
   fetchCodec,
   partitionCodec,
   producerIdsCodec,
+  shareFetchCodec,
+  sharePersisterCodec,
 } from '../protocols/codecs.ts'
 import { COORDINATOR_NAMES } from '../protocols/coordinators.ts'
 import type { NodeProtocol } from '../protocols/node.protocol.ts'
@@ -42,4 +44,6 @@ export const outlines: readonly AnyOutline[] = [
   controllerNodeOutline,
   { name: 'log-mover' },
   { name: 'broker-api', codec: gateCodec },
+  { name: 'share-fetch', codec: shareFetchCodec },
+  { name: 'share-persister', codec: sharePersisterCodec },
 ]

@@ -6,6 +6,8 @@ import type { ActorRef, Context } from '@actorlog/runtime'
 import { logCleanerKind } from '../cleaner/log-cleaner.ts'
 import { controllerKind } from '../controller/controller.ts'
 import { producerIdsKind } from '../coordinators/producer-ids.ts'
+import { shareFetchKind } from '../coordinators/share-fetch.ts'
+import { sharePersisterKind } from '../coordinators/share-persister.ts'
 import { brokerApiKind } from '../network/broker-api.ts'
 import { fetchKind } from '../peers/fetch.ts'
 import { gateKind } from '../peers/gate.ts'
@@ -29,6 +31,8 @@ export function startRooms(
     controller: undefined,
     fetch: undefined,
     producerIds: undefined,
+    shareFetch: undefined,
+    sharePersister: undefined,
   }
   const options = { brokerId, clusterId, listenerName: LISTENER, fixed: new Map(properties) }
   const view = new LiveView(options, context, rooms as Rooms)
@@ -51,6 +55,8 @@ export function startRooms(
   rooms.fetch = context.spawn(fetchKind, { view }, { name: 'fetch' })
   rooms.producerIds = context.spawn(producerIdsKind, { view }, { name: 'producer-ids' })
   rooms.brokerApi = context.spawn(brokerApiKind, { view }, { name: 'broker-api' })
+  rooms.shareFetch = context.spawn(shareFetchKind, { view }, { name: 'share-fetch' })
+  rooms.sharePersister = context.spawn(sharePersisterKind, { view }, { name: 'share-persister' })
   context.spawn(logCleanerKind, { view }, { name: 'log-cleaner' })
   return { view, gate: context.spawn(gateKind, { view }, { name: 'gate' }) }
 }

@@ -242,7 +242,7 @@ export class PartitionActor implements Actor<Own> {
     const nearest = this.#leading?.nearestReplica(fetch) ?? brokerId
     if (nearest !== brokerId) return nearerElsewhere(nearest, replica)
     const result = read(fetch, replica)
-    if (result.sizeBytes < (fetch.minBytes ?? 1)) this.#readers.watch(fetch.replicaId)
+    if (result.sizeBytes < (fetch.minBytes ?? 1)) this.#readers.watch(fetch)
     if (result.sizeBytes === 0) this.#leading?.foundNothing(fetch, result, context)
     return result
   }

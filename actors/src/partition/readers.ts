@@ -1,8 +1,10 @@
 // Readers who were told that a replica has nothing more for them, and are notified once when that changes. The fetch
 // room knows who they are; the replica only knows whether there may be any, and what they wait for.
+
 import type { Uuid } from '@actorlog/bytes'
 import { CONSUMER_ID, type PartitionChange } from '@actorlog/replication'
 import type { BaseContext } from '@actorlog/runtime'
+import type { PartitionFetch } from '../protocols/partition-protocol.ts'
 import type { BrokerView } from '../view/broker-view.ts'
 
 /** The replica whose readers they are. */
@@ -19,12 +21,18 @@ export class Readers {
   #watchEnd = false
   /** Somebody waits for the high watermark: consumers read below it, followers must know it. */
   #watchHighWatermark = false
+  /** A share partition waits for the high watermark. */
+  #watchShare = false
 
   constructor(options: ReadersOptions) {
     this.#options = options
   }
 
-  watch(replicaId: number): void {
+  watch({ replicaId, isShareFetch }: Pick<PartitionFetch, 'replicaId' | 'isShareFetch'>): void {
+    if (isShareFetch === true) {
+      this.#watchShare = true
+      return
+    }
     this.#watchHighWatermark = true
     if (replicaId !== CONSUMER_ID) this.#watchEnd = true
   }
@@ -37,6 +45,7 @@ export class Readers {
 
   /** Also when only the last stable offset has moved. */
   boundsMoved(context: BaseContext): void {
+    this.#tellShare(context)
     if (!this.#watchHighWatermark) return
     this.#watchHighWatermark = false
     this.#tell('highWatermark', context)
@@ -53,9 +62,17 @@ export class Readers {
   }
 
   #tellAll(context: BaseContext): void {
+    this.#tellShare(context)
     if (!this.#watchEnd && !this.#watchHighWatermark) return
     this.#watchEnd = this.#watchHighWatermark = false
     this.#tell('all', context)
+  }
+
+  #tellShare(context: BaseContext): void {
+    if (!this.#watchShare) return
+    this.#watchShare = false
+    const { topicId, index, view } = this.#options
+    context.tell(view.rooms.shareFetch, { type: 'changed', topicId, partition: index })
   }
 
   #tell(change: PartitionChange, context: BaseContext): void {

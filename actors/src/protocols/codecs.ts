@@ -25,6 +25,12 @@ export const producerIdsCodec: ProtocolCodec = plainCodec('ProducerIdsProtocol')
 /** Whole requests come from connections and the gate, which live on the same thread. */
 export const fetchCodec: ProtocolCodec = plainCodec('FetchProtocol', { local: ['fetch'] })
 
+export const shareFetchCodec: ProtocolCodec = plainCodec('ShareFetchProtocol', {
+  local: ['shareFetch', 'shareAcknowledge'],
+})
+
+export const sharePersisterCodec: ProtocolCodec = plainCodec('SharePersisterProtocol')
+
 function recordsOf({ records }: WithRecords): readonly Uint8Array[] {
   return records instanceof Uint8Array ? [records] : (records ?? NONE)
 }

@@ -28,6 +28,11 @@ import { assignReplicasToDirsApi } from '@actorlog/protocol/client/73-assign-rep
 import { addRaftVoterApi } from '@actorlog/protocol/client/80-add-raft-voter'
 import { removeRaftVoterApi } from '@actorlog/protocol/client/81-remove-raft-voter'
 import { updateRaftVoterApi } from '@actorlog/protocol/client/82-update-raft-voter'
+import { initializeShareGroupStateApi } from '@actorlog/protocol/client/83-initialize-share-group-state'
+import { readShareGroupStateApi } from '@actorlog/protocol/client/84-read-share-group-state'
+import { writeShareGroupStateApi } from '@actorlog/protocol/client/85-write-share-group-state'
+import { deleteShareGroupStateApi } from '@actorlog/protocol/client/86-delete-share-group-state'
+import { readShareGroupStateSummaryApi } from '@actorlog/protocol/client/87-read-share-group-state-summary'
 
 /** One API between brokers. */
 export interface GateApi {
@@ -47,6 +52,11 @@ const handled: readonly GateApi[] = [
   of('listOffsets', listOffsetsApi),
   of('addPartitionsToTxn', addPartitionsToTxnApi),
   of('writeTxnMarkers', writeTxnMarkersApi),
+  of('initializeShareGroupState', initializeShareGroupStateApi),
+  of('readShareGroupState', readShareGroupStateApi),
+  of('writeShareGroupState', writeShareGroupStateApi),
+  of('deleteShareGroupState', deleteShareGroupStateApi),
+  of('readShareGroupStateSummary', readShareGroupStateSummaryApi),
 ]
 
 /** The API keys of those. */

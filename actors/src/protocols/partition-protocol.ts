@@ -50,6 +50,8 @@ export interface PartitionFetch {
   /** With fewer bytes than this, the reader waits and is notified when there is more. Default 1. */
   readonly minBytes?: number
   readonly readCommitted: boolean
+  /** The reader is a share partition, so the notification goes to the actor of those. */
+  readonly isShareFetch?: boolean
   /** The consumer's rack, "" for none; only consumers that state it may read from a follower (KIP-392). */
   readonly rack?: string | undefined
   /** The reader accepts lent records; without it, they are copied to the heap. */

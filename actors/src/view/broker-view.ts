@@ -1,5 +1,6 @@
 // What every actor of one broker may read: the cluster's image, this broker's settings and its other actors. Each
 // thread of the broker has its own, which only that thread's root changes.
+
 import type { Uuid } from '@actorlog/bytes'
 import type { BrokerSettings, TopicConfig } from '@actorlog/config'
 import type { MetadataImage } from '@actorlog/metadata'
@@ -10,6 +11,7 @@ import type { FetchProtocol } from '../protocols/fetch-protocol.ts'
 import type { GateProtocol } from '../protocols/gate.protocol.ts'
 import type { PartitionProtocol } from '../protocols/partition-protocol.ts'
 import type { ProducerIdsProtocol } from '../protocols/producer-ids-protocol.ts'
+import type { ShareFetchProtocol, SharePersisterProtocol } from '../protocols/share-protocols.ts'
 
 /** The rooms that exist once per broker. */
 export interface Rooms {
@@ -17,6 +19,8 @@ export interface Rooms {
   readonly controller: ActorRef<ControllerProtocol>
   readonly fetch: ActorRef<FetchProtocol>
   readonly producerIds: ActorRef<ProducerIdsProtocol>
+  readonly shareFetch: ActorRef<ShareFetchProtocol>
+  readonly sharePersister: ActorRef<SharePersisterProtocol>
 }
 
 /** A replica's log as one directory keeps it. */

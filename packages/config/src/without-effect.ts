@@ -9,10 +9,15 @@ const REASONS: readonly (readonly [why: string, names: RegExp])[] = [
   ['regular expressions are matched again whenever topics change', /^group\.consumer\.regex\./],
   ['streams groups are not supported', /^group\.streams\./],
   [
-    'share groups are not supported',
-    /^(group\.share|share\.fetch)\.|^share\.coordinator\.(?!state\.topic\.(min|repl))/,
+    'share groups always use the simple assignor and the share coordinator',
+    /^group\.share\.(assignors|persister\.)/,
   ],
   ['two-phase commit (KIP-939) is not supported', /^transaction\.two\./],
+  ['the next heartbeat retries', /^group\.share\.initialize\./],
+  [
+    'a share coordinator writes as soon as its last write has ended',
+    /^share\.coordinator\.(append|cached)\./,
+  ],
   [
     'authentication and authorization are not supported yet',
     /^(authorizer|delegation|principal|sasl|security)\.|^connection(s\.max\.reauth|\.failed)/,

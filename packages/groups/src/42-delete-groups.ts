@@ -1,15 +1,27 @@
 // DeleteGroups: removes groups without members, and their offsets.
+
 import { errorCodes } from '@actorlog/protocol'
+import { deleteShareState } from './92-delete-share-group-offsets.ts'
 import type { CallOf } from './call.ts'
 import { type GroupRecord, groupTombstone, offsetTombstone } from './group-record.ts'
 import type { Shard } from './shard.ts'
 
 export function deleteGroups<W>(shard: Shard<W>, call: CallOf<'deleteGroups'>, waiter: W): void {
-  const records: GroupRecord[] = []
   // A duplicate name would not be found the second time, but that is not an error.
   const asked = [...new Set(call.request.groupsNames)]
+  deleteShareState(shard, asked, (errors) => deleteRecords(shard, asked, errors, waiter))
+}
+
+/** A share group whose state could not be deleted stays, so that the deletion can be retried. */
+function deleteRecords<W>(
+  shard: Shard<W>,
+  asked: readonly string[],
+  stateErrors: ReadonlyMap<string, number>,
+  waiter: W,
+): void {
+  const records: GroupRecord[] = []
   const results = asked.map((groupId) => {
-    const errorCode = deletionFault(shard, groupId)
+    const errorCode = stateErrors.get(groupId) || deletionFault(shard, groupId)
     if (errorCode === 0) records.push(...tombstonesOf(shard, groupId))
     return { groupId, errorCode }
   })

@@ -1,4 +1,5 @@
 // Inputs: the decoded requests of group coordination, with the context of their connection.
+
 import type { Uuid } from '@actorlog/bytes'
 import type { GroupConfig } from '@actorlog/config'
 import type {
@@ -53,6 +54,26 @@ import type {
   ConsumerGroupDescribeRequest,
   ConsumerGroupDescribeResponseInput,
 } from '@actorlog/protocol/client/69-consumer-group-describe'
+import type {
+  ShareGroupHeartbeatRequest,
+  ShareGroupHeartbeatResponseInput,
+} from '@actorlog/protocol/client/76-share-group-heartbeat'
+import type {
+  ShareGroupDescribeRequest,
+  ShareGroupDescribeResponseInput,
+} from '@actorlog/protocol/client/77-share-group-describe'
+import type {
+  DescribeShareGroupOffsetsRequest,
+  DescribeShareGroupOffsetsResponseInput,
+} from '@actorlog/protocol/client/90-describe-share-group-offsets'
+import type {
+  AlterShareGroupOffsetsRequest,
+  AlterShareGroupOffsetsResponseInput,
+} from '@actorlog/protocol/client/91-alter-share-group-offsets'
+import type {
+  DeleteShareGroupOffsetsRequest,
+  DeleteShareGroupOffsetsResponseInput,
+} from '@actorlog/protocol/client/92-delete-share-group-offsets'
 
 /** One marker of a WriteTxnMarkers request. */
 export interface TxnMarkerRequest {
@@ -71,6 +92,11 @@ export interface GroupRequests {
   readonly leaveGroup: LeaveGroupRequest
   readonly consumerGroupHeartbeat: ConsumerGroupHeartbeatRequest
   readonly consumerGroupDescribe: ConsumerGroupDescribeRequest
+  readonly shareGroupHeartbeat: ShareGroupHeartbeatRequest
+  readonly shareGroupDescribe: ShareGroupDescribeRequest
+  readonly describeShareGroupOffsets: DescribeShareGroupOffsetsRequest
+  readonly alterShareGroupOffsets: AlterShareGroupOffsetsRequest
+  readonly deleteShareGroupOffsets: DeleteShareGroupOffsetsRequest
   readonly offsetCommit: OffsetCommitRequest
   readonly offsetFetch: OffsetFetchRequest
   readonly offsetDelete: OffsetDeleteRequest
@@ -89,6 +115,11 @@ export interface GroupResponses {
   readonly leaveGroup: LeaveGroupResponseInput
   readonly consumerGroupHeartbeat: ConsumerGroupHeartbeatResponseInput
   readonly consumerGroupDescribe: ConsumerGroupDescribeResponseInput
+  readonly shareGroupHeartbeat: ShareGroupHeartbeatResponseInput
+  readonly shareGroupDescribe: ShareGroupDescribeResponseInput
+  readonly describeShareGroupOffsets: DescribeShareGroupOffsetsResponseInput
+  readonly alterShareGroupOffsets: AlterShareGroupOffsetsResponseInput
+  readonly deleteShareGroupOffsets: DeleteShareGroupOffsetsResponseInput
   readonly offsetCommit: OffsetCommitResponseInput
   readonly offsetFetch: OffsetFetchResponseInput
   readonly offsetDelete: OffsetDeleteResponseInput
@@ -146,6 +177,8 @@ export interface GroupSettings {
   readonly offsetsRetentionMs: number
   /** Members of one consumer group (KIP-848). */
   readonly consumerMembersMax: number
+  /** Members of one share group (KIP-932). */
+  readonly shareMembersMax: number
   /** The names of the assignors that members may ask for; the first is the default. */
   readonly assignors: readonly string[]
   /** Whether a group with members may change from classic to consumer, and back. */

@@ -4,6 +4,7 @@
 //
 // While active, a call may append records. They are replayed immediately, but the response waits until `written`
 // reports that they are replicated.
+
 import { assert, sometimes } from '@actorlog/assert'
 import { errorCodes } from '@actorlog/protocol'
 import { offsetCommit } from './08-offset-commit.ts'
@@ -20,6 +21,11 @@ import { deleteGroups } from './42-delete-groups.ts'
 import { offsetDelete } from './47-offset-delete.ts'
 import { consumerGroupHeartbeat } from './68-consumer-group-heartbeat.ts'
 import { consumerGroupDescribe } from './69-consumer-group-describe.ts'
+import { shareGroupHeartbeat } from './76-share-group-heartbeat.ts'
+import { shareGroupDescribe } from './77-share-group-describe.ts'
+import { describeShareGroupOffsets } from './90-describe-share-group-offsets.ts'
+import { alterShareGroupOffsets } from './91-alter-share-group-offsets.ts'
+import { deleteShareGroupOffsets } from './92-delete-share-group-offsets.ts'
 import type {
   CallOf,
   GroupApiName,
@@ -117,6 +123,16 @@ export class GroupCoordinator<Waiter> {
     return this.#shard.take()
   }
 
+  /** The share coordinator's error codes for a `callShareCoordinator` effect; none if it did not answer. */
+  shareStateAnswered(
+    request: number,
+    codes: readonly number[],
+    time: GroupTime,
+  ): GroupEffect<Waiter>[] {
+    if (this.#phase === 'active') this.#shard.at(time).shareState.answered(request, codes)
+    return this.#shard.take()
+  }
+
   /** The timer of the last `startTimer` has fired. Its deadline may have been moved or canceled since. */
   timerFired(time: GroupTime): GroupEffect<Waiter>[] {
     this.#shard.at(time).timerFired()
@@ -185,6 +201,11 @@ const decisions: {
   leaveGroup,
   consumerGroupHeartbeat,
   consumerGroupDescribe,
+  shareGroupHeartbeat,
+  shareGroupDescribe,
+  describeShareGroupOffsets,
+  alterShareGroupOffsets,
+  deleteShareGroupOffsets,
   offsetCommit,
   offsetFetch,
   offsetDelete,

@@ -1,6 +1,8 @@
 // Outputs: effects as plain data, for the actor to perform in order.
+
 import type { GroupResponse } from './call.ts'
 import type { GroupRecord } from './group-record.ts'
+import type { ShareStateEffect } from './share/state-requests.ts'
 
 /** The producer whose transaction a write belongs to. With a marker, the write has no records and ends it. */
 export interface TransactionalWrite {
@@ -23,5 +25,6 @@ export type GroupEffect<Waiter> =
       readonly transaction?: TransactionalWrite
     }
   | { readonly type: 'reply'; readonly waiter: Waiter; readonly response: GroupResponse }
+  | ShareStateEffect
   /** Call `timerFired` after that time; replaces the previous timer. */
   | { readonly type: 'startTimer'; readonly afterMs: number }

@@ -3,6 +3,8 @@
 export { txnOffsetCommitRefused } from './28-txn-offset-commit.ts'
 export { heartbeatRefused } from './68-consumer-group-heartbeat.ts'
 export { undescribedGroup } from './69-consumer-group-describe.ts'
+export { shareHeartbeatRefused, shareHeartbeatRequestError } from './76-share-group-heartbeat.ts'
+export { undescribedShareGroup } from './77-share-group-describe.ts'
 export type {
   CallOf,
   GroupApiName,

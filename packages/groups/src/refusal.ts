@@ -1,9 +1,12 @@
 // The response of a shard that cannot decide: each API has its own fields for errors.
+
 import { errorCodes } from '@actorlog/protocol'
 import { offsetFetchRefused } from './09-offset-fetch.ts'
 import { txnOffsetCommitRefused } from './28-txn-offset-commit.ts'
 import { heartbeatRefused } from './68-consumer-group-heartbeat.ts'
 import { undescribedGroup } from './69-consumer-group-describe.ts'
+import { shareHeartbeatRefused } from './76-share-group-heartbeat.ts'
+import { undescribedShareGroup } from './77-share-group-describe.ts'
 import type { GroupCall, GroupResponse } from './call.ts'
 import { NO_BYTES } from './classic-member.ts'
 import { joinRefused } from './rebalance.ts'
@@ -60,6 +63,23 @@ export function refusal(call: GroupCall, errorCode: number): GroupResponse {
         throttleTimeMs: 0,
         results: call.request.groupsNames.map((groupId) => ({ groupId, errorCode })),
       }
+    case 'shareGroupHeartbeat':
+      return shareHeartbeatRefused({ errorCode })
+    case 'shareGroupDescribe':
+      return {
+        throttleTimeMs: 0,
+        groups: call.request.groupIds.map((groupId) =>
+          undescribedShareGroup(groupId, { errorCode }),
+        ),
+      }
+    case 'describeShareGroupOffsets':
+      return {
+        throttleTimeMs: 0,
+        groups: call.request.groups.map(({ groupId }) => ({ groupId, topics: [], errorCode })),
+      }
+    case 'alterShareGroupOffsets':
+    case 'deleteShareGroupOffsets':
+      return { throttleTimeMs: 0, errorCode, responses: [] }
     default:
       return call satisfies never
   }

@@ -29,6 +29,7 @@ export const SETTINGS: GroupSettings = {
   offsetMetadataLengthMax: 16,
   offsetsRetentionMs: 604_800_000,
   consumerMembersMax: 100,
+  shareMembersMax: 100,
   assignors: ['uniform', 'range'],
   mayUpgrade: true,
   mayDowngrade: true,
@@ -142,6 +143,10 @@ export class ShardWorld {
     this.now = end
   }
 
+  shareStateAnswered(request: number, codes: readonly number[]): void {
+    this.#perform(this.coordinator.shareStateAnswered(request, codes, this.#time))
+  }
+
   tick(): void {
     this.#perform(this.coordinator.tick(this.#time))
   }
@@ -197,7 +202,7 @@ export class ShardWorld {
       this.effects.push(effect)
       if (effect.type === 'append') this.open.push(effect)
       else if (effect.type === 'reply') this.#answered(effect.waiter, effect.response)
-      else this.#ringsAt = this.now + effect.afterMs
+      else if (effect.type === 'startTimer') this.#ringsAt = this.now + effect.afterMs
     }
     if (this.isReplicating) this.replicate()
   }
@@ -215,6 +220,11 @@ const LATEST: Readonly<Record<GroupApiName, number>> = {
   leaveGroup: 5,
   consumerGroupHeartbeat: 1,
   consumerGroupDescribe: 1,
+  shareGroupHeartbeat: 1,
+  shareGroupDescribe: 1,
+  describeShareGroupOffsets: 1,
+  alterShareGroupOffsets: 0,
+  deleteShareGroupOffsets: 0,
   offsetCommit: 9,
   offsetFetch: 9,
   offsetDelete: 0,

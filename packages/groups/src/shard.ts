@@ -1,5 +1,6 @@
 // Shared state of all API decisions: hard state, live groups, timers, writes in flight, and the effects of the current
 // call. It provides the mechanisms; the decisions are made elsewhere.
+
 import { assert } from '@actorlog/assert'
 import { errorCodes } from '@actorlog/protocol'
 import type { GroupResponse, GroupSettings, GroupTime, TopicDirectory } from './call.ts'
@@ -11,6 +12,7 @@ import type { GroupEffect, TransactionalWrite } from './effects.ts'
 import { encodeGroupRecord, type GroupRecord } from './group-record.ts'
 import type { ModernGroup, ModernGroupTypes } from './modern-group.ts'
 import { isModern } from './modern-records.ts'
+import { StateRequests } from './share/state-requests.ts'
 import { WriteOrder } from './write-order.ts'
 
 /** Key bytes per batch of tombstones. Names may be long, and a batch must stay far below its size limit. */
@@ -24,6 +26,7 @@ export class Shard<Waiter> {
   readonly settings: GroupSettings
   readonly topics: TopicDirectory
   readonly state: CommittedState = new CommittedState()
+  readonly shareState: StateRequests = new StateRequests((effect) => this.#effects.push(effect))
   /** Time of the current call. */
   now = 0
   timestamp = 0
@@ -281,6 +284,7 @@ export class Shard<Waiter> {
   /** Ends the shard: fails all writes in flight with this error, and cancels all timers. */
   close(errorCode: number): void {
     this.#deadlines.clear()
+    this.shareState.close(errorCode)
     const outcomes = [...this.#writes.values()].flat()
     this.#writes.clear()
     for (const outcome of outcomes) outcome(errorCode)

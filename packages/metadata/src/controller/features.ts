@@ -32,6 +32,7 @@ export const SUPPORTED_FEATURES: readonly SupportedFeature[] = [
 export const BOOTSTRAP_LEVELS: readonly (readonly [name: string, level: number])[] = [
   [METADATA_VERSION, NEWEST_METADATA_VERSION],
   ['group.version', 1],
+  ['share.version', 1],
   [ELIGIBLE_LEADERS, 1],
   ['transaction.version', 2],
 ]

@@ -1,0 +1,18 @@
+// ShareGroupHeartbeat: a member of a share group (KIP-932) joins, learns its partitions and leaves.
+import { shareHeartbeatRefused, shareHeartbeatRequestError } from '@actorlog/groups'
+import { shareGroupHeartbeatApi } from '@actorlog/protocol/client/76-share-group-heartbeat'
+import { type ApiHandler, handler } from './api.ts'
+import { askShareGroup } from './share-groups.ts'
+
+export const shareGroupHeartbeatHandler: ApiHandler = handler({
+  api: shareGroupHeartbeatApi,
+  scatter(request, view, caller) {
+    const error = shareHeartbeatRequestError(request)
+    return askShareGroup(
+      { api: 'shareGroupHeartbeat', request, error },
+      view,
+      caller,
+      shareHeartbeatRefused,
+    )
+  },
+})

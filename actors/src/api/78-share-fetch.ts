@@ -1,0 +1,29 @@
+// ShareFetch: acquires records of partitions that this broker leads, and acknowledges earlier ones. A share session
+// ends with its connection. Version notes: v2 a strict limit of records (KIP-1206), renewal of locks (KIP-1222).
+import { shareFetchApi } from '@actorlog/protocol/client/78-share-fetch'
+import { errorResponse } from '@actorlog/share-groups'
+import { PERSIST_ASK_MS } from '../protocols/share-protocols.ts'
+import { type ApiHandler, askOne, handler, roomAsk } from './api.ts'
+import { leaderEndpoints, NO_SESSION, shareFeatureError } from './share-groups.ts'
+
+export const shareFetchHandler: ApiHandler = handler({
+  api: shareFetchApi,
+  scatter(request, view, { connectionId }) {
+    const error = shareFeatureError(view)
+    if (error !== undefined) return { answer: errorResponse(error) }
+    // Its acknowledgements may wait for one write and then for their own.
+    const timeoutMs = Math.max(0, request.maxWaitMs) + 2 * PERSIST_ASK_MS
+    const ask = roomAsk(
+      view.rooms.shareFetch,
+      { type: 'shareFetch', request, connectionId },
+      timeoutMs,
+    )
+    return askOne(ask, (reply) => {
+      const response = reply?.response ?? NO_SESSION
+      return { answer: { ...response, nodeEndpoints: leaderEndpoints(response, view) } }
+    })
+  },
+  closed(view, connectionId, context) {
+    context.tell(view.rooms.shareFetch, { type: 'connectionClosed', connectionId })
+  },
+})

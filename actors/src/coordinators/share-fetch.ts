@@ -1,0 +1,184 @@
+// Serves ShareFetch and ShareAcknowledge for the partitions that this broker leads: `SharePartitionManager` decides,
+// this actor performs. One per broker, on the thread of the connections. It keeps nothing that a restart could lose:
+// members then open new sessions, and the state is read from the share coordinators again.
+import { errorCodes } from '@actorlog/protocol'
+import type { ShareFetchResponseInput } from '@actorlog/protocol/client/78-share-fetch'
+import { CONSUMER_ID } from '@actorlog/replication'
+import {
+  type Actor,
+  type ActorKind,
+  actorKind,
+  type Context,
+  type MessageOf,
+  type ReplyTo,
+  type Signal,
+} from '@actorlog/runtime'
+import {
+  type PartitionHandle,
+  type ShareEffect,
+  SharePartitionManager,
+  type StateResult,
+  stateResult,
+} from '@actorlog/share-groups'
+import { shareFetchCodec } from '../protocols/codecs.ts'
+import type { OffsetAnswer, PartitionFetched } from '../protocols/partition-protocol.ts'
+import { PERSIST_ASK_MS, type ShareFetchProtocol } from '../protocols/share-protocols.ts'
+import type { BrokerView } from '../view/broker-view.ts'
+import { shareBroker } from './share-view.ts'
+
+const MAILBOX_CAPACITY = 16_384
+/** Of ListOffsets, whose errors and special timestamps apply. */
+const LIST_OFFSETS_VERSION = 7
+const NOT_LEADER = {
+  errorCode: errorCodes.NOT_LEADER_OR_FOLLOWER,
+  offset: -1,
+  logStartOffset: -1,
+  records: [],
+  abortedTransactions: null,
+}
+const UNAVAILABLE = stateResult(errorCodes.COORDINATOR_NOT_AVAILABLE)
+
+/** What the node gives this actor. */
+export interface ShareFetchProps {
+  readonly view: BrokerView
+}
+
+interface Own extends ShareFetchProtocol {
+  persisted(message: {
+    readonly results: readonly StateResult[]
+    readonly carry: PartitionHandle
+  }): void
+  found(message: OffsetAnswer & { readonly carry: PartitionHandle }): void
+  read(message: PartitionFetched & { readonly carry: PartitionHandle }): void
+  timerDue(message: object): void
+}
+type Waiter = ReplyTo<{ readonly response: ShareFetchResponseInput }>
+type Effect = ShareEffect<Waiter>
+
+/** The share sessions and share partitions of one broker. */
+export class ShareFetchActor implements Actor<Own> {
+  readonly #view: BrokerView
+  readonly #manager: SharePartitionManager<Waiter>
+
+  constructor({ view }: ShareFetchProps) {
+    this.#view = view
+    this.#manager = new SharePartitionManager(shareBroker(view))
+  }
+
+  receive(message: MessageOf<Own>, context: Context<Own>): void {
+    this.#perform(this.#decide(message, context), context)
+  }
+
+  signal(signal: Signal<Own>, context: Context<Own>): void {
+    if (signal.type !== 'askFailed') return
+    this.#perform(this.#failed(signal.then, signal.carry as PartitionHandle, context), context)
+  }
+
+  inspect(): object {
+    const partitions = Array.from(this.#manager.partitions, ({ key, leaderEpoch, records }) => {
+      return {
+        ...key,
+        leaderEpoch,
+        startOffset: records.startOffset,
+        ranges: records.ranges.length,
+      }
+    })
+    return { broker: this.#view.brokerId, sessions: this.#manager.sessionCount, partitions }
+  }
+
+  #decide(message: MessageOf<Own>, context: Context<Own>): Effect[] {
+    const manager = this.#manager
+    switch (message.type) {
+      case 'shareFetch':
+        return manager.fetch(message.request, message.connectionId, message.replyTo, context)
+      case 'shareAcknowledge':
+        return manager.acknowledge(message.request, message.replyTo, context)
+      case 'connectionClosed':
+        return manager.connectionClosed(message.connectionId, context)
+      case 'changed':
+        return manager.logChanged(message, context)
+      case 'persisted':
+        return manager.stateAnswered(message.carry, message.results[0] ?? UNAVAILABLE, context)
+      case 'found':
+        return manager.offsetFound(message.carry, message, context)
+      case 'read':
+        return manager.logRead(message.carry, message, context)
+      case 'timerDue':
+        return manager.timerFired(context)
+      default:
+        return message satisfies never
+    }
+  }
+
+  #failed(then: string, handle: PartitionHandle, context: Context<Own>): Effect[] {
+    if (then === 'persisted') return this.#manager.stateAnswered(handle, UNAVAILABLE, context)
+    if (then === 'found') return this.#manager.offsetFound(handle, NOT_LEADER, context)
+    return this.#manager.logRead(handle, NOT_LEADER, context)
+  }
+
+  #perform(effects: Effect[], context: Context<Own>): void {
+    // The list grows while it is read: a missing replica is reported at once, which has effects of its own.
+    for (const effect of effects) {
+      if (effect.type === 'reply') context.reply(effect.waiter, { response: effect.response })
+      else if (effect.type === 'startTimer')
+        context.startTimer('deadline', effect.afterMs, { type: 'timerDue' })
+      else if (effect.type === 'callCoordinator') {
+        const options = { carry: effect.handle, timeoutMs: PERSIST_ASK_MS }
+        context.ask(
+          this.#view.rooms.sharePersister,
+          { type: 'persist', calls: [effect.call] },
+          'persisted',
+          options,
+        )
+      } else if (!this.#askReplica(effect, context)) {
+        effects.push(
+          ...this.#failed(effect.type === 'readLog' ? 'read' : 'found', effect.handle, context),
+        )
+      }
+    }
+  }
+
+  /** False if this broker has no replica of the partition. */
+  #askReplica(effect: Effect & { type: 'readLog' | 'findOffset' }, context: Context<Own>): boolean {
+    const replica = this.#view.partition(effect.topicId, effect.partition)
+    if (replica === undefined) return false
+    const { handle: carry, leaderEpoch: currentLeaderEpoch } = effect
+    if (effect.type === 'findOffset') {
+      const query = {
+        apiVersion: LIST_OFFSETS_VERSION,
+        timestamp: effect.timestamp,
+        currentLeaderEpoch,
+        readCommitted: false,
+        replicaId: CONSUMER_ID,
+      }
+      context.ask(replica, { type: 'findOffset', ...query }, 'found', { carry })
+      return true
+    }
+    const fetch = {
+      type: 'fetch',
+      replicaId: CONSUMER_ID,
+      brokerEpoch: -1,
+      currentLeaderEpoch,
+      fetchOffset: effect.fetchOffset,
+      lastFetchedEpoch: -1,
+      logStartOffset: -1,
+      maxBytes: effect.maxBytes,
+      minBytes: effect.minBytes,
+      minOneBatch: true,
+      readCommitted: effect.readCommitted,
+      isShareFetch: true,
+    } as const
+    context.ask(replica, fetch, 'read', { carry })
+    return true
+  }
+}
+
+export const shareFetchKind: ActorKind<ShareFetchProtocol, ShareFetchProps> = actorKind<
+  ShareFetchProtocol,
+  ShareFetchProps
+>({
+  name: 'share-fetch',
+  create: (props) => new ShareFetchActor(props),
+  codec: shareFetchCodec,
+  mailbox: { capacity: MAILBOX_CAPACITY },
+})
