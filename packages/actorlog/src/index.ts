@@ -1,6 +1,8 @@
 export {
+  type AcknowledgementResult,
   type Acl,
   type AclFilter,
+  type AcquiredRecord,
   ActorlogError,
   type Admin,
   type CallOptions,
@@ -17,6 +19,8 @@ export {
   type ProducerOptions,
   type RecordMetadata,
   type SaslOptions,
+  type ShareConsumer,
+  type ShareConsumerOptions,
   type Topic,
   type TopicPartition,
   type Transaction,

@@ -20,6 +20,8 @@ import { nodeDoors } from './node-doors.ts'
 import { KafkaProducer } from './producer/kafka-producer.ts'
 import type { Producer, ProducerOptions } from './producer/producer.ts'
 import { checkedSasl } from './security/sasl-options.ts'
+import { KafkaShareConsumer } from './share/kafka-share-consumer.ts'
+import type { ShareConsumer, ShareConsumerOptions } from './share/share-consumer.ts'
 import type { AnyTopic, KeyOf, ValueOf } from './topic.ts'
 import { TransactionalProducer } from './transactions/transactional-producer.ts'
 import { warnOfUnknownOptions } from './unknown-options.ts'
@@ -83,6 +85,15 @@ export class Client implements AsyncDisposable {
     const consumer = this.#keep((closed) => new KafkaConsumer(this.#cluster, options, closed))
     // The element types follow from the topics' codecs, which the compiler cannot see here.
     return consumer as Consumer<unknown, unknown> as Consumer<KeyOf<T>, ValueOf<T>>
+  }
+
+  /** A member of a share group (KIP-932), which reads topics as a queue. */
+  shareConsumer<T extends AnyTopic | string>(
+    options: ShareConsumerOptions<T>,
+  ): ShareConsumer<KeyOf<T>, ValueOf<T>> {
+    this.#check()
+    const consumer = this.#keep((closed) => new KafkaShareConsumer(this.#cluster, options, closed))
+    return consumer as ShareConsumer<unknown, unknown> as ShareConsumer<KeyOf<T>, ValueOf<T>>
   }
 
   /**

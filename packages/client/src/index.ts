@@ -69,6 +69,12 @@ export type {
 } from './producer/producer.ts'
 export { type HeadersInput, RecordHeaders } from './record-headers.ts'
 export type { SaslOptions, ScramMechanism } from './security/sasl-options.ts'
+export type {
+  AcknowledgementResult,
+  AcquiredRecord,
+  ShareConsumer,
+  ShareConsumerOptions,
+} from './share/share-consumer.ts'
 export type { StandardSchemaV1 } from './standard-schema.ts'
 export {
   type AnyTopic,

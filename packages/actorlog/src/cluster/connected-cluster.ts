@@ -10,6 +10,8 @@ import type {
   KeyOf,
   Producer,
   ProducerOptions,
+  ShareConsumer,
+  ShareConsumerOptions,
   ValueOf,
 } from '@actorlog/client'
 import { AdminUntil, type Until } from './until.ts'
@@ -50,6 +52,13 @@ export class ConnectedCluster implements AsyncDisposable {
     options: ConsumerOptions<T>,
   ): Consumer<KeyOf<T>, ValueOf<T>> {
     return this.#client.consumer(options)
+  }
+
+  /** A member of a share group (KIP-932), which reads topics as a queue. */
+  shareConsumer<T extends AnyTopic | string>(
+    options: ShareConsumerOptions<T>,
+  ): ShareConsumer<KeyOf<T>, ValueOf<T>> {
+    return this.#client.shareConsumer(options)
   }
 
   /** Closes producers and consumers, then the connections; what is unfinished after `timeout` fails. Idempotent. */

@@ -270,6 +270,18 @@ export interface Admin extends SecurityAdmin, TransactionAdmin {
     offsets: readonly GroupPosition[],
     options?: CallOptions,
   ): Promise<void>
+  /** Sets the start offsets of a share group without members; creates the group if it does not exist. */
+  alterShareGroupOffsets(
+    group: string,
+    offsets: readonly GroupPosition[],
+    options?: CallOptions,
+  ): Promise<void>
+  /** Makes a share group without members forget these topics, so that share.auto.offset.reset applies again. */
+  deleteShareGroupOffsets(
+    group: string,
+    topics: readonly string[],
+    options?: CallOptions,
+  ): Promise<void>
   /** Deletes groups and their offsets, one by one; stops with NON_EMPTY_GROUP at the first that has members. */
   deleteGroups(groups: readonly string[], options?: CallOptions): Promise<void>
   /** The offset of the first record at or after the time `at`, or the start or end of the log. */

@@ -23,6 +23,7 @@ import type {
   MemberDescription,
 } from './admin.ts'
 import type { Calls } from './calls.ts'
+import { alterShareGroupOffsets, asShareGroup, shareGroupOffsets } from './share-group-calls.ts'
 
 const groupIdNotFound = errorCodes.GROUP_ID_NOT_FOUND
 const unsupportedVersion = errorCodes.UNSUPPORTED_VERSION
@@ -58,9 +59,13 @@ async function groupsOf(cluster: Cluster, broker: number): Promise<ListGroupsRes
 
 /** A group with its members and lags. */
 export async function describeGroup(calls: Calls, group: string): Promise<GroupDescription> {
-  const description = (await asConsumerGroup(calls, group)) ?? (await asClassicGroup(calls, group))
+  const description =
+    (await asConsumerGroup(calls, group)) ??
+    (await asShareGroup(calls, group)) ??
+    (await asClassicGroup(calls, group))
   const assigned = description.members.flatMap(({ assignment }) => assignment)
-  const offsets = await offsetsOf(calls, group, assigned)
+  const isShare = description.protocolType === 'share'
+  const offsets = await (isShare ? startOffsetsOf(calls, group) : offsetsOf(calls, group, assigned))
   let lag = 0n
   for (const each of offsets) lag += each.lag ?? 0n
   return { group, ...description, coordinator: calls.coordinators.brokerOf(group), offsets, lag }
@@ -83,6 +88,9 @@ export async function alterGroupOffsets(
   try {
     await new GroupOffsets(group, cluster, coordinators, 'main').commit(positions, nobody, deadline)
   } catch (error) {
+    // Only a share group exists and has no committed offsets.
+    if ((error as ActorlogError).errno === groupIdNotFound)
+      return await alterShareGroupOffsets(calls, group, offsets)
     const isRead = (error as ActorlogError).errno === errorCodes.UNKNOWN_MEMBER_ID
     throw isRead ? refused(errorCodes.NON_EMPTY_GROUP, { group }) : error
   }
@@ -200,7 +208,26 @@ async function offsetsOf(
       }
     })
     .concat(uncommitted)
-    .sort((a, b) => (a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1))
+    .sort(byPartition)
+}
+
+/** A share group's start offsets in place of committed ones. Its lag leaves out later records that are finished. */
+async function startOffsetsOf(calls: Calls, group: string): Promise<GroupOffset[]> {
+  const offsets = await shareGroupOffsets(calls, group)
+  const ends = await endsOf(calls, offsets)
+  return offsets
+    .map(({ topic, partition, startOffset, lag }) => ({
+      topic,
+      partition,
+      committed: startOffset < 0 ? undefined : BigInt(startOffset),
+      logEndOffset: bigintOf(ends.get(placeOf({ topic, partition }))),
+      lag: lag < 0 ? undefined : BigInt(lag),
+    }))
+    .sort(byPartition)
+}
+
+function byPartition(a: TopicPartition, b: TopicPartition): number {
+  return a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1
 }
 
 /** Log end offsets; deleted and leaderless partitions are left out. */

@@ -39,6 +39,7 @@ import { KafkaSecurityAdmin } from './kafka-security-admin.ts'
 import { listReassignments, reassignPartitions } from './partition-calls.ts'
 import { describeQuorum, electLeaders } from './quorum-calls.ts'
 import { deleteRecords } from './record-calls.ts'
+import { alterShareGroupOffsets, deleteShareGroupOffsets } from './share-group-calls.ts'
 import {
   createPartitions,
   createTopics,
@@ -148,6 +149,22 @@ export class KafkaAdmin extends KafkaSecurityAdmin implements Admin {
     options: CallOptions = {},
   ): Promise<void> {
     return await alterGroupOffsets(this.#calls(options), group, offsets)
+  }
+
+  async alterShareGroupOffsets(
+    group: string,
+    offsets: readonly GroupPosition[],
+    options: CallOptions = {},
+  ): Promise<void> {
+    return await alterShareGroupOffsets(this.#calls(options), group, offsets)
+  }
+
+  async deleteShareGroupOffsets(
+    group: string,
+    topics: readonly string[],
+    options: CallOptions = {},
+  ): Promise<void> {
+    return await deleteShareGroupOffsets(this.#calls(options), group, listOf(topics))
   }
 
   async deleteGroups(groups: readonly string[], options: CallOptions = {}): Promise<void> {

@@ -166,34 +166,34 @@ export class Delivery {
     const { chunk, flow } = queued
     const before = chunk.nextOffset
     try {
-      return chunk.next() ? this.#recordAt(chunk) : undefined
+      return chunk.next() ? recordAt(this.#topics.get(chunk.topic) as AnyTopic, chunk) : undefined
     } catch (error) {
       // The next read fails at the same record until the application seeks past it.
       flow.rewind(Math.max(before, chunk.nextOffset - 1))
       throw error
     }
   }
+}
 
-  #recordAt(chunk: FetchedChunk): AnyRecord {
-    const { topic, partition, offset, leaderEpoch, headers } = chunk
-    const typed = this.#topics.get(topic) as AnyTopic
-    const record = {
-      topic,
-      partition,
-      offset: BigInt(offset),
-      timestamp: new Date(chunk.timestamp),
-      key: decoded(typed, 'key', chunk.key, chunk),
-      value: decoded(typed, 'value', chunk.value, chunk),
-      headers:
-        headers.length === 0
-          ? noHeaders
-          : new RecordHeaders(headers.map(({ key, value }) => [key, value])),
-      leaderEpoch,
-    }
-    const { rawTimestamp, isLogAppendTime } = chunk
-    if (isLogAppendTime) return { ...record, timestampType: 'LogAppendTime' }
-    return rawTimestamp === undefined ? record : { ...record, rawTimestamp }
+/** The chunk's current record, decoded with its topic's codecs. */
+export function recordAt(typed: AnyTopic, chunk: FetchedChunk): AnyRecord {
+  const { topic, partition, offset, leaderEpoch, headers } = chunk
+  const record = {
+    topic,
+    partition,
+    offset: BigInt(offset),
+    timestamp: new Date(chunk.timestamp),
+    key: decoded(typed, 'key', chunk.key, chunk),
+    value: decoded(typed, 'value', chunk.value, chunk),
+    headers:
+      headers.length === 0
+        ? noHeaders
+        : new RecordHeaders(headers.map(({ key, value }) => [key, value])),
+    leaderEpoch,
   }
+  const { rawTimestamp, isLogAppendTime } = chunk
+  if (isLogAppendTime) return { ...record, timestampType: 'LogAppendTime' }
+  return rawTimestamp === undefined ? record : { ...record, rawTimestamp }
 }
 
 function decoded(

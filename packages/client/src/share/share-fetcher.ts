@@ -1,0 +1,213 @@
+// Fetches the assigned partitions of a share consumer from their leaders, with one session per broker. Locks run from
+// the moment of the fetch, so nothing is fetched ahead: only while the loop is waiting.
+
+import type { Millis } from '@actorlog/ports'
+import { errorCodes } from '@actorlog/protocol'
+import type {
+  ShareFetchResponse,
+  ShareFetchResponsePartitionData,
+} from '@actorlog/protocol/client/78-share-fetch'
+import { ActorlogError } from '../errors.ts'
+import { groupBy } from '../group-by.ts'
+import { backoffMs } from '../retry.ts'
+import type { Cluster, Lane } from '../wire/cluster.ts'
+import { isTransient, refused } from '../wire/refused.ts'
+import { partitionId, type SharePartition } from './acknowledgement-queue.ts'
+import type { ShareAssignment } from './share-membership.ts'
+import { ShareSession, type ShareSessionOptions } from './share-session.ts'
+
+/** Records that a session has acquired in one partition. */
+export interface Fetched {
+  readonly session: ShareSession
+  readonly partition: SharePartition
+  readonly data: ShareFetchResponsePartitionData
+  readonly lockDurationMs: number
+}
+
+/** What a fetcher needs from its consumer. */
+export interface ShareFetcherOptions {
+  readonly topics: readonly string[]
+  readonly lane: Lane
+  readonly session: Omit<ShareSessionOptions, 'lost' | 'timer' | 'requestTimeoutMs'>
+  /** Whether the loop is waiting for a record. */
+  isWanted(): boolean
+  fetched(fetched: Fetched): void
+  failed(error: unknown): void
+}
+
+interface Leader {
+  session: ShareSession | undefined
+  isFetching: boolean
+  failures: number
+  retryAt: Millis
+}
+
+/** The sessions of one share consumer. */
+export class ShareFetcher {
+  readonly #cluster: Cluster
+  readonly #options: ShareFetcherOptions
+  readonly #leaders = new Map<number, Leader>()
+  readonly #unsubscribe: () => void
+  #assignment: ShareAssignment = []
+  #cancelRetry: (() => void) | undefined
+  #isClosed = false
+
+  constructor(cluster: Cluster, options: ShareFetcherOptions) {
+    this.#cluster = cluster
+    this.#options = options
+    this.#unsubscribe = cluster.onChange(() => this.plan())
+  }
+
+  get sessions(): ShareSession[] {
+    return [...this.#leaders.values()].flatMap(({ session }) => session ?? [])
+  }
+
+  /** The assigned partitions whose topics the view knows. */
+  get partitions(): SharePartition[] {
+    return this.#assignment.flatMap(({ topicId, partitions }) => {
+      const topic = this.#cluster.view.nameOf(topicId)
+      if (topic === undefined) return []
+      return partitions.map((partition) => ({
+        topic,
+        topicId,
+        partition,
+        id: partitionId(topicId, partition),
+      }))
+    })
+  }
+
+  assign(assignment: ShareAssignment): void {
+    this.#assignment = assignment
+    this.plan()
+  }
+
+  /** Starts a fetch at every leader that has none in flight. */
+  plan(): void {
+    if (this.#isClosed || !this.#options.isWanted()) return
+    const cluster = this.#cluster
+    for (const topic of this.#options.topics) cluster.use(topic)
+    const byLeader = groupBy(
+      this.partitions,
+      (it) => cluster.view.topic(it.topic)?.partitions[it.partition]?.leader ?? -1,
+    )
+    if (this.#assignment.some(({ topicId }) => cluster.view.nameOf(topicId) === undefined))
+      cluster.seekLeaders()
+    const now = cluster.doors.clock.now()
+    let retryAt = Number.POSITIVE_INFINITY
+    for (const [broker, partitions] of byLeader) {
+      const leader = this.#leaders.get(broker) ?? {
+        session: undefined,
+        isFetching: false,
+        failures: 0,
+        retryAt: 0,
+      }
+      this.#leaders.set(broker, leader)
+      if (leader.isFetching) continue
+      if (leader.retryAt > now) retryAt = Math.min(retryAt, leader.retryAt)
+      else
+        this.#fetch(broker, leader, partitions).catch((error: unknown) =>
+          this.#options.failed(error),
+        )
+    }
+    this.#cancelRetry?.()
+    if (Number.isFinite(retryAt))
+      this.#cancelRetry = cluster.doors.timer(retryAt - now, () => this.plan())
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true
+    this.#unsubscribe()
+    this.#cancelRetry?.()
+    await Promise.all(this.sessions.map((session) => session.close()))
+    for (const broker of this.#leaders.keys()) this.#cluster.closeLane(this.#laneOf(broker))
+  }
+
+  async #fetch(
+    broker: number,
+    leader: Leader,
+    partitions: readonly SharePartition[],
+  ): Promise<void> {
+    const session = leader.session ?? this.#open(broker, leader)
+    if (session === undefined) return this.#cluster.seekLeaders()
+    leader.isFetching = true
+    const response = await this.#cluster.watched(session.fetch(partitions))
+    leader.isFetching = false
+    if (response !== undefined && session.error === undefined) {
+      if (this.#take(session, response, partitions)) leader.failures = 0
+      else this.#backOff(leader)
+    }
+    this.plan()
+  }
+
+  #open(broker: number, leader: Leader): ShareSession | undefined {
+    const cluster = this.#cluster
+    const link = cluster.link(broker, this.#laneOf(broker))
+    if (link === undefined) return undefined
+    leader.session = new ShareSession(link, {
+      ...this.#options.session,
+      requestTimeoutMs: cluster.requestTimeoutMs,
+      timer: (afterMs, due) => cluster.doors.timer(afterMs, due),
+      lost: (error) => {
+        leader.session = undefined
+        // Closing the connection makes the broker release the session's records now.
+        cluster.closeLane(this.#laneOf(broker))
+        cluster.refreshSoon()
+        this.#backOff(leader)
+        if (!(error instanceof ActorlogError && isTransient(error))) this.#options.failed(error)
+      },
+    })
+    return leader.session
+  }
+
+  /** Passes the records on; false if there were only errors. */
+  #take(
+    session: ShareSession,
+    response: ShareFetchResponse,
+    partitions: readonly SharePartition[],
+  ): boolean {
+    const cluster = this.#cluster
+    const byId = new Map(partitions.map((it) => [it.id, it]))
+    let hasErrors = false
+    let hasRecords = false
+    cluster.view.applyEndpoints(response.nodeEndpoints)
+    for (const { topicId, partitions: results } of response.responses) {
+      for (const data of results) {
+        const partition = byId.get(partitionId(topicId, data.partitionIndex))
+        if (partition === undefined) continue
+        if (data.errorCode !== errorCodes.NONE) {
+          hasErrors = true
+          this.#partitionFailed(partition, data)
+        } else if (data.acquiredRecords.length > 0) {
+          hasRecords = true
+          this.#options.fetched({
+            session,
+            partition,
+            data,
+            lockDurationMs: response.acquisitionLockTimeoutMs,
+          })
+        }
+      }
+    }
+    return hasRecords || !hasErrors
+  }
+
+  #partitionFailed(
+    { topic, partition }: SharePartition,
+    data: ShareFetchResponsePartitionData,
+  ): void {
+    const error = refused(data.errorCode, { topic, partition }, data.errorMessage)
+    if (!isTransient(error) || data.errorCode === errorCodes.CORRUPT_MESSAGE)
+      this.#options.failed(error)
+    else this.#cluster.refreshSoon()
+  }
+
+  #backOff(leader: Leader): void {
+    const { clock, random } = this.#cluster.doors
+    leader.failures += 1
+    leader.retryAt = clock.now() + backoffMs(leader.failures, random)
+  }
+
+  #laneOf(broker: number): Lane {
+    return `${this.#options.lane}-${broker}`
+  }
+}
