@@ -81,12 +81,18 @@ export function roomAsk<P, T extends AskOf<P>>(
   return { to: to as AnyRef, message: message as { readonly type: string }, timeoutMs }
 }
 
+/** The open asks of a thread are limited, and other actors need theirs: further ones of a request get no reply. */
+const ASKS_MAX = 32_768
+
 /** Sends the asks and turns all replies into an answer; without asks, answers immediately. */
 export function askAll<Reply, R>(
   asks: readonly RoomAsk<Reply>[],
   gather: (replies: readonly (Reply | undefined)[]) => Outcome<R>,
 ): Outcome<R> {
   if (asks.length === 0) return gather([])
+  if (asks.length > ASKS_MAX) {
+    return askAll(asks.slice(0, ASKS_MAX), (replies) => gather(asks.map((_, at) => replies[at])))
+  }
   return { asks, gather: (replies) => gather(replies as readonly (Reply | undefined)[]) }
 }
 

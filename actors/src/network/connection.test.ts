@@ -312,3 +312,32 @@ t.test('a disconnect with a full mailbox is processed with the next message', as
   t.equal(ended(), 1)
   t.ok(kit.takeEffects().some(({ type }) => type === 'stopped'))
 })
+
+t.test(
+  'requests sent at once wait while their answers pile up, and are all answered',
+  async (t) => {
+    const metadata = handlerOf(metadataApi.key) as ApiHandler
+    const topic = { errorCode: 0, name: 't'.repeat(30_000), isInternal: false, partitions: [] }
+    let served = 0
+    const large: ApiHandler = {
+      ...metadata,
+      scatter() {
+        served++
+        return { answer: { throttleTimeMs: 0, brokers: [], topics: new Array(100).fill(topic) } }
+      },
+    }
+    const { peer, kit } = broker().connect(() => large)
+    peer.takesAnswers = false
+    peer.sends(Buffer.concat(new Array(10).fill(metadataOf('orders'))))
+    peer.saysNoMore()
+    kit.endTurn()
+    kit.advance(1)
+    t.same([served, peer.isRead, peer.isEnded], [3, false, false], '3 MB each, up to 8 MiB')
+    for (let round = 0; round < 4; round++) {
+      peer.takes()
+      kit.advance(1)
+      kit.endTurn()
+    }
+    t.same([served, peer.isEnded], [10, true])
+  },
+)

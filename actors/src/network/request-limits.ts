@@ -4,11 +4,11 @@ import { Reader } from '@actorlog/bytes'
 /** The longest string in bytes, as in Apache Kafka. Many end up in records that cannot hold a longer one. */
 const TEXT_LENGTH_MAX = 0x7fff
 /** The entries of all lists of a request together. */
-const ENTRIES_MAX = 500_000
+const ENTRIES_MAX = 250_000
 /** Strings of more than 16,000 bytes. */
 const LONG_TEXTS_MAX = 256
 /** The longest string times the entries: the answer for each partition may repeat the name of its topic. */
-const ECHO_BYTES_MAX = 128 * 1024 * 1024
+const ECHO_BYTES_MAX = 64 * 1024 * 1024
 
 /** A reader of one request that throws MalformedError for a string or list that is too long. */
 export function requestReader(frame: Uint8Array): Reader {

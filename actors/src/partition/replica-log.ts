@@ -51,6 +51,9 @@ export interface LogRead {
 
 const NOTHING_READ: LogRead = { views: [], sizeBytes: 0, endOffset: -1 }
 
+/** Compressing is much slower than decompressing: a small batch that inflates beyond this would stall the thread. */
+const REWRITTEN_BYTES_MAX = 32 * 1024 * 1024
+
 /** A replica's log together with the newest batches in memory. */
 export class ReplicaLog {
   readonly log: Log
@@ -189,13 +192,15 @@ export class ReplicaLog {
   #rewritten(records: Uint8Array, wanted: CodecName | undefined): Uint8Array | BatchVerdict {
     const codec = wanted ?? codecOf(RecordBatch.codecId(records, 0))?.name ?? 'none'
     const level = this.#levelOf(codec)
+    const { maxMessageBytes } = this.#config
+    const inflatedBytesMax = Math.max(REWRITTEN_BYTES_MAX, 4 * maxMessageBytes)
+    const packing = { codec, inflatedBytesMax }
     const {
       batch,
       fault,
       errorCode = errorCodes.INVALID_RECORD,
-    } = rewriteBatch(records, 0, level === undefined ? { codec } : { codec, level })
+    } = rewriteBatch(records, 0, level === undefined ? packing : { ...packing, level })
     if (batch === undefined) return refusal(errorCode, fault)
-    const { maxMessageBytes } = this.#config
     if (batch.length <= maxMessageBytes) return batch
     const why = `compressed as ${codec}, the batch has ${batch.length} bytes; max.message.bytes is ${maxMessageBytes}`
     return refusal(errorCodes.MESSAGE_TOO_LARGE, why)

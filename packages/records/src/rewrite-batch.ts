@@ -16,7 +16,7 @@ export interface Packing {
   readonly inflatedBytesMax?: number
 }
 
-/** The new batch, or why there is none; `errorCode` only if the records are not to blame. */
+/** The new batch, or why there is none; `errorCode` unless the records are invalid. */
 export type Rewritten =
   | { readonly batch: Uint8Array; readonly fault?: undefined; readonly errorCode?: undefined }
   | { readonly batch?: undefined; readonly fault: string; readonly errorCode?: number }
@@ -37,7 +37,8 @@ export function rewriteBatch(bytes: Uint8Array, at: number, packing: Packing): R
 function rewritten(bytes: Uint8Array, at: number, packing: Packing): Rewritten {
   const cursor = new RecordCursor()
   if (!cursor.open(bytes, at, packing.inflatedBytesMax ?? INFLATED_BYTES_MAX)) {
-    return { fault: cursor.fault ?? 'unreadable' }
+    const fault = cursor.fault ?? 'unreadable'
+    return cursor.faultIsSize ? { fault, errorCode: BatchError.MESSAGE_TOO_LARGE } : { fault }
   }
   const size = RecordBatch.sizeBytes(bytes, at)
   const isCompressed = RecordBatch.codecId(bytes, at) !== 0

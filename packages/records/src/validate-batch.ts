@@ -16,6 +16,9 @@ import { ACCEPTED, BatchError, type BatchVerdict, refuse } from './verdict.ts'
  */
 const GROWTH_BYTES_MAX = 12
 
+/** Bounds the time for a small batch. Consecutive offsets alone compress to about a byte for each record. */
+const RECORDS_MAX = 1_000_000
+
 /** Validates the records of one partition in [start, end), which must be exactly one batch. */
 export function validateBatch(
   bytes: Uint8Array,
@@ -124,6 +127,12 @@ function checkRecords(bytes: Uint8Array, at: number, rules: BatchRules): BatchVe
   const isCompressed = RecordBatch.codecId(bytes, at) !== 0
   if (!isCompressed && !isOneByOne) {
     if (isPlain(latestDelta(bytes, start, end, count), bytes, at, rules)) return ACCEPTED
+  }
+  if (count > Math.max(RECORDS_MAX, end - start) && isCompressed) {
+    return refuse(
+      BatchError.MESSAGE_TOO_LARGE,
+      `${count} records in ${end - start} compressed bytes`,
+    )
   }
   const cursor = new RecordCursor()
   const inflatedBytesMax = rules.inflatedBytesMax ?? INFLATED_BYTES_MAX

@@ -109,6 +109,13 @@ t.test('a batch that inflates beyond 128 MiB is too large', async (t) => {
   t.match(verdict(bomb), { errorCode: BatchError.MESSAGE_TOO_LARGE, errorMessage: /134217728/ })
 })
 
+t.test('a small batch that claims millions of records is too large', async (t) => {
+  const batch = plain()
+  batch.writeInt32BE(1_000_000, 23)
+  batch.writeInt32BE(1_000_001, 57)
+  t.equal(verdict(packed(batch, 'zstd')).errorCode, BatchError.MESSAGE_TOO_LARGE)
+})
+
 t.test('what only a consumer would refuse is refused', async (t) => {
   const batch = plain([NOW], 'v')
   const records = batch.subarray(HEADER_BYTES)

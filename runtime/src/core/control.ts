@@ -47,8 +47,8 @@ export interface ThreadHost extends Outbound {
   /** An escalation reached the thread: the core has stopped and runs nothing more. */
   failed(error: unknown): void
   report?(failure: ActorFailure): void
-  /** An actor was spawned: a turn that spawns thousands takes long, but is not stuck. */
-  spawned?(): void
+  /** An actor was spawned, or has received a message: a turn that does much takes long, but is not stuck. */
+  progressed?(): void
 }
 
 /** Passes messages through their codecs even where that is not required, so that placement never changes behavior. */

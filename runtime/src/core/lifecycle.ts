@@ -72,7 +72,7 @@ export class Lifecycle {
     else setIn(parent, name, cell)
     this.#core.addCell(cell)
     this.#population++
-    this.#core.host.spawned?.()
+    this.#core.host.progressed?.()
     this.#core.order({ task: 'start', cell, life: cell.life })
     return cell.ref as ActorRef<P>
   }

@@ -183,6 +183,7 @@ export class Scheduler {
         else if (cell.bytesOf === undefined) this.#receive(cell, message)
         else this.#receiveBytes(cell, message, cell.bytesOf(message))
         if (this.#orders.count > 0) this.#obey()
+        this.#core.host.progressed?.()
         if ((++this.received & (CLOCK_STRIDE - 1)) === 0 && this.#isQuantumOver(startedAt)) break
       }
     } catch (error) {

@@ -13,9 +13,10 @@ export class Vitals {
     this.#words = words
   }
 
-  /** Called once per turn, and from a timer while the thread is idle. */
+  /** Called for every turn and message, and from a timer while the thread is idle. */
   beat(): void {
-    Atomics.add(this.#words, BEATS, 1)
+    // This thread is the only writer, and an atomic addition would slow every message down.
+    this.#words[BEATS] = (this.#words[BEATS] ?? 0) + 1
   }
 
   /** Runs a section that may block the thread for any length of time. */

@@ -120,7 +120,7 @@ export class WorkerHost implements ThreadHost, WorkerControl {
     })
   }
 
-  spawned(): void {
+  progressed(): void {
     this.#vitals.beat()
   }
 

@@ -146,6 +146,15 @@ function bombs() {
   return frameOf(named('Produce'), 9, { acks: 1, timeoutMs: 60_000, topicData })
 }
 
+function heavyBatches() {
+  const builder = new BatchBuilder()
+  const value = new Uint8Array(50_000)
+  for (let count = 0; count < 2000; count++) builder.append(Date.now(), null, value)
+  const records = builder.build({ codec: 'gzip' })
+  const topicData = [{ name: 'known', partitionData: many(12, () => ({ index: 0, records })) }]
+  return frameOf(named('Produce'), 9, { acks: 1, timeoutMs: 60_000, topicData })
+}
+
 const special = {
   'more entries than the limit': [
     () => metadataOf(many(1_000_000, (at) => ({ name: `t${at}` }))),
@@ -193,6 +202,7 @@ const special = {
       ),
   ],
   'batches that inflate to 130 MiB each': [bombs],
+  'valid batches that inflate to 100 MB each': [heavyBatches],
   'as many new topics as one request may create': [
     () => metadataOf(many(10_000, (at) => ({ name: `new-${at}` }))),
   ],

@@ -1,0 +1,28 @@
+// A request is read up to each limit, and refused just beyond it.
+import { encodeRequest, readRequestHeader } from '@actorlog/protocol'
+import { metadataApi } from '@actorlog/protocol/client/03-metadata'
+import t from 'tap'
+import { expectWithinLimits, requestReader } from './request-limits.ts'
+
+function read(...groups: [count: number, length: number][]): void {
+  const topics = groups.flatMap(([count, length]) =>
+    new Array(count).fill({ name: 'x'.repeat(length) }),
+  )
+  const header = { apiVersion: 4, correlationId: 1, clientId: '' }
+  const frame = Buffer.concat(
+    encodeRequest(metadataApi, header, { topics, allowAutoTopicCreation: true }),
+  )
+  const reader = requestReader(frame.subarray(4))
+  readRequestHeader(reader)
+  metadataApi.request.decode(reader, 4)
+  expectWithinLimits(reader)
+}
+
+t.test('entries, long strings, and both together', async (t) => {
+  t.doesNotThrow(() => read([249_999, 1], [1, 249]))
+  t.throws(() => read([250_001, 1]), /more than 250000 elements/)
+  t.doesNotThrow(() => read([256, 16_001]))
+  t.throws(() => read([257, 16_001]), /very long strings/)
+  t.doesNotThrow(() => read([1, 16_384], [4095, 1]))
+  t.throws(() => read([1, 16_384], [4096, 1]), /4097 entries together with a string of 16384 bytes/)
+})
