@@ -3,8 +3,8 @@
 import { knowsCordons } from '@actorlog/metadata'
 import { errorCodes } from '@actorlog/protocol'
 import { describeLogDirsApi } from '@actorlog/protocol/client/35-describe-log-dirs'
-import type { KeptLog } from '../view/broker-view.ts'
-import { type ApiHandler, handler } from './api.ts'
+import type { KeptLog, LogDir } from '../protocols/host-protocol.ts'
+import { type ApiHandler, askAll, handler, roomAsk } from './api.ts'
 
 export const describeLogDirsHandler: ApiHandler = handler({
   api: describeLogDirsApi,
@@ -15,7 +15,7 @@ export const describeLogDirsHandler: ApiHandler = handler({
         topics.flatMap(({ topic, partitions }) => partitions.map((index) => `${topic}-${index}`)),
       )
     const areCordonsKnown = knowsCordons(view.image)
-    const results = view.logDirs().map(({ path, errorCode, totalBytes, freeBytes, ...dir }) => ({
+    const describe = ({ path, errorCode, totalBytes, freeBytes, ...dir }: LogDir) => ({
       errorCode,
       logDir: path,
       isCordoned: areCordonsKnown && dir.isCordoned === true,
@@ -24,10 +24,29 @@ export const describeLogDirsHandler: ApiHandler = handler({
       ),
       totalBytes,
       usableBytes: freeBytes,
-    }))
-    return { answer: { throttleTimeMs: 0, errorCode: errorCodes.NONE, results } }
+    })
+    const asks = view.hosts.map((host) => roomAsk(host, { type: 'logDirs' }))
+    return askAll(asks, (replies) => {
+      const isWhole = replies.every((reply) => reply !== undefined)
+      const errorCode = isWhole ? errorCodes.NONE : errorCodes.REQUEST_TIMED_OUT
+      const results = isWhole ? merged(replies.flatMap(({ dirs }) => dirs)).map(describe) : []
+      return { answer: { throttleTimeMs: 0, errorCode, results } }
+    })
   },
 })
+
+/** Every thread reports every directory, with its own logs. A directory has failed if one of them says so. */
+function merged(dirs: readonly LogDir[]): LogDir[] {
+  const byPath = new Map<string, LogDir>()
+  for (const dir of dirs) {
+    const known = byPath.get(dir.path)
+    if (known === undefined || dir.errorCode !== errorCodes.NONE) byPath.set(dir.path, dir)
+    else if (known.errorCode === errorCodes.NONE) {
+      byPath.set(dir.path, { ...known, logs: [...known.logs, ...dir.logs] })
+    }
+  }
+  return [...byPath.values()]
+}
 
 function topicsOf(logs: readonly KeptLog[]) {
   const topics = new Map<string, KeptLog[]>()

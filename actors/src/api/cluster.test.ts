@@ -317,7 +317,7 @@ t.test('a coordinator on a fenced broker is not available', async (t) => {
 
 t.test('DescribeLogDirs returns all partitions or the requested ones', async (t) => {
   const describe = handlerOf(35) as ApiHandler
-  const all = send(describe, 5, { topics: null }).answer
+  const all = send(describe, 5, { topics: null }, { room: WILLING }).answer
   t.match(all, {
     errorCode: 0,
     results: [
@@ -341,8 +341,10 @@ t.test('DescribeLogDirs returns all partitions or the requested ones', async (t)
     ],
   })
   const some = { topics: [{ topic: 'orders', partitions: [1, 9] }] }
-  t.match(send(describe, 1, some).answer, {
+  t.match(send(describe, 1, some, { room: WILLING }).answer, {
     results: [{ topics: [{ partitions: [{ partitionIndex: 1 }] }] }, {}],
   })
-  t.match(send(describe, 2, { topics: [] }).answer, { results: [{ topics: [] }, { topics: [] }] })
+  t.match(send(describe, 2, { topics: [] }, { room: WILLING }).answer, {
+    results: [{ topics: [] }, { topics: [] }],
+  })
 })

@@ -87,7 +87,7 @@ function faultOf(resource: ChangedResource, view: BrokerView): string | undefine
 function faultOfCordons({ configs }: ChangedResource, view: BrokerView): string | undefined {
   const given = configs.find(({ name }) => name === 'cordoned.log.dirs')
   if (!given?.value || given.configOperation === SUBTRACT) return undefined
-  const known = ['*', ...view.logDirs().map(({ path }) => path)]
+  const known = ['*', ...view.dataFolders]
   const paths = given.value.split(',').map((path) => path.trim())
   const missing = paths.filter((path) => path !== '' && !known.includes(path))
   if (missing.length === 0) return undefined

@@ -5,6 +5,9 @@ import { errorCodes, errorOf } from '@actorlog/protocol'
 import type { BrokerView } from '../view/broker-view.ts'
 import { askOne, type Outcome, roomAsk } from './api.ts'
 
+/** Opening thousands of logs takes longer, and the decision stands anyway. */
+const VIEW_TIMEOUT_MS = 1_000
+
 /** The reason why nothing was decided, the same for every item. */
 export interface Undecided {
   readonly errorCode: number
@@ -33,9 +36,16 @@ export function askController<Api extends keyof ControllerApis, R>(
   // The pair is one of the union's: the compiler cannot see that through the type parameter.
   const request = { api, body } as unknown as ControllerRequest
   return askOne(roomAsk(view.rooms.controller, { type: 'decide', request }, timeoutMs), (reply) => {
-    if (reply?.response !== undefined) return { answer: decided(reply.response.body as never) }
+    if (reply?.response !== undefined) return onceShown(view, decided(reply.response.body as never))
     return { answer: undecided(reasonOf(reply?.errorCode ?? errorCodes.REQUEST_TIMED_OUT)) }
   })
+}
+
+/** With several threads the view lags behind the controller: the client's next request should see its change. */
+function onceShown<R>({ hosts }: BrokerView, answer: R): Outcome<R> {
+  const [first, second] = hosts
+  if (first === undefined || second === undefined) return { answer }
+  return askOne(roomAsk(first, { type: 'awaitView' }, VIEW_TIMEOUT_MS), () => ({ answer }))
 }
 
 function reasonOf(errorCode: number): Undecided {

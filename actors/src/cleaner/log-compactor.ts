@@ -1,9 +1,8 @@
-// Compacts the logs of one broker, the dirtiest first, one at a time and in small steps. Lives on its broker's thread,
-// spawned by the cleaner; it reads and writes beside the logs, and their replicas swap the result in.
+// Compacts the logs of one thread, the dirtiest first, one at a time and in small steps. Lives next to their
+// replicas; it reads and writes beside the logs, and their replicas swap the result in.
 //
 //   every log.cleaner.backoff.ms ─▶ look at each compacted replica ─▶ begin with the dirtiest
 //        ─▶ a step, a pause, a step, … ─▶ a new segment ─▶ synced ─▶ swapped ─▶ … ─▶ finished ─▶ look again
-import type { BrokerSettings } from '@actorlog/config'
 import { FileError } from '@actorlog/ports'
 import {
   type Actor,
@@ -22,6 +21,7 @@ import type {
 } from '../protocols/cleaning-protocol.ts'
 import type { PartitionProtocol } from '../protocols/partition-protocol.ts'
 import type { LiveView } from '../view/live-view.ts'
+import { isPlacedOn } from '../view/placement.ts'
 import { Pace } from './pace.ts'
 
 /** A step takes about half a millisecond, which requests hardly notice. */
@@ -51,7 +51,7 @@ interface Own {
 
 /** What the compactor is given. */
 export interface LogCompactorProps {
-  readonly view: Pick<LiveView, 'image' | 'partition' | 'settings' | 'topicConfig'>
+  readonly view: Pick<LiveView, 'image' | 'partition' | 'settings' | 'thread' | 'topicConfig'>
 }
 
 /** Performs one round after another. */
@@ -113,6 +113,7 @@ export class LogCompactorActor implements Actor<Own> {
     for (const { id, name, partitions } of image.topics.values()) {
       if (!this.#view.topicConfig(name).isCompacted) continue
       for (const index of partitions.keys()) {
+        if (!isPlacedOn(this.#view.thread, name, index)) continue
         const replica = this.#view.partition(id, index)
         if (replica !== undefined && !this.#uncleanable.has(replica)) this.#waiting.push(replica)
       }
@@ -135,7 +136,7 @@ export class LogCompactorActor implements Actor<Own> {
 
   #begin(context: Context<Own>): void {
     if (this.#dirtiest === undefined) return this.#rest(context)
-    this.#order({ order: 'begin', means: resourcesFrom(this.#view.settings) }, context)
+    this.#order({ order: 'begin', means: resourcesFrom(this.#view) }, context)
   }
 
   #order(order: CleaningOrder, context: Context<Own>): void {
@@ -176,7 +177,9 @@ export class LogCompactorActor implements Actor<Own> {
   }
 
   get #bytesPerSecond(): number {
-    return this.#view.settings.number('log.cleaner.io.max.bytes.per.second')
+    return (
+      this.#view.settings.number('log.cleaner.io.max.bytes.per.second') / this.#view.thread.count
+    )
   }
 
   #sync(paths: readonly string[], order: CleaningOrder, context: Context<Own>): void {
@@ -227,19 +230,20 @@ export class LogCompactorActor implements Actor<Own> {
 }
 
 /** Kafka accepts any number for these settings; a round uses the nearest one that makes sense. */
-function resourcesFrom(settings: BrokerSettings): CleaningResources {
+function resourcesFrom({ settings, thread }: LogCompactorProps['view']): CleaningResources {
+  const mapBytes = Math.floor(settings.number('log.cleaner.dedupe.buffer.size') / thread.count)
   const bufferBytes = Math.max(settings.number('log.cleaner.io.buffer.size') / 2, BUFFER_BYTES_MIN)
   const loadFactor = settings.number('log.cleaner.io.buffer.load.factor')
   return {
     map: {
-      memoryBytes: Math.min(settings.number('log.cleaner.dedupe.buffer.size'), MAP_BYTES_MAX),
+      memoryBytes: Math.min(mapBytes, MAP_BYTES_MAX),
       loadFactor: Math.min(Math.max(loadFactor, LOAD_FACTOR_MIN), 1),
     },
     buffers: { read: new Uint8Array(bufferBytes), write: new Uint8Array(bufferBytes) },
   }
 }
 
-/** One per broker. */
+/** One per thread. */
 export const logCompactorKind: ActorKind<LogCompactorProtocol, LogCompactorProps> = actorKind<
   LogCompactorProtocol,
   LogCompactorProps

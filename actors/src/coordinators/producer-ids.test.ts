@@ -4,7 +4,7 @@ import { type Actor, actorKind, type Context, LocalSystem, type MessageOf } from
 import fc from 'fast-check'
 import t from 'tap'
 import type { ControllerAnswer, ControllerProtocol } from '../protocols/controller-protocol.ts'
-import type { Rooms } from '../view/broker-view.ts'
+import type { Rooms } from '../protocols/rooms.ts'
 import {
   ProducerIdBlocks,
   type ProducerIdEffect,

@@ -1,14 +1,8 @@
 // One checkpoint file of a data directory, with an offset per replica. While the broker runs it is replaced in the
 // background, since a sync can take as long as all pending writes; when something depends on it, synchronously.
-import type { FileError, Files } from '@actorlog/ports'
-import {
-  type Log,
-  logFolderName,
-  readOffsetCheckpoint,
-  StorageError,
-  writeOffsetCheckpoint,
-  writeOffsetCheckpointInBackground,
-} from '@actorlog/storage'
+import type { FileError } from '@actorlog/ports'
+import { type Log, logFolderName } from '@actorlog/storage'
+import { areSame, type CheckpointStore, type Entries, type Entry } from './checkpoint-store.ts'
 
 /** One replica's log, as the checkpoints name it. */
 export interface HostedLog {
@@ -19,8 +13,7 @@ export interface HostedLog {
 
 /** One checkpoint file, and what it says of a log. */
 export class CheckpointFile {
-  readonly #files: Files
-  readonly #path: string
+  readonly #store: CheckpointStore
   readonly #offsetOf: (log: Log) => number
   /** Entries of the previous run for replicas that are not open yet, by folder name. */
   readonly #earlier: Map<string, Entry>
@@ -34,11 +27,10 @@ export class CheckpointFile {
   #writeAgain: (() => void) | undefined
 
   /** Reads what is there. */
-  constructor(files: Files, path: string, offsetOf: (log: Log) => number) {
-    this.#files = files
-    this.#path = path
+  constructor(store: CheckpointStore, offsetOf: (log: Log) => number) {
+    this.#store = store
     this.#offsetOf = offsetOf
-    const entries = readEntries(files, path)
+    const entries = store.read()
     this.#earlier = new Map(
       entries.map((entry) => [logFolderName(entry.topic, entry.partition), entry]),
     )
@@ -83,7 +75,7 @@ export class CheckpointFile {
     this.#written = undefined
     const named = namesIn(entries)
     this.#named = new Set([...this.#named, ...named])
-    const giveUp = writeOffsetCheckpointInBackground(this.#files, this.#path, entries, (error) => {
+    const giveUp = this.#store.writeInBackground(entries, (error) => {
       isDone = true
       this.#giveUp = undefined
       const writeAgain = this.#writeAgain
@@ -102,7 +94,7 @@ export class CheckpointFile {
     this.#giveUp = this.#writeAgain = undefined
     this.#written = undefined
     const entries = this.#entries(logs)
-    writeOffsetCheckpoint(this.#files, this.#path, entries)
+    this.#store.write(entries)
     this.#named = namesIn(entries)
     this.#written = entries
   }
@@ -113,34 +105,6 @@ export class CheckpointFile {
     })
     return this.#earlier.size === 0 ? open : [...open, ...this.#earlier.values()]
   }
-}
-
-/** A missing checkpoint only slows the next start down, so a damaged one counts as missing. */
-function readEntries(files: Files, path: string): Entries {
-  try {
-    return readOffsetCheckpoint(files, path)
-  } catch (error) {
-    if (error instanceof StorageError && error.code === 'CORRUPT') return []
-    throw error
-  }
-}
-
-interface Entry {
-  readonly topic: string
-  readonly partition: number
-  readonly offset: number
-}
-
-type Entries = readonly Entry[]
-
-function areSame(some: Entries, others: Entries): boolean {
-  return (
-    some.length === others.length &&
-    some.every(({ topic, partition, offset }, i) => {
-      const other = others[i]
-      return other?.offset === offset && other.partition === partition && other.topic === topic
-    })
-  )
 }
 
 function namesIn(entries: Entries): ReadonlySet<string> {

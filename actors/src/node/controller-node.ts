@@ -14,12 +14,12 @@ import {
   type Signal,
 } from '@actorlog/runtime'
 import { controllerKind } from '../controller/controller.ts'
-import { nodeCodec } from '../generated/node.codec.ts'
 import { gateKind } from '../peers/gate.ts'
+import { nodeCodec } from '../protocols/codecs.ts'
 import type { GateProtocol } from '../protocols/gate.protocol.ts'
-import type { NodeProtocol } from '../protocols/node.protocol.ts'
+import type { NodeProtocol } from '../protocols/node-protocol.ts'
 import type { ControllerReports } from '../protocols/report-protocols.ts'
-import type { Rooms } from '../view/broker-view.ts'
+import type { Rooms } from '../protocols/rooms.ts'
 import { LiveView } from '../view/live-view.ts'
 import { DataFolder } from './data-folder.ts'
 import { EventLog } from './event-log.ts'
@@ -69,7 +69,7 @@ export class ControllerNodeActor implements Actor<Own> {
       case 'events':
         return this.#events.subscribe((lines) => context.reply(message.replyTo, { lines }))
       case 'status': {
-        const known = { controllerId: this.#leaderId, isServing: this.#isServing, logs: [] }
+        const known = { controllerId: this.#leaderId, isServing: this.#isServing, replicas: [] }
         return context.reply(message.replyTo, { status: JSON.stringify(nodeStatus(view, known)) })
       }
       case 'createTopics':

@@ -18,8 +18,12 @@ import {
   takeCleanShutdown,
   writeMetaProperties,
 } from '@actorlog/storage'
-import type { LogDir } from '../view/broker-view.ts'
+import type { LockedDirectory } from '../protocols/data-thread-protocol.ts'
+import type { LogDir } from '../protocols/host-protocol.ts'
+import { type BrokerThread, isPlacedOn, ONLY_THREAD } from '../view/placement.ts'
 import { CheckpointFile, type HostedLog } from './checkpoint-file.ts'
+import { wholeCheckpoint } from './checkpoint-store.ts'
+import { SharedCheckpoint, type Sharing } from './shared-checkpoint.ts'
 
 /** Why a directory cannot be used, in words for the operator. */
 export class DataFolderError extends Error {
@@ -78,6 +82,10 @@ export interface DataFolderOptions {
   readonly clusterId: string
   /** A fresh uuid, used when the directory is new. */
   readonly directoryId: Uuid
+  /** Left out: the broker has one thread. */
+  readonly sharing?: Sharing | undefined
+  /** The broker's first thread has locked the directory already. */
+  readonly locked?: LockedDirectory | undefined
 }
 
 /** Not failures: the replica created another file in the folder, or somebody else removed it. Retried later. */
@@ -94,7 +102,8 @@ export class DataFolder {
   /** Logs that were opened here and not deleted since. */
   logCount = 0
   readonly #files: Files
-  readonly #lock: { release(): void }
+  readonly #lock: { release(): void } | undefined
+  readonly #thread: BrokerThread
   readonly #recoveryPoints: CheckpointFile
   readonly #logStarts: CheckpointFile
   readonly #highWatermarks: CheckpointFile
@@ -110,35 +119,24 @@ export class DataFolder {
   #isRemoving = false
 
   /** Locks the directory; throws DataFolderError, FileError or StorageError. */
-  constructor({ files, path, brokerId, clusterId, directoryId }: DataFolderOptions) {
+  constructor(options: DataFolderOptions) {
+    const { files, path, sharing, locked } = options
     this.#files = files
     this.path = path
-    makeDurableFolder(files, path)
-    this.#lock = files.lock(path)
-    const known = readMetaProperties(files, path)
-    if (known !== undefined && known.clusterId !== clusterId) {
-      throw new DataFolderError(
-        'INCONSISTENT_CLUSTER_ID',
-        `${path} belongs to cluster ${known.clusterId}, not to ${clusterId}`,
-      )
-    }
-    if (known !== undefined && known.nodeId !== brokerId) {
-      throw new DataFolderError(
-        'INCONSISTENT_NODE_ID',
-        `${path} belongs to broker ${known.nodeId}, not to ${brokerId}`,
-      )
-    }
-    this.directoryId = known?.directoryId ?? directoryId
-    if (known?.directoryId === undefined) {
-      const identity = { clusterId, nodeId: brokerId, directoryId: this.directoryId }
-      writeMetaProperties(files, path, identity)
-    }
-    const clean = takeCleanShutdown(files, path)
-    this.isClean = clean !== undefined
-    this.previousBrokerEpoch = clean?.brokerEpoch ?? -1
+    this.#thread = sharing?.thread ?? ONLY_THREAD
+    const found = locked === undefined ? lockFolder(options) : joinFolder(options, locked)
+    this.#lock = found.lock
+    this.directoryId = found.directoryId
+    this.isClean = found.isClean
+    this.previousBrokerEpoch = found.previousBrokerEpoch
     const { firstDirty, highWatermark, logStart, recoveryPoint } = OFFSET_CHECKPOINTS
-    const checkpoint = (name: string, offsetOf: (log: Log) => number): CheckpointFile =>
-      new CheckpointFile(files, `${path}/${name}`, offsetOf)
+    const checkpoint = (name: string, offsetOf: (log: Log) => number): CheckpointFile => {
+      const file = `${path}/${name}`
+      const store = sharing
+        ? new SharedCheckpoint(files, file, sharing)
+        : wholeCheckpoint(files, file)
+      return new CheckpointFile(store, offsetOf)
+    }
     this.#recoveryPoints = checkpoint(recoveryPoint, (log) => log.recoveryPoint)
     this.#logStarts = checkpoint(logStart, (log) => log.logStartOffset)
     this.#highWatermarks = checkpoint(highWatermark, (log) => log.highWatermark)
@@ -246,7 +244,13 @@ export class DataFolder {
   }
 
   #listFutures(): readonly LogFolder[] {
-    return listDataFolder(this.#files, this.path).logs.filter(({ kind }) => kind === 'future')
+    return this.#listOwn().filter(({ kind }) => kind === 'future')
+  }
+
+  /** The folders of the replicas that belong to this thread. */
+  #listOwn(): readonly LogFolder[] {
+    const { logs } = listDataFolder(this.#files, this.path)
+    return logs.filter((folder) => isPlacedOn(this.#thread, folder.topic, folder.partition))
   }
 
   /** Discards a copy: `removeDeleted` finds it. */
@@ -273,7 +277,7 @@ export class DataFolder {
     isOurs: (at: PartitionName) => boolean,
     random: (length: number) => Uint8Array,
   ): readonly string[] {
-    const { logs } = listDataFolder(this.#files, this.path)
+    const logs = this.#listOwn()
     const strays = logs.filter((folder) => folder.kind === 'log' && !isOurs(folder))
     for (const folder of strays) this.#setAside(folder.name, folder, 'stray', random(16))
     return strays.map(({ name }) => name)
@@ -285,7 +289,7 @@ export class DataFolder {
    */
   removeDeleted({ now, delayMs }: Removal, failed: (error: FileError) => void): void {
     if (this.#isRemoving || !this.#mayHaveDeleted) return
-    const { logs } = listDataFolder(this.#files, this.path)
+    const logs = this.#listOwn()
     const deleted = logs.flatMap(({ kind, name }) => (kind === 'delete' ? [name] : []))
     this.#mayHaveDeleted = deleted.length > 0
     for (const name of deleted) if (!this.#deleted.has(name)) this.#deleted.set(name, now)
@@ -381,7 +385,7 @@ export class DataFolder {
   }
 
   release(): void {
-    this.#lock.release()
+    this.#lock?.release()
   }
 
   #setAside(name: string, at: PartitionName, kind: 'delete' | 'stray', random: Uint8Array): string {
@@ -391,6 +395,49 @@ export class DataFolder {
     this.#files.rename(`${this.path}/${name}`, aside)
     return aside
   }
+}
+
+interface FoundFolder extends LockedDirectory {
+  readonly previousBrokerEpoch: number
+  readonly lock?: { release(): void }
+}
+
+/** Takes the lock, checks the identity, and removes the marker of a clean shutdown. */
+function lockFolder(options: DataFolderOptions): FoundFolder {
+  const { files, path, brokerId, clusterId, directoryId } = options
+  makeDurableFolder(files, path)
+  const lock = files.lock(path)
+  const known = readMetaProperties(files, path)
+  if (known !== undefined && known.clusterId !== clusterId) {
+    throw new DataFolderError(
+      'INCONSISTENT_CLUSTER_ID',
+      `${path} belongs to cluster ${known.clusterId}, not to ${clusterId}`,
+    )
+  }
+  if (known !== undefined && known.nodeId !== brokerId) {
+    throw new DataFolderError(
+      'INCONSISTENT_NODE_ID',
+      `${path} belongs to broker ${known.nodeId}, not to ${brokerId}`,
+    )
+  }
+  const ownId = known?.directoryId ?? directoryId
+  if (known?.directoryId === undefined) {
+    const identity = { clusterId, nodeId: brokerId, directoryId: ownId }
+    writeMetaProperties(files, path, identity)
+  }
+  const clean = takeCleanShutdown(files, path)
+  return {
+    lock,
+    directoryId: ownId,
+    isClean: clean !== undefined,
+    previousBrokerEpoch: clean?.brokerEpoch ?? -1,
+  }
+}
+
+function joinFolder({ files, path }: DataFolderOptions, locked: LockedDirectory): FoundFolder {
+  // In memory, each thread has files of its own.
+  if (!files.exists(path)) files.makeFolder(path)
+  return { ...locked, previousBrokerEpoch: -1 }
 }
 
 /** Logs that have been through a round of compaction. */

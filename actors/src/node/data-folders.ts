@@ -5,7 +5,8 @@ import { isReservedDirectory } from '@actorlog/metadata'
 import { FileError } from '@actorlog/ports'
 import { errorCodes } from '@actorlog/protocol'
 import { type Log, type LogConfig, logFolderName, StorageError } from '@actorlog/storage'
-import type { LogDir } from '../view/broker-view.ts'
+import type { LockedDirectory } from '../protocols/data-thread-protocol.ts'
+import type { LogDir } from '../protocols/host-protocol.ts'
 import type { HostedLog } from './checkpoint-file.ts'
 import {
   DataFolder,
@@ -21,7 +22,10 @@ import {
 const PREFERRED_MAX = 10_000
 
 /** The directories, and the broker that owns them. */
-export interface DataFoldersOptions extends Omit<DataFolderOptions, 'path' | 'directoryId'> {
+export interface DataFoldersOptions
+  extends Omit<DataFolderOptions, 'path' | 'directoryId' | 'locked'> {
+  /** What the broker's first thread has found at each path; left out by that thread itself. */
+  readonly locked?: readonly (LockedDirectory | undefined)[] | undefined
   readonly paths: readonly string[]
   /** Ids for new directories. */
   readonly newDirectoryId: () => Uuid
@@ -61,13 +65,22 @@ export class DataFolders {
   /** The working directories; undefined when they may have changed. */
   #known: readonly DataFolder[] | undefined
   readonly #preferred = new Map<string, DataFolder>()
+  readonly #threadIndex: number
   #areAllOpen = false
   /** The paths of cordoned directories, or `*`: the current value of the setting. */
   cordoned: () => readonly string[] = () => []
 
   /** Locks the directories. A disk error is fatal only in the first one; another broker's directory always is. */
-  constructor({ paths, newDirectoryId, ...options }: DataFoldersOptions) {
+  constructor({ paths, newDirectoryId, locked, ...options }: DataFoldersOptions) {
+    this.#threadIndex = options.sharing?.thread.index ?? 0
     this.#folders = paths.map((path, index) => {
+      if (locked !== undefined) {
+        const found = locked[index]
+        return {
+          path,
+          folder: found && new DataFolder({ ...options, path, ...found, locked: found }),
+        }
+      }
       try {
         const folder = new DataFolder({ ...options, path, directoryId: newDirectoryId() })
         return { path, folder }
@@ -77,6 +90,13 @@ export class DataFolders {
         return { path, folder: undefined }
       }
     })
+  }
+
+  /** For the broker's other threads. */
+  get locked(): readonly (LockedDirectory | undefined)[] {
+    return this.#folders.map(
+      ({ folder }) => folder && { directoryId: folder.directoryId, isClean: folder.isClean },
+    )
   }
 
   /** Of the working directories. */
@@ -236,14 +256,26 @@ export class DataFolders {
     for (const folder of this.#working) folder.allOpened()
   }
 
-  /** Last step of a controlled shutdown, when all opened logs are closed. */
-  leaveClean(logs: readonly HostedLog[], brokerEpoch: number): void {
+  /** All opened logs are closed: writes their offsets, and returns the directories in which none needs recovery. */
+  checkpointClosed(logs: readonly HostedLog[]): readonly string[] {
     this.#each((folder) => {
       const its = this.#logsIn(folder, logs)
       folder.writeHighWatermarks(its)
       folder.writeRecoveryPoints(its)
-      // Some logs were never opened, so never recovered: the directory is only clean if it was clean before.
-      if (!this.#areAllOpen && !folder.isClean) return
+    })
+    // If some logs were never opened, so never recovered, the directory is only clean if it was clean before.
+    return this.#working.flatMap(({ path, isClean }) => (this.#areAllOpen || isClean ? [path] : []))
+  }
+
+  /** Last step of a controlled shutdown, when all opened logs are closed, those of the other threads too. */
+  leaveClean(
+    logs: readonly HostedLog[],
+    brokerEpoch: number,
+    areOthersClean: (path: string) => boolean = () => true,
+  ): void {
+    const clean = this.checkpointClosed(logs).filter(areOthersClean)
+    this.#each((folder) => {
+      if (!clean.includes(folder.path)) return
       folder.leaveClean(Math.max(brokerEpoch, folder.previousBrokerEpoch))
     })
   }
@@ -315,7 +347,11 @@ export class DataFolders {
     // A replica assigned to this broker needs a directory, even when all of them are cordoned.
     const open = working.filter((folder) => !this.isCordoned(folder))
     const choice = open.length > 0 ? open : working
-    return choice.reduce((best, folder) => (folder.logCount < best.logCount ? folder : best))
+    // Each thread counts its own logs: they start at different directories.
+    const first = this.#threadIndex % choice.length
+    return [...choice.slice(first), ...choice.slice(0, first)].reduce((best, folder) =>
+      folder.logCount < best.logCount ? folder : best,
+    )
   }
 
   folderOf(log: Log): DataFolder | undefined {

@@ -13,6 +13,7 @@ import {
   type Signal,
 } from '@actorlog/runtime'
 import type { ControllerAnswer } from '../protocols/controller-protocol.ts'
+import type { PlacedDirectory } from '../protocols/data-thread-protocol.ts'
 import type { BrokerView } from '../view/broker-view.ts'
 
 /** Replicas in one request, as in Kafka. */
@@ -23,13 +24,6 @@ const RETRY_MS = 500
  * The controller refuses while it waits for the disk with the only good replica: by then it may be back, or given up.
  */
 const REFUSED_MS = 2_000
-
-/** A replica and its directory. */
-export interface PlacedDirectory {
-  readonly topicId: Uuid
-  readonly index: number
-  readonly directoryId: Uuid
-}
 
 /** What the assigner understands. */
 export interface DirectoryAssignerProtocol {
@@ -139,4 +133,6 @@ export const directoryAssignerKind: ActorKind<DirectoryAssignerProtocol, Directo
   actorKind<DirectoryAssignerProtocol, DirectoryAssignerProps>({
     name: 'directory-assigner',
     create: (props: DirectoryAssignerProps) => new DirectoryAssignerActor(props),
+    // The replicas of a whole topic may be reported at once.
+    mailbox: { capacity: 65_536 },
   })

@@ -3,20 +3,30 @@ import type { ReplicaChange } from '@actorlog/metadata'
 import type { ActorRef, BaseContext } from '@actorlog/runtime'
 import { coordinatorKinds } from '../coordinators/coordinator-kinds.ts'
 import type { CoordinatorProtocol } from '../protocols/coordinator-protocol.ts'
+import type { RouteChange } from '../protocols/data-thread-protocol.ts'
 import type { PartitionProtocol } from '../protocols/partition-protocol.ts'
-import type { LiveView } from '../view/live-view.ts'
+import type { BrokerView } from '../view/broker-view.ts'
 import { targetKey } from '../view/partition-key.ts'
 
-/** Starts and stops coordinators, and lists them in the view. */
+/** What the coordinators need of their thread's root. */
+export interface HostedCoordinatorsOptions {
+  readonly view: BrokerView
+  readonly context: BaseContext
+  readonly route: (change: RouteChange) => void
+}
+
+/** Starts and stops coordinators. */
 export class HostedCoordinators {
-  readonly #view: LiveView
+  readonly #view: BrokerView
   readonly #context: BaseContext
+  readonly #route: HostedCoordinatorsOptions['route']
   readonly #running = new Map<string, ActorRef<CoordinatorProtocol>>()
   #started = 0
 
-  constructor(view: LiveView, context: BaseContext) {
+  constructor({ view, context, route }: HostedCoordinatorsOptions) {
     this.#view = view
     this.#context = context
+    this.#route = route
   }
 
   /** The metadata of a hosted replica has changed. */
@@ -33,7 +43,7 @@ export class HostedCoordinators {
     const name = `${kind.name}-${index}.${this.#started++}`
     const ref = this.#context.spawn(kind, { partition, index, leaderEpoch }, { name })
     this.#running.set(key, ref)
-    this.#view.coordinators.set(key, ref)
+    this.#route({ of: 'coordinator', key, ref })
   }
 
   /** Stops the coordinator of that partition, if it has one. */
@@ -42,7 +52,7 @@ export class HostedCoordinators {
     const ref = this.#running.get(key)
     if (ref === undefined) return
     this.#running.delete(key)
-    this.#view.coordinators.delete(key)
+    this.#route({ of: 'coordinator', key })
     this.#context.stop(ref)
   }
 

@@ -37,6 +37,11 @@ export class ImageIntake {
     return this.#followed
   }
 
+  /** Some replicas do not follow the image that is shown yet. */
+  get isBusy(): boolean {
+    return this.#work !== undefined
+  }
+
   /** Every image is newer than all before it. */
   offer(image: MetadataImage): void {
     this.#next = image

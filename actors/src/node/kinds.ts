@@ -15,6 +15,7 @@ import { fetchKind } from '../peers/fetch.ts'
 import { gateKind } from '../peers/gate.ts'
 import { replicaFetcherKind } from '../peers/replica-fetcher.ts'
 import { controllerNodeKind } from './controller-node.ts'
+import { dataThreadKind } from './data-thread.ts'
 import { directoryAssignerKind } from './directory-assigner.ts'
 import { lifecycleKind } from './lifecycle.ts'
 import { logMoverKind } from './log-mover.ts'
@@ -38,6 +39,7 @@ export const kinds: readonly AnyKind[] = [
   logCompactorKind,
   controllerNodeKind,
   logMoverKind,
+  dataThreadKind,
   brokerApiKind,
   shareFetchKind,
   sharePersisterKind,

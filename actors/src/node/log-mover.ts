@@ -46,7 +46,7 @@ interface Own extends LogMoverProtocol {
 
 /** What the mover is given by its node. */
 export interface LogMoverProps {
-  readonly view: Pick<BrokerView, 'settings'>
+  readonly view: Pick<BrokerView, 'settings' | 'thread'>
 }
 
 /** Performs one move after another. */
@@ -128,7 +128,8 @@ export class LogMoverActor implements Actor<Own> {
   }
 
   get #bytesPerSecond(): number {
-    return this.#view.settings.number('replica.alter.log.dirs.io.max.bytes.per.second')
+    const { settings, thread } = this.#view
+    return settings.number('replica.alter.log.dirs.io.max.bytes.per.second') / thread.count
   }
 
   #failed(error: Error, context: Context<Own>): void {
@@ -142,7 +143,7 @@ export class LogMoverActor implements Actor<Own> {
   }
 }
 
-/** One per broker. */
+/** One per thread. */
 export const logMoverKind: ActorKind<LogMoverProtocol, LogMoverProps> = actorKind<
   LogMoverProtocol,
   LogMoverProps

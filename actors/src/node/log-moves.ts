@@ -5,11 +5,11 @@ import { FileError } from '@actorlog/ports'
 import { errorCodes } from '@actorlog/protocol'
 import type { ActorRef, BaseContext } from '@actorlog/runtime'
 import { type Relocation, StorageError } from '@actorlog/storage'
-import type { LogDir } from '../view/broker-view.ts'
+import type { PlacedDirectory } from '../protocols/data-thread-protocol.ts'
+import type { LogDir } from '../protocols/host-protocol.ts'
 import type { HostedLog } from './checkpoint-file.ts'
 import type { DataFolder, PartitionName } from './data-folder.ts'
 import type { DataFolders } from './data-folders.ts'
-import type { PlacedDirectory } from './directory-assigner.ts'
 import { type LogMoverProps, type LogMoverProtocol, logMoverKind, type Move } from './log-mover.ts'
 
 const { NONE, INVALID_TOPIC_EXCEPTION, KAFKA_STORAGE_ERROR, LOG_DIR_NOT_FOUND } = errorCodes

@@ -1,5 +1,8 @@
 // What the owner of a cluster starts a node with.
 import type { Address, NameRules } from '@actorlog/ports'
+import type { ActorRef } from '@actorlog/runtime'
+import type { DataThreadProtocol } from '../protocols/data-thread-protocol.ts'
+import type { BrokerThread } from '../view/placement.ts'
 
 /** Plain data, since it may come from another thread. */
 export interface NodeProps {
@@ -19,4 +22,11 @@ export interface NodeProps {
   readonly advertisedHost?: string
   /** The broker's properties: name and text. */
   readonly properties: readonly (readonly [string, string])[]
+  /** The roots of the broker's further threads, from the second on. */
+  readonly dataThreads?: readonly ActorRef<DataThreadProtocol>[]
+}
+
+/** What the root of a broker's further thread is started with, before the broker's own root. */
+export interface DataThreadProps extends NodeProps {
+  readonly thread: BrokerThread
 }

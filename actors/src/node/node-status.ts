@@ -1,18 +1,8 @@
 // What one broker is and does, for status commands and the console: its own replicas, and the cluster as it
 // knows it.
 import { type MetadataImage, NO_LEADER } from '@actorlog/metadata'
+import type { HostedStatus } from '../protocols/data-thread-protocol.ts'
 import type { BrokerView } from '../view/broker-view.ts'
-import type { HostedLog } from './checkpoint-file.ts'
-
-/** One replica that the broker hosts. */
-export interface HostedStatus {
-  readonly topic: string
-  readonly partition: number
-  readonly logStartOffset: number
-  readonly highWatermark: number
-  readonly endOffset: number
-  readonly sizeBytes: number
-}
 
 /** One broker, and the cluster as far as it has read the metadata. */
 export interface NodeStatus {
@@ -40,11 +30,11 @@ export function nodeStatus(
   known: {
     readonly controllerId: number
     readonly isServing: boolean
-    readonly logs: readonly HostedLog[]
+    readonly replicas: readonly HostedStatus[]
   },
 ): NodeStatus {
   const { brokerId, brokerEpoch, image } = view
-  const { controllerId, isServing, logs } = known
+  const { controllerId, isServing, replicas } = known
   return {
     brokerId,
     brokerEpoch,
@@ -54,10 +44,7 @@ export function nodeStatus(
     controllerId,
     ...countsOf(image),
     keptRecords: keptRecordsOf(image),
-    replicas: logs.map(({ topic, partition, log }) => {
-      const { logStartOffset, highWatermark, endOffset, sizeBytes } = log
-      return { topic, partition, logStartOffset, highWatermark, endOffset, sizeBytes }
-    }),
+    replicas,
   }
 }
 

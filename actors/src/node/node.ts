@@ -1,4 +1,4 @@
-// The root of one broker: starts its parts in order, and stops them in order. Lives on the broker's thread, spawned by
+// The root of one broker: starts its parts in order, and stops them in order. Lives on its first thread, spawned by
 // the cluster's owner; its failure takes down this broker and nothing else.
 //
 //   data directory ─▶ view ─▶ controller, gate, fetch, producer ids ─▶ listener ─▶ registration
@@ -11,7 +11,6 @@ import {
   type Actor,
   type ActorKind,
   type ActorRef,
-  type AskFailure,
   actorKind,
   type Context,
   type MessageOf,
@@ -19,57 +18,48 @@ import {
   type Signal,
 } from '@actorlog/runtime'
 import type { LogLine } from '@actorlog/telemetry'
-import { nodeCodec } from '../generated/node.codec.ts'
 import { type AcceptorProtocol, acceptorKind } from '../network/acceptor.ts'
+import { nodeCodec } from '../protocols/codecs.ts'
 import type { ControllerAnswer } from '../protocols/controller-protocol.ts'
+import type { DataThreadReports, HostedStatus } from '../protocols/data-thread-protocol.ts'
 import type { GateProtocol } from '../protocols/gate.protocol.ts'
 import type { LifecycleProtocol } from '../protocols/lifecycle-protocol.ts'
-import type { NewTopic, NodeProtocol } from '../protocols/node.protocol.ts'
-import type { ControllerReports, ReplicaReports } from '../protocols/report-protocols.ts'
+import type { NewTopic, NodeProtocol } from '../protocols/node-protocol.ts'
+import type { ControllerReports } from '../protocols/report-protocols.ts'
 import type { LiveView } from '../view/live-view.ts'
-import { Closing } from './closing.ts'
-import { DataFolders } from './data-folders.ts'
-import { directoryAssignerKind } from './directory-assigner.ts'
+import type { DataFolders } from './data-folders.ts'
+import { DataThreads, type DataThreadsMessages } from './data-threads.ts'
+import { type DirectoryAssignerProtocol, directoryAssignerKind } from './directory-assigner.ts'
 import { EventLog } from './event-log.ts'
 import { imageEvents } from './image-events.ts'
-import { ImageIntake } from './image-intake.ts'
 import { lifecycleKind } from './lifecycle.ts'
 import type { NodeProps } from './node-props.ts'
 import { type NodeStatus, nodeStatus } from './node-status.ts'
-import { Replicas } from './replicas.ts'
+import { type HostMessages, ReplicaHost } from './replica-host.ts'
 import { startRooms } from './start-rooms.ts'
+import { openFolders, ROOT_MAILBOX } from './thread-parts.ts'
 import { topicFaults, topicOrder } from './topic-orders.ts'
 
-/** How often checkpoints are written. */
-const HIGH_WATERMARK_MS = 'replica.high.watermark.checkpoint.interval.ms'
-const RECOVERY_POINT_MS = 'log.flush.offset.checkpoint.interval.ms'
-/** Deleted replicas are removed in the background, sealed segments flushed one by one: nothing waits for the disk. */
-const TIDY_MS = 1_000
-/** By then the operating system has written back nearly all of a sealed segment. */
-const SEALED_MS = 60_000
 /** A new controller may need a whole session to find out that another broker is dead. */
 const LEAVE_TIMEOUT_MS = 20_000
-/** With thousands of logs on a slow disk, closing takes as long as it takes. */
-const CLOSE_TIMEOUT_MS = 24 * 3_600_000
 
 type TopicsReply = ReplyTo<{ readonly faults: string[] }>
 type EndReply = ReplyTo<{ readonly endOffset: number }>
 
 type Step = 'registered' | 'caughtUp' | 'unfenced'
 
-interface Own extends NodeProtocol, ControllerReports, ReplicaReports {
-  replicasPaused(message: object): void
+interface Own
+  extends NodeProtocol,
+    ControllerReports,
+    DataThreadReports,
+    DataThreadsMessages,
+    HostMessages {
   opened(message: { readonly result: Address | { readonly code: string } }): void
   lifecycleChanged(message: { readonly step: Step; readonly epoch: number }): void
   failed(message: { readonly reason: string }): void
-  diskFailed(message: { readonly error: Error }): void
   lifecycleDone(message: object): void
   topicsMade(message: ControllerAnswer & { readonly carry: TopicsReply }): void
-  replicaClosed(message: object): void
   resigned(message: { readonly carry: EndReply }): void
-  checkpointDue(message: object): void
-  recoveryPointDue(message: object): void
-  tidyDue(message: object): void
 }
 
 /** A broker's root: it starts the rooms, and stops them in order. */
@@ -78,8 +68,9 @@ export class NodeActor implements Actor<Own> {
   readonly #events = new EventLog()
   #folders: DataFolders | undefined
   #view: LiveView | undefined
-  #replicas: Replicas | undefined
-  #images: ImageIntake | undefined
+  #host: ReplicaHost | undefined
+  #threads: DataThreads | undefined
+  #assigner: ActorRef<DirectoryAssignerProtocol> | undefined
   #gate: ActorRef<GateProtocol> | undefined
   #acceptor: ActorRef<AcceptorProtocol> | undefined
   #lifecycle: ActorRef<LifecycleProtocol> | undefined
@@ -88,7 +79,6 @@ export class NodeActor implements Actor<Own> {
   #controllerId = -1
   #ready: ReplyTo<{ host: string; port: number; report: string }>[] = []
   #shutdown: EndReply | undefined
-  #closing: Closing | undefined
 
   constructor(props: NodeProps) {
     this.#props = props
@@ -112,7 +102,9 @@ export class NodeActor implements Actor<Own> {
       case 'events':
         return this.#events.subscribe((lines) => context.reply(message.replyTo, { lines }))
       case 'status':
-        return context.reply(message.replyTo, { status: JSON.stringify(this.inspect()) })
+        return this.#threads?.listReplicas((others) => {
+          context.reply(message.replyTo, { status: JSON.stringify(this.#status(others)) })
+        })
       case 'createTopics':
         return this.#createTopics(message.topics, message.replyTo, context)
       case 'topicsMade':
@@ -122,72 +114,47 @@ export class NodeActor implements Actor<Own> {
       case 'resign':
         return this.#askToResign(message.replyTo, context)
       case 'imageChanged':
-        this.#images?.offer(message.image)
-        return this.#tellLifecycle(context)
-      case 'replicasPaused':
-        return this.#images?.resume()
+        return this.#threads?.offer(message.image)
+      case 'event':
+        return this.#events.tell(message.event)
+      case 'placed':
+        return void context.tell(this.#assigner as ActorRef<DirectoryAssignerProtocol>, message)
       case 'opened':
         return this.#opened(message.result, context)
       case 'lifecycleChanged':
         return this.#lifecycleChanged(message.step, message.epoch, context)
       case 'leaderChanged':
         return this.#leaderChanged(message.leaderId, message.epoch, context)
-      case 'replicaFailed': {
-        const error = this.#replicas?.failureOf(message)
-        return error && this.#diskFailed(error, context)
-      }
-      case 'compacted':
-        return this.#replicas?.checkpointCleanPoints()
       case 'failed':
         return context.fail(message.reason)
-      case 'diskFailed':
-        return this.#diskFailed(message.error, context)
       case 'lifecycleDone':
         return this.#closeReplicas(context)
-      case 'replicaClosed':
-        return this.#replicaClosed(undefined, context)
       case 'resigned':
         return this.#leave(message.carry, context)
-      case 'checkpointDue':
-        return this.#checkpoint(context)
-      case 'recoveryPointDue':
-        return this.#checkpointRecovery(context)
-      case 'tidyDue':
-        return this.#tidy(context)
+      case 'awaitView':
+      case 'routesChanged':
+      case 'routesDue':
+      case 'threadClosed':
+      case 'threadFollows':
+      case 'threadListed':
+      case 'viewDue':
+        return this.#threads?.receive(message)
       default:
-        return message satisfies never
+        return this.#host?.receive(message)
     }
   }
 
   #start(context: Context<Own>): void {
-    const { brokerId, clusterId, dataFolder, moreDataFolders = [], address } = this.#props
-    this.#folders = new DataFolders({
-      files: context.doors.files,
-      paths: [dataFolder, ...moreDataFolders],
-      brokerId,
-      clusterId,
-      newDirectoryId: () => uuidFromBytes(context.random.bytes(16), 0),
-    })
-    const [directoryId] = this.#folders.directoryIds as [Uuid]
-    const { view, gate } = startRooms(this.#props, directoryId, context)
+    const { brokerId, address, dataThreads = [] } = this.#props
+    const thread = { index: 0, count: 1 + dataThreads.length }
+    const folders = openFolders(this.#props, thread, context)
+    this.#folders = folders
+    const [directoryId] = folders.directoryIds as [Uuid]
+    const { view, gate } = startRooms(this.#props, thread, directoryId, context)
+    view.hosts = [context.self, ...dataThreads]
     this.#view = view
     this.#gate = gate
-    const diskFailed = context.device('diskFailed')
-    const assigner = context.spawn(directoryAssignerKind, { view }, { name: 'directory-assigner' })
-    this.#replicas = new Replicas({
-      view,
-      folders: this.#folders,
-      context,
-      storageFailed: (error) => void diskFailed({ error }),
-      placed: (place) => void context.tell(assigner, { type: 'placed', ...place }),
-      tell: (event) => this.#events.tell(event),
-    })
-    this.#images = new ImageIntake({
-      view,
-      replicas: this.#replicas,
-      pause: () => context.startTimer('replicas', 0, { type: 'replicasPaused' }),
-      applied: (image, before) => this.#applied(image, before, context),
-    })
+    this.#startHosts(view, folders, context)
     const opened = context.device('opened')
     this.#acceptor = context.spawn(
       acceptorKind,
@@ -199,11 +166,40 @@ export class NodeActor implements Actor<Own> {
       },
       { name: 'acceptor' },
     )
-    context.startTimer('checkpoint', this.#every(HIGH_WATERMARK_MS), { type: 'checkpointDue' })
-    context.startTimer('recoveryPoint', this.#every(RECOVERY_POINT_MS), {
-      type: 'recoveryPointDue',
+  }
+
+  /** Prepares every thread for its replicas. */
+  #startHosts(view: LiveView, folders: DataFolders, context: Context<Own>): void {
+    const assigner = context.spawn(directoryAssignerKind, { view }, { name: 'directory-assigner' })
+    const host: ReplicaHost = new ReplicaHost({
+      view,
+      folders,
+      context,
+      routed: (change) => threads.routed(change),
+      placed: (place) => void context.tell(assigner, { type: 'placed', ...place }),
+      tell: (event) => this.#events.tell(event),
+      lost: (path, reason) => this.#directoryLost(path, reason, context),
+      applied: (image, before) => this.#applied(image, before, context),
     })
-    context.startTimer('tidy', TIDY_MS, { type: 'tidyDue' })
+    const threads: DataThreads = new DataThreads({
+      threads: this.#props.dataThreads ?? [],
+      view,
+      context,
+      begin: () => host.images.begin(),
+      show: (image) => {
+        host.images.offer(image)
+        this.#tellLifecycle(context)
+      },
+    })
+    const { rooms, hosts } = view
+    threads.tell({ type: 'attach', node: context.self, rooms, hosts, directories: folders.locked })
+    this.#assigner = assigner
+    this.#host = host
+    this.#threads = threads
+  }
+
+  #tellThreads({ brokerEpoch, isStopping }: LiveView): void {
+    this.#threads?.tell({ type: 'brokerChanged', brokerEpoch, isStopping })
   }
 
   #leaderChanged(leaderId: number | undefined, epoch: number, context: Context<Own>): void {
@@ -242,8 +238,10 @@ export class NodeActor implements Actor<Own> {
 
   #lifecycleChanged(step: Step, epoch: number, context: Context<Own>): void {
     const view = this.#view as LiveView
-    if (step === 'registered') view.brokerEpoch = epoch
-    else if (step === 'caughtUp') this.#images?.begin()
+    if (step === 'registered') {
+      view.brokerEpoch = epoch
+      this.#tellThreads(view)
+    } else if (step === 'caughtUp') this.#threads?.begin()
     else {
       this.#isReady = true
       this.#tellReady(context)
@@ -271,7 +269,7 @@ export class NodeActor implements Actor<Own> {
    */
   #tellLifecycle(context: Context<Own>): void {
     if (this.#lifecycle === undefined) return
-    const { endOffset } = this.#images?.followed ?? (this.#view as LiveView).image
+    const { endOffset } = this.#host?.images.followed ?? (this.#view as LiveView).image
     context.tell(this.#lifecycle, { type: 'imageChanged', endOffset })
   }
 
@@ -289,14 +287,19 @@ export class NodeActor implements Actor<Own> {
   ): void {
     const { controller } = (this.#view as LiveView).rooms
     context.tell(controller, { type: 'peerChanged', brokerId, gate })
-    this.#replicas?.fetchers.gateChanged(brokerId, gate)
+    this.#host?.replicas.fetchers.gateChanged(brokerId, gate)
+    this.#threads?.tell({ type: 'peerChanged', brokerId, gate })
   }
 
+  /** With the replicas of its own thread only. */
   inspect(): NodeStatus {
-    const view = this.#view as LiveView
-    const { logs } = this.#replicas as Replicas
-    const controllerId = this.#controllerId
-    return nodeStatus(view, { controllerId, isServing: this.#isReady, logs })
+    return this.#status([])
+  }
+
+  #status(others: readonly HostedStatus[]): NodeStatus {
+    const replicas = [...(this.#host?.statuses ?? []), ...others]
+    const known = { controllerId: this.#controllerId, isServing: this.#isReady, replicas }
+    return nodeStatus(this.#view as LiveView, known)
   }
 
   #createTopics(topics: readonly NewTopic[], replyTo: TopicsReply, context: Context<Own>): void {
@@ -311,35 +314,32 @@ export class NodeActor implements Actor<Own> {
     const view = this.#view as LiveView
     if (this.#lifecycle === undefined) return this.#closeReplicas(context)
     view.isStopping = true
+    this.#tellThreads(view)
     const options = { timeoutMs: LEAVE_TIMEOUT_MS }
     context.ask(this.#lifecycle, { type: 'shutdown' }, 'lifecycleDone', options)
   }
 
+  /** A directory is marked clean only when every thread has closed its logs there. */
   #closeReplicas(context: Context<Own>): void {
-    const replicas = this.#replicas as Replicas
+    const [host, folders, view] = [this.#host as ReplicaHost, this.#folders, this.#view as LiveView]
     if (this.#acceptor !== undefined) context.stop(this.#acceptor)
-    replicas.coordinators.stopAll()
-    this.#images?.end()
     this.#lifecycle = undefined
-    replicas.stopFetching()
-    const refs = [...replicas.refs]
-    this.#closing = new Closing(refs.length)
-    const options = { timeoutMs: CLOSE_TIMEOUT_MS }
-    for (const ref of refs) context.ask(ref, { type: 'close' }, 'replicaClosed', options)
-    this.#leaveClosed(context)
-  }
-
-  #replicaClosed(failure: AskFailure | undefined, context: Context<Own>): void {
-    this.#closing?.ended(failure)
-    this.#leaveClosed(context)
-  }
-
-  #leaveClosed(context: Context<Own>): void {
-    const state = this.#closing?.state
-    if (state === 'waiting') return
-    if (state === 'clean') this.#replicas?.leave()
-    const { endOffset } = (this.#view as LiveView).image
-    if (this.#shutdown !== undefined) context.reply(this.#shutdown, { endOffset })
+    let isClean: boolean | undefined
+    let areOthersClean: ((path: string) => boolean) | undefined
+    const leave = (): void => {
+      if (isClean === undefined || areOthersClean === undefined) return
+      if (isClean) folders?.leaveClean(host.replicas.logs, view.brokerEpoch, areOthersClean)
+      const { endOffset } = view.image
+      if (this.#shutdown !== undefined) context.reply(this.#shutdown, { endOffset })
+    }
+    this.#threads?.close((verdict) => {
+      areOthersClean = verdict
+      leave()
+    })
+    host.close((areAllClosed) => {
+      isClean = areAllClosed
+      leave()
+    })
   }
 
   #askToResign(replyTo: EndReply, context: Context<Own>): void {
@@ -353,44 +353,20 @@ export class NodeActor implements Actor<Own> {
     context.stop(context.self)
   }
 
-  /** One failed directory of several costs only its own replicas; the controller is told immediately. */
-  #diskFailed(error: Error, context: Context<Own>): void {
-    if (this.#replicas?.lose(error) !== true) {
-      return context.fail(`${error.message}: the data directory failed`)
-    }
+  /** The controller is told immediately. */
+  #directoryLost(path: string, reason: string, context: Context<Own>): void {
+    this.#events.tell({ event: 'directoryFailed', broker: this.#props.brokerId, path, reason })
+    this.#threads?.tell({ type: 'directoryLost', path, reason })
     if (this.#lifecycle !== undefined) context.tell(this.#lifecycle, { type: 'directoryFailed' })
   }
 
   #stepFailed(signal: Signal<Own> & { type: 'askFailed' }, context: Context<Own>): void {
-    if (signal.then === 'replicaClosed') this.#replicaClosed(signal.reason, context)
+    if (signal.then === 'replicaClosed') this.#host?.replicaClosed(signal.reason)
     else if (signal.then === 'lifecycleDone') this.#closeReplicas(context)
     else if (signal.then === 'resigned') this.#leave(signal.carry as EndReply, context)
     else if (signal.then === 'topicsMade')
       context.reply(signal.carry as TopicsReply, { faults: ['the controller did not answer'] })
-  }
-
-  /** Never zero: other messages must get their turn. */
-  #every(setting: string): number {
-    return Math.max(1, (this.#view as LiveView).settings.number(setting))
-  }
-
-  #checkpoint(context: Context<Own>): void {
-    context.startTimer('checkpoint', this.#every(HIGH_WATERMARK_MS), { type: 'checkpointDue' })
-    if (this.#images?.hasBegun) this.#replicas?.checkpointHighWatermarks()
-  }
-
-  #checkpointRecovery(context: Context<Own>): void {
-    context.startTimer('recoveryPoint', this.#every(RECOVERY_POINT_MS), {
-      type: 'recoveryPointDue',
-    })
-    if (this.#images?.hasBegun) this.#replicas?.checkpointRecovery()
-  }
-
-  #tidy(context: Context<Own>): void {
-    this.#replicas?.removeDeleted(context.now)
-    const isServing = this.#images?.hasBegun && this.#shutdown === undefined
-    if (isServing) this.#replicas?.flushSealed(context.timestamp - SEALED_MS)
-    context.startTimer('tidy', TIDY_MS, { type: 'tidyDue' })
+    else context.fail(`another thread of this broker does not answer: ${signal.reason}`)
   }
 }
 
@@ -398,7 +374,6 @@ export const nodeKind: ActorKind<NodeProtocol, NodeProps> = actorKind<NodeProtoc
   name: 'node',
   create: (props: NodeProps) => new NodeActor(props),
   codec: nodeCodec,
-  // Every partition may report at once.
-  mailbox: { capacity: 65_536 },
+  mailbox: ROOT_MAILBOX,
   supervision: { onFailure: 'escalate' },
 })

@@ -2,19 +2,21 @@
 // nodes and talks to them and their gates, but never loads their code.
 import type { AnyOutline, KindOutline } from '@actorlog/runtime'
 import { gateCodec } from '../generated/gate.codec.ts'
-import { nodeCodec } from '../generated/node.codec.ts'
 import {
   controllerCodec,
   coordinatorCodec,
+  dataThreadCodec,
   fetchCodec,
+  nodeCodec,
   partitionCodec,
   producerIdsCodec,
   shareFetchCodec,
   sharePersisterCodec,
 } from '../protocols/codecs.ts'
 import { COORDINATOR_NAMES } from '../protocols/coordinators.ts'
-import type { NodeProtocol } from '../protocols/node.protocol.ts'
-import type { NodeProps } from './node-props.ts'
+import type { DataThreadProtocol } from '../protocols/data-thread-protocol.ts'
+import type { NodeProtocol } from '../protocols/node-protocol.ts'
+import type { DataThreadProps, NodeProps } from './node-props.ts'
 
 /** A broker; `nodeKind` runs it. */
 export const nodeOutline: KindOutline<NodeProtocol, NodeProps> = { name: 'node', codec: nodeCodec }
@@ -23,6 +25,12 @@ export const nodeOutline: KindOutline<NodeProtocol, NodeProps> = { name: 'node',
 export const controllerNodeOutline: KindOutline<NodeProtocol, NodeProps> = {
   name: 'controller-node',
   codec: nodeCodec,
+}
+
+/** The root of a broker's second thread, and of each further one. */
+export const dataThreadOutline: KindOutline<DataThreadProtocol, DataThreadProps> = {
+  name: 'data-thread',
+  codec: dataThreadCodec,
 }
 
 /** One for each of `kinds`, in the same order: refs carry their numbers. */
@@ -43,6 +51,7 @@ export const outlines: readonly AnyOutline[] = [
   { name: 'log-compactor' },
   controllerNodeOutline,
   { name: 'log-mover' },
+  dataThreadOutline,
   { name: 'broker-api', codec: gateCodec },
   { name: 'share-fetch', codec: shareFetchCodec },
   { name: 'share-persister', codec: sharePersisterCodec },

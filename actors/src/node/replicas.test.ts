@@ -9,7 +9,7 @@ import {
 import { FileError, type Files, faultyFiles, MemoryFiles } from '@actorlog/ports'
 import { errorCodes } from '@actorlog/protocol'
 import { BatchBuilder } from '@actorlog/records'
-import type { ActorRef, AnyRef } from '@actorlog/runtime'
+import type { AnyRef } from '@actorlog/runtime'
 import {
   type Log,
   OFFSET_CHECKPOINTS,
@@ -19,9 +19,9 @@ import {
 import t from 'tap'
 import { BARE_IMAGE, IMAGE, uuid, viewOf } from '../api/fixtures/small-cluster.ts'
 import type { PartitionProps } from '../partition/partition.ts'
+import type { PlacedDirectory } from '../protocols/data-thread-protocol.ts'
 import type { LiveView } from '../view/live-view.ts'
 import { DataFolders } from './data-folders.ts'
-import type { PlacedDirectory } from './directory-assigner.ts'
 import type { Move } from './log-mover.ts'
 import { Replicas } from './replicas.ts'
 
@@ -37,8 +37,7 @@ function hosted(files: Files, { paths = ['/data'], image = IMAGE } = {}) {
   const told: string[] = []
   const moves: Move[] = []
   const places: PlacedDirectory[] = []
-  const partitions = new Map<string, ActorRef<never>>()
-  const view = { ...viewOf({ image }), partitions, gates: new Map(), coordinators: new Map() }
+  const view = { ...viewOf({ image }), gates: new Map() }
   let ids = 101
   let refs = 0
   const identity = { brokerId: 1, clusterId: 'a-cluster' }
@@ -76,6 +75,8 @@ function hosted(files: Files, { paths = ['/data'], image = IMAGE } = {}) {
     storageFailed: (error) => failures.push(error),
     placed: (place) => places.push(place),
     tell: () => {},
+    route: () => {},
+    lost: () => {},
   })
   follow()
   /** Applies an image completely, counting the pauses. */
@@ -93,7 +94,7 @@ function hosted(files: Files, { paths = ['/data'], image = IMAGE } = {}) {
     return follow(before)
   }
   const named = () => files.list('/data').folders
-  const { moveReplica } = view as unknown as LiveView
+  const moveReplica = replicas.moveReplica.bind(replicas)
   return {
     ...{ replicas, show, spawned, failures, reasons, told, moves, places, moveReplica },
     folders: named,

@@ -1,5 +1,5 @@
-// The replicas that one broker hosts, kept in step with the metadata: which to open, which lead, whom the others
-// follow, which to remove. Used by the node; every change of the image passes through here once.
+// The replicas that one thread hosts, kept in step with the metadata: which to open, which lead, whom the others
+// follow, which to remove. Every change of the image passes through here once.
 import { assert } from '@actorlog/assert'
 import {
   type BrokerImage,
@@ -21,14 +21,16 @@ import { type Log, StorageError } from '@actorlog/storage'
 import { logConfig } from '../partition/log-config.ts'
 import { partitionKind } from '../partition/partition.ts'
 import { type ThreadLogs, threadLogs } from '../partition/thread-logs.ts'
+import type { PlacedDirectory, RouteChange } from '../protocols/data-thread-protocol.ts'
+import type { LogDir } from '../protocols/host-protocol.ts'
 import type { PartitionProtocol } from '../protocols/partition-protocol.ts'
 import type { ReplicaReports } from '../protocols/report-protocols.ts'
 import type { LiveView } from '../view/live-view.ts'
 import { targetKey } from '../view/partition-key.ts'
+import { isPlacedOn } from '../view/placement.ts'
 import type { HostedLog } from './checkpoint-file.ts'
 import { DataFolderError, type PartitionName } from './data-folder.ts'
 import type { DataFolders, PlacedLog } from './data-folders.ts'
-import type { PlacedDirectory } from './directory-assigner.ts'
 import { HostedCoordinators } from './hosted-coordinators.ts'
 import { LogMoves } from './log-moves.ts'
 import { type FollowingReplica, ReplicaFetchers } from './replica-fetchers.ts'
@@ -60,10 +62,14 @@ export interface ReplicasOptions {
   readonly storageFailed: (error: Error) => void
   /** The replica lies in a different directory than the metadata says. */
   readonly placed: (place: PlacedDirectory) => void
+  /** A partition or coordinator has started or stopped. */
+  readonly route: (change: RouteChange) => void
   readonly tell: (event: Readonly<Record<string, unknown>>) => void
+  /** Called once for each directory that is given up. */
+  readonly lost: (path: string, reason: string) => void
 }
 
-/** All replicas of one broker, by topic id and partition. */
+/** All replicas of one thread, by topic id and partition. */
 export class Replicas implements ThreadLogs {
   readonly coordinators: HostedCoordinators
   /** The fetchers of those that follow. */
@@ -84,12 +90,10 @@ export class Replicas implements ThreadLogs {
   constructor(options: ReplicasOptions) {
     this.#options = options
     this.fetchers = new ReplicaFetchers(options.view, options.context)
-    this.coordinators = new HostedCoordinators(options.view, options.context)
+    this.coordinators = new HostedCoordinators(options)
     threadLogs.set(options.context.thread, this)
     this.#moves = new LogMoves({ ...options, logs: () => [...this.#hosted.values()] })
-    options.view.logDirs = () => this.#moves.describe(options.folders.describe(this.logs))
     options.folders.cordoned = () => options.view.settings.list('cordoned.log.dirs')
-    options.view.moveReplica = (at, path) => this.#moveReplica(at, path)
   }
 
   get logs(): readonly HostedLog[] {
@@ -136,10 +140,14 @@ export class Replicas implements ThreadLogs {
     // Immediately: offsets committed from now on belong to the next topic of that name.
     if (names.length > 0) this.coordinators.topicsDeleted(names)
     const local = localChanges(changes, view.brokerId)
-    yield* this.#each(local.delete, (change) => this.#remove(change))
+    const isOwn = ({ topic, partitionId }: ReplicaChange): boolean =>
+      isPlacedOn(view.thread, topic.name, partitionId)
+    yield* this.#each(local.delete.filter(isOwn), (change) => this.#remove(change))
     // Before the in-sync sets: min.insync.replicas decides what a leader may call committed.
     if (changes.configs.size > 0) this.#configsChanged()
-    yield* this.#each([...local.lead, ...local.follow], (change) => this.#keep(change))
+    yield* this.#each([...local.lead, ...local.follow].filter(isOwn), (change) =>
+      this.#keep(change),
+    )
     for (const [brokerId, { after }] of changes.brokers) this.#brokerChanged(brokerId, after)
   }
 
@@ -199,7 +207,7 @@ export class Replicas implements ThreadLogs {
 
   /** A disk has failed. False when the broker cannot run without it; otherwise it stops serving the replicas there. */
   lose(error: Error): boolean {
-    const { folders, storageFailed, tell, view } = this.#options
+    const { folders, storageFailed, view } = this.#options
     const lost = folders.fail(error)
     const own = view.image.brokers.get(view.brokerId)
     // Without registered directories (before KIP-858), the controller only moves leaders when the whole broker stops.
@@ -207,7 +215,7 @@ export class Replicas implements ThreadLogs {
     const { path, isNews } = lost
     if (isNews) {
       this.#moves.lost(path)
-      tell({ event: 'directoryFailed', broker: view.brokerId, path, reason: error.message })
+      this.#options.lost(path, error.message)
       for (const hosted of [...this.#hosted.values()]) {
         if (hosted.log.folder.startsWith(`${path}/`)) this.#drop(hosted, KAFKA_STORAGE_ERROR)
       }
@@ -238,13 +246,12 @@ export class Replicas implements ThreadLogs {
     this.fetchers.stop()
   }
 
-  /** All replicas are closed: marks the directories clean. */
-  leave(): void {
-    const { folders, view } = this.#options
-    folders.leaveClean(this.logs, view.brokerEpoch)
+  logDirs(): readonly LogDir[] {
+    return this.#moves.describe(this.#options.folders.describe(this.logs))
   }
 
-  #moveReplica(at: PartitionName, path: string): number {
+  /** Starts to move a replica to another directory of this broker; returns the error. */
+  moveReplica(at: PartitionName, path: string): number {
     const { view, folders } = this.#options
     const topic = topicByName(view.image, at.topic)
     const replicas = topic?.partitions[at.partition]?.replicas
@@ -331,7 +338,7 @@ export class Replicas implements ThreadLogs {
       ref,
     }
     this.#hosted.set(key, hosted)
-    view.partitions.set(key, ref)
+    this.#options.route({ of: 'partition', key, ref })
     return hosted
   }
 
@@ -347,12 +354,12 @@ export class Replicas implements ThreadLogs {
 
   /** Stops serving the replica; pending requests fail with the error. */
   #drop(hosted: Hosted, errorCode: number): void {
-    const { view, context } = this.#options
+    const { route, context } = this.#options
     const { key, topic, partition } = hosted
     this.#moves.end(hosted)
     this.fetchers.follow(hosted, undefined)
     this.#hosted.delete(key)
-    view.partitions.delete(key)
+    route({ of: 'partition', key })
     this.coordinators.stop(topic, partition)
     context.tell(hosted.ref, { type: 'remove', errorCode })
   }

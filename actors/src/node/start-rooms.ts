@@ -13,15 +13,16 @@ import { fetchKind } from '../peers/fetch.ts'
 import { gateKind } from '../peers/gate.ts'
 import type { GateProtocol } from '../protocols/gate.protocol.ts'
 import type { ControllerReports } from '../protocols/report-protocols.ts'
-import { type Rooms, threadView } from '../view/broker-view.ts'
-import { LiveView } from '../view/live-view.ts'
+import type { Rooms } from '../protocols/rooms.ts'
+import type { LiveView } from '../view/live-view.ts'
+import type { BrokerThread } from '../view/placement.ts'
 import type { NodeProps } from './node-props.ts'
-
-const LISTENER = 'PLAINTEXT'
+import { openView } from './thread-parts.ts'
 
 /** Starts them as children of the caller. `directoryId` is that of the metadata's directory. */
 export function startRooms(
-  { brokerId, clusterId, voters, diskNames, isController, dataFolder, properties }: NodeProps,
+  props: NodeProps,
+  thread: BrokerThread,
   directoryId: Uuid,
   context: Context<ControllerReports>,
 ): { readonly view: LiveView; readonly gate: ActorRef<GateProtocol> } {
@@ -34,9 +35,8 @@ export function startRooms(
     shareFetch: undefined,
     sharePersister: undefined,
   }
-  const options = { brokerId, clusterId, listenerName: LISTENER, fixed: new Map(properties) }
-  const view = new LiveView(options, context, rooms as Rooms)
-  threadView.set(context.thread, view)
+  const { brokerId, clusterId, voters, diskNames, isController, dataFolder, properties } = props
+  const view = openView(props, thread, context, rooms as Rooms)
   rooms.controller = context.spawn(
     controllerKind,
     {

@@ -3,7 +3,7 @@ import type { ControllerRequest } from '@actorlog/metadata'
 import { errorCodes, errorOf } from '@actorlog/protocol'
 import type { CreateTopicsResponse } from '@actorlog/protocol/client'
 import type { ControllerAnswer } from '../protocols/controller-protocol.ts'
-import type { NewTopic } from '../protocols/node.protocol.ts'
+import type { NewTopic } from '../protocols/node-protocol.ts'
 
 const TIMEOUT_MS = 30_000
 

@@ -1,5 +1,5 @@
 // Limits the copying of replicas that are out of sync to `leader.` and `follower.replication.throttled.rate` (KIP-73):
-// one instance for all fetchers of a broker, one for all fetches that it serves.
+// one instance for all fetchers of a thread, one for all fetches that the broker serves.
 import type { Uuid } from '@actorlog/bytes'
 import { isThrottled, ReplicationQuota } from '@actorlog/replication'
 import type { BrokerView } from '../view/broker-view.ts'
@@ -42,7 +42,10 @@ export class Throttle {
   }
 
   get #rate(): number {
-    return this.#view.settings.number(this.#rateName)
+    const { settings, thread } = this.#view
+    const rate = settings.number(this.#rateName)
+    // Every thread has its own fetchers, and an equal share of the broker's rate.
+    return this.#side === 'follower' && rate < UNLIMITED ? Math.ceil(rate / thread.count) : rate
   }
 
   #isThrottled({ topicId, partition, follower }: CopiedReplica, rate: number): boolean {

@@ -18,6 +18,10 @@ export const partitionCodec: ProtocolCodec = plainCodec('PartitionProtocol', {
 /** For every kind of coordinator. */
 export const coordinatorCodec: ProtocolCodec = plainCodec('CoordinatorProtocol')
 
+export const nodeCodec: ProtocolCodec = plainCodec('NodeProtocol', { local: ['imageChanged'] })
+
+export const dataThreadCodec: ProtocolCodec = plainCodec('DataThreadProtocol')
+
 export const controllerCodec: ProtocolCodec = plainCodec('ControllerProtocol')
 
 export const producerIdsCodec: ProtocolCodec = plainCodec('ProducerIdsProtocol')

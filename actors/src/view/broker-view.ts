@@ -5,45 +5,12 @@ import type { Uuid } from '@actorlog/bytes'
 import type { BrokerSettings, TopicConfig } from '@actorlog/config'
 import type { MetadataImage } from '@actorlog/metadata'
 import { type ActorRef, ThreadLocal } from '@actorlog/runtime'
-import type { ControllerProtocol } from '../protocols/controller-protocol.ts'
 import type { CoordinatedTopic, CoordinatorProtocols } from '../protocols/coordinators.ts'
-import type { FetchProtocol } from '../protocols/fetch-protocol.ts'
 import type { GateProtocol } from '../protocols/gate.protocol.ts'
+import type { HostProtocol } from '../protocols/host-protocol.ts'
 import type { PartitionProtocol } from '../protocols/partition-protocol.ts'
-import type { ProducerIdsProtocol } from '../protocols/producer-ids-protocol.ts'
-import type { ShareFetchProtocol, SharePersisterProtocol } from '../protocols/share-protocols.ts'
-
-/** The rooms that exist once per broker. */
-export interface Rooms {
-  readonly brokerApi: ActorRef<GateProtocol>
-  readonly controller: ActorRef<ControllerProtocol>
-  readonly fetch: ActorRef<FetchProtocol>
-  readonly producerIds: ActorRef<ProducerIdsProtocol>
-  readonly shareFetch: ActorRef<ShareFetchProtocol>
-  readonly sharePersister: ActorRef<SharePersisterProtocol>
-}
-
-/** A replica's log as one directory keeps it. */
-export interface KeptLog {
-  readonly topic: string
-  readonly partition: number
-  readonly sizeBytes: number
-  /** How far its end lags behind the high watermark; for a copy in progress, behind the original. */
-  readonly lag: number
-  /** Being copied here from another directory of this broker. */
-  readonly isFuture: boolean
-}
-
-/** A data directory of this broker; sizes are -1 where the disk does not report them. */
-export interface LogDir {
-  readonly path: string
-  readonly errorCode: number
-  readonly totalBytes: number
-  readonly freeBytes: number
-  /** New partitions are not placed here. */
-  readonly isCordoned?: boolean
-  readonly logs: readonly KeptLog[]
-}
+import type { Rooms } from '../protocols/rooms.ts'
+import type { BrokerThread } from './placement.ts'
 
 /** Read by handlers and rooms. It may change between two messages, never during one. */
 export interface BrokerView {
@@ -66,12 +33,14 @@ export interface BrokerView {
   draw(): number
   /** The effective settings of a topic: its overrides on top of the broker's; cached. */
   topicConfig(topicName: string): TopicConfig
-  /** This broker's replica of a partition. */
+  /** This broker's replica of a partition, on any of its threads. */
   partition(topicId: Uuid, index: number): ActorRef<PartitionProtocol> | undefined
-  /** What this broker keeps, directory by directory. Reads the disk: for administrators only. */
-  logDirs(): readonly LogDir[]
-  /** Moves the replica of a partition to another directory of this broker; returns the error. */
-  moveReplica(at: { readonly topic: string; readonly partition: number }, path: string): number
+  /** The paths of this broker's data directories. */
+  readonly dataFolders: readonly string[]
+  /** The thread that this view belongs to. */
+  readonly thread: BrokerThread
+  /** The root actor of each of the broker's threads, by index. */
+  readonly hosts: readonly ActorRef<HostProtocol>[]
   /** The coordinator of a partition of an internal topic, if this broker leads it. */
   coordinator<Topic extends CoordinatedTopic>(
     topic: Topic,

@@ -2,7 +2,7 @@
 import { NO_LAYERS } from '@actorlog/config'
 import { EMPTY_IMAGE, type MetadataRecord, replay } from '@actorlog/metadata'
 import t from 'tap'
-import type { Rooms } from './broker-view.ts'
+import type { Rooms } from '../protocols/rooms.ts'
 import { LiveView } from './live-view.ts'
 
 t.test('cached topic configs are dropped with their topic', async (t) => {

@@ -1,4 +1,4 @@
-// The view of one broker as the node keeps it: what the rooms read, and how the node changes it.
+// The view of one thread as its root keeps it: what other actors read, and how the root changes it.
 import type { Uuid } from '@actorlog/bytes'
 import { BrokerSettings, type ConfigTexts, type TopicConfig, topicConfig } from '@actorlog/config'
 import {
@@ -8,14 +8,17 @@ import {
   type MetadataImage,
   topicConfig as topicOverrides,
 } from '@actorlog/metadata'
-import { errorCodes } from '@actorlog/protocol'
 import type { ActorRef, Context } from '@actorlog/runtime'
 import type { CoordinatorProtocol } from '../protocols/coordinator-protocol.ts'
 import type { CoordinatedTopic, CoordinatorProtocols } from '../protocols/coordinators.ts'
+import type { RouteChange } from '../protocols/data-thread-protocol.ts'
 import type { GateProtocol } from '../protocols/gate.protocol.ts'
+import type { HostProtocol } from '../protocols/host-protocol.ts'
 import type { PartitionProtocol } from '../protocols/partition-protocol.ts'
-import type { BrokerView, Rooms } from './broker-view.ts'
+import type { Rooms } from '../protocols/rooms.ts'
+import type { BrokerView } from './broker-view.ts'
 import { targetKey } from './partition-key.ts'
+import { type BrokerThread, ONLY_THREAD } from './placement.ts'
 
 /** The broker, and its static settings. */
 export interface LiveViewOptions {
@@ -24,6 +27,8 @@ export interface LiveViewOptions {
   readonly listenerName: string
   /** The broker's properties file. */
   readonly fixed: ConfigTexts
+  /** Default: the broker's only one. */
+  readonly thread?: BrokerThread
 }
 
 type Time = Pick<Context<object>, 'now' | 'timestamp' | 'random'>
@@ -42,9 +47,9 @@ export class LiveView implements BrokerView {
   /** By the key of their partition's topic name and index. */
   readonly coordinators: Map<string, ActorRef<CoordinatorProtocol>> = new Map()
   readonly gates: Map<number, ActorRef<GateProtocol>> = new Map()
-  /** Set by `Replicas`. */
-  logDirs: BrokerView['logDirs'] = () => []
-  moveReplica: BrokerView['moveReplica'] = () => errorCodes.REPLICA_NOT_AVAILABLE
+  readonly thread: BrokerThread
+  dataFolders: readonly string[] = []
+  hosts: readonly ActorRef<HostProtocol>[] = []
   readonly #fixed: ConfigTexts
   readonly #time: Time
   readonly #topicConfigs = new Map<string, TopicConfig>()
@@ -53,6 +58,7 @@ export class LiveView implements BrokerView {
     this.brokerId = options.brokerId
     this.clusterId = options.clusterId
     this.listenerName = options.listenerName
+    this.thread = options.thread ?? ONLY_THREAD
     this.#fixed = options.fixed
     this.#time = time
     this.rooms = rooms
@@ -95,6 +101,15 @@ export class LiveView implements BrokerView {
 
   gate(brokerId: number): ActorRef<GateProtocol> | undefined {
     return this.gates.get(brokerId)
+  }
+
+  /** Records where an actor is, on this thread or another. */
+  route(change: RouteChange): void {
+    if (change.ref === undefined) {
+      const table = change.of === 'partition' ? this.partitions : this.coordinators
+      table.delete(change.key)
+    } else if (change.of === 'partition') this.partitions.set(change.key, change.ref)
+    else this.coordinators.set(change.key, change.ref)
   }
 
   /** Switches to another image, and drops cached settings that may have changed. */

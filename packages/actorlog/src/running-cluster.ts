@@ -9,6 +9,8 @@ export interface StartOptions {
   readonly brokers: number
   /** The number of dedicated controller nodes; 0: every broker is also a controller. */
   readonly controllers: number
+  /** The threads that each broker spreads its partitions over; left out: 1. */
+  readonly threadsPerBroker?: number
   readonly host: string
   /** One port per broker; 0 chooses a free one. */
   readonly ports: readonly number[]

@@ -7,6 +7,8 @@ export interface ClusterOptions {
   readonly brokers: number
   /** The number of dedicated controller nodes; 0 or left out: every broker is also a controller. */
   readonly controllers?: number
+  /** The threads that each broker spreads its partitions over; left out: `ACTORLOG_THREADS_PER_BROKER`, or 1. */
+  readonly threadsPerBroker?: number | undefined
   readonly host: string
   /** One port per broker; 0 chooses a free one. */
   readonly ports: readonly number[]

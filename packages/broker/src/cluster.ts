@@ -1,7 +1,6 @@
 // A cluster of brokers in one process: starts them, connects them, and injects faults on request. It only supervises;
 // the brokers communicate over their own links.
 import type { NewTopic, NodeProtocol, NodeStatus } from '@actorlog/actors'
-import { controllerNodeOutline, nodeOutline } from '@actorlog/actors/outlines'
 import { assert } from '@actorlog/assert'
 import type { ActorError, ActorRef, SystemEvent } from '@actorlog/runtime'
 import type { ClusterOptions } from './cluster-options.ts'
@@ -12,6 +11,7 @@ import { newHomes } from './homes.ts'
 import { endNode, type Host } from './host.ts'
 import { answersOf, type BrokerState, type Member, membersOf, propsOf } from './member.ts'
 import { Restarts } from './restarts.ts'
+import { spawnRoots } from './roots.ts'
 import { silenceOf } from './silence.ts'
 import { failureOf, StartError } from './start-error.ts'
 
@@ -255,12 +255,11 @@ export class Cluster implements AsyncDisposable {
     const { diskNames } = this.#options
     const own = propsOf(member, this.#members, this.clusterId, this.#options)
     const props = diskNames === undefined ? own : { ...own, diskNames }
-    const kind = member.isController === true ? controllerNodeOutline : nodeOutline
     const { system } = this.#host
     const failed = failureOf(system, node)
     member.state = 'starting'
     try {
-      const ref = await system.spawn(kind, props, { on: node, name: node })
+      const ref = await spawnRoots(this.#host, member, props)
       member.ref = ref
       // It answers once it has read its metadata: the first answer may take as long as all the rest.
       const asked = system.ask(ref, { type: 'gate' }, { timeoutMs: LOGS_TIMEOUT_MS })

@@ -21,6 +21,8 @@ export interface NodeMemory {
 /** The system that hosts the brokers, with its optional capabilities. */
 export interface Host {
   readonly system: ActorSystem
+  /** The names of a node's threads, its own first; left out: it has only that one. */
+  readonly threadsOf?: (node: string) => readonly string[]
   readonly links?: BrokenLinks
   /** Only if nodes have their own threads. */
   readonly inspect?: (node: string) => Promise<NodeMemory>

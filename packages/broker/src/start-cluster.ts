@@ -16,6 +16,7 @@ export interface StartOptions {
   readonly name: string
   readonly brokers: number
   readonly controllers?: number
+  readonly threadsPerBroker?: number | undefined
   readonly host: string
   readonly ports: readonly number[]
   readonly folder: string | undefined

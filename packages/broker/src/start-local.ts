@@ -15,11 +15,13 @@ import { Cluster } from './cluster.ts'
 import type { ClusterOptions } from './cluster-options.ts'
 import { descriptorBudget } from './descriptor-budget.ts'
 import { diskNamesOf } from './disk-names.ts'
+import { groupedHost } from './grouped-host.ts'
 import { findHomes } from './homes.ts'
 import { processTime } from './host.ts'
 import { nodeName } from './member.ts'
 import { type OwnedFiles, ownedFiles } from './owned-files.ts'
 import { OwnedSockets } from './owned-sockets.ts'
+import { nodeOfThread, threadNames, threadsPerBroker } from './thread-count.ts'
 
 /** Options of a cluster on the caller's thread. */
 export interface LocalClusterOptions extends ClusterOptions {
@@ -44,7 +46,10 @@ function diskOf({ folder }: LocalClusterOptions, filesMax: number): () => Files 
     folder === undefined ? new MemoryFiles({ timestamp }) : limitOpenFiles(nodeFiles, filesMax)
 }
 
-/** Starts the brokers on this thread; resolves when all of them serve requests. */
+/**
+ * Starts the brokers on this thread; resolves when all of them serve requests. With `threadsPerBroker` above 1 it is a
+ * test of placement: each broker has that many nodes, and every message that may cross threads goes through its codec.
+ */
 export async function startLocal(options: LocalClusterOptions): Promise<LocalCluster> {
   const shared = options.folder === undefined ? undefined : options.openDisk?.(nodeName(1))
   const found = findHomes(shared ?? nodeFiles, options)
@@ -61,11 +66,17 @@ export async function startLocal(options: LocalClusterOptions): Promise<LocalClu
   }
   const diskNames =
     options.folder === undefined ? undefined : diskNamesOf(homes, (id) => diskOfNode(nodeName(id)))
+  const count = threadsPerBroker(options)
+  const threadsOf = threadNames(homes, count)
   const system = await LocalSystem.start({
     kinds,
-    nodes: homes.map(({ id }) => nodeName(id)),
+    nodes: homes.flatMap(({ id }) => threadsOf(nodeName(id))),
+    roundTrip: count > 1,
     doors: (node) => {
-      const doors = { files: ownedFiles(diskOfNode(node)), sockets: new OwnedSockets(network) }
+      const doors = {
+        files: ownedFiles(diskOfNode(nodeOfThread(node))),
+        sockets: new OwnedSockets(network),
+      }
       owned.set(node, doors)
       return doors
     },
@@ -82,6 +93,7 @@ export async function startLocal(options: LocalClusterOptions): Promise<LocalClu
     pause: async (node: string) => system.pauseNode(node),
     resume: (node: string) => system.resumeNode(node),
   }
-  const cluster = await Cluster.start(host, clusterId, { ...options, homes, diskNames })
+  const grouped = count === 1 ? host : groupedHost(host, { threadsOf })
+  const cluster = await Cluster.start(grouped, clusterId, { ...options, homes, diskNames })
   return { cluster, sockets: network }
 }

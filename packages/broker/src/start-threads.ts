@@ -1,4 +1,4 @@
-// A cluster on worker threads: one per broker, rings between them.
+// A cluster on worker threads: one or more per broker, rings between them.
 import { randomBytes } from 'node:crypto'
 import { totalmem } from 'node:os'
 import { outlines } from '@actorlog/actors/outlines'
@@ -11,24 +11,51 @@ import { Cluster } from './cluster.ts'
 import type { ClusterOptions } from './cluster-options.ts'
 import { descriptorBudget } from './descriptor-budget.ts'
 import { diskNamesOf } from './disk-names.ts'
+import { groupedHost } from './grouped-host.ts'
 import { findHomes } from './homes.ts'
 import { processTime } from './host.ts'
 import { nodeName } from './member.ts'
+import { threadNames, threadsPerBroker } from './thread-count.ts'
 import type { DoorOptions } from './thread-module.ts'
+import { type Mutex, newMutex, resetMutex } from './thread-mutex.ts'
 
-/** Starts each broker on its own thread; resolves when all of them serve requests. */
+/** Rings join at most 30 threads, and one of them is the caller's. */
+const THREADS_MAX = 29
+/**
+ * Whole requests cross between the threads of a broker: an arena takes the largest one (100 MiB by default), and an
+ * outbox one message for each of very many partitions. Both use memory only as they fill.
+ */
+const BETWEEN_THREADS = {
+  arenaBytes: 256 * 1024 * 1024,
+  outboxBytes: 32 * 1024 * 1024,
+  outboxRecords: 131_072,
+} as const
+
+/** Starts each broker on its own threads; resolves when all of them serve requests. */
 export async function startThreads(
   options: ClusterOptions,
   spares: readonly WorkerThread[] = [],
 ): Promise<Cluster> {
   const { clusterId = uuidFromBytes(randomBytes(16), 0), homes } = findHomes(nodeFiles, options)
   const diskNames = options.folder === undefined ? undefined : diskNamesOf(homes, () => nodeFiles)
-  const threads = homes.map(({ id }) => ({
-    name: nodeName(id),
-    doors: doorsOf(options, homes.length),
+  const count = threadsPerBroker(options)
+  const threadsOf = threadNames(homes, count)
+  const mutexes = new Map(homes.map(({ id }) => [nodeName(id), newMutex()]))
+  const all = [...mutexes].flatMap(([node, mutex]) =>
+    threadsOf(node).map((name) => ({ name, mutex })),
+  )
+  if (all.length > THREADS_MAX) {
+    throw new RangeError(
+      `a cluster has at most ${THREADS_MAX} threads, and this one needs ${all.length}`,
+    )
+  }
+  const threads = all.map(({ name, mutex }) => ({
+    name,
+    doors: doorsOf(options, all.length, mutex),
   }))
   const kinds = new URL('./thread-module.js', import.meta.url)
-  const system = await ThreadSystem.start({ kinds, outlines, threads, spares })
+  const sizes = count === 1 ? {} : BETWEEN_THREADS
+  const system = await ThreadSystem.start({ kinds, outlines, threads, spares, ...sizes })
   const host = {
     ...processTime,
     system,
@@ -37,13 +64,21 @@ export async function startThreads(
     pause: (node: string, woke: () => void) => system.pauseNode(node, PAUSE_MS_MAX, woke),
     resume: (node: string) => system.resumeNode(node),
   }
-  return Cluster.start(host, clusterId, { ...options, homes, diskNames })
+  const starting = (node: string): void => {
+    const mutex = mutexes.get(node)
+    if (mutex !== undefined) resetMutex(mutex)
+  }
+  const grouped = count === 1 ? host : groupedHost(host, { threadsOf, starting })
+  return Cluster.start(grouped, clusterId, { ...options, homes, diskNames })
 }
 
-/** Files in memory belong to this thread, so that a killed broker finds them again, like a disk. */
-function doorsOf({ folder }: ClusterOptions, nodes: number): DoorOptions {
-  if (folder !== undefined) return { budget: descriptorBudget(nodes) }
-  const disk = newDiskMemory(Math.floor((MEMORY_SHARE * machineBytes()) / nodes))
+/**
+ * Files in memory belong to this thread, so that a killed broker finds them again, like a disk. Each of a broker's
+ * threads has its own, and finds the same partitions there at every start.
+ */
+function doorsOf({ folder }: ClusterOptions, threads: number, mutex: Mutex): DoorOptions {
+  if (folder !== undefined) return { budget: descriptorBudget(threads), mutex }
+  const disk = newDiskMemory(Math.floor((MEMORY_SHARE * machineBytes()) / threads))
   return { disk, budget: descriptorBudget(0) }
 }
 

@@ -5,6 +5,7 @@ import { type DiskMemory, limitOpenFiles, MemoryFiles } from '@actorlog/ports'
 import type { Doors, GivenDoors } from '@actorlog/runtime'
 import { blockingFiles } from './blocking-files.ts'
 import { type DescriptorBudget, descriptorBudget } from './descriptor-budget.ts'
+import { type Mutex, whileHolding } from './thread-mutex.ts'
 
 export { kinds }
 
@@ -14,14 +15,22 @@ export interface DoorOptions {
   readonly disk?: DiskMemory
   /** Left out: no limit is known. */
   readonly budget?: DescriptorBudget
+  /** Shared by the threads of one broker. */
+  readonly mutex?: Mutex
 }
 
 /** Opens real sockets, and files on disk or in memory. Clock and randomness are the defaults. */
 export function openDoors(_node: string, given: GivenDoors, options: unknown): Partial<Doors> {
-  const { disk, budget = descriptorBudget(1, Number.POSITIVE_INFINITY) } = options as DoorOptions
+  const {
+    disk,
+    mutex,
+    budget = descriptorBudget(1, Number.POSITIVE_INFINITY),
+  } = options as DoorOptions
   const { timestamp } = given.clock
   const files = disk
     ? new MemoryFiles({ disk, timestamp })
     : limitOpenFiles(blockingFiles(nodeFiles, given.block), budget.filesMax)
-  return { files, sockets: new NodeSockets(budget) }
+  const doors = { files, sockets: new NodeSockets(budget) }
+  if (mutex === undefined) return doors
+  return { ...doors, exclusive: (section) => whileHolding(mutex, given.block, section) }
 }

@@ -50,6 +50,7 @@ export {
   topicByName,
   topicConfig,
 } from './image.ts'
+export { type ImagePatch, imagePatch, patchedImage } from './image-patch.ts'
 export type { MetadataBatch, MetadataRecord } from './metadata-record.ts'
 export { PersistentMap } from './persistent-map.ts'
 export { replay } from './replay.ts'

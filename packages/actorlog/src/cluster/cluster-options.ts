@@ -15,6 +15,7 @@ import { checkedName, dataFolder } from '../state-folder.ts'
 
 const host = '127.0.0.1'
 const brokersMax = 100
+const threadsMax = 29
 const invalidConfig = 40
 
 /** Options of `Cluster.start`. Default: one broker, in memory, without a port, on this thread. */
@@ -31,6 +32,8 @@ export interface ClusterOptions {
   readonly port?: number | 'auto'
   /** Runs each broker on its own thread. The cluster then always listens on ports. */
   readonly threads?: boolean
+  /** Spreads the partitions of each broker over this many threads; more than 1 implies `threads`. Default 1. */
+  readonly threadsPerBroker?: number
   /** Kafka's broker settings, under Kafka's names. */
   readonly config?: Readonly<Record<string, string | number | boolean>>
   /** Aborting stops the cluster. */
@@ -44,6 +47,7 @@ const optionNames: OptionNames<ClusterOptions> = {
   dir: true,
   port: true,
   threads: true,
+  threadsPerBroker: true,
   config: true,
   signal: true,
 }
@@ -63,7 +67,35 @@ export function brokerOptions(options: ClusterOptions): BrokerOptions {
     throw invalid(`brokers must be an integer from 1 to ${brokersMax}, not ${brokers}`)
   }
   const ports = Array.from({ length: brokers }, (_, at) => portAt(options.port, at, brokers))
-  return { brokers, host, ports, folder: folderOf(options), properties: propertiesOf(options) }
+  const threadsPerBroker = threadsOf(options, brokers)
+  return {
+    brokers,
+    threadsPerBroker,
+    host,
+    ports,
+    folder: folderOf(options),
+    properties: propertiesOf(options),
+  }
+}
+
+/** Whether the brokers run on threads of their own. */
+export function hasThreads({ threads, threadsPerBroker = 1 }: ClusterOptions): boolean {
+  return threads === true || threadsPerBroker > 1
+}
+
+function threadsOf(options: ClusterOptions, brokers: number): number | undefined {
+  const { threadsPerBroker: count = 1 } = options
+  if (!Number.isInteger(count) || count < 1) {
+    throw invalid(`threadsPerBroker must be an integer from 1, not ${count}`)
+  }
+  if (count > 1 && options.threads === false) {
+    throw invalid(`threadsPerBroker ${count} cannot be combined with threads: false`)
+  }
+  if (hasThreads(options) && brokers * count > threadsMax) {
+    const text = `a cluster has at most ${threadsMax} threads, and this one needs ${brokers * count}`
+    throw invalid(text, 'fewer brokers, or a lower threadsPerBroker')
+  }
+  return options.threadsPerBroker
 }
 
 function portAt(port: ClusterOptions['port'], at: number, brokers: number): number {

@@ -12,7 +12,12 @@ import {
 } from '@actorlog/broker'
 import { ActorlogError, Client, type ClientDoors, type ClientOptions } from '@actorlog/client'
 import { type Chaos, ClusterChaos } from './chaos.ts'
-import { brokerOptions, type ClusterOptions, warnOfSettings } from './cluster-options.ts'
+import {
+  brokerOptions,
+  type ClusterOptions,
+  hasThreads,
+  warnOfSettings,
+} from './cluster-options.ts'
 import { ConnectedCluster } from './connected-cluster.ts'
 import { type ClusterEvent, type EventOptions, EventStreams } from './event-stream.ts'
 import { AdminUntil } from './until.ts'
@@ -134,9 +139,9 @@ export class Cluster extends ConnectedCluster {
 
 async function startBrokers(options: ClusterOptions): Promise<Started> {
   const startOptions = brokerOptions(options)
-  const isReachable = options.port !== undefined || options.threads === true
+  const isReachable = options.port !== undefined || hasThreads(options)
   try {
-    if (options.threads === true) return { brokers: await startThreads(startOptions), isReachable }
+    if (hasThreads(options)) return { brokers: await startThreads(startOptions), isReachable }
     const { cluster, sockets } = await startLocal({ ...startOptions, isInternal: !isReachable })
     return { brokers: cluster, isReachable, ...(isReachable ? {} : { sockets }) }
   } catch (cause) {

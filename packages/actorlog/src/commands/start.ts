@@ -37,6 +37,10 @@ export function startCommand(io: Io, exit: (code: number) => void): Command {
       'number of dedicated controllers; default: as in the data directory, or 0',
     )
     .option(
+      '--threads-per-broker <count>',
+      'threads that each broker spreads its partitions over; default: 1',
+    )
+    .option(
       '-p, --port <port>',
       'port of the first broker, the others use the next ones; or auto',
       '9092',

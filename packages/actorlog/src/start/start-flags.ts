@@ -14,6 +14,8 @@ const brokersByDefault = 3
 const brokersMax = 100
 /** More voters would only slow the quorum down. */
 const controllersMax = 9
+/** Of brokers and controllers together. */
+const threadsMax = 29
 const NOBODY = { brokers: 0, controllers: 0 }
 /** The name on which brokers listen, and which they advertise to clients. */
 const host = 'localhost'
@@ -62,6 +64,7 @@ export async function startOptions(
     name,
     brokers: count,
     controllers,
+    ...threadsFor(io, text('threadsPerBroker'), count, controllers),
     host,
     ports: portsFor(text('port'), count),
     folder: isKept ? folder : undefined,
@@ -75,6 +78,27 @@ export async function startOptions(
 
 function isRetentionSet(properties: Readonly<Record<string, string>>): boolean {
   return Object.keys(properties).some((name) => /^log\.retention\.(ms|minutes|hours)$/.test(name))
+}
+
+function threadsFor(
+  { env }: Io,
+  typed: string | undefined,
+  brokers: number,
+  controllers: number,
+): Pick<StartOptions, 'threadsPerBroker'> {
+  const variable = 'ACTORLOG_THREADS_PER_BROKER'
+  const name = typed === undefined ? variable : '--threads-per-broker'
+  const given = wholeNumber(typed ?? (env[variable] || undefined), name, {
+    min: 1,
+    max: threadsMax,
+  })
+  const threads = brokers * (given ?? 1) + controllers
+  if (threads > threadsMax) {
+    throw usageError(
+      `a cluster has at most ${threadsMax} threads, and this one needs ${threads}: lower --brokers or --threads-per-broker`,
+    )
+  }
+  return given === undefined ? {} : { threadsPerBroker: given }
 }
 
 function portsFor(typed: string | undefined, brokers: number): number[] {

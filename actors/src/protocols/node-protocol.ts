@@ -2,24 +2,21 @@
 import type { ActorRef } from '@actorlog/runtime'
 import type { GateProtocol } from './gate.protocol.ts'
 
-type Int32 = number
-type Int64 = number
-
 /** A topic to create; -1 stands for the broker's default. */
 export interface NewTopic {
   readonly name: string
-  readonly partitions: Int32
-  readonly replicas: Int32
+  readonly partitions: number
+  readonly replicas: number
 }
 
 /** What a broker's root understands. */
 export interface NodeProtocol {
   /** Where another broker's gate is; absent when that broker is down. */
-  peerChanged(message: { readonly brokerId: Int32; readonly gate?: ActorRef<GateProtocol> }): void
+  peerChanged(message: { readonly brokerId: number; readonly gate?: ActorRef<GateProtocol> }): void
   /** This broker's gate, for the others. */
   gate(message: object): { readonly gate: ActorRef<GateProtocol> }
   /** Replies once clients are served. */
-  ready(message: object): { readonly host: string; readonly port: Int32; readonly report: string }
+  ready(message: object): { readonly host: string; readonly port: number; readonly report: string }
   /** Events since the last reply, one JSON text each; replies when there is one. */
   events(message: object): { readonly lines: string[] }
   /** What this broker is and does, as JSON text. */
@@ -27,7 +24,7 @@ export interface NodeProtocol {
   /** Creates topics; existing ones are fine. `faults` says which could not be created, and why. */
   createTopics(message: { readonly topics: NewTopic[] }): { readonly faults: string[] }
   /** Moves leadership away, flushes and closes the logs; replies when all is on disk. The controller keeps running. */
-  shutdown(message: object): { readonly endOffset: Int64 }
+  shutdown(message: object): { readonly endOffset: number }
   /** The last step of a shutdown: the controller resigns from the quorum. */
-  resign(message: object): { readonly endOffset: Int64 }
+  resign(message: object): { readonly endOffset: number }
 }

@@ -1,0 +1,156 @@
+// The part that the roots of all of a broker's threads share: it keeps the thread's replicas in step with the metadata,
+// checkpoints and tidies their directories, and closes them at the end.
+import type { MetadataImage } from '@actorlog/metadata'
+import type { AskFailure, Context, MessageOf } from '@actorlog/runtime'
+import type { HostedStatus, RouteChange, SharedReports } from '../protocols/data-thread-protocol.ts'
+import type { HostProtocol } from '../protocols/host-protocol.ts'
+import type { ReplicaReports } from '../protocols/report-protocols.ts'
+import { Closing } from './closing.ts'
+import { ImageIntake } from './image-intake.ts'
+import { Replicas, type ReplicasOptions } from './replicas.ts'
+
+/** How often checkpoints are written. */
+const HIGH_WATERMARK_MS = 'replica.high.watermark.checkpoint.interval.ms'
+const RECOVERY_POINT_MS = 'log.flush.offset.checkpoint.interval.ms'
+/** Deleted replicas are removed in the background, sealed segments flushed one by one: nothing waits for the disk. */
+const TIDY_MS = 1_000
+/** By then the operating system has written back nearly all of a sealed segment. */
+const SEALED_MS = 60_000
+/** With thousands of logs on a slow disk, opening and closing take as long as they take. */
+export const LOGS_TIMEOUT_MS: number = 24 * 3_600_000
+
+/** The messages that a root passes on to `receive`. */
+export interface HostMessages
+  extends Omit<HostProtocol, 'awaitView'>,
+    ReplicaReports,
+    Pick<SharedReports, 'directoryLost'> {
+  replicasPaused(message: object): void
+  diskFailed(message: { readonly error: Error }): void
+  /** A failure of this ask goes to `replicaClosed`. */
+  replicaClosed(message: object): void
+  checkpointDue(message: object): void
+  recoveryPointDue(message: object): void
+  tidyDue(message: object): void
+}
+
+/** What a host is given by its root, and what it reports there. */
+export interface ReplicaHostOptions
+  extends Pick<ReplicasOptions, 'view' | 'folders' | 'placed' | 'tell' | 'lost'> {
+  readonly context: Context<HostMessages>
+  /** An actor of this thread has started or stopped; its view knows already. */
+  readonly routed: (change: RouteChange) => void
+  /** All replicas match `image`; `before` is undefined for the first image after the start. */
+  readonly applied?: (image: MetadataImage, before: MetadataImage | undefined) => void
+}
+
+/** The replicas of one thread, from the first image until they are closed. */
+export class ReplicaHost {
+  readonly replicas: Replicas
+  readonly images: ImageIntake
+  readonly #options: ReplicaHostOptions
+  readonly #context: Context<HostMessages>
+  #closing: { readonly replicas: Closing; readonly done: (isClean: boolean) => void } | undefined
+
+  constructor(options: ReplicaHostOptions) {
+    const { view, context, routed, applied = () => {} } = options
+    this.#options = options
+    this.#context = context
+    const diskFailed = context.device('diskFailed')
+    this.replicas = new Replicas({
+      ...options,
+      storageFailed: (error) => void diskFailed({ error }),
+      route: (change) => {
+        view.route(change)
+        routed(change)
+      },
+    })
+    const pause = (): void => context.startTimer('replicas', 0, { type: 'replicasPaused' })
+    this.images = new ImageIntake({ view, replicas: this.replicas, pause, applied })
+    this.#checkpointLater('checkpointDue', HIGH_WATERMARK_MS)
+    this.#checkpointLater('recoveryPointDue', RECOVERY_POINT_MS)
+    context.startTimer('tidy', TIDY_MS, { type: 'tidyDue' })
+  }
+
+  get statuses(): readonly HostedStatus[] {
+    return this.replicas.logs.map(({ topic, partition, log }) => {
+      const { logStartOffset, highWatermark, endOffset, sizeBytes } = log
+      return { topic, partition, logStartOffset, highWatermark, endOffset, sizeBytes }
+    })
+  }
+
+  receive(message: MessageOf<HostMessages>): void {
+    const { replicas, images } = this
+    switch (message.type) {
+      case 'logDirs':
+        return this.#context.reply(message.replyTo, { dirs: replicas.logDirs() })
+      case 'moveReplicas': {
+        const errorCodes = message.moves.map(({ path, ...at }) => replicas.moveReplica(at, path))
+        return this.#context.reply(message.replyTo, { errorCodes })
+      }
+      case 'replicaFailed': {
+        const error = replicas.failureOf(message)
+        return error && this.#diskFailed(error)
+      }
+      case 'diskFailed':
+        return this.#diskFailed(message.error)
+      case 'directoryLost':
+        return this.#diskFailed(Object.assign(new Error(message.reason), { path: message.path }))
+      case 'compacted':
+        return replicas.checkpointCleanPoints()
+      case 'replicasPaused':
+        return images.resume()
+      case 'replicaClosed':
+        return this.replicaClosed(undefined)
+      case 'checkpointDue':
+        this.#checkpointLater(message.type, HIGH_WATERMARK_MS)
+        return images.hasBegun ? replicas.checkpointHighWatermarks() : undefined
+      case 'recoveryPointDue':
+        this.#checkpointLater(message.type, RECOVERY_POINT_MS)
+        return images.hasBegun ? replicas.checkpointRecovery() : undefined
+      case 'tidyDue':
+        return this.#tidy()
+      default:
+        return message satisfies never
+    }
+  }
+
+  /** Closes all logs; `done` learns whether all of them are on disk. */
+  close(done: (isClean: boolean) => void): void {
+    const { replicas } = this
+    replicas.coordinators.stopAll()
+    this.images.end()
+    replicas.stopFetching()
+    const { refs } = replicas
+    this.#closing = { replicas: new Closing(refs.length), done }
+    const options = { timeoutMs: LOGS_TIMEOUT_MS }
+    for (const ref of refs) this.#context.ask(ref, { type: 'close' }, 'replicaClosed', options)
+    if (refs.length === 0) done(true)
+  }
+
+  replicaClosed(failure: AskFailure | undefined): void {
+    if (this.#closing === undefined) return
+    const { replicas, done } = this.#closing
+    replicas.ended(failure)
+    if (replicas.state !== 'waiting') done(replicas.state === 'clean')
+  }
+
+  /** One failed directory of several costs only its own replicas. */
+  #diskFailed(error: Error): void {
+    if (!this.replicas.lose(error))
+      this.#context.fail(`${error.message}: the data directory failed`)
+  }
+
+  #checkpointLater(type: 'checkpointDue' | 'recoveryPointDue', setting: string): void {
+    // Never zero: other messages must get their turn.
+    const afterMs = Math.max(1, this.#options.view.settings.number(setting))
+    this.#context.startTimer(type, afterMs, { type })
+  }
+
+  #tidy(): void {
+    const context = this.#context
+    this.replicas.removeDeleted(context.now)
+    const isServing = this.images.hasBegun && !this.#options.view.isStopping
+    if (isServing) this.replicas.flushSealed(context.timestamp - SEALED_MS)
+    context.startTimer('tidy', TIDY_MS, { type: 'tidyDue' })
+  }
+}
