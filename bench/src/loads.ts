@@ -49,8 +49,12 @@ export class LoadedTopic {
   }
 
   /** Writes `totalBytes` in batches to all partitions, acks=all; resolves to the count of records. */
-  async fill(totalBytes: number, batchBytes: number, inFlight: number): Promise<number> {
-    const batch = batchOf(Math.round(batchBytes / VALUE_BYTES))
+  fill(totalBytes: number, batchBytes: number, inFlight: number): Promise<number> {
+    return this.fillWith(batchOf(Math.round(batchBytes / VALUE_BYTES)), totalBytes, inFlight)
+  }
+
+  /** The same with a given batch. */
+  async fillWith(batch: Uint8Array, totalBytes: number, inFlight: number): Promise<number> {
     const perBatch = RecordBatch.recordCount(batch, 0)
     let leftBytes = totalBytes
     let records = 0

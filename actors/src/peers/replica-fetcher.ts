@@ -308,7 +308,7 @@ export class ReplicaFetcherActor implements Actor<Own> {
       type: 'follow' as const,
       errorCode: data.errorCode,
       leaderEpoch: sent.leaderEpoch,
-      asked: sent,
+      asked: { fetchOffset: sent.fetchOffset, lastFetchedEpoch: sent.lastFetchedEpoch },
       highWatermark: data.highWatermark,
       logStartOffset: data.logStartOffset,
       divergingEpoch: data.divergingEpoch,

@@ -3,6 +3,7 @@ import t from 'tap'
 import { decodeBatch } from './batch.ts'
 import { Cluster, uuid } from './controller/cluster.test.kit.ts'
 import { EMPTY_IMAGE, type MetadataImage } from './image.ts'
+import { imagePatch, patchedImage } from './image-patch.ts'
 import type { PersistentMap } from './persistent-map.ts'
 import { replay } from './replay.ts'
 import { snapshotBatches, snapshotRecords } from './snapshot.ts'
@@ -100,4 +101,24 @@ t.test('a controller restored from a snapshot completes a controlled shutdown', 
   t.equal(cluster.beat(2, { shutDown: true }).shouldShutDown, false, 'others have not read it')
   cluster.beat(1)
   t.equal(cluster.beat(2, { shutDown: true }).shouldShutDown, true)
+})
+
+t.test('a copy follows an image by patches, which hold only what has changed', async (t) => {
+  const cluster = grown()
+  const first = cluster.image
+  const copy = patchedImage(EMPTY_IMAGE, structuredClone(imagePatch(EMPTY_IMAGE, first)))
+  t.strictSame(contents(copy), contents(first))
+  const idOf = (name: string) => first.topicIds.get(name) as string
+  cluster.alterIsr('orders', [1])
+  cluster.write([{ type: 'removeTopic', body: { topicId: idOf('short') } }])
+  const patch = structuredClone(imagePatch(first, cluster.image))
+  const next = patchedImage(copy, patch)
+  t.strictSame(contents(next), contents(cluster.image))
+  t.same(patch.topics.map(([, topic]) => topic?.changed.size).sort(), [1, undefined])
+  const partitionsOf = (image: MetadataImage) => image.topics.get(idOf('orders'))?.partitions ?? []
+  t.same(
+    partitionsOf(next).map((partition, at) => partition === partitionsOf(copy)[at]),
+    [false, true, true],
+  )
+  t.equal(next.brokers, copy.brokers)
 })

@@ -55,7 +55,7 @@ t.test('functions, class instances and cycles are refused', async (t) => {
   const cycle: unknown[] = []
   cycle.push(cycle)
   const cases = [
-    [() => {}, /holds a function/],
+    [() => {}, /field 'value' holds a function/],
     [new Map([[1, new URL('file:///')]]), /holds an instance of URL/],
     [cycle, /holds a cycle/],
   ] as const

@@ -38,24 +38,28 @@ export interface Omissions {
 }
 
 /** An upper bound on what `writeValue` writes. Throws ACTOR_NOT_ENCODABLE for anything but plain data. */
-export function valueBytesMax(value: unknown, omissions: Omissions, depth = 0): number {
+export function valueBytesMax(value: unknown, omissions: Omissions, depth = 0, field = ''): number {
   if (typeof value === 'string') return HEAD_BYTES + 2 * value.length
   if (typeof value === 'bigint') return 1 + valueBytesMax(String(value), omissions)
-  if (typeof value === 'function' || typeof value === 'symbol') throw refusal(`a ${typeof value}`)
+  if (typeof value === 'function' || typeof value === 'symbol')
+    throw refusal(`a ${typeof value}`, field)
   if (typeof value !== 'object' || value === null) return NUMBER_BYTES
   if (value instanceof Uint8Array) {
     return HEAD_BYTES + (omissions.lent.includes(value) ? 0 : value.length)
   }
-  if (depth === DEPTH_MAX) throw refusal(`a cycle, or more than ${DEPTH_MAX} levels`)
+  if (depth === DEPTH_MAX) throw refusal(`a cycle, or more than ${DEPTH_MAX} levels`, field)
   let sizeBytes = HEAD_BYTES
   if (Array.isArray(value) || value instanceof Set || value instanceof Map) {
-    for (const item of value) sizeBytes += valueBytesMax(item, omissions, depth + 1)
+    for (const item of value) sizeBytes += valueBytesMax(item, omissions, depth + 1, field)
     return sizeBytes
   }
-  if (!isPlainObject(value)) throw refusal(`an instance of ${value.constructor?.name}`)
+  if (!isPlainObject(value)) throw refusal(`an instance of ${value.constructor?.name}`, field)
   for (const name in value) {
     if (depth === 0 && omissions.skipped.includes(name)) continue
-    sizeBytes += HEAD_BYTES + 2 * name.length + valueBytesMax(value[name], omissions, depth + 1)
+    sizeBytes +=
+      HEAD_BYTES +
+      2 * name.length +
+      valueBytesMax(value[name], omissions, depth + 1, depth === 0 ? name : field)
   }
   return sizeBytes
 }
@@ -270,7 +274,7 @@ function isPlainObject(value: object): value is Record<string, unknown> {
   return prototype === Object.prototype || prototype === null
 }
 
-function refusal(what: string): ActorError {
-  const text = `A message that may cross threads is plain data, but this one holds ${what}.`
+function refusal(what: string, field: string): ActorError {
+  const text = `A message that may cross threads is plain data, but its field '${field}' holds ${what}.`
   return new ActorError('ACTOR_NOT_ENCODABLE', text)
 }

@@ -45,7 +45,8 @@ export async function threadWorld(
   return worldOf(cluster, folder)
 }
 
-function worldOf(cluster: Cluster, folder: string): World {
+/** The world of a running cluster of three brokers. */
+export function worldOf(cluster: Cluster, folder: string): World {
   return {
     get bootstrapServers() {
       return cluster.bootstrapServers
