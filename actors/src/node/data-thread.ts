@@ -18,6 +18,7 @@ import { dataThreadCodec } from '../protocols/codecs.ts'
 import type {
   DataThreadProtocol,
   DataThreadReports,
+  Followed,
   RouteChange,
 } from '../protocols/data-thread-protocol.ts'
 import type { LiveView } from '../view/live-view.ts'
@@ -42,7 +43,7 @@ export class DataThreadActor implements Actor<Own> {
   /** Not reported yet. */
   readonly #routes: RouteChange[] = []
   /** Waits until the replicas follow the newest image. */
-  #following: ReplyTo<object> | undefined
+  #following: { readonly replyTo: ReplyTo<Followed>; readonly begins: boolean } | undefined
 
   constructor(props: DataThreadProps) {
     this.#props = props
@@ -62,7 +63,8 @@ export class DataThreadActor implements Actor<Own> {
       this.#report({ type: 'routesChanged', from, changes: this.#routes.splice(0) }, context)
     }
     if (this.#following === undefined || attached.host.images.isBusy) return
-    context.reply(this.#following, {})
+    const { replyTo, begins } = this.#following
+    context.reply(replyTo, { recovered: begins ? attached.folders.recovered : [] })
     this.#following = undefined
   }
 
@@ -73,7 +75,7 @@ export class DataThreadActor implements Actor<Own> {
   ): void {
     switch (message.type) {
       case 'follow':
-        this.#following = message.replyTo
+        this.#following = message
         host.images.offer(patchedImage(view.image, message.patch))
         return message.begins ? host.images.begin() : undefined
       case 'brokerChanged':

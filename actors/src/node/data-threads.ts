@@ -7,6 +7,7 @@ import { EMPTY_IMAGE, imagePatch, type MetadataImage } from '@actorlog/metadata'
 import type { ActorRef, Context, MessageOf, ReplyTo, Sent, TellOf } from '@actorlog/runtime'
 import type {
   DataThreadProtocol,
+  Followed,
   HostedStatus,
   RouteChange,
   SharedReports,
@@ -23,7 +24,7 @@ type Closed = { readonly cleanPaths: readonly string[] }
 export interface DataThreadsMessages
   extends Pick<SharedReports, 'routesChanged'>,
     Pick<HostProtocol, 'awaitView'> {
-  threadFollows(message: { readonly carry: Replies<object> }): void
+  threadFollows(message: Followed & { readonly carry: Replies<Followed> }): void
   threadListed(message: Replicas & { readonly carry: Replies<Replicas> }): void
   threadClosed(message: Closed & { readonly carry: Replies<Closed> }): void
   routesDue(message: object): void
@@ -43,6 +44,8 @@ export interface DataThreadsOptions {
 
 /** With no further threads, everything happens immediately. */
 export class DataThreads {
+  /** The reports of their logs that needed recovery at the start. */
+  recovered: readonly object[] = []
   readonly #options: DataThreadsOptions
   readonly #threads: readonly Thread[]
   readonly #context: Context<DataThreadsMessages>
@@ -143,7 +146,8 @@ export class DataThreads {
     const patch = imagePatch(this.#sent, image)
     this.#sent = image
     this.#isSending = true
-    const options = this.#gather<object>(() => {
+    const options = this.#gather<Followed>((all) => {
+      if (begins) this.recovered = all.flatMap(({ recovered }) => recovered)
       this.#isSending = false
       if (image !== this.#shown) this.#show(image)
       // Unless the broker has begun to close meanwhile.

@@ -6,7 +6,7 @@ import t from 'tap'
 import { LogMoverActor, type LogMoverProps, type LogMoverProtocol, type Move } from './log-mover.ts'
 
 function viewOf(bytesPerSecond: number): LogMoverProps['view'] {
-  return { settings: { number: () => bytesPerSecond } } as never
+  return { settings: { number: () => bytesPerSecond }, thread: { index: 0, count: 1 } } as never
 }
 
 t.test('a log that cannot be moved does not block the others', async (t) => {

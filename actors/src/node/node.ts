@@ -276,7 +276,9 @@ export class NodeActor implements Actor<Own> {
   #tellReady(context: Context<Own>): void {
     if (!this.#isReady || this.#address === undefined) return
     const { host, port } = this.#address
-    const report = JSON.stringify((this.#folders as DataFolders).recovered)
+    const report = JSON.stringify(
+      [this.#folders, this.#threads].flatMap((it) => it?.recovered ?? []),
+    )
     for (const replyTo of this.#ready.splice(0)) context.reply(replyTo, { host, port, report })
   }
 

@@ -1,5 +1,5 @@
 // Several threads write one checkpoint file, and none of them undoes what another has written.
-import { type Done, type Files, faultyFiles, MemoryFiles } from '@actorlog/ports'
+import { type Files, faultyFiles, MemoryFiles } from '@actorlog/ports'
 import { readOffsetCheckpoint } from '@actorlog/storage'
 import t from 'tap'
 import { threadOfPartition } from '../view/placement.ts'
@@ -11,7 +11,7 @@ const PATH = '/data/recovery-point-offset-checkpoint'
 function threads() {
   const disk = new MemoryFiles()
   disk.makeFolder('/data')
-  const syncs: Done[] = []
+  const syncs: ((error: undefined) => void)[] = []
   const files: Files = {
     ...faultyFiles(disk, () => undefined),
     syncInBackground: (_paths, done) => void syncs.push(done),

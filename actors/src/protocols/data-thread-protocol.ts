@@ -41,6 +41,12 @@ export interface HostedStatus {
   readonly sizeBytes: number
 }
 
+/** A thread's replicas follow an image. */
+export interface Followed {
+  /** After `begins`: a report for each log that needed recovery. */
+  readonly recovered: readonly object[]
+}
+
 /** What a broker's root reports to its other threads, and they to it. */
 export interface SharedReports {
   routesChanged(message: { readonly from: number; readonly changes: readonly RouteChange[] }): void
@@ -67,7 +73,7 @@ export interface DataThreadProtocol extends HostProtocol, SharedReports {
     readonly directories: readonly (LockedDirectory | undefined)[]
   }): void
   /** The next image; with `begins`, replicas are opened from now on. Replies when all of them follow it. */
-  follow(message: { readonly patch: ImagePatch; readonly begins: boolean }): object
+  follow(message: { readonly patch: ImagePatch; readonly begins: boolean }): Followed
   brokerChanged(message: { readonly brokerEpoch: number; readonly isStopping: boolean }): void
   peerChanged(message: {
     readonly brokerId: number

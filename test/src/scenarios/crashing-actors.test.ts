@@ -25,7 +25,7 @@ for (const kind of kinds.filter(({ name }) => VICTIMS.some((it) => it.kind === n
   const crashing: typeof create = (props, thread) => {
     const actor = create(props, thread)
     const receive = actor.receive.bind(actor)
-    actor.receive = (message: { type: string }, context) => {
+    actor.receive = (message, context) => {
       receive(message, context)
       if (armed?.kind !== kind.name || armed.type !== message.type) return
       if (!thread.node.startsWith(armed.node)) return
