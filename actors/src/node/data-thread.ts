@@ -1,4 +1,4 @@
-// The root of a broker's second thread, and of each further one: it hosts the partitions that placement puts there, with
+// The root of a broker's second thread, and of each further one: it hosts the partitions that are placed there, with
 // their coordinators, fetchers and compaction, and keeps a copy of the view. Its failure ends the whole broker.
 import { patchedImage } from '@actorlog/metadata'
 import {

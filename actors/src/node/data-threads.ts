@@ -20,7 +20,7 @@ type Thread = ActorRef<DataThreadProtocol>
 type Replicas = { readonly replicas: readonly HostedStatus[] }
 type Closed = { readonly cleanPaths: readonly string[] }
 
-/** The messages that the root passes on to `receive`. If one of these asks fails, a thread has, and so must the root. */
+/** The messages that the root passes on to `receive`. If one of these asks fails, so must the root. */
 export interface DataThreadsMessages
   extends Pick<SharedReports, 'routesChanged'>,
     Pick<HostProtocol, 'awaitView'> {

@@ -14,7 +14,7 @@ export interface BrokerThread {
 export const ONLY_THREAD: BrokerThread = { index: 0, count: 1 }
 
 /**
- * The index of a partition's thread. It goes by name, as folders and checkpoints do, and ignores case, as some disks do.
+ * A partition's thread. It goes by name, as folders and checkpoints do, and ignores case, as some disks do.
  */
 export function threadOfPartition(topic: string, partition: number, threadCount: number): number {
   if (threadCount === 1) return 0
