@@ -77,6 +77,10 @@ t.test("offsets are reset with Kafka's flags and CSV", async (t) => {
     stdout: 't,0,3\n',
     stderr: /t-0: offset 1 is outside the log; the nearest is 3/,
   })
+  t.match(await seek('--from-file', file('t,1,7\nt,0,1,500')), {
+    code: 2,
+    stderr: /number of fields/,
+  })
   t.match(await seek('--from-file', file('t,0,1.5')), { code: 2, stderr: /line 1 is not topic/ })
 })
 

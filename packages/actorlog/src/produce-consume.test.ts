@@ -36,7 +36,7 @@ async function pairs(input: string | Buffer, ...words: string[]) {
 }
 
 t.test('lines end as in the console producer; a delimiter keeps exact bytes', async (t) => {
-  t.strictSame(await pairs('\ufeffa:one\r\nb:\r\n:c\r', '-K', ':', '-Z'), [
+  t.strictSame(await pairs('\ufeffa:one\r\nb:\r\n \r\n:c\r\r', '-K', ':', '-Z'), [
     ['a', 'one'],
     ['b', null],
     [null, 'c'],

@@ -20,7 +20,7 @@ const FINISH_MS = 3_000
 /** The environment variables that other tools use for the same purpose. */
 const variables = ['KAFKA_BOOTSTRAP_SERVERS', 'KAFKA_BROKERS', 'RPK_BROKERS', 'ACTORLOG_BROKERS']
 
-/** The addresses and settings of the command's client; no addresses if none are given and no cluster is known to run. */
+/** The addresses and settings of the command's client; no addresses if none are given and no cluster runs. */
 async function settingsFor(io: Io, globals: Globals): Promise<ClientSettings> {
   const warn = warner(io, globals)
   const read = async (defaults: RunFile['clientProperties']): Promise<ClientSettings> => {
@@ -98,15 +98,21 @@ export async function withClient<T>(
       },
     )
     applyProperties(client, settings)
+    let isAbandoned = false
     let cancelClose = (): void => {}
     cutoff.onReached(() => {
       cancelClose = startTimer(endsItself ? FINISH_MS : 0, () => {
+        isAbandoned = true
         // The command reports the failure of its own requests.
         client.close({ timeout: 0 }).catch(() => {})
       })
     })
     try {
-      return await use(client, cutoff)
+      const result = await use(client, cutoff)
+      if (isAbandoned && endsItself) {
+        warner(io, globals)('no response to the last requests: offsets may not have been committed')
+      }
+      return result
     } catch (error) {
       const isCut = cutoff.isReached && error instanceof ActorlogError && error.code === 'CLOSED'
       throw isCut

@@ -12,13 +12,14 @@ export interface PartitionOffset extends TopicPartition {
 }
 
 /** Only a group's name can contain a separator or a quote, so a row is read from its end. Spreadsheets use `;`. */
-const ROW = /(?:^|[,;\t]) *"?([\w.-]{1,249})"? *[,;\t] *"?(\d{1,9})"? *[,;\t] *"?(\d{1,19})"?$/
+const ROW = /(?:^|[,;\t]) *"?([\w.-]{1,249})"? *[,;\t] *"?(\d{1,9})"? *[,;\t] *"?(\d{1,19})"?[,;]?$/
 const HEADING = /^\W*(group\W+)?topic\W+partition\W+(new\W)?offset\W*$/i
 const LINE_CHARACTERS_MAX = 2_000
 
 /** The offsets that the file has for `group`. */
 export function readOffsetsFile(path: string, group: string, warn: Warn): PartitionOffset[] {
   const offsets = new Map<string, PartitionOffset>()
+  let hasGroups: boolean | undefined
   for (const [at, written] of readTextFile(path, warn).split('\n').entries()) {
     const line = written.trim()
     const isShort = line.length <= LINE_CHARACTERS_MAX
@@ -31,6 +32,13 @@ export function readOffsetsFile(path: string, group: string, warn: Warn): Partit
     }
     const [, topic = '', partition = '', offset = ''] = row
     const owner = line.slice(0, row.index).trim()
+    // An offset with a thousands separator would pass for a line of another group.
+    hasGroups ??= owner !== ''
+    if (hasGroups !== (owner !== '')) {
+      throw usageError(
+        `${path}: line ${at + 1} has another number of fields than the lines before it`,
+      )
+    }
     const unquoted = /^".*"$/.test(owner) ? owner.slice(1, -1).replaceAll('""', '"') : owner
     if (owner !== '' && unquoted !== group) {
       warn(`${path}: the lines of groups other than ${group} are ignored`)

@@ -35,6 +35,7 @@ export interface Plan {
 export function readPlan(path: string, warn: Warn): Plan {
   const values = valuesIn(readTextFile(path, warn), path)
   const [first] = values
+  if (values.length === 0) warn(`${path} is empty`)
   const isDocument = values.length === 1 && isFields(first) && !('topic' in first)
   if (isDocument && 'topics' in first && !('partitions' in first)) {
     return { targets: [], topics: listIn(first, 'topics', path).map((each) => topicOf(each, path)) }

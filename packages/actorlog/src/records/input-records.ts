@@ -51,9 +51,15 @@ function pieces(chunks: AsyncIterable<Buffer>, options: InputOptions): AsyncIter
   return splitLines(asUtf8(chunks, 'the input', "-D '\\n'    keeps the exact bytes of each line"))
 }
 
-function plainRecord(piece: Buffer, line: number, separator: Buffer | undefined): RecordToSend {
+/** Undefined for a blank line where a key is expected. */
+function plainRecord(
+  piece: Buffer,
+  line: number,
+  separator: Buffer | undefined,
+): RecordToSend | undefined {
   if (separator === undefined) return { key: null, value: piece, headers: [] }
   const at = piece.indexOf(separator)
+  if (at < 0 && piece.toString().trim() === '') return undefined
   if (at < 0) throw usageError(`line ${line}: no '${separator}' between key and value`)
   return { key: piece.subarray(0, at), value: piece.subarray(at + separator.length), headers: [] }
 }

@@ -158,16 +158,17 @@ function faultAt(number: number): Fault {
 type Fault = (what: string, ...tries: readonly string[]) => Error
 
 function parsedObject(line: string, fault: Fault): Record<string, unknown> {
+  let cause = 'each line must hold one whole object'
   try {
     const value: unknown = JSON.parse(line)
     if (typeof value === 'object' && value !== null && !Array.isArray(value)) {
       return value as Record<string, unknown>
     }
-  } catch {
-    // Reported below, like any other value that is not an object.
+  } catch (error) {
+    if (error instanceof SyntaxError && !/^[[{]$/.test(line)) cause = error.message
   }
   throw fault(
-    'not a JSON object',
+    `not a JSON object: ${cause}`,
     'actorlog consume TOPIC --json    prints one object on each line',
   )
 }

@@ -34,6 +34,7 @@ export interface ServerProperties {
 export function serverProperties(path: string, warn: Warn): ServerProperties {
   const warnOf = (message: string): void => warn(`${path}: ${message}`)
   const given = settingsIn(readTextFile(path, warn), warnOf)
+  if (given.size === 0) warnOf('it contains no settings')
   const properties: Record<string, string> = {}
   const placement: string[] = []
   const unsupported: string[] = []

@@ -189,7 +189,7 @@ export class Connection {
   }
 
   /**
-   * Over a quota, a broker answers at once and then reads nothing from the connection for `ms`. That time must not count
+   * Over a quota, a broker answers at once and then reads nothing from the connection for `ms`. That must not count
    * against the requests behind it: they would time out, be sent again, and be written twice.
    */
   #throttle(ms: number): void {

@@ -67,15 +67,16 @@ export function parseRepro(text: string): Repro {
 }
 
 function parsedJson(text: string): Readonly<Record<string, unknown>> {
+  let cause = ''
   try {
     const read: unknown = JSON.parse(text)
     if (typeof read === 'object' && read !== null) return read as Record<string, unknown>
-  } catch {
-    // Reported below, with the same error.
+  } catch (error) {
+    if (error instanceof SyntaxError) cause = ` (${error.message})`
   }
   throw new ScenarioError(
     '',
-    'is not a replay file: expected JSON with version, plan, hash and findings',
+    `is not a replay file: expected JSON with version, plan, hash and findings${cause}`,
   )
 }
 
