@@ -7,6 +7,7 @@ import { readValue, valueBytesMax, writeValue } from './plain-value.ts'
 
 const HEADER_BYTES = 8
 const NONE: readonly Uint8Array[] = []
+const NO_NUMBERS: ReadonlyMap<Uint8Array, number> = new Map()
 /** Fields that the runtime adds to a message or reply, which may be sent a second time. */
 const OF_MESSAGES = ['replyTo']
 const OF_REPLIES = ['type', 'carry']
@@ -45,13 +46,13 @@ function bodyCodec(skipped: readonly string[], bytesOf: BodyCodec['bytesOf']): B
     ...(bytesOf && { bytesOf }),
     sizeBytesMax(body) {
       const lent = bytesOf?.(body) ?? NONE
-      let sizeBytes = HEADER_BYTES + aligned(valueBytesMax(body, { lent, skipped }))
+      let sizeBytes = HEADER_BYTES + aligned(valueBytesMax(body, { lent: numbered(lent), skipped }))
       for (const view of lent) sizeBytes += aligned(view.length)
       return sizeBytes
     },
     encode(body, memory, at) {
       const lent = bytesOf?.(body) ?? NONE
-      const end = writeValue(body, memory, at + HEADER_BYTES, { lent, skipped })
+      const end = writeValue(body, memory, at + HEADER_BYTES, { lent: numbered(lent), skipped })
       memory.int32[at >> 2] = end - at
       memory.int32[(at >> 2) + 1] = lent.length
       let next = aligned(end)
@@ -60,6 +61,10 @@ function bodyCodec(skipped: readonly string[], bytesOf: BodyCodec['bytesOf']): B
     },
     decode: (memory, at) => readValue(memory, at + HEADER_BYTES, lentViews(memory, at)) as object,
   }
+}
+
+function numbered(views: readonly Uint8Array[]): ReadonlyMap<Uint8Array, number> {
+  return views.length === 0 ? NO_NUMBERS : new Map(views.map((view, at) => [view, at]))
 }
 
 function lentViews(memory: CodecMemory, at: number): readonly Uint8Array[] {

@@ -31,8 +31,8 @@ const NO_FIELDS: readonly string[] = []
 
 /** What is left out of a value. */
 export interface Omissions {
-  /** Views that are written as their index in this list. */
-  readonly lent: readonly Uint8Array[]
+  /** Views of which only a number is written. */
+  readonly lent: ReadonlyMap<Uint8Array, number>
   /** Fields of the outermost object. */
   readonly skipped: readonly string[]
 }
@@ -45,7 +45,7 @@ export function valueBytesMax(value: unknown, omissions: Omissions, depth = 0, f
     throw refusal(`a ${typeof value}`, field)
   if (typeof value !== 'object' || value === null) return NUMBER_BYTES
   if (value instanceof Uint8Array) {
-    return HEAD_BYTES + (omissions.lent.includes(value) ? 0 : value.length)
+    return HEAD_BYTES + (omissions.lent.has(value) ? 0 : value.length)
   }
   if (depth === DEPTH_MAX) throw refusal(`a cycle, or more than ${DEPTH_MAX} levels`, field)
   let sizeBytes = HEAD_BYTES
@@ -79,9 +79,9 @@ export function readValue(memory: Views, at: number, lent: readonly Uint8Array[]
 class ValueWriter {
   at: number
   readonly #memory: Views
-  readonly #lent: readonly Uint8Array[]
+  readonly #lent: Omissions['lent']
 
-  constructor(memory: Views, at: number, lent: readonly Uint8Array[]) {
+  constructor(memory: Views, at: number, lent: Omissions['lent']) {
     this.#memory = memory
     this.at = at
     this.#lent = lent
@@ -150,8 +150,8 @@ class ValueWriter {
   }
 
   #bytes(value: Uint8Array): void {
-    const index = this.#lent.indexOf(value)
-    if (index >= 0) return this.#head(LENT, index)
+    const index = this.#lent.get(value)
+    if (index !== undefined) return this.#head(LENT, index)
     this.#head(BYTES, value.length)
     this.#memory.bytes.set(value, this.at)
     this.at += value.length

@@ -11,12 +11,15 @@ import type { Block } from '../arena/block.ts'
 import type { ForeignArena } from '../arena/foreign-arena.ts'
 import type { CodecMemory, Views } from '../codec/codec.ts'
 
+const NO_SPACE = new Uint8Array(0)
 const INLINE = 0
 const DESCRIPTOR = 1
 /** The most bytes that one `Uint8Array` field needs in addition to its inline content. */
 export const BYTES_OVERHEAD_MAX = 24
 // Below this length, aligning the target modulo 8 costs more than it saves.
 const CONGRUENT_BYTES_MIN = 64
+// Copies share blocks of up to this size: an arena has only a few thousand, and a message may have more fields.
+const SHARED_BLOCK_BYTES_MAX = 1024 * 1024
 
 /** The bytes that a message lends to its receiver; planned before the message is encoded. */
 export class Loans {
@@ -40,6 +43,7 @@ export class Loans {
     this.#reader = reader
     let inlineBytes = 0
     let lentBytes = 0
+    let copied: Uint8Array[] | undefined
     for (const field of fields) {
       if (field.length === 0) continue
       const isOurs = this.#arena.blockOf(field) !== undefined
@@ -47,15 +51,14 @@ export class Loans {
         inlineBytes += field.length
         continue
       }
-      const place = isOurs ? field : this.#copyToBlock(field)
-      if (place === undefined) {
-        this.cancel()
-        return -1
-      }
-      this.#byDescriptor.set(field, place)
       lentBytes += field.length
+      if (isOurs) this.#byDescriptor.set(field, field)
+      else if (copied === undefined) copied = [field]
+      else copied.push(field)
     }
-    return lentBytes
+    if (copied === undefined || this.#copyToBlocks(copied)) return lentBytes
+    this.cancel()
+    return -1
   }
 
   /** Writes a field in its planned form. */
@@ -89,12 +92,26 @@ export class Loans {
     this.#clear()
   }
 
-  #copyToBlock(field: Uint8Array): Uint8Array | undefined {
-    const block = this.#arena.allocate(field.length)
-    if (block === undefined) return undefined
-    copyBytes(field, block.bytes, 0)
-    this.#fresh.push(block)
-    return block.bytes
+  /** False if the arena is full. */
+  #copyToBlocks(fields: readonly Uint8Array[]): boolean {
+    let leftBytes = fields.reduce((sum, field) => sum + aligned(field.length), 0)
+    let space: Uint8Array = NO_SPACE
+    for (const field of fields) {
+      const sizeBytes = aligned(field.length)
+      if (space.length < sizeBytes) {
+        const shared = Math.min(leftBytes, SHARED_BLOCK_BYTES_MAX)
+        // A large field gets a block of its own size, or the unused rests could double what the message needs.
+        const block = this.#arena.allocate(sizeBytes > shared / 8 ? sizeBytes : shared)
+        if (block === undefined) return false
+        this.#fresh.push(block)
+        space = block.bytes
+      }
+      copyBytes(field, space, 0)
+      this.#byDescriptor.set(field, space.subarray(0, field.length))
+      space = space.subarray(sizeBytes)
+      leftBytes -= sizeBytes
+    }
+    return true
   }
 
   #clear(): void {
@@ -184,4 +201,8 @@ export class InMemory implements CodecMemory {
     this.bytes.copy(copy, lead, start, start + length)
     return lead === 0 ? copy : copy.subarray(lead)
   }
+}
+
+function aligned(sizeBytes: number): number {
+  return (sizeBytes + 7) & ~7
 }
