@@ -39,15 +39,22 @@ interface Closable {
   abandon?(error: ActorlogError): void
 }
 
+interface ClientConnection {
+  readonly bootstrap: Bootstrap
+  readonly options: ClientOptions
+}
+
 /** A connected client. Leaving an `await using` block closes it and everything created from it. */
 export class Client implements AsyncDisposable {
   readonly admin: Admin
   readonly #cluster: Cluster
+  readonly #connection: ClientConnection
   readonly #made = new Set<Closable>()
   #closing: Promise<void> | undefined
   #allClosed: (() => void) | undefined
 
-  private constructor(cluster: Cluster) {
+  private constructor(cluster: Cluster, connection: ClientConnection) {
+    this.#connection = connection
     this.#cluster = cluster
     this.admin = new KafkaAdmin(cluster)
   }
@@ -69,7 +76,12 @@ export class Client implements AsyncDisposable {
       cluster.close(closedError())
       throw error
     }
-    return new Client(cluster)
+    return new Client(cluster, { bootstrap, options })
+  }
+
+  /** The arguments of `connect`, with which another thread can connect in the same way. */
+  get connection(): ClientConnection {
+    return this.#connection
   }
 
   producer(options: ProducerOptions = {}): Producer {

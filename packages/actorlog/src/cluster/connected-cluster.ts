@@ -40,6 +40,11 @@ export class ConnectedCluster implements AsyncDisposable {
     return { KAFKA_BROKERS: bootstrapServers, KAFKA_BOOTSTRAP_SERVERS: bootstrapServers }
   }
 
+  /** How `System.start({ cluster })` connects its threads. */
+  get connection(): Client['connection'] {
+    return this.#client.connection
+  }
+
   get admin(): Admin {
     return this.#client.admin
   }
