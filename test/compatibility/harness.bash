@@ -6,6 +6,7 @@
 #   checks_of COMMAND...           a client's own program, which prints `ok NAME` and `FAILED NAME`
 #   same WANT GOT                  a command for `check`, or inside its functions
 #   need_apache_kafka POM          sets $jars, or skips everything
+#   start_apache_kafka [KEY=VALUE] one node; sets $kafka_bootstrap
 #   skipped WHY                    counts nothing, and is seen
 #   finish                         the last line `N passed, N failed`, and the exit status
 
@@ -91,6 +92,51 @@ need_apache_kafka() {
 class_path() {
   mvn "${@:2}" -q -B -f "$1" dependency:build-classpath -DincludeScope=runtime \
     "-Dmdep.outputFile=$folder/class-path" >"$folder/mvn.out" 2>&1
+}
+
+# start_apache_kafka [KEY=VALUE...]: one node, after need_apache_kafka; sets $kafka_bootstrap when it listens.
+start_apache_kafka() {
+  local port controller_port end=$((SECONDS + 90))
+  local jvm=(java -Xmx384M -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "$jars")
+  # Two ports that nobody has now.
+  read -r port controller_port < <(node -e "
+    const servers = [0, 0].map((port) => require('node:net').createServer().listen(port, '127.0.0.1'))
+    Promise.all(servers.map((it) => new Promise((done) => it.once('listening', done)))).then(() => {
+      console.log(servers.map((it) => it.address().port).join(' '))
+      servers.forEach((it) => it.close())
+    })")
+  cat >"$folder/server.properties" <<P
+process.roles=broker,controller
+node.id=1
+controller.quorum.voters=1@127.0.0.1:$controller_port
+listeners=PLAINTEXT://127.0.0.1:$port,CONTROLLER://127.0.0.1:$controller_port
+advertised.listeners=PLAINTEXT://127.0.0.1:$port
+controller.listener.names=CONTROLLER
+listener.security.protocol.map=CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT
+log.dirs=$folder/kafka
+offsets.topic.replication.factor=1
+transaction.state.log.replication.factor=1
+transaction.state.log.min.isr=1
+share.coordinator.state.topic.replication.factor=1
+share.coordinator.state.topic.min.isr=1
+default.replication.factor=1
+min.insync.replicas=1
+group.initial.rebalance.delay.ms=0
+$(printf '%s\n' "$@")
+P
+  "${jvm[@]}" kafka.tools.StorageTool format -t YWN0b3Jsb2ctY29tcGF0IQ -c "$folder/server.properties" \
+    >"$folder/format.out" 2>&1
+  "${jvm[@]}" kafka.Kafka "$folder/server.properties" >"$folder/kafka.out" 2>&1 &
+  until (exec 3<>"/dev/tcp/127.0.0.1/$port") 2>/dev/null; do
+    if ((SECONDS >= end)) || ! kill -0 $! 2>/dev/null; then
+      echo 'Apache Kafka did not start:'
+      tail -n 5 "$folder/format.out" "$folder/kafka.out"
+      failed=$((failed + 1))
+      finish
+    fi
+    sleep 0.1
+  done
+  kafka_bootstrap=127.0.0.1:$port
 }
 
 skipped() {
