@@ -34,3 +34,8 @@ export interface Journal {
 
 /** Opens the journal of one actor; `id` includes the ids of its ancestors. */
 export type OpenJournal = (thread: Thread, id: string) => Journal
+
+/** The thread of an actor, from its context. */
+export function threadOf(context: object): Thread {
+  return (context as { readonly thread: Thread }).thread
+}

@@ -67,6 +67,8 @@ export interface ActorParts {
 
 /** For how long an actor handles messages before the event loop runs. */
 const SLICE_MS = 2
+/** After this many failed starts in a row, waiting asks get the cause rather than their deadline. */
+const FAILED_STARTS_MAX = 5
 
 /** An actor across its instances. */
 export class HostedActor {
@@ -90,6 +92,7 @@ export class HostedActor {
   #isScheduled = false
   #isStarted = false
   #isFailing = false
+  #failedStarts = 0
   #current: Envelope | undefined
   #sliceEndsAt: Millis = 0
   #cleanup: Promise<unknown> | undefined
@@ -167,6 +170,7 @@ export class HostedActor {
     }
     if (this.#instance !== instance) return
     this.#isStarted = true
+    this.#failedStarts = 0
     this.firstStart?.resolve()
     this.firstStart = undefined
     this.#isHeld = false
@@ -329,14 +333,24 @@ export class HostedActor {
 
   #startFailed(instance: Instance, error: unknown): void {
     const { firstStart } = this
+    const failure = this.#failure("'start'", error)
     this.#report('start', error, firstStart !== undefined)
+    if (++this.#failedStarts >= FAILED_STARTS_MAX) this.#rejectWaitingAsks(failure)
     if (firstStart === undefined && codeOf(error) !== 'ACTOR_FENCED')
       return this.#fail(instance, error)
-    const failure = this.#failure("'start'", error)
     // Rejected by `finish`, when the id is free again.
     if (firstStart !== undefined)
       this.firstStart = { ...firstStart, reject: () => firstStart.reject(failure) }
     this.#abort(instance)
+  }
+
+  #rejectWaitingAsks(error: ActorError): void {
+    for (let left = this.#mailbox.count; left > 0; left--) {
+      const envelope = this.#mailbox.shift() as Envelope
+      if (envelope.message === STOP) this.isStopRequested = true
+      if (envelope.ask === 0) this.#mailbox.push(envelope)
+      else this.#reject(envelope, error)
+    }
   }
 
   #fail(instance: Instance, error: unknown): void {

@@ -13,7 +13,7 @@ export {
   type Timer,
 } from './definition.ts'
 export type { ActorEvent } from './events.ts'
-export type { Journal, Thread } from './extension.ts'
+export { type Journal, type Thread, threadOf } from './extension.ts'
 export {
   checkInteger,
   checkKeys,

@@ -5,6 +5,13 @@ import { ActorError } from '../errors.ts'
 
 // The longest delay of a Node timer.
 const TIMER_MS_MAX = 2 ** 31 - 1
+// The number of an ask is a serial and a slot, together below 2^53; a late reply has an older serial.
+const SLOTS = 2 ** 24
+const SERIALS = 2 ** 28
+
+function slotOf(number: number): number {
+  return number & (SLOTS - 1)
+}
 
 /** One ask. */
 export interface OpenAsk {
@@ -24,7 +31,9 @@ export interface OpenAsk {
 /** The open asks of a thread, with one timer for all their deadlines. */
 export class OpenAsks {
   readonly #clock: Clock
-  readonly #asks = new Map<number, OpenAsk>()
+  // An array rather than a Map, whose rehashing causes much garbage collection.
+  readonly #slots: (OpenAsk | undefined)[] = []
+  readonly #freeSlots: number[] = []
   readonly #deadlines = new TimerHeap<number>()
   // One listener per signal, as Node warns from the eleventh on.
   readonly #bySignal = new Map<AbortSignal, { asks: Set<number>; abort: () => void }>()
@@ -44,7 +53,9 @@ export class OpenAsks {
     resolve: (value: unknown) => void,
     reject: (error: unknown) => void,
   ): OpenAsk {
-    const number = ++this.#last
+    const slot = this.#freeSlots.pop() ?? this.#slots.length
+    this.#last = (this.#last % SERIALS) + 1
+    const number = this.#last * SLOTS + slot
     const due = new Due(this.#clock.now() + timeoutMs, number)
     const ask = {
       number,
@@ -57,7 +68,8 @@ export class OpenAsks {
       worker: undefined,
       unlisten: undefined,
     }
-    this.#asks.set(number, ask)
+    this.#slots[slot] = ask
+    if (this.#deadlines.count === 0) this.#timer?.ref()
     this.#deadlines.add(due)
     if (due.dueAt < this.#timerAt) this.#setTimer()
     return ask
@@ -76,23 +88,27 @@ export class OpenAsks {
   }
 
   isOpen(ask: OpenAsk): boolean {
-    return this.#asks.has(ask.number)
+    return this.#slots[slotOf(ask.number)] === ask
   }
 
   /** Ends an ask, for the caller to settle it; undefined if it has already ended. */
   take(number: number): OpenAsk | undefined {
-    const ask = this.#asks.get(number)
-    if (ask === undefined) return undefined
-    this.#asks.delete(number)
+    const slot = slotOf(number)
+    const ask = this.#slots[slot]
+    if (ask?.number !== number) return undefined
+    this.#slots[slot] = undefined
+    this.#freeSlots.push(slot)
     if (ask.due.place >= 0) this.#deadlines.remove(ask.due)
+    // The timer stays, as the next ask would set it again, but it must not keep the process alive.
+    if (this.#deadlines.count === 0) this.#timer?.unref()
     ask.unlisten?.()
     return ask
   }
 
   /** Rejects the asks to a dead thread. */
   threadDied(worker: number, reason: string | undefined): void {
-    for (const ask of [...this.#asks.values()]) {
-      if (ask.worker !== worker) continue
+    for (const ask of [...this.#slots]) {
+      if (ask?.worker !== worker) continue
       const text = `The worker thread of ${ask.label} died before '${ask.message}' was answered`
       const error = new ActorError(
         'ACTOR_DEAD',
@@ -103,7 +119,7 @@ export class OpenAsks {
   }
 
   close(error: ActorError): void {
-    for (const number of [...this.#asks.keys()]) this.take(number)?.reject(error)
+    for (const ask of this.#slots) if (ask !== undefined) this.take(ask.number)?.reject(error)
     clearTimeout(this.#timer)
   }
 

@@ -60,8 +60,15 @@ class Router implements Actor<Understood> {
     endpoint.serve('down', (_, thread: number, start: number, reason: string) =>
       endpoint.threadDown(thread, start, reason),
     )
+    endpoint.onClose(flushOutput)
     for (const order of actors) host.respawn(order, loader.load(order))
   }
+}
+
+/** A worker's output goes through the main thread; what is still buffered when the worker ends is lost. */
+async function flushOutput(): Promise<void> {
+  for (const stream of [process.stdout, process.stderr])
+    await new Promise((resolve) => stream.write('', resolve))
 }
 
 /** The kind of the routers. */

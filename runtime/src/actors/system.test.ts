@@ -2,7 +2,7 @@
 import { deepStrictEqual, rejects, throws } from 'node:assert/strict'
 import { setImmediate } from 'node:timers/promises'
 import t from 'tap'
-import { broken, counter, family, gate, hidden } from './fixtures/actors.ts'
+import { broken, counter, family, gate, hidden, oneShot } from './fixtures/actors.ts'
 import { type ActorError, type ActorEvent, actor, type Ref, System } from './index.ts'
 
 async function until(isTrue: () => unknown): Promise<void> {
@@ -232,6 +232,16 @@ for (const workers of [2, 0]) {
         await rejects(system.pool(broken, 'x', { size: 2 }), { code: 'ACTOR_FAILED' })
       }
     })
+
+    await t.test(
+      'an actor that cannot restart tells its askers why, and can be stopped',
+      async () => {
+        const ref = await system.spawn(oneShot, 'x')
+        ref.tell.fail()
+        await rejects(ref.ask.fail(), { code: 'ACTOR_FAILED', message: /'start': never again/ })
+        await system.stop(ref)
+      },
+    )
 
     await t.test('close finishes the messages in flight', async (t) => {
       const [a, b] = [await spawn({ worker: 1 }), await spawn({ worker: 2 })]

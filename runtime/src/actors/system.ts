@@ -87,8 +87,8 @@ export class System implements AsyncDisposable {
     this.#directory = directory
     endpoint.serve('lookup', (_, name: string, id: string) => this.#find(name, id))
     endpoint.serve('report', (_, event: ActorEvent) => {
-      if (event.type !== 'actorFailed') return this.#emit(event)
-      return this.#emit({ ...event, error: unpackThrown(event.error as Thrown, endpoint.refs) })
+      if (event.type !== 'actorFailed') return this.emit(event)
+      return this.emit({ ...event, error: unpackThrown(event.error as Thrown, endpoint.refs) })
     })
   }
 
@@ -290,7 +290,7 @@ export class System implements AsyncDisposable {
 
   async #close(timeoutMs: Millis): Promise<void> {
     const isDone = await isInTime(this.#stopActors(), timeoutMs)
-    if (!isDone) this.#emit({ type: 'closeTimedOut', timeoutMs })
+    if (!isDone) this.emit({ type: 'closeTimedOut', timeoutMs })
     await this.#endpoint.release()
     this.#endpoint.close()
     await this.#workers.close(!isDone)
@@ -313,7 +313,8 @@ export class System implements AsyncDisposable {
     await Promise.allSettled(indexes.map((index) => endpoint.call(index, 'the system', 'close')))
   }
 
-  #emit(event: ActorEvent): void {
+  /** Tells the listeners. */
+  protected emit(event: ActorEvent): void {
     const warning = this.#listeners.size === 0 ? warningOf(event) : undefined
     if (warning !== undefined) process.emitWarning(warning, 'ActorWarning')
     for (const listener of [...this.#listeners]) {
