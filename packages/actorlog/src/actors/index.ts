@@ -6,7 +6,6 @@ export {
   type ActorEvent,
   type ActorOptions,
   type AskOptions,
-  actor,
   isActorThread,
   type MailboxSettings,
   type PoolOptions,
@@ -15,7 +14,18 @@ export {
   type RestartOptions,
   type SpawnOptions,
   type Supervise,
-  System,
-  type SystemOptions,
   type Timer,
 } from '@actorlog/runtime/actors'
+export {
+  actor,
+  type ClosedWindow,
+  type DurableOptions,
+  type ProcessorContext,
+  type ProcessorDefinition,
+  type ProcessorOptions,
+  processor,
+  type RunningProcessor,
+  System,
+  type SystemOptions,
+  type TimeWindow,
+} from '@actorlog/streams'

@@ -1,0 +1,51 @@
+// `actor()` with the options that make it durable.
+import type { AnyTopic, Topic } from '@actorlog/client'
+import {
+  type ActorDefinition,
+  type ActorOptions,
+  checkInteger,
+  type Handlers,
+  invalid,
+  type MessagesOf,
+  actor as plainActor,
+} from '@actorlog/runtime/actors'
+import { LogJournal } from './journal.ts'
+
+/** What makes an actor durable. Its state must be an object that structuredClone can copy. */
+export interface DurableOptions<State, Event> {
+  /** The topic of the events, by name or with a codec for them; created if it is missing. Many actors can share it. */
+  readonly journal?: string | AnyTopic
+  /**
+   * Changes the state by one event, live and in recovery; handlers then change it only through `this.persist(event)`.
+   * Without `apply`, handlers change the state directly, and each new state is written whole.
+   */
+  readonly apply?: (state: NoInfer<State>, event: Event) => void
+  /** The number of events between two snapshots. Default 100. */
+  readonly snapshotEvery?: number
+}
+
+const SNAPSHOT_EVERY = 100
+
+/** Defines an actor. Nothing runs until it is spawned. */
+export function actor<State, On extends Handlers<never>, Input = undefined, Event = unknown>(
+  name: string,
+  options: DurableOptions<State, Event> & ActorOptions<State, On, Input, NoInfer<Event>>,
+): ActorDefinition<MessagesOf<On>, Input> {
+  const { journal, apply, snapshotEvery = SNAPSHOT_EVERY, ...rest } = options ?? {}
+  const definition = plainActor<State, On, Input, Event>(name, rest)
+  if (journal === undefined) {
+    if (apply !== undefined || 'snapshotEvery' in options)
+      throw invalid(`The actor '${name}' has 'apply' or 'snapshotEvery', but no 'journal'.`)
+    return definition
+  }
+  const topic: Partial<Topic<unknown, unknown>> =
+    typeof journal === 'string' ? { name: journal } : { ...journal }
+  if (typeof topic.name !== 'string' || topic.name === '')
+    throw invalid(`'journal' of the actor '${name}' takes a topic or its name.`)
+  if (options.state === undefined) throw invalid(`The durable actor '${name}' needs 'state'.`)
+  if (apply !== undefined && typeof apply !== 'function')
+    throw invalid(`'apply' of the actor '${name}' must be a function.`)
+  checkInteger(snapshotEvery, 'snapshotEvery', 1)
+  const settings = { name, topic: { ...topic, name: topic.name }, apply, snapshotEvery }
+  return { ...definition, openJournal: (thread, id) => new LogJournal(thread, id, settings) }
+}

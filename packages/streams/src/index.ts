@@ -1,0 +1,12 @@
+export type { ClusterConnection } from './cluster/thread-client.ts'
+export { actor, type DurableOptions } from './durable/durable-actor.ts'
+export {
+  type ClosedWindow,
+  type ProcessorContext,
+  type ProcessorDefinition,
+  type ProcessorOptions,
+  processor,
+} from './processor/definition.ts'
+export type { TimeWindow } from './processor/keyed-state.ts'
+export type { RunningProcessor } from './processor/member.ts'
+export { System, type SystemOptions } from './system.ts'

@@ -1,0 +1,7 @@
+// The short form of test/compatibility/processors.
+import t from 'tap'
+import { countAcrossKills } from './kill-rounds.ts'
+
+t.test('a windowed count is exact across kills of workers and brokers', async (t) => {
+  t.match(await countAcrossKills({ kills: 4, threads: false }), { workerDied: 2 })
+})
