@@ -100,7 +100,12 @@ const LEGAL: Partial<Record<Operation['f'], ReadonlySet<string>>> = {
   ]),
   assigned: new Set(JOINING),
   revoked: new Set(JOINING),
-  claim: new Set([...FINDING_A_COORDINATOR, 'INCONSISTENT_GROUP_PROTOCOL']),
+  claim: new Set([
+    ...FINDING_A_COORDINATOR,
+    'INCONSISTENT_GROUP_PROTOCOL',
+    'FENCED_MEMBER_EPOCH',
+    'UNRELEASED_INSTANCE_ID',
+  ]),
   metadata: new Set([...FINDING_A_LEADER, 'LISTENER_NOT_FOUND', 'INVALID_TOPIC_EXCEPTION']),
 }
 

@@ -5,12 +5,15 @@ import type { Evidence } from './checker.ts'
 import { isForgotten } from './excuses.ts'
 import { byKey, type Fact } from './timeline.ts'
 
-/** Successful assignments by group, in the order of the calls; without groups whose records were lost to faults. */
+/**
+ * Successful assignments by classic group, in the order of the calls; without groups whose records were lost to faults.
+ */
 export function assignmentsOf(evidence: Evidence): Map<string, AssignedOperation[]> {
   const keptFromUs = groupsKeptFrom(evidence)
   const assigned = evidence.operations.filter(
     (one) =>
       one.f === 'assigned' &&
+      one.isIncremental !== true &&
       one.outcome === 'ok' &&
       (one.endedAtUs as number) >= keptFromUs(one.group),
   )

@@ -40,6 +40,7 @@ import { unreadable } from './c49-unreadable.ts'
 import { trueIndex } from './c50-true-index.ts'
 import { newestRecord } from './c51-newest-record.ts'
 import { epochEnd } from './c52-epoch-end.ts'
+import { oneOwner } from './c53-one-owner.ts'
 import type { Checker } from './checker.ts'
 import { convergence, coreLiveness } from './v01-convergence.ts'
 import { availability, progress } from './v03-availability.ts'
@@ -108,6 +109,7 @@ export const checkers: readonly Checker[] = [
   trueIndex,
   newestRecord,
   epochEnd,
+  oneOwner,
   convergence,
   coreLiveness,
   availability,

@@ -74,7 +74,13 @@ const MOVE_PROPERTIES: readonly (readonly [name: string, values: readonly string
 ]
 const MOVE_RATE = 0.7
 /** Allows short sessions, so that silent members expire within the run. */
-const SESSIONS = { 'group.min.session.timeout.ms': '1000' }
+const SESSIONS = {
+  'group.min.session.timeout.ms': '1000',
+  'group.consumer.min.session.timeout.ms': '8000',
+  'group.consumer.session.timeout.ms': '8000',
+  'group.consumer.min.heartbeat.interval.ms': '1000',
+  'group.consumer.heartbeat.interval.ms': '1000',
+}
 /** By default, offsets expire at intervals of ten minutes, longer than most runs. */
 const EXPIRY_PROPERTIES: readonly (readonly [name: string, values: readonly string[]])[] = [
   ['offsets.retention.check.interval.ms', ['1000', '2000', '5000']],

@@ -1,6 +1,7 @@
 // The catalogue of workloads: one file per kind.
 import { administration } from './administration.ts'
 import { churn } from './churn.ts'
+import { consumerGroup } from './consumer-group.ts'
 import { deletion } from './deletion.ts'
 import { group } from './group.ts'
 import { queue } from './queue.ts'
@@ -20,6 +21,7 @@ export type {
 export const workloadKinds: readonly AnyWorkloadKind[] = [
   queue,
   group,
+  consumerGroup,
   watch,
   administration,
   deletion,

@@ -30,6 +30,7 @@ import { briefTombstone } from './planted/a16-brief-tombstone.ts'
 import { idleTombstone } from './planted/a17-idle-tombstone.ts'
 import { untoldWatermark } from './planted/a18-untold-watermark.ts'
 import { canary } from './planted/c00-canary.ts'
+import { earlyHandover } from './planted/g01-early-handover.ts'
 import { unchangedLeader } from './planted/q01-unchanged-leader.ts'
 import { lateDivergence } from './planted/q02-late-divergence.ts'
 import { lonelyController } from './planted/q07-lonely-controller.ts'
@@ -45,6 +46,7 @@ export const mutants: readonly Mutant[] = [
   lateDivergence,
   lonelyController,
   stuckRebalance,
+  earlyHandover,
   earlyTruncation,
   earlyLatest,
   fencedLeader,

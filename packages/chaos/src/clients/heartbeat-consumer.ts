@@ -1,0 +1,280 @@
+// A consumer of a consumer group (KIP-848). Each heartbeat is a `claim` of the partitions that it owns; what the
+// response adds is `assigned`, and what it takes away is committed and then `revoked`.
+import { errorCodes, errorOf } from '@actorlog/protocol'
+import {
+  type ConsumerGroupHeartbeatResponse,
+  consumerGroupHeartbeatApi,
+} from '@actorlog/protocol/client/68-consumer-group-heartbeat'
+import type { History } from '../history/history.ts'
+import type { AssignedOperation, ClaimOperation } from '../history/operation.ts'
+import type { ClientParts } from './caller.ts'
+import { Coordinator, type CoordinatorOptions } from './coordinator.ts'
+import { GroupOffsets } from './group-offsets.ts'
+import type { GroupOptions, Identity } from './member-requests.ts'
+import { type Place, placeName } from './place.ts'
+import { Reader, type ReaderOptions } from './reader.ts'
+
+/** The options of such a consumer. */
+export interface HeartbeatConsumerOptions
+  extends GroupOptions,
+    CoordinatorOptions,
+    Omit<ReaderOptions, 'via'> {
+  /** Undefined for a dynamic member. */
+  readonly instance: string | undefined
+  readonly topics: readonly string[]
+  /** Subscribes by a regular expression that matches exactly `topics`. */
+  readonly usesRegex: boolean
+  readonly assignor: string
+  readonly rebalanceMs: number
+  readonly commitMs: number
+  /** How long it takes to give partitions up; heartbeats go on meanwhile. */
+  readonly revokeMs: number
+}
+
+interface Owned extends Place {
+  readonly topicId: string
+}
+
+/** After these errors, a client is no longer a member. */
+const REMOVED: ReadonlySet<number> = new Set([
+  errorCodes.UNKNOWN_MEMBER_ID,
+  errorCodes.FENCED_MEMBER_EPOCH,
+  errorCodes.FENCED_INSTANCE_ID,
+  errorCodes.GROUP_ID_NOT_FOUND,
+])
+
+/** One consumer. */
+export class HeartbeatConsumer {
+  readonly #parts: ClientParts
+  readonly #history: History
+  readonly #options: HeartbeatConsumerOptions
+  readonly #coordinator: Coordinator
+  readonly #offsets: GroupOffsets
+  readonly #reader: Reader
+  #epoch = 0
+  #owned: readonly Owned[] = []
+  /** Still owned, but no longer read. */
+  #revoking: readonly Owned[] = []
+  #isGone = false
+  #ordinal = 0
+  readonly #committed = new Map<string, number>()
+  readonly #timers = new Map<string, () => void>()
+
+  constructor(parts: ClientParts, history: History, options: HeartbeatConsumerOptions) {
+    this.#parts = parts
+    this.#history = history
+    this.#options = options
+    this.#coordinator = new Coordinator(parts, options)
+    this.#offsets = new GroupOffsets(parts, history, this.#coordinator, options)
+    this.#reader = new Reader(parts, history, { ...options, via: 'group' })
+    parts.caller.refresh()
+    this.#later('heartbeat', 0, () => this.#heartbeat())
+    this.#commitLater()
+  }
+
+  /** 0 when it is not a member. */
+  get epoch(): number {
+    return this.#epoch
+  }
+
+  get places(): readonly Place[] {
+    return this.#owned
+  }
+
+  /** Leaves without waiting for its last commit; a static member keeps its partitions reserved. */
+  leave(): void {
+    const { group: groupId, instance: instanceId = null, requestMs } = this.#options
+    this.#commit(() => {})
+    this.#drop(this.#owned)
+    this.#stop()
+    const { memberId } = this.#identity
+    const body = { groupId, memberId, instanceId, memberEpoch: instanceId === null ? -1 : -2 }
+    this.#coordinator.call(
+      consumerGroupHeartbeatApi,
+      () => body,
+      requestMs,
+      () => this.close(),
+    )
+  }
+
+  close(): void {
+    this.#stop()
+    this.#reader.close()
+  }
+
+  #stop(): void {
+    this.#isGone = true
+    for (const cancel of this.#timers.values()) cancel()
+  }
+
+  get #identity(): Identity {
+    const memberId = `client-${this.#parts.client}`
+    return { generation: this.#epoch, memberId, instance: this.#options.instance }
+  }
+
+  /** The fields that all of its operations have. */
+  #operation(): Pick<
+    ClaimOperation,
+    'client' | 'workload' | 'ordinal' | 'group' | 'member' | 'generation'
+  > {
+    const { workload, group } = this.#options
+    const { memberId: member, generation } = this.#identity
+    return {
+      client: this.#parts.client,
+      workload,
+      ordinal: this.#ordinal++,
+      group,
+      member,
+      generation,
+    }
+  }
+
+  #heartbeat(): void {
+    const { group, instance, topics, usesRegex, assignor, rebalanceMs, requestMs, retryMs } =
+      this.#options
+    const partitions = this.#owned.map(({ topic, partition }) => ({ topic, partition }))
+    const claim = this.#history.called<ClaimOperation>({
+      f: 'claim',
+      api: 'ConsumerGroupHeartbeat',
+      ...this.#operation(),
+      partitions,
+    })
+    const body = {
+      groupId: group,
+      memberId: claim.member,
+      memberEpoch: this.#epoch,
+      instanceId: instance ?? null,
+      rebalanceTimeoutMs: rebalanceMs,
+      subscribedTopicNames: usesRegex ? [] : topics,
+      subscribedTopicRegex: usesRegex ? topics.map((topic) => `\\Q${topic}\\E`).join('|') : null,
+      serverAssignor: assignor,
+      topicPartitions: this.#owned.map(({ topicId, partition }) => ({
+        topicId,
+        partitions: [partition],
+      })),
+    }
+    this.#coordinator.call(
+      consumerGroupHeartbeatApi,
+      () => body,
+      requestMs,
+      (end) => {
+        let pauseMs = retryMs
+        if ('failure' in end) {
+          this.#history.end(claim, end.failure === 'unsent' ? 'fail' : 'info', {
+            error: end.failure,
+          })
+        } else if (end.response.errorCode === errorCodes.NONE) {
+          this.#history.end(claim, 'ok')
+          pauseMs = end.response.heartbeatIntervalMs
+          if (!this.#isGone) this.#follow(end.response)
+        } else {
+          const { errorCode } = end.response
+          this.#history.end(claim, 'fail', { error: errorOf(errorCode).name })
+          this.#coordinator.heard(errorCode)
+          if (REMOVED.has(errorCode)) {
+            this.#drop(this.#owned)
+            this.#epoch = 0
+          }
+        }
+        this.#later('heartbeat', pauseMs, () => this.#heartbeat())
+      },
+    )
+  }
+
+  /** Every request has all fields, so every response has the assignment. */
+  #follow({ memberEpoch, assignment }: ConsumerGroupHeartbeatResponse): void {
+    const { caller } = this.#parts
+    const { topics, revokeMs } = this.#options
+    this.#epoch = memberEpoch
+    const listed = assignment?.topicPartitions ?? []
+    const revoked = this.#owned.filter(
+      (own) =>
+        !listed.some(
+          ({ topicId, partitions }) =>
+            topicId === own.topicId && partitions.includes(own.partition),
+        ),
+    )
+    if (revoked.length > 0 && this.#revoking.length === 0) {
+      this.#revoking = revoked
+      this.#later('revoke', revokeMs, () => {
+        this.#commit(() => {
+          if (this.#revoking === revoked) this.#drop(revoked)
+        })
+        this.#stopReading(revoked)
+      })
+    }
+    const held = new Set(this.#owned.map(placeName))
+    const added = listed.flatMap(({ topicId, partitions }) => {
+      const topic = topics.find((name) => caller.topicIdOf(name) === topicId)
+      if (topic === undefined) caller.refresh()
+      const places =
+        topic === undefined ? [] : partitions.map((partition) => ({ topic, topicId, partition }))
+      return places.filter((place) => !held.has(placeName(place)))
+    })
+    if (added.length === 0) return
+    this.#owned = [...this.#owned, ...added]
+    this.#record('assigned', added)
+    this.#begin(added)
+  }
+
+  /** Reads from the committed offsets on. */
+  #begin(added: readonly Owned[]): void {
+    const wanted = (): readonly Owned[] =>
+      added.filter((place) => this.#owned.includes(place) && !this.#revoking.includes(place))
+    if (wanted().length === 0) return
+    this.#offsets.read(wanted(), (positions) => {
+      if (this.#isGone) return
+      if (positions === undefined) {
+        this.#later(`begin ${added.map(placeName)}`, this.#options.retryMs, () =>
+          this.#begin(added),
+        )
+        return
+      }
+      const names = new Set(wanted().map(placeName))
+      // A group without commits starts at the beginning.
+      const from = positions
+        .filter((each) => names.has(placeName(each)))
+        .map(({ topic, partition, offset }) => ({ topic, partition, offset: Math.max(0, offset) }))
+      for (const each of from) this.#committed.set(placeName(each), each.offset)
+      this.#reader.assign([...this.#reader.positions, ...from])
+    })
+  }
+
+  #drop(places: readonly Owned[]): void {
+    if (places.length === 0) return
+    this.#timers.get('revoke')?.()
+    this.#stopReading(places)
+    this.#revoking = []
+    this.#owned = this.#owned.filter((place) => !places.includes(place))
+    this.#record('revoked', places)
+  }
+
+  #stopReading(places: readonly Place[]): void {
+    const names = new Set(places.map(placeName))
+    this.#reader.assign(this.#reader.positions.filter((each) => !names.has(placeName(each))))
+  }
+
+  #record(f: AssignedOperation['f'], places: readonly Place[]): void {
+    const partitions = places.map(({ topic, partition }) => ({ topic, partition }))
+    const operation = { f, ...this.#operation(), partitions, isIncremental: true } as const
+    this.#history.end(this.#history.called<AssignedOperation>(operation), 'ok')
+  }
+
+  #commit(done: () => void): void {
+    const read = this.#reader.positions.filter(
+      (each) => this.#committed.get(placeName(each)) !== each.offset,
+    )
+    for (const each of read) this.#committed.set(placeName(each), each.offset)
+    if (read.length === 0) done()
+    else this.#offsets.commit(read, this.#identity, done)
+  }
+
+  #commitLater(): void {
+    this.#later('commit', this.#options.commitMs, () => this.#commit(() => this.#commitLater()))
+  }
+
+  #later(name: string, ms: number, due: () => void): void {
+    this.#timers.get(name)?.()
+    if (!this.#isGone) this.#timers.set(name, this.#parts.doors.timer(ms, due))
+  }
+}
