@@ -1,6 +1,6 @@
 // Typed access to one broker's settings by Kafka's names, and the rules for changing them at runtime.
 import { assert } from '@actorlog/assert'
-import { BROKER_KEYS } from './broker-keys.ts'
+import { BROKER_KEYS, isKnownToKafkaOnly } from './broker-keys.ts'
 import type { ConfigValue } from './key.ts'
 import { type BrokerLayers, brokerSources, brokerValue, ConfigSource } from './layers.ts'
 
@@ -72,6 +72,15 @@ export class BrokerSettings {
 
 /** The prefix `listener.name.<name>.` limits a setting to that listener. */
 const LISTENER_PREFIX = /^listener\.name\.[^.]+\./
+
+/**
+ * Whether no broker knows the name. Kafka stores such settings for its plug-ins, and so clients expect them to be
+ * accepted. Its settings for security and tiered storage do not count: they must not seem to take effect.
+ */
+export function isCustomBrokerConfig(name: string): boolean {
+  const plain = name.replace(LISTENER_PREFIX, '')
+  return BROKER_KEYS.get(plain) === undefined && !isKnownToKafkaOnly(plain)
+}
 
 /**
  * Why setting `name` cannot be changed at runtime, in one sentence; undefined if it can. `forAllBrokers`: the change is

@@ -1,6 +1,7 @@
 // The content of DescribeConfigs responses: every setting of a resource with its value, the source of the value, and
 // the values that it overrides.
 import { BROKER_KEYS } from './broker-keys.ts'
+import { isCustomBrokerConfig } from './broker-settings.ts'
 import type { Catalogue } from './catalogue.ts'
 import { CLIENT_METRICS_KEYS, GROUP_KEYS } from './group-keys.ts'
 import type { ConfigKey, ConfigType } from './key.ts'
@@ -88,11 +89,12 @@ export function describeBrokerConfigs(
   layers: BrokerLayers,
   names: readonly string[] | null = null,
 ): DescribedConfig[] {
-  return chosen(BROKER_KEYS, names, layers.fixed).map((key) => {
+  const known = chosen(BROKER_KEYS, names, layers.fixed).map((key) => {
     const config = described(key, brokerSources(key, layers), brokerPlaces(key.name, layers))
     // Its value is the true one, whatever was given.
     return isPlacementSetting(key.name) ? config : noted('broker', config)
   })
+  return [...known, ...customConfigs(layers, names)]
 }
 
 /** The cluster's dynamic defaults: only what was set for all brokers. */
@@ -101,13 +103,39 @@ export function describeBrokerDefaults(
   names: readonly string[] | null = null,
 ): DescribedConfig[] {
   const layers: BrokerLayers = { ...NO_LAYERS, dynamicDefault }
-  return chosen(BROKER_KEYS, names, dynamicDefault)
+  const known = chosen(BROKER_KEYS, names, dynamicDefault)
     .filter((key) => dynamicDefault.has(key.name))
     .map((key) => {
       const set = brokerPlaces(key.name, layers).filter(
         ({ source }) => source === ConfigSource.DYNAMIC_DEFAULT,
       )
       return noted('broker', described(key, brokerSources(key, layers), set))
+    })
+  return [...known, ...customConfigs(layers, names)]
+}
+
+/** Dynamic settings that no broker knows. As in Kafka their values are not shown, since they may be secrets. */
+function customConfigs(layers: BrokerLayers, names: readonly string[] | null): DescribedConfig[] {
+  const sources = [
+    [ConfigSource.DYNAMIC_BROKER, layers.dynamicBroker],
+    [ConfigSource.DYNAMIC_DEFAULT, layers.dynamicDefault],
+  ] as const
+  const asked = names === null ? undefined : new Set(names)
+  return [...new Set(sources.flatMap(([, texts]) => [...texts.keys()]))]
+    .filter((name) => isCustomBrokerConfig(name) && (asked?.has(name) ?? true))
+    .map((name) => {
+      const synonyms = sources
+        .filter(([, texts]) => texts.has(name))
+        .map(([source]) => ({ name, value: null, source }))
+      const source = synonyms[0]?.source ?? ConfigSource.DYNAMIC_DEFAULT
+      const hidden = {
+        value: null,
+        isReadOnly: true,
+        isSensitive: true,
+        type: 0,
+        documentation: null,
+      }
+      return { name, source, synonyms, ...hidden }
     })
 }
 

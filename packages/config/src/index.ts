@@ -1,7 +1,11 @@
 // The catalogues of broker, topic and group settings: name, type, default, range, meaning.
 export { BROKER_KEYS, isKnownToKafkaOnly } from './broker-keys.ts'
 export { faultOfBrokerLayers } from './broker-rules.ts'
-export { BrokerSettings, faultOfDynamicBrokerConfig } from './broker-settings.ts'
+export {
+  BrokerSettings,
+  faultOfDynamicBrokerConfig,
+  isCustomBrokerConfig,
+} from './broker-settings.ts'
 export { Catalogue, type ConfigKind } from './catalogue.ts'
 export { settingOfVariable } from './container-name.ts'
 export {

@@ -79,6 +79,12 @@ export const configSteps = [
   replace('a null', TOPIC, 'orders', [['retention.ms', null]]),
   replace('of an unknown topic', TOPIC, 'nowhere', [['retention.ms', '5']]),
   replace('of one broker', BROKER, '1', [['log.retention.ms', '9000000']]),
+  replace("of one broker, with a topic's key", BROKER, '1', [
+    ['log.retention.ms', '9000000'],
+    ['cleanup.policy', 'delete'],
+  ]),
+  alter('of one broker, an unknown setting', BROKER, '1', [['no.such', SET, '5']]),
+  alter('of all brokers, an unknown setting', BROKER, '', [['no.such', SET, '5']]),
   describe('of a topic', [[TOPIC, 'orders']]),
   describe('of a topic, documented', [[TOPIC, 'orders', ['retention.ms', 'cleanup.policy']]], {
     documentation: true,

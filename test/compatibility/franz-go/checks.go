@@ -237,6 +237,7 @@ func main() {
 	administration(admin)
 	codecs(admin)
 	groups(admin)
+	consumerGroups(admin)
 	transactions()
 	connection.Close()
 	if failures > 0 {

@@ -1,4 +1,4 @@
-// Consumer groups (KIP-848), which franz-go uses when its context opts in.
+// Consumer groups (KIP-848), which franz-go uses with ServerSideBalancer.
 package main
 
 import (
@@ -26,7 +26,7 @@ func joinConsumerGroup(group string, options ...kgo.Opt) *member {
 		}
 	}
 	joined.Client = client(append(options,
-		kgo.WithContext(context.WithValue(context.Background(), "opt_in_kafka_next_gen_balancer_beta", true)),
+		kgo.ServerSideBalancer(),
 		kgo.ConsumerGroup(group), kgo.OnPartitionsAssigned(count(1)), kgo.OnPartitionsRevoked(count(-1)))...)
 	return joined
 }

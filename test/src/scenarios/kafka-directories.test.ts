@@ -144,10 +144,10 @@ async function compare(
   }
   const groups = Object.entries(expected.groups).filter(([, { offsets }]) => offsets !== undefined)
   for (const { group, offsets } of await admin.describeGroups(groups.map(([group]) => group))) {
-    const found = offsets.map(({ topic, partition, committed }) => [
-      `${topic}-${partition}`,
-      Number(committed),
-    ])
+    // The members of a killed cluster's groups still own their partitions, also those without a commit.
+    const found = offsets
+      .filter(({ committed }) => committed !== undefined)
+      .map(({ topic, partition, committed }) => [`${topic}-${partition}`, Number(committed)])
     const wanted = Object.entries(expected.groups[group]?.offsets ?? {})
     t.same(
       Object.fromEntries(found),

@@ -10,6 +10,7 @@ import {
   faultOfTopicConfig,
   formatValue,
   GROUP_KEYS,
+  isCustomBrokerConfig,
   TOPIC_KEYS,
 } from '@actorlog/config'
 import { errorCodes } from '@actorlog/protocol'
@@ -227,6 +228,8 @@ function faultOfConfig(
       continue
     }
     const scope = { forAllBrokers: resourceName === '' }
+    const isOfListener = scope.forAllBrokers && name.startsWith('listener.name.')
+    if (isCustomBrokerConfig(name) && !isOfListener) continue
     const wrong = faultOfDynamicBrokerConfig(name, value, scope)
     if (wrong !== undefined) return fault('INVALID_REQUEST', wrong)
   }

@@ -13,6 +13,7 @@ import { eachSegment } from './written-log.ts'
 export function groupsText(records: Iterable<GroupRecord>): string {
   return Array.from(records, (record) => {
     return JSON.stringify(decodeGroupRecord(encodeGroupRecord(record)), (_name, value) => {
+      if (typeof value === 'bigint') return String(value)
       return value instanceof Uint8Array ? Buffer.from(value).toString('base64') : value
     })
   })
