@@ -8,7 +8,7 @@
 import { assert } from '@actorlog/assert'
 import { MalformedError } from '@actorlog/bytes'
 import type { JoinGroupResponseMemberInput } from '@actorlog/protocol/client/11-join-group'
-import { decodeSubscription } from '@actorlog/protocol/consumer-protocol'
+import { decodeSubscribedTopics } from '@actorlog/protocol/consumer-protocol'
 import type { GroupMetadataValue } from '@actorlog/protocol/group'
 import {
   type ClassicMember,
@@ -260,8 +260,8 @@ export class ClassicGroup<Waiter> {
     const topics = new Set<string>()
     try {
       for (const member of this.members.values()) {
-        const subscription = decodeSubscription(asVersion0(member.metadata(this.protocol)))
-        for (const topic of subscription.topics) topics.add(topic)
+        for (const topic of decodeSubscribedTopics(member.metadata(this.protocol)))
+          topics.add(topic)
       }
     } catch (error) {
       if (!(error instanceof MalformedError)) throw error
@@ -269,11 +269,6 @@ export class ClassicGroup<Waiter> {
     }
     return topics
   }
-}
-
-/** As in Kafka, only the fields of version 0 are read: some clients name a later version and omit its fields. */
-function asVersion0(subscription: Uint8Array): Uint8Array {
-  return Uint8Array.from(subscription).fill(0, 0, 2)
 }
 
 /** The assignment of each member from a SyncGroup; members that the leader omitted get an empty one. */

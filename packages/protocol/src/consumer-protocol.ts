@@ -27,6 +27,13 @@ export function decodeSubscription(bytes: Uint8Array): ConsumerProtocolSubscript
   return decodeLenient(consumerProtocolSubscription, bytes)
 }
 
+/** As in Apache Kafka, reads only the fields of version 0: some clients name a later version and omit its fields. */
+export function decodeSubscribedTopics(bytes: Uint8Array): readonly string[] {
+  const reader = new Reader(bytes)
+  reader.int16()
+  return consumerProtocolSubscription.decode(reader, 0).topics
+}
+
 /** Encodes a member's assignment for SyncGroup. */
 export function encodeAssignment(
   assignment: ConsumerProtocolAssignmentInput,

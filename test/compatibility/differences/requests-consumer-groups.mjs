@@ -50,7 +50,7 @@ const commit = (name, memberId, by, partitionIndex) => ({
     topics: [
       {
         ...(version >= 10 ? { topicId: told[TOPIC] } : { name: TOPIC }),
-        partitions: [{ partitionIndex, committedOffset: 5 }],
+        partitions: [{ partitionIndex, committedOffset: 5, committedMetadata: '' }],
       },
     ],
   }),
@@ -103,7 +103,7 @@ const classic = (api, name, groupId, more = () => ({})) => ({
 
 const sync = (name, groupId, partitions) =>
   classic('SyncGroup', name, groupId, ({ memberId }) => {
-    const assignedPartitions = [{ topic: TOPIC, partitions }]
+    const assignedPartitions = [{ topic: TOPIC, partitions: partitions ?? [] }]
     const assignment = encodeAssignment({ assignedPartitions, userData: null }, 1)
     return {
       protocolType: 'consumer',

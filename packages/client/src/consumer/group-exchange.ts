@@ -2,7 +2,7 @@
 
 import {
   decodeAssignment,
-  decodeSubscription,
+  decodeSubscribedTopics,
   encodeAssignment,
   encodeSubscription,
 } from '@actorlog/protocol/consumer-protocol'
@@ -18,7 +18,7 @@ export function subscriptionBytes(topics: readonly string[]): Uint8Array {
 
 /** Decodes a subscription written by any client. */
 export function subscribedTopics(bytes: Uint8Array): readonly string[] {
-  return decodeSubscription(bytes).topics
+  return decodeSubscribedTopics(bytes)
 }
 
 /** Encodes a member's assignment. */

@@ -245,3 +245,18 @@ t.test('a conversion that is not written leaves the members where they were', as
   t.same(typeOf(world), ['consumer'])
   t.same(memberIds(world), [memberId, 'anna'])
 })
+
+t.test(
+  'a subscription that names version 1 but has the fields of version 0 is understood',
+  async (t) => {
+    const world = new ShardWorld()
+    joinTwice(world, 'old', {
+      protocols: [{ name: 'range', metadata: Uint8Array.of(0, 1, 0, 0, 0, 0, 0, 0, 0, 0) }],
+    })
+    world.after(0)
+    const topics = [{ name: 'orders', partitions: [{ partitionIndex: 0 }] }]
+    t.match(world.ask('offsetDelete', { groupId: GROUP, topics })?.topics, [
+      { partitions: [{ errorCode: 0 }] },
+    ])
+  },
+)
