@@ -1,6 +1,6 @@
 // What one broker is and does, for status commands and the console: its own replicas, and the cluster as it
 // knows it.
-import { type MetadataImage, NO_LEADER } from '@actorlog/metadata'
+import { disabledFeatures, type MetadataImage, NO_LEADER } from '@actorlog/metadata'
 import type { HostedStatus } from '../protocols/data-thread-protocol.ts'
 import type { BrokerView } from '../view/broker-view.ts'
 
@@ -22,6 +22,8 @@ export interface NodeStatus {
   readonly replicas: readonly HostedStatus[]
   /** The metadata records that are preserved but not interpreted, such as ACLs, counted by type. */
   readonly keptRecords: Readonly<Record<string, number>>
+  /** The features that a new cluster has and this one does not. */
+  readonly disabledFeatures: readonly string[]
 }
 
 /** Sums up what the view shows and what the broker holds. */
@@ -44,6 +46,7 @@ export function nodeStatus(
     controllerId,
     ...countsOf(image),
     keptRecords: keptRecordsOf(image),
+    disabledFeatures: disabledFeatures(image),
     replicas,
   }
 }

@@ -71,6 +71,8 @@ export interface ClusterStatus {
   readonly offline: number
   /** Protection that the data directory asks for and does not get, such as its ACLs. */
   readonly warnings?: readonly string[]
+  /** The features that a new cluster has and this one does not. */
+  readonly disabledFeatures?: readonly string[]
 }
 
 /** An event of interest to people. `text` is one line without the time; `detail` has the same content as fields. */

@@ -50,6 +50,8 @@ export interface ClusterSummary {
   readonly offline: number
   /** Protection that the data directory asks for and does not get. */
   readonly warnings: readonly string[]
+  /** The features that a new cluster has and this one does not. */
+  readonly disabledFeatures: readonly string[]
 }
 
 /** Starts a cluster, using `spares` first; resolves when all brokers serve requests and the topics exist. */
@@ -131,6 +133,7 @@ export class StartedCluster implements AsyncDisposable {
       underReplicated: newest?.underReplicated ?? 0,
       offline: newest?.offline ?? 0,
       warnings: unenforcedWarnings(statuses),
+      disabledFeatures: newest?.disabledFeatures ?? [],
     }
   }
 

@@ -14,6 +14,7 @@ export type {
 export {
   BOOTSTRAP_LEVELS,
   bootstrapRecords,
+  disabledFeatures,
   featureFault,
   metadataVersionOf,
   SUPPORTED_FEATURES,

@@ -172,6 +172,11 @@ function showReady(
   const styles = stylesFor(io.stdout, io.env)
   // Scripts go on at the ready line, so the warnings are written before it.
   warnLoudly(io, globals, ready.warnings)
+  const { disabledFeatures = [] } = ready
+  if (disabledFeatures.length > 0) {
+    const advice = `run: actorlog feature upgrade --name ${ready.name}`
+    warner(io, globals)(`this data directory has not enabled ${disabledFeatures.join(', ')}; ${advice}`)
+  }
   io.stdout.write(
     globals.json ? readyJson(ready, pid) : banner(ready, styles, signsFor(io.env), keys),
   )

@@ -24,7 +24,8 @@ export async function announce(
 ): Promise<Announcement> {
   const { name, folder } = options
   const { clusterId } = cluster
-  const stored = folder === undefined ? [] : ((await cluster.status()).warnings ?? [])
+  const status = folder === undefined ? undefined : await cluster.status()
+  const stored = status?.warnings ?? []
   const given = options.warnings ?? []
   const control = await serveControl(cluster, stop)
   const brokers = cluster.brokers.map(({ id, host, port }) => ({ id, host, port }))
@@ -51,6 +52,7 @@ export async function announce(
       folder,
       ms: Math.round(performance.now()),
       warnings: [...given, ...stored],
+      disabledFeatures: status?.disabledFeatures ?? [],
     },
     withdraw,
     async close() {

@@ -28,6 +28,8 @@ export interface Ready {
   readonly ms: number
   /** Protection that the settings or the data directory ask for and do not get. */
   readonly warnings?: readonly string[]
+  /** The features that a new cluster has and this one does not. */
+  readonly disabledFeatures?: readonly string[]
 }
 
 /** Why a cluster failed to start, in the parts of a CommandError. */

@@ -47,6 +47,11 @@ export function isSameMetadata(low: number, high: number): boolean {
   return !NEW_METADATA.some((level) => low < level && level <= high)
 }
 
+/** The features that are switched off, although a new cluster has them. */
+export function disabledFeatures({ features }: MetadataImage): string[] {
+  return BOOTSTRAP_LEVELS.map(([name]) => name).filter((name) => !features.has(name))
+}
+
 /** The message for a client that needs a feature which the cluster has not finalized; undefined if it has. */
 export function featureFault(
   { features }: MetadataImage,

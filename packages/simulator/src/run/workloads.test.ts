@@ -28,6 +28,10 @@ const SAYS: Readonly<Record<string, Expectation>> = {
     params: { lifeMs: 1_000, rate: 20 },
   },
   deletion: { apis: ['DeleteRecords'], params: { rate: 5, records: 3 } },
+  'consumer-group': {
+    apis: ['ConsumerGroupHeartbeat', 'OffsetCommit', 'OffsetFetch'],
+    params: { members: 3, usesRegex: true },
+  },
   group: {
     apis: ['JoinGroup', 'SyncGroup', 'Heartbeat', 'LeaveGroup', 'OffsetCommit', 'OffsetFetch'],
     params: { members: 3, churnMs: 1_000, sessionMs: 6_000, rebalanceMs: 6_000, rate: 20 },
