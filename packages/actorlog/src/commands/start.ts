@@ -175,7 +175,10 @@ function showReady(
   const { disabledFeatures = [] } = ready
   if (disabledFeatures.length > 0) {
     const advice = `run: actorlog feature upgrade --name ${ready.name}`
-    warner(io, globals)(`this data directory has not enabled ${disabledFeatures.join(', ')}; ${advice}`)
+    warner(
+      io,
+      globals,
+    )(`this data directory has not enabled ${disabledFeatures.join(', ')}; ${advice}`)
   }
   io.stdout.write(
     globals.json ? readyJson(ready, pid) : banner(ready, styles, signsFor(io.env), keys),
