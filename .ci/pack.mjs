@@ -4,9 +4,18 @@
 //   pack.mjs prepack     builds the package in the current folder, and puts the files for users in place
 //   pack.mjs postpack    restores the checkout
 //   pack.mjs prepare     like prepack, in the temporary clone of `npm install git+…`; elsewhere it does nothing
-import { copyFileSync, existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
+import {
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  realpathSync,
+  renameSync,
+  unlinkSync,
+  writeFileSync,
+} from 'node:fs'
 import { join, relative } from 'node:path'
-import { argv, cwd, env } from 'node:process'
+import { argv, cwd, env, platform } from 'node:process'
 import { writeBundle } from './bundle.mjs'
 import { programName } from './bundle-plugin.mjs'
 import { writeDeclarations } from './declarations.mjs'
@@ -18,6 +27,7 @@ const here = relative(ROOT, cwd()).replaceAll('\\', '/')
 const isGitInstall = env._PACOTE_NO_PREPARE_ !== undefined
 const step = argv[2]
 if (step === 'prepack' || (step === 'prepare' && isGitInstall)) await prepack()
+if (step === 'prepare' && isGitInstall && env.npm_config_global === 'true') unlinkClone()
 if (step === 'postpack') restoreCheckout(here)
 
 async function prepack() {
@@ -82,4 +92,16 @@ async function bundled(folder, manifest) {
     optionalDependencies: thirdParty(folder, 'optionalDependencies'),
     peerDependencies: { ...readManifest('').peerDependencies, ...manifest.peerDependencies },
   }
+}
+
+/**
+ * `npm install -g git+…` prepares the clone with a global install of its own, which links the clone into the place of
+ * the package. npm would then unpack into the clone, and delete it.
+ */
+function unlinkClone() {
+  const lib = join(env.npm_config_global_prefix, platform === 'win32' ? '' : 'lib')
+  const place = join(lib, 'node_modules', readManifest('').name)
+  if (!existsSync(place) || realpathSync(place) !== realpathSync(ROOT)) return
+  unlinkSync(place)
+  mkdirSync(place)
 }

@@ -3,6 +3,7 @@
 import { CommandError } from '../command-error.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { systemErrorText } from '../output/system-error.ts'
+import { ownCommand } from '../own-command.ts'
 import type { Failure } from './messages.ts'
 
 /** The CommandError for a failure. */
@@ -38,8 +39,8 @@ export function portTaken(port: number, owner: string | undefined): Failure {
     exitCode: exitCodes.taken,
     why: [],
     tries: [
-      `npx actorlog start --port ${port < 19_092 ? 19_092 : port + 1000}`,
-      'npx actorlog start --port auto     address: actorlog status --json',
+      `${ownCommand()} start --port ${port < 19_092 ? 19_092 : port + 1000}`,
+      `${ownCommand()} start --port auto     address: actorlog status --json`,
     ],
   }
 }
@@ -50,6 +51,6 @@ function folderLocked(folder: string): Failure {
     code: 'FOLDER_LOCKED',
     exitCode: exitCodes.taken,
     why: [],
-    tries: ['actorlog status', 'npx actorlog start --name other'],
+    tries: ['actorlog status', `${ownCommand()} start --name other`],
   }
 }

@@ -19,7 +19,7 @@ import { doubleCodec } from './generated/double.codec.ts'
 const create = (): Actor<DoubleProtocol> => ({
   receive: (message, context) => context.reply(message.replyTo, { value: 2 * message.value }),
 })
-export const double = actorKind({ name: 'double', create, codec: doubleCodec })
+export const double = actorKind<DoubleProtocol, undefined>({ name: 'double', create, codec: doubleCodec })
 export const kinds = [double]
 `,
 )
