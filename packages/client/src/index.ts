@@ -55,6 +55,12 @@ export type {
   StartOffset,
   TopicPartition,
 } from './consumer/consumer.ts'
+export type {
+  HandlerContext,
+  RecordHandler,
+  RetryOptions,
+  RunOptions,
+} from './consumer/run-options.ts'
 export type { ClientDoors } from './doors.ts'
 export { type CallOptions, type Duration, durationMs } from './duration.ts'
 export { ActorlogError, type ErrorDetail } from './errors.ts'

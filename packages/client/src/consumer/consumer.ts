@@ -7,6 +7,7 @@
 import type { CallOptions, Duration } from '../duration.ts'
 import type { RecordHeaders } from '../record-headers.ts'
 import type { AnyTopic } from '../topic.ts'
+import type { RecordHandler, RunOptions } from './run-options.ts'
 
 /** One partition of a topic. */
 export interface TopicPartition {
@@ -105,6 +106,11 @@ export interface ConsumerOptions<T extends AnyTopic | string = AnyTopic | string
 export interface Consumer<K, V> extends AsyncIterable<ConsumedRecord<K, V>>, AsyncDisposable {
   /** The same records, one batch of a partition at a time; a batch is done when the loop asks for the next. */
   batches(): AsyncIterable<ConsumedBatch<K, V>>
+  /**
+   * Calls `handler` for each record, with concurrency, retries and a dead-letter topic as `options` say. Resolves when
+   * its signal aborts or the consumer closes; rejects with the error of a record that has failed for good.
+   */
+  run(handler: RecordHandler<K, V>, options?: RunOptions): Promise<void>
   /** Commits all done records; resolves once the group has stored them. INVALID_ARGUMENT without a group. */
   commit(options?: CallOptions): Promise<void>
   /**

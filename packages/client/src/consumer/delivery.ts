@@ -3,6 +3,7 @@
 
 import type { Millis } from '@actorlog/ports'
 import { errorCodes } from '@actorlog/protocol'
+import type { RecordHeader } from '@actorlog/records'
 import { ActorlogError } from '../errors.ts'
 import { noHeaders, RecordHeaders } from '../record-headers.ts'
 import type { AnyTopic } from '../topic.ts'
@@ -27,6 +28,34 @@ interface Out {
   readonly doneOffset: number
   readonly leaderEpoch: number
   readonly since: Millis
+}
+
+/** A record as it is stored. */
+export interface StoredRecord {
+  readonly topic: string
+  readonly partition: number
+  readonly offset: number
+  readonly timestamp: number
+  readonly key: Uint8Array | null
+  readonly value: Uint8Array | null
+  readonly headers: readonly RecordHeader[]
+}
+
+/** A record for a run. If a codec refused it, `decoded` is undefined and `error` says why. */
+export interface TakenRecord {
+  readonly raw: StoredRecord
+  readonly decoded: AnyRecord | undefined
+  readonly error?: unknown
+}
+
+/** A step through a partition, which counts as done only when its taker says so. */
+export interface Taken {
+  readonly flow: PartitionFlow
+  readonly round: number
+  readonly nextOffset: number
+  readonly leaderEpoch: number
+  /** Undefined at the end of a chunk, which may lie behind transaction markers. */
+  readonly record: TakenRecord | undefined
 }
 
 /** The queue in front of the loop. */
@@ -101,6 +130,19 @@ export class Delivery {
     }
   }
 
+  /** The next step in the first partition that `accepts`; undefined if nothing of those is buffered. */
+  take(accepts: (flow: PartitionFlow) => boolean): Taken | undefined {
+    this.#head()
+    const queued = this.#queue.find(({ flow, round }) => round === flow.round && accepts(flow))
+    if (queued === undefined) return undefined
+    const { flow, round, chunk } = queued
+    const record = this.#readWith(queued, takenAt)
+    const { nextOffset, leaderEpoch } = chunk
+    flow.position = nextOffset
+    if (record === undefined) this.#drop(queued)
+    return { flow, round, nextOffset, leaderEpoch, record }
+  }
+
   /** Drops everything queued, and what the loop holds. */
   clear(): void {
     for (const queued of [...this.#queue]) this.#drop(queued)
@@ -163,10 +205,14 @@ export class Delivery {
   }
 
   #read(queued: Queued): AnyRecord | undefined {
+    return this.#readWith(queued, recordAt)
+  }
+
+  #readWith<T>(queued: Queued, at: (typed: AnyTopic, chunk: FetchedChunk) => T): T | undefined {
     const { chunk, flow } = queued
     const before = chunk.nextOffset
     try {
-      return chunk.next() ? recordAt(this.#topics.get(chunk.topic) as AnyTopic, chunk) : undefined
+      return chunk.next() ? at(this.#topics.get(chunk.topic) as AnyTopic, chunk) : undefined
     } catch (error) {
       // The next read fails at the same record until the application seeks past it.
       flow.rewind(Math.max(before, chunk.nextOffset - 1))
@@ -194,6 +240,16 @@ export function recordAt(typed: AnyTopic, chunk: FetchedChunk): AnyRecord {
   const { rawTimestamp, isLogAppendTime } = chunk
   if (isLogAppendTime) return { ...record, timestampType: 'LogAppendTime' }
   return rawTimestamp === undefined ? record : { ...record, rawTimestamp }
+}
+
+function takenAt(typed: AnyTopic, chunk: FetchedChunk): TakenRecord {
+  const { topic, partition, offset, timestamp, key, value, headers } = chunk
+  const raw = { topic, partition, offset, timestamp, key, value, headers }
+  try {
+    return { raw, decoded: recordAt(typed, chunk) }
+  } catch (error) {
+    return { raw, decoded: undefined, error }
+  }
 }
 
 function decoded(

@@ -19,11 +19,14 @@ import type {
   ConsumerOptions,
   TopicPartition,
 } from './consumer.ts'
+import { DeadLetters } from './dead-letters.ts'
 import { Delivery } from './delivery.ts'
 import type { FetchedChunk } from './fetched-chunk.ts'
 import { Fetcher } from './fetcher.ts'
 import { GroupSource } from './group-source.ts'
 import type { PartitionFlow } from './partition-flow.ts'
+import { Run } from './run.ts'
+import { type RecordHandler, type RunOptions, runSettingsOf } from './run-options.ts'
 import { placeOf, type Settings, settingsOf } from './settings.ts'
 import { alone, type Source } from './source.ts'
 
@@ -37,6 +40,9 @@ interface Loop {
   isAsking: boolean
 }
 
+/** The time for a commit that a run makes by itself. */
+const runCommitMs = 5000
+
 let consumers = 0
 
 /** A consumer over a cluster. */
@@ -49,6 +55,11 @@ export class KafkaConsumer implements Consumer<unknown, unknown> {
   readonly #fetcher: Fetcher
   readonly #source: Source
   readonly #lane: string
+  readonly #group: string | undefined
+  readonly #topics: readonly string[]
+  #run: Run | undefined
+  /** Transactions commit the offsets. */
+  #isTransactional = false
   /** Wakes the loop if it is waiting for a record. */
   #wake: (() => void) | undefined
   /** Closed during a rebalance: nothing is delivered. */
@@ -73,6 +84,8 @@ export class KafkaConsumer implements Consumer<unknown, unknown> {
     consumers += 1
     this.#lane = `consumer-${consumers}`
     const topics = new Map([options.topics].flat().map((topic) => [nameOf(topic), typed(topic)]))
+    this.#group = options.group
+    this.#topics = [...topics.keys()]
     this.#assigned = new Assigned()
     this.#callbacks = new Callbacks(options)
     this.#delivery = new Delivery(topics, (chunk) => this.#fetcher.released(chunk))
@@ -85,7 +98,7 @@ export class KafkaConsumer implements Consumer<unknown, unknown> {
       failed: (error) => this.#fail(error),
     })
     const hooks = {
-      topics: [...topics.keys()],
+      topics: this.#topics,
       settings: this.#settings,
       lane: this.#lane,
       options,
@@ -102,7 +115,7 @@ export class KafkaConsumer implements Consumer<unknown, unknown> {
       },
       quiet: () => this.#quiet(),
       failed: (error: unknown) => this.#fail(error),
-      lastPollAt: () => this.#delivery.processingSince ?? this.#idleSince,
+      lastPollAt: () => this.#run?.busySince ?? this.#delivery.processingSince ?? this.#idleSince,
     }
     this.#source =
       options.group === undefined
@@ -124,6 +137,51 @@ export class KafkaConsumer implements Consumer<unknown, unknown> {
     }
   }
 
+  async run(handler: RecordHandler<unknown, unknown>, options: RunOptions = {}): Promise<void> {
+    const settings = runSettingsOf(handler, options)
+    const { deadLetter, signal } = options
+    const consumer = { read: this.#topics, group: this.#group }
+    if (this.#error !== undefined) throw this.#error
+    if (this.#closing !== undefined || signal?.aborted === true) return
+    const deadLetters =
+      deadLetter === undefined ? undefined : new DeadLetters(this.#cluster, deadLetter, consumer)
+    this.#beginReading()
+    let isOpen = deadLetters === undefined
+    const run = new Run(
+      { handler, settings, deadLetters, doors: this.#cluster.doors },
+      {
+        mayDeliver: () => isOpen && this.#isGateOpen && !this.#isPaused,
+        take: (accepts) => this.#delivery.take(accepts),
+        rewound: () => this.#fetcher.plan(),
+        responsive: () => this.#source.asked(),
+        commit: () => this.#commitForRun(),
+      },
+    )
+    this.#run = run
+    const unlisten = onAbort(signal, () => run.stop())
+    deadLetters?.open().then(
+      () => {
+        isOpen = true
+        run.advance()
+      },
+      (error: unknown) => run.fail(error),
+    )
+    this.#idleSince = undefined
+    this.#source.asked()
+    this.#start()
+    run.advance()
+    try {
+      await run.finished
+    } finally {
+      unlisten()
+      deadLetters?.close()
+      this.#run = undefined
+      this.#idleSince = this.#cluster.doors.clock.now()
+      this.#isIterating = false
+      await this.#commitForRun()
+    }
+  }
+
   async commit(options: CallOptions = {}): Promise<void> {
     warnOfUnknownOptions('commit', options, callOptionNames)
     // `onRevoked` may still commit while the consumer is closing.
@@ -134,6 +192,11 @@ export class KafkaConsumer implements Consumer<unknown, unknown> {
   /** The positions, for a transaction that began at `beganAt` to commit. */
   transactionOffsets(beganAt: Millis): TransactionOffsets {
     this.#check(this.#isClosed)
+    if ((this.#run?.concurrency ?? 1) > 1) {
+      const message = 'a transaction cannot commit the offsets of a run with a concurrency above 1'
+      throw new ActorlogError('INVALID_ARGUMENT', message)
+    }
+    this.#isTransactional = true
     return this.#source.transactionOffsets(beganAt)
   }
 
@@ -197,11 +260,24 @@ export class KafkaConsumer implements Consumer<unknown, unknown> {
     return this.close()
   }
 
-  #iterator<T>(take: (now: number) => T | undefined): AsyncIterator<T> {
+  #beginReading(): void {
     if (this.#isIterating) {
       throw new ActorlogError('INVALID_ARGUMENT', 'only one loop at a time can read a consumer')
     }
     this.#isIterating = true
+  }
+
+  async #commitForRun(): Promise<void> {
+    // Closing commits too, and its errors belong to the caller of `close`.
+    if (this.#closing !== undefined) return await this.#closing.catch(() => {})
+    if (!this.#settings.commitsItself || this.#isTransactional) return
+    await this.commit({ timeout: runCommitMs }).catch(() => {
+      // Those records stay done: the next commit covers them, or the next owner handles them again.
+    })
+  }
+
+  #iterator<T>(take: (now: number) => T | undefined): AsyncIterator<T> {
+    this.#beginReading()
     const loop: Loop = { isOver: false, isAsking: false }
     const end = (): void => {
       if (loop.isOver) return
@@ -281,10 +357,12 @@ export class KafkaConsumer implements Consumer<unknown, unknown> {
   /** Wakes the loop if it is waiting. */
   #serve(): void {
     this.#wake?.()
+    this.#run?.advance()
   }
 
   #fail(error: unknown): void {
     this.#error ??= error
+    this.#run?.fail(error)
     this.#fetcher.close()
     this.#idle?.()
     this.#serve()
@@ -297,6 +375,7 @@ export class KafkaConsumer implements Consumer<unknown, unknown> {
   }
 
   #deliver(flows: readonly PartitionFlow[]): void {
+    this.#run?.keep(flows)
     this.#assigned.flows = flows
     this.#isGateOpen = true
     this.#fetcher.flows = flows
@@ -306,6 +385,7 @@ export class KafkaConsumer implements Consumer<unknown, unknown> {
   /** Stops delivery until `flows` is called, and resolves once the loop holds nothing. */
   #quiet(): Promise<void> {
     this.#isGateOpen = false
+    if (this.#run !== undefined) return this.#run.drain()
     if (this.#delivery.processingSince === undefined || this.#error !== undefined)
       return Promise.resolve()
     return new Promise((resolve) => {
@@ -320,6 +400,7 @@ export class KafkaConsumer implements Consumer<unknown, unknown> {
   async #close(): Promise<void> {
     this.#unlisten()
     this.#isGateOpen = false
+    this.#run?.close()
     this.#delivery.takeBack()
     this.#idle?.()
     this.#serve()

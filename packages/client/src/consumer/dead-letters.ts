@@ -1,0 +1,78 @@
+// The dead-letter topic of a run: records that could not be handled are copied there, with their origin and the error.
+
+import { inspect } from 'node:util'
+import { KafkaAdmin } from '../admin/kafka-admin.ts'
+import { ActorlogError } from '../errors.ts'
+import { KafkaProducer } from '../producer/kafka-producer.ts'
+import type { AnyTopic } from '../topic.ts'
+import type { Cluster } from '../wire/cluster.ts'
+import type { StoredRecord } from './delivery.ts'
+
+const prefix = 'dead-letter.'
+const errorCharactersMax = 1000
+
+/** Writes to one dead-letter topic. */
+export class DeadLetters {
+  readonly #cluster: Cluster
+  readonly #topic: AnyTopic | { readonly name: string }
+  readonly #group: string | undefined
+  readonly #producer: KafkaProducer
+
+  /** `read` are the topics of the consumer. */
+  constructor(
+    cluster: Cluster,
+    topic: AnyTopic | string,
+    consumer: { readonly read: readonly string[]; readonly group: string | undefined },
+  ) {
+    this.#topic = typeof topic === 'string' ? { name: topic } : topic
+    const name = this.#topic?.name
+    if (typeof name !== 'string' || consumer.read.includes(name)) {
+      const message = 'run: deadLetter must name a topic that this consumer does not read'
+      throw new ActorlogError('INVALID_ARGUMENT', message)
+    }
+    this.#cluster = cluster
+    this.#group = consumer.group
+    this.#producer = new KafkaProducer(cluster, {}, () => {})
+  }
+
+  /** Creates the topic if it is missing, so that a wrong name fails now and not at the first bad record. */
+  async open(): Promise<void> {
+    const admin = new KafkaAdmin(this.#cluster)
+    // Asked first: an application may have the right to write the topic, but not to create it.
+    const known = await admin.listTopics()
+    if (known.some(({ name }) => name === this.#topic.name)) return
+    await admin.createTopics(this.#topic, { ifNotExists: true })
+  }
+
+  /** Resolves when all in-sync replicas have the copy. */
+  async send(record: StoredRecord, error: unknown, attempts: number): Promise<void> {
+    const { topic, partition, offset, timestamp, key, value } = record
+    const text = typeof error === 'string' ? error : errorText(error)
+    const origin = {
+      topic,
+      partition,
+      offset,
+      timestamp,
+      ...(this.#group === undefined ? {} : { group: this.#group }),
+      attempts,
+      error: text.slice(0, errorCharactersMax),
+    }
+    const headers = [
+      ...record.headers
+        .filter((header) => !header.key.startsWith(prefix))
+        .map((header) => [header.key, header.value] as const),
+      ...Object.entries(origin).map(([name, each]) => [prefix + name, String(each)] as const),
+    ]
+    await this.#producer.send(this.#topic.name, { key, value, headers })
+  }
+
+  /** Fails what is unsent: those records are not done. */
+  close(): void {
+    this.#producer.abandon(new ActorlogError('CLOSED', 'the run has ended'))
+  }
+}
+
+function errorText(error: unknown): string {
+  const isError = typeof error === 'object' && error !== null && 'stack' in error
+  return isError ? String(error) : inspect(error)
+}
