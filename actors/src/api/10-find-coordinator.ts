@@ -13,8 +13,8 @@ import { coordinatorKey, parseCoordinatorKey } from '@actorlog/share-groups'
 import { SHARE_STATE_TOPIC } from '../protocols/share-protocols.ts'
 import { type BrokerView, OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from '../view/broker-view.ts'
 import { endpointById } from '../view/endpoints.ts'
-import { type ApiHandler, askOne, handler } from './api.ts'
-import { createTopicsAsk } from './topic-creation.ts'
+import { type ApiHandler, handler } from './api.ts'
+import { createCoordinatorTopic } from './coordinator-topic.ts'
 
 /** The first version that asks for several keys. */
 const KEYS_FROM = 4
@@ -40,19 +40,19 @@ export const findCoordinatorHandler: ApiHandler = handler({
     const keys = apiVersion >= KEYS_FROM ? request.coordinatorKeys : [request.key]
     const topic =
       TOPICS[keyType] === SHARE_STATE_TOPIC && apiVersion < SHARE_FROM ? undefined : TOPICS[keyType]
-    const coordinators = keys.map((key) =>
-      topic === undefined
-        ? nowhere(key, errorCodes.INVALID_REQUEST, `Unknown coordinator type ${keyType}.`)
-        : coordinatorOf(view, topic, key),
-    )
-    const answer = answerOf(coordinators, apiVersion)
+    const find = (): Coordinator[] =>
+      keys.map((key) =>
+        topic === undefined
+          ? nowhere(key, errorCodes.INVALID_REQUEST, `Unknown coordinator type ${keyType}.`)
+          : coordinatorOf(view, topic, key),
+      )
+    const coordinators = find()
     const hasValidKey = coordinators.some(
       ({ errorCode }) => errorCode !== errorCodes.INVALID_REQUEST,
     )
     if (topic === undefined || !hasValidKey || topicByName(view.image, topic) !== undefined)
-      return { answer }
-    // This answer still says that there is no coordinator: clients ask again until the topic has leaders.
-    return askOne(createTopicsAsk(view, [topic]), () => ({ answer }))
+      return { answer: answerOf(coordinators, apiVersion) }
+    return createCoordinatorTopic(view, topic, () => ({ answer: answerOf(find(), apiVersion) }))
   },
 })
 

@@ -24,6 +24,8 @@ export type RoomReply = object | undefined
 /** Asks to send together, and the function for all their replies, in the order of the asks. */
 export interface Scatter<R> {
   readonly asks: readonly RoomAsk[]
+  /** Without asks: how long a client's connection waits before it calls `gather`. */
+  readonly pauseMs?: number
   gather(replies: readonly RoomReply[]): Outcome<R>
 }
 
@@ -94,6 +96,11 @@ export function askAll<Reply, R>(
     return askAll(asks.slice(0, ASKS_MAX), (replies) => gather(asks.map((_, at) => replies[at])))
   }
   return { asks, gather: (replies) => gather(replies as readonly (Reply | undefined)[]) }
+}
+
+/** Continues with `next` after a pause, for a handler that waits for the view to change. */
+export function pause<R>(pauseMs: number, next: () => Outcome<R>): Outcome<R> {
+  return { asks: [], pauseMs, gather: next }
 }
 
 /** As `askAll` for a single ask. */

@@ -76,6 +76,8 @@ export class ConnectionActor implements Actor<Own> {
   readonly #deferred: Uint8Array[] = []
   /** Of answers since the last write. */
   #unwrittenBytes = 0
+  /** Numbers the timers of calls that pause. */
+  #pauses = 0
   #isPaused = false
   #isClosed = false
   /** The client has half-closed the connection, and may still await responses. */
@@ -253,7 +255,11 @@ export class ConnectionActor implements Actor<Own> {
         const options = { timeoutMs, carry: { call, index } }
         context.ask<AnyAsk, string, Awaited>(to as ActorRef<AnyAsk>, message, 'replied', options)
       }
-      if (call.awaited === 0) this.#perform(call, outcome.gather([]), context)
+      if (outcome.pauseMs !== undefined) {
+        call.awaited = 1
+        const due = { type: 'replied', carry: { call, index: 0 } } as const
+        context.startTimer(`pause-${this.#pauses++}`, outcome.pauseMs, due)
+      } else if (call.awaited === 0) this.#perform(call, outcome.gather([]), context)
       return
     }
     if ('answer' in outcome) return this.#answer(call, outcome.answer, context)
