@@ -1,4 +1,6 @@
 // Assembles brokers from their configuration, and a cluster from brokers.
+
+export { awaitMetadata } from './await-metadata.ts'
 export { Cluster, type ClusterEvent } from './cluster.ts'
 export type { ClusterOptions } from './cluster-options.ts'
 export type { Counters } from './counters.ts'

@@ -120,6 +120,12 @@ export class Client implements AsyncDisposable {
     await this.#closing
   }
 
+  /** Closes the consumers created from the client, whatever errors they have met; the rest stays usable. */
+  async closeConsumers(): Promise<void> {
+    const consumers = [...this.#made].filter((made) => Symbol.asyncIterator in made)
+    await Promise.allSettled(consumers.map((consumer) => consumer.close()))
+  }
+
   [Symbol.asyncDispose](): Promise<void> {
     return this.close()
   }

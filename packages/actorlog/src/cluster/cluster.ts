@@ -2,6 +2,7 @@
 // a port the client's frames go through memory; the protocol code is the same as over TCP.
 
 import {
+  awaitMetadata,
   type Cluster as Brokers,
   describeEvent,
   HomesError,
@@ -10,7 +11,13 @@ import {
   startThreads,
   unenforcedWarnings,
 } from '@actorlog/broker'
-import { ActorlogError, Client, type ClientDoors, type ClientOptions } from '@actorlog/client'
+import {
+  ActorlogError,
+  type CallOptions,
+  Client,
+  type ClientDoors,
+  type ClientOptions,
+} from '@actorlog/client'
 import { type Chaos, ClusterChaos } from './chaos.ts'
 import {
   brokerOptions,
@@ -20,6 +27,7 @@ import {
 } from './cluster-options.ts'
 import { ConnectedCluster } from './connected-cluster.ts'
 import { type ClusterEvent, type EventOptions, EventStreams } from './event-stream.ts'
+import { removeEverything, type StoredDefaults, storedDefaults } from './reset.ts'
 import { AdminUntil } from './until.ts'
 
 /** How long producers may take to deliver their records when the cluster closes. */
@@ -36,6 +44,8 @@ interface Started {
 export class Cluster extends ConnectedCluster {
   readonly chaos: Chaos
   readonly #started: Started
+  readonly #client: Client
+  readonly #defaults: StoredDefaults
   readonly #streams: EventStreams
   readonly #unlisten: () => void
   readonly #isMemory: boolean
@@ -57,7 +67,12 @@ export class Cluster extends ConnectedCluster {
       const addresses = brokers.brokers.map(({ host, port }) => ({ host, port }))
       const doors = sockets === undefined ? {} : { doors: { sockets } }
       const client = await Client.connect(addresses, doors)
-      return new Cluster(started, client, options)
+      const call = options.signal === undefined ? {} : { signal: options.signal }
+      const defaults = await storedDefaults(client.admin, call).catch(async (error: unknown) => {
+        await client.close()
+        throw error
+      })
+      return new Cluster({ ...started, defaults }, client, options)
     } catch (error) {
       await started.brokers.close({ now: true })
       throw error
@@ -72,7 +87,11 @@ export class Cluster extends ConnectedCluster {
     return new ConnectedCluster(await Client.connect(bootstrapServers, options), bootstrapServers)
   }
 
-  private constructor(started: Started, client: Client, options: ClusterOptions) {
+  private constructor(
+    started: Started & { readonly defaults: StoredDefaults },
+    client: Client,
+    options: ClusterOptions,
+  ) {
     const { brokers } = started
     const sources = {
       admin: client.admin,
@@ -81,6 +100,8 @@ export class Cluster extends ConnectedCluster {
     }
     super(client, brokers.bootstrapServers, new AdminUntil(sources))
     this.#started = started
+    this.#client = client
+    this.#defaults = started.defaults
     this.#isMemory = (options.storage ?? 'memory') === 'memory'
     this.chaos = new ClusterChaos(brokers)
     const streams = new EventStreams()
@@ -112,6 +133,22 @@ export class Cluster extends ConnectedCluster {
    */
   counters(): Promise<ReadonlyMap<number, Readonly<Record<string, number>>>> {
     return this.#started.brokers.counters()
+  }
+
+  /**
+   * Empties the cluster for the next test: heals all faults, closes the consumers created from it, deletes all topics
+   * and groups, and restores the brokers' settings. Addresses and producers stay valid. Members of other clients are
+   * removed from their groups, but join again if they still run.
+   */
+  async reset(options: CallOptions = {}): Promise<void> {
+    options.signal?.throwIfAborted()
+    const { brokers } = this.#started
+    await this.chaos.healAll()
+    await this.until.healthy(options)
+    await this.#client.closeConsumers()
+    await awaitMetadata(brokers)
+    await removeEverything(this.admin, this.#defaults, options)
+    await awaitMetadata(brokers)
   }
 
   /** Closes the clients, then the brokers; durable ones are shut down cleanly. Idempotent. */

@@ -10,6 +10,7 @@ import {
   onAbort,
   warnOfUnknownOptions,
 } from '@actorlog/client'
+import { findGroup, groupLag } from './group-progress.ts'
 
 const defaultTimeoutMs = 30_000
 /** The interval of checks without events, and the time that a check may take at first. */
@@ -28,6 +29,13 @@ export interface Until {
   isr(topic: string, partition: number, count: number, options?: CallOptions): Promise<void>
   /** Resolves when every broker serves requests and every partition has a leader and all replicas in sync. */
   healthy(options?: CallOptions): Promise<void>
+  /** Resolves when a group has members, exactly `members` if given, and no rebalance is in progress. */
+  stable(group: string, options?: CallOptions & { readonly members?: number }): Promise<void>
+  /**
+   * Resolves when a group's committed offsets are at most `records` (default 0) behind the ends of its topics: those
+   * that it is assigned or has committed in. Where nothing is committed, all records count.
+   */
+  lag(group: string, records?: number | bigint, options?: CallOptions): Promise<void>
 }
 
 /** The sources of the cluster's state. */
@@ -88,6 +96,38 @@ export class AdminUntil implements Until {
     })
   }
 
+  async stable(
+    group: string,
+    { members, ...options }: CallOptions & { readonly members?: number } = {},
+  ): Promise<void> {
+    let seen = 'does not exist'
+    const wanted = members === undefined ? '' : ` with ${members} members`
+    const fault = (): string => `group ${group} is not stable${wanted}: it ${seen}`
+    await this.#until(fault, options, async (call) => {
+      const found = await findGroup(this.#sources.admin, group, call)
+      if (found === undefined) return undefined
+      const count = found.members.length
+      seen = `is ${found.state} with ${count} members`
+      return found.state === 'Stable' && count === (members ?? count) ? true : undefined
+    })
+  }
+
+  async lag(group: string, records: number | bigint = 0, options: CallOptions = {}): Promise<void> {
+    if (!(typeof records === 'bigint' || typeof records === 'number') || !(records >= 0)) {
+      throw new ActorlogError('INVALID_ARGUMENT', 'the lag must be a number from 0 on', {
+        hint: 'call until.lag(group, 0, options)',
+      })
+    }
+    let seen = 'reads no topic'
+    const fault = (): string => `group ${group} ${seen}`
+    await this.#until(fault, options, async (call) => {
+      const lag = await groupLag(this.#sources.admin, group, call)
+      if (lag === undefined) return undefined
+      seen = `has a lag of ${lag}, above ${records},`
+      return lag <= records ? true : undefined
+    })
+  }
+
   async #partition(topic: string, partition: number, call: CallOptions) {
     const [found] = await this.#sources.admin.describeTopics([topic], { ...call, offsets: false })
     return found?.partitions[partition]
@@ -95,7 +135,7 @@ export class AdminUntil implements Until {
 
   /** Repeats `look` until it returns a value. A retriable error means "not yet". */
   async #until<T>(
-    fault: string,
+    fault: string | (() => string),
     options: CallOptions,
     look: (call: CallOptions) => Promise<T | undefined>,
   ): Promise<T> {
@@ -125,7 +165,7 @@ export class AdminUntil implements Until {
     } finally {
       changes.stop()
     }
-    const message = `${fault} after ${timeoutMs} ms`
+    const message = `${typeof fault === 'string' ? fault : fault()} after ${timeoutMs} ms`
     throw new ActorlogError('TIMED_OUT', message, { retriable: true, cause })
   }
 }

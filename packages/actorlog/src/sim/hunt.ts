@@ -15,6 +15,7 @@ import {
   promiseOf,
   search,
 } from '@actorlog/simulator/search'
+import { ownCommand } from '../own-command.ts'
 import { simulationProgram } from '../start/cluster-program.ts'
 import { version } from '../version.ts'
 
@@ -105,7 +106,7 @@ async function explain(
   const { seed } = verdict.plan
   const file = join(folder, fileStem(verdict.plan))
   const [reproFile, reportFile] = [`${file}.json`, `${file}.html`]
-  const replay = `npx actorlog sim --replay ${relative('.', reproFile)}`
+  const replay = `${ownCommand()} sim --replay ${relative('.', reproFile)}`
   const unshrunk = (): Promise<Examined> =>
     examine(pool, verdict, { shrinkMsMax: 0, version, replay })
   // Shrinking ends at the signal, but the failure is still reported.

@@ -282,6 +282,8 @@ export interface Admin extends SecurityAdmin, TransactionAdmin {
     topics: readonly string[],
     options?: CallOptions,
   ): Promise<void>
+  /** Removes all members of a consumer group, static ones too. Those that are still running join again. */
+  removeGroupMembers(group: string, options?: CallOptions): Promise<void>
   /** Deletes groups and their offsets, one by one; stops with NON_EMPTY_GROUP at the first that has members. */
   deleteGroups(groups: readonly string[], options?: CallOptions): Promise<void>
   /** The offset of the first record at or after the time `at`, or the start or end of the log. */

@@ -2,6 +2,7 @@
 
 import { errorCodes } from '@actorlog/protocol'
 import { offsetFetchApi } from '@actorlog/protocol/client/09-offset-fetch'
+import { leaveGroupApi } from '@actorlog/protocol/client/13-leave-group'
 import { describeGroupsApi } from '@actorlog/protocol/client/15-describe-groups'
 import { type ListGroupsResponse, listGroupsApi } from '@actorlog/protocol/client/16-list-groups'
 import { deleteGroupsApi } from '@actorlog/protocol/client/42-delete-groups'
@@ -93,6 +94,27 @@ export async function alterGroupOffsets(
       return await alterShareGroupOffsets(calls, group, offsets)
     const isRead = (error as ActorlogError).errno === errorCodes.UNKNOWN_MEMBER_ID
     throw isRead ? refused(errorCodes.NON_EMPTY_GROUP, { group }) : error
+  }
+}
+
+/** Removes all members of a classic or consumer group; those that have left meanwhile are no error. */
+export async function removeGroupMembers(calls: Calls, group: string): Promise<void> {
+  const found = (await asConsumerGroup(calls, group)) ?? (await asClassicGroup(calls, group))
+  const members = found.members.map(({ memberId, groupInstanceId }) => ({
+    memberId,
+    groupInstanceId,
+  }))
+  if (members.length === 0) return
+  const answer = await calls.coordinator(
+    group,
+    leaveGroupApi,
+    () => ({ groupId: group, members }),
+    {
+      codeOf: ({ errorCode }) => errorCode,
+    },
+  )
+  for (const { errorCode } of [answer, ...answer.members]) {
+    if (errorCode !== errorCodes.UNKNOWN_MEMBER_ID) expectNone(errorCode, { group })
   }
 }
 

@@ -34,7 +34,13 @@ import type {
 import { type Calls, callsFor } from './calls.ts'
 import { alterConfigs, describeConfigs } from './config-calls.ts'
 import { describeDirectories, moveReplicas } from './directory-calls.ts'
-import { alterGroupOffsets, deleteGroup, describeGroup, listGroups } from './group-calls.ts'
+import {
+  alterGroupOffsets,
+  deleteGroup,
+  describeGroup,
+  listGroups,
+  removeGroupMembers,
+} from './group-calls.ts'
 import { KafkaSecurityAdmin } from './kafka-security-admin.ts'
 import { listReassignments, reassignPartitions } from './partition-calls.ts'
 import { describeQuorum, electLeaders } from './quorum-calls.ts'
@@ -165,6 +171,10 @@ export class KafkaAdmin extends KafkaSecurityAdmin implements Admin {
     options: CallOptions = {},
   ): Promise<void> {
     return await deleteShareGroupOffsets(this.#calls(options), group, listOf(topics))
+  }
+
+  async removeGroupMembers(group: string, options: CallOptions = {}): Promise<void> {
+    await removeGroupMembers(this.#calls(options), group)
   }
 
   async deleteGroups(groups: readonly string[], options: CallOptions = {}): Promise<void> {

@@ -1,0 +1,52 @@
+// A cluster as tests want it: reachable for any client, with their topics in place.
+
+import type { AnyTopic, NewTopic } from '@actorlog/client'
+import { Cluster } from '../cluster/cluster.ts'
+import type { ClusterOptions } from '../cluster/cluster-options.ts'
+
+/** The options of `Cluster.start`, where `port` defaults to 'auto', and the topics to create. */
+export interface TestClusterOptions extends ClusterOptions {
+  /** They exist when a test begins. */
+  readonly topics?: readonly (AnyTopic | NewTopic | string)[]
+}
+
+/** Starts a cluster and creates its topics. */
+export async function startTestCluster(options: TestClusterOptions): Promise<Cluster> {
+  const { topics: _, ...rest } = options
+  const cluster = await Cluster.start({ port: 'auto', ...rest })
+  try {
+    await createTopics(cluster, options)
+  } catch (error) {
+    await cluster.close()
+    throw error
+  }
+  return cluster
+}
+
+/** Creates the topics of `options` that are missing. */
+export async function createTopics(cluster: Cluster, options: TestClusterOptions): Promise<void> {
+  const topics = [options.topics ?? []]
+    .flat()
+    .map((name) => (typeof name === 'string' ? { name } : name))
+  if (topics.length > 0) await cluster.admin.createTopics(topics, { ifNotExists: true })
+}
+
+/**
+ * The body of one test with a cluster of its own, for any runner and for concurrent tests:
+ * `test('name', withCluster({ brokers: 3 }, async (cluster) => { … }))`.
+ */
+export function withCluster(
+  options: TestClusterOptions,
+  body: (cluster: Cluster) => unknown,
+): () => Promise<void> {
+  if (typeof body !== 'function')
+    throw new TypeError('call withCluster(options, (cluster) => { … })')
+  return async () => {
+    const cluster = await startTestCluster(options)
+    try {
+      await body(cluster)
+    } finally {
+      await cluster.close()
+    }
+  }
+}

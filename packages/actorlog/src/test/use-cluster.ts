@@ -1,0 +1,77 @@
+// Ties a cluster's life to the hooks of a test file or of a `describe` block.
+
+import { ActorlogError } from '@actorlog/client'
+import { Cluster } from '../cluster/cluster.ts'
+import { hooksOf, type TestHooks } from './hooks.ts'
+import { createTopics, startTestCluster, type TestClusterOptions } from './test-cluster.ts'
+
+/** Options of `useCluster`. */
+export interface UseClusterOptions extends TestClusterOptions {
+  /** 'file': one cluster for all tests of the file or `describe` block. 'test': a new one for each. Default 'file'. */
+  readonly per?: 'file' | 'test'
+  /** With `per: 'file'`: calls `cluster.reset()` between tests, and creates `topics` again. Default false. */
+  readonly reset?: boolean
+  /** Left out: those of Jest, vitest or node:test, whichever runs the file. */
+  readonly hooks?: TestHooks
+}
+
+/**
+ * Starts a cluster before the tests and closes it after them. The result stands for the cluster of the current test,
+ * and can be used in tests and in hooks that are declared later.
+ */
+export function useCluster(options: UseClusterOptions = {}): Cluster {
+  const { per = 'file', reset = false, hooks: given, ...rest } = options
+  if (per !== 'file' && per !== 'test') {
+    throw new ActorlogError('INVALID_ARGUMENT', `per must be 'file' or 'test', not '${per}'`)
+  }
+  const hooks = hooksOf(given)
+  let cluster: Cluster | undefined
+  const start = async (): Promise<void> => {
+    cluster = await startTestCluster(rest)
+  }
+  const close = async (): Promise<void> => {
+    await cluster?.close()
+  }
+  let isUsed = false
+  const clean = async (): Promise<void> => {
+    if (isUsed && cluster !== undefined) {
+      await cluster.reset()
+      await createTopics(cluster, rest)
+    }
+    isUsed = true
+  }
+
+  if (per === 'file') {
+    hooks.beforeAll(start)
+    hooks.afterAll(close)
+  }
+  // Subtests and concurrent tests run these hooks too, and share the cluster of the test that began first.
+  let running = 0
+  let prepared = Promise.resolve()
+  hooks.beforeEach(() => {
+    if (running++ === 0 && (per === 'test' || reset)) prepared = per === 'test' ? start() : clean()
+    return prepared
+  })
+  hooks.afterEach(async () => {
+    running = Math.max(0, running - 1)
+    if (running === 0 && per === 'test') await close()
+  })
+  return standIn(() => cluster)
+}
+
+/** An object that passes everything on to the current cluster. */
+function standIn(current: () => Cluster | undefined): Cluster {
+  return new Proxy<Cluster>(Object.create(Cluster.prototype), {
+    get(_, name) {
+      const cluster = current()
+      if (cluster === undefined) {
+        if (typeof name === 'symbol' || name === 'then') return undefined
+        throw new ActorlogError('NOT_STARTED', `cluster.${name} is used before the cluster runs`, {
+          hint: 'use it inside a test, or in a hook declared after useCluster',
+        })
+      }
+      const value: unknown = Reflect.get(cluster, name)
+      return typeof value === 'function' && name !== 'constructor' ? value.bind(cluster) : value
+    },
+  })
+}
