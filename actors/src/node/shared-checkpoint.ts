@@ -41,7 +41,7 @@ export class SharedCheckpoint implements CheckpointStore {
   writeInBackground(entries: Entries, done: (error: FileError | undefined) => void): () => void {
     const { thread, exclusive } = this.#sharing
     const files = this.#files
-    const draft = `${this.#path}.thread-${thread.index}`
+    const draft = `${this.#path}.thread${thread.index}`
     let isWanted = true
     let cancelDraft = (): void => {}
     const attempt = (): void => {
