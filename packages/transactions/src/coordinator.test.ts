@@ -141,12 +141,27 @@ t.test('EndTxn in every state', async (t) => {
   }
   for (const [state, expected] of Object.entries(table)) {
     const answers = expected.map((_, at) => {
-      const world = new World(2, { state: state as 'Empty', producerEpoch: 5 })
+      const world = new World(2, {
+        state: state as 'Empty',
+        producerEpoch: 5,
+        transactionVersion: 2,
+      })
       return world.end(100, at < 4 ? 5 : 4, at % 2 === 0, at < 2 ? 0 : 2)
     })
     t.same(answers, expected, state)
   }
 })
+
+t.test(
+  'a fenced producer does not get the epoch of a successor with the old protocol',
+  async (t) => {
+    const world = new World(2, {})
+    t.equal(world.init(), '100/1')
+    world.add(100, 1)
+    world.end(100, 1, false, 0)
+    t.equal(world.end(100, 0, false), 'PRODUCER_FENCED')
+  },
+)
 
 t.test('verification', async (t) => {
   const world = new World(2, {})

@@ -122,7 +122,11 @@ export function endTransaction(
     ? { response: success(current) }
     : refuse(errorCodes.INVALID_TXN_STATE)
   if (bumps && isPreviousEpoch(call, current)) {
-    const mayContinue = isComplete && current.producerEpoch <= EPOCH_MAX
+    // If a producer of the old protocol has ended the last transaction, the current epoch is that producer's. Records
+    // before `transaction.version` 1 do not tell.
+    const wasBumped =
+      current.transactionVersion >= EPOCH_PER_TRANSACTION || at.settings.featureLevel === 0
+    const mayContinue = isComplete && wasBumped && current.producerEpoch <= EPOCH_MAX
     return mayContinue ? repeated : refuse(errorCodes.PRODUCER_FENCED)
   }
   if (call.producerId !== current.producerId) return refuse(errorCodes.INVALID_PRODUCER_ID_MAPPING)
