@@ -17,6 +17,7 @@ export const commandTable: Readonly<Record<string, () => Promise<MakeCommand>>> 
   produce: async () => (await import('./commands/produce.ts')).produceCommand,
   consume: async () => (await import('./commands/consume.ts')).consumeCommand,
   group: async () => (await import('./commands/group.ts')).groupCommand,
+  txn: async () => (await import('./commands/txn.ts')).txnCommand,
   partition: async () => (await import('./commands/partition.ts')).partitionCommand,
   broker: async () => (await import('./commands/broker.ts')).brokerCommand,
   quorum: async () => (await import('./commands/quorum.ts')).quorumCommand,

@@ -5,7 +5,7 @@ export const helpScreen: string = `
   actorlog  a Kafka-compatible cluster on this machine
 
   run        start  stop  status  wait
-  records    produce  consume
+  records    produce  consume  txn list|describe|abort
   topics     topic create|list|describe|alter|config|trim|delete
   groups     group list|describe|seek
   cluster    broker list|describe  partition list|elect|reassign  quorum status

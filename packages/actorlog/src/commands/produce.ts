@@ -2,10 +2,18 @@
 
 import { createReadStream } from 'node:fs'
 import type { Readable } from 'node:stream'
-import type { RecordMetadata } from '@actorlog/client'
+import type { ProducerOptions, RecordMetadata } from '@actorlog/client'
 import type { Command } from 'commander'
 import { usageError } from '../command-error.ts'
-import { command, type Globals, globalsOf, repeated, wholeNumber, withGlobals } from '../globals.ts'
+import {
+  command,
+  type Globals,
+  globalsOf,
+  milliseconds,
+  repeated,
+  wholeNumber,
+  withGlobals,
+} from '../globals.ts'
 import { unreadable } from '../input/text-file.ts'
 import { type Io, written } from '../io.ts'
 import { jsonLine } from '../output/json.ts'
@@ -14,6 +22,7 @@ import { compressionOf } from '../records/compression-word.ts'
 import { inputLayout, type LayoutFlags } from '../records/input-layout.ts'
 import { type InputOptions, type InputRecord, inputRecords } from '../records/input-records.ts'
 import { type AddressedRecord, type Sending, sendRecords } from '../records/send-records.ts'
+import { sendTransaction } from '../records/send-transaction.ts'
 import { withClient } from '../session.ts'
 
 type Options = LayoutFlags & {
@@ -29,6 +38,8 @@ type Options = LayoutFlags & {
   readonly file?: string
   readonly num?: string
   readonly count?: string
+  readonly transactionalId?: string
+  readonly transactionTimeout?: string
 }
 
 export function produceCommand(io: Io): Command {
@@ -49,11 +60,14 @@ export function produceCommand(io: Io): Command {
     .option('--file <path>', 'read this file instead of stdin')
     .option('-n, --num <count>', 'maximum number of records')
     .option('-c, --count <count>', 'same as --num')
+    .option('--transactional-id <id>', 'send all records in one transaction, committed at the end')
+    .option('--transaction-timeout <duration>', 'time limit of that transaction; default 1m')
     .action(async (topic: string | undefined, options: Options) => {
       const globals = globalsOf({ ...options })
       const acks = acksOf(options.acks)
       const compression = compressionOf(options.compression)
       const job = jobFor(topic, options, warner(io, globals))
+      const transactional = transactionalOf(options)
       await withClient(
         io,
         globals,
@@ -62,8 +76,11 @@ export function produceCommand(io: Io): Command {
             acks,
             compression,
             deliveryTimeout: globals.timeoutMs,
+            ...transactional,
           })
-          await sendRecords(producer, sendingOf(io, globals, job), cutoff)
+          const sending = sendingOf(io, globals, job)
+          if (transactional === undefined) await sendRecords(producer, sending, cutoff)
+          else await sendTransaction(producer, sending, cutoff, globals.timeoutMs)
         },
         { endsItself: true },
       )
@@ -179,6 +196,18 @@ function headerOf(word: string): readonly [string, Uint8Array] {
   const at = word.search(/[:=]/)
   if (at < 1) throw usageError(`invalid header '${word}': expected name:value or name=value`)
   return [word.slice(0, at), Buffer.from(word.slice(at + 1))]
+}
+
+function transactionalOf({ transactionalId, ...options }: Options): ProducerOptions | undefined {
+  const transactionTimeout = milliseconds(options.transactionTimeout, '--transaction-timeout')
+  if (transactionalId === undefined) {
+    if (transactionTimeout === undefined) return undefined
+    throw usageError('--transaction-timeout needs --transactional-id')
+  }
+  if (acksOf(options.acks) !== 'all') throw usageError('--transactional-id needs --acks -1')
+  return transactionTimeout === undefined
+    ? { transactionalId }
+    : { transactionalId, transactionTimeout }
 }
 
 function acksOf(word: string): 'all' | 1 | 0 {

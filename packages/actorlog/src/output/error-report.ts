@@ -12,6 +12,7 @@ const notFound = new Set([
   'UNKNOWN_TOPIC_OR_PARTITION',
   'UNKNOWN_TOPIC_ID',
   'GROUP_ID_NOT_FOUND',
+  'TRANSACTIONAL_ID_NOT_FOUND',
   'BROKER_NOT_AVAILABLE',
 ])
 const unreachable = new Set([
@@ -27,7 +28,9 @@ const addedReasons = new WeakMap<object, string>()
 
 /** The same error, reported with one more line, such as what the command had done before it. */
 export function withReason(error: unknown, reason: string): unknown {
-  if (error instanceof Error) addedReasons.set(error, reason)
+  if (!(error instanceof Error)) return error
+  const earlier = addedReasons.get(error)
+  addedReasons.set(error, earlier === undefined ? reason : `${earlier}; ${reason}`)
   return error
 }
 
