@@ -1,5 +1,6 @@
 // C43: the log itself proves that an idempotent producer's batches were numbered correctly: one after another, epoch by
 // epoch.
+import { OFFSETS_TOPIC } from '../plan/plan.ts'
 import type { Checker, Evidence, StoredBatch, StoredReplica } from './checker.ts'
 import { isCompacted, isDiskFault, mayBeMisplaced, mayForgetProducers } from './excuses.ts'
 import { FINDINGS_MAX, type Finding } from './finding.ts'
@@ -14,7 +15,9 @@ export const producerSequence: Checker = {
   promise: 'the sequence numbers of an idempotent producer have no gaps or repeats in the log',
   check(evidence: Evidence): readonly Finding[] {
     if (mayForgetProducers(evidence) || mayBeMisplaced(evidence)) return []
+    // What a coordinator writes for a producer has no sequence numbers.
     return evidence.replicas
+      .filter(({ topic }) => topic !== OFFSETS_TOPIC)
       .filter(({ isLeader, broker }) => {
         return isLeader && !evidence.faultSpans.some((one) => isDiskFault(one, broker))
       })

@@ -12,7 +12,12 @@ import { pollGap } from './c10-poll-gap.ts'
 import { pollOrder } from './c11-poll-order.ts'
 import { offsetHole } from './c12-offset-hole.ts'
 import { failedRead } from './c13-failed-read.ts'
+import { abortedRead } from './c14-aborted-read.ts'
 import { stableOffset } from './c15-stable-offset.ts'
+import { tornTransaction } from './c16-torn-transaction.ts'
+import { offsetsWithOutput } from './c22-offsets-with-output.ts'
+import { zombieCommit } from './c23-zombie-commit.ts'
+import { hangingTransaction } from './c25-hanging-transaction.ts'
 import { offsetRegister } from './c26-offset-register.ts'
 import { offsetBack } from './c27-offset-back.ts'
 import { fencedCommit } from './c28-fenced-commit.ts'
@@ -81,7 +86,12 @@ export const checkers: readonly Checker[] = [
   pollOrder,
   offsetHole,
   failedRead,
+  abortedRead,
   stableOffset,
+  tornTransaction,
+  offsetsWithOutput,
+  zombieCommit,
+  hangingTransaction,
   offsetRegister,
   offsetBack,
   fencedCommit,

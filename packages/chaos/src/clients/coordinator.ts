@@ -17,6 +17,8 @@ const MOVED: ReadonlySet<number> = new Set([
 /** The group, and the client's options. */
 export interface CoordinatorOptions {
   readonly group: string
+  /** 1 if `group` is a transactional id. */
+  readonly keyType?: number
   readonly requestMs: number
   /** Called for each coordinator that is found. */
   found(broker: number): void
@@ -39,12 +41,13 @@ export class Coordinator {
     body: (version: number) => QI,
     timeoutMs: number,
     ended: (end: CallEnd<R>) => void,
+    apiVersion?: number,
   ): void {
     if (this.#broker < 0)
       return this.#find((isFound) =>
-        isFound ? this.call(api, body, timeoutMs, ended) : ended({ failure: 'unsent' }),
+        isFound ? this.call(api, body, timeoutMs, ended, apiVersion) : ended({ failure: 'unsent' }),
       )
-    this.#parts.caller.call(this.#broker, api, body, { timeoutMs }, (end) => {
+    this.#parts.caller.call(this.#broker, api, body, { timeoutMs, apiVersion }, (end) => {
       if ('failure' in end) this.#broker = -1
       ended(end)
     })
@@ -56,12 +59,12 @@ export class Coordinator {
   }
 
   #find(done: (isFound: boolean) => void): void {
-    const { group, requestMs } = this.#options
+    const { group, requestMs, keyType = GROUP } = this.#options
     const { caller } = this.#parts
     const body = (version: number) =>
       version >= LISTS_SINCE
-        ? { keyType: GROUP, coordinatorKeys: [group] }
-        : { key: group, ...(version >= TYPES_SINCE ? { keyType: GROUP } : {}) }
+        ? { keyType, coordinatorKeys: [group] }
+        : { key: group, ...(version >= TYPES_SINCE ? { keyType } : {}) }
     const options = { timeoutMs: requestMs }
     caller.call(caller.anyBroker(), findCoordinatorApi, body, options, (end) => {
       const answer = 'response' in end ? (end.response.coordinators[0] ?? end.response) : undefined

@@ -4,11 +4,16 @@
 //        ──▶ fail   it did not, and never will
 //        ──▶ info   nobody knows: it may have happened, or happen later
 import type { Json } from '../plan/json.ts'
+import type {
+  CommittedReadOperation,
+  InitOperation,
+  TransactionOperation,
+} from './transaction-operations.ts'
 
 export type Outcome = 'open' | 'ok' | 'fail' | 'info'
 
 /** The common fields. Times are virtual or real µs since the start. */
-interface Called {
+export interface Called {
   /** Its index in the history, in the order of the calls. */
   readonly index: number
   /** The client, by its number in the plan. */
@@ -205,6 +210,9 @@ export type Operation =
   | MetadataOperation
   | AdminOperation
   | SettingsOperation
+  | InitOperation
+  | TransactionOperation
+  | CommittedReadOperation
   | FaultOperation
 
 /** The fields that the caller provides: the history adds the rest, or the end does. */

@@ -81,6 +81,11 @@ const SESSIONS = {
   'group.consumer.min.heartbeat.interval.ms': '1000',
   'group.consumer.heartbeat.interval.ms': '1000',
 }
+/** Few coordinators, so that faults meet them, and timeouts that are noticed within the run. */
+const TRANSACTIONS = {
+  'transaction.state.log.num.partitions': '3',
+  'transaction.abort.timed.out.transaction.cleanup.interval.ms': '1000',
+}
 /** By default, offsets expire at intervals of ten minutes, longer than most runs. */
 const EXPIRY_PROPERTIES: readonly (readonly [name: string, values: readonly string[]])[] = [
   ['offsets.retention.check.interval.ms', ['1000', '2000', '5000']],
@@ -145,7 +150,7 @@ export function drawCluster(random: Random, brokers?: number): ClusterPlan {
   Object.assign(properties, drawSettings(LEADER_PROPERTIES, random, LEADER_RATE))
   if (disks.disks !== undefined)
     Object.assign(properties, drawSettings(MOVE_PROPERTIES, random, MOVE_RATE))
-  Object.assign(properties, SESSIONS, drawSettings(EXPIRY_PROPERTIES, random))
+  Object.assign(properties, SESSIONS, TRANSACTIONS, drawSettings(EXPIRY_PROPERTIES, random))
   const pace = messageUs > 0 ? { messageUs } : {}
   const cluster = { brokers: count, ...disks, ...pace, properties, racks, network }
   return areApart ? { ...cluster, controllers: 3 } : cluster

@@ -5,6 +5,7 @@ import { consumerGroup } from './consumer-group.ts'
 import { deletion } from './deletion.ts'
 import { group } from './group.ts'
 import { queue } from './queue.ts'
+import { transactions } from './transactions.ts'
 import { watch } from './watch.ts'
 import type { AnyWorkloadKind } from './workload.ts'
 
@@ -26,4 +27,5 @@ export const workloadKinds: readonly AnyWorkloadKind[] = [
   administration,
   deletion,
   churn,
+  transactions,
 ]

@@ -39,6 +39,12 @@ import { earlyTruncation } from './planted/q09-early-truncation.ts'
 import { earlyLatest } from './planted/q11-early-latest.ts'
 import { fencedLeader } from './planted/q12-fenced-leader.ts'
 import { forgetfulSession } from './planted/q13-forgetful-session.ts'
+import { forgottenAbort } from './planted/t01-forgotten-abort.ts'
+import { dividedOutcome } from './planted/t02-divided-outcome.ts'
+import { droppedOffsets } from './planted/t03-dropped-offsets.ts'
+import { sharedEpoch } from './planted/t04-shared-epoch.ts'
+import { skippedMarker } from './planted/t05-skipped-marker.ts'
+import { unverifiedWrite } from './planted/t06-unverified-write.ts'
 
 /** All of them, in the order of the table. */
 export const mutants: readonly Mutant[] = [
@@ -51,6 +57,12 @@ export const mutants: readonly Mutant[] = [
   earlyLatest,
   fencedLeader,
   forgetfulSession,
+  forgottenAbort,
+  dividedOutcome,
+  droppedOffsets,
+  sharedEpoch,
+  skippedMarker,
+  unverifiedWrite,
   earlyAnswer,
   noTruncation,
   noComparison,
