@@ -46,7 +46,7 @@ export function verificationOf(
 export function verificationError(answer: AppendAnswer, apiVersion: number): AppendAnswer {
   const { errorCode } = answer
   if (errorCode === errorCodes.TRANSACTION_ABORTABLE && apiVersion < ABORTABLE_FROM) {
-    const errorMessage = 'The partition is not part of the transaction.'
+    const errorMessage = 'Partition was not added to the transaction'
     return { ...answer, errorCode: errorCodes.INVALID_TXN_STATE, errorMessage }
   }
   const isBusy = errorCode === errorCodes.CONCURRENT_TRANSACTIONS && apiVersion < IMPLICIT_FROM

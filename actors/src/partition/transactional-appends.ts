@@ -117,8 +117,10 @@ export class TransactionalAppends {
 
   #release({ request, batch }: Held, verdict: number, context: AppendContext): void {
     const errorCode = this.#errorOf(request, batch, verdict)
-    if (errorCode === errorCodes.NONE) this.#write(request, context)
-    else context.reply(request.replyTo, refused(errorCode, NO_LEADER))
+    if (errorCode === errorCodes.NONE) return this.#write(request, context)
+    // As in Kafka, only the log's own refusals tell where it starts.
+    const logStartOffset = verdict === errorCodes.NONE ? this.#props.log.logStartOffset : -1
+    context.reply(request.replyTo, { ...refused(errorCode, NO_LEADER), logStartOffset })
   }
 
   #errorOf({ transaction }: AskedAppend, batch: Uint8Array, verdict: number): number {

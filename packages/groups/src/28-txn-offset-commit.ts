@@ -89,7 +89,13 @@ export function txnOffsetCommitRefused(
 function classicFault<W>(shard: Shard<W>, request: TxnOffsetCommitRequest): number {
   const { generationIdOrMemberEpoch: generation, memberId, groupInstanceId } = request
   const group = shard.group(request.groupId)
-  if (group === undefined) return generation < 0 ? 0 : errorCodes.ILLEGAL_GENERATION
+  if (group === undefined) {
+    if (generation < 0) return 0
+    // Offsets in an open transaction make it a group without members.
+    return shard.state.hasOpenTransaction(request.groupId)
+      ? errorCodes.UNKNOWN_MEMBER_ID
+      : errorCodes.ILLEGAL_GENERATION
+  }
   const isAnonymous = memberId === '' && groupInstanceId === null
   if (generation < 0 && (isAnonymous || group.state === 'Empty')) return 0
   const fault = memberFault(group, memberId, groupInstanceId)

@@ -112,11 +112,6 @@ final class Checks {
         refused(RecordTooLargeException.class, () -> get(producer.send(new ProducerRecord<>("times", "x".repeat(3_000_000)))));
       }
     });
-    check("Java: a transaction is refused at once", () -> {
-      try (var producer = producer(Map.of("transactional.id", "tx"))) {
-        refused(TransactionalIdAuthorizationException.class, producer::initTransactions);
-      }
-    });
     check("Java: records below an offset are deleted", () -> {
       var partition = new TopicPartition("times", 0);
       var deleted = admin.deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(1)));

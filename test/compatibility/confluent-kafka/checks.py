@@ -10,8 +10,6 @@ import traceback
 from confluent_kafka import (
     Consumer,
     ConsumerGroupTopicPartitions,
-    KafkaError,
-    KafkaException,
     Producer,
     TopicPartition,
 )
@@ -96,18 +94,6 @@ def offsets():
     asked = {TopicPartition("orders", at): spec for at, spec in enumerate(specs)}
     found = [answer.result(20).offset for answer in admin.list_offsets(asked).values()]
     assert found == [RECORDS, 0, 0], found
-
-
-@check
-def transactions():
-    """a transactional producer is told that there are none"""
-    producer = Producer({**servers, "transactional.id": "payments"})
-    try:
-        producer.init_transactions(20)
-        raise AssertionError("it may begin")
-    except KafkaException as exception:
-        error = exception.args[0]
-        assert error.code() == KafkaError.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, error
 
 
 sys.exit(1 if failures else 0)

@@ -30,6 +30,8 @@ class Broker {
   }
 
   async ask(api, apiVersion, request) {
+    const header = { apiVersion, correlationId: 7, clientId: 'comparing' }
+    const bytes = Buffer.concat(encodeRequest(api, header, request))
     this.#socket ??= await this.#open()
     const answer = new Promise((resolve, reject) => {
       // What comes later would be taken for the next answer.
@@ -43,8 +45,7 @@ class Broker {
         else reject(error)
       }
     })
-    const header = { apiVersion, correlationId: 7, clientId: 'comparing' }
-    this.#socket.write(Buffer.concat(encodeRequest(api, header, request)))
+    this.#socket.write(bytes)
     const reader = new Reader(await answer)
     readResponseHeader(reader, api.responseHeaderVersion(apiVersion))
     return api.response.decode(reader, apiVersion)
@@ -86,7 +87,7 @@ const OWN = new RegExp(
   `^(${[
     'topicId|clusterId|port|brokerEpoch|producerId|memberId|logDir|totalBytes|usableBytes',
     'replicaDirectoryId|lastFetchTimestamp|lastCaughtUpTimestamp|logAppendTimeMs|throttleTimeMs',
-    'finalizedFeaturesEpoch|host',
+    'finalizedFeaturesEpoch|host|transactionStartTimeMs',
   ].join('|')})$`,
 )
 const MEMBER = /comparing-[0-9a-f-]{36}/
@@ -132,6 +133,7 @@ const keyOf = (item, index) =>
   item.topicName ??
   item.resourceName ??
   item.groupId ??
+  item.transactionalId ??
   item.partitionIndex ??
   item.partition ??
   index
@@ -156,8 +158,8 @@ function* differences(kafka, ours, path = '') {
 
 const isObject = (value) => typeof value === 'object' && value !== null && !Array.isArray(value)
 
-/** A coordinator that loads, is not there yet, or is elsewhere for the moment. */
-const COMING = /"errorCode":(14|15|16)\b/
+/** A coordinator that loads, is not there yet, or is elsewhere for the moment; a transaction that is still ending. */
+const COMING = /[eE]rrorCode":(14|15|16|51)\b/
 const COMING_LOOKS = 60
 const COMING_LOOK_MS = 250
 
@@ -171,9 +173,11 @@ async function answerOf(broker, api, { version, step, turn }) {
       answer = await broker.ask(api, version, body())
     }
     step.learn?.(answer, broker.told)
-    return plain(answer)
+    return plain(step.shown?.(answer) ?? answer)
   } catch (error) {
-    return { error: error.message }
+    // A mistake in a step would otherwise be the same answer from both.
+    const isOwn = error.name === 'UnwritableError' || error instanceof TypeError
+    return { error: isOwn ? `${error.message} (${brokers.indexOf(broker)})` : error.message }
   }
 }
 

@@ -6,14 +6,17 @@ import { consumerGroupSteps, consumerGroupTopicSteps } from './requests-consumer
 import { groupSteps } from './requests-groups.mjs'
 import { recordSteps } from './requests-records.mjs'
 import { goodbyeSteps, topicSteps } from './requests-topics.mjs'
+import { transactionSteps, transactionTopicSteps } from './requests-transactions.mjs'
 import { valueSteps } from './requests-values.mjs'
 
 export const steps = [
   ...topicSteps,
   ...consumerGroupTopicSteps,
+  ...transactionTopicSteps,
   ...recordSteps,
   ...groupSteps,
   ...consumerGroupSteps,
+  ...transactionSteps,
   ...configSteps,
   ...valueSteps,
   ...clusterSteps,

@@ -122,14 +122,14 @@ final class Visitor {
       get(admin.alterConsumerGroupOffsets("bookmarks", bookmarks).all());
       set(admin, new ConfigResource(ConfigResource.Type.TOPIC, "round." + round), "retention.bytes", "10000000" + round);
       set(admin, new ConfigResource(ConfigResource.Type.BROKER, ""), "log.cleaner.delete.retention.ms", "8640000" + round);
+      writeTransactions(admin, round);
       if (isApache) writeWhatOnlyApacheServes(admin, round);
       // Its members have used the new protocol where they could.
       else read("modern", "codecs", Map.of());
     }
   }
 
-  /** Transactions, the groups of KIP-848, quotas: kept where they are not served. */
-  void writeWhatOnlyApacheServes(Admin admin, String round) throws Exception {
+  void writeTransactions(Admin admin, String round) throws Exception {
     create(admin, "paid", 2, Map.of("retention.ms", "-1"));
     try (var producer = producer(Map.of("transactional.id", "tx-" + round))) {
       producer.initTransactions();
@@ -146,6 +146,14 @@ final class Visitor {
         }
       }
     }
+    // Its last markers are written after the commit has returned; the next producer of the id waits for them.
+    try (var producer = producer(Map.of("transactional.id", "tx-" + round))) {
+      producer.initTransactions();
+    }
+  }
+
+  /** The groups of KIP-848, quotas: kept where they are not served. */
+  void writeWhatOnlyApacheServes(Admin admin, String round) throws Exception {
     var features = get(admin.describeFeatures().featureMetadata()).finalizedFeatures();
     if (features.containsKey("group.version")) read("modern", "codecs", Map.of("group.protocol", "consumer"));
     var entity = new ClientQuotaEntity(Map.of(ClientQuotaEntity.CLIENT_ID, "greedy-" + round));

@@ -218,18 +218,6 @@ func shared(ctx context.Context, admin *kadm.Client) error {
 	return errors.New("never three partitions each")
 }
 
-func transactions() {
-	check("a transaction is refused at once", func(ctx context.Context) error {
-		producer := client(kgo.TransactionalID("tx"), kgo.DefaultProduceTopic("shared"))
-		defer producer.Close()
-		err := producer.BeginTransaction()
-		if err == nil || !strings.Contains(err.Error(), kerr.TransactionalIDAuthorizationFailed.Message) {
-			return fmt.Errorf("not refused: %v", err)
-		}
-		return nil
-	})
-}
-
 func main() {
 	servers = strings.Split(os.Args[1], ",")
 	connection := client()
@@ -238,7 +226,7 @@ func main() {
 	codecs(admin)
 	groups(admin)
 	consumerGroups(admin)
-	transactions()
+	transactions(admin)
 	connection.Close()
 	if failures > 0 {
 		os.Exit(1)

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict'
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
+import { checkTransactions } from './transactions.mjs'
 
 const clientFolder = process.env.CLIENT_FOLDER ?? '.'
 const { CompressionTypes, Kafka, logLevel } = createRequire(join(clientFolder, 'x'))('kafkajs')
@@ -277,13 +278,7 @@ await check('deletes topics', async () => {
   }, 'both gone from the list')
 })
 
-await check('a transaction is refused at once', async () => {
-  const producer = kafka.producer({ transactionalId: 'tx', retry: { retries: 1 } })
-  await producer.connect()
-  // The broker's own words do not reach the caller: kafkajs keeps them to its log.
-  await assert.rejects(producer.transaction(), /Failed to find group coordinator/)
-  await producer.disconnect()
-})
+await checkTransactions({ kafka, admin, check, consumerOf, eventually })
 
 await admin.disconnect()
 // What a failed check left open would keep the process alive.
