@@ -21,6 +21,7 @@ export const commandTable: Readonly<Record<string, () => Promise<MakeCommand>>> 
   partition: async () => (await import('./commands/partition.ts')).partitionCommand,
   broker: async () => (await import('./commands/broker.ts')).brokerCommand,
   quorum: async () => (await import('./commands/quorum.ts')).quorumCommand,
+  feature: async () => (await import('./commands/feature.ts')).featureCommand,
   config: async () => (await import('./commands/config.ts')).configCommand,
   acl: async () => (await import('./commands/acl.ts')).aclCommand,
   user: async () => (await import('./commands/user.ts')).userCommand,

@@ -7,9 +7,9 @@ export const helpScreen: string = `
   run        start  stop  status  wait
   records    produce  consume  txn list|describe|abort
   topics     topic create|list|describe|alter|config|trim|delete
-  groups     group list|describe|seek
+  groups     group list|describe|seek|delete|offset-delete
   cluster    broker list|describe  partition list|elect|reassign  quorum status
-             config get|set
+             config get|set  feature list|upgrade
   security   acl list|create|delete  user list|create|update|delete
              quota describe|alter
   measure    bench produce|consume|e2e

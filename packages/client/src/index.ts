@@ -8,6 +8,7 @@ export type {
   ConfigResource,
   CreatedTopic,
   ElectedPartition,
+  FeatureDescription,
   GroupDescription,
   GroupListing,
   GroupOffset,

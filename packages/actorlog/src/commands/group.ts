@@ -10,12 +10,15 @@ import { printable } from '../output/printable.ts'
 import { table } from '../output/table.ts'
 import { partitionName } from '../partitions/partition-name.ts'
 import { withClient } from '../session.ts'
+import { groupDeleteCommand, offsetDeleteCommand } from './group-delete.ts'
 import { groupSeekCommand } from './group-seek.ts'
 
 type Options = Record<string, unknown>
 
-export function groupCommand(io: Io): Command {
-  const group = withGlobals(command('group', 'consumer groups: list, describe, seek'))
+export function groupCommand(io: Io, exit: (code: number) => void): Command {
+  const group = withGlobals(
+    command('group', 'consumer groups: list, describe, seek, delete, offset-delete'),
+  )
   group.action((options: Options) => list(io, globalsOf(options)))
   const listing = withGlobals(command('list', 'list groups')).action(
     (_own: Options, its: Command) => list(io, globalsOf(its.optsWithGlobals())),
@@ -32,7 +35,12 @@ export function groupCommand(io: Io): Command {
         }
       })
     })
-  return group.addCommand(listing).addCommand(describe).addCommand(groupSeekCommand(io))
+  return group
+    .addCommand(listing)
+    .addCommand(describe)
+    .addCommand(groupSeekCommand(io))
+    .addCommand(groupDeleteCommand(io, exit))
+    .addCommand(offsetDeleteCommand(io, exit))
 }
 
 async function list(io: Io, globals: Globals): Promise<void> {
@@ -82,8 +90,9 @@ function text(group: GroupDescription, styles: Styles, columns: number | undefin
     'MEMBER-ID',
     'HOST',
   ]
+  const type = group.type === 'classic' ? '' : `${group.type} group  `
   const head = [
-    `${styles.bold(printable(group.group))}  ${group.state}  ${printable(group.protocol || 'no protocol')}`,
+    `${styles.bold(printable(group.group))}  ${group.state}  ${type}${printable(group.protocol || 'no protocol')}`,
     `coordinator ${group.coordinator}  ${plural(group.members.length, 'member')}  lag ${group.lag}`,
   ].join('  ')
   return `${head}\n\n${table(heads, rows, columns)}`

@@ -143,6 +143,8 @@ export interface GroupPosition extends TopicPartition {
 /** A group with its members and offsets. */
 export interface GroupDescription {
   readonly group: string
+  /** `consumer` is a group of KIP-848. */
+  readonly type: 'classic' | 'consumer' | 'share'
   readonly state: string
   readonly protocolType: string
   readonly protocol: string
@@ -151,6 +153,16 @@ export interface GroupDescription {
   readonly offsets: readonly GroupOffset[]
   /** Total lag over the partitions where it is known. */
   readonly lag: bigint
+}
+
+/** A feature, which switches a protocol on for the whole cluster. */
+export interface FeatureDescription {
+  readonly name: string
+  /** 0: switched off. */
+  readonly level: number
+  /** The levels that the brokers support. */
+  readonly minLevel: number
+  readonly maxLevel: number
 }
 
 /** The result of an offset lookup. */
@@ -284,6 +296,18 @@ export interface Admin extends SecurityAdmin, TransactionAdmin {
   ): Promise<void>
   /** Removes all members of a consumer group, static ones too. Those that are still running join again. */
   removeGroupMembers(group: string, options?: CallOptions): Promise<void>
+  /** Deletes committed offsets. GROUP_SUBSCRIBED_TO_TOPIC for a topic that a member reads; the others are deleted. */
+  deleteGroupOffsets(
+    group: string,
+    partitions: readonly TopicPartition[],
+    options?: CallOptions,
+  ): Promise<void>
+  describeFeatures(options?: CallOptions): Promise<FeatureDescription[]>
+  /** Raises the levels of features, all or none: `{ 'group.version': 1 }`. */
+  upgradeFeatures(
+    levels: Readonly<Record<string, number>>,
+    options?: CallOptions & { readonly validateOnly?: boolean },
+  ): Promise<void>
   /** Deletes groups and their offsets, one by one; stops with NON_EMPTY_GROUP at the first that has members. */
   deleteGroups(groups: readonly string[], options?: CallOptions): Promise<void>
   /** The offset of the first record at or after the time `at`, or the start or end of the log. */

@@ -6,12 +6,14 @@ import { leaveGroupApi } from '@actorlog/protocol/client/13-leave-group'
 import { describeGroupsApi } from '@actorlog/protocol/client/15-describe-groups'
 import { type ListGroupsResponse, listGroupsApi } from '@actorlog/protocol/client/16-list-groups'
 import { deleteGroupsApi } from '@actorlog/protocol/client/42-delete-groups'
+import { offsetDeleteApi } from '@actorlog/protocol/client/47-offset-delete'
 import { consumerGroupDescribeApi } from '@actorlog/protocol/client/69-consumer-group-describe'
 import { placeOf } from '../consumer/assigned.ts'
 import type { TopicPartition } from '../consumer/consumer.ts'
 import { assignedPartitions } from '../consumer/group-exchange.ts'
 import { GroupOffsets } from '../consumer/group-offsets.ts'
 import { ActorlogError } from '../errors.ts'
+import { groupBy } from '../group-by.ts'
 import { retrying } from '../retry.ts'
 import type { Cluster } from '../wire/cluster.ts'
 import { latestTimestamp, leaderOffsets } from '../wire/leader-offsets.ts'
@@ -31,7 +33,10 @@ const unsupportedVersion = errorCodes.UNSUPPORTED_VERSION
 /** From version 10 on topics are identified by id, so offsets of deleted topics could not be named. */
 const lastVersionWithNames = 9
 
-type Description = Pick<GroupDescription, 'state' | 'protocolType' | 'protocol' | 'members'>
+type Description = Pick<
+  GroupDescription,
+  'type' | 'state' | 'protocolType' | 'protocol' | 'members'
+>
 
 /** The groups of all brokers, sorted by name. */
 export async function listGroups(calls: Calls): Promise<GroupListing[]> {
@@ -130,6 +135,41 @@ export async function deleteGroup(calls: Calls, group: string): Promise<void> {
   }
 }
 
+/** Deletes committed offsets of topics that no member subscribes to. */
+export async function deleteGroupOffsets(
+  calls: Calls,
+  group: string,
+  partitions: readonly TopicPartition[],
+): Promise<void> {
+  await calls.find(partitions)
+  const topics = Array.from(
+    groupBy(partitions, ({ topic }) => topic),
+    ([name, its]) => ({
+      name,
+      partitions: its.map(({ partition }) => ({ partitionIndex: partition })),
+    }),
+  )
+  const response = await calls.coordinator(
+    group,
+    offsetDeleteApi,
+    () => ({ groupId: group, topics }),
+    {
+      codeOf: ({ errorCode }) => errorCode,
+    },
+  )
+  expectNone(response.errorCode, { group })
+  for (const { name: topic, partitions: results } of response.topics) {
+    for (const { partitionIndex: partition, errorCode } of results) {
+      const isRead = errorCode === errorCodes.GROUP_SUBSCRIBED_TO_TOPIC
+      expectNone(
+        errorCode,
+        { topic, partition },
+        isRead ? `a member of ${group} subscribes to the topic` : null,
+      )
+    }
+  }
+}
+
 /** Describes a group of the newer protocol (KIP-848); undefined if it is not one. */
 async function asConsumerGroup(calls: Calls, group: string): Promise<Description | undefined> {
   try {
@@ -144,6 +184,7 @@ async function asConsumerGroup(calls: Calls, group: string): Promise<Description
     if (found.errorCode === unsupportedVersion) return undefined
     expectNone(found.errorCode, { group }, found.errorMessage)
     return {
+      type: 'consumer',
       state: found.groupState,
       protocolType: 'consumer',
       protocol: found.assignorName,
@@ -172,6 +213,7 @@ async function asClassicGroup(calls: Calls, group: string): Promise<Description>
   expectNone(found.errorCode, { group })
   if (found.groupState === 'Dead') throw refused(groupIdNotFound, { group })
   return {
+    type: 'classic',
     state: found.groupState,
     protocolType: found.protocolType,
     protocol: found.protocolData,

@@ -16,6 +16,7 @@ import type {
   ConfigResource,
   CreatedTopic,
   ElectedPartition,
+  FeatureDescription,
   GroupDescription,
   GroupListing,
   GroupPosition,
@@ -34,9 +35,11 @@ import type {
 import { type Calls, callsFor } from './calls.ts'
 import { alterConfigs, describeConfigs } from './config-calls.ts'
 import { describeDirectories, moveReplicas } from './directory-calls.ts'
+import { describeFeatures, upgradeFeatures } from './feature-calls.ts'
 import {
   alterGroupOffsets,
   deleteGroup,
+  deleteGroupOffsets,
   describeGroup,
   listGroups,
   removeGroupMembers,
@@ -175,6 +178,26 @@ export class KafkaAdmin extends KafkaSecurityAdmin implements Admin {
 
   async removeGroupMembers(group: string, options: CallOptions = {}): Promise<void> {
     await removeGroupMembers(this.#calls(options), group)
+  }
+
+  async deleteGroupOffsets(
+    group: string,
+    partitions: readonly TopicPartition[],
+    options: CallOptions = {},
+  ): Promise<void> {
+    return await deleteGroupOffsets(this.#calls(options), group, partitions)
+  }
+
+  async describeFeatures(options: CallOptions = {}): Promise<FeatureDescription[]> {
+    return await describeFeatures(this.#calls(options))
+  }
+
+  async upgradeFeatures(
+    levels: Readonly<Record<string, number>>,
+    options: CallOptions & { readonly validateOnly?: boolean } = {},
+  ): Promise<void> {
+    const calls = this.#calls(options, { validateOnly: true })
+    return await upgradeFeatures(calls, levels, options.validateOnly === true)
   }
 
   async deleteGroups(groups: readonly string[], options: CallOptions = {}): Promise<void> {

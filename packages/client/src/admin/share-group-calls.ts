@@ -22,7 +22,9 @@ export interface ShareGroupOffset extends TopicPartition {
 export async function asShareGroup(
   calls: Calls,
   group: string,
-): Promise<Pick<GroupDescription, 'state' | 'protocolType' | 'protocol' | 'members'> | undefined> {
+): Promise<
+  Pick<GroupDescription, 'type' | 'state' | 'protocolType' | 'protocol' | 'members'> | undefined
+> {
   try {
     const request = () => ({ groupIds: [group], includeAuthorizedOperations: false })
     const { groups } = await calls.coordinator(group, shareGroupDescribeApi, request, {
@@ -40,7 +42,13 @@ export async function asShareGroup(
         partitions.map((partition) => ({ topic: topicName, partition })),
       ),
     }))
-    return { state: found.groupState, protocolType: 'share', protocol: found.assignorName, members }
+    return {
+      type: 'share',
+      state: found.groupState,
+      protocolType: 'share',
+      protocol: found.assignorName,
+      members,
+    }
   } catch (error) {
     const errno = error instanceof ActorlogError ? error.errno : undefined
     if (errno === errorCodes.GROUP_ID_NOT_FOUND || errno === errorCodes.UNSUPPORTED_VERSION)
