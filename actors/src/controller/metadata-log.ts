@@ -164,6 +164,9 @@ export class MetadataLog implements LogView {
   }
 
   append(batch: Uint8Array, baseOffset: number, leaderEpoch: number, timestamp: number): void {
+    // Apache Kafka writes to this log before it tries the directory's lock. Appending after that would leave a damaged
+    // middle, at which the next start would cut off acknowledged records; failing now recovers a whole log.
+    this.#log.expectUnchanged()
     const result = this.#log.append(batch, { leaderEpoch, timestamp, origin: 'raft' })
     this.writtenBytes += batch.length
     this.#voters.written(batch)
@@ -209,6 +212,7 @@ export class MetadataLog implements LogView {
   /** Appends whole, undamaged batches that continue the log; the rest has to be fetched again. */
   appendAsFollower(records: Uint8Array, epoch: number, timestamp: number): void {
     const { endOffset } = this
+    this.#log.expectUnchanged()
     const options = { leaderEpochLimit: epoch, timestamp }
     const { sizeBytes, stopped } = this.#log.appendAsFollower(records, options)
     if (stopped === 'offset-below-end' && sizeBytes === 0 && isAcross(records, endOffset)) {

@@ -16,6 +16,10 @@ const ADVICE: readonly (readonly [RegExp, string])[] = [
   [/\b(ENOSPC|EDQUOT)\b/, 'the disk is full: free some space, and it recovers by itself'],
   [/\bEIO\b/, 'the disk is failing: replace it; the other replicas have all acknowledged records'],
   [/\b(EACCES|EPERM|EROFS)\b/, 'the directory is not writable: check its owner and mount options'],
+  [
+    /\bCHANGED_BY_ANOTHER_PROCESS\b/,
+    'was Apache Kafka started on this directory? It writes before it locks',
+  ],
   [/\b(EMFILE|ENFILE)\b/, 'too many open files: raise the limit (ulimit -n)'],
 ]
 

@@ -187,6 +187,14 @@ export class Log {
     return this.#perform(() => findFirstSince(this.#parts, { timestamp, logStartOffset }))
   }
 
+  /** Throws CHANGED_BY_ANOTHER_PROCESS, and goes offline, unless the newest segment ends where this log has left it. */
+  expectUnchanged(): void {
+    this.#perform(() => {
+      const { isChangedByOthers } = this.#parts.segments.active
+      if (isChangedByOthers) throw new StorageError('CHANGED_BY_ANOTHER_PROCESS', this.folder)
+    })
+  }
+
   /** The first record with the largest timestamp; may lie below the log start, in a batch that straddles it. */
   offsetOfMaxTimestamp(): TimestampedOffset | undefined {
     return this.#perform(() => findNewest(this.#parts))

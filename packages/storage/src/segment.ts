@@ -90,6 +90,11 @@ export class Segment {
     return this.#sizeBytes
   }
 
+  /** Whether the log file has another size than our own writes have given it. */
+  get isChangedByOthers(): boolean {
+    return this.#open().size() !== this.#writtenBytes
+  }
+
   get unsyncedBytes(): number {
     return this.#sizeBytes - this.#syncedBytes
   }

@@ -30,6 +30,7 @@ export class StorageError extends Error {
  */
 export type StorageErrorCode =
   | 'CANNOT_DECOMPRESS'
+  | 'CHANGED_BY_ANOTHER_PROCESS'
   | 'CORRUPT'
   | 'INCONSISTENT_TOPIC_ID'
   | 'NUMBER_TOO_LARGE'
