@@ -214,3 +214,39 @@ t.test('transactions stay whole while each broker in turn is killed', async (t) 
   }
   t.same(await committedValues(cluster, 'whole'), expected)
 })
+
+t.test('a commit that was not confirmed can be repeated, but not aborted', async (t) => {
+  await using cluster = await Cluster.start({ config })
+  await cluster.admin.createTopics({ name: 'doubt' })
+  const producer = cluster.producer({ transactionalId: 'doubt' })
+  const tx = await producer.transaction()
+  await tx.send('doubt', { value: 'once' })
+  const pause = await cluster.chaos.pause(1)
+  await t.rejects(tx.commit({ timeout: '50ms' }), { code: 'TIMED_OUT', retriable: true })
+  await t.rejects(tx.abort(), { code: 'INVALID_ARGUMENT' })
+  await pause.heal()
+  await tx.commit()
+  await (await producer.transaction()).send('doubt', { value: 'never' })
+  await producer.close()
+  t.same(await committedValues(cluster, 'doubt'), ['once'], 'closing has aborted the next one')
+})
+
+t.test('offsets are refused if partitions were revoked during the transaction', async (t) => {
+  await using cluster = await Cluster.start({ config })
+  await cluster.admin.createTopics({ name: 'moving' })
+  await cluster.producer().send('moving', { value: 'first' })
+  const options = {
+    group: 'movers',
+    topics: 'moving',
+    commit: 'manual',
+    heartbeatInterval: '20ms',
+  } as const
+  const consumer = cluster.consumer(options)
+  const records = consumer[Symbol.asyncIterator]()
+  await records.next()
+  const tx = await cluster.producer({ transactionalId: 'mover' }).transaction()
+  // Nothing is committed, so the record comes again after the rebalance, to one of the two.
+  const again = [records, cluster.consumer(options)[Symbol.asyncIterator]()].map((it) => it.next())
+  await Promise.race(again)
+  await t.rejects(tx.sendOffsets(consumer), { code: 'REBALANCE_IN_PROGRESS' })
+})
