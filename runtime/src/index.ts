@@ -19,6 +19,15 @@ export type { BaseContext, Context, Doors, Memory } from './context.ts'
 export { ActorError, type ActorErrorCode } from './errors.ts'
 export type { HostedSystemOptions } from './hosting/hosted-system.ts'
 export type { GivenDoors, OpenDoors } from './hosting/node-doors.ts'
+export type {
+  ActorDetail,
+  ActorEntry,
+  RemoteInspector,
+  RingFill,
+  ThreadListing,
+  TraceEntry,
+  TraceFilter,
+} from './inspection/reports.ts'
 export {
   type ActorKind,
   type AnyKind,

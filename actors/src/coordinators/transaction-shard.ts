@@ -79,6 +79,14 @@ export class TransactionShardActor implements Actor<Understood> {
     else if (signal.type === 'askFailed') this.#perform(this.#askFailed(signal, context), context)
   }
 
+  inspect(depth?: 'whole'): object {
+    const { errorCode, transactions } = this.#coordinator
+    const report = { broker: this.#view.brokerId, partition: this.#props.index, errorCode }
+    if (depth === undefined) return report
+    const all = Array.from(transactions, ([transactionalId, its]) => ({ transactionalId, ...its }))
+    return { ...report, transactions: all }
+  }
+
   #decide(message: MessageOf<Understood>, context: Context<Understood>): Effects {
     const coordinator = this.#coordinator
     switch (message.type) {

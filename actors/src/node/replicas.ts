@@ -19,7 +19,7 @@ import { errorCodes } from '@actorlog/protocol'
 import type { ActorRef, BodyOf, Context } from '@actorlog/runtime'
 import { type Log, StorageError } from '@actorlog/storage'
 import { logConfig } from '../partition/log-config.ts'
-import { partitionKind } from '../partition/partition.ts'
+import { spawnPartition } from '../partition/spawn-partition.ts'
 import { type ThreadLogs, threadLogs } from '../partition/thread-logs.ts'
 import type { PlacedDirectory, RouteChange } from '../protocols/data-thread-protocol.ts'
 import type { LogDir } from '../protocols/host-protocol.ts'
@@ -328,7 +328,7 @@ export class Replicas implements ThreadLogs {
     this.#untaken.set(logId, log)
     const at = { topicId: topic.id, topicName: topic.name, index: partitionId }
     const props = { ...at, partition, logId, reportTo: context.self }
-    const ref = context.spawn(partitionKind, props, { name: `partition-${key}` })
+    const ref = spawnPartition(context, props)
     const hosted: Hosted = {
       key,
       topicId: topic.id,

@@ -1,3 +1,12 @@
+export type {
+  ActorCrash,
+  ActorInfo,
+  ActorListing,
+  ActorState,
+  ActorTrace,
+  ThreadInfo,
+  TracedMessage,
+} from '@actorlog/broker'
 export {
   type AcknowledgementResult,
   type Acl,
@@ -31,6 +40,7 @@ export {
   type TransactionOffsets,
   topic,
 } from '@actorlog/client'
+export type { Actors, StalledActor } from './cluster/actors.ts'
 export type { Chaos, Fault } from './cluster/chaos.ts'
 export { Cluster } from './cluster/cluster.ts'
 export type { ClusterOptions } from './cluster/cluster-options.ts'

@@ -1,6 +1,7 @@
 // The interface through which the command line starts, observes, breaks and stops a cluster. The broker package
 // implements it; tests use a fake.
 
+import type { ClusterActors } from '@actorlog/broker'
 import type { LogLine } from '@actorlog/telemetry'
 
 /** The options of a cluster, already validated. */
@@ -93,6 +94,8 @@ export interface RunningCluster extends AsyncDisposable {
   readonly brokers: readonly { readonly id: number; readonly host: string; readonly port: number }[]
   /** The dedicated controllers. */
   readonly controllers: readonly { readonly id: number }[]
+  /** The actors that the brokers are made of. A refusal is an error named OperationError, with a `code` and a `hint`. */
+  readonly actors: ClusterActors
   /** Calls `listener` with every event from now on; the returned function unsubscribes. */
   onEvent(listener: (event: ClusterEvent) => void): () => void
   /** Does the same for every log line of the brokers. */

@@ -9,6 +9,8 @@ import { Cuts } from './cuts.ts'
 import { FailureLog } from './failure-log.ts'
 import { newHomes } from './homes.ts'
 import { endNode, type Host } from './host.ts'
+import { Inspection } from './inspection/inspection.ts'
+import type { ClusterActors } from './inspection/reports.ts'
 import { answersOf, type BrokerState, type Member, membersOf, propsOf } from './member.ts'
 import { Restarts } from './restarts.ts'
 import { spawnRoots } from './roots.ts'
@@ -40,6 +42,7 @@ export class Cluster implements AsyncDisposable {
   readonly #recovered = new Map<number, readonly Readonly<Record<string, unknown>>[]>()
   readonly #failures: FailureLog
   readonly #cuts: Cuts
+  readonly #inspection: Inspection
   #closing: Promise<void> | undefined
 
   /** Starts all brokers; resolves when all of them serve requests. */
@@ -67,6 +70,16 @@ export class Cluster implements AsyncDisposable {
     })
     this.#members = membersOf(options, options.homes ?? newHomes(options, []))
     this.#unwatch = host.system.watch((event) => this.#systemEvent(event))
+    this.#inspection = new Inspection({
+      host,
+      members: () => this.#members,
+      tell: (fault) => this.#tell({ event: 'fault', ...fault }),
+    })
+  }
+
+  /** The actors that the brokers are made of. */
+  get actors(): ClusterActors {
+    return this.#inspection
   }
 
   get brokers(): readonly { id: number; host: string; port: number; state: BrokerState }[] {
@@ -178,10 +191,11 @@ export class Cluster implements AsyncDisposable {
     this.#tell({ event: 'fault', fault: 'mend', between: [a, b] })
   }
 
-  /** Ends all cuts and pauses. */
+  /** Ends all cuts, pauses and stalls. */
   async heal(): Promise<void> {
     await this.#cuts.mendAll()
     for (const { id } of this.#members) await this.resume(id)
+    for (const member of this.#members) this.#inspection.endStalls(member)
     this.#tell({ event: 'fault', fault: 'heal' })
   }
 
@@ -197,6 +211,7 @@ export class Cluster implements AsyncDisposable {
 
   async #close(now: boolean): Promise<void> {
     this.#restarts.cancelAll()
+    this.#inspection.close()
     if (!now) await this.#leaveTogether()
     this.#unwatch()
     await this.#host.system.close()
@@ -327,9 +342,10 @@ export class Cluster implements AsyncDisposable {
     }
   }
 
-  /** A paused broker could not shut down. */
-  #thaw({ state, node }: Member): void {
-    if (state === 'paused') this.#host.resume?.(node)
+  /** A paused broker could not shut down, nor one with a stalled actor. */
+  #thaw(member: Member): void {
+    if (member.state === 'paused') this.#host.resume?.(member.node)
+    this.#inspection.endStalls(member)
   }
 
   async #leave(member: Member, type: (typeof LEAVING)[number]): Promise<void> {

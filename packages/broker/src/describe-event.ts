@@ -77,6 +77,11 @@ function recoveredText(event: ClusterEvent): string {
 }
 
 function faultText(event: ClusterEvent): string {
+  if (event['fault'] === 'actorCrash') return `actor ${event['path']} crashed`
+  if (event['fault'] === 'actorStall') {
+    const what = event['durationMs'] === 0 ? 'resumed' : `stalled for ${event['durationMs']} ms`
+    return `actor ${event['path']} ${what}`
+  }
   if (event['between'] !== undefined) {
     const [a, b] = event['between'] as readonly [number, number]
     return event['fault'] === 'cut' ? `link ${a} ↮ ${b} cut` : `link ${a} ↔ ${b} restored`

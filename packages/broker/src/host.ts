@@ -1,7 +1,7 @@
 // What a cluster requires of the system that hosts its brokers.
 import { nodeClock, startTimer } from '@actorlog/node-ports'
 import type { Clock } from '@actorlog/ports'
-import type { ActorError, ActorSystem, NodeCounters } from '@actorlog/runtime'
+import type { ActorError, ActorSystem, NodeCounters, RemoteInspector } from '@actorlog/runtime'
 
 /** Injects faults between brokers, if the system has links. */
 export interface BrokenLinks {
@@ -26,6 +26,8 @@ export interface Host {
   readonly links?: BrokenLinks
   /** Only if nodes have their own threads. */
   readonly inspect?: (node: string) => Promise<NodeMemory>
+  /** Reaches the actors of one thread, by its name. */
+  readonly inspector?: (thread: string) => RemoteInspector
   /** Freezes a node until `resume`; resolves once it is frozen. `woke` is called if the pause exceeds its limit. */
   readonly pause?: (node: string, woke: () => void) => Promise<void>
   readonly resume?: (node: string) => void

@@ -7,7 +7,20 @@ export type { Counters } from './counters.ts'
 export { describeEvent, type ToldEvent } from './describe-event.ts'
 export { HomesError } from './homes.ts'
 export type { Host } from './host.ts'
+export type {
+  ActorCrash,
+  ActorInfo,
+  ActorListing,
+  ActorListOptions,
+  ActorState,
+  ActorTrace,
+  ActorTraceOptions,
+  ClusterActors,
+  ThreadInfo,
+  TracedMessage,
+} from './inspection/reports.ts'
 export type { BrokerState } from './member.ts'
+export { OperationError } from './operation-error.ts'
 export { type OwnedFiles, ownedFiles } from './owned-files.ts'
 export { OwnedSockets } from './owned-sockets.ts'
 export { StartError } from './start-error.ts'

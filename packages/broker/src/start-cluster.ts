@@ -6,6 +6,7 @@ import type { LogLine } from '@actorlog/telemetry'
 import type { Cluster, ClusterEvent } from './cluster.ts'
 import type { Counters } from './counters.ts'
 import { describeEvent, type ToldEvent } from './describe-event.ts'
+import type { ClusterActors } from './inspection/reports.ts'
 import type { BrokerState } from './member.ts'
 import { StartError } from './start-error.ts'
 import { startThreads } from './start-threads.ts'
@@ -89,6 +90,10 @@ export class StartedCluster implements AsyncDisposable {
 
   get controllers(): readonly { id: number }[] {
     return this.#cluster.controllers.map(({ id }) => ({ id }))
+  }
+
+  get actors(): ClusterActors {
+    return this.#cluster.actors
   }
 
   onEvent(listener: (event: ToldEvent) => void): () => void {

@@ -90,6 +90,7 @@ export async function startLocal(options: LocalClusterOptions): Promise<LocalClu
     ...processTime,
     system,
     links: system.links,
+    inspector: (thread: string) => system.inspector(thread),
     pause: async (node: string) => system.pauseNode(node),
     resume: (node: string) => system.resumeNode(node),
   }

@@ -60,6 +60,7 @@ export async function startThreads(
     ...processTime,
     system,
     links: system.links,
+    inspector: (thread: string) => system.inspector(thread),
     inspect: (node: string) => system.inspect(node),
     pause: (node: string, woke: () => void) => system.pauseNode(node, PAUSE_MS_MAX, woke),
     resume: (node: string) => system.resumeNode(node),

@@ -99,6 +99,11 @@ export class Producer {
     return (this.#tail - this.#published) | 0
   }
 
+  /** Bytes committed and not yet released by the consumer, with their headers. */
+  get usedBytes(): number {
+    return (this.#tail - Atomics.load(this.#control, HEAD)) | 0
+  }
+
   /** Makes all committed records visible with one atomic store, and wakes the consumer if it sleeps. */
   publish(): void {
     if (this.#tail === this.#published) return

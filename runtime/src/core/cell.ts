@@ -54,6 +54,10 @@ export class Cell {
   restart: Restart | undefined
   /** Incremented when a life ends; timers, asks and devices of a former life are stale. */
   life = 0
+  /** Messages taken from the mailbox, in all lives. */
+  received = 0
+  /** Set while it is given no messages. */
+  stall: Stall | undefined
   // Rarely used parts are created on demand, as a thread may have a hundred thousand actors.
   children: Map<string, Cell> | undefined
   /** The actors that watch this one, on any thread. */
@@ -105,5 +109,19 @@ export class Restart {
     this.cell = cell
     this.life = cell.life
     this.due = new Due(dueAt, this)
+  }
+}
+
+/** A time in which an actor is given no messages, as an injected fault. */
+export class Stall {
+  readonly task = 'stall'
+  readonly due: Due<Stall>
+  readonly cell: Cell
+  /** True once the scheduler has passed the cell over: it counts as scheduled, but is not in the run queue. */
+  isSkipped = false
+
+  constructor(cell: Cell, endsAt: number) {
+    this.cell = cell
+    this.due = new Due(endsAt, this)
   }
 }

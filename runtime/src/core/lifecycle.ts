@@ -41,6 +41,11 @@ export class Lifecycle {
     return this.#population
   }
 
+  /** The actors without a parent, in the order of spawning. */
+  get roots(): Iterable<Cell> {
+    return this.#roots
+  }
+
   /** Creates the cell; the instance is created before the thread's next message is received. */
   spawn<P, Props>(
     kind: ActorKind<P, Props>,
@@ -162,6 +167,7 @@ export class Lifecycle {
     for (const timer of cell.timers?.values() ?? []) this.#core.forgetTimer(timer)
     cell.timers = undefined
     cell.turnEnds = undefined
+    this.#core.endStall(cell)
     this.#core.watches.unwatchAll(cell)
   }
 

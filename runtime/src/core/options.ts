@@ -39,6 +39,7 @@ export interface ThreadCoreOptions {
 export type Order =
   | { readonly task: 'start'; readonly cell: Cell; readonly life: number }
   | { readonly task: 'stop'; readonly cell: Cell }
+  | { readonly task: 'fail'; readonly cell: Cell; readonly error: unknown }
   | {
       readonly task: 'signal'
       readonly cell: Cell

@@ -24,6 +24,8 @@ const TURN_ROUNDS = 8
 /** The clock is read once per this many messages. */
 const CLOCK_STRIDE = 8
 
+type Observer = (to: AnyRef, message: AnyMessage) => void
+
 interface TurnEnd {
   readonly cell: Cell
   readonly life: number
@@ -47,7 +49,9 @@ export class Scheduler {
   received = 0
   readonly #core: ThreadCore
   readonly #clock: Clock
-  readonly #observe: ((to: AnyRef, message: AnyMessage) => void) | undefined
+  readonly #hostObserve: Observer | undefined
+  /** The host's observer and the tracer as one, so that a message costs one check. */
+  #observe: Observer | undefined
   readonly #witness: ThreadCoreOptions['witness']
   readonly #choose: ((count: number) => number) | undefined
   readonly #holds: ((kind: number) => boolean) | undefined
@@ -63,6 +67,7 @@ export class Scheduler {
   constructor(core: ThreadCore, options: SchedulerOptions) {
     this.#core = core
     this.#clock = options.clock
+    this.#hostObserve = options.observe
     this.#observe = options.observe
     this.#witness = options.witness
     this.#choose = options.choose
@@ -81,6 +86,18 @@ export class Scheduler {
     cell.isScheduled = true
     this.#queue.push(cell)
     if (!this.isTurning) this.#wake()
+  }
+
+  /** Calls `tracer` with each message just before it is received; undefined removes it. */
+  trace(tracer: Observer | undefined): void {
+    const observe = this.#hostObserve
+    if (tracer === undefined || observe === undefined) this.#observe = tracer ?? observe
+    else {
+      this.#observe = (to, message) => {
+        observe(to, message)
+        tracer(to, message)
+      }
+    }
   }
 
   order(order: Order): void {
@@ -121,6 +138,7 @@ export class Scheduler {
     for (let order = this.#orders.shift(); order !== undefined; order = this.#orders.shift()) {
       const { cell } = order
       if (order.task === 'stop') this.#core.lifecycle.stop(cell)
+      else if (order.task === 'fail') this.#core.lifecycle.fail(cell, order.error)
       else if (cell.isGone || cell.life !== order.life) continue
       else if (order.task === 'start') this.#core.lifecycle.start(cell)
       else this.signal(cell, order.signal)
@@ -172,12 +190,17 @@ export class Scheduler {
   #run(cell: Cell): void {
     // The cell remains marked as scheduled, so that it is not queued a second time.
     if (this.#holds?.(kindOf(cell.ref)) === true) return void this.#held.push(cell)
+    if (cell.stall !== undefined) {
+      cell.stall.isSkipped = true
+      return
+    }
     const { mailbox } = cell
     const startedAt = this.#readAt
     let left = this.#choose === undefined ? QUANTUM_MESSAGES : 1
     try {
       while (left > 0 && mailbox.count > 0 && cell.isRunning) {
         left--
+        cell.received++
         const message = mailbox.shift() as AnyMessage
         if (mailbox.stamp <= this.now) this.#receiveMarked(cell, message, mailbox.stamp)
         else if (cell.bytesOf === undefined) this.#receive(cell, message)

@@ -10,7 +10,7 @@ import { kindOf, slotOf, THREAD_NUMBERS, threadOf } from '../refs.ts'
 import type { NodeCounters } from '../system.ts'
 import type { ThreadScope } from '../thread-local.ts'
 import { Asking } from './asking.ts'
-import { ActorTimer, type Cell, type Restart } from './cell.ts'
+import { ActorTimer, type Cell, type Restart, type Stall } from './cell.ts'
 import type {
   Admission,
   AnyMessage,
@@ -47,7 +47,7 @@ export class ThreadCore {
   readonly counts: Counts = new Counts()
   readonly lifecycle: Lifecycle = new Lifecycle(this)
   readonly watches: Watches = new Watches(this)
-  readonly due: TimerHeap<OpenAsk | ActorTimer | Restart> = new TimerHeap()
+  readonly due: TimerHeap<OpenAsk | ActorTimer | Restart | Stall> = new TimerHeap()
   readonly asking: Asking
   readonly scheduler: Scheduler
   /** True once everything has stopped, or the thread has failed. */
@@ -290,10 +290,23 @@ export class ThreadCore {
       } else if (due.task === 'timer') {
         due.cell.mailbox.push(due, TIMER)
         this.scheduler.schedule(due.cell)
+      } else if (due.task === 'stall') {
+        this.endStall(due.cell)
       } else {
         this.order({ task: 'start', cell: due.cell, life: due.life })
       }
     }
+  }
+
+  /** Lets an actor receive again; a no-op if it is not stalled. */
+  endStall(cell: Cell): void {
+    const { stall } = cell
+    if (stall === undefined) return
+    cell.stall = undefined
+    if (stall.due.place >= 0) this.due.remove(stall.due)
+    if (!stall.isSkipped) return
+    cell.isScheduled = false
+    this.scheduler.schedule(cell)
   }
 
   forgetTimer(timer: ActorTimer): void {

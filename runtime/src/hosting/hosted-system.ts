@@ -16,6 +16,9 @@ import type { ThreadCoreOptions } from '../core/options.ts'
 import { ThreadCore } from '../core/thread-core.ts'
 import { ActorError, describeError } from '../errors.ts'
 import { HeapArena } from '../heap-arena.ts'
+import { remoteInspector } from '../inspection/remote-inspector.ts'
+import type { RemoteInspector } from '../inspection/reports.ts'
+import { ThreadInspector } from '../inspection/thread-inspector.ts'
 import { type AnyKind, type KindOutline, KindTable } from '../kinds.ts'
 import { RandomKey } from '../random/keyed-random.ts'
 import { askerOf, kindOf, OUTSIDE, THREAD_NUMBERS, threadOf } from '../refs.ts'
@@ -51,6 +54,7 @@ export interface HostedNode {
   readonly name: string
   readonly thread: number
   readonly core: ThreadCore
+  readonly inspector: ThreadInspector
 }
 
 /** Several nodes on one thread. */
@@ -195,6 +199,16 @@ export abstract class HostedSystem implements ActorSystem {
     return { deadLetters: lastDeadLetters.list(), traceLines: lastTraceLines.list(), heldBytes }
   }
 
+  /** Lists, inspects, crashes, stalls and traces the actors of a node. */
+  inspector(name: string): RemoteInspector {
+    return remoteInspector(async (call) => {
+      await this.idle()
+      const node = this.living.get(name)
+      if (node === undefined) throw noSuchNode(name)
+      return await call(node.inspector)
+    })
+  }
+
   async close(): Promise<void> {
     if (this.isClosed) return
     this.isClosed = true
@@ -235,7 +249,7 @@ export abstract class HostedSystem implements ActorSystem {
       askTimeoutMs: this.#options.askTimeoutMs ?? ASK_TIMEOUT_MS,
       ...(this.#inside === undefined ? {} : { roundTrip: this.#inside }),
     })
-    const node = { name, thread, core }
+    const node = { name, thread, core, inspector: new ThreadInspector(core) }
     this.living.set(name, node)
     this.#byThread.set(thread, node)
     this.#emit({ type: 'nodeStarted', node: name })

@@ -3,6 +3,7 @@
 import type { MessagePort } from 'node:worker_threads'
 import type { ActorErrorCode } from '../errors.ts'
 import type { NodeTraces } from '../hosting/hosted-system.ts'
+import type { Inspector } from '../inspection/reports.ts'
 import type { NodeCounters, SpawnOptions, SystemEvent } from '../system.ts'
 import type { OutboxOptions } from './lane.ts'
 import type { LinkCounts } from './link.ts'
@@ -34,7 +35,7 @@ export interface ThreadInspection extends NodeTraces {
 }
 
 /** A worker's control interface, for its supervisor. */
-export interface WorkerControl {
+export interface WorkerControl extends Inspector {
   join(peer: PeerMemory): void
   leave(index: number, thread: number): void
   /** Spawns a root actor. */

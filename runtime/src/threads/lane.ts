@@ -4,6 +4,7 @@
 //   claim ──▶ ring ═══════════════════════▶ the other thread
 //        └──▶ outbox (while the ring is full) ──▶ ring
 import { Consumer, createRing, Producer } from 'sharedarraybuffer-ringbuffer'
+import type { RingFill } from '../inspection/reports.ts'
 import { type Loans, OutMemory } from './codec-memory.ts'
 
 // Published before the end of the turn once this much is pending, so that the receiver can start earlier.
@@ -103,6 +104,11 @@ export class Lane {
   /** Records waiting for space in the ring. */
   get waitingCount(): number {
     return this.#outbox?.count ?? 0
+  }
+
+  get fill(): Omit<RingFill, 'to'> {
+    const { usedBytes, capacityBytes } = this.#ring
+    return { usedBytes, capacityBytes, waiting: this.waitingCount }
   }
 
   #drain(outbox: Outbox): void {

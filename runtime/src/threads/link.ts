@@ -2,6 +2,7 @@
 // injected in the outgoing direction.
 import { Consumer, type OnRecord, Producer, Waker } from 'sharedarraybuffer-ringbuffer'
 import { ForeignArena } from '../arena/foreign-arena.ts'
+import type { RingFill } from '../inspection/reports.ts'
 import { InMemory, type Loans } from './codec-memory.ts'
 import { Lane, type LaneCounts, type OutboxOptions } from './lane.ts'
 import type { FaultyLink } from './link-faults.ts'
@@ -113,6 +114,11 @@ export class Link {
       received: this.#received,
       wokenCount: this.#waker.wokenCount,
     }
+  }
+
+  /** How full the outgoing data lane is. */
+  get fill(): RingFill {
+    return { to: this.peer.name, ...this.data.fill }
   }
 
   #drain(ring: Consumer, onRecord: OnRecord): boolean {

@@ -6,6 +6,8 @@ import { assert } from '@actorlog/assert'
 import type { ActorRef, AnyRef, AskOf, MessageOf, ReplyOf, Sent, TellOf } from '../actor.ts'
 import type { AnyMessage } from '../core/control.ts'
 import { ActorError } from '../errors.ts'
+import { remoteInspector } from '../inspection/remote-inspector.ts'
+import type { RemoteInspector } from '../inspection/reports.ts'
 import { type AnyOutline, type KindOutline, KindTable } from '../kinds.ts'
 import { threadOf } from '../refs.ts'
 import type {
@@ -257,6 +259,15 @@ export class ThreadSystem implements ActorSystem {
     this.#checkOpen()
     const worker = this.#supervisor.worker(node)
     return worker.answer(worker.control.inspect())
+  }
+
+  /** Lists, inspects, crashes, stalls and traces the actors of a thread. A paused thread answers once it resumes. */
+  inspector(node: string): RemoteInspector {
+    return remoteInspector(async (call) => {
+      this.#checkOpen()
+      const worker = this.#supervisor.worker(node)
+      return await worker.answer(Promise.resolve(call(worker.control)))
+    })
   }
 
   /** The name of the node an actor lives on; undefined if that incarnation of the node is dead. */

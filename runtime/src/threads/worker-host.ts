@@ -14,6 +14,14 @@ import type {
 } from '../core/control.ts'
 import { ThreadCore } from '../core/thread-core.ts'
 import { ActorError } from '../errors.ts'
+import type {
+  ActorDetail,
+  ActorEntry,
+  ThreadListing,
+  TraceFilter,
+  TracePage,
+} from '../inspection/reports.ts'
+import { ThreadInspector } from '../inspection/thread-inspector.ts'
 import { KindTable } from '../kinds.ts'
 import { RandomKey } from '../random/keyed-random.ts'
 import { Loans } from './codec-memory.ts'
@@ -53,6 +61,7 @@ export class WorkerHost implements ThreadHost, WorkerControl {
   readonly #sleeper: Sleeper
   readonly #vitals: Vitals
   readonly #loop: TurnLoop
+  readonly #inspector: ThreadInspector
   #fullLooks = 0
 
   constructor(init: WorkerInit, module: ThreadModule, report: (report: WorkerReport) => void) {
@@ -80,6 +89,7 @@ export class WorkerHost implements ThreadHost, WorkerControl {
       askTimeoutMs: init.askTimeoutMs,
     })
     this.#wire.attach(this.#mesh, this.core)
+    this.#inspector = new ThreadInspector(this.core, () => this.#mesh.links.map(({ fill }) => fill))
     this.#sleeper = new Sleeper(memory.word)
     this.#loop = new TurnLoop({
       actors: this.core,
@@ -180,6 +190,34 @@ export class WorkerHost implements ThreadHost, WorkerControl {
       deadLetters: this.core.counts.lastDeadLetters.list(),
       traceLines: this.core.counts.lastTraceLines.list(),
     }
+  }
+
+  list(pattern: string, limit: number): ThreadListing {
+    return this.#inspector.list(pattern, limit)
+  }
+
+  detail(path: string): ActorDetail | undefined {
+    return this.#inspector.detail(path)
+  }
+
+  crash(path: string): ActorEntry | undefined {
+    return this.#inspector.crash(path)
+  }
+
+  stall(path: string, durationMs: number): ActorEntry | undefined {
+    return this.#inspector.stall(path, durationMs)
+  }
+
+  endStalls(): void {
+    this.#inspector.endStalls()
+  }
+
+  pollTrace(id: number, filter: TraceFilter): TracePage {
+    return this.#inspector.pollTrace(id, filter)
+  }
+
+  endTrace(id: number): void {
+    this.#inspector.endTrace(id)
   }
 
   setFaults(index: number, faults: LinkFaults | undefined): void {

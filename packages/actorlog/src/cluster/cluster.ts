@@ -18,6 +18,7 @@ import {
   type ClientDoors,
   type ClientOptions,
 } from '@actorlog/client'
+import { Actors } from './actors.ts'
 import { type Chaos, ClusterChaos } from './chaos.ts'
 import {
   brokerOptions,
@@ -43,6 +44,8 @@ interface Started {
 /** Brokers in this process. Leaving an `await using` block stops them and leaves nothing open. */
 export class Cluster extends ConnectedCluster {
   readonly chaos: Chaos
+  /** The actors that the brokers are made of: lists, inspects, crashes, stalls and traces them. */
+  readonly actors: Actors
   readonly #started: Started
   readonly #client: Client
   readonly #defaults: StoredDefaults
@@ -104,6 +107,7 @@ export class Cluster extends ConnectedCluster {
     this.#defaults = started.defaults
     this.#isMemory = (options.storage ?? 'memory') === 'memory'
     this.chaos = new ClusterChaos(brokers)
+    this.actors = new Actors(brokers.actors)
     const streams = new EventStreams()
     this.#streams = streams
     this.#unlisten = brokers.onEvent((event) => {

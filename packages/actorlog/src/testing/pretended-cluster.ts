@@ -42,10 +42,21 @@ function listening(server: Server, host: string, port: number): Promise<number> 
   })
 }
 
+function unsupported(): never {
+  throw new Error('a fake cluster cannot do that')
+}
+
 class PretendedCluster implements RunningCluster {
   readonly clusterId = 'pretended-cluster-id00'
   readonly brokers: readonly Pretended[]
   readonly controllers: readonly never[] = []
+  readonly actors: RunningCluster['actors'] = {
+    list: async () => ({ threads: [], actors: [], omitted: 0 }),
+    inspect: unsupported,
+    crash: unsupported,
+    stall: unsupported,
+    trace: unsupported,
+  }
   readonly #closeMs: number
   readonly #listeners = new Set<(event: ClusterEvent) => void>()
   readonly #readers = new Set<(line: LogLine) => void>()
