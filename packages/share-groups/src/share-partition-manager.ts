@@ -239,6 +239,8 @@ export class SharePartitionManager<Waiter> {
     pending: PendingRequest<Waiter>,
     request: ShareFetchRequest | ShareAcknowledgeRequest,
   ): void {
+    // As in Kafka, partitions without acknowledgements are in the response only beside some with.
+    const isListed = hasAcknowledgements(request)
     for (const { topicId, partitions } of request.topics) {
       for (const { partitionIndex: partition, acknowledgementBatches: batches } of partitions) {
         const at = { topicId, partition }
@@ -249,9 +251,10 @@ export class SharePartitionManager<Waiter> {
           areValid(batches, request.isRenewAck),
           batches.length,
         )
-        if (led === undefined || errorCode !== errorCodes.NONE || batches.length === 0) {
+        if (errorCode !== errorCodes.NONE)
           pending.acknowledged(at, { errorCode, errorMessage: null })
-        } else led.acknowledge(pending, batches)
+        else if (batches.length > 0) led?.acknowledge(pending, batches)
+        else if (isListed) pending.acknowledged(at, NO_ERROR)
         if (led !== undefined) this.#touchedPartitions.add(led)
       }
     }
@@ -464,7 +467,7 @@ function invalidRenewal(request: ShareFetchRequest): ShareError | undefined {
   return invalid('maxBytes, minBytes, maxRecords and maxWaitMs must be 0 if isRenewAck is true.')
 }
 
-function hasAcknowledgements({ topics }: ShareFetchRequest): boolean {
+function hasAcknowledgements({ topics }: ShareFetchRequest | ShareAcknowledgeRequest): boolean {
   return topics.some(({ partitions }) =>
     partitions.some((it) => it.acknowledgementBatches.length > 0),
   )

@@ -38,7 +38,10 @@ export function combineBatches(batches: readonly StateBatch[], startOffset: numb
     const lastOffset = Math.min(winner.lastOffset, nextFirst - 1)
     appendBatch(combined, { ...winner, firstOffset: offset, lastOffset })
     offset = lastOffset + 1
-    open = open.filter((batch) => batch.lastOffset > lastOffset)
+    // Batches that end within the winner can never win.
+    open = open.filter(
+      (batch) => batch.lastOffset > (batch === winner ? lastOffset : winner.lastOffset),
+    )
   }
   return combined
 }
@@ -56,5 +59,6 @@ export function appendBatch(batches: StateBatch[], batch: StateBatch): void {
 
 function outranks(a: StateBatch, b: StateBatch): boolean {
   if (a.deliveryCount !== b.deliveryCount) return a.deliveryCount > b.deliveryCount
-  return a.deliveryState > b.deliveryState
+  if (a.deliveryState !== b.deliveryState) return a.deliveryState > b.deliveryState
+  return a.lastOffset > b.lastOffset
 }

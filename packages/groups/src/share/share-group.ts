@@ -117,8 +117,9 @@ export class ShareGroup implements ModernGroup {
     return errorCodes.GROUP_ID_NOT_FOUND
   }
 
+  /** As for a missing group, the response says that nothing is committed. */
   fetchFault(): number {
-    return errorCodes.GROUP_ID_NOT_FOUND
+    return errorCodes.NONE
   }
 
   mayRead(): boolean {
