@@ -16,10 +16,11 @@ import { endsOf, isEmptyRange, type Offsets, startsOf } from '../records/read-bo
 import { recordFormat } from '../records/record-format.ts'
 import { kcatLine, type RawConsumedRecord, recordFields } from '../records/record-line.ts'
 import { withClient } from '../session.ts'
+import { consumeShared, type ShareFlags, type ShareMode, shareModeOf } from './consume-share.ts'
 
 type Isolation = 'read_committed' | 'read_uncommitted'
 type GroupProtocol = 'classic' | 'consumer'
-type Options = {
+type Options = Pick<ShareFlags, 'share' | 'release' | 'reject'> & {
   readonly topic: readonly string[]
   readonly offset: readonly string[]
   readonly partitions?: string
@@ -61,6 +62,9 @@ export function consumeCommand(io: Io): Command {
         'with -g: consumer lets the broker assign (KIP-848)',
       ).choices(['classic', 'consumer']),
     )
+    .option('--share', 'with -g: join a share group, which reads the topics as a queue')
+    .option('--release', 'with --share: release the records instead of accepting them')
+    .option('--reject', 'with --share: reject the records instead of accepting them')
     .option('-n, --num <count>', 'stop after this many records')
     .option('--max-messages <count>', 'same as --num')
     .option('-c, --count <count>', 'same as --num')
@@ -89,6 +93,7 @@ interface Job {
   readonly partitions: readonly number[] | undefined
   readonly group: string | undefined
   readonly groupProtocol: GroupProtocol
+  readonly share: ShareMode | undefined
   /** Undefined in a group. */
   readonly range: OffsetRange | undefined
   readonly limit: number | undefined
@@ -106,7 +111,11 @@ function jobFor(named: readonly string[], options: Options): Job {
   if (topics.length === 0) {
     throw usageError("missing required argument 'topic'", 'actorlog consume --help')
   }
-  if (group !== undefined && offset.some((word) => word !== 'stored')) {
+  const share = shareModeOf(options, {
+    hasPartitions: (options.partitions ?? options.partition) !== undefined,
+    hasIsolation: options.readCommitted === true || options.isolationLevel !== undefined,
+  })
+  if (group !== undefined && share === undefined && offset.some((word) => word !== 'stored')) {
     throw usageError('a group resumes at its committed offsets: omit either -g or the offset')
   }
   if (group === undefined && options.groupProtocol !== undefined) {
@@ -121,6 +130,7 @@ function jobFor(named: readonly string[], options: Options): Job {
       ?.split(',')
       .map((word) => wholeNumber(word.trim(), '-p', { min: 0 }) as number),
     group,
+    share,
     groupProtocol: options.groupProtocol ?? 'classic',
     range: group === undefined ? offsetRanges(offset, Date.now()) : undefined,
     limit: wholeNumber(options.num ?? options.maxMessages ?? options.count, '-n', { min: 0 }),
@@ -137,6 +147,10 @@ async function consume(io: Io, client: Client, job: Job, cutoff: Cutoff): Promis
   const { topics, range, group, partitions, limit, globals } = job
   if (limit === 0) return
   const places = await placesOf(client, job)
+  if (job.share !== undefined) {
+    const read = await consumeShared(io, client, { ...job, ...job.share }, places, cutoff)
+    return report(io, job, { ...read, hasEnd: job.exits }, cutoff)
+  }
   const starts =
     range === undefined
       ? undefined
@@ -174,9 +188,23 @@ async function consume(io: Io, client: Client, job: Job, cutoff: Cutoff): Promis
     clearInterval(looking)
     await consumer.close()
   }
+  report(io, job, { count, isComplete, hasEnd: ends !== undefined }, cutoff)
+}
+
+/** Fails if the cutoff came before the limit or the end. */
+function report(
+  io: Io,
+  { limit, globals }: Job,
+  {
+    count,
+    isComplete,
+    hasEnd,
+  }: { readonly count: number; readonly isComplete: boolean; readonly hasEnd: boolean },
+  cutoff: Cutoff,
+): void {
   if (isComplete || count === limit) return
   if (limit !== undefined) throw cutoff.error(`${counted(count)} of ${plural(limit, 'record')}`)
-  if (ends !== undefined) throw cutoff.error(`${plural(count, 'record')} read, but not all`)
+  if (hasEnd) throw cutoff.error(`${plural(count, 'record')} read, but not all`)
   // An endless command has no other way to end.
   if (!globals.quiet && !globals.json) io.stderr.write(`${plural(count, 'record')} read\n`)
 }

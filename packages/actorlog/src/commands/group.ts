@@ -1,6 +1,6 @@
 // `actorlog group`: the groups of a cluster, their members, and their lag.
 
-import type { GroupDescription } from '@actorlog/client'
+import type { GroupDescription, MemberDescription } from '@actorlog/client'
 import type { Command } from 'commander'
 import { command, type Globals, globalsOf, withGlobals } from '../globals.ts'
 import { type Io, type Styles, stylesFor } from '../io.ts'
@@ -61,21 +61,23 @@ async function list(io: Io, globals: Globals): Promise<void> {
 }
 
 function text(group: GroupDescription, styles: Styles, columns: number | undefined): string {
-  const owner = new Map(
-    group.members.flatMap((member) =>
-      member.assignment.map((place) => [partitionName(place), member] as const),
-    ),
-  )
+  // In a share group, a partition may have several members.
+  const owners = new Map<string, MemberDescription[]>()
+  for (const member of group.members) {
+    for (const name of member.assignment.map(partitionName)) {
+      owners.set(name, [...(owners.get(name) ?? []), member])
+    }
+  }
   const rows = group.offsets.map(({ topic, partition, committed, logEndOffset, lag }) => {
-    const member = owner.get(partitionName({ topic, partition }))
+    const members = owners.get(partitionName({ topic, partition }))
     return [
       topic,
       partition,
       committed ?? '-',
       logEndOffset ?? '-',
       lag ?? '-',
-      member?.memberId ?? '-',
-      member?.clientHost ?? '-',
+      members?.map(({ memberId }) => memberId).join() ?? '-',
+      members?.map(({ clientHost }) => clientHost).join() ?? '-',
     ]
   })
   for (const { memberId, clientHost, assignment } of group.members) {
@@ -84,7 +86,7 @@ function text(group: GroupDescription, styles: Styles, columns: number | undefin
   const heads = [
     'TOPIC',
     'PARTITION',
-    'CURRENT-OFFSET',
+    group.type === 'share' ? 'START-OFFSET' : 'CURRENT-OFFSET',
     'LOG-END-OFFSET',
     'LAG',
     'MEMBER-ID',

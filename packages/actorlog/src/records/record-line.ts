@@ -33,7 +33,8 @@ export function recordFields(
 ): Record<string, unknown> {
   const { topic, partition, offset } = record
   const timestamp = exactTimestamp(record)
-  if (metaOnly) return { topic, timestamp, partition, offset }
+  const delivery = 'deliveryCount' in record ? { deliveryCount: record.deliveryCount } : {}
+  if (metaOnly) return { topic, timestamp, partition, offset, ...delivery }
   const headers = [...record.headers].map(([key, value]) => ({ key, value: toJson(value) }))
   return {
     topic,
@@ -43,6 +44,7 @@ export function recordFields(
     timestamp,
     partition,
     offset,
+    ...delivery,
   }
 }
 
@@ -71,7 +73,7 @@ export function kcatLine(record: RawConsumedRecord, broker?: number): string {
 /** The fields that `consume` and kcat print; those that say where a record was are ignored. */
 const KNOWN_FIELDS = new Set([
   ...['topic', 'partition', 'key', 'value', 'headers', 'timestamp', 'offset'],
-  ...['payload', 'ts', 'tstype', 'broker'],
+  ...['payload', 'ts', 'tstype', 'broker', 'deliveryCount'],
 ])
 const FIELDS_SHOWN_MAX = 5
 const BYTES_FORMS = 'a string, null or {"base64":"…"}'

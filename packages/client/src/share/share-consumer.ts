@@ -32,7 +32,7 @@ export interface ShareConsumerOptions<T extends AnyTopic | string = AnyTopic | s
    * Default 'implicit'.
    */
   readonly acknowledgement?: 'implicit' | 'explicit'
-  /** The most records that one fetch from one broker locks. Left out: 500, rounded up to whole record batches. */
+  /** The most records that are locked at a time. Left out: 500 per broker, rounded up to whole record batches. */
   readonly maxRecords?: number
   /** How long a broker may hold a fetch while it has no records. Default 500 ms. */
   readonly maxWait?: Duration

@@ -35,7 +35,13 @@ export interface ShareFetcherOptions {
   failed(error: unknown): void
 }
 
+/** A broker that is this late with its response no longer keeps the others from being asked. */
+const silentMs = 2000
+
 interface Leader {
+  readonly broker: number
+  /** Of its last fetch. */
+  turn: number
   session: ShareSession | undefined
   isFetching: boolean
   failures: number
@@ -50,6 +56,10 @@ export class ShareFetcher {
   readonly #unsubscribe: () => void
   #assignment: ShareAssignment = []
   #cancelRetry: (() => void) | undefined
+  /** The newest fetch in flight. With a strict limit, one broker is asked at a time, or each would lock that many. */
+  #exclusive: { readonly leader: Leader; readonly until: Millis } | undefined
+  #turns = 0
+  #emptyFetches = 0
   #isClosed = false
 
   constructor(cluster: Cluster, options: ShareFetcherOptions) {
@@ -93,21 +103,27 @@ export class ShareFetcher {
     if (this.#assignment.some(({ topicId }) => cluster.view.nameOf(topicId) === undefined))
       cluster.seekLeaders()
     const now = cluster.doors.clock.now()
+    const { isStrict, maxWaitMs } = this.#options.session
     let retryAt = Number.POSITIVE_INFINITY
-    for (const [broker, partitions] of byLeader) {
-      const leader = this.#leaders.get(broker) ?? {
-        session: undefined,
-        isFetching: false,
-        failures: 0,
-        retryAt: 0,
-      }
-      this.#leaders.set(broker, leader)
+    const leaders = Array.from(byLeader, ([broker, partitions]) => ({
+      leader: this.#leaderOf(broker),
+      partitions,
+    }))
+    for (const { leader, partitions } of leaders.sort((a, b) => a.leader.turn - b.leader.turn)) {
       if (leader.isFetching) continue
-      if (leader.retryAt > now) retryAt = Math.min(retryAt, leader.retryAt)
-      else
-        this.#fetch(broker, leader, partitions).catch((error: unknown) =>
-          this.#options.failed(error),
+      const allowedAt = Math.max(leader.retryAt, isStrict ? (this.#exclusive?.until ?? 0) : 0)
+      if (allowedAt > now) retryAt = Math.min(retryAt, allowedAt)
+      else {
+        // Brokers that are asked in turn are not waited for, unless none of them had records.
+        const inTurnMs =
+          this.#emptyFetches < leaders.length ? 0 : Math.ceil(maxWaitMs / leaders.length)
+        const fetching = this.#fetch(
+          leader,
+          partitions,
+          isStrict && leaders.length > 1 ? inTurnMs : maxWaitMs,
         )
+        fetching.catch((error: unknown) => this.#options.failed(error))
+      }
     }
     this.#cancelRetry?.()
     if (Number.isFinite(retryAt))
@@ -122,16 +138,33 @@ export class ShareFetcher {
     for (const broker of this.#leaders.keys()) this.#cluster.closeLane(this.#laneOf(broker))
   }
 
+  #leaderOf(broker: number): Leader {
+    const leader = this.#leaders.get(broker) ?? {
+      broker,
+      session: undefined,
+      isFetching: false,
+      failures: 0,
+      retryAt: 0,
+      turn: 0,
+    }
+    this.#leaders.set(broker, leader)
+    return leader
+  }
+
   async #fetch(
-    broker: number,
     leader: Leader,
     partitions: readonly SharePartition[],
+    maxWaitMs: number,
   ): Promise<void> {
-    const session = leader.session ?? this.#open(broker, leader)
+    const session = leader.session ?? this.#open(leader.broker, leader)
     if (session === undefined) return this.#cluster.seekLeaders()
     leader.isFetching = true
-    const response = await this.#cluster.watched(session.fetch(partitions))
+    leader.turn = ++this.#turns
+    this.#exclusive = { leader, until: this.#cluster.doors.clock.now() + maxWaitMs + silentMs }
+    const response = await this.#cluster.watched(session.fetch(partitions, maxWaitMs))
     leader.isFetching = false
+    if (this.#exclusive?.leader === leader) this.#exclusive = undefined
+    this.#emptyFetches += 1
     if (response !== undefined && session.error === undefined) {
       if (this.#take(session, response, partitions)) leader.failures = 0
       else this.#backOff(leader)
@@ -179,6 +212,7 @@ export class ShareFetcher {
           this.#partitionFailed(partition, data)
         } else if (data.acquiredRecords.length > 0) {
           hasRecords = true
+          this.#emptyFetches = 0
           this.#options.fetched({
             session,
             partition,

@@ -63,8 +63,11 @@ export class ShareSession {
   }
 
   /** Fetches these partitions, and takes queued acknowledgements along. Undefined if the session has ended. */
-  async fetch(wanted: readonly SharePartition[]): Promise<ShareFetchResponse | undefined> {
-    const { maxRecords, maxWaitMs, isStrict, requestTimeoutMs } = this.#options
+  async fetch(
+    wanted: readonly SharePartition[],
+    maxWaitMs: number,
+  ): Promise<ShareFetchResponse | undefined> {
+    const { maxRecords, isStrict, requestTimeoutMs } = this.#options
     // A record's renewal must not be overtaken by its acknowledgement.
     const queue = this.#renewals.isEmpty ? this.#takeQueued() : new AcknowledgementQueue()
     const listed = new Map(
