@@ -94,7 +94,7 @@ export interface RunningCluster extends AsyncDisposable {
   readonly brokers: readonly { readonly id: number; readonly host: string; readonly port: number }[]
   /** The dedicated controllers. */
   readonly controllers: readonly { readonly id: number }[]
-  /** The actors that the brokers are made of. A refusal is an error named OperationError, with a `code` and a `hint`. */
+  /** The actors that the brokers are made of. A refusal is an OperationError, with a `code` and a `hint`. */
   readonly actors: ClusterActors
   /** Calls `listener` with every event from now on; the returned function unsubscribes. */
   onEvent(listener: (event: ClusterEvent) => void): () => void

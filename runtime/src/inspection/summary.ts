@@ -10,7 +10,7 @@ export type Json =
   | readonly Json[]
   | { readonly [key: string]: Json }
 
-const DEPTH_MAX = 6
+const DEPTH_MAX = 8
 const ITEMS_MAX = 32
 const FIELDS_MAX = 48
 const TEXT_LENGTH_MAX = 256

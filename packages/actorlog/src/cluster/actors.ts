@@ -20,7 +20,7 @@ export interface StalledActor extends ActorInfo, AsyncDisposable {
 
 /**
  * The actors of a cluster's brokers. A pattern is a kind, or a path or the end of one, in which `*` stands for any
- * characters. `inspect`, `crash` and `stall` reject with UNKNOWN_ACTOR or AMBIGUOUS_ACTOR unless it selects exactly one.
+ * characters. `inspect`, `crash` and `stall` reject with UNKNOWN_ACTOR or AMBIGUOUS_ACTOR unless it selects just one.
  */
 export class Actors {
   readonly #actors: ClusterActors
@@ -46,7 +46,7 @@ export class Actors {
     return this.#actors.crash(pattern).catch(rethrowForLibrary)
   }
 
-  /** Gives an actor no messages for a while (default 10 s), so that its mailbox fills. Resolves at the start of that. */
+  /** Gives an actor no messages for a while (default 10 s), so that its mailbox fills. Resolves when that begins. */
   async stall(pattern: string, duration: Duration = '10s'): Promise<StalledActor> {
     const forMs = Math.ceil(durationMs(duration))
     const actor = await this.#actors.stall(pattern, forMs).catch(rethrowForLibrary)
