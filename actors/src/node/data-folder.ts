@@ -15,6 +15,7 @@ import {
   type OpenReport,
   readMetaProperties,
   readTopicId,
+  StorageError,
   takeCleanShutdown,
   writeMetaProperties,
 } from '@actorlog/storage'
@@ -276,9 +277,17 @@ export class DataFolder {
   setStraysAside(
     isOurs: (at: PartitionName) => boolean,
     random: (length: number) => Uint8Array,
+    nameOfTopic?: OpenedReplica['nameOfTopic'],
   ): readonly string[] {
-    const logs = this.#listOwn()
-    const strays = logs.filter((folder) => folder.kind === 'log' && !isOurs(folder))
+    // Some disks list a folder in another case than it was created in.
+    const isOursInOtherCase = ({ topic: listed, partition }: PartitionName): boolean => {
+      const topicId = this.#readableTopicId({ topic: listed, partition })
+      const topic = topicId === undefined ? undefined : nameOfTopic?.(topicId)
+      if (topic?.toLowerCase() !== listed.toLowerCase()) return false
+      return isOurs({ topic, partition }) && this.#readableTopicId({ topic, partition }) === topicId
+    }
+    const logs = this.#listOwn().filter(({ kind }) => kind === 'log')
+    const strays = logs.filter((folder) => !isOurs(folder) && !isOursInOtherCase(folder))
     for (const folder of strays) this.#setAside(folder.name, folder, 'stray', random(16))
     return strays.map(({ name }) => name)
   }
@@ -386,6 +395,15 @@ export class DataFolder {
 
   release(): void {
     this.#lock?.release()
+  }
+
+  #readableTopicId(at: PartitionName): Uuid | undefined {
+    try {
+      return readTopicId(this.#files, this.logFolder(at))
+    } catch (error) {
+      if (error instanceof StorageError) return undefined
+      throw error
+    }
   }
 
   #setAside(name: string, at: PartitionName, kind: 'delete' | 'stray', random: Uint8Array): string {

@@ -164,8 +164,9 @@ export class DataFolders {
   setStraysAside(
     isOurs: (at: PartitionName) => boolean,
     random: (length: number) => Uint8Array,
+    nameOfTopic?: OpenedReplica['nameOfTopic'],
   ): readonly string[] {
-    return this.#working.flatMap((folder) => folder.setStraysAside(isOurs, random))
+    return this.#working.flatMap((folder) => folder.setStraysAside(isOurs, random, nameOfTopic))
   }
 
   /** The directory of `log.dirs` with that path; its folder is undefined once it has failed. */

@@ -126,7 +126,11 @@ export class Replicas implements ThreadLogs {
       return replicas?.includes(view.brokerId) === true
     }
     const random = (length: number): Uint8Array => context.random.bytes(length)
-    for (const name of folders.setStraysAside(isOurs, random)) {
+    for (const name of folders.setStraysAside(
+      isOurs,
+      random,
+      (id) => view.image.topics.get(id)?.name,
+    )) {
       context.count('replicas.stray')
       context.trace(`${name} is of a topic that is gone, or moved: set aside`)
     }

@@ -80,7 +80,8 @@ const hints: Readonly<Record<string, string>> = {
     'check the name; a group exists once a member joined or an offset was committed',
   INVALID_RECORD: 'nothing was written',
   INVALID_REPLICATION_FACTOR: 'use at most as many replicas as there are running brokers',
-  INVALID_TOPIC_EXCEPTION: 'use 1 to 249 of the characters a-z A-Z 0-9 . _ -',
+  INVALID_TOPIC_EXCEPTION:
+    'use 1 to 249 of the characters a-z A-Z 0-9 . _ -, in a name that differs from others by more than . and _ or case',
   INVALID_TRANSACTION_TIMEOUT:
     "use a transactionTimeout between 1 ms and the brokers' transaction.max.timeout.ms",
   MESSAGE_TOO_LARGE: "send smaller records, or raise the topic's max.message.bytes",

@@ -1,6 +1,12 @@
 // Random operations against a plain list of batches: the log always holds what the list holds.
 import { assert } from '@actorlog/assert'
-import { limitOpenFiles, MemoryFiles } from '@actorlog/ports'
+import {
+  type DiskModel,
+  type Files,
+  limitOpenFiles,
+  MemoryFiles,
+  modelledFiles,
+} from '@actorlog/ports'
 import { RecordBatch } from '@actorlog/records'
 import fc from 'fast-check'
 import t from 'tap'
@@ -62,14 +68,19 @@ const step: fc.Arbitrary<Step> = fc.oneof(
 
 /** A log and its model, a list of batches. */
 class Pair {
-  readonly #disk = new MemoryFiles()
   /** A low limit on open files, so that they are reopened all the time. */
-  readonly #files = limitOpenFiles(this.#disk, 2)
-  #log: Log = open(this.#files).log
+  readonly #files: Files
+  #log: Log
   #batches: Uint8Array[] = []
   #logStart = 0
   #end = 0
   #recoveryPoint = 0
+
+  constructor(model?: DiskModel) {
+    const disk = new MemoryFiles()
+    this.#files = limitOpenFiles(model ? modelledFiles(disk, model) : disk, model ? 50 : 2)
+    this.#log = open(this.#files).log
+  }
 
   take(step: Step): unknown {
     switch (step.kind) {
@@ -241,3 +252,16 @@ t.test("a follower that fetches slices of any size ends up with its leader's log
   )
   t.pass()
 })
+
+for (const model of ['case-insensitive', 'windows'] as const) {
+  t.test(`and so it does on a disk that is ${model}`, async () => {
+    const property = fc.property(fc.array(step, { maxLength: 30, size: 'max' }), (steps) => {
+      const pair = new Pair(model)
+      for (const one of steps) {
+        pair.take(one)
+        pair.check()
+      }
+    })
+    fc.assert(property, { numRuns: 40, seed: 26 })
+  })
+}

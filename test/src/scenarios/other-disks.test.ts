@@ -140,3 +140,16 @@ t.test('metadata that is acknowledged after another process has cut the log is k
   t.match(await second.admin.listTopics(), [{ name: 'later' }])
   await second.close()
 })
+
+t.test('a folder that the disk lists in another case is still the replica', async (t) => {
+  const disk = new MemoryFiles()
+  const files = modelledFiles(disk, 'case-insensitive')
+  const first = await started(files, '/data')
+  await first.producer.send('Mixed', { value: 'kept' })
+  await first.close()
+  disk.rename('/data/broker-1/Mixed-0', '/data/broker-1/mixed-0')
+  const second = await started(files, '/data')
+  t.same(disk.list('/data/broker-1').folders, ['__cluster_metadata-0', 'mixed-0'])
+  t.same(await second.read('Mixed', 1), ['kept'])
+  await second.close()
+})

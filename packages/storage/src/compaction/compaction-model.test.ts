@@ -1,7 +1,13 @@
 // Random histories against a plain list: after each round exactly the newest record of each key is left, tombstones
 // survive until their delete horizon, read_committed consumers miss nothing else, and producers can continue.
 import { assert } from '@actorlog/assert'
-import { limitOpenFiles, MemoryFiles } from '@actorlog/ports'
+import {
+  type DiskModel,
+  type Files,
+  limitOpenFiles,
+  MemoryFiles,
+  modelledFiles,
+} from '@actorlog/ports'
 import { type CodecName, endTransactionBatch } from '@actorlog/records'
 import fc from 'fast-check'
 import t from 'tap'
@@ -72,12 +78,21 @@ interface Known extends SeenRecord {
 
 /** A log, and a model of what it must hold. */
 class History {
-  readonly #files = limitOpenFiles(new MemoryFiles(), 3)
-  #log: Log = open(this.#files).log
+  /** The disk as a new process sees it: without the open files of the one before. */
+  readonly #mount: () => Files
+  #files: Files
+  #log: Log
   #records: Known[] = []
   #now = 1_000
   readonly #sequences = new Map<number, number>()
   rounds = 0
+
+  constructor(model?: DiskModel) {
+    const disk = new MemoryFiles()
+    this.#mount = () => limitOpenFiles(model ? modelledFiles(disk, model) : disk, model ? 50 : 3)
+    this.#files = this.#mount()
+    this.#log = open(this.#files).log
+  }
 
   take(step: Step): void {
     switch (step.kind) {
@@ -171,6 +186,7 @@ class History {
     const producers = this.#producers()
     if (cleanShutdown) this.#log.close()
     else this.#removeSnapshots()
+    this.#files = this.#mount()
     const { log, report } = open(this.#files, {
       cleanShutdown,
       timestamp: this.#now,
@@ -215,3 +231,19 @@ t.test('a compacted log keeps the newest value of each key at its original offse
   )
   t.ok(rounds > RUNS, `${rounds} rounds in ${RUNS} runs`)
 })
+
+for (const model of ['case-insensitive', 'windows'] as const) {
+  t.test(`and so it does on a disk that is ${model}`, async (t) => {
+    let rounds = 0
+    const property = fc.property(fc.array(step, { maxLength: 60, size: 'max' }), (steps) => {
+      const history = new History(model)
+      for (const one of steps) {
+        history.take(one)
+        if (one.kind !== 'append') history.check()
+      }
+      rounds += history.rounds
+    })
+    fc.assert(property, { numRuns: 20, seed: 26 })
+    t.ok(rounds > 20, `${rounds} rounds`)
+  })
+}
