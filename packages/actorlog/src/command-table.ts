@@ -5,14 +5,22 @@ import type { Command } from 'commander'
 import type { Io } from './io.ts'
 
 /** The export of a command's file: creates its commander command. The action sets the exit code through `exit`. */
-export type MakeCommand = (io: Io, exit: (code: number) => void) => Command
+export type MakeCommand = (io: Io, exit: (code: number) => void, commands: CommandTable) => Command
+
+/** Loads a command by its name. */
+export type CommandTable = Readonly<Record<string, () => Promise<MakeCommand>>>
 
 /** The commands by name. */
-export const commandTable: Readonly<Record<string, () => Promise<MakeCommand>>> = {
+export const commandTable: CommandTable = {
   start: async () => (await import('./commands/start.ts')).startCommand,
   stop: async () => (await import('./commands/stop.ts')).stopCommand,
   status: async () => (await import('./commands/status.ts')).statusCommand,
   wait: async () => (await import('./commands/wait.ts')).waitCommand,
+  purge: async () => (await import('./commands/purge.ts')).purgeCommand,
+  snapshot: async () => (await import('./commands/snapshot.ts')).snapshotCommand,
+  doctor: async () => (await import('./commands/doctor.ts')).doctorCommand,
+  completion: async () => (await import('./commands/completion.ts')).completionCommand,
+  __complete: async () => (await import('./commands/completion.ts')).completeCommand,
   topic: async () => (await import('./commands/topic.ts')).topicCommand,
   produce: async () => (await import('./commands/produce.ts')).produceCommand,
   consume: async () => (await import('./commands/consume.ts')).consumeCommand,

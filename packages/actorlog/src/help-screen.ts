@@ -4,24 +4,21 @@
 export const helpScreen: string = `
   actorlog  a Kafka-compatible cluster on this machine
 
-  run        start  stop  status  wait
-  records    produce  consume  txn list|describe|abort
+  run        start  stop  status  wait  purge  doctor  completion
+  records    produce  consume  txn  snapshot save|list|restore|delete
   topics     topic create|list|describe|alter|config|trim|delete
   groups     group list|describe|seek|delete|offset-delete
-  cluster    broker list|describe  partition list|elect|reassign  quorum status
-             config get|set  feature list|upgrade
-  security   acl list|create|delete  user list|create|update|delete
-             quota describe|alter
+  cluster    broker  partition  quorum  config  feature
+  security   acl  user  quota
   measure    bench produce|consume|e2e
   break      chaos kill|pause|resume|restart|cut|heal  sim
   inspect    dump-log  api-versions
 
   options    -b HOST:PORT    any Kafka cluster instead of the running one
              --name NAME     the cluster to use, if several are running
-             -F FILE  -X K=V client properties; or --tls, --user, --password
-             --json          print JSON
+             -F FILE -X K=V  client properties; or --tls, --user, --password
              --timeout 10s   time limit of a command
-             --version  --help  --no-color  -q  -v
+             --json  --version  --help  --no-color  -q  -v
 
   start here    actorlog start --brokers 3
   learn more    actorlog <command> --help

@@ -35,9 +35,13 @@ async function run(words: readonly string[], io: Io): Promise<number> {
   if (load === undefined) throw await unknownCommand(first, Object.keys(commandTable))
   const make = await load()
   let code: number = exitCodes.done
-  const command = make(io, (given) => {
-    code = given
-  })
+  const command = make(
+    io,
+    (given) => {
+      code = given
+    },
+    commandTable,
+  )
   command.configureOutput({ writeOut: (text) => void io.stdout.write(text) })
   for (const each of command.commands) each.copyInheritedSettings(command)
   try {

@@ -55,7 +55,8 @@ t.test('the help screen fits a terminal and names every command', (t) => {
   const lines = helpScreen.split('\n')
   t.ok(lines.length <= 26)
   t.ok(lines.every((line) => line.length <= 80))
-  for (const name of Object.keys(commandTable)) t.match(helpScreen, name)
+  const forPeople = Object.keys(commandTable).filter((name) => name !== '__complete')
+  for (const name of forPeople) t.match(helpScreen, name)
   t.end()
 })
 

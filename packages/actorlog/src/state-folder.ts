@@ -36,6 +36,12 @@ export function dataFolder(env: Io['env'], name: string): string {
   return join(data, 'actorlog', name)
 }
 
+/** The folder of named snapshots. No cluster's name begins with a dot. */
+export function snapshotFolder(env: Io['env']): string {
+  const home = env['ACTORLOG_HOME']
+  return home ? join(home, 'snapshots') : dataFolder(env, '.snapshots')
+}
+
 /** The number of nodes in a data folder: brokers, and dedicated controllers. */
 export function homesIn(folder: string): { brokers: number; controllers: number } {
   if (ownerOf(folder) !== undefined) return { brokers: 1, controllers: 0 }
@@ -73,9 +79,9 @@ export function logFile(env: Io['env'], name: string): string {
 }
 
 /** Names are used for files and folders, so they are restricted. */
-export function checkedName(name: string): string {
+export function checkedName(name: string, of = 'cluster'): string {
   if (names.test(name)) return name
-  throw usageError(`invalid cluster name '${name}': use letters, digits, '.', '-' and '_'`)
+  throw usageError(`invalid ${of} name '${name}': use letters, digits, '.', '-' and '_'`)
 }
 
 /** The path with `~` for the home directory. */

@@ -2,8 +2,9 @@
 
 import type { Client, Consumer, TopicPartition } from '@actorlog/client'
 import { type Command, Option } from 'commander'
-import { usageError } from '../command-error.ts'
+import { CommandError, usageError } from '../command-error.ts'
 import type { Cutoff } from '../cutoff.ts'
+import { exitCodes } from '../exit-codes.ts'
 import { command, type Globals, globalsOf, repeated, wholeNumber, withGlobals } from '../globals.ts'
 import { type Io, written } from '../io.ts'
 import { jsonLine, prettyJson } from '../output/json.ts'
@@ -12,7 +13,8 @@ import { warner } from '../output/warning.ts'
 import { noPartition } from '../partitions/no-partition.ts'
 import { partitionName } from '../partitions/partition-name.ts'
 import { type OffsetRange, offsetRanges } from '../records/offset-range.ts'
-import { endsOf, isEmptyRange, type Offsets, startsOf } from '../records/read-bounds.ts'
+import { endsOf, isEmptyRange, type Offsets, startsOf, watchEnds } from '../records/read-bounds.ts'
+import { type FilterOptions, type RecordFilter, recordFilter } from '../records/record-filter.ts'
 import { recordFormat } from '../records/record-format.ts'
 import { kcatLine, type RawConsumedRecord, recordFields } from '../records/record-line.ts'
 import { withClient } from '../session.ts'
@@ -20,27 +22,27 @@ import { consumeShared, type ShareFlags, type ShareMode, shareModeOf } from './c
 
 type Isolation = 'read_committed' | 'read_uncommitted'
 type GroupProtocol = 'classic' | 'consumer'
-type Options = Pick<ShareFlags, 'share' | 'release' | 'reject'> & {
-  readonly topic: readonly string[]
-  readonly offset: readonly string[]
-  readonly partitions?: string
-  readonly partition?: string
-  readonly group?: string
-  readonly groupProtocol?: GroupProtocol
-  readonly num?: string
-  readonly maxMessages?: string
-  readonly count?: string
-  readonly exit?: true
-  readonly format?: string
-  readonly envelope?: true
-  readonly metaOnly?: true
-  readonly readCommitted?: true
-  readonly isolationLevel?: Isolation
-}
+type Options = FilterOptions &
+  Pick<ShareFlags, 'share' | 'release' | 'reject'> & {
+    readonly topic: readonly string[]
+    readonly offset: readonly string[]
+    readonly partitions?: string
+    readonly partition?: string
+    readonly group?: string
+    readonly groupProtocol?: GroupProtocol
+    readonly num?: string
+    readonly maxMessages?: string
+    readonly count?: string
+    readonly exit?: true
+    readonly tail?: string
+    readonly regex?: true
+    readonly format?: string
+    readonly envelope?: true
+    readonly metaOnly?: true
+    readonly readCommitted?: true
+    readonly isolationLevel?: Isolation
+  }
 type RawConsumer = Consumer<Uint8Array | null, Uint8Array | null>
-
-/** How often to check whether every partition has reached its end. */
-const lookEveryMs = 50
 
 export function consumeCommand(io: Io): Command {
   return withGlobals(command('consume', 'read records from topics'), { isEndless: true })
@@ -69,6 +71,20 @@ export function consumeCommand(io: Io): Command {
     .option('--max-messages <count>', 'same as --num')
     .option('-c, --count <count>', 'same as --num')
     .option('-e, --exit', 'stop at the current end of the topics')
+    .option('--tail <count>', 'start this many records before the end of each partition')
+    .option('-r, --regex', 'the topics are regular expressions, matched once at the start')
+    .option('--filter-key <glob>', "only records whose whole key matches, such as 'cart-*'")
+    .option('--filter-value <glob>', "only records whose whole value matches, such as '*error*'")
+    .option(
+      '--filter-header <name=glob>',
+      'only records with such a header (repeatable)',
+      repeated,
+      [],
+    )
+    .option(
+      '--where <expression>',
+      "only records for which this JavaScript is true: 'value.total > 9'",
+    )
     .option('-f, --format <format>', "output format, such as '%p %o %k %v\\n'")
     .option('-J, --envelope', "print kcat's JSON, one record per line")
     .option('--meta-only', 'omit keys, values and headers')
@@ -80,10 +96,12 @@ export function consumeCommand(io: Io): Command {
       ]),
     )
     .action(async (named: string[], options: Options) => {
-      const job = jobFor(named, options)
-      await withClient(io, job.globals, (client, cutoff) => consume(io, client, job, cutoff), {
-        endsItself: true,
-      })
+      const job = jobFor(io, named, options)
+      const read = async (client: Client, cutoff: Cutoff): Promise<void> => {
+        const topics = options.regex ? await topicsMatching(client, job.topics) : job.topics
+        await consume(io, client, { ...job, topics }, cutoff)
+      }
+      await withClient(io, job.globals, read, { endsItself: true })
     })
 }
 
@@ -98,15 +116,22 @@ interface Job {
   readonly range: OffsetRange | undefined
   readonly limit: number | undefined
   readonly exits: boolean
+  readonly filter: RecordFilter | undefined
   readonly isolation: Isolation
   readonly globals: Globals
   /** `broker` is the leader of the record's partition, if known. */
   readonly print: (record: RawConsumedRecord, broker?: number) => string | Uint8Array
 }
 
-function jobFor(named: readonly string[], options: Options): Job {
+function jobFor(io: Io, named: readonly string[], options: Options): Job {
   const globals = globalsOf(options)
-  const { group, offset } = options
+  const { group } = options
+  const tail = wholeNumber(options.tail, '--tail', { min: 0 })
+  const offset = tail === undefined ? options.offset : [...options.offset, `-${tail}`]
+  const filter = recordFilter(options, warner(io, globals))
+  if (options.share && (filter !== undefined || tail !== undefined)) {
+    throw usageError('a share group acknowledges every record it gets: omit --tail and the filters')
+  }
   const topics = [...new Set([...named, ...options.topic])]
   if (topics.length === 0) {
     throw usageError("missing required argument 'topic'", 'actorlog consume --help')
@@ -135,6 +160,7 @@ function jobFor(named: readonly string[], options: Options): Job {
     range: group === undefined ? offsetRanges(offset, Date.now()) : undefined,
     limit: wholeNumber(options.num ?? options.maxMessages ?? options.count, '-n', { min: 0 }),
     exits: options.exit === true,
+    filter,
     isolation: options.readCommitted
       ? 'read_committed'
       : (options.isolationLevel ?? 'read_uncommitted'),
@@ -231,6 +257,7 @@ async function print(io: Io, consumer: RawConsumer, job: Job, reading: Reading):
     if (count === job.limit) break
     // A group commits every record it has passed, so it prints those that arrived after the start as well.
     if ((isBeyond && job.group === undefined) || isLate) continue
+    if (job.filter?.(record) === false) continue
     await written(io.stdout, job.print(record, reading.leaders.get(name)))
     count += 1
     // Ends the consumer even if no further record arrives.
@@ -239,25 +266,30 @@ async function print(io: Io, consumer: RawConsumer, job: Job, reading: Reading):
   return count
 }
 
-/** Ends once every partition has reached the end it had at the start. */
-function watchEnds(consumer: RawConsumer, ends: Offsets, end: () => void): NodeJS.Timeout {
-  return setInterval(() => {
-    const assigned = consumer.assignment()
-    const isDone = assigned.every((place) => {
-      const position = consumer.position(place)
-      const last = ends.get(partitionName(place))
-      return position !== undefined && (last === undefined || position >= last)
-    })
-    if (assigned.length > 0 && isDone) end()
-  }, lookEveryMs)
-}
-
 function printer(globals: Globals, options: Options): Job['print'] {
   const metaOnly = options.metaOnly === true
   if (options.format !== undefined) return recordFormat(options.format)
   if (options.envelope) return kcatLine
   if (globals.json) return (record) => jsonLine(recordFields(record, metaOnly))
   return (record) => prettyJson(recordFields(record, metaOnly))
+}
+
+async function topicsMatching(client: Client, patterns: readonly string[]): Promise<string[]> {
+  const expressions = patterns.map((pattern) => {
+    try {
+      return new RegExp(pattern)
+    } catch (error) {
+      throw usageError(error instanceof Error ? error.message : String(error))
+    }
+  })
+  const names = (await client.admin.listTopics()).map(({ name }) => name)
+  const found = names.filter((name) => expressions.some((expression) => expression.test(name)))
+  if (found.length > 0) return found
+  throw new CommandError(`no topic matches ${patterns.join(' or ')}`, {
+    code: 'UNKNOWN_TOPIC_OR_PARTITION',
+    exitCode: exitCodes.notFound,
+    tries: ['actorlog topic list'],
+  })
 }
 
 async function placesOf(

@@ -1,7 +1,8 @@
 // `actorlog wait`: blocks until a condition holds, or reports what is missing.
 
 import type { Client, TopicDescription } from '@actorlog/client'
-import type { Command } from 'commander'
+import { type Command, Option } from 'commander'
+import { findGroup, groupLag } from '../cluster/group-progress.ts'
 import { CommandError, usageError } from '../command-error.ts'
 import { askStatus } from '../control/control-client.ts'
 import { findRunning } from '../control/run-file.ts'
@@ -9,6 +10,7 @@ import { type Cutoff, withCutoff } from '../cutoff.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { command, type Globals, globalsOf, wholeNumber, withGlobals } from '../globals.ts'
 import type { Io } from '../io.ts'
+import { plural } from '../output/plural.ts'
 import { withClient } from '../session.ts'
 import { healthOf } from './status.ts'
 
@@ -71,12 +73,55 @@ export function waitCommand(io: Io): Command {
     })
   wait.action(() => {
     throw usageError(
-      'wait needs a condition: ready, leader or isr',
+      'wait needs a condition: ready, leader, isr, lag or group',
       'actorlog wait ready',
       'actorlog wait leader orders',
     )
   })
-  return wait.addCommand(ready).addCommand(leader).addCommand(isr)
+  return wait
+    .addCommand(ready)
+    .addCommand(leader)
+    .addCommand(isr)
+    .addCommand(lagCommand(io))
+    .addCommand(groupCommand(io))
+}
+
+function lagCommand(io: Io): Command {
+  return withGlobals(
+    command('lag', "wait until a group's commits are this near the end of its topics"),
+  )
+    .argument('<group>')
+    .argument('[records]', 'default: 0')
+    .action(
+      async (group: string, records: string | undefined, options: Record<string, unknown>) => {
+        const wanted = wholeNumber(records, 'records', { min: 0 }) ?? 0
+        await untilCluster(io, globalsOf(options), async ({ admin }) => {
+          const lag = await groupLag(admin, group, {})
+          if (lag === undefined) return `group ${group} has no offsets, or a partition no leader`
+          return lag <= wanted ? undefined : `group ${group} has a lag of ${lag}`
+        })
+      },
+    )
+}
+
+function groupCommand(io: Io): Command {
+  return withGlobals(command('group', 'wait until a group is stable'))
+    .argument('<group>')
+    .option('--members <count>', 'with exactly this many members')
+    .addOption(new Option('--state <state>', 'default: stable').choices(['stable', 'empty']))
+    .action(async (group: string, options: { members?: string; state?: string }) => {
+      const count = wholeNumber(options.members, '--members', { min: 0 })
+      const wanted = options.state ?? (count === 0 ? 'empty' : 'stable')
+      await untilCluster(io, globalsOf(options), async ({ admin }) => {
+        const found = await findGroup(admin, group, {})
+        if (found === undefined) return `group ${group} does not exist`
+        const { state, members } = found
+        const isMet = state.toLowerCase() === wanted && members.length === (count ?? members.length)
+        return isMet
+          ? undefined
+          : `group ${group} is ${state}, with ${plural(members.length, 'member')}`
+      })
+    })
 }
 
 async function untilPartitions(
@@ -85,8 +130,16 @@ async function untilPartitions(
   wanted: Wanted,
   missing: Missing,
 ): Promise<void> {
+  await untilCluster(io, globals, (client) => lookAt(client, wanted, missing))
+}
+
+async function untilCluster(
+  io: Io,
+  globals: Globals,
+  look: (client: Client) => ReturnType<Look>,
+): Promise<void> {
   const wait = (client: Client, cutoff: Cutoff): Promise<void> =>
-    until(globals, cutoff, () => lookAt(client, wanted, missing))
+    until(globals, cutoff, () => look(client))
   await withClient(io, { ...globals, limitMs: globals.timeoutMs }, wait, {
     guessMs: globals.timeoutMs,
     endsItself: true,

@@ -1,9 +1,12 @@
 // Looks up the offsets at which `consume` starts and stops in each partition.
 
-import type { Admin, TopicPartition } from '@actorlog/client'
+import type { Admin, Consumer, TopicPartition } from '@actorlog/client'
 import type { Warn } from '../output/warning.ts'
 import { partitionName } from '../partitions/partition-name.ts'
 import type { OffsetRange } from './offset-range.ts'
+
+/** How often to check whether every partition has reached its end. */
+const lookEveryMs = 50
 
 /** Offsets by the name of their partition. */
 export type Offsets = ReadonlyMap<string, bigint>
@@ -72,4 +75,21 @@ function larger(a: bigint, b: bigint): bigint {
 
 function smaller(a: bigint, b: bigint): bigint {
   return a < b ? a : b
+}
+
+/** Ends once every partition has reached the end it had at the start. */
+export function watchEnds(
+  consumer: Pick<Consumer<unknown, unknown>, 'assignment' | 'position'>,
+  ends: Offsets,
+  end: () => void,
+): NodeJS.Timeout {
+  return setInterval(() => {
+    const assigned = consumer.assignment()
+    const isDone = assigned.every((place) => {
+      const position = consumer.position(place)
+      const last = ends.get(partitionName(place))
+      return position !== undefined && (last === undefined || position >= last)
+    })
+    if (assigned.length > 0 && isDone) end()
+  }, lookEveryMs)
 }

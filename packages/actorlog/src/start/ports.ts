@@ -18,7 +18,7 @@ export async function expectFreePorts(options: StartOptions): Promise<void> {
   }
 }
 
-async function isFree(host: string, port: number): Promise<boolean> {
+export async function isFree(host: string, port: number): Promise<boolean> {
   if (host !== 'localhost') return await isFreeAt(host, port)
   return (await isFreeAt('127.0.0.1', port)) && (await isFreeAt('::1', port))
 }

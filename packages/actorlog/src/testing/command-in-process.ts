@@ -20,7 +20,7 @@ export function runCommand(...words: readonly string[]): Promise<Said> {
 
 /** Does the same with keyboard input and an interrupt signal. */
 export async function runAttended(
-  by: Pick<Io, 'stdin' | 'interrupted'>,
+  by: Pick<Io, 'stdin' | 'interrupted'> & Partial<Pick<Io, 'env'>>,
   words: readonly string[],
 ): Promise<Said> {
   const stdout = new Caught()

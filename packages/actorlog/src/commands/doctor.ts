@@ -1,0 +1,77 @@
+// `actorlog doctor`: says what keeps a cluster from starting here, or clients from using it.
+
+import type { Command } from 'commander'
+import { findRunning } from '../control/run-file.ts'
+import { checkCluster } from '../doctor/cluster-checks.ts'
+import { type Finding, failed, warning } from '../doctor/finding.ts'
+import {
+  checkCodecs,
+  checkDescriptors,
+  checkDisk,
+  checkNode,
+  checkPorts,
+} from '../doctor/machine-checks.ts'
+import { exitCodes } from '../exit-codes.ts'
+import { command, globalsOf, wholeNumber, withGlobals } from '../globals.ts'
+import { type Io, stylesFor } from '../io.ts'
+import { jsonLine } from '../output/json.ts'
+import { printable } from '../output/printable.ts'
+import { withClient } from '../session.ts'
+import { checkedName, dataFolder } from '../state-folder.ts'
+
+const USUAL_PORTS = [9092, 9093, 9094]
+
+type Options = { readonly dir?: string; readonly port?: string }
+
+export function doctorCommand(io: Io, exit: (code: number) => void): Command {
+  return withGlobals(
+    command('doctor', 'check this machine and the cluster; exit 4 if a check fails'),
+  )
+    .option('--dir <folder>', 'check this data folder')
+    .option('-p, --port <port>', 'check that this port is free; default: 9092 to 9094')
+    .action(async (options: Options) => {
+      const globals = globalsOf(options)
+      const port = wholeNumber(options.port, '--port', { min: 1, max: 65_535 })
+      const running =
+        globals.brokers === undefined ? await findRunning(io.env, globals.name) : undefined
+      const hasCluster = running !== undefined || globals.brokers !== undefined
+      const folder =
+        options.dir ?? running?.folder ?? dataFolder(io.env, checkedName(globals.name ?? 'default'))
+      const findings = [
+        checkNode(process.versions.node),
+        checkDescriptors(),
+        checkCodecs(),
+        ...checkDisk(folder),
+      ]
+      if (port !== undefined || !hasCluster)
+        findings.push(await checkPorts(port === undefined ? USUAL_PORTS : [port]))
+      for (const text of running?.warnings ?? [])
+        findings.push(warning('settings', text, 'actorlog config get'))
+      if (hasCluster) {
+        const found = await withClient(io, globals, ({ admin }) => checkCluster(admin)).catch(
+          (error: unknown) => {
+            if (io.interrupted.aborted) throw error
+            const hint = error instanceof Error && 'hint' in error ? error.hint : undefined
+            return [failed('cluster', error, typeof hint === 'string' ? hint : 'actorlog status')]
+          },
+        )
+        findings.push(...found)
+      }
+      io.stdout.write(
+        globals.json ? findings.map((it) => jsonLine(it)).join('') : text(io, findings),
+      )
+      if (findings.some(({ status }) => status === 'failed')) exit(exitCodes.foundWanting)
+    })
+}
+
+function text(io: Io, findings: readonly Finding[]): string {
+  const styles = stylesFor(io.stdout, io.env)
+  const colors = { ok: styles.green, warning: styles.yellow, failed: styles.red }
+  const lines = findings.map(({ status, check, detail, fix }) => {
+    const line = `${colors[status](status.padEnd(8))} ${check.padEnd(12)} ${printable(detail)}\n`
+    return fix === undefined
+      ? line
+      : `${line}${' '.repeat(22)}${styles.dim('try:')} ${printable(fix)}\n`
+  })
+  return lines.join('')
+}

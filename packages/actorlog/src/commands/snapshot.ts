@@ -1,0 +1,141 @@
+// `actorlog snapshot`: saves a running cluster's topics, records and group offsets under a name, and puts them back.
+
+import { existsSync, readdirSync, rmSync, statSync } from 'node:fs'
+import { join } from 'node:path'
+import type { Command } from 'commander'
+import { CommandError } from '../command-error.ts'
+import { exitCodes } from '../exit-codes.ts'
+import { command, type Globals, globalsOf, withGlobals } from '../globals.ts'
+import type { Io } from '../io.ts'
+import { confirmed } from '../output/confirmed.ts'
+import { withReason } from '../output/error-report.ts'
+import { jsonLine } from '../output/json.ts'
+import { plural } from '../output/plural.ts'
+import { printable, shellWord } from '../output/printable.ts'
+import { table } from '../output/table.ts'
+import { warner } from '../output/warning.ts'
+import { withClient } from '../session.ts'
+import { planRestore, restoreSnapshot } from '../snapshots/restore.ts'
+import { type SnapshotCounts, saveSnapshot } from '../snapshots/save.ts'
+import { readHead } from '../snapshots/snapshot-file.ts'
+import { checkedName, snapshotFolder } from '../state-folder.ts'
+
+const ENDING = '.snapshot.gz'
+const NAME_HELP = "a name, or a file's path such as ./seed.gz"
+
+export function snapshotCommand(io: Io): Command {
+  const save = withGlobals(command('save', 'save topics, committed records and group offsets'))
+    .argument('<snapshot>', NAME_HELP)
+    .action(async (name: string, options: Record<string, unknown>) => {
+      const globals = globalsOf(options)
+      const path = pathOf(io, name)
+      const counts = await withClient(
+        io,
+        globals,
+        (client, cutoff) => saveSnapshot(client, path, cutoff),
+        { endsItself: true },
+      )
+      report(io, globals, 'saved', { name, path, ...counts })
+    })
+  const restore = withGlobals(
+    command('restore', "replace the cluster's topics and groups with a snapshot's"),
+  )
+    .argument('<snapshot>', NAME_HELP)
+    .option('--keep-others', 'leave topics and groups that the snapshot does not have')
+    .option('-y, --yes', 'do not ask before deleting')
+    .action(async (name: string, options: Record<string, unknown>) => {
+      const globals = globalsOf(options)
+      const path = existingPath(io, name)
+      await withClient(io, globals, async (client) => {
+        const plan = await planRestore(client, path, options['keepOthers'] === true)
+        const [topics, groups] = [plan.deletedTopics.length, plan.deletedGroups.length]
+        const question = `replace ${plural(topics, 'topic')} and ${plural(groups, 'group')}`
+        const isSure = options['yes'] === true || topics + groups === 0
+        if (
+          !(await confirmed(io, isSure, question, `actorlog snapshot restore ${shellWord(name)}`))
+        )
+          return
+        const counts = await restoreSnapshot(client, plan).catch((error: unknown) => {
+          throw withReason(
+            error,
+            'the snapshot is restored in part; it is intact, so this can be repeated',
+          )
+        })
+        report(io, globals, 'restored', { name, path, ...counts })
+      })
+    })
+  const listing = withGlobals(command('list', 'list the named snapshots'), { talks: false }).action(
+    (options: Record<string, unknown>) => list(io, globalsOf(options)),
+  )
+  const remove = command('delete', 'delete a named snapshot')
+    .argument('<snapshot>')
+    .action((name: string) => rmSync(existingPath(io, checkedName(name, 'snapshot'))))
+  return command('snapshot', 'seeded test data: save, list, restore, delete')
+    .addCommand(save)
+    .addCommand(listing, { isDefault: true })
+    .addCommand(restore)
+    .addCommand(remove)
+}
+
+function pathOf(io: Io, name: string): string {
+  return /[/\\]|\.gz$/.test(name)
+    ? name
+    : join(snapshotFolder(io.env), checkedName(name, 'snapshot') + ENDING)
+}
+
+function existingPath(io: Io, name: string): string {
+  const path = pathOf(io, name)
+  if (existsSync(path)) return path
+  throw new CommandError(`there is no snapshot ${name}`, {
+    code: 'NO_SUCH_SNAPSHOT',
+    exitCode: exitCodes.notFound,
+    tries: ['actorlog snapshot list'],
+  })
+}
+
+async function list(io: Io, globals: Globals): Promise<void> {
+  const folder = snapshotFolder(io.env)
+  const files = existsSync(folder)
+    ? readdirSync(folder).filter((file) => file.endsWith(ENDING))
+    : []
+  const found = []
+  for (const file of files.sort()) {
+    const path = join(folder, file)
+    const head = await readHead(path).catch((error: Error) => warner(io, globals)(error.message))
+    if (head === undefined) continue
+    const topics = head.topics.map(({ name }) => name)
+    found.push({
+      name: file.slice(0, -ENDING.length),
+      savedAt: head.savedAt,
+      topics,
+      bytes: statSync(path).size,
+      path,
+    })
+  }
+  const rows = found.map(({ name, savedAt, topics, bytes }) => [
+    name,
+    savedAt,
+    topics.length,
+    bytes,
+  ])
+  const heads = ['SNAPSHOT', 'SAVED', 'TOPICS', 'BYTES']
+  io.stdout.write(
+    globals.json ? found.map((it) => jsonLine(it)).join('') : table(heads, rows, io.stdout.columns),
+  )
+}
+
+function report(
+  io: Io,
+  globals: Globals,
+  verb: string,
+  result: SnapshotCounts & { name: string; path: string },
+): void {
+  const counts = [
+    plural(result.topics, 'topic'),
+    plural(result.records, 'record'),
+    plural(result.groups, 'group'),
+  ]
+  if (globals.json) io.stdout.write(jsonLine(result))
+  else if (!globals.quiet)
+    io.stderr.write(`${verb} ${printable(result.name)}: ${counts.join(', ')}\n`)
+}
