@@ -28,6 +28,10 @@ const SAYS: Readonly<Record<string, Expectation>> = {
     params: { lifeMs: 1_000, rate: 20 },
   },
   deletion: { apis: ['DeleteRecords'], params: { rate: 5, records: 3 } },
+  transactions: {
+    apis: ['AddPartitionsToTxn', 'AddOffsetsToTxn', 'TxnOffsetCommit', 'EndTxn'],
+    params: { ids: 4, rate: 10 },
+  },
   'consumer-group': {
     apis: ['ConsumerGroupHeartbeat', 'OffsetCommit', 'OffsetFetch'],
     params: { members: 3, usesRegex: true },
