@@ -4,6 +4,7 @@
 //
 //   node bench/dist/consumer-group.bench.js --against 127.0.0.1:29092
 import { randomUUID } from 'node:crypto'
+import { setMaxListeners } from 'node:events'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -42,6 +43,7 @@ async function untilStable({ admin }: Client, topic: string): Promise<number> {
     Array.from({ length: MEMBERS }, () => RawConnection.open(coordinator)),
   )
   const stable = new AbortController()
+  setMaxListeners(MEMBERS, stable.signal)
   const owned = connections.map(() => 0)
   const begun = performance.now()
   let stableMs = Number.NaN

@@ -9,6 +9,7 @@ import type {
 import type { CallOf } from './call.ts'
 import { Change } from './consumer/change.ts'
 import { type ConsumerGroup, consumerGroupOf } from './consumer/consumer-group.ts'
+import { delayHeartbeat, resumeHeartbeat, resumeHeartbeats } from './consumer/handover.ts'
 import {
   isClassic,
   JOIN_EPOCH,
@@ -40,6 +41,28 @@ type Response = ConsumerGroupHeartbeatResponseInput
 
 /** The request has passed `heartbeatRequestFault`, and has a member id in every version. */
 export function consumerGroupHeartbeat<W>(shard: Shard<W>, call: Call, waiter: W): void {
+  const group = consumerGroupOf(shard, call.request.groupId)
+  if (group !== undefined) {
+    // A member's requests are decided in order.
+    resumeHeartbeat(shard, group, call.request.memberId)
+    const member = call.request.memberEpoch > JOIN_EPOCH ? sender(group, call.request) : undefined
+    const heartbeat = {
+      resume: () => decide(shard, call, waiter),
+      refuse: (errorCode: number) => shard.reply(waiter, heartbeatRefused({ errorCode })),
+    }
+    const isMember = member !== undefined && !('errorCode' in member)
+    if (isMember && delayHeartbeat(shard, group, member, heartbeat)) {
+      renewSession(shard, group, member)
+      return
+    }
+  }
+  const isRevoking =
+    group?.members.get(call.request.memberId)?.current.state === MemberState.unrevoked
+  decide(shard, call, waiter)
+  if (isRevoking) resumeHeartbeats(shard, group)
+}
+
+function decide<W>(shard: Shard<W>, call: Call, waiter: W): void {
   const answer =
     (response: Response): WriteOutcome =>
     (errorCode) =>

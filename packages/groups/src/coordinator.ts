@@ -162,6 +162,7 @@ export class GroupCoordinator<Waiter> {
         }
         shard.removeGroup(group)
       }
+      for (const group of shard.modernGroups()) group.stop(shard)
       shard.close(errorCodes.NOT_COORDINATOR)
     }
     this.#phase = 'unloaded'

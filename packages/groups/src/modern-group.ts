@@ -26,7 +26,7 @@ export interface ModernGroup {
   replay(record: GroupRecord): void
   /** The group was rebuilt, after loading or after a failed write: starts the timers of its members. */
   start<W>(shard: Shard<W>): void
-  /** The shard drops this object: cancels its timers. */
+  /** The shard drops this object: cancels its timers, and answers the requests that wait in it. */
   stop<W>(shard: Shard<W>): void
   /** 0 if the client may commit offsets for these partitions, or the error for all of them. */
   commitFault<W>(shard: Shard<W>, committer: Committer, keys: readonly OffsetKey[]): number

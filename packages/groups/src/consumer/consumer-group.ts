@@ -19,7 +19,7 @@ import {
   NOTHING_HELD,
 } from './member.ts'
 import type { TopicMatcher } from './regular-expression.ts'
-import { cancelTimers, startTimers } from './timers.ts'
+import { cancelDelayTimer, cancelTimers, startTimers } from './timers.ts'
 
 const COMMIT_VERSION_WITH_MEMBER_EPOCH = 9
 /** A new group has this epoch and an empty target for it, so a member never has epoch 0, which means "join". */
@@ -27,6 +27,12 @@ const FIRST_EPOCH = 1
 
 /** Decides about a member that has missed a deadline. */
 type OnTimeout = <W>(shard: Shard<W>, groupId: string, memberId: string) => void
+
+/** A heartbeat that is not decided yet; see `handover.ts`. */
+export interface DelayedHeartbeat {
+  resume(): void
+  refuse(errorCode: number): void
+}
 
 /** Members, epochs and the topics that regular expressions match. */
 export class ConsumerGroup implements ModernGroup {
@@ -49,6 +55,8 @@ export class ConsumerGroup implements ModernGroup {
   readonly matchers: Map<string, TopicMatcher> = new Map()
   /** Soft state: classic members that were told to rejoin, and whose time for it is running. */
   readonly rejoining: Set<string> = new Set()
+  /** Soft state: by member id. */
+  readonly delayed: Map<string, DelayedHeartbeat> = new Map()
 
   #subscribed: ReadonlySet<string> | undefined
   readonly #instances = new Map<string, string>()
@@ -125,6 +133,11 @@ export class ConsumerGroup implements ModernGroup {
 
   stop<W>(shard: Shard<W>): void {
     for (const memberId of this.members.keys()) cancelTimers(shard, this.id, memberId)
+    for (const [memberId, heartbeat] of this.delayed) {
+      cancelDelayTimer(shard, this.id, memberId)
+      heartbeat.refuse(errorCodes.NOT_COORDINATOR)
+    }
+    this.delayed.clear()
   }
 
   commitFault<W>(shard: Shard<W>, committer: Committer, keys: readonly OffsetKey[]): number {

@@ -93,9 +93,10 @@ t.test(
       beat(world, 'bert', 0)
       beat(world, 'anna', 2)
       if (isMoved) world.failover()
+      const early = send(world, 'bert', 3)
       world.after(19_999)
       t.match(beat(world, 'anna', 2, owning(ALL)), { errorCode: 0 })
-      t.equal(given(beat(world, 'bert', 3)), undefined, 'it still waits')
+      t.match(world.replyTo(early), { errorCode: 0, assignment: null }, 'it still waits')
       world.after(1)
       t.same(given(beat(world, 'bert', 3)), ALL)
     }
@@ -260,3 +261,28 @@ t.test(
     ])
   },
 )
+
+t.test('a heartbeat waits briefly for partitions that are being given up', async (t) => {
+  const waiting = () => {
+    const world = new ShardWorld()
+    beat(world, 'anna', 0)
+    beat(world, 'bert', 0)
+    const kept = given(beat(world, 'anna', 2)) ?? []
+    const waiter = send(world, 'bert', 3)
+    world.after(499)
+    t.equal(world.replyTo(waiter), undefined)
+    return { world, kept, response: () => world.replyTo<'consumerGroupHeartbeat'>(waiter) }
+  }
+  const handed = waiting()
+  beat(handed.world, 'anna', 2, owning(handed.kept))
+  t.equal(given(handed.response())?.length, 4)
+  const slow = waiting()
+  slow.world.after(1)
+  t.match(slow.response(), { errorCode: 0, assignment: null })
+  const left = waiting()
+  beat(left.world, 'bert', -1)
+  t.match(left.response(), { errorCode: 0 })
+  const moved = waiting()
+  moved.world.unload()
+  t.match(moved.response(), { errorCode: E.NOT_COORDINATOR })
+})

@@ -41,6 +41,21 @@ export function cancelTimers<W>(shard: Shard<W>, groupId: string, memberId: stri
   cancelRebalanceTimer(shard, groupId, memberId)
 }
 
+/** The longest that a heartbeat is delayed. */
+export function startDelayTimer<W>(
+  shard: Shard<W>,
+  groupId: string,
+  memberId: string,
+  afterMs: number,
+  due: () => void,
+): void {
+  shard.startTimer(keyOf('delay', groupId, memberId), afterMs, due)
+}
+
+export function cancelDelayTimer<W>(shard: Shard<W>, groupId: string, memberId: string): void {
+  shard.cancelTimer(keyOf('delay', groupId, memberId))
+}
+
 function keyOf(kind: string, groupId: string, memberId: string): string {
   return `consumer ${kind} ${groupId.length} ${groupId} ${memberId}`
 }
