@@ -115,9 +115,11 @@ export class ShardWorld {
     return this.replies.get(waiter) as GroupResponses[A] | undefined
   }
 
-  /** Replicates all pending writes, oldest first. */
-  replicate(): void {
-    for (let write = this.open.shift(); write !== undefined; write = this.open.shift()) {
+  /** Replicates pending writes, oldest first; by default all. */
+  replicate(count: number = Number.POSITIVE_INFINITY): void {
+    for (let left = count; left > 0; left--) {
+      const write = this.open.shift()
+      if (write === undefined) return
       this.#keep(write.records)
       this.#perform(this.coordinator.written(write.write, this.#time))
     }

@@ -219,8 +219,9 @@ export class Shard<Waiter> {
   }
 
   settle(write: number): void {
-    const outcomes = this.#ended(write)
-    this.state.settle(write)
+    const { writes, next } = this.#order.replicated(write)
+    const outcomes = writes.flatMap((each) => this.#ended(each))
+    for (const each of writes) this.state.settle(each)
     // The log is replicated in order, so all late writes before this one are replicated too. The newest is settled
     // first, since it supersedes the older ones.
     for (const late of [...this.#late].reverse()) {
@@ -228,17 +229,16 @@ export class Shard<Waiter> {
       this.#late.delete(late)
       this.state.settle(late)
     }
-    this.#effects.push(...this.#order.replicated(write))
+    this.#effects.push(...next)
     for (const outcome of outcomes) outcome(0)
   }
 
   /** `isInLog`: the write was appended but timed out, and may still be replicated. */
   fail(write: number, errorCode: number, isInLog: boolean): void {
-    const { unsent, groupIds } = this.#order.failed(write, isInLog)
-    const outcomes = [write, ...unsent].flatMap((failed) => this.#ended(failed))
-    if (isInLog) this.#late.add(write)
-    else this.state.revert(write)
-    for (const failed of unsent) this.state.revert(failed)
+    const { writes, unsent, groupIds } = this.#order.failed(write, isInLog)
+    const outcomes = [...writes, ...unsent].flatMap((failed) => this.#ended(failed))
+    if (isInLog) for (const late of writes) this.#late.add(late)
+    for (const failed of isInLog ? unsent : [...writes, ...unsent]) this.state.revert(failed)
     for (const id of groupIds) {
       this.#dropModernGroup(id)
       this.modernGroup(id)?.start(this)

@@ -286,3 +286,14 @@ t.test('a heartbeat waits briefly for partitions that are being given up', async
   moved.world.unload()
   t.match(moved.response(), { errorCode: E.NOT_COORDINATOR })
 })
+
+t.test('the joins that wait for a write are written as one batch', async (t) => {
+  const world = new ShardWorld()
+  world.isReplicating = false
+  const waiters = ['anna', 'bert', 'carl', 'dora'].map((memberId) => send(world, memberId, 0))
+  world.replicate()
+  t.equal(world.effects.filter(({ type }) => type === 'append').length, 2)
+  for (const waiter of waiters) t.match(world.replyTo(waiter), { errorCode: 0 })
+  world.failover()
+  t.same(memberIds(world), ['anna', 'bert', 'carl', 'dora'])
+})

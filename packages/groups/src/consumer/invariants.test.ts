@@ -180,7 +180,7 @@ t.test('one owner for each partition, whatever fails', async (t) => {
     for (const [verb, who] of script) {
       if (verb === 'step' || verb === 'lose') clients[who]?.step(verb === 'lose')
       else if (verb === 'leave') clients[who]?.leave()
-      else if (verb === 'replicate') world.replicate()
+      else if (verb === 'replicate') world.replicate(who + 1)
       else if (verb === 'fail') world.fail(E.NOT_ENOUGH_REPLICAS)
       else if (verb === 'late') world.fail(E.REQUEST_TIMED_OUT, true)
       else if (verb === 'move') world.failover()
