@@ -54,7 +54,7 @@ export function packThrown(
 
 /** An error of a built-in class keeps its class; any other becomes an Error with the same name and fields. */
 export function unpackThrown(thrown: Thrown, refs: RefTable): unknown {
-  if ('value' in thrown) return unpack(thrown.value, refs)
+  if ('value' in thrown) return unpackOrError(thrown.value, refs)
   if ('errors' in thrown) return thrown.errors.map((each) => unpackThrown(each, refs))
   const error = errorOf(thrown.name, thrown.message)
   const define = (key: string, value: unknown, enumerable: boolean): unknown =>
@@ -71,6 +71,15 @@ export function codeOf(error: unknown): ActorErrorCode | (string & {}) | undefin
   return isError(error) && 'code' in error && typeof error.code === 'string'
     ? error.code
     : undefined
+}
+
+/** A value that a worker could write may be too deep for the smaller stack of the main thread. */
+function unpackOrError(value: Packed, refs: RefTable): unknown {
+  try {
+    return unpack(value, refs)
+  } catch (error) {
+    return error
+  }
 }
 
 function errorOf(name: string, message: string): Error {

@@ -46,7 +46,7 @@ export function serialize(value: unknown, refs?: RefTable): Uint8Array {
     met = refsMetBy(() => serializer.writeValue(value))
   } catch (cause) {
     const reason = types.isNativeError(cause) ? cause.message.slice(0, 200) : String(cause)
-    const text = `${reason} Only values that structuredClone accepts can be copied: no functions, symbols or promises.`
+    const text = `A value must be one that structuredClone accepts, without functions, symbols or promises: ${reason}`
     throw new ActorError('ACTOR_NOT_ENCODABLE', text, { cause })
   }
   const foreign = met.find((ref) => refs === undefined || !ThreadRef.partsOf(ref, refs))
