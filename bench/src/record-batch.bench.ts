@@ -3,6 +3,8 @@
 import {
   BatchBuilder,
   type BatchRules,
+  type CodecName,
+  codecNamed,
   RecordBatch,
   RecordCursor,
   readRecords,
@@ -56,6 +58,21 @@ function nanoseconds(count: number, work: () => void): number {
 function repeat(work: () => void): () => void {
   return () => {
     for (let i = 0; i < BATCHES; i++) work()
+  }
+}
+
+/** What a leader's check of a compressed batch costs, as a multiple of decompressing it. */
+function validationOf(codec: CodecName): { unit: string; round: () => number } {
+  buildBatch()
+  const packed = builder.build({ codec })
+  const records = packed.subarray(RecordBatch.HEADER_BYTES)
+  const validate = repeat(() => {
+    if (validateBatch(packed, 0, packed.length, rules).errorCode !== 0) throw new Error('refused')
+  })
+  const decompress = repeat(() => void codecNamed(codec).decompress(records, batch.length))
+  return {
+    unit: 'times the decompression',
+    round: () => nanoseconds(BATCHES, validate) / nanoseconds(BATCHES, decompress),
   }
 }
 
@@ -117,6 +134,10 @@ await bench({
           }),
         ),
     },
+    validateGzip: validationOf('gzip'),
+    validateSnappy: validationOf('snappy'),
+    validateLz4: validationOf('lz4'),
+    validateZstd: validationOf('zstd'),
     validateAndPatchSmallBatch: {
       unit: 'ns/batch of 172 B, CRC included',
       round: () => nanoseconds(HEADER_CHECKS, checkAndPatch),
