@@ -36,6 +36,8 @@ export interface ClusterOptions {
   readonly threadsPerBroker?: number
   /** Kafka's broker settings, under Kafka's names. */
   readonly config?: Readonly<Record<string, string | number | boolean>>
+  /** Serves the HTTP API on loopback: on a free port, or on this one. The brokers then listen on ports too. */
+  readonly http?: boolean | number
   /** Aborting stops the cluster. */
   readonly signal?: AbortSignal
 }
@@ -49,6 +51,7 @@ const optionNames: OptionNames<ClusterOptions> = {
   threads: true,
   threadsPerBroker: true,
   config: true,
+  http: true,
   signal: true,
 }
 

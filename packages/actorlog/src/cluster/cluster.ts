@@ -18,6 +18,7 @@ import {
   type ClientDoors,
   type ClientOptions,
 } from '@actorlog/client'
+import type { ControlServer } from '../control/control-server.ts'
 import { Actors } from './actors.ts'
 import { type Chaos, ClusterChaos } from './chaos.ts'
 import {
@@ -28,6 +29,7 @@ import {
 } from './cluster-options.ts'
 import { ConnectedCluster } from './connected-cluster.ts'
 import { type ClusterEvent, type EventOptions, EventStreams } from './event-stream.ts'
+import { type HttpAccess, serveHttp } from './http.ts'
 import { removeEverything, type StoredDefaults, storedDefaults } from './reset.ts'
 import { AdminUntil } from './until.ts'
 
@@ -53,6 +55,7 @@ export class Cluster extends ConnectedCluster {
   readonly #unlisten: () => void
   readonly #isMemory: boolean
   readonly #signal: AbortSignal | undefined
+  #server: ControlServer | undefined
   #closing: Promise<void> | undefined
 
   /**
@@ -75,7 +78,9 @@ export class Cluster extends ConnectedCluster {
         await client.close()
         throw error
       })
-      return new Cluster({ ...started, defaults }, client, options)
+      const cluster = new Cluster({ ...started, defaults }, client, options)
+      await cluster.#serve(options.http)
+      return cluster
     } catch (error) {
       await started.brokers.close({ now: true })
       throw error
@@ -126,6 +131,23 @@ export class Cluster extends ConnectedCluster {
     })
   }
 
+  /** The HTTP API; throws NO_PORT if the cluster was started without the option `http`. */
+  get http(): HttpAccess {
+    if (this.#server !== undefined) return { url: this.#server.url, token: this.#server.token }
+    throw new ActorlogError('NO_PORT', 'the cluster serves no HTTP', {
+      hint: 'start it with http: true',
+    })
+  }
+
+  /** With the option `http`, also ACTORLOG_URL and ACTORLOG_TOKEN. */
+  override get env(): ConnectedCluster['env'] & {
+    readonly ACTORLOG_URL?: string
+    readonly ACTORLOG_TOKEN?: string
+  } {
+    if (this.#server === undefined) return super.env
+    return { ...super.env, ACTORLOG_URL: this.#server.url, ACTORLOG_TOKEN: this.#server.token }
+  }
+
   /** The cluster's events from now on, described in words. The loop ends when the cluster closes. */
   events(options: EventOptions = {}): AsyncIterable<ClusterEvent> {
     return this.#streams.open(options)
@@ -161,9 +183,21 @@ export class Cluster extends ConnectedCluster {
     return this.#closing
   }
 
+  async #serve(http: ClusterOptions['http']): Promise<void> {
+    try {
+      this.#server = await serveHttp(this.#started.brokers, http, this.#aborted)
+      this.#signal?.throwIfAborted()
+    } catch (error) {
+      await this.#server?.close()
+      await this.close()
+      throw error
+    }
+  }
+
   async #close(): Promise<void> {
     this.#signal?.removeEventListener('abort', this.#aborted)
     try {
+      await this.#server?.close()
       await within(clientCloseMsMax, super.close({ timeout: clientCloseMsMax }))
     } finally {
       this.#unlisten()
@@ -180,7 +214,8 @@ export class Cluster extends ConnectedCluster {
 
 async function startBrokers(options: ClusterOptions): Promise<Started> {
   const startOptions = brokerOptions(options)
-  const isReachable = options.port !== undefined || hasThreads(options)
+  const isReachable =
+    options.port !== undefined || hasThreads(options) || (options.http ?? false) !== false
   try {
     if (hasThreads(options)) return { brokers: await startThreads(startOptions), isReachable }
     const { cluster, sockets } = await startLocal({ ...startOptions, isInternal: !isReachable })

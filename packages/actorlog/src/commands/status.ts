@@ -43,7 +43,8 @@ export function healthOf(status: ClusterStatus): 'healthy' | 'under-replicated' 
 function asJson(file: RunFile, status: ClusterStatus): unknown {
   const { name, pid, version, startedAt, bootstrapServers, folder } = file
   const health = healthOf(status)
-  return { name, pid, version, startedAt, bootstrapServers, folder, health, ...status }
+  const url = `http://127.0.0.1:${file.control.port}`
+  return { name, pid, version, startedAt, bootstrapServers, url, folder, health, ...status }
 }
 
 function asText(file: RunFile, status: ClusterStatus, styles: Styles): string {

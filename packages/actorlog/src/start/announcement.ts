@@ -27,7 +27,7 @@ export async function announce(
   const status = folder === undefined ? undefined : await cluster.status()
   const stored = status?.warnings ?? []
   const given = options.warnings ?? []
-  const control = await serveControl(cluster, stop)
+  const control = await serveControl({ cluster, stop })
   const brokers = cluster.brokers.map(({ id, host, port }) => ({ id, host, port }))
   const bootstrapServers = brokers.map(({ host, port }) => `${host}:${port}`).join(',')
   writeRunFile(process.env, {
@@ -49,6 +49,7 @@ export async function announce(
       clusterId,
       brokers,
       bootstrapServers,
+      url: control.url,
       folder,
       ms: Math.round(performance.now()),
       warnings: [...given, ...stored],

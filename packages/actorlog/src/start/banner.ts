@@ -45,6 +45,7 @@ export function readyJson(ready: Ready, pid: number): string {
     brokers,
     pid,
     dir,
+    url: ready.url,
     readyMs: ms,
   })
 }

@@ -22,6 +22,8 @@ export interface Ready {
   readonly clusterId: string
   readonly brokers: readonly { readonly id: number; readonly host: string; readonly port: number }[]
   readonly bootstrapServers: string
+  /** The HTTP API. */
+  readonly url?: string
   /** Undefined: in memory. */
   readonly folder: string | undefined
   /** The time from the start of the process until the cluster was ready. */

@@ -1,0 +1,32 @@
+// The HTTP API of a cluster that was started from the library.
+
+import { type Cluster as Brokers, StartedCluster } from '@actorlog/broker'
+import { ActorlogError } from '@actorlog/client'
+import type { ControlServer } from '../control/control-server.ts'
+import type { ClusterOptions } from './cluster-options.ts'
+
+/** Where the HTTP API is, and the bearer token that it requires. */
+export interface HttpAccess {
+  readonly url: string
+  readonly token: string
+}
+
+/** Starts the server if the option asks for one. */
+export async function serveHttp(
+  brokers: Brokers,
+  http: ClusterOptions['http'],
+  stop: () => void,
+): Promise<ControlServer | undefined> {
+  if (http === undefined || http === false) return undefined
+  const port = http === true ? 0 : http
+  if (!Number.isInteger(port) || port < 0 || port > 65_535) {
+    throw new ActorlogError('INVALID_ARGUMENT', `http must be true or a port, not ${http}`)
+  }
+  const { serveControl } = await import('../control/control-server.ts')
+  try {
+    return await serveControl({ cluster: new StartedCluster(brokers), stop }, port)
+  } catch (cause) {
+    const hint = 'http: true picks a free port'
+    throw new ActorlogError('START_FAILED', `cannot serve HTTP on port ${port}`, { cause, hint })
+  }
+}

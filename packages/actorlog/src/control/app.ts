@@ -1,0 +1,109 @@
+// The Hono application behind the HTTP API. It can kill brokers, so every request must carry the token and must not come
+// from a page of another origin.
+
+import { timingSafeEqual } from 'node:crypto'
+import type { RequestListener } from 'node:http'
+import { getRequestListener, type HttpBindings } from '@hono/node-server'
+import { type Context, Hono } from 'hono'
+import { jsonLine } from '../output/json.ts'
+import { HttpError, httpErrorOf } from './http-error.ts'
+import { openApiDocument } from './openapi.ts'
+import { type ControlContext, type Route, route } from './route.ts'
+import { routes } from './routes/index.ts'
+
+const defaultBodyBytesMax = 16 * 1024
+
+type Environment = { Bindings: HttpBindings }
+
+/** Handles the requests of a server at `url`. */
+export function requestListener(
+  context: ControlContext,
+  { url, token }: { readonly url: string; readonly token: string },
+): RequestListener {
+  const openApi: Route = route({
+    method: 'GET',
+    path: '/v1/openapi.json',
+    summary: 'This document',
+    handle: () => openApiDocument([...routes, openApi], url),
+  })
+  const app = new Hono<Environment>()
+  for (const each of [...routes, openApi]) {
+    app.on(each.method, each.path, (c) => {
+      checkAccess(c, each.isPublic ? undefined : token)
+      return respond(c, each, context)
+    })
+  }
+  app.all('*', (c) => {
+    checkAccess(c, token)
+    const message = `unknown request: ${c.req.method} ${c.req.path}`
+    throw new HttpError(404, 'UNKNOWN_ROUTE', message, 'GET /v1/openapi.json lists the routes')
+  })
+  app.onError((cause) => {
+    const { status, message, code, hint } = httpErrorOf(cause)
+    return json({ error: message, code, hint }, status)
+  })
+  // In a library, the globals Request and Response belong to the user's program.
+  return getRequestListener(app.fetch, { overrideGlobalObjects: false })
+}
+
+function checkAccess(c: Context<Environment>, token: string | undefined): void {
+  // A page can choose a host name that resolves to us, and a browser names the page's origin.
+  const { host = '', origin, authorization = '' } = c.env.incoming.headers
+  const isLocal = /^(127\.0\.0\.1|localhost):\d+$/.test(host)
+  if (!isLocal || (origin !== undefined && origin !== `http://${host}`)) {
+    throw notAllowed('use the host 127.0.0.1; pages of other origins have no access')
+  }
+  if (token === undefined) return
+  const given = Buffer.from(authorization)
+  const wanted = Buffer.from(`Bearer ${token}`)
+  if (given.length === wanted.length && timingSafeEqual(given, wanted)) return
+  throw notAllowed('send the header "Authorization: Bearer TOKEN"')
+}
+
+function notAllowed(hint: string): HttpError {
+  return new HttpError(401, 'NOT_ALLOWED', 'not allowed', hint)
+}
+
+async function respond(
+  c: Context<Environment>,
+  { handle, body, bodyBytesMax = defaultBodyBytesMax }: Route,
+  context: ControlContext,
+): Promise<Response> {
+  const { incoming, outgoing } = c.env
+  const ended = new AbortController()
+  outgoing.once('close', () => ended.abort())
+  const result = await handle({
+    ...context,
+    params: c.req.param(),
+    query: c.req.query(),
+    body: body === undefined ? undefined : await jsonBody(incoming, bodyBytesMax),
+    signal: ended.signal,
+    afterResponse: (action) => outgoing.once('close', action),
+  })
+  return result instanceof Response ? result : json(result, 200)
+}
+
+async function jsonBody(incoming: HttpBindings['incoming'], bytesMax: number): Promise<object> {
+  const chunks: Buffer[] = []
+  let bytes = 0
+  for await (const chunk of incoming.iterator({ destroyOnReturn: false })) {
+    bytes += chunk.length
+    if (bytes > bytesMax) {
+      const hint = `a body has at most ${bytesMax} bytes`
+      throw new HttpError(400, 'TOO_LARGE', 'the request is too large', hint)
+    }
+    chunks.push(chunk)
+  }
+  try {
+    const body: unknown = bytes === 0 ? {} : JSON.parse(Buffer.concat(chunks).toString())
+    if (typeof body === 'object' && body !== null) return body
+  } catch {
+    // Reported below, like any other invalid body.
+  }
+  throw new HttpError(400, 'INVALID_ARGUMENT', 'the request is not a JSON object')
+}
+
+function json(value: unknown, status: number): Response {
+  const headers = { 'content-type': 'application/json', 'cache-control': 'no-store' }
+  return new Response(jsonLine(value), { status, headers })
+}

@@ -1,0 +1,58 @@
+// The routes for the cluster as a whole: its status, its events, and its shutdown.
+
+import * as v from 'valibot'
+import { jsonLines, jsonLinesType } from '../json-lines.ts'
+import { type Route, route } from '../route.ts'
+
+const broker = v.object({
+  id: v.number(),
+  host: v.string(),
+  port: v.number(),
+  state: v.picklist(['starting', 'running', 'paused', 'killed', 'stopped']),
+  leads: v.number(),
+  replicas: v.number(),
+  counters: v.record(v.string(), v.number()),
+})
+
+export const clusterRoutes: readonly Route[] = [
+  route({
+    method: 'GET',
+    path: '/v1/status',
+    summary: 'The brokers, and the health of the partitions',
+    response: v.object({
+      clusterId: v.string(),
+      controllerId: v.number(),
+      brokers: v.array(broker),
+      topics: v.number(),
+      partitions: v.number(),
+      underReplicated: v.number(),
+      offline: v.number(),
+    }),
+    handle: ({ cluster }) => cluster.status(),
+  }),
+  route({
+    method: 'GET',
+    path: '/v1/events',
+    summary: 'Elections, ISR changes, faults and other events from now on, one per line',
+    mediaType: jsonLinesType,
+    response: v.object({
+      type: v.string(),
+      timestamp: v.number(),
+      text: v.string(),
+      note: v.optional(v.string()),
+      detail: v.record(v.string(), v.unknown()),
+    }),
+    handle: ({ cluster, signal }) => jsonLines(signal, (send) => cluster.onEvent(send)),
+  }),
+  route({
+    method: 'POST',
+    path: '/v1/stop',
+    summary: 'Shut the cluster down; with `now`, without a controlled shutdown',
+    body: v.object({ now: v.optional(v.boolean()) }),
+    response: v.object({ stopping: v.literal(true) }),
+    handle({ body, stop, afterResponse }) {
+      afterResponse(() => stop(body.now === true))
+      return { stopping: true }
+    },
+  }),
+]

@@ -1,0 +1,11 @@
+// All routes of the HTTP API: one file per group.
+
+import type { Route } from '../route.ts'
+import { clusterRoutes } from './cluster.ts'
+import { faultRoutes } from './faults.ts'
+
+export const routes: readonly Route[] = [
+  // The cluster as a whole.
+  ...clusterRoutes,
+  ...faultRoutes,
+]
