@@ -207,7 +207,7 @@ export class ConnectionActor implements Actor<Own> {
       return this.#cut(kind, `API ${apiKey} version ${apiVersion} is not supported`, context)
     }
     const request = handler.api.request.decode(reader, apiVersion)
-    expectWithinLimits(reader)
+    expectWithinLimits(reader, apiKey)
     const call = newCall(this.#queue.enter(), header, handler)
     this.#calls.add(call)
     if (handler.closed !== undefined) this.#closeListeners.add(handler)

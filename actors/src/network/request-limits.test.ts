@@ -15,7 +15,7 @@ function read(...groups: [count: number, length: number][]): void {
   const reader = requestReader(frame.subarray(4))
   readRequestHeader(reader)
   metadataApi.request.decode(reader, 4)
-  expectWithinLimits(reader)
+  expectWithinLimits(reader, metadataApi.key)
 }
 
 t.test('entries, long strings, and both together', async (t) => {
@@ -23,6 +23,8 @@ t.test('entries, long strings, and both together', async (t) => {
   t.throws(() => read([250_001, 1]), /more than 250000 elements/)
   t.doesNotThrow(() => read([256, 16_001]))
   t.throws(() => read([257, 16_001]), /very long strings/)
-  t.doesNotThrow(() => read([1, 16_384], [4095, 1]))
-  t.throws(() => read([1, 16_384], [4096, 1]), /4097 entries together with a string of 16384 bytes/)
+  t.doesNotThrow(() => read([1, 16_001], [255, 1]))
+  t.throws(() => read([1, 16_001], [256, 1]), /257 entries together/)
+  t.doesNotThrow(() => read([1, 8192], [8191, 1]))
+  t.throws(() => read([1, 8192], [8192, 1]), /8193 entries together with a string of 8192 bytes/)
 })

@@ -7,6 +7,11 @@ const TEXT_LENGTH_MAX = 0x7fff
 const ENTRIES_MAX = 250_000
 /** Strings of more than 16,000 bytes. */
 const LONG_TEXTS_MAX = 256
+/**
+ * A key made of such a string and a partition is as long, and as slow in a Map, so all entries count then. Not so in
+ * CreateTopics and the two AlterConfigs, whose long strings are values.
+ */
+const WITH_LONG_VALUES: ReadonlySet<number> = new Set([19, 33, 44])
 /** The longest string times the entries: the answer for each partition may repeat the name of its topic. */
 const ECHO_BYTES_MAX = 64 * 1024 * 1024
 
@@ -19,10 +24,11 @@ export function requestReader(frame: Uint8Array): Reader {
 }
 
 /** Throws MalformedError if the request that was just read is too large as a whole. */
-export function expectWithinLimits(reader: Reader): void {
+export function expectWithinLimits(reader: Reader, apiKey: number): void {
   const { elements, longestTextBytes, longTexts } = reader
   if (longTexts > LONG_TEXTS_MAX) reader.fail(`more than ${LONG_TEXTS_MAX} very long strings`)
-  if (elements * longestTextBytes > ECHO_BYTES_MAX) {
+  const hasLongKeys = longTexts > 0 && elements > LONG_TEXTS_MAX && !WITH_LONG_VALUES.has(apiKey)
+  if (hasLongKeys || elements * longestTextBytes > ECHO_BYTES_MAX) {
     reader.fail(`${elements} entries together with a string of ${longestTextBytes} bytes`)
   }
 }

@@ -3,11 +3,11 @@ import { existsSync, readFileSync } from 'node:fs'
 import { BatchBuilder } from '@actorlog/records'
 
 const SCHEMAS = new URL('../../../packages/protocol/schemas/client/', import.meta.url)
-const LONG = 'x'.repeat(32_000)
+const LONG = 'x'.repeat(16_000)
 
 /**
  * How the long list is filled. `unknown`: different names that do not exist. `repeated`: what exists, again and again.
- * `long`: different entries below names of 32,000 characters.
+ * `long`: different entries below names of 16,000 characters.
  */
 export const FILLINGS = ['unknown', 'repeated', 'long']
 

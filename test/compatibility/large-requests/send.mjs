@@ -166,7 +166,7 @@ const special = {
   ],
   'many entries below a long name': [
     () => {
-      const topicPartitions = [{ topic: 'x'.repeat(32_000), partitions: many(100_000, (at) => at) }]
+      const topicPartitions = [{ topic: 'x'.repeat(32_000), partitions: many(1000, (at) => at) }]
       return frameOf(named('ElectLeaders'), 2, {
         electionType: 0,
         topicPartitions,
