@@ -1,5 +1,6 @@
 // A cluster for the command line: on threads, with its topics created and its events described to people.
 
+import { setTimeout } from 'node:timers/promises'
 import { FileError } from '@actorlog/ports'
 import type { WorkerThread } from '@actorlog/runtime/hire'
 import type { LogLine } from '@actorlog/telemetry'
@@ -11,6 +12,10 @@ import type { BrokerState } from './member.ts'
 import { StartError } from './start-error.ts'
 import { startThreads } from './start-threads.ts'
 import { unenforcedWarnings } from './unenforced.ts'
+
+/** A broker that takes longer to show new topics is stuck, which must not hold up the others. */
+const SHOWN_MS_MAX = 10_000
+const SHOWN_LOOK_MS = 2
 
 /** The command line's options for a cluster. */
 export interface StartOptions {
@@ -64,11 +69,24 @@ export async function startCluster(
     const threadOptions = { ...options, properties: propertiesOf(options) }
     const cluster = await startThreads(threadOptions, spares)
     const faults = await cluster.createTopics(options.topics)
+    if (faults.length === 0) await topicsShown(cluster, options.topics)
     if (faults.length === 0) return new StartedCluster(cluster)
     await cluster.close()
     throw new Error(`cannot create a topic: ${faults.join('; ')}`)
   } catch (error) {
     throw explained(error, options)
+  }
+}
+
+/** Brokers learn of new topics after the controller, and later still with several threads; a client may ask any. */
+async function topicsShown(cluster: Cluster, topics: StartOptions['topics']): Promise<void> {
+  const deadline = performance.now() + SHOWN_MS_MAX
+  while (topics.length > 0 && performance.now() < deadline) {
+    const statuses = await cluster.statuses()
+    const hosted = statuses.flatMap(({ replicas }) => replicas.map(({ topic }) => topic))
+    const { size } = new Set([...hosted, ...topics.map(({ name }) => name)])
+    if (statuses.every((status) => status.topics >= size)) return
+    await setTimeout(SHOWN_LOOK_MS)
   }
 }
 
