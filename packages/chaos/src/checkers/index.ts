@@ -1,4 +1,5 @@
 // All checkers: one file each.
+
 import { inconsistentOffset } from './c01-inconsistent-offset.ts'
 import { lostWrite } from './c02-lost-write.ts'
 import { ackedLost } from './c03-acked-lost.ts'
@@ -46,6 +47,9 @@ import { trueIndex } from './c50-true-index.ts'
 import { newestRecord } from './c51-newest-record.ts'
 import { epochEnd } from './c52-epoch-end.ts'
 import { oneOwner } from './c53-one-owner.ts'
+import { noRedelivery } from './c54-no-redelivery.ts'
+import { oneHolder } from './c55-one-holder.ts'
+import { noneSkipped } from './c56-none-skipped.ts'
 import type { Checker } from './checker.ts'
 import { convergence, coreLiveness } from './v01-convergence.ts'
 import { availability, progress } from './v03-availability.ts'
@@ -120,6 +124,9 @@ export const checkers: readonly Checker[] = [
   newestRecord,
   epochEnd,
   oneOwner,
+  noRedelivery,
+  oneHolder,
+  noneSkipped,
   convergence,
   coreLiveness,
   availability,

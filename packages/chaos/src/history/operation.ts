@@ -3,7 +3,13 @@
 //   open ──▶ ok     it happened
 //        ──▶ fail   it did not, and never will
 //        ──▶ info   nobody knows: it may have happened, or happen later
+
 import type { Json } from '../plan/json.ts'
+import type {
+  AcknowledgeOperation,
+  AcquireOperation,
+  ShareOffsetsOperation,
+} from './share-operations.ts'
 import type {
   CommittedReadOperation,
   InitOperation,
@@ -207,6 +213,9 @@ export type Operation =
   | CommittedOperation
   | AssignedOperation
   | ClaimOperation
+  | AcquireOperation
+  | AcknowledgeOperation
+  | ShareOffsetsOperation
   | MetadataOperation
   | AdminOperation
   | SettingsOperation

@@ -86,6 +86,15 @@ const TRANSACTIONS = {
   'transaction.state.log.num.partitions': '3',
   'transaction.abort.timed.out.transaction.cleanup.interval.ms': '1000',
 }
+/** Locks expire, and the share coordinators take snapshots and prune their logs, within the run. */
+const SHARE_GROUPS = {
+  'group.share.min.record.lock.duration.ms': '3000',
+  'group.share.record.lock.duration.ms': '3000',
+  'share.coordinator.state.topic.num.partitions': '3',
+  'share.coordinator.snapshot.update.records.per.snapshot': '20',
+  'share.coordinator.state.topic.prune.interval.ms': '4000',
+  'share.coordinator.cold.partition.snapshot.interval.ms': '6000',
+}
 /** By default, offsets expire at intervals of ten minutes, longer than most runs. */
 const EXPIRY_PROPERTIES: readonly (readonly [name: string, values: readonly string[]])[] = [
   ['offsets.retention.check.interval.ms', ['1000', '2000', '5000']],
@@ -151,6 +160,7 @@ export function drawCluster(random: Random, brokers?: number): ClusterPlan {
   if (disks.disks !== undefined)
     Object.assign(properties, drawSettings(MOVE_PROPERTIES, random, MOVE_RATE))
   Object.assign(properties, SESSIONS, TRANSACTIONS, drawSettings(EXPIRY_PROPERTIES, random))
+  Object.assign(properties, SHARE_GROUPS)
   const pace = messageUs > 0 ? { messageUs } : {}
   const cluster = { brokers: count, ...disks, ...pace, properties, racks, network }
   return areApart ? { ...cluster, controllers: 3 } : cluster

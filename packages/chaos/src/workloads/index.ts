@@ -1,10 +1,12 @@
 // The catalogue of workloads: one file per kind.
+
 import { administration } from './administration.ts'
 import { churn } from './churn.ts'
 import { consumerGroup } from './consumer-group.ts'
 import { deletion } from './deletion.ts'
 import { group } from './group.ts'
 import { queue } from './queue.ts'
+import { shareGroup } from './share-group.ts'
 import { transactions } from './transactions.ts'
 import { watch } from './watch.ts'
 import type { AnyWorkloadKind } from './workload.ts'
@@ -28,4 +30,5 @@ export const workloadKinds: readonly AnyWorkloadKind[] = [
   deletion,
   churn,
   transactions,
+  shareGroup,
 ]

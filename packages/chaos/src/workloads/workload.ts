@@ -23,6 +23,8 @@ export interface Stage {
   coordinatorFound(group: string, broker: number): void
   /** False when a fault has damaged the log that this group's coordinator has to load. */
   isCoordinated(group: string): boolean
+  /** False once a fault has taken data from any disk, or changed it. */
+  areDisksIntact(): boolean
   /** Virtual time since the start, in ms. */
   readonly nowMs: number
   later(ms: number, due: () => void): Removal

@@ -39,6 +39,9 @@ import { earlyTruncation } from './planted/q09-early-truncation.ts'
 import { earlyLatest } from './planted/q11-early-latest.ts'
 import { fencedLeader } from './planted/q12-fenced-leader.ts'
 import { forgetfulSession } from './planted/q13-forgetful-session.ts'
+import { unwrittenAccept } from './planted/s01-unwritten-accept.ts'
+import { stolenLock } from './planted/s02-stolen-lock.ts'
+import { archivedRelease } from './planted/s03-archived-release.ts'
 import { forgottenAbort } from './planted/t01-forgotten-abort.ts'
 import { dividedOutcome } from './planted/t02-divided-outcome.ts'
 import { droppedOffsets } from './planted/t03-dropped-offsets.ts'
@@ -63,6 +66,9 @@ export const mutants: readonly Mutant[] = [
   sharedEpoch,
   skippedMarker,
   unverifiedWrite,
+  unwrittenAccept,
+  stolenLock,
+  archivedRelease,
   earlyAnswer,
   noTruncation,
   noComparison,

@@ -260,6 +260,8 @@ class Run {
       openClient: (dialect) => world.clients.open(dialect),
       coordinatorFound: (group, broker) => world.cluster.coordinatorIs(group, broker),
       isCoordinated: (group) => !this.#unreadable.has(group),
+      areDisksIntact: () =>
+        world.cluster.brokers.every((id) => ['none', 'refused'].includes(world.disks.harm(id))),
       get nowMs() {
         return world.nowMs
       },
