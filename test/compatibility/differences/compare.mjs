@@ -168,7 +168,9 @@ async function answerOf(broker, api, { version, step, turn }) {
   try {
     const body = () => step.body(version, broker.told, turn)
     let answer = await broker.ask(api, version, body())
-    for (let look = 0; look < COMING_LOOKS && COMING.test(JSON.stringify(plain(answer))); look++) {
+    const isEarly = () =>
+      COMING.test(JSON.stringify(plain(answer))) || step.until?.(answer) === false
+    for (let look = 0; look < COMING_LOOKS && isEarly(); look++) {
       await pause(COMING_LOOK_MS)
       answer = await broker.ask(api, version, body())
     }

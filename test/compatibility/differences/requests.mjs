@@ -1,10 +1,12 @@
 // What both clusters are asked, in this order: later requests find what earlier ones made. A step is asked in every
-// version that both speak, unless it says `once`, `from` or `to`; `turns` times if it says so.
+// version that both speak, unless it says `once`, `from` or `to`; `turns` times if it says so, and again until
+// `until` holds for the answer.
 import { clusterSteps } from './requests-cluster.mjs'
 import { configSteps } from './requests-configs.mjs'
 import { consumerGroupSteps, consumerGroupTopicSteps } from './requests-consumer-groups.mjs'
 import { groupSteps } from './requests-groups.mjs'
 import { recordSteps } from './requests-records.mjs'
+import { shareGroupSteps, shareGroupTopicSteps } from './requests-share-groups.mjs'
 import { goodbyeSteps, topicSteps } from './requests-topics.mjs'
 import { transactionSteps, transactionTopicSteps } from './requests-transactions.mjs'
 import { valueSteps } from './requests-values.mjs'
@@ -13,10 +15,12 @@ export const steps = [
   ...topicSteps,
   ...consumerGroupTopicSteps,
   ...transactionTopicSteps,
+  ...shareGroupTopicSteps,
   ...recordSteps,
   ...groupSteps,
   ...consumerGroupSteps,
   ...transactionSteps,
+  ...shareGroupSteps,
   ...configSteps,
   ...valueSteps,
   ...clusterSteps,
