@@ -118,6 +118,8 @@ export class ControllerActor implements Actor<Own> {
         return this.#describe(message, message.replyTo, context)
       case 'changeVoters':
         return this.#changeVoters(message.request, message.replyTo, context)
+      case 'listVoters':
+        return member.listVoters(message.absent)
       case 'sent':
         return member.answered(message.carry, message.parts)
       case 'forwarded': {

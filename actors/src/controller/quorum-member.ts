@@ -134,6 +134,10 @@ export class QuorumMember {
     this.#perform(this.raft.synced(endOffset, this.#context.now))
   }
 
+  listVoters(absent: number | undefined): void {
+    this.#perform(this.raft.listVoters(absent, this.#context.now))
+  }
+
   resign(): void {
     this.#perform(this.raft.resign(this.#context.now))
   }

@@ -57,7 +57,10 @@ export class ControllerNodeActor implements Actor<Own> {
     const view = this.#view as LiveView
     switch (message.type) {
       case 'gate':
-        return context.reply(message.replyTo, { gate: this.#gate as ActorRef<GateProtocol> })
+        return context.reply(message.replyTo, {
+          gate: this.#gate as ActorRef<GateProtocol>,
+          controller: view.rooms.controller,
+        })
       case 'peerChanged': {
         const { brokerId, gate } = message
         context.tell(view.rooms.controller, { type: 'peerChanged', brokerId, gate })

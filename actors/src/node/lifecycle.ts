@@ -67,6 +67,7 @@ export class LifecycleActor implements Actor<Own> {
   #areLogsLoaded = false
   #isUnfenced = false
   #isAsking = false
+  #sentCordons = ''
   /** Something has changed since the last request. */
   #hasNews = false
   #retries = 0
@@ -98,7 +99,7 @@ export class LifecycleActor implements Actor<Own> {
       case 'imageChanged':
         this.#metadataEnd = message.endOffset
         this.#catchUp()
-        if (this.#isWaiting) this.#sendSoon(context)
+        if (this.#isWaiting || this.#hasNewCordons) this.#sendSoon(context)
         return
       case 'registrationOverdue':
         return this.#props.refused(NO_CONTROLLER)
@@ -162,6 +163,11 @@ export class LifecycleActor implements Actor<Own> {
     return { api: 'brokerRegistration', body }
   }
 
+  /** Until the controller knows of them, it places replicas in directories that are being emptied. */
+  get #hasNewCordons(): boolean {
+    return this.#isCaughtUp && this.#props.folders.cordonedIds.join() !== this.#sentCordons
+  }
+
   #heartbeat(): ControllerRequest {
     const body = {
       brokerId: this.#props.view.brokerId,
@@ -172,6 +178,7 @@ export class LifecycleActor implements Actor<Own> {
       offlineLogDirs: this.#props.folders.failedIds,
       cordonedLogDirs: this.#isCaughtUp ? this.#props.folders.cordonedIds : null,
     }
+    this.#sentCordons = body.cordonedLogDirs?.join() ?? ''
     return { api: 'brokerHeartbeat', body }
   }
 

@@ -19,6 +19,8 @@ export interface NodeStatus {
   readonly offline: number
   /** Partitions that each broker leads, by broker id. */
   readonly leads: Readonly<Record<string, number>>
+  /** Partitions that each broker has a replica of, by broker id. */
+  readonly assigned: Readonly<Record<string, number>>
   readonly replicas: readonly HostedStatus[]
   /** The metadata records that are preserved but not interpreted, such as ACLs, counted by type. */
   readonly keptRecords: Readonly<Record<string, number>>
@@ -59,6 +61,7 @@ function keptRecordsOf(image: MetadataImage): Record<string, number> {
 
 function countsOf(image: MetadataImage) {
   const leads: Record<string, number> = {}
+  const assigned: Record<string, number> = {}
   let topics = 0
   let partitions = 0
   let underReplicated = 0
@@ -69,8 +72,9 @@ function countsOf(image: MetadataImage) {
     for (const { leader, isr, replicas } of topic.partitions) {
       if (leader === NO_LEADER) offline++
       else leads[leader] = (leads[leader] ?? 0) + 1
+      for (const id of replicas) assigned[id] = (assigned[id] ?? 0) + 1
       if (isr.length < replicas.length) underReplicated++
     }
   }
-  return { topics, partitions, underReplicated, offline, leads }
+  return { topics, partitions, underReplicated, offline, leads, assigned }
 }

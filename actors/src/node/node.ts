@@ -93,7 +93,10 @@ export class NodeActor implements Actor<Own> {
   receive(message: MessageOf<Own>, context: Context<Own>): void {
     switch (message.type) {
       case 'gate':
-        return context.reply(message.replyTo, { gate: this.#gate as ActorRef<GateProtocol> })
+        return context.reply(message.replyTo, {
+          gate: this.#gate as ActorRef<GateProtocol>,
+          controller: (this.#view as LiveView).rooms.controller,
+        })
       case 'peerChanged':
         return this.#peerChanged(message.brokerId, message.gate, context)
       case 'ready':

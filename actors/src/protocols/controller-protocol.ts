@@ -26,6 +26,8 @@ export interface ControllerProtocol {
   }
   /** From a client: changes the voters. The quorum's leader answers, wherever it is. */
   changeVoters(message: { readonly request: RaftRequest }): { readonly response: RaftResponse }
+  /** To the leader of a static quorum: writes the voters to the log, so that they can change. See `Raft.listVoters`. */
+  listVoters(message: { readonly absent: number | undefined }): void
   describeQuorum(message: {
     readonly request: DescribeQuorumRequest
     readonly isForwarded?: boolean

@@ -1,5 +1,6 @@
 // What the owner of a cluster asks of one broker's root. Crosses threads, so in plain fields.
 import type { ActorRef } from '@actorlog/runtime'
+import type { ControllerProtocol } from './controller-protocol.ts'
 import type { GateProtocol } from './gate.protocol.ts'
 
 /** A topic to create; -1 stands for the broker's default. */
@@ -13,8 +14,11 @@ export interface NewTopic {
 export interface NodeProtocol {
   /** Where another broker's gate is; absent when that broker is down. */
   peerChanged(message: { readonly brokerId: number; readonly gate?: ActorRef<GateProtocol> }): void
-  /** This broker's gate, for the others. */
-  gate(message: object): { readonly gate: ActorRef<GateProtocol> }
+  /** This broker's gate, for the others, and its member of the quorum, for the owner. */
+  gate(message: object): {
+    readonly gate: ActorRef<GateProtocol>
+    readonly controller: ActorRef<ControllerProtocol>
+  }
   /** Replies once clients are served. */
   ready(message: object): { readonly host: string; readonly port: number; readonly report: string }
   /** Events since the last reply, one JSON text each; replies when there is one. */

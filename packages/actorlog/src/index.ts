@@ -41,6 +41,9 @@ export {
   topic,
 } from '@actorlog/client'
 export type { Actors, StalledActor } from './cluster/actors.ts'
+export type { AddOptions, DrainOptions } from './cluster/broker-change-options.ts'
+export type { AddedBroker, BrokerProgress, RemovedBroker } from './cluster/broker-changes.ts'
+export type { DrainedBroker } from './cluster/broker-moves.ts'
 export type { Chaos, Fault } from './cluster/chaos.ts'
 export { Cluster } from './cluster/cluster.ts'
 export type { ClusterOptions } from './cluster/cluster-options.ts'

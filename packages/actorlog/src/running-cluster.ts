@@ -1,7 +1,12 @@
 // The interface through which the command line starts, observes, breaks and stops a cluster. The broker package
 // implements it; tests use a fake.
 
-import type { ClusterActors } from '@actorlog/broker'
+import type {
+  AddBrokerOptions,
+  BrokerAddress,
+  ClusterActors,
+  RemoveBrokerOptions,
+} from '@actorlog/broker'
 import type { LogLine } from '@actorlog/telemetry'
 
 /** The options of a cluster, already validated. */
@@ -15,6 +20,8 @@ export interface StartOptions {
   readonly host: string
   /** One port per broker; 0 chooses a free one. */
   readonly ports: readonly number[]
+  /** Ports that brokers had before and must have again, by id; they take precedence. */
+  readonly portsById?: Readonly<Record<number, number>>
   /** The folder that holds each broker's data folder; undefined keeps everything in memory. */
   readonly folder: string | undefined
   /** Folders on other disks, for replicas only. */
@@ -101,6 +108,10 @@ export interface RunningCluster extends AsyncDisposable {
   /** Does the same for every log line of the brokers. */
   onLog(listener: (line: LogLine) => void): () => void
   status(): Promise<ClusterStatus>
+  /** Starts one more broker, without partitions. An event follows whose `detail.state` is `added`. */
+  addBroker(options?: AddBrokerOptions): Promise<BrokerAddress>
+  /** Takes a broker without replicas out of the cluster. An event follows whose `detail.state` is `removed`. */
+  removeBroker(broker: number, options?: RemoveBrokerOptions): Promise<void>
   /** Kills a broker like `kill -9`: data it had not written yet is lost. */
   kill(broker: number): Promise<void>
   /** Freezes a broker: its connections stay open but silent. */

@@ -1,6 +1,7 @@
 // The options of a cluster, and the defaults for a first cluster on one machine.
 import type { NameRules } from '@actorlog/ports'
 import type { Home } from './homes.ts'
+import type { StoredMembership } from './membership/membership-file.ts'
 
 /** Options for starting a cluster. */
 export interface ClusterOptions {
@@ -12,10 +13,14 @@ export interface ClusterOptions {
   readonly host: string
   /** One port per broker; 0 chooses a free one. */
   readonly ports: readonly number[]
+  /** Ports that brokers had before and must have again, by id; they take precedence. */
+  readonly portsById?: Readonly<Record<number, number>> | undefined
   /** The folder that holds each broker's data folder; undefined keeps everything in memory. */
   readonly folder: string | undefined
   /** The brokers' data directories; left out: new folders named after their ids. */
   readonly homes?: readonly Home[]
+  /** What adding and removing brokers has changed so far. */
+  readonly membership?: StoredMembership
   /** What the disks of `homes` do to names; left out: they keep every name. */
   readonly diskNames?: NameRules | undefined
   /** Folders on other disks, for replicas only. */

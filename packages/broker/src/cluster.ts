@@ -12,6 +12,12 @@ import { endNode, type Host } from './host.ts'
 import { Inspection } from './inspection/inspection.ts'
 import type { ClusterActors } from './inspection/reports.ts'
 import { answersOf, type BrokerState, type Member, membersOf, propsOf } from './member.ts'
+import {
+  type AddBrokerOptions,
+  type BrokerAddress,
+  Membership,
+  type RemoveBrokerOptions,
+} from './membership/membership.ts'
 import { Restarts } from './restarts.ts'
 import { spawnRoots } from './roots.ts'
 import { silenceOf } from './silence.ts'
@@ -32,7 +38,7 @@ type Gate = Awaited<ReturnType<NodeProtocol['gate']>>['gate']
 /** The brokers of one cluster, as their owner controls them: every call takes a broker id. */
 export class Cluster implements AsyncDisposable {
   readonly clusterId: string
-  readonly #options: ClusterOptions
+  #options: ClusterOptions
   readonly #host: Host
   readonly #members: Member[]
   readonly #gates = new Map<number, Gate>()
@@ -43,6 +49,7 @@ export class Cluster implements AsyncDisposable {
   readonly #failures: FailureLog
   readonly #cuts: Cuts
   readonly #inspection: Inspection
+  readonly #membership: Membership
   #closing: Promise<void> | undefined
 
   /** Starts all brokers; resolves when all of them serve requests. */
@@ -75,6 +82,19 @@ export class Cluster implements AsyncDisposable {
       members: () => this.#members,
       tell: (fault) => this.#tell({ event: 'fault', ...fault }),
     })
+    this.#membership = new Membership({
+      host,
+      clusterId,
+      members: this.#members,
+      options: () => this.#options,
+      resize: (brokers) => {
+        this.#options = { ...this.#options, brokers }
+      },
+      statuses: () => this.statuses(),
+      start: (member) => this.restart(member.id),
+      stop: (member) => this.#retire(member),
+      tell: (broker, state) => this.#tell({ event: 'broker', broker, state }),
+    })
   }
 
   /** The actors that the brokers are made of. */
@@ -83,7 +103,7 @@ export class Cluster implements AsyncDisposable {
   }
 
   get brokers(): readonly { id: number; host: string; port: number; state: BrokerState }[] {
-    const brokers = this.#members.filter(({ isController }) => isController !== true)
+    const brokers = this.#members.filter((it) => it.isController !== true && it.isJoining !== true)
     return brokers.map(({ id, host, port, state }) => ({ id, host, port, state }))
   }
 
@@ -132,6 +152,16 @@ export class Cluster implements AsyncDisposable {
     const message = { type: 'createTopics' as const, topics: [...topics] }
     const { faults } = await this.#host.system.ask(member.ref, message)
     return faults
+  }
+
+  /** Starts one more broker, without partitions, under an id that none has had; resolves when it serves requests. */
+  addBroker(options: AddBrokerOptions = {}): Promise<BrokerAddress> {
+    return this.#membership.add(options)
+  }
+
+  /** Takes a broker that has no replicas out of the cluster for good; it need not be running. */
+  removeBroker(id: number, options: RemoveBrokerOptions = {}): Promise<void> {
+    return this.#membership.remove(id, options)
   }
 
   /** Like `kill -9`: data the broker had not written yet is lost. */
@@ -228,6 +258,16 @@ export class Cluster implements AsyncDisposable {
     }
   }
 
+  /** Ends a member in whatever state it is; a shutdown that fails has killed it. */
+  async #retire(member: Member): Promise<void> {
+    if (isUp(member)) await this.stop(member.id).catch(() => {})
+    this.#restarts.cancel(member)
+    member.starting.giveUp()
+    member.state = 'stopped'
+    await this.#end(member)
+    await this.#cuts.mendAround(member.node)
+  }
+
   async #leaveTogether(): Promise<void> {
     let left = this.#members.filter(isUp)
     for (const member of left) this.#thaw(member)
@@ -261,7 +301,8 @@ export class Cluster implements AsyncDisposable {
       if (isAbandoned()) throw new StartError(member.node, 'it was killed')
       await this.#spawn(member)
       await this.#serve(member)
-      this.#tell({ event: 'broker', broker: member.id, state: 'running' })
+      if (member.isJoining !== true)
+        this.#tell({ event: 'broker', broker: member.id, state: 'running' })
     })
   }
 

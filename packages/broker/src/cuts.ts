@@ -25,6 +25,11 @@ export class Cuts {
     await this.#mend(this.#pairs.filter((pair) => pair.every((node) => nodes.includes(node))))
   }
 
+  /** Removes the cuts between a node and all others. */
+  async mendAround(node: string): Promise<void> {
+    await this.#mend(this.#pairs.filter((pair) => pair.includes(node)))
+  }
+
   async mendAll(): Promise<void> {
     await this.#mend(this.#pairs)
   }

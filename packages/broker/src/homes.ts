@@ -5,6 +5,11 @@ import { FileError, type Files, nameOf, portablePath, readWhole } from '@actorlo
 import { QUORUM_STATE_FILE, readSnapshotHeader, snapshotFileName, votersIn } from '@actorlog/raft'
 import { readMetaProperties } from '@actorlog/storage'
 import type { ClusterOptions } from './cluster-options.ts'
+import {
+  membershipPath,
+  readMembership,
+  type StoredMembership,
+} from './membership/membership-file.ts'
 
 /** The folder name prefix of dedicated controllers. */
 const CONTROLLER = 'controller-'
@@ -20,13 +25,15 @@ export interface Home {
   /** A dedicated controller, not a broker. */
   readonly isController?: true
   /** The metadata, and so the set of voters, existed before this node. */
-  readonly isLate?: true
+  readonly isLate?: boolean
 }
 
 /** The homes of a whole cluster, by id, and the cluster's id unless all homes are new. */
 export interface Homes {
   readonly clusterId: string | undefined
   readonly homes: readonly Home[]
+  /** Only if brokers were added or removed: their number now, which may not be the one asked for, and the record. */
+  readonly changed?: { readonly brokers: number; readonly membership: StoredMembership }
 }
 
 /** Explains why the directories of a folder cannot be started as one cluster; `hint` says what to do. */
@@ -38,6 +45,7 @@ export class HomesError extends Error {
     | 'BROKERS_MISSING'
     | 'BROKERS_LEFT_OUT'
     | 'OTHER_CONTROLLERS'
+    | 'MALFORMED_FILE'
   readonly hint: string
 
   constructor(code: HomesError['code'], message: string, hint: string) {
@@ -60,19 +68,26 @@ export function findHomes(files: Files, given: ClusterOptions): Homes {
     folder: given.folder && portablePath(given.folder),
     moreFolders: given.moreFolders?.map(portablePath) ?? [],
   }
-  const { brokers, folder, moreFolders } = options
+  const { folder, moreFolders } = options
   if (folder === undefined || !files.exists(folder)) {
     return { clusterId: undefined, homes: newHomes(options, []) }
   }
+  const membership = membershipIn(files, folder)
+  const { removed, formerCounts } = membership
   const all = [
     ...foundIn(files, folder),
     ...moreFolders.flatMap((each) => foundOnDisk(files, each)),
-  ]
+  ].filter(({ id }) => !removed.includes(id))
   expectOneCluster(folder, all)
   const found = withMetadata(all)
-  expectWholeQuorum(files, folder, found)
+  expectWholeQuorum(files, folder, found, membership)
   expectSameControllers(options, found)
-  if (found.filter(({ isController }) => isController !== true).length > brokers) {
+  const existing = found.filter(({ isController }) => isController !== true).length
+  // The command that started the cluster before its brokers changed still starts it.
+  const brokers = formerCounts.includes(options.brokers)
+    ? Math.max(existing, Object.keys(membership.portOffsets).length)
+    : options.brokers
+  if (existing > brokers) {
     throw new HomesError(
       'BROKERS_LEFT_OUT',
       `${folder} has the data of brokers ${listed(found)}, but only ${brokers} would start`,
@@ -97,9 +112,15 @@ export function findHomes(files: Files, given: ClusterOptions): Homes {
       .map((more) => (isOneDirectory ? more : folderOfBroker(more, home.id)))
     return { ...its, moreFolders: [...there, ...missing] }
   })
-  const homes = [...known, ...newHomes(options, known)].sort((a, b) => a.id - b.id)
-  const voters = votersAmong(files, found) ?? homes.map(({ id }) => id)
+  const homes = [...known, ...newHomes({ ...options, brokers, membership }, known)].sort(
+    (a, b) => a.id - b.id,
+  )
+  const voters =
+    membership.voters.length > 0
+      ? membership.voters
+      : (votersAmong(files, found) ?? homes.map(({ id }) => id))
   return {
+    ...(formerCounts.length === 0 ? {} : { changed: { brokers, membership } }),
     clusterId: found[0]?.clusterId,
     homes: homes.map((home) => (voters.includes(home.id) ? home : { ...home, isLate: true })),
   }
@@ -107,7 +128,7 @@ export function findHomes(files: Files, given: ClusterOptions): Homes {
 
 /** Homes for nodes that are not in `found`, brokers first, with the smallest free ids from 1. */
 export function newHomes(
-  { brokers, controllers = 0, folder = '', moreFolders = [] }: ClusterOptions,
+  { brokers, controllers = 0, folder = '', moreFolders = [], membership }: ClusterOptions,
   found: readonly Home[],
 ): Home[] {
   const apart = found.filter(({ isController }) => isController === true).length
@@ -115,16 +136,34 @@ export function newHomes(
   const wanted = brokersWanted + controllers - apart
   const homes: Home[] = []
   for (let id = 1; homes.length < wanted; id++) {
-    if (found.some((home) => home.id === id)) continue
+    if (found.some((home) => home.id === id) || membership?.removed.includes(id)) continue
     if (homes.length < brokersWanted) {
-      const others = moreFolders.map((more) => folderOfBroker(more, id))
-      homes.push({ id, folder: folderOfBroker(folder, id), moreFolders: others })
+      homes.push(homeOfBroker(id, folder, moreFolders))
     } else {
       const own = `${folder}/${CONTROLLER}${id}`
       homes.push({ id, folder: own, moreFolders: [], isController: true })
     }
   }
   return homes
+}
+
+/** The home of a new broker in the cluster's folders. */
+export function homeOfBroker(id: number, folder: string, moreFolders: readonly string[]): Home {
+  const others = moreFolders.map((more) => folderOfBroker(more, id))
+  return { id, folder: folderOfBroker(folder, id), moreFolders: others }
+}
+
+function membershipIn(files: Files, folder: string): StoredMembership {
+  const path = membershipPath(folder)
+  // It outlived the directories that it describes, and would mislead the new cluster.
+  if (files.exists(path) && foundIn(files, folder).length === 0) files.remove(path)
+  const membership = readMembership(files, folder)
+  if (membership !== undefined) return membership
+  throw new HomesError(
+    'MALFORMED_FILE',
+    `${path} is malformed`,
+    'it records which brokers were added and removed: restore it from a backup',
+  )
 }
 
 function folderOfBroker(folder: string, id: number): string {
@@ -225,10 +264,17 @@ function quorumStateIn(files: Files, folder: string): string | undefined {
 }
 
 /** The metadata is what a majority of the quorum has: a minority alone might continue with stale metadata. */
-function expectWholeQuorum(files: Files, folder: string, found: readonly Found[]): void {
+function expectWholeQuorum(
+  files: Files,
+  folder: string,
+  found: readonly Found[],
+  membership: StoredMembership,
+): void {
   for (const home of found) {
     const state = quorumStateIn(files, home.folder)
-    const voters = state === undefined ? [] : votersIn(state)
+    const stated = state === undefined ? [] : votersIn(state)
+    // A node rewrites its file only at the next election, so it may still name a voter that was removed.
+    const voters = membership.voters.length > 0 ? membership.voters : stated
     const missing = voters.filter((voter) => found.every(({ id }) => id !== voter))
     if (missing.length === 0) continue
     throw new HomesError(

@@ -1,7 +1,8 @@
 // What a cluster requires of the system that hosts its brokers.
 import { nodeClock, startTimer } from '@actorlog/node-ports'
-import type { Clock } from '@actorlog/ports'
+import type { Clock, Files } from '@actorlog/ports'
 import type { ActorError, ActorSystem, NodeCounters, RemoteInspector } from '@actorlog/runtime'
+import type { Home } from './homes.ts'
 
 /** Injects faults between brokers, if the system has links. */
 export interface BrokenLinks {
@@ -18,12 +19,22 @@ export interface NodeMemory {
   readonly heapUsedBytes: number
 }
 
+/** Makes a running system ready for a new node, or lets it forget one that is down. */
+export interface NodeChanges {
+  /** Throws an OperationError if the system cannot take it. */
+  add(home: Home): void
+  remove(home: Home): void
+  /** The disk with the cluster's folder. */
+  readonly files: Files
+}
+
 /** The system that hosts the brokers, with its optional capabilities. */
 export interface Host {
   readonly system: ActorSystem
   /** The names of a node's threads, its own first; left out: it has only that one. */
   readonly threadsOf?: (node: string) => readonly string[]
   readonly links?: BrokenLinks
+  readonly nodeChanges?: NodeChanges
   /** Only if nodes have their own threads. */
   readonly inspect?: (node: string) => Promise<NodeMemory>
   /** Reaches the actors of one thread, by its name. */

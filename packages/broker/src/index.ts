@@ -20,6 +20,11 @@ export type {
   TracedMessage,
 } from './inspection/reports.ts'
 export type { BrokerState } from './member.ts'
+export type {
+  AddBrokerOptions,
+  BrokerAddress,
+  RemoveBrokerOptions,
+} from './membership/membership.ts'
 export { OperationError } from './operation-error.ts'
 export { type OwnedFiles, ownedFiles } from './owned-files.ts'
 export { OwnedSockets } from './owned-sockets.ts'

@@ -7,6 +7,7 @@ import { VOTERS_MAX } from '@actorlog/raft'
 import type { ActorRef } from '@actorlog/runtime'
 import { type ClusterOptions, effectiveProperties } from './cluster-options.ts'
 import type { Home } from './homes.ts'
+import { freePortOffset } from './membership/membership-file.ts'
 import { Once } from './once.ts'
 import { RestartPause } from './restart-pause.ts'
 
@@ -15,6 +16,12 @@ export type BrokerState = 'starting' | 'running' | 'paused' | 'killed' | 'stoppe
 /** A node and its current state. */
 export interface Member extends Home {
   readonly node: string
+  /** The distance of its port from the cluster's first one. */
+  readonly portOffset: number
+  /** Not a voter when it starts without a log. */
+  isLate?: boolean
+  /** It is being added, and does not count as a broker until it serves requests. */
+  isJoining?: boolean
   host: string
   port: number
   state: BrokerState
@@ -31,18 +38,43 @@ export interface Member extends Home {
 /** The members for these homes, with a port for each broker. */
 export function membersOf(options: ClusterOptions, homes: readonly Home[]): Member[] {
   const brokers = homes.filter(({ isController }) => isController !== true)
-  return homes.map((home) => ({
+  const { ports, portsById, membership } = options
+  const [first = 0] = ports
+  const isRange =
+    membership?.formerCounts[0] !== undefined &&
+    first > 0 &&
+    ports.every((port, at) => port === first + at)
+  const known = membership?.portOffsets ?? {}
+  const taken = brokers.flatMap(({ id }) => known[id] ?? [])
+  return homes.map((home) => {
+    if (home.isController === true) return memberOf(home, options.host, 0, -1)
+    // A broker keeps its port when one before it is removed.
+    const offset = known[home.id] ?? freePortOffset(taken)
+    taken.push(offset)
+    const port = isRange && isPort(first + offset) ? first + offset : ports[brokers.indexOf(home)]
+    return memberOf(home, options.host, portsById?.[home.id] ?? port ?? 0, offset)
+  })
+}
+
+/** A member that has not started yet. */
+export function memberOf(home: Home, host: string, port: number, portOffset: number): Member {
+  return {
     ...home,
     node: nodeName(home.id),
-    host: options.host,
-    port: options.ports[brokers.indexOf(home)] ?? 0,
+    host,
+    port,
+    portOffset,
     state: 'starting',
     ref: undefined,
     restarts: new RestartPause(),
     starting: new Once(),
     leaving: new Once(),
     ending: new Once(),
-  }))
+  }
+}
+
+function isPort(port: number): boolean {
+  return port > 0 && port < 65_536
 }
 
 /** The props for a member's root actor. */

@@ -9,6 +9,10 @@ export class OperationError extends Error {
     | 'AMBIGUOUS_ACTOR'
     | 'UNKNOWN_BROKER'
     | 'BROKER_NOT_AVAILABLE'
+    | 'BROKER_NOT_EMPTY'
+    | 'INVALID_REPLICATION_FACTOR'
+    | 'PORT_IN_USE'
+    | 'START_FAILED'
     | 'LIMIT_REACHED'
   readonly hint: string | undefined
 

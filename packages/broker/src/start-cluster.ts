@@ -9,6 +9,11 @@ import type { Counters } from './counters.ts'
 import { describeEvent, type ToldEvent } from './describe-event.ts'
 import type { ClusterActors } from './inspection/reports.ts'
 import type { BrokerState } from './member.ts'
+import type {
+  AddBrokerOptions,
+  BrokerAddress,
+  RemoveBrokerOptions,
+} from './membership/membership.ts'
 import { StartError } from './start-error.ts'
 import { startThreads } from './start-threads.ts'
 import { unenforcedWarnings } from './unenforced.ts'
@@ -25,6 +30,7 @@ export interface StartOptions {
   readonly threadsPerBroker?: number | undefined
   readonly host: string
   readonly ports: readonly number[]
+  readonly portsById?: Readonly<Record<number, number>> | undefined
   readonly folder: string | undefined
   readonly moreFolders?: readonly string[]
   readonly fsync: 'os' | 'group' | 'always'
@@ -158,6 +164,14 @@ export class StartedCluster implements AsyncDisposable {
       warnings: unenforcedWarnings(statuses),
       disabledFeatures: newest?.disabledFeatures ?? [],
     }
+  }
+
+  addBroker(options?: AddBrokerOptions): Promise<BrokerAddress> {
+    return this.#cluster.addBroker(options)
+  }
+
+  removeBroker(broker: number, options?: RemoveBrokerOptions): Promise<void> {
+    return this.#cluster.removeBroker(broker, options)
   }
 
   kill(broker: number): Promise<void> {

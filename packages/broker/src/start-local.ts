@@ -16,7 +16,7 @@ import type { ClusterOptions } from './cluster-options.ts'
 import { descriptorBudget } from './descriptor-budget.ts'
 import { diskNamesOf } from './disk-names.ts'
 import { groupedHost } from './grouped-host.ts'
-import { findHomes } from './homes.ts'
+import { findHomes, type Home } from './homes.ts'
 import { processTime } from './host.ts'
 import { nodeName } from './member.ts'
 import { type OwnedFiles, ownedFiles } from './owned-files.ts'
@@ -53,7 +53,7 @@ function diskOf({ folder }: LocalClusterOptions, filesMax: number): () => Files 
 export async function startLocal(options: LocalClusterOptions): Promise<LocalCluster> {
   const shared = options.folder === undefined ? undefined : options.openDisk?.(nodeName(1))
   const found = findHomes(shared ?? nodeFiles, options)
-  const { clusterId = uuidFromBytes(randomBytes(16), 0), homes } = found
+  const { clusterId = uuidFromBytes(randomBytes(16), 0), homes, changed } = found
   // Files outlive their node, so that a killed broker finds its disk again; its locks and open files do not.
   const disks = new Map<string, Files>(shared && [[nodeName(1), shared]])
   const owned = new Map<string, { readonly files: OwnedFiles; readonly sockets: OwnedSockets }>()
@@ -90,11 +90,21 @@ export async function startLocal(options: LocalClusterOptions): Promise<LocalClu
     ...processTime,
     system,
     links: system.links,
+    nodeChanges: {
+      add: () => {},
+      remove: ({ id }: Home) => void disks.delete(nodeName(id)),
+      files: shared ?? nodeFiles,
+    },
     inspector: (thread: string) => system.inspector(thread),
     pause: async (node: string) => system.pauseNode(node),
     resume: (node: string) => system.resumeNode(node),
   }
   const grouped = count === 1 ? host : groupedHost(host, { threadsOf })
-  const cluster = await Cluster.start(grouped, clusterId, { ...options, homes, diskNames })
+  const cluster = await Cluster.start(grouped, clusterId, {
+    ...options,
+    ...changed,
+    homes,
+    diskNames,
+  })
   return { cluster, sockets: network }
 }

@@ -13,8 +13,9 @@ import { descriptorBudget } from './descriptor-budget.ts'
 import { diskNamesOf } from './disk-names.ts'
 import { groupedHost } from './grouped-host.ts'
 import { findHomes } from './homes.ts'
-import { processTime } from './host.ts'
+import { type NodeChanges, processTime } from './host.ts'
 import { nodeName } from './member.ts'
+import { OperationError } from './operation-error.ts'
 import { threadNames, threadsPerBroker } from './thread-count.ts'
 import type { DoorOptions } from './thread-module.ts'
 import { type Mutex, newMutex, resetMutex } from './thread-mutex.ts'
@@ -36,7 +37,8 @@ export async function startThreads(
   options: ClusterOptions,
   spares: readonly WorkerThread[] = [],
 ): Promise<Cluster> {
-  const { clusterId = uuidFromBytes(randomBytes(16), 0), homes } = findHomes(nodeFiles, options)
+  const found = findHomes(nodeFiles, options)
+  const { clusterId = uuidFromBytes(randomBytes(16), 0), homes, changed } = found
   const diskNames = options.folder === undefined ? undefined : diskNamesOf(homes, () => nodeFiles)
   const count = threadsPerBroker(options)
   const threadsOf = threadNames(homes, count)
@@ -44,11 +46,7 @@ export async function startThreads(
   const all = [...mutexes].flatMap(([node, mutex]) =>
     threadsOf(node).map((name) => ({ name, mutex })),
   )
-  if (all.length > THREADS_MAX) {
-    throw new RangeError(
-      `a cluster has at most ${THREADS_MAX} threads, and this one needs ${all.length}`,
-    )
-  }
+  if (all.length > THREADS_MAX) throw new RangeError(tooManyThreads(all.length))
   const threads = all.map(({ name, mutex }) => ({
     name,
     doors: doorsOf(options, all.length, mutex),
@@ -56,7 +54,24 @@ export async function startThreads(
   const kinds = new URL('./thread-module.js', import.meta.url)
   const sizes = count === 1 ? {} : BETWEEN_THREADS
   const system = await ThreadSystem.start({ kinds, outlines, threads, spares, ...sizes })
+  const nodeChanges: NodeChanges = {
+    files: nodeFiles,
+    add: ({ id }) => {
+      const node = nodeName(id)
+      const needed = [...mutexes.keys(), node].flatMap(threadsOf).length
+      if (needed > THREADS_MAX) throw new OperationError('LIMIT_REACHED', tooManyThreads(needed))
+      const mutex = newMutex()
+      mutexes.set(node, mutex)
+      for (const name of threadsOf(node))
+        system.addNode({ name, doors: doorsOf(options, needed, mutex) })
+    },
+    remove: ({ id }) => {
+      mutexes.delete(nodeName(id))
+      for (const name of threadsOf(nodeName(id))) system.removeNode(name)
+    },
+  }
   const host = {
+    nodeChanges,
     ...processTime,
     system,
     links: system.links,
@@ -70,7 +85,11 @@ export async function startThreads(
     if (mutex !== undefined) resetMutex(mutex)
   }
   const grouped = count === 1 ? host : groupedHost(host, { threadsOf, starting })
-  return Cluster.start(grouped, clusterId, { ...options, homes, diskNames })
+  return Cluster.start(grouped, clusterId, { ...options, ...changed, homes, diskNames })
+}
+
+function tooManyThreads(needed: number): string {
+  return `a cluster has at most ${THREADS_MAX} threads, and this one needs ${needed}`
 }
 
 /**

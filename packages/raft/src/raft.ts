@@ -26,7 +26,13 @@ import type { QuorumState } from './quorum-state.ts'
 import { Replica } from './replica.ts'
 import { becomeFollower, becomeProspective, becomeResigned, becomeUnattached } from './roles.ts'
 import { snapshotAnswered, snapshotAsked } from './snapshots.ts'
-import { listVoters, settleVoters, voterChangeAsked, voterChangeDue } from './voter-changes.ts'
+import {
+  listVoters,
+  settleVoters,
+  startListing,
+  voterChangeAsked,
+  voterChangeDue,
+} from './voter-changes.ts'
 import { askForVotes, electionDue, voteAnswered, voteAsked, votersMet } from './votes.ts'
 import { describeQuorumResponse, onlyPartition, refusal } from './wire.ts'
 
@@ -206,6 +212,14 @@ export class Raft<Waiter> {
       if (role.name === 'leader') role.leadership.append(replica, batch, recordCount, waiter)
       else replica.emit({ type: 'answerAppend', waiter, outcome: 'notLeader', baseOffset: -1 })
     })
+  }
+
+  /**
+   * Upgrades a static quorum to kraft.version 1 once every voter has introduced itself, if this replica leads. The
+   * voter `absent` is down and about to be removed, so it is not waited for.
+   */
+  listVoters(absent: number | undefined, now: number): RaftEffect<Waiter>[] {
+    return this.#decide(now, (replica) => startListing(replica, absent))
   }
 
   /** The timer has fired. */

@@ -50,7 +50,7 @@ export class Replica<Waiter> {
   readonly id: number
   readonly clusterId: string
   readonly directoryId: Uuid
-  readonly listsVoters: boolean
+  listsVoters: boolean
   /** Its own entry for the list of voters. */
   readonly self: QuorumVoter
   readonly joins: boolean

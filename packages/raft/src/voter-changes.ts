@@ -16,6 +16,9 @@ import { refusal } from './wire.ts'
 /** A replica that has caught up counts as such if it fetched within this time. */
 const CAUGHT_UP_MS = 3_600_000
 
+/** One of the ids that Kafka reserves, and so gives to no directory. */
+const NO_DIRECTORY = 'AAAAAAAAAAAAAAAAAAAAAQ'
+
 type ChangeApi = 'addRaftVoter' | 'removeRaftVoter' | 'updateRaftVoter'
 type ChangeRequest = Extract<RaftRequest, { api: ChangeApi }>
 
@@ -56,6 +59,16 @@ export function voterChangeAsked<W>(
   replica.deadlines.set('voterChange', now + Math.min(timeoutMs, timeouts.checkQuorumMs))
   replica.deadlines.setIfSooner('checkQuorum', now + timeouts.checkQuorumMs)
   return isAwaited ? undefined : answer(replica, api, errorCodes.NONE)
+}
+
+/** Lets `listVoters` write the voters from now on; `absent` is listed with a directory that no replica has. */
+export function startListing<W>(replica: Replica<W>, absent: number | undefined): void {
+  const { role, self, voters } = replica
+  if (role.name !== 'leader' || self.endpoints.length === 0) return
+  replica.listsVoters = true
+  const { introduced } = role.leadership
+  if (absent === undefined || !voters.has(absent) || introduced.has(absent)) return
+  introduced.set(absent, { ...self, voterId: absent, voterDirectoryId: NO_DIRECTORY })
 }
 
 /**

@@ -76,10 +76,7 @@ export class Supervisor {
   constructor(threads: readonly ThreadOptions[], options: SupervisorOptions) {
     this.#options = options
     this.#spares = [...options.spares]
-    for (const thread of threads) {
-      if (this.#children.has(thread.name)) throw nameTaken(thread.name)
-      this.#addChild(thread)
-    }
+    for (const thread of threads) this.add(thread)
     const everyMs = options.heartbeatTimeoutMs / LOOKS_PER_TIMEOUT
     this.#heartbeats = setInterval(() => this.#look(), everyMs).unref()
   }
@@ -101,6 +98,21 @@ export class Supervisor {
     const life = this.#child(name).life
     if (life?.isReady === true) return life.worker
     throw isDown(name)
+  }
+
+  /** Declares a thread without starting it. */
+  add(thread: ThreadOptions): void {
+    if (this.#children.has(thread.name)) throw nameTaken(thread.name)
+    this.#addChild(thread)
+  }
+
+  /** Forgets a thread that is down, so that another one may get its index. */
+  remove(name: string): void {
+    const child = this.#child(name)
+    assert(child.life === undefined, 'only a thread that is down is removed', { name })
+    clearTimeout(child.restartTimer)
+    this.#children.delete(name)
+    for (const { faults } of this.#children.values()) faults.delete(child.index)
   }
 
   /** Starts a thread that is new or down; resolves when it is up. */
@@ -265,8 +277,11 @@ export class Supervisor {
   }
 
   #addChild(options: ThreadOptions): Child {
+    const taken = [...this.#children.values()].map(({ index }) => index)
+    let index = 1
+    while (taken.includes(index)) index++
     const child: Child = {
-      index: this.#children.size + 1,
+      index,
       options,
       clock: new RestartClock(options.restart ?? { onDeath: 'stayDead' }),
       faults: new Map(),

@@ -219,6 +219,18 @@ export class ThreadSystem implements ActorSystem {
     await this.#supervisor.start(node)
   }
 
+  /** Declares one more thread, which `startNode` then starts with these options. */
+  addNode(thread: ThreadOptions): void {
+    this.#checkOpen()
+    this.#supervisor.add(thread)
+  }
+
+  /** Forgets a thread that is down: it no longer counts toward the limit of threads. */
+  removeNode(node: string): void {
+    this.#supervisor.remove(node)
+    this.#pauses.delete(node)
+  }
+
   async killNode(node: string): Promise<void> {
     this.#checkOpen()
     await this.#supervisor.kill(node)

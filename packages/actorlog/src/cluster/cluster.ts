@@ -20,6 +20,8 @@ import {
 } from '@actorlog/client'
 import type { ControlServer } from '../control/control-server.ts'
 import { Actors } from './actors.ts'
+import { type AddOptions, type DrainOptions, runBrokerChange } from './broker-change-options.ts'
+import { type AddedBroker, addBroker, type RemovedBroker, removeBroker } from './broker-changes.ts'
 import { type Chaos, ClusterChaos } from './chaos.ts'
 import {
   brokerOptions,
@@ -103,7 +105,9 @@ export class Cluster extends ConnectedCluster {
     const { brokers } = started
     const sources = {
       admin: client.admin,
-      brokers: brokers.brokers.length,
+      get brokers(): number {
+        return brokers.brokers.length
+      },
       onChange: (look: () => void) => brokers.onEvent(look),
     }
     super(client, brokers.bootstrapServers, new AdminUntil(sources))
@@ -125,7 +129,7 @@ export class Cluster extends ConnectedCluster {
 
   /** The addresses for other programs; throws NO_PORT if the cluster was started without a port. */
   override get bootstrapServers(): string {
-    if (this.#started.isReachable) return super.bootstrapServers
+    if (this.#started.isReachable) return this.#started.brokers.bootstrapServers
     throw new ActorlogError('NO_PORT', 'the cluster has no port', {
       hint: "start it with port: 'auto'; clients created from the cluster need none",
     })
@@ -146,6 +150,30 @@ export class Cluster extends ConnectedCluster {
   } {
     if (this.#server === undefined) return super.env
     return { ...super.env, ACTORLOG_URL: this.#server.url, ACTORLOG_TOKEN: this.#server.token }
+  }
+
+  /** Starts one more broker, under an id that none has had. A durable cluster has it again at its next start. */
+  addBroker(options: AddOptions = {}): Promise<AddedBroker> {
+    const { brokers } = this.#started
+    const port = options.port === 'auto' ? 0 : options.port
+    return runBrokerChange('addBroker', this.admin, options, async (change) => {
+      const added = await addBroker(change, brokers, {
+        port,
+        rebalance: options.rebalance === true,
+      })
+      await awaitMetadata(brokers)
+      return added
+    })
+  }
+
+  /** Drains a broker, running or not, and takes it out of the cluster for good. */
+  removeBroker(id: number, options: DrainOptions = {}): Promise<RemovedBroker> {
+    const { brokers } = this.#started
+    return runBrokerChange('removeBroker', this.admin, options, async (change) => {
+      const removed = await removeBroker(change, brokers, id)
+      await awaitMetadata(brokers)
+      return removed
+    })
   }
 
   /** The cluster's events from now on, described in words. The loop ends when the cluster closes. */

@@ -14,6 +14,9 @@ import type {
   ShareConsumerOptions,
   ValueOf,
 } from '@actorlog/client'
+import { type DrainOptions, runBrokerChange } from './broker-change-options.ts'
+import { movesOf } from './broker-changes.ts'
+import type { DrainedBroker } from './broker-moves.ts'
 import { AdminUntil, type Until } from './until.ts'
 
 /** A connected cluster. Leaving an `await using` block closes everything created from it. */
@@ -64,6 +67,21 @@ export class ConnectedCluster implements AsyncDisposable {
     options: ShareConsumerOptions<T>,
   ): ShareConsumer<KeyOf<T>, ValueOf<T>> {
     return this.#client.shareConsumer(options)
+  }
+
+  /**
+   * Moves all partitions off a broker, and keeps new ones away from it. Rejects with INVALID_REPLICATION_FACTOR, before
+   * anything moves, if the other brokers cannot hold them.
+   */
+  drainBroker(id: number, options: DrainOptions = {}): Promise<DrainedBroker> {
+    return runBrokerChange('drainBroker', this.admin, options, (it) => movesOf(it, id).drain(id))
+  }
+
+  /** Lets a drained broker get new partitions again. */
+  undrainBroker(id: number, options: CallOptions = {}): Promise<void> {
+    return runBrokerChange('undrainBroker', this.admin, options, (it) =>
+      movesOf(it, id).undrain(id),
+    )
   }
 
   /** Closes producers and consumers, then the connections; what is unfinished after `timeout` fails. Idempotent. */

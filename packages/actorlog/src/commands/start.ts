@@ -172,6 +172,12 @@ function showReady(
   const styles = stylesFor(io.stdout, io.env)
   // Scripts go on at the ready line, so the warnings are written before it.
   warnLoudly(io, globals, ready.warnings)
+  if (ready.brokersAsked !== undefined && !globals.quiet) {
+    const ids = ready.brokers.map(({ id }) => id).join(', ')
+    io.stderr.write(
+      `brokers were added or removed since --brokers ${ready.brokersAsked}: the cluster has ${ids}\n`,
+    )
+  }
   const { disabledFeatures = [] } = ready
   if (disabledFeatures.length > 0) {
     const advice = `run: actorlog feature upgrade --name ${ready.name}`

@@ -37,6 +37,40 @@ export function spread(
   return goals
 }
 
+/** The replicas of each partition with that on `leaving` replaced, the others in place; fewer if no broker is left. */
+export function withoutBroker(
+  partitions: readonly Placed[],
+  brokers: readonly Place[],
+  leaving: number,
+): number[][] {
+  const load = new Map<number, number>()
+  const count = (id: number): void => void load.set(id, (load.get(id) ?? 0) + 1)
+  for (const { replicas } of partitions) replicas.forEach(count)
+  return partitions.map(({ replicas }) => {
+    const staying = replicas.filter((id) => id !== leaving)
+    const hasPlace = brokers.some(({ id }) => !replicas.includes(id))
+    if (staying.length === replicas.length || !hasPlace) return staying
+    const next = leastLoaded(brokers, staying, load)
+    count(next)
+    return replicas.map((id) => (id === leaving ? next : id))
+  })
+}
+
+/** Like `spread`, but first within each topic: otherwise one large topic might make up a broker's whole share. */
+export function rebalanced(partitions: readonly Placed[], brokers: readonly Place[]): number[][] {
+  const byTopic = new Map<string, Placed[]>(partitions.map(({ topic }) => [topic, []]))
+  for (const partition of partitions) byTopic.get(partition.topic)?.push(partition)
+  const goals = new Map<Placed, readonly number[]>()
+  for (const its of byTopic.values()) {
+    const spreadOut = spread(its, brokers)
+    for (const [at, partition] of its.entries()) goals.set(partition, spreadOut[at] ?? [])
+  }
+  return spread(
+    partitions.map((partition) => ({ ...partition, replicas: goals.get(partition) ?? [] })),
+    brokers,
+  )
+}
+
 /** The broker for one more replica: preferably on a rack without one, then the one with the fewest replicas. */
 function leastLoaded(
   brokers: readonly Place[],

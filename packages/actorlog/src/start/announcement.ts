@@ -2,9 +2,10 @@
 // information to show to the user.
 
 import { serveControl } from '../control/control-server.ts'
-import { removeRunFile, writeRunFile } from '../control/run-file.ts'
+import { type RunFile, removeRunFile, writeRunFile } from '../control/run-file.ts'
 import type { RunningCluster, StartOptions } from '../running-cluster.ts'
 import { version } from '../version.ts'
+import { onBrokersChanged } from './brokers-changed.ts'
 import type { Ready } from './messages.ts'
 
 /** The announcement of a running cluster. */
@@ -28,9 +29,8 @@ export async function announce(
   const stored = status?.warnings ?? []
   const given = options.warnings ?? []
   const control = await serveControl({ cluster, stop })
-  const brokers = cluster.brokers.map(({ id, host, port }) => ({ id, host, port }))
-  const bootstrapServers = brokers.map(({ host, port }) => `${host}:${port}`).join(',')
-  writeRunFile(process.env, {
+  const { brokers, bootstrapServers } = addressesOf(cluster)
+  const file: RunFile = {
     name,
     pid: process.pid,
     version,
@@ -41,13 +41,21 @@ export async function announce(
     control: { port: control.port, token: control.token },
     ...(folder === undefined ? {} : { folder }),
     ...(given.length === 0 ? {} : { warnings: given }),
-  })
-  const withdraw = (): void => removeRunFile(process.env, name, process.pid)
+  }
+  writeRunFile(process.env, file)
+  const unlisten = onBrokersChanged(cluster, () =>
+    writeRunFile(process.env, { ...file, ...addressesOf(cluster) }),
+  )
+  const withdraw = (): void => {
+    unlisten()
+    removeRunFile(process.env, name, process.pid)
+  }
   return {
     ready: {
       name,
       clusterId,
       brokers,
+      ...(brokers.length === options.brokers ? {} : { brokersAsked: options.brokers }),
       bootstrapServers,
       url: control.url,
       folder,
@@ -61,4 +69,9 @@ export async function announce(
       withdraw()
     },
   }
+}
+
+function addressesOf(cluster: RunningCluster): Pick<RunFile, 'brokers' | 'bootstrapServers'> {
+  const brokers = cluster.brokers.map(({ id, host, port }) => ({ id, host, port }))
+  return { brokers, bootstrapServers: brokers.map(({ host, port }) => `${host}:${port}`).join(',') }
 }

@@ -9,6 +9,7 @@ import type {
   StartOptions,
 } from '../running-cluster.ts'
 import type { Announcement } from './announcement.ts'
+import { onBrokersChanged } from './brokers-changed.ts'
 import { loadStartCluster } from './cluster-module.ts'
 import { failureOf } from './failure.ts'
 import type { FromCluster, ToCluster } from './messages.ts'
@@ -78,6 +79,7 @@ class ClusterProcess {
       this.#cluster = cluster
       if (this.isStopping) return
       cluster.onEvent((event) => tell({ type: 'event', event }))
+      onBrokersChanged(cluster, () => tell({ type: 'brokersChanged', brokers: cluster.brokers }))
       cluster.onLog((line) => tell({ type: 'log', line }))
       this.#announcement = await announce(options, cluster, (now) => void this.stop(now, 'command'))
       tell({ type: 'ready', ready: this.#announcement.ready })

@@ -21,6 +21,8 @@ export interface Ready {
   readonly name: string
   readonly clusterId: string
   readonly brokers: readonly { readonly id: number; readonly host: string; readonly port: number }[]
+  /** The number of brokers that was asked for, if brokers were added or removed since and it is another. */
+  readonly brokersAsked?: number
   readonly bootstrapServers: string
   /** The HTTP API. */
   readonly url?: string
@@ -46,6 +48,7 @@ export interface Failure {
 /** Messages from the cluster's process. */
 export type FromCluster =
   | { readonly type: 'ready'; readonly ready: Ready }
+  | { readonly type: 'brokersChanged'; readonly brokers: Ready['brokers'] }
   | { readonly type: 'failed'; readonly failure: Failure }
   | { readonly type: 'event'; readonly event: ClusterEvent }
   | { readonly type: 'log'; readonly line: LogLine }

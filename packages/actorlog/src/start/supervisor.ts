@@ -5,7 +5,7 @@ import { type ChildProcess, fork } from 'node:child_process'
 import type { ChaosVerb } from '../control/verbs.ts'
 import type { ClusterStatus, StartOptions } from '../running-cluster.ts'
 import { clusterProgram } from './cluster-program.ts'
-import type { FromCluster, ToCluster } from './messages.ts'
+import type { FromCluster, Ready, ToCluster } from './messages.ts'
 
 /** This many deaths within `deathsWithinMs` end the restarts. */
 const deathsMax = 5
@@ -99,10 +99,9 @@ export class Supervisor {
     if (message.type === 'failed') this.#hasFailed = true
     if (message.type === 'ready') {
       this.#hasServed = true
-      // Clients remember these ports, so a restarted process must use the same ones.
-      const ports = message.ready.brokers.map((broker) => broker.port)
-      this.#options = { ...this.#options, ports }
+      this.#keepPorts(message.ready.brokers)
     }
+    if (message.type === 'brokersChanged') return this.#keepPorts(message.brokers)
     // Another command requested the shutdown, so the end of the process is not a crash.
     if (message.type === 'stopping') this.#isAskedToStop = true
     if (message.type === 'answer') {
@@ -113,6 +112,12 @@ export class Supervisor {
       return
     }
     this.#events.heard(message)
+  }
+
+  /** Clients remember these ports, so a restarted process must use the same ones. */
+  #keepPorts(brokers: Ready['brokers']): void {
+    const ports = Object.fromEntries(brokers.map(({ id, port }) => [id, port]))
+    this.#options = { ...this.#options, portsById: { ...this.#options.portsById, ...ports } }
   }
 
   #died(code: number | null, signal: NodeJS.Signals | null): void {

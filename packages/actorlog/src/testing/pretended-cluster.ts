@@ -26,7 +26,7 @@ export async function startCluster(options: StartOptions): Promise<RunningCluste
   const brokers: Pretended[] = []
   for (const [index, port] of options.ports.entries()) {
     const server = createServer((socket) => socket.destroy())
-    const bound = await listening(server, options.host, port)
+    const bound = await listening(server, options.host, options.portsById?.[index + 1] ?? port)
     brokers.push({ id: index + 1, host: options.host, port: bound, server, state: 'running' })
   }
   return new PretendedCluster(brokers, CLOSE_MS[options.properties['log.dirs'] ?? ''] ?? 0)
@@ -57,6 +57,8 @@ class PretendedCluster implements RunningCluster {
     stall: unsupported,
     trace: unsupported,
   }
+  readonly addBroker: RunningCluster['addBroker'] = unsupported
+  readonly removeBroker: RunningCluster['removeBroker'] = unsupported
   readonly #closeMs: number
   readonly #listeners = new Set<(event: ClusterEvent) => void>()
   readonly #readers = new Set<(line: LogLine) => void>()

@@ -1,0 +1,251 @@
+// Moves partitions off a broker, or evenly over all, through the admin API of any Kafka cluster. The cluster carries
+// on with the moves if the caller gives up, and a second call takes them over.
+
+import { setTimeout as pause } from 'node:timers/promises'
+import { ActorlogError, type Admin, type TopicPartition } from '@actorlog/client'
+import { plural } from '../output/plural.ts'
+import { type Placed, rebalanced, withoutBroker } from '../partitions/spread.ts'
+import { endThrottle, type Move, throttle } from '../partitions/throttling.ts'
+import { awaitOpenBrokers, type CordonedBroker, runningBrokers, setCordon } from './cordon.ts'
+
+const LOOK_MS = 100
+const REQUEST_MS = 30_000
+/** A broker's metadata may show a completed move late, but not this many looks late. */
+const STALE_LOOKS_MAX = 100
+const TOPICS_NAMED = 5
+
+/** How far the moves are. */
+export interface MoveProgress {
+  readonly moved: number
+  readonly total: number
+}
+
+/** How to move partitions. */
+export interface MoveSettings {
+  /** The most bytes per second that a broker copies. */
+  readonly throttle: number | undefined
+  readonly signal: AbortSignal
+  /** Called whenever the numbers change. */
+  readonly onProgress: (progress: MoveProgress) => void
+}
+
+/** A broker without partitions. */
+export interface DrainedBroker {
+  readonly id: number
+  /** The number of partitions that were moved off it. */
+  readonly moved: number
+  /** False if new partitions may still be placed on it: it was not running, or its cluster is older than Kafka 4.3. */
+  readonly cordoned: boolean
+}
+
+/** `replicas` are those that it has once its current move is complete. */
+interface Partition extends Placed {
+  /** Those that hold data now, or are copying it. */
+  readonly holders: readonly number[]
+  readonly leader: number
+  readonly isMoving: boolean
+}
+
+/** One operation that moves partitions. */
+export class BrokerMoves {
+  readonly #admin: Admin
+  readonly #settings: MoveSettings
+  readonly #call: { readonly signal: AbortSignal; readonly timeout: number }
+  readonly #started: Move[] = []
+  /** The names of all partitions that were waited for. */
+  readonly #awaited = new Set<string>()
+  #reported = ''
+
+  constructor(admin: Admin, settings: MoveSettings) {
+    this.#admin = admin
+    this.#settings = settings
+    this.#call = { signal: settings.signal, timeout: REQUEST_MS }
+  }
+
+  /** The moves that `drain` would start; throws what it would throw. */
+  async planDrain(id: number): Promise<Move[]> {
+    return drainMoves(id, await this.#partitions(), await runningBrokers(this.#admin, this.#call))
+  }
+
+  /** Resolves when the broker has no replicas, those of internal topics included. A refusal changes nothing. */
+  async drain(id: number): Promise<DrainedBroker> {
+    const brokers = await runningBrokers(this.#admin, this.#call)
+    const broker = brokers.find((each) => each.id === id)
+    let partitions = await this.#partitions()
+    drainMoves(id, partitions, brokers)
+    const cordoned =
+      broker !== undefined && (await setCordon(this.#admin, broker, true, this.#call))
+    if (cordoned) {
+      await awaitOpenBrokers(this.#admin, openAmong(brokers, id).length, this.#call)
+      partitions = await this.#partitions()
+    }
+    for (let staleLooks = 0; ; partitions = await this.#partitions()) {
+      const held = partitions.filter(({ holders }) => holders.includes(id))
+      if (held.length === 0) break
+      const isNew = (partition: Partition): boolean => !this.#awaited.has(nameOf(partition))
+      if (held.some(isNew)) {
+        const moves = drainMoves(id, partitions, brokers, isNew)
+        await this.#move(moves, held)
+      } else if (++staleLooks > STALE_LOOKS_MAX) throw cancelled(id, held.length)
+      else await pause(LOOK_MS)
+    }
+    await this.#finish()
+    return { id, moved: this.#awaited.size, cordoned }
+  }
+
+  /** Lets a drained broker get new partitions again. */
+  async undrain(id: number): Promise<void> {
+    const brokers = await runningBrokers(this.#admin, this.#call)
+    const broker = brokers.find((each) => each.id === id)
+    if (broker === undefined) throw unknownBroker(id, brokers)
+    if (await setCordon(this.#admin, broker, false, this.#call))
+      await awaitOpenBrokers(this.#admin, openAmong(brokers, id).length + 1, this.#call)
+  }
+
+  /** Evens out replicas and leaders over the running brokers that are not drained; resolves with the moves' count. */
+  async rebalance(): Promise<number> {
+    const open = openAmong(await runningBrokers(this.#admin, this.#call))
+    const isOpen = (id: number): boolean => open.some((broker) => broker.id === id)
+    const movable = (await this.#partitions()).filter(
+      (it) => it.replicas.every(isOpen) && !it.isMoving,
+    )
+    const moves = changed(movable, rebalanced(movable, open))
+    await this.#move(moves, moves)
+    await this.#finish()
+    return moves.length
+  }
+
+  /** Resolves once clients are told of this broker, which may be a moment after it serves requests. */
+  async awaitBroker(id: number): Promise<void> {
+    while (!(await this.#admin.describeCluster(this.#call)).brokers.some((it) => it.id === id))
+      await pause(LOOK_MS)
+  }
+
+  async #move(moves: readonly Move[], awaited: readonly TopicPartition[]): Promise<void> {
+    const { throttle: rate, onProgress } = this.#settings
+    if (moves.length > 0) {
+      if (rate !== undefined) await throttle(this.#admin, moves, rate, REQUEST_MS)
+      const targets = moves.map(({ topic, partition, to }) => ({ topic, partition, replicas: to }))
+      await this.#admin.reassignPartitions(targets, this.#call)
+      this.#started.push(...moves)
+    }
+    for (const partition of awaited) this.#awaited.add(nameOf(partition))
+    for (let left = awaited.length; ; ) {
+      const total = this.#awaited.size
+      if (this.#reported !== `${left}/${total}`) onProgress({ moved: total - left, total })
+      this.#reported = `${left}/${total}`
+      if (left === 0) return
+      await pause(LOOK_MS)
+      const moving = await this.#admin.listReassignments(this.#call)
+      left = moving.filter((partition) => this.#awaited.has(nameOf(partition))).length
+    }
+  }
+
+  async #finish(): Promise<void> {
+    if (this.#settings.throttle !== undefined)
+      await endThrottle(this.#admin, this.#started, REQUEST_MS)
+    // A replica that was only reordered does not become the leader by itself.
+    const partitions = this.#started.map(({ topic, partition }) => ({ topic, partition }))
+    if (partitions.length > 0) await this.#admin.electLeaders('preferred', partitions, this.#call)
+  }
+
+  async #partitions(): Promise<Partition[]> {
+    const admin = this.#admin
+    // First, since a move that completes in between would make old and new replicas look like the target.
+    const moving = new Map(
+      (await admin.listReassignments(this.#call)).map((it) => [nameOf(it), it]),
+    )
+    const topics = await this.#topics()
+    return topics.flatMap(({ name: topic, partitions }) =>
+      partitions.map(({ partition, replicas, leader }) => {
+        const move = moving.get(nameOf({ topic, partition }))
+        const target = move?.replicas.filter((id) => !move.removingReplicas.includes(id))
+        const holders = move?.replicas ?? replicas
+        const isMoving = move !== undefined
+        return { topic, partition, replicas: target ?? replicas, holders, leader, isMoving }
+      }),
+    )
+  }
+
+  async #topics(): ReturnType<Admin['describeTopics']> {
+    for (;;) {
+      const listed = await this.#admin.listTopics({ ...this.#call, internal: true })
+      const names = listed.map(({ name }) => name)
+      if (names.length === 0) return []
+      try {
+        return await this.#admin.describeTopics(names, { ...this.#call, offsets: false })
+      } catch (error) {
+        // One of them was deleted meanwhile.
+        if (!(error instanceof ActorlogError && error.code === 'UNKNOWN_TOPIC_OR_PARTITION'))
+          throw error
+        await pause(LOOK_MS)
+      }
+    }
+  }
+}
+
+/** Throws unless every replica of the broker has another place, and a leader to copy from. */
+function drainMoves(
+  id: number,
+  partitions: readonly Partition[],
+  brokers: readonly CordonedBroker[],
+  isChosen: (partition: Partition) => boolean = () => true,
+): Move[] {
+  const isKnown =
+    brokers.some((it) => it.id === id) || partitions.some((it) => it.holders.includes(id))
+  if (!isKnown) throw unknownBroker(id, brokers)
+  const open = openAmong(brokers, id)
+  if (open.length === 0) {
+    const message = `broker ${id} is the last running broker that takes partitions`
+    throw new ActorlogError('INVALID_REPLICATION_FACTOR', message, { hint: 'add a broker first' })
+  }
+  const targets = withoutBroker(partitions, open, id)
+  const moves = changed(partitions, targets).filter(isChosen)
+  const short = moves.filter(({ replicas, to }) => to.length < replicas.length)
+  if (short.length > 0) {
+    const left = `${plural(open.length, 'other running broker')} can take them`
+    const message = `cannot drain broker ${id}: too many replicas in ${topicsOf(short)}; only ${left}`
+    const hint = `add a broker first, or lower the replication factor: actorlog partition reassign ${short[0]?.topic} -r ${open.length}`
+    throw new ActorlogError('INVALID_REPLICATION_FACTOR', message, { hint })
+  }
+  const offline = moves.filter(({ leader }) => leader < 0)
+  if (offline.length > 0) {
+    const message = `cannot drain broker ${id}: partitions of ${topicsOf(offline)} have no leader to copy from`
+    throw new ActorlogError('LEADER_NOT_AVAILABLE', message, {
+      hint: 'restart the brokers that hold them',
+    })
+  }
+  return moves
+}
+
+function changed<Each extends Placed>(
+  partitions: readonly Each[],
+  targets: readonly (readonly number[])[],
+): (Each & Move)[] {
+  const moves = partitions.map((partition, at) => ({ ...partition, to: targets[at] ?? [] }))
+  return moves.filter(({ replicas, to }) => replicas.join() !== to.join())
+}
+
+function openAmong(brokers: readonly CordonedBroker[], except?: number): CordonedBroker[] {
+  return brokers.filter(({ id, isCordoned }) => id !== except && isCordoned !== true)
+}
+
+function nameOf({ topic, partition }: TopicPartition): string {
+  return `${topic}:${partition}`
+}
+
+function topicsOf(partitions: readonly TopicPartition[]): string {
+  const names = [...new Set(partitions.map(({ topic }) => topic))]
+  const rest = names.length - TOPICS_NAMED
+  return `${names.slice(0, TOPICS_NAMED).join(', ')}${rest > 0 ? ` and ${rest} more` : ''}`
+}
+
+function unknownBroker(id: number, brokers: readonly CordonedBroker[]): ActorlogError {
+  const hint = `running brokers: ${brokers.map((each) => each.id).join(', ')}`
+  return new ActorlogError('UNKNOWN_BROKER', `broker ${id} is not running`, { hint })
+}
+
+function cancelled(id: number, count: number): ActorlogError {
+  const message = `broker ${id} still has ${plural(count, 'replica')}: their moves were cancelled`
+  return new ActorlogError('NO_REASSIGNMENT_IN_PROGRESS', message, { hint: 'drain it again' })
+}
