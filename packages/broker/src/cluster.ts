@@ -11,7 +11,7 @@ import { newHomes } from './homes.ts'
 import { endNode, type Host } from './host.ts'
 import { Inspection } from './inspection/inspection.ts'
 import type { ClusterActors } from './inspection/reports.ts'
-import { answersOf, type BrokerState, type Member, membersOf, propsOf } from './member.ts'
+import { answersOf, type BrokerState, type Member, membersOf, nodeName, propsOf } from './member.ts'
 import {
   type AddBrokerOptions,
   type BrokerAddress,
@@ -202,8 +202,9 @@ export class Cluster implements AsyncDisposable {
   }
 
   async resume(id: number): Promise<void> {
-    const member = this.#member(id)
-    if (member.state !== 'paused') return
+    // It may have been removed since it was paused.
+    const member = this.#members.find((each) => each.id === id)
+    if (member?.state !== 'paused') return
     member.state = 'running'
     this.#host.resume?.(member.node)
     this.#tell({ event: 'fault', fault: 'resume', broker: id })
@@ -217,7 +218,7 @@ export class Cluster implements AsyncDisposable {
 
   /** Removes the cuts between two brokers. */
   async mend(a: number, b: number): Promise<void> {
-    await this.#cuts.mend(this.#member(a).node, this.#member(b).node)
+    await this.#cuts.mend(nodeName(a), nodeName(b))
     this.#tell({ event: 'fault', fault: 'mend', between: [a, b] })
   }
 

@@ -26,7 +26,7 @@ async function fill(cluster: Cluster, replicas: number, partitions = 4): Promise
 async function read(cluster: Cluster, group: string): Promise<string> {
   const values = []
   for await (const { value } of cluster.consumer({ topics: ['orders'], group, from: 'earliest' }))
-    if (values.push(String(value)) === 8) break
+    if (values.push(Buffer.from(value ?? []).toString()) === 8) break
   return values.sort().join('')
 }
 

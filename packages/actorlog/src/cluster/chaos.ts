@@ -43,7 +43,9 @@ export class ClusterChaos implements Chaos {
     this.#expect(broker, ['running', 'paused'])
     await this.#cluster.kill(broker)
     return this.#fault('kill', async () => {
-      if (this.#stateOf(broker) === 'killed') await this.#cluster.restart(broker)
+      // It may have been removed since.
+      const state = this.#cluster.brokers.find(({ id }) => id === broker)?.state
+      if (state === 'killed') await this.#cluster.restart(broker)
     })
   }
 
