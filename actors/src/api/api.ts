@@ -42,6 +42,13 @@ export interface Caller {
   readonly apiVersion: number
   readonly clientId: string | null
   readonly host: string
+  /** Such as `User:alice`; `User:ANONYMOUS` without authentication. */
+  readonly principal: string
+  /** The listener that the client connected to; empty for the requests of brokers. */
+  readonly listenerName: string
+  readonly securityProtocol: 'PLAINTEXT' | 'SSL' | 'SASL_PLAINTEXT' | 'SASL_SSL'
+  /** The client authenticated with a delegation token; `principal` is the token's owner. */
+  readonly isTokenAuthenticated: boolean
   /** Identifies the connection as long as it lives. */
   readonly connectionId: number
   /** Keeps records valid until the answer has been given, although their memory is reused. */

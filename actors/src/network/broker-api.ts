@@ -1,5 +1,6 @@
 // Runs the API handlers for requests of brokers to each other, such as those of coordinators: the same handlers as for
 // clients, without a connection. Other brokers reach it through the gate, this broker's own actors directly.
+import { ANONYMOUS } from '@actorlog/access'
 import { decodeParts, encodeParts, errorCodes, type MessageCodec } from '@actorlog/protocol'
 import {
   type Actor,
@@ -120,6 +121,10 @@ function callerOf(brokerId: number, apiVersion: number): Caller {
     apiVersion,
     clientId: `broker-${brokerId}`,
     host: '',
+    principal: ANONYMOUS,
+    listenerName: '',
+    securityProtocol: 'PLAINTEXT',
+    isTokenAuthenticated: false,
     connectionId: -1,
     keep: (records) => records.slice(),
     hold: () => false,

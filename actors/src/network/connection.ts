@@ -2,6 +2,7 @@
 //
 //   bytes ─▶ intake ─▶ frames ─▶ header, body ─▶ handler: scatter ─▶ asks ─▶ rooms
 //   bytes ◀─ one write a turn ◀─ answers in request order ◀─ gather ◀─ replies
+import { ANONYMOUS } from '@actorlog/access'
 import { sometimes } from '@actorlog/assert'
 import { MalformedError } from '@actorlog/bytes'
 import type { Socket } from '@actorlog/ports'
@@ -221,6 +222,10 @@ export class ConnectionActor implements Actor<Own> {
       apiVersion: call.header.apiVersion,
       clientId: call.header.clientId,
       host: this.#socket.remote.host,
+      principal: ANONYMOUS,
+      listenerName: this.#props.view.listenerName,
+      securityProtocol: 'PLAINTEXT',
+      isTokenAuthenticated: false,
       connectionId: this.#props.id,
       keep: (records) => {
         if (block !== undefined) {
