@@ -21,9 +21,8 @@ export const MemberState = {
   unreleased: 2,
 } as const
 
-/** Epochs with a meaning in a heartbeat. */
+/** The epoch of a heartbeat that joins; one that leaves has a negative epoch. */
 export const JOIN_EPOCH = 0
-export const LEAVE_EPOCH = -1
 /** A static member leaves, but its partitions stay reserved until its session expires. */
 export const STATIC_LEAVE_EPOCH = -2
 
