@@ -1,5 +1,5 @@
 // Apache Kafka's Java consumer with group.protocol=consumer: prints `ok NAME` or `FAILED NAME` for each check.
-//   java -cp JARS Members.java HOST:PORT,...
+//   java -cp JARS Members.java HOST:PORT,... [disabled]
 
 import java.time.Duration;
 import java.util.*;
@@ -66,6 +66,11 @@ final class Members {
     admin = Admin.create(Map.of("bootstrap.servers", servers));
     producer = new KafkaProducer<>(Map.of("bootstrap.servers", servers), new StringSerializer(), new StringSerializer());
 
+    if (args.length > 1) {
+      check("without group.version, a member is refused",
+          () -> refused(UnsupportedVersionException.class, new Member("early", Map.of()).of("orders")));
+      System.exit(failures);
+    }
     check("members share a topic; only moving partitions are revoked; nothing is read twice", () -> {
       create("orders");
       var anna = new Member("billing", Map.of()).of("orders");
