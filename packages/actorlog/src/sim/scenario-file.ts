@@ -1,6 +1,6 @@
 // Loads scenarios from files: YAML and JSON are parsed; JavaScript is imported and must export one as its default.
 import { existsSync } from 'node:fs'
-import { resolve } from 'node:path'
+import { dirname, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { readScenario, type Scenario, type ScenarioWorkload } from '@actorlog/chaos/scenario'
 import { CommandError } from '../command-error.ts'
@@ -13,7 +13,7 @@ import type { Subject } from './subject.ts'
 export async function readSubject(path: string, warn: Warn): Promise<Subject> {
   if (!/\.[cm]?[jt]s$/.test(path)) {
     const scenario = readScenario(readText(path, warn), (message) => warn(`${path}: ${message}`))
-    return withModules(scenario, path)
+    return withFeedValues(withModules(scenario, path), path, warn)
   }
   expectFile(path)
   const loaded = (await import(pathToFileURL(resolve(path)).href)) as { default?: unknown }
@@ -34,6 +34,22 @@ function withModules(scenario: Scenario, path: string): Scenario {
     const module = workload?.params?.['module']
     if (typeof module !== 'string') return workload
     return { ...workload, params: { ...workload.params, module: new URL(module, from).href } }
+  })
+  return { ...scenario, workloads }
+}
+
+/** Replaces the `file` of each feed, relative to the scenario's, by its lines. */
+function withFeedValues(scenario: Scenario, path: string, warn: Warn): Scenario {
+  if (!Array.isArray(scenario.workloads)) return scenario
+  const workloads = scenario.workloads.map((workload: ScenarioWorkload) => {
+    const { file, ...params } = workload?.params ?? {}
+    const hasValues = 'value' in params || 'values' in params
+    if (workload?.kind !== 'feed' || typeof file !== 'string' || hasValues) return workload
+    const lines = readText(resolve(dirname(path), file), warn).split(/\r\n?|\n/)
+    return {
+      ...workload,
+      params: { ...params, values: lines.filter((line) => line.trim() !== '') },
+    }
   })
   return { ...scenario, workloads }
 }

@@ -1,4 +1,12 @@
 // The definition of a run: plain data.
+export {
+  type Aim,
+  type CommandExpectation,
+  type DeliveryExpectation,
+  type Expectation,
+  FEED_WORKLOAD,
+  type FeedParams,
+} from './application.ts'
 export type { Json, JsonFields } from './json.ts'
 export {
   type ClusterPlan,

@@ -1,5 +1,6 @@
 // A plan is everything a run depends on, as plain data: the same plan always gives the same run. It is drawn from a
 // seed, written by a person in YAML or TypeScript, or reduced from a longer one by the shrinker.
+import type { Aim, Expectation } from './application.ts'
 import type { JsonFields } from './json.ts'
 import type { Target } from './target.ts'
 
@@ -24,6 +25,8 @@ export interface Plan {
   readonly healing: HealingPlan
   /** Ids of the checkers and invariants for this run; absent means all that apply. */
   readonly checks?: readonly string[]
+  /** What the user's application is for. */
+  readonly expect?: readonly Expectation[]
 }
 
 /** The brokers. */
@@ -97,6 +100,8 @@ export interface PlannedFault {
   readonly when: When
   /** Heals after this time; absent: when all faults end, or never for faults that happen once. */
   readonly forMs?: number
+  /** A crash or pause of the user's application waits for its next request of this kind. */
+  readonly after?: Aim
 }
 
 /** When a fault begins. */

@@ -1,6 +1,7 @@
 // Compiles a scenario into the plan for one seed: fills in defaults, replaces names by ids, lists recurring faults once
 // per occurrence, and draws everything left open from separate random streams.
 import { RandomKey } from '@actorlog/runtime'
+import { FEED_WORKLOAD } from '../plan/application.ts'
 import type { JsonFields } from '../plan/json.ts'
 import { PLAN_VERSION, type Plan, type PlannedFault, PROGRAM_WORKLOAD } from '../plan/plan.ts'
 import {
@@ -14,6 +15,7 @@ import {
 } from './catalogue.ts'
 import { Field } from './field.ts'
 import { momentsAt } from './moments.ts'
+import { aimAt, expectationsAt } from './parse-application.ts'
 import { clusterAt, topicsAt } from './parse-cluster.ts'
 import { checksAt, parsePlan } from './parse-plan.ts'
 import { parseTarget } from './parse-target.ts'
@@ -21,7 +23,7 @@ import type { Scenario } from './scenario.ts'
 
 const USUAL_TIME_MS = 60_000
 const USUAL_HEALING_MS = 60_000
-const MOMENT_NAMES = ['at', 'every', 'from', 'until', 'maxOverlap', 'on', 'for'] as const
+const MOMENT_NAMES = ['at', 'every', 'from', 'until', 'maxOverlap', 'on', 'for', 'after'] as const
 
 /** What a caller may override in a scenario. */
 export interface CompileOptions {
@@ -43,6 +45,7 @@ export function compileScenario(scenario: Scenario, options: CompileOptions = {}
     'time',
     'heal',
     'checks',
+    'expect',
   )
   const seed = options.seed ?? (field.has('seed') ? field.of('seed').word() : '1')
   const troubleMs = options.timeMs ?? field.of('time').ms(USUAL_TIME_MS)
@@ -66,6 +69,7 @@ export function compileScenario(scenario: Scenario, options: CompileOptions = {}
       withinMs: heal.of('within').ms(USUAL_HEALING_MS),
     },
     ...(field.has('checks') ? { checks: checksAt(field.of('checks')) } : {}),
+    ...expectationsAt(field.of('expect')),
   }
   return parsePlan(plan, catalogue)
 }
@@ -75,9 +79,10 @@ function workloadOf(field: Field, at: number, catalogue: Catalogue): Plan['workl
     .fields('id', 'kind', 'params')
     .of('id')
     .text(`W${at + 1}`)
-  // The parameters of a program are checked with the plan.
-  if (field.of('kind').value === PROGRAM_WORKLOAD)
-    return { id, kind: PROGRAM_WORKLOAD, params: field.of('params').value as JsonFields }
+  // The parameters of a program and of a feed are checked with the plan.
+  const name = field.of('kind').value
+  if (name === PROGRAM_WORKLOAD || name === FEED_WORKLOAD)
+    return { id, kind: name, params: field.of('params').value as JsonFields }
   const kind = workloadKindAt(field.of('kind'), catalogue)
   return { id, kind: kind.name, params: paramsAt(field.of('params'), kind.params, mildest) }
 }
@@ -108,6 +113,7 @@ function faultsOf(
         params: paramsAt(words.of('params'), kind.params, (range) => drawParam(range, random)),
         when,
         ...(lasts === undefined ? {} : { forMs: lasts }),
+        ...aimAt(field.of('after'), kind),
       })
     }
   }

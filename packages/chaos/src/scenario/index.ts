@@ -6,6 +6,7 @@ export { readScenario } from './read-scenario.ts'
 export type {
   FaultWords,
   Scenario,
+  ScenarioExpectation,
   ScenarioFault,
   ScenarioMoment,
   ScenarioTopic,

@@ -1,4 +1,5 @@
 // Parses and validates a plan from JSON: replays and workers only run valid ones.
+import { FEED_WORKLOAD } from '../plan/application.ts'
 import type { Json } from '../plan/json.ts'
 import {
   type HealingPlan,
@@ -10,6 +11,7 @@ import {
 import type { Catalogue } from './catalogue.ts'
 import { faultKindAt, mildest, paramsAt, wholeCatalogue, workloadKindAt } from './catalogue.ts'
 import { Field } from './field.ts'
+import { aimAt, expectationsAt, expectDistinctFeeds, feedAt } from './parse-application.ts'
 import { clusterAt, topicsAt } from './parse-cluster.ts'
 import { parseTarget } from './parse-target.ts'
 
@@ -27,6 +29,7 @@ export function parsePlan(json: unknown, catalogue: Catalogue = wholeCatalogue):
     'troubleMs',
     'healing',
     'checks',
+    'expect',
   )
   if (field.of('version').value !== PLAN_VERSION) throw field.of('version').wrong(`${PLAN_VERSION}`)
   const cluster = clusterAt(field.of('cluster'))
@@ -46,7 +49,9 @@ export function parsePlan(json: unknown, catalogue: Catalogue = wholeCatalogue):
       .map((each) => faultAt(each, catalogue)),
     troubleMs: field.of('troubleMs').number({ min: 0 }),
     healing: healingAt(field.of('healing')),
+    ...expectationsAt(field.of('expect')),
   }
+  expectDistinctFeeds(plan.workloads)
   expectDistinct(field.of('workloads'))
   expectDistinct(field.of('faults'))
   return field.has('checks') ? { ...plan, checks: checksAt(field.of('checks')) } : plan
@@ -86,6 +91,8 @@ export function whenAt(field: Field): When {
 function workloadAt(field: Field, catalogue: Catalogue): Plan['workloads'][number] {
   field.fields('id', 'kind', 'params', 'only')
   if (field.of('kind').value === PROGRAM_WORKLOAD) return programAt(field)
+  if (field.of('kind').value === FEED_WORKLOAD)
+    return { id: field.of('id').text(), kind: FEED_WORKLOAD, params: feedAt(field.of('params')) }
   const kind = workloadKindAt(field.of('kind'), catalogue)
   const only = field.of('only')
   return {
@@ -104,7 +111,7 @@ function programAt(field: Field): Plan['workloads'][number] {
 }
 
 function faultAt(field: Field, catalogue: Catalogue): Plan['faults'][number] {
-  field.fields('id', 'kind', 'target', 'params', 'when', 'forMs')
+  field.fields('id', 'kind', 'target', 'params', 'when', 'forMs', 'after')
   const kind = faultKindAt(field.of('kind'), catalogue)
   const forMs = field.of('forMs')
   return {
@@ -114,6 +121,7 @@ function faultAt(field: Field, catalogue: Catalogue): Plan['faults'][number] {
     params: paramsAt(field.of('params'), kind.params, mildest),
     when: whenAt(field.of('when')),
     ...(forMs.isAbsent ? {} : { forMs: forMs.number({ min: 0 }) }),
+    ...aimAt(field.of('after'), kind),
   }
 }
 

@@ -1,6 +1,7 @@
 // The form in which people write plans: usual values are left out, durations are texts, targets are words, and faults
 // may recur. Plain data, so that YAML, JSON and TypeScript are equivalent.
 import type { Duration } from '@actorlog/client/duration'
+import type { Aim } from '../plan/application.ts'
 import type { JsonFields } from '../plan/json.ts'
 import type { Target } from '../plan/target.ts'
 
@@ -18,7 +19,24 @@ export interface Scenario {
   readonly heal?: ScenarioHealing
   /** Ids of checkers and invariants; absent means all. */
   readonly checks?: readonly string[]
+  /** What the application under test is for. */
+  readonly expect?: readonly ScenarioExpectation[]
 }
+
+/** Records of one topic that must appear in another, or a command that checks an outside store. */
+export type ScenarioExpectation =
+  | {
+      /** Left out: the records that the application sends to `to`. */
+      readonly from?: string
+      readonly to: string
+      /** What identifies a record in both topics: `key` (default), `value`, `value.FIELD` or `header.NAME`. */
+      readonly by?: string
+      /** Default 'at-least-once'. */
+      readonly delivery?: 'at-least-once' | 'exactly-once'
+      readonly ordered?: boolean
+    }
+  /** A line for the shell, or a program and its arguments; it must exit with 0. */
+  | { readonly command: string | readonly string[] }
 
 /** The brokers: three by default. */
 export interface ScenarioCluster {
@@ -80,6 +98,8 @@ export interface ScenarioMoment {
   readonly maxOverlap?: number
   readonly on?: ScenarioTrigger
   readonly for?: Duration
+  /** For `crash-client` and `pause-client`: waits for the application's next request of this kind. */
+  readonly after?: Aim
 }
 
 /** A fault and its time; with `oneOf`, one of several is drawn for each occurrence. */

@@ -1,0 +1,197 @@
+// Records one run of an application: its traffic from the tap, and the events of the harness. Independent of whether
+// time is real or simulated.
+import type { Aim, Expectation } from '../plan/application.ts'
+import {
+  type GroupMember,
+  partitionName,
+  type RunEvent,
+  type Timed,
+  type TopicPartition,
+  type WireEvent,
+} from './events.ts'
+import { type Commit, type Moment, PartitionReads } from './reads.ts'
+import { summarize } from './record-summary.ts'
+import { Sends } from './sends.ts'
+import { WireTap } from './wire-tap.ts'
+
+const SENT_RECORDS_MAX = 400_000
+/** For events, members, transactional ids, and commits without a response. */
+const ENTRIES_MAX = 10_000
+
+/** What a history needs from its run. */
+export interface HistoryOptions {
+  /** Ms since the start of the run. */
+  readonly now: () => number
+  readonly expect?: readonly Expectation[] | undefined
+  /** The most sent records that are remembered. Default 400,000. */
+  readonly sentRecordsMax?: number
+}
+
+/** The history of one application. */
+export class ApplicationHistory {
+  /** Put it between the brokers and the network. */
+  readonly tap: WireTap = new WireTap((event) => this.observe(event))
+  /** The kinds of identity that each `RecordSummary` holds, in its order. */
+  readonly bys: readonly string[]
+  readonly sends: Sends
+  readonly events: Timed<RunEvent>[] = []
+  /** The group members of the running instance, by id. */
+  readonly members: Map<string, GroupMember> = new Map()
+  readonly transactionalIds: Set<string> = new Set()
+  /** When the application began to join a group. */
+  readonly joins: number[] = []
+  /** When it asked to commit a transaction. */
+  readonly transactionCommits: number[] = []
+  readonly counts: { requests: number; fetched: number; commits: number } = {
+    requests: 0,
+    fetched: 0,
+    commits: 0,
+  }
+  readonly #now: () => number
+  readonly #reads = new Map<string, PartitionReads>()
+  readonly #pendingCommits = new Map<number, ReadonlyMap<string, Commit>>()
+  readonly #listeners = new Set<(aim: Aim) => void>()
+  #instance = 0
+  #session = 0
+
+  constructor({ now, expect = [], sentRecordsMax = SENT_RECORDS_MAX }: HistoryOptions) {
+    this.#now = now
+    this.sends = new Sends(sentRecordsMax)
+    this.bys = [...new Set(['key', ...expect.flatMap((each) => ('by' in each ? [each.by] : []))])]
+  }
+
+  /** The partitions that the application has fetched from or committed for. */
+  get reads(): readonly PartitionReads[] {
+    return [...this.#reads.values()].filter((each) => each.position >= 0 || each.commits.length > 0)
+  }
+
+  readsOf(place: TopicPartition): PartitionReads | undefined {
+    return this.#reads.get(partitionName(place))
+  }
+
+  /** The topics that the application has written or read, whose final logs the checks need. */
+  get topics(): readonly string[] {
+    return [...new Set([...this.sends.all, ...this.reads].map(({ topic }) => topic))]
+  }
+
+  /**
+   * Calls `listener` at each commit that advances, send, commit of a transaction, and fetch with records: after the
+   * request has arrived, and before its response leaves. The returned function unsubscribes.
+   */
+  onAim(listener: (aim: Aim) => void): () => void {
+    this.#listeners.add(listener)
+    return () => this.#listeners.delete(listener)
+  }
+
+  /** Records what the harness or the cluster did. */
+  note(event: RunEvent): void {
+    if (event.type === 'started') {
+      this.#instance += 1
+      this.#session += 1
+      this.members.clear()
+    }
+    const isEssential = event.type !== 'leader' && event.type !== 'fault'
+    if (isEssential || this.events.length < ENTRIES_MAX)
+      this.events.push({ ...event, atMs: this.#now() })
+  }
+
+  /** Records a request or a response. */
+  observe(event: WireEvent): void {
+    const moment = { atMs: this.#now(), request: event.request, instance: this.#instance }
+    switch (event.type) {
+      case 'other':
+        this.counts.requests += 1
+        return
+      case 'produce':
+        return this.#produce(event, moment)
+      case 'produced':
+        return this.sends.settle(event.request, event.results, moment.atMs)
+      case 'fetch':
+        for (const each of event.positions)
+          this.#partition(each).requested(each.offset, this.#session, moment)
+        return
+      case 'fetched':
+        this.counts.fetched += event.to - event.from
+        this.#partition(event).fetched({ ...moment, from: event.from, to: event.to })
+        return this.#reached('fetch')
+      case 'commit':
+        return this.#commit(event, moment)
+      case 'committed':
+        return this.#committed(event)
+      case 'listedLatest':
+        for (const each of event.offsets) this.#partition(each).listedLatest(each.offset)
+        return
+      case 'joining':
+        if (this.joins.length < ENTRIES_MAX) this.joins.push(moment.atMs)
+        return
+      case 'joined':
+        this.#session += 1
+        if (this.members.size < ENTRIES_MAX) this.members.set(event.memberId, event)
+        return
+      case 'transactionalId':
+        if (this.transactionalIds.size < ENTRIES_MAX)
+          this.transactionalIds.add(event.transactionalId)
+        return
+      case 'endTransaction':
+        if (!event.isCommit) return
+        if (this.transactionCommits.push(moment.atMs) > ENTRIES_MAX) this.transactionCommits.shift()
+        return this.#reached('transaction')
+      case 'topicsDeleted':
+        return this.#forget(event.topics)
+      default:
+        return event satisfies never
+    }
+  }
+
+  #produce(event: Extract<WireEvent, { type: 'produce' }>, moment: Moment): void {
+    const { broker, connection, acks } = event
+    const sends = event.batches.map(({ topic, partition, ...batch }) => ({
+      ...{ ...moment, topic, partition, broker, connection, acks },
+      isIdempotent: batch.producerId >= 0,
+      isTransactional: batch.isTransactional,
+      records: batch.records.map((record) => summarize(record, this.bys)),
+      isConfirmed: false,
+    }))
+    this.sends.add(event.request, sends)
+    this.#reached('send')
+  }
+
+  #commit(event: Extract<WireEvent, { type: 'commit' }>, moment: Moment): void {
+    const { group, isTransactional } = event
+    const commits = new Map<string, Commit>()
+    for (const { offset, ...place } of event.offsets) {
+      const commit = this.#partition(place).commit({ ...moment, group, offset, isTransactional })
+      if (commit !== undefined && offset > 0) commits.set(partitionName(place), commit)
+    }
+    if (commits.size === 0) return
+    this.counts.commits += 1
+    if (this.#pendingCommits.size >= ENTRIES_MAX) this.#pendingCommits.clear()
+    this.#pendingCommits.set(event.request, commits)
+    this.#reached('commit')
+  }
+
+  #committed({ request, refused }: Extract<WireEvent, { type: 'committed' }>): void {
+    for (const place of refused) {
+      const commit = this.#pendingCommits.get(request)?.get(partitionName(place))
+      if (commit !== undefined) commit.isRefused = true
+    }
+    this.#pendingCommits.delete(request)
+  }
+
+  /** A topic of the same name would be another log. */
+  #forget(topics: readonly string[]): void {
+    for (const topic of topics) this.sends.forget(topic)
+    for (const [name, { topic }] of this.#reads)
+      if (topics.includes(topic)) this.#reads.delete(name)
+  }
+
+  #partition(place: TopicPartition): PartitionReads {
+    const reads = this.readsOf(place) ?? new PartitionReads(place)
+    this.#reads.set(partitionName(place), reads)
+    return reads
+  }
+
+  #reached(aim: Aim): void {
+    for (const listener of [...this.#listeners]) listener(aim)
+  }
+}

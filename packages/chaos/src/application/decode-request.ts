@@ -1,0 +1,246 @@
+// Turns the requests that matter to the checks, and their responses, into events.
+import type { Reader } from '@actorlog/bytes'
+import { errorCodes } from '@actorlog/protocol'
+import { produceApi } from '@actorlog/protocol/client/00-produce'
+import { fetchApi } from '@actorlog/protocol/client/01-fetch'
+import { listOffsetsApi } from '@actorlog/protocol/client/02-list-offsets'
+import { metadataApi } from '@actorlog/protocol/client/03-metadata'
+import { offsetCommitApi } from '@actorlog/protocol/client/08-offset-commit'
+import { joinGroupApi } from '@actorlog/protocol/client/11-join-group'
+import { deleteTopicsApi } from '@actorlog/protocol/client/20-delete-topics'
+import { initProducerIdApi } from '@actorlog/protocol/client/22-init-producer-id'
+import { endTxnApi } from '@actorlog/protocol/client/26-end-txn'
+import { txnOffsetCommitApi } from '@actorlog/protocol/client/28-txn-offset-commit'
+import { consumerGroupHeartbeatApi } from '@actorlog/protocol/client/68-consumer-group-heartbeat'
+import { shareFetchApi } from '@actorlog/protocol/client/78-share-fetch'
+import { forEachBatch, type LogRecord, RecordBatch, readRecords } from '@actorlog/records'
+import { type ProducedBatch, partitionName, type TopicPartition, type WireEvent } from './events.ts'
+
+const LATEST = -1
+
+/** One request, and where its events go. */
+export interface Exchange {
+  readonly request: number
+  readonly version: number
+  readonly broker: number
+  readonly connection: number
+  /** Topic names by id, as Metadata responses have told them. */
+  readonly topicNames: Map<string, string>
+  /** The last fetch offset of each partition on this connection: a fetch session does not repeat them. */
+  readonly positions: Map<string, number>
+  emit(event: WireEvent): void
+}
+
+/** Decodes the body of a response. */
+export type ResponseDecoder = (body: Reader) => void
+
+type RequestDecoder = (body: Reader, exchange: Exchange) => ResponseDecoder | undefined
+
+/** Emits the request's events, and returns the decoder of its response if that matters. */
+export function decodeRequest(
+  apiKey: number,
+  body: Reader,
+  exchange: Exchange,
+): ResponseDecoder | undefined {
+  exchange.emit({ type: 'other', request: exchange.request })
+  return DECODERS.get(apiKey)?.(body, exchange)
+}
+
+function nameOf({ topicNames }: Exchange, name: string, id: string): string {
+  return name === '' ? (topicNames.get(id) ?? id) : name
+}
+
+const metadata: RequestDecoder =
+  (_, { version, topicNames }) =>
+  (body) => {
+    for (const { name, topicId } of metadataApi.response.decode(body, version).topics)
+      if (name !== null) topicNames.set(topicId, name)
+  }
+
+const produce: RequestDecoder = (body, exchange) => {
+  const { request, version, broker, connection, emit } = exchange
+  const { acks, topicData } = produceApi.request.decode(body, version)
+  const batches = topicData.flatMap(({ name, topicId, partitionData }) =>
+    partitionData.map(({ index, records }) =>
+      batchOf({ topic: nameOf(exchange, name, topicId), partition: index }, records),
+    ),
+  )
+  emit({ type: 'produce', request, broker, connection, acks, batches })
+  if (acks === 0) return undefined
+  return (response) => {
+    const results = produceApi.response.decode(response, version).responses.flatMap((topic) =>
+      topic.partitionResponses.map(({ index, errorCode, baseOffset, logAppendTimeMs }) => ({
+        topic: nameOf(exchange, topic.name, topic.topicId),
+        partition: index,
+        errorCode,
+        baseOffset,
+        isLogAppendTime: logAppendTimeMs >= 0,
+      })),
+    )
+    emit({ type: 'produced', request, results })
+  }
+}
+
+function batchOf(place: TopicPartition, bytes: Uint8Array | null): ProducedBatch {
+  const records: LogRecord[] = []
+  const batch = { ...place, producerId: -1, isTransactional: false, records }
+  if (bytes === null) return batch
+  forEachBatch(bytes, 0, bytes.length, (at) => {
+    batch.producerId = RecordBatch.producerId(bytes, at)
+    batch.isTransactional = RecordBatch.isTransactional(bytes, at)
+    for (const record of readRecords(bytes, at).records) records.push(record)
+  })
+  return batch
+}
+
+const fetchRecords: RequestDecoder = (body, exchange) => {
+  const { request, version, emit } = exchange
+  const positions = fetchApi.request.decode(body, version).topics.flatMap((each) =>
+    each.partitions.map(({ partition, fetchOffset }) => ({
+      topic: nameOf(exchange, each.topic, each.topicId),
+      partition,
+      offset: fetchOffset,
+    })),
+  )
+  for (const each of positions) exchange.positions.set(partitionName(each), each.offset)
+  emit({ type: 'fetch', request, positions })
+  return (response) => {
+    for (const each of fetchApi.response.decode(response, version).responses) {
+      for (const { partitionIndex: partition, records } of each.partitions) {
+        if (records === null) continue
+        const place = { topic: nameOf(exchange, each.topic, each.topicId), partition }
+        let to = -1
+        forEachBatch(records, 0, records.length, (at) => {
+          to = RecordBatch.nextOffset(records, at)
+        })
+        // Clients drop the records of the first batch that lie before their position.
+        const from = exchange.positions.get(partitionName(place)) ?? to
+        if (to > from) emit({ type: 'fetched', request, ...place, from, to })
+      }
+    }
+  }
+}
+
+const shareFetch: RequestDecoder = (body, exchange) => {
+  const { request, version, emit } = exchange
+  const positions = shareFetchApi.request.decode(body, version).topics.flatMap((each) =>
+    each.partitions.map(({ partitionIndex }) => ({
+      topic: nameOf(exchange, '', each.topicId),
+      partition: partitionIndex,
+      offset: 0,
+    })),
+  )
+  emit({ type: 'fetch', request, positions })
+  return (response) => {
+    for (const each of shareFetchApi.response.decode(response, version).responses) {
+      const topic = nameOf(exchange, '', each.topicId)
+      for (const { partitionIndex: partition, acquiredRecords } of each.partitions)
+        for (const { firstOffset: from, lastOffset } of acquiredRecords)
+          emit({ type: 'fetched', request, topic, partition, from, to: lastOffset + 1 })
+    }
+  }
+}
+
+const listOffsets: RequestDecoder = (body, { request, version, emit }) => {
+  const { topics } = listOffsetsApi.request.decode(body, version)
+  if (!topics.every((each) => each.partitions.every(({ timestamp }) => timestamp === LATEST)))
+    return undefined
+  return (response) => {
+    const offsets = listOffsetsApi.response
+      .decode(response, version)
+      .topics.flatMap(({ name: topic, partitions }) =>
+        partitions.map(({ partitionIndex, offset }) => ({
+          topic,
+          partition: partitionIndex,
+          offset,
+        })),
+      )
+    emit({ type: 'listedLatest', request, offsets })
+  }
+}
+
+function commit(api: typeof offsetCommitApi | typeof txnOffsetCommitApi): RequestDecoder {
+  return (body, exchange) => {
+    const { request, version, emit } = exchange
+    const { groupId: group, topics } = api.request.decode(body, version)
+    const offsets = topics.flatMap(({ name, topicId, partitions }) =>
+      partitions.map(({ partitionIndex, committedOffset }) => ({
+        topic: nameOf(exchange, name, topicId),
+        partition: partitionIndex,
+        offset: committedOffset,
+      })),
+    )
+    emit({ type: 'commit', request, group, isTransactional: api === txnOffsetCommitApi, offsets })
+    return (response) => {
+      const refused = api.response.decode(response, version).topics.flatMap((each) =>
+        each.partitions
+          .filter(({ errorCode }) => errorCode !== errorCodes.NONE)
+          .map(({ partitionIndex }) => ({
+            topic: nameOf(exchange, each.name, each.topicId),
+            partition: partitionIndex,
+          })),
+      )
+      emit({ type: 'committed', request, refused })
+    }
+  }
+}
+
+const joinGroup: RequestDecoder = (body, { request, version, emit }) => {
+  const { groupId, groupInstanceId, protocols } = joinGroupApi.request.decode(body, version)
+  emit({ type: 'joining', request })
+  return (response) => {
+    const { memberId } = joinGroupApi.response.decode(response, version)
+    if (memberId === '') return
+    const member = { group: groupId, memberId, instanceId: groupInstanceId }
+    emit({ type: 'joined', request, ...member, assignor: protocols[0]?.name ?? '' })
+  }
+}
+
+const consumerHeartbeat: RequestDecoder = (body, { request, version, emit }) => {
+  const asked = consumerGroupHeartbeatApi.request.decode(body, version)
+  if (asked.memberEpoch === 0) emit({ type: 'joining', request })
+  return (response) => {
+    const { memberId, assignment } = consumerGroupHeartbeatApi.response.decode(response, version)
+    if (assignment === null || asked.memberEpoch < 0) return
+    const member = { memberId: memberId ?? asked.memberId, instanceId: asked.instanceId }
+    emit({ type: 'joined', request, group: asked.groupId, ...member, assignor: undefined })
+  }
+}
+
+const initProducerId: RequestDecoder = (body, { request, version, emit }) => {
+  const { transactionalId } = initProducerIdApi.request.decode(body, version)
+  if (transactionalId !== null) emit({ type: 'transactionalId', request, transactionalId })
+  return undefined
+}
+
+const endTransaction: RequestDecoder = (body, { request, version, emit }) => {
+  const { committed } = endTxnApi.request.decode(body, version)
+  emit({ type: 'endTransaction', request, isCommit: committed })
+  return undefined
+}
+
+const deleteTopics: RequestDecoder =
+  (_, { request, version, emit }) =>
+  (body) => {
+    const topics = deleteTopicsApi.response
+      .decode(body, version)
+      .responses.flatMap(({ name, errorCode }) =>
+        name !== null && errorCode === errorCodes.NONE ? [name] : [],
+      )
+    emit({ type: 'topicsDeleted', request, topics })
+  }
+
+const DECODERS: ReadonlyMap<number, RequestDecoder> = new Map([
+  [produceApi.key, produce],
+  [fetchApi.key, fetchRecords],
+  [listOffsetsApi.key, listOffsets],
+  [metadataApi.key, metadata],
+  [offsetCommitApi.key, commit(offsetCommitApi)],
+  [joinGroupApi.key, joinGroup],
+  [deleteTopicsApi.key, deleteTopics],
+  [initProducerIdApi.key, initProducerId],
+  [endTxnApi.key, endTransaction],
+  [txnOffsetCommitApi.key, commit(txnOffsetCommitApi)],
+  [consumerGroupHeartbeatApi.key, consumerHeartbeat],
+  [shareFetchApi.key, shareFetch],
+])

@@ -1,0 +1,91 @@
+// What happens in a run with an application: its requests as brokers see them, and what the harness and the cluster do.
+import type { LogRecord } from '@actorlog/records'
+
+/** One partition of a topic. */
+export interface TopicPartition {
+  readonly topic: string
+  readonly partition: number
+}
+
+/** `orders-0`. */
+export function partitionName({ topic, partition }: TopicPartition): string {
+  return `${topic}-${partition}`
+}
+
+/** The records of a produce request for one partition. Views into the request: valid only during the event. */
+export interface ProducedBatch extends TopicPartition {
+  /** -1: the producer is not idempotent. */
+  readonly producerId: number
+  readonly isTransactional: boolean
+  readonly records: readonly LogRecord[]
+}
+
+/** The response for one partition of a produce request. */
+export interface ProduceResult extends TopicPartition {
+  readonly errorCode: number
+  readonly baseOffset: number
+  readonly isLogAppendTime: boolean
+}
+
+/** An offset in a partition. */
+export interface PartitionOffset extends TopicPartition {
+  readonly offset: number
+}
+
+/** A member of a consumer group. */
+export interface GroupMember {
+  readonly group: string
+  readonly memberId: string
+  readonly instanceId: string | null
+  /** The assignor of a classic group; undefined for the consumer protocol (KIP-848). */
+  readonly assignor: string | undefined
+}
+
+/** A request or response; `request` is the same number for both. */
+export type WireEvent = { readonly request: number } & (
+  | {
+      readonly type: 'produce'
+      readonly broker: number
+      readonly connection: number
+      readonly acks: number
+      readonly batches: readonly ProducedBatch[]
+    }
+  | { readonly type: 'produced'; readonly results: readonly ProduceResult[] }
+  | { readonly type: 'fetch'; readonly positions: readonly PartitionOffset[] }
+  /** The offsets from `from` up to, but without, `to` were sent to the client. */
+  | ({ readonly type: 'fetched'; readonly from: number; readonly to: number } & TopicPartition)
+  | {
+      readonly type: 'commit'
+      readonly group: string
+      readonly isTransactional: boolean
+      readonly offsets: readonly PartitionOffset[]
+    }
+  | { readonly type: 'committed'; readonly refused: readonly TopicPartition[] }
+  | { readonly type: 'listedLatest'; readonly offsets: readonly PartitionOffset[] }
+  | { readonly type: 'joining' }
+  | ({ readonly type: 'joined' } & GroupMember)
+  | { readonly type: 'transactionalId'; readonly transactionalId: string }
+  | { readonly type: 'endTransaction'; readonly isCommit: boolean }
+  | { readonly type: 'topicsDeleted'; readonly topics: readonly string[] }
+  | { readonly type: 'other' }
+)
+
+/** Something that the harness or the cluster did. */
+export type RunEvent =
+  /** `started` begins the next instance of the application; `stopped` is the harness's request at the end. */
+  | { readonly type: 'started' | 'stopped' }
+  /** `text` is a clause: `just after its commit`, `for 3 s`. */
+  | { readonly type: 'crashed' | 'paused'; readonly text: string }
+  /** It ended by itself. `text` is a clause: `exited with code 1`, `threw TypeError: …`. */
+  | {
+      readonly type: 'exited'
+      readonly isFailure: boolean
+      readonly text: string
+      readonly output?: readonly string[]
+    }
+  | { readonly type: 'fault'; readonly text: string }
+  | { readonly type: 'healed' }
+  | ({ readonly type: 'leader'; readonly leader: number; readonly epoch?: number } & TopicPartition)
+
+/** An event with its time in ms since the start of the run. */
+export type Timed<Event> = Event & { readonly atMs: number }

@@ -1,0 +1,77 @@
+// The logs after healing, as a read_committed consumer sees them: what the history is compared with.
+import type { LogRecord } from '@actorlog/records'
+import { partitionName, type TopicPartition } from './events.ts'
+import { type RecordSummary, summarize } from './record-summary.ts'
+
+const RECORDS_MAX = 2_000_000
+
+/** A record of a log. */
+export interface StoredRecord extends RecordSummary {
+  readonly offset: number
+}
+
+/** The extent of a partition's log. */
+export interface LogBounds extends TopicPartition {
+  readonly startOffset: number
+  /** The high watermark. */
+  readonly endOffset: number
+  /** Compaction may have removed any record. */
+  readonly isCompacted: boolean
+}
+
+/** One partition. */
+export interface FinalLog extends LogBounds {
+  /** By offset. */
+  readonly records: StoredRecord[]
+  /** Nothing is known from this offset on; Infinity if the log was read to its end. */
+  unknownFrom: number
+}
+
+/** The logs of the topics that an application has used. */
+export class FinalLogs {
+  readonly #bys: readonly string[]
+  readonly #logs = new Map<string, FinalLog>()
+  #records = 0
+
+  /** `bys` are those of the history. */
+  constructor(bys: readonly string[]) {
+    this.#bys = bys
+  }
+
+  get all(): readonly FinalLog[] {
+    return [...this.#logs.values()]
+  }
+
+  /** Adds a partition without records. Set `unknownFrom` of the result if it cannot be read to its end. */
+  open(bounds: LogBounds): FinalLog {
+    const log = { ...bounds, records: [], unknownFrom: Number.POSITIVE_INFINITY }
+    this.#logs.set(partitionName(bounds), log)
+    return log
+  }
+
+  /** Appends the next record that is neither a control record nor aborted. */
+  add(log: FinalLog, record: LogRecord): void {
+    if (++this.#records > RECORDS_MAX) log.unknownFrom = Math.min(log.unknownFrom, record.offset)
+    else log.records.push({ ...summarize(record, this.#bys), offset: record.offset })
+  }
+
+  of(place: TopicPartition): FinalLog | undefined {
+    return this.#logs.get(partitionName(place))
+  }
+
+  ofTopic(topic: string): readonly FinalLog[] {
+    return this.all.filter((log) => log.topic === topic)
+  }
+}
+
+/** The record at exactly this offset. */
+export function recordAt({ records }: FinalLog, offset: number): StoredRecord | undefined {
+  let low = 0
+  let high = records.length
+  while (low < high) {
+    const middle = (low + high) >>> 1
+    if ((records[middle]?.offset ?? offset) < offset) low = middle + 1
+    else high = middle
+  }
+  return records[low]?.offset === offset ? records[low] : undefined
+}

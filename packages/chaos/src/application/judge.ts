@@ -1,0 +1,156 @@
+// The entry point of the checks: from the evidence of one run to its verdict.
+import {
+  backlogs,
+  checkCommits,
+  checkStalled,
+  inputTopics,
+  lastProgressMs,
+} from './check-consumers.ts'
+import { checkComparison, compareAll } from './check-expectations.ts'
+import { checkLost, lostRecords } from './check-lost.ts'
+import { checkRetries } from './check-retries.ts'
+import type { ApplicationEvidence, ApplicationFinding } from './finding.ts'
+import { counted, eventText, lastFault, storyOf } from './story.ts'
+
+/** Time without progress after which an application has finished: if its output is complete, and if it is not. */
+const QUIET_MS = { complete: 1_000, incomplete: 6_000, uncommitted: 15_000 }
+
+/** The result of the checks. */
+export interface Judgement {
+  readonly verdict: 'passed' | 'violated' | 'inconclusive'
+  /** Violations first. */
+  readonly findings: readonly ApplicationFinding[]
+  /** Why a run without violations proves nothing. */
+  readonly inconclusive: readonly string[]
+}
+
+/** What only the harness knows. */
+export interface HarnessResults {
+  /** The findings of `expect` commands. */
+  readonly findings?: readonly ApplicationFinding[]
+  /** Such as a fault that never fired. */
+  readonly inconclusive?: readonly string[]
+}
+
+/** Runs every check. */
+export function judge(evidence: ApplicationEvidence, harness: HarnessResults = {}): Judgement {
+  const lost = lostRecords(evidence)
+  const failures = checkFailures(evidence)
+  const found = [
+    ...failures,
+    ...checkLost(evidence, lost),
+    ...checkRetries(evidence),
+    ...checkCommits(evidence),
+    ...checkStalled(evidence),
+  ]
+  const isSettled =
+    !failures.some(({ severity }) => severity === 'violation') && hasCaughtUp(evidence)
+  const comparisons = compareAll(evidence)
+  const compared = comparisons.flatMap((each) =>
+    checkComparison(evidence, each, { lost, findings: found, isSettled }),
+  )
+  const all = [...found, ...compared, ...(harness.findings ?? [])]
+  const violations = all.filter(({ severity }) => severity === 'violation')
+  const notes = all.filter(
+    ({ severity, remedy }) =>
+      severity === 'note' && !violations.some((each) => each.remedy === remedy),
+  )
+  const silence = silenceOf(evidence)
+  const inconclusive =
+    silence === undefined
+      ? [
+          ...unread(evidence, isSettled),
+          ...comparisons.flatMap(({ obstacle }) => obstacle ?? []),
+          ...(harness.inconclusive ?? []),
+        ]
+      : [silence]
+  const verdict = inconclusive.length > 0 ? 'inconclusive' : 'passed'
+  return {
+    verdict: violations.length > 0 ? 'violated' : verdict,
+    findings: [...violations, ...notes],
+    inconclusive: violations.length > 0 ? [] : inconclusive,
+  }
+}
+
+/** Whether the harness can stop waiting: the input is fetched, and the application has been quiet for long enough. */
+export function hasCaughtUp(evidence: ApplicationEvidence): boolean {
+  const { history, logs, plan, endMs } = evidence
+  if (backlogs(evidence).length > 0) return false
+  const last = history.events.findLast(({ type }) =>
+    ['started', 'exited', 'crashed'].includes(type),
+  )
+  if (last?.type === 'exited') return true
+  const inputs = inputTopics(evidence)
+  const reads = history.reads.filter(({ topic }) => inputs.has(topic))
+  const comparisons = compareAll(evidence)
+  const isComplete = comparisons.every(({ missing }) => missing.length === 0)
+  const outputs = new Set(
+    comparisons.flatMap(({ expectation: { from, to } }) => (from ? [to] : [])),
+  )
+  const sends = history.sends.all
+  const activeMs = Math.max(
+    lastProgressMs(reads),
+    sends.findLast(({ topic }) => outputs.has(topic) && !isComplete)?.atMs ?? 0,
+    history.events.findLast(({ type }) => type === 'healed')?.atMs ?? 0,
+    last?.atMs ?? 0,
+  )
+  const quietMs = endMs - activeMs
+  const isCommitted = reads.every((each) => {
+    const lastOffset = logs.of(each)?.records.at(-1)?.offset ?? -1
+    return Math.max(0, ...each.committedOffsets().values()) > lastOffset
+  })
+  const hasCommand = plan.expect?.some((each) => 'command' in each) === true
+  // Retries of the last failed sends, and writes to an outside store, are not visible until they happen.
+  const isCertain = isComplete && !hasCommand && outputs.size > 0
+  if (isCommitted) return quietMs >= (isCertain ? QUIET_MS.complete : QUIET_MS.incomplete)
+  if (isCertain) return quietMs >= QUIET_MS.incomplete
+  // Records that are neither committed nor done may still be in progress.
+  return (isComplete || history.counts.commits === 0) && quietMs >= QUIET_MS.uncommitted
+}
+
+function checkFailures({ history }: ApplicationEvidence): ApplicationFinding[] {
+  const failures = history.events.filter((event) => event.type === 'exited' && event.isFailure)
+  const [first] = failures
+  if (first?.type !== 'exited') return []
+  const wasRestarted = history.events.some(
+    ({ type, atMs }) => type === 'started' && atMs > first.atMs,
+  )
+  const isFinal =
+    failures.at(-1) ===
+    history.events.findLast(({ type }) => type === 'started' || type === 'exited')
+  const shown = (isFinal ? failures.at(-1) : first) ?? first
+  if (shown.type !== 'exited') return []
+  const fault = lastFault(history, shown.atMs)
+  return [
+    {
+      check: 'application-failed',
+      severity: wasRestarted && !isFinal ? 'note' : 'violation',
+      blame: 'application',
+      summary: `${eventText(shown)}${failures.length > 1 ? `, ${failures.length} times` : ''}`,
+      count: 0,
+      story: storyOf(fault, eventText(shown), shown.atMs),
+      ...(shown.output && { output: shown.output }),
+    },
+  ]
+}
+
+function silenceOf({ history }: ApplicationEvidence): string | undefined {
+  const { requests, fetched } = history.counts
+  if (history.sends.counts.sent > 0 || fetched > 0) return undefined
+  if (requests === 0) return 'no traffic: the application never connected to the cluster'
+  return 'no traffic: the application connected, but neither sent nor received a record'
+}
+
+function unread(evidence: ApplicationEvidence, isSettled: boolean): string[] {
+  const { history, logs } = evidence
+  const ignored = [...inputTopics(evidence)]
+    .flatMap((topic) => logs.ofTopic(topic))
+    .filter((log) => log.records.length > 0 && (history.readsOf(log)?.position ?? -1) < 0)
+  const waiting = backlogs(evidence).reduce((sum, { records }) => sum + records.length, 0)
+  const isNeeded = evidence.isInferred !== true && compareAll(evidence).length > 0
+  const unfetched = isNeeded ? ignored.map(({ topic, partition }) => `${topic}-${partition}`) : []
+  if (unfetched.length > 0) return [`the application never fetched from ${unfetched.join(', ')}`]
+  if (waiting > 0) return [`the application did not catch up: ${counted(waiting, 'record')} unread`]
+  const isOpen = !isSettled && compareAll(evidence).some(({ missing }) => missing.length > 0)
+  return isOpen ? ['the application did not finish: output is missing for uncommitted records'] : []
+}

@@ -1,0 +1,120 @@
+// What an application has fetched from one partition, and what it has committed there, in bounded memory.
+import type { TopicPartition } from './events.ts'
+
+/** The most fetches and commits of a partition that are kept for explanations. */
+const DETAILS_MAX = 10_000
+/** Beyond it the oldest gap between fetched ranges is forgotten. */
+const RANGES_MAX = 1_000
+
+/** Offsets from `from` up to, but without, `to`. */
+export interface OffsetRange {
+  readonly from: number
+  readonly to: number
+}
+
+/** When a request arrived or a response left, and in which instance of the application. */
+export interface Moment {
+  readonly atMs: number
+  readonly request: number
+  readonly instance: number
+}
+
+/** The records of one fetch response. */
+export interface Fetched extends OffsetRange, Moment {}
+
+/** A commit that changed a group's offset. It counts unless it was refused: its response may have been lost. */
+export interface Commit extends Moment {
+  readonly group: string
+  readonly offset: number
+  readonly isTransactional: boolean
+  /** The end of everything that had been fetched by then. */
+  readonly fetchedEnd: number
+  isRefused: boolean
+  /** The consumer went on to fetch records before this offset for the first time, so this was no seek. */
+  isAhead: boolean
+}
+
+/** The fetches and commits of one partition. */
+export class PartitionReads implements TopicPartition {
+  readonly topic: string
+  readonly partition: number
+  readonly fetches: Fetched[] = []
+  readonly commits: Commit[] = []
+  /** Ranges that a consumer jumped over while it kept the partition: seeks. */
+  readonly seeks: OffsetRange[] = []
+  /** Where instances began to read after they had asked for the latest offset. */
+  readonly latestStarts: (Moment & { readonly offset: number })[] = []
+  /** The offset of the last fetch request. */
+  position = -1
+  lastRequestAtMs = 0
+  #ranges: OffsetRange[] = []
+  #latest: number | undefined
+  #session: number | undefined
+
+  constructor({ topic, partition }: TopicPartition) {
+    this.topic = topic
+    this.partition = partition
+  }
+
+  get fetchedEnd(): number {
+    return this.#ranges.at(-1)?.to ?? 0
+  }
+
+  wasFetched(offset: number): boolean {
+    return this.#ranges.some(({ from, to }) => from <= offset && offset < to)
+  }
+
+  /** The last offset of each group that has committed here. */
+  committedOffsets(): ReadonlyMap<string, number> {
+    const kept = this.commits.filter(({ isRefused }) => !isRefused)
+    return new Map(kept.map(({ group, offset }) => [group, offset]))
+  }
+
+  listedLatest(offset: number): void {
+    this.#latest = offset
+  }
+
+  /** `session` changes whenever the application starts or joins a group, after which it may begin anywhere. */
+  requested(offset: number, session: number, moment: Moment): void {
+    const from = Math.max(this.position, this.fetchedEnd)
+    if (session === this.#session && offset > from) append(this.seeks, { from, to: offset })
+    if (session !== this.#session && offset === this.#latest && offset > from)
+      append(this.latestStarts, { ...moment, offset })
+    this.#session = session
+    this.position = offset
+    this.lastRequestAtMs = moment.atMs
+  }
+
+  fetched(fetched: Fetched): void {
+    const commit = this.commits.at(-1)
+    const isAfterCommit = commit?.instance === fetched.instance && commit.request < fetched.request
+    if (isAfterCommit && fetched.from < commit.offset && fetched.from >= this.fetchedEnd)
+      commit.isAhead = true
+    append(this.fetches, fetched)
+    this.#ranges = merged([...this.#ranges, { from: fetched.from, to: fetched.to }])
+  }
+
+  /** Undefined if it repeats the group's last commit. */
+  commit(fields: Omit<Commit, 'fetchedEnd' | 'isRefused' | 'isAhead'>): Commit | undefined {
+    const last = this.commits.findLast(({ group }) => group === fields.group)
+    if (last?.offset === fields.offset && !last.isRefused && !last.isTransactional) return undefined
+    const commit = { ...fields, fetchedEnd: this.fetchedEnd, isRefused: false, isAhead: false }
+    append(this.commits, commit)
+    return commit
+  }
+}
+
+function append<Item>(list: Item[], item: Item): void {
+  if (list.push(item) > DETAILS_MAX) list.splice(0, DETAILS_MAX / 2)
+}
+
+function merged(ranges: OffsetRange[]): OffsetRange[] {
+  const result: OffsetRange[] = []
+  let excess = ranges.length - RANGES_MAX
+  for (const range of ranges.sort((a, b) => a.from - b.from)) {
+    const last = result.at(-1)
+    if (last === undefined || (range.from > last.to && excess-- <= 0)) result.push(range)
+    else result[result.length - 1] = { from: last.from, to: Math.max(last.to, range.to) }
+  }
+  return result
+}

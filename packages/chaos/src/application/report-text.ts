@@ -1,0 +1,70 @@
+// A report as lines of text. Users' text is not escaped here: each output does that in its own way.
+import type { ApplicationFinding } from './finding.ts'
+import type { ApplicationReport, FaultOutcome } from './report.ts'
+import { counted, seconds } from './story.ts'
+
+const BLAME: Readonly<Record<ApplicationFinding['blame'], string>> = {
+  application: "the application's fault",
+  scenario: "allowed by the scenario's settings, not the application's fault",
+  cluster: "the cluster's fault, not the application's",
+}
+
+/** The first line of a finding. */
+export function headlineOf({ severity, summary, blame }: ApplicationFinding): string {
+  return severity === 'note' ? `note: ${summary}` : `${summary}: ${BLAME[blame]}`
+}
+
+/** The record, its story and the remedy. */
+export function findingLines({ record, story, remedy, output = [] }: ApplicationFinding): string[] {
+  const offset = record?.offset === undefined ? '' : ` offset ${record.offset}`
+  return [
+    ...(record ? [`${record.label}, ${record.topic}-${record.partition}${offset}`] : []),
+    ...story.map(({ atMs, text }) => `${(atMs / 1000).toFixed(3).padStart(9)} s  ${text}`),
+    ...output.map((line) => `  | ${line}`),
+    ...(remedy === undefined ? [] : [`remedy: ${remedy}`]),
+  ]
+}
+
+/** `fired 3 times`. */
+export function firedText({ fired, error }: FaultOutcome): string {
+  if (fired > 0) return `fired ${counted(fired, 'time')}`
+  return error === undefined ? 'never fired' : `never fired: ${error}`
+}
+
+/** The totals of the traffic. */
+export function trafficLine({ traffic }: ApplicationReport): string {
+  const { sent, acknowledged, fetched, commits, forgotten } = traffic
+  const limit =
+    forgotten > 0 ? `; ${forgotten} sent records were beyond the limit, and not checked` : ''
+  return `sent ${sent}, acknowledged ${acknowledged}, fetched ${fetched}, ${counted(commits, 'commit')}${limit}`
+}
+
+/** The last line. */
+export function verdictLine(report: ApplicationReport): string {
+  const violations = report.findings.filter(({ severity }) => severity === 'violation')
+  const count = violations.length > 0 ? `, ${counted(violations.length, 'violation')}` : ''
+  return `${report.verdict.toUpperCase()}  ${report.name}${count}, ${seconds(report.durationMs)}`
+}
+
+/** The whole report: the card, the findings, the verdict. */
+export function reportLines(report: ApplicationReport): string[] {
+  const width = Math.max(0, ...report.faults.map(({ name }) => name.length))
+  const findings = report.findings.flatMap((finding) => {
+    const details = findingLines(finding)
+    // A note does not need its story, but the output of a process that failed may matter.
+    const shown = finding.severity === 'note' && finding.remedy ? details.slice(-1) : details
+    return ['', headlineOf(finding), ...shown.map((line) => `  ${line}`)]
+  })
+  return [
+    ...report.faults.map((each) => `fault     ${each.name.padEnd(width)}  ${firedText(each)}`),
+    ...(report.topics.length > 0 ? [`topics    ${report.topics.join(', ')}`] : []),
+    ...(report.groups.length > 0 ? [`groups    ${report.groups.join(', ')}`] : []),
+    `records   ${trafficLine(report)}`,
+    '',
+    ...report.checks.map(({ status, title }) => `${status.padEnd(8)}  ${title}`),
+    ...findings,
+    '',
+    ...report.inconclusive,
+    verdictLine(report),
+  ]
+}

@@ -1,0 +1,111 @@
+// The report of a run with an application, as plain data; it is the JSON output, and the other formats render it.
+import type { ApplicationEvidence, ApplicationFinding, CheckName, Step } from './finding.ts'
+import { type HarnessResults, type Judgement, judge } from './judge.ts'
+import { eventText } from './story.ts'
+
+/** One fault of the scenario, over all its occurrences. */
+export interface FaultOutcome {
+  /** Its name, with what tells it from others: `crash-client after commit`. */
+  readonly name: string
+  /** How often it acted. */
+  readonly fired: number
+  /** Why it could not be injected. */
+  readonly error?: string
+}
+
+/** One line of the report card. */
+export interface CheckOutcome {
+  readonly check: CheckName
+  readonly title: string
+  /** `skipped`: the application did nothing that this check is about. */
+  readonly status: 'passed' | 'violated' | 'noted' | 'skipped'
+}
+
+/** Everything that is reported about one run. */
+export interface ApplicationReport extends Judgement {
+  readonly name: string
+  readonly seed: string
+  readonly durationMs: number
+  /** In records, except for `commits`. `forgotten`: sent, and dropped from the history at its limit. */
+  readonly traffic: Readonly<
+    Record<'sent' | 'acknowledged' | 'fetched' | 'commits' | 'forgotten', number>
+  >
+  readonly topics: readonly string[]
+  readonly groups: readonly string[]
+  readonly faults: readonly FaultOutcome[]
+  readonly checks: readonly CheckOutcome[]
+  /** Faults, and the starts and ends of the application. */
+  readonly timeline: readonly Step[]
+}
+
+/** Judges a run, and gathers its report. */
+export function reportOf(
+  evidence: ApplicationEvidence,
+  harness: HarnessResults & { readonly faults: readonly FaultOutcome[] },
+): ApplicationReport {
+  const { plan, history, endMs } = evidence
+  const judgement = judge(evidence, harness)
+  const { sent, acknowledged, dropped } = history.sends.counts
+  const { fetched, commits } = history.counts
+  const groups = history.reads.flatMap((each) => [...each.committedOffsets().keys()])
+  return {
+    name: plan.name,
+    seed: plan.seed,
+    ...judgement,
+    durationMs: Math.round(endMs),
+    traffic: { sent, acknowledged, fetched, commits, forgotten: dropped },
+    topics: history.topics.toSorted(),
+    groups: [...new Set(groups)].sort(),
+    faults: harness.faults,
+    checks: checksOf(evidence, judgement.findings),
+    timeline: history.events
+      .filter(({ type }) => type !== 'leader')
+      .map((event) => ({ atMs: event.atMs, text: eventText(event) })),
+  }
+}
+
+function checksOf(
+  { plan, history }: ApplicationEvidence,
+  findings: readonly ApplicationFinding[],
+): CheckOutcome[] {
+  const sends = history.sends.counts.sent > 0
+  const reads = history.counts.fetched > 0
+  const expect = plan.expect ?? []
+  const topics = expect.flatMap((each) => ('to' in each ? [each] : []))
+  const mapped = topics.filter(({ from }) => from !== undefined)
+  const rows: readonly (readonly [CheckName, string, boolean | undefined])[] = [
+    ['application-failed', 'the application does not fail', true],
+    ['acknowledged-lost', 'acknowledged records are kept', sends],
+    ['duplicated-by-retry', 'retries store no record twice', sends],
+    ['reordered-by-retry', 'retries keep the order', sends],
+    ['send-abandoned', 'failed sends are repeated', sends],
+    ['committed-unfetched', 'commits skip no record', history.counts.commits > 0],
+    ['consumer-stalled', 'consumers resume', reads],
+    [
+      'output-missing',
+      'every input has its output',
+      mapped.length > 0 ? reads : reads ? false : undefined,
+    ],
+    [
+      'output-duplicated',
+      'no output is doubled',
+      topics.some((each) => each.delivery === 'exactly-once') ? sends : undefined,
+    ],
+    [
+      'output-reordered',
+      'output is in the order of input',
+      mapped.some((each) => each.ordered) ? sends : undefined,
+    ],
+    [
+      'command-failed',
+      'the commands of expect succeed',
+      expect.some((each) => 'command' in each) ? sends || reads : undefined,
+    ],
+  ]
+  return rows.flatMap(([check, title, applies]): CheckOutcome[] => {
+    const first = findings.find((each) => each.check === check)
+    if (first !== undefined)
+      return [{ check, title, status: first.severity === 'violation' ? 'violated' : 'noted' }]
+    return applies === undefined ? [] : [{ check, title, status: applies ? 'passed' : 'skipped' }]
+  })
+}

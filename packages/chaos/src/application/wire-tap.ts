@@ -1,0 +1,131 @@
+// Observes the connections between clients and brokers at the Sockets port. Brokers know nothing of it, so a cluster
+// without a tap pays nothing.
+import { MalformedError, Reader } from '@actorlog/bytes'
+import type { Socket, Sockets } from '@actorlog/ports'
+import { readRequestHeader, readResponseHeader, responseHeaderVersion } from '@actorlog/protocol'
+import { apis } from '@actorlog/protocol/apis'
+import { decodeRequest, type ResponseDecoder } from './decode-request.ts'
+import type { WireEvent } from './events.ts'
+import { FrameReader } from './frame-reader.ts'
+
+/** Requests with this client id are the harness's own, and are not recorded. */
+export const HARNESS_CLIENT_ID = 'actorlog-chaos-run'
+
+/** Per connection; beyond it the oldest request is taken to have no response. */
+const PENDING_MAX = 4_096
+
+/** The two directions of one connection. The bytes may be cut anywhere, and are copied. */
+export interface TappedConnection {
+  request(bytes: Uint8Array): void
+  response(bytes: Uint8Array): void
+}
+
+/** Decodes the traffic of clients into events. */
+export class WireTap {
+  readonly #emit: (event: WireEvent) => void
+  readonly #topicNames = new Map<string, string>()
+  #connections = 0
+  #requests = 0
+
+  /** `emit` is called before the broker gets a request, and before a response leaves. */
+  constructor(emit: (event: WireEvent) => void) {
+    this.#emit = emit
+  }
+
+  /** The same sockets for a broker, with every accepted connection observed. */
+  sockets(broker: number, sockets: Sockets): Sockets {
+    return {
+      connect: (to, events) => sockets.connect(to, events),
+      listen: (at, events) =>
+        sockets.listen(at, {
+          listening: (address) => events.listening(address),
+          failed: (code) => events.failed(code),
+          accepted: (socket) => events.accepted(tapped(socket, this.connection(broker))),
+        }),
+    }
+  }
+
+  /** Observes one connection to a broker, for callers that have its bytes. */
+  connection(broker: number): TappedConnection {
+    const connection = ++this.#connections
+    const positions = new Map<string, number>()
+    const pending = new Map<number, { headerVersion: number; decode: ResponseDecoder }>()
+    const shared = { broker, connection, positions, topicNames: this.#topicNames, emit: this.#emit }
+    const request = framesTo((reader) => {
+      const { apiKey, apiVersion: version, correlationId, clientId } = readRequestHeader(reader)
+      if (clientId === HARNESS_CLIENT_ID || !isKnown(apiKey, version)) return
+      const decode = decodeRequest(apiKey, reader, {
+        ...shared,
+        request: ++this.#requests,
+        version,
+      })
+      if (decode === undefined) return
+      pending.set(correlationId, { headerVersion: responseHeaderVersion(apiKey, version), decode })
+      if (pending.size > PENDING_MAX) pending.delete(pending.keys().next().value ?? correlationId)
+    })
+    const response = framesTo((reader) => {
+      const correlationId = readResponseHeader(reader, 0)
+      const waiting = pending.get(correlationId)
+      if (waiting === undefined) return
+      pending.delete(correlationId)
+      if (waiting.headerVersion >= 1) reader.skipTags()
+      waiting.decode(reader)
+    })
+    return { request, response }
+  }
+}
+
+function isKnown(apiKey: number, version: number): boolean {
+  const [min, max] = apis.get(apiKey)?.versions ?? [0, -1]
+  return version >= min && version <= max
+}
+
+/** A frame that does not decode is skipped; after an impossible size, nothing more can be read. */
+function framesTo(take: (frame: Reader) => void): (bytes: Uint8Array) => void {
+  let frames: FrameReader | undefined = new FrameReader()
+  return (bytes) => {
+    const isFramed = decodes(() => {
+      for (const frame of frames?.read(bytes) ?? []) decodes(() => take(new Reader(frame)))
+    })
+    if (!isFramed) frames = undefined
+  }
+}
+
+function decodes(decode: () => void): boolean {
+  try {
+    decode()
+    return true
+  } catch (error) {
+    if (error instanceof MalformedError) return false
+    throw error
+  }
+}
+
+function tapped(socket: Socket, connection: TappedConnection): Socket {
+  return {
+    remote: socket.remote,
+    get pendingBytes() {
+      return socket.pendingBytes
+    },
+    start: (receiver, events) => {
+      let memory: Uint8Array = new Uint8Array(0)
+      const buffer = (): Uint8Array => {
+        memory = receiver.buffer()
+        return memory
+      }
+      const received = (length: number): void => {
+        connection.request(memory.subarray(0, length))
+        receiver.received(length)
+      }
+      socket.start({ buffer, received }, events)
+    },
+    write: (parts) => {
+      for (const part of parts) connection.response(part)
+      socket.write(parts)
+    },
+    pause: () => socket.pause(),
+    resume: () => socket.resume(),
+    end: () => socket.end(),
+    destroy: () => socket.destroy(),
+  }
+}

@@ -1,0 +1,40 @@
+// The parts of a plan that are about the user's application: its input, its expected output, and when it is crashed.
+
+/** A workload outside the catalogue: records with unique keys, for the application to consume. */
+export const FEED_WORKLOAD = 'feed'
+
+/** The parameters of a feed. Templates may contain `{{n}}`, `{{key}}`, `{{topic}}`, `{{random}}` and `{{timestamp}}`. */
+export type FeedParams = {
+  readonly topic: string
+  /** Records per second. */
+  readonly rate: number
+  /** The most records; absent: as many as fit into the time. */
+  readonly count?: number
+  /** A template that contains `{{n}}`. */
+  readonly key: string
+  /** Templates, used in turn. */
+  readonly values: readonly string[]
+}
+
+/** The requests of an application that a crash or pause can wait for. */
+export const AIMS = ['commit', 'send', 'fetch', 'transaction'] as const
+
+export type Aim = (typeof AIMS)[number]
+
+/** Records that must arrive in a topic. Only records of committed transactions count. */
+export interface DeliveryExpectation {
+  /** Absent: the records that the application sends to `to`. */
+  readonly from?: string
+  readonly to: string
+  /** `key`, `value`, `value.FIELD` or `header.NAME`. */
+  readonly by: string
+  readonly delivery: 'at-least-once' | 'exactly-once'
+  readonly ordered: boolean
+}
+
+/** A command that checks an outside store, and exits with 0 if it is right. */
+export interface CommandExpectation {
+  readonly command: string | readonly string[]
+}
+
+export type Expectation = DeliveryExpectation | CommandExpectation
