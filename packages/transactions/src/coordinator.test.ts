@@ -191,6 +191,17 @@ t.test('the next transaction waits for the markers of the last, but not for long
   t.same(world.markers[1]?.topics, [{ topic: 'orders', partitions: [1] }])
 })
 
+t.test('partitions that are added during a write share the next one', async (t) => {
+  const world = new World(2, {})
+  world.holdsWrites = true
+  for (const index of [0, 1, 2, 3]) world.add(100, 0, [{ topic: 'orders', partitions: [index] }])
+  const replicate = () =>
+    world.run(world.coordinator.written(world.heldWrites.shift() ?? -1, world.time))
+  t.same([replicate(), replicate()], ['100/0', '100/0,100/0,100/0'])
+  t.same(world.log.at(-1)?.transaction?.topics, [{ topic: 'orders', partitions: [0, 1, 2, 3] }])
+  t.same(world.heldWrites, [])
+})
+
 t.test('a new coordinator finishes what was prepared', async (t) => {
   for (const committed of [true, false]) {
     const world = new World(2, { state: 'Ongoing', topics: orders })

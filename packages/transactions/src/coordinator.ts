@@ -8,6 +8,7 @@
 import { assert, sometimes } from '@actorlog/assert'
 import { errorCodes } from '@actorlog/protocol'
 import {
+  type AddCall,
   failure,
   invalidCallError,
   type TransactionCall,
@@ -54,8 +55,15 @@ export interface WriteFailure {
   readonly mayBeInLog: boolean
 }
 
+interface Reply<Waiter> {
+  readonly waiter: Waiter
+  readonly response: TransactionResponse
+}
+
 interface Change<Waiter> extends TransactionRecord {
-  reply: { readonly waiter: Waiter; readonly response: TransactionResponse } | undefined
+  transaction: Transaction | null
+  /** Sent once it is replicated. */
+  readonly replies: Reply<Waiter>[]
   /** An earlier attempt may be in the log, so the change can no longer be dropped. */
   mayBeInLog: boolean
 }
@@ -141,11 +149,11 @@ export class TransactionCoordinator<Waiter> {
   written(write: number, time: TransactionTime): TransactionEffect<Waiter>[] {
     return this.#step(time, () => {
       for (const change of this.#takeWrite(write)) {
-        const { transactionalId: id, transaction, reply } = change
+        const { transactionalId: id, transaction, replies } = change
         this.#changes.delete(id)
         this.#retries.delete(id)
         this.#apply(change)
-        if (reply !== undefined) this.#reply(reply.waiter, reply.response)
+        for (const { waiter, response } of replies) this.#reply(waiter, response)
         if (transaction !== null && isPrepared(transaction))
           this.#writeMarkers(id, transaction.topics)
         else this.#resume(id)
@@ -161,9 +169,9 @@ export class TransactionCoordinator<Waiter> {
   ): TransactionEffect<Waiter>[] {
     return this.#step(time, () => {
       for (const change of this.#takeWrite(write)) {
-        const { transactionalId: id, reply } = change
-        if (reply !== undefined) this.#reply(reply.waiter, failure(writeErrorOf(why.errorCode)))
-        change.reply = undefined
+        const { transactionalId: id, replies } = change
+        for (const { waiter } of replies.splice(0))
+          this.#reply(waiter, failure(writeErrorOf(why.errorCode)))
         change.mayBeInLog ||= why.mayBeInLog
         if (change.mayBeInLog) this.#retryLater(id)
         else {
@@ -225,7 +233,7 @@ export class TransactionCoordinator<Waiter> {
         sometimes('transaction.timedOut')
         const next = fence(current, this.#circumstances)
         if (next === 'needsProducerId') this.#allocate()
-        else this.#change(id, next, undefined)
+        else this.#change(id, next, [])
       }
     })
   }
@@ -236,7 +244,7 @@ export class TransactionCoordinator<Waiter> {
       for (const [id, { state, updateTimestamp }] of this.#transactions) {
         if (this.#changes.size >= WAITING_MAX / 2) return
         const isIdle = time.timestamp - updateTimestamp >= this.#settings.idExpirationMs
-        if (isIdle && state !== 'Ongoing' && !this.#isBusy(id)) this.#change(id, null, undefined)
+        if (isIdle && state !== 'Ongoing' && !this.#isBusy(id)) this.#change(id, null, [])
       }
     })
   }
@@ -244,7 +252,7 @@ export class TransactionCoordinator<Waiter> {
   /** The leadership has ended: all waiting clients are told to find the new coordinator. */
   unload(): TransactionEffect<Waiter>[] {
     this.#phase = 'unloaded'
-    const replies = [...this.#changes.values()].flatMap(({ reply }) => reply ?? [])
+    const replies = [...this.#changes.values()].flatMap((change) => change.replies)
     const waiters = [...replies, ...[...this.#waiting.values()].flat()]
     this.#changes.clear()
     this.#waiting.clear()
@@ -267,7 +275,7 @@ export class TransactionCoordinator<Waiter> {
       const write = this.#nextWrite++
       this.#writes.set(
         write,
-        records.filter((record) => 'reply' in record),
+        records.filter((record) => 'replies' in record),
       )
       this.#effects.push({ type: 'append', write, records })
     }
@@ -290,6 +298,7 @@ export class TransactionCoordinator<Waiter> {
 
   #decide(call: ChangeCall, waiter: Waiter, since: number): void {
     const id = call.transactionalId
+    if (call.api === 'addPartitions' && this.#joinChange(call, waiter)) return
     if (this.#isBusy(id)) return this.#wait({ call, waiter, since, needsProducerId: false })
     const decision = decisionOf(call, this.#transactions.get(id), this.#circumstances)
     if (decision === 'needsProducerId') {
@@ -298,15 +307,26 @@ export class TransactionCoordinator<Waiter> {
     }
     const { next, response } = decision
     if (next === undefined) this.#reply(waiter, response)
-    else this.#change(id, next, { waiter, response })
+    else this.#change(id, next, [{ waiter, response }])
   }
 
-  #change(id: string, transaction: Transaction | null, reply: Change<Waiter>['reply']): void {
+  /** Each leader adds its own partition. Those that have waited together share one record. */
+  #joinChange(call: AddCall, waiter: Waiter): boolean {
+    const change = this.#changes.get(call.transactionalId)
+    const isUnwritten = change !== undefined && change === this.#unwritten.at(-1)
+    if (!isUnwritten || change.transaction?.state !== 'Ongoing') return false
+    const { next, response } = addPartitions(call, change.transaction, this.#circumstances)
+    if (next !== undefined) change.transaction = next
+    change.replies.push({ waiter, response })
+    return true
+  }
+
+  #change(id: string, transaction: Transaction | null, replies: Reply<Waiter>[]): void {
     const spare = this.#spareProducerId
     if (transaction?.producerId === spare || transaction?.nextProducerId === spare) {
       this.#spareProducerId = -1
     }
-    const change = { transactionalId: id, transaction, reply, mayBeInLog: false }
+    const change = { transactionalId: id, transaction, replies, mayBeInLog: false }
     this.#changes.set(id, change)
     this.#unwritten.push(change)
   }
