@@ -28,6 +28,7 @@ export const commandTable: CommandTable = {
   txn: async () => (await import('./commands/txn.ts')).txnCommand,
   partition: async () => (await import('./commands/partition.ts')).partitionCommand,
   broker: async () => (await import('./commands/broker.ts')).brokerCommand,
+  actor: async () => (await import('./commands/actor.ts')).actorCommand,
   quorum: async () => (await import('./commands/quorum.ts')).quorumCommand,
   feature: async () => (await import('./commands/feature.ts')).featureCommand,
   config: async () => (await import('./commands/config.ts')).configCommand,

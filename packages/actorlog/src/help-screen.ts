@@ -8,11 +8,11 @@ export const helpScreen: string = `
   records    produce  consume  txn  snapshot save|list|restore|delete
   topics     topic create|list|describe|alter|config|trim|delete
   groups     group list|describe|seek|delete|offset-delete
-  cluster    broker  partition  quorum  config  feature
+  cluster    broker list|add|drain|remove  partition  quorum  config  feature
   security   acl  user  quota
   measure    bench produce|consume|e2e
   break      chaos kill|pause|resume|restart|cut|heal  sim
-  inspect    dump-log  api-versions
+  inspect    actor list|inspect|crash|stall|trace  dump-log  api-versions
 
   options    -b HOST:PORT    any Kafka cluster instead of the running one
              --name NAME     the cluster to use, if several are running

@@ -43,7 +43,8 @@ interface Partition extends Placed {
   /** Those that hold data now, or are copying it. */
   readonly holders: readonly number[]
   readonly leader: number
-  readonly isMoving: boolean
+  /** The move that is in progress. */
+  readonly move: Move | undefined
 }
 
 /** One operation that moves partitions. */
@@ -51,7 +52,8 @@ export class BrokerMoves {
   readonly #admin: Admin
   readonly #settings: MoveSettings
   readonly #call: { readonly signal: AbortSignal; readonly timeout: number }
-  readonly #started: Move[] = []
+  #moves: readonly Move[] = []
+  #hasAdopted = false
   /** The names of all partitions that were waited for. */
   readonly #awaited = new Set<string>()
   #reported = ''
@@ -85,7 +87,8 @@ export class BrokerMoves {
       const isNew = (partition: Partition): boolean => !this.#awaited.has(nameOf(partition))
       if (held.some(isNew)) {
         const moves = drainMoves(id, partitions, brokers, isNew)
-        await this.#move(moves, held)
+        const adopted = held.flatMap((it) => (it.replicas.includes(id) ? [] : (it.move ?? [])))
+        await this.#move(moves, adopted, held)
       } else if (++staleLooks > STALE_LOOKS_MAX) throw cancelled(id, held.length)
       else await pause(LOOK_MS)
     }
@@ -107,10 +110,10 @@ export class BrokerMoves {
     const open = openAmong(await runningBrokers(this.#admin, this.#call))
     const isOpen = (id: number): boolean => open.some((broker) => broker.id === id)
     const movable = (await this.#partitions()).filter(
-      (it) => it.replicas.every(isOpen) && !it.isMoving,
+      (it) => it.replicas.every(isOpen) && it.move === undefined,
     )
     const moves = changed(movable, rebalanced(movable, open))
-    await this.#move(moves, moves)
+    await this.#move(moves, [], moves)
     await this.#finish()
     return moves.length
   }
@@ -121,14 +124,20 @@ export class BrokerMoves {
       await pause(LOOK_MS)
   }
 
-  async #move(moves: readonly Move[], awaited: readonly TopicPartition[]): Promise<void> {
+  /** `adopted` are in progress already, as after an interrupted call; they get this call's throttle too. */
+  async #move(
+    moves: readonly Move[],
+    adopted: readonly Move[],
+    awaited: readonly TopicPartition[],
+  ): Promise<void> {
     const { throttle: rate, onProgress } = this.#settings
+    if (rate !== undefined) await throttle(this.#admin, [...adopted, ...moves], rate, REQUEST_MS)
     if (moves.length > 0) {
-      if (rate !== undefined) await throttle(this.#admin, moves, rate, REQUEST_MS)
       const targets = moves.map(({ topic, partition, to }) => ({ topic, partition, replicas: to }))
       await this.#admin.reassignPartitions(targets, this.#call)
-      this.#started.push(...moves)
     }
+    this.#moves = [...this.#moves, ...adopted, ...moves]
+    this.#hasAdopted ||= adopted.length > 0
     for (const partition of awaited) this.#awaited.add(nameOf(partition))
     for (let left = awaited.length; ; ) {
       const total = this.#awaited.size
@@ -142,10 +151,17 @@ export class BrokerMoves {
   }
 
   async #finish(): Promise<void> {
-    if (this.#settings.throttle !== undefined)
-      await endThrottle(this.#admin, this.#started, REQUEST_MS)
+    const admin = this.#admin
+    const isThrottled = this.#settings.throttle !== undefined
+    if (isThrottled && this.#moves.length > 0) await endThrottle(admin, this.#moves, REQUEST_MS)
+    // An interrupted call leaves its throttle behind, also on partitions that have arrived since.
+    if (
+      (isThrottled || this.#hasAdopted) &&
+      (await admin.listReassignments(this.#call)).length === 0
+    )
+      await endThrottle(admin, [], REQUEST_MS)
     // A replica that was only reordered does not become the leader by itself.
-    const partitions = this.#started.map(({ topic, partition }) => ({ topic, partition }))
+    const partitions = this.#moves.map(({ topic, partition }) => ({ topic, partition }))
     if (partitions.length > 0) await this.#admin.electLeaders('preferred', partitions, this.#call)
   }
 
@@ -161,8 +177,9 @@ export class BrokerMoves {
         const move = moving.get(nameOf({ topic, partition }))
         const target = move?.replicas.filter((id) => !move.removingReplicas.includes(id))
         const holders = move?.replicas ?? replicas
-        const isMoving = move !== undefined
-        return { topic, partition, replicas: target ?? replicas, holders, leader, isMoving }
+        const from = holders.filter((id) => move?.addingReplicas.includes(id) !== true)
+        const current = target && { topic, partition, replicas: from, to: target }
+        return { topic, partition, replicas: target ?? replicas, holders, leader, move: current }
       }),
     )
   }

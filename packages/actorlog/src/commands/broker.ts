@@ -11,6 +11,7 @@ import { plural } from '../output/plural.ts'
 import { printable } from '../output/printable.ts'
 import { table } from '../output/table.ts'
 import { withClient } from '../session.ts'
+import { brokerChangeCommands } from './broker-changes.ts'
 
 /** A broker with its share of partitions. */
 interface BrokerShare extends BrokerDescription {
@@ -22,7 +23,7 @@ interface BrokerShare extends BrokerDescription {
 }
 
 export function brokerCommand(io: Io): Command {
-  const broker = withGlobals(command('broker', 'brokers: list, describe'))
+  const broker = withGlobals(command('broker', 'brokers: list, describe, add, drain, remove'))
   broker.action((options: Record<string, unknown>) => list(io, globalsOf(options)))
   const listing = withGlobals(command('list', 'list brokers')).action(
     (_own: object, its: Command) => list(io, globalsOf(its.optsWithGlobals())),
@@ -34,7 +35,8 @@ export function brokerCommand(io: Io): Command {
     .action((id: string, _own: object, its: Command) =>
       describe(io, globalsOf(its.optsWithGlobals()), wholeNumber(id, 'broker', { min: 0 }) ?? 0),
     )
-  return broker.addCommand(listing).addCommand(describing)
+  for (const each of [listing, describing, ...brokerChangeCommands(io)]) broker.addCommand(each)
+  return broker
 }
 
 async function list(io: Io, globals: Globals): Promise<void> {

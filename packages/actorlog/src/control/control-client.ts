@@ -75,12 +75,13 @@ function ask(
   })
 }
 
-async function exchange(
+/** Resolves when the response begins. */
+export function send(
   { control }: RunFile,
   { method, path, body }: Request,
   signal: AbortSignal,
-): Promise<{ status: number; body: unknown }> {
-  const response = await new Promise<IncomingMessage>((resolve, reject) => {
+): Promise<IncomingMessage> {
+  return new Promise<IncomingMessage>((resolve, reject) => {
     const headers = { authorization: `Bearer ${control.token}` }
     // The global agent may send requests through a proxy (NODE_USE_ENV_PROXY), which would see the token.
     const agent = new Agent()
@@ -91,6 +92,14 @@ async function exchange(
       .on('error', reject)
       .end(body === undefined ? undefined : JSON.stringify(body))
   })
+}
+
+async function exchange(
+  file: RunFile,
+  request: Request,
+  signal: AbortSignal,
+): Promise<{ status: number; body: unknown }> {
+  const response = await send(file, request, signal)
   let text = ''
   for await (const chunk of response.setEncoding('utf8')) {
     text += chunk
@@ -119,7 +128,8 @@ function late(file: RunFile, timeoutMs: number): CommandError {
   })
 }
 
-function silent(file: RunFile, cause: unknown): CommandError {
+/** The error for a cluster that cannot be reached. */
+export function silent(file: RunFile, cause: unknown): CommandError {
   return new CommandError(`cluster "${file.name}" (pid ${file.pid}) does not respond`, {
     code: 'UNREACHABLE',
     exitCode: exitCodes.unreachable,

@@ -14,6 +14,7 @@ const notFound = new Set([
   'GROUP_ID_NOT_FOUND',
   'TRANSACTIONAL_ID_NOT_FOUND',
   'BROKER_NOT_AVAILABLE',
+  'UNKNOWN_BROKER',
 ])
 const unreachable = new Set([
   'BROKER_UNREACHABLE',

@@ -1,11 +1,15 @@
 // All routes of the HTTP API: one file per group.
 
 import type { Route } from '../route.ts'
+import { actorRoutes } from './actors.ts'
+import { brokerRoutes } from './brokers.ts'
 import { clusterRoutes } from './cluster.ts'
 import { faultRoutes } from './faults.ts'
 
 export const routes: readonly Route[] = [
   // The cluster as a whole.
   ...clusterRoutes,
+  ...brokerRoutes,
+  ...actorRoutes,
   ...faultRoutes,
 ]
