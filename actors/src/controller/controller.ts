@@ -224,7 +224,8 @@ export class ControllerActor implements Actor<Own> {
     const controller = this.#controller as Controller
     // Each broker has its thread and directory to itself: a registration proves that all earlier incarnations are dead.
     if (request.api === 'brokerRegistration') controller.lost(request.body.brokerId)
-    const at = { now: context.now, nextOffset: (this.#log as MetadataLog).endOffset }
+    const { now, timestamp } = context
+    const at = { now, timestamp, nextOffset: (this.#log as MetadataLog).endOffset }
     const { records, reply } = controller.decide(request, at) as Decision
     if (records.length > 0 && !this.#append(records, context)) {
       return context.reply(replyTo, undecided(errorCodes.NOT_CONTROLLER))

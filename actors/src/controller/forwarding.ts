@@ -97,7 +97,9 @@ export function replyForwarded(
   } else {
     const { request, replyTo } = carry.undecided
     const { api } = request
-    const response = { api, body: gateAnswer(api, parts) } as ControllerResponse
+    // The data of an envelope is decoded as a view, and outlives this message.
+    const owned = api === 'envelope' ? parts.map((part) => new Uint8Array(part)) : parts
+    const response = { api, body: gateAnswer(api, owned) } as ControllerResponse
     context.reply(replyTo, { errorCode, response })
   }
   return undefined

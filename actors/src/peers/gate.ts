@@ -108,7 +108,9 @@ export class GateActor implements Actor<Own> {
       const options = { carry, timeoutMs: ASK_TIMEOUT_MS }
       return context.ask(this.#view.rooms.brokerApi, request, 'handled', options)
     }
-    const body = decodeParts(api.api.request, parts, apiVersion)
+    // The data of an envelope is decoded as a view, and outlives this message.
+    const owned = api.name === 'envelope' ? parts.map((part) => new Uint8Array(part)) : parts
+    const body = decodeParts(api.api.request, owned, apiVersion)
     if (apiKey === fetchApi.key && !isQuorumFetch(body)) {
       carry.blocks = []
       // The link passes them on to the follower's thread together with the answer.

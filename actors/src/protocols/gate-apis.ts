@@ -7,18 +7,23 @@ import { createTopicsApi } from '@actorlog/protocol/client/19-create-topics'
 import { deleteTopicsApi } from '@actorlog/protocol/client/20-delete-topics'
 import { addPartitionsToTxnApi } from '@actorlog/protocol/client/24-add-partitions-to-txn'
 import { writeTxnMarkersApi } from '@actorlog/protocol/client/27-write-txn-markers'
+import { createAclsApi } from '@actorlog/protocol/client/30-create-acls'
+import { deleteAclsApi } from '@actorlog/protocol/client/31-delete-acls'
 import { alterConfigsApi } from '@actorlog/protocol/client/33-alter-configs'
 import { createPartitionsApi } from '@actorlog/protocol/client/37-create-partitions'
 import { electLeadersApi } from '@actorlog/protocol/client/43-elect-leaders'
 import { incrementalAlterConfigsApi } from '@actorlog/protocol/client/44-incremental-alter-configs'
 import { alterPartitionReassignmentsApi } from '@actorlog/protocol/client/45-alter-partition-reassignments'
 import { listPartitionReassignmentsApi } from '@actorlog/protocol/client/46-list-partition-reassignments'
+import { alterClientQuotasApi } from '@actorlog/protocol/client/49-alter-client-quotas'
+import { alterUserScramCredentialsApi } from '@actorlog/protocol/client/51-alter-user-scram-credentials'
 import { voteApi } from '@actorlog/protocol/client/52-vote'
 import { beginQuorumEpochApi } from '@actorlog/protocol/client/53-begin-quorum-epoch'
 import { endQuorumEpochApi } from '@actorlog/protocol/client/54-end-quorum-epoch'
 import { describeQuorumApi } from '@actorlog/protocol/client/55-describe-quorum'
 import { alterPartitionApi } from '@actorlog/protocol/client/56-alter-partition'
 import { updateFeaturesApi } from '@actorlog/protocol/client/57-update-features'
+import { envelopeApi } from '@actorlog/protocol/client/58-envelope'
 import { fetchSnapshotApi } from '@actorlog/protocol/client/59-fetch-snapshot'
 import { brokerRegistrationApi } from '@actorlog/protocol/client/62-broker-registration'
 import { brokerHeartbeatApi } from '@actorlog/protocol/client/63-broker-heartbeat'
@@ -78,6 +83,11 @@ const all: readonly GateApi[] = [
   of('createPartitions', createPartitionsApi),
   of('alterConfigs', alterConfigsApi),
   of('incrementalAlterConfigs', incrementalAlterConfigsApi),
+  of('createAcls', createAclsApi),
+  of('deleteAcls', deleteAclsApi),
+  of('alterUserScramCredentials', alterUserScramCredentialsApi),
+  of('alterClientQuotas', alterClientQuotasApi),
+  of('envelope', envelopeApi),
   of('electLeaders', electLeadersApi),
   of('alterPartitionReassignments', alterPartitionReassignmentsApi),
   of('listPartitionReassignments', listPartitionReassignmentsApi),

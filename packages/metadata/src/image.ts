@@ -102,7 +102,7 @@ export interface MetadataImage {
   readonly nextProducerId: number
   /** Names with `.` or `_`, keyed by the name with only `_`: two of them must not collide in a metric. */
   readonly unifiedNames: PersistentMap<string, string>
-  /** Records that are preserved but not interpreted: quotas, access control, credentials. */
+  /** ACLs, credentials, tokens and quotas, as their records; see `security/records.ts`. */
   readonly kept: PersistentMap<string, MetadataRecord>
   /** The image before an open metadata transaction (KIP-868), to be published until it ends. */
   readonly beforeTransaction: MetadataImage | undefined

@@ -11,6 +11,7 @@ export type {
   Decision,
   Moment,
 } from './controller/decision.ts'
+export { principalParts } from './controller/delegation-tokens.ts'
 export {
   BOOTSTRAP_LEVELS,
   bootstrapRecords,
@@ -55,4 +56,15 @@ export { type ImagePatch, imagePatch, patchedImage } from './image-patch.ts'
 export type { MetadataBatch, MetadataRecord } from './metadata-record.ts'
 export { PersistentMap } from './persistent-map.ts'
 export { replay } from './replay.ts'
+export { hasUnknownCodes, matchesAcl } from './security/acl-filter.ts'
+export { tokenHmac } from './security/hashes.ts'
+export {
+  aclsOf,
+  clientQuotasOf,
+  delegationTokenOf,
+  delegationTokensOf,
+  entityKey,
+  scramCredentialOf,
+  scramCredentialsOf,
+} from './security/records.ts'
 export { snapshotBatches } from './snapshot.ts'

@@ -1,4 +1,5 @@
 // Image + records → image: the only way an image changes, whether at startup, in operation or in recovery.
+
 import { assert } from '@actorlog/assert'
 import type { Uuid } from '@actorlog/bytes'
 import type {
@@ -19,6 +20,7 @@ import {
   unifiedName,
 } from './image.ts'
 import type { MetadataBatch, MetadataRecord } from './metadata-record.ts'
+import { keptKey } from './security/records.ts'
 
 /** In a PartitionChangeRecord: the leader is unchanged. */
 export const NO_LEADER_CHANGE = -2
@@ -306,23 +308,4 @@ function supported(
   return features.map(({ name, minSupportedVersion, maxSupportedVersion }) => {
     return { name, minVersion: minSupportedVersion, maxVersion: maxSupportedVersion }
   })
-}
-
-/** The key under which a record that is only kept replaces or removes an earlier one. */
-function keptKey(record: MetadataRecord): string {
-  switch (record.type) {
-    case 'accessControlEntry':
-    case 'removeAccessControlEntry':
-      return `acl:${record.body.id}`
-    case 'userScramCredential':
-    case 'removeUserScramCredential':
-      return `scram:${record.body.mechanism}:${record.body.name}`
-    case 'delegationToken':
-    case 'removeDelegationToken':
-      return `token:${record.body.tokenId}`
-    case 'clientQuota':
-      return `quota:${JSON.stringify(record.body.entity)}:${record.body.key}`
-    default:
-      return record.type
-  }
 }

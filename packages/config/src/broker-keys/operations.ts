@@ -12,6 +12,16 @@ export const OPERATION_KEYS: readonly ConfigKey[] = [
     '',
     'The class that authorizes requests, as in Kafka; if empty, everything is allowed.',
   ),
+  // Kafka's authorizer reads these two itself, so a broker describes them only if they are set.
+  text('super.users', '', 'Principals that may do everything, separated by semicolons.', {
+    internal: true,
+  }),
+  boolean(
+    'allow.everyone.if.no.acl.found',
+    false,
+    'Whether a resource without any ACL is open to everyone.',
+    { internal: true },
+  ),
   javaClass(
     'principal.builder.class',
     'org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder',

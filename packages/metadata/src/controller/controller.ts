@@ -1,11 +1,13 @@
 // The active controller, or a standby: its image and all of its decisions. A decision changes nothing itself; its
 // records do, when they are replayed. Decisions are based on the latest image, but only the committed one is published.
+
 import { assert, unreachable } from '@actorlog/assert'
 import { BrokerSettings, NO_LAYERS } from '@actorlog/config'
 import { wordsOf } from '../batch.ts'
 import { EMPTY_IMAGE, type MetadataImage } from '../image.ts'
 import type { MetadataBatch, MetadataRecord } from '../metadata-record.ts'
 import { replay } from '../replay.ts'
+import { createAcls, deleteAcls } from './acls.ts'
 import {
   fenceSilent,
   firstSilentAt,
@@ -13,9 +15,11 @@ import {
   registerBroker,
   unregisterBroker,
 } from './brokers.ts'
+import { alterClientQuotas } from './client-quotas.ts'
 import { alterConfigs, incrementalAlterConfigs } from './configs.ts'
 import { createTopics } from './create-topics.ts'
 import type { ControllerRequest, Decision, Moment } from './decision.ts'
+import { decideEnvelope } from './delegation-tokens.ts'
 import { electLeaders } from './elect-leaders.ts'
 import { minInsyncOfCluster } from './eligible-leaders.ts'
 import {
@@ -28,6 +32,7 @@ import { assignReplicas } from './log-dirs.ts'
 import { alterPartition, preferredLeaders, uncleanLeaders } from './partitions.ts'
 import { allocateProducerIds } from './producer-ids.ts'
 import { alterPartitionReassignments, listPartitionReassignments } from './reassign-partitions.ts'
+import { alterUserScramCredentials } from './scram-credentials.ts'
 import { Sessions } from './sessions.ts'
 import { clusterSettings, type DiskNames, type Draw, type View } from './settings.ts'
 import { createPartitions, deleteTopics } from './topics.ts'
@@ -202,6 +207,17 @@ export class Controller {
         return answered(request.api, alterConfigs(view, request.body))
       case 'incrementalAlterConfigs':
         return answered(request.api, incrementalAlterConfigs(view, request.body))
+      case 'createAcls':
+        return answered(request.api, createAcls(view, request.body))
+      case 'deleteAcls':
+        return answered(request.api, deleteAcls(view, request.body))
+      case 'alterUserScramCredentials':
+        return answered(request.api, alterUserScramCredentials(view, request.body))
+      case 'alterClientQuotas':
+        return answered(request.api, alterClientQuotas(view, request.body))
+      case 'envelope':
+        assert(at.timestamp !== undefined, 'tokens are decided at a wall-clock time')
+        return answered(request.api, decideEnvelope(view, request.body, at.timestamp))
       default:
         return unreachable(request)
     }

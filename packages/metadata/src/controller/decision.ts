@@ -3,26 +3,36 @@
 import type {
   AllocateProducerIdsRequest,
   AllocateProducerIdsResponse,
+  AlterClientQuotasRequest,
+  AlterClientQuotasResponse,
   AlterConfigsRequest,
   AlterConfigsResponse,
   AlterPartitionReassignmentsRequest,
   AlterPartitionReassignmentsResponse,
   AlterPartitionRequest,
   AlterPartitionResponse,
+  AlterUserScramCredentialsRequest,
+  AlterUserScramCredentialsResponse,
   AssignReplicasToDirsRequest,
   AssignReplicasToDirsResponse,
   BrokerHeartbeatRequest,
   BrokerHeartbeatResponse,
   BrokerRegistrationRequest,
   BrokerRegistrationResponse,
+  CreateAclsRequest,
+  CreateAclsResponse,
   CreatePartitionsRequest,
   CreatePartitionsResponse,
   CreateTopicsRequest,
   CreateTopicsResponse,
+  DeleteAclsRequest,
+  DeleteAclsResponse,
   DeleteTopicsRequest,
   DeleteTopicsResponse,
   ElectLeadersRequest,
   ElectLeadersResponse,
+  EnvelopeRequest,
+  EnvelopeResponse,
   IncrementalAlterConfigsRequest,
   IncrementalAlterConfigsResponse,
   ListPartitionReassignmentsRequest,
@@ -61,6 +71,14 @@ export interface ControllerApis {
     request: AllocateProducerIdsRequest
     response: AllocateProducerIdsResponse
   }
+  createAcls: { request: CreateAclsRequest; response: CreateAclsResponse }
+  deleteAcls: { request: DeleteAclsRequest; response: DeleteAclsResponse }
+  alterUserScramCredentials: {
+    request: AlterUserScramCredentialsRequest
+    response: AlterUserScramCredentialsResponse
+  }
+  alterClientQuotas: { request: AlterClientQuotasRequest; response: AlterClientQuotasResponse }
+  envelope: { request: EnvelopeRequest; response: EnvelopeResponse }
   alterConfigs: { request: AlterConfigsRequest; response: AlterConfigsResponse }
   incrementalAlterConfigs: {
     request: IncrementalAlterConfigsRequest
@@ -94,4 +112,6 @@ export interface Decision<Reply = ControllerResponse> {
 export interface Moment {
   readonly now: number
   readonly nextOffset: number
+  /** Wall-clock time, for delegation tokens. */
+  readonly timestamp?: number
 }
