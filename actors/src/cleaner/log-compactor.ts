@@ -3,6 +3,7 @@
 //
 //   every log.cleaner.backoff.ms ─▶ look at each compacted replica ─▶ begin with the dirtiest
 //        ─▶ a step, a pause, a step, … ─▶ a new segment ─▶ synced ─▶ swapped ─▶ … ─▶ finished ─▶ look again
+import { sometimes } from '@actorlog/assert'
 import { FileError } from '@actorlog/ports'
 import {
   type Actor,
@@ -155,6 +156,7 @@ export class LogCompactorActor implements Actor<Own> {
       const step = round.step(STEP_BYTES)
       if (step.type === 'busy') return this.#pause(context)
       if (step.type === 'written') {
+        sometimes('compaction.written')
         return this.#sync(step.segment.paths, { order: 'swap', segment: step.segment }, context)
       }
       // The new names must survive a power loss before the checkpoint relies on them.

@@ -57,6 +57,11 @@ export class MemoryHandle implements File {
     return this.#file.read(target, position)
   }
 
+  /** Whether a power failure would leave its content as it is. */
+  get isSynced(): boolean {
+    return this.#file.isSynced
+  }
+
   /** Like `read`, but returns the true bytes without damage. */
   readTrue(target: Uint8Array, position: number): number {
     this.#check('read')

@@ -60,6 +60,10 @@ export class MemoryFile {
     this.#heal(sizeBytes, Number.POSITIVE_INFINITY)
   }
 
+  get isSynced(): boolean {
+    return (this.#unsynced?.count ?? 0) === 0
+  }
+
   sync(): void {
     this.#unsynced?.clear()
   }

@@ -1,5 +1,5 @@
 // The list of places worth reaching names each `sometimes('…')` once: what is not in it is never missed.
-import { AMBUSHES } from '@actorlog/chaos/swarm'
+import { AIMED_PLACES, AMBUSHES } from '@actorlog/chaos/swarm'
 import { places } from '@actorlog/simulator/search'
 import t from 'tap'
 import { codeOf, workspaces } from './repository.ts'
@@ -16,7 +16,7 @@ t.test('every place has its line', async (t) => {
     ),
   )
   t.same(places, [...named].sort(), 'packages/simulator/src/search/places.ts')
-  const unknown = AMBUSHES.filter((place) => !places.includes(place))
+  const unknown = [...AMBUSHES, ...AIMED_PLACES].filter((place) => !places.includes(place))
   t.same(unknown, [], 'faults wait for places that there are')
   t.equal(new Set(named).size, named.length, 'a name stands in one place of the code')
 })

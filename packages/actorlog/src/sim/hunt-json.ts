@@ -5,7 +5,7 @@ import type { Hunt } from './hunt.ts'
 import { storyLines } from './hunt-text.ts'
 
 /** The whole result, for programs. */
-export function huntJson(found: Hunt, showsCoverage: boolean): unknown {
+export function huntJson(found: Hunt, showsCoverage: boolean): object {
   const { runs, failed, virtualMs, realMs, coverage, failures } = found
   return {
     ok: failed === 0 && runs > 0,
@@ -29,6 +29,7 @@ export function huntJson(found: Hunt, showsCoverage: boolean): unknown {
       }
     }),
     neverFired: coverage.neverFired.map((id) => faultKind(id)?.name ?? id),
+    excused: coverage.excused,
     ...(showsCoverage
       ? {
           faults: Object.fromEntries(coverage.kinds),

@@ -55,6 +55,14 @@ export function neverFiredText({ coverage }: Pick<Hunt, 'coverage'>): string | u
   return `planned but never fired: ${names.slice(0, NAMES_MAX).join(', ')}${more}`
 }
 
+/** The share of partitions in which the invariants accepted losses at the end of a run; undefined if there are none. */
+export function excusedText({ coverage }: Pick<Hunt, 'coverage'>): string | undefined {
+  const { partitions, exempt, partly } = coverage.excused
+  if (exempt + partly === 0) return undefined
+  const share = (some: number): string => `${((100 * some) / partitions).toFixed(1)} %`
+  return `excused by faults: ${share(exempt)} of ${plural(partitions, 'partition')} ended a run exempt from the invariants about loss, ${share(partly)} only for offsets on a damaged disk`
+}
+
 /** `00:03:11.204`. */
 export function clock(atUs: number): string {
   return new Date(Math.round(atUs / 1000)).toISOString().slice(11, 23)

@@ -3,7 +3,7 @@
 import type { Plan } from '@actorlog/chaos/plan'
 import { readScenario, ScenarioError, wholeCatalogue } from '@actorlog/chaos/scenario'
 import { chosenKinds } from '@actorlog/chaos/swarm'
-import { parseRepro } from '@actorlog/simulator/repro'
+import { parseRepro, type Repro, replayOf } from '@actorlog/simulator/repro'
 import { storyOf } from '@actorlog/simulator/search'
 import { CommandError } from '../command-error.ts'
 import { Cutoff } from '../cutoff.ts'
@@ -18,7 +18,7 @@ import { coverageText, neverReached } from './coverage-text.ts'
 import { FIRST_LOOK } from './first-look.ts'
 import { type Hunt, type HuntOptions, hunt } from './hunt.ts'
 import { huntJson } from './hunt-json.ts'
-import { failureText, neverFiredText, spanLine, storyLines } from './hunt-text.ts'
+import { excusedText, failureText, neverFiredText, spanLine, storyLines } from './hunt-text.ts'
 import { readSubject, readText } from './scenario-file.ts'
 import type { SimFlags } from './sim-flags.ts'
 import { plansOf, type Subject, swarm } from './subject.ts'
@@ -41,14 +41,20 @@ export async function simulate(io: Io, flags: SimFlags): Promise<number> {
 /** Runs the plan of a repro again, unchanged. */
 export async function replay(io: Io, flags: SimFlags, path: string): Promise<number> {
   const repro = understood(path, () => parseRepro(readText(path, warner(io, flags))))
-  const found = await told(io, { ...flags, shrinks: false }, 1, [repro.plan])
-  const hash = found.last?.verdict.hash
-  if (!flags.json && !flags.quiet && hash !== undefined) {
-    const isSame = hash === repro.hash
-    const what = isSame
+  const found = await told(io, { ...flags, shrinks: false }, 1, [repro.plan], repro)
+  const verdict = found.last?.verdict
+  if (!flags.json && verdict !== undefined) {
+    const { reproduces, sameEvents } = replayOf(repro, verdict)
+    const recorded = repro.findings[0]
+    const events = sameEvents
       ? 'same events as in the recorded run'
       : `events differ from the recorded run, made by actorlog ${repro.actorlog} on ${repro.node}`
-    io.stdout.write(`  ${printable(what)}\n\n`)
+    if (!flags.quiet) io.stdout.write(`  ${printable(events)}\n\n`)
+    if (!reproduces && recorded !== undefined)
+      warner(io, { ...flags, quiet: false })(
+        `${path} no longer reproduces ${recorded.checker} (${recorded.sentence}): ` +
+          'either that is fixed, or the changed events miss it; search with --seeds to be sure',
+      )
   }
   return exitCodeOf(found, flags)
 }
@@ -83,7 +89,13 @@ function* plansFor(subject: Subject, flags: SimFlags, seeds: number): Generator<
 }
 
 /** Runs the search with a progress line, and reports the result. */
-async function told(io: Io, flags: SimFlags, seeds: number, plans: Iterable<Plan>): Promise<Hunt> {
+async function told(
+  io: Io,
+  flags: SimFlags,
+  seeds: number,
+  plans: Iterable<Plan>,
+  repro?: Repro,
+): Promise<Hunt> {
   const line = new ProgressLine(io.stderr)
   const begunMs = performance.now()
   const { timeoutMs, workers } = flags
@@ -110,7 +122,9 @@ async function told(io: Io, flags: SimFlags, seeds: number, plans: Iterable<Plan
     line.end()
     cutoff.end()
   })
-  if (flags.json) io.stdout.write(jsonLine(huntJson(found, flags.showsCoverage)))
+  const replayed = repro && found.last && replayOf(repro, found.last.verdict)
+  if (flags.json)
+    io.stdout.write(jsonLine({ ...huntJson(found, flags.showsCoverage), ...replayed }))
   else (flags.showsHashes ? io.stderr : io.stdout).write(huntText(io, flags, found))
   if (cutoff.isReached && found.runs < seeds) {
     const error = cutoff.error(`${count(found.runs)} of ${plural(seeds, 'seed')} finished`)
@@ -144,6 +158,8 @@ function huntText(io: Io, flags: SimFlags, found: Hunt): string {
   }
   for (const failure of failures) lines.push(printableLines(failureText(failure)), '')
   lines.push(`${spanLine(found)}  ${verdictOf(found, styles)}`)
+  const excused = excusedText(found)
+  if (excused !== undefined) lines.push(styles.dim(excused))
   const never = flags.showsCoverage ? undefined : neverFiredText(found)
   if (never !== undefined) lines.push(styles.yellow(never))
   if (flags.showsCoverage) lines.push('', ...coverageText(found.coverage))

@@ -153,6 +153,11 @@ t.test('V01: the cluster recovers in time after healing', async (t) => {
   t.equal(after('P02').length, 2, 'the last leader can lead again')
   t.same(after('P13'), [], 'its disk was replaced')
   t.match(after('P13', lagging.replicas), [{ broker: 2 }], 'there is a leader')
+  const timedOut = sent(0, -1, ['a'], { ...late, outcome: 'fail', error: 'NOT_ENOUGH_REPLICAS' })
+  const sentAfter = (replicas: Evidence['replicas']) =>
+    convergence.check(seen([timedOut], { replicas, faultSpans: [{ ...span, kind: 'P13' }] }))
+  t.same(sentAfter(alone), [], 'a partition that waits for an operator takes no records')
+  t.match(sentAfter([stored(1, [])]), [{ operations: [0] }])
   const down = (kind: string, broker = 1, why = '') =>
     convergence.check(
       seen([], { unsettled: [`broker ${broker} is down${why}`], faultSpans: [{ ...span, kind }] }),

@@ -128,7 +128,7 @@ function unsettled(checker: string, evidence: Evidence): Finding[] {
  */
 function isMissed(
   { replicas, faultSpans }: Evidence,
-  { topic, partition }: StoredReplica,
+  { topic, partition }: Pick<StoredReplica, 'topic' | 'partition'>,
 ): boolean {
   const own = replicas.filter((one) => one.topic === topic && one.partition === partition)
   return (
@@ -215,6 +215,7 @@ function refused(checker: string, evidence: Evidence): Finding[] {
   return askedWhenWell(evidence)
     .filter(({ outcome, error }) => outcome !== 'ok' && UNAVAILABLE.has(error ?? ''))
     .filter((one) => !isNews(one) && !isQueued(evidence, one) && !isHasty(evidence, one))
+    .filter((one) => !('topic' in one && isMissed(evidence, one)))
     .filter((one) => !evidence.uncoordinated.includes(groupOf(one) ?? ''))
     .map(({ f, error, client, calledAtUs, endedAtUs, index }) => ({
       checker,

@@ -29,6 +29,7 @@ import { overdueAppend } from './w28-overdue-append.ts'
 import { cleanStop } from './w29-clean-stop.ts'
 import { minimumIsrApplied } from './w30-minimum-isr-applied.ts'
 import { wholeEligible } from './w31-whole-eligible.ts'
+import { backgroundWork } from './w32-background-work.ts'
 
 export type {
   Acknowledged,
@@ -37,12 +38,15 @@ export type {
   Invariant,
   InvariantWatch,
   LeftLog,
+  Loss,
   PartitionPlace,
+  ReplacedFile,
   SampleMoment,
   Scene,
   Vote,
 } from './invariant.ts'
 export type {
+  BatchView,
   BrokerTruth,
   BrokerView,
   FetcherView,
@@ -90,4 +94,5 @@ export const invariants: readonly Invariant[] = [
   cleanStop,
   minimumIsrApplied,
   wholeEligible,
+  backgroundWork,
 ]

@@ -51,23 +51,44 @@ export interface Scene {
   reopened(view: ReplicaView): ReopenedView | undefined
   /** The logs of one broker, a different one per sample: where they would end after a power loss. No faulty disks. */
   durable(): Iterable<DurableLog>
+  /** Where the log of a voter would end after a power failure. */
+  durableEnd(view: VoterView): number
   /** The vote that a voter would remember after a power failure; undefined when it never had one to remember. */
   durableVote(view: VoterView): Vote | undefined
   /** The logs of a stopped broker, if its disk has the marker of a clean shutdown; none otherwise. */
   leftBehind(broker: number): Iterable<LeftLog>
   /** True when replicas remove old records independently, each in its own time. */
   isCompacted(view: ReplicaView): boolean
-  /**
-   * True when losses were forced or allowed here, which silences the invariants about loss. Also when the disk of
-   * `lacking` may have lost something: until that broker is back and reports it, the controller considers it in sync.
-   */
-  isExcused(place: PartitionPlace, lacking?: number): boolean
+  /** True when faults have forced this loss, or the configuration has allowed it. */
+  isExcused(place: PartitionPlace, loss: Loss): boolean
   /** Asks for an early next sample, before a suspected violation can disappear. */
   lookSoon(): void
   /** True once a voter may have forgotten a vote or an acknowledgement: committed metadata may be lost. */
   readonly isQuorumForgetful: boolean
   /** True once faults may have removed synced data from this broker's disk: it forgets votes and commits. */
   isForgetful(broker: number): boolean
+}
+
+/** The offsets [fromOffset, toOffset) that an invariant misses. */
+export interface Loss {
+  readonly fromOffset: number
+  readonly toOffset: number
+  /**
+   * The broker that lacks them, if it is enough that its own disk has lost them: until it is back and reports that, the
+   * controller considers it in sync.
+   */
+  readonly lacking?: number
+}
+
+/** The result of background work, at the moment when it gets its final name. */
+export interface ReplacedFile {
+  readonly broker: number
+  readonly path: string
+  readonly isDurable: boolean
+  /** The end of a compacted segment's records; 0 for other files. */
+  readonly endOffset: number
+  /** Undefined for files that belong to no partition. */
+  readonly place: PartitionPlace | undefined
 }
 
 /** A log, and its durable part. */
@@ -111,6 +132,8 @@ export interface InvariantWatch {
   image?(view: ImageView): void
   /** A client has received the answer to an append with acks=all. */
   acknowledged?(at: Acknowledged): void
+  /** Background work is putting a file in the place of another. */
+  replaced?(file: ReplacedFile): void
   /** An actor has received a message after it was stopped. */
   late?(actor: { readonly broker: number; readonly kind: string }): void
   /** A broker is down, with all its actors. */

@@ -46,3 +46,16 @@ t.test('excused losses are not reported', async (t) => {
       [],
     )
 })
+
+t.test('W05 compares what both replicas of a compacted topic still have', async (t) => {
+  const invariant = invariants.find(({ id }) => id === 'W05') as Invariant
+  // 0 is a batch that was removed, 1 one that was rewritten.
+  const offsets = (letters: string, isCompacted: boolean) => {
+    const scene = { replicas: [replica(), replica({ broker: 2 })], logs: { 2: log(letters) } }
+    const found = watched(invariant, { ...scene, isCompacted }, (watch) => watch.sampled?.('end'))
+    return found.map(({ offset }) => offset)
+  }
+  t.same(offsets('a01defghij', true), [])
+  t.same(offsets('a01dXfghij', true), [4])
+  t.same(offsets('a0cdefghij', false), [1])
+})

@@ -162,12 +162,24 @@ export interface ReopenedView {
   readonly fromRecords: string
 }
 
+/** The header of one batch. */
+export interface BatchView {
+  readonly baseOffset: number
+  readonly endOffset: number
+  readonly leaderEpoch: number
+  readonly crc: number
+  /** Compaction has removed records from it, or has set a time at which its tombstones expire. */
+  readonly isRewritten: boolean
+}
+
 /** The batches of one log, as they are on disk. */
 export interface LogView {
   /** The epochs in the batches, and where each begins. */
   readonly epochs: readonly { readonly epoch: number; readonly startOffset: number }[]
   /** Of the whole batches in [from, to): equal when their bytes are. */
   hash(from: number, to: number): number
+  /** The whole batches in [from, to). */
+  batches(from: number, to: number): readonly BatchView[]
   /** Of the leader that wrote the record at `offset`; -1 when it is not here. */
   epochAt(offset: number): number
 }

@@ -15,7 +15,9 @@ export const highWatermarkGrows: Invariant = {
         view.role === 'leader' && before.role === 'leader' && before.leaderEpoch === leaderEpoch
       const falls = isSameLeader && highWatermark < before.highWatermark
       const cuts = endOffset < before.endOffset && endOffset < before.highWatermark
-      if ((!falls && !cuts) || scene.isExcused(view)) return
+      if (!falls && !cuts) return
+      const loss = { fromOffset: cuts ? endOffset : highWatermark, toOffset: before.highWatermark }
+      if (scene.isExcused(view, loss)) return
       const name = `${topic}-${partition}`
       const sentence = falls
         ? `broker ${broker}, the leader of ${name} in epoch ${leaderEpoch}, lowered its high watermark from ${before.highWatermark} to ${highWatermark}`

@@ -14,7 +14,8 @@ export const leaderCompleteness: Invariant = {
       if (endOffset >= replicated) return
       // A deposed leader that does not know it yet may be behind.
       const truth = scene.truth(view)
-      if (truth === undefined || truth.leaderEpoch > leaderEpoch || scene.isExcused(view)) return
+      if (truth === undefined || truth.leaderEpoch > leaderEpoch) return
+      if (scene.isExcused(view, { fromOffset: endOffset, toOffset: replicated })) return
       const sentence = `broker ${broker} leads ${topic}-${partition} in epoch ${leaderEpoch} with log end ${endOffset}, although offsets below ${replicated} were committed`
       found({ sentence, broker, topic, partition, offset: endOffset })
     },

@@ -17,7 +17,8 @@ export const candidateCompleteness: Invariant = {
       const truth = scene.truth(view)
       const mayLead =
         truth?.isr.includes(broker) === true || truth?.eligibleLeaderReplicas.includes(broker)
-      if (!mayLead || scene.isExcused(view, broker)) return
+      const loss = { fromOffset: endOffset, toOffset: replicated, lacking: broker }
+      if (!mayLead || scene.isExcused(view, loss)) return
       const sentence = `broker ${broker} may be elected leader of ${topic}-${partition} with log end ${endOffset}, although offsets below ${replicated} were committed`
       found({ sentence, broker, topic, partition, offset: endOffset })
     },
@@ -37,7 +38,8 @@ function checkNewcomers(
   const replicated = scene.trueHighWatermark(leader)
   for (const { broker: newcomer, endOffset } of scene.replicas(leader)) {
     const isNew = maximalIsr.includes(newcomer) && !known.includes(newcomer)
-    if (!isNew || endOffset >= replicated || scene.isExcused(leader)) continue
+    if (!isNew || endOffset >= replicated) continue
+    if (scene.isExcused(leader, { fromOffset: endOffset, toOffset: replicated })) continue
     const sentence =
       `broker ${broker} proposed adding broker ${newcomer} to the ISR of ${topic}-${partition} ` +
       `at log end ${endOffset}, although offsets below ${replicated} were committed`

@@ -14,7 +14,9 @@ export const strongIsr: Invariant = {
       const lacking = scene
         .replicas(view)
         .find((each) => each.endOffset < highWatermark && truth?.isr.includes(each.broker))
-      if (lacking === undefined || scene.isExcused(view, lacking.broker)) return
+      if (lacking === undefined) return
+      const loss = { fromOffset: lacking.endOffset, toOffset: highWatermark }
+      if (scene.isExcused(view, { ...loss, lacking: lacking.broker })) return
       const sentence =
         `broker ${broker} set the high watermark of ${topic}-${partition} to ${highWatermark}, although ` +
         `broker ${lacking.broker}, which the controller has in the ISR, is only at log end ${lacking.endOffset}`

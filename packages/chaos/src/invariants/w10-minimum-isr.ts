@@ -26,7 +26,9 @@ export const minimumIsr: Invariant = {
       const lacking = scene
         .replicas(view)
         .find((each) => each.endOffset < highWatermark && maximalIsr.includes(each.broker))
-      if (lacking === undefined || scene.isExcused(view, lacking.broker)) return
+      if (lacking === undefined) return
+      const loss = { fromOffset: lacking.endOffset, toOffset: highWatermark }
+      if (scene.isExcused(view, { ...loss, lacking: lacking.broker })) return
       const sentence = `broker ${broker} advanced the high watermark of ${topic}-${partition} to ${highWatermark}, although broker ${lacking.broker}, which it has in the ISR, is only at log end ${lacking.endOffset}`
       found({ sentence, broker, topic, partition, offset: lacking.endOffset })
     },

@@ -26,7 +26,8 @@ export const consistentRead: Invariant = {
           const log = scene.log(view)
           reads.set(key, { from, to: view.highWatermark, hash: log.hash(from, view.highWatermark) })
           if (known === undefined || known.from !== from) continue
-          if (log.hash(from, known.to) === known.hash || scene.isExcused(view)) continue
+          if (log.hash(from, known.to) === known.hash) continue
+          if (scene.isExcused(view, { fromOffset: from, toOffset: known.to })) continue
           const sentence = `broker ${broker} leads ${topic}-${partition} with different records below offset ${known.to} than consumers could read before`
           found({ sentence, broker, topic, partition })
         }

@@ -25,7 +25,8 @@ export const missedNews: Invariant = {
           const missed = leader && missedBy(view, leader)
           if (leader === undefined || missed === undefined) continue
           // A disk that has lost the end of a segment leaves offsets without records before the next append.
-          if (missed.isOfRecords && scene.isExcused(view)) continue
+          const loss = { fromOffset: fetchOffset, toOffset: leader.endOffset }
+          if (missed.isOfRecords && scene.isExcused(view, loss)) continue
           const { topic, leaderEpoch } = leader
           const key = `${broker}/${session}/${topicId}-${partition}@${leaderEpoch} ${missed.behind}`
           const first = waiting.get(key) ?? sessionEpoch

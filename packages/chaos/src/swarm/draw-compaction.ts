@@ -6,7 +6,7 @@ import { pick } from '../plan/pick.ts'
 import type { ClusterPlan, TopicPlan } from '../plan/plan.ts'
 
 /** The share of clusters with compaction, and of their topics that use it. */
-const CLUSTER_RATE = 0.15
+const CLUSTER_RATE = 0.3
 const TOPIC_RATE = 0.7
 const POLICIES = ['compact', 'compact', 'compact', 'compact,delete']
 /** The active segment is never compacted, so there must be several. */

@@ -8,6 +8,7 @@ import type { PlannedFault, TopicPlan, When } from '../plan/plan.ts'
 import type { BrokersTarget, BrokerTarget, Target } from '../plan/target.ts'
 import { drawParams } from '../scenario/catalogue.ts'
 import type { AnyWorkloadKind } from '../workloads/workload.ts'
+import { drawAimed } from './draw-aimed.ts'
 import { drawCalls } from './draw-calls.ts'
 
 /** The run that faults are drawn for. */
@@ -97,7 +98,13 @@ export function drawFaults(
     (a, b) => a.rankMs - b.rankMs || (a.fault.kind < b.fault.kind ? -1 : 1),
   )
   const faults = inOrder.slice(0, FAULTS_MAX).map(({ fault }) => fault)
-  const few = isQuiet ? onceForLong(key, faults, ground.troubleMs) : faults
+  const aims = { topics: ground.topics, others: faults, victim }
+  const aimed = kinds
+    .filter((kind) => isAllowed(kind, ground, mayLose))
+    .flatMap((kind) => drawAimed(key.child(`${kind.id}/aimed`), kind, aims))
+  const few = isQuiet
+    ? onceForLong(key, faults, ground.troubleMs)
+    : [...faults, ...aimed].slice(0, FAULTS_MAX)
   return few.map((fault, at) => ({ id: `F${at + 1}`, ...fault }))
 }
 

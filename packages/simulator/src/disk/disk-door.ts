@@ -11,6 +11,7 @@ import {
   removeFoldersNow,
   syncNow,
 } from '@actorlog/ports'
+import type { BackgroundIo } from './background-io.ts'
 import { filePlace } from './file-place.ts'
 
 /** What the file system needs from its disk. */
@@ -22,6 +23,9 @@ export interface DoorSide {
   /** Undefined when there is no rule, or none applies. */
   fateOf(call: () => DiskCall): DiskFate | undefined
   occupy(ms: number): void
+  readonly background: BackgroundIo
+  /** Called before a file or folder gets another name. */
+  renaming(path: string): void
   /** Wraps an operation that loses bytes, to record what was held before and not after. */
   losing(path: string, lose: () => void): void
 }
@@ -49,6 +53,7 @@ export function diskDoor(side: DoorSide): Files {
     },
     rename(from, to) {
       door.pass('rename', from)
+      side.renaming(from)
       // A log that its broker takes for an earlier topic's is lost as a whole.
       const path = to.endsWith('-stray') ? `${from}/` : from
       door.change(path, () => files.rename(from, to))
@@ -65,8 +70,10 @@ export function diskDoor(side: DoorSide): Files {
       if (door.pass('syncFolder', path)?.type !== 'lie') files.syncFolder(path)
     },
     // Each part is a call of its own, which may fail or be slow.
-    syncInBackground: (paths, done) => syncNow(own, paths, done),
-    removeFoldersInBackground: (paths, done) => removeFoldersNow(own, paths, done),
+    syncInBackground: (paths, done) =>
+      side.background.start(paths, (path, ended) => syncNow(own, [path], ended), done),
+    removeFoldersInBackground: (paths, done) =>
+      side.background.start(paths, (path, ended) => removeFoldersNow(own, [path], ended), done),
     modifiedAt(path) {
       door.pass('modifiedAt', path)
       return files.modifiedAt(path)
@@ -106,7 +113,7 @@ class DoorCalls {
     const fate = side.fateOf(() => {
       return { broker, index, operation, path, sizeBytes: sizeOf(), ...filePlace(path) }
     })
-    if (fate?.type === 'slow') side.occupy(fate.ms)
+    if (fate?.type === 'slow' && !side.background.delay(fate.ms)) side.occupy(fate.ms)
     if (fate?.type === 'fail' && operation !== 'write') fail(fate.code, operation, path)
     if (fate?.type === 'forget' && operation === 'syncFolder') fail('EIO', operation, path)
     return fate

@@ -15,6 +15,7 @@ import { type Files, MemoryFiles, type Random, readWhole } from '@actorlog/ports
 import { CLEAN_SHUTDOWN_FILE, logFolderName } from '@actorlog/storage'
 import type { Kernel } from '../world/kernel.ts'
 import type { DiskHarm, DiskPart } from '../world/parts.ts'
+import { BackgroundIo } from './background-io.ts'
 import { damageFile } from './damage.ts'
 import { diskDoor } from './disk-door.ts'
 import { deservedLosses, overruledLosses } from './disk-ledger.ts'
@@ -42,6 +43,10 @@ export interface DiskSurroundings {
   readonly isStarting?: (broker: number) => boolean
   /** The active faults, which any loss is attributed to. */
   readonly cause?: () => string
+  /** Called when a fault has changed synced data: of one file, or of the whole disk. */
+  readonly damaged?: (broker: number, path: string | undefined) => void
+  /** Called before a broker renames a file or folder. */
+  readonly renaming?: (broker: number, path: string) => void
 }
 
 /** Creates empty disks for brokers 1 to `brokers`. */
@@ -113,24 +118,28 @@ class Disks implements DiskPart {
     return this.#excused
   }
 
-  door(broker: number): Files {
+  door(broker: number, deliver = (callback: () => void) => callback()): Files {
     const disk = this.#disk(broker)
     const life = ++disk.life
     if (!isClean(disk.files)) disk.cleanSince = life
     disk.isUp = true
     this.#reconsider(broker)
     if (disk.isHurt) this.#cutByRecovery(broker)
+    const isOpen = (): boolean => disk.isUp && disk.life === life
+    const random = this.#kernel.random(`disk/${broker}/background`)
     return diskDoor({
       broker,
       files: disk.files,
-      isOpen: () => disk.isUp && disk.life === life,
+      isOpen,
+      background: new BackgroundIo({ kernel: this.#kernel, random, isOpen, deliver }),
+      renaming: (path) => this.#surroundings.renaming?.(broker, path),
       fateOf: (call) => {
         if (this.#rules.isEmpty) return undefined
         const made = call()
         const fate = this.#rules.fateOf(made)
         if (fate !== undefined) this.#kernel.note(NOTE.fate, broker)
         if (fate?.type === 'fail') harmed(disk, 'refused')
-        else if (fate !== undefined && fate.type !== 'slow') harmed(disk, 'synced', made.path)
+        else if (fate !== undefined && fate.type !== 'slow') this.#damaged(broker, made.path)
         return fate
       },
       occupy: (ms) => this.#surroundings.occupy?.(broker, ms),
@@ -242,8 +251,13 @@ class Disks implements DiskPart {
 
   /** Wraps every operation that may lose synced data. */
   #losingSynced(broker: number, lose: () => void, path?: string): void {
-    harmed(this.#disk(broker), 'synced', path)
+    this.#damaged(broker, path)
     this.#losing(broker, lose, path)
+  }
+
+  #damaged(broker: number, path: string | undefined): void {
+    harmed(this.#disk(broker), 'synced', path)
+    this.#surroundings.damaged?.(broker, path)
   }
 
   /** Wraps every operation that loses records; `path` limits the loss to its partition. */

@@ -63,6 +63,7 @@ t.test('programs get virtual time, seeded randomness, files and connections', as
   t.equal(await told('sleeps'), '')
   t.equal(await told('computes'), '')
   t.equal(await told('finds nobody'), '')
+  t.equal(await told('starts processes'), '')
   const drawn = await told('draws')
   t.match(drawn, /program app failed: Error: drawn: [\da-f]{8}-[\da-f]{4}-4/)
   t.equal(await told('draws'), drawn)

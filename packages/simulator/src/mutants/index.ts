@@ -29,6 +29,8 @@ import { forgetfulSurvivor } from './planted/a15-forgetful-survivor.ts'
 import { briefTombstone } from './planted/a16-brief-tombstone.ts'
 import { idleTombstone } from './planted/a17-idle-tombstone.ts'
 import { untoldWatermark } from './planted/a18-untold-watermark.ts'
+import { replyBeforeSync } from './planted/b01-reply-before-sync.ts'
+import { swapBeforeSync } from './planted/b02-swap-before-sync.ts'
 import { canary } from './planted/c00-canary.ts'
 import { earlyHandover } from './planted/g01-early-handover.ts'
 import { unchangedLeader } from './planted/q01-unchanged-leader.ts'
@@ -87,6 +89,8 @@ export const mutants: readonly Mutant[] = [
   briefTombstone,
   idleTombstone,
   untoldWatermark,
+  replyBeforeSync,
+  swapBeforeSync,
   canary,
   reorderedLines,
   renamedState,

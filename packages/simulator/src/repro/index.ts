@@ -1,2 +1,2 @@
 // Failures as portable files.
-export { formatRepro, parseRepro, REPRO_BYTES_MAX, type Repro, reproOf } from './repro.ts'
+export { formatRepro, parseRepro, REPRO_BYTES_MAX, type Repro, replayOf, reproOf } from './repro.ts'

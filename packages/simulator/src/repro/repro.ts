@@ -66,6 +66,16 @@ export function parseRepro(text: string): Repro {
   }
 }
 
+/** Compares a replay with the recorded run: it reproduces if it violates the same guarantee. */
+export function replayOf(
+  repro: Repro,
+  { hash, findings }: Verdict,
+): { readonly reproduces: boolean; readonly sameEvents: boolean } {
+  const recorded = repro.findings[0]?.checker
+  const reproduces = findings.some(({ checker }) => checker === recorded)
+  return { reproduces, sameEvents: hash === repro.hash }
+}
+
 function parsedJson(text: string): Readonly<Record<string, unknown>> {
   let cause = ''
   try {

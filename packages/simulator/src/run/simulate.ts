@@ -313,6 +313,7 @@ class Run {
       fired: this.#faults.fired,
       places: this.#places,
       looks: witness.counts,
+      excused: witness.excused,
       shapes,
       counts: {
         ...countsOf(this.#history.operations, system),

@@ -28,6 +28,15 @@ export interface RunCounts {
   readonly shapes: number
 }
 
+/** The partitions at the end of a run in which the invariants accept a loss, because faults may have forced it. */
+export interface ExcusedCounts {
+  readonly partitions: number
+  /** Their replicas have not agreed again since the fault. */
+  readonly exempt: number
+  /** Only the offsets that were on a damaged disk. */
+  readonly partly: number
+}
+
 /** The outcome of one run. */
 export interface Verdict {
   readonly plan: Plan
@@ -42,6 +51,8 @@ export interface Verdict {
   /** How often each shape of request was sent, such as `Produce v9 acks=1 zstd plain 1e3 bytes`. */
   readonly shapes: Readonly<Record<string, number>>
   readonly counts: RunCounts
+  /** Missing if the run did not complete. */
+  readonly excused?: ExcusedCounts
 }
 
 /** One timeline entry. Operations are reported when they end, so entries are not in order. */

@@ -1,6 +1,6 @@
 // What many runs have reached, and what they were meant to reach and did not: a search whose faults never act finds
 // nothing, and must say so.
-import type { Verdict } from '../run/verdict.ts'
+import type { ExcusedCounts, Verdict } from '../run/verdict.ts'
 
 /** How often a kind of fault was planned, and how often it acted. */
 export interface KindCount {
@@ -12,8 +12,11 @@ export interface KindCount {
 export class Coverage {
   readonly #kinds = new Map<string, { planned: number; fired: number }>()
   readonly #places = new Map<string, number>()
+  readonly #excused = { partitions: 0, exempt: 0, partly: 0 }
 
-  add({ fired, places }: Pick<Verdict, 'fired' | 'places'>): void {
+  add({ fired, places, excused }: Pick<Verdict, 'fired' | 'places' | 'excused'>): void {
+    for (const name of ['partitions', 'exempt', 'partly'] as const)
+      this.#excused[name] += excused?.[name] ?? 0
     for (const { kind, count } of fired) {
       const known = this.#kinds.get(kind) ?? { planned: 0, fired: 0 }
       this.#kinds.set(kind, {
@@ -23,6 +26,10 @@ export class Coverage {
     }
     for (const [place, count] of Object.entries(places))
       this.#places.set(place, (this.#places.get(place) ?? 0) + count)
+  }
+
+  get excused(): ExcusedCounts {
+    return this.#excused
   }
 
   /** By id. */

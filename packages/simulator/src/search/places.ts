@@ -8,6 +8,7 @@ export const places: readonly string[] = [
   'brokerEpoch.stale',
   'compaction.overtaken',
   'compaction.swapped',
+  'compaction.written',
   'connection.halfClosed',
   'consumerGroup.downgraded',
   'consumerGroup.fenced',

@@ -33,6 +33,11 @@ export function* durableLogs(
   }
 }
 
+/** Where the log of a voter would end. */
+export function durableEnd(files: MemoryFiles, voter: SeenVoter): number {
+  return logIn(files, voter, METADATA_TOPIC, 0).durableOffset
+}
+
 /** How far recovery would trust the logs of a data directory: to their ends, if the last shutdown seemed clean. */
 function trustedIn(files: MemoryFiles, folder: string): readonly (readonly [string, number])[] {
   const left = durable(files, folder, (name) => OF_RECOVERY.has(name))

@@ -12,7 +12,12 @@ const place = { topicId: 'id-of-passing', partition: 0 }
 function imageOf(endOffset: number, ...topicIds: readonly string[]): MetadataImage {
   let { topics } = EMPTY_IMAGE
   for (const id of topicIds) topics = topics.set(id, { id, name: 'passing', partitions: [] })
-  return { ...EMPTY_IMAGE, endOffset, topics }
+  return {
+    ...EMPTY_IMAGE,
+    endOffset,
+    topics,
+    topicIds: EMPTY_IMAGE.topicIds.set('passing', topicIds[0] ?? ''),
+  }
 }
 
 /** A partition on three brokers, where the disk of broker 2 suffered this harm. */
@@ -34,23 +39,30 @@ function scene(harm: DiskHarm, excused: readonly ExcusedLoss[] = [], forgetful?:
     const view = { ...place, topic: 'passing', broker, leaderEpoch: 0 } as SeenReplica
     made.replicaSeen({ inspect: () => view }, view, undefined)
   }
+  if (harm === 'synced') made.diskDamaged(2, '/broker-2/passing-0/00000000000000000000.log')
+  if (forgetful !== undefined) made.diskDamaged(forgetful, '/broker-3/quorum-state')
   return made
 }
+
+const any = { fromOffset: 0, toOffset: 3 }
 
 t.test(
   'a lost disk excuses its own broker, and others only if no replica has the records',
   async (t) => {
-    t.notOk(scene('refused').isExcused(place, 2), 'a failed call loses nothing')
+    t.notOk(
+      scene('refused').isExcused(place, { ...any, lacking: 2 }),
+      'a failed call loses nothing',
+    )
     const power = scene('unsynced')
-    t.ok(power.isExcused(place, 2), 'it may not have noticed yet')
-    t.notOk(power.isExcused(place, 1))
-    t.notOk(power.isExcused(place), 'the others have all records')
+    t.ok(power.isExcused(place, { ...any, lacking: 2 }), 'it may not have noticed yet')
+    t.notOk(power.isExcused(place, { ...any, lacking: 1 }))
+    t.notOk(power.isExcused(place, any), 'the others have all records')
     const loss = { topic: 'passing', partition: 0, fromOffset: 0, toOffset: 3, faults: ['F1'] }
-    t.ok(scene('unsynced', [loss]).isExcused(place))
-    t.notOk(scene('unsynced', [{ ...loss, partition: 1 }]).isExcused(place))
-    t.notOk(scene('unsynced', [{ ...loss, topicId: 'of an earlier topic' }]).isExcused(place))
-    t.ok(scene('synced').isExcused(place), 'damage may have been replicated')
-    t.ok(scene('none', [], 3).isExcused(place), "a voter's disk was affected")
+    t.ok(scene('unsynced', [loss]).isExcused(place, any))
+    t.notOk(scene('unsynced', [{ ...loss, partition: 1 }]).isExcused(place, any))
+    t.notOk(scene('unsynced', [{ ...loss, topicId: 'of an earlier topic' }]).isExcused(place, any))
+    t.ok(scene('synced').isExcused(place, any), 'damage may have been replicated')
+    t.ok(scene('none', [], 3).isExcused(place, any), "a voter's disk was affected")
   },
 )
 

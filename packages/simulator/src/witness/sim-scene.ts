@@ -7,6 +7,7 @@ import type {
   FetcherView,
   LeftLog,
   LogView,
+  Loss,
   PartitionPlace,
   PartitionTruth,
   ReopenedView,
@@ -22,9 +23,13 @@ import type {
 import { type Plan, votersOf } from '@actorlog/chaos/plan'
 import { SECOND_DISK } from '@actorlog/chaos/world'
 import { EMPTY_IMAGE, type MetadataImage, type TopicImage, topicConfig } from '@actorlog/metadata'
+import { folderOf } from '@actorlog/ports'
+import { filePlace, isOfQuorum } from '../disk/file-place.ts'
+import type { ExcusedCounts } from '../run/verdict.ts'
 import type { DiskHarm, DiskPart } from '../world/parts.ts'
 import type { Inspectable, SeenReplica, SeenVoter } from './actor-reports.ts'
-import { durableLogs, durableVote, leftLogs } from './durable.ts'
+import { durableEnd, durableLogs, durableVote, leftLogs } from './durable.ts'
+import { type Agreement, Excuses } from './excuses.ts'
 import { reopened } from './reopened-log.ts'
 import { RoomViews } from './room-views.ts'
 import { Seats } from './seats.ts'
@@ -95,6 +100,11 @@ export class SimScene implements Scene {
   readonly #suspects = new Set<string>()
   /** Partitions with an unclean election, and the epoch of the last one. */
   readonly #unclean = new Map<string, number>()
+  readonly #excuses = new Excuses()
+  /** How many of the disks' losses have become excuses. */
+  #lossesKnown = 0
+  /** Brokers with damage outside the files of any one partition. */
+  readonly #damagedDisks = new Set<number>()
 
   constructor(options: SceneOptions) {
     const { plan, disks } = options
@@ -236,6 +246,10 @@ export class SimScene implements Scene {
     yield* durableLogs(this.#options.disks.look(broker), voter, replicas)
   }
 
+  durableEnd(view: VoterView): number {
+    return durableEnd(this.#options.disks.look(view.broker), view as SeenVoter)
+  }
+
   durableVote(view: VoterView): Vote | undefined {
     return durableVote(this.#options.disks.look(view.broker), (view as SeenVoter).folder)
   }
@@ -261,22 +275,11 @@ export class SimScene implements Scene {
     this.isSuspicious = true
   }
 
-  isExcused(place: PartitionPlace, lacking?: number): boolean {
-    const { topicId, partition } = place
-    const topic = this.#newest.topics.get(topicId)
-    if (topic === undefined || this.#uncleanTopics.has(topic.name)) return true
-    // The controller's in-sync sets may be outdated.
-    if (this.isQuorumForgetful) return true
-    const { disks } = this.#options
-    if (lacking !== undefined && hasLost(disks.harm(lacking))) return true
-    // Includes former replicas, which may have passed on a damaged log.
-    return (
-      [...this.#seats.at(place).hosts].some((broker) => this.isForgetful(broker)) ||
-      disks.excused.some((loss) => {
-        const isIts = loss.topic === topic.name && (loss.topicId ?? topicId) === topicId
-        return isIts && loss.partition === partition
-      })
-    )
+  isExcused(place: PartitionPlace, loss: Loss): boolean {
+    // Nobody can read a deleted topic.
+    if (!this.#newest.topics.has(place.topicId)) return true
+    this.#takeLosses()
+    return this.#excuses.covers(place, loss)
   }
 
   get isQuorumForgetful(): boolean {
@@ -293,12 +296,97 @@ export class SimScene implements Scene {
     return this.#newest.topicIds.get(topic)
   }
 
+  diskDamaged(broker: number, path: string | undefined): void {
+    if (path !== undefined && !isOfQuorum(path)) {
+      const place = this.#placeOf(path)
+      if (place !== undefined) this.#excuses.damaged(place)
+      return
+    }
+    this.#damagedDisks.add(broker)
+    for (const place of this.#partitions()) {
+      if (this.#seats.at(place).hosts.has(broker)) this.#excuses.damaged(place)
+      // The controller's in-sync sets may become outdated.
+      else if (this.voters.includes(broker)) this.#excuses.lost(place, 0)
+    }
+  }
+
+  /** Background work replaces a file; returns its partition, if it has one. */
+  fileReplaced(broker: number, path: string): PartitionPlace | undefined {
+    const folder = folderOf(path)
+    for (const view of this.#seats.all()) {
+      if (view.broker !== broker || this.#seats.folderOf(view) !== folder) continue
+      this.#logs.delete(keyOfLog(view))
+      return view
+    }
+    return undefined
+  }
+
+  excusedCounts(): ExcusedCounts {
+    this.#expireExcuses()
+    const all = [...this.#partitions()].map((place) => this.#excuses.exemption(place))
+    const countOf = (exemption: string): number => all.filter((one) => one === exemption).length
+    return { partitions: all.length, exempt: countOf('whole'), partly: countOf('some offsets') }
+  }
+
+  *#partitions(): Iterable<PartitionPlace> {
+    for (const [topicId, { partitions }] of this.#newest.topics)
+      for (const partition of partitions.keys()) yield { topicId, partition }
+  }
+
+  #placeOf(path: string): PartitionPlace | undefined {
+    const { topic = '', partition = 0 } = filePlace(path)
+    const topicId = this.topicId(topic)
+    return topicId === undefined ? undefined : { topicId, partition }
+  }
+
+  #takeLosses(): void {
+    const { excused } = this.#options.disks
+    for (const loss of excused.slice(this.#lossesKnown)) {
+      const topicId = loss.topicId ?? this.topicId(loss.topic)
+      if (topicId === undefined) continue
+      this.#excuses.lost({ topicId, partition: loss.partition }, loss.fromOffset)
+    }
+    this.#lossesKnown = excused.length
+  }
+
+  #expireExcuses(): void {
+    this.#takeLosses()
+    const isCurrent = ({ image }: SeenVoter): boolean => image.endOffset === this.#newest.endOffset
+    if (this.isQuorumForgetful && ![...this.#quorum.values()].every(isCurrent)) return
+    this.#excuses.expire((place) => this.#agreement(place))
+  }
+
+  /** All running replicas are in sync with the current leader, which has committed as much as any before it. */
+  #agreement(place: PartitionPlace): Agreement | undefined {
+    const { views, hosts, trueHighWatermark } = this.#seats.at(place)
+    const truth = this.truth(place)
+    const leader = views.find(({ broker, role }) => role === 'leader' && broker === truth?.leader)
+    if (truth === undefined || leader === undefined) return undefined
+    const agrees = ({ broker, leaderEpoch, endOffset }: ReplicaView): boolean =>
+      truth.isr.includes(broker) &&
+      leaderEpoch === truth.leaderEpoch &&
+      endOffset >= trueHighWatermark &&
+      endOffset <= leader.endOffset
+    if (leader.highWatermark < trueHighWatermark || !views.every(agrees)) return undefined
+    const absent = [...hosts].filter((host) => !views.some(({ broker }) => broker === host))
+    return { endOffset: leader.endOffset, absent }
+  }
+
+  #replicaOpened(view: SeenReplica): void {
+    const { broker } = view
+    if (hasLost(this.#options.disks.harm(broker))) this.#excuses.lacks(view, broker)
+    if (this.#damagedDisks.has(broker)) this.#excuses.damaged(view)
+    if (this.isQuorumForgetful) this.#excuses.lost(view, 0)
+    this.#excuses.opened(view, broker)
+  }
+
   replicaSeen(
     actor: Inspectable<SeenReplica>,
     view: SeenReplica,
     before: SeenReplica | undefined,
   ): void {
     this.#seats.seen(actor, view, before)
+    if (before === undefined) this.#replicaOpened(view)
     const isCut =
       before !== undefined &&
       (view.endOffset < before.endOffset || view.logStartOffset !== before.logStartOffset)
@@ -325,6 +413,9 @@ export class SimScene implements Scene {
 
   voterSeen(view: SeenVoter, before: SeenVoter | undefined): void {
     this.#quorum.set(view.broker, view)
+    // A voter forgets when it starts.
+    if (before === undefined && this.isQuorumForgetful)
+      for (const place of this.#partitions()) this.#excuses.lost(place, 0)
     const isNewLeader = view.role === 'leader' && before?.role !== 'leader'
     if (isNewLeader) this.#options.leads?.(view.broker, view.epoch)
     if (before !== undefined && view.endOffset < before.endOffset) this.#logs.delete(keyOfLog(view))
@@ -357,7 +448,10 @@ export class SimScene implements Scene {
       this.elections.push({ topic: name, partition, ...who, atUs: this.#options.nowUs() })
       if (leader < 0) continue
       const isLastKnown = recovering && this.#options.disks.harm(leader) !== 'none'
-      if (isLastKnown || (isUnclean && !before.isr.includes(leader))) {
+      const isOutOfSync = isUnclean && !before.isr.includes(leader)
+      if (isLastKnown || isOutOfSync || (isUnclean && recovering))
+        this.#excuses.lost({ topicId: id, partition }, 0)
+      if (isLastKnown || isOutOfSync) {
         this.#unclean.set(`${id}-${partition}`, leaderEpoch)
         this.#options.disks.overruled(leader, name, partition)
       } else this.#options.disks.elected(leader, name, partition)
@@ -370,6 +464,7 @@ export class SimScene implements Scene {
     this.#samples++
     this.isSuspicious = false
     look()
+    this.#expireExcuses()
     // Suspects that are no longer there must not block the others.
     if (this.#reopened.size === 0) this.#suspects.clear()
     this.#reopened.clear()

@@ -41,6 +41,8 @@ interface Lie {
 /** Makes lagging replicas leave the ISR within a run. */
 const HASTY = { 'replica.lag.time.max.ms': '1000' }
 const MINIMUM = { 'min.insync.replicas': '1' }
+const CLEANER = { 'log.initial.task.delay.ms': '0', 'log.cleaner.backoff.ms': '100' }
+const COMPACTED = { 'cleanup.policy': 'compact', 'internal.segment.bytes': '1024' }
 /** A clean shutdown. */
 const STOP = { id: 'F1', kind: 'P03', target: { broker: 2 }, params: {}, when: { atMs: 1_000 } }
 const KILL = { ...STOP, kind: 'P01', forMs: 500 }
@@ -96,6 +98,7 @@ const lies: Readonly<Record<string, Lie>> = {
   W30: ofLeaders((view) => ({ ...view, minInsyncReplicas: 9 })),
   W29: { kind: 'partition', told: (view: object) => view, isHasty: true },
   W31: ofVoters((view) => ({ ...view, image: withEligible(view.image, KILL.target.broker) })),
+  W32: { kind: 'partition', told: (view: Replica) => ({ ...view, highWatermark: 0 }) },
 }
 
 type Replica = ReplicaView & { readonly folder: string }
@@ -142,8 +145,20 @@ function planOf(id: string): Plan {
     version: PLAN_VERSION,
     name: `a lie for ${id}`,
     seed: '1',
-    cluster: { brokers: 3, properties: HASTY, racks: [], network },
-    topics: [{ name: 'orders', partitions: 3, replicas: 3, config: MINIMUM }],
+    cluster: {
+      brokers: 3,
+      properties: { ...HASTY, ...(id === 'W32' && CLEANER) },
+      racks: [],
+      network,
+    },
+    topics: [
+      {
+        name: 'orders',
+        partitions: 3,
+        replicas: 3,
+        config: { ...MINIMUM, ...(id === 'W32' && COMPACTED) },
+      },
+    ],
     workloads: [mild(id === 'W16' ? 'group' : 'queue')],
     faults: FAULTS[id] ?? [],
     troubleMs: 3_000,

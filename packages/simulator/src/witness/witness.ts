@@ -3,8 +3,10 @@
 import type { Election, Finding, TopicSpan } from '@actorlog/chaos/checkers'
 import { type Operation, topicOf } from '@actorlog/chaos/history'
 import type { Breach, Invariant, InvariantWatch, SampleMoment } from '@actorlog/chaos/invariants'
+import type { ExcusedCounts } from '../run/verdict.ts'
 import type { Inspectable, SeenReplica, SeenVoter } from './actor-reports.ts'
 import { SeenImage } from './image-view.ts'
+import { draftAt } from './replaced-file.ts'
 import { type SceneOptions, SimScene } from './sim-scene.ts'
 
 /** The number of messages between two samples. */
@@ -59,6 +61,7 @@ export class Witness {
       voter: having('voter'),
       image: having('image'),
       acknowledged: having('acknowledged'),
+      replaced: having('replaced'),
       late: having('late'),
       brokerGone: having('brokerGone'),
       sampled: having('sampled'),
@@ -76,6 +79,10 @@ export class Witness {
 
   get topicSpans(): readonly TopicSpan[] {
     return this.#scene.topicSpans.all
+  }
+
+  get excused(): ExcusedCounts {
+    return this.#scene.excusedCounts()
   }
 
   /** No request is pending on any broker. */
@@ -110,6 +117,19 @@ export class Witness {
     if (topicId === undefined || baseOffset < 0) return
     const lastOffset = baseOffset + values.length - 1
     this.#show('acknowledged', { topic, topicId, partition, lastOffset })
+  }
+
+  /** A fault has changed synced data: of one file, or of the whole disk. */
+  diskDamaged(broker: number, path: string | undefined): void {
+    this.#scene.diskDamaged(broker, path)
+  }
+
+  /** A broker is about to rename a file or folder. */
+  renaming(broker: number, path: string): void {
+    const draft = draftAt(this.#options.disks.look(broker), path)
+    if (draft === undefined) return
+    const place = this.#scene.fileReplaced(broker, path)
+    this.#show('replaced', { ...draft, broker, place })
   }
 
   brokerGone(broker: number): void {

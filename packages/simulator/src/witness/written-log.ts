@@ -1,7 +1,7 @@
 // The batches of one log as they were written to disk. Each is read once: replicas are compared by one number per
 // range, however long that is.
 import { shortLivedBytes } from '@actorlog/bytes'
-import type { LogView } from '@actorlog/chaos/invariants'
+import type { BatchView, LogView } from '@actorlog/chaos/invariants'
 import type { MemoryFiles } from '@actorlog/ports'
 import { RecordBatch, stepBatch } from '@actorlog/records'
 
@@ -30,9 +30,7 @@ function writtenFrom(files: MemoryFiles, path: string, position: number): Uint8A
   return bytes.subarray(0, sizeBytes)
 }
 
-interface Written {
-  readonly baseOffset: number
-  readonly endOffset: number
+interface Written extends BatchView {
   /** The running sum of all fingerprints: sums of 32-bit numbers are exact for two million batches. */
   readonly sum: number
 }
@@ -67,6 +65,14 @@ export class WrittenLog implements LogView {
     const first = this.#count((batch) => batch.baseOffset < from)
     const end = this.#count((batch) => batch.endOffset <= to)
     return end <= first ? 0 : this.#sumOf(end) - this.#sumOf(first)
+  }
+
+  batches(from: number, to: number): readonly BatchView[] {
+    const first = this.#count((batch) => batch.baseOffset < from)
+    return this.#batches.slice(
+      first,
+      this.#count((batch) => batch.endOffset <= to),
+    )
   }
 
   epochAt(offset: number): number {
@@ -117,7 +123,10 @@ export class WrittenLog implements LogView {
     const epoch = RecordBatch.partitionLeaderEpoch(bytes, at)
     const crc = RecordBatch.storedCrc(bytes, at)
     const sum = (this.#batches.at(-1)?.sum ?? 0) + fingerprint(crc, baseOffset, epoch)
-    this.#batches.push({ baseOffset, endOffset, sum })
+    const isRewritten =
+      RecordBatch.recordCount(bytes, at) < endOffset - baseOffset ||
+      RecordBatch.hasDeleteHorizon(bytes, at)
+    this.#batches.push({ baseOffset, endOffset, leaderEpoch: epoch, crc, isRewritten, sum })
     if (this.#epochs.at(-1)?.epoch !== epoch) this.#epochs.push({ epoch, startOffset: baseOffset })
   }
 

@@ -40,8 +40,8 @@ export type DiskHarm = 'none' | 'refused' | 'unsynced' | 'synced'
 
 /** The disks: durable and cached bytes apart. */
 export interface DiskPart extends Disks {
-  /** Opens the file system for a new life of a broker. */
-  door(broker: number): Files
+  /** Opens the file system for a new life of a broker; `deliver` runs the callbacks of its background work. */
+  door(broker: number, deliver?: (callback: () => void) => void): Files
   /** The broker has ended: its handles and locks are released, written data remains. */
   leave(broker: number): void
   /** Like `leave`, and unsynced data is lost. */

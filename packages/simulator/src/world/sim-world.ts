@@ -77,6 +77,8 @@ export class SimWorld implements World, WorldParts {
       timestamp: () => kernel.system.timestamp,
       occupy: (broker, ms) => wait(kernel, broker, ms),
       cause: () => activeFaults.acting(),
+      damaged: (broker, path) => world?.witness.diskDamaged(broker, path),
+      renaming: (broker, path) => world?.witness.renaming(broker, path),
       mayLead: (topic, partition) => world?.witness.mayLead(topic, partition),
       isStarting: (broker) => world !== undefined && world.#processes?.state(broker) === 'starting',
     })
@@ -226,9 +228,10 @@ export class SimWorld implements World, WorldParts {
 
 function doorsOf(parts: WorldParts, node: string, clock: Clock) {
   const broker = numberOf(node)
+  const sockets = parts.network.door(node)
   return {
-    files: parts.disks.door(broker),
-    sockets: parts.calls.door(broker, parts.network.door(node)),
+    files: parts.disks.door(broker, (callback) => sockets.now(callback)),
+    sockets: parts.calls.door(broker, sockets),
     clock: parts.clocks.door(node, clock),
   }
 }

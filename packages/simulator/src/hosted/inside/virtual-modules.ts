@@ -1,6 +1,7 @@
 // Replaces the Node modules that reach into the real world: programs get virtual versions of what they need, and an
 // error with the name of anything else.
 import childProcess from 'node:child_process'
+import cluster from 'node:cluster'
 import { syncBuiltinESMExports } from 'node:module'
 import net from 'node:net'
 import tls from 'node:tls'
@@ -22,6 +23,8 @@ const COMPUTED = [
   'brotliDecompress',
 ] as const
 
+const STARTING = ['spawn', 'spawnSync', 'exec', 'execSync', 'execFile', 'execFileSync', 'fork']
+
 type Computed = (error: Error | null, result?: unknown) => void
 
 /** Replaces the modules in this thread; must be called before the program is loaded. */
@@ -42,7 +45,8 @@ export function installModules(world: OutsideWorld): void {
   Object.assign(net, { connect, createConnection: connect, Socket, Stream: Socket })
   refuse(net, 'net', ['createServer', 'Server'])
   refuse(tls, 'tls', ['connect', 'createServer'])
-  refuse(childProcess, 'child_process', ['spawn', 'exec', 'execFile', 'fork'])
+  refuse(childProcess, 'child_process', [...STARTING, 'ChildProcess'])
+  refuse(cluster, 'cluster', ['fork'])
   refuse(workerThreads, 'worker_threads', ['Worker'])
   for (const name of COMPUTED) Object.assign(zlib, { [name]: atOnce(name) })
   syncBuiltinESMExports()
@@ -62,8 +66,11 @@ function destinationOf(
 
 function refuse(module: object, name: string, functions: readonly string[]): void {
   for (const each of functions) {
-    const refused = (): never => {
-      throw new Error(`${name}.${each} is of the real world: a simulated program cannot have it`)
+    // Not an arrow function, so that `new` reaches the error too.
+    function refused(): never {
+      throw new Error(
+        `${name}.${each} is not available to a simulated program; use \`actorlog chaos run\` for programs that need it`,
+      )
     }
     Object.assign(module, { [each]: refused })
   }
