@@ -243,6 +243,7 @@ export class Cluster implements AsyncDisposable {
   async #close(now: boolean): Promise<void> {
     this.#restarts.cancelAll()
     this.#inspection.close()
+    if (this.#membership.isBusy) await this.#membership.close()
     if (!now) await this.#leaveTogether()
     this.#unwatch()
     await this.#host.system.close()

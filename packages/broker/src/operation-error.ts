@@ -14,6 +14,7 @@ export class OperationError extends Error {
     | 'PORT_IN_USE'
     | 'START_FAILED'
     | 'LIMIT_REACHED'
+    | 'CLOSED'
   readonly hint: string | undefined
 
   constructor(code: OperationError['code'], message: string, hint?: string) {

@@ -2,6 +2,7 @@
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
+import { startLocal } from '@actorlog/broker'
 import t, { type Test } from 'tap'
 import type { BrokerProgress } from './broker-changes.ts'
 import { Cluster } from './cluster.ts'
@@ -142,4 +143,35 @@ t.test('a broker that cannot start leaves nothing behind', async (t) => {
   t.notOk(existsSync(`${options.dir}/broker-2`))
   t.equal((await cluster.addBroker()).id, 2)
   await cluster.until.healthy()
+})
+
+t.test('two brokers are removed at once, and then a paused one', async (t) => {
+  const config = { 'broker.session.timeout.ms': 3000, 'broker.heartbeat.interval.ms': 200 }
+  await using cluster = await Cluster.start({ brokers: 3, config })
+  await fill(cluster, 3)
+  await Promise.all([cluster.addBroker(), cluster.addBroker(), cluster.addBroker()])
+  await Promise.all([cluster.removeBroker(1), cluster.removeBroker(2)])
+  await cluster.chaos.pause(3)
+  await cluster.removeBroker(3)
+  await cluster.until.healthy()
+  t.same(await ids(cluster), { brokers: [4, 5, 6], voters: [4, 5, 6] })
+  t.equal((await replicasOf(cluster, 'orders')).length, 12)
+  t.equal(await read(cluster, 'g'), '01234567')
+})
+
+t.test('closing the cluster takes back a broker that is starting', async (t) => {
+  const options = durable(t, 1)
+  const { cluster } = await startLocal({
+    brokers: 1,
+    host: '127.0.0.1',
+    ports: [],
+    folder: options.dir,
+    properties: {},
+    isInternal: true,
+  })
+  const refused = t.rejects(cluster.addBroker(), { code: 'CLOSED' })
+  while (!existsSync(`${options.dir}/broker-2`)) await new Promise(setImmediate)
+  await cluster.close()
+  await refused
+  t.notOk(existsSync(`${options.dir}/broker-2`))
 })

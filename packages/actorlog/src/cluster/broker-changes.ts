@@ -1,6 +1,7 @@
 // Adds, drains and removes brokers, step by step: for the library and for the command line, which differ only in how
 // they reach the cluster's process.
 
+import { inspect } from 'node:util'
 import type { AddBrokerOptions, BrokerAddress, RemoveBrokerOptions } from '@actorlog/broker'
 import { ActorlogError, type Admin } from '@actorlog/client'
 import { BrokerMoves, type DrainedBroker } from './broker-moves.ts'
@@ -64,8 +65,9 @@ export async function removeBroker(
   id: number,
 ): Promise<RemovedBroker> {
   const { signal, onProgress } = change
+  const moves = movesOf(change, id)
   await owner.removeBroker(id, { validateOnly: true, signal })
-  const { moved } = await movesOf(change, id).drain(id).catch(unlessEmpty(id))
+  const { moved } = await moves.drain(id).catch(unlessEmpty(id))
   onProgress({ step: 'removing', broker: id, moved, total: moved })
   await owner.removeBroker(id, { signal })
   return { id, moved }
@@ -73,6 +75,11 @@ export async function removeBroker(
 
 /** The moves of one change, which report their progress as its step. */
 export function movesOf(change: BrokerChange, broker: number): BrokerMoves {
+  if (!Number.isInteger(broker))
+    throw new ActorlogError(
+      'INVALID_ARGUMENT',
+      `a broker id is a whole number, not ${inspect(broker)}`,
+    )
   const { admin, signal, throttle, onProgress } = change
   return new BrokerMoves(admin, {
     signal,

@@ -2,11 +2,12 @@
 // on with the moves if the caller gives up, and a second call takes them over.
 
 import { setTimeout as pause } from 'node:timers/promises'
-import { ActorlogError, type Admin, type TopicPartition } from '@actorlog/client'
+import { ActorlogError, type Admin, type CallOptions, type TopicPartition } from '@actorlog/client'
 import { plural } from '../output/plural.ts'
 import { type Placed, rebalanced, withoutBroker } from '../partitions/spread.ts'
 import { endThrottle, type Move, throttle } from '../partitions/throttling.ts'
 import { awaitOpenBrokers, type CordonedBroker, runningBrokers, setCordon } from './cordon.ts'
+import { retriedRead } from './retried-read.ts'
 
 const LOOK_MS = 100
 const REQUEST_MS = 30_000
@@ -54,8 +55,8 @@ export class BrokerMoves {
   readonly #call: { readonly signal: AbortSignal; readonly timeout: number }
   #moves: readonly Move[] = []
   #hasAdopted = false
-  /** The names of all partitions that were waited for. */
-  readonly #awaited = new Set<string>()
+  /** By name: the replicas of each partition that was waited for, before its move. */
+  readonly #awaited = new Map<string, readonly number[]>()
   #reported = ''
 
   constructor(admin: Admin, settings: MoveSettings) {
@@ -66,12 +67,12 @@ export class BrokerMoves {
 
   /** The moves that `drain` would start; throws what it would throw. */
   async planDrain(id: number): Promise<Move[]> {
-    return drainMoves(id, await this.#partitions(), await runningBrokers(this.#admin, this.#call))
+    return drainMoves(id, await this.#partitions(), await this.#brokers())
   }
 
   /** Resolves when the broker has no replicas, those of internal topics included. A refusal changes nothing. */
   async drain(id: number): Promise<DrainedBroker> {
-    const brokers = await runningBrokers(this.#admin, this.#call)
+    const brokers = await this.#brokers()
     const broker = brokers.find((each) => each.id === id)
     let partitions = await this.#partitions()
     drainMoves(id, partitions, brokers)
@@ -84,11 +85,11 @@ export class BrokerMoves {
     for (let staleLooks = 0; ; partitions = await this.#partitions()) {
       const held = partitions.filter(({ holders }) => holders.includes(id))
       if (held.length === 0) break
-      const isNew = (partition: Partition): boolean => !this.#awaited.has(nameOf(partition))
-      if (held.some(isNew)) {
-        const moves = drainMoves(id, partitions, brokers, isNew)
+      const isDue = (partition: Partition): boolean => this.#isDue(partition)
+      if (held.some(isDue)) {
+        const moves = drainMoves(id, partitions, await this.#brokers(), isDue)
         const adopted = held.flatMap((it) => (it.replicas.includes(id) ? [] : (it.move ?? [])))
-        await this.#move(moves, adopted, held)
+        await this.#move(moves, adopted, held.filter(isDue))
       } else if (++staleLooks > STALE_LOOKS_MAX) throw cancelled(id, held.length)
       else await pause(LOOK_MS)
     }
@@ -98,7 +99,7 @@ export class BrokerMoves {
 
   /** Lets a drained broker get new partitions again. */
   async undrain(id: number): Promise<void> {
-    const brokers = await runningBrokers(this.#admin, this.#call)
+    const brokers = await this.#brokers()
     const broker = brokers.find((each) => each.id === id)
     if (broker === undefined) throw unknownBroker(id, brokers)
     if (await setCordon(this.#admin, broker, false, this.#call))
@@ -107,7 +108,7 @@ export class BrokerMoves {
 
   /** Evens out replicas and leaders over the running brokers that are not drained; resolves with the moves' count. */
   async rebalance(): Promise<number> {
-    const open = openAmong(await runningBrokers(this.#admin, this.#call))
+    const open = openAmong(await this.#brokers())
     const isOpen = (id: number): boolean => open.some((broker) => broker.id === id)
     const movable = (await this.#partitions()).filter(
       (it) => it.replicas.every(isOpen) && it.move === undefined,
@@ -128,7 +129,7 @@ export class BrokerMoves {
   async #move(
     moves: readonly Move[],
     adopted: readonly Move[],
-    awaited: readonly TopicPartition[],
+    awaited: readonly Placed[],
   ): Promise<void> {
     const { throttle: rate, onProgress } = this.#settings
     if (rate !== undefined) await throttle(this.#admin, [...adopted, ...moves], rate, REQUEST_MS)
@@ -138,14 +139,14 @@ export class BrokerMoves {
     }
     this.#moves = [...this.#moves, ...adopted, ...moves]
     this.#hasAdopted ||= adopted.length > 0
-    for (const partition of awaited) this.#awaited.add(nameOf(partition))
+    for (const partition of awaited) this.#awaited.set(nameOf(partition), partition.replicas)
     for (let left = awaited.length; ; ) {
       const total = this.#awaited.size
       if (this.#reported !== `${left}/${total}`) onProgress({ moved: total - left, total })
       this.#reported = `${left}/${total}`
       if (left === 0) return
       await pause(LOOK_MS)
-      const moving = await this.#admin.listReassignments(this.#call)
+      const moving = await this.#reassignments()
       left = moving.filter((partition) => this.#awaited.has(nameOf(partition))).length
     }
   }
@@ -155,23 +156,34 @@ export class BrokerMoves {
     const isThrottled = this.#settings.throttle !== undefined
     if (isThrottled && this.#moves.length > 0) await endThrottle(admin, this.#moves, REQUEST_MS)
     // An interrupted call leaves its throttle behind, also on partitions that have arrived since.
-    if (
-      (isThrottled || this.#hasAdopted) &&
-      (await admin.listReassignments(this.#call)).length === 0
-    )
+    if ((isThrottled || this.#hasAdopted) && (await this.#reassignments()).length === 0)
       await endThrottle(admin, [], REQUEST_MS)
     // A replica that was only reordered does not become the leader by itself.
     const partitions = this.#moves.map(({ topic, partition }) => ({ topic, partition }))
     if (partitions.length > 0) await this.#admin.electLeaders('preferred', partitions, this.#call)
   }
 
-  async #partitions(): Promise<Partition[]> {
-    const admin = this.#admin
-    // First, since a move that completes in between would make old and new replicas look like the target.
-    const moving = new Map(
-      (await admin.listReassignments(this.#call)).map((it) => [nameOf(it), it]),
+  #brokers(): Promise<CordonedBroker[]> {
+    return retriedRead(this.#call.signal, (call) => runningBrokers(this.#admin, call))
+  }
+
+  #reassignments(): ReturnType<Admin['listReassignments']> {
+    return retriedRead(this.#call.signal, (call) => this.#admin.listReassignments(call))
+  }
+
+  /** Whether a partition needs a move: at first, or because the drain of another broker has replaced ours. */
+  #isDue({ replicas, move, ...partition }: Partition): boolean {
+    const before = this.#awaited.get(nameOf(partition))
+    if (before === undefined) return true
+    return (
+      move === undefined && replicas.length === before.length && replicas.join() !== before.join()
     )
-    const topics = await this.#topics()
+  }
+
+  async #partitions(): Promise<Partition[]> {
+    // First, since a move that completes in between would make old and new replicas look like the target.
+    const moving = new Map((await this.#reassignments()).map((it) => [nameOf(it), it]))
+    const topics = await retriedRead(this.#call.signal, (call) => this.#topics(call))
     return topics.flatMap(({ name: topic, partitions }) =>
       partitions.map(({ partition, replicas, leader }) => {
         const move = moving.get(nameOf({ topic, partition }))
@@ -184,13 +196,13 @@ export class BrokerMoves {
     )
   }
 
-  async #topics(): ReturnType<Admin['describeTopics']> {
+  async #topics(call: CallOptions): ReturnType<Admin['describeTopics']> {
     for (;;) {
-      const listed = await this.#admin.listTopics({ ...this.#call, internal: true })
+      const listed = await this.#admin.listTopics({ ...call, internal: true })
       const names = listed.map(({ name }) => name)
       if (names.length === 0) return []
       try {
-        return await this.#admin.describeTopics(names, { ...this.#call, offsets: false })
+        return await this.#admin.describeTopics(names, { ...call, offsets: false })
       } catch (error) {
         // One of them was deleted meanwhile.
         if (!(error instanceof ActorlogError && error.code === 'UNKNOWN_TOPIC_OR_PARTITION'))

@@ -23,6 +23,7 @@ const BROKERS_MAX = 100
 const WAITING_MAX = 100
 const PORT_MAX = 65_535
 const UNDO_MS_MAX = 3000
+const CLOSE_MS_MAX = 10_000
 const REPLICATION_SETTING = /\.replication\.factor$/
 
 /** Options of adding a broker. */
@@ -69,6 +70,7 @@ export interface MembershipParts {
 export class Membership {
   readonly #parts: MembershipParts
   readonly #quorum: Quorum
+  readonly #closing = new AbortController()
   #stored: StoredMembership
   #last: Promise<unknown> = Promise.resolve()
   #waiting = 0
@@ -79,29 +81,30 @@ export class Membership {
     this.#stored = parts.options().membership ?? UNCHANGED
   }
 
-  add({ port, signal }: AddBrokerOptions): Promise<BrokerAddress> {
-    return this.#inTurn(async () => {
+  add({ port, signal: given }: AddBrokerOptions): Promise<BrokerAddress> {
+    return this.#inTurn(given, async (signal) => {
       const { members, options, start, tell } = this.#parts
       const member = this.#newMember(port)
       // Without a controller it would wait forever.
       await this.#quorum.describe(signal)
+      signal.throwIfAborted()
       const before = this.#stored
       const directories = [member.folder, ...member.moreFolders]
       const existing = this.#directoriesAmong(directories)
       if (existing.length > 0) throw inTheWay(existing)
       this.#nodes.add(member)
       const aborted = (): void => void this.#parts.stop(member).catch(() => {})
-      signal?.addEventListener('abort', aborted)
+      signal.addEventListener('abort', aborted)
       try {
         this.#record({}, [...this.#brokers, member])
         members.push(member)
         await start(member)
       } catch (error) {
         await this.#undo(member, before, directories)
-        signal?.throwIfAborted()
+        signal.throwIfAborted()
         throw error instanceof StartError ? notStarted(member, error, options()) : error
       } finally {
-        signal?.removeEventListener('abort', aborted)
+        signal.removeEventListener('abort', aborted)
       }
       member.isJoining = false
       tell(member.id, 'added')
@@ -109,8 +112,8 @@ export class Membership {
     })
   }
 
-  remove(id: number, { validateOnly, signal }: RemoveBrokerOptions): Promise<void> {
-    return this.#inTurn(async () => {
+  remove(id: number, { validateOnly, signal: given }: RemoveBrokerOptions): Promise<void> {
+    return this.#inTurn(given, async (signal) => {
       const { members, start, stop, tell } = this.#parts
       const member = this.#removable(id)
       await this.#quorum.expectCanLose(id, signal)
@@ -118,7 +121,7 @@ export class Membership {
       await this.#expectEmpty(id)
       const voters = await this.#quorum.removeVoter(id, signal)
       for (const each of members) each.isLate = !voters.includes(each.id)
-      signal?.throwIfAborted()
+      signal.throwIfAborted()
       const wasUp = member.state === 'running' || member.state === 'paused'
       await stop(member)
       try {
@@ -136,6 +139,19 @@ export class Membership {
       this.#disown(member)
       await this.#lowerDefaults()
     })
+  }
+
+  /** Aborts all changes; resolves when a start has been undone or a removal completed, or after a while. */
+  async close(): Promise<void> {
+    this.#closing.abort(new OperationError('CLOSED', 'the cluster is closing'))
+    await new Promise<void>((resolve) => {
+      const cancel = this.#parts.host.timer(CLOSE_MS_MAX, resolve)
+      void this.#last.then(cancel).then(resolve)
+    })
+  }
+
+  get isBusy(): boolean {
+    return this.#waiting > 0
   }
 
   get #brokers(): Member[] {
@@ -156,11 +172,15 @@ export class Membership {
       : { files: this.#nodes.files, folder: portablePath(folder) }
   }
 
-  async #inTurn<Result>(change: () => Promise<Result>): Promise<Result> {
+  async #inTurn<Result>(
+    given: AbortSignal | undefined,
+    change: (signal: AbortSignal) => Promise<Result>,
+  ): Promise<Result> {
     if (this.#waiting === WAITING_MAX)
       throw new OperationError('LIMIT_REACHED', `${WAITING_MAX} changes of brokers are waiting`)
     this.#waiting++
-    const result = this.#last.then(change).finally(() => this.#waiting--)
+    const signal = AbortSignal.any([this.#closing.signal, ...(given === undefined ? [] : [given])])
+    const result = this.#last.then(() => change(signal)).finally(() => this.#waiting--)
     this.#last = result.catch(() => {})
     return await result
   }
@@ -283,7 +303,8 @@ export class Membership {
     if (brokers >= before.brokers) return
     resize(brokers)
     if (String(effectiveProperties(before)) === String(effectiveProperties(options()))) return
-    for (const member of [...members]) if (member.state === 'running') await start(member)
+    for (const member of [...members])
+      if (member.state === 'running' && !this.#closing.signal.aborted) await start(member)
   }
 }
 
