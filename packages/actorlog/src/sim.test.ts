@@ -1,5 +1,5 @@
 // `actorlog sim` as people use it: it says what happened, shows what broke, and shows it again.
-import { existsSync, readdirSync, statSync, writeFileSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { PassThrough } from 'node:stream'
 import t from 'tap'
@@ -68,16 +68,24 @@ t.test('what breaks is shrunk, explained, written down, and happens again', asyn
   const again = await run('--replay', repro, ...words)
   t.equal(again.code, 4)
   t.match(again.stdout, /same events as in the recorded run/)
+
+  const recorded = JSON.parse(readFileSync(repro, 'utf8'))
+  recorded.plan.healing.withinMs = 60_000
+  writeFileSync(repro, JSON.stringify(recorded))
+  const fixed = await run('--replay', repro, ...words)
+  t.equal(fixed.code, 0)
+  t.match(fixed.stderr, /no longer reproduces V01/)
 })
 
-t.test('a quiet run passes, and says which faults never came', async (t) => {
+t.test('a run whose fault never fired is inconclusive', async (t) => {
   const folder = t.testdir({ 'quiet.yaml': QUIET })
   const found = join(folder, 'found')
   const words = ['--seeds', '2', '--json', '--folder', found]
   const { code, stdout } = await run(join(folder, 'quiet.yaml'), ...words)
-  t.equal(code, 0)
+  t.equal(code, 6)
   const told = JSON.parse(stdout)
   t.match(told, { ok: true, runs: 2, failed: 0, findings: [], neverFired: ['kill'] })
+  t.match(told, { verdict: 'inconclusive', inconclusive: ['kill (F1) fired in no run'] })
   t.notOk(existsSync(found), 'nothing is written')
 })
 
@@ -103,6 +111,13 @@ t.test('what was written wrong is told with its place', async (t) => {
     [[join(folder, 'none.yaml')], 9, /none.yaml does not exist/],
     [['--replay', join(folder, 'bad.yaml')], 2, /is not a replay file/],
     [['--faults', 'gremlins'], 2, /'gremlins' is not a kind of fault; the families are process/],
+    [
+      [join(folder, 'bad.yaml'), '--', 'python', 'a.py'],
+      2,
+      /only Node scripts run in virtual time/,
+    ],
+    [[join(folder, 'bad.yaml'), '--', 'node', 'none.mjs'], 9, /none.mjs does not exist/],
+    [['--', 'node', 'a.mjs'], 2, /a script needs a scenario/],
     [['--seeds', '0'], 2, /--seeds must be an integer/],
   ]
   for (const [words, code, told] of wrong) {

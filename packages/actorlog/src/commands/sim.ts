@@ -17,6 +17,7 @@ export function simCommand(io: Io, exit: (code: number) => void): Command {
       '[file]',
       'scenario in YAML, JSON or JavaScript; default: an example, or random with --seeds',
     )
+    .argument('[command...]', 'after --, a Node script to test: node app.mjs')
     .option('--seeds <count>', 'number of runs')
     .option('--seed <seed>', 'first seed, or `random`')
     .option('--time <duration>', 'virtual time with faults in each run: 60s, 10m')
@@ -35,8 +36,8 @@ export function simCommand(io: Io, exit: (code: number) => void): Command {
     .option('--no-color', 'disable colors')
     .option('-q, --quiet', 'print only failures and the summary')
     .option('-v, --verbose', 'show stack traces')
-    .action(async (file: string | undefined, options: Options) => {
-      const flags = flagsOf(file, options)
+    .action(async (file: string | undefined, words: readonly string[], options: Options) => {
+      const flags = flagsOf(file, words, options)
       const run = await import('../sim/sim-commands.ts')
       if (options['example'] === true) run.printExample(io)
       else if (flags.replay !== undefined) exit(await run.replay(io, flags, flags.replay))
@@ -44,10 +45,13 @@ export function simCommand(io: Io, exit: (code: number) => void): Command {
     })
 }
 
-function flagsOf(file: string | undefined, options: Options): SimFlags {
+function flagsOf(file: string | undefined, words: readonly string[], options: Options): SimFlags {
+  if (file === 'node' && words.length > 0)
+    throw usageError('a script needs a scenario', 'actorlog sim FILE -- node app.mjs')
   const text = (name: string): string | undefined => options[name] as string | undefined
   const flags = {
     file,
+    command: words,
     seed: text('seed'),
     seeds: wholeNumber(text('seeds'), '--seeds', { min: 1, max: SEEDS_MAX }),
     timeMs: milliseconds(text('time'), '--time'),

@@ -1,20 +1,22 @@
 // The result of a search as one JSON value, for programs.
 import { faultKind } from '@actorlog/chaos'
-import { storyOf } from '@actorlog/simulator/search'
-import type { Hunt } from './hunt.ts'
-import { storyLines } from './hunt-text.ts'
+import { type Hunt, verdictOf } from './hunt.ts'
+import { storyOfFailure } from './hunt-text.ts'
 
 /** The whole result, for programs. */
 export function huntJson(found: Hunt, showsCoverage: boolean): object {
   const { runs, failed, virtualMs, realMs, coverage, failures } = found
   return {
     ok: failed === 0 && runs > 0,
+    verdict: verdictOf(found),
+    inconclusive: found.inconclusive,
+    notes: found.notes,
     runs,
     failed,
     virtualMs: Math.round(virtualMs),
     realMs: Math.round(realMs),
     findings: failures.map((failure) => {
-      const { seed, promise, finding, verdict, timeline, replay, reproFile, reportFile } = failure
+      const { seed, promise, finding, verdict, replay, reproFile, reportFile } = failure
       return {
         seed,
         checker: finding.checker,
@@ -23,7 +25,7 @@ export function huntJson(found: Hunt, showsCoverage: boolean): object {
         atMs: finding.atUs / 1000,
         faults: verdict.plan.faults.length,
         operations: verdict.counts.operations,
-        story: storyLines(storyOf(timeline, finding)),
+        story: storyOfFailure(failure),
         ...(reproFile === undefined ? {} : { replay, repro: reproFile }),
         report: reportFile,
       }

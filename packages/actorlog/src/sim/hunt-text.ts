@@ -35,10 +35,15 @@ export function failureText(failure: Failure): string {
     const is = `${count(faults.length)} and ${count(verdict.counts.operations)}`
     lines.push(`  shrunk in ${plural(before.replays, 'run')} from ${was} to ${is}:`)
   }
-  lines.push(...storyLines(storyOf(failure.timeline, finding)).map((line) => `    ${line}`))
+  lines.push(...storyOfFailure(failure).map((line) => `    ${line}`))
   lines.push(`  report:  ${failure.reportFile}`)
   if (failure.reproFile !== undefined) lines.push(`  replay:  ${failure.replay}`)
   return lines.join('\n')
+}
+
+/** What led to a finding, as lines. */
+export function storyOfFailure({ finding, timeline }: Failure): readonly string[] {
+  return finding.explanation ?? storyLines(storyOf(timeline, finding))
 }
 
 /** The lines of a timeline, with aligned columns. */

@@ -18,6 +18,7 @@ import {
 import { ownCommand } from '../own-command.ts'
 import { simulationProgram } from '../start/cluster-program.ts'
 import { version } from '../version.ts'
+import { Inconclusive } from './inconclusive.ts'
 
 /** The extent of the search, and its callbacks. */
 export interface HuntOptions {
@@ -32,6 +33,8 @@ export interface HuntOptions {
   /** Ends the search early; findings up to then count. */
   readonly signal?: AbortSignal
   readonly keepsTimeline?: boolean
+  /** The plans are of a scenario, whose traffic and faults were asked for. Default false. */
+  readonly isScenario?: boolean
   readonly searched?: (progress: Progress) => void
   /** Called after each run, in the order of the seeds. */
   readonly ended?: (verdict: Verdict) => void
@@ -56,6 +59,16 @@ export interface Hunt extends Progress {
   readonly coverage: Coverage
   readonly failures: readonly Failure[]
   readonly last: PooledRun | undefined
+  /** Why a search without failures proves nothing. */
+  readonly inconclusive: readonly string[]
+  /** What the scenario allows its application to do, from the first run with any. */
+  readonly notes: readonly string[]
+}
+
+/** The result in one word. */
+export function verdictOf(found: Hunt): 'passed' | 'violated' | 'inconclusive' {
+  if (found.failed > 0) return 'violated'
+  return found.runs === 0 || found.inconclusive.length > 0 ? 'inconclusive' : 'passed'
 }
 
 /** The most broken guarantees that are explained; others are only counted. */
@@ -72,18 +85,25 @@ export async function hunt(plans: Iterable<Plan>, options: HuntOptions): Promise
     ...(workers === undefined ? {} : { workers }),
     ...(program === undefined ? {} : { program }),
   })
+  const doubts = new Inconclusive()
+  let notes: readonly string[] = []
   const outcome = await search(pool, plans, {
     bails: bail,
     keepsTimeline,
     ...(signal === undefined ? {} : { signal }),
     ...(searched === undefined ? {} : { told: searched }),
-    ...(ended === undefined ? {} : { ended }),
+    ended: (verdict) => {
+      if (options.isScenario === true) doubts.add(verdict)
+      if (notes.length === 0) notes = verdict.application?.notes ?? []
+      ended?.(verdict)
+    },
   })
   const realMs = performance.now() - begunMs
   const failures: Failure[] = []
   for (const verdict of differing(outcome.failures))
     failures.push(await explain(pool, verdict, options))
-  return { ...outcome, realMs, failures }
+  const inconclusive = outcome.failed > 0 ? [] : doubts.reasons
+  return { ...outcome, realMs, failures, inconclusive, notes }
 }
 
 /** Picks one run for each broken guarantee: the one with the fewest faults. */

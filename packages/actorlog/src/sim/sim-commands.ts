@@ -20,6 +20,7 @@ import { type Hunt, type HuntOptions, hunt } from './hunt.ts'
 import { huntJson } from './hunt-json.ts'
 import { excusedText, failureText, neverFiredText, spanLine, storyLines } from './hunt-text.ts'
 import { readSubject, readText } from './scenario-file.ts'
+import { withScript } from './script-subject.ts'
 import type { SimFlags } from './sim-flags.ts'
 import { plansOf, type Subject, swarm } from './subject.ts'
 
@@ -33,7 +34,9 @@ export async function simulate(io: Io, flags: SimFlags): Promise<number> {
     [flags.seeds, flags.seed, flags.faults, flags.timeMs].every((each) => each === undefined)
   const subject = isFirstLook ? readScenario(FIRST_LOOK) : await subjectOf(flags, warner(io, flags))
   const seeds = flags.seeds ?? 1
-  const found = await told(io, flags, seeds, plansFor(subject, flags, seeds))
+  const found = await told(io, flags, seeds, plansFor(subject, flags, seeds), {
+    isScenario: flags.file !== undefined && !('swarm' in subject),
+  })
   if (isFirstLook && !flags.json && !flags.quiet) io.stdout.write(goOn(io))
   return exitCodeOf(found, flags)
 }
@@ -41,7 +44,7 @@ export async function simulate(io: Io, flags: SimFlags): Promise<number> {
 /** Runs the plan of a repro again, unchanged. */
 export async function replay(io: Io, flags: SimFlags, path: string): Promise<number> {
   const repro = understood(path, () => parseRepro(readText(path, warner(io, flags))))
-  const found = await told(io, { ...flags, shrinks: false }, 1, [repro.plan], repro)
+  const found = await told(io, { ...flags, shrinks: false }, 1, [repro.plan], { repro })
   const verdict = found.last?.verdict
   if (!flags.json && verdict !== undefined) {
     const { reproduces, sameEvents } = replayOf(repro, verdict)
@@ -64,9 +67,10 @@ export function printExample(io: Io): void {
   io.stdout.write(FIRST_LOOK)
 }
 
-async function subjectOf({ file, faults }: SimFlags, warn: Warn): Promise<Subject> {
-  if (file !== undefined) return await understoodLater(file, () => readSubject(file, warn))
-  return swarm(faults === undefined ? {} : { faults })
+async function subjectOf({ file, faults, command }: SimFlags, warn: Warn): Promise<Subject> {
+  if (file === undefined) return swarm(faults === undefined ? {} : { faults })
+  const subject = await understoodLater(file, () => readSubject(file, warn))
+  return command.length === 0 ? subject : withScript(subject, command)
 }
 
 function* plansFor(subject: Subject, flags: SimFlags, seeds: number): Generator<Plan> {
@@ -94,7 +98,7 @@ async function told(
   flags: SimFlags,
   seeds: number,
   plans: Iterable<Plan>,
-  repro?: Repro,
+  { repro, isScenario = false }: { readonly repro?: Repro; readonly isScenario?: boolean },
 ): Promise<Hunt> {
   const line = new ProgressLine(io.stderr)
   const begunMs = performance.now()
@@ -102,6 +106,7 @@ async function told(
   const cutoff = new Cutoff(io, timeoutMs)
   const options: HuntOptions = {
     bail: flags.bails,
+    isScenario,
     folder: flags.folder,
     keepsTimeline: seeds === 1,
     signal: cutoff.signal,
@@ -150,24 +155,35 @@ function huntText(io: Io, flags: SimFlags, found: Hunt): string {
         : storyOf(timeline)
       lines.push(...storyLines(entries).map(printable), '')
     }
+    const { traffic } = last.verdict.application ?? {}
+    if (traffic !== undefined)
+      lines.push(
+        `the application sent ${plural(traffic.sent, 'record')}, had ${count(traffic.acknowledged)} acknowledged, fetched ${count(traffic.fetched)}, and made ${plural(traffic.commits, 'commit')}`,
+      )
+    const acknowledged = counts.acknowledged + (traffic?.acknowledged ?? 0)
     const done =
-      counts.acknowledged > 0
-        ? `${plural(counts.acknowledged, 'record')} acknowledged`
-        : `${plural(counts.ok, 'operation')} done`
-    if (failed === 0) lines.push(`${done}, and every promise was kept`)
+      acknowledged > 0
+        ? `${plural(acknowledged, 'record')} acknowledged`
+        : `${plural(counts.ok + (traffic?.fetched ?? 0), 'operation')} done`
+    if (failed === 0 && found.inconclusive.length === 0)
+      lines.push(`${done}, and every guarantee was kept`)
   }
+  if (!flags.quiet) lines.push(...found.notes.map(printable))
   for (const failure of failures) lines.push(printableLines(failureText(failure)), '')
   lines.push(`${spanLine(found)}  ${verdictOf(found, styles)}`)
+  lines.push(...found.inconclusive.map((reason) => styles.yellow(printable(reason))))
   const excused = excusedText(found)
   if (excused !== undefined) lines.push(styles.dim(excused))
-  const never = flags.showsCoverage ? undefined : neverFiredText(found)
+  const never =
+    flags.showsCoverage || found.inconclusive.length > 0 ? undefined : neverFiredText(found)
   if (never !== undefined) lines.push(styles.yellow(never))
   if (flags.showsCoverage) lines.push('', ...coverageText(found.coverage))
   return `\n${lines.map((line) => (line === '' ? '' : `  ${line}`)).join('\n')}\n\n`
 }
 
-function verdictOf({ runs, failed }: Hunt, styles: Styles): string {
+function verdictOf({ runs, failed, inconclusive }: Hunt, styles: Styles): string {
   if (runs === 0) return styles.yellow('no run finished')
+  if (inconclusive.length > 0) return styles.yellow('inconclusive')
   return failed === 0 ? styles.green('passed') : styles.red(`${count(failed)} failed`)
 }
 
@@ -183,6 +199,7 @@ function goOn(io: Io): string {
 function exitCodeOf(found: Hunt, flags: SimFlags): number {
   if (found.failed > 0) return exitCodes.foundWanting
   if (found.runs === 0) return exitCodes.unreachable
+  if (found.inconclusive.length > 0) return exitCodes.partly
   const isWhole = !flags.showsCoverage || neverReached(found.coverage).length === 0
   return isWhole ? exitCodes.done : exitCodes.partly
 }

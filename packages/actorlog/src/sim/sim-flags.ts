@@ -3,6 +3,8 @@
 /** The options of one call. */
 export interface SimFlags {
   readonly file: string | undefined
+  /** The words after `--`: `node app.mjs`. */
+  readonly command: readonly string[]
   readonly seed: string | undefined
   readonly seeds: number | undefined
   readonly timeMs: number | undefined

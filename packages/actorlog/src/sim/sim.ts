@@ -44,6 +44,8 @@ export interface SimOutcome {
   readonly findings: readonly SimFinding[]
   /** Kinds of faults that were planned but never took effect, so their consequences remain untested. */
   readonly neverFired: readonly string[]
+  /** Why runs without findings prove nothing: no traffic, or a fault of the scenario that fired in no run. */
+  readonly inconclusive: readonly string[]
   /** The result in one line. */
   readonly summary: string
 }
@@ -84,6 +86,7 @@ export async function sim(subject: Subject, options: SimOptions = {}): Promise<S
     ...(shrinkFor === undefined ? {} : { shrinkMsMax: durationMs(shrinkFor) }),
     folder,
     bail: !goesOn,
+    isScenario: !('swarm' in subject),
   })
   rest.signal?.throwIfAborted()
   const { failures, runs, virtualMs, coverage } = found
@@ -93,6 +96,7 @@ export async function sim(subject: Subject, options: SimOptions = {}): Promise<S
     virtualMs,
     findings: failures.map(findingOf),
     neverFired: coverage.neverFired,
+    inconclusive: found.inconclusive,
     summary: [spanLine(found), neverFiredText(found)].filter(Boolean).join('; '),
   }
 }

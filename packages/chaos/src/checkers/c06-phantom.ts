@@ -1,5 +1,6 @@
 // C06: readers only find what was sent: in its partition, unchanged, and not before it was sent.
 import type { PollOperation } from '../history/operation.ts'
+import { FEED_WORKLOAD } from '../plan/application.ts'
 import { PROGRAM_WORKLOAD } from '../plan/plan.ts'
 import type { Checker, Evidence } from './checker.ts'
 import { haveDisksCorrupted } from './excuses.ts'
@@ -42,7 +43,7 @@ function invented(evidence: Evidence, ledger: PartitionLedger): Finding[] {
 /** A user's own program may write anything anywhere. */
 function isOfProgram({ plan }: Evidence, sight: Sight | undefined): boolean {
   if (sight === undefined || sight.record !== undefined) return false
-  return plan.workloads.some(({ kind }) => kind === PROGRAM_WORKLOAD)
+  return plan.workloads.some(({ kind }) => kind === PROGRAM_WORKLOAD || kind === FEED_WORKLOAD)
 }
 
 function wrongWith(

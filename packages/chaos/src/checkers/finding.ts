@@ -14,6 +14,8 @@ export interface Finding {
   readonly broker?: number
   /** The smallest set of operations that shows it, by index. */
   readonly operations: readonly number[]
+  /** For the user's application: the record, its story and the remedy, as lines. */
+  readonly explanation?: readonly string[]
 }
 
 /** Limit per checker and run: more add no information. */

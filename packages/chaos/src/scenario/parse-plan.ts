@@ -104,10 +104,20 @@ function workloadAt(field: Field, catalogue: Catalogue): Plan['workloads'][numbe
 }
 
 function programAt(field: Field): Plan['workloads'][number] {
-  const params = field.of('params').fields('module', 'input')
+  const params = field.of('params').fields('module', 'input', 'args')
+  const args = params.has('args') ? { args: params.of('args').list().map(argumentAt) } : {}
   const input = params.has('input') ? { input: params.of('input').value as Json } : {}
   const module = params.of('module').text()
-  return { id: field.of('id').text(), kind: PROGRAM_WORKLOAD, params: { module, ...input } }
+  return {
+    id: field.of('id').text(),
+    kind: PROGRAM_WORKLOAD,
+    params: { module, ...input, ...args },
+  }
+}
+
+/** An argument may be empty. */
+function argumentAt(field: Field): string {
+  return field.value === '' ? '' : field.word()
 }
 
 function faultAt(field: Field, catalogue: Catalogue): Plan['faults'][number] {

@@ -37,8 +37,13 @@ export type ProgramRequest =
     }
   | { readonly type: 'write'; readonly socket: number; readonly bytes: Uint8Array }
   | { readonly type: 'pause' | 'resume' | 'end' | 'destroy'; readonly socket: number }
+  /** The default function of a module has returned. */
   | { readonly type: 'returned' }
-  | { readonly type: 'failed'; readonly why: string }
+  | {
+      readonly type: 'exited'
+      readonly failure: string | undefined
+      readonly output: readonly string[]
+    }
 
 /** The shared parts of both ends. */
 export interface Line {

@@ -23,8 +23,17 @@ interface OpenSocket {
   isFilled: boolean
 }
 
+/** How a program has ended. */
+export interface ProgramEnd {
+  /** Undefined if it had nothing left to do, or exited with code 0. */
+  readonly failure: string | undefined
+  readonly output: readonly string[]
+}
+
 /** A running program. */
 export class ProgramThread {
+  hasReturned = false
+  readonly #onEnd: (end: ProgramEnd) => void
   readonly #doors: ClientDoors
   readonly #line: Line
   readonly #worker: Worker
@@ -33,9 +42,15 @@ export class ProgramThread {
   /** Events that came while the program was running. */
   readonly #later: ProgramEvent[] = []
   #isSpeaking = false
-  #end: { readonly failure: string | undefined } | undefined
+  #isOver = false
+  #hasExited = false
 
-  constructor(doors: ClientDoors, options: Omit<ProgramOptions, 'seed' | 'nowMs' | 'timestamp'>) {
+  constructor(
+    doors: ClientDoors,
+    options: Omit<ProgramOptions, 'seed' | 'nowMs' | 'timestamp'>,
+    onEnd: (end: ProgramEnd) => void,
+  ) {
+    this.#onEnd = onEnd
     this.#doors = doors
     const { port1, port2 } = new MessageChannel()
     this.#line = { port: port1, turn: newTurn() }
@@ -52,21 +67,16 @@ export class ProgramThread {
       env,
     })
     // Crashes are noticed by the missing response, but an error without a listener would end the process.
-    this.#worker.on('error', (error) => this.#ended(error.message))
+    this.#worker.on('error', () => {})
     this.#worker.unref()
     this.#listen()
   }
 
-  /** How it ended; undefined while it is running. */
-  get end(): { readonly failure: string | undefined } | undefined {
-    return this.#end
-  }
-
   deliver(event: ProgramEvent): void {
-    if (this.#end?.failure !== undefined) return
     this.#later.push(event)
     if (this.#isSpeaking) return
     for (let next = this.#later.shift(); next !== undefined; next = this.#later.shift()) {
+      if (this.#isOver) continue
       const { clock } = this.#doors
       const moment = { nowMs: clock.now(), timestamp: clock.timestamp(), event: next }
       tellProgram(this.#line, moment)
@@ -75,11 +85,15 @@ export class ProgramThread {
   }
 
   close(): void {
+    this.#isOver = true
     for (const cancel of this.#timers.values()) cancel()
-    for (const { socket } of this.#sockets.values()) socket.destroy()
+    for (const { socket } of this.#sockets.values()) {
+      // The kernel still sends what a process has written before its exit.
+      if (this.#hasExited) socket.end()
+      else socket.destroy()
+    }
     this.#timers.clear()
     this.#sockets.clear()
-    this.#ended('it was closed')
     this.#line.port.close()
     void this.#worker.terminate()
   }
@@ -92,8 +106,10 @@ export class ProgramThread {
     this.#isSpeaking = false
   }
 
-  #ended(failure: string | undefined): void {
-    this.#end ??= { failure }
+  #ended(failure: string | undefined, output: readonly string[] = []): void {
+    if (this.#isOver) return
+    this.#isOver = this.#hasExited = true
+    this.#onEnd({ failure, output })
   }
 
   #perform(request: ProgramRequest): void {
@@ -116,9 +132,10 @@ export class ProgramThread {
       case 'write':
         return this.#write(request)
       case 'returned':
-        return this.#ended(undefined)
-      case 'failed':
-        return this.#ended(request.why)
+        this.hasReturned = true
+        return
+      case 'exited':
+        return this.#ended(request.failure, request.output)
       default:
         this.#sockets.get(request.socket)?.socket[request.type]()
     }

@@ -1,10 +1,29 @@
 // The promises of all checkers and invariants, in words.
 import { checkers, invariants } from '@actorlog/chaos'
+import type { CheckName } from '@actorlog/chaos/application'
 import { RUN_CHECKER, SAME_RUN_CHECKER } from '../pool/pooled-run.ts'
+
+const OF_APPLICATIONS: Readonly<Record<CheckName, string>> = {
+  'application-failed': 'the application does not fail',
+  'acknowledged-lost': 'acknowledged records are kept',
+  'duplicated-by-retry': 'retries store no record twice',
+  'reordered-by-retry': 'retries keep the order',
+  'send-abandoned': 'failed sends are repeated',
+  'committed-unfetched': 'commits skip no record',
+  'consumer-stalled': 'consumers resume',
+  'output-missing': 'every input has its output',
+  'output-duplicated': 'no output is doubled',
+  'output-reordered': 'output is in the order of input',
+  'command-failed': 'the commands of expect succeed',
+}
 
 /** The promise that was broken when this checker finds something. */
 export function promiseOf(id: string): string {
   if (id === RUN_CHECKER) return 'every run completes'
   if (id === SAME_RUN_CHECKER) return 'every run of a plan has the same events'
-  return [...checkers, ...invariants].find((each) => each.id === id)?.promise ?? id
+  return (
+    [...checkers, ...invariants].find((each) => each.id === id)?.promise ??
+    new Map(Object.entries(OF_APPLICATIONS)).get(id) ??
+    id
+  )
 }

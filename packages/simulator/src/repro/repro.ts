@@ -31,7 +31,7 @@ export function reproOf(
   { plan, hash, findings }: Verdict,
   versions: { readonly actorlog: string; readonly node: string },
 ): Repro {
-  const kept = findings.slice(0, FINDINGS_KEPT).map((finding) => ({
+  const kept = findings.slice(0, FINDINGS_KEPT).map(({ explanation: _, ...finding }) => ({
     ...finding,
     sentence: finding.sentence.slice(0, SENTENCE_MAX),
     operations: finding.operations.slice(0, OPERATIONS_KEPT),

@@ -2,7 +2,7 @@
 // Records which of them acted, and where.
 import { assert } from '@actorlog/assert'
 import type { FaultSpan } from '@actorlog/chaos/checkers'
-import { faultKind } from '@actorlog/chaos/faults'
+import { type BegunFault, faultKind } from '@actorlog/chaos/faults'
 import type { Operation } from '@actorlog/chaos/history'
 import type { PlannedFault } from '@actorlog/chaos/plan'
 import type { Removal, World } from '@actorlog/chaos/world'
@@ -31,6 +31,13 @@ export class FaultSchedule {
   readonly #waiting: readonly Scheduled[]
   readonly #spans: { -readonly [Name in keyof FaultSpan]: FaultSpan[Name] }[] = []
   readonly #counts = new Map<string, number>()
+  /** Asked first for each fault; true if it has begun the fault in its own way. */
+  intercept: (
+    fault: PlannedFault,
+    begun: Pick<BegunFault<unknown>, 'fired' | 'random'>,
+  ) => boolean = () => false
+  /** Called when a fault acts for the first time. */
+  firstAct: (fault: PlannedFault, text: string) => void = () => {}
   #isTrouble = false
   #isOver = false
 
@@ -65,7 +72,7 @@ export class FaultSchedule {
   }
 
   /** An operation has ended. */
-  ended({ f, outcome }: Operation): void {
+  ended({ f, outcome }: { readonly f: string; readonly outcome: Operation['outcome'] }): void {
     if (this.#waiting.length === 0) return
     this.#count(
       `operation ${f} ${outcome}`,
@@ -112,6 +119,7 @@ export class FaultSchedule {
     assert(kind !== undefined, 'a plan names kinds of the catalogue', { kind: fault.kind })
     each.hasBegun = true
     const random = this.#world.random(`fault/${fault.id}`)
+    if (this.intercept(fault, { random, fired: (where) => this.#acted(each, where) })) return
     each.heal = kind.begin(this.#world, {
       id: fault.id,
       params: fault.params,
@@ -127,7 +135,7 @@ export class FaultSchedule {
 
   #acted({ fault, fired, wheres }: Scheduled, where: string): void {
     const atUs = this.#nowUs
-    fired.count++
+    if (fired.count++ === 0) this.firstAct(fault, `${nameOf(fault)} at ${where}`)
     if (fired.places.length < PLACES_MAX) {
       fired.places.push({ where, atUs })
       this.#told({ atUs, lane: fault.id, what: `${nameOf(fault)} at ${where}` })

@@ -12,7 +12,7 @@ import { History, type Operation } from '@actorlog/chaos/history'
 import { OFFSETS_TOPIC, type Plan } from '@actorlog/chaos/plan'
 import { type RunningWorkload, readAll, type Stage, workloadKinds } from '@actorlog/chaos/workloads'
 import type { Delivery } from '@actorlog/runtime'
-import { programKind } from '../hosted/program.ts'
+import { Application, isOfApplication } from '../application/application.ts'
 import { SimWorld } from '../world/sim-world.ts'
 import { isServed, isWritable, leaveCore } from './core.ts'
 import { FaultSchedule } from './fault-schedule.ts'
@@ -73,6 +73,7 @@ class Run {
   readonly #narrator: Narrator | undefined
   readonly #unreadable: UnreadableGroups
   readonly #places: Record<string, number> = {}
+  readonly #application: Application | undefined
   #workloads: readonly RunningWorkload[] = []
   #administrator: Administrator | undefined
   /** Brokers that must be healthy at the end. */
@@ -103,10 +104,24 @@ class Run {
         throw new EarlyEnd(finding)
       })
     }
+    const hasApplication = plan.workloads.some(isOfApplication) || plan.expect !== undefined
+    this.#application = hasApplication ? this.#openApplication() : undefined
     countPlaces((place) => {
       this.#places[place] = (this.#places[place] ?? 0) + 1
       this.#faults.reached(place, world.system.turning)
     })
+  }
+
+  #openApplication(): Application {
+    const application: Application = new Application(this.#plan, this.#world, () => {
+      // The other checks need a cluster that has settled.
+      const { findings } = application.verdict()
+      throw new EarlyEnd(findings.find(({ checker }) => checker === 'application-failed'))
+    })
+    application.history.onAim((aim) => this.#faults.ended({ f: aim, outcome: 'ok' }))
+    this.#faults.intercept = (fault, begun) => application.faults.begin(fault, begun)
+    this.#faults.firstAct = (fault, text) => application.faultActed(fault, text)
+    return application
   }
 
   async toTheEnd(): Promise<Verdict> {
@@ -118,6 +133,8 @@ class Run {
     await this.#boot()
     await this.#trouble()
     const settled = await this.#settle()
+    await this.#application?.finish()
+    const judged = this.#application?.verdict()
     this.#world.witness.sample('healed')
     const closedAtUs = this.#world.kernel.nowUs
     this.close()
@@ -126,7 +143,8 @@ class Run {
     this.#history.close()
     const evidence = this.#evidence(reads, { ...settled, closedAtUs })
     await this.#rest(settled.unsettled.length === 0)
-    return this.#verdict(this.#findings(evidence))
+    const verdict = this.#verdict([...this.#findings(evidence), ...(judged?.findings ?? [])])
+    return judged === undefined ? verdict : { ...verdict, application: judged.outcome }
   }
 
   /** Releases the real resources of the workloads: programs have their own threads. */
@@ -134,6 +152,7 @@ class Run {
     const running = this.#workloads
     this.#workloads = []
     for (const workload of running) workload.close()
+    this.#application?.close()
     // Later answers to the administrator do not belong to the history.
     this.#administrator?.close()
   }
@@ -172,12 +191,13 @@ class Run {
     const administrator = new Administrator(clients.open(), this.#history, 'faults')
     this.#administrator = administrator
     this.#world.administered = (request) => administrator.ask(request)
-    const kinds = [...workloadKinds, programKind(clients.brokers)]
-    this.#workloads = this.#plan.workloads.map((plan) => {
-      const kind = kinds.find(({ name }) => name === plan.kind)
+    const builtIn = this.#plan.workloads.filter((plan) => !isOfApplication(plan))
+    this.#workloads = builtIn.map((plan) => {
+      const kind = workloadKinds.find(({ name }) => name === plan.kind)
       if (kind === undefined) throw new Error(`there is no workload '${plan.kind}'`)
       return kind.start(this.#stage(plan.id, plan.only), plan)
     })
+    this.#application?.start()
     this.#faults.begin()
     await pass(system, system.nowMs + this.#plan.troubleMs)
   }
@@ -186,6 +206,7 @@ class Run {
   async #settle(): Promise<Settled> {
     const { mode, withinMs } = this.#plan.healing
     this.#faults.healAll()
+    this.#application?.heal()
     if (mode === 'core') this.#core = leaveCore(this.#world, (broker) => this.#hasNewDisk(broker))
     this.#tell(
       'run',

@@ -37,6 +37,16 @@ export interface ExcusedCounts {
   readonly partly: number
 }
 
+/** What a run says about the user's application, besides its findings. */
+export interface ApplicationOutcome {
+  /** In records, except for `commits`. */
+  readonly traffic: Readonly<Record<'sent' | 'acknowledged' | 'fetched' | 'commits', number>>
+  /** What the scenario allows, or may be intended. */
+  readonly notes: readonly string[]
+  /** Why a run without findings proves nothing. */
+  readonly inconclusive: readonly string[]
+}
+
 /** The outcome of one run. */
 export interface Verdict {
   readonly plan: Plan
@@ -53,6 +63,8 @@ export interface Verdict {
   readonly counts: RunCounts
   /** Missing if the run did not complete. */
   readonly excused?: ExcusedCounts
+  /** Missing if the plan has no program, feed or expectation. */
+  readonly application?: ApplicationOutcome
 }
 
 /** One timeline entry. Operations are reported when they end, so entries are not in order. */

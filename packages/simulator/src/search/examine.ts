@@ -46,12 +46,13 @@ export async function examine(
   failure: Verdict,
   { shrinkMsMax, version, replay, signal, told }: ExamineOptions,
 ): Promise<Examined> {
-  const { checker } = failure.findings[0] as Finding
+  const { checker, explanation } = failure.findings[0] as Finding
   const options = signal === undefined ? {} : { signal }
   const limits = { replaysMax: REPLAYS_MAX, realMsMax: shrinkMsMax, parallel: pool.workers }
   const run: Replay = async (plan, how) => (await pool.run(plan, { ...options, ...how })).verdict
+  // The finding of an application tells only the story of one record, and a smaller plan may fail for another reason.
   const small =
-    shrinkMsMax === 0
+    shrinkMsMax === 0 || explanation !== undefined
       ? { plan: failure.plan, replays: 0 }
       : await shrink(failure, checker, run, told === undefined ? limits : { ...limits, told })
   const { verdict, timeline }: PooledRun = await pool.run(small.plan, {

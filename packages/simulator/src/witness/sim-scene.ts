@@ -58,6 +58,13 @@ interface KnownLog {
   view: ReplicaView | VoterView | undefined
 }
 
+/** The replica that leads a partition, and the folder of its log. */
+export interface LeadingReplica {
+  readonly view: ReplicaView
+  readonly folder: string
+  readonly isCompacted: boolean
+}
+
 /** The parts that a scene is made of. */
 export interface SceneOptions {
   readonly plan: Plan
@@ -294,6 +301,17 @@ export class SimScene implements Scene {
 
   topicId(topic: string): string | undefined {
     return this.#newest.topicIds.get(topic)
+  }
+
+  leaders(topic: string): readonly (LeadingReplica | undefined)[] {
+    const topicId = this.topicId(topic) ?? ''
+    const policy = topicConfig(this.#newest, topic).get('cleanup.policy')
+    return (this.#newest.topics.get(topicId)?.partitions ?? []).map(({ leader }, partition) => {
+      const view = this.#seats.at({ topicId, partition }).views.find((one) => one.broker === leader)
+      if (view === undefined) return undefined
+      const isCompacted = policy?.includes('compact') ?? this.isCompacted(view)
+      return { view, folder: this.#seats.folderOf(view), isCompacted }
+    })
   }
 
   diskDamaged(broker: number, path: string | undefined): void {

@@ -7,7 +7,7 @@ import type { ExcusedCounts } from '../run/verdict.ts'
 import type { Inspectable, SeenReplica, SeenVoter } from './actor-reports.ts'
 import { SeenImage } from './image-view.ts'
 import { draftAt } from './replaced-file.ts'
-import { type SceneOptions, SimScene } from './sim-scene.ts'
+import { type LeadingReplica, type SceneOptions, SimScene } from './sim-scene.ts'
 
 /** The number of messages between two samples. */
 const SAMPLE_MESSAGES = 1_000
@@ -97,6 +97,11 @@ export class Witness {
     const topicId = this.#scene.topicId(topic)
     const truth = topicId === undefined ? undefined : this.#scene.truth({ topicId, partition })
     return truth && [...truth.isr, ...truth.eligibleLeaderReplicas]
+  }
+
+  /** The running leader of each partition of a topic. */
+  leaders(topic: string): readonly (LeadingReplica | undefined)[] {
+    return this.#scene.leaders(topic)
   }
 
   /** An actor has received a message. */

@@ -21,6 +21,7 @@ import { openNetwork } from '../network/index.ts'
 import { Witness } from '../witness/witness.ts'
 import type { CallPart, ClockPart, DiskPart, NetworkPart } from './parts.ts'
 import { peerJudge } from './peer-judge.ts'
+import { ProgramTap } from './program-tap.ts'
 import { SimClients } from './sim-clients.ts'
 import { SimProcesses } from './sim-processes.ts'
 import { SimView } from './sim-view.ts'
@@ -38,6 +39,7 @@ export interface WorldParts {
   readonly disks: DiskPart
   readonly clocks: ClockPart
   readonly calls: CallPart
+  readonly tap: ProgramTap
 }
 
 /** The active faults, in words, which losses are attributed to. */
@@ -54,6 +56,7 @@ export class SimWorld implements World, WorldParts {
   readonly disks: DiskPart
   readonly clocks: ClockPart
   readonly calls: CallPart
+  readonly tap: ProgramTap
   readonly clients: SimClients
   readonly scheduling: Scheduling
   /** Shows the invariants what happens. */
@@ -83,7 +86,13 @@ export class SimWorld implements World, WorldParts {
       isStarting: (broker) => world !== undefined && world.#processes?.state(broker) === 'starting',
     })
     const network = openNetwork(kernel, plan.cluster.network)
-    const parts = { network, disks, clocks: openClocks(kernel), calls: openCalls(kernel) }
+    const parts = {
+      network,
+      disks,
+      clocks: openClocks(kernel),
+      calls: openCalls(kernel),
+      tap: new ProgramTap(),
+    }
     let world: SimWorld | undefined
     const nowUs = () => kernel.nowUs
     const broken = (finding: Finding) => world?.broken(finding)
@@ -124,6 +133,7 @@ export class SimWorld implements World, WorldParts {
     this.disks = parts.disks
     this.clocks = parts.clocks
     this.calls = parts.calls
+    this.tap = parts.tap
     this.cluster = new SimView(plan)
     this.clients = new SimClients({
       ...parts,
@@ -231,7 +241,7 @@ function doorsOf(parts: WorldParts, node: string, clock: Clock) {
   const sockets = parts.network.door(node)
   return {
     files: parts.disks.door(broker, (callback) => sockets.now(callback)),
-    sockets: parts.calls.door(broker, sockets),
+    sockets: parts.calls.door(broker, parts.tap.sockets(broker, sockets)),
     clock: parts.clocks.door(node, clock),
   }
 }

@@ -13,6 +13,8 @@ export class OutsideWorld {
   timestamp: number
   readonly #timers = new Map<number, () => void>()
   readonly #sockets = new Map<number, SocketOwner>()
+  /** Timers that do not keep the program running. */
+  readonly #unreferenced = new Set<number>()
   readonly #held = new AbortController()
   #requests: ProgramRequest[] = []
   #numbers = 0
@@ -25,6 +27,16 @@ export class OutsideWorld {
   /** Aborted when the program should finish. */
   get signal(): AbortSignal {
     return this.#held.signal
+  }
+
+  /** Nothing is left that would keep a process of Node running. */
+  get isIdle(): boolean {
+    return this.#sockets.size === 0 && this.#timers.size === this.#unreferenced.size
+  }
+
+  setReferenced(timer: number, isReferenced: boolean): void {
+    if (isReferenced) this.#unreferenced.delete(timer)
+    else if (this.#timers.has(timer)) this.#unreferenced.add(timer)
   }
 
   request(request: ProgramRequest): void {
@@ -47,6 +59,7 @@ export class OutsideWorld {
   }
 
   cancelTimer(timer: number): void {
+    this.#unreferenced.delete(timer)
     if (this.#timers.delete(timer)) this.request({ type: 'cancelTimer', timer })
   }
 
@@ -69,6 +82,7 @@ export class OutsideWorld {
     if (event.type !== 'rang') return this.#sockets.get(event.socket)?.receive(event)
     const due = this.#timers.get(event.timer)
     this.#timers.delete(event.timer)
+    this.#unreferenced.delete(event.timer)
     due?.()
   }
 }

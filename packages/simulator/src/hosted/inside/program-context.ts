@@ -14,6 +14,8 @@ export interface ProgramContext {
 export interface ProgramOptions extends Omit<ProgramContext, 'signal'> {
   /** The module's URL: `file:///…/orders-app.js`. */
   readonly module: string
+  /** The arguments of an ordinary script; undefined for a module with a default function. */
+  readonly args: readonly string[] | undefined
   /** The seed of all its randomness. */
   readonly seed: string
   readonly nowMs: number

@@ -6,6 +6,7 @@ import { askWorld, type Line } from '../conversation.ts'
 import { OutsideWorld } from './outside-world.ts'
 import type { ProgramContext, ProgramOptions } from './program-context.ts'
 import { RealHandles } from './real-handles.ts'
+import { captureOutput, runScript } from './script.ts'
 import { installChance } from './virtual-chance.ts'
 import { installClock } from './virtual-clock.ts'
 import { installModules } from './virtual-modules.ts'
@@ -15,17 +16,24 @@ const { line, options } = workerData as { readonly line: Line; readonly options:
 const { setImmediate: soon } = globalThis
 const world = new OutsideWorld(options)
 const handles = new RealHandles()
+const isScript = options.args !== undefined
+const output = isScript ? captureOutput() : []
 let isLoading = true
+let hasReturned = false
 
 installClock(world)
 installChance(RandomKey.ofSeed(options.seed).stream())
 installTimers(world)
 installModules(world)
 process.exit = (code) => {
+  if (isScript) return exit(failureOf(code ?? process.exitCode))
   throw new Error(`process.exit(${code ?? ''}) was called`)
 }
-process.on('uncaughtException', failed)
-process.on('unhandledRejection', failed)
+// As in Node, a script's own handlers take the place of the exit.
+process.on('uncaughtException', (error) => {
+  if (!isScript || process.listenerCount('uncaughtException') === 1) failed(error)
+})
+if (!isScript) process.on('unhandledRejection', failed)
 void begin()
 turn()
 
@@ -33,9 +41,14 @@ async function begin(): Promise<void> {
   const { brokers, input, module } = options
   const context: ProgramContext = { brokers, input, signal: world.signal }
   try {
+    if (isScript)
+      return await runScript(options, () => {
+        isLoading = false
+      })
     const loaded = (await import(module)) as { default(context: ProgramContext): unknown }
     isLoading = false
     await loaded.default(context)
+    hasReturned = true
     world.request({ type: 'returned' })
   } catch (error) {
     isLoading = false
@@ -51,10 +64,21 @@ function turn(): void {
   soon(turn)
   if (isBusy) return
   if (strangers.length > 0) failed(`it holds ${strangers.join(', ')} of the real world`)
+  if ((isScript || hasReturned) && world.isIdle) exit(failureOf(process.exitCode))
   world.receive(askWorld(line, world.takeRequests()))
 }
 
-function failed(error: unknown): void {
+function failed(error: unknown): never {
   const why = error instanceof Error ? (error.stack ?? error.message) : String(error)
-  world.request({ type: 'failed', why })
+  return exit(why)
+}
+
+function failureOf(code: number | string | null | undefined): string | undefined {
+  return Number(code ?? 0) === 0 ? undefined : `exit code ${code}`
+}
+
+/** Nothing of the program runs after this: the simulation ends the thread while it waits. */
+function exit(failure: string | undefined): never {
+  world.request({ type: 'exited', failure, output })
+  for (;;) askWorld(line, world.takeRequests())
 }

@@ -18,6 +18,7 @@ class VirtualTimer {
   readonly #delayMs: number
   readonly #repeats: boolean
   #number = 0
+  #isReferenced = true
 
   constructor(world: OutsideWorld, due: () => void, delayMs: number, repeats: boolean) {
     this.#world = world
@@ -35,6 +36,7 @@ class VirtualTimer {
       if (this.#repeats && this.#number === 0 && !this.#isClosed) this.refresh()
     })
     this.#isClosed = false
+    this.#world.setReferenced(this.#number, this.#isReferenced)
     return this
   }
 
@@ -46,17 +48,20 @@ class VirtualTimer {
     return this
   }
 
-  /** No effect: a simulation ends when its time is over. */
   ref(): this {
+    this.#isReferenced = true
+    this.#world.setReferenced(this.#number, true)
     return this
   }
 
   unref(): this {
+    this.#isReferenced = false
+    this.#world.setReferenced(this.#number, false)
     return this
   }
 
   hasRef(): boolean {
-    return true
+    return this.#isReferenced
   }
 
   [Symbol.toPrimitive](): number {

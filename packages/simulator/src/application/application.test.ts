@@ -1,0 +1,66 @@
+// Ordinary kafkajs scripts in virtual time: their bugs are found from the wire, and their corrected twins pass.
+import { compileScenario, type Scenario } from '@actorlog/chaos/scenario'
+import t from 'tap'
+import { simulate } from '../run/simulate.ts'
+
+t.setTimeout(300_000)
+
+function run(scenario: Scenario, script: string, ...args: string[]) {
+  const module = new URL(`../hosted/fixtures/${script}.js`, import.meta.url).href
+  const workloads = [...(scenario.workloads ?? []), { kind: 'program', params: { module, args } }]
+  const cluster = { properties: { 'offsets.topic.num.partitions': 1 } }
+  return simulate(compileScenario({ ...scenario, cluster, workloads }))
+}
+
+const billing: Scenario = {
+  time: '6s',
+  topics: [
+    { name: 'orders', partitions: 2 },
+    { name: 'invoices', partitions: 1 },
+  ],
+  workloads: [{ kind: 'feed', params: { topic: 'orders', rate: 5 } }],
+  faults: [{ at: '4s', kind: 'crash-client', after: 'commit', params: { downMs: 500 } }],
+  expect: [{ from: 'orders', to: 'invoices' }],
+}
+
+t.test('acks=1 loses a record when its leader is isolated', async (t) => {
+  const scenario: Scenario = {
+    time: '14s',
+    topics: [{ name: 'orders', partitions: 1 }],
+    faults: [{ at: '1s', kind: 'isolate-leader', for: '12s' }],
+  }
+  const { findings } = await run(scenario, 'sender', '1')
+  t.match(findings, [{ checker: 'acknowledged-lost', sentence: /the application's fault/ }])
+  t.match(findings[0]?.explanation?.join('\n'), /order-\d+.*became the leader.*use acks=all/s)
+  const twin = await run(scenario, 'sender', '-1')
+  t.same(twin.findings, [])
+  t.match(twin.application, { traffic: { acknowledged: 40 } })
+})
+
+t.test('a crash just after a commit finds a script that commits first', async (t) => {
+  const { findings, fired } = await run(billing, 'billing', 'commits-first')
+  t.equal(fired[0]?.count, 1)
+  t.match(findings, [{ checker: 'output-missing', sentence: /1 record of orders never reached/ }])
+})
+
+t.test('its twin survives crashes and pauses, in two identical runs', async (t) => {
+  const pause = { at: '0s', kind: 'pause-client', params: { ms: 300 } }
+  const scenario = { ...billing, faults: [...(billing.faults as object[]), pause] } as Scenario
+  const { findings, fired, application, hash } = await run(scenario, 'billing')
+  t.same(findings, [])
+  t.same(application?.inconclusive, [])
+  t.match(fired, [{ count: 1 }, { count: 1 }])
+  t.equal((await run(scenario, 'billing')).hash, hash)
+})
+
+t.test('a script that throws is reported as that, with its output', async (t) => {
+  const { findings } = await run(billing, 'billing', 'throws')
+  t.match(findings, [{ checker: 'application-failed', sentence: /TypeError: no price list/ }])
+  t.match(findings[0]?.explanation?.join('\n'), /reading the price list/)
+})
+
+t.test('a feed without an application is inconclusive', async (t) => {
+  const { findings, application } = await simulate(compileScenario(billing, { timeMs: 500 }))
+  t.same(findings, [])
+  t.match(application?.inconclusive, [/no traffic/])
+})
