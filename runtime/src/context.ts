@@ -3,6 +3,7 @@
 import type { Clock, Files, Millis, Random, Sockets } from '@actorlog/ports'
 import type { ActorRef, AnyRef, AskOf, BodyOf, ReplyOf, ReplyTo, Sent, TellOf } from './actor.ts'
 import type { Block } from './arena/block.ts'
+import type { LinkJudge } from './hosting/judged-links.ts'
 import type { ActorKind } from './kinds.ts'
 import type { SpawnOptions } from './system.ts'
 import type { ThreadScope } from './thread-local.ts'
@@ -15,6 +16,8 @@ export interface Doors {
   readonly sockets: Sockets
   /** For threads that share files: runs a section while none of the others runs one. Left out: nothing is shared. */
   readonly exclusive?: <Result>(section: () => Result) => Result
+  /** Injects faults into the node's messages to other nodes, in systems that run in real time. */
+  readonly judge?: LinkJudge
 }
 
 /** Bounded memory whose bytes other threads can read without a copy. */

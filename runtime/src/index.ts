@@ -18,6 +18,7 @@ export { plainCodec } from './codec/plain-codec.ts'
 export type { BaseContext, Context, Doors, Memory } from './context.ts'
 export { ActorError, type ActorErrorCode } from './errors.ts'
 export type { HostedSystemOptions } from './hosting/hosted-system.ts'
+export type { LinkJudge } from './hosting/judged-links.ts'
 export type { GivenDoors, OpenDoors } from './hosting/node-doors.ts'
 export type {
   ActorDetail,

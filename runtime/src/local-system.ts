@@ -10,6 +10,7 @@ import {
   HostedSystem,
   type HostedSystemOptions,
 } from './hosting/hosted-system.ts'
+import { JudgedLinks, type LinkJudge } from './hosting/judged-links.ts'
 import type { GivenDoors } from './hosting/node-doors.ts'
 import type { LinkFaults } from './threads/link-faults.ts'
 
@@ -27,6 +28,7 @@ export class LocalSystem extends HostedSystem {
   #isTurning = false
   // Directions that are cut, as `from→to`; they survive restarts of both ends.
   readonly #cuts = new Set<string>()
+  readonly #judged = new WeakMap<LinkJudge, JudgedLinks>()
   readonly #paused = new Set<string>()
 
   private constructor(options: HostedSystemOptions) {
@@ -90,7 +92,24 @@ export class LocalSystem extends HostedSystem {
 
   protected cross(crossing: Crossing): void {
     const { from, to, lane, arrive } = crossing
-    if (lane === 'control' || !this.#cuts.has(`${from.name}→${to.name}`)) arrive()
+    if (lane === 'control') arrive()
+    else if (!this.#cuts.has(`${from.name}→${to.name}`) && !this.#isTaken(crossing)) arrive()
+  }
+
+  /** Whether the sender's judge has dropped or delayed it. */
+  #isTaken({ from, to, message, reply, arrive }: Crossing): boolean {
+    const { judge } = from.core.doors
+    if (judge === undefined) return false
+    let links = this.#judged.get(judge)
+    if (links === undefined) {
+      links = new JudgedLinks(judge, this.clock, () => this.#turnSoon())
+      this.#judged.set(judge, links)
+    }
+    if (!links.isActive) return false
+    const send = (): void => {
+      if (this.living.get(to.name) === to) arrive()
+    }
+    return links.takes({ to: to.name, body: message ?? reply ?? {}, isReply: !message, send })
   }
 
   protected asked(): void {

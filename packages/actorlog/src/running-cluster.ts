@@ -4,6 +4,7 @@
 import type {
   AddBrokerOptions,
   BrokerAddress,
+  Cluster,
   ClusterActors,
   RemoveBrokerOptions,
 } from '@actorlog/broker'
@@ -103,6 +104,8 @@ export interface RunningCluster extends AsyncDisposable {
   readonly controllers: readonly { readonly id: number }[]
   /** The actors that the brokers are made of. A refusal is an OperationError, with a `code` and a `hint`. */
   readonly actors: ClusterActors
+  /** The brokers, for faults of the catalogue; a fake has none. */
+  readonly inner?: Cluster
   /** Calls `listener` with every event from now on; the returned function unsubscribes. */
   onEvent(listener: (event: ClusterEvent) => void): () => void
   /** Does the same for every log line of the brokers. */

@@ -102,6 +102,16 @@ export class Cluster implements AsyncDisposable {
     return this.#inspection
   }
 
+  /** The system that runs the brokers, for faults that act below them. */
+  get host(): Host {
+    return this.#host
+  }
+
+  /** Adds an event to the cluster's own. */
+  report(event: ClusterEvent): void {
+    this.#tell(event)
+  }
+
   get brokers(): readonly { id: number; host: string; port: number; state: BrokerState }[] {
     const brokers = this.#members.filter((it) => it.isController !== true && it.isJoining !== true)
     return brokers.map(({ id, host, port, state }) => ({ id, host, port, state }))
@@ -241,6 +251,8 @@ export class Cluster implements AsyncDisposable {
   }
 
   async #close(now: boolean): Promise<void> {
+    this.#tell({ event: 'closing' })
+    this.#host.hooks?.close()
     this.#restarts.cancelAll()
     this.#inspection.close()
     if (this.#membership.isBusy) await this.#membership.close()

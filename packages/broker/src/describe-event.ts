@@ -77,6 +77,7 @@ function recoveredText(event: ClusterEvent): string {
 }
 
 function faultText(event: ClusterEvent): string {
+  if (typeof event['text'] === 'string') return event['text']
   if (event['fault'] === 'actorCrash') return `actor ${event['path']} crashed`
   if (event['fault'] === 'actorStall') {
     const what = event['durationMs'] === 0 ? 'resumed' : `stalled for ${event['durationMs']} ms`

@@ -3,6 +3,7 @@ import { nodeClock, startTimer } from '@actorlog/node-ports'
 import type { Clock, Files } from '@actorlog/ports'
 import type { ActorError, ActorSystem, NodeCounters, RemoteInspector } from '@actorlog/runtime'
 import type { Home } from './homes.ts'
+import type { ClusterHooks } from './hooks/cluster-hooks.ts'
 
 /** Injects faults between brokers, if the system has links. */
 export interface BrokenLinks {
@@ -35,6 +36,8 @@ export interface Host {
   readonly threadsOf?: (node: string) => readonly string[]
   readonly links?: BrokenLinks
   readonly nodeChanges?: NodeChanges
+  /** The hooks through which faults act on brokers that run in real time. */
+  readonly hooks?: ClusterHooks
   /** Only if nodes have their own threads. */
   readonly inspect?: (node: string) => Promise<NodeMemory>
   /** Reaches the actors of one thread, by its name. */

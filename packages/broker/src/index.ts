@@ -6,6 +6,8 @@ export type { ClusterOptions } from './cluster-options.ts'
 export type { Counters } from './counters.ts'
 export { describeEvent, type ToldEvent } from './describe-event.ts'
 export { HomesError } from './homes.ts'
+export type { ClusterHooks } from './hooks/cluster-hooks.ts'
+export type { Answers, PlainCallFate } from './hooks/protocol.ts'
 export type { Host } from './host.ts'
 export type {
   ActorCrash,

@@ -104,6 +104,11 @@ export class StartedCluster implements AsyncDisposable {
     this.#cluster = cluster
   }
 
+  /** For faults of the catalogue. */
+  get inner(): Cluster {
+    return this.#cluster
+  }
+
   get clusterId(): string {
     return this.#cluster.clusterId
   }

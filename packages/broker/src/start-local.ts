@@ -17,6 +17,9 @@ import { descriptorBudget } from './descriptor-budget.ts'
 import { diskNamesOf } from './disk-names.ts'
 import { groupedHost } from './grouped-host.ts'
 import { findHomes, type Home } from './homes.ts'
+import { brokerOf, ClusterHooks } from './hooks/cluster-hooks.ts'
+import { NodeHooks } from './hooks/node-hooks.ts'
+import type { Ask } from './hooks/protocol.ts'
 import { processTime } from './host.ts'
 import { nodeName } from './member.ts'
 import { type OwnedFiles, ownedFiles } from './owned-files.ts'
@@ -46,6 +49,14 @@ function diskOf({ folder }: LocalClusterOptions, filesMax: number): () => Files 
     folder === undefined ? new MemoryFiles({ timestamp }) : limitOpenFiles(nodeFiles, filesMax)
 }
 
+/** Blocking the shared thread would stop all brokers, so a slow disk pauses only its own. */
+function localHooks(hooks: ClusterHooks, node: string): NodeHooks {
+  const ask: Ask = (name, input) => hooks.answer(brokerOf(node), name, input)
+  const own = new NodeHooks(node, { flags: hooks.flags, ask, block: (ms) => ask('occupy', ms) })
+  hooks.attach(node, (command) => own.perform(command))
+  return own
+}
+
 /**
  * Starts the brokers on this thread; resolves when all of them serve requests. With `threadsPerBroker` above 1 it is a
  * test of placement: each broker has that many nodes, and every message that may cross threads goes through its codec.
@@ -68,6 +79,8 @@ export async function startLocal(options: LocalClusterOptions): Promise<LocalClu
     options.folder === undefined ? undefined : diskNamesOf(homes, (id) => diskOfNode(nodeName(id)))
   const count = threadsPerBroker(options)
   const threadsOf = threadNames(homes, count)
+  const hooks = new ClusterHooks()
+  const hooked = new Map<string, NodeHooks>()
   const system = await LocalSystem.start({
     kinds,
     nodes: homes.flatMap(({ id }) => threadsOf(nodeName(id))),
@@ -78,11 +91,14 @@ export async function startLocal(options: LocalClusterOptions): Promise<LocalClu
         sockets: new OwnedSockets(network),
       }
       owned.set(node, doors)
-      return doors
+      const own = localHooks(hooks, node)
+      hooked.set(node, own)
+      return own.wrap({ ...doors, clock: nodeClock })
     },
   })
   system.watch((event) => {
     if (event.type !== 'nodeStopped') return
+    hooked.get(event.node)?.close()
     owned.get(event.node)?.sockets.cut()
     owned.get(event.node)?.files.cut()
   })
@@ -95,6 +111,7 @@ export async function startLocal(options: LocalClusterOptions): Promise<LocalClu
       remove: ({ id }: Home) => void disks.delete(nodeName(id)),
       files: shared ?? nodeFiles,
     },
+    hooks,
     inspector: (thread: string) => system.inspector(thread),
     pause: async (node: string) => system.pauseNode(node),
     resume: (node: string) => system.resumeNode(node),

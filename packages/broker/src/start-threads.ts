@@ -13,6 +13,7 @@ import { descriptorBudget } from './descriptor-budget.ts'
 import { diskNamesOf } from './disk-names.ts'
 import { groupedHost } from './grouped-host.ts'
 import { findHomes } from './homes.ts'
+import { ClusterHooks } from './hooks/cluster-hooks.ts'
 import { type NodeChanges, processTime } from './host.ts'
 import { nodeName } from './member.ts'
 import { OperationError } from './operation-error.ts'
@@ -47,9 +48,10 @@ export async function startThreads(
     threadsOf(node).map((name) => ({ name, mutex })),
   )
   if (all.length > THREADS_MAX) throw new RangeError(tooManyThreads(all.length))
+  const hooks = new ClusterHooks()
   const threads = all.map(({ name, mutex }) => ({
     name,
-    doors: doorsOf(options, all.length, mutex),
+    doors: { ...doorsOf(options, all.length, mutex), hooks: hooks.channelFor(name) },
   }))
   const kinds = new URL('./thread-module.js', import.meta.url)
   const sizes = count === 1 ? {} : BETWEEN_THREADS
@@ -63,7 +65,10 @@ export async function startThreads(
       const mutex = newMutex()
       mutexes.set(node, mutex)
       for (const name of threadsOf(node))
-        system.addNode({ name, doors: doorsOf(options, needed, mutex) })
+        system.addNode({
+          name,
+          doors: { ...doorsOf(options, needed, mutex), hooks: hooks.channelFor(name) },
+        })
     },
     remove: ({ id }) => {
       mutexes.delete(nodeName(id))
@@ -75,6 +80,7 @@ export async function startThreads(
     ...processTime,
     system,
     links: system.links,
+    hooks,
     inspector: (thread: string) => system.inspector(thread),
     inspect: (node: string) => system.inspect(node),
     pause: (node: string, woke: () => void) => system.pauseNode(node, PAUSE_MS_MAX, woke),

@@ -5,6 +5,8 @@ import { type DiskMemory, limitOpenFiles, MemoryFiles } from '@actorlog/ports'
 import type { Doors, GivenDoors } from '@actorlog/runtime'
 import { blockingFiles } from './blocking-files.ts'
 import { type DescriptorBudget, descriptorBudget } from './descriptor-budget.ts'
+import type { HookChannel } from './hooks/protocol.ts'
+import { openThreadHooks } from './hooks/thread-hooks.ts'
 import { type Mutex, whileHolding } from './thread-mutex.ts'
 
 export { kinds }
@@ -17,20 +19,24 @@ export interface DoorOptions {
   readonly budget?: DescriptorBudget
   /** Shared by the threads of one broker. */
   readonly mutex?: Mutex
+  /** Left out: no faults can be injected. */
+  readonly hooks?: HookChannel
 }
 
 /** Opens real sockets, and files on disk or in memory. Clock and randomness are the defaults. */
-export function openDoors(_node: string, given: GivenDoors, options: unknown): Partial<Doors> {
+export function openDoors(node: string, given: GivenDoors, options: unknown): Partial<Doors> {
   const {
     disk,
     mutex,
+    hooks,
     budget = descriptorBudget(1, Number.POSITIVE_INFINITY),
   } = options as DoorOptions
   const { timestamp } = given.clock
   const files = disk
     ? new MemoryFiles({ disk, timestamp })
     : limitOpenFiles(blockingFiles(nodeFiles, given.block), budget.filesMax)
-  const doors = { files, sockets: new NodeSockets(budget) }
+  const plain = { files, sockets: new NodeSockets(budget), clock: given.clock }
+  const doors = hooks === undefined ? plain : openThreadHooks(node, hooks, given).wrap(plain)
   if (mutex === undefined) return doors
   return { ...doors, exclusive: (section) => whileHolding(mutex, given.block, section) }
 }

@@ -309,7 +309,15 @@ export abstract class HostedSystem implements ActorSystem {
     const target = this.#byThread.get(asker)
     if (target === undefined) return
     const arrive = (): void => target.core.acceptReply(to, copy)
-    this.cross({ from, to: target, lane: 'data', message: undefined, ask: to.ask, arrive })
+    this.cross({
+      from,
+      to: target,
+      lane: 'data',
+      message: undefined,
+      reply: copy,
+      ask: to.ask,
+      arrive,
+    })
   }
 
   #control(from: HostedNode, thread: number, message: ControlMessage): void {
@@ -398,6 +406,7 @@ export interface Crossing {
   readonly lane: 'data' | 'control'
   /** The message of an actor; undefined for replies and control messages. */
   readonly message: AnyMessage | undefined
+  readonly reply?: object
   /** The ask that the message belongs to, or that the reply answers; 0 for neither. */
   readonly ask: number
   readonly arrive: () => void

@@ -7,6 +7,7 @@
 //   control  see control-codec.ts; its own lane
 import { assert } from '@actorlog/assert'
 import type { AnyRef, ReplyTo } from '../actor.ts'
+import type { Block } from '../arena/block.ts'
 import { type MethodCodec, methodNumber, type ProtocolCodec } from '../codec/codec.ts'
 import type {
   Admission,
@@ -16,6 +17,7 @@ import type {
   Outbound,
 } from '../core/control.ts'
 import { ActorError } from '../errors.ts'
+import type { JudgedLinks } from '../hosting/judged-links.ts'
 import type { AnyOutline, KindTable } from '../kinds.ts'
 import { askerOf, kindOf, threadOf } from '../refs.ts'
 import type { InMemory } from './codec-memory.ts'
@@ -48,11 +50,18 @@ export interface WireOptions {
   readonly peerFailed: (thread: number) => void
 }
 
+/** What a wire needs to delay messages. */
+export interface Judging {
+  readonly links: JudgedLinks
+  readonly blockOf: (view: Uint8Array) => Block | undefined
+}
+
 /** Encodes what leaves a thread and decodes what arrives. */
 export class Wire implements Outbound, Arrivals {
   readonly #options: WireOptions
   #mesh: Mesh | undefined
   #inbound: Inbound | undefined
+  #judging: Judging | undefined
 
   constructor(options: WireOptions) {
     this.#options = options
@@ -62,6 +71,11 @@ export class Wire implements Outbound, Arrivals {
   attach(mesh: Mesh, inbound: Inbound): void {
     this.#mesh = mesh
     this.#inbound = inbound
+  }
+
+  /** From now on, what leaves passes these links. */
+  judgeBy(judging: Judging): void {
+    this.#judging = judging
   }
 
   deliver(to: AnyRef, message: AnyMessage, ask: AskEnvelope | undefined): Admission {
@@ -77,7 +91,10 @@ export class Wire implements Outbound, Arrivals {
     const kind = ask === undefined ? TELL : ASK
     const headerBytes = ask === undefined ? TELL_HEADER_BYTES : ASK_HEADER_BYTES
     const parts = { link, tag: kind | (number << 8), headerBytes, codec, body: message }
-    if (link.faulty === undefined) return this.#send(parts, to, ask)
+    if (link.faulty === undefined) {
+      if (this.#judging?.links.isActive && this.#takesMessage(parts, to, ask)) return 'taken'
+      return this.#send(parts, to, ask)
+    }
     return link.faulty.pass(codec.bytesOf?.(message), () => this.#send(parts, to, ask))
   }
 
@@ -88,6 +105,8 @@ export class Wire implements Outbound, Arrivals {
     assert(codec !== undefined, 'only an ask has a reply', { method: to.method })
     const tag = REPLY | (to.method << 8)
     const parts = { link, tag, headerBytes: REPLY_HEADER_BYTES, codec, body: reply }
+    const isJudged = link.faulty === undefined && this.#judging?.links.isActive
+    if (isJudged && this.#takesReply(parts, to.ask)) return
     const admission =
       link.faulty === undefined
         ? this.#sendReply(parts, to.ask)
@@ -162,6 +181,28 @@ export class Wire implements Outbound, Arrivals {
     const lease = link.arena.accept(slot, start, 1)
     this.arrived(link, link.parcels, start, tag)
     lease.release()
+  }
+
+  #takesMessage(parts: RecordParts, to: AnyRef, ask: AskEnvelope | undefined): boolean {
+    return this.#takes(parts, false, () => this.#send(parts, to, ask))
+  }
+
+  #takesReply(parts: RecordParts, ask: number): boolean {
+    return this.#takes(parts, true, () => this.#sendReply(parts, ask))
+  }
+
+  /** Whether the judge has dropped or delayed it. */
+  #takes({ link, codec, body }: RecordParts, isReply: boolean, send: () => void): boolean {
+    const judging = this.#judging
+    if (judging === undefined) return false
+    const retain = (): (() => void) => {
+      const blocks = (codec.bytesOf?.(body) ?? []).map(judging.blockOf)
+      for (const block of blocks) block?.retain()
+      return () => {
+        for (const block of blocks) block?.release()
+      }
+    }
+    return judging.links.takes({ to: link.peer.name, body, isReply, send, retain })
   }
 
   #send(parts: RecordParts, to: AnyRef, ask: AskEnvelope | undefined): Admission {

@@ -14,6 +14,7 @@ import type {
 } from '../core/control.ts'
 import { ThreadCore } from '../core/thread-core.ts'
 import { ActorError } from '../errors.ts'
+import { JudgedLinks } from '../hosting/judged-links.ts'
 import type {
   ActorDetail,
   ActorEntry,
@@ -89,6 +90,11 @@ export class WorkerHost implements ThreadHost, WorkerControl {
       askTimeoutMs: init.askTimeoutMs,
     })
     this.#wire.attach(this.#mesh, this.core)
+    const { judge, clock } = this.core.doors
+    if (judge !== undefined) {
+      const links = new JudgedLinks(judge, clock, () => this.#loop.turn())
+      this.#wire.judgeBy({ links, blockOf: (view) => this.core.arena.blockOf(view) })
+    }
     this.#inspector = new ThreadInspector(this.core, () => this.#mesh.links.map(({ fill }) => fill))
     this.#sleeper = new Sleeper(memory.word)
     this.#loop = new TurnLoop({

@@ -37,6 +37,7 @@ const RANKS: Readonly<Record<string, number>> = {
   '@actorlog/share-groups': 2,
   '@actorlog/transactions': 2,
   '@actorlog/access': 2,
+  '@actorlog/fault-effects': 2,
   '@actorlog/runtime': 2,
   '@actorlog/actors': 3,
   '@actorlog/client': 3,

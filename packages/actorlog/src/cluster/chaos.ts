@@ -2,13 +2,21 @@
 
 import type { Cluster } from '@actorlog/broker'
 import { ActorlogError } from '@actorlog/client'
+import type { Fault, FaultSpec } from '../live/fault.ts'
+import { type FaultOptions, type Faults, faultsOf } from '../live/faults.ts'
+import {
+  type ClockFaults,
+  clockFaults,
+  type DiskFaults,
+  diskFaults,
+  type LinkEnd,
+  type LinkFaults,
+  linkFaults,
+  type RespondOptions,
+  respondFault,
+} from '../live/short-forms.ts'
 
-/** A fault that stays active until it is healed. `heal` is idempotent. */
-export interface Fault extends AsyncDisposable {
-  /** Unique within the cluster, such as `kill-1`. */
-  readonly id: string
-  heal(): Promise<void>
-}
+export type { Fault } from '../live/fault.ts'
 
 /** Injects faults into a cluster's brokers. */
 export interface Chaos {
@@ -23,6 +31,19 @@ export interface Chaos {
   restart(broker: number): Promise<void>
   /** Drops all traffic between the two sets of brokers. Clients still reach both. */
   partition(side: readonly number[], other: readonly number[]): Promise<Fault>
+  /**
+   * Injects any fault of the catalogue, written as in a scenario file; resolves when it is in effect. Errors have a
+   * `code`: INVALID_ARGUMENT, SIMULATION_ONLY, UNKNOWN_BROKER, or UNKNOWN_TARGET if nobody has the role.
+   */
+  inject(spec: FaultSpec): Promise<Fault>
+  /** The link between two brokers, or between a broker and all clients. */
+  link(a: LinkEnd, b: LinkEnd): LinkFaults<Promise<Fault>>
+  disk(broker: number): DiskFaults<Promise<Fault>>
+  clock(broker: number): ClockFaults<Promise<Fault>>
+  /** Answers requests of an API, such as `Produce`, with an error instead of executing them. */
+  respond(api: string, options: RespondOptions): Promise<Fault>
+  /** The active faults, oldest first. */
+  list(): Fault[]
   /** Heals all faults. */
   healAll(): Promise<void>
 }
@@ -30,19 +51,19 @@ export interface Chaos {
 /** Injects faults into brokers in this process. */
 export class ClusterChaos implements Chaos {
   readonly #cluster: Cluster
-  readonly #faults = new Set<Fault>()
+  readonly #faults: Faults
   // Several faults may cut the same link; it is restored when the last of them is healed.
   readonly #cuts = new Map<string, number>()
-  #made = 0
 
-  constructor(cluster: Cluster) {
+  constructor(cluster: Cluster, options: FaultOptions) {
     this.#cluster = cluster
+    this.#faults = faultsOf(cluster, options)
   }
 
   async kill(broker: number): Promise<Fault> {
     this.#expect(broker, ['running', 'paused'])
     await this.#cluster.kill(broker)
-    return this.#fault('kill', async () => {
+    return this.#faults.adopt('kill', `broker-${broker}`, async () => {
       // It may have been removed since.
       const state = this.#cluster.brokers.find(({ id }) => id === broker)?.state
       if (state === 'killed') await this.#cluster.restart(broker)
@@ -52,7 +73,7 @@ export class ClusterChaos implements Chaos {
   async pause(broker: number): Promise<Fault> {
     this.#expect(broker, ['running'])
     await this.#cluster.pause(broker)
-    return this.#fault('pause', () => this.#cluster.resume(broker))
+    return this.#faults.adopt('pause', `broker-${broker}`, () => this.#cluster.resume(broker))
   }
 
   async restart(broker: number): Promise<void> {
@@ -68,34 +89,40 @@ export class ClusterChaos implements Chaos {
     for (const [a, b] of pairs) {
       if (this.#count(a, b, 1) === 1) await this.#cluster.cut(a, b)
     }
-    return this.#fault('partition', async () => {
+    const target = pairs.map(([a, b]) => `broker-${a} <> broker-${b}`).join(', ')
+    return this.#faults.adopt('partition', target, async () => {
       for (const [a, b] of pairs) {
         if (this.#count(a, b, -1) === 0) await this.#cluster.mend(a, b)
       }
     })
   }
 
-  async healAll(): Promise<void> {
-    const outcomes = await Promise.allSettled([...this.#faults].map((fault) => fault.heal()))
-    for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason
+  inject(spec: FaultSpec): Promise<Fault> {
+    return this.#faults.inject(spec)
   }
 
-  #fault(kind: string, end: () => Promise<void>): Fault {
-    let healing: Promise<void> | undefined
-    this.#made += 1
-    const failed = (error: unknown): never => {
-      healing = undefined
-      this.#faults.add(fault)
-      throw error
-    }
-    const heal = (): Promise<void> => {
-      this.#faults.delete(fault)
-      healing ??= end().catch(failed)
-      return healing
-    }
-    const fault: Fault = { id: `${kind}-${this.#made}`, heal, [Symbol.asyncDispose]: heal }
-    this.#faults.add(fault)
-    return fault
+  link(a: LinkEnd, b: LinkEnd): LinkFaults<Promise<Fault>> {
+    return linkFaults(a, b, (spec) => this.inject(spec))
+  }
+
+  disk(broker: number): DiskFaults<Promise<Fault>> {
+    return diskFaults(broker, (spec) => this.inject(spec))
+  }
+
+  clock(broker: number): ClockFaults<Promise<Fault>> {
+    return clockFaults(broker, (spec) => this.inject(spec))
+  }
+
+  async respond(api: string, options: RespondOptions): Promise<Fault> {
+    return await this.inject(respondFault(api, options))
+  }
+
+  list(): Fault[] {
+    return this.#faults.list()
+  }
+
+  healAll(): Promise<void> {
+    return this.#faults.healAll()
   }
 
   #count(a: number, b: number, step: 1 | -1): number {

@@ -38,6 +38,8 @@ export interface ClusterOptions {
   readonly config?: Readonly<Record<string, string | number | boolean>>
   /** Serves the HTTP API on loopback: on a free port, or on this one. The brokers then listen on ports too. */
   readonly http?: boolean | number
+  /** Makes the random targets and parameters of `chaos.inject` repeatable. Default: a random one. */
+  readonly seed?: string | number
   /** Aborting stops the cluster. */
   readonly signal?: AbortSignal
 }
@@ -52,6 +54,7 @@ const optionNames: OptionNames<ClusterOptions> = {
   threadsPerBroker: true,
   config: true,
   http: true,
+  seed: true,
   signal: true,
 }
 

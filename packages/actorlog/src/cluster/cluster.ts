@@ -69,12 +69,10 @@ export class Cluster extends ConnectedCluster {
     const started = await startBrokers(options)
     try {
       options.signal?.throwIfAborted()
-      const { brokers, sockets } = started
+      const { brokers } = started
       if (options.storage === 'durable')
         warnOfSettings(unenforcedWarnings(await brokers.statuses()))
-      const addresses = brokers.brokers.map(({ host, port }) => ({ host, port }))
-      const doors = sockets === undefined ? {} : { doors: { sockets } }
-      const client = await Client.connect(addresses, doors)
+      const client = await connectTo(started)
       const call = options.signal === undefined ? {} : { signal: options.signal }
       const defaults = await storedDefaults(client.admin, call).catch(async (error: unknown) => {
         await client.close()
@@ -115,7 +113,10 @@ export class Cluster extends ConnectedCluster {
     this.#client = client
     this.#defaults = started.defaults
     this.#isMemory = (options.storage ?? 'memory') === 'memory'
-    this.chaos = new ClusterChaos(brokers)
+    this.chaos = new ClusterChaos(brokers, {
+      seed: options.seed,
+      connect: (clientId) => connectTo(started, { clientId }),
+    })
     this.actors = new Actors(brokers.actors)
     const streams = new EventStreams()
     this.#streams = streams
@@ -238,6 +239,12 @@ export class Cluster extends ConnectedCluster {
     // The owner sees a failure when it disposes the cluster, which returns the same promise.
     this.close().catch(() => {})
   }
+}
+
+function connectTo({ brokers, sockets }: Started, options: ClientOptions = {}): Promise<Client> {
+  const addresses = brokers.brokers.map(({ host, port }) => ({ host, port }))
+  const doors = sockets === undefined ? {} : { doors: { sockets } }
+  return Client.connect(addresses, { ...options, ...doors })
 }
 
 async function startBrokers(options: ClusterOptions): Promise<Started> {

@@ -5,27 +5,38 @@ import { usageError } from '../command-error.ts'
 import { askChaos } from '../control/control-client.ts'
 import { expectRunning } from '../control/run-file.ts'
 import { brokersOf, type ChaosVerb, chaosVerbs } from '../control/verbs.ts'
-import { command, globalsOf, wholeNumber, withGlobals } from '../globals.ts'
+import { command, globalsOf, withGlobals } from '../globals.ts'
 import type { Io } from '../io.ts'
+import type { FaultInfo } from '../live/fault.ts'
 import { jsonLine } from '../output/json.ts'
+import { callFaults, faultCommands, inject } from './chaos-faults.ts'
+import { brokerId, linkEnds } from './chaos-words.ts'
+
+/** The kinds of the catalogue that verbs stand for when they have `--for`. */
+const timedKinds: Readonly<Partial<Record<ChaosVerb, string>>> = {
+  kill: 'kill',
+  pause: 'pause',
+  cut: 'partition',
+}
 
 const summaries: Readonly<Record<ChaosVerb, string>> = {
   kill: 'crash a broker, as kill -9 would',
   pause: 'freeze a broker; its connections stay open but silent',
   resume: 'resume a paused broker',
   restart: 'restart a broker, killed or running',
-  cut: 'drop all messages between two brokers',
-  heal: 'undo every cut and pause',
+  cut: 'drop all messages between two brokers, or a broker and `clients`',
+  heal: 'end one fault, or all; a broker that `kill` took down needs --all',
 }
 
 export function chaosCommand(io: Io): Command {
   const chaos = command('chaos', 'inject faults into the running cluster, and heal them')
   for (const verb of chaosVerbs) chaos.addCommand(verbCommand(io, verb))
+  for (const each of faultCommands(io)) chaos.addCommand(each)
   chaos.action(() => {
     throw usageError(
-      `chaos needs a command: ${chaosVerbs.join(', ')}`,
+      `chaos needs a command: ${chaos.commands.map((each) => each.name()).join(', ')}`,
       'actorlog chaos kill 2',
-      'actorlog chaos cut 1 3',
+      'actorlog chaos faults',
     )
   })
   return chaos
@@ -35,15 +46,43 @@ function verbCommand(io: Io, verb: ChaosVerb): Command {
   const made = withGlobals(command(verb, summaries[verb]), { talks: false })
   const count = brokersOf[verb]
   if (count >= 1) made.argument('<broker>')
-  if (count >= 2) made.argument('<other>')
-  return made.action(async (...given: unknown[]) => {
-    const words = given.slice(0, count) as string[]
-    const options = given[count] as Record<string, unknown>
+  if (count >= 2) made.argument('[other]', 'another broker, or `clients`; also written 1:clients')
+  if (verb === 'heal')
+    made.argument('[id]', 'as `chaos list` shows it').option('--all', 'restart killed brokers too')
+  if (verb in timedKinds) made.option('--for <duration>', 'heal it after this time')
+  return made.action(async () => {
+    const options: Record<string, unknown> = made.opts()
     const globals = globalsOf(options)
-    const brokers = words.map((word) => wholeNumber(word, 'broker', { min: 0 }) as number)
+    if (verb === 'heal' && (made.args.length > 0 || options['all'] === true))
+      return await heal(io, made.args[0], options)
+    const ends =
+      verb === 'cut' ? linkEnds(made.args, 'actorlog chaos cut 1 3') : made.args.map(brokerId)
+    const brokers = ends.flatMap((end) => (end === 'clients' ? [] : [end]))
+    const kind = timedKinds[verb]
+    if (kind !== undefined && (options['for'] !== undefined || brokers.length < ends.length)) {
+      const [from, to] = ends.map((end) => (end === 'clients' ? end : `broker-${end}`))
+      await inject(io, { kind, target: to === undefined ? from : { links: { from, to } } }, options)
+      return
+    }
     const file = await expectRunning(io.env, globals.name)
     await askChaos(file, verb, brokers, globals.timeoutMs, io.interrupted)
     if (globals.json) io.stdout.write(jsonLine({ verb, brokers, done: true }))
     else if (!globals.quiet) io.stderr.write(`${[verb, ...brokers].join(' ')}: done\n`)
   })
+}
+
+async function heal(
+  io: Io,
+  id: string | undefined,
+  options: Record<string, unknown>,
+): Promise<void> {
+  if (id !== undefined && options['all'] === true)
+    throw usageError('heal takes an id or --all, not both')
+  const faults =
+    id === undefined
+      ? (await callFaults<{ faults: FaultInfo[] }>(io, options, 'DELETE', '')).faults
+      : [await callFaults<FaultInfo>(io, options, 'DELETE', `/${encodeURIComponent(id)}`)]
+  const { json, quiet } = globalsOf(options)
+  if (json) io.stdout.write(jsonLine({ verb: 'heal', brokers: [], done: true, faults }))
+  else if (!quiet) for (const it of faults) io.stderr.write(`${it.id} healed; fired: ${it.fired}\n`)
 }

@@ -1,5 +1,5 @@
-// The Hono application behind the HTTP API. It can kill brokers, so every request must carry the token and must not come
-// from a page of another origin.
+// The Hono application behind the HTTP API. It can kill brokers, so every request must carry the token and must not
+// come from a page of another origin.
 
 import { timingSafeEqual } from 'node:crypto'
 import type { RequestListener } from 'node:http'

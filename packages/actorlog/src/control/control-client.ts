@@ -50,6 +50,16 @@ export async function askChaos(
   )
 }
 
+/** Calls any route. */
+export function askRoute(
+  file: RunFile,
+  request: Request,
+  timeoutMs: number,
+  interrupted?: AbortSignal,
+): Promise<unknown> {
+  return ask(file, request, timeoutMs, interrupted)
+}
+
 interface Request {
   readonly method: string
   readonly path: string
@@ -116,7 +126,9 @@ function judged(status: number, body: unknown): unknown {
   const message = String((body as { error?: unknown }).error ?? `HTTP status ${status}`)
   const exitCode =
     status === 404 ? exitCodes.notFound : status === 400 ? exitCodes.usage : exitCodes.clusterError
-  throw new CommandError(message, { code: 'REFUSED', exitCode })
+  const { hint } = body as { hint?: unknown }
+  const why = typeof hint === 'string' ? [hint] : []
+  throw new CommandError(message, { code: 'REFUSED', exitCode, why })
 }
 
 /** The request may still be in progress. */

@@ -1,5 +1,5 @@
-// The HTTP server of a running cluster, on loopback. It listens at once, but loads the framework and the routes only for
-// the first request, so that a start does not wait for them.
+// The HTTP server of a running cluster, on loopback. It listens at once, but loads the framework and the routes only
+// for the first request, so that a start does not wait for them.
 
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'

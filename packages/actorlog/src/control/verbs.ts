@@ -3,6 +3,7 @@
 
 import { plural } from '../output/plural.ts'
 import type { RunningCluster } from '../running-cluster.ts'
+import { noteVerb } from './verb-faults.ts'
 
 /** Injects or heals faults. */
 export const chaosVerbs = ['kill', 'pause', 'resume', 'restart', 'cut', 'heal'] as const
@@ -59,6 +60,16 @@ export async function performVerb(
   if (verb === 'cut' && a === b) {
     throw new VerbRefused('usage', 'cut needs two different brokers')
   }
+  await carryOut(cluster, verb, a, b)
+  if (cluster.inner !== undefined) await noteVerb(cluster.inner, verb, [a, b])
+}
+
+async function carryOut(
+  cluster: RunningCluster,
+  verb: ChaosVerb,
+  a: number,
+  b: number,
+): Promise<void> {
   switch (verb) {
     case 'kill':
       return await cluster.kill(a)

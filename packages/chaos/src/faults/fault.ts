@@ -25,7 +25,13 @@ export type FaultBudget = 'safe' | 'lossy' | 'corrupt' | 'unclean' | 'hostile'
 /** The range of a parameter, for swarms, for people and for the shrinker (which moves towards `mild`). */
 export type ParamRange =
   | { readonly type: 'number'; readonly min: number; readonly max: number; readonly mild: number }
-  | { readonly type: 'choice'; readonly of: readonly string[]; readonly mild: string }
+  | {
+      readonly type: 'choice'
+      readonly of: readonly string[]
+      readonly mild: string
+      /** Values that people may give too, but that are never drawn. */
+      readonly also?: readonly string[]
+    }
   | { readonly type: 'flag'; readonly mild: boolean }
 
 /** One fault that has begun: its parameters and target, and the callback for when it acts. */
@@ -58,6 +64,8 @@ export interface FaultKind<Params extends JsonFields = JsonFields> {
   /** The only APIs that it acts on, whatever its target names. */
   readonly apis?: readonly string[]
   readonly params: { readonly [Name in keyof Params]: ParamRange }
+  /** Parameters that people may add, but that are never drawn. */
+  readonly optionalParams?: Readonly<Record<string, ParamRange>>
   /** Its duration in swarms; `once` needs no healing. */
   readonly lasts: 'once' | { readonly msMin: number; readonly msMax: number }
   /** Begins the fault; the returned removal heals it. */

@@ -19,6 +19,8 @@ export type {
   FaultKind,
   ParamRange,
 } from './fault.ts'
+export { whySimulationOnly } from './simulation-only.ts'
+export { brokersOf, linksOf } from './targets.ts'
 
 /** All kinds, by family. */
 export const faultKinds: readonly AnyFaultKind[] = [

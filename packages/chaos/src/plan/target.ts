@@ -62,6 +62,10 @@ export interface CallTarget {
   readonly plane?: Plane
   /** A client by its id in the plan. */
   readonly client?: number
+  /** Clients with this `client.id`. */
+  readonly clientId?: string
+  /** Requests that name this topic. */
+  readonly topic?: string
   /** Only the n-th match, counted from 1; or every n-th. */
   readonly nth?: number
   readonly eachNth?: number

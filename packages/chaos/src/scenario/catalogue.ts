@@ -55,9 +55,20 @@ export function paramsAt(
   return Object.fromEntries(names.map((name) => [name, said(name, ranges[name] as ParamRange)]))
 }
 
+/** The parameters of a fault, with those optional ones that are given. */
+export function faultParamsAt(
+  field: Field,
+  { params, optionalParams = {} }: AnyFaultKind,
+  absent: (range: ParamRange) => Json,
+): JsonFields {
+  const given = Object.entries(optionalParams).filter(([name]) => field.has(name))
+  return paramsAt(field, { ...params, ...Object.fromEntries(given) }, absent)
+}
+
 function paramAt(field: Field, name: string, range: ParamRange): Json {
   if (range.type === 'flag') return field.flag()
-  if (range.type === 'choice') return field.choice(range.of)
+  if (range.type === 'choice')
+    return range.also?.find((value) => value === field.value) ?? field.choice(range.of)
   return name.endsWith('Ms') || /Ms[A-Z]/.test(name) ? field.ms() : field.number()
 }
 

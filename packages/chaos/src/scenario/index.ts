@@ -1,6 +1,7 @@
 // The ways to write plans: TypeScript, YAML, and plans as JSON.
 export { type Catalogue, wholeCatalogue } from './catalogue.ts'
 export { type CompileOptions, compileScenario } from './compile-scenario.ts'
+export { type ParsedFault, parseFault } from './parse-fault.ts'
 export { parsePlan } from './parse-plan.ts'
 export { readScenario } from './read-scenario.ts'
 export type {

@@ -9,7 +9,14 @@ import {
   type When,
 } from '../plan/plan.ts'
 import type { Catalogue } from './catalogue.ts'
-import { faultKindAt, mildest, paramsAt, wholeCatalogue, workloadKindAt } from './catalogue.ts'
+import {
+  faultKindAt,
+  faultParamsAt,
+  mildest,
+  paramsAt,
+  wholeCatalogue,
+  workloadKindAt,
+} from './catalogue.ts'
 import { Field } from './field.ts'
 import { aimAt, expectationsAt, expectDistinctFeeds, feedAt } from './parse-application.ts'
 import { clusterAt, topicsAt } from './parse-cluster.ts'
@@ -128,7 +135,7 @@ function faultAt(field: Field, catalogue: Catalogue): Plan['faults'][number] {
     id: field.of('id').text(),
     kind: kind.id,
     target: parseTarget(field.of('target'), kind),
-    params: paramsAt(field.of('params'), kind.params, mildest),
+    params: faultParamsAt(field.of('params'), kind, mildest),
     when: whenAt(field.of('when')),
     ...(forMs.isAbsent ? {} : { forMs: forMs.number({ min: 0 }) }),
     ...aimAt(field.of('after'), kind),

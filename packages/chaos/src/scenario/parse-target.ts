@@ -174,7 +174,7 @@ function disk(field: Field): DiskTarget {
 }
 
 function calls(field: Field, apis?: readonly string[]): CallTarget {
-  field.fields('api', 'broker', 'plane', 'client', 'nth', 'eachNth', 'rate')
+  field.fields('api', 'broker', 'plane', 'client', 'clientId', 'topic', 'nth', 'eachNth', 'rate')
   const [at, plane, of] = [field.of('broker'), field.of('plane'), field.of('client')]
   const [nth, eachNth, rate] = [field.of('nth'), field.of('eachNth'), field.of('rate')]
   return {
@@ -182,6 +182,8 @@ function calls(field: Field, apis?: readonly string[]): CallTarget {
     ...(at.isAbsent ? {} : { broker: broker(at) }),
     ...(plane.isAbsent ? {} : { plane: plane.choice(['client', 'peer']) }),
     ...(of.isAbsent ? {} : { client: of.integer({ min: 0 }) }),
+    ...(field.has('clientId') ? { clientId: field.of('clientId').text() } : {}),
+    ...(field.has('topic') ? { topic: field.of('topic').text() } : {}),
     ...(nth.isAbsent ? {} : { nth: nth.integer({ min: 1 }) }),
     ...(eachNth.isAbsent ? {} : { eachNth: eachNth.integer({ min: 1 }) }),
     ...(rate.isAbsent ? {} : { rate: rate.number({ min: 0, max: 1 }) }),

@@ -20,6 +20,8 @@ export interface ClusterView {
   controller(): number
   partition(topic: string, partition: number): PartitionView | undefined
   partitions(): readonly PartitionView[]
+  /** The id by which newer requests name a topic. */
+  topicId?(topic: string): string | undefined
   /** The settings that a topic of the plan was created with. */
   madeWith(topic: string): Readonly<Record<string, string>> | undefined
   /** Groups that clients have used. */

@@ -1,8 +1,11 @@
 // The disks of brokers: calls that fail, lie or are slow, and damage to files. The world keeps the correct bytes next
 // to the damaged ones, so that it always knows what was lost because of which fault.
+import type { DiskFate } from '@actorlog/fault-effects'
 import type { FileOperation, Random } from '@actorlog/ports'
 import type { FileClass } from '../plan/target.ts'
 import type { Hook } from './hook.ts'
+
+export type { DiskFate }
 
 /** The path of a broker's second disk, if it has one. */
 export const SECOND_DISK = '/disk-2/'
@@ -21,20 +24,6 @@ export interface DiskCall {
   /** Bytes to read or write; 0 for other calls. */
   readonly sizeBytes: number
 }
-
-export type DiskFate =
-  /** Fails with a system code; the first `writtenBytes` of a write still reach the file. */
-  | { readonly type: 'fail'; readonly code: string; readonly writtenBytes?: number }
-  /** Blocks the broker for this time, then proceeds. */
-  | { readonly type: 'slow'; readonly ms: number }
-  /** A write or sync that reports success, but does nothing. */
-  | { readonly type: 'lie' }
-  /** A write or read at a different place in the same file. */
-  | { readonly type: 'misplace'; readonly byBytes: number }
-  /** A read that returns the contents from `ago` writes earlier. */
-  | { readonly type: 'stale'; readonly ago: number }
-  /** A sync that fails once, after which its pages are marked clean, and lost. */
-  | { readonly type: 'forget' }
 
 /** Damage to stored bytes. */
 export type Damage =

@@ -1,5 +1,5 @@
 // Everything that faults can control: hooks and switches.
-export type { Call, CallFate, Calls } from './calls.ts'
+export { type Call, type CallFate, type Calls, callOf } from './calls.ts'
 export type { Clocks } from './clocks.ts'
 export type { ClusterView, PartitionView } from './cluster-view.ts'
 export {
@@ -10,6 +10,7 @@ export {
   type Disks,
   SECOND_DISK,
 } from './disks.ts'
+export { type FilePlace, filePlace, isOfQuorum } from './file-place.ts'
 export { type Hook, type Removal, type Rule, Rules } from './hook.ts'
 export type {
   Attempt,

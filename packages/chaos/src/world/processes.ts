@@ -1,11 +1,11 @@
 // Brokers as processes: everything that a signal, a scheduler or a power failure can do to them.
+import type { PowerLoss } from '@actorlog/fault-effects'
 import type { Random } from '@actorlog/ports'
 import type { Removal } from './hook.ts'
 
-export type ProcessState = 'running' | 'starting' | 'paused' | 'down'
+export type { PowerLoss }
 
-/** What remains of unsynced data after a power failure. */
-export type PowerLoss = 'nothing' | 'prefix' | 'subset' | 'torn'
+export type ProcessState = 'running' | 'starting' | 'paused' | 'down'
 
 /** Every call takes a broker id, from 1, and returns false when it does not apply, such as killing a dead broker. */
 export interface Processes {

@@ -1,5 +1,7 @@
 // Requests at a broker's listener: the effect of each fate, and the order of responses on a connection.
+
 import type { CallFate } from '@actorlog/chaos/world'
+import { askedIn, joined, RequestFrames, refusalOf } from '@actorlog/fault-effects'
 import type { SocketEvents } from '@actorlog/ports'
 import { decodeMessage, encodeRequest, encodeResponse } from '@actorlog/protocol'
 import { apis } from '@actorlog/protocol/apis'
@@ -9,10 +11,7 @@ import { heartbeatApi } from '@actorlog/protocol/client/12-heartbeat'
 import t from 'tap'
 import { openNetwork } from '../network/index.ts'
 import { TestKernel } from '../testing/test-kernel.ts'
-import { refusalOf } from './answers.ts'
-import { joined, RequestFrames } from './frames.ts'
 import { openCalls } from './index.ts'
-import { askedIn } from './request.ts'
 
 const PLAN = { delayMsMin: 1, delayMsMax: 2, slowRate: 0, segmentBytesMax: 50 }
 const AT = { host: 'broker-1', port: 9092 }

@@ -1,7 +1,9 @@
 // Each network and request fault acts on real traffic, reports where, and leaves a working network behind.
+
 import { type AnyFaultKind, type BegunFault, faultKind, faultKinds } from '@actorlog/chaos/faults'
 import type { CallTarget, Target } from '@actorlog/chaos/plan'
 import type { World } from '@actorlog/chaos/world'
+import { askedIn } from '@actorlog/fault-effects'
 import type { Socket, SocketEvents } from '@actorlog/ports'
 import { encodeRequest, encodeResponse } from '@actorlog/protocol'
 import { apis } from '@actorlog/protocol/apis'
@@ -9,7 +11,6 @@ import t from 'tap'
 import { openNetwork } from '../network/index.ts'
 import { TestKernel } from '../testing/test-kernel.ts'
 import { openCalls } from './index.ts'
-import { askedIn } from './request.ts'
 
 const PLAN = { delayMsMin: 1, delayMsMax: 2, slowRate: 0, segmentBytesMax: 0 }
 const LINKS = [

@@ -1,9 +1,13 @@
 // Wraps every socket that a broker accepts, so that requests and answers can be observed as calls, and changed.
-import { type Call, type CallFate, type Hook, Rules } from '@actorlog/chaos/world'
+
+import { type Call, type CallFate, callOf, type Hook, Rules } from '@actorlog/chaos/world'
+import { type Asked, CallSocket } from '@actorlog/fault-effects'
 import type { ListenerEvents, Sockets } from '@actorlog/ports'
 import type { Kernel } from '../world/kernel.ts'
 import type { CallPart, PartyDoor } from '../world/parts.ts'
-import { CallSocket } from './call-socket.ts'
+
+/** Marks fates in the event hash. */
+const NOTE_FATE = 0x4b01
 
 /** Creates the call hooks of a world. */
 export function openCalls(kernel: Kernel): CallPart {
@@ -31,12 +35,10 @@ class SimulatedCalls implements CallPart {
       accepted: (socket) => {
         accepted(
           new CallSocket({
-            kernel: this.#kernel,
-            rules: this.#rules,
-            broker,
             socket,
-            now: (event) => sockets.now(event),
-            ordinalOf: (apiKey) => this.#next(apiKey),
+            fateOf: (asked) => this.#fateOf(asked, broker, socket.remote.host),
+            later: (ms, event) =>
+              this.#kernel.plan(Math.round(ms * 1000), () => sockets.now(event)),
           }),
         )
       },
@@ -45,6 +47,14 @@ class SimulatedCalls implements CallPart {
       listen: (at, events) => sockets.listen(at, wrapped(events)),
       connect: (to, events) => sockets.connect(to, events),
     }
+  }
+
+  #fateOf(asked: Asked, broker: number, from: string): CallFate | undefined {
+    const ordinal = this.#next(asked.apiKey)
+    if (this.#rules.isEmpty) return undefined
+    const fate = this.#rules.fateOf(callOf(asked, { broker, from, ordinal }))
+    if (fate !== undefined) this.#kernel.note(NOTE_FATE, asked.apiKey * 65_536 + ordinal)
+    return fate
   }
 
   #next(apiKey: number): number {

@@ -1,6 +1,7 @@
 // A broker's file system until its next restart: every call is counted, and may fail, lie, be slow or go astray by a
 // rule.
 import type { DiskCall, DiskFate } from '@actorlog/chaos/world'
+import { filePlace } from '@actorlog/chaos/world'
 import {
   type File,
   FileError,
@@ -12,7 +13,6 @@ import {
   syncNow,
 } from '@actorlog/ports'
 import type { BackgroundIo } from './background-io.ts'
-import { filePlace } from './file-place.ts'
 
 /** What the file system needs from its disk. */
 export interface DoorSide {

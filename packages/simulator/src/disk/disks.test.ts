@@ -1,11 +1,11 @@
 // Simulated disks: one without faults passes the suite for files; then calls that fail, lie or are misplaced, damage at
 // rest, and process restarts.
 import type { DiskCall, DiskFate } from '@actorlog/chaos/world'
+import { filePlace, isOfQuorum } from '@actorlog/chaos/world'
 import { type Files, filesSuite } from '@actorlog/ports'
 import fc from 'fast-check'
 import t from 'tap'
 import { TestKernel } from '../testing/test-kernel.ts'
-import { filePlace, isOfQuorum } from './file-place.ts'
 import { openDisks } from './index.ts'
 
 t.test('a disk without faults passes the suite for files', async () => {

@@ -7,7 +7,9 @@ import {
   type DamagePlace,
   type DiskCall,
   type DiskFate,
+  filePlace,
   type Hook,
+  isOfQuorum,
   type PowerLoss,
   Rules,
 } from '@actorlog/chaos/world'
@@ -19,7 +21,6 @@ import { BackgroundIo } from './background-io.ts'
 import { damageFile } from './damage.ts'
 import { diskDoor } from './disk-door.ts'
 import { deservedLosses, overruledLosses } from './disk-ledger.ts'
-import { filePlace, isOfQuorum } from './file-place.ts'
 import { filePaths, type HeldBatches, heldBatches } from './held-batches.ts'
 
 /** Marks disk events in the event hash. */

@@ -1,9 +1,10 @@
 // The contents of a disk's logs: every batch that recovery can reach, segment by segment, up to the first damage.
+
+import { filePlace } from '@actorlog/chaos/world'
 import type { MemoryFiles } from '@actorlog/ports'
 import { folderOf, readWhole } from '@actorlog/ports'
 import { RecordBatch, stepBatch } from '@actorlog/records'
 import { logFolderName, parseLogFolderName, readTopicId } from '@actorlog/storage'
-import { filePlace } from './file-place.ts'
 
 /** A reachable batch: it is intact, and so is everything before it in its segment. */
 export interface HeldBatch {

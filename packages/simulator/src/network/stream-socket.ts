@@ -2,11 +2,11 @@
 // bytes wait until the receiver is ready.
 import { assert } from '@actorlog/assert'
 import { shortLivedBytes } from '@actorlog/bytes'
+import { PartQueue } from '@actorlog/fault-effects'
 import type { Address, Random, Receiver, Socket, SocketEvents } from '@actorlog/ports'
 import type { Kernel } from '../world/kernel.ts'
 import type { Life, Owned } from './life.ts'
 import { NOTES, SEGMENT_BYTES_MAX } from './network-limits.ts'
-import { PartQueue } from './part-queue.ts'
 import type { Ending, Stream, StreamSource, StreamTarget } from './stream.ts'
 
 /** The parts that an end is made of. */

@@ -2,11 +2,10 @@
 // Records which of them acted, and where.
 import { assert } from '@actorlog/assert'
 import type { FaultSpan } from '@actorlog/chaos/checkers'
-import { type BegunFault, faultKind } from '@actorlog/chaos/faults'
+import { type BegunFault, brokersOf, faultKind, linksOf } from '@actorlog/chaos/faults'
 import type { Operation } from '@actorlog/chaos/history'
 import type { PlannedFault } from '@actorlog/chaos/plan'
 import type { Removal, World } from '@actorlog/chaos/world'
-import { brokersOf, linksOf } from './targets.ts'
 import type { Fired, TimelineEntry } from './verdict.ts'
 
 const PLACES_MAX = 20

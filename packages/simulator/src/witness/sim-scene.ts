@@ -21,10 +21,9 @@ import type {
   WaitingReadView,
 } from '@actorlog/chaos/invariants'
 import { type Plan, votersOf } from '@actorlog/chaos/plan'
-import { SECOND_DISK } from '@actorlog/chaos/world'
+import { filePlace, isOfQuorum, SECOND_DISK } from '@actorlog/chaos/world'
 import { EMPTY_IMAGE, type MetadataImage, type TopicImage, topicConfig } from '@actorlog/metadata'
 import { folderOf } from '@actorlog/ports'
-import { filePlace, isOfQuorum } from '../disk/file-place.ts'
 import type { ExcusedCounts } from '../run/verdict.ts'
 import type { DiskHarm, DiskPart } from '../world/parts.ts'
 import type { Inspectable, SeenReplica, SeenVoter } from './actor-reports.ts'

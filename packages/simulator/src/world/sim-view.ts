@@ -44,6 +44,10 @@ export class SimView implements ClusterView {
     return [...this.#partitions.values()]
   }
 
+  topicId(topic: string): string | undefined {
+    return this.#ids.get(topic)
+  }
+
   madeWith(topic: string): Readonly<Record<string, string>> | undefined {
     return this.#topics.find(({ name }) => name === topic)?.config
   }

@@ -4,6 +4,7 @@ import { delaying, linkRule } from './link-rule.ts'
 
 type DelayParams = {
   readonly ms: number
+  readonly jitterMs?: number
 }
 
 /** Adds the same delay to all traffic. */
@@ -17,13 +18,15 @@ export const delay: FaultKind<DelayParams> = {
   params: {
     ms: { type: 'number', min: 1, max: 5000, mild: 1 },
   },
+  optionalParams: { jitterMs: { type: 'number', min: 0, max: 5000, mild: 0 } },
   lasts: { msMin: 200, msMax: 15000 },
   begin(world, fault) {
+    const { ms, jitterMs } = fault.params
     return linkRule(
       world,
       fault,
       fault.links(),
-      delaying(() => fault.params.ms),
+      delaying(() => (jitterMs === undefined ? ms : ms + jitterMs * fault.random.next())),
     )
   },
 }

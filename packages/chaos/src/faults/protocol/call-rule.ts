@@ -28,7 +28,7 @@ export const API = {
  * target names another one. A target that does not describe calls means every request.
  */
 export function callRule<Params>(
-  { calls }: World,
+  { calls, cluster }: World,
   fault: BegunFault<Params>,
   fateOf: (call: Call) => CallFate | undefined,
   only?: readonly number[],
@@ -41,6 +41,9 @@ export function callRule<Params>(
     const api = apiKeyOf(call.apiKey)
     if (api === undefined || keys?.has(api.key) === false) return undefined
     if (!isMeant(call, target) || brokers?.has(call.broker) === false) return undefined
+    const { topic } = target
+    if (topic !== undefined && !namesTopic(call.body, topic, cluster.topicId?.(topic)))
+      return undefined
     matches++
     if (target.nth !== undefined && matches !== target.nth) return undefined
     if (target.eachNth !== undefined && matches % target.eachNth !== 0) return undefined
@@ -63,6 +66,7 @@ function keysOf(
 
 function isMeant(call: Call, target: Partial<CallTarget>): boolean {
   if (target.plane !== undefined && target.plane !== call.plane) return false
+  if (target.clientId !== undefined && target.clientId !== call.clientId) return false
   return target.client === undefined || call.from === `client-${target.client}`
 }
 
@@ -73,4 +77,17 @@ function callsOf(target: Target): Partial<CallTarget> {
   const isKnown = api === 'any' || API_KEYS.some(({ name }) => name === api)
   if (!isKnown) throw new RangeError(`no API is called ${api}`)
   return target.calls
+}
+
+/** Requests list their topics at the top, or below their groups, by name or by id. */
+function namesTopic(value: unknown, topic: string, id: string | undefined, list = ''): boolean {
+  if (Array.isArray(value)) return value.some((each) => namesTopic(each, topic, id, list))
+  const isTopic = /topic/i.test(list) && list !== 'forgottenTopicsData'
+  if (typeof value === 'string') return isTopic && value === topic
+  if (typeof value !== 'object' || value === null) return false
+  return Object.entries(value).some(([name, field]) => {
+    if (Array.isArray(field)) return namesTopic(field, topic, id, name)
+    if (!isTopic) return false
+    return name === 'topicId' ? field === id : ['name', 'topic'].includes(name) && field === topic
+  })
 }

@@ -27,6 +27,7 @@ export const refusal: FaultKind<RefusalParams> = {
         'KAFKA_STORAGE_ERROR',
         'LEADER_NOT_AVAILABLE',
       ],
+      also: Object.keys(errorCodes).filter((name) => name !== 'NONE'),
       mild: 'REQUEST_TIMED_OUT',
     },
   },

@@ -18,6 +18,8 @@ export interface Asked {
   readonly correlationId: number
   /** False for Produce with acks=0. */
   readonly isAnswered: boolean
+  /** The client id in its header. */
+  clientId?(): string | undefined
   /** The decoded request; undefined when it cannot be decoded. */
   body(): unknown
 }
@@ -42,6 +44,14 @@ class FramedRequest implements Asked {
     this.apiVersion = (keyAndVersion << 16) >> 16
     this.correlationId = int32At(frame, FRAME_HEAD + 4)
     this.isAnswered = this.apiKey !== PRODUCE || acksIn(frame) !== 0
+  }
+
+  clientId(): string | undefined {
+    try {
+      return readRequestHeader(new Reader(this.#frame, FRAME_HEAD)).clientId ?? undefined
+    } catch {
+      return undefined
+    }
   }
 
   body(): unknown {

@@ -1,14 +1,15 @@
 // Resolves targets to the brokers and links that they currently mean.
-import type { BrokersTarget, LinkTarget, Target } from '@actorlog/chaos/plan'
-import type { World } from '@actorlog/chaos/world'
+
 import type { Random } from '@actorlog/ports'
+import type { BrokersTarget, LinkTarget, Target } from '../plan/target.ts'
+import type { World } from '../world/world.ts'
 
 /**
  * Ids of the targeted brokers, without duplicates; empty when the target currently matches none. `there` is the broker
  * at which the fault's trigger occurred.
  */
 export function brokersOf(
-  world: World,
+  world: Pick<World, 'cluster'>,
   target: Target,
   random: Random,
   there?: number,
@@ -26,7 +27,7 @@ export function brokersOf(
 
 /** The targeted links, with their directions. */
 export function linksOf(
-  world: World,
+  world: Pick<World, 'cluster'>,
   target: Target,
   random: Random,
 ): readonly { readonly from: string; readonly to: string }[] {
@@ -39,13 +40,21 @@ export function linksOf(
   return [...new Map(all.map((link) => [`${link.from}>${link.to}`, link])).values()]
 }
 
-function partiesOf(world: World, end: LinkTarget['from'], random: Random): readonly string[] {
+function partiesOf(
+  world: Pick<World, 'cluster'>,
+  end: LinkTarget['from'],
+  random: Random,
+): readonly string[] {
   if (!('clients' in end)) return brokersOf(world, end, random).map((broker) => `broker-${broker}`)
   const clients = end.clients === 'all' ? world.cluster.clients : end.clients
   return clients.map((client) => `client-${client}`)
 }
 
-function meant(world: World, target: BrokersTarget, random: Random): readonly number[] {
+function meant(
+  world: Pick<World, 'cluster'>,
+  target: BrokersTarget,
+  random: Random,
+): readonly number[] {
   const { cluster } = world
   const { brokers } = cluster
   if ('broker' in target) return [target.broker]

@@ -1,6 +1,6 @@
 // Classifies the paths on a broker's disk: the kind of file, and its partition. Names are Apache Kafka's.
-import type { FileClass } from '@actorlog/chaos/plan'
 import { parseLogFolderName } from '@actorlog/storage'
+import type { FileClass } from '../plan/target.ts'
 
 /** A file, in the terms of faults. */
 export interface FilePlace {

@@ -1,28 +1,26 @@
 // The broker's end of a client connection, split into requests and answers. Rules for requests take effect here; the
 // order on the connection is kept, since a broker answers in the order of the requests.
 import { int32At } from '@actorlog/bytes'
-import type { Call, CallFate, Rules } from '@actorlog/chaos/world'
 import type { Address, Receiver, Socket, SocketEvents } from '@actorlog/ports'
-import { PartQueue } from '../network/part-queue.ts'
-import type { Kernel } from '../world/kernel.ts'
 import { altered, refusalOf } from './answers.ts'
+import type { CallFate } from './fates.ts'
 import { AnswerFrames, FRAME_HEAD, joined, RequestFrames } from './frames.ts'
+import { PartQueue } from './part-queue.ts'
 import { type Asked, askedIn } from './request.ts'
 
 /** Requests held here; beyond it, the client's socket is not read. */
 const WAITING_BYTES_MAX = 1024 * 1024
-/** Marks fates in the event hash. */
-const NOTE_FATE = 0x4b01
+/** ApiVersions v0 without a client id, with a correlation id that clients do not use. */
+const BARRIER = Uint8Array.of(0, 0, 0, 10, 0, 18, 0, 0, 0x80, 0, 0, 0, 0xff, 0xff)
 
 /** The parts that the socket is made of. */
 export interface CallSocketParts {
-  readonly kernel: Kernel
-  readonly rules: Rules<Call, CallFate>
-  readonly broker: number
   readonly socket: Socket
-  /** Runs `event` only while the broker is alive and running. */
-  now(event: () => void): void
-  ordinalOf(apiKey: number): number
+  /** The broker has had requests on this connection before, and may still owe their answers. */
+  readonly isMidway?: boolean
+  fateOf(asked: Asked, frame: Uint8Array): CallFate | undefined
+  /** Runs `event` after `ms`, but only while the broker is alive and running. */
+  later(ms: number, event: () => void): void
 }
 
 /** One request, from its arrival until its answer has been sent. */
@@ -55,9 +53,31 @@ export class CallSocket implements Socket, Receiver, SocketEvents {
   #owesEnded = false
   #isEnding = false
   #isClosed = false
+  #needsBarrier: boolean
+  #timers = 0
 
   constructor(parts: CallSocketParts) {
     this.#own = parts
+    this.#needsBarrier = parts.isMidway === true
+  }
+
+  /** A request was silenced, and nothing will be answered again. */
+  get isMute(): boolean {
+    return this.#isMute
+  }
+
+  /** It holds nothing and will change nothing, so that the connection can go on without it. */
+  get isIdle(): boolean {
+    const isHolding = this.#holdsBack || this.#isMute || this.#isEnding || this.#owesEnded
+    if (isHolding || this.#timers + this.#waiting.length + this.#inbox.bytes > 0) return false
+    const isPlain = ({ fate, isCopy, answer }: Exchange): boolean => !(fate || isCopy || answer)
+    return this.#requests.isEmpty && this.#unanswered.every(isPlain)
+  }
+
+  /** Passes on the rest of a frame that began before this socket did. */
+  passOn(bytes: Uint8Array): void {
+    this.#inbox.add(bytes)
+    this.#deliver()
   }
 
   get remote(): Address {
@@ -86,7 +106,7 @@ export class CallSocket implements Socket, Receiver, SocketEvents {
 
   resume(): void {
     this.#isPaused = false
-    this.#own.kernel.plan(0, () => this.#own.now(() => this.#admit()))
+    this.#own.later(0, () => this.#admit())
   }
 
   end(): void {
@@ -129,30 +149,10 @@ export class CallSocket implements Socket, Receiver, SocketEvents {
       this.#inbox.add(frame)
       return
     }
-    const fate = this.#fateOf(asked, this.#own.ordinalOf(asked.apiKey))
+    const fate = this.#own.fateOf(asked, frame)
     this.#waiting.push({ asked, frame, fate, isCopy: false, answer: undefined, isDue: false })
     this.#waitingBytes += frame.length
     if (this.#waitingBytes > WAITING_BYTES_MAX) this.#holdBack()
-  }
-
-  #fateOf(asked: Asked, ordinal: number): CallFate | undefined {
-    const { rules, broker, kernel } = this.#own
-    if (rules.isEmpty) return undefined
-    const from = this.remote.host
-    const call: Call = {
-      broker,
-      from,
-      plane: from.startsWith('broker-') ? 'peer' : 'client',
-      apiKey: asked.apiKey,
-      apiVersion: asked.apiVersion,
-      ordinal,
-      get body() {
-        return asked.body()
-      },
-    }
-    const fate = rules.fateOf(call)
-    if (fate !== undefined) kernel.note(NOTE_FATE, asked.apiKey * 65_536 + ordinal)
-    return fate
   }
 
   /** Passes requests on in order, as far as they may arrive now. */
@@ -215,9 +215,19 @@ export class CallSocket implements Socket, Receiver, SocketEvents {
     if (!exchange.asked.isAnswered) return
     const answer = refusalOf(exchange.asked, errorCode)
     if (answer === undefined) return this.#hangUp()
+    this.#awaitEarlierAnswers()
     this.#unanswered.push(exchange)
     exchange.answer = answer
     this.#flush()
+  }
+
+  /** A refusal must not overtake answers that are unknown here: it waits for that to a request sent behind them. */
+  #awaitEarlierAnswers(): void {
+    const asked = this.#needsBarrier ? askedIn(BARRIER) : undefined
+    this.#needsBarrier = false
+    if (asked === undefined) return
+    const rest = { fate: undefined, isCopy: true, answer: undefined, isDue: false }
+    this.#execute({ asked, frame: BARRIER, ...rest })
   }
 
   #deliver(): void {
@@ -294,11 +304,11 @@ export class CallSocket implements Socket, Receiver, SocketEvents {
   }
 
   #after(ms: number, run: () => void): void {
-    this.#own.kernel.plan(Math.round(ms * 1000), () =>
-      this.#own.now(() => {
-        if (!this.#isClosed) run()
-      }),
-    )
+    this.#timers++
+    this.#own.later(ms, () => {
+      this.#timers--
+      if (!this.#isClosed) run()
+    })
   }
 }
 

@@ -15,6 +15,11 @@ export class RequestFrames {
   #filled = 0
   #isBroken = false
 
+  /** It is between two frames. */
+  get isEmpty(): boolean {
+    return this.#filled === 0 && !this.#isBroken
+  }
+
   /** The memory for the next bytes. */
   buffer(): Uint8Array {
     return this.#filled === 0 ? this.#memory : this.#memory.subarray(this.#filled)

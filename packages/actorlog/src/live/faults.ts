@@ -1,0 +1,130 @@
+// The faults of one live cluster, whoever injected them. The catalogue is loaded only for the first that needs it.
+
+import { randomBytes } from 'node:crypto'
+import type { Cluster } from '@actorlog/broker'
+import type { Client } from '@actorlog/client'
+import type { Fault, FaultSpec } from './fault.ts'
+import type { Injector } from './injector.ts'
+
+const ACTIVE_MAX = 1000
+/** Healed faults that can still be asked how often they fired. */
+const HEALED_MAX = 100
+const PLACES_MAX = 20
+
+/** What faults need besides the brokers. */
+export interface FaultOptions {
+  readonly seed?: string | number | undefined
+  /** How a client reaches the brokers; left out: over TCP, without authentication. */
+  readonly connect?: (clientId: string) => Promise<Client>
+}
+
+/** A fault as its maker sees it. */
+export interface FaultRecord extends Fault {
+  target: string
+  /** Counts one more action. */
+  acted(place: string): void
+  /** It has ended by other means than `heal`. */
+  dismiss(): void
+}
+
+const known = new WeakMap<Cluster, Faults>()
+
+/** The one list of a cluster's faults; `options` count at the first call. */
+export function faultsOf(cluster: Cluster, options: FaultOptions = {}): Faults {
+  const faults = known.get(cluster) ?? new Faults(cluster, options)
+  known.set(cluster, faults)
+  return faults
+}
+
+/** Injects, lists and heals. */
+export class Faults {
+  readonly #cluster: Cluster
+  readonly #options: FaultOptions
+  readonly #active = new Set<FaultRecord>()
+  readonly #healing = new Set<Promise<void>>()
+  #healed: readonly Fault[] = []
+  #injector: Promise<Injector> | undefined
+  #made = 0
+
+  constructor(cluster: Cluster, options: FaultOptions) {
+    this.#cluster = cluster
+    this.#options = { ...options, seed: options.seed ?? randomBytes(8).toString('hex') }
+  }
+
+  /** Resolves when the fault is in effect. `spec` is checked like a scenario file. */
+  async inject(spec: Partial<Record<keyof FaultSpec, unknown>>): Promise<Fault> {
+    this.#injector ??= import('./injector.ts').then(
+      ({ Injector }) => new Injector(this.#cluster, this, this.#options),
+    )
+    return await (await this.#injector).inject(spec)
+  }
+
+  /** The active faults, oldest first. */
+  list(): FaultRecord[] {
+    return [...this.#active]
+  }
+
+  get isFull(): boolean {
+    return this.#active.size >= ACTIVE_MAX
+  }
+
+  /** An active fault, or one of the last healed. */
+  find(id: string): Fault | undefined {
+    return [...this.#active, ...this.#healed].find((fault) => fault.id === id)
+  }
+
+  /** Heals all at once, since one broker may need another in order to start; also waits for those already healing. */
+  async healAll(isMeant: (fault: Fault) => boolean = () => true): Promise<void> {
+    const meant = this.list().filter(isMeant).reverse()
+    const outcomes = await Promise.allSettled([...this.#healing, ...meant.map((it) => it.heal())])
+    for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason
+  }
+
+  /** Lists a fault until `end` has succeeded; if that fails, it may be tried again. */
+  add(kind: string, params: Fault['params'], end: () => Promise<void>): FaultRecord {
+    let healing: Promise<void> | undefined
+    const dismiss = (): void => {
+      if (!this.#active.delete(fault)) return
+      fault.isActive = false
+      this.#healed = [...this.#healed.slice(1 - HEALED_MAX), fault]
+    }
+    const failed = (error: unknown): never => {
+      healing = undefined
+      fault.isActive = true
+      this.#active.add(fault)
+      throw error
+    }
+    const heal = (): Promise<void> => {
+      if (!fault.isActive) return healing ?? Promise.resolve()
+      dismiss()
+      const own: Promise<void> = end()
+        .catch(failed)
+        .finally(() => this.#healing.delete(own))
+      this.#healing.add(own)
+      healing = own
+      return own
+    }
+    const places: string[] = []
+    const fault = {
+      ...{ id: `${kind}-${++this.#made}`, kind, target: '', params, fired: 0, places },
+      isActive: true,
+      acted: (place: string): void => {
+        fault.fired++
+        if (places.length < PLACES_MAX && !places.includes(place)) places.push(place)
+      },
+      dismiss,
+      heal,
+      [Symbol.asyncDispose]: heal,
+    }
+    this.#active.add(fault)
+    return fault
+  }
+
+  /** Lists a fault that the cluster itself has already carried out. */
+  adopt(kind: string, target: string, end: () => Promise<void>): FaultRecord {
+    const fault = this.add(kind, {}, end)
+    fault.target = target
+    fault.acted(target)
+    return fault
+  }
+}
