@@ -1,11 +1,14 @@
 // Fetch: records of partitions that this broker leads. The fetch room reads, waits and keeps sessions; it gets the
 // request as it is, and returns the whole answer.
+
 import { errorCodes } from '@actorlog/protocol'
 import {
   type FetchRequest,
   type FetchResponseInput,
   fetchApi,
 } from '@actorlog/protocol/client/01-fetch'
+import type { BrokerView } from '../view/broker-view.ts'
+import { endpointById } from '../view/endpoints.ts'
 import { type ApiHandler, askOne, handler, roomAsk } from './api.ts'
 
 /** On top of the request's own timeout: the room normally answers in time. */
@@ -18,7 +21,7 @@ export const fetchHandler: ApiHandler = handler({
     const timeoutMs = Math.max(0, request.maxWaitMs) + GRACE_MS
     const message = { type: 'fetch', request, apiVersion, hold, reportError } as const
     return askOne(roomAsk(view.rooms.fetch, message, timeoutMs), (reply) => {
-      return { answer: reply?.response ?? silent(request) }
+      return { answer: reply === undefined ? silent(request) : forListener(reply.response, view) }
     })
   },
 })
@@ -37,4 +40,12 @@ function silent({ topics }: FetchRequest): FetchResponseInput {
     })),
   }))
   return { throttleTimeMs: 0, errorCode: errorCodes.NONE, sessionId: 0, responses }
+}
+
+/** The fetch actor names other leaders by the first listener, which need not be this client's. */
+function forListener(response: FetchResponseInput, view: BrokerView): FetchResponseInput {
+  const { nodeEndpoints } = response
+  if (nodeEndpoints === undefined || nodeEndpoints.length === 0) return response
+  const own = nodeEndpoints.flatMap(({ nodeId }) => endpointById(view, nodeId) ?? [])
+  return { ...response, nodeEndpoints: own }
 }

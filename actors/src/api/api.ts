@@ -3,6 +3,7 @@
 //
 //   request ──▶ scatter ──▶ an answer at once
 //                      └──▶ asks ──▶ gather(replies) ──▶ an answer, or further asks
+import type { SecurityProtocol } from '@actorlog/access'
 import type { AnyApi, Api } from '@actorlog/protocol'
 import type { ActorRef, AnyRef, AskOf, BaseContext, Block, ReplyOf, Sent } from '@actorlog/runtime'
 import type { BrokerView } from '../view/broker-view.ts'
@@ -46,7 +47,7 @@ export interface Caller {
   readonly principal: string
   /** The listener that the client connected to; empty for the requests of brokers. */
   readonly listenerName: string
-  readonly securityProtocol: 'PLAINTEXT' | 'SSL' | 'SASL_PLAINTEXT' | 'SASL_SSL'
+  readonly securityProtocol: SecurityProtocol
   /** The client authenticated with a delegation token; `principal` is the token's owner. */
   readonly isTokenAuthenticated: boolean
   /** Identifies the connection as long as it lives. */

@@ -25,7 +25,9 @@ function broker(given: Readonly<Record<string, string>> = {}) {
   const sockets = new MemorySockets((run) => run())
   const view = { ...viewOf(), settings: settingsOf(given) }
   const actor = new AcceptorActor({
-    address: ADDRESS,
+    listeners: [
+      { name: 'PLAINTEXT', protocol: 'PLAINTEXT', advertisedHost: 'localhost', ...ADDRESS },
+    ],
     view,
     opened: () => {},
     log: () => {},

@@ -1,6 +1,7 @@
-// Listens on one broker's address and spawns a connection for every socket. Lives on the broker's thread, spawned by
+// Listens on one broker's addresses and spawns a connection for every socket. Lives on the broker's thread, spawned by
 // the node. The port must be known before the broker registers, so clients that connect earlier have to wait.
-import type { Address, Listener, Socket } from '@actorlog/ports'
+import type { ListenerOptions } from '@actorlog/access'
+import type { Address, Listener, ListenerEvents, Socket } from '@actorlog/ports'
 import {
   type Actor,
   type ActorKind,
@@ -12,12 +13,13 @@ import {
 import type { LogLine } from '@actorlog/telemetry'
 import { handlerOf } from '../api/index.ts'
 import type { BrokerView } from '../view/broker-view.ts'
-import { ClientFaults, FaultLog } from './client-faults.ts'
+import { ClientFaults, type ConnectionFault, FaultLog } from './client-faults.ts'
 import { ConnectionActor, type ConnectionProps, type ConnectionProtocol } from './connection.ts'
 import { ConnectionQuotas, type OpenConnection } from './connection-quotas.ts'
 import { Idleness } from './idleness.ts'
 import { SCRATCH_BYTES } from './intake.ts'
 import { Nursery } from './nursery.ts'
+import { OpenListener } from './open-listener.ts'
 
 /** A fixed limit on the connections of one broker, whatever its settings say; further ones are closed immediately. */
 const CONNECTIONS_MAX = 10_000
@@ -29,12 +31,23 @@ const BACKLOG_MAX = 50
 /** How long a client waits for a broker that is starting; then it should try another one. Kafka refuses immediately. */
 const STARTUP_TIMEOUT_MS = 2_000
 
+/** The ports that the listeners got, in their order; or the one that failed, with a system code such as EADDRINUSE. */
+export type Opened =
+  | { readonly ports: readonly number[] }
+  | { readonly address: Address; readonly code: string }
+
+/** A client, and the listener that it came to. */
+interface Accepted {
+  readonly socket: Socket
+  readonly listener: OpenListener
+}
+
 /** What the node gives its acceptor. */
 export interface AcceptorProps {
-  readonly address: Address
+  readonly listeners: readonly ListenerOptions[]
   readonly view: BrokerView
-  /** Called once, when the listener is up or has failed (with a system code such as EADDRINUSE). */
-  readonly opened: (result: Address | { readonly code: string }) => void
+  /** Called once, when all listeners are up or one has failed. */
+  readonly opened: (result: Opened) => void
   readonly log: (line: LogLine) => void
 }
 
@@ -49,7 +62,8 @@ export interface AcceptorProtocol {
 }
 
 interface Own extends AcceptorProtocol {
-  accepted(message: { readonly socket: Socket }): void
+  accepted(message: Accepted): void
+  handshakeFailed(message: { readonly peer: Address; readonly reason: string }): void
   startupTimeoutDue(message: object): void
   admissionDue(message: object): void
 }
@@ -68,12 +82,12 @@ export class AcceptorActor implements Actor<Own> {
   #scratch: Uint8Array | undefined
   #nursery: Nursery | undefined
   #faults: FaultLog | undefined
-  #listener: Listener | undefined
+  readonly #listeners: Listener[] = []
   #nextId = 1
   /** Clients are served. */
   #isServing = false
   /** Accepted but not started: their requests stay in the kernel's buffers. */
-  #waiting: Socket[] = []
+  #waiting: Accepted[] = []
   /** Called when a connection ends while others wait. */
   #admissionDue: (() => void) | undefined
 
@@ -90,7 +104,13 @@ export class AcceptorActor implements Actor<Own> {
   receive(message: MessageOf<Own>, context: Context<Own>): void {
     switch (message.type) {
       case 'accepted':
-        return this.#accept(message.socket, context)
+        return this.#accept(message, context)
+      case 'handshakeFailed':
+        return this.#report(
+          message.peer,
+          'failed_authentication',
+          `TLS handshake failed: ${message.reason}`,
+        )
       case 'serve':
         return this.#serve(context)
       case 'startupTimeoutDue':
@@ -101,7 +121,7 @@ export class AcceptorActor implements Actor<Own> {
         for (const { ref } of this.#quotas.surplus()) if (ref !== undefined) context.stop(ref)
         return this.#admit(context)
       case 'stopListening':
-        return this.#listener?.close()
+        return this.#stopListening()
       default:
         return message satisfies never
     }
@@ -117,23 +137,38 @@ export class AcceptorActor implements Actor<Own> {
     const accepted = context.device('accepted')
     const admissionDue = context.device('admissionDue')
     this.#admissionDue = () => void admissionDue({})
-    this.#listener = context.doors.sockets.listen(this.#props.address, {
-      listening: (address) => this.#props.opened(address),
-      failed: (code) => this.#props.opened({ code }),
-      accepted: (socket) => void (accepted({ socket }) || socket.destroy()),
-    })
+    const handshakeFailed = context.device('handshakeFailed')
+    const { listeners, view, opened } = this.#props
+    const ports: number[] = []
+    let pending = listeners.length
+    for (const [at, options] of listeners.entries()) {
+      const { host, port, tls } = options
+      const listener = new OpenListener(options, view)
+      const events: ListenerEvents = {
+        listening: (address) => {
+          ports[at] = address.port
+          if (--pending === 0) opened({ ports })
+        },
+        failed: (code) => opened({ address: { host, port }, code }),
+        accepted: (socket) => void (accepted({ socket, listener }) || socket.destroy()),
+        refused: (peer, reason) => void handshakeFailed({ peer, reason }),
+      }
+      this.#listeners.push(
+        context.doors.sockets.listen({ host, port, ...(tls && { tls }) }, events),
+      )
+    }
   }
 
   get #count(): number {
     return this.#quotas.count + this.#waiting.length
   }
 
-  #accept(socket: Socket, context: Context<Own>): void {
+  #accept({ socket, listener }: Accepted, context: Context<Own>): void {
     if (this.#nursery === undefined) return socket.destroy()
     const isFull = this.#isServing && this.#waiting.length >= BACKLOG_MAX
     if (isFull || this.#count >= CONNECTIONS_MAX) return this.#refuse(socket, this.#count)
     context.count('connections.accepted')
-    this.#waiting.push(socket)
+    this.#waiting.push({ socket, listener })
     if (this.#isServing) return this.#admit(context)
     if (this.#waiting.length === 1) {
       context.startTimer('startup', STARTUP_TIMEOUT_MS, { type: 'startupTimeoutDue' })
@@ -141,7 +176,7 @@ export class AcceptorActor implements Actor<Own> {
   }
 
   #closeWaiting(): void {
-    for (const socket of this.#waiting.splice(0)) socket.destroy()
+    for (const { socket } of this.#waiting.splice(0)) socket.destroy()
   }
 
   #serve(context: Context<Own>): void {
@@ -156,15 +191,20 @@ export class AcceptorActor implements Actor<Own> {
       const waitMs = this.#quotas.waitMs(context.now)
       if (waitMs === Number.POSITIVE_INFINITY) return
       if (waitMs > 0) return context.startTimer('admission', waitMs, { type: 'admissionDue' })
-      const socket = this.#waiting.shift() as Socket
+      const { socket, listener } = this.#waiting.shift() as Accepted
       const { host } = socket.remote
-      if (this.#quotas.allows(host, context.now)) this.#connect(socket, context)
+      if (this.#quotas.allows(host, context.now)) this.#connect(socket, listener, context)
       else this.#refuse(socket, this.#quotas.countOf(host))
     }
   }
 
-  #connect(socket: Socket, context: Context<Own>): void {
-    const { view } = this.#props
+  #connect(socket: Socket, listener: OpenListener, context: Context<Own>): void {
+    const { view, protocol } = listener
+    const principal = listener.principalOf(socket.remote)
+    if (typeof principal !== 'string') {
+      this.#report(socket.remote, 'failed_authentication', principal.refusal)
+      return socket.destroy()
+    }
     const id = this.#nextId++
     const idleness = new Idleness()
     const connection: OpenConnection = { id, host: socket.remote.host, idleness, ref: undefined }
@@ -174,6 +214,7 @@ export class AcceptorActor implements Actor<Own> {
       socket,
       id,
       view,
+      security: { protocol, principal, sasl: listener.newSasl() },
       scratch: this.#scratch,
       nursery: this.#nursery as Nursery,
       handlerOf,
@@ -188,14 +229,20 @@ export class AcceptorActor implements Actor<Own> {
   }
 
   #refuse(socket: Socket, count: number): void {
-    const { host, port } = socket.remote
-    const faults = new ClientFaults(this.#faults as FaultLog, `${host}:${port}`)
-    faults.found('too_many_connections', `${count} connections are open`)
+    this.#report(socket.remote, 'too_many_connections', `${count} connections are open`)
     socket.destroy()
   }
 
+  #report({ host, port }: Address, kind: ConnectionFault, message: string): void {
+    new ClientFaults(this.#faults as FaultLog, `${host}:${port}`).found(kind, message)
+  }
+
+  #stopListening(): void {
+    for (const listener of this.#listeners.splice(0)) listener.close()
+  }
+
   #leave(): void {
-    this.#listener?.close()
+    this.#stopListening()
     this.#closeWaiting()
     this.#nursery?.close()
   }

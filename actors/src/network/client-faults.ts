@@ -17,6 +17,8 @@ export type ConnectionFault =
   | 'malformed_frame'
   /** A frame that does not decode as a request. */
   | 'malformed_request'
+  /** In the TLS handshake, or by SASL. */
+  | 'failed_authentication'
   | 'unknown_api'
   | 'unsupported_version'
   /** A request without an answer (acks=0) has failed. */

@@ -2,10 +2,11 @@
 //
 //   bytes ─▶ intake ─▶ frames ─▶ header, body ─▶ handler: scatter ─▶ asks ─▶ rooms
 //   bytes ◀─ one write a turn ◀─ answers in request order ◀─ gather ◀─ replies
-import { ANONYMOUS } from '@actorlog/access'
+
+import { ANONYMOUS, type SecurityProtocol } from '@actorlog/access'
 import { sometimes } from '@actorlog/assert'
 import { MalformedError } from '@actorlog/bytes'
-import type { Socket } from '@actorlog/ports'
+import type { JwtVerdict, Socket } from '@actorlog/ports'
 import { encodeResponse, type RequestHeader, readRequestHeader } from '@actorlog/protocol'
 import { apiVersionsApi } from '@actorlog/protocol/client/18-api-versions'
 import type { Actor, ActorRef, AnyRef, Block, Context, MessageOf, Signal } from '@actorlog/runtime'
@@ -20,6 +21,7 @@ import type { Nursery } from './nursery.ts'
 import { Outbox } from './outbox.ts'
 import { expectWithinLimits, requestReader } from './request-limits.ts'
 import { ResponseQueue } from './response-queue.ts'
+import type { SaslAction, SaslConnection } from './sasl-connection.ts'
 
 /** Requests of one connection in flight; beyond it the socket is not read. */
 const REQUESTS_MAX = 512
@@ -29,6 +31,8 @@ const PENDING_BYTES_MAX = 8 * 1024 * 1024
 const ASK_TIMEOUT_MS = 40_000
 /** A peer that reads no answers for this long counts as slow. */
 const SLOW_MS = 10_000
+/** How long a client has to authenticate by SASL. */
+const AUTHENTICATION_MS = 10_000
 /** Codes of a peer that closed its end abruptly: normal for clients. */
 const GONE = new Set(['ECONNRESET', 'EPIPE'])
 
@@ -37,6 +41,12 @@ export interface ConnectionProps {
   readonly socket: Socket
   readonly id: number
   readonly view: BrokerView
+  /** Left out: PLAINTEXT. `principal` is what the transport has proved. */
+  readonly security?: {
+    readonly protocol: SecurityProtocol
+    readonly principal: string
+    readonly sasl: SaslConnection | undefined
+  }
   readonly scratch: Uint8Array
   readonly nursery: Nursery
   readonly handlerOf: (apiKey: number) => ApiHandler | undefined
@@ -59,6 +69,9 @@ interface Own {
   flushDue(message: object): void
   slowDue(message: object): void
   idleDue(message: object): void
+  authenticationDue(message: object): void
+  tokenVerified(message: { readonly verdict: JwtVerdict }): void
+  refusalDue(message: object): void
 }
 
 /** Reads requests, asks the rooms, sends answers in order. */
@@ -68,6 +81,10 @@ export class ConnectionActor implements Actor<Own> {
   readonly #queue = new ResponseQueue()
   readonly #faults: ClientFaults
   readonly #idleness: Idleness
+  readonly #sasl: SaslConnection | undefined
+  /** A token that is being verified, or a refusal that is being delayed; no frame is read meanwhile. */
+  #saslWait: Exclude<SaslAction, { readonly send: unknown }> | undefined
+  #tokenVerified: ((message: { readonly verdict: JwtVerdict }) => boolean) | undefined
   #intake: Intake | undefined
   readonly #calls = new Set<Call>()
   /** The handlers that keep something for this connection. */
@@ -91,6 +108,7 @@ export class ConnectionActor implements Actor<Own> {
     this.#socket = props.socket
     this.#outbox = new Outbox(props.socket)
     this.#idleness = props.idleness
+    this.#sasl = props.security?.sasl
     const { host, port } = props.socket.remote
     this.#faults = new ClientFaults(props.faults, `${host}:${port}`)
   }
@@ -109,7 +127,9 @@ export class ConnectionActor implements Actor<Own> {
     if (this.#deferred.length > 0) {
       if (!this.#isClosed && !this.#isBacklogged)
         context.startTimer('deferred', 0, { type: 'arrived' })
-    } else if (this.#isLast && this.#calls.size === 0 && this.#outbox.isEmpty) this.#socket.end()
+    } else if (this.#isLast && this.#calls.size === 0 && this.#outbox.isEmpty) {
+      if (this.#saslWait === undefined) this.#socket.end()
+    }
   }
 
   #handle(message: MessageOf<Own>, context: Context<Own>): void {
@@ -134,6 +154,18 @@ export class ConnectionActor implements Actor<Own> {
         return this.#slowDue()
       case 'idleDue':
         return this.#idleDue(context)
+      case 'authenticationDue':
+        return this.#cut('failed_authentication', 'authentication took too long', context)
+      case 'tokenVerified':
+        if (this.#isClosed || this.#saslWait === undefined || !('token' in this.#saslWait)) return
+        return this.#authenticate(
+          this.#saslWait.verified(message.verdict, context.timestamp),
+          context,
+        )
+      case 'refusalDue':
+        if (this.#isClosed || this.#saslWait === undefined || !('refusal' in this.#saslWait)) return
+        this.#send(this.#saslWait.last, context)
+        return this.#cut('failed_authentication', this.#saslWait.refusal, context)
       default:
         return message satisfies never
     }
@@ -148,8 +180,14 @@ export class ConnectionActor implements Actor<Own> {
       arena: context.arena,
       scratch: this.#props.scratch,
       frameBytesMax: this.#props.view.settings.number('socket.request.max.bytes'),
+      frameBytesMaxNow: () =>
+        this.#sasl?.identity === undefined ? this.#sasl?.options.frameBytesMax : undefined,
       arrived: () => arrived({}),
     })
+    if (this.#sasl !== undefined) {
+      this.#tokenVerified = context.device('tokenVerified')
+      context.startTimer('authentication', AUTHENTICATION_MS, { type: 'authenticationDue' })
+    }
     this.#socket.start(this.#intake, {
       drained: () => void drained({}),
       ended: () => void (ended({}) || this.#socket.end()),
@@ -183,6 +221,7 @@ export class ConnectionActor implements Actor<Own> {
   }
 
   get #isBacklogged(): boolean {
+    if (this.#saslWait !== undefined) return true
     return this.#unwrittenBytes + this.#socket.pendingBytes >= PENDING_BYTES_MAX
   }
 
@@ -195,6 +234,8 @@ export class ConnectionActor implements Actor<Own> {
   }
 
   #request(frame: Uint8Array, block: Block | undefined, context: Context<Own>): void {
+    const action = this.#sasl?.intercept(frame, context.timestamp)
+    if (action !== undefined) return this.#authenticate(action, context)
     const reader = requestReader(frame)
     const header = readRequestHeader(reader)
     const { apiKey, apiVersion } = header
@@ -217,15 +258,39 @@ export class ConnectionActor implements Actor<Own> {
     this.#perform(call, outcome, context)
   }
 
+  #authenticate(action: SaslAction, context: Context<Own>): void {
+    this.#saslWait = 'send' in action ? undefined : action
+    if ('send' in action) {
+      this.#send(action.send, context)
+      if (this.#sasl?.isAuthenticated) context.cancelTimer('authentication')
+    } else if ('token' in action) {
+      const done = (verdict: JwtVerdict): void => void this.#tokenVerified?.({ verdict })
+      const { tokens } = context.doors
+      if (tokens === undefined) done({ fault: 'this broker cannot verify tokens' })
+      else tokens.verify(action.token, this.#sasl?.options.jwt, done)
+    } else {
+      context.startTimer('refusal', this.#sasl?.options.failureDelayMs ?? 0, { type: 'refusalDue' })
+    }
+  }
+
+  /** Sends a response that no handler has made, in its turn. */
+  #send(parts: readonly Uint8Array[], context: Context<Own>): void {
+    this.#queue.settle(this.#queue.enter(), { parts, blocks: [] })
+    this.#outbox.fill(this.#queue)
+    context.atTurnEnd({ type: 'flushDue' })
+  }
+
   #caller(call: Call, block: Block | undefined): Caller {
+    const { security } = this.#props
+    const identity = this.#sasl?.identity
     return {
       apiVersion: call.header.apiVersion,
       clientId: call.header.clientId,
       host: this.#socket.remote.host,
-      principal: ANONYMOUS,
+      principal: identity?.principal ?? security?.principal ?? ANONYMOUS,
       listenerName: this.#props.view.listenerName,
-      securityProtocol: 'PLAINTEXT',
-      isTokenAuthenticated: false,
+      securityProtocol: security?.protocol ?? 'PLAINTEXT',
+      isTokenAuthenticated: identity?.isDelegationToken === true,
       connectionId: this.#props.id,
       keep: (records) => {
         if (block !== undefined) {
@@ -295,12 +360,9 @@ export class ConnectionActor implements Actor<Own> {
   }
 
   #answerOldApiVersions(header: RequestHeader, handler: ApiHandler, context: Context<Own>): void {
-    const place = this.#queue.enter()
     const response = unsupportedApiVersions(handler.versions)
     const parts = encodeResponse(apiVersionsApi, { ...header, apiVersion: 0 }, response)
-    this.#queue.settle(place, { parts, blocks: [] })
-    this.#outbox.fill(this.#queue)
-    context.atTurnEnd({ type: 'flushDue' })
+    this.#send(parts, context)
   }
 
   #flush(context: Context<Own>): void {

@@ -38,6 +38,8 @@ export interface IntakeOptions {
   readonly scratch: Uint8Array
   /** The largest frame that is taken: `socket.request.max.bytes`. */
   readonly frameBytesMax: number
+  /** A lower limit for now, such as before authentication. */
+  readonly frameBytesMaxNow?: () => number | undefined
   /**
    * Bytes have arrived: `take` is called before this returns, or later. Called once for everything that arrives until
    * then; false when the message was refused.
@@ -107,7 +109,7 @@ export class Intake implements Receiver {
   }
 
   #split(): Frames {
-    const { frameBytesMax } = this.#options
+    const frameBytesMax = this.#options.frameBytesMaxNow?.() ?? this.#options.frameBytesMax
     return splitFrames({ bytes: this.#memory, start: this.#start, end: this.#end, frameBytesMax })
   }
 

@@ -2,7 +2,9 @@
 // Lives on the broker's thread, spawned by the node; holds the broker's epoch.
 //
 //   register ──▶ epoch ──▶ caught up ──▶ logs loaded ──▶ heartbeats: fenced ──▶ unfenced ──▶ … ──▶ may stop
+
 import type { Uuid } from '@actorlog/bytes'
+import type { BrokerImage } from '@actorlog/metadata'
 import { type ControllerRequest, knowsDirectories, SUPPORTED_FEATURES } from '@actorlog/metadata'
 import { errorCodes } from '@actorlog/protocol'
 import type { BrokerHeartbeatResponse, BrokerRegistrationResponse } from '@actorlog/protocol/client'
@@ -42,8 +44,8 @@ export interface LifecycleProps {
     DataFolders,
     'cordonedIds' | 'directoryIds' | 'failedIds' | 'previousBrokerEpoch'
   >
-  readonly host: string
-  readonly port: number
+  /** As they are advertised. */
+  readonly listeners: BrokerImage['listeners']
   readonly registered: (brokerEpoch: number) => void
   /** This broker has read its own registration, and with it all metadata committed before. */
   readonly caughtUp: () => void
@@ -146,12 +148,12 @@ export class LifecycleActor implements Actor<Own> {
   }
 
   #registration(): ControllerRequest {
-    const { view, incarnationId, folders, host, port } = this.#props
+    const { view, incarnationId, folders, listeners } = this.#props
     const body = {
       brokerId: view.brokerId,
       clusterId: view.clusterId,
       incarnationId,
-      listeners: [{ name: view.listenerName, host, port, securityProtocol: 0 }],
+      listeners,
       features: SUPPORTED_FEATURES.map(({ name, minVersion, maxVersion }) => {
         return { name, minSupportedVersion: minVersion, maxSupportedVersion: maxVersion }
       }),

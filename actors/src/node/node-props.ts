@@ -1,4 +1,5 @@
 // What the owner of a cluster starts a node with.
+import type { ListenerOptions } from '@actorlog/access'
 import type { Address, NameRules } from '@actorlog/ports'
 import type { ActorRef } from '@actorlog/runtime'
 import type { DataThreadProtocol } from '../protocols/data-thread-protocol.ts'
@@ -20,6 +21,8 @@ export interface NodeProps {
   readonly address: Address
   /** What clients are told to connect to; defaults to the address. */
   readonly advertisedHost?: string
+  /** Left out: one PLAINTEXT listener at the address. */
+  readonly listeners?: readonly ListenerOptions[] | undefined
   /** The broker's properties: name and text. */
   readonly properties: readonly (readonly [string, string])[]
   /** The roots of the broker's further threads, from the second on. */
@@ -29,4 +32,13 @@ export interface NodeProps {
 /** What the root of a broker's further thread is started with, before the broker's own root. */
 export interface DataThreadProps extends NodeProps {
   readonly thread: BrokerThread
+}
+
+/** The listeners of a broker; there is at least one. */
+export function listenersOf({
+  listeners,
+  address,
+  advertisedHost = address.host,
+}: NodeProps): readonly ListenerOptions[] {
+  return listeners ?? [{ name: 'PLAINTEXT', protocol: 'PLAINTEXT', ...address, advertisedHost }]
 }

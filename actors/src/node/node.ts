@@ -4,9 +4,9 @@
 //   data directory ─▶ view ─▶ controller, gate, fetch, producer ids ─▶ listener ─▶ registration
 //        ─▶ first image ─▶ logs are opened ─▶ unfenced ─▶ clients served, ready
 
+import { SECURITY_PROTOCOLS } from '@actorlog/access'
 import { type Uuid, uuidFromBytes } from '@actorlog/bytes'
 import type { MetadataImage } from '@actorlog/metadata'
-import type { Address } from '@actorlog/ports'
 import {
   type Actor,
   type ActorKind,
@@ -18,7 +18,7 @@ import {
   type Signal,
 } from '@actorlog/runtime'
 import type { LogLine } from '@actorlog/telemetry'
-import { type AcceptorProtocol, acceptorKind } from '../network/acceptor.ts'
+import { type AcceptorProtocol, acceptorKind, type Opened } from '../network/acceptor.ts'
 import { nodeCodec } from '../protocols/codecs.ts'
 import type { ControllerAnswer } from '../protocols/controller-protocol.ts'
 import type { DataThreadReports, HostedStatus } from '../protocols/data-thread-protocol.ts'
@@ -33,7 +33,7 @@ import { type DirectoryAssignerProtocol, directoryAssignerKind } from './directo
 import { EventLog } from './event-log.ts'
 import { imageEvents } from './image-events.ts'
 import { lifecycleKind } from './lifecycle.ts'
-import type { NodeProps } from './node-props.ts'
+import { listenersOf, type NodeProps } from './node-props.ts'
 import { type NodeStatus, nodeStatus } from './node-status.ts'
 import { type HostMessages, ReplicaHost } from './replica-host.ts'
 import { startRooms } from './start-rooms.ts'
@@ -54,7 +54,7 @@ interface Own
     DataThreadReports,
     DataThreadsMessages,
     HostMessages {
-  opened(message: { readonly result: Address | { readonly code: string } }): void
+  opened(message: { readonly result: Opened }): void
   lifecycleChanged(message: { readonly step: Step; readonly epoch: number }): void
   failed(message: { readonly reason: string }): void
   lifecycleDone(message: object): void
@@ -74,10 +74,10 @@ export class NodeActor implements Actor<Own> {
   #gate: ActorRef<GateProtocol> | undefined
   #acceptor: ActorRef<AcceptorProtocol> | undefined
   #lifecycle: ActorRef<LifecycleProtocol> | undefined
-  #address: Address | undefined
+  #ports: readonly number[] | undefined
   #isReady = false
   #controllerId = -1
-  #ready: ReplyTo<{ host: string; port: number; report: string }>[] = []
+  #ready: ReplyTo<ReturnType<NodeProtocol['ready']>>[] = []
   #shutdown: EndReply | undefined
 
   constructor(props: NodeProps) {
@@ -148,7 +148,7 @@ export class NodeActor implements Actor<Own> {
   }
 
   #start(context: Context<Own>): void {
-    const { brokerId, address, dataThreads = [] } = this.#props
+    const { brokerId, dataThreads = [] } = this.#props
     const thread = { index: 0, count: 1 + dataThreads.length }
     const folders = openFolders(this.#props, thread, context)
     this.#folders = folders
@@ -162,9 +162,9 @@ export class NodeActor implements Actor<Own> {
     this.#acceptor = context.spawn(
       acceptorKind,
       {
-        address,
+        listeners: listenersOf(this.#props),
         view,
-        opened: (result: Address | { readonly code: string }) => void opened({ result }),
+        opened: (result: Opened) => void opened({ result }),
         log: (line: LogLine) => this.#events.tell({ event: 'log', broker: brokerId, line }),
       },
       { name: 'acceptor' },
@@ -212,12 +212,12 @@ export class NodeActor implements Actor<Own> {
       this.#events.tell({ event: 'controller', leaderId, epoch })
   }
 
-  #opened(result: Address | { readonly code: string }, context: Context<Own>): void {
+  #opened(result: Opened, context: Context<Own>): void {
     if ('code' in result) {
-      const { host, port } = this.#props.address
+      const { host, port } = result.address
       return context.fail(`cannot listen on ${host}:${port}: ${result.code}`)
     }
-    this.#address = result
+    this.#ports = result.ports
     const folders = this.#folders as DataFolders
     const lifecycleChanged = context.device('lifecycleChanged')
     const failed = context.device('failed')
@@ -227,8 +227,12 @@ export class NodeActor implements Actor<Own> {
         view: this.#view as LiveView,
         incarnationId: uuidFromBytes(context.random.bytes(16), 0),
         folders,
-        host: this.#props.advertisedHost ?? result.host,
-        port: result.port,
+        listeners: listenersOf(this.#props).map((listener, at) => ({
+          name: listener.name,
+          host: listener.advertisedHost,
+          port: listener.advertisedPort ?? result.ports[at] ?? listener.port,
+          securityProtocol: SECURITY_PROTOCOLS.indexOf(listener.protocol),
+        })),
         registered: (epoch: number) => void lifecycleChanged({ step: 'registered', epoch }),
         caughtUp: () => void lifecycleChanged({ step: 'caughtUp', epoch: -1 }),
         unfenced: () => void lifecycleChanged({ step: 'unfenced', epoch: -1 }),
@@ -277,12 +281,15 @@ export class NodeActor implements Actor<Own> {
   }
 
   #tellReady(context: Context<Own>): void {
-    if (!this.#isReady || this.#address === undefined) return
-    const { host, port } = this.#address
+    const ports = this.#ports
+    if (!this.#isReady || ports === undefined) return
+    const { host } = this.#props.address
+    const [port = 0] = ports
     const report = JSON.stringify(
       [this.#folders, this.#threads].flatMap((it) => it?.recovered ?? []),
     )
-    for (const replyTo of this.#ready.splice(0)) context.reply(replyTo, { host, port, report })
+    for (const replyTo of this.#ready.splice(0))
+      context.reply(replyTo, { host, port, ports, report })
   }
 
   #peerChanged(

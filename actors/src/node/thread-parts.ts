@@ -35,13 +35,19 @@ export function openFolders(
 
 /** Creates the view that all actors of this thread read. */
 export function openView(
-  { brokerId, clusterId, dataFolder, moreDataFolders = [], properties }: NodeProps,
+  { brokerId, clusterId, dataFolder, moreDataFolders = [], properties, listeners }: NodeProps,
   thread: BrokerThread,
   context: BaseContext,
   rooms: Rooms,
 ): LiveView {
   const fixed = new Map(properties)
-  const options = { brokerId, clusterId, listenerName: LISTENER, fixed, thread }
+  const options = {
+    brokerId,
+    clusterId,
+    listenerName: listeners?.[0]?.name ?? LISTENER,
+    fixed,
+    thread,
+  }
   const view = new LiveView(options, context, rooms)
   view.dataFolders = [dataFolder, ...moreDataFolders]
   threadView.set(context.thread, view)

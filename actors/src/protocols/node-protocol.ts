@@ -20,7 +20,13 @@ export interface NodeProtocol {
     readonly controller: ActorRef<ControllerProtocol>
   }
   /** Replies once clients are served. */
-  ready(message: object): { readonly host: string; readonly port: number; readonly report: string }
+  ready(message: object): {
+    readonly host: string
+    readonly port: number
+    /** Of all listeners. */
+    readonly ports?: readonly number[]
+    readonly report: string
+  }
   /** Events since the last reply, one JSON text each; replies when there is one. */
   events(message: object): { readonly lines: string[] }
   /** What this broker is and does, as JSON text. */

@@ -1,2 +1,22 @@
 // Who a client is, and what it may do.
+
+export {
+  ADMIN_LISTENER,
+  type ListenerOptions,
+  SASL_MECHANISMS,
+  type SaslMechanism,
+  type SaslOptions,
+  SECURITY_PROTOCOLS,
+  type SecurityProtocol,
+  type StaticUser,
+} from './authentication/listener.ts'
+export type {
+  Identity,
+  SaslEnvironment,
+  ScramAccount,
+  ScramMechanism,
+  ScramSecret,
+} from './authentication/mechanism.ts'
 export { ANONYMOUS } from './authentication/principal.ts'
+export { type PrincipalMapper, parsePrincipalRules } from './authentication/principal-rules.ts'
+export { type SaslAnswer, SaslSession } from './authentication/sasl-session.ts'

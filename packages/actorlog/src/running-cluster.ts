@@ -1,14 +1,18 @@
 // The interface through which the command line starts, observes, breaks and stops a cluster. The broker package
 // implements it; tests use a fake.
 
+import type { ListenerOptions } from '@actorlog/access'
 import type {
   AddBrokerOptions,
   BrokerAddress,
   Cluster,
   ClusterActors,
+  ListenerAddresses,
   RemoveBrokerOptions,
 } from '@actorlog/broker'
 import type { LogLine } from '@actorlog/telemetry'
+import type { OwnClient } from './listeners/own-client.ts'
+import type { Provision } from './start/provision.ts'
 
 /** The options of a cluster, already validated. */
 export interface StartOptions {
@@ -21,6 +25,14 @@ export interface StartOptions {
   readonly host: string
   /** One port per broker; 0 chooses a free one. */
   readonly ports: readonly number[]
+  /** With the first broker's ports; the first listener has `ports`. Left out: one PLAINTEXT listener on `host`. */
+  readonly listeners?: readonly ListenerOptions[] | undefined
+  /** The distance between the ports of two brokers; left out: 1. */
+  readonly portStep?: number | undefined
+  /** How our own commands connect; left out: to the brokers' ports, without credentials. */
+  readonly ownClient?: OwnClient
+  /** For the client settings in the banner. */
+  readonly hints?: { readonly caFile: string | undefined; readonly user: string | undefined }
   /** Ports that brokers had before and must have again, by id; they take precedence. */
   readonly portsById?: Readonly<Record<number, number>>
   /** The folder that holds each broker's data folder; undefined keeps everything in memory. */
@@ -33,6 +45,14 @@ export interface StartOptions {
   readonly properties: Readonly<Record<string, string>>
   /** Protection that the settings ask for and do not get. */
   readonly warnings?: readonly string[]
+  /** What the configuration file says the cluster must have. */
+  readonly provision?: Provision
+  /** The configuration file that was read. */
+  readonly configFile?: string
+  /** The `KAFKA_*` variables that were applied. */
+  readonly variables?: readonly string[]
+  /** The flag, variable or file that each of `properties` is from. */
+  readonly origins?: Readonly<Record<string, string>>
   /** Topics to create before the cluster counts as ready. */
   readonly topics: readonly StartTopic[]
 }
@@ -100,6 +120,8 @@ export interface RunningCluster extends AsyncDisposable {
   readonly clusterId: string
   /** Ordered by id, with their actual ports. */
   readonly brokers: readonly { readonly id: number; readonly host: string; readonly port: number }[]
+  /** The addresses of each listener. */
+  readonly listeners?: readonly ListenerAddresses[]
   /** The dedicated controllers. */
   readonly controllers: readonly { readonly id: number }[]
   /** The actors that the brokers are made of. A refusal is an OperationError, with a `code` and a `hint`. */
@@ -111,6 +133,8 @@ export interface RunningCluster extends AsyncDisposable {
   /** Does the same for every log line of the brokers. */
   onLog(listener: (line: LogLine) => void): () => void
   status(): Promise<ClusterStatus>
+  /** Resolves when every broker knows what one of them knows now. */
+  awaitMetadata?(): Promise<void>
   /** Starts one more broker, without partitions. An event follows whose `detail.state` is `added`. */
   addBroker(options?: AddBrokerOptions): Promise<BrokerAddress>
   /** Takes a broker without replicas out of the cluster. An event follows whose `detail.state` is `removed`. */

@@ -32,10 +32,16 @@ async function settingsFor(io: Io, globals: Globals): Promise<ClientSettings> {
     return await clientSettings(globals.client, defaults ?? {}, warn)
   }
   // A cluster's own credentials go only to the addresses in its run file.
-  const of = async ({ clientProperties, bootstrapServers }: RunFile): Promise<ClientSettings> => ({
-    ...(await read(clientProperties)),
-    bootstrap: bootstrapServers,
-  })
+  const of = async (run: RunFile): Promise<ClientSettings> => {
+    const { clientProperties, clientServers, bootstrapServers } = run
+    // Somebody who brings credentials means the listener for clients, not the one for our commands.
+    const { file, properties, tls } = globals.client
+    const hasOwn =
+      file !== undefined || tls || properties.some((it) => /^(sasl|ssl|security)\./.test(it))
+    if (clientServers !== undefined && hasOwn)
+      return { ...(await read(undefined)), bootstrap: bootstrapServers }
+    return { ...(await read(clientProperties)), bootstrap: clientServers ?? bootstrapServers }
+  }
   if (globals.brokers !== undefined)
     return { ...(await read(undefined)), bootstrap: globals.brokers }
   // An explicitly named cluster takes precedence over the environment.

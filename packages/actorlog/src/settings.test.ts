@@ -58,7 +58,6 @@ t.test('every line that is not applied is named, and no value is', (t) => {
   t.same(read(lines.join('\n')).said, [
     'log.retention.hours is set more than once; the last value counts',
     'node.id, log.dirs have no effect here: use --brokers, --port and --dir instead',
-    'ssl.key.password has no effect here: not supported',
     'log.preallocate has no effect here: segments are not preallocated',
     'metric.reporters has no effect here: Java classes cannot be loaded',
     "unknown setting 'num.partition' is ignored; did you mean num.partitions?",
@@ -67,11 +66,6 @@ t.test('every line that is not applied is named, and no value is', (t) => {
 })
 
 t.test('protection that is asked for and not given', (t) => {
-  const map = 'listener.security.protocol.map=OUT:SASL_SSL,IN:PLAINTEXT,SSL:SSL\n'
-  t.same(read(`${map}listeners=IN://:9092`).securityWarnings, [])
-  t.match(read(`${map}listeners=IN://:9092, OUT://:9094`).securityWarnings, [
-    /NOT SECURED: SASL_SSL is/,
-  ])
   t.match(read('authorizer.class.name=a.B').securityWarnings, [/ACCESS IS NOT CONTROLLED/])
   const statuses = [{ keptRecords: { accessControlEntry: 2, userScramCredential: 1 } }]
   t.match(unenforcedWarnings(statuses), [

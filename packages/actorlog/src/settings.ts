@@ -62,6 +62,8 @@ export async function changesOf(
 export interface Shown {
   readonly names: readonly string[]
   readonly all: boolean
+  /** Where the static settings are from; left out: no origin is shown. */
+  readonly origins?: Readonly<Record<string, string>> | undefined
 }
 
 /** Prints settings with their sources. */
@@ -69,32 +71,52 @@ export async function showSettings(
   io: Io,
   globals: Globals,
   settings: readonly ConfigDescription[],
-  { names, all }: Shown,
+  { names, all, origins }: Shown,
 ): Promise<void> {
   const missing = names.find((name) => !settings.some((setting) => setting.name === name))
   if (missing !== undefined) throw await unknownSetting(missing, settings)
   const shown = settings.filter(({ name, source }) =>
     names.length > 0 ? names.includes(name) : all || source !== 'DEFAULT_CONFIG',
   )
-  const { securityWarnings } = await import('@actorlog/config')
+  const { securityWarnings, TOPIC_KEYS } = await import('@actorlog/config')
   const ignored = shown.filter(({ withoutEffect }) => withoutEffect !== undefined)
   warnLoudly(
     io,
     globals,
     securityWarnings(new Map(ignored.map(({ name, value }) => [name, value ?? '']))),
   )
+  const originOf = ({ name, source }: Pick<ConfigDescription, 'name' | 'source'>): string => {
+    if (source === 'DEFAULT_CONFIG') return 'default'
+    if (source !== 'STATIC_BROKER_CONFIG') return 'set while running'
+    // A topic inherits from a broker setting of another name.
+    const candidates = [name, ...(TOPIC_KEYS.get(name)?.synonyms.map((it) => it.name) ?? [])]
+    return candidates.map((it) => origins?.[it]).find(Boolean) ?? "the cluster's start"
+  }
   if (globals.json) {
-    for (const setting of shown) io.stdout.write(jsonLine(setting))
+    for (const setting of shown)
+      io.stdout.write(jsonLine(origins ? { ...setting, origin: originOf(setting) } : setting))
     return
   }
   const rows = shown.map(({ name, value, source, sensitive, withoutEffect }) => [
     name,
     sensitive ? '(hidden)' : (value ?? '-'),
     source,
+    ...(origins ? [originOf({ name, source })] : []),
     withoutEffect === undefined ? '' : `no effect: ${withoutEffect}`,
   ])
   // Not cut to the terminal's width, which one long path would use up.
-  io.stdout.write(table(['KEY', 'VALUE', 'SOURCE', ...(ignored.length > 0 ? ['NOTE'] : [])], rows))
+  io.stdout.write(
+    table(
+      [
+        'KEY',
+        'VALUE',
+        'SOURCE',
+        ...(origins ? ['ORIGIN'] : []),
+        ...(ignored.length > 0 ? ['NOTE'] : []),
+      ],
+      rows,
+    ),
+  )
 }
 
 async function unknownSetting(

@@ -1,4 +1,5 @@
 // The options of a cluster, and the defaults for a first cluster on one machine.
+import type { ListenerOptions } from '@actorlog/access'
 import type { NameRules } from '@actorlog/ports'
 import type { Home } from './homes.ts'
 import type { StoredMembership } from './membership/membership-file.ts'
@@ -13,6 +14,10 @@ export interface ClusterOptions {
   readonly host: string
   /** One port per broker; 0 chooses a free one. */
   readonly ports: readonly number[]
+  /** With the first broker's ports; the first listener has `ports`. Left out: one PLAINTEXT listener on `host`. */
+  readonly listeners?: readonly ListenerOptions[] | undefined
+  /** The distance between the ports of two brokers; left out: 1. */
+  readonly portStep?: number | undefined
   /** Ports that brokers had before and must have again, by id; they take precedence. */
   readonly portsById?: Readonly<Record<number, number>> | undefined
   /** The folder that holds each broker's data folder; undefined keeps everything in memory. */

@@ -1,5 +1,6 @@
 // A cluster of brokers in one process: starts them, connects them, and injects faults on request. It only supervises;
 // the brokers communicate over their own links.
+
 import type { NewTopic, NodeProtocol, NodeStatus } from '@actorlog/actors'
 import { assert } from '@actorlog/assert'
 import type { ActorError, ActorRef, SystemEvent } from '@actorlog/runtime'
@@ -11,6 +12,7 @@ import { newHomes } from './homes.ts'
 import { endNode, type Host } from './host.ts'
 import { Inspection } from './inspection/inspection.ts'
 import type { ClusterActors } from './inspection/reports.ts'
+import { type ListenerAddresses, listenerAddresses } from './listeners.ts'
 import { answersOf, type BrokerState, type Member, membersOf, nodeName, propsOf } from './member.ts'
 import {
   type AddBrokerOptions,
@@ -121,6 +123,12 @@ export class Cluster implements AsyncDisposable {
   get controllers(): readonly { id: number; state: BrokerState }[] {
     const controllers = this.#members.filter(({ isController }) => isController === true)
     return controllers.map(({ id, state }) => ({ id, state }))
+  }
+
+  /** The addresses of each listener; the first has `bootstrapServers`. */
+  get listeners(): readonly ListenerAddresses[] {
+    const brokers = this.#members.filter((it) => it.isController !== true && it.isJoining !== true)
+    return listenerAddresses(brokers, this.#options)
   }
 
   get bootstrapServers(): string {
@@ -373,6 +381,7 @@ export class Cluster implements AsyncDisposable {
       if (isAbandoned) throw new StartError(member.node, 'it was killed')
       member.host = ready.host
       member.port = ready.port
+      member.listenerPorts = ready.ports
       member.state = 'running'
       member.restarts.serves(this.#host.clock.now())
       const recovered = JSON.parse(ready.report) as readonly Record<string, unknown>[]

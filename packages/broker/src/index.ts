@@ -21,6 +21,7 @@ export type {
   ThreadInfo,
   TracedMessage,
 } from './inspection/reports.ts'
+export type { ListenerAddresses } from './listeners.ts'
 export type { BrokerState } from './member.ts'
 export type {
   AddBrokerOptions,

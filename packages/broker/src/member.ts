@@ -7,6 +7,7 @@ import { VOTERS_MAX } from '@actorlog/raft'
 import type { ActorRef } from '@actorlog/runtime'
 import { type ClusterOptions, effectiveProperties } from './cluster-options.ts'
 import type { Home } from './homes.ts'
+import { listenerProperties, listenersOf } from './listeners.ts'
 import { freePortOffset } from './membership/membership-file.ts'
 import { Once } from './once.ts'
 import { RestartPause } from './restart-pause.ts'
@@ -24,6 +25,8 @@ export interface Member extends Home {
   isJoining?: boolean
   host: string
   port: number
+  /** The ports that its listeners got, which it has again after a restart. */
+  listenerPorts?: readonly number[] | undefined
   state: BrokerState
   ref: ActorRef<NodeProtocol> | undefined
   readonly restarts: RestartPause
@@ -38,12 +41,12 @@ export interface Member extends Home {
 /** The members for these homes, with a port for each broker. */
 export function membersOf(options: ClusterOptions, homes: readonly Home[]): Member[] {
   const brokers = homes.filter(({ isController }) => isController !== true)
-  const { ports, portsById, membership } = options
+  const { ports, portsById, membership, portStep = 1 } = options
   const [first = 0] = ports
   const isRange =
     membership?.formerCounts[0] !== undefined &&
     first > 0 &&
-    ports.every((port, at) => port === first + at)
+    ports.every((port, at) => port === first + at * portStep)
   const known = membership?.portOffsets ?? {}
   const taken = brokers.flatMap(({ id }) => known[id] ?? [])
   return homes.map((home) => {
@@ -51,7 +54,8 @@ export function membersOf(options: ClusterOptions, homes: readonly Home[]): Memb
     // A broker keeps its port when one before it is removed.
     const offset = known[home.id] ?? freePortOffset(taken)
     taken.push(offset)
-    const port = isRange && isPort(first + offset) ? first + offset : ports[brokers.indexOf(home)]
+    const following = first + offset * portStep
+    const port = isRange && isPort(following) ? following : ports[brokers.indexOf(home)]
     return memberOf(home, options.host, portsById?.[home.id] ?? port ?? 0, offset)
   })
 }
@@ -79,11 +83,13 @@ function isPort(port: number): boolean {
 
 /** The props for a member's root actor. */
 export function propsOf(
-  { id, isController, folder, moreFolders, host, port }: Member,
+  member: Member,
   members: readonly Member[],
   clusterId: string,
   options: ClusterOptions,
 ): NodeProps {
+  const { id, isController, folder, moreFolders, host, port } = member
+  const listeners = isController === true ? undefined : listenersOf(member, options)
   const apart = members.filter(({ isController }) => isController === true)
   const rack = options.racks?.[id - 1]
   const own: [string, string][] = rack === undefined ? [] : [['broker.rack', rack]]
@@ -97,12 +103,13 @@ export function propsOf(
     dataFolder: folder,
     moreDataFolders: moreFolders,
     address: { host, port },
+    ...(listeners && { listeners }),
     properties: withPlacement([...effectiveProperties(options), ...own], {
       id,
       roles:
         apart.length === 0 ? ['broker', 'controller'] : [isController ? 'controller' : 'broker'],
       directories: [folder, ...(moreFolders ?? [])],
-    }),
+    }).concat(listeners === undefined ? [] : listenerProperties(listeners)),
   }
 }
 

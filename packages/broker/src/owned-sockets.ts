@@ -23,6 +23,7 @@ export class OwnedSockets implements Sockets {
     const listener = this.#sockets.listen(at, {
       listening: (address) => events.listening(address),
       failed: (code) => events.failed(code),
+      refused: (peer, reason) => events.refused?.(peer, reason),
       accepted: (socket) => events.accepted(this.#own(socket)),
     })
     this.#listeners.add(listener)

@@ -4,10 +4,13 @@ import { setTimeout } from 'node:timers/promises'
 import { FileError } from '@actorlog/ports'
 import type { WorkerThread } from '@actorlog/runtime/hire'
 import type { LogLine } from '@actorlog/telemetry'
+import { awaitMetadata } from './await-metadata.ts'
 import type { Cluster, ClusterEvent } from './cluster.ts'
+import type { ClusterOptions } from './cluster-options.ts'
 import type { Counters } from './counters.ts'
 import { describeEvent, type ToldEvent } from './describe-event.ts'
 import type { ClusterActors } from './inspection/reports.ts'
+import type { ListenerAddresses } from './listeners.ts'
 import type { BrokerState } from './member.ts'
 import type {
   AddBrokerOptions,
@@ -30,6 +33,8 @@ export interface StartOptions {
   readonly threadsPerBroker?: number | undefined
   readonly host: string
   readonly ports: readonly number[]
+  readonly listeners?: ClusterOptions['listeners']
+  readonly portStep?: number | undefined
   readonly portsById?: Readonly<Record<number, number>> | undefined
   readonly folder: string | undefined
   readonly moreFolders?: readonly string[]
@@ -117,6 +122,10 @@ export class StartedCluster implements AsyncDisposable {
     return this.#cluster.brokers.map(({ id, host, port }) => ({ id, host, port }))
   }
 
+  get listeners(): readonly ListenerAddresses[] {
+    return this.#cluster.listeners
+  }
+
   get controllers(): readonly { id: number }[] {
     return this.#cluster.controllers.map(({ id }) => ({ id }))
   }
@@ -166,9 +175,14 @@ export class StartedCluster implements AsyncDisposable {
       partitions: newest?.partitions ?? 0,
       underReplicated: newest?.underReplicated ?? 0,
       offline: newest?.offline ?? 0,
-      warnings: unenforcedWarnings(statuses),
+      warnings: unenforcedWarnings(statuses, this.listeners),
       disabledFeatures: newest?.disabledFeatures ?? [],
     }
+  }
+
+  /** Resolves when every broker knows what one of them knows now. */
+  awaitMetadata(): Promise<void> {
+    return awaitMetadata(this.#cluster)
   }
 
   addBroker(options?: AddBrokerOptions): Promise<BrokerAddress> {

@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto'
 import { kinds } from '@actorlog/actors'
 import { uuidFromBytes } from '@actorlog/bytes'
-import { NodeSockets, nodeClock, nodeFiles } from '@actorlog/node-ports'
+import { NodeSockets, NodeTokens, nodeClock, nodeFiles } from '@actorlog/node-ports'
 import {
   type Files,
   limitOpenFiles,
@@ -93,7 +93,7 @@ export async function startLocal(options: LocalClusterOptions): Promise<LocalClu
       owned.set(node, doors)
       const own = localHooks(hooks, node)
       hooked.set(node, own)
-      return own.wrap({ ...doors, clock: nodeClock })
+      return { ...own.wrap({ ...doors, clock: nodeClock }), tokens: new NodeTokens() }
     },
   })
   system.watch((event) => {

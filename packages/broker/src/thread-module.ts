@@ -1,6 +1,6 @@
 // The module that every thread of a cluster imports: a broker's kinds of actors, and its doors.
 import { kinds } from '@actorlog/actors'
-import { NodeSockets, nodeFiles } from '@actorlog/node-ports'
+import { NodeSockets, NodeTokens, nodeFiles } from '@actorlog/node-ports'
 import { type DiskMemory, limitOpenFiles, MemoryFiles } from '@actorlog/ports'
 import type { Doors, GivenDoors } from '@actorlog/runtime'
 import { blockingFiles } from './blocking-files.ts'
@@ -36,7 +36,8 @@ export function openDoors(node: string, given: GivenDoors, options: unknown): Pa
     ? new MemoryFiles({ disk, timestamp })
     : limitOpenFiles(blockingFiles(nodeFiles, given.block), budget.filesMax)
   const plain = { files, sockets: new NodeSockets(budget), clock: given.clock }
-  const doors = hooks === undefined ? plain : openThreadHooks(node, hooks, given).wrap(plain)
+  const hooked = hooks === undefined ? plain : openThreadHooks(node, hooks, given).wrap(plain)
+  const doors = { ...hooked, tokens: new NodeTokens() }
   if (mutex === undefined) return doors
   return { ...doors, exclusive: (section) => whileHolding(mutex, given.block, section) }
 }

@@ -1,9 +1,14 @@
 // Warns of what Apache Kafka left in a data directory to protect it: such records are kept, but nothing enforces them.
+import { ADMIN_LISTENER } from '@actorlog/access'
 
 /** The warnings for the statuses of a cluster's brokers. */
 export function unenforcedWarnings(
   statuses: readonly { readonly keptRecords: Readonly<Record<string, number>> }[],
+  listeners: readonly { readonly name: string; readonly protocol: string }[] = [],
 ): string[] {
+  const hasSasl = listeners.some(
+    (it) => it.protocol.startsWith('SASL') && it.name !== ADMIN_LISTENER,
+  )
   const warning = (type: string, what: string, text: (found: string) => string): string[] => {
     const count = Math.max(0, ...statuses.map(({ keptRecords }) => keptRecords[type] ?? 0))
     if (count === 0) return []
@@ -15,8 +20,8 @@ export function unenforcedWarnings(
     ...warning('accessControlEntry', 'ACL', (found) => {
       return `ACCESS IS NOT CONTROLLED: ${found}, but every client may read, write and delete everything`
     }),
-    ...warning('userScramCredential', 'SCRAM credential', unauthenticated),
-    ...warning('delegationToken', 'delegation token', unauthenticated),
+    ...(hasSasl ? [] : warning('userScramCredential', 'SCRAM credential', unauthenticated)),
+    ...(hasSasl ? [] : warning('delegationToken', 'delegation token', unauthenticated)),
     ...warning('clientQuota', 'client quota', (found) => `${found}, but no client is throttled`),
   ]
 }

@@ -24,7 +24,12 @@ export { type JaasEntry, parseJaas } from './jaas.ts'
 export type { ConfigKey, ConfigType, ConfigValue, UpdateMode } from './key.ts'
 export { type BrokerLayers, ConfigSource, type ConfigTexts, NO_LAYERS } from './layers.ts'
 export { formatValue, type Parsed, parseValue } from './parse.ts'
-export { isPlacementSetting, withListeners, withPlacement } from './placement-settings.ts'
+export {
+  isListenerSetting,
+  isPlacementSetting,
+  withListeners,
+  withPlacement,
+} from './placement-settings.ts'
 export { formatProperties, parseProperties, propertyEntries } from './properties.ts'
 export { ignoredWarnings, securityWarnings, whyIgnored } from './setting-warnings.ts'
 export {

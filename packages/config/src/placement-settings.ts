@@ -16,6 +16,13 @@ export function isPlacementSetting(name: string): boolean {
   return PLACEMENT.test(name)
 }
 
+/** Whether the setting is read once, when the cluster's listeners are decided. It may hold a key or password. */
+export function isListenerSetting(name: string): boolean {
+  return /^(ssl|sasl|listener\.name)\.|^((advertised\.)?listeners|listener\.security\.protocol\.map|controller\.listener\.names)$/.test(
+    name,
+  )
+}
+
 /** `given` with the true id, roles and directories of a node. */
 export function withPlacement(
   given: Iterable<readonly [string, string]>,
@@ -45,5 +52,6 @@ export function withListeners(
   const addresses = listeners
     .map(({ name, host, port }) => `${name}://${host.includes(':') ? `[${host}]` : host}:${port}`)
     .join()
-  return new Map([...given, ['listeners', addresses], ['advertised.listeners', addresses]])
+  const bound = given.has('listener.security.protocol.map') ? given.get('listeners') : undefined
+  return new Map([...given, ['listeners', bound ?? addresses], ['advertised.listeners', addresses]])
 }

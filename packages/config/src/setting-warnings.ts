@@ -1,6 +1,6 @@
 // What to tell somebody who gives a setting that is accepted but does nothing, on any route: a file, a flag, an admin
 // call. It loads no catalog, so that clients can use it.
-import { isPlacementSetting } from './placement-settings.ts'
+import { isListenerSetting, isPlacementSetting } from './placement-settings.ts'
 import { whyWithoutEffect } from './without-effect.ts'
 
 /** The kinds of resources whose settings users change. */
@@ -45,7 +45,11 @@ export function ignoredWarnings(
 ): string[] {
   const byReason = new Map<string, Set<string>>()
   for (const [name, value] of settings) {
-    const why = whyIgnored(owner, name, value)
+    // Those who start a cluster take these out first, so this is a change to a running one.
+    const isLate = owner === 'broker' && isListenerSetting(name)
+    const why = isLate
+      ? 'listeners are set up when the cluster starts'
+      : whyIgnored(owner, name, value)
     if (why !== undefined) byReason.set(why, (byReason.get(why) ?? new Set<string>()).add(name))
   }
   return Array.from(byReason, ([why, names]) => {
@@ -71,27 +75,5 @@ export function securityWarnings(settings: ReadonlyMap<string, string>): string[
       'ACCESS IS NOT CONTROLLED: an authorizer is configured, but none runs; every client may read, write and delete everything',
     )
   }
-  const secured = securedProtocols(settings)
-  if (secured.length > 0) {
-    warnings.push(
-      `CONNECTIONS ARE NOT SECURED: ${secured.join(' and ')} is configured, but brokers listen in PLAINTEXT, without authentication`,
-    )
-  }
   return warnings
-}
-
-/** Kafka's sample file maps every protocol, so only those of listeners in use count. */
-function securedProtocols(settings: ReadonlyMap<string, string>): string[] {
-  const items = (name: string): string[][] =>
-    (settings.get(name) ?? '')
-      .toUpperCase()
-      .split(',')
-      .map((item) => item.split(':').map((part) => part.trim()))
-  const protocols = new Map(
-    items('listener.security.protocol.map').map(([name, its]) => [name, its]),
-  )
-  const used = ['listeners', 'advertised.listeners', 'security.inter.broker.protocol']
-    .flatMap(items)
-    .map(([name = '']) => protocols.get(name) ?? name)
-  return [...new Set(used.filter((protocol) => /^(SSL|SASL_(SSL|PLAINTEXT))$/.test(protocol)))]
 }

@@ -4,7 +4,7 @@
 const REASONS: readonly (readonly [why: string, names: RegExp])[] = [
   [
     'use --brokers, --port and --dir instead',
-    /^(advertised\.listeners|broker\.id|early\.start\.listeners|inter\.broker\.listener\.name|listeners|listener\.security\.protocol\.map|log\.dirs?|metadata\.log\.dir|process\.roles)$/,
+    /^(broker\.id|early\.start\.listeners|inter\.broker\.listener\.name|log\.dirs?|metadata\.log\.dir|process\.roles)$/,
   ],
   ['regular expressions are matched again whenever topics change', /^group\.consumer\.regex\./],
   ['streams groups are not supported', /^group\.streams\./],
@@ -20,7 +20,7 @@ const REASONS: readonly (readonly [why: string, names: RegExp])[] = [
   ],
   [
     'authentication and authorization are not supported yet',
-    /^(authorizer|delegation|principal|sasl|security)\.|^connection(s\.max\.reauth|\.failed)/,
+    /^(authorizer\.|delegation\.(?!token\.secret))/,
   ],
   ['request quotas are not supported yet', /^(quota\.window|controller\.quota)/],
   ['tiered storage is not supported', /^(remote\.log|follower\.fetch\.last)\./],
@@ -38,7 +38,7 @@ const REASONS: readonly (readonly [why: string, names: RegExp])[] = [
   ],
   [
     'brokers do not communicate through sockets',
-    /^(controller|replica)\.socket\.|^request\.timeout\.ms$|^socket\.(connection|listen|receive|send)/,
+    /^(controller|replica)\.socket\.|^(sasl\.mechanism|security)\.|^request\.timeout\.ms$|^socket\.(connection|listen|receive|send)/,
   ],
   [
     'the value is fixed',

@@ -2,19 +2,22 @@
 // (`onread`) only for sockets that a program constructs itself, so an accepted or connected handle is moved to such a
 // socket. Where Node does not expose the handle, 'data' events and a copy are used.
 
-import { createServer, Socket as NetSocket, connect as netConnect } from 'node:net'
+import { createServer, Socket as NetSocket, connect as netConnect, type Server } from 'node:net'
 import process from 'node:process'
 import { assert } from '@actorlog/assert'
 import type {
   Address,
   ConnectEvents,
+  ListenAddress,
   Listener,
   ListenerEvents,
+  Peer,
   Receiver,
   Socket,
   SocketEvents,
   Sockets,
 } from '@actorlog/ports'
+import { tlsServer } from './tls-server.ts'
 
 /** The most connections waiting to be accepted. Kafka's default is 50; here 1,000 clients may connect at once. */
 const backlog = 1024
@@ -37,7 +40,7 @@ export class NodeSockets implements Sockets {
     this.#acceptsBelow = acceptsBelow
   }
 
-  listen(at: Address, events: ListenerEvents): Listener {
+  listen(at: ListenAddress, events: ListenerEvents): Listener {
     const listen: Listen = (address, its) =>
       listenOn(address, its, (socket) => this.#admits(socket))
     return at.host === 'localhost' ? listenOnBoth(at, events, listen) : listen(at, events)
@@ -68,19 +71,27 @@ export class NodeSockets implements Sockets {
   }
 }
 
-type Listen = (at: Address, events: ListenerEvents) => Listener
+type Listen = (at: ListenAddress, events: ListenerEvents) => Listener
 
 function listenOn(
-  at: Address,
+  at: ListenAddress,
   events: ListenerEvents,
   admits: (socket: NetSocket) => boolean,
 ): Listener {
+  const secure =
+    at.tls &&
+    tlsServer(at.tls, {
+      admits,
+      refused: (peer, reason) => events.refused?.(peer, reason),
+      secured: (socket, subject) => events.accepted(new NodeSocket(socket, true, { subject })),
+    })
   // Keep-alive probes detect a peer that vanished silently; otherwise a broker closes it after its idle timeout.
   const options = { pauseOnConnect: true, noDelay: true, keepAlive: true }
-  const server = createServer(options)
-  server.on('connection', (accepted) =>
-    admits(accepted) ? events.accepted(adopt(accepted)) : accepted.destroy(),
-  )
+  const server: Server =
+    secure?.server ??
+    createServer(options, (accepted) =>
+      admits(accepted) ? events.accepted(adopt(accepted)) : accepted.destroy(),
+    )
   // An error while listening is that of one `accept`, such as EMFILE: the listener goes on.
   server.on('error', (error) => server.listening || events.failed(codeOf(error)))
   server.listen({ host: at.host, port: at.port, backlog }, () => {
@@ -88,10 +99,18 @@ function listenOn(
     assert(bound !== null && typeof bound === 'object', 'a TCP listener has an address')
     events.listening({ host: at.host, port: bound.port })
   })
-  return { close: () => void server.close() }
+  const close = (): void => {
+    server.close()
+    secure?.dropHandshakes()
+  }
+  return { close }
 }
 
-function listenOnBoth({ host, port }: Address, events: ListenerEvents, listen: Listen): Listener {
+function listenOnBoth(
+  { host, port, tls }: ListenAddress,
+  events: ListenerEvents,
+  listen: Listen,
+): Listener {
   const listeners: Listener[] = []
   let isClosed = false
   const close = (): void => {
@@ -102,18 +121,19 @@ function listenOnBoth({ host, port }: Address, events: ListenerEvents, listen: L
     close()
     events.failed(code)
   }
-  const { accepted } = events
+  const { accepted, refused = () => {} } = events
   const listening = (bound: Address): void => {
     if (isClosed) return
     const opened = (): void => events.listening({ host, port: bound.port })
     const second: ListenerEvents = {
       accepted,
+      refused,
       listening: opened,
       failed: (code) => (noSuchAddress.has(code) ? opened() : failed(code)),
     }
-    listeners.push(listen({ host: '::1', port: bound.port }, second))
+    listeners.push(listen({ host: '::1', port: bound.port, tls }, second))
   }
-  listeners.push(listen({ host: '127.0.0.1', port }, { accepted, listening, failed }))
+  listeners.push(listen({ host: '127.0.0.1', port, tls }, { accepted, refused, listening, failed }))
   return { close }
 }
 
@@ -142,7 +162,7 @@ export function copyingSocket(socket: NetSocket): Socket {
 }
 
 class NodeSocket implements Socket {
-  readonly remote: Address
+  readonly remote: Peer
   #socket: NetSocket
   #events: SocketEvents | undefined
   #paused = false
@@ -150,9 +170,13 @@ class NodeSocket implements Socket {
   #waiting = false
   readonly #copies: boolean
 
-  constructor(socket: NetSocket, copies = false) {
+  constructor(socket: NetSocket, copies = false, tls?: Peer['tls']) {
     this.#copies = copies
-    this.remote = { host: socket.remoteAddress ?? '', port: socket.remotePort ?? 0 }
+    this.remote = {
+      host: socket.remoteAddress ?? '',
+      port: socket.remotePort ?? 0,
+      ...(tls && { tls }),
+    }
     this.#socket = socket
     // Without a listener, an error before `start` would be uncaught. It is reported once there is a receiver.
     socket.on('error', this.#failed)

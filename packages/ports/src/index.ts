@@ -16,15 +16,19 @@ export { type DiskMemory, newDiskMemory } from './shared-disk.ts'
 export type {
   Address,
   ConnectEvents,
+  ListenAddress,
   Listener,
   ListenerEvents,
+  Peer,
   Receiver,
   Socket,
   SocketEvents,
   Sockets,
+  TlsServerOptions,
 } from './sockets.ts'
 export { type SocketsCase, socketsSuite } from './sockets-suite.ts'
 export { Due, TimerHeap } from './timer-heap.ts'
+export type { JwtOptions, JwtVerdict, Tokens } from './tokens.ts'
 export {
   makeDurableFolder,
   readWhole,

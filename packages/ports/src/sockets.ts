@@ -7,6 +7,32 @@ export interface Address {
   readonly port: number
 }
 
+/** The certificate of a TLS listener, and whom it trusts. Plain JSON. */
+export interface TlsServerOptions {
+  /** PEM. */
+  readonly cert?: string | undefined
+  readonly key?: string | undefined
+  /** PKCS#12 in base64, instead of `cert` and `key`. */
+  readonly pfx?: string | undefined
+  readonly passphrase?: string | undefined
+  /** The authorities of clients' certificates, as PEM. */
+  readonly ca?: readonly string[] | undefined
+  readonly clientAuth: 'none' | 'requested' | 'required'
+  readonly minVersion?: 'TLSv1.2' | 'TLSv1.3' | undefined
+  readonly maxVersion?: 'TLSv1.2' | 'TLSv1.3' | undefined
+}
+
+/** Where to listen. A network without TLS ignores `tls`, which shows in the `remote` of its sockets. */
+export interface ListenAddress extends Address {
+  readonly tls?: TlsServerOptions | undefined
+}
+
+/** The other end of a connection. */
+export interface Peer extends Address {
+  /** Present if it was accepted over TLS. `subject` is that of its verified certificate (RFC 2253). */
+  readonly tls?: { readonly subject: string | undefined }
+}
+
 /** Receives the bytes of a socket. */
 export interface Receiver {
   /** Memory for the next bytes, at least one byte long; called before each read. */
@@ -28,7 +54,7 @@ export interface SocketEvents {
 
 /** A connection: bytes arrive through the receiver and leave through `write`. */
 export interface Socket {
-  readonly remote: Address
+  readonly remote: Peer
   /** Starts delivering bytes and events; called once. */
   start(receiver: Receiver, events: SocketEvents): void
   /**
@@ -51,6 +77,8 @@ export interface Socket {
 export interface ListenerEvents {
   listening(address: Address): void
   accepted(socket: Socket): void
+  /** A client's TLS handshake has failed. */
+  refused?(peer: Address, reason: string): void
   /** The listener has failed and is closed: EADDRINUSE, EACCES, … */
   failed(code: string): void
 }
@@ -71,6 +99,6 @@ export interface ConnectEvents {
 /** The door: a program's entire access to the network. */
 export interface Sockets {
   /** Listens at an address. Port 0 chooses a free one, which `listening` reports. */
-  listen(at: Address, events: ListenerEvents): Listener
+  listen(at: ListenAddress, events: ListenerEvents): Listener
   connect(to: Address, events: ConnectEvents): void
 }

@@ -8,6 +8,7 @@ import {
   BROKER_KEYS,
   faultOfBrokerLayers,
   ignoredWarnings,
+  isListenerSetting,
   NO_LAYERS,
   securityWarnings,
 } from '@actorlog/config'
@@ -36,6 +37,14 @@ export interface ClusterOptions {
   readonly threadsPerBroker?: number
   /** Kafka's broker settings, under Kafka's names. */
   readonly config?: Readonly<Record<string, string | number | boolean>>
+  /** The address to listen on, such as '0.0.0.0'. Default: loopback only. */
+  readonly host?: string
+  /** `host` or `host:port`: what clients are told to connect to. */
+  readonly advertise?: string
+  /** Uses TLS, with a new authority whose certificate is in `cluster.ca`. */
+  readonly tls?: boolean
+  /** Requires SASL, and makes this user a super user, by PLAIN and SCRAM. */
+  readonly sasl?: { readonly username: string; readonly password: string }
   /** Serves the HTTP API on loopback: on a free port, or on this one. The brokers then listen on ports too. */
   readonly http?: boolean | number
   /** Makes the random targets and parameters of `chaos.inject` repeatable. Default: a random one. */
@@ -53,6 +62,10 @@ const optionNames: OptionNames<ClusterOptions> = {
   threads: true,
   threadsPerBroker: true,
   config: true,
+  host: true,
+  advertise: true,
+  tls: true,
+  sasl: true,
   http: true,
   seed: true,
   signal: true,
@@ -124,7 +137,7 @@ function folderOf({ storage = 'memory', name, dir }: ClusterOptions): string | u
 function propertiesOf({ config = {} }: ClusterOptions): Record<string, string> {
   const properties: Record<string, string> = { ...defaults }
   for (const [name, value] of Object.entries(config)) {
-    const fault = BROKER_KEYS.fault(name, String(value))
+    const fault = isListenerSetting(name) ? undefined : BROKER_KEYS.fault(name, String(value))
     if (fault !== undefined) {
       const meant = BROKER_KEYS.get(name) === undefined ? BROKER_KEYS.closest(name) : undefined
       const hint = meant === undefined ? {} : { hint: `did you mean ${meant}?` }
@@ -136,7 +149,13 @@ function propertiesOf({ config = {} }: ClusterOptions): Record<string, string> {
   const fault = faultOfBrokerLayers({ ...NO_LAYERS, fixed })
   if (fault !== undefined)
     throw new ActorlogError('INVALID_CONFIG', fault, { errno: invalidConfig })
-  warnOfSettings([...ignoredWarnings('broker', fixed), ...securityWarnings(fixed)])
+  warnOfSettings([
+    ...ignoredWarnings(
+      'broker',
+      [...fixed].filter(([name]) => !isListenerSetting(name)),
+    ),
+    ...securityWarnings(fixed),
+  ])
   return properties
 }
 

@@ -1,11 +1,13 @@
 // A cluster inside this process: real brokers, on this thread or on their own, and a client connected to them. Without
 // a port the client's frames go through memory; the protocol code is the same as over TCP.
 
+import { ADMIN_LISTENER } from '@actorlog/access'
 import {
   awaitMetadata,
   type Cluster as Brokers,
   describeEvent,
   HomesError,
+  type ListenerAddresses,
   StartError,
   startLocal,
   startThreads,
@@ -19,6 +21,7 @@ import {
   type ClientOptions,
 } from '@actorlog/client'
 import type { ControlServer } from '../control/control-server.ts'
+import { ownConnection } from '../listeners/own-client.ts'
 import { Actors } from './actors.ts'
 import { type AddOptions, type DrainOptions, runBrokerChange } from './broker-change-options.ts'
 import { type AddedBroker, addBroker, type RemovedBroker, removeBroker } from './broker-changes.ts'
@@ -32,13 +35,14 @@ import {
 import { ConnectedCluster } from './connected-cluster.ts'
 import { type ClusterEvent, type EventOptions, EventStreams } from './event-stream.ts'
 import { type HttpAccess, serveHttp } from './http.ts'
+import { type SecuredOptions, withListeners } from './listener-options.ts'
 import { removeEverything, type StoredDefaults, storedDefaults } from './reset.ts'
 import { AdminUntil } from './until.ts'
 
 /** How long producers may take to deliver their records when the cluster closes. */
 const clientCloseMsMax = 5_000
 
-interface Started {
+interface Started extends Omit<SecuredOptions, 'brokerOptions'> {
   readonly brokers: Brokers
   /** Left out: TCP. */
   readonly sockets?: ClientDoors['sockets']
@@ -71,7 +75,7 @@ export class Cluster extends ConnectedCluster {
       options.signal?.throwIfAborted()
       const { brokers } = started
       if (options.storage === 'durable')
-        warnOfSettings(unenforcedWarnings(await brokers.statuses()))
+        warnOfSettings(unenforcedWarnings(await brokers.statuses(), brokers.listeners))
       const client = await connectTo(started)
       const call = options.signal === undefined ? {} : { signal: options.signal }
       const defaults = await storedDefaults(client.admin, call).catch(async (error: unknown) => {
@@ -134,6 +138,17 @@ export class Cluster extends ConnectedCluster {
     throw new ActorlogError('NO_PORT', 'the cluster has no port', {
       hint: "start it with port: 'auto'; clients created from the cluster need none",
     })
+  }
+
+  /** The addresses of each listener; the first has `bootstrapServers`. */
+  get listeners(): readonly ListenerAddresses[] {
+    if (!this.#started.isReachable) return []
+    return this.#started.brokers.listeners.filter(({ name }) => name !== ADMIN_LISTENER)
+  }
+
+  /** With the option `tls`: the certificate that clients must trust, as PEM. */
+  get ca(): string | undefined {
+    return this.#started.ca
   }
 
   /** The HTTP API; throws NO_PORT if the cluster was started without the option `http`. */
@@ -241,20 +256,31 @@ export class Cluster extends ConnectedCluster {
   }
 }
 
-function connectTo({ brokers, sockets }: Started, options: ClientOptions = {}): Promise<Client> {
+function connectTo(
+  { brokers, sockets, ownClient }: Started,
+  options: ClientOptions = {},
+): Promise<Client> {
   const addresses = brokers.brokers.map(({ host, port }) => ({ host, port }))
   const doors = sockets === undefined ? {} : { doors: { sockets } }
-  return Client.connect(addresses, { ...options, ...doors })
+  const own = ownClient && ownConnection(ownClient, brokers.listeners)
+  return Client.connect(own?.[0] ?? addresses, { ...own?.[1], ...options, ...doors })
 }
 
 async function startBrokers(options: ClusterOptions): Promise<Started> {
-  const startOptions = brokerOptions(options)
+  const { brokerOptions: startOptions, ...security } = await withListeners(
+    brokerOptions(options),
+    options,
+  )
   const isReachable =
-    options.port !== undefined || hasThreads(options) || (options.http ?? false) !== false
+    startOptions.listeners !== undefined ||
+    options.port !== undefined ||
+    hasThreads(options) ||
+    (options.http ?? false) !== false
   try {
-    if (hasThreads(options)) return { brokers: await startThreads(startOptions), isReachable }
+    if (hasThreads(options))
+      return { brokers: await startThreads(startOptions), isReachable, ...security }
     const { cluster, sockets } = await startLocal({ ...startOptions, isInternal: !isReachable })
-    return { brokers: cluster, isReachable, ...(isReachable ? {} : { sockets }) }
+    return { brokers: cluster, isReachable, ...security, ...(isReachable ? {} : { sockets }) }
   } catch (cause) {
     if (cause instanceof HomesError)
       throw new ActorlogError(cause.code, cause.message, { cause, hint: cause.hint })

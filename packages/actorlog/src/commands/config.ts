@@ -1,8 +1,9 @@
 // `actorlog config`: the settings of brokers, topics and groups; of all brokers without -t, -g or --broker.
 
-import type { ConfigResource } from '@actorlog/client'
+import type { Admin, ConfigResource } from '@actorlog/client'
 import type { Command } from 'commander'
 import { usageError } from '../command-error.ts'
+import { runningClusters } from '../control/run-file.ts'
 import { command, globalsOf, repeated, wholeNumber, withGlobals } from '../globals.ts'
 import type { Io } from '../io.ts'
 import { warner } from '../output/warning.ts'
@@ -24,6 +25,7 @@ function getCommand(io: Io): Command {
   return ownedSettings(command('get', 'show settings, and where each one comes from'))
     .argument('[key...]', 'default: settings that were changed')
     .option('--all', 'include defaults')
+    .option('--origin', 'also name the flag, variable or file that a local cluster has it from')
     .action(async (names: string[], _own: Options, its: Command) => {
       const options = its.optsWithGlobals()
       const globals = globalsOf(options)
@@ -35,9 +37,21 @@ function getCommand(io: Io): Command {
         const resource =
           owner.name === '' ? { ...owner, name: String(await anyBroker(admin, timeout)) } : owner
         const settings = await admin.describeConfigs(resource, { timeout })
-        await showSettings(io, globals, settings, { names, all: options['all'] === true })
+        const origins = options['origin'] === true ? await originsOf(io, admin, timeout) : undefined
+        await showSettings(io, globals, settings, { names, all: options['all'] === true, origins })
       })
     })
+}
+
+/** Only a cluster that was started on this machine has told where its settings are from. */
+async function originsOf(
+  io: Io,
+  admin: Admin,
+  timeout: number,
+): Promise<Readonly<Record<string, string>>> {
+  const { clusterId } = await admin.describeCluster({ timeout })
+  const running = await runningClusters(io.env)
+  return running.find((each) => each.clusterId === clusterId)?.origins ?? {}
 }
 
 async function anyBroker(

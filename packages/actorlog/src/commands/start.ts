@@ -42,11 +42,20 @@ export function startCommand(io: Io, exit: (code: number) => void): Command {
     )
     .option(
       '-p, --port <port>',
-      'port of the first broker, the others use the next ones; or auto',
-      '9092',
+      'port of the first broker, the others use the next ones; or auto; default: 9092',
     )
+    .option('--host <address>', 'listen on this address, such as 0.0.0.0; default: loopback only')
+    .option('--advertise <host[:port]>', 'the address that clients are told to connect to')
+    .option('--tls', 'use TLS, with a certificate from a local authority')
+    .option(
+      '--sasl <user[:password]>',
+      'require SASL, with this super user; default password: $ACTORLOG_SASL_PASSWORD',
+    )
+    .option('--sasl-password-file <file>', "read that user's password from a file")
     .option('--dir <folder>', 'data directory, or a comma-separated list with one for each disk')
     .option('--memory', 'keep data in memory only')
+    .option('--config <file>', 'configuration file; default: actorlog.config.{yaml,json,mjs}')
+    .option('--no-config', 'read no configuration file')
     .option('--set <key=value>', 'Kafka broker setting (repeatable)', repeated, [])
     .option('--properties <file>', "take broker settings from Apache Kafka's server.properties")
     .option(

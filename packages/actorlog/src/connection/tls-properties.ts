@@ -49,6 +49,6 @@ export async function tlsOf(properties: Properties): Promise<TlsOptions> {
 }
 
 /** A properties file joins continued lines, and OpenSSL needs the line ends back. */
-function inlinePem(text: string | undefined): string | undefined {
+export function inlinePem(text: string | undefined): string | undefined {
   return text?.replace(/-----(BEGIN|END) [A-Z0-9 ]{1,40}-----/g, '\n$&\n').replace(/\n\s+/g, '\n')
 }

@@ -26,6 +26,10 @@ export interface RunFile {
   readonly bootstrapServers: string
   /** What a client needs to be let in, as Kafka's client properties; left out if nothing. */
   readonly clientProperties?: Readonly<Record<string, string>> | undefined
+  /** Where those properties apply, if not at `bootstrapServers`. */
+  readonly clientServers?: string | undefined
+  /** The flag, variable or file that each broker setting is from. */
+  readonly origins?: Readonly<Record<string, string>> | undefined
   readonly control: { readonly port: number; readonly token: string }
   /** Undefined: in memory. */
   readonly folder?: string | undefined
@@ -48,7 +52,7 @@ export function removeRunFile(env: Io['env'], name: string, pid: number): void {
 }
 
 /** The running clusters: all, or the one with that name. */
-async function runningClusters(env: Io['env'], name: string | undefined): Promise<RunFile[]> {
+export async function runningClusters(env: Io['env'], name?: string): Promise<RunFile[]> {
   const files = listed(runFolder(env))
     .filter((entry) => entry.endsWith('.json'))
     .map((entry) => readRunFile(env, entry.slice(0, -'.json'.length)))

@@ -3,8 +3,10 @@
 
 import { serveControl } from '../control/control-server.ts'
 import { type RunFile, removeRunFile, writeRunFile } from '../control/run-file.ts'
+import { ownConnection, ownProperties } from '../listeners/own-client.ts'
 import type { RunningCluster, StartOptions } from '../running-cluster.ts'
 import { version } from '../version.ts'
+import { shownListeners } from './access-lines.ts'
 import { onBrokersChanged } from './brokers-changed.ts'
 import type { Ready } from './messages.ts'
 
@@ -38,13 +40,19 @@ export async function announce(
     clusterId,
     brokers,
     bootstrapServers,
+    ...clientAccessOf(options, cluster),
+    origins: options.origins,
     control: { port: control.port, token: control.token },
     ...(folder === undefined ? {} : { folder }),
     ...(given.length === 0 ? {} : { warnings: given }),
   }
   writeRunFile(process.env, file)
   const unlisten = onBrokersChanged(cluster, () =>
-    writeRunFile(process.env, { ...file, ...addressesOf(cluster) }),
+    writeRunFile(process.env, {
+      ...file,
+      ...addressesOf(cluster),
+      ...clientAccessOf(options, cluster),
+    }),
   )
   const withdraw = (): void => {
     unlisten()
@@ -57,6 +65,10 @@ export async function announce(
       brokers,
       ...(brokers.length === options.brokers ? {} : { brokersAsked: options.brokers }),
       bootstrapServers,
+      ...(options.listeners && { listeners: shownListeners(options, cluster.listeners ?? []) }),
+      ...(options.hints && { hints: options.hints }),
+      configFile: options.configFile,
+      variables: options.variables,
       url: control.url,
       folder,
       ms: Math.round(performance.now()),
@@ -74,4 +86,16 @@ export async function announce(
 function addressesOf(cluster: RunningCluster): Pick<RunFile, 'brokers' | 'bootstrapServers'> {
   const brokers = cluster.brokers.map(({ id, host, port }) => ({ id, host, port }))
   return { brokers, bootstrapServers: brokers.map(({ host, port }) => `${host}:${port}`).join(',') }
+}
+
+function clientAccessOf(
+  { ownClient }: StartOptions,
+  { listeners }: RunningCluster,
+): Pick<RunFile, 'clientProperties' | 'clientServers'> {
+  if (ownClient === undefined) return {}
+  const isFirst = listeners?.[0]?.name === ownClient.listener
+  return {
+    clientProperties: ownProperties(ownClient),
+    clientServers: isFirst ? undefined : ownConnection(ownClient, listeners)[0],
+  }
 }

@@ -6,6 +6,7 @@ import { printable } from '../output/printable.ts'
 import type { ClusterEvent } from '../running-cluster.ts'
 import { shortPath } from '../state-folder.ts'
 import { version } from '../version.ts'
+import { accessLines, clientLines } from './access-lines.ts'
 import type { Ready } from './messages.ts'
 
 /** The width of an event's text, so that the notes at the end are aligned. */
@@ -20,15 +21,26 @@ export function banner(ready: Ready, styles: Styles, signs: Signs, hasKeys: bool
     ready.folder === undefined
       ? 'in memory, lost when the cluster stops'
       : `${ready.name}, durable, in ${printable(shortPath(ready.folder))}`
+  const access =
+    ready.listeners === undefined
+      ? ['this machine only, no password']
+      : accessLines(ready.listeners)
+  const { configFile, variables = [] } = ready
+  const sources = [...(configFile === undefined ? [] : [shortPath(configFile)]), ...variables]
   const lines = [
     '',
     `  ${bold('actorlog')} v${version}  ${dim(`ready in ${ready.ms} ms`)}`,
     '',
     `  ${arrow}  ${bold('Kafka:')}    ${cyan(ready.bootstrapServers)}`,
     `  ${arrow}  ${bold('Data:')}     ${place}`,
-    `  ${arrow}  ${bold('Access:')}   ${dim('this machine only, no password')}`,
+    ...(sources.length === 0
+      ? []
+      : [`  ${arrow}  ${bold('Config:')}   ${printable(sources.join(', '))}`]),
+    ...access.map((line) => `  ${arrow}  ${bold('Access:')}   ${dim(line)}`),
     '',
   ]
+  const clients = ready.hints === undefined ? [] : clientLines(ready.listeners ?? [], ready.hints)
+  if (clients.length > 0) lines.push(...clients.map((line) => `  ${line}`), '')
   if (hasKeys) lines.push(`  ${dim('press h + enter for help, k + enter to kill a broker')}`, '')
   return `${lines.join('\n')}\n`
 }
@@ -43,6 +55,10 @@ export function readyJson(ready: Ready, pid: number): string {
     clusterId,
     bootstrapServers,
     brokers,
+    listeners: ready.listeners,
+    caFile: ready.hints?.caFile,
+    configFile: ready.configFile,
+    variables: ready.variables,
     pid,
     dir,
     url: ready.url,

@@ -2,6 +2,7 @@
 // and from commands over the control channel. It shuts down cleanly when its parent process ends.
 
 import { performVerb } from '../control/verbs.ts'
+import { ownConnection } from '../listeners/own-client.ts'
 import type {
   ClusterStatus,
   RunningCluster,
@@ -77,6 +78,15 @@ class ClusterProcess {
         import('./announcement.ts'),
       ])
       this.#cluster = cluster
+      await authenticateFaults(options, cluster)
+      if (options.provision !== undefined) {
+        const { provide } = await import('./provision.ts')
+        await provide(options, cluster).catch(async (error: unknown) => {
+          if (this.isStopping) return
+          await cluster.close()
+          throw error
+        })
+      }
       if (this.isStopping) return
       cluster.onEvent((event) => tell({ type: 'event', event }))
       onBrokersChanged(cluster, () => tell({ type: 'brokersChanged', brokers: cluster.brokers }))
@@ -102,6 +112,24 @@ class ClusterProcess {
       },
     )
   }
+}
+
+/** Faults that send admin requests need credentials, where listeners are configured. */
+async function authenticateFaults(
+  { ownClient }: StartOptions,
+  cluster: RunningCluster,
+): Promise<void> {
+  if (ownClient === undefined || cluster.inner === undefined) return
+  const [{ faultsOf }, { Client }] = await Promise.all([
+    import('../live/faults.ts'),
+    import('@actorlog/client'),
+  ])
+  faultsOf(cluster.inner, {
+    connect: (clientId) => {
+      const [servers, options] = ownConnection(ownClient, cluster.listeners)
+      return Client.connect(servers, { ...options, clientId })
+    },
+  })
 }
 
 function tell(message: FromCluster): void {

@@ -3,6 +3,7 @@
 import type { LogLine } from '@actorlog/telemetry'
 import type { ChaosVerb } from '../control/verbs.ts'
 import type { ClusterEvent, ClusterStatus, StartOptions } from '../running-cluster.ts'
+import type { ShownListener } from './access-lines.ts'
 
 /** Messages to the cluster's process. */
 export type ToCluster =
@@ -24,6 +25,12 @@ export interface Ready {
   /** The number of brokers that was asked for, if brokers were added or removed since and it is another. */
   readonly brokersAsked?: number
   readonly bootstrapServers: string
+  /** Left out: one, on loopback, without a password. */
+  readonly listeners?: readonly ShownListener[]
+  readonly hints?: NonNullable<StartOptions['hints']>
+  readonly configFile?: string | undefined
+  /** The `KAFKA_*` variables that were applied. */
+  readonly variables?: readonly string[] | undefined
   /** The HTTP API. */
   readonly url?: string
   /** Undefined: in memory. */

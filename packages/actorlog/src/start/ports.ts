@@ -2,6 +2,7 @@
 
 import { createServer } from 'node:net'
 import { CommandError } from '../command-error.ts'
+import { portsFrom } from '../listeners/addresses.ts'
 import type { StartOptions } from '../running-cluster.ts'
 import { failureError, portTaken } from './failure.ts'
 import { portOwner } from './port-owner.ts'
@@ -10,8 +11,13 @@ const probeMs = 1000
 
 /** Throws if one of the ports is taken; port 0 is always free. */
 export async function expectFreePorts(options: StartOptions): Promise<void> {
-  for (const port of options.ports) {
-    if (port === 0 || (await isFree(options.host, port))) continue
+  const { listeners, portStep = 1, brokers } = options
+  const addresses =
+    listeners?.flatMap(({ host, port }) =>
+      portsFrom(port, portStep, brokers).map((each) => ({ host, port: each })),
+    ) ?? options.ports.map((port) => ({ host: options.host, port }))
+  for (const { host, port } of addresses) {
+    if (port === 0 || (await isFree(host, port))) continue
     const failure = portTaken(port, portOwner(port))
     const other = await otherBroker(options.host, port)
     throw failureError(other === undefined ? failure : { ...failure, why: [other] })

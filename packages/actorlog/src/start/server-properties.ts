@@ -5,6 +5,7 @@ import {
   BROKER_KEYS,
   ignoredWarnings,
   isKnownToKafkaOnly,
+  isListenerSetting,
   isPlacementSetting,
   propertyEntries,
   securityWarnings,
@@ -17,8 +18,6 @@ import type { Warn } from '../output/warning.ts'
 
 /** The addresses of the former cluster's controllers. */
 const QUORUM = /^controller\.(quorum\.(voters|bootstrap\.servers)|listener\.names)$/
-/** These may hold passwords, which a cluster that does not use them should not keep. */
-const SECURITY = /^(ssl|sasl|listener\.name)\.|^(super\.users|allow\.everyone\.if\.no\.acl\.found)$/
 /** More unknown names than this are only counted: it is probably another kind of file. */
 const UNKNOWN_SHOWN_MAX = 20
 const NAME_SHOWN_MAX = 100
@@ -35,13 +34,26 @@ export function serverProperties(path: string, warn: Warn): ServerProperties {
   const warnOf = (message: string): void => warn(`${path}: ${message}`)
   const given = settingsIn(readTextFile(path, warn), warnOf)
   if (given.size === 0) warnOf('it contains no settings')
+  return applicableSettings(path, given, warn)
+}
+
+/** The same for settings that were read from the file at `path`. */
+export function applicableSettings(
+  path: string,
+  given: ReadonlyMap<string, string>,
+  warn: Warn,
+): ServerProperties {
+  const warnOf = (message: string): void => warn(`${path}: ${message}`)
   const properties: Record<string, string> = {}
+  // They are checked together, once the flags are known.
+  const listeners: Record<string, string> = {}
   const placement: string[] = []
   const unsupported: string[] = []
   const unknown: string[] = []
   for (const [name, value] of given) {
-    if (isPlacementSetting(name) || QUORUM.test(name)) placement.push(name)
-    else if (SECURITY.test(name) || isKnownToKafkaOnly(name)) unsupported.push(name)
+    if (isListenerSetting(name)) listeners[name] = value
+    else if (isPlacementSetting(name) || QUORUM.test(name)) placement.push(name)
+    else if (isKnownToKafkaOnly(name)) unsupported.push(name)
     else if (BROKER_KEYS.get(name) === undefined) unknown.push(name)
     else {
       const fault = BROKER_KEYS.fault(name, value)
@@ -64,7 +76,7 @@ export function serverProperties(path: string, warn: Warn): ServerProperties {
   if (unknown.length > UNKNOWN_SHOWN_MAX) {
     warnOf(`and ${plural(unknown.length - UNKNOWN_SHOWN_MAX, 'more unknown setting')}`)
   }
-  return { properties, securityWarnings: securityWarnings(given) }
+  return { properties: { ...properties, ...listeners }, securityWarnings: securityWarnings(given) }
 }
 
 /** Values by Kafka's names; of two for one name the last counts, as in Java. */

@@ -7,7 +7,10 @@ import type { Io } from '../io.ts'
 import type { Warn } from '../output/warning.ts'
 import type { StartOptions, StartTopic } from '../running-cluster.ts'
 import { checkedName, dataFolder, homesIn, isMadeByKafka } from '../state-folder.ts'
+import type { ConfigFile } from './config-file.ts'
+import { withListeners } from './listener-flags.ts'
 import type { ServerProperties } from './server-properties.ts'
+import { configFilePath, settingVariables } from './setting-sources.ts'
 
 const firstPort = 9092
 const brokersByDefault = 3
@@ -19,6 +22,7 @@ const threadsMax = 29
 const NOBODY = { brokers: 0, controllers: 0 }
 /** The name on which brokers listen, and which they advertise to clients. */
 const host = 'localhost'
+const STANDARD_AUTHORIZER = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer'
 const fsyncModes = ['os', 'group', 'always'] as const
 
 /** The default of 7 days could delete data, as the folder does not contain the settings of its former broker. */
@@ -32,9 +36,15 @@ type Flags = Readonly<Record<string, unknown>>
 /** Validates all flags and fills in the defaults; `warn` hears what is not taken from the properties file. */
 export async function startOptions(
   io: Io,
-  flags: Flags,
+  typedFlags: Flags,
   warn: Warn = () => {},
 ): Promise<StartOptions> {
+  const configFile = configFilePath(typedFlags['config'], warn)
+  const config =
+    configFile === undefined
+      ? undefined
+      : await (await import('./config-file.ts')).readConfigFile(configFile, io.env, warn)
+  const flags = withDefaults(typedFlags, config)
   const text = (key: string): string | undefined => flags[key] as string | undefined
   const name = checkedName(text('name') ?? 'default')
   if (flags['memory'] === true && flags['dir'] !== undefined) {
@@ -53,14 +63,33 @@ export async function startOptions(
   }) as number
   const file = await fileProperties(text('properties'), warn)
   const set = await propertiesFor(io, (flags['set'] ?? []) as readonly string[])
-  const properties = { ...file.properties, ...set.properties }
+  const project = await projectProperties(configFile, config, warn)
+  const written = { ...project.properties, ...file.properties, ...set.properties }
+  const variables = await settingVariables(io.env, 'listeners' in written, warn)
+  const properties: Record<string, string> = {}
+  const origins: Record<string, string> = {}
+  const take = (origin: string, settings: Readonly<Record<string, string>>): void => {
+    for (const [key, value] of Object.entries(settings))
+      [properties[key], origins[key]] = [value, origin]
+  }
+  const provision = config?.provision
+  if (provision?.acls.length)
+    take(configFile ?? '', { 'authorizer.class.name': STANDARD_AUTHORIZER })
+  take(configFile ?? '', project.properties)
+  const filePath = resolve(text('properties') ?? '')
+  take(filePath, file.properties)
+  for (const [key, { variable, value }] of variables) take(variable, { [key]: value })
+  take('--set', set.properties)
+  const applied = [...variables].flatMap(([key, { variable }]) =>
+    origins[key] === variable ? variable : [],
+  )
   await checkTogether(properties)
   const hasSettings = text('properties') !== undefined || isRetentionSet(properties)
   if (isKept && !hasSettings && isMadeByKafka(folder)) {
     properties['log.retention.ms'] = '-1'
     io.stderr.write(KEEPS_ALL)
   }
-  return {
+  const plain: StartOptions = {
     name,
     brokers: count,
     controllers,
@@ -71,9 +100,46 @@ export async function startOptions(
     ...(others.length === 0 ? {} : { moreFolders: others.map((each) => resolve(each)) }),
     fsync: fsyncFor(text('fsync') ?? 'os'),
     properties,
-    warnings: [...new Set([...file.securityWarnings, ...set.securityWarnings])],
+    warnings: await missingProtection(properties),
     topics: ((flags['topic'] ?? []) as readonly string[]).map((word) => topicFor(word, count)),
+    ...(configFile === undefined ? {} : { configFile }),
+    ...(provision === undefined ? {} : { provision }),
+    ...(applied.length === 0 ? {} : { variables: applied }),
+    ...(Object.keys(origins).length === 0 ? {} : { origins }),
   }
+  const users = provision?.users ?? []
+  const context = {
+    plain,
+    users,
+    isAdvertisedForeign: origins['advertised.listeners'] === filePath,
+    needsSuperUser:
+      users.length > 0 || (provision !== undefined && Boolean(properties['authorizer.class.name'])),
+  }
+  return await withListeners(io, flags, context, warn)
+}
+
+/** A flag overrides the file; either of `--memory` and `--dir` overrides both. */
+function withDefaults(flags: Flags, config: ConfigFile | undefined): Flags {
+  const { memory, dir, ...others } = config?.flags ?? {}
+  const hasStorage = flags['memory'] !== undefined || flags['dir'] !== undefined
+  const typed = Object.entries(flags).filter(([, value]) => value !== undefined)
+  return { ...others, ...(hasStorage ? {} : { memory, dir }), ...Object.fromEntries(typed) }
+}
+
+async function projectProperties(
+  path: string | undefined,
+  config: ConfigFile | undefined,
+  warn: Warn,
+): Promise<ServerProperties> {
+  if (path === undefined || config === undefined) return { properties: {}, securityWarnings: [] }
+  const { applicableSettings } = await import('./server-properties.ts')
+  return applicableSettings(path, new Map(Object.entries(config.properties)), warn)
+}
+
+async function missingProtection(properties: Readonly<Record<string, string>>): Promise<string[]> {
+  if (Object.keys(properties).length === 0) return []
+  const { securityWarnings } = await import('@actorlog/config')
+  return securityWarnings(new Map(Object.entries(properties)))
 }
 
 function isRetentionSet(properties: Readonly<Record<string, string>>): boolean {
@@ -123,12 +189,17 @@ async function fileProperties(path: string | undefined, warn: Warn): Promise<Ser
 async function propertiesFor(io: Io, words: readonly string[]): Promise<ServerProperties> {
   const properties: Record<string, string> = {}
   if (words.length === 0) return { properties, securityWarnings: [] }
-  const { BROKER_KEYS, securityWarnings, whyIgnored } = await import('@actorlog/config')
+  const { BROKER_KEYS, isListenerSetting, securityWarnings, whyIgnored } = await import(
+    '@actorlog/config'
+  )
   for (const word of words) {
     const at = word.indexOf('=')
     if (at < 1) throw usageError(`invalid setting '${word}': expected --set key=value`)
     const name = word.slice(0, at)
     const value = word.slice(at + 1)
+    properties[name] = value
+    // These are checked together, once the other flags are known.
+    if (isListenerSetting(name)) continue
     const fault = BROKER_KEYS.fault(name, value)
     const meant = BROKER_KEYS.get(name) === undefined ? BROKER_KEYS.closest(name) : undefined
     if (fault !== undefined) {
@@ -136,7 +207,6 @@ async function propertiesFor(io: Io, words: readonly string[]): Promise<ServerPr
     }
     const why = whyIgnored('broker', name, value)
     if (why !== undefined) io.stderr.write(`${name} has no effect here: ${why}\n`)
-    properties[name] = value
   }
   return { properties, securityWarnings: securityWarnings(new Map(Object.entries(properties))) }
 }

@@ -5,7 +5,7 @@
 
 import type { CallFate } from '@actorlog/fault-effects'
 import { CallSocket, joined } from '@actorlog/fault-effects'
-import type { Address, Receiver, Socket, SocketEvents } from '@actorlog/ports'
+import type { Peer, Receiver, Socket, SocketEvents } from '@actorlog/ports'
 import { FaultedStream } from './faulted-stream.ts'
 import { FLAGS, type HookContext } from './protocol.ts'
 
@@ -49,7 +49,7 @@ export class HookedSocket implements Socket, Receiver {
     this.#gone = gone
   }
 
-  get remote(): Address {
+  get remote(): Peer {
     return this.#socket.remote
   }
 

@@ -30,6 +30,7 @@ export class HookedSockets implements Sockets {
     return this.#sockets.listen(at, {
       listening: (address) => events.listening(address),
       failed: (code) => events.failed(code),
+      refused: (peer, reason) => events.refused?.(peer, reason),
       accepted: (socket) => this.#attempt(socket, events),
     })
   }

@@ -206,10 +206,12 @@ export class Membership {
     const id = Math.max(...this.#parts.members.map((each) => each.id), ...this.#stored.removed) + 1
     const [first = 0] = options.ports
     const taken = brokers.map(({ portOffset }) => portOffset)
-    const portOffset = port && first ? port - first : freePortOffset(taken)
+    const step = options.portStep ?? 1
+    const portOffset = port && first ? Math.ceil((port - first) / step) : freePortOffset(taken)
     const moreFolders = options.moreFolders?.map(portablePath) ?? []
     const home: Home = { ...homeOfBroker(id, folder ?? '', moreFolders), isLate: true }
-    const next = first === 0 || first + portOffset > PORT_MAX ? 0 : first + portOffset
+    const following = first + portOffset * step
+    const next = first === 0 || following > PORT_MAX ? 0 : following
     return { ...memberOf(home, options.host, port ?? next, portOffset), isJoining: true }
   }
 

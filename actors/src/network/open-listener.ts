@@ -1,0 +1,53 @@
+// One listener of a running broker: what its connections share, and who a client is before any SASL.
+import {
+  ANONYMOUS,
+  type ListenerOptions,
+  type PrincipalMapper,
+  parsePrincipalRules,
+  type SecurityProtocol,
+} from '@actorlog/access'
+import { assert } from '@actorlog/assert'
+import type { Peer } from '@actorlog/ports'
+import type { BrokerView } from '../view/broker-view.ts'
+import { listenerView } from '../view/listener-view.ts'
+import { Credentials } from './credentials.ts'
+import { SaslConnection } from './sasl-connection.ts'
+
+/** Keeps the listener's secrets in private fields, where no inspection finds them. */
+export class OpenListener {
+  readonly protocol: SecurityProtocol
+  /** Answers with the addresses of this listener. */
+  readonly view: BrokerView
+  readonly #options: ListenerOptions
+  readonly #credentials: Credentials
+  readonly #userOf: PrincipalMapper
+
+  constructor(options: ListenerOptions, view: BrokerView) {
+    const { name, protocol, tls, sasl, principalRules = '' } = options
+    const rules = parsePrincipalRules(principalRules)
+    assert(typeof rules === 'function', 'the principal mapping rules were checked', { name })
+    assert(protocol.endsWith('SSL') === (tls !== undefined), 'TLS has a certificate', { name })
+    assert(protocol.startsWith('SASL') === (sasl !== undefined), 'SASL has mechanisms', { name })
+    this.protocol = protocol
+    this.view = listenerView(view, name)
+    this.#options = options
+    this.#credentials = new Credentials(view, sasl?.users ?? [])
+    this.#userOf = rules
+  }
+
+  /** The principal that the transport proves, or why the client is refused. */
+  principalOf({ tls }: Peer): string | { readonly refusal: string } {
+    if (this.#options.tls === undefined) return ANONYMOUS
+    if (tls === undefined) return { refusal: 'this network does not support TLS' }
+    if (tls.subject === undefined || this.#options.sasl !== undefined) return ANONYMOUS
+    const user = this.#userOf(tls.subject)
+    if (user) return `User:${user}`
+    return { refusal: `no rule of ssl.principal.mapping.rules applies to ${tls.subject}` }
+  }
+
+  /** The SASL state for a new connection; undefined if the listener has no SASL. */
+  newSasl(): SaslConnection | undefined {
+    const { sasl } = this.#options
+    return sasl && new SaslConnection(sasl, this.#credentials)
+  }
+}

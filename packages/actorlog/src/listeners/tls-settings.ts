@@ -1,0 +1,92 @@
+// Turns the `ssl.*` settings of one listener into a certificate and what it trusts, and checks that they work.
+import { createSecureContext } from 'node:tls'
+import { parsePrincipalRules } from '@actorlog/access'
+import { secureContextOptions } from '@actorlog/node-ports'
+import { KeyStoreError, readKeyStore, readTrustStore } from '@actorlog/node-ports/key-stores'
+import type { TlsServerOptions } from '@actorlog/ports'
+import { inlinePem } from '../connection/tls-properties.ts'
+import { ListenerError, type ListenerSettings } from './listener-settings.ts'
+
+const CLIENT_AUTH = ['none', 'requested', 'required'] as const
+const VERSIONS = ['TLSv1.2', 'TLSv1.3'] as const
+
+type Identity = Pick<TlsServerOptions, 'cert' | 'key' | 'pfx' | 'passphrase'>
+
+/** The TLS of a listener. `local` makes a certificate, for a listener whose settings have none. */
+export function tlsOf(
+  name: string,
+  settings: ListenerSettings,
+  { hasSasl, local }: { readonly hasSasl: boolean; readonly local: (() => Identity) | undefined },
+): { readonly tls: TlsServerOptions; readonly principalRules: string | undefined } {
+  const error = (why: string, fix?: readonly string[]): ListenerError =>
+    new ListenerError(`listener ${name}: ${why}`, fix)
+  // As in Kafka, a SASL listener asks for certificates only if its own setting says so.
+  const asked = hasSasl ? settings.ownText('ssl.client.auth') : settings.text('ssl.client.auth')
+  const clientAuth = CLIENT_AUTH.find((each) => each === (asked?.toLowerCase() ?? 'none'))
+  if (clientAuth === undefined) throw error('ssl.client.auth must be none, requested or required')
+  const enabled = settings.list('ssl.enabled.protocols')
+  const versions = VERSIONS.filter((each) => enabled.length === 0 || enabled.includes(each))
+  if (versions.length === 0) throw error('ssl.enabled.protocols must have TLSv1.2 or TLSv1.3')
+  const principalRules = settings.text('ssl.principal.mapping.rules')
+  const rules = parsePrincipalRules(principalRules ?? '')
+  if ('fault' in rules) throw error(`ssl.principal.mapping.rules: ${rules.fault}`)
+  if (settings.text('ssl.engine.factory.class') !== undefined) {
+    throw error('ssl.engine.factory.class names a Java class, which cannot be loaded')
+  }
+  let tls: TlsServerOptions
+  try {
+    const identity = identityOf(settings) ?? local?.()
+    if (identity === undefined) {
+      throw error('TLS needs a certificate: set ssl.keystore.location, or use --tls')
+    }
+    const ca = trustedOf(settings, clientAuth !== 'none')
+    if (clientAuth !== 'none' && ca === undefined) {
+      throw error('ssl.client.auth needs ssl.truststore.location or ssl.truststore.certificates')
+    }
+    tls = { ...identity, ca, clientAuth, minVersion: versions[0], maxVersion: versions.at(-1) }
+  } catch (cause) {
+    throw cause instanceof KeyStoreError ? error(cause.message, cause.fix) : cause
+  }
+  try {
+    createSecureContext(secureContextOptions(tls))
+  } catch (cause) {
+    throw error(`cannot use the key store: ${whyUnusable(cause)}`)
+  }
+  return { tls, principalRules }
+}
+
+function identityOf(settings: ListenerSettings): Identity | undefined {
+  // A store's format is told by its content.
+  settings.text('ssl.keystore.type')
+  const location = settings.text('ssl.keystore.location')
+  const storePassword = settings.text('ssl.keystore.password')
+  const keyPassword = settings.text('ssl.key.password')
+  const key = inlinePem(settings.text('ssl.keystore.key'))
+  const cert = inlinePem(settings.text('ssl.keystore.certificate.chain'))
+  if (key !== undefined && cert !== undefined) return { key, cert, passphrase: keyPassword ?? '' }
+  if (location === undefined) return undefined
+  const store = readKeyStore(location)
+  // Without a passphrase, OpenSSL would ask for one at the terminal.
+  if ('key' in store) return { ...store, passphrase: keyPassword ?? storePassword ?? '' }
+  const pfx = Buffer.from(store.pfx).toString('base64')
+  return { pfx, passphrase: storePassword ?? keyPassword }
+}
+
+/** Brokers here do not connect to each other, so the trust store is only for clients' certificates. */
+function trustedOf(settings: ListenerSettings, isNeeded: boolean): string[] | undefined {
+  settings.text('ssl.truststore.type')
+  const location = settings.text('ssl.truststore.location')
+  const password = settings.text('ssl.truststore.password')
+  const inline = inlinePem(settings.text('ssl.truststore.certificates'))
+  if (!isNeeded) return undefined
+  if (inline !== undefined) return [inline]
+  return location === undefined ? undefined : readTrustStore(location, password)
+}
+
+function whyUnusable(cause: unknown): string {
+  const message = cause instanceof Error ? cause.message : String(cause)
+  if (/mac verify|bad decrypt|bad password/i.test(message))
+    return 'the password is wrong or missing'
+  if (/mismatch/.test(message)) return 'the key does not belong to the certificate'
+  return `it must be PEM with a key and its certificates, or PKCS#12 with current ciphers (${message})`
+}
