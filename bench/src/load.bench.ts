@@ -2,6 +2,8 @@
 // same run the figures that matter are ratios:
 //
 //   node bench/dist/load.bench.js --against 127.0.0.1:29092 --pids 4711,4712,4713
+//
+// With --hooks the other cluster is ours without fault hooks, which shows what they cost while none is armed.
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -19,7 +21,12 @@ const RECORD_BYTES = 100
 const THROUGH_COUNT = 500
 
 const { values } = parseArgs({
-  options: { against: { type: 'string' }, pids: { type: 'string' }, gate: { type: 'boolean' } },
+  options: {
+    against: { type: 'string' },
+    pids: { type: 'string' },
+    gate: { type: 'boolean' },
+    hooks: { type: 'boolean' },
+  },
 })
 
 /** The figures of one cluster; each round has a topic of its own, made by the first of them. */
@@ -98,8 +105,11 @@ const home = mkdtempSync(join(tmpdir(), 'actorlog-load-'))
 const cluster = await StartedCluster.start(home, [])
 const ours = new Judged(cluster.bootstrapServers, [cluster.pid])
 const pids = (values.pids ?? '').split(',').filter((text) => text !== '')
+if (values.hooks === true) process.env['ACTORLOG_FAULT_HOOKS'] = 'off'
+const bare = values.hooks === true ? await StartedCluster.start(join(home, 'bare'), []) : undefined
+const against = bare?.bootstrapServers ?? values.against
 const theirs =
-  values.against === undefined ? undefined : new Judged(values.against, pids.map(Number))
+  against === undefined ? undefined : new Judged(against, bare ? [bare.pid] : pids.map(Number))
 const others = Object.entries(theirs?.figures() ?? {}).map(([name, figure]) => [
   `${name}There`,
   figure,
@@ -114,6 +124,7 @@ try {
 } finally {
   await theirs?.close()
   await ours.close()
+  await bare?.stop()
   await cluster.stop()
   rmSync(home, { recursive: true })
 }

@@ -11,7 +11,7 @@ export const helpScreen: string = `
   cluster    broker list|add|drain|remove  partition  quorum  config  feature
   security   acl  user  quota
   measure    bench produce|consume|e2e
-  break      chaos kill|pause|resume|restart|cut|heal  sim
+  break      chaos kill|cut|delay|disk|respond|inject|faults|heal  sim
   inspect    actor list|inspect|crash|stall|trace  dump-log  api-versions
 
   options    -b HOST:PORT    any Kafka cluster instead of the running one

@@ -37,7 +37,7 @@ export interface Host {
   readonly links?: BrokenLinks
   readonly nodeChanges?: NodeChanges
   /** The hooks through which faults act on brokers that run in real time. */
-  readonly hooks?: ClusterHooks
+  readonly hooks?: ClusterHooks | undefined
   /** Only if nodes have their own threads. */
   readonly inspect?: (node: string) => Promise<NodeMemory>
   /** Reaches the actors of one thread, by its name. */

@@ -48,10 +48,10 @@ export async function startThreads(
     threadsOf(node).map((name) => ({ name, mutex })),
   )
   if (all.length > THREADS_MAX) throw new RangeError(tooManyThreads(all.length))
-  const hooks = new ClusterHooks()
+  const hooks = process.env['ACTORLOG_FAULT_HOOKS'] === 'off' ? undefined : new ClusterHooks()
   const threads = all.map(({ name, mutex }) => ({
     name,
-    doors: { ...doorsOf(options, all.length, mutex), hooks: hooks.channelFor(name) },
+    doors: { ...doorsOf(options, all.length, mutex), hooks: hooks?.channelFor(name) },
   }))
   const kinds = new URL('./thread-module.js', import.meta.url)
   const sizes = count === 1 ? {} : BETWEEN_THREADS
@@ -67,7 +67,7 @@ export async function startThreads(
       for (const name of threadsOf(node))
         system.addNode({
           name,
-          doors: { ...doorsOf(options, needed, mutex), hooks: hooks.channelFor(name) },
+          doors: { ...doorsOf(options, needed, mutex), hooks: hooks?.channelFor(name) },
         })
     },
     remove: ({ id }) => {

@@ -20,7 +20,7 @@ export interface DoorOptions {
   /** Shared by the threads of one broker. */
   readonly mutex?: Mutex
   /** Left out: no faults can be injected. */
-  readonly hooks?: HookChannel
+  readonly hooks?: HookChannel | undefined
 }
 
 /** Opens real sockets, and files on disk or in memory. Clock and randomness are the defaults. */

@@ -17,7 +17,7 @@ import {
   respondFault,
 } from '../live/short-forms.ts'
 import { jsonLine } from '../output/json.ts'
-import { printable } from '../output/printable.ts'
+import { printable, shellWord } from '../output/printable.ts'
 import { table } from '../output/table.ts'
 import { brokerId, bytesPerSecond, linkEnds, paramsOf, shareOf, targetOf } from './chaos-words.ts'
 
@@ -61,6 +61,7 @@ export function faultCommands(io: Io): Command[] {
     randomCommand(io),
     listCommand(io),
     kindsCommand(io),
+    envCommand(io),
   ]
 }
 
@@ -243,6 +244,21 @@ function kindsCommand(io: Io): Command {
           : listing + notes.map((note) => `\n${note}\n`).join(''),
       )
     })
+}
+
+function envCommand(io: Io): Command {
+  const made = command('env', 'print the address and the token of the HTTP API, for a shell')
+  return withGlobals(made, { talks: false }).action(async (options: Options) => {
+    const { name, json } = globalsOf(options)
+    const { bootstrapServers, control } = await expectRunning(io.env, name)
+    const env = {
+      KAFKA_BROKERS: bootstrapServers,
+      ACTORLOG_URL: `http://127.0.0.1:${control.port}`,
+      ACTORLOG_TOKEN: control.token,
+    }
+    const lines = Object.entries(env).map(([key, value]) => `export ${key}=${shellWord(value)}\n`)
+    io.stdout.write(json ? jsonLine(env) : lines.join(''))
+  })
 }
 
 function paramsText({ params }: FaultInfo): string {

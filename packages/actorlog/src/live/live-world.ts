@@ -1,7 +1,6 @@
 // The World of a running cluster: what the simulator is to a fault in virtual time. Faults call it synchronously; the
 // work that this begins on other threads can be captured and awaited.
 
-import { assert } from '@actorlog/assert'
 import type { Cluster, ClusterHooks } from '@actorlog/broker'
 import type { AnyFaultKind } from '@actorlog/chaos/faults'
 import type { Hook, Removal, World } from '@actorlog/chaos/world'
@@ -40,7 +39,11 @@ export class LiveWorld {
 
   constructor(brokers: Cluster, key: RandomKey, connect: FaultOptions['connect']) {
     const { hooks, system } = brokers.host
-    assert(hooks !== undefined, 'a live cluster has hooks')
+    if (hooks === undefined)
+      throw new ActorlogError(
+        'INVALID_ARGUMENT',
+        'the cluster was started with ACTORLOG_FAULT_HOOKS=off',
+      )
     this.#brokers = brokers
     this.#hooks = hooks
     this.#key = key

@@ -1,0 +1,14 @@
+// Writes packages/docs/faults.md; with --check it only says whether that is current.
+
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { fileURLToPath } from 'node:url'
+import { faultsPage } from './live/faults-page.ts'
+
+const path = fileURLToPath(new URL('../../docs/faults.md', import.meta.url))
+const page = faultsPage()
+
+if (!process.argv.includes('--check')) writeFileSync(path, page)
+else if (!existsSync(path) || readFileSync(path, 'utf8') !== page) {
+  process.stderr.write(`${path} is not current\n`)
+  process.exitCode = 1
+}
