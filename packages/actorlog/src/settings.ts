@@ -87,6 +87,10 @@ export async function showSettings(
   )
   const originOf = ({ name, source }: Pick<ConfigDescription, 'name' | 'source'>): string => {
     if (source === 'DEFAULT_CONFIG') return 'default'
+    // The controller stores this one as the default of all brokers when the cluster is created.
+    if (name === 'min.insync.replicas' && source === 'DYNAMIC_DEFAULT_BROKER_CONFIG') {
+      return `${origins?.[name] ?? "the cluster's start"}, unless set since`
+    }
     if (source !== 'STATIC_BROKER_CONFIG') return 'set while running'
     // A topic inherits from a broker setting of another name.
     const candidates = [name, ...(TOPIC_KEYS.get(name)?.synonyms.map((it) => it.name) ?? [])]

@@ -164,6 +164,8 @@ export const clusterSteps = [
         ],
       },
     ],
+    ['SaslHandshake', { mechanism: 'PLAIN' }],
+    ['SaslAuthenticate', { authBytes: new Uint8Array(1) }],
   ].map(([api, body], index) => ({
     api,
     name: `without an authorizer, ${index}`,

@@ -146,6 +146,19 @@ t.test('before authentication, no request is served and no large frame is read',
   })
 })
 
+t.test('after a handshake of version 0, messages are bare frames', async (t) => {
+  await using cluster = await Cluster.start({ sasl: { username: 'a', password: 'b' } })
+  const socket = connect(Number(cluster.bootstrapServers.split(':')[1]), '127.0.0.1')
+  const ask = async (hex: string) => {
+    socket.write(Buffer.from(hex, 'hex'))
+    return (await once(socket, 'data'))[0].toString('hex')
+  }
+  t.match(await ask('000000110011000000000001ffff0005504c41494e'), /^.{8}000000010000/)
+  t.equal(await ask('0000000400610062'), '00000000')
+  t.match(await ask('0000000e0003000000000002ffff00000000'), /^.{8}00000002/)
+  socket.destroy()
+})
+
 t.test('signed tokens, with keys from a file or a URL', async (t) => {
   const newKeys = () => generateKeyPairSync('rsa', { modulusLength: 2048 })
   const { publicKey, privateKey } = newKeys()

@@ -79,7 +79,10 @@ export function resolveListeners(request: ListenerRequest): ResolvedListeners {
   const { unread } = settings
   if (unread.length > 0) {
     const verb = unread.length === 1 ? 'has' : 'have'
-    notes.push(`${unread.join(', ')} ${verb} no effect here: not used by any listener`)
+    // These would have kept some clients out.
+    const isProtection = unread.some((name) => /ssl\.(client\.auth|cipher\.suites)$/.test(name))
+    const messages = isProtection ? warnings : notes
+    messages.push(`${unread.join(', ')} ${verb} no effect here: not used by any listener`)
   }
   const [first] = listeners
   if (first === undefined) throw new ListenerError('there is no listener')
@@ -88,6 +91,8 @@ export function resolveListeners(request: ListenerRequest): ResolvedListeners {
       ([name]) => !isListenerSetting(name) || name === 'sasl.enabled.mechanisms',
     ),
   )
+  const enabled = listeners.flatMap(({ sasl }) => sasl?.mechanisms.map(({ name }) => name) ?? [])
+  if (enabled.length > 0) properties['sasl.enabled.mechanisms'] = [...new Set(enabled)].join()
   const superUsers = superUser === undefined ? [] : [superUser.name]
   let ownClient = clientOf(first, isLocal(first), request)
   if (ownClient === undefined) {

@@ -8,6 +8,9 @@ import type { Io } from '../io.ts'
 import type { Warn } from '../output/warning.ts'
 
 const CONFIG_FILES = ['yaml', 'yml', 'json', 'mjs', 'js'].map((it) => `actorlog.config.${it}`)
+/** No client has such a setting. */
+const BROKERS_ONLY =
+  /^KAFKA_(CFG_)?((ADVERTISED_)?LISTENERS$|LISTENER_(NAME|SECURITY)_|SSL_CLIENT_AUTH$|SASL_ENABLED_)/
 
 /** The file of `--config`, or the one in the current directory; undefined with `--no-config`, or if there is none. */
 export function configFilePath(flag: unknown, warn: Warn): string | undefined {
@@ -33,8 +36,7 @@ export async function settingVariables(
   const { BROKER_KEYS, isListenerSetting, settingOfVariable, whyIgnored } = await import(
     '@actorlog/config'
   )
-  const takesSecurity =
-    hasListeners || variables.some((it) => /^KAFKA_(CFG_)?(ADVERTISED_)?LISTENERS$/.test(it))
+  const takesSecurity = hasListeners || variables.some((it) => BROKERS_ONLY.test(it))
   for (const variable of variables.sort()) {
     // In the images' spelling, the underscore of a listener's name is often written as one.
     const name = settingOfVariable(variable)?.replace(
