@@ -4,14 +4,14 @@
 export const helpScreen: string = `
   actorlog  a Kafka-compatible cluster on this machine
 
-  run        start  stop  status  wait  purge  doctor  completion
+  run        start  exec  stop  status  wait  purge  doctor  completion
   records    produce  consume  txn  snapshot save|list|restore|delete
   topics     topic create|list|describe|alter|config|trim|delete
   groups     group list|describe|seek|delete|offset-delete
   cluster    broker list|add|drain|remove  partition  quorum  config  feature
   security   acl  user  quota
   measure    bench produce|consume|e2e
-  break      chaos kill|cut|delay|disk|respond|inject|faults|heal  sim
+  break      chaos run|kill|cut|delay|disk|respond|inject|faults|heal  sim
   inspect    actor list|inspect|crash|stall|trace  dump-log  api-versions
 
   options    -b HOST:PORT    any Kafka cluster instead of the running one

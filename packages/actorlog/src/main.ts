@@ -10,13 +10,15 @@ import { commandFirst } from './words.ts'
 
 /** Runs one command; resolves to its exit code and never rejects. */
 export async function main(words: readonly string[], given: Io): Promise<number> {
-  const io = words.includes('--no-color')
+  // What follows `--` may be another program's command line.
+  const own = words.includes('--') ? words.slice(0, words.indexOf('--')) : words
+  const io = own.includes('--no-color')
     ? { ...given, env: { ...given.env, FORCE_COLOR: '0' } }
     : given
   try {
     return await run(words, io)
   } catch (error) {
-    return await told(error, words, io)
+    return await told(error, own, io)
   }
 }
 

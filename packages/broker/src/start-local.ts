@@ -35,6 +35,8 @@ export interface LocalClusterOptions extends ClusterOptions {
    * `folder` are looked for on that of broker 1.
    */
   readonly openDisk?: (node: string) => Files
+  /** Stands between a broker and the network, on the clients' side of every fault. */
+  readonly wrapSockets?: ((broker: number, sockets: Sockets) => Sockets) | undefined
 }
 
 /** The cluster, and the network on which it is reachable. */
@@ -88,7 +90,7 @@ export async function startLocal(options: LocalClusterOptions): Promise<LocalClu
     doors: (node) => {
       const doors = {
         files: ownedFiles(diskOfNode(nodeOfThread(node))),
-        sockets: new OwnedSockets(network),
+        sockets: new OwnedSockets(options.wrapSockets?.(brokerOf(node), network) ?? network),
       }
       owned.set(node, doors)
       const own = localHooks(hooks, node)

@@ -8,6 +8,7 @@ import {
   describeEvent,
   HomesError,
   type ListenerAddresses,
+  type LocalClusterOptions,
   StartError,
   startLocal,
   startThreads,
@@ -42,6 +43,11 @@ import { AdminUntil } from './until.ts'
 /** How long producers may take to deliver their records when the cluster closes. */
 const clientCloseMsMax = 5_000
 
+/** How `chaos run` sees the traffic of a cluster on this thread, and tells the cluster's own client from others. */
+interface Observer extends Pick<LocalClusterOptions, 'wrapSockets'> {
+  readonly client: ClientOptions
+}
+
 interface Started extends Omit<SecuredOptions, 'brokerOptions'> {
   readonly brokers: Brokers
   /** Left out: TCP. */
@@ -68,15 +74,18 @@ export class Cluster extends ConnectedCluster {
    * Resolves when every broker serves requests. Errors have a `code`: START_FAILED, INVALID_CONFIG, BROKERS_LEFT_OUT,
    * …
    */
-  static async start(options: ClusterOptions = {}): Promise<Cluster> {
+  static start(options?: ClusterOptions): Promise<Cluster>
+  /** @internal */
+  static start(options: ClusterOptions, observer: Observer): Promise<Cluster>
+  static async start(options: ClusterOptions = {}, observer?: Observer): Promise<Cluster> {
     options.signal?.throwIfAborted()
-    const started = await startBrokers(options)
+    const started = await startBrokers(options, observer)
     try {
       options.signal?.throwIfAborted()
       const { brokers } = started
       if (options.storage === 'durable')
         warnOfSettings(unenforcedWarnings(await brokers.statuses(), brokers.listeners))
-      const client = await connectTo(started)
+      const client = await connectTo(started, observer?.client)
       const call = options.signal === undefined ? {} : { signal: options.signal }
       const defaults = await storedDefaults(client.admin, call).catch(async (error: unknown) => {
         await client.close()
@@ -266,7 +275,7 @@ function connectTo(
   return Client.connect(own?.[0] ?? addresses, { ...own?.[1], ...options, ...doors })
 }
 
-async function startBrokers(options: ClusterOptions): Promise<Started> {
+async function startBrokers(options: ClusterOptions, observer?: Observer): Promise<Started> {
   const { brokerOptions: startOptions, ...security } = await withListeners(
     brokerOptions(options),
     options,
@@ -279,7 +288,11 @@ async function startBrokers(options: ClusterOptions): Promise<Started> {
   try {
     if (hasThreads(options))
       return { brokers: await startThreads(startOptions), isReachable, ...security }
-    const { cluster, sockets } = await startLocal({ ...startOptions, isInternal: !isReachable })
+    const { cluster, sockets } = await startLocal({
+      ...startOptions,
+      isInternal: !isReachable,
+      wrapSockets: observer?.wrapSockets,
+    })
     return { brokers: cluster, isReachable, ...security, ...(isReachable ? {} : { sockets }) }
   } catch (cause) {
     if (cause instanceof HomesError)

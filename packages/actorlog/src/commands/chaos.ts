@@ -10,6 +10,7 @@ import type { Io } from '../io.ts'
 import type { FaultInfo } from '../live/fault.ts'
 import { jsonLine } from '../output/json.ts'
 import { callFaults, faultCommands, inject } from './chaos-faults.ts'
+import { chaosRunCommand } from './chaos-run.ts'
 import { brokerId, linkEnds } from './chaos-words.ts'
 
 /** The kinds of the catalogue that verbs stand for when they have `--for`. */
@@ -28,10 +29,11 @@ const summaries: Readonly<Record<ChaosVerb, string>> = {
   heal: 'end one fault, or all; a broker that `kill` took down needs --all',
 }
 
-export function chaosCommand(io: Io): Command {
+export function chaosCommand(io: Io, exit: (code: number) => void): Command {
   const chaos = command('chaos', 'inject faults into the running cluster, and heal them')
   for (const verb of chaosVerbs) chaos.addCommand(verbCommand(io, verb))
   for (const each of faultCommands(io)) chaos.addCommand(each)
+  chaos.addCommand(chaosRunCommand(io, exit))
   chaos.action(() => {
     throw usageError(
       `chaos needs a command: ${chaos.commands.map((each) => each.name()).join(', ')}`,

@@ -37,7 +37,11 @@ export class ApplicationHistory {
   readonly events: Timed<RunEvent>[] = []
   /** The group members of the running instance, by id. */
   readonly members: Map<string, GroupMember> = new Map()
+  /** The groups that any instance has joined. */
+  readonly groups: Set<string> = new Set()
   readonly transactionalIds: Set<string> = new Set()
+  /** Topics that the application asked for, and that did not exist then. */
+  readonly missingTopics: Set<string> = new Set()
   /** When the application began to join a group. */
   readonly joins: number[] = []
   /** When it asked to commit a transaction. */
@@ -47,6 +51,8 @@ export class ApplicationHistory {
     fetched: 0,
     commits: 0,
   }
+  /** The first request of the running instance. */
+  connectedAtMs: number | undefined
   readonly #now: () => number
   readonly #reads = new Map<string, PartitionReads>()
   readonly #pendingCommits = new Map<number, ReadonlyMap<string, Commit>>()
@@ -89,6 +95,7 @@ export class ApplicationHistory {
       this.#instance += 1
       this.#session += 1
       this.members.clear()
+      this.connectedAtMs = undefined
     }
     const isEssential = event.type !== 'leader' && event.type !== 'fault'
     if (isEssential || this.events.length < ENTRIES_MAX)
@@ -101,6 +108,7 @@ export class ApplicationHistory {
     switch (event.type) {
       case 'other':
         this.counts.requests += 1
+        this.connectedAtMs ??= moment.atMs
         return
       case 'produce':
         return this.#produce(event, moment)
@@ -127,6 +135,7 @@ export class ApplicationHistory {
       case 'joined':
         this.#session += 1
         if (this.members.size < ENTRIES_MAX) this.members.set(event.memberId, event)
+        if (this.groups.size < ENTRIES_MAX) this.groups.add(event.group)
         return
       case 'transactionalId':
         if (this.transactionalIds.size < ENTRIES_MAX)
@@ -136,6 +145,10 @@ export class ApplicationHistory {
         if (!event.isCommit) return
         if (this.transactionCommits.push(moment.atMs) > ENTRIES_MAX) this.transactionCommits.shift()
         return this.#reached('transaction')
+      case 'topicsMissing':
+        for (const topic of event.topics)
+          if (this.missingTopics.size < ENTRIES_MAX) this.missingTopics.add(topic)
+        return
       case 'topicsDeleted':
         return this.#forget(event.topics)
       default:

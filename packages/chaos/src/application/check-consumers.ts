@@ -3,13 +3,14 @@ import { partitionName } from './events.ts'
 import { feedsOf } from './feed.ts'
 import type { FinalLog, StoredRecord } from './final-logs.ts'
 import { type ApplicationEvidence, type ApplicationFinding, earliestOfEach } from './finding.ts'
-import type { Commit, PartitionReads } from './reads.ts'
+import type { Commit, Moment, PartitionReads } from './reads.ts'
 import { commitStep, counted, eventSteps, lastFault, seconds, storyOf } from './story.ts'
 
 /** One commit ahead of the position can be a seek that raced with a fetch; this many are the application's rule. */
 const AHEAD_COMMITS_MIN = 2
-/** A consumer that has fetched nothing for this long after healing, with records waiting, is not merely slow. */
-const STALLED_MS = 20_000
+/** A consumer without progress for this share of `heal.within`, with records waiting, is not merely slow. */
+const STALLED_SHARE = 0.75
+const OWN_OUTPUT_LAG_MS = 5_000
 /** A consumer that had stopped this long before the first fault has stopped on purpose. */
 const BEFORE_FAULT_MS = 5_000
 
@@ -93,23 +94,21 @@ export function backlogs(evidence: ApplicationEvidence): readonly Backlog[] {
     const reads = history.readsOf(log)
     if (reads === undefined || reads.position < 0) return []
     if (!inputs.has(log.topic) && reads.commits.length === 0) return []
-    const committed = Math.min(...reads.committedOffsets().values())
-    const reached = Math.max(
-      reads.fetchedEnd,
-      reads.position,
-      reads.commits.length > 0 ? committed : 0,
-    )
     // An application that reads its own output is always a little behind.
-    const recentMs = (stopMs ?? evidence.endMs) - STALLED_MS / 4
+    const recentMs = (stopMs ?? evidence.endMs) - OWN_OUTPUT_LAG_MS
     if (written.has(log.topic) && (reads.fetches.at(-1)?.atMs ?? 0) > recentMs) return []
-    const records = log.records.filter(({ offset }) => offset >= reached)
+    const records = log.records.filter(({ offset }) => offset >= reads.next)
     return records.length === 0 ? [] : [{ log, reads, records }]
   })
 }
 
 /** When the application last received records or committed. */
-export function lastProgressMs(reads: readonly PartitionReads[]): number {
-  const times = reads.flatMap(({ fetches, commits }) => [fetches.at(-1), commits.at(-1)])
+export function lastProgressMs(reads: readonly PartitionReads[], untilMs: number): number {
+  const isInTime = ({ atMs }: Moment): boolean => atMs <= untilMs
+  const times = reads.flatMap(({ fetches, commits }) => [
+    fetches.findLast(isInTime),
+    commits.findLast(isInTime),
+  ])
   return times.reduce((latest, each) => Math.max(latest, each?.atMs ?? 0), 0)
 }
 
@@ -125,8 +124,12 @@ export function checkStalled(evidence: ApplicationEvidence): ApplicationFinding[
     if (reads === undefined || record === undefined) return []
     if (reads.lastRequestAtMs < firstFault.atMs - BEFORE_FAULT_MS) return []
     // It may be working through another partition of the topic.
-    const atMs = lastProgressMs(history.reads.filter(({ topic }) => topic === log.topic))
-    if (endMs - Math.max(atMs, healedMs, last.atMs) < STALLED_MS) return []
+    const atMs = lastProgressMs(
+      history.reads.filter(({ topic }) => topic === log.topic),
+      endMs,
+    )
+    const idleMs = endMs - Math.max(atMs, healedMs, history.connectedAtMs ?? last.atMs)
+    if (idleMs < STALLED_SHARE * evidence.plan.healing.withinMs) return []
     return [{ atMs, log, reads, record, waiting: more.length + 1 }]
   })
   return earliestOfEach(stalled, ({ log }) => log.topic).map(([{ log, reads, record }]) => {

@@ -8,7 +8,7 @@ import type { ApplicationEvidence, ApplicationFinding } from './finding.ts'
 import { counted, storyOf } from './story.ts'
 
 /** Explaining a record searches the history, so only the first ones are explained. */
-const EXPLAINED_MAX = 200
+export const EXPLAINED_MAX = 200
 
 /** A record, and its partition. */
 export interface Located extends TopicPartition {
@@ -118,8 +118,7 @@ export function checkComparison(
     .slice(0, EXPLAINED_MAX)
     .map((match) => explainMissing(evidence, match, to))
     .filter(({ cause }) => cause !== 'committed-ahead' || !isReported('committed-unfetched', from))
-  // Without a stated expectation, a record that was dropped for no visible reason means that the application filters.
-  const isFilter = isInferred && explained.some(({ cause }) => cause === 'unknown')
+
   const duplicated = comparison.duplicated
     .slice(0, EXPLAINED_MAX)
     .map((match) => explainDuplicated(evidence, match, to))
@@ -127,7 +126,7 @@ export function checkComparison(
   const subject = (count: number): string =>
     `${counted(count, 'record')}${from === undefined ? '' : ` of ${from}`}`
   return [
-    ...byCause(isFilter ? [] : explained, missing.length).map(({ count, ...rest }) => ({
+    ...byCause(explained, missing.length).map(({ count, ...rest }) => ({
       ...rest,
       check: 'output-missing' as const,
       severity: 'violation' as const,

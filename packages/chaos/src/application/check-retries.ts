@@ -195,7 +195,11 @@ function explainDoubled(
 ): ApplicationFinding {
   const { topic } = retried.first.send
   const stated = statedFor(evidence, topic)
-  const isAllowed = stated.length > 0 && stated.every((each) => each.delivery === 'at-least-once')
+  // Whoever writes what it reads, without a transaction, repeats output after every crash: it is at-least-once anyway.
+  const isAllowed =
+    stated.length > 0
+      ? stated.every((each) => each.delivery === 'at-least-once')
+      : evidence.history.reads.some((each) => each.topic !== topic && each.commits.length > 0)
   const { story, ...rest } = common(evidence, retried)
   const places = ownCopies(retried).map(
     (each) => `${topic}-${each.partition} offset ${each.offset}`,

@@ -51,10 +51,15 @@ function nameOf({ topicNames }: Exchange, name: string, id: string): string {
 }
 
 const metadata: RequestDecoder =
-  (_, { version, topicNames }) =>
+  (_, { request, version, topicNames, emit }) =>
   (body) => {
-    for (const { name, topicId } of metadataApi.response.decode(body, version).topics)
-      if (name !== null) topicNames.set(topicId, name)
+    const missing: string[] = []
+    for (const { name, topicId, errorCode } of metadataApi.response.decode(body, version).topics) {
+      if (name === null) continue
+      if (errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION) missing.push(name)
+      else topicNames.set(topicId, name)
+    }
+    if (missing.length > 0) emit({ type: 'topicsMissing', request, topics: missing })
   }
 
 const produce: RequestDecoder = (body, exchange) => {
@@ -127,7 +132,7 @@ const shareFetch: RequestDecoder = (body, exchange) => {
     each.partitions.map(({ partitionIndex }) => ({
       topic: nameOf(exchange, '', each.topicId),
       partition: partitionIndex,
-      offset: 0,
+      offset: -1,
     })),
   )
   emit({ type: 'fetch', request, positions })

@@ -51,6 +51,7 @@ export type WireEvent = { readonly request: number } & (
       readonly batches: readonly ProducedBatch[]
     }
   | { readonly type: 'produced'; readonly results: readonly ProduceResult[] }
+  /** A share consumer has no position: its offsets are -1. */
   | { readonly type: 'fetch'; readonly positions: readonly PartitionOffset[] }
   /** The offsets from `from` up to, but without, `to` were sent to the client. */
   | ({ readonly type: 'fetched'; readonly from: number; readonly to: number } & TopicPartition)
@@ -66,6 +67,7 @@ export type WireEvent = { readonly request: number } & (
   | ({ readonly type: 'joined' } & GroupMember)
   | { readonly type: 'transactionalId'; readonly transactionalId: string }
   | { readonly type: 'endTransaction'; readonly isCommit: boolean }
+  | { readonly type: 'topicsMissing'; readonly topics: readonly string[] }
   | { readonly type: 'topicsDeleted'; readonly topics: readonly string[] }
   | { readonly type: 'other' }
 )

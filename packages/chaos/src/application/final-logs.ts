@@ -21,6 +21,7 @@ export interface LogBounds extends TopicPartition {
 
 /** One partition. */
 export interface FinalLog extends LogBounds {
+  endOffset: number
   /** By offset. */
   readonly records: StoredRecord[]
   /** Nothing is known from this offset on; Infinity if the log was read to its end. */

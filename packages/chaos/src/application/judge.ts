@@ -82,6 +82,8 @@ export function hasCaughtUp(evidence: ApplicationEvidence): boolean {
   if (last?.type === 'exited') return true
   const inputs = inputTopics(evidence)
   const reads = history.reads.filter(({ topic }) => inputs.has(topic))
+  // An instance that is still starting may have work to repeat.
+  if (reads.some((each) => each.lastRequestAtMs < (last?.atMs ?? 0))) return false
   const comparisons = compareAll(evidence)
   const isComplete = comparisons.every(({ missing }) => missing.length === 0)
   const outputs = new Set(
@@ -89,8 +91,9 @@ export function hasCaughtUp(evidence: ApplicationEvidence): boolean {
   )
   const sends = history.sends.all
   const activeMs = Math.max(
-    lastProgressMs(reads),
-    sends.findLast(({ topic }) => outputs.has(topic) && !isComplete)?.atMs ?? 0,
+    lastProgressMs(reads, endMs),
+    sends.findLast(({ topic, atMs }) => outputs.has(topic) && !isComplete && atMs <= endMs)?.atMs ??
+      0,
     history.events.findLast(({ type }) => type === 'healed')?.atMs ?? 0,
     last?.atMs ?? 0,
   )
@@ -105,10 +108,18 @@ export function hasCaughtUp(evidence: ApplicationEvidence): boolean {
   if (isCommitted) return quietMs >= (isCertain ? QUIET_MS.complete : QUIET_MS.incomplete)
   if (isCertain) return quietMs >= QUIET_MS.incomplete
   // Records that are neither committed nor done may still be in progress.
-  return (isComplete || history.counts.commits === 0) && quietMs >= QUIET_MS.uncommitted
+  const isOpen = comparisons.some(({ missing }) =>
+    missing.some(({ inputs }) =>
+      inputs.some((input) => {
+        const committed = history.readsOf(input)?.committedOffsets().values() ?? []
+        return Math.max(0, ...committed) <= input.record.offset
+      }),
+    ),
+  )
+  return (!isOpen || history.counts.commits === 0) && quietMs >= QUIET_MS.uncommitted
 }
 
-function checkFailures({ history }: ApplicationEvidence): ApplicationFinding[] {
+function checkFailures({ history, isInferred }: ApplicationEvidence): ApplicationFinding[] {
   const failures = history.events.filter((event) => event.type === 'exited' && event.isFailure)
   const [first] = failures
   if (first?.type !== 'exited') return []
@@ -120,6 +131,10 @@ function checkFailures({ history }: ApplicationEvidence): ApplicationFinding[] {
     history.events.findLast(({ type }) => type === 'started' || type === 'exited')
   const shown = (isFinal ? failures.at(-1) : first) ?? first
   if (shown.type !== 'exited') return []
+  // Without a file, topics are created only when the application has asked for them.
+  const firstFault = history.events.find(({ type }) => type === 'fault')
+  const isBeforeFaults = (failures.at(-1)?.atMs ?? 0) < (firstFault?.atMs ?? 0)
+  if (isInferred === true && !isFinal && isBeforeFaults) return []
   const fault = lastFault(history, shown.atMs)
   return [
     {
@@ -150,7 +165,11 @@ function unread(evidence: ApplicationEvidence, isSettled: boolean): string[] {
   const isNeeded = evidence.isInferred !== true && compareAll(evidence).length > 0
   const unfetched = isNeeded ? ignored.map(({ topic, partition }) => `${topic}-${partition}`) : []
   if (unfetched.length > 0) return [`the application never fetched from ${unfetched.join(', ')}`]
+  const last = history.events.findLast(({ type }) => type === 'started' || type === 'exited')
+  if (last?.type === 'exited' && waiting > 0)
+    return isNeeded ? [`${eventText(last)} with ${counted(waiting, 'record')} unread`] : []
   if (waiting > 0) return [`the application did not catch up: ${counted(waiting, 'record')} unread`]
-  const isOpen = !isSettled && compareAll(evidence).some(({ missing }) => missing.length > 0)
+  const isOpen =
+    isNeeded && !isSettled && compareAll(evidence).some(({ missing }) => missing.length > 0)
   return isOpen ? ['the application did not finish: output is missing for uncommitted records'] : []
 }

@@ -46,6 +46,8 @@ export class PartitionReads implements TopicPartition {
   readonly latestStarts: (Moment & { readonly offset: number })[] = []
   /** The offset of the last fetch request. */
   position = -1
+  /** Where the consumer goes on: behind the records of the last response. */
+  next = 0
   lastRequestAtMs = 0
   #ranges: OffsetRange[] = []
   #latest: number | undefined
@@ -80,8 +82,14 @@ export class PartitionReads implements TopicPartition {
     if (session === this.#session && offset > from) append(this.seeks, { from, to: offset })
     if (session !== this.#session && offset === this.#latest && offset > from)
       append(this.latestStarts, { ...moment, offset })
+    // A consumer that starts before an offset of a transaction shows that the transaction was aborted.
+    if (session !== this.#session && offset >= 0) {
+      for (const commit of this.commits)
+        if (commit.isTransactional && commit.offset > offset) commit.isRefused = true
+    }
     this.#session = session
-    this.position = offset
+    this.position = Math.max(0, offset)
+    this.next = offset < 0 ? this.fetchedEnd : offset
     this.lastRequestAtMs = moment.atMs
   }
 
@@ -91,6 +99,7 @@ export class PartitionReads implements TopicPartition {
     if (isAfterCommit && fetched.from < commit.offset && fetched.from >= this.fetchedEnd)
       commit.isAhead = true
     append(this.fetches, fetched)
+    this.next = Math.max(this.next, fetched.to)
     this.#ranges = merged([...this.#ranges, { from: fetched.from, to: fetched.to }])
   }
 

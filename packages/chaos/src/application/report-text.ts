@@ -59,6 +59,13 @@ export function reportLines(report: ApplicationReport): string[] {
     ...report.faults.map((each) => `fault     ${each.name.padEnd(width)}  ${firedText(each)}`),
     ...(report.topics.length > 0 ? [`topics    ${report.topics.join(', ')}`] : []),
     ...(report.groups.length > 0 ? [`groups    ${report.groups.join(', ')}`] : []),
+    ...report.expect.flatMap((each) =>
+      'to' in each
+        ? [
+            `expect    ${each.from ?? 'what is sent'} to ${each.to} by ${each.by}, ${each.delivery}${each.ordered ? ', ordered' : ''}`,
+          ]
+        : [],
+    ),
     `records   ${trafficLine(report)}`,
     '',
     ...report.checks.map(({ status, title }) => `${status.padEnd(8)}  ${title}`),

@@ -1,4 +1,5 @@
 // The report of a run with an application, as plain data; it is the JSON output, and the other formats render it.
+import type { Expectation } from '../plan/application.ts'
 import type { ApplicationEvidence, ApplicationFinding, CheckName, Step } from './finding.ts'
 import { type HarnessResults, type Judgement, judge } from './judge.ts'
 import { eventText } from './story.ts'
@@ -32,6 +33,8 @@ export interface ApplicationReport extends Judgement {
   >
   readonly topics: readonly string[]
   readonly groups: readonly string[]
+  /** As stated, or as derived from the traffic of a run without a file. */
+  readonly expect: readonly Expectation[]
   readonly faults: readonly FaultOutcome[]
   readonly checks: readonly CheckOutcome[]
   /** Faults, and the starts and ends of the application. */
@@ -55,7 +58,8 @@ export function reportOf(
     durationMs: Math.round(endMs),
     traffic: { sent, acknowledged, fetched, commits, forgotten: dropped },
     topics: history.topics.toSorted(),
-    groups: [...new Set(groups)].sort(),
+    groups: [...new Set([...groups, ...history.groups])].sort(),
+    expect: plan.expect ?? [],
     faults: harness.faults,
     checks: checksOf(evidence, judgement.findings),
     timeline: history.events

@@ -8,8 +8,8 @@ import { decodeRequest, type ResponseDecoder } from './decode-request.ts'
 import type { WireEvent } from './events.ts'
 import { FrameReader } from './frame-reader.ts'
 
-/** Requests with this client id are the harness's own, and are not recorded. */
-export const HARNESS_CLIENT_ID = 'actorlog-chaos-run'
+/** Requests with this client id are the harness's own, and are not recorded. Live faults of requests spare it too. */
+export const HARNESS_CLIENT_ID = 'actorlog-chaos'
 
 /** Per connection; beyond it the oldest request is taken to have no response. */
 const PENDING_MAX = 4_096

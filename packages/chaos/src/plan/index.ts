@@ -1,5 +1,6 @@
 // The definition of a run: plain data.
 export {
+  AIMS,
   type Aim,
   type CommandExpectation,
   type DeliveryExpectation,

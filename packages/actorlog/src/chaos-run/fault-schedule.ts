@@ -1,0 +1,183 @@
+// Begins and ends the faults of a plan in real time, and counts how often each has acted.
+
+import { faultKind } from '@actorlog/chaos'
+import { AIM_WAIT_MS, aimClause, defaultAim, seconds } from '@actorlog/chaos/application'
+import type { Aim, Plan, PlannedFault } from '@actorlog/chaos/plan'
+import type { FaultInfo } from '../live/fault.ts'
+import type { Application } from './application.ts'
+import { rebalance } from './rebalance.ts'
+import { messageOf, type RunContext, slept, until } from './run-context.ts'
+import { entryOf, triggerOf } from './scenario-plan.ts'
+
+/** What became of one entry of the scenario's `faults`. */
+export interface Tally {
+  fired: number
+  error?: string
+}
+
+/** The faults of one run. */
+export class FaultSchedule {
+  readonly #context: RunContext
+  readonly #application: Application
+  readonly #tallies = new Map<number, Tally>()
+  /** No fault begins any more. */
+  readonly #closed = new AbortController()
+  /** Those that have begun end. */
+  readonly #healed = new AbortController()
+  readonly #tasks: Promise<void>[] = []
+  readonly #seed: string
+  #unaimed = 0
+
+  constructor(context: RunContext, application: Application, plan: Plan) {
+    this.#context = context
+    this.#application = application
+    this.#seed = plan.seed
+    context.signal.addEventListener('abort', () => {
+      this.#closed.abort()
+      this.#healed.abort()
+    })
+    for (const fault of plan.faults) {
+      const tally = this.tallyOf(entryOf(fault.id))
+      const task = this.#run(fault, tally).catch((error: unknown) => {
+        tally.error = messageOf(error)
+      })
+      this.#tasks.push(task)
+    }
+  }
+
+  tallyOf(entry: number): Tally {
+    const tally = this.#tallies.get(entry) ?? { fired: 0 }
+    this.#tallies.set(entry, tally)
+    return tally
+  }
+
+  /** Begins no more faults, gives the active ones at most `ms` to run their course, and heals them. */
+  async end(ms: number): Promise<void> {
+    this.#closed.abort()
+    const timer = setTimeout(() => this.#healed.abort(), ms)
+    await Promise.all(this.#tasks)
+    clearTimeout(timer)
+    await this.#context.cluster.chaos.healAll()
+  }
+
+  async #run(fault: PlannedFault, tally: Tally): Promise<void> {
+    const { when, params } = fault
+    const name = faultKind(fault.kind)?.name ?? fault.kind
+    const application = this.#application
+    const act = (aim: Aim | undefined): boolean => {
+      const clause = aimClause(aim)
+      const hasActed =
+        name === 'crash-client'
+          ? application.crash(clause, Number(params['downMs']))
+          : application.pause(clause, Number(params['ms']))
+      if (hasActed) tally.fired += 1
+      return hasActed
+    }
+    const isOfProcess = name === 'crash-client' || name === 'pause-client'
+    if ('atMs' in when) {
+      if (!(await slept(when.atMs, this.#closed.signal))) return
+    } else {
+      const trigger = triggerOf(when)
+      const isLast = isOfProcess && fault.after === undefined
+      let seen = 0
+      const isMet = await this.#at(
+        (aim) => aim === trigger && ++seen >= when.nth && (!isLast || act(aim)),
+      )
+      if (!isMet || isLast) return
+    }
+    if (isOfProcess) await this.#aimed(fault.after, act)
+    else if (name === 'rebalance-storm') await this.#rebalances(fault, tally)
+    else await this.#inject(fault, name, tally)
+  }
+
+  /** Calls `take` inside the application's requests until it returns true; false if `signal` aborts first. */
+  #at(take: (aim: Aim) => boolean, signal: AbortSignal = this.#closed.signal): Promise<boolean> {
+    return new Promise((resolve) => {
+      const end = (isMet: boolean): void => {
+        unsubscribe()
+        signal.removeEventListener('abort', aborted)
+        resolve(isMet)
+      }
+      const aborted = (): void => end(false)
+      const unsubscribe = this.#context.history.onAim((aim) => take(aim) && end(true))
+      signal.addEventListener('abort', aborted)
+      if (signal.aborted) aborted()
+    })
+  }
+
+  async #aimed(after: Aim | undefined, act: (aim: Aim | undefined) => boolean): Promise<void> {
+    const { history } = this.#context
+    const { signal } = this.#closed
+    if (after !== undefined) return void (await this.#at((aim) => aim === after && act(aim)))
+    // Killing an instance that is still starting would show nothing.
+    const isUp = (): boolean => this.#application.isRunning && history.connectedAtMs !== undefined
+    if (!(await until(isUp, Number.POSITIVE_INFINITY, signal))) return
+    const wanted = defaultAim(history, this.#unaimed++)
+    const waited = new AbortController()
+    const waiting = slept(wanted === undefined ? 0 : AIM_WAIT_MS, signal)
+    void waiting.then(() => waited.abort())
+    if (!(await this.#at((aim) => aim === wanted && act(aim), waited.signal))) act(undefined)
+  }
+
+  async #rebalances({ params, forMs = 0 }: PlannedFault, tally: Tally): Promise<void> {
+    const { history, now, note } = this.#context
+    const endMs = now() + forMs
+    do {
+      const members = new Map([...history.members.values()].map((each) => [each.group, each]))
+      for (const member of members.values()) {
+        note({
+          type: 'fault',
+          text: `rebalance-storm: a member joins and leaves group ${member.group}`,
+        })
+        if (await rebalance(this.#context, member).catch(() => false)) tally.fired += 1
+      }
+    } while (
+      (await slept(Math.min(Number(params['gapMs']), endMs - now() + 1), this.#closed.signal)) &&
+      now() < endMs
+    )
+  }
+
+  async #inject(fault: PlannedFault, name: string, tally: Tally): Promise<void> {
+    const { cluster, note } = this.#context
+    const { target, params, forMs } = fault
+    const lasting = forMs === undefined ? '' : `, for ${seconds(forMs)}`
+    const leader = name === 'isolate-leader' ? await this.#leaderToIsolate(fault) : undefined
+    const injected = await (leader === undefined
+      ? cluster.chaos.inject({ kind: name, target, params, seed: `${this.#seed} ${fault.id}` })
+      : cluster.chaos.partition([leader.id], leader.others))
+    const details = leader?.text ?? describe(injected)
+    note({ type: 'fault', text: `${name}: ${details}${lasting}` })
+    if (forMs === undefined) await until(() => false, Number.POSITIVE_INFINITY, this.#closed.signal)
+    else await slept(forMs, this.#healed.signal)
+    if (this.#context.signal.aborted) return
+    try {
+      await injected.heal()
+    } finally {
+      tally.fired += leader === undefined ? injected.fired : 1
+    }
+  }
+
+  /** The catalogue picks any partition; here it is the one named, or the one that the application wrote last. */
+  async #leaderToIsolate({
+    target,
+    params,
+  }: PlannedFault): Promise<{ id: number; others: number[]; text: string } | undefined> {
+    const { cluster, history, signal } = this.#context
+    const named = 'leaderOf' in target ? target.leaderOf : undefined
+    const last = history.sends.all.at(-1)
+    const [topic, partition] = named ?? [last?.topic, last?.partition]
+    if (params['from'] !== 'peers' || topic === undefined || partition === undefined)
+      return undefined
+    const id = await cluster.until.leader(topic, partition, { signal })
+    const { brokers } = await cluster.admin.describeCluster({ signal })
+    const others = brokers.map((each) => each.id).filter((each) => each !== id)
+    const text = `broker ${id}, the leader of ${topic}-${partition}, is cut off from the other brokers`
+    return others.length === 0 ? undefined : { id, others, text }
+  }
+}
+
+/** The target and the parameters in a few words. */
+function describe({ target, params }: FaultInfo): string {
+  const words = Object.entries(params).map(([name, value]) => `${name}=${String(value)}`)
+  return [target, ...words].join(', ')
+}

@@ -1,0 +1,88 @@
+// Follows the logs of a healed cluster with read_committed consumers.
+
+import { type FinalLog, FinalLogs } from '@actorlog/chaos/application'
+import type { Consumer } from '@actorlog/client'
+import { messageOf, type RunContext, until } from './run-context.ts'
+
+const READ_MS = 30_000
+
+interface Followed {
+  readonly consumer: Pick<Consumer<unknown, unknown>, 'position'>
+  readonly logs: readonly FinalLog[]
+}
+
+/** Keeps `logs` up to date. Its consumers end with the cluster. */
+export class LogReader {
+  readonly logs: FinalLogs
+  readonly #context: RunContext
+  readonly #topics = new Map<string, Followed>()
+
+  constructor(context: RunContext) {
+    this.#context = context
+    this.logs = new FinalLogs(context.history.bys)
+  }
+
+  /** Reads these topics up to their open transactions; with `isFinal`, to their ends, and marks what is not read. */
+  async read(topics: readonly string[], isFinal: boolean): Promise<void> {
+    const { cluster, signal } = this.#context
+    const existing = new Set((await cluster.admin.listTopics({ signal })).map(({ name }) => name))
+    const isolation = isFinal ? 'read_uncommitted' : 'read_committed'
+    for (const topic of new Set(topics)) {
+      if (!existing.has(topic)) continue
+      const { consumer, logs } = this.#topics.get(topic) ?? (await this.#follow(topic))
+      const places = logs.map(({ partition }) => ({ topic, partition }))
+      const ends = await cluster.admin.listOffsets(places, 'latest', { isolation, signal })
+      for (const { partition, offset = 0n } of ends) {
+        const log = this.logs.of({ topic, partition })
+        if (log === undefined) continue
+        log.endOffset = Number(offset)
+        const position = (): number => Number(consumer.position(log) ?? log.startOffset)
+        const isRead = await until(() => position() >= log.endOffset, READ_MS, signal)
+        if (isFinal && !isRead) log.unknownFrom = Math.min(log.unknownFrom, position())
+      }
+    }
+  }
+
+  async #follow(topic: string): Promise<Followed> {
+    const { cluster, signal, warn } = this.#context
+    const [described] = await cluster.admin.describeTopics([topic], { offsets: true, signal })
+    const config = await cluster.admin.describeConfigs({ type: 'topic', name: topic }, { signal })
+    const policy = config.find(({ name }) => name === 'cleanup.policy')?.value ?? ''
+    const logs = (described?.partitions ?? []).map(({ partition, logStartOffset = 0n }) =>
+      this.logs.open({
+        topic,
+        partition,
+        startOffset: Number(logStartOffset),
+        endOffset: 0,
+        isCompacted: policy.includes('compact'),
+      }),
+    )
+    const consumer = cluster.consumer({
+      topics: topic,
+      from: 'earliest',
+      isolation: 'read_committed',
+      maxWait: 100,
+    })
+    const copy = async (): Promise<void> => {
+      for await (const { partition, records } of consumer.batches()) {
+        const log = this.logs.of({ topic, partition })
+        if (log === undefined) continue
+        for (const { offset, timestamp, key, value, headers } of records) {
+          this.logs.add(log, {
+            offset: Number(offset),
+            timestamp: timestamp.getTime(),
+            key,
+            value,
+            headers: [...headers].map(([name, bytes]) => ({ key: name, value: bytes })),
+          })
+        }
+      }
+    }
+    copy().catch((error: unknown) => {
+      if (!signal.aborted) warn(`cannot read ${topic}: ${messageOf(error)}`)
+    })
+    const followed = { consumer, logs }
+    this.#topics.set(topic, followed)
+    return followed
+  }
+}

@@ -1,0 +1,112 @@
+// A user's command with everything that it starts. Whatever ends this program, no process of the group stays behind.
+
+import { type ChildProcess, type StdioOptions, spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { constants } from 'node:os'
+import { CommandError } from '../command-error.ts'
+import type { Io } from '../io.ts'
+
+/** The shell's exit codes for a command that cannot be run, or found. */
+const NOT_EXECUTABLE = 126
+const NOT_FOUND = 127
+/** Waits until its stdin closes, as it does even if this process is killed, and then kills the group. */
+const WATCHDOG = 'read line; kill -s KILL -- "-$0"'
+
+/** How a process ended. */
+export interface Exit {
+  /** As a shell reports it: 128 plus the number of a signal. */
+  readonly code: number
+  /** `exited with code 1`, `was ended by SIGSEGV`. */
+  readonly text: string
+}
+
+/** Options of `ProcessGroup.start`. */
+export interface ProcessOptions {
+  readonly env: Io['env']
+  readonly stdio: StdioOptions
+  /** Stays in this process's group, which it needs to use the terminal; only the command itself gets signals. */
+  readonly isForeground?: boolean
+}
+
+/** A running command. */
+export class ProcessGroup {
+  readonly child: ChildProcess
+  /** Resolves when the command has ended; the rest of its group is killed then. */
+  readonly exited: Promise<Exit>
+  readonly #isGroup: boolean
+  #hasExited = false
+
+  /** Rejects with a CommandError if the command cannot be started. */
+  static async start(command: readonly string[], options: ProcessOptions): Promise<ProcessGroup> {
+    const [program = '', ...words] = command
+    const detached = options.isForeground !== true && process.platform !== 'win32'
+    try {
+      const child = spawn(program, words, { env: options.env, stdio: options.stdio, detached })
+      await once(child, 'spawn')
+      return new ProcessGroup(child, detached)
+    } catch (cause) {
+      const isDenied = cause instanceof Error && 'code' in cause && cause.code === 'EACCES'
+      throw new CommandError(
+        `cannot run '${program}': ${isDenied ? 'not executable' : 'not found'}`,
+        {
+          code: 'COMMAND_NOT_STARTED',
+          exitCode: isDenied ? NOT_EXECUTABLE : NOT_FOUND,
+          why: program.includes(' ') ? ["a line for a shell goes behind sh -c: -- sh -c '…'"] : [],
+          cause,
+        },
+      )
+    }
+  }
+
+  private constructor(child: ChildProcess, isGroup: boolean) {
+    this.child = child
+    this.#isGroup = isGroup
+    const watchdog = isGroup
+      ? spawn('/bin/sh', ['-c', WATCHDOG, String(child.pid)], {
+          stdio: ['pipe', 'ignore', 'ignore'],
+          detached: true,
+        })
+      : undefined
+    // Without a shell there is no watchdog; every other path still ends the group.
+    watchdog?.on('error', () => {})
+    const kill = (): void => this.signal('SIGKILL')
+    process.on('exit', kill)
+    this.exited = new Promise((resolve) => {
+      child.once('exit', (code, signal) => {
+        kill()
+        this.#hasExited = true
+        process.off('exit', kill)
+        watchdog?.kill('SIGKILL')
+        resolve(exitOf(code, signal))
+      })
+    })
+  }
+
+  /** Signals every process of the group. */
+  signal(signal: NodeJS.Signals): void {
+    const { pid } = this.child
+    if (this.#hasExited || pid === undefined) return
+    try {
+      process.kill(this.#isGroup ? -pid : pid, signal)
+    } catch {
+      // The group is empty.
+    }
+  }
+
+  /** SIGTERM, and SIGKILL after `graceMs`. */
+  async stop(graceMs: number): Promise<Exit> {
+    this.signal('SIGCONT')
+    this.signal('SIGTERM')
+    const timer = setTimeout(() => this.signal('SIGKILL'), graceMs)
+    try {
+      return await this.exited
+    } finally {
+      clearTimeout(timer)
+    }
+  }
+}
+
+function exitOf(code: number | null, signal: NodeJS.Signals | null): Exit {
+  if (signal === null) return { code: code ?? 1, text: `exited with code ${code}` }
+  return { code: 128 + constants.signals[signal], text: `was ended by ${signal}` }
+}

@@ -1,0 +1,179 @@
+// `actorlog chaos run`: runs the user's application against a cluster with faults, and judges what it did.
+
+import { accessSync, constants, existsSync, statSync, writeFileSync } from 'node:fs'
+import { dirname } from 'node:path'
+import type { ApplicationReport } from '@actorlog/chaos/application'
+import type { Scenario } from '@actorlog/chaos/scenario'
+import type { Command } from 'commander'
+import { CommandError, usageError } from '../command-error.ts'
+import { exitCodes } from '../exit-codes.ts'
+import { command, milliseconds } from '../globals.ts'
+import { type Io, stylesFor } from '../io.ts'
+import { jsonLine } from '../output/json.ts'
+import { printable } from '../output/printable.ts'
+import { type Warn, warner } from '../output/warning.ts'
+
+const START_TIMEOUT_MS = 60_000
+const EXIT_CODES: Readonly<Record<ApplicationReport['verdict'], number>> = {
+  passed: exitCodes.done,
+  violated: exitCodes.foundWanting,
+  inconclusive: exitCodes.partly,
+}
+
+interface Flags {
+  readonly seed?: string
+  readonly time?: string
+  readonly restart?: boolean
+  readonly startTimeout?: string
+  readonly timeout?: string
+  readonly junit?: string
+  readonly html?: string
+  readonly json?: boolean
+  readonly quiet?: boolean
+  readonly verbose?: boolean
+}
+
+export function chaosRunCommand(io: Io, exit: (code: number) => void): Command {
+  return command(
+    'run',
+    'check an application under faults; exit 0 passed, 4 violated, 6 inconclusive',
+  )
+    .usage('[options] [file] -- command...')
+    .argument(
+      '[words...]',
+      'a scenario file, or none for the standard battery; then -- and the command',
+    )
+    .option('--seed <seed>', 'for what the scenario leaves to chance')
+    .option('--time <duration>', "how long faults begin, instead of the scenario's time")
+    .option('--restart', 'start the application again when it exits, as a supervisor would')
+    .option(
+      '--start-timeout <duration>',
+      'how long the application may take to connect; default: 60s',
+    )
+    .option('--timeout <duration>', 'give up after this time, without a verdict')
+    .option('--junit <file>', 'also write the report as JUnit XML')
+    .option('--html <file>', 'also write the report as a page')
+    .option('--json', 'print the report as JSON')
+    .option('--no-color', 'disable colors')
+    .option('-q, --quiet', 'print only the report')
+    .option('-v, --verbose', "show the application's output")
+    .action(async (words: string[], flags: Flags, self: Command) => {
+      const count = wordsAfterDashes(self)
+      const [file, ...more] = words.slice(0, words.length - count)
+      if (count === 0 || more.length > 0) {
+        throw usageError(
+          'chaos run takes at most one file, then -- and the command of the application',
+          'actorlog chaos run -- node app.js',
+          'actorlog chaos run billing.yaml -- node app.js',
+        )
+      }
+      const report = await run(io, file, words.slice(-count), flags)
+      await print(io, report, flags)
+      exit(EXIT_CODES[report.verdict])
+    })
+}
+
+/** Commander drops `--` from the arguments; only the raw ones of the top command still show it. */
+function wordsAfterDashes(self: Command): number {
+  const raw: unknown = Reflect.get(self.parent ?? self, 'rawArgs')
+  return Array.isArray(raw) && raw.includes('--') ? raw.length - raw.indexOf('--') - 1 : 0
+}
+
+async function run(
+  io: Io,
+  file: string | undefined,
+  words: readonly string[],
+  flags: Flags,
+): Promise<ApplicationReport> {
+  const isSilent = flags.quiet === true || flags.json === true
+  const warn = warner(io, { json: flags.json === true, quiet: flags.quiet === true })
+  const timeMs = milliseconds(flags.time, '--time')
+  const limitMs = milliseconds(flags.timeout, '--timeout')
+  const startTimeoutMs = milliseconds(flags.startTimeout, '--start-timeout') ?? START_TIMEOUT_MS
+  for (const path of [flags.junit, flags.html]) if (path !== undefined) expectWritable(path)
+  const [{ runApplication }, { ScenarioError }] = await Promise.all([
+    import('../chaos-run/run.ts'),
+    import('@actorlog/chaos/scenario'),
+  ])
+  const { dim } = stylesFor(io.stderr, io.env)
+  const limit = new AbortController()
+  const timer = limitMs === undefined ? undefined : setTimeout(() => limit.abort(), limitMs)
+  const signal = AbortSignal.any([io.interrupted, limit.signal])
+  try {
+    return await runApplication({
+      scenario: file === undefined ? undefined : await scenarioOf(file, warn),
+      compile: {
+        ...(flags.seed === undefined ? {} : { seed: flags.seed }),
+        ...(timeMs === undefined ? {} : { timeMs }),
+      },
+      command: words,
+      env: io.env,
+      restart: flags.restart === true,
+      startTimeoutMs,
+      signal,
+      warn,
+      progress: (atMs, text) => {
+        const time = `${(atMs / 1000).toFixed(1).padStart(6)} s`
+        if (!isSilent) io.stderr.write(`${dim(time)}  ${printable(text)}\n`)
+      },
+      copyOutput: flags.verbose === true ? (text) => void io.stderr.write(text) : undefined,
+    })
+  } catch (cause) {
+    if (cause instanceof ScenarioError) {
+      const detail = { code: 'INVALID_SCENARIO', exitCode: exitCodes.usage, cause }
+      throw new CommandError(`${file}: ${cause.message}`, detail)
+    }
+    if (!signal.aborted) throw cause
+    const isLate = limit.signal.aborted
+    throw new CommandError(
+      `${isLate ? 'timed out' : 'interrupted'} before a verdict; the application was stopped`,
+      {
+        code: isLate ? 'TIMEOUT' : 'INTERRUPTED',
+        exitCode: isLate ? exitCodes.unreachable : exitCodes.interrupted,
+        cause,
+      },
+    )
+  } finally {
+    clearTimeout(timer)
+  }
+}
+
+async function scenarioOf(file: string, warn: Warn): Promise<Scenario> {
+  const { readSubject } = await import('../sim/scenario-file.ts')
+  const subject = await readSubject(file, warn)
+  if ('swarm' in subject) throw usageError(`${file} is a swarm`, `actorlog sim ${file}`)
+  const { brokers: _, properties: __, ...simulated } = subject.cluster ?? {}
+  const ignored = [
+    ...Object.keys(simulated).map((name) => `cluster.${name}`),
+    ...(subject.checks === undefined ? [] : ['checks']),
+    ...(subject.heal?.mode === 'core' ? ['heal.mode'] : []),
+  ]
+  if (ignored.length > 0) warn(`${file}: only sim uses ${ignored.join(', ')}`)
+  // The command takes the place of the module that sim runs.
+  if (!Array.isArray(subject.workloads)) return subject
+  return { ...subject, workloads: subject.workloads.filter((each) => each?.kind !== 'program') }
+}
+
+/** A run takes a minute, so a mistake in a path is reported before it. */
+function expectWritable(path: string): void {
+  try {
+    accessSync(existsSync(path) ? path : dirname(path), constants.W_OK)
+    if (statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true) return
+  } catch {
+    // Reported below.
+  }
+  throw usageError(`cannot write ${path}: it needs an existing folder, and must not be one`)
+}
+
+async function print(io: Io, report: ApplicationReport, flags: Flags): Promise<void> {
+  const { reportHtml, reportJunit, reportLines } = await import('@actorlog/chaos/application')
+  if (flags.json === true) io.stdout.write(jsonLine(report))
+  else {
+    const { green, red, yellow, bold } = stylesFor(io.stdout, io.env)
+    const color = { passed: green, violated: red, inconclusive: yellow }[report.verdict]
+    const lines = reportLines(report).map(printable)
+    io.stdout.write(`\n${lines.slice(0, -1).join('\n')}\n${bold(color(lines.at(-1) ?? ''))}\n`)
+  }
+  if (flags.junit !== undefined) writeFileSync(flags.junit, reportJunit(report))
+  if (flags.html !== undefined) writeFileSync(flags.html, reportHtml(report))
+}

@@ -1,0 +1,337 @@
+// Each check gets a history that must fail, and a similar one of a correct application that must pass.
+import { encodeRequest, encodeResponse, errorCodes } from '@actorlog/protocol'
+import { produceApi } from '@actorlog/protocol/client/00-produce'
+import { BatchBuilder } from '@actorlog/records'
+import t from 'tap'
+import { compileScenario, readScenario, type Scenario } from '../scenario/index.ts'
+import {
+  ApplicationHistory,
+  FinalLogs,
+  feedRecord,
+  feedsOf,
+  type RunEvent,
+  reportHtml,
+  reportJunit,
+  reportOf,
+  withInferredExpectations,
+} from './index.ts'
+
+const bytes = (text: string) => new TextEncoder().encode(text)
+const record = (key: string, offset = 0, timestamp = 1) => ({
+  offset,
+  timestamp,
+  key: bytes(key),
+  value: bytes('v'),
+  headers: [],
+})
+const input = { topic: 'in', partition: 0 }
+const output = { topic: 'out', partition: 0 }
+
+/** A run by hand; each step takes 10 ms. */
+function run(scenario: Scenario = {}) {
+  const plan = compileScenario(scenario)
+  let now = 0
+  let request = 0
+  const history = new ApplicationHistory({ now: () => (now += 10), expect: plan.expect })
+  history.note({ type: 'started' })
+  const own = {
+    history,
+    note: (event: RunEvent) => history.note(event),
+    /** `outcome`: the offset, or what came instead. */
+    send(key: string, outcome: number | 'lost' | 'refused', options: Record<string, number> = {}) {
+      const { acks = -1, producerId = -1, timestamp = 1, transactional = 0 } = options
+      const records = [record(key, 0, timestamp)]
+      const batches = [{ ...output, producerId, isTransactional: transactional === 1, records }]
+      history.observe({
+        type: 'produce',
+        request: ++request,
+        broker: 1,
+        connection: 1,
+        acks,
+        batches,
+      })
+      if (outcome === 'lost') return
+      const errorCode = outcome === 'refused' ? errorCodes.NOT_ENOUGH_REPLICAS : 0
+      const baseOffset = outcome === 'refused' ? -1 : outcome
+      const results = [{ ...output, errorCode, baseOffset, isLogAppendTime: false }]
+      history.observe({ type: 'produced', request, results })
+    },
+    fetch(from: number, to = from) {
+      history.observe({
+        type: 'fetch',
+        request: ++request,
+        positions: [{ ...input, offset: from }],
+      })
+      if (to > from) history.observe({ type: 'fetched', request, ...input, from, to })
+    },
+    commit(offset: number) {
+      const offsets = [{ ...input, offset }]
+      history.observe({
+        type: 'commit',
+        request: ++request,
+        group: 'g',
+        isTransactional: false,
+        offsets,
+      })
+    },
+    crash() {
+      history.note({ type: 'crashed', text: '' })
+      history.note({ type: 'started' })
+    },
+    /** The logs are keys, each with an optional `@timestamp`. */
+    evidence(inputs: string[], outputs: string[]) {
+      history.note({ type: 'healed' })
+      const logs = new FinalLogs(history.bys)
+      for (const [place, keys] of [
+        [input, inputs],
+        [output, outputs],
+      ] as const) {
+        const log = logs.open({
+          ...place,
+          startOffset: 0,
+          endOffset: keys.length,
+          isCompacted: false,
+        })
+        for (const [offset, word] of keys.entries()) {
+          const [key = '', timestamp = 1] = word.split('@')
+          logs.add(log, record(key, offset, Number(timestamp)))
+        }
+      }
+      return { plan, history, logs, endMs: now + 60_000 }
+    },
+    report: (inputs: string[], outputs: string[]) =>
+      reportOf(own.evidence(inputs, outputs), { faults: [] }),
+    found: (inputs: string[], outputs: string[]) =>
+      own.report(inputs, outputs).findings.map((each) => `${each.severity} ${each.check}`),
+  }
+  return own
+}
+
+const atLeastOnce: Scenario = { expect: [{ from: 'in', to: 'out' }] }
+
+t.test('a lost record is blamed on acks=1, or else on the cluster', async (t) => {
+  for (const [acks, blame] of [
+    [1, 'application'],
+    [-1, 'cluster'],
+  ] as const) {
+    const it = run()
+    it.send('a', 0, { acks })
+    it.note({ type: 'leader', ...output, leader: 2, epoch: 1 })
+    it.send('b', 0, { acks })
+    it.crash()
+    const [finding, ...more] = it.report([], ['b']).findings
+    t.same(more, [])
+    t.match(finding, { check: 'acknowledged-lost', blame, count: 1, record: { label: 'key "a"' } })
+    t.same(
+      finding?.story.slice(1).map(({ text }) => text),
+      [
+        'acknowledged at offset 0',
+        'broker 2 became the leader of out-0, in epoch 1',
+        'the new leader never had it, and broker 1 truncated it: offset 0 now holds key "b"',
+      ],
+    )
+  }
+})
+
+t.test(
+  'a retry doubles a record, unless that is allowed or the value is meant to repeat',
+  async (t) => {
+    const retry = (scenario?: Scenario) => {
+      const it = run(scenario)
+      it.send('a', 'lost')
+      it.send('a', 1, { timestamp: 2 })
+      return it
+    }
+    t.same(retry().found([], ['a', 'a@2']), ['violation duplicated-by-retry'])
+    t.same(retry({ expect: [{ to: 'out' }] }).found([], ['a', 'a@2']), ['note duplicated-by-retry'])
+    const repeating = retry()
+    repeating.send('a', 2, { timestamp: 3 })
+    t.same(repeating.found([], ['a', 'a@2', 'a@3']), [])
+    const restarted = run()
+    restarted.send('a', 'lost')
+    restarted.crash()
+    restarted.send('a', 1, { timestamp: 2 })
+    t.same(restarted.found([], ['a', 'a@2']), [])
+  },
+)
+
+t.test('a retry behind a later record is reordered', async (t) => {
+  const it = run()
+  it.send('a', 'refused')
+  it.send('b', 0)
+  it.send('a', 1)
+  t.same(it.found([], ['b', 'a']), ['violation reordered-by-retry'])
+  const inOrder = run()
+  inOrder.send('a', 'refused')
+  inOrder.send('b', 'refused')
+  inOrder.send('a', 0)
+  inOrder.send('b', 1)
+  t.same(inOrder.found([], ['a', 'b']), [])
+})
+
+t.test('a send that is given up is a violation only if delivery is expected', async (t) => {
+  for (const [scenario, severity] of [
+    [{}, 'note'],
+    [{ expect: [{ to: 'out' }] }, 'violation'],
+  ] as const) {
+    const it = run(scenario)
+    it.send('a', 'refused')
+    it.send('b', 0)
+    t.same(it.found([], ['b']), [`${severity} send-abandoned`])
+  }
+})
+
+t.test('commits ahead of the position skip records; a seek does not count', async (t) => {
+  const keys = ['a', 'b', 'c', 'd', 'e']
+  const ahead = run()
+  for (const offset of [0, 1, 2]) {
+    ahead.fetch(offset, offset + 1)
+    ahead.commit(offset + 2)
+  }
+  ahead.crash()
+  ahead.fetch(4, 5)
+  t.match(ahead.report(keys, []), { verdict: 'violated', findings: [{ record: { offset: 3 } }] })
+  const seeking = run()
+  seeking.fetch(0, 1)
+  seeking.commit(4)
+  seeking.fetch(4, 5)
+  seeking.commit(5)
+  t.same(seeking.found(keys, []), [])
+  const killedWhileSeeking = run()
+  killedWhileSeeking.fetch(0, 1)
+  killedWhileSeeking.commit(4)
+  killedWhileSeeking.crash()
+  killedWhileSeeking.fetch(4, 5)
+  t.equal(killedWhileSeeking.report(keys, []).verdict, 'passed')
+})
+
+t.test('a consumer that never resumes is told from one that has exited', async (t) => {
+  const stopped = () => {
+    const it = run(atLeastOnce)
+    it.fetch(0, 1)
+    it.send('a', 0)
+    it.commit(1)
+    it.note({ type: 'fault', text: 'kill' })
+    return it
+  }
+  t.same(stopped().found(['a', 'b'], ['a']), ['violation consumer-stalled'])
+  const failed = stopped()
+  failed.note({ type: 'exited', isFailure: true, text: 'exited with code 1' })
+  t.same(failed.found(['a', 'b'], ['a']), ['violation application-failed'])
+  const done = stopped()
+  done.note({ type: 'exited', isFailure: false, text: 'exited with code 0' })
+  t.equal(done.report(['a', 'b'], ['a']).verdict, 'inconclusive')
+})
+
+t.test('missing output names its cause, and redelivery is at-least-once', async (t) => {
+  const early = run(atLeastOnce)
+  early.fetch(0, 1)
+  early.commit(1)
+  early.crash()
+  early.fetch(1)
+  t.match(early.report(['a'], []).findings, [
+    { check: 'output-missing', remedy: /committed before/ },
+  ])
+  const redelivered = (delivery: 'at-least-once' | 'exactly-once') => {
+    const it = run({ expect: [{ from: 'in', to: 'out', delivery }] })
+    for (const offset of [0, 1]) {
+      it.crash()
+      it.fetch(0, 1)
+      it.send('a', offset, { producerId: 1, transactional: 1 })
+    }
+    it.commit(1)
+    return it.report(['a'], ['a', 'a'])
+  }
+  t.equal(redelivered('at-least-once').verdict, 'passed')
+  t.match(redelivered('exactly-once').findings, [{ remedy: /outside the transaction/ }])
+})
+
+t.test('order is judged by first copies', async (t) => {
+  const found = (keys: string[]) => {
+    const it = run({ expect: [{ from: 'in', to: 'out', ordered: true }] })
+    it.fetch(0, 2)
+    for (const [offset, key] of keys.entries()) it.send(key, offset)
+    it.commit(2)
+    return it.found(['a', 'b'], keys)
+  }
+  t.same(found(['b', 'a']), ['violation output-reordered'])
+  t.same(found(['a', 'b', 'a', 'b']), [])
+})
+
+t.test('no expectation is inferred for an application that filters', async (t) => {
+  const inferred = (keys: string[]) => {
+    const it = run({ workloads: [{ kind: 'feed', params: { topic: 'in' } }] })
+    it.fetch(0, 4)
+    for (const [offset, key] of keys.entries()) it.send(key, offset)
+    it.commit(4)
+    return withInferredExpectations(it.evidence(['a', 'b', 'c', 'd'], keys)).plan.expect
+  }
+  t.match(inferred(['a', 'b', 'c', 'd']), [{ from: 'in', to: 'out', delivery: 'at-least-once' }])
+  t.same(inferred(['a', 'c', 'd']), [])
+})
+
+t.test('no traffic is inconclusive', async (t) => {
+  t.match(run().report([], []), { verdict: 'inconclusive', inconclusive: [/no traffic/] })
+})
+
+t.test('the tap reads frames that are cut anywhere, and survives other bytes', async (t) => {
+  const history = new ApplicationHistory({ now: () => 0 })
+  const builder = new BatchBuilder()
+  builder.append(1, bytes('a'), null)
+  const header = { apiVersion: 9, correlationId: 7, clientId: 'app' }
+  const topicData = [{ name: 'out', partitionData: [{ index: 0, records: builder.build() }] }]
+  const responses = [
+    { name: 'out', partitionResponses: [{ index: 0, errorCode: 0, baseOffset: 5 }] },
+  ]
+  const connection = history.tap.connection(2)
+  for (const byte of Buffer.concat(
+    encodeRequest(produceApi, header, { acks: 1, timeoutMs: 1, topicData }),
+  ))
+    connection.request(Uint8Array.of(byte))
+  for (const part of encodeResponse(produceApi, header, { responses })) connection.response(part)
+  connection.request(bytes('GET / HTTP/1.1\r\n'))
+  t.match(history.sends.all, [
+    { broker: 2, acks: 1, records: [{ label: 'key "a"' }], result: { baseOffset: 5 } },
+  ])
+})
+
+t.test('at its limit the history keeps the sends that may be lost', async (t) => {
+  const history = new ApplicationHistory({ now: () => 0, sentRecordsMax: 100 })
+  for (let request = 0; request < 1_000; request++) {
+    const batches = [{ ...output, producerId: -1, isTransactional: false, records: [record('a')] }]
+    const acks = request === 0 ? 1 : -1
+    history.observe({ type: 'produce', request, broker: 1, connection: 1, acks, batches })
+    const results = [{ ...output, errorCode: 0, baseOffset: request, isLogAppendTime: false }]
+    history.observe({ type: 'produced', request, results })
+  }
+  t.ok(history.sends.all.length <= 50)
+  t.equal(history.sends.all[0]?.acks, 1)
+  t.equal(history.sends.counts.dropped + history.sends.all.length, 1_000)
+})
+
+t.test("users' text stays text in XML and HTML", async (t) => {
+  const it = run({ name: '<b>\u0001&' })
+  it.send('<script>', 0, { acks: 1 })
+  const report = it.report([], [])
+  for (const text of [reportJunit(report), reportHtml(report)]) {
+    t.notMatch(text, /<script>|<b>/)
+    t.match(text, '&#60;b&#62;\\u0001&#38;')
+    t.match(text, '&#60;script&#62;')
+  }
+})
+
+t.test('feeds, expectations and aims are checked where they are written', async (t) => {
+  const plan = (text: string) => compileScenario(readScenario(text))
+  const [feed] = feedsOf(
+    plan("workloads: [{ kind: feed, params: { topic: o, value: { id: '{{key}}' } } }]"),
+  )
+  t.same(feed && feedRecord(feed, 3, 0), { key: 'o-3', value: '{"id":"o-3"}' })
+  t.throws(() => plan('workloads: [{ kind: feed, params: { topic: o, key: k } }]'), /params\.key/)
+  t.throws(
+    () => plan("workloads: [{ kind: feed, params: { topic: o, value: '{{x}}' } }]"),
+    /\{\{x\}\} is unknown/,
+  )
+  t.throws(() => plan('expect: [{ to: o, delivery: once }]'), /expect\[0\]\.delivery/)
+  t.throws(() => plan('faults: [{ at: 1s, kind: kill, after: commit }]'), /faults\[0\]\.after/)
+  t.notOk('expect' in plan('name: old'))
+})

@@ -1,0 +1,45 @@
+// The faults of a run without a file, chosen by what the application has been seen to do.
+import type { ScenarioFault } from '../scenario/scenario.ts'
+import type { ApplicationHistory } from './application-history.ts'
+
+/** A fault, and the seconds until the next. */
+type Step = readonly [fault: ScenarioFault, seconds: number]
+
+/** The `faults` and `time` of the standard scenario. Faults follow one another, so that each finding has one cause. */
+export function standardBattery(history: ApplicationHistory): {
+  readonly faults: readonly ScenarioFault[]
+  readonly time: number
+} {
+  const output = history.sends.all.at(-1)
+  const [input] = history.reads
+  const steps: Step[] = []
+  // First, while the cluster is calm: a commit that is refused would hide what a crash behind it does.
+  if (input !== undefined) {
+    const crash: Step = [{ kind: 'crash-client' }, 6]
+    steps.push(crash, crash)
+  }
+  if (output !== undefined) {
+    const target = { calls: { api: 'Produce', topic: output.topic } }
+    steps.push(
+      [{ kind: 'disconnect', target, params: { when: 'amid' }, for: '1s' }, 3],
+      [{ kind: 'refusal', target, params: { error: 'NOT_ENOUGH_REPLICAS' }, for: '1s' }, 3],
+      [{ kind: 'isolate-leader', params: { from: 'peers' }, for: '8s' }, 10],
+    )
+  }
+  const place = input ?? output
+  if (place !== undefined)
+    steps.push([
+      { kind: 'kill', target: { leaderOf: [place.topic, place.partition] }, for: '5s' },
+      7,
+    ])
+  if (history.groups.size > 0)
+    steps.push([{ kind: 'rebalance-storm', params: { gapMs: 10_000 }, for: '1s' }, 4])
+
+  steps.push([{ kind: 'pause-client', params: { ms: 2_000 } }, 3])
+  let time = 0
+  const faults = steps.map(([fault, seconds]) => {
+    time += 1_000 * seconds
+    return { ...fault, at: time - 1_000 * seconds }
+  })
+  return { faults, time }
+}
