@@ -27,11 +27,18 @@ export class FaultSchedule {
   readonly #tasks: Promise<void>[] = []
   readonly #seed: string
   #unaimed = 0
+  /** Crashes and pauses that are due take turns: each needs an instance that is at work. */
+  #aiming: Promise<void> = Promise.resolve()
+  #overdue = 0
+  /** When every fault that has begun will have lasted as long as planned. */
+  #lastEndMs = 0
+  readonly #troubleMs: number
 
   constructor(context: RunContext, application: Application, plan: Plan) {
     this.#context = context
     this.#application = application
     this.#seed = plan.seed
+    this.#troubleMs = plan.troubleMs
     context.signal.addEventListener('abort', () => {
       this.#closed.abort()
       this.#healed.abort()
@@ -43,6 +50,11 @@ export class FaultSchedule {
       })
       this.#tasks.push(task)
     }
+  }
+
+  /** A fault whose time has come has not had the effect or the duration that the scenario gives it. */
+  get isOverdue(): boolean {
+    return this.#overdue > 0 || this.#context.now() < this.#lastEndMs
   }
 
   tallyOf(entry: number): Tally {
@@ -85,9 +97,21 @@ export class FaultSchedule {
       )
       if (!isMet || isLast) return
     }
-    if (isOfProcess) await this.#aimed(fault.after, act)
-    else if (name === 'rebalance-storm') await this.#rebalances(fault, tally)
+    if (isOfProcess) {
+      const aimed = (): Promise<void> => this.#aimed(fault.after, act)
+      if (fault.after === undefined) this.#aiming = this.#aiming.then(aimed)
+      await this.#whileOverdue(fault.after === undefined ? this.#aiming : aimed())
+    } else if (name === 'rebalance-storm') await this.#rebalances(fault, tally)
     else await this.#inject(fault, name, tally)
+  }
+
+  async #whileOverdue<Result>(beginning: Promise<Result>): Promise<Result> {
+    this.#overdue += 1
+    try {
+      return await beginning
+    } finally {
+      this.#overdue -= 1
+    }
   }
 
   /** Calls `take` inside the application's requests until it returns true; false if `signal` aborts first. */
@@ -110,7 +134,7 @@ export class FaultSchedule {
     const { signal } = this.#closed
     if (after !== undefined) return void (await this.#at((aim) => aim === after && act(aim)))
     // Killing an instance that is still starting would show nothing.
-    const isUp = (): boolean => this.#application.isRunning && history.connectedAtMs !== undefined
+    const isUp = (): boolean => this.#application.isRunning && history.isAtWork
     if (!(await until(isUp, Number.POSITIVE_INFINITY, signal))) return
     const wanted = defaultAim(history, this.#unaimed++)
     const waited = new AbortController()
@@ -142,9 +166,14 @@ export class FaultSchedule {
     const { target, params, forMs } = fault
     const lasting = forMs === undefined ? '' : `, for ${seconds(forMs)}`
     const leader = name === 'isolate-leader' ? await this.#leaderToIsolate(fault) : undefined
-    const injected = await (leader === undefined
-      ? cluster.chaos.inject({ kind: name, target, params, seed: `${this.#seed} ${fault.id}` })
-      : cluster.chaos.partition([leader.id], leader.others))
+    const injected = await this.#whileOverdue(
+      leader === undefined
+        ? cluster.chaos.inject({ kind: name, target, params, seed: `${this.#seed} ${fault.id}` })
+        : cluster.chaos.partition([leader.id], leader.others),
+    )
+    const plannedMs = 'atMs' in fault.when ? this.#troubleMs - fault.when.atMs : 0
+    const endMs = this.#context.now() + Math.min(forMs ?? plannedMs, plannedMs)
+    this.#lastEndMs = Math.max(this.#lastEndMs, endMs)
     const details = leader?.text ?? describe(injected)
     note({ type: 'fault', text: `${name}: ${details}${lasting}` })
     if (forMs === undefined) await until(() => false, Number.POSITIVE_INFINITY, this.#closed.signal)

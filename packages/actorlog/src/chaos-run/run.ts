@@ -45,6 +45,8 @@ const STANDARD: Scenario = {
 }
 /** How long a run without a file feeds the application before it looks at what the application does. */
 const OBSERVE_MS = { min: 2_000, max: 6_000 }
+/** How far the time of a scenario is stretched for faults that a slow application or machine has delayed. */
+const OVERDUE_MS = 20_000
 const CHECK_EVERY_MS = 500
 const HEALTHY_MS = 60_000
 
@@ -103,7 +105,8 @@ export async function runApplication(options: RunOptions): Promise<ApplicationRe
   const application = new Application(context, { ...options, restarts })
   try {
     void recordElections(context)
-    await createTopics(context, plan)
+    // Loaded now, so that the first fault is not late.
+    await Promise.all([createTopics(context, plan), import('../live/injector.ts')])
     startMs = performance.now()
     await application.start()
     if (isBattery) void missingTopics.create(application)
@@ -147,6 +150,7 @@ async function conduct(
   )
   const endMs = now() + (isAtWork ? plan.troubleMs : 0)
   await until(() => application.exit !== undefined, endMs - now(), signal)
+  await until(() => application.exit !== undefined || !schedule.isOverdue, OVERDUE_MS, signal)
   signal.throwIfAborted()
   const feeding = stopFeeds()
   // What an application lost just before it finished shows only when the fault has had its effect.

@@ -17,7 +17,7 @@ const CLAUSES: Readonly<Record<Aim, string>> = {
 export function defaultAim(history: ApplicationHistory, nth: number): Aim | undefined {
   const aims: Aim[] = []
   if (history.counts.commits > 0 || history.members.size > 0) aims.push('commit')
-  if (history.transactionCommits.length > 0) aims.push('transaction')
+  if (history.transactionalIds.size > 0) aims.push('transaction')
   if (history.sends.counts.sent > 0) aims.push('send')
   if (aims.length < 2 && history.counts.fetched > 0) aims.push('fetch')
   return aims[nth % aims.length]

@@ -53,6 +53,8 @@ export class ApplicationHistory {
   }
   /** The first request of the running instance. */
   connectedAtMs: number | undefined
+  /** The running instance has sent or received records. */
+  isAtWork = false
   readonly #now: () => number
   readonly #reads = new Map<string, PartitionReads>()
   readonly #pendingCommits = new Map<number, ReadonlyMap<string, Commit>>()
@@ -96,6 +98,7 @@ export class ApplicationHistory {
       this.#session += 1
       this.members.clear()
       this.connectedAtMs = undefined
+      this.isAtWork = false
     }
     const isEssential = event.type !== 'leader' && event.type !== 'fault'
     if (isEssential || this.events.length < ENTRIES_MAX)
@@ -205,6 +208,7 @@ export class ApplicationHistory {
   }
 
   #reached(aim: Aim): void {
+    this.isAtWork = true
     for (const listener of [...this.#listeners]) listener(aim)
   }
 }

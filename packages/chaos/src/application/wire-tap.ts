@@ -40,6 +40,7 @@ export class WireTap {
         sockets.listen(at, {
           listening: (address) => events.listening(address),
           failed: (code) => events.failed(code),
+          refused: (peer, reason) => events.refused?.(peer, reason),
           accepted: (socket) => events.accepted(tapped(socket, this.connection(broker))),
         }),
     }

@@ -69,7 +69,7 @@ function paramAt(field: Field, name: string, range: ParamRange): Json {
   if (range.type === 'flag') return field.flag()
   if (range.type === 'choice')
     return range.also?.find((value) => value === field.value) ?? field.choice(range.of)
-  return name.endsWith('Ms') || /Ms[A-Z]/.test(name) ? field.ms() : field.number()
+  return name === 'ms' || name.endsWith('Ms') || /Ms[A-Z]/.test(name) ? field.ms() : field.number()
 }
 
 /** The value with the least effect. */

@@ -1,4 +1,4 @@
-// Sends a mail for each signup, and commits every 25 of them. Bug: it does not commit when partitions are revoked.
+// Sends a mail for each signup, and commits every 500 of them. Bug: it does not commit when partitions are revoked.
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -34,7 +34,7 @@ public class NoCommitOnRevoke {
         producer.send(new ProducerRecord<>("mails", signup.key(), "welcome")).get();
         uncommitted++;
       }
-      if (uncommitted < 25) continue;
+      if (uncommitted < 500) continue;
       try {
         consumer.commitSync();
         uncommitted = 0;
