@@ -2,7 +2,13 @@
 // epoch.
 import { OFFSETS_TOPIC } from '../plan/plan.ts'
 import type { Checker, Evidence, StoredBatch, StoredReplica } from './checker.ts'
-import { isCompacted, isDiskFault, mayBeMisplaced, mayForgetProducers } from './excuses.ts'
+import {
+  isCompacted,
+  isDiskFault,
+  isExcused,
+  mayBeMisplaced,
+  mayForgetProducers,
+} from './excuses.ts'
 import { FINDINGS_MAX, type Finding } from './finding.ts'
 import { nameOf } from './ledger.ts'
 
@@ -36,6 +42,8 @@ function outOfSequence(evidence: Evidence, replica: StoredReplica): Finding[] {
     const before = newest.get(producerId)
     newest.set(producerId, batch)
     if (before === undefined || follows(before, batch, hasGaps)) continue
+    // A leader that has lost the producer's earlier batches accepts any number; followers may still have them.
+    if (isExcused(evidence, replica, before.lastOffset)) continue
     const { topic, partition, broker } = replica
     findings.push({
       checker: 'C43',

@@ -75,6 +75,12 @@ t.test('C43: batches of a producer are stored in the order of their sequences', 
   t.match(producerSequence.check(log(next, first)), [{ offset: 1 }], 'a batch was missing')
   t.match(producerSequence.check(log(anew, next)), [{ offset: 1 }], 'a stale epoch')
   t.same(producerSequence.check(log(first, { ...first, producerId: 8 })), [], 'another producer')
+  const afterLoss = (fromOffset: number) => {
+    const excused = [{ topic: 'orders', partition: 0, fromOffset, toOffset: 2, faults: ['F1'] }]
+    return producerSequence.check({ ...log(next, first), excused })
+  }
+  t.same(afterLoss(0), [], 'the leader had lost the batch before it')
+  t.equal(afterLoss(1).length, 1, 'it still had that batch')
   const nobody = { ...first, producerId: -1 }
   t.same(producerSequence.check(log(nobody, nobody)), [], 'not idempotent')
   const jumping = (ms: number) => {

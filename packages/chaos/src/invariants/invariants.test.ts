@@ -59,3 +59,14 @@ t.test('W05 compares what both replicas of a compacted topic still have', async 
   t.same(offsets('a01dXfghij', true), [4])
   t.same(offsets('a0cdefghij', false), [1])
 })
+
+t.test('W05 asks for an excuse from where a log became unreadable', async (t) => {
+  const invariant = invariants.find(({ id }) => id === 'W05') as Invariant
+  const replicas = [1, 2].map((broker) => replica({ broker, logStartOffset: 8 }))
+  const found = (letters: string) =>
+    watched(invariant, { replicas, logs: { 2: log(letters) }, damagedTo: 4 }, (watch) =>
+      watch.sampled?.('end'),
+    )
+  t.same(found('abc0000000'), [])
+  t.match(found('abcdef0000'), [{ offset: 8 }])
+})

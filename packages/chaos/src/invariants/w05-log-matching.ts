@@ -16,9 +16,10 @@ export const logMatching: Invariant = {
         for (const other of scene.replicas(view)) {
           // Compares each pair once.
           if (view.broker >= other.broker) continue
-          const offset = differences(scene, view, other).find(
-            (each) => !scene.isExcused(view, { fromOffset: each, toOffset: Infinity }),
-          )
+          const offset = differences(scene, view, other).find((each) => {
+            const fromOffset = Math.min(endBefore(scene, view, each), endBefore(scene, other, each))
+            return !scene.isExcused(view, { fromOffset, toOffset: Infinity })
+          })
           if (offset === undefined) continue
           const { broker, topic, partition } = view
           const upTo = Math.min(view.highWatermark, other.highWatermark)
@@ -53,6 +54,11 @@ function differences(scene: Scene, one: ReplicaView, other: ReplicaView): readon
     else r++
   }
   return offsets
+}
+
+/** Damage makes the rest of its segment unreadable, so a difference begins where the last batch before it ends. */
+function endBefore(scene: Scene, view: ReplicaView, offset: number): number {
+  return scene.log(view).batches(0, offset).at(-1)?.endOffset ?? 0
 }
 
 function overlap(one: BatchView, other: BatchView): boolean {

@@ -20,7 +20,7 @@ import type {
   WaitingAppendView,
   WaitingReadView,
 } from '@actorlog/chaos/invariants'
-import { type Plan, votersOf } from '@actorlog/chaos/plan'
+import { OFFSETS_TOPIC, type Plan, votersOf } from '@actorlog/chaos/plan'
 import { filePlace, isOfQuorum, SECOND_DISK } from '@actorlog/chaos/world'
 import { EMPTY_IMAGE, type MetadataImage, type TopicImage, topicConfig } from '@actorlog/metadata'
 import { folderOf } from '@actorlog/ports'
@@ -38,6 +38,7 @@ import { WrittenLog } from './written-log.ts'
 
 const UNCLEAN_ELECTION = 'unclean.leader.election.enable'
 const MIN_INSYNC = 'min.insync.replicas'
+const TRANSACTIONS_TOPIC = '__transaction_state'
 const METADATA = '__cluster_metadata-0'
 /** Stands for no epoch. */
 const NO_EPOCH = -1
@@ -274,7 +275,8 @@ export class SimScene implements Scene {
   }
 
   isCompacted({ topic }: ReplicaView): boolean {
-    return isCompacted(this.#options, topic)
+    // The cleaner treats both topics of coordinators alike.
+    return isCompacted(this.#options, topic === TRANSACTIONS_TOPIC ? OFFSETS_TOPIC : topic)
   }
 
   lookSoon(): void {
