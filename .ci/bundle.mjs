@@ -10,10 +10,12 @@ import { join, relative } from 'node:path'
 import { argv, stderr } from 'node:process'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { bundlePlugin, LOADER, programName } from './bundle-plugin.mjs'
+import { buildConsole, CONSOLE_FILES } from './console.mjs'
 import { exportsOf, MAIN, neededFolders, ROOT } from './workspaces.mjs'
 
 /** Bundles what `tsc -b` has compiled of the main package, unless that was done. */
 export async function bundle() {
+  await buildConsole()
   const program = pathToFileURL(join(ROOT, MAIN, 'dist/start/cluster-program.js'))
   const { isBundleCurrent, stampName } = await import(program.href)
   if (isBundleCurrent()) return
@@ -22,6 +24,7 @@ export async function bundle() {
   const inputs = [
     ...neededFolders(MAIN).map((folder) => `${folder}/dist/.tsbuildinfo`),
     `${MAIN}/package.json`,
+    CONSOLE_FILES,
     'node_modules/.package-lock.json',
     '.ci/bundle.mjs',
     '.ci/bundle-plugin.mjs',

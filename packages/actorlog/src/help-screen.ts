@@ -4,7 +4,7 @@
 export const helpScreen: string = `
   actorlog  a Kafka-compatible cluster on this machine
 
-  run        start  exec  stop  status  wait  purge  doctor  completion
+  run        start  demo  exec  stop  status  wait  purge  doctor  completion
   records    produce  consume  txn  snapshot save|list|restore|delete
   topics     topic create|list|describe|alter|config|trim|delete
   groups     group list|describe|seek|delete|offset-delete
@@ -20,7 +20,7 @@ export const helpScreen: string = `
              --timeout 10s   time limit of a command
              --json  --version  --help  --no-color  -q  -v
 
-  start here    actorlog start --brokers 3
+  start here    actorlog start --brokers 3   or   actorlog demo
   learn more    actorlog <command> --help
 
 `

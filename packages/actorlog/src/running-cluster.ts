@@ -55,6 +55,15 @@ export interface StartOptions {
   readonly origins?: Readonly<Record<string, string>>
   /** Topics to create before the cluster counts as ready. */
   readonly topics: readonly StartTopic[]
+  /** Left out: a free port, without the console. */
+  readonly http?: HttpOptions
+}
+
+/** The HTTP server of a cluster. */
+export interface HttpOptions {
+  /** The first free one is used; 0 chooses any. */
+  readonly ports: readonly number[]
+  readonly hasConsole: boolean
 }
 
 /** A topic to create at the start. */

@@ -47,6 +47,8 @@ export interface ClusterOptions {
   readonly sasl?: { readonly username: string; readonly password: string }
   /** Serves the HTTP API on loopback: on a free port, or on this one. The brokers then listen on ports too. */
   readonly http?: boolean | number
+  /** Serves the web console, at `cluster.consoleUrl`. Implies `http`. */
+  readonly console?: boolean
   /** Makes the random targets and parameters of `chaos.inject` repeatable. Default: a random one. */
   readonly seed?: string | number
   /** Aborting stops the cluster. */
@@ -67,6 +69,7 @@ const optionNames: OptionNames<ClusterOptions> = {
   tls: true,
   sasl: true,
   http: true,
+  console: true,
   seed: true,
   signal: true,
 }

@@ -21,6 +21,7 @@ import {
   type ClientDoors,
   type ClientOptions,
 } from '@actorlog/client'
+import { consoleUrlOf } from '../console/context.ts'
 import type { ControlServer } from '../control/control-server.ts'
 import { ownConnection } from '../listeners/own-client.ts'
 import { Actors } from './actors.ts'
@@ -35,7 +36,7 @@ import {
 } from './cluster-options.ts'
 import { ConnectedCluster } from './connected-cluster.ts'
 import { type ClusterEvent, type EventOptions, EventStreams } from './event-stream.ts'
-import { type HttpAccess, serveHttp } from './http.ts'
+import { type HttpAccess, serveHttp, servesHttp } from './http.ts'
 import { type SecuredOptions, withListeners } from './listener-options.ts'
 import { removeEverything, type StoredDefaults, storedDefaults } from './reset.ts'
 import { AdminUntil } from './until.ts'
@@ -68,6 +69,7 @@ export class Cluster extends ConnectedCluster {
   readonly #isMemory: boolean
   readonly #signal: AbortSignal | undefined
   #server: ControlServer | undefined
+  #consoleUrl: string | undefined
   #closing: Promise<void> | undefined
 
   /**
@@ -92,7 +94,7 @@ export class Cluster extends ConnectedCluster {
         throw error
       })
       const cluster = new Cluster({ ...started, defaults }, client, options)
-      await cluster.#serve(options.http)
+      await cluster.#serve(options)
       return cluster
     } catch (error) {
       await started.brokers.close({ now: true })
@@ -168,6 +170,14 @@ export class Cluster extends ConnectedCluster {
     })
   }
 
+  /** The address of the web console, with its token; throws NO_PORT without the option `console`. */
+  get consoleUrl(): string {
+    if (this.#consoleUrl !== undefined) return this.#consoleUrl
+    throw new ActorlogError('NO_PORT', 'the cluster serves no console', {
+      hint: 'start it with console: true',
+    })
+  }
+
   /** With the option `http`, also ACTORLOG_URL and ACTORLOG_TOKEN. */
   override get env(): ConnectedCluster['env'] & {
     readonly ACTORLOG_URL?: string
@@ -236,9 +246,10 @@ export class Cluster extends ConnectedCluster {
     return this.#closing
   }
 
-  async #serve(http: ClusterOptions['http']): Promise<void> {
+  async #serve(options: ClusterOptions): Promise<void> {
     try {
-      this.#server = await serveHttp(this.#started.brokers, http, this.#aborted)
+      this.#server = await serveHttp(this.#started, options, this.#aborted)
+      if (this.#server && options.console === true) this.#consoleUrl = consoleUrlOf(this.#server)
       this.#signal?.throwIfAborted()
     } catch (error) {
       await this.#server?.close()
@@ -284,7 +295,7 @@ async function startBrokers(options: ClusterOptions, observer?: Observer): Promi
     startOptions.listeners !== undefined ||
     options.port !== undefined ||
     hasThreads(options) ||
-    (options.http ?? false) !== false
+    servesHttp(options)
   try {
     if (hasThreads(options))
       return { brokers: await startThreads(startOptions), isReachable, ...security }

@@ -2,6 +2,7 @@
 
 import { type Cluster as Brokers, StartedCluster } from '@actorlog/broker'
 import { ActorlogError } from '@actorlog/client'
+import { ConsoleContext, type ConsoleOptions } from '../console/context.ts'
 import type { ControlServer } from '../control/control-server.ts'
 import type { ClusterOptions } from './cluster-options.ts'
 
@@ -11,20 +12,28 @@ export interface HttpAccess {
   readonly token: string
 }
 
+export function servesHttp(options: ClusterOptions): boolean {
+  return (options.http ?? false) !== false || options.console === true
+}
+
 /** Starts the server if the option asks for one. */
 export async function serveHttp(
-  brokers: Brokers,
-  http: ClusterOptions['http'],
+  { brokers, ownClient }: { readonly brokers: Brokers } & ConsoleOptions,
+  options: ClusterOptions,
   stop: () => void,
 ): Promise<ControlServer | undefined> {
-  if (http === undefined || http === false) return undefined
-  const port = http === true ? 0 : http
+  if (!servesHttp(options)) return undefined
+  const { http = true } = options
+  const port = typeof http === 'boolean' ? 0 : http
   if (!Number.isInteger(port) || port < 0 || port > 65_535) {
     throw new ActorlogError('INVALID_ARGUMENT', `http must be true or a port, not ${http}`)
   }
   const { serveControl } = await import('../control/control-server.ts')
   try {
-    return await serveControl({ cluster: new StartedCluster(brokers), stop }, port)
+    const cluster = new StartedCluster(brokers)
+    const console =
+      options.console === true ? new ConsoleContext(cluster, { ownClient }) : undefined
+    return await serveControl({ cluster, stop, console }, port)
   } catch (cause) {
     const hint = 'http: true picks a free port'
     throw new ActorlogError('START_FAILED', `cannot serve HTTP on port ${port}`, { cause, hint })

@@ -14,6 +14,7 @@ import { logText } from '../output/log-text.ts'
 import { warner, warnLoudly } from '../output/warning.ts'
 import type { StartOptions } from '../running-cluster.ts'
 import { banner, eventJson, eventLine, readyJson } from '../start/banner.ts'
+import { consolePortOption, httpOptions } from '../start/console-flags.ts'
 import { DETACHED_FLAG, detach, receivedOptions, reportStart } from '../start/detach.ts'
 import { failureError } from '../start/failure.ts'
 import { hasKeys, type KeyActions, readKeys } from '../start/keys.ts'
@@ -65,6 +66,8 @@ export function startCommand(io: Io, exit: (code: number) => void): Command {
       [],
     )
     .option('--fsync <mode>', 'when to sync writes to disk: os, group or always', 'os')
+    .addOption(consolePortOption())
+    .option('--no-console', 'do not serve the web console')
     .option('-d, --detach', 'run in the background')
     .addOption(new Option(DETACHED_FLAG).hideHelp())
     .action(async (flags: Options) => {
@@ -72,7 +75,8 @@ export function startCommand(io: Io, exit: (code: number) => void): Command {
       if (flags['detachedProcess'] === true) {
         return exit(await attended(io, globals, await receivedOptions(), reportStart))
       }
-      const options = await startOptions(io, flags, warner(io, globals))
+      const http = httpOptions(flags)
+      const options = { ...(await startOptions(io, flags, warner(io, globals))), http }
       await expectNotRunning(io, options.name)
       await expectFreePorts(options)
       if (flags['detach'] !== true) return exit(await attended(io, globals, options))
@@ -81,7 +85,7 @@ export function startCommand(io: Io, exit: (code: number) => void): Command {
     })
 }
 
-async function expectNotRunning(io: Io, name: string): Promise<void> {
+export async function expectNotRunning(io: Io, name: string): Promise<void> {
   const running = await findRunning(io.env, name)
   if (running === undefined) return
   // After a reboot, other programs may have both the pid and the port. A cluster knows the token, or is busy.
@@ -98,7 +102,7 @@ async function expectNotRunning(io: Io, name: string): Promise<void> {
 }
 
 /** Runs until it is asked to stop; resolves to the exit code. */
-function attended(
+export function attended(
   io: Io,
   globals: Globals,
   options: StartOptions,

@@ -41,10 +41,12 @@ export async function serveControl(context: ControlContext, wanted = 0): Promise
   return {
     port,
     ...access,
-    close: () =>
-      new Promise((resolve) => {
-        server.close(() => resolve())
+    async close() {
+      await new Promise((resolve) => {
+        server.close(resolve)
         server.closeAllConnections()
-      }),
+      })
+      await context.console?.close()
+    },
   }
 }

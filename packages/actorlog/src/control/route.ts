@@ -1,12 +1,15 @@
 // Describes one route of the HTTP API: its schemas validate requests and also become the OpenAPI document.
 
 import * as v from 'valibot'
+import type { ConsoleContext } from '../console/context.ts'
 import type { RunningCluster } from '../running-cluster.ts'
 import { HttpError } from './http-error.ts'
 
 /** What every route can reach. */
 export interface ControlContext {
   readonly cluster: RunningCluster
+  /** Left out: the console is off. */
+  readonly console?: ConsoleContext | undefined
   /** Shuts the cluster down. */
   readonly stop: (now: boolean) => void
 }

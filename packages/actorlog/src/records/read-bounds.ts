@@ -69,11 +69,11 @@ export function isEmptyRange(starts: Offsets, ends: Offsets): boolean {
   return [...starts].every(([name, start]) => start >= (ends.get(name) ?? 0n))
 }
 
-function larger(a: bigint, b: bigint): bigint {
+export function larger(a: bigint, b: bigint): bigint {
   return a > b ? a : b
 }
 
-function smaller(a: bigint, b: bigint): bigint {
+export function smaller(a: bigint, b: bigint): bigint {
   return a < b ? a : b
 }
 

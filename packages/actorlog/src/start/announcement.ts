@@ -1,7 +1,7 @@
 // Makes a running cluster known: opens its control channel and writes the file that says where it is. Returns the
 // information to show to the user.
 
-import { serveControl } from '../control/control-server.ts'
+import { ConsoleContext, consoleUrlOf } from '../console/context.ts'
 import { type RunFile, removeRunFile, writeRunFile } from '../control/run-file.ts'
 import { ownConnection, ownProperties } from '../listeners/own-client.ts'
 import type { RunningCluster, StartOptions } from '../running-cluster.ts'
@@ -9,6 +9,7 @@ import { version } from '../version.ts'
 import { shownListeners } from './access-lines.ts'
 import { onBrokersChanged } from './brokers-changed.ts'
 import type { Ready } from './messages.ts'
+import { serveOnFirstFree } from './serve-http.ts'
 
 /** The announcement of a running cluster. */
 export interface Announcement {
@@ -30,7 +31,11 @@ export async function announce(
   const status = folder === undefined ? undefined : await cluster.status()
   const stored = status?.warnings ?? []
   const given = options.warnings ?? []
-  const control = await serveControl({ cluster, stop })
+  const { ports = [0], hasConsole = false } = options.http ?? {}
+  const console = hasConsole
+    ? new ConsoleContext(cluster, { name, ownClient: options.ownClient })
+    : undefined
+  const control = await serveOnFirstFree({ cluster, stop, console }, ports)
   const { brokers, bootstrapServers } = addressesOf(cluster)
   const file: RunFile = {
     name,
@@ -70,6 +75,7 @@ export async function announce(
       configFile: options.configFile,
       variables: options.variables,
       url: control.url,
+      ...(hasConsole ? { consoleUrl: consoleUrlOf(control) } : {}),
       folder,
       ms: Math.round(performance.now()),
       warnings: [...given, ...stored],

@@ -32,6 +32,7 @@ export function banner(ready: Ready, styles: Styles, signs: Signs, hasKeys: bool
     `  ${bold('actorlog')} v${version}  ${dim(`ready in ${ready.ms} ms`)}`,
     '',
     `  ${arrow}  ${bold('Kafka:')}    ${cyan(ready.bootstrapServers)}`,
+    ...(ready.consoleUrl ? [`  ${arrow}  ${bold('Console:')}  ${cyan(ready.consoleUrl)}`] : []),
     `  ${arrow}  ${bold('Data:')}     ${place}`,
     ...(sources.length === 0
       ? []
@@ -62,6 +63,7 @@ export function readyJson(ready: Ready, pid: number): string {
     pid,
     dir,
     url: ready.url,
+    consoleUrl: ready.consoleUrl,
     readyMs: ms,
   })
 }

@@ -33,6 +33,8 @@ export interface Ready {
   readonly variables?: readonly string[] | undefined
   /** The HTTP API. */
   readonly url?: string
+  /** With the token; left out if the console is off. */
+  readonly consoleUrl?: string
   /** Undefined: in memory. */
   readonly folder: string | undefined
   /** The time from the start of the process until the cluster was ready. */

@@ -99,7 +99,7 @@ export class Inspection implements ClusterActors {
     const { path, kind, broker, thread } = actor
     const outcome = this.#outcomeOf(actor)
     try {
-      this.#options.tell({ fault: 'actorCrash', broker, path })
+      this.#options.tell({ fault: 'actorCrash', broker, path, kind })
       await this.#call(actor, (it) => it.crash(path)).catch((error: unknown) => {
         // The thread may end before its answer has left it.
         if (!(error instanceof OperationError && error.code === 'BROKER_NOT_AVAILABLE')) throw error

@@ -4,6 +4,7 @@ import type { Route } from '../route.ts'
 import { actorRoutes } from './actors.ts'
 import { brokerRoutes } from './brokers.ts'
 import { clusterRoutes } from './cluster.ts'
+import { consoleRoutes } from './console.ts'
 import { faultRoutes } from './faults.ts'
 
 export const routes: readonly Route[] = [
@@ -12,4 +13,5 @@ export const routes: readonly Route[] = [
   ...brokerRoutes,
   ...actorRoutes,
   ...faultRoutes,
+  ...consoleRoutes,
 ]

@@ -1,0 +1,144 @@
+// Reads one page of a topic's records. The work is bounded by the page, never by the size of the topic.
+
+import type { CallOptions, Client } from '@actorlog/client'
+import type { RecordPage, RecordView } from '@actorlog/console'
+import { plural } from '../output/plural.ts'
+import { noPartition } from '../partitions/no-partition.ts'
+import { partitionName } from '../partitions/partition-name.ts'
+import { toJson } from '../records/bytes-text.ts'
+import { larger } from '../records/read-bounds.ts'
+import { type FilterOptions, recordFilter } from '../records/record-filter.ts'
+import type { RawConsumedRecord } from '../records/record-line.ts'
+import { availableOffsets, partitionsOf } from './offsets.ts'
+import { type Range, readRanges } from './read-ranges.ts'
+
+const RECORDS_MAX = 100
+const PARTITIONS_MAX = 100
+/** With a filter, over all partitions. */
+const SCANNED_MAX = 20_000
+const KEPT_BYTES_MAX = 16 * 1024 * 1024
+
+/** Which records to read. */
+export interface RecordQuery {
+  readonly topic: string
+  readonly partition?: number | undefined
+  /** `newest` reads the last records; all others read forward. */
+  readonly from: 'newest' | 'oldest' | { offset: bigint } | { timestamp: number }
+  /** From the page before: nothing earlier is read. */
+  readonly cursor?: Readonly<Record<string, bigint>> | undefined
+  /** Globs only: an expression would be code from a request. */
+  readonly filter: Omit<FilterOptions, 'where'>
+}
+
+export async function readRecords(
+  client: Client,
+  query: RecordQuery,
+  call: CallOptions,
+  signal: AbortSignal,
+): Promise<RecordPage> {
+  const { filterKey, filterValue, filterHeader } = query.filter
+  const filter = recordFilter(
+    {
+      ...(filterKey === undefined ? {} : { filterKey }),
+      ...(filterValue === undefined ? {} : { filterValue }),
+      ...(filterHeader === undefined ? {} : { filterHeader }),
+    },
+    () => {},
+  )
+  const isNewest = query.from === 'newest'
+  const { available, notes } = await availableRanges(client, query, call, signal)
+  const filled = available.filter(({ start, end }) => start < end).length
+  const span = BigInt(filter ? Math.ceil(SCANNED_MAX / Math.max(1, filled)) : RECORDS_MAX)
+  const ranges = available.map(({ partition, start, end }) => {
+    if (end - start <= span) return { partition, start, end }
+    return isNewest
+      ? { partition, start: end - span, end }
+      : { partition, start, end: start + span }
+  })
+  const found = new Map(
+    ranges.map(({ partition }): [number, RawConsumedRecord[]] => [partition, []]),
+  )
+  const next = new Map(ranges.map(({ partition, start }) => [partition, start]))
+  let [scanned, bytes] = [0, 0]
+  const isComplete = await readRanges(client, query.topic, ranges, signal, (record) => {
+    scanned += 1
+    next.set(record.partition, record.offset + 1n)
+    if (filter?.(record) === false) return 'more'
+    found.get(record.partition)?.push(record)
+    bytes += (record.key?.length ?? 0) + (record.value?.length ?? 0)
+    return bytes > KEPT_BYTES_MAX ? 'enough' : 'more'
+  })
+  if (isComplete) for (const { partition, end } of ranges) next.set(partition, end)
+  else notes.push('The read reached its limit of time or size, so records may be missing.')
+  const merged = mergedByTime([...found.values()], isNewest)
+  if (!isNewest) {
+    for (const [partition, [left]] of found) if (left) next.set(partition, left.offset)
+  }
+  const cursor = [...Object.entries(query.cursor ?? {}), ...next]
+  return {
+    records: merged.map(viewOf),
+    cursor: Object.fromEntries(cursor.map(([partition, offset]) => [partition, String(offset)])),
+    hasMore: available.some(({ partition, end }) => (next.get(partition) ?? end) < end),
+    scanned,
+    notes,
+  }
+}
+
+/** All that the query could read, in the partitions whose leaders respond. */
+async function availableRanges(
+  { admin }: Client,
+  { topic, partition: only, from, cursor }: RecordQuery,
+  call: CallOptions,
+  signal: AbortSignal,
+): Promise<{ available: Range[]; notes: string[] }> {
+  const all = (await admin.describeTopics([topic], { ...call, offsets: false })).flatMap(
+    partitionsOf,
+  )
+  if (only !== undefined && only >= all.length) throw noPartition(topic, only, all.length)
+  const chosen = only === undefined ? all.slice(0, PARTITIONS_MAX) : all.slice(only, only + 1)
+  const at = typeof from === 'object' && 'timestamp' in from ? new Date(from.timestamp) : 'earliest'
+  const [starts, ends] = await Promise.all([
+    availableOffsets(admin, chosen, at, signal),
+    availableOffsets(admin, chosen, 'latest', signal),
+  ])
+  const available = chosen.flatMap((each) => {
+    const name = partitionName(each)
+    const end = ends.get(name)
+    if (end === undefined || !starts.has(name)) return []
+    const first = starts.get(name) ?? end
+    const asked = typeof from === 'object' && 'offset' in from ? from.offset : first
+    const wanted = cursor?.[each.partition] ?? asked
+    return [{ partition: each.partition, start: larger(wanted, first), end }]
+  })
+  const notes: string[] = []
+  if (only === undefined && all.length > chosen.length)
+    notes.push(`Only the first ${chosen.length} of ${all.length} partitions: choose one to see it.`)
+  if (available.length < chosen.length)
+    notes.push(`No leader responds for ${plural(chosen.length - available.length, 'partition')}.`)
+  return { available, notes }
+}
+
+/** Takes a page from the fronts or the backs of the lists, so that each partition stays in offset order. */
+function mergedByTime(lists: RawConsumedRecord[][], isNewest: boolean): RawConsumedRecord[] {
+  const rankOf = (list: RawConsumedRecord[]): number =>
+    (list.at(isNewest ? -1 : 0)?.timestamp.getTime() || 0) * (isNewest ? -1 : 1)
+  const page: RawConsumedRecord[] = []
+  while (page.length < RECORDS_MAX) {
+    const [best] = lists.filter(({ length }) => length > 0).sort((a, b) => rankOf(a) - rankOf(b))
+    const record = isNewest ? best?.pop() : best?.shift()
+    if (record === undefined) break
+    page.push(record)
+  }
+  return isNewest ? page.reverse() : page
+}
+
+function viewOf(record: RawConsumedRecord): RecordView {
+  const { topic, partition, offset } = record
+  return {
+    ...{ topic, partition, offset },
+    timestamp: record.rawTimestamp ?? record.timestamp.getTime(),
+    key: toJson(record.key),
+    value: toJson(record.value),
+    headers: [...record.headers].map(([key, value]) => ({ key, value: toJson(value) })),
+  }
+}

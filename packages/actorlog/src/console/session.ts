@@ -1,0 +1,126 @@
+// What the console's routes share: a client of the cluster, and measurements that run only while a page asks for them.
+
+import { setTimeout } from 'node:timers/promises'
+import { type CallOptions, Client } from '@actorlog/client'
+import type { Overview } from '@actorlog/console'
+import { ownConnection } from '../listeners/own-client.ts'
+import type { ClusterStatus } from '../running-cluster.ts'
+import type { ConsoleContext } from './context.ts'
+import { GroupSampler } from './group-sampler.ts'
+import { PartitionSampler } from './partition-sampler.ts'
+
+/** Measuring stops this long after the last request. */
+const IDLE_MS = 5_000
+const RETRY_MS = 1_000
+/** Short, so that the client turns to another broker when one is paused. */
+const REQUEST_TIMEOUT_MS = 3_000
+const CALL_TIMEOUT_MS = 8_000
+
+/** One measurement; resolves to the milliseconds until the next. */
+type Measure = (client: Client, signal: AbortSignal) => Promise<number>
+
+/** Made for the first request of a console. */
+export class ConsoleSession {
+  readonly partitions: PartitionSampler = new PartitionSampler()
+  readonly groups: GroupSampler
+  readonly #context: ConsoleContext
+  readonly #closed = new AbortController()
+  readonly #measures: readonly Measure[]
+  readonly #running = new Set<Measure>()
+  #client: Promise<Client> | undefined
+  #askedAt = 0
+  #status: { value: Promise<ClusterStatus>; events: number; until: number } | undefined
+
+  constructor(context: ConsoleContext) {
+    this.#context = context
+    this.groups = new GroupSampler(context.history)
+    this.#measures = [
+      ({ admin }, signal) => this.partitions.measureThroughput(admin, signal),
+      ({ admin }, signal) => this.partitions.measureLatency(admin, signal),
+      (client, signal) => this.groups.measure(client, signal),
+    ]
+  }
+
+  /** The shared client, and the options for the calls of one request. */
+  async use(signal: AbortSignal): Promise<{ client: Client; call: CallOptions }> {
+    return { client: await this.#shared(), call: { signal, timeout: CALL_TIMEOUT_MS } }
+  }
+
+  /** A new client, which the caller closes. */
+  async connect(): Promise<Client> {
+    this.#closed.signal.throwIfAborted()
+    const { cluster, options } = this.#context
+    const own = options.ownClient && ownConnection(options.ownClient, cluster.listeners)
+    const addresses = cluster.brokers.map(({ host, port }) => ({ host, port }))
+    return await Client.connect(own?.[0] ?? addresses, {
+      ...own?.[1],
+      clientId: 'actorlog-console',
+      requestTimeout: REQUEST_TIMEOUT_MS,
+      signal: this.#closed.signal,
+      timeout: CALL_TIMEOUT_MS,
+    })
+  }
+
+  /** Every page polls this, which keeps the measurements running. */
+  async overview(): Promise<Overview> {
+    this.#askedAt = performance.now()
+    for (const measure of this.#measures) void this.#repeat(measure)
+    const { brokers, controllerId, topics, partitions, underReplicated, offline } =
+      await this.#recentStatus()
+    return {
+      name: this.#context.options.name,
+      ...{ controllerId, topics, partitions, underReplicated, offline },
+      brokers: brokers.map(({ id, host, port, state, leads, replicas }) => ({
+        ...{ id, host, port, state, leads, replicas },
+        recordsPerSecond: state === 'running' ? this.partitions.rateOfBroker(id) : 0,
+      })),
+      throughput: this.partitions.throughput.list(),
+    }
+  }
+
+  async close(): Promise<void> {
+    this.#closed.abort()
+    const client = await this.#client?.catch(() => undefined)
+    await client?.close()
+  }
+
+  #shared(): Promise<Client> {
+    this.#client ??= this.connect().catch((error: unknown) => {
+      this.#client = undefined
+      throw error
+    })
+    return this.#client
+  }
+
+  /** A status visits every replica, so a large cluster is asked less often, unless something has happened. */
+  #recentStatus(): Promise<ClusterStatus> {
+    const { cluster, history } = this.#context
+    const known = this.#status
+    if (known?.events === history.count && performance.now() < known.until) return known.value
+    const next = { value: cluster.status(), events: history.count, until: Infinity }
+    this.#status = next
+    next.value.then(
+      ({ partitions }) => {
+        next.until = performance.now() + partitions
+      },
+      () => {
+        next.until = 0
+      },
+    )
+    return next.value
+  }
+
+  async #repeat(measure: Measure): Promise<void> {
+    if (this.#running.has(measure)) return
+    this.#running.add(measure)
+    const { signal } = this.#closed
+    while (!signal.aborted && performance.now() - this.#askedAt < IDLE_MS) {
+      // A broken cluster refuses measurements; the charts show that as a gap.
+      const pauseMs = await this.#shared()
+        .then((client) => measure(client, signal))
+        .catch(() => RETRY_MS)
+      await setTimeout(pauseMs, undefined, { signal, ref: false }).catch(() => {})
+    }
+    this.#running.delete(measure)
+  }
+}

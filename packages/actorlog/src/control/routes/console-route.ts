@@ -1,0 +1,61 @@
+// What the console's routes have in common: they exist only while it is on, and they reach the cluster as a client.
+
+import { ActorlogError, type CallOptions, type Client } from '@actorlog/client'
+import * as v from 'valibot'
+import type { ConsoleContext } from '../../console/context.ts'
+import { HttpError } from '../http-error.ts'
+import type { ControlContext } from '../route.ts'
+
+/** The number of a page in a query, from 0. */
+export const pageNumber: v.GenericSchema<string | undefined, number> = v.optional(
+  v.pipe(v.string(), v.regex(/^\d{1,9}$/), v.transform(Number)),
+  '0',
+)
+
+/** A whole number that fits the protocol's 32 bits. */
+export const int32: v.GenericSchema<number> = v.pipe(
+  v.number(),
+  v.integer(),
+  v.minValue(0),
+  v.maxValue(2 ** 31 - 1),
+)
+
+/** As a string, because a JSON number cannot hold every offset. */
+export const offsetText: v.GenericSchema<string, bigint> = v.pipe(
+  v.string(),
+  v.regex(/^\d{1,18}$/, 'expected an offset'),
+  v.transform((text) => BigInt(text)),
+)
+
+/** A place in a log. */
+export const position: v.GenericSchema<unknown, { offset: bigint } | { timestamp: number }> =
+  v.union([
+    v.strictObject({ offset: offsetText }),
+    v.strictObject({
+      timestamp: v.pipe(v.number(), v.integer(), v.minValue(0), v.maxValue(8.64e15)),
+    }),
+  ])
+
+export function consoleOf(request: ControlContext): ConsoleContext {
+  if (request.console !== undefined) return request.console
+  const hint = 'start the cluster without --no-console, or with console: true'
+  throw new HttpError(404, 'UNKNOWN_ROUTE', 'the console is off', hint)
+}
+
+/** Runs `work` with the console's client. What the cluster refuses is the request's error, not the server's. */
+export async function withConsoleClient<Result>(
+  request: ControlContext & { readonly signal: AbortSignal },
+  work: (client: Client, call: CallOptions) => Promise<Result>,
+): Promise<Result> {
+  const session = await consoleOf(request).session()
+  try {
+    const { client, call } = await session.use(request.signal)
+    return await work(client, call)
+  } catch (error) {
+    if (!(error instanceof ActorlogError)) throw error
+    const { code, message, hint, retriable } = error
+    if (code.startsWith('UNKNOWN_') || code.endsWith('_NOT_FOUND'))
+      throw new HttpError(404, code, message, hint)
+    throw new HttpError(retriable || code === 'TIMED_OUT' ? 503 : 400, code, message, hint)
+  }
+}

@@ -1,0 +1,111 @@
+// The routes of the console as a whole: its files, the overview, the timeline and its export.
+
+import type { TimelineView } from '@actorlog/console'
+import { scenarioText } from '../../console/scenario.ts'
+import { HttpError } from '../http-error.ts'
+import { type ControlContext, type Route, route } from '../route.ts'
+import { consoleGroupRoutes } from './console-groups.ts'
+import { consoleOf, withConsoleClient } from './console-route.ts'
+import { consoleTopicRoutes } from './console-topics.ts'
+
+/** A simulation of more would take minutes. */
+const SCENARIO = { topicsMax: 5, partitionsMax: 12 } as const
+
+const mediaTypes: Readonly<Record<string, string>> = {
+  html: 'text/html',
+  js: 'text/javascript',
+  css: 'text/css',
+  svg: 'image/svg+xml',
+}
+
+const fileHeaders = {
+  'content-security-policy':
+    "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; " +
+    "base-uri 'none'; form-action 'none'; frame-ancestors 'none'",
+  'x-content-type-options': 'nosniff',
+  'referrer-policy': 'no-referrer',
+  'cache-control': 'no-cache',
+}
+
+export const consoleRoutes: readonly Route[] = [
+  route({
+    method: 'GET',
+    path: '/',
+    summary: 'The console',
+    isPublic: true,
+    handle: (request) => fileOf(request, 'index.html'),
+  }),
+  route({
+    method: 'GET',
+    path: '/assets/:name',
+    summary: 'A script, style sheet or icon of the console',
+    isPublic: true,
+    handle: (request) => fileOf(request, `assets/${request.params['name']}`),
+  }),
+  route({
+    method: 'GET',
+    path: '/v1/console/overview',
+    summary: 'Console: brokers and throughput; measuring runs for 5 s after each request',
+    handle: async (request) => (await consoleOf(request).session()).overview(),
+  }),
+  route({
+    method: 'GET',
+    path: '/v1/console/timeline',
+    summary: 'Console: the latest events, and the response time of the leaders',
+    async handle(request): Promise<TimelineView> {
+      const context = consoleOf(request)
+      const latency = (await context.session()).partitions.latency.list()
+      const events = context.history
+        .list()
+        .map(({ id, type, timestamp, text, note, detail: { state } }) => {
+          const isFault = state === 'killed' || state === 'failed'
+          return { id, type: isFault ? 'fault' : type, timestamp, text, note }
+        })
+      return { events, latency }
+    },
+  }),
+  route({
+    method: 'GET',
+    path: '/v1/console/scenario',
+    summary: 'Console: the faults so far, as the text of a scenario file',
+    async handle(request) {
+      const context = consoleOf(request)
+      const { faultKind } = await import('@actorlog/chaos/faults')
+      const actor = faultKind('crash-actor')?.params['actor']
+      const known = (await context.session()).partitions.topics
+      // The export matters most when the cluster is broken, so it settles for what was last seen.
+      const ask = { timeout: 2_000 }
+      const listed = await withConsoleClient(request, ({ admin }) => admin.listTopics(ask)).catch(
+        () => known,
+      )
+      const topics = await Promise.all(
+        listed.slice(0, SCENARIO.topicsMax).map(async ({ name, partitions, replicas }) => {
+          const settings = await withConsoleClient(request, ({ admin }) =>
+            admin.describeConfigs({ type: 'topic', name }, ask),
+          ).catch(() => [])
+          const minIsr = settings.find((it) => it.name === 'min.insync.replicas')?.value
+          return {
+            ...{ name, partitions: Math.min(partitions, SCENARIO.partitionsMax), replicas },
+            ...(minIsr ? { config: { 'min.insync.replicas': minIsr } } : {}),
+          }
+        }),
+      )
+      const brokers = request.cluster.brokers.map(({ id }) => id)
+      const cluster = { brokers, topics, actorKinds: actor?.type === 'choice' ? actor.of : [] }
+      return { text: scenarioText(context.history.list(), cluster, Date.now()) }
+    },
+  }),
+  ...consoleTopicRoutes,
+  ...consoleGroupRoutes,
+]
+
+async function fileOf(request: ControlContext, name: string): Promise<Response> {
+  consoleOf(request)
+  const { files } = await import('@actorlog/console/files').catch(() => {
+    throw new HttpError(503, 'NOT_BUILT', 'the console has not been built', 'run: npm run build')
+  })
+  const text = files[name]
+  if (text === undefined) throw new HttpError(404, 'UNKNOWN_ROUTE', 'unknown file')
+  const type = `${mediaTypes[name.slice(name.lastIndexOf('.') + 1)]}; charset=utf-8`
+  return new Response(text, { headers: { ...fileHeaders, 'content-type': type } })
+}

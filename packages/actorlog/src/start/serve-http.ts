@@ -1,0 +1,26 @@
+// Opens the HTTP server of `start` on the first free one of its ports.
+
+import { CommandError } from '../command-error.ts'
+import { type ControlServer, serveControl } from '../control/control-server.ts'
+import type { ControlContext } from '../control/route.ts'
+import { exitCodes } from '../exit-codes.ts'
+
+export async function serveOnFirstFree(
+  context: ControlContext,
+  ports: readonly number[],
+): Promise<ControlServer> {
+  let reason = ''
+  for (const port of ports) {
+    try {
+      return await serveControl(context, port)
+    } catch (error) {
+      reason = error instanceof Error ? error.message : String(error)
+    }
+  }
+  throw new CommandError(`cannot serve the console on port ${ports[0]}`, {
+    code: 'PORT_TAKEN',
+    exitCode: exitCodes.taken,
+    why: [reason],
+    tries: ['actorlog start --console-port auto'],
+  })
+}

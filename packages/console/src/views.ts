@@ -1,0 +1,156 @@
+// The JSON that the console's routes send and its pages read.
+
+/** A bigint on the server; in JSON a number, or a string if a double cannot hold it. */
+export type Offset = bigint | number | string
+
+/** Text if the bytes are UTF-8. */
+export type Bytes = string | { readonly base64: string } | null
+
+/** A part of a longer list. */
+export interface Page<Item> {
+  readonly items: readonly Item[]
+  /** The length of the whole list. */
+  readonly total: number
+  readonly pageSize: number
+}
+
+/** A value at a time, in wall-clock milliseconds. */
+export type Sample = readonly [timestamp: number, value: number]
+
+/** One broker on the map. */
+export interface BrokerView {
+  readonly id: number
+  readonly host: string
+  readonly port: number
+  readonly state: string
+  readonly leads: number
+  readonly replicas: number
+  /** Appended to the partitions that it leads. */
+  readonly recordsPerSecond: number
+}
+
+/** The cluster as a whole. */
+export interface Overview {
+  /** Left out: it was started from the library. */
+  readonly name: string | undefined
+  readonly controllerId: number
+  readonly brokers: readonly BrokerView[]
+  readonly topics: number
+  readonly partitions: number
+  readonly underReplicated: number
+  readonly offline: number
+  /** Records per second. */
+  readonly throughput: readonly Sample[]
+}
+
+/** One line of the list of topics. */
+export interface TopicSummary {
+  readonly name: string
+  readonly internal: boolean
+  readonly partitions: number
+  readonly replicas: number
+  readonly underReplicated: number
+  readonly offline: number
+  readonly recordsPerSecond: number
+}
+
+/** One partition; it has no offsets while its leader does not respond. */
+export interface PartitionView {
+  readonly partition: number
+  readonly leader: number
+  readonly leaderEpoch: number
+  readonly replicas: readonly number[]
+  readonly isr: readonly number[]
+  readonly logStartOffset: Offset | undefined
+  readonly highWatermark: Offset | undefined
+}
+
+/** One setting of a topic. */
+export interface SettingView {
+  readonly name: string
+  readonly value: string | null
+  /** Whether it is set on the topic itself. */
+  readonly isOwn: boolean
+}
+
+/** One record, with the fields of `consume --json`. */
+export interface RecordView {
+  readonly topic: string
+  readonly partition: number
+  readonly offset: Offset
+  readonly timestamp: Offset
+  readonly key: Bytes
+  readonly value: Bytes
+  readonly headers: readonly { readonly key: string; readonly value: Bytes }[]
+}
+
+/** The result of one bounded read, oldest record first. */
+export interface RecordPage {
+  readonly records: readonly RecordView[]
+  /** Where the next read continues: an offset for each partition. */
+  readonly cursor: Readonly<Record<string, string>>
+  readonly hasMore: boolean
+  /** Records that were read, whether they matched or not. */
+  readonly scanned: number
+  /** What was left out, and why. */
+  readonly notes: readonly string[]
+}
+
+/** One line of the list of groups; it has no numbers while its coordinator does not respond. */
+export interface GroupSummary {
+  readonly group: string
+  readonly type: string
+  readonly state: string
+  readonly members: number | undefined
+  readonly lag: Offset | undefined
+}
+
+/** A group with its members, its offsets and the history of its lag. */
+export interface GroupView {
+  readonly type: string
+  readonly state: string
+  readonly coordinator: number
+  readonly lag: Offset
+  readonly memberCount: number
+  /** The first of them. */
+  readonly members: readonly {
+    readonly memberId: string
+    readonly clientId: string
+    readonly clientHost: string
+    readonly assignment: string
+  }[]
+  readonly offsets: Page<{
+    readonly topic: string
+    readonly partition: number
+    readonly committed: Offset | undefined
+    readonly logEndOffset: Offset | undefined
+    readonly lag: Offset | undefined
+  }>
+  readonly lagRecords: readonly Sample[]
+  readonly lagSeconds: readonly Sample[]
+}
+
+/** An open transaction. */
+export interface TransactionView {
+  readonly transactionalId: string
+  readonly state: string
+  readonly producerId: Offset
+  readonly startedAt: number | undefined
+  readonly partitions: string
+}
+
+/** One event of the timeline. */
+export interface EventView {
+  /** Counts from 1. */
+  readonly id: number
+  readonly type: string
+  readonly timestamp: number
+  readonly text: string
+  readonly note: string | undefined
+}
+
+/** The latest events, oldest first, and the response time of the leaders in milliseconds. */
+export interface TimelineView {
+  readonly events: readonly EventView[]
+  readonly latency: readonly Sample[]
+}

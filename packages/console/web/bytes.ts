@@ -1,0 +1,45 @@
+// Shows a key or a value as JSON, as text or in hexadecimal.
+
+import type { Bytes } from '@actorlog/console'
+
+const BYTES_PER_LINE = 16
+
+/** At most `max` characters of the bytes; `isWide` allows several lines. */
+export function bytesText(bytes: Bytes, view: string, max: number, isWide: boolean): string {
+  if (bytes === null) return 'null'
+  // Bytes that are not UTF-8 have no other form.
+  if (view === 'Hex' || typeof bytes !== 'string') return hexText(bytes, max, isWide)
+  if (bytes.length > max) return `${bytes.slice(0, max)}…`
+  return view === 'JSON' && isWide ? indented(bytes) : bytes
+}
+
+function hexText(bytes: NonNullable<Bytes>, max: number, isWide: boolean): string {
+  const all =
+    typeof bytes === 'string'
+      ? new TextEncoder().encode(bytes.slice(0, max))
+      : Uint8Array.from(atob(bytes.base64.slice(0, max * 4)), (char) => char.charCodeAt(0))
+  const shown = all.subarray(0, max / 3)
+  const digits = [...shown].map((byte, at) => {
+    const separator = isWide && at % BYTES_PER_LINE === BYTES_PER_LINE - 1 ? '\n' : ' '
+    return byte.toString(16).padStart(2, '0') + separator
+  })
+  return digits.join('').trimEnd() + (shown.length < all.length ? '…' : '')
+}
+
+/** Indents the text itself: parsing and printing it again would round large numbers. */
+function indented(text: string): string {
+  try {
+    JSON.parse(text)
+  } catch {
+    return text
+  }
+  let depth = 0
+  const newLine = (): string => `\n${'  '.repeat(Math.min(depth, 20))}`
+  return text.replace(/"(?:[^"\\]|\\.)*"|\{\s*\}|\[\s*\]|[{}[\],:]|\s+/g, (token) => {
+    if (token === '{' || token === '[') depth += 1
+    if (token === '}' || token === ']') depth -= 1
+    if (token === '{' || token === '[' || token === ',') return token + newLine()
+    if (token === '}' || token === ']') return newLine() + token
+    return token === ':' ? ': ' : token.trim()
+  })
+}

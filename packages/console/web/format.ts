@@ -1,0 +1,55 @@
+// Text for numbers, times, links and shell commands.
+
+import type { Offset } from '@actorlog/console'
+
+export function count(value: Offset | undefined): string {
+  if (value === undefined) return '–'
+  return (typeof value === 'number' ? Math.round(value) : BigInt(value)).toLocaleString('en-US')
+}
+
+export function plural(amount: number, noun: string): string {
+  return `${count(amount)} ${noun}${amount === 1 ? '' : 's'}`
+}
+
+/** Local time with milliseconds, and the date unless it is today. */
+export function time(timestamp: Offset): string {
+  const date = new Date(Number(timestamp))
+  if (Number.isNaN(date.getTime())) return String(timestamp)
+  const clock = `${date.toTimeString().slice(0, 8)}.${String(date.getMilliseconds()).padStart(3, '0')}`
+  if (date.toDateString() === new Date().toDateString()) return clock
+  return `${date.toLocaleDateString('sv')} ${clock}`
+}
+
+export function link(page: string, name?: string): string {
+  return name === undefined ? `#/${page}` : `#/${page}/${encodeURIComponent(name)}`
+}
+
+export function shellWord(word: string): string {
+  return /^[\w.,:/@%+-][\w.,:/@%+=-]*$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`
+}
+
+/** A command line. A name that looks like a flag goes behind `--`. */
+export function commandLine(
+  verb: string,
+  names: readonly string[],
+  flags: readonly string[],
+): string {
+  const isFlagLike = names.some((name) => name.startsWith('-'))
+  const words = isFlagLike ? [...flags, '--', ...names] : [...names, ...flags]
+  return ['actorlog', verb, ...words.map(shellWord)].join(' ')
+}
+
+/** Lines of `name=value`; a line without `=` has an empty value. */
+export function pairsOf(text: string): [string, string][] {
+  const lines = text.split('\n').filter((line) => line.trim() !== '')
+  return lines.map((line) => {
+    const [name = '', ...value] = line.split('=')
+    return [name.trim(), value.join('=').trim()]
+  })
+}
+
+export function download(name: string, text: string): void {
+  const href = URL.createObjectURL(new Blob([text], { type: 'application/octet-stream' }))
+  Object.assign(document.createElement('a'), { href, download: name }).click()
+  setTimeout(() => URL.revokeObjectURL(href), 10_000)
+}

@@ -1,0 +1,151 @@
+// The frame of the console: navigation, theme, keys, and the state of the connection.
+
+import type { Overview } from '@actorlog/console'
+import { render, type VNode } from 'preact'
+import { useEffect, useErrorBoundary, useState } from 'preact/hooks'
+import { takeToken } from './api.ts'
+import { ClusterContext } from './cluster.ts'
+import { link } from './format.ts'
+import icon from './icon.svg'
+import { ActorsPage } from './pages/actors.tsx'
+import { GroupsPage } from './pages/groups.tsx'
+import { MapPage } from './pages/map.tsx'
+import { RecordsPage } from './pages/records.tsx'
+import { TimelinePage } from './pages/timeline.tsx'
+import { TopicsPage } from './pages/topics.tsx'
+import { Badge, Empty, Loaded } from './parts.tsx'
+import { refreshAll, usePolled } from './polling.ts'
+import './style.css'
+
+const pages: readonly (readonly [string, (props: { name?: string }) => VNode])[] = [
+  ['Map', MapPage],
+  ['Topics', TopicsPage],
+  ['Records', RecordsPage],
+  ['Groups', GroupsPage],
+  ['Actors', ActorsPage],
+  ['Timeline', TimelinePage],
+]
+
+function App(): VNode {
+  const hash = useHash()
+  const overview = usePolled<Overview>('/v1/console/overview')
+  const [, wanted, name] = hash.split('/')
+  const [title, Page] = pages.find(([it]) => it.toLowerCase() === wanted) ?? ['Map', MapPage]
+  const [failure, retry] = useErrorBoundary()
+  useEffect(() => {
+    document.title = `${title} · actorlog`
+    retry()
+  }, [hash])
+  const { data, error } = overview
+  const isLost = error?.status === 0
+  const content = (): VNode => {
+    if (error?.status === 401)
+      return (
+        <Empty title="This page needs the cluster's token">
+          Open the whole Console address that actorlog start printed. The token changes with each
+          start.
+        </Empty>
+      )
+    if (failure) return <Empty title="This page could not be shown">{String(failure)}</Empty>
+    return (
+      <Loaded of={overview}>
+        {() => <Page key={hash} name={name === undefined ? undefined : decoded(name)} />}
+      </Loaded>
+    )
+  }
+  return (
+    <ClusterContext.Provider value={data}>
+      <header>
+        <span class="brand">
+          <img src={icon} alt="" width={20} height={20} />
+          actorlog
+        </span>
+        <nav aria-label="Pages">
+          {pages.map(([each], index) => (
+            <a
+              key={each}
+              href={link(each.toLowerCase())}
+              title={`Key ${index + 1}`}
+              aria-current={each === title ? 'page' : undefined}
+            >
+              {each}
+            </a>
+          ))}
+        </nav>
+        <span role="status">
+          {error ? <Badge tone="bad">Disconnected</Badge> : data && <Health of={data} />}
+        </span>
+        <button type="button" class="quiet" onClick={switchTheme}>
+          Theme
+        </button>
+      </header>
+      {isLost && data && (
+        <p class="notice bad" role="alert">
+          The cluster does not respond. This is its last known state; the console keeps trying.
+        </p>
+      )}
+      <main class={isLost && data ? 'stale' : undefined}>{content()}</main>
+    </ClusterContext.Provider>
+  )
+}
+
+function Health({ of }: { of: Overview }): VNode {
+  if (of.controllerId < 0) return <Badge tone="bad">No controller</Badge>
+  if (of.offline > 0) return <Badge tone="bad">Partitions offline</Badge>
+  const isDegraded = of.underReplicated > 0 || of.brokers.some(({ state }) => state !== 'running')
+  return isDegraded ? <Badge tone="warn">Degraded</Badge> : <Badge tone="good">Healthy</Badge>
+}
+
+function useHash(): string {
+  const [hash, setHash] = useState(location.hash)
+  useEffect(() => {
+    addEventListener('hashchange', () => {
+      takeToken()
+      setHash(location.hash)
+      refreshAll()
+    })
+  }, [])
+  return hash
+}
+
+function decoded(name: string): string {
+  try {
+    return decodeURIComponent(name)
+  } catch {
+    return name
+  }
+}
+
+const prefersDark = matchMedia('(prefers-color-scheme: dark)')
+
+function applyTheme(): void {
+  const theme = localStorage.getItem('theme') ?? (prefersDark.matches ? 'dark' : 'light')
+  document.documentElement.dataset.theme = theme
+}
+
+function switchTheme(): void {
+  localStorage.setItem(
+    'theme',
+    document.documentElement.dataset.theme === 'dark' ? 'light' : 'dark',
+  )
+  applyTheme()
+  refreshAll()
+}
+
+function onKey(event: KeyboardEvent): void {
+  const isTyping =
+    event.target instanceof Element &&
+    event.target.closest('input:not([type=checkbox]), textarea, select, dialog')
+  if (isTyping || event.ctrlKey || event.metaKey || event.altKey) return
+  const [page] = pages[Number(event.key) - 1] ?? []
+  if (page !== undefined) location.hash = link(page.toLowerCase())
+  if (event.key !== '/') return
+  event.preventDefault()
+  document.querySelector<HTMLInputElement>('main input')?.focus()
+}
+
+takeToken()
+applyTheme()
+prefersDark.addEventListener('change', applyTheme)
+addEventListener('keydown', onKey)
+render(<App />, document.body.appendChild(document.createElement('div')))

@@ -1,0 +1,169 @@
+// Actors: the supervision tree of each thread, the state of one actor, and crashing it.
+
+import type { VNode } from 'preact'
+import { useState } from 'preact/hooks'
+import { Action } from '../actions.tsx'
+import { request, withQuery } from '../api.ts'
+import { useCluster, useCommand } from '../cluster.ts'
+import { count, plural } from '../format.ts'
+import { Badge, Card, Empty, Heading, Loaded, Search, Table } from '../parts.tsx'
+import { usePolled } from '../polling.ts'
+
+const ACTORS_MAX = 300
+
+interface Actor {
+  readonly path: string
+  readonly kind: string
+  readonly thread: string
+  readonly status: string
+  readonly mailbox: number
+  readonly mailboxCapacity: number
+  readonly received: number
+  readonly restarts: number
+}
+
+interface Listing {
+  readonly threads: readonly {
+    name: string
+    broker: number
+    status: string
+    actors: number
+    ringFill: number
+  }[]
+  readonly actors: readonly Actor[]
+  readonly omitted: number
+}
+
+export function ActorsPage(): VNode {
+  const { brokers } = useCluster()
+  const [chosen, choose] = useState<number>()
+  const [search, setSearch] = useState('')
+  const [path, setPath] = useState<string>()
+  const broker =
+    chosen ?? brokers.find(({ state }) => state === 'running')?.id ?? brokers[0]?.id ?? 1
+  const threads = usePolled<Listing>('/v1/actors?limit=0', 2000)
+  const pattern = `*${search}*`
+  const listing = usePolled<Listing>(
+    withQuery('/v1/actors', { broker, limit: ACTORS_MAX, ...(search ? { pattern } : {}) }),
+    2000,
+  )
+  return (
+    <>
+      <Heading title="Actors">
+        <Search label="Search paths" value={search} onValue={setSearch} />
+      </Heading>
+      <div class="threads">
+        {threads.data?.threads.map((it) => (
+          <button
+            key={it.name}
+            type="button"
+            aria-pressed={it.broker === broker}
+            onClick={() => choose(it.broker)}
+          >
+            <span class="row">
+              <strong class="grow">{it.name}</strong>
+              <Badge
+                tone={it.status === 'running' ? 'good' : it.status === 'down' ? 'bad' : 'warn'}
+              >
+                {it.status}
+              </Badge>
+            </span>
+            <span class="muted">
+              {plural(it.actors, 'actor')} · ring {count(it.ringFill * 100)}% full
+            </span>
+            <Bar share={it.ringFill} />
+          </button>
+        ))}
+      </div>
+      <div class="split">
+        <Card>
+          <Loaded of={listing}>
+            {({ actors, omitted }) =>
+              actors.length === 0 ? (
+                <Empty title="No actors">
+                  {search ? 'No path matches.' : 'This broker is not running.'}
+                </Empty>
+              ) : (
+                <>
+                  <Table columns={['Actor', '#Mailbox', '#Received', '#Restarts']}>
+                    {actors.map((it) => {
+                      const names = search ? [it.path] : it.path.split('/')
+                      return (
+                        <tr key={it.path} class={it.path === path ? 'selected' : undefined}>
+                          <td class="text" style={{ paddingLeft: `${names.length * 16}px` }}>
+                            <button type="button" class="plain" onClick={() => setPath(it.path)}>
+                              {names.at(-1)}
+                            </button>{' '}
+                            {it.thread.includes('.') && <Badge tone="muted">{it.thread}</Badge>}
+                            {it.status !== 'running' && <Badge tone="warn">{it.status}</Badge>}
+                          </td>
+                          <td class="number">{count(it.mailbox)}</td>
+                          <td class="number">{count(it.received)}</td>
+                          <td class="number">{count(it.restarts)}</td>
+                        </tr>
+                      )
+                    })}
+                  </Table>
+                  {omitted > 0 && <p>{count(omitted)} more: search to find them.</p>}
+                </>
+              )
+            }
+          </Loaded>
+        </Card>
+        <div class="sticky">
+          {path === undefined ? (
+            <Card title="State">
+              <p>
+                Select an actor to see its state, or to crash it and watch its supervisor respond.
+              </p>
+            </Card>
+          ) : (
+            <Detail key={path} path={path} />
+          )}
+        </div>
+      </div>
+    </>
+  )
+}
+
+function Bar({ share }: { share: number }): VNode {
+  return (
+    <span class="bar">
+      <span style={{ width: `${share * 100}%` }} />
+    </span>
+  )
+}
+
+function Detail({ path }: { path: string }): VNode {
+  const actor = usePolled<Actor & { onFailure: string; state: unknown }>(
+    withQuery('/v1/actors/inspect', { pattern: path }),
+    2000,
+  )
+  const [outcome, setOutcome] = useState<string>()
+  const crash = async (): Promise<void> =>
+    setOutcome(
+      (await request<{ outcome: string }>('POST', '/v1/actors/crash', { pattern: path })).outcome,
+    )
+  return (
+    <Card title={<bdi>{path}</bdi>}>
+      <Action label="Crash" isDangerous command={useCommand()('actor crash', [path])} run={crash}>
+        {outcome && (
+          <span class="grow" role="status">
+            Outcome: {outcome}
+          </span>
+        )}
+      </Action>
+      <Loaded of={actor}>
+        {(it) => (
+          <>
+            <p>
+              {it.kind} · {it.status} · mailbox {count(it.mailbox)} of {count(it.mailboxCapacity)} ·
+              on failure: {it.onFailure}
+            </p>
+            {it.state !== null && <pre class="state">{JSON.stringify(it.state, null, 2)}</pre>}
+          </>
+        )}
+      </Loaded>
+    </Card>
+  )
+}

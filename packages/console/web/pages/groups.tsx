@@ -1,0 +1,248 @@
+// Groups: members, assignments, lag over time, resetting offsets; and the open transactions.
+
+import type { GroupSummary, GroupView, Page, TransactionView } from '@actorlog/console'
+import type { VNode } from 'preact'
+import { useState } from 'preact/hooks'
+import { ActionDialog, Opener } from '../actions.tsx'
+import { request, withQuery } from '../api.ts'
+import { Chart } from '../chart.tsx'
+import { useCommand } from '../cluster.ts'
+import { count, link, time } from '../format.ts'
+import {
+  Badge,
+  Card,
+  Empty,
+  Field,
+  Heading,
+  Loaded,
+  Pager,
+  Search,
+  Stats,
+  Table,
+  useFields,
+} from '../parts.tsx'
+import { usePolled } from '../polling.ts'
+
+export function GroupsPage({ name }: { name?: string }): VNode {
+  return name === undefined ? <GroupList /> : <Group group={name} />
+}
+
+function GroupList(): VNode {
+  const [search, setSearch] = useState('')
+  const [page, setPage] = useState(0)
+  const groups = usePolled<Page<GroupSummary>>(
+    withQuery('/v1/console/groups', { search, page }),
+    2000,
+  )
+  return (
+    <>
+      <Heading title="Groups">
+        <Search label="Search groups" value={search} onValue={setSearch} />
+      </Heading>
+      <Card>
+        <Loaded of={groups}>
+          {(shown) =>
+            shown.total === 0 ? (
+              <Empty title={search ? 'No group matches' : 'No groups yet'}>
+                {!search && 'A group appears when a consumer joins it or commits offsets.'}
+              </Empty>
+            ) : (
+              <>
+                <Table columns={['Group', 'State', 'Type', '#Members', '#Lag']}>
+                  {shown.items.map((it) => (
+                    <tr key={it.group}>
+                      <td class="text">
+                        <a href={link('groups', it.group)}>{it.group || '(empty id)'}</a>
+                      </td>
+                      <td>
+                        <Badge
+                          tone={
+                            it.state === 'Stable' ? 'good' : it.state === 'Empty' ? 'plain' : 'warn'
+                          }
+                        >
+                          {it.state}
+                        </Badge>
+                      </td>
+                      <td>{it.type}</td>
+                      <td class="number">{count(it.members)}</td>
+                      <td class="number">{count(it.lag)}</td>
+                    </tr>
+                  ))}
+                </Table>
+                <Pager of={shown} page={page} onPage={setPage} />
+              </>
+            )
+          }
+        </Loaded>
+      </Card>
+      <Transactions />
+    </>
+  )
+}
+
+function Transactions(): VNode {
+  const [page, setPage] = useState(0)
+  const open = usePolled<Page<TransactionView>>(
+    withQuery('/v1/console/transactions', { page }),
+    2000,
+  )
+  return (
+    <Card title="Open transactions">
+      <Loaded of={open}>
+        {(shown) =>
+          shown.total === 0 ? (
+            <p>None.</p>
+          ) : (
+            <>
+              <Table columns={['Transactional id', 'State', 'Producer id', 'Began', 'Partitions']}>
+                {shown.items.map((it) => (
+                  <tr key={it.transactionalId}>
+                    <td class="text">{it.transactionalId}</td>
+                    <td>
+                      <Badge tone="info">{it.state}</Badge>
+                    </td>
+                    <td>{String(it.producerId)}</td>
+                    <td>{it.startedAt === undefined ? '–' : time(it.startedAt)}</td>
+                    <td class="text">{it.partitions}</td>
+                  </tr>
+                ))}
+              </Table>
+              <Pager of={shown} page={page} onPage={setPage} />
+            </>
+          )
+        }
+      </Loaded>
+    </Card>
+  )
+}
+
+function Group({ group }: { group: string }): VNode {
+  const [page, setPage] = useState(0)
+  const polled = usePolled<GroupView>(withQuery('/v1/console/group', { group, page }), 2000)
+  const topics = [...new Set(polled.data?.offsets.items.map(({ topic }) => topic))]
+  return (
+    <>
+      <Heading
+        title={
+          <>
+            <a href={link('groups')}>Groups</a> / <bdi>{group}</bdi>
+          </>
+        }
+      >
+        <Opener
+          label="Reset offsets"
+          dialog={(close) => <Reset group={group} topics={topics} onClose={close} />}
+        />
+      </Heading>
+      <Loaded of={polled}>
+        {(it) => (
+          <>
+            <Stats
+              items={[
+                ['State', it.state],
+                ['Type', it.type],
+                ['Coordinator', `Broker ${it.coordinator}`],
+                ['Lag in records', count(it.lag)],
+                ['Lag in seconds', count(it.lagSeconds.at(-1)?.[1])],
+              ]}
+            />
+            <div class="halves">
+              <Card title="Lag in records">
+                <Chart label="Records" samples={it.lagRecords} />
+              </Card>
+              <Card title="Lag in seconds">
+                <Chart label="Seconds" samples={it.lagSeconds} />
+              </Card>
+            </div>
+            <Card
+              title="Members"
+              tools={
+                it.memberCount > it.members.length &&
+                `first ${it.members.length} of ${count(it.memberCount)}`
+              }
+            >
+              {it.memberCount === 0 ? (
+                <p>None.</p>
+              ) : (
+                <Table columns={['Client', 'Host', 'Member id', 'Assignment']}>
+                  {it.members.map((member) => (
+                    <tr key={member.memberId}>
+                      <td class="text">{member.clientId}</td>
+                      <td>{member.clientHost}</td>
+                      <td class="text mono">{member.memberId}</td>
+                      <td class="text">{member.assignment}</td>
+                    </tr>
+                  ))}
+                </Table>
+              )}
+            </Card>
+            <Card title="Offsets">
+              <Table columns={['Topic', '#Partition', '#Committed', '#End', '#Lag']}>
+                {it.offsets.items.map((offset) => (
+                  <tr key={`${offset.topic}/${offset.partition}`}>
+                    <td class="text">
+                      <a href={link('topics', offset.topic)}>{offset.topic}</a>
+                    </td>
+                    <td class="number">{offset.partition}</td>
+                    <td class="number">{count(offset.committed)}</td>
+                    <td class="number">{count(offset.logEndOffset)}</td>
+                    <td class="number">{count(offset.lag)}</td>
+                  </tr>
+                ))}
+              </Table>
+              <Pager of={it.offsets} page={page} onPage={setPage} />
+            </Card>
+          </>
+        )}
+      </Loaded>
+    </>
+  )
+}
+
+function Reset({
+  group,
+  topics,
+  onClose,
+}: {
+  group: string
+  topics: readonly string[]
+  onClose: () => void
+}): VNode {
+  const [form, field] = useFields({ topic: '', to: 'Start', offset: '0', time: '' })
+  const date = new Date(form.time)
+  const places: Record<string, [unknown, ...string[]]> = {
+    End: ['latest', '--to', 'end'],
+    Offset: [{ offset: form.offset }, '--to-offset', form.offset],
+    Time: [{ timestamp: date.getTime() }, '--to', date.toJSON() ?? 'TIME'],
+  }
+  const [to, ...flags] = places[form.to] ?? ['earliest', '--to', 'start']
+  const command = useCommand()(
+    'group seek',
+    [group],
+    [...flags, ...(form.topic ? ['--topics', form.topic] : []), '--execute'],
+  )
+  const run = (): Promise<unknown> =>
+    request('POST', '/v1/console/group/seek', { group, to, topic: form.topic || undefined })
+  return (
+    <ActionDialog
+      title="Reset offsets"
+      label="Reset"
+      isDangerous
+      onClose={onClose}
+      command={command}
+      run={run}
+    >
+      <Field label="Topic" placeholder="all" suggestions={topics} {...field('topic')} />
+      <div class="row">
+        <Field label="Move to" choices={['Start', 'End', 'Offset', 'Time']} {...field('to')} />
+        {form.to === 'Offset' && (
+          <Field label="Offset" kind="number" required {...field('offset')} />
+        )}
+        {form.to === 'Time' && (
+          <Field label="Local time" kind="datetime-local" required {...field('time')} />
+        )}
+      </div>
+      <p>The group must have no members.</p>
+    </ActionDialog>
+  )
+}

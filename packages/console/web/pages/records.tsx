@@ -1,0 +1,350 @@
+// Records: tail, seek, filter, produce and export.
+
+import type { Page, RecordPage, RecordView, TopicSummary } from '@actorlog/console'
+import type { VNode } from 'preact'
+import { useState } from 'preact/hooks'
+import { ActionDialog, Opener } from '../actions.tsx'
+import { request } from '../api.ts'
+import { bytesText } from '../bytes.ts'
+import { useCommand } from '../cluster.ts'
+import { count, download, link, pairsOf, plural, shellWord, time } from '../format.ts'
+import { Card, Check, Command, Empty, Field, Heading, Loaded, Table, useFields } from '../parts.tsx'
+import { useLoaded, usePolled } from '../polling.ts'
+
+const TAIL_MAX = 100
+const CELL_CHARACTERS = 300
+const DETAIL_CHARACTERS = 60_000
+const blank = {
+  partition: '',
+  from: 'Newest',
+  offset: '0',
+  time: '',
+  key: '',
+  value: '',
+  header: '',
+}
+
+type Form = typeof blank & { topic: string }
+
+export function RecordsPage({ name }: { name?: string }): VNode {
+  const topics = usePolled<Page<TopicSummary>>(
+    '/v1/console/topics',
+    name === undefined ? 3000 : Infinity,
+  )
+  const names = topics.data?.items.map((it) => it.name) ?? []
+  const topic = name ?? names[0]
+  if (topic !== undefined) return <Browser first={topic} names={names} />
+  return (
+    <>
+      <Heading title="Records" />
+      <Card>
+        <Loaded of={topics}>
+          {() => (
+            <Empty title="No topics yet">
+              <a href={link('topics')}>Create a topic first</a>
+            </Empty>
+          )}
+        </Loaded>
+      </Card>
+    </>
+  )
+}
+
+function Browser({ first, names }: { first: string; names: readonly string[] }): VNode {
+  const [form, field] = useFields<keyof Form>({ ...blank, topic: first })
+  const [applied, apply] = useState(form)
+  const [cursors, setCursors] = useState<readonly RecordPage['cursor'][]>([])
+  const [isLive, setLive] = useState(true)
+  const [frozen, setFrozen] = useState<RecordPage>()
+  const [view, setView] = useState('JSON')
+  const { body, flags } = queryOf(applied)
+  const isNewest = applied.from === 'Newest'
+  const cursor = cursors.at(-1)
+  const read = async (previous?: RecordPage): Promise<RecordPage> => {
+    const page = await request<RecordPage>('POST', '/v1/console/records/read', {
+      ...body,
+      cursor: isNewest ? previous?.cursor : cursor,
+    })
+    if (!isNewest || previous === undefined) return page
+    return {
+      ...page,
+      records: [...previous.records, ...page.records].slice(-TAIL_MAX),
+      scanned: previous.scanned + page.scanned,
+    }
+  }
+  const loaded = useLoaded(
+    JSON.stringify([body, cursor]),
+    read,
+    isNewest && isLive ? 1000 : Infinity,
+  )
+  const page = frozen ?? loaded.data
+  const follow = (on: boolean): void => {
+    setLive(on)
+    setFrozen(on ? undefined : page)
+  }
+  const submit = (event: Event): void => {
+    event.preventDefault()
+    apply(form)
+    setCursors([])
+    follow(true)
+  }
+  const save = (): void =>
+    download(
+      `${applied.topic}.ndjson`,
+      (page?.records ?? []).map((it) => `${JSON.stringify(it)}\n`).join(''),
+    )
+  return (
+    <>
+      <Heading title="Records">
+        <button type="button" disabled={!page?.records.length} onClick={save}>
+          Export
+        </button>
+        <Opener
+          label="Produce"
+          class="primary"
+          dialog={(close) => (
+            <Produce topic={applied.topic} onClose={close} onSent={() => follow(true)} />
+          )}
+        />
+      </Heading>
+      <Card>
+        <form class="action" onSubmit={submit}>
+          <div class="row wrap">
+            <Field label="Topic" required suggestions={names} {...field('topic')} />
+            <Field label="Partition" kind="number" placeholder="all" {...field('partition')} />
+            <Field
+              label="From"
+              choices={['Newest', 'Oldest', 'Offset', 'Time']}
+              {...field('from')}
+            />
+            {form.from === 'Offset' && (
+              <Field label="Offset" kind="number" required {...field('offset')} />
+            )}
+            {form.from === 'Time' && (
+              <Field label="Local time" kind="datetime-local" required {...field('time')} />
+            )}
+            <Field label="Key matches" placeholder="cart-*" {...field('key')} />
+            <Field label="Value contains" {...field('value')} />
+            <Field label="Header" placeholder="name=glob" {...field('header')} />
+            <button type="submit">Read</button>
+          </div>
+          <Command text={useCommand()('consume', [applied.topic], flags)} />
+        </form>
+      </Card>
+      <Card
+        title={<bdi>{applied.topic}</bdi>}
+        tools={
+          <>
+            {isNewest && <Check label="Live" value={isLive} onValue={follow} />}
+            <span class="segments">
+              {['JSON', 'Text', 'Hex'].map((it) => (
+                <button
+                  key={it}
+                  type="button"
+                  aria-pressed={it === view}
+                  onClick={() => setView(it)}
+                >
+                  {it}
+                </button>
+              ))}
+            </span>
+          </>
+        }
+      >
+        <Loaded of={{ ...loaded, data: page }}>
+          {({ records, notes, scanned, hasMore, cursor: next }) => (
+            <>
+              {notes.map((note) => (
+                <p key={note} class="notice warn">
+                  {note}
+                </p>
+              ))}
+              {records.length === 0 ? (
+                <Empty
+                  title={
+                    scanned > 0 ? `None of ${plural(scanned, 'record')} matches` : 'No records here'
+                  }
+                >
+                  {isNewest
+                    ? 'New records appear as they arrive.'
+                    : hasMore && 'Next searches further.'}
+                </Empty>
+              ) : (
+                <Table columns={['Time', '#Partition', '#Offset', 'Key', 'Value']}>
+                  {(isNewest ? records.toReversed() : records).map((it) => (
+                    <Row
+                      key={`${it.partition}/${it.offset}`}
+                      record={it}
+                      view={view}
+                      onOpen={() => isNewest && follow(false)}
+                    />
+                  ))}
+                </Table>
+              )}
+              <div class="footer">
+                <span>
+                  {plural(records.length, 'record')} shown, {count(scanned)} read
+                </span>
+                {!isNewest && (
+                  <button
+                    type="button"
+                    disabled={cursors.length === 0}
+                    onClick={() => setCursors(cursors.slice(0, -1))}
+                  >
+                    Previous
+                  </button>
+                )}
+                {!isNewest && (
+                  <button
+                    type="button"
+                    disabled={!hasMore}
+                    onClick={() => setCursors([...cursors, next])}
+                  >
+                    Next
+                  </button>
+                )}
+              </div>
+            </>
+          )}
+        </Loaded>
+      </Card>
+    </>
+  )
+}
+
+/** The request, and the flags of `consume` that read the same. */
+function queryOf(form: Form): { body: object; flags: string[] } {
+  const { topic, partition, offset, key, header } = form
+  const timestamp = new Date(form.time).getTime()
+  const places: Record<string, [unknown, ...string[]]> = {
+    Oldest: ['oldest'],
+    Offset: [{ offset }, '-o', offset],
+    Time: [{ timestamp }, '-o', `@${timestamp}`],
+  }
+  const [from, ...flags] = places[form.from] ?? ['newest', '--tail', String(TAIL_MAX)]
+  const value = form.value && `*${form.value.replace(/[*?\\]/g, '\\$&')}*`
+  const given = {
+    '-p': partition,
+    '--filter-key': key,
+    '--filter-value': value,
+    '--filter-header': header,
+  }
+  const filter = {
+    filterKey: key || undefined,
+    filterValue: value || undefined,
+    filterHeader: header ? [header] : undefined,
+  }
+  return {
+    body: { topic, from, filter, partition: partition === '' ? undefined : Number(partition) },
+    flags: [
+      ...flags,
+      ...Object.entries(given)
+        .filter(([, word]) => word !== '')
+        .flat(),
+    ],
+  }
+}
+
+function Row({
+  record,
+  view,
+  onOpen,
+}: {
+  record: RecordView
+  view: string
+  onOpen: () => void
+}): VNode {
+  const [isOpen, setOpen] = useState(false)
+  const toggle = (): void => {
+    if (!isOpen) onOpen()
+    setOpen(!isOpen)
+  }
+  const whole = (bytes: RecordView['key']): string =>
+    bytesText(bytes, view, DETAIL_CHARACTERS, true)
+  return (
+    <>
+      <tr>
+        <td>
+          <button type="button" class="plain" aria-expanded={isOpen} onClick={toggle}>
+            {time(record.timestamp)}
+          </button>
+        </td>
+        <td class="number">{record.partition}</td>
+        <td class="number">{count(record.offset)}</td>
+        <td class={`mono clip key ${record.key === null ? 'muted' : ''}`}>
+          {bytesText(record.key, view, CELL_CHARACTERS, false)}
+        </td>
+        <td class={`mono clip ${record.value === null ? 'muted' : ''}`}>
+          {bytesText(record.value, view, CELL_CHARACTERS, false)}
+        </td>
+      </tr>
+      {isOpen && (
+        <tr class="detail">
+          <td colSpan={5}>
+            <h3>Key</h3>
+            <pre>{whole(record.key)}</pre>
+            <h3>Value</h3>
+            <pre>{whole(record.value)}</pre>
+            {record.headers.length > 0 && <h3>Headers</h3>}
+            {record.headers.slice(0, 100).map(({ key, value }, at) => (
+              <pre key={at}>
+                {key}: {whole(value)}
+              </pre>
+            ))}
+          </td>
+        </tr>
+      )}
+    </>
+  )
+}
+
+function Produce({
+  topic,
+  onClose,
+  onSent,
+}: {
+  topic: string
+  onClose: () => void
+  onSent: () => void
+}): VNode {
+  const [form, field] = useFields({ key: '', value: '', headers: '', partition: '' })
+  const [isTombstone, setTombstone] = useState(false)
+  const headers = pairsOf(form.headers)
+  const record = {
+    key: form.key || null,
+    value: isTombstone ? null : form.value,
+    partition: form.partition ? Number(form.partition) : undefined,
+  }
+  const isOneLine = /^[^\r\n]+$/.test(record.value ?? '')
+  const input = isOneLine ? form.value : JSON.stringify({ key: record.key, value: record.value })
+  const flags = [
+    ...(isOneLine ? (form.key ? ['-k', form.key] : []) : ['--ndjson']),
+    ...(form.partition ? ['-p', form.partition] : []),
+    ...headers.flatMap((pair) => ['-H', pair.join(':')]),
+  ]
+  const command = `printf '%s\\n' ${shellWord(input)} | ${useCommand()('produce', [topic], flags)}`
+  const run = (): Promise<void> =>
+    request('POST', '/v1/console/records', { topic, ...record, headers }).then(onSent)
+  return (
+    <ActionDialog
+      title="Produce a record"
+      label="Send"
+      onClose={onClose}
+      command={command}
+      run={run}
+    >
+      <div class="row">
+        <Field label="Key" placeholder="none" {...field('key')} />
+        <Field label="Partition" kind="number" placeholder="by key" {...field('partition')} />
+      </div>
+      {!isTombstone && <Field label="Value" kind="lines" {...field('value')} />}
+      <Check label="Tombstone (null value)" value={isTombstone} onValue={setTombstone} />
+      <Field
+        label="Headers, one per line"
+        kind="lines"
+        placeholder="name=value"
+        {...field('headers')}
+      />
+    </ActionDialog>
+  )
+}

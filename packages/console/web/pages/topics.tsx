@@ -1,0 +1,310 @@
+// Topics: the list, and one topic's partitions and settings.
+
+import type { Page, PartitionView, SettingView, TopicSummary } from '@actorlog/console'
+import type { VNode } from 'preact'
+import { useState } from 'preact/hooks'
+import { ActionDialog, Opener } from '../actions.tsx'
+import { request, withQuery } from '../api.ts'
+import { useCluster, useCommand } from '../cluster.ts'
+import { count, link, pairsOf } from '../format.ts'
+import {
+  Badge,
+  Card,
+  Check,
+  Empty,
+  Field,
+  Heading,
+  Loaded,
+  Pager,
+  Search,
+  Table,
+  useFields,
+} from '../parts.tsx'
+import { usePolled } from '../polling.ts'
+
+const PATH = '/v1/console/topics'
+
+type DialogProps = { topic: string; onClose: () => void }
+
+export function TopicsPage({ name }: { name?: string }): VNode {
+  return name === undefined ? <TopicList /> : <Topic topic={name} />
+}
+
+function TopicList(): VNode {
+  const [search, setSearch] = useState('')
+  const [internal, setInternal] = useState(false)
+  const [page, setPage] = useState(0)
+  const topics = usePolled<Page<TopicSummary>>(withQuery(PATH, { search, internal, page }), 2000)
+  return (
+    <>
+      <Heading title="Topics">
+        <Search label="Search topics" value={search} onValue={setSearch} />
+        <Check label="Internal" value={internal} onValue={setInternal} />
+        <Opener
+          label="Create topic"
+          class="primary"
+          dialog={(close) => <Create onClose={close} />}
+        />
+      </Heading>
+      <Card>
+        <Loaded of={topics}>
+          {(shown) =>
+            shown.total === 0 ? (
+              <Empty title={search ? 'No topic matches' : 'No topics yet'}>
+                {!search && 'Create one here, or from any Kafka client.'}
+              </Empty>
+            ) : (
+              <>
+                <Table columns={['Name', 'Health', '#Partitions', '#Replicas', '#Records/s']}>
+                  {shown.items.map((it) => (
+                    <tr key={it.name}>
+                      <td class="text">
+                        <a href={link('topics', it.name)}>{it.name}</a>
+                      </td>
+                      <td>
+                        {it.offline > 0 && <Badge tone="bad">{count(it.offline)} offline</Badge>}{' '}
+                        {it.underReplicated > 0 && (
+                          <Badge tone="warn">{count(it.underReplicated)} under-replicated</Badge>
+                        )}
+                        {it.offline + it.underReplicated === 0 && (
+                          <Badge tone="good">in sync</Badge>
+                        )}
+                      </td>
+                      <td class="number">{count(it.partitions)}</td>
+                      <td class="number">{it.replicas}</td>
+                      <td class="number">{count(it.recordsPerSecond)}</td>
+                    </tr>
+                  ))}
+                </Table>
+                <Pager of={shown} page={page} onPage={setPage} />
+              </>
+            )
+          }
+        </Loaded>
+      </Card>
+    </>
+  )
+}
+
+function Topic({ topic }: { topic: string }): VNode {
+  const [page, setPage] = useState(0)
+  const partitions = usePolled<Page<PartitionView>>(
+    withQuery('/v1/console/partitions', { topic, page }),
+  )
+  const total = partitions.data?.total ?? 0
+  return (
+    <>
+      <Heading
+        title={
+          <>
+            <a href={link('topics')}>Topics</a> / <bdi>{topic}</bdi>
+          </>
+        }
+      >
+        <a class="button" href={link('records', topic)}>
+          View records
+        </a>
+        <Opener
+          label="Add partitions"
+          dialog={(close) => <Grow topic={topic} total={total} onClose={close} />}
+        />
+        <Opener
+          label="Delete topic"
+          class="danger"
+          dialog={(close) => <Delete topic={topic} onClose={close} />}
+        />
+      </Heading>
+      <Card title="Partitions" tools={<span class="muted">Filled replicas are in sync</span>}>
+        <Loaded of={partitions}>
+          {(shown) => (
+            <>
+              <Table
+                columns={[
+                  'Partition',
+                  'Leader',
+                  'Replicas',
+                  '#Epoch',
+                  '#Start offset',
+                  '#High watermark',
+                ]}
+              >
+                {shown.items.map((it) => (
+                  <tr key={it.partition}>
+                    <td>{it.partition}</td>
+                    <td>
+                      {it.leader < 0 ? <Badge tone="bad">none</Badge> : `Broker ${it.leader}`}
+                    </td>
+                    <td>
+                      {it.replicas.map((id) => {
+                        const role =
+                          id === it.leader
+                            ? 'leader'
+                            : it.isr.includes(id)
+                              ? 'in-sync'
+                              : 'out-of-sync'
+                        return (
+                          <span
+                            key={id}
+                            class={`replica ${role}`}
+                            role="img"
+                            title={role}
+                            aria-label={`${id} ${role}`}
+                          >
+                            {id}
+                          </span>
+                        )
+                      })}
+                    </td>
+                    <td class="number">{it.leaderEpoch}</td>
+                    <td class="number">{count(it.logStartOffset)}</td>
+                    <td class="number">{count(it.highWatermark)}</td>
+                  </tr>
+                ))}
+              </Table>
+              <Pager of={shown} page={page} onPage={setPage} />
+            </>
+          )}
+        </Loaded>
+      </Card>
+      <Settings topic={topic} />
+    </>
+  )
+}
+
+function Settings({ topic }: { topic: string }): VNode {
+  const settings = usePolled<SettingView[]>(withQuery('/v1/console/settings', { topic }), 3000)
+  return (
+    <Card title="Settings">
+      <Loaded of={settings}>
+        {(all) => (
+          <Table columns={['Name', 'Value', '']}>
+            {all
+              .toSorted((a, b) => Number(b.isOwn) - Number(a.isOwn))
+              .map((it) => (
+                <tr key={it.name}>
+                  <td class="mono">{it.name}</td>
+                  <td class="mono text">
+                    {it.value} {it.isOwn && <Badge tone="info">set on topic</Badge>}
+                  </td>
+                  <td class="number">
+                    <Opener
+                      label="Change"
+                      class="quiet"
+                      dialog={(close) => <Change topic={topic} setting={it} onClose={close} />}
+                    />
+                  </td>
+                </tr>
+              ))}
+          </Table>
+        )}
+      </Loaded>
+    </Card>
+  )
+}
+
+function Create({ onClose }: { onClose: () => void }): VNode {
+  const usual = String(Math.min(3, useCluster().brokers.length))
+  const [{ name, partitions, replicas, config }, field] = useFields({
+    name: '',
+    partitions: '3',
+    replicas: usual,
+    config: '',
+  })
+  const pairs = pairsOf(config)
+  const flags = [
+    '-p',
+    partitions,
+    '-r',
+    replicas,
+    ...pairs.flatMap((pair) => ['-c', pair.join('=')]),
+  ]
+  const body = {
+    name,
+    partitions: Number(partitions),
+    replicas: Number(replicas),
+    config: Object.fromEntries(pairs),
+  }
+  return (
+    <ActionDialog
+      title="Create a topic"
+      label="Create"
+      onClose={onClose}
+      command={useCommand()('topic create', [name || 'NAME'], flags)}
+      run={() => request('POST', PATH, body)}
+    >
+      <Field label="Name" required {...field('name')} />
+      <div class="row">
+        <Field label="Partitions" kind="number" required {...field('partitions')} />
+        <Field label="Replicas" kind="number" required {...field('replicas')} />
+      </div>
+      <Field
+        label="Settings, one per line"
+        kind="lines"
+        placeholder="cleanup.policy=compact"
+        {...field('config')}
+      />
+    </ActionDialog>
+  )
+}
+
+function Grow({ topic, total, onClose }: DialogProps & { total: number }): VNode {
+  const [value, onValue] = useState(String(total + 1))
+  return (
+    <ActionDialog
+      title="Add partitions"
+      label="Add"
+      onClose={onClose}
+      command={useCommand()('topic alter', [topic], ['-p', value])}
+      run={() => request('PUT', PATH, { topic, partitions: Number(value) })}
+    >
+      <Field
+        label="New number of partitions"
+        kind="number"
+        required
+        value={value}
+        onValue={onValue}
+      />
+      <p>Keys will map to other partitions, and the number cannot be lowered again.</p>
+    </ActionDialog>
+  )
+}
+
+function Change({ topic, setting, onClose }: DialogProps & { setting: SettingView }): VNode {
+  const [value, onValue] = useState(setting.value ?? '')
+  const [resets, setResets] = useState(false)
+  const flags = resets ? ['--delete-config', setting.name] : ['-c', `${setting.name}=${value}`]
+  const config = { [setting.name]: resets ? null : value }
+  return (
+    <ActionDialog
+      title="Change a setting"
+      label="Save"
+      onClose={onClose}
+      command={useCommand()('topic alter', [topic], flags)}
+      run={() => request('PUT', PATH, { topic, config })}
+    >
+      {!resets && <Field label={setting.name} value={value} onValue={onValue} />}
+      {setting.isOwn && <Check label="Use the default" value={resets} onValue={setResets} />}
+    </ActionDialog>
+  )
+}
+
+function Delete({ topic, onClose }: DialogProps): VNode {
+  const run = async (): Promise<void> => {
+    await request('DELETE', withQuery(PATH, { topic }))
+    location.hash = link('topics')
+  }
+  return (
+    <ActionDialog
+      title="Delete this topic?"
+      label="Delete"
+      isDangerous
+      onClose={onClose}
+      command={useCommand()('topic delete', [topic])}
+      run={run}
+    >
+      <p>
+        All records of <bdi>{topic}</bdi> are deleted for good.
+      </p>
+    </ActionDialog>
+  )
+}
