@@ -14,7 +14,7 @@ import { ALL_TOPIC_OPERATIONS, isTopicName, partitionAnswer } from './cluster-an
 
 export const describeTopicPartitionsHandler: ApiHandler = handler({
   api: describeTopicPartitionsApi,
-  scatter(request, view) {
+  scatter(request, view, { isTopicAllowed }) {
     if (!isCursorSound(request)) {
       const { INVALID_REQUEST } = errorCodes
       const refused = request.topics.map(({ name }) => failed(name, INVALID_REQUEST))
@@ -24,6 +24,7 @@ export const describeTopicPartitionsHandler: ApiHandler = handler({
     let left = Math.max(1, Math.min(limit, request.responsePartitionLimit))
     const topics: DescribeTopicPartitionsResponseTopicInput[] = []
     for (const name of namesFrom(request, view)) {
+      if (isTopicAllowed?.(name) === false) continue
       const isFirst = request.cursor?.topicName === name
       const from = isFirst ? (request.cursor?.partitionIndex ?? 0) : 0
       const topic = topicPage(name, { from, count: left }, view)

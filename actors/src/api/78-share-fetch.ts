@@ -8,14 +8,14 @@ import { leaderEndpoints, NO_SESSION, shareFeatureError } from './share-groups.t
 
 export const shareFetchHandler: ApiHandler = handler({
   api: shareFetchApi,
-  scatter(request, view, { connectionId }) {
+  scatter(request, view, { connectionId, isTopicAllowed }) {
     const error = shareFeatureError(view)
     if (error !== undefined) return { answer: errorResponse(error) }
     // Its acknowledgements may wait for one write and then for their own.
     const timeoutMs = Math.max(0, request.maxWaitMs) + 2 * PERSIST_ASK_MS
     const ask = roomAsk(
       view.rooms.shareFetch,
-      { type: 'shareFetch', request, connectionId },
+      { type: 'shareFetch', request, connectionId, isTopicAllowed },
       timeoutMs,
     )
     return askOne(ask, (reply) => {

@@ -58,6 +58,10 @@ export interface Caller {
   readonly hold: (block: Block) => boolean
   /** Reports an error answer: clients' faults are counted, and logged once. `subject`: the topic or partition. */
   readonly reportError: (errorCode: number, subject: string) => void
+  /** Reads no further request of the connection for that time. */
+  readonly throttle?: (ms: number) => void
+  /** Set by authorization, for handlers that find topics which the request does not name. Left out: all are. */
+  readonly isTopicAllowed?: (name: string) => boolean
 }
 
 /** One API as this broker serves it. */
@@ -117,4 +121,11 @@ export function askOne<Reply, R>(
   gather: (reply: Reply | undefined) => Outcome<R>,
 ): Outcome<R> {
   return askAll([ask], ([reply]) => gather(reply))
+}
+
+/** The same outcome, but continued by `next` where it ends in an answer. */
+export function mapAnswer<R>(outcome: Outcome<R>, next: (answer: R | null) => Outcome<R>): Outcome<R> {
+  if ('answer' in outcome) return next(outcome.answer)
+  if ('close' in outcome) return outcome
+  return { ...outcome, gather: (replies) => mapAnswer(outcome.gather(replies), next) }
 }

@@ -1,4 +1,5 @@
 // Every handler in every version: whatever the request, the cluster and the replies, its response must be encodable.
+import { everywhere, securedView } from './fixtures/secured.ts'
 import { apiKeyOf } from '@actorlog/protocol'
 import t from 'tap'
 import { DECIDING } from './fixtures/deciding-rooms.ts'
@@ -17,6 +18,9 @@ const VIEWS = {
   'a cluster': viewOf(),
   'a cluster without topics': viewOf({ image: BARE_IMAGE }),
   'a broker that stops': viewOf({ isStopping: true }),
+  'a cluster that denies everything': securedView([]),
+  'a cluster that lets everyone describe': securedView(everywhere(8)),
+  'a cluster that lets everyone do everything': securedView(everywhere(2)),
   'a listener nobody has': viewOf({ listenerName: 'OTHER' }),
 }
 

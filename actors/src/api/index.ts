@@ -1,6 +1,14 @@
 // Every API that this broker serves to clients, in order of its key. The ones that only brokers use come in through the
 // gate.
 
+import { createDelegationTokenHandler, describeDelegationTokenHandler, expireDelegationTokenHandler, renewDelegationTokenHandler } from './38-41-delegation-tokens.ts'
+import { describeClientQuotasHandler } from './48-describe-client-quotas.ts'
+import { alterClientQuotasHandler } from './49-alter-client-quotas.ts'
+import { describeUserScramCredentialsHandler } from './50-describe-user-scram-credentials.ts'
+import { alterUserScramCredentialsHandler } from './51-alter-user-scram-credentials.ts'
+import { getTelemetrySubscriptionsHandler, pushTelemetryHandler } from './71-72-telemetry.ts'
+import { authorized } from './authorization/authorized.ts'
+import { throttled } from './throttled.ts'
 import { produceHandler } from './00-produce.ts'
 import { fetchHandler } from './01-fetch.ts'
 import { listOffsetsHandler } from './02-list-offsets.ts'
@@ -70,8 +78,7 @@ import { alterShareGroupOffsetsHandler } from './91-alter-share-group-offsets.ts
 import { deleteShareGroupOffsetsHandler } from './92-delete-share-group-offsets.ts'
 import type { ApiHandler } from './api.ts'
 
-/** The table that ApiVersions shows. */
-export const HANDLERS: readonly ApiHandler[] = [
+const UNCHECKED: readonly ApiHandler[] = [
   produceHandler,
   fetchHandler,
   listOffsetsHandler,
@@ -106,12 +113,20 @@ export const HANDLERS: readonly ApiHandler[] = [
   describeLogDirsHandler,
   saslAuthenticateHandler,
   createPartitionsHandler,
+  createDelegationTokenHandler,
+  renewDelegationTokenHandler,
+  expireDelegationTokenHandler,
+  describeDelegationTokenHandler,
   deleteGroupsHandler,
   electLeadersHandler,
   incrementalAlterConfigsHandler,
   alterPartitionReassignmentsHandler,
   listPartitionReassignmentsHandler,
   offsetDeleteHandler,
+  describeClientQuotasHandler,
+  alterClientQuotasHandler,
+  describeUserScramCredentialsHandler,
+  alterUserScramCredentialsHandler,
   describeQuorumHandler,
   updateFeaturesHandler,
   describeClusterHandler,
@@ -121,6 +136,8 @@ export const HANDLERS: readonly ApiHandler[] = [
   listTransactionsHandler,
   consumerGroupHeartbeatHandler,
   consumerGroupDescribeHandler,
+  getTelemetrySubscriptionsHandler,
+  pushTelemetryHandler,
   listConfigResourcesHandler,
   describeTopicPartitionsHandler,
   shareGroupHeartbeatHandler,
@@ -139,6 +156,9 @@ export const HANDLERS: readonly ApiHandler[] = [
   deleteShareGroupOffsetsHandler,
 ]
 
+/** What clients are served, and ApiVersions shows: each handler behind its ACLs and quotas. */
+export const HANDLERS: readonly ApiHandler[] = UNCHECKED.map(authorized).map(throttled)
+
 const BY_KEY: ReadonlyMap<number, ApiHandler> = new Map(
   HANDLERS.map((handler) => [handler.api.key, handler]),
 )
@@ -146,4 +166,11 @@ const BY_KEY: ReadonlyMap<number, ApiHandler> = new Map(
 /** The handler of an API; undefined for what is not served. */
 export function handlerOf(apiKey: number): ApiHandler | undefined {
   return BY_KEY.get(apiKey)
+}
+
+const FOR_BROKERS: ReadonlyMap<number, ApiHandler> = new Map(UNCHECKED.map((handler) => [handler.api.key, handler]))
+
+/** The handler for requests between brokers, to which no ACL or quota applies. Never for a connection. */
+export function brokerHandlerOf(apiKey: number): ApiHandler | undefined {
+  return FOR_BROKERS.get(apiKey)
 }

@@ -1,11 +1,12 @@
 // What group coordination reads of its broker: settings and topics, as the view currently has them.
+import { Operation, ResourceType } from '@actorlog/access'
 import { type GroupConfig, groupConfig } from '@actorlog/config'
 import type { GroupSettings, TopicDirectory } from '@actorlog/groups'
 import { ConfigResource, configOf, topicByName } from '@actorlog/metadata'
 import type { BrokerView } from '../view/broker-view.ts'
 
 /** The part of the view that a shard reads. */
-export type GroupView = Pick<BrokerView, 'brokerId' | 'settings' | 'image' | 'rooms' | 'gate'>
+export type GroupView = Pick<BrokerView, 'brokerId' | 'settings' | 'image' | 'rooms' | 'gate' | 'access'>
 
 const MS_PER_MINUTE = 60_000
 
@@ -69,13 +70,23 @@ export function groupConfigs(view: GroupView): (groupId: string) => GroupConfig 
 
 /** The cluster's topics in the newest image. */
 export function topicDirectory(view: GroupView): TopicDirectory {
+  const mayDescribe: TopicDirectory['mayDescribe'] = ({ principal, clientHost }, name) => {
+    const client = { principal, host: clientHost.slice(1) }
+    return view.access.authorizer(view)?.allows(client, Operation.describe, ResourceType.topic, name) ?? true
+  }
+  const hasAuthorizer = view.access.authorizer(view) !== undefined
+  let seen = view.image
   return {
+    mayDescribe: hasAuthorizer ? mayDescribe : undefined,
     idOf: (name) => topicByName(view.image, name)?.id,
     nameOf: (id) => view.image.topics.get(id)?.name,
     partitionCount: (name) => topicByName(view.image, name)?.partitions.length ?? 0,
     names: () => view.image.topicIds.keys(),
     get version() {
-      return view.image.topics
+      const { image } = view
+      if (!hasAuthorizer) return image.topics
+      if (image.topics !== seen.topics || image.kept !== seen.kept) seen = image
+      return seen
     },
   }
 }

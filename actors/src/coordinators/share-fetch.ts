@@ -89,8 +89,13 @@ export class ShareFetchActor implements Actor<Own> {
   #decide(message: MessageOf<Own>, context: Context<Own>): Effect[] {
     const manager = this.#manager
     switch (message.type) {
-      case 'shareFetch':
-        return manager.fetch(message.request, message.connectionId, message.replyTo, context)
+      case 'shareFetch': {
+        const { request, connectionId, replyTo, isTopicAllowed } = message
+        return manager.fetch(request, connectionId, replyTo, context, (topicId) => {
+          const name = isTopicAllowed && this.#view.image.topics.get(topicId)?.name
+          return name === undefined || isTopicAllowed?.(name) === true
+        })
+      }
       case 'shareAcknowledge':
         return manager.acknowledge(message.request, message.replyTo, context)
       case 'connectionClosed':

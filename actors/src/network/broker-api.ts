@@ -13,7 +13,7 @@ import {
   type Signal,
 } from '@actorlog/runtime'
 import type { ApiHandler, Caller, Outcome, RoomReply, Scatter } from '../api/api.ts'
-import { handlerOf } from '../api/index.ts'
+import { brokerHandlerOf } from '../api/index.ts'
 import { gateCodec } from '../generated/gate.codec.ts'
 import type { GateProtocol } from '../protocols/gate.protocol.ts'
 import type { BrokerView } from '../view/broker-view.ts'
@@ -65,7 +65,7 @@ export class BrokerApiActor implements Actor<Own> {
   receive(message: MessageOf<Own>, context: Context<Own>): void {
     if (message.type === 'replied') return this.#take(message.carry, message, context)
     const { from, apiKey, apiVersion, parts, replyTo } = message
-    const handler = handlerOf(apiKey)
+    const handler = brokerHandlerOf(apiKey)
     if (handler === undefined) {
       return context.reply(replyTo, { errorCode: errorCodes.UNSUPPORTED_VERSION, parts: [] })
     }

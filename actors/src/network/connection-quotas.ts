@@ -20,7 +20,7 @@ export interface OpenConnection {
 
 /** The connections of one broker. */
 export class ConnectionQuotas {
-  readonly #view: Pick<BrokerView, 'settings'>
+  readonly #view: Pick<BrokerView, 'settings' | 'image' | 'access'>
   readonly #connections = new Map<number, OpenConnection>()
   readonly #ofHost = new Map<string, number>()
   #overridesText = ''
@@ -28,7 +28,7 @@ export class ConnectionQuotas {
   /** Monotonic time from which the connections so far are within the rate. */
   #isDueAt = Number.NEGATIVE_INFINITY
 
-  constructor(view: Pick<BrokerView, 'settings'>) {
+  constructor(view: Pick<BrokerView, 'settings' | 'image' | 'access'>) {
     this.#view = view
   }
 
@@ -47,7 +47,16 @@ export class ConnectionQuotas {
     const rate = this.#limit('max.connection.creation.rate')
     this.#isDueAt = Math.max(this.#isDueAt, now - BURST_MS) + 1_000 / rate
     const limit = this.#overridden.get(addressOf(host)) ?? this.#limit('max.connections.per.ip')
-    return this.countOf(host) < limit
+    return this.countOf(host) < limit && this.#isWithinRateOf(host, now)
+  }
+
+  /** The client quota `connection_creation_rate`; a refused connection does not count. */
+  #isWithinRateOf(host: string, now: number): boolean {
+    const quotas = this.#view.access.quotas(this.#view)
+    const allowance = quotas.ofAddress(host)
+    if (allowance === undefined || quotas.use(allowance, 1, now, BURST_MS / 1000) === 0) return true
+    quotas.use(allowance, -1, now, BURST_MS / 1000)
+    return false
   }
 
   /** The connections of that address. */

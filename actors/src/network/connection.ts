@@ -67,6 +67,7 @@ interface Own {
   closed(message: { readonly code: string | undefined }): void
   replied(message: { readonly carry: Awaited }): void
   flushDue(message: object): void
+  throttleDue(message: object): void
   slowDue(message: object): void
   idleDue(message: object): void
   authenticationDue(message: object): void
@@ -97,6 +98,8 @@ export class ConnectionActor implements Actor<Own> {
   /** Numbers the timers of calls that pause. */
   #pauses = 0
   #isPaused = false
+  /** The client is over a quota: its requests wait until the timer fires. */
+  #isThrottled = false
   #isClosed = false
   /** The client has half-closed the connection, and may still await responses. */
   #isLast = false
@@ -150,6 +153,10 @@ export class ConnectionActor implements Actor<Own> {
         return
       case 'closed':
         return this.#closed(message.code, context)
+      case 'throttleDue':
+        this.#isThrottled = false
+        this.#readFrames(context)
+        return this.#resumeReading(context)
       case 'slowDue':
         return this.#slowDue()
       case 'idleDue':
@@ -221,7 +228,7 @@ export class ConnectionActor implements Actor<Own> {
   }
 
   get #isBacklogged(): boolean {
-    if (this.#saslWait !== undefined) return true
+    if (this.#saslWait !== undefined || this.#isThrottled) return true
     return this.#unwrittenBytes + this.#socket.pendingBytes >= PENDING_BYTES_MAX
   }
 
@@ -253,7 +260,7 @@ export class ConnectionActor implements Actor<Own> {
     const call = newCall(this.#queue.enter(), header, handler)
     this.#calls.add(call)
     if (handler.closed !== undefined) this.#closeListeners.add(handler)
-    const caller = this.#caller(call, block)
+    const caller = this.#caller(call, block, context)
     const outcome = handler.scatter(request as never, this.#props.view, caller)
     this.#perform(call, outcome, context)
   }
@@ -280,7 +287,7 @@ export class ConnectionActor implements Actor<Own> {
     context.atTurnEnd({ type: 'flushDue' })
   }
 
-  #caller(call: Call, block: Block | undefined): Caller {
+  #caller(call: Call, block: Block | undefined, context: Context<Own>): Caller {
     const { security } = this.#props
     const identity = this.#sasl?.identity
     return {
@@ -308,6 +315,10 @@ export class ConnectionActor implements Actor<Own> {
         return true
       },
       reportError: this.#faults.reportError,
+      throttle: (ms) => {
+        this.#isThrottled = true
+        context.startTimer('throttle', ms, { type: 'throttleDue' })
+      },
     }
   }
 
@@ -411,7 +422,7 @@ export class ConnectionActor implements Actor<Own> {
       now: context.now,
       idleMs: this.#idleMs,
       pendingBytes: this.#socket.pendingBytes,
-      isServed: this.#calls.size > 0,
+      isServed: this.#calls.size > 0 || this.#isThrottled,
       hasPart: this.#intake?.isEmpty === false,
     })
     if (!('reason' in verdict)) return this.#startIdleTimer(verdict.checkInMs, context)

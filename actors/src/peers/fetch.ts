@@ -82,6 +82,7 @@ interface Fetch {
   readonly replyTo: FetchMessage['replyTo']
   readonly hold: HoldBlock | undefined
   readonly reportError: FetchMessage['reportError']
+  readonly isTopicAllowed: FetchMessage['isTopicAllowed']
   readonly session: FetchSession
   readonly isIncremental: boolean
   params: FetchParams
@@ -201,6 +202,7 @@ export class FetchActor implements Actor<Own> {
       replyTo,
       hold,
       reportError,
+      isTopicAllowed: message.isTopicAllowed,
       session,
       isIncremental,
       params: { minBytes: request.minBytes, maxBytes, deadline },
@@ -245,8 +247,9 @@ export class FetchActor implements Actor<Own> {
     for (const target of plan.nextWave()) {
       const { topicId, topicName, want } = target
       const partition = this.#view.partition(topicId, want.partition)
-      if (partition === undefined) {
-        const found = this.#absent(fetch, topicId, want.partition)
+      const isDenied = this.#isDenied(fetch, target)
+      if (partition === undefined || isDenied) {
+        const found = isDenied ? unreadable(errorCodes.TOPIC_AUTHORIZATION_FAILED) : this.#absent(fetch, topicId, want.partition)
         fetch.reportError?.(found.errorCode, `Fetch of ${topicName || topicId}-${want.partition}`)
         plan.take(target, found)
         continue
@@ -260,6 +263,13 @@ export class FetchActor implements Actor<Own> {
       context.ask(partition, message, 'read', { carry })
     }
     if (fetch.awaited === 0) this.#decide(fetch, context)
+  }
+
+  /** An unknown id has no name to check, and nothing to read. */
+  #isDenied({ isTopicAllowed }: Fetch, { topicId, topicName }: FetchTarget): boolean {
+    if (isTopicAllowed === undefined) return false
+    const name = this.#view.image.topics.get(topicId)?.name ?? topicName
+    return name !== '' && !isTopicAllowed(name)
   }
 
   /** A throttled follower gets no records, only the high watermark. */

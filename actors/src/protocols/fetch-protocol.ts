@@ -20,6 +20,8 @@ export interface FetchProtocol {
     readonly hold?: HoldBlock
     /** Called for unknown partitions. */
     readonly reportError?: (errorCode: number, subject: string) => void
+    /** Left out: the client may read every topic. */
+    readonly isTopicAllowed?: ((name: string) => boolean) | undefined
   }): { readonly response: FetchResponseInput }
   /** The partition has more to read, or another leader, or is gone. */
   changed(message: {

@@ -10,6 +10,7 @@ export interface GroupRequest {
   readonly clientId: string
   /** The client's address, from its socket. */
   readonly clientHost: string
+  readonly principal?: string
   readonly request: object
 }
 

@@ -1,6 +1,7 @@
 // What every actor of one broker may read: the cluster's image, this broker's settings and its other actors. Each
 // thread of the broker has its own, which only that thread's root changes.
 
+import type { BrokerAccess } from './broker-access.ts'
 import type { Uuid } from '@actorlog/bytes'
 import type { BrokerSettings, TopicConfig } from '@actorlog/config'
 import type { MetadataImage } from '@actorlog/metadata'
@@ -24,6 +25,8 @@ export interface BrokerView {
   /** The listener that clients connect to. */
   readonly listenerName: string
   readonly rooms: Rooms
+  /** The authorizer and the quotas that follow from the image. */
+  readonly access: BrokerAccess
   /** True once a shutdown was requested: coordinators then answer COORDINATOR_NOT_AVAILABLE. */
   readonly isStopping: boolean
   /** Monotonic and wall-clock time of this turn. */

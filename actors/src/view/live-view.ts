@@ -1,4 +1,5 @@
 // The view of one thread as its root keeps it: what other actors read, and how the root changes it.
+import { BrokerAccess } from './broker-access.ts'
 import type { Uuid } from '@actorlog/bytes'
 import { BrokerSettings, type ConfigTexts, type TopicConfig, topicConfig } from '@actorlog/config'
 import {
@@ -43,6 +44,7 @@ export class LiveView implements BrokerView {
   image: MetadataImage = EMPTY_IMAGE
   settings: BrokerSettings
   rooms: Rooms
+  readonly access: BrokerAccess = new BrokerAccess()
   readonly partitions: Map<string, ActorRef<PartitionProtocol>> = new Map()
   /** By the key of their partition's topic name and index. */
   readonly coordinators: Map<string, ActorRef<CoordinatorProtocol>> = new Map()

@@ -20,3 +20,6 @@ export type {
 export { ANONYMOUS } from './authentication/principal.ts'
 export { type PrincipalMapper, parsePrincipalRules } from './authentication/principal-rules.ts'
 export { type SaslAnswer, SaslSession } from './authentication/sasl-session.ts'
+export { type Client, Operation, ResourceType } from './authorization/acl.ts'
+export { Authorizer } from './authorization/authorizer.ts'
+export { type Allowance, ClientQuotas } from './quotas/client-quotas.ts'

@@ -6,7 +6,16 @@ const MIB = 1_048_576
 
 type Rule = (settings: BrokerSettings) => string | undefined
 
+/** The only authorizer that is built in. */
+export const STANDARD_AUTHORIZER = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer'
+
 const RULES: readonly Rule[] = [
+  (settings) => {
+    const name = settings.text('authorizer.class.name')?.trim() ?? ''
+    return name === '' || name === STANDARD_AUTHORIZER
+      ? undefined
+      : `authorizer.class.name must be empty or ${STANDARD_AUTHORIZER}: the Java class ${name} cannot be loaded`
+  },
   // The value may also come from the settings in minutes or hours.
   (settings) =>
     settings.number('log.retention.ms') === 0

@@ -1,6 +1,6 @@
 // The catalogues of broker, topic and group settings: name, type, default, range, meaning.
 export { BROKER_KEYS, isKnownToKafkaOnly } from './broker-keys.ts'
-export { faultOfBrokerLayers } from './broker-rules.ts'
+export { faultOfBrokerLayers, STANDARD_AUTHORIZER } from './broker-rules.ts'
 export {
   BrokerSettings,
   faultOfDynamicBrokerConfig,

@@ -106,6 +106,11 @@ function beat<W>(
   }
   const before = known?.current ?? NOTHING_HELD
   const subscription = subscriptionOf(call, known?.subscription ?? NO_SUBSCRIPTION)
+  const regex = subscription.subscribedTopicRegex
+  if (shard.topics.mayDescribe && regex && (isJoin || !group.subscribers.has(regex))) {
+    group.subscribers.set(regex, { principal: call.principal ?? '', clientHost: call.clientHost })
+    group.topicsVersion = undefined
+  }
   const member = updateMember(change, memberId, subscription, topicPartitions)
   const { current } = member
   renewSession(shard, group, member)

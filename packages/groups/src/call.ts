@@ -139,6 +139,7 @@ export interface CallOf<A extends GroupApiName> {
   readonly apiVersion: number
   readonly clientId: string
   readonly clientHost: string
+  readonly principal?: string | undefined
   /** A random uuid as text, for the member id if this call creates a member. */
   readonly newMemberUuid: string
   readonly request: GroupRequests[A]
@@ -161,6 +162,8 @@ export interface TopicDirectory {
   /** 0 for a topic that does not exist. */
   partitionCount(topicName: string): number
   names(): Iterable<string>
+  /** With an authorizer: whether a client may know of a topic. `version` then also changes with the ACLs. */
+  readonly mayDescribe?: ((client: Subscriber, topicName: string) => boolean) | undefined
   /** Compared by identity: it is another value whenever a topic or a partition was created or deleted. */
   readonly version: unknown
 }
@@ -186,4 +189,11 @@ export interface GroupSettings {
   readonly mayDowngrade: boolean
   /** The settings of one group: its overrides on top of the broker's. */
   groupConfig(groupId: string): GroupConfig
+}
+
+/** The client on whose behalf a regular expression is matched. */
+export interface Subscriber {
+  readonly principal: string
+  /** As Kafka stores it, with a slash in front. */
+  readonly clientHost: string
 }

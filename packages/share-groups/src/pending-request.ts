@@ -45,6 +45,8 @@ export function errorResponse({ errorCode, errorMessage }: ShareError): ShareFet
 
 /** A request in progress. */
 export class PendingRequest<Waiter> {
+  /** Undefined if the member may read every topic. */
+  mayRead: ((topicId: Uuid) => boolean) | undefined
   readonly waiter: Waiter
   readonly session: ShareSession
   readonly limits: FetchLimits

@@ -86,6 +86,7 @@ export class SharePartitionManager<Waiter> {
     connectionId: number,
     waiter: Waiter,
     time: ShareTime,
+    mayRead?: (topicId: Uuid) => boolean,
   ): ShareEffect<Waiter>[] {
     this.#host.time = time
     const session = this.#fetchSession(request, connectionId)
@@ -105,6 +106,7 @@ export class SharePartitionManager<Waiter> {
       batchSize: request.batchSize,
       isStrict: request.shareAcquireMode === RECORD_LIMIT,
     })
+    pending.mayRead = mayRead
     if (hasAcknowledgements(request)) this.#acknowledge(pending, request)
     if (request.shareSessionEpoch === CLOSE_EPOCH) this.#close(session)
     else {
@@ -245,7 +247,7 @@ export class SharePartitionManager<Waiter> {
       for (const { partitionIndex: partition, acknowledgementBatches: batches } of partitions) {
         const at = { topicId, partition }
         const led = this.#partitions.get(partitionId(at))?.get(pending.session.groupId)
-        const errorCode = this.#acknowledgeError(
+        const errorCode = pending.mayRead?.(topicId) === false ? errorCodes.TOPIC_AUTHORIZATION_FAILED : this.#acknowledgeError(
           at,
           led,
           areValid(batches, request.isRenewAck),
@@ -380,6 +382,11 @@ export class SharePartitionManager<Waiter> {
       request.candidates.delete(id)
       const at = partitions.get(id)
       if (at === undefined || request.isDoneWith(id)) continue
+      if (request.mayRead?.(at.topicId) === false) {
+ request.fetchFailed(at, { errorCode: errorCodes.TOPIC_AUTHORIZATION_FAILED, errorMessage: null })
+ request.becomeDue()
+ continue
+ }
       const { errorCode, leaderEpoch } = this.#broker.leadership(at.topicId, at.partition)
       const loaded = this.#partitions.get(id)?.get(groupId)
       const isCurrent = errorCode === errorCodes.NONE && loaded?.leaderEpoch === leaderEpoch

@@ -4,83 +4,14 @@
 //
 //   node compare.mjs KAFKA-HOST:PORT OUR-HOST:PORT [WORD]     only requests whose name has the word
 import { readFileSync } from 'node:fs'
-import { connect } from 'node:net'
 import { argv, exit, stdout } from 'node:process'
 import { setTimeout as pause } from 'node:timers/promises'
-import { Reader } from '@actorlog/bytes'
-import { encodeRequest, readResponseHeader } from '@actorlog/protocol'
 import { apis } from '@actorlog/protocol/apis'
+import { Broker } from './broker.mjs'
 import { steps } from './requests.mjs'
 
-const ANSWER_TIMEOUT_MS = 3_000
 const [kafkaAddress, ourAddress, word = ''] = argv.slice(2)
 const known = JSON.parse(readFileSync(new URL('./known.json', import.meta.url), 'utf8'))
-
-/** One connection, one request at a time; a connection that the broker has closed is opened anew. */
-class Broker {
-  /** What earlier answers told: ids of topics by name. */
-  told = {}
-  #address
-  #socket
-  #waiting
-  #bytes = Buffer.alloc(0)
-
-  constructor(address) {
-    this.#address = address
-  }
-
-  async ask(api, apiVersion, request) {
-    const header = { apiVersion, correlationId: 7, clientId: 'comparing' }
-    const bytes = Buffer.concat(encodeRequest(api, header, request))
-    this.#socket ??= await this.#open()
-    const answer = new Promise((resolve, reject) => {
-      // What comes later would be taken for the next answer.
-      const timer = setTimeout(() => {
-        reject(new Error('no answer'))
-        this.close()
-      }, ANSWER_TIMEOUT_MS)
-      this.#waiting = (frame, error) => {
-        clearTimeout(timer)
-        if (error === undefined) resolve(frame)
-        else reject(error)
-      }
-    })
-    this.#socket.write(bytes)
-    const reader = new Reader(await answer)
-    readResponseHeader(reader, api.responseHeaderVersion(apiVersion))
-    return api.response.decode(reader, apiVersion)
-  }
-
-  close() {
-    this.#socket?.destroy()
-    this.#socket = undefined
-    this.#bytes = Buffer.alloc(0)
-  }
-
-  #open() {
-    const [host, port] = this.#address.split(':')
-    const socket = connect(Number(port), host)
-    socket.on('data', (chunk) => {
-      this.#bytes = Buffer.concat([this.#bytes, chunk])
-      if (this.#bytes.length < 4) return
-      const end = 4 + this.#bytes.readInt32BE(0)
-      if (this.#bytes.length < end) return
-      const frame = this.#bytes.subarray(4, end)
-      this.#bytes = this.#bytes.subarray(end)
-      this.#waiting?.(frame)
-    })
-    socket.on('close', () => {
-      if (this.#socket !== socket) return
-      this.#socket = undefined
-      this.#waiting?.(undefined, new Error('closed'))
-    })
-    socket.on('error', () => {})
-    return new Promise((resolve, reject) => {
-      socket.once('connect', () => resolve(socket))
-      socket.once('error', reject)
-    })
-  }
-}
 
 /** Fields that no two clusters share; where they say "none", they must. */
 const OWN = new RegExp(

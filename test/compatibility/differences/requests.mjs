@@ -6,6 +6,7 @@ import { configSteps } from './requests-configs.mjs'
 import { consumerGroupSteps, consumerGroupTopicSteps } from './requests-consumer-groups.mjs'
 import { groupSteps } from './requests-groups.mjs'
 import { recordSteps } from './requests-records.mjs'
+import { securitySteps } from './requests-security.mjs'
 import { shareGroupSteps, shareGroupTopicSteps } from './requests-share-groups.mjs'
 import { goodbyeSteps, topicSteps } from './requests-topics.mjs'
 import { transactionSteps, transactionTopicSteps } from './requests-transactions.mjs'
@@ -24,5 +25,6 @@ export const steps = [
   ...configSteps,
   ...valueSteps,
   ...clusterSteps,
+  ...securitySteps,
   ...goodbyeSteps,
 ]

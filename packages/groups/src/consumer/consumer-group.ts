@@ -3,6 +3,7 @@
 //   a member or a topic changes ─▶ group epoch + 1     Assigning
 //   the assignor runs           ─▶ assignment epoch    Reconciling
 //   every member has its target ─▶ member epochs       Stable
+import type { Subscriber } from '../call.ts'
 import { sometimes } from '@actorlog/assert'
 import type { Uuid } from '@actorlog/bytes'
 import { errorCodes } from '@actorlog/protocol'
@@ -53,6 +54,8 @@ export class ConsumerGroup implements ModernGroup {
   topicsVersion: unknown
   /** Soft state: the compiled regular expressions. */
   readonly matchers: Map<string, TopicMatcher> = new Map()
+  /** By regular expression: the client that last joined with it. Not stored. */
+  readonly subscribers: Map<string, Subscriber> = new Map()
   /** Soft state: classic members that were told to rejoin, and whose time for it is running. */
   readonly rejoining: Set<string> = new Set()
   /** Soft state: by member id. */

@@ -88,13 +88,18 @@ function resolveExpressions<W>(change: Change<W>): boolean {
     if (used.has(text)) continue
     change.setResolved(text, null)
     group.matchers.delete(text)
+    group.subscribers.delete(text)
   }
   for (const text of used) {
     const matcher = group.matchers.get(text) ?? topicMatcher(text)
     // Only Apache Kafka can have stored an expression that is invalid here; its last result stays.
     if (typeof matcher === 'string') continue
     group.matchers.set(text, matcher)
-    const topics = matcher.among(shard.topics.names())
+    const { mayDescribe } = shard.topics
+    const subscriber = group.subscribers.get(text)
+    // After a load, the last result stays until a subscriber's heartbeat tells whose ACLs apply.
+    if (mayDescribe !== undefined && subscriber === undefined) continue
+    const topics = matcher.among(shard.topics.names()).filter((name) => subscriber === undefined || mayDescribe?.(subscriber, name))
     if (topics.join() !== group.resolved.get(text)?.toSorted().join())
       change.setResolved(text, topics)
   }

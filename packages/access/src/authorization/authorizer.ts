@@ -1,0 +1,130 @@
+// Decides as Apache Kafka's StandardAuthorizer. ACLs are indexed by resource and principal, so a decision costs a few
+// look-ups however many there are.
+import { type Acl, ALLOW, type Client, Operation, PREFIXED } from './acl.ts'
+import { canonicalAddress } from './address.ts'
+
+const WILDCARD = '*'
+const ANY_USER = 'User:*'
+/** No client-visible rule names it, so only wildcards and prefixes decide on a name that ends in it. */
+const UNNAMED = '\u0000'
+
+/** The broker settings of the authorizer. */
+export interface AuthorizerOptions {
+  /** As in `super.users`: separated by semicolons. */
+  readonly superUsers: string
+  readonly allowsWithoutAcl: boolean
+}
+
+/** The ACLs of one pattern, by principal. */
+type Entries = Map<string, readonly Acl[]>
+
+/** The ACLs of one type of resource. */
+interface Patterns {
+  readonly literal: Map<string, Entries>
+  readonly prefixed: Map<string, Entries>
+  /** The number of ACLs for each length of prefix. */
+  readonly prefixLengths: Map<number, number>
+}
+
+/** From weakest to strongest: the strongest verdict of all matching patterns decides. */
+const Verdict = { noAcl: 0, notListed: 1, allowed: 2, denied: 3 } as const
+
+/** A set of ACLs, and the decisions that follow from it. */
+export class Authorizer {
+  readonly #superUsers: ReadonlySet<string>
+  readonly #allowsWithoutAcl: boolean
+  readonly #byType = new Map<number, Patterns>()
+
+  constructor({ superUsers, allowsWithoutAcl }: AuthorizerOptions) {
+    this.#superUsers = new Set(superUsers.split(';').map((user) => user.trim()))
+    this.#allowsWithoutAcl = allowsWithoutAcl
+  }
+
+  add(acl: Acl): void {
+    const entry = { ...acl, host: canonicalAddress(acl.host) }
+    this.#change(acl, 1, (acls) => [...acls, entry])
+  }
+
+  /** Removes an ACL that was added. */
+  remove(acl: Acl): void {
+    this.#change(acl, -1, (acls) => acls.filter(({ id }) => id !== acl.id))
+  }
+
+  isSuperUser({ principal }: Client): boolean {
+    return this.#superUsers.has(principal)
+  }
+
+  allows(client: Client, operation: number, resourceType: number, name: string): boolean {
+    if (this.isSuperUser(client)) return true
+    const patterns = this.#byType.get(resourceType)
+    if (patterns === undefined) return this.#allowsWithoutAcl
+    let verdict = Math.max(
+      verdictOf(patterns.literal.get(name), client, operation),
+      verdictOf(patterns.literal.get(WILDCARD), client, operation),
+    )
+    for (const length of patterns.prefixLengths.keys()) {
+      if (length > name.length) continue
+      const entries = patterns.prefixed.get(name.slice(0, length))
+      verdict = Math.max(verdict, verdictOf(entries, client, operation))
+    }
+    return verdict === Verdict.noAcl ? this.#allowsWithoutAcl : verdict === Verdict.allowed
+  }
+
+  /** Whether the operation is allowed on at least one resource of the type, existing or not. */
+  allowsAny(client: Client, operation: number, resourceType: number): boolean {
+    if (this.allows(client, operation, resourceType, UNNAMED)) return true
+    const patterns = this.#byType.get(resourceType)
+    const hasAllowed = (byName: Patterns['literal'] | undefined, suffix: string): boolean => {
+      for (const [name, entries] of byName ?? []) {
+        const isListed = verdictOf(entries, client, operation) === Verdict.allowed
+        if (isListed && this.allows(client, operation, resourceType, name + suffix)) return true
+      }
+      return false
+    }
+    return hasAllowed(patterns?.literal, '') || hasAllowed(patterns?.prefixed, UNNAMED)
+  }
+
+  #change(acl: Acl, count: 1 | -1, changed: (acls: readonly Acl[]) => readonly Acl[]): void {
+    const { resourceType, resourceName: name, principal } = acl
+    const patterns: Patterns = this.#byType.get(resourceType) ?? {
+      literal: new Map(),
+      prefixed: new Map(),
+      prefixLengths: new Map(),
+    }
+    this.#byType.set(resourceType, patterns)
+    const byName = acl.patternType === PREFIXED ? patterns.prefixed : patterns.literal
+    const entries: Entries = byName.get(name) ?? new Map()
+    const acls = changed(entries.get(principal) ?? [])
+    if (acls.length > 0) entries.set(principal, acls)
+    else entries.delete(principal)
+    if (entries.size > 0) byName.set(name, entries)
+    else byName.delete(name)
+    if (acl.patternType !== PREFIXED) return
+    const ofLength = (patterns.prefixLengths.get(name.length) ?? 0) + count
+    if (ofLength > 0) patterns.prefixLengths.set(name.length, ofLength)
+    else patterns.prefixLengths.delete(name.length)
+  }
+}
+
+function verdictOf(entries: Entries | undefined, client: Client, operation: number): number {
+  if (entries === undefined) return Verdict.noAcl
+  let verdict: number = Verdict.notListed
+  for (const principal of [client.principal, ANY_USER]) {
+    for (const acl of entries.get(principal) ?? []) {
+      if (acl.host !== WILDCARD && acl.host !== canonicalAddress(client.host)) continue
+      const isNamed = acl.operation === operation || acl.operation === Operation.all
+      if (acl.permissionType !== ALLOW) {
+        if (isNamed) return Verdict.denied
+      } else if (isNamed || implies(acl.operation, operation)) verdict = Verdict.allowed
+    }
+  }
+  return verdict
+}
+
+/** Only a permission implies another; a denial does not. */
+function implies(allowed: number, wanted: number): boolean {
+  if (wanted === Operation.describeConfigs) return allowed === Operation.alterConfigs
+  const { read, write, delete: remove, alter, describe } = Operation
+  if (wanted !== describe) return false
+  return allowed === read || allowed === write || allowed === remove || allowed === alter
+}

@@ -1,0 +1,109 @@
+// The quotas of one broker: which one applies to a client, and how much of it is used. Each is a token bucket that may
+// go into debt; the time to repay the debt is the time for which the client is throttled.
+import { canonicalAddress } from '../authorization/address.ts'
+
+/** Buckets are named by client ids, which clients choose freely; beyond this the oldest is dropped. */
+const BUCKETS_MAX = 100_000
+const THROTTLE_MS_MAX = 2 ** 31 - 1
+const LOCALHOST = ['127.0.0.1', '::1']
+
+/** One quota, as the metadata log has it; a null name is the default entity. */
+export interface Quota {
+  readonly entity: readonly { readonly entityType: string; readonly entityName: string | null }[]
+  readonly key: string
+  readonly value: number
+}
+
+/** The quota that applies to a client, and the bucket that it shares with others under the same one. */
+export interface Allowance {
+  readonly perSecond: number
+  readonly bucket: string
+}
+
+/** A name; null for the default entity; undefined if the entity has no such part. */
+type Part = string | null | undefined
+
+/** Quotas and their use. */
+export class ClientQuotas {
+  /** By key, then by `entityText`. */
+  readonly #rates = new Map<string, Map<string, number>>()
+  /** For each bucket, what is left at the time `at`, and the rate at which it then filled. */
+  readonly #buckets = new Map<string, { left: number; at: number; perSecond: number }>()
+
+  get isEmpty(): boolean {
+    return this.#rates.size === 0
+  }
+
+  add(quota: Quota): void {
+    const rates = this.#rates.get(quota.key) ?? new Map<string, number>()
+    for (const text of textsOf(quota)) rates.set(text, quota.value)
+    this.#rates.set(quota.key, rates)
+  }
+
+  remove(quota: Quota): void {
+    const rates = this.#rates.get(quota.key)
+    for (const text of textsOf(quota)) rates?.delete(text)
+    if (rates?.size === 0) this.#rates.delete(quota.key)
+  }
+
+  /** The most specific quota for a user and client id, in Kafka's order. */
+  ofClient(key: string, user: string, clientId: string): Allowance | undefined {
+    const rates = this.#rates.get(key)
+    if (rates === undefined) return undefined
+    for (const userPart of [user, null, undefined]) {
+      for (const clientPart of [clientId, null, undefined]) {
+        const perSecond = rates.get(entityText(userPart, clientPart))
+        if (perSecond === undefined) continue
+        // A default gives each user or client id a quota of its own.
+        const named = entityText(
+          userPart === null ? user : userPart,
+          clientPart === null ? clientId : clientPart,
+        )
+        return { perSecond, bucket: `${key} ${named}` }
+      }
+    }
+    return undefined
+  }
+
+  /** The quota on new connections from an address. */
+  ofAddress(host: string): Allowance | undefined {
+    const rates = this.#rates.get('connection_creation_rate')
+    const bucket = addressText(host)
+    const perSecond = rates?.get(bucket) ?? rates?.get(addressText(null))
+    return perSecond === undefined ? undefined : { perSecond, bucket }
+  }
+
+  /**
+   * Uses `amount`, which may be 0 or negative, and returns the milliseconds until the client is within its quota again.
+   * An idle client saves up to `burstSeconds` of its quota.
+   */
+  use({ perSecond, bucket }: Allowance, amount: number, now: number, burstSeconds: number): number {
+    const full = perSecond * burstSeconds
+    const state = this.#buckets.get(bucket) ?? { left: full, at: now, perSecond }
+    state.left = Math.min(full, state.left + ((now - state.at) / 1000) * state.perSecond) - amount
+    state.at = now
+    state.perSecond = perSecond
+    this.#buckets.set(bucket, state)
+    if (this.#buckets.size > BUCKETS_MAX) {
+      const [oldest = ''] = this.#buckets.keys()
+      this.#buckets.delete(oldest)
+    }
+    return Math.min(THROTTLE_MS_MAX, Math.max(0, Math.round((-state.left / perSecond) * 1000)))
+  }
+}
+
+function textsOf({ entity }: Quota): string[] {
+  const part = (type: string): Part => entity.find((it) => it.entityType === type)?.entityName
+  const ip = part('ip')
+  if (ip === undefined) return [entityText(part('user'), part('client-id'))]
+  return (ip === 'localhost' ? LOCALHOST : [ip]).map(addressText)
+}
+
+function entityText(user: Part, clientId: Part): string {
+  const text = (part: Part): string => (typeof part === 'string' ? `${part.length}:${part}` : `${part}`)
+  return `${text(user)} ${text(clientId)}`
+}
+
+function addressText(host: string | null): string {
+  return host === null ? 'ip' : `ip ${canonicalAddress(host)}`
+}
