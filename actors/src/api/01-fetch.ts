@@ -19,7 +19,14 @@ export const fetchHandler: ApiHandler = handler({
   api: fetchApi,
   scatter(request, view, { apiVersion, hold, reportError, isTopicAllowed }) {
     const timeoutMs = Math.max(0, request.maxWaitMs) + GRACE_MS
-    const message = { type: 'fetch', request, apiVersion, hold, reportError, isTopicAllowed } as const
+    const message = {
+      type: 'fetch',
+      request,
+      apiVersion,
+      hold,
+      reportError,
+      isTopicAllowed,
+    } as const
     return askOne(roomAsk(view.rooms.fetch, message, timeoutMs), (reply) => {
       return { answer: reply === undefined ? silent(request) : forListener(reply.response, view) }
     })

@@ -29,6 +29,8 @@ export const describeAclsHandler: ApiHandler = handler({
       byPattern.set(key, resource)
     }
     const resources = [...byPattern.values()]
-    return { answer: { throttleTimeMs: 0, errorCode: errorCodes.NONE, errorMessage: '', resources } }
+    return {
+      answer: { throttleTimeMs: 0, errorCode: errorCodes.NONE, errorMessage: '', resources },
+    }
   },
 })

@@ -7,8 +7,16 @@ import { askController, type Undecided } from './controller-ask.ts'
 export const createAclsHandler: ApiHandler = handler({
   api: createAclsApi,
   scatter(body, view) {
-    const undecided = (reason: Undecided) => ({ throttleTimeMs: 0, results: body.creations.map(() => reason) })
+    const undecided = (reason: Undecided) => ({
+      throttleTimeMs: 0,
+      results: body.creations.map(() => reason),
+    })
     if (view.access.authorizer(view) === undefined) return { answer: undecided(NO_AUTHORIZER) }
-    return askController(view, { api: 'createAcls', body, decided: (response) => response, undecided })
+    return askController(view, {
+      api: 'createAcls',
+      body,
+      decided: (response) => response,
+      undecided,
+    })
   },
 })

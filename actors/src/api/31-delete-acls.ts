@@ -13,6 +13,11 @@ export const deleteAclsHandler: ApiHandler = handler({
       filterResults: body.filters.map(() => ({ ...reason, matchingAcls: [] })),
     })
     if (view.access.authorizer(view) === undefined) return { answer: undecided(NO_AUTHORIZER) }
-    return askController<'deleteAcls', DeleteAclsResponseInput>(view, { api: 'deleteAcls', body, decided: (response) => response, undecided })
+    return askController<'deleteAcls', DeleteAclsResponseInput>(view, {
+      api: 'deleteAcls',
+      body,
+      decided: (response) => response,
+      undecided,
+    })
   },
 })

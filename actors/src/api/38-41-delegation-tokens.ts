@@ -2,17 +2,28 @@
 // DescribeDelegationToken, from this broker's image. Version notes: v3 of Create and Describe a token for another owner
 // (KIP-373).
 import { ANONYMOUS } from '@actorlog/access'
-import { delegationTokenOf, delegationTokensOf, principalParts, tokenHmac } from '@actorlog/metadata'
+import {
+  delegationTokenOf,
+  delegationTokensOf,
+  principalParts,
+  tokenHmac,
+} from '@actorlog/metadata'
 import { type Api, decodeMessage, encodeRequest, errorCodes } from '@actorlog/protocol'
-import type { CreateDelegationTokenRequest, CreateDelegationTokenResponseInput, RenewDelegationTokenResponse } from '@actorlog/protocol/client'
+import type {
+  CreateDelegationTokenRequest,
+  CreateDelegationTokenResponseInput,
+  RenewDelegationTokenResponse,
+} from '@actorlog/protocol/client'
 import { createDelegationTokenApi } from '@actorlog/protocol/client/38-create-delegation-token'
 import { renewDelegationTokenApi } from '@actorlog/protocol/client/39-renew-delegation-token'
 import { expireDelegationTokenApi } from '@actorlog/protocol/client/40-expire-delegation-token'
 import { describeDelegationTokenApi } from '@actorlog/protocol/client/41-describe-delegation-token'
 import type { BrokerView } from '../view/broker-view.ts'
-import { type ApiHandler, type Caller, handler, type Outcome } from './api.ts'
+import { type ApiHandler, type Caller, handler, mapAnswer, type Outcome } from './api.ts'
 import { askController } from './controller-ask.ts'
 
+/** The first version that names who requested a token; in earlier ones those fields must be empty. */
+const REQUESTER_FROM = 3
 const NO_BYTES = new Uint8Array(0)
 /** The length in front of a frame, which an envelope leaves out. */
 const LENGTH_BYTES = 4
@@ -24,33 +35,43 @@ export const createDelegationTokenHandler: ApiHandler = handler({
     const hasOtherOwner = request.ownerPrincipalName && request.ownerPrincipalType !== 'User'
     if (hasOtherOwner || request.renewers.some(({ principalType }) => principalType !== 'User'))
       return { answer: failed(tokenRefusal(caller) || errorCodes.INVALID_PRINCIPAL_TYPE) }
-    return askInEnvelope(createDelegationTokenApi, request, view, caller, failed)
+    const outcome = askInEnvelope(createDelegationTokenApi, request, view, caller, failed)
+    return mapAnswer(outcome, (answer) => ({
+      answer: answer && { ...answer, ...requesterFields(caller.principal, caller) },
+    }))
   },
 })
 
 export const renewDelegationTokenHandler: ApiHandler = handler({
   api: renewDelegationTokenApi,
-  scatter: (request, view, caller) => askInEnvelope(renewDelegationTokenApi, request, view, caller, unchanged),
+  scatter: (request, view, caller) =>
+    askInEnvelope(renewDelegationTokenApi, request, view, caller, unchanged),
 })
 
 export const expireDelegationTokenHandler: ApiHandler = handler({
   api: expireDelegationTokenApi,
-  scatter: (request, view, caller) => askInEnvelope(expireDelegationTokenApi, request, view, caller, unchanged),
+  scatter: (request, view, caller) =>
+    askInEnvelope(expireDelegationTokenApi, request, view, caller, unchanged),
 })
 
 export const describeDelegationTokenHandler: ApiHandler = handler({
   api: describeDelegationTokenApi,
   scatter({ owners }, { image, settings, timestamp }, caller) {
     const secretKey = settings.text('delegation.token.secret.key') ?? ''
-    const errorCode = tokenRefusal(caller) || (secretKey === '' ? errorCodes.DELEGATION_TOKEN_AUTH_DISABLED : errorCodes.NONE)
-    if (errorCode !== errorCodes.NONE) return { answer: { errorCode, tokens: [], throttleTimeMs: 0 } }
+    const errorCode =
+      tokenRefusal(caller) ||
+      (secretKey === '' ? errorCodes.DELEGATION_TOKEN_AUTH_DISABLED : errorCodes.NONE)
+    if (errorCode !== errorCodes.NONE)
+      return { answer: { errorCode, tokens: [], throttleTimeMs: 0 } }
     const wanted = owners && new Set(owners.map((it) => `${it.principalType}:${it.principalName}`))
     const tokens = delegationTokensOf(image)
       .filter(({ tokenId }) => delegationTokenOf(image, tokenId, timestamp) !== undefined)
-      .filter((it) => [it.owner, it.requester, ...it.renewers].some((who) => wanted?.has(who) ?? true))
+      .filter((it) =>
+        [it.owner, it.requester, ...it.renewers].some((who) => wanted?.has(who) ?? true),
+      )
       .map((token) => ({
         ...principalParts(token.owner),
-        ...requesterFields(token.requester),
+        ...requesterFields(token.requester, caller),
         issueTimestamp: token.issueTimestamp,
         expiryTimestamp: token.expirationTimestamp,
         maxTimestamp: token.maxTimestamp,
@@ -64,19 +85,24 @@ export const describeDelegationTokenHandler: ApiHandler = handler({
 
 /** Tokens are for clients that have authenticated, and not with a token; NONE for those. */
 export function tokenRefusal({ principal, isTokenAuthenticated }: Caller): number {
-  return isTokenAuthenticated || principal === ANONYMOUS ? errorCodes.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED : errorCodes.NONE
+  return isTokenAuthenticated || principal === ANONYMOUS
+    ? errorCodes.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED
+    : errorCodes.NONE
 }
 
 /** The error response of CreateDelegationToken. */
 export function tokenNotCreated(
   { ownerPrincipalType, ownerPrincipalName }: CreateDelegationTokenRequest,
-  { principal }: Caller,
+  caller: Caller,
   errorCode: number,
 ): CreateDelegationTokenResponseInput {
+  const { principal } = caller
   return {
     errorCode,
-    ...principalParts(ownerPrincipalName ? `${ownerPrincipalType}:${ownerPrincipalName}` : principal),
-    ...requesterFields(principal),
+    ...principalParts(
+      ownerPrincipalName ? `${ownerPrincipalType}:${ownerPrincipalName}` : principal,
+    ),
+    ...requesterFields(principal, caller),
     issueTimestampMs: -1,
     expiryTimestampMs: -1,
     maxTimestampMs: -1,
@@ -86,8 +112,13 @@ export function tokenNotCreated(
   }
 }
 
-function requesterFields(principal: string): { readonly tokenRequesterPrincipalType: string; readonly tokenRequesterPrincipalName: string } {
-  const { principalType, principalName } = principalParts(principal)
+function requesterFields(
+  principal: string,
+  { apiVersion }: Caller,
+): { readonly tokenRequesterPrincipalType: string; readonly tokenRequesterPrincipalName: string } {
+  const { principalType, principalName } = principalParts(
+    apiVersion >= REQUESTER_FROM ? principal : ':',
+  )
   return { tokenRequesterPrincipalType: principalType, tokenRequesterPrincipalName: principalName }
 }
 
@@ -105,7 +136,9 @@ function askInEnvelope<Q, QI, R extends RI, RI>(
 ): Outcome<RI> {
   if (tokenRefusal(caller) !== errorCodes.NONE) return { answer: failed(tokenRefusal(caller)) }
   const apiVersion = api.latestStable
-  const frame = Buffer.concat(encodeRequest(api, { apiVersion, correlationId: 0, clientId: null }, request))
+  const frame = Buffer.concat(
+    encodeRequest(api, { apiVersion, correlationId: 0, clientId: null }, request),
+  )
   return askController(view, {
     api: 'envelope',
     body: {
@@ -114,7 +147,9 @@ function askInEnvelope<Q, QI, R extends RI, RI>(
       clientHostAddress: NO_BYTES,
     },
     decided: ({ errorCode, responseData }): RI =>
-      responseData === null ? failed(errorCode) : decodeMessage(api.response, responseData, apiVersion),
+      responseData === null
+        ? failed(errorCode)
+        : decodeMessage(api.response, responseData, apiVersion),
     undecided: ({ errorCode }) => failed(errorCode),
   })
 }

@@ -15,7 +15,10 @@ export const describeClientQuotasHandler: ApiHandler = handler({
   scatter(request, view) {
     const error = filterError(request)
     if (error !== undefined) return { answer: { throttleTimeMs: 0, ...error, entries: null } }
-    const byEntity = new Map<string, { readonly entity: Entity; readonly values: ClientQuotaRecord[] }>()
+    const byEntity = new Map<
+      string,
+      { readonly entity: Entity; readonly values: ClientQuotaRecord[] }
+    >()
     for (const quota of clientQuotasOf(view.image)) {
       const { entity } = quota
       if (!matches(request, entity)) continue
@@ -36,18 +39,33 @@ function matches({ components, strict }: DescribeClientQuotasRequest, entity: En
   })
 }
 
-function filterError({ components }: DescribeClientQuotasRequest): { readonly errorCode: number; readonly errorMessage: string } | undefined {
-  const invalid = (errorMessage: string) => ({ errorCode: errorCodes.INVALID_REQUEST, errorMessage })
+function filterError({
+  components,
+}: DescribeClientQuotasRequest):
+  | { readonly errorCode: number; readonly errorMessage: string }
+  | undefined {
+  const invalid = (errorMessage: string) => ({
+    errorCode: errorCodes.INVALID_REQUEST,
+    errorMessage,
+  })
   const types = new Set<string>()
   for (const { entityType, matchType, match } of components) {
     if (entityType === '') return invalid('Invalid empty entity type.')
-    if (types.has(entityType)) return invalid(`Entity type ${entityType} cannot appear more than once in the filter.`)
+    if (types.has(entityType))
+      return invalid(`Entity type ${entityType} cannot appear more than once in the filter.`)
     types.add(entityType)
     if (!['user', 'client-id', 'ip'].includes(entityType))
-      return { errorCode: errorCodes.UNSUPPORTED_VERSION, errorMessage: `Unsupported entity type ${entityType}` }
-    if (matchType < MatchType.exact || matchType > MatchType.any) return invalid(`Unknown match type ${matchType}`)
-    if ((matchType === MatchType.exact) === (match === null)) return invalid('An exact match needs a name, and the other types of match take none.')
+      return {
+        errorCode: errorCodes.UNSUPPORTED_VERSION,
+        errorMessage: `Unsupported entity type ${entityType}`,
+      }
+    if (matchType < MatchType.exact || matchType > MatchType.any)
+      return invalid(`Unknown match type ${matchType}`)
+    if ((matchType === MatchType.exact) === (match === null))
+      return invalid('An exact match needs a name, and the other types of match take none.')
   }
   if (!types.has('ip') || types.size === 1) return undefined
-  return invalid('Invalid entity filter component combination. IP filter component should not be used with user or clientId filter component.')
+  return invalid(
+    'Invalid entity filter component combination. IP filter component should not be used with user or clientId filter component.',
+  )
 }

@@ -10,6 +10,9 @@ export const alterClientQuotasHandler: ApiHandler = handler({
       api: 'alterClientQuotas',
       body: request,
       decided: (body) => body,
-      undecided: (reason) => ({ throttleTimeMs: 0, entries: request.entries.map(({ entity }) => ({ entity, ...reason })) }),
+      undecided: (reason) => ({
+        throttleTimeMs: 0,
+        entries: request.entries.map(({ entity }) => ({ entity, ...reason })),
+      }),
     }),
 })

@@ -65,12 +65,22 @@ export const pushTelemetryHandler: ApiHandler = handler({
   },
 })
 
-function pushError(request: PushTelemetryRequest, { subscriptionId }: Subscription, client: TelemetryClient | undefined, { now, settings }: BrokerView): number {
-  if (request.clientInstanceId === ZERO_UUID || client?.hasTerminated) return errorCodes.INVALID_REQUEST
+function pushError(
+  request: PushTelemetryRequest,
+  { subscriptionId }: Subscription,
+  client: TelemetryClient | undefined,
+  { now, settings }: BrokerView,
+): number {
+  if (request.clientInstanceId === ZERO_UUID || client?.hasTerminated)
+    return errorCodes.INVALID_REQUEST
   if (request.subscriptionId !== subscriptionId) return errorCodes.UNKNOWN_SUBSCRIPTION_ID
-  if (!request.terminating && now < (client?.dueAt ?? now)) return errorCodes.THROTTLING_QUOTA_EXCEEDED
-  if (request.compressionType !== 0 && !CODECS.includes(request.compressionType)) return errorCodes.UNSUPPORTED_COMPRESSION_TYPE
-  return request.metrics.length > settings.number('telemetry.max.bytes') ? errorCodes.TELEMETRY_TOO_LARGE : errorCodes.NONE
+  if (!request.terminating && now < (client?.dueAt ?? now))
+    return errorCodes.THROTTLING_QUOTA_EXCEEDED
+  if (request.compressionType !== 0 && !CODECS.includes(request.compressionType))
+    return errorCodes.UNSUPPORTED_COMPRESSION_TYPE
+  return request.metrics.length > settings.number('telemetry.max.bytes')
+    ? errorCodes.TELEMETRY_TOO_LARGE
+    : errorCodes.NONE
 }
 
 function subscriptionOf(instanceId: Uuid, { image }: BrokerView, caller: Caller): Subscription {
@@ -94,10 +104,15 @@ function subscriptionOf(instanceId: Uuid, { image }: BrokerView, caller: Caller)
     pushIntervalMs = Math.min(pushIntervalMs, Number(config.get('interval.ms') ?? INTERVAL_MS))
   }
   const requestedMetrics = metrics.has('*') ? ['*'] : [...metrics].sort()
-  const bytes = new TextEncoder().encode(JSON.stringify([instanceId, pushIntervalMs, requestedMetrics]))
+  const bytes = new TextEncoder().encode(
+    JSON.stringify([instanceId, pushIntervalMs, requestedMetrics]),
+  )
   return { subscriptionId: crc32c(bytes, 0, bytes.length) | 0, pushIntervalMs, requestedMetrics }
 }
 
 function itemsOf(list: string | undefined): string[] {
-  return (list ?? '').split(',').map((item) => item.trim()).filter((item) => item !== '')
+  return (list ?? '')
+    .split(',')
+    .map((item) => item.trim())
+    .filter((item) => item !== '')
 }

@@ -124,7 +124,10 @@ export function askOne<Reply, R>(
 }
 
 /** The same outcome, but continued by `next` where it ends in an answer. */
-export function mapAnswer<R>(outcome: Outcome<R>, next: (answer: R | null) => Outcome<R>): Outcome<R> {
+export function mapAnswer<R>(
+  outcome: Outcome<R>,
+  next: (answer: R | null) => Outcome<R>,
+): Outcome<R> {
   if ('answer' in outcome) return next(outcome.answer)
   if ('close' in outcome) return outcome
   return { ...outcome, gather: (replies) => mapAnswer(outcome.gather(replies), next) }

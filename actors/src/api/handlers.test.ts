@@ -1,10 +1,11 @@
 // Every handler in every version: whatever the request, the cluster and the replies, its response must be encodable.
-import { everywhere, securedView } from './fixtures/secured.ts'
+
 import { apiKeyOf } from '@actorlog/protocol'
 import t from 'tap'
 import { DECIDING } from './fixtures/deciding-rooms.ts'
 import { REQUESTS } from './fixtures/requests.ts'
 import { FAILING, SILENT, WILLING } from './fixtures/rooms.ts'
+import { everywhere, securedView } from './fixtures/secured.ts'
 import { BARE_IMAGE, type Room, send, versionsOf, viewOf } from './fixtures/small-cluster.ts'
 import { HANDLERS, handlerOf } from './index.ts'
 

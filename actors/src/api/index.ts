@@ -1,14 +1,6 @@
 // Every API that this broker serves to clients, in order of its key. The ones that only brokers use come in through the
 // gate.
 
-import { createDelegationTokenHandler, describeDelegationTokenHandler, expireDelegationTokenHandler, renewDelegationTokenHandler } from './38-41-delegation-tokens.ts'
-import { describeClientQuotasHandler } from './48-describe-client-quotas.ts'
-import { alterClientQuotasHandler } from './49-alter-client-quotas.ts'
-import { describeUserScramCredentialsHandler } from './50-describe-user-scram-credentials.ts'
-import { alterUserScramCredentialsHandler } from './51-alter-user-scram-credentials.ts'
-import { getTelemetrySubscriptionsHandler, pushTelemetryHandler } from './71-72-telemetry.ts'
-import { authorized } from './authorization/authorized.ts'
-import { throttled } from './throttled.ts'
 import { produceHandler } from './00-produce.ts'
 import { fetchHandler } from './01-fetch.ts'
 import { listOffsetsHandler } from './02-list-offsets.ts'
@@ -43,12 +35,22 @@ import { alterReplicaLogDirsHandler } from './34-alter-replica-log-dirs.ts'
 import { describeLogDirsHandler } from './35-describe-log-dirs.ts'
 import { saslAuthenticateHandler } from './36-sasl-authenticate.ts'
 import { createPartitionsHandler } from './37-create-partitions.ts'
+import {
+  createDelegationTokenHandler,
+  describeDelegationTokenHandler,
+  expireDelegationTokenHandler,
+  renewDelegationTokenHandler,
+} from './38-41-delegation-tokens.ts'
 import { deleteGroupsHandler } from './42-delete-groups.ts'
 import { electLeadersHandler } from './43-elect-leaders.ts'
 import { incrementalAlterConfigsHandler } from './44-incremental-alter-configs.ts'
 import { alterPartitionReassignmentsHandler } from './45-alter-partition-reassignments.ts'
 import { listPartitionReassignmentsHandler } from './46-list-partition-reassignments.ts'
 import { offsetDeleteHandler } from './47-offset-delete.ts'
+import { describeClientQuotasHandler } from './48-describe-client-quotas.ts'
+import { alterClientQuotasHandler } from './49-alter-client-quotas.ts'
+import { describeUserScramCredentialsHandler } from './50-describe-user-scram-credentials.ts'
+import { alterUserScramCredentialsHandler } from './51-alter-user-scram-credentials.ts'
 import { describeQuorumHandler } from './55-describe-quorum.ts'
 import { updateFeaturesHandler } from './57-update-features.ts'
 import { describeClusterHandler } from './60-describe-cluster.ts'
@@ -58,6 +60,7 @@ import { describeTransactionsHandler } from './65-describe-transactions.ts'
 import { listTransactionsHandler } from './66-list-transactions.ts'
 import { consumerGroupHeartbeatHandler } from './68-consumer-group-heartbeat.ts'
 import { consumerGroupDescribeHandler } from './69-consumer-group-describe.ts'
+import { getTelemetrySubscriptionsHandler, pushTelemetryHandler } from './71-72-telemetry.ts'
 import { listConfigResourcesHandler } from './74-list-config-resources.ts'
 import { describeTopicPartitionsHandler } from './75-describe-topic-partitions.ts'
 import { shareGroupHeartbeatHandler } from './76-share-group-heartbeat.ts'
@@ -77,6 +80,8 @@ import { describeShareGroupOffsetsHandler } from './90-describe-share-group-offs
 import { alterShareGroupOffsetsHandler } from './91-alter-share-group-offsets.ts'
 import { deleteShareGroupOffsetsHandler } from './92-delete-share-group-offsets.ts'
 import type { ApiHandler } from './api.ts'
+import { authorized } from './authorization/authorized.ts'
+import { throttled } from './throttled.ts'
 
 const UNCHECKED: readonly ApiHandler[] = [
   produceHandler,
@@ -168,7 +173,9 @@ export function handlerOf(apiKey: number): ApiHandler | undefined {
   return BY_KEY.get(apiKey)
 }
 
-const FOR_BROKERS: ReadonlyMap<number, ApiHandler> = new Map(UNCHECKED.map((handler) => [handler.api.key, handler]))
+const FOR_BROKERS: ReadonlyMap<number, ApiHandler> = new Map(
+  UNCHECKED.map((handler) => [handler.api.key, handler]),
+)
 
 /** The handler for requests between brokers, to which no ACL or quota applies. Never for a connection. */
 export function brokerHandlerOf(apiKey: number): ApiHandler | undefined {

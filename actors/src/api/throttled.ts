@@ -11,7 +11,11 @@ import { mutationsOf } from './topic-mutations.ts'
 /** Decisions read no clock, so every request counts as 0.1 ms of a thread: 0.01 % of a second. */
 const REQUEST_PERCENT = 0.01
 /** Their responses have no throttle time. */
-const EXEMPT: ReadonlySet<string> = new Set(['SaslHandshake', 'SaslAuthenticate', 'WriteTxnMarkers'])
+const EXEMPT: ReadonlySet<string> = new Set([
+  'SaslHandshake',
+  'SaslAuthenticate',
+  'WriteTxnMarkers',
+])
 
 /** The quotas of the client of one request. */
 class Usage {
@@ -37,7 +41,9 @@ class Usage {
   /** Uses an amount of a quota, and returns the throttle time. */
   use(key: string, amount: number, burstSeconds: number = this.windowSeconds): number {
     const allowance = this.allowance(key)
-    return allowance === undefined ? 0 : this.#quotas.use(allowance, amount, this.#view.now, burstSeconds)
+    return allowance === undefined
+      ? 0
+      : this.#quotas.use(allowance, amount, this.#view.now, burstSeconds)
   }
 }
 
@@ -72,7 +78,8 @@ function measured(
   caller: Caller,
 ): [outcome: Outcome<unknown>, throttleOf: (answer: unknown) => number] {
   const { name } = handler.api
-  const serve: (body: object) => Outcome<unknown> = (body) => scatterAny(handler, body, view, caller)
+  const serve: (body: object) => Outcome<unknown> = (body) =>
+    scatterAny(handler, body, view, caller)
   if (name === 'Produce') {
     let bytes = 0
     for (const { partitionData } of (request as ProduceRequest).topicData)
@@ -97,9 +104,11 @@ function measured(
   const mutations = mutationsOf(name, request, view, caller.apiVersion)
   if (mutations === undefined) return [serve(request), () => 0]
   const burstSeconds =
-    view.settings.number('controller.quota.window.num') * view.settings.number('controller.quota.window.size.seconds')
+    view.settings.number('controller.quota.window.num') *
+    view.settings.number('controller.quota.window.size.seconds')
   const use = (count: number): number => usage.use('controller_mutation_rate', count, burstSeconds)
-  if (mutations.refusal !== undefined && use(0) > 0) return [{ answer: mutations.refusal }, () => use(0)]
+  if (mutations.refusal !== undefined && use(0) > 0)
+    return [{ answer: mutations.refusal }, () => use(0)]
   // Counted on arrival, so that requests in flight together cannot all pass; what fails is given back.
   use(mutations.count)
   return [
@@ -125,7 +134,8 @@ function recordBytes({ responses }: FetchResponseInput): number {
   let bytes = 0
   for (const { partitions } of responses) {
     for (const { records } of partitions) {
-      for (const part of records instanceof Uint8Array ? [records] : (records ?? [])) bytes += part.length
+      for (const part of records instanceof Uint8Array ? [records] : (records ?? []))
+        bytes += part.length
     }
   }
   return bytes

@@ -6,7 +6,10 @@ import { ConfigResource, configOf, topicByName } from '@actorlog/metadata'
 import type { BrokerView } from '../view/broker-view.ts'
 
 /** The part of the view that a shard reads. */
-export type GroupView = Pick<BrokerView, 'brokerId' | 'settings' | 'image' | 'rooms' | 'gate' | 'access'>
+export type GroupView = Pick<
+  BrokerView,
+  'brokerId' | 'settings' | 'image' | 'rooms' | 'gate' | 'access'
+>
 
 const MS_PER_MINUTE = 60_000
 
@@ -72,7 +75,10 @@ export function groupConfigs(view: GroupView): (groupId: string) => GroupConfig 
 export function topicDirectory(view: GroupView): TopicDirectory {
   const mayDescribe: TopicDirectory['mayDescribe'] = ({ principal, clientHost }, name) => {
     const client = { principal, host: clientHost.slice(1) }
-    return view.access.authorizer(view)?.allows(client, Operation.describe, ResourceType.topic, name) ?? true
+    return (
+      view.access.authorizer(view)?.allows(client, Operation.describe, ResourceType.topic, name) ??
+      true
+    )
   }
   const hasAuthorizer = view.access.authorizer(view) !== undefined
   let seen = view.image

@@ -341,3 +341,28 @@ t.test(
     t.same([served, peer.isEnded], [10, true])
   },
 )
+
+t.test(
+  'a throttled client is answered at once, and its next request after the throttle time',
+  async (t) => {
+    let served = 0
+    const { peer, kit } = broker().connect((apiKey) => {
+      const handler = handlerOf(apiKey) as ApiHandler
+      return {
+        ...handler,
+        scatter(request, view, caller) {
+          served++
+          caller.throttle?.(500)
+          return handler.scatter(request, view, caller)
+        },
+      }
+    })
+    peer.sends(Buffer.concat([metadataOf('orders'), metadataOf('orders')]))
+    kit.advance(499)
+    t.same([served, peer.isRead], [1, false])
+    kit.advance(1)
+    t.equal(served, 2)
+    kit.advance(500)
+    t.ok(peer.isRead)
+  },
+)

@@ -22,8 +22,9 @@ export interface NodeStatus {
   /** Partitions that each broker has a replica of, by broker id. */
   readonly assigned: Readonly<Record<string, number>>
   readonly replicas: readonly HostedStatus[]
-  /** The metadata records that are preserved but not interpreted, such as ACLs, counted by type. */
+  /** The metadata records of ACLs, credentials, tokens and quotas, counted by type. */
   readonly keptRecords: Readonly<Record<string, number>>
+  readonly hasAuthorizer?: boolean
   /** The features that a new cluster has and this one does not. */
   readonly disabledFeatures: readonly string[]
 }
@@ -48,6 +49,7 @@ export function nodeStatus(
     controllerId,
     ...countsOf(image),
     keptRecords: keptRecordsOf(image),
+    hasAuthorizer: view.access.authorizer(view) !== undefined,
     disabledFeatures: disabledFeatures(image),
     replicas,
   }

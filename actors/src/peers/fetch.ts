@@ -249,7 +249,9 @@ export class FetchActor implements Actor<Own> {
       const partition = this.#view.partition(topicId, want.partition)
       const isDenied = this.#isDenied(fetch, target)
       if (partition === undefined || isDenied) {
-        const found = isDenied ? unreadable(errorCodes.TOPIC_AUTHORIZATION_FAILED) : this.#absent(fetch, topicId, want.partition)
+        const found = isDenied
+          ? unreadable(errorCodes.TOPIC_AUTHORIZATION_FAILED)
+          : this.#absent(fetch, topicId, want.partition)
         fetch.reportError?.(found.errorCode, `Fetch of ${topicName || topicId}-${want.partition}`)
         plan.take(target, found)
         continue

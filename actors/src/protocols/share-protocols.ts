@@ -20,9 +20,12 @@ export const PERSIST_ASK_MS = 25_000
 
 /** The share partitions that a broker leads. */
 export interface ShareFetchProtocol {
-  shareFetch(message: { readonly request: ShareFetchRequest; readonly connectionId: number
-/** Left out: the client may read every topic. */
-readonly isTopicAllowed?: ((name: string) => boolean) | undefined }): {
+  shareFetch(message: {
+    readonly request: ShareFetchRequest
+    readonly connectionId: number
+    /** Left out: the client may read every topic. */
+    readonly isTopicAllowed?: ((name: string) => boolean) | undefined
+  }): {
     readonly response: ShareFetchResponseInput
   }
   /** The errors of the response are in `acknowledgeErrorCode`. */

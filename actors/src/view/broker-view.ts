@@ -1,7 +1,6 @@
 // What every actor of one broker may read: the cluster's image, this broker's settings and its other actors. Each
 // thread of the broker has its own, which only that thread's root changes.
 
-import type { BrokerAccess } from './broker-access.ts'
 import type { Uuid } from '@actorlog/bytes'
 import type { BrokerSettings, TopicConfig } from '@actorlog/config'
 import type { MetadataImage } from '@actorlog/metadata'
@@ -11,6 +10,7 @@ import type { GateProtocol } from '../protocols/gate.protocol.ts'
 import type { HostProtocol } from '../protocols/host-protocol.ts'
 import type { PartitionProtocol } from '../protocols/partition-protocol.ts'
 import type { Rooms } from '../protocols/rooms.ts'
+import type { BrokerAccess } from './broker-access.ts'
 import type { BrokerThread } from './placement.ts'
 
 /** Read by handlers and rooms. It may change between two messages, never during one. */

@@ -1,5 +1,5 @@
 // The view of one thread as its root keeps it: what other actors read, and how the root changes it.
-import { BrokerAccess } from './broker-access.ts'
+
 import type { Uuid } from '@actorlog/bytes'
 import { BrokerSettings, type ConfigTexts, type TopicConfig, topicConfig } from '@actorlog/config'
 import {
@@ -17,6 +17,7 @@ import type { GateProtocol } from '../protocols/gate.protocol.ts'
 import type { HostProtocol } from '../protocols/host-protocol.ts'
 import type { PartitionProtocol } from '../protocols/partition-protocol.ts'
 import type { Rooms } from '../protocols/rooms.ts'
+import { BrokerAccess } from './broker-access.ts'
 import type { BrokerView } from './broker-view.ts'
 import { targetKey } from './partition-key.ts'
 import { type BrokerThread, ONLY_THREAD } from './placement.ts'

@@ -66,7 +66,9 @@ t.test('every line that is not applied is named, and no value is', (t) => {
 })
 
 t.test('protection that is asked for and not given', (t) => {
-  t.match(read('authorizer.class.name=a.B').securityWarnings, [/ACCESS IS NOT CONTROLLED/])
+  t.match(read('allow.everyone.if.no.acl.found=false').securityWarnings, [
+    /ACCESS IS NOT CONTROLLED/,
+  ])
   const statuses = [{ keptRecords: { accessControlEntry: 2, userScramCredential: 1 } }]
   t.match(unenforcedWarnings(statuses), [
     /CONTROLLED: .* 2 ACLs,/,
@@ -77,10 +79,19 @@ t.test('protection that is asked for and not given', (t) => {
 
 t.test('the library, admin calls and commands', async (t) => {
   const dir = join(folder, 'data')
-  const config = { 'node.id': 9, 'log.dirs': '/elsewhere', 'authorizer.class.name': 'a.B' }
+  const config = {
+    'node.id': 9,
+    'log.dirs': '/elsewhere',
+    'metric.reporters': 'a.B',
+    'allow.everyone.if.no.acl.found': false,
+  }
   const cluster = await Cluster.start({ brokers: 2, port: 'auto', storage: 'durable', dir, config })
   t.teardown(() => cluster.close())
-  t.match(await warned(), [/^node.id, log.dirs have no effect/, /^authorizer/, /^ACCESS IS NOT/])
+  t.match(await warned(), [
+    /^node.id, log.dirs have no effect/,
+    /^metric.reporters/,
+    /^ACCESS IS NOT/,
+  ])
   const { admin } = cluster
   await admin.createTopics({ name: 'a', config: { preallocate: true, 'retention.ms': 1000 } })
   const change = { name: 'streams.num.standby.replicas', operation: 'set', value: '1' } as const
@@ -123,7 +134,7 @@ t.test('the library, admin calls and commands', async (t) => {
     },
   )
   t.match(await run('config', 'get', '-q'), {
-    stdout: /^authorizer.class.name +a.B +STATIC_BROKER_CONFIG +no effect: /m,
+    stdout: /^metric.reporters +a.B +STATIC_BROKER_CONFIG +no effect: /m,
     stderr: /^WARNING: ACCESS IS NOT CONTROLLED/,
   })
   t.same(await warned(), [])
@@ -142,7 +153,7 @@ t.test('in the background a cluster has the same settings, and shows none to `ps
   const meta = join(dir, 'broker-1', 'meta.properties')
   writeFileSync(meta, `#\n${readFileSync(meta)}`)
   const path = join(folder, 'secret.properties')
-  writeFileSync(path, 'delegation.token.secret.key=hunter2\nauthorizer.class.name=a.B\n')
+  writeFileSync(path, 'delegation.token.secret.key=hunter2\nallow.everyone.if.no.acl.found=false\n')
   const started = await home.run(
     'start',
     '-d',

@@ -79,11 +79,10 @@ export async function showSettings(
     names.length > 0 ? names.includes(name) : all || source !== 'DEFAULT_CONFIG',
   )
   const { securityWarnings, TOPIC_KEYS } = await import('@actorlog/config')
-  const ignored = shown.filter(({ withoutEffect }) => withoutEffect !== undefined)
   warnLoudly(
     io,
     globals,
-    securityWarnings(new Map(ignored.map(({ name, value }) => [name, value ?? '']))),
+    securityWarnings(new Map(settings.map(({ name, value }) => [name, value ?? '']))),
   )
   const originOf = ({ name, source }: Pick<ConfigDescription, 'name' | 'source'>): string => {
     if (source === 'DEFAULT_CONFIG') return 'default'
@@ -116,7 +115,7 @@ export async function showSettings(
         'VALUE',
         'SOURCE',
         ...(origins ? ['ORIGIN'] : []),
-        ...(ignored.length > 0 ? ['NOTE'] : []),
+        ...(shown.some((it) => it.withoutEffect !== undefined) ? ['NOTE'] : []),
       ],
       rows,
     ),

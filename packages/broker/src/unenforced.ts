@@ -1,9 +1,12 @@
-// Warns of what Apache Kafka left in a data directory to protect it: such records are kept, but nothing enforces them.
+// Warns of what Apache Kafka left in a data directory to protect it, where this cluster does not enforce it.
 import { ADMIN_LISTENER } from '@actorlog/access'
 
 /** The warnings for the statuses of a cluster's brokers. */
 export function unenforcedWarnings(
-  statuses: readonly { readonly keptRecords: Readonly<Record<string, number>> }[],
+  statuses: readonly {
+    readonly keptRecords: Readonly<Record<string, number>>
+    readonly hasAuthorizer?: boolean
+  }[],
   listeners: readonly { readonly name: string; readonly protocol: string }[] = [],
 ): string[] {
   const hasSasl = listeners.some(
@@ -17,11 +20,12 @@ export function unenforcedWarnings(
   const unauthenticated = (found: string): string =>
     `CLIENTS ARE NOT AUTHENTICATED: ${found}, but no client is asked for a password`
   return [
-    ...warning('accessControlEntry', 'ACL', (found) => {
-      return `ACCESS IS NOT CONTROLLED: ${found}, but every client may read, write and delete everything`
-    }),
+    ...(statuses.some((it) => it.hasAuthorizer)
+      ? []
+      : warning('accessControlEntry', 'ACL', (found) => {
+          return `ACCESS IS NOT CONTROLLED: ${found}, but every client may read, write and delete everything; add --acl`
+        })),
     ...(hasSasl ? [] : warning('userScramCredential', 'SCRAM credential', unauthenticated)),
     ...(hasSasl ? [] : warning('delegationToken', 'delegation token', unauthenticated)),
-    ...warning('clientQuota', 'client quota', (found) => `${found}, but no client is throttled`),
   ]
 }

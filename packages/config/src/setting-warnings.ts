@@ -70,9 +70,13 @@ export function ignoredNoteOf(documentation: string | null): string | undefined 
 /** Warnings for broker settings that would protect a Kafka cluster, and leave this one open. */
 export function securityWarnings(settings: ReadonlyMap<string, string>): string[] {
   const warnings: string[] = []
-  if ((settings.get('authorizer.class.name') ?? '').trim() !== '') {
+  const hasAuthorizer = (settings.get('authorizer.class.name') ?? '').trim() !== ''
+  if (
+    !hasAuthorizer &&
+    /^\s*false\s*$/i.test(settings.get('allow.everyone.if.no.acl.found') ?? '')
+  ) {
     warnings.push(
-      'ACCESS IS NOT CONTROLLED: an authorizer is configured, but none runs; every client may read, write and delete everything',
+      'ACCESS IS NOT CONTROLLED: allow.everyone.if.no.acl.found=false needs an authorizer (--acl); every client may read, write and delete everything',
     )
   }
   return warnings

@@ -19,19 +19,16 @@ const REASONS: readonly (readonly [why: string, names: RegExp])[] = [
     /^share\.coordinator\.(append|cached)\./,
   ],
   [
-    'authentication and authorization are not supported yet',
-    /^(authorizer\.|delegation\.(?!token\.secret))/,
+    'expired tokens are refused at once, and removed when the next one is created',
+    /^delegation\.token\.expiry\.check\./,
   ],
-  ['request quotas are not supported yet', /^(quota\.window|controller\.quota)/],
+  ['a client may exceed its quota for one window', /^quota\.window\.num$/],
   ['tiered storage is not supported', /^(remote\.log|follower\.fetch\.last)\./],
   [
     'Java classes cannot be loaded',
     /\.(policy\.class\.name|callback\.class)$|^(config\.providers|metric\.reporters)$/,
   ],
-  [
-    'metrics are reported differently',
-    /^(kafka\.metrics|metrics|telemetry|controller\.performance)\./,
-  ],
+  ['metrics are reported differently', /^(kafka\.metrics|metrics|controller\.performance)\./],
   [
     'a broker has one thread, and no request queue',
     /threads|^num\.replica\.fetchers$|purgatory|^queued\.max\.|^group\.coordinator\.(append|cached)/,

@@ -247,12 +247,10 @@ export class SharePartitionManager<Waiter> {
       for (const { partitionIndex: partition, acknowledgementBatches: batches } of partitions) {
         const at = { topicId, partition }
         const led = this.#partitions.get(partitionId(at))?.get(pending.session.groupId)
-        const errorCode = pending.mayRead?.(topicId) === false ? errorCodes.TOPIC_AUTHORIZATION_FAILED : this.#acknowledgeError(
-          at,
-          led,
-          areValid(batches, request.isRenewAck),
-          batches.length,
-        )
+        const errorCode =
+          pending.mayRead?.(topicId) === false
+            ? errorCodes.TOPIC_AUTHORIZATION_FAILED
+            : this.#acknowledgeError(at, led, areValid(batches, request.isRenewAck), batches.length)
         if (errorCode !== errorCodes.NONE)
           pending.acknowledged(at, { errorCode, errorMessage: null })
         else if (batches.length > 0) led?.acknowledge(pending, batches)
@@ -383,10 +381,13 @@ export class SharePartitionManager<Waiter> {
       const at = partitions.get(id)
       if (at === undefined || request.isDoneWith(id)) continue
       if (request.mayRead?.(at.topicId) === false) {
- request.fetchFailed(at, { errorCode: errorCodes.TOPIC_AUTHORIZATION_FAILED, errorMessage: null })
- request.becomeDue()
- continue
- }
+        request.fetchFailed(at, {
+          errorCode: errorCodes.TOPIC_AUTHORIZATION_FAILED,
+          errorMessage: null,
+        })
+        request.becomeDue()
+        continue
+      }
       const { errorCode, leaderEpoch } = this.#broker.leadership(at.topicId, at.partition)
       const loaded = this.#partitions.get(id)?.get(groupId)
       const isCurrent = errorCode === errorCodes.NONE && loaded?.leaderEpoch === leaderEpoch

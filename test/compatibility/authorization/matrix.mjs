@@ -2,6 +2,7 @@
 // All clients are User:ANONYMOUS; the administrator differs by the loopback address that it connects from.
 import { argv, exit } from 'node:process'
 import { setTimeout as pause } from 'node:timers/promises'
+import { inspect } from 'node:util'
 import { apis } from '@actorlog/protocol/apis'
 import { REQUESTS } from '../../../actors/dist/api/fixtures/requests.js'
 import { ORDERS } from '../../../actors/dist/api/fixtures/small-cluster.js'
@@ -15,7 +16,8 @@ const DENIALS = new Set([29, 30, 31, 53, 65])
 /** The entries of these responses are filtered. */
 const LISTINGS = { Metadata: 'topics', DescribeTopicPartitions: 'topics', ListGroups: 'groups' }
 /** Allowed, they would wait for a rebalance, or take the subjects of other requests away. */
-const DISRUPTIVE = /^(JoinGroup|SyncGroup|UnregisterBroker|UpdateFeatures|AlterClientQuotas|DeleteAcls|CreateAcls|Add.*Voter|DeleteTopics|DeleteGroups)$/
+const DISRUPTIVE =
+  /^(JoinGroup|SyncGroup|UnregisterBroker|UpdateFeatures|AlterClientQuotas|DeleteAcls|CreateAcls|Add.*Voter|DeleteTopics|DeleteGroups)$/
 
 const acls = (types, operation, permissionType, host = CLIENT) =>
   types.map((resourceType) => ({
@@ -42,19 +44,40 @@ const sides = argv.slice(2, 4).map((address) => {
 
 /** Repeats a request of the administrator until its response is as wanted. */
 async function until({ admin }, name, version, request, isWanted = () => true) {
+  let response
   for (let tries = 0; tries < 100; tries++) {
-    const response = await admin.ask(api(name), version, request).catch(() => undefined)
-    if (response !== undefined && isWanted(response)) return response
+    response = await admin.ask(api(name), version, request).catch((error) => error)
+    if (!(response instanceof Error) && isWanted(response)) return response
     await pause(200)
   }
-  throw new Error(`${name} was never answered as expected`)
+  throw new Error(`${name} was never answered as expected: ${inspect(response, { depth: 5 })}`)
 }
 
 async function prepare(side) {
   await until(side, 'CreateAcls', 3, { creations: acls(TYPES, ALL, ALLOW, ADMIN) })
-  const { topics } = await until(side, 'Metadata', 12, { topics: [{ name: 'orders' }], allowAutoTopicCreation: true }, (it) => it.topics[0].errorCode === 0)
+  const orders = {
+    name: 'orders',
+    numPartitions: 2,
+    replicationFactor: 1,
+    assignments: [],
+    configs: [],
+  }
+  await until(side, 'CreateTopics', 7, { topics: [orders], timeoutMs: 30_000 })
+  const { topics } = await until(
+    side,
+    'Metadata',
+    12,
+    { topics: [{ name: 'orders' }], allowAutoTopicCreation: false },
+    (it) => it.topics[0].errorCode === 0,
+  )
   side.orders = topics[0].topicId
-  await until(side, 'FindCoordinator', 3, { key: 'readers', keyType: 0 }, (it) => it.errorCode === 0)
+  await until(
+    side,
+    'FindCoordinator',
+    3,
+    { key: 'readers', keyType: 0 },
+    (it) => it.errorCode === 0,
+  )
   const partitions = [{ partitionIndex: 0, committedOffset: 0, committedMetadata: '' }]
   const commit = { groupId: 'readers', topics: [{ name: 'orders', partitions }] }
   await until(side, 'OffsetCommit', 8, commit, (it) => it.topics[0].partitions[0].errorCode === 0)
@@ -76,13 +99,16 @@ function adapted(value, side, key) {
   if (value === ORDERS) return side.orders
   if (Array.isArray(value)) return value.map((item) => adapted(item, side))
   if (value === null || typeof value !== 'object' || value instanceof Uint8Array) return value
-  return Object.fromEntries(Object.entries(value).map(([its, item]) => [its, adapted(item, side, its)]))
+  return Object.fromEntries(
+    Object.entries(value).map(([its, item]) => [its, adapted(item, side, its)]),
+  )
 }
 
 /** What authorization did to a response: each denial with its place, and the authorized operations. */
 function* marks(value, path = '') {
   if (value === null || typeof value !== 'object' || value instanceof Uint8Array) return
-  const name = value.name ?? value.topic ?? value.topicName ?? value.groupId ?? value.resourceName ?? ''
+  const name =
+    value.name ?? value.topic ?? value.topicName ?? value.groupId ?? value.resourceName ?? ''
   for (const [key, item] of Object.entries(value)) {
     const place = Array.isArray(value) ? path : `${path}${name && `[${name}]`}.${key}`
     if (/errorCode$/i.test(key) && DENIALS.has(item)) yield `${place}=${item}`
@@ -114,7 +140,8 @@ for (const [column, creations] of Object.entries(COLUMNS)) {
     const of = apis.get(apiKey)
     if (!kafkas.apiKeys.some((it) => it.apiKey === apiKey) || /^Sasl/.test(of.name)) continue
     if (column === 'allowed' && DISRUPTIVE.test(of.name)) continue
-    if (column.startsWith('groups') && /^(JoinGroup|SyncGroup|DeleteGroups)$/.test(of.name)) continue
+    if (column.startsWith('groups') && /^(JoinGroup|SyncGroup|DeleteGroups)$/.test(of.name))
+      continue
     for (let version = Math.max(minVersion, of.versions[0]); version <= maxVersion; version++) {
       for (const [at, request] of REQUESTS[of.name](version).entries()) {
         // It has no response to compare.
@@ -128,7 +155,9 @@ for (const [column, creations] of Object.entries(COLUMNS)) {
     }
   }
   const isRight = differences.size === 0 && (denials === 0) === (column === 'allowed')
-  console.log(`${isRight ? 'ok' : 'FAILED'} ${column}: ${requests} requests, ${denials} with denials`)
+  console.log(
+    `${isRight ? 'ok' : 'FAILED'} ${column}: ${requests} requests, ${denials} with denials`,
+  )
   for (const [text, versions] of differences) console.log(`  v${versions.join()} ${text}`)
   if (!isRight) failures++
 }

@@ -35,7 +35,9 @@ export function authorized(handler: ApiHandler): ApiHandler {
   const { name } = handler.api
   if (WITHOUT_ACL.has(name)) return handler
   // `Rules` has checked each rule against the types of the API that it is named after.
-  const rule = RULES[name.charAt(0).toLowerCase() + name.slice(1)] as Rule<never, unknown> | undefined
+  const rule = RULES[name.charAt(0).toLowerCase() + name.slice(1)] as
+    | Rule<never, unknown>
+    | undefined
   assert(rule !== undefined, 'every API has an authorization rule', { name })
   return {
     ...handler,
@@ -44,7 +46,11 @@ export function authorized(handler: ApiHandler): ApiHandler {
       if (authorizer === undefined || authorizer.isSuperUser(caller))
         return handler.scatter(request, view, caller)
       const serve: Serve<never, unknown> = (allowed, after, isTopicAllowed) => {
-        const outcome = handler.scatter(allowed, view, isTopicAllowed === undefined ? caller : { ...caller, isTopicAllowed })
+        const outcome = handler.scatter(
+          allowed,
+          view,
+          isTopicAllowed === undefined ? caller : { ...caller, isTopicAllowed },
+        )
         if (after === undefined) return outcome
         return mapAnswer(outcome, (answer) => ({ answer: answer === null ? null : after(answer) }))
       }

@@ -1,6 +1,6 @@
 // The rules of the APIs that administer the cluster: brokers, the quorum, ACLs, users, tokens and quotas.
 import { errorCodes } from '@actorlog/protocol'
-import { tokenRefusal, tokenNotCreated } from '../38-41-delegation-tokens.ts'
+import { tokenNotCreated, tokenRefusal } from '../38-41-delegation-tokens.ts'
 import { CLUSTER_DENIAL, CLUSTER_DENIED, partitionErrors, type Rules } from './rule.ts'
 
 const DENIED = { throttleTimeMs: 0, ...CLUSTER_DENIAL }
@@ -40,7 +40,10 @@ export const CLUSTER_RULES: Rules<
     if (may.cluster('alter')) return serve(request)
     const results = request.dirs
       .flatMap(({ topics }) => topics)
-      .map(({ name, partitions }) => ({ topicName: name, partitions: partitionErrors(partitions, CLUSTER_DENIED) }))
+      .map(({ name, partitions }) => ({
+        topicName: name,
+        partitions: partitionErrors(partitions, CLUSTER_DENIED),
+      }))
     return { answer: { throttleTimeMs: 0, results } }
   },
 
@@ -77,14 +80,17 @@ export const CLUSTER_RULES: Rules<
   describeQuorum: (request, may, serve) =>
     may.cluster('describe') ? serve(request) : { answer: { ...CLUSTER_DENIAL, topics: [] } },
 
-  addRaftVoter: (request, may, serve) => (may.cluster('alter') ? serve(request) : { answer: DENIED }),
+  addRaftVoter: (request, may, serve) =>
+    may.cluster('alter') ? serve(request) : { answer: DENIED },
 
-  removeRaftVoter: (request, may, serve) => (may.cluster('alter') ? serve(request) : { answer: DENIED }),
+  removeRaftVoter: (request, may, serve) =>
+    may.cluster('alter') ? serve(request) : { answer: DENIED },
 
   updateFeatures: (request, may, serve) =>
     may.cluster('alter') ? serve(request) : { answer: { ...DENIED, results: [] } },
 
-  unregisterBroker: (request, may, serve) => (may.cluster('alter') ? serve(request) : { answer: DENIED }),
+  unregisterBroker: (request, may, serve) =>
+    may.cluster('alter') ? serve(request) : { answer: DENIED },
 
   describeAcls: (request, may, serve) =>
     may.cluster('describe') ? serve(request) : { answer: { ...DENIED, resources: [] } },
@@ -102,7 +108,11 @@ export const CLUSTER_RULES: Rules<
 
   describeUserScramCredentials(request, may, serve) {
     if (may.cluster('describe')) return serve(request)
-    const results = (request.users ?? []).map(() => ({ user: '', ...CLUSTER_DENIAL, credentialInfos: [] }))
+    const results = (request.users ?? []).map(() => ({
+      user: '',
+      ...CLUSTER_DENIAL,
+      credentialInfos: [],
+    }))
     return { answer: { ...DENIED, results } }
   },
 
@@ -125,8 +135,11 @@ export const CLUSTER_RULES: Rules<
   createDelegationToken(request, may, serve) {
     const { caller } = may
     const { ownerPrincipalType, ownerPrincipalName } = request
-    const owner = ownerPrincipalName ? `${ownerPrincipalType}:${ownerPrincipalName}` : caller.principal
-    if (owner === caller.principal || may.resource('createTokens', 'user', owner)) return serve(request)
+    const owner = ownerPrincipalName
+      ? `${ownerPrincipalType}:${ownerPrincipalName}`
+      : caller.principal
+    if (owner === caller.principal || may.resource('createTokens', 'user', owner))
+      return serve(request)
     const errorCode = tokenRefusal(caller) || errorCodes.DELEGATION_TOKEN_AUTHORIZATION_FAILED
     return { answer: tokenNotCreated(request, caller, errorCode) }
   },
@@ -135,7 +148,9 @@ export const CLUSTER_RULES: Rules<
     serve(request, (response) => ({
       ...response,
       tokens: response.tokens.filter((token) => {
-        const [owner = '', ...renewers] = [token, ...token.renewers].map((it) => `${it.principalType}:${it.principalName}`)
+        const [owner = '', ...renewers] = [token, ...token.renewers].map(
+          (it) => `${it.principalType}:${it.principalName}`,
+        )
         const requester = `${token.tokenRequesterPrincipalType}:${token.tokenRequesterPrincipalName}`
         return (
           [owner, requester, ...renewers].includes(may.caller.principal) ||

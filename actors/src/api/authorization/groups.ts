@@ -2,9 +2,23 @@
 import { ZERO_UUID } from '@actorlog/bytes'
 import { heartbeatRefused, undescribedGroup } from '@actorlog/groups'
 import { errorCodes } from '@actorlog/protocol'
-import type { OffsetFetchRequest, OffsetFetchResponseInput, OffsetFetchResponsePartitionInput } from '@actorlog/protocol/client'
+import type {
+  OffsetFetchRequest,
+  OffsetFetchResponseInput,
+  OffsetFetchResponsePartitionInput,
+} from '@actorlog/protocol/client'
 import type { Outcome } from '../api.ts'
-import { CLUSTER_DENIED, GROUP_DENIED, type Permissions, partitionErrors, type Rules, type Serve, split, TOPIC_DENIED, TRANSACTION_DENIED } from './rule.ts'
+import {
+  CLUSTER_DENIED,
+  GROUP_DENIED,
+  type Permissions,
+  partitionErrors,
+  type Rules,
+  type Serve,
+  split,
+  TOPIC_DENIED,
+  TRANSACTION_DENIED,
+} from './rule.ts'
 
 const KeyType = { group: 0, transaction: 1, share: 2 } as const
 /** The first versions that ask about several keys or groups. */
@@ -38,7 +52,10 @@ export const GROUP_RULES: Rules<
       if (errorCode === errorCodes.NONE) return serve(request)
       return { answer: { errorCode, errorMessage: 'Authorization failed.', ...nowhere } }
     }
-    const [coordinatorKeys, denied] = split(request.coordinatorKeys, (key) => errorOf(key) === errorCodes.NONE)
+    const [coordinatorKeys, denied] = split(
+      request.coordinatorKeys,
+      (key) => errorOf(key) === errorCodes.NONE,
+    )
     const errors = denied.map((key) => ({ key, errorCode: errorOf(key), ...nowhere }))
     return serve({ ...request, coordinatorKeys }, (response) => {
       return { ...response, coordinators: [...(response.coordinators ?? []), ...errors] }
@@ -60,7 +77,9 @@ export const GROUP_RULES: Rules<
     may.group('read', request.groupId) ? serve(request) : { answer: { errorCode: GROUP_DENIED } },
 
   leaveGroup: (request, may, serve) =>
-    may.group('read', request.groupId) ? serve(request) : { answer: { errorCode: GROUP_DENIED, members: [] } },
+    may.group('read', request.groupId)
+      ? serve(request)
+      : { answer: { errorCode: GROUP_DENIED, members: [] } },
 
   describeGroups(request, may, serve) {
     const [groups, denied] = split(request.groups, (groupId) => may.group('describe', groupId))
@@ -88,7 +107,10 @@ export const GROUP_RULES: Rules<
 
   offsetCommit(request, may, serve) {
     const isMember = may.group('read', request.groupId)
-    const [topics, denied] = split(request.topics, (it) => isMember && may.topicByIdOrName('read', it))
+    const [topics, denied] = split(
+      request.topics,
+      (it) => isMember && may.topicByIdOrName('read', it),
+    )
     const errors = denied.map(({ name, topicId, partitions }) => {
       const errorCode = isMember ? TOPIC_DENIED : GROUP_DENIED
       return { name, topicId, partitions: partitionErrors(partitions, errorCode) }
@@ -103,7 +125,8 @@ export const GROUP_RULES: Rules<
       : offsetsOfGroups(request, may, serve),
 
   offsetDelete(request, may, serve) {
-    if (!may.group('delete', request.groupId)) return { answer: { errorCode: GROUP_DENIED, topics: [] } }
+    if (!may.group('delete', request.groupId))
+      return { answer: { errorCode: GROUP_DENIED, topics: [] } }
     const [topics, denied] = split(request.topics, ({ name }) => may.topic('read', name))
     const errors = denied.map(({ name, partitions }) => {
       return { name, partitions: partitionErrors(partitions, TOPIC_DENIED) }
@@ -116,7 +139,9 @@ export const GROUP_RULES: Rules<
   // The coordinator matches regular expressions only against topics that the subscriber may describe.
   consumerGroupHeartbeat(request, may, serve) {
     const errorCode = subscriptionError(request, may)
-    return errorCode === errorCodes.NONE ? serve(request) : { answer: heartbeatRefused({ errorCode }) }
+    return errorCode === errorCodes.NONE
+      ? serve(request)
+      : { answer: heartbeatRefused({ errorCode }) }
   },
 
   consumerGroupDescribe(request, may, serve) {
@@ -125,9 +150,14 @@ export const GROUP_RULES: Rules<
     return serve({ ...request, groupIds }, (response) => {
       const shown = response.groups.map((group) => {
         const isVisible = group.members
-          .flatMap((it) => [...it.assignment.topicPartitions, ...it.targetAssignment.topicPartitions])
+          .flatMap((it) => [
+            ...it.assignment.topicPartitions,
+            ...it.targetAssignment.topicPartitions,
+          ])
           .every(({ topicName }) => may.topic('describe', topicName))
-        return isVisible ? withOperations(group, may) : undescribedGroup(group.groupId, TOPIC_DENIED, HIDDEN_TOPICS)
+        return isVisible
+          ? withOperations(group, may)
+          : undescribedGroup(group.groupId, TOPIC_DENIED, HIDDEN_TOPICS)
       })
       return { ...response, groups: [...shown, ...errors] }
     })
@@ -140,7 +170,9 @@ export function subscriptionError(
   may: Permissions,
 ): number {
   if (!may.group('read', request.groupId)) return GROUP_DENIED
-  const isAllowed = (request.subscribedTopicNames ?? []).every((name) => may.topic('describe', name))
+  const isAllowed = (request.subscribedTopicNames ?? []).every((name) =>
+    may.topic('describe', name),
+  )
   return isAllowed ? errorCodes.NONE : TOPIC_DENIED
 }
 
@@ -154,13 +186,20 @@ export function withOperations<
 
 function coordinatorError(keyType: number, key: string, may: Permissions): number {
   if (keyType === KeyType.group && !may.group('describe', key)) return GROUP_DENIED
-  if (keyType === KeyType.transaction && !may.transaction('describe', key)) return TRANSACTION_DENIED
-  return keyType === KeyType.share && !may.cluster('clusterAction') ? CLUSTER_DENIED : errorCodes.NONE
+  if (keyType === KeyType.transaction && !may.transaction('describe', key))
+    return TRANSACTION_DENIED
+  return keyType === KeyType.share && !may.cluster('clusterAction')
+    ? CLUSTER_DENIED
+    : errorCodes.NONE
 }
 
 type ServeOffsets = Serve<OffsetFetchRequest, OffsetFetchResponseInput>
 
-function offsetsOfGroup(request: OffsetFetchRequest, may: Permissions, serve: ServeOffsets): Outcome<OffsetFetchResponseInput> {
+function offsetsOfGroup(
+  request: OffsetFetchRequest,
+  may: Permissions,
+  serve: ServeOffsets,
+): Outcome<OffsetFetchResponseInput> {
   if (!may.group('describe', request.groupId)) {
     // Version 1 has no error of the whole request.
     if (may.caller.apiVersion >= 2) return { answer: { errorCode: GROUP_DENIED, topics: [] } }
@@ -175,7 +214,11 @@ function offsetsOfGroup(request: OffsetFetchRequest, may: Permissions, serve: Se
   }))
 }
 
-function offsetsOfGroups(request: OffsetFetchRequest, may: Permissions, serve: ServeOffsets): Outcome<OffsetFetchResponseInput> {
+function offsetsOfGroups(
+  request: OffsetFetchRequest,
+  may: Permissions,
+  serve: ServeOffsets,
+): Outcome<OffsetFetchResponseInput> {
   const [groups, denied] = split(request.groups, ({ groupId }) => may.group('describe', groupId))
   const errors = denied.map(({ groupId }) => ({ groupId, errorCode: GROUP_DENIED, topics: [] }))
   const listed = new Set(groups.filter(({ topics }) => topics === null).map((it) => it.groupId))
@@ -194,7 +237,11 @@ interface TopicOffsets {
 }
 
 /** A denied topic is left out of a listing, and gets an error if it was named. */
-function visibleOffsets<Topic extends TopicOffsets>(topics: readonly Topic[], isListing: boolean, may: Permissions): Topic[] {
+function visibleOffsets<Topic extends TopicOffsets>(
+  topics: readonly Topic[],
+  isListing: boolean,
+  may: Permissions,
+): Topic[] {
   return topics.flatMap((topic) => {
     const { name = '', topicId = ZERO_UUID } = topic
     if (may.topicByIdOrName('describe', { name, topicId })) return [topic]
@@ -202,7 +249,10 @@ function visibleOffsets<Topic extends TopicOffsets>(topics: readonly Topic[], is
   })
 }
 
-function noOffsets(partitions: Parameters<typeof partitionErrors>[0], errorCode: number): OffsetFetchResponsePartitionInput[] {
+function noOffsets(
+  partitions: Parameters<typeof partitionErrors>[0],
+  errorCode: number,
+): OffsetFetchResponsePartitionInput[] {
   return partitionErrors(partitions, errorCode).map((it) => {
     return { ...it, committedOffset: -1, committedLeaderEpoch: -1, metadata: '' }
   })

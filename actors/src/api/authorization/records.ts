@@ -1,17 +1,32 @@
 // The rules of the APIs that write, read and delete records.
 import { replicaIdOf } from '../../peers/fetch-plan.ts'
 import { mapAnswer } from '../api.ts'
-import { partitionErrors, type Rules, split, TOPIC_DENIAL, TOPIC_DENIED, TRANSACTION_DENIED } from './rule.ts'
+import {
+  partitionErrors,
+  type Rules,
+  split,
+  TOPIC_DENIAL,
+  TOPIC_DENIED,
+  TRANSACTION_DENIED,
+} from './rule.ts'
 
 const NO_RECORDS = new Uint8Array(0)
 
 export const RECORD_RULES: Rules<
-  'produce' | 'fetch' | 'listOffsets' | 'deleteRecords' | 'offsetForLeaderEpoch' | 'describeProducers'
+  | 'produce'
+  | 'fetch'
+  | 'listOffsets'
+  | 'deleteRecords'
+  | 'offsetForLeaderEpoch'
+  | 'describeProducers'
 > = {
   produce(request, may, serve) {
     const { transactionalId, acks } = request
     const isOwner = transactionalId === null || may.transaction('write', transactionalId)
-    const [topicData, denied] = split(request.topicData, (it) => isOwner && may.topicByIdOrName('write', it))
+    const [topicData, denied] = split(
+      request.topicData,
+      (it) => isOwner && may.topicByIdOrName('write', it),
+    )
     if (denied.length === 0) return serve(request)
     const errorCode = isOwner ? TOPIC_DENIED : TRANSACTION_DENIED
     may.caller.reportError(errorCode, `Produce by ${may.caller.principal}`)
@@ -21,7 +36,8 @@ export const RECORD_RULES: Rules<
       partitionResponses: partitionData.map(({ index }) => ({ index, errorCode, baseOffset: -1 })),
     }))
     return mapAnswer(serve({ ...request, topicData }), (answer) => {
-      if (answer === null || acks === 0) return { close: `produce with acks=0 failed: error ${errorCode}` }
+      if (answer === null || acks === 0)
+        return { close: `produce with acks=0 failed: error ${errorCode}` }
       return { answer: { ...answer, responses: [...answer.responses, ...errors] } }
     })
   },
@@ -53,7 +69,10 @@ export const RECORD_RULES: Rules<
     const [topics, denied] = split(request.topics, ({ name }) => may.topic('delete', name))
     const errors = denied.map(({ name, partitions }) => ({
       name,
-      partitions: partitionErrors(partitions, TOPIC_DENIED).map((it) => ({ ...it, lowWatermark: -1 })),
+      partitions: partitionErrors(partitions, TOPIC_DENIED).map((it) => ({
+        ...it,
+        lowWatermark: -1,
+      })),
     }))
     return serve({ ...request, topics }, (it) => ({ ...it, topics: [...it.topics, ...errors] }))
   },

@@ -5,7 +5,17 @@ import { errorCodes } from '@actorlog/protocol'
 import { errorResponse, stateResult } from '@actorlog/share-groups'
 import type { Outcome } from '../api.ts'
 import { HIDDEN_TOPICS, subscriptionError, withOperations } from './groups.ts'
-import { CLUSTER_DENIAL, CLUSTER_DENIED, GROUP_DENIAL, GROUP_DENIED, type Permissions, type Rules, split, TOPIC_DENIAL, TOPIC_DENIED } from './rule.ts'
+import {
+  CLUSTER_DENIAL,
+  CLUSTER_DENIED,
+  GROUP_DENIAL,
+  GROUP_DENIED,
+  type Permissions,
+  type Rules,
+  split,
+  TOPIC_DENIAL,
+  TOPIC_DENIED,
+} from './rule.ts'
 
 const NO_LEADER = { leaderId: 0, leaderEpoch: 0 }
 const STATE_DENIED = { ...stateResult(CLUSTER_DENIED), ...CLUSTER_DENIAL }
@@ -26,7 +36,9 @@ export const SHARE_GROUP_RULES: Rules<
 > = {
   shareGroupHeartbeat(request, may, serve) {
     const errorCode = subscriptionError(request, may)
-    return errorCode === errorCodes.NONE ? serve(request) : { answer: shareHeartbeatRefused({ errorCode }) }
+    return errorCode === errorCodes.NONE
+      ? serve(request)
+      : { answer: shareHeartbeatRefused({ errorCode }) }
   },
 
   shareGroupDescribe(request, may, serve) {
@@ -52,8 +64,12 @@ export const SHARE_GROUP_RULES: Rules<
 
   shareAcknowledge(request, may, serve) {
     if (!may.group('read', request.groupId ?? ''))
-      return { answer: { throttleTimeMs: 0, errorCode: GROUP_DENIED, responses: [], nodeEndpoints: [] } }
-    const [topics, denied] = split(request.topics, ({ topicId }) => may.topicByIdOrName('read', { name: '', topicId }))
+      return {
+        answer: { throttleTimeMs: 0, errorCode: GROUP_DENIED, responses: [], nodeEndpoints: [] },
+      }
+    const [topics, denied] = split(request.topics, ({ topicId }) =>
+      may.topicByIdOrName('read', { name: '', topicId }),
+    )
     const errors = denied.map(({ topicId, partitions }) => ({
       topicId,
       partitions: partitions.map(({ partitionIndex }) => {
@@ -102,7 +118,11 @@ export const SHARE_GROUP_RULES: Rules<
     if (!may.group('delete', request.groupId))
       return { answer: { throttleTimeMs: 0, ...GROUP_DENIAL, responses: [] } }
     const [topics, denied] = split(request.topics, ({ topicName }) => may.topic('read', topicName))
-    const errors = denied.map(({ topicName }) => ({ topicName, topicId: ZERO_UUID, ...TOPIC_DENIAL }))
+    const errors = denied.map(({ topicName }) => ({
+      topicName,
+      topicId: ZERO_UUID,
+      ...TOPIC_DENIAL,
+    }))
     return serve({ ...request, topics }, (it) =>
       it.errorCode === errorCodes.NONE ? { ...it, responses: [...it.responses, ...errors] } : it,
     )

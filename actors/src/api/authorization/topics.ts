@@ -10,7 +10,18 @@ import type {
   MetadataRequestTopic,
 } from '@actorlog/protocol/client'
 import type { Outcome } from '../api.ts'
-import { CLUSTER_DENIAL, CLUSTER_DENIED, type Denial, GROUP_DENIAL, type Permissions, type Rules, type Serve, split, TOPIC_DENIAL, TOPIC_DENIED } from './rule.ts'
+import {
+  CLUSTER_DENIAL,
+  CLUSTER_DENIED,
+  type Denial,
+  GROUP_DENIAL,
+  type Permissions,
+  type Rules,
+  type Serve,
+  split,
+  TOPIC_DENIAL,
+  TOPIC_DENIED,
+} from './rule.ts'
 
 /** The first version of Metadata that may name topics by id. */
 const METADATA_IDS_FROM = 12
@@ -47,12 +58,21 @@ export const TOPIC_RULES: Rules<
     const isNoneLeft = asked.length > 0 && allowed.length === 0
     return serve({ ...request, topics: request.topics && allowed }, (response) => {
       const topics = (isNoneLeft ? [] : response.topics)
-        .filter(({ name, errorCode }) => errorCode !== errorCodes.NONE || may.topic('describe', name ?? ''))
+        .filter(
+          ({ name, errorCode }) =>
+            errorCode !== errorCodes.NONE || may.topic('describe', name ?? ''),
+        )
         .map((it) => ({
           ...it,
-          topicAuthorizedOperations: may.operations(it.topicAuthorizedOperations, 'topic', it.name ?? ''),
+          topicAuthorizedOperations: may.operations(
+            it.topicAuthorizedOperations,
+            'topic',
+            it.name ?? '',
+          ),
         }))
-      const clusterAuthorizedOperations = may.clusterOperations(response.clusterAuthorizedOperations)
+      const clusterAuthorizedOperations = may.clusterOperations(
+        response.clusterAuthorizedOperations,
+      )
       return { ...response, topics: [...topics, ...errors], clusterAuthorizedOperations }
     })
   },
@@ -68,7 +88,11 @@ export const TOPIC_RULES: Rules<
         if (response.topics[0]?.errorCode === errorCodes.INVALID_REQUEST) return response
         const topics = response.topics.map((it) => ({
           ...it,
-          topicAuthorizedOperations: may.operations(it.topicAuthorizedOperations, 'topic', it.name ?? ''),
+          topicAuthorizedOperations: may.operations(
+            it.topicAuthorizedOperations,
+            'topic',
+            it.name ?? '',
+          ),
         }))
         return { ...response, topics: [...topics, ...errors] }
       },
@@ -78,7 +102,10 @@ export const TOPIC_RULES: Rules<
 
   createTopics(request, may, serve) {
     const mayCreateAll = may.cluster('create')
-    const [topics, denied] = split(request.topics, ({ name }) => mayCreateAll || may.topic('create', name))
+    const [topics, denied] = split(
+      request.topics,
+      ({ name }) => mayCreateAll || may.topic('create', name),
+    )
     const errors = [...new Set(denied.map(({ name }) => name))].map((name) => {
       return { name, errorCode: TOPIC_DENIED, errorMessage: 'Authorization failed.' }
     })
@@ -167,7 +194,10 @@ function alterAllowed<Q extends { readonly resources: readonly Resource[] }>(
   serve: Serve<Q, AlterConfigsResponseInput>,
 ): Outcome<AlterConfigsResponseInput> {
   const [resources, errors] = splitResources(request.resources, 'alterConfigs', may)
-  return serve({ ...request, resources }, (it) => ({ ...it, responses: [...it.responses, ...errors] }))
+  return serve({ ...request, resources }, (it) => ({
+    ...it,
+    responses: [...it.responses, ...errors],
+  }))
 }
 
 /** Every type of resource but topics and groups belongs to the cluster. */

@@ -1,7 +1,16 @@
 // The rules of the APIs of idempotent and transactional producers.
 import { topicByName } from '@actorlog/metadata'
 import { errorCodes } from '@actorlog/protocol'
-import { CLUSTER_DENIED, GROUP_DENIED, type Permissions, partitionErrors, type Rules, split, TOPIC_DENIED, TRANSACTION_DENIED } from './rule.ts'
+import {
+  CLUSTER_DENIED,
+  GROUP_DENIED,
+  type Permissions,
+  partitionErrors,
+  type Rules,
+  split,
+  TOPIC_DENIED,
+  TRANSACTION_DENIED,
+} from './rule.ts'
 
 /** The first version of AddPartitionsToTxn that only brokers send. */
 const BROKERS_FROM = 4
@@ -53,7 +62,9 @@ export const TRANSACTION_RULES: Rules<
 
   addOffsetsToTxn(request, may, serve) {
     const errorCode = offsetsError(request, may)
-    return errorCode === errorCodes.NONE ? serve(request) : { answer: { throttleTimeMs: 0, errorCode } }
+    return errorCode === errorCodes.NONE
+      ? serve(request)
+      : { answer: { throttleTimeMs: 0, errorCode } }
   },
 
   endTxn: (request, may, serve) =>
@@ -74,7 +85,10 @@ export const TRANSACTION_RULES: Rules<
 
   txnOffsetCommit(request, may, serve) {
     const ofAll = offsetsError(request, may)
-    const [topics, denied] = split(request.topics, ({ name }) => ofAll === errorCodes.NONE && may.topic('read', name))
+    const [topics, denied] = split(
+      request.topics,
+      ({ name }) => ofAll === errorCodes.NONE && may.topic('read', name),
+    )
     const errors = denied.map(({ name, partitions }) => {
       return { name, partitions: partitionErrors(partitions, ofAll || TOPIC_DENIED) }
     })
@@ -83,7 +97,9 @@ export const TRANSACTION_RULES: Rules<
   },
 
   describeTransactions(request, may, serve) {
-    const [transactionalIds, denied] = split(request.transactionalIds, (id) => may.transaction('describe', id))
+    const [transactionalIds, denied] = split(request.transactionalIds, (id) =>
+      may.transaction('describe', id),
+    )
     const errors = denied.map((transactionalId) => ({
       errorCode: TRANSACTION_DENIED,
       transactionalId,

@@ -100,7 +100,8 @@ function textsOf({ entity }: Quota): string[] {
 }
 
 function entityText(user: Part, clientId: Part): string {
-  const text = (part: Part): string => (typeof part === 'string' ? `${part.length}:${part}` : `${part}`)
+  const text = (part: Part): string =>
+    typeof part === 'string' ? `${part.length}:${part}` : `${part}`
   return `${text(user)} ${text(clientId)}`
 }
 

@@ -10,6 +10,7 @@ import {
   ignoredWarnings,
   isListenerSetting,
   NO_LAYERS,
+  STANDARD_AUTHORIZER,
   securityWarnings,
 } from '@actorlog/config'
 import { checkedName, dataFolder } from '../state-folder.ts'
@@ -45,6 +46,8 @@ export interface ClusterOptions {
   readonly tls?: boolean
   /** Requires SASL, and makes this user a super user, by PLAIN and SCRAM. */
   readonly sasl?: { readonly username: string; readonly password: string }
+  /** Allows clients only what ACLs allow. The cluster's own clients are super users. */
+  readonly acl?: boolean
   /** Serves the HTTP API on loopback: on a free port, or on this one. The brokers then listen on ports too. */
   readonly http?: boolean | number
   /** Serves the web console, at `cluster.consoleUrl`. Implies `http`. */
@@ -68,6 +71,7 @@ const optionNames: OptionNames<ClusterOptions> = {
   advertise: true,
   tls: true,
   sasl: true,
+  acl: true,
   http: true,
   console: true,
   seed: true,
@@ -137,7 +141,7 @@ function folderOf({ storage = 'memory', name, dir }: ClusterOptions): string | u
   throw invalid("storage 'durable' needs a name or a dir", "name: 'my-app', or dir: './data'")
 }
 
-function propertiesOf({ config = {} }: ClusterOptions): Record<string, string> {
+function propertiesOf({ config = {}, acl }: ClusterOptions): Record<string, string> {
   const properties: Record<string, string> = { ...defaults }
   for (const [name, value] of Object.entries(config)) {
     const fault = isListenerSetting(name) ? undefined : BROKER_KEYS.fault(name, String(value))
@@ -148,6 +152,7 @@ function propertiesOf({ config = {} }: ClusterOptions): Record<string, string> {
     }
     properties[name] = String(value)
   }
+  if (acl) properties['authorizer.class.name'] ||= STANDARD_AUTHORIZER
   const fixed = new Map(Object.entries(properties))
   const fault = faultOfBrokerLayers({ ...NO_LAYERS, fixed })
   if (fault !== undefined)

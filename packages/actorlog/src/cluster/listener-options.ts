@@ -25,6 +25,7 @@ export async function withListeners(
   const expect = (isValid: boolean, message: string): void => {
     if (!isValid) throw new ActorlogError('INVALID_ARGUMENT', message)
   }
+  expect(typeof (options.acl ?? false) === 'boolean', 'acl must be true or false')
   expect(typeof tls === 'boolean', 'tls must be true or false; certificates go in config, as ssl.*')
   expect(
     sasl === undefined || (isText(sasl?.username) && isText(sasl.password)),
@@ -34,7 +35,8 @@ export async function withListeners(
     [host, advertise].every((it) => it === undefined || isText(it)),
     'host and advertise must be strings that are not empty',
   )
-  const isAsked = tls || (host ?? advertise ?? sasl) !== undefined
+  const needsSuperUser = Boolean(plain.properties['authorizer.class.name']?.trim())
+  const isAsked = tls || needsSuperUser || (host ?? advertise ?? sasl) !== undefined
   if (!isAsked && !Object.keys(plain.properties).some(isListenerSetting))
     return { brokerOptions: plain }
   const { ListenerError, resolveListeners } = await import('../listeners/listeners.ts')
@@ -50,6 +52,7 @@ export async function withListeners(
       host,
       advertise,
       authority,
+      needsSuperUser,
       superUser: sasl && { name: sasl.username, password: sasl.password },
     })
     warnOfSettings([...notes, ...warnings])

@@ -53,6 +53,7 @@ export function startCommand(io: Io, exit: (code: number) => void): Command {
       'require SASL, with this super user; default password: $ACTORLOG_SASL_PASSWORD',
     )
     .option('--sasl-password-file <file>', "read that user's password from a file")
+    .option('--acl', 'allow clients only what ACLs allow')
     .option('--dir <folder>', 'data directory, or a comma-separated list with one for each disk')
     .option('--memory', 'keep data in memory only')
     .option('--config <file>', 'configuration file; default: actorlog.config.{yaml,json,mjs}')

@@ -55,9 +55,8 @@ export async function settingVariables(
         ? 'use --controllers instead'
         : whyIgnored('broker', name, value)
     const fault = BROKER_KEYS.fault(name, value)
-    // An authorizer that cannot run must still reach the check for missing protection.
     if (why !== undefined) warn(`${variable} has no effect here: ${why}`)
-    if (why !== undefined && name !== 'authorizer.class.name') continue
+    if (why !== undefined) continue
     if (fault !== undefined) throw usageError(`${variable}: ${fault}`)
     found.set(name, { variable, value })
   }

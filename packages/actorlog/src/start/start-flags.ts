@@ -80,6 +80,8 @@ export async function startOptions(
   take(filePath, file.properties)
   for (const [key, { variable, value }] of variables) take(variable, { [key]: value })
   take('--set', set.properties)
+  if (flags['acl'] === true && !properties['authorizer.class.name']?.trim())
+    take('--acl', { 'authorizer.class.name': STANDARD_AUTHORIZER })
   const applied = [...variables].flatMap(([key, { variable }]) =>
     origins[key] === variable ? variable : [],
   )
@@ -112,8 +114,7 @@ export async function startOptions(
     plain,
     users,
     isAdvertisedForeign: origins['advertised.listeners'] === filePath,
-    needsSuperUser:
-      users.length > 0 || (provision !== undefined && Boolean(properties['authorizer.class.name'])),
+    needsSuperUser: users.length > 0 || Boolean(properties['authorizer.class.name']?.trim()),
   }
   return await withListeners(io, flags, context, warn)
 }

@@ -3,10 +3,11 @@
 //   a member or a topic changes ─▶ group epoch + 1     Assigning
 //   the assignor runs           ─▶ assignment epoch    Reconciling
 //   every member has its target ─▶ member epochs       Stable
-import type { Subscriber } from '../call.ts'
+
 import { sometimes } from '@actorlog/assert'
 import type { Uuid } from '@actorlog/bytes'
 import { errorCodes } from '@actorlog/protocol'
+import type { Subscriber } from '../call.ts'
 import { CONSUMER_PROTOCOL_TYPE } from '../classic-group.ts'
 import type { GroupRecord, OffsetKey } from '../group-record.ts'
 import type { Committer, ModernGroup } from '../modern-group.ts'

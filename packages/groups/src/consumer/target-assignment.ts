@@ -99,7 +99,9 @@ function resolveExpressions<W>(change: Change<W>): boolean {
     const subscriber = group.subscribers.get(text)
     // After a load, the last result stays until a subscriber's heartbeat tells whose ACLs apply.
     if (mayDescribe !== undefined && subscriber === undefined) continue
-    const topics = matcher.among(shard.topics.names()).filter((name) => subscriber === undefined || mayDescribe?.(subscriber, name))
+    const topics = matcher
+      .among(shard.topics.names())
+      .filter((name) => subscriber === undefined || mayDescribe?.(subscriber, name))
     if (topics.join() !== group.resolved.get(text)?.toSorted().join())
       change.setResolved(text, topics)
   }

@@ -1,0 +1,75 @@
+// The decisions of Kafka's StandardAuthorizer.
+import t from 'tap'
+import { type Acl, Operation, ResourceType } from './acl.ts'
+import { Authorizer } from './authorizer.ts'
+
+const { read, write, describe, all } = Operation
+const { topic, group } = ResourceType
+const ann = { principal: 'User:ann', host: '10.0.0.1' }
+const bob = { ...ann, principal: 'User:bob' }
+const BASE = {
+  resourceType: topic,
+  resourceName: 'orders',
+  patternType: 3,
+  principal: 'User:ann',
+  host: '*',
+  operation: read,
+  permissionType: 3,
+}
+const acl = (parts: Partial<Acl>): Acl => ({ id: JSON.stringify(parts), ...BASE, ...parts })
+
+function authorizer(acls: readonly Partial<Acl>[], allowsWithoutAcl = false): Authorizer {
+  const made = new Authorizer({ superUsers: 'User:root; User:CN=a,O=b', allowsWithoutAcl })
+  for (const parts of acls) made.add(acl(parts))
+  return made
+}
+
+t.test('an allowance covers its principal, resource and implied operations', async (t) => {
+  const it = authorizer([{}])
+  t.same(
+    [read, describe, write].map((op) => it.allows(ann, op, topic, 'orders')),
+    [true, true, false],
+  )
+  t.notOk(it.allows(bob, read, topic, 'orders'))
+  t.notOk(it.allows(ann, read, group, 'orders'))
+  t.notOk(it.allows(ann, read, topic, 'orders-2'))
+})
+
+t.test('a denial wins, implies nothing, and spares super users', async (t) => {
+  const everyone = { principal: 'User:*' }
+  const denial = { ...everyone, resourceName: 'ord', patternType: 4, permissionType: 2 }
+  const it = authorizer([{ ...everyone, resourceName: '*', operation: all }, denial])
+  t.same(
+    [read, describe].map((op) => it.allows(bob, op, topic, 'orders')),
+    [false, true],
+  )
+  t.ok(it.allows(bob, read, topic, 'or'))
+  t.ok(it.allows({ ...ann, principal: 'User:CN=a,O=b' }, read, topic, 'orders'))
+  it.remove(acl(denial))
+  t.ok(it.allows(bob, read, topic, 'orders'))
+})
+
+t.test('a host matches in any spelling', async (t) => {
+  const it = authorizer([{ host: '10.0.0.1' }, { host: '0:0:0:0:0:0:0:1' }])
+  const from = (host: string) => it.allows({ ...ann, host }, read, topic, 'orders')
+  t.same(['10.0.0.1', '::ffff:10.0.0.1', '::1', '10.0.0.2'].map(from), [true, true, true, false])
+})
+
+t.test('a resource is open without ACLs only while nobody has one for it', async (t) => {
+  const it = authorizer([{}], true)
+  t.same(
+    ['orders', 'other'].map((name) => it.allows(bob, read, topic, name)),
+    [false, true],
+  )
+})
+
+t.test('any topic: an allowance counts unless a denial covers all of it', async (t) => {
+  const prefix = { patternType: 4 }
+  const any = (denial: Partial<Acl>) =>
+    authorizer([prefix, { ...denial, permissionType: 2 }]).allowsAny(ann, read, topic)
+  t.same([{}, { ...prefix, resourceName: 'ord' }, { resourceName: '*' }].map(any), [
+    true,
+    false,
+    false,
+  ])
+})
