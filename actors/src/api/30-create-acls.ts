@@ -1,4 +1,5 @@
-// CreateAcls, decided by the controller. Without an authorizer each is refused. Version notes: v3 resources of type user.
+// CreateAcls, decided by the controller. Without an authorizer each is refused.
+// Version notes: v3 resources of type user.
 import { createAclsApi } from '@actorlog/protocol/client/30-create-acls'
 import { NO_AUTHORIZER } from './access-control.ts'
 import { type ApiHandler, handler } from './api.ts'

@@ -24,6 +24,8 @@ t.test('every config has Kafka’s type, default, valid values and update mode',
   for (const catalogue of catalogues) {
     for (const key of catalogue) {
       const fact = known.get(`${catalogue.kind}/${key.name}`)
+      // Kafka's authorizer reads these itself, so they are not among its broker's settings.
+      if (['super.users', 'allow.everyone.if.no.acl.found'].includes(key.name)) continue
       if (fact === undefined) {
         t.fail(`Kafka has no ${catalogue.kind} setting ${key.name}`)
         continue

@@ -1,5 +1,5 @@
-// The shape of an authorization rule. A rule stands between a client and the handler of one API: it refuses the request,
-// or passes on the allowed parts, and then adds the errors of the others and removes what the client may not see.
+// The shape of an authorization rule. A rule stands between a client and the handler of one API: it refuses the
+// request, or passes on the allowed parts, then adds the errors of the others and removes what the client may not see.
 import { type Authorizer, Operation, ResourceType } from '@actorlog/access'
 import { type Api, errorCodes } from '@actorlog/protocol'
 import type * as apis from '@actorlog/protocol/client'

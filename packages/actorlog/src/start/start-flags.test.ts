@@ -90,6 +90,6 @@ t.test("Kafka's folder without Kafka's settings: nothing is deleted for its age"
   await startOptions(listening, { memory: true, set: ['quota.window.num=5', 'num.partitions=2'] })
   t.equal(
     said.at(-1),
-    'quota.window.num has no effect here: request quotas are not supported yet\n',
+    'quota.window.num has no effect here: a client may exceed its quota for one window\n',
   )
 })
