@@ -31,10 +31,6 @@ export class VerbRefused extends Error {
   }
 }
 
-export function isChaosVerb(word: string): word is ChaosVerb {
-  return (chaosVerbs as readonly string[]).includes(word)
-}
-
 /** Validates the brokers, then executes the verb. */
 export async function performVerb(
   cluster: RunningCluster,

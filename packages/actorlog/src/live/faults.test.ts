@@ -163,3 +163,13 @@ t.test('all brokers come back after they were killed by separate faults', async 
   await lab.cluster.until.healthy()
   t.ok((await lab.end()) > 0)
 })
+
+t.test('faults of requests act above TLS, and find leaders in a secured cluster', async (t) => {
+  await using cluster = await Cluster.start({ tls: true })
+  await cluster.admin.createTopics({ name: 'orders', partitions: 1 })
+  const target = { calls: { api: 'Produce', broker: 'leader of orders-0' } }
+  const params = { error: 'NOT_LEADER_OR_FOLLOWER' }
+  const fault = await cluster.chaos.inject({ kind: 'refusal', target, params, times: 2 })
+  const { offset } = await cluster.producer().send('orders', { value: 'paid' })
+  t.same([offset, fault.fired], [0n, 2])
+})
