@@ -1,0 +1,97 @@
+// java Shop.java BOOTSTRAP FOLDER: a Kafka Streams application with exactly_once_v2, and its load. It counts orders per
+// customer and window, and joins orders with payments. It sends until FOLDER/stop exists, then compares the committed
+// output with what it has sent.
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.*;
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.*;
+import org.apache.kafka.streams.*;
+import org.apache.kafka.streams.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
+import org.apache.kafka.streams.kstream.*;
+
+public class Shop {
+  static final Duration GRACE = Duration.ofHours(1);
+  static final AtomicReference<Throwable> failure = new AtomicReference<>();
+
+  static Topology topology() {
+    var builder = new StreamsBuilder();
+    KStream<String, String> orders = builder.stream("orders");
+    orders.groupBy((id, customer) -> customer)
+        .windowedBy(TimeWindows.ofSizeAndGrace(Duration.ofSeconds(5), GRACE))
+        .count()
+        .toStream()
+        .map((window, count) -> KeyValue.pair(window.key() + "@" + window.window().start(), count.toString()))
+        .to("counts");
+    orders.join(builder.<String, String>stream("payments"), (customer, amount) -> customer + " " + amount,
+            JoinWindows.ofTimeDifferenceAndGrace(Duration.ofSeconds(1), GRACE))
+        .to("paid");
+    return builder.build();
+  }
+
+  public static void main(String[] args) throws Exception {
+    var folder = Path.of(args[1]);
+    var settings = new Properties();
+    settings.putAll(Map.of("bootstrap.servers", args[0], "application.id", "shop",
+        "processing.guarantee", "exactly_once_v2", "replication.factor", 3,
+        "state.dir", folder.resolve("state").toString(),
+        "default.key.serde", Serdes.StringSerde.class, "default.value.serde", Serdes.StringSerde.class));
+    var streams = new KafkaStreams(topology(), settings);
+    streams.setUncaughtExceptionHandler(error -> {
+      failure.set(error);
+      return StreamThreadExceptionResponse.SHUTDOWN_CLIENT;
+    });
+    streams.start();
+
+    var counts = new HashMap<String, Long>();
+    var paid = new HashMap<String, List<String>>();
+    try (var producer = new KafkaProducer<>(Map.<String, Object>of("bootstrap.servers", args[0]),
+        new StringSerializer(), new StringSerializer())) {
+      for (int order = 0; !Files.exists(folder.resolve("stop")); order++) {
+        long now = System.currentTimeMillis();
+        String id = "order-" + order, customer = "customer-" + order % 7;
+        for (var record : List.of(new ProducerRecord<>("orders", null, now, id, customer),
+            new ProducerRecord<>("payments", null, now, id, "" + order))) {
+          producer.send(record, (sent, error) -> failure.compareAndSet(null, error));
+        }
+        counts.merge(customer + "@" + (now - now % 5000), 1L, Long::sum);
+        paid.put(id, List.of(customer + " " + order));
+        Thread.sleep(20); // The rate of the load.
+      }
+    }
+
+    var counted = new HashMap<String, Long>();
+    var joined = new HashMap<String, List<String>>();
+    try (var consumer = new KafkaConsumer<>(Map.<String, Object>of("bootstrap.servers", args[0], "group.id", "audit",
+        "isolation.level", "read_committed", "auto.offset.reset", "earliest"),
+        new StringDeserializer(), new StringDeserializer())) {
+      consumer.subscribe(List.of("counts", "paid"));
+      long end = System.currentTimeMillis() + 180_000;
+      boolean isClosed = false;
+      while (System.currentTimeMillis() < end && failure.get() == null) {
+        for (var record : consumer.poll(Duration.ofMillis(200))) {
+          if (record.topic().equals("counts")) counted.put(record.key(), Long.valueOf(record.value()));
+          else joined.computeIfAbsent(record.key(), key -> new ArrayList<>()).add(record.value());
+        }
+        long total = counted.values().stream().mapToLong(Long::longValue).sum();
+        if (total < paid.size() || joined.size() < paid.size()) continue;
+        // Whatever is one too many may come last, so the output is read to its end once Streams has closed.
+        if (!isClosed) isClosed = streams.close(Duration.ofSeconds(60));
+        var ends = consumer.endOffsets(consumer.assignment());
+        if (ends.entrySet().stream().allMatch(it -> consumer.position(it.getKey()) >= it.getValue())) break;
+      }
+    }
+    if (failure.get() != null) failure.get().printStackTrace();
+    report("Streams counts " + paid.size() + " orders exactly, in " + counts.size() + " windows", counts.equals(counted));
+    report("Streams joins each order with its payment once", paid.equals(joined));
+    System.exit(0);
+  }
+
+  static void report(String name, boolean holds) {
+    System.out.println((holds && failure.get() == null ? "ok " : "FAILED ") + name);
+  }
+}
