@@ -13,7 +13,7 @@ import { filesUnder, ready } from './ready.mjs'
 import { ROOT, workspaceFolders } from './workspaces.mjs'
 
 /** A test file that takes longer hangs. Tap would say so after 30 s, which a slow machine may need. */
-const TIMEOUT_MS = 180_000
+const TIMEOUT_MS = 300_000
 const TAP_TIMEOUT = `${TIMEOUT_MS / 1000}`
 const OUTPUT_BYTES_MAX = 4_194_304
 
