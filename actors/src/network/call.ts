@@ -9,6 +9,8 @@ export interface Call {
   readonly place: Place
   readonly header: RequestHeader
   readonly handler: ApiHandler
+  readonly request: unknown
+  readonly arrivedAt: number
   /** Blocks of the request's records: needed until every room has replied. */
   readonly blocks: Block[]
   /** Blocks of the answer's records: needed until it is sent. */
@@ -25,9 +27,26 @@ export interface Awaited {
 }
 
 /** A request that has just arrived; `place` is that of its answer. */
-export function newCall(place: Place, header: RequestHeader, handler: ApiHandler): Call {
+export function newCall(
+  place: Place,
+  header: RequestHeader,
+  handler: ApiHandler,
+  request: unknown,
+  arrivedAt: number,
+): Call {
   const scatter: Scatter<unknown> = { asks: [], gather: () => ({ answer: null }) }
-  return { place, header, handler, blocks: [], answerBlocks: [], scatter, replies: [], awaited: 0 }
+  return {
+    place,
+    header,
+    handler,
+    request,
+    arrivedAt,
+    blocks: [],
+    answerBlocks: [],
+    scatter,
+    replies: [],
+    awaited: 0,
+  }
 }
 
 /** Releases all blocks, and empties the list. */

@@ -22,6 +22,7 @@ import { Outbox } from './outbox.ts'
 import { expectWithinLimits, requestReader } from './request-limits.ts'
 import { ResponseQueue } from './response-queue.ts'
 import type { SaslAction, SaslConnection } from './sasl-connection.ts'
+import { TrafficMeter } from './traffic-meter.ts'
 
 /** Requests of one connection in flight; beyond it the socket is not read. */
 const REQUESTS_MAX = 512
@@ -91,6 +92,7 @@ export class ConnectionActor implements Actor<Own> {
   /** The handlers that keep something for this connection. */
   readonly #closeListeners = new Set<ApiHandler>()
   readonly #outbox: Outbox
+  readonly #meter: TrafficMeter
   /** Copies of requests that wait until the client has read earlier answers, which may be far larger than they. */
   readonly #deferred: Uint8Array[] = []
   /** Of answers since the last write. */
@@ -111,6 +113,7 @@ export class ConnectionActor implements Actor<Own> {
     this.#socket = props.socket
     this.#outbox = new Outbox(props.socket)
     this.#idleness = props.idleness
+    this.#meter = TrafficMeter.of(props.view)
     this.#sasl = props.security?.sasl
     const { host, port } = props.socket.remote
     this.#faults = new ClientFaults(props.faults, `${host}:${port}`)
@@ -257,7 +260,7 @@ export class ConnectionActor implements Actor<Own> {
     }
     const request = handler.api.request.decode(reader, apiVersion)
     expectWithinLimits(reader, apiKey)
-    const call = newCall(this.#queue.enter(), header, handler)
+    const call = newCall(this.#queue.enter(), header, handler, request, context.now)
     this.#calls.add(call)
     if (handler.closed !== undefined) this.#closeListeners.add(handler)
     const caller = this.#caller(call, block, context)
@@ -355,6 +358,7 @@ export class ConnectionActor implements Actor<Own> {
     // Until it is encoded, its memory belongs to the call, so that a stopping connection releases it.
     const parts = answer === null ? [] : encodeResponse(handler.api, header, answer as never)
     for (const { length } of parts) this.#unwrittenBytes += length
+    this.#meter.answered(call, answer, context.now)
     this.#calls.delete(call)
     releaseAll(call.blocks)
     this.#queue.settle(place, { parts, blocks })

@@ -19,6 +19,7 @@ import {
 } from '@actorlog/runtime'
 import type { LogLine } from '@actorlog/telemetry'
 import { type AcceptorProtocol, acceptorKind, type Opened } from '../network/acceptor.ts'
+import { TrafficMeter } from '../network/traffic-meter.ts'
 import { nodeCodec } from '../protocols/codecs.ts'
 import type { ControllerAnswer } from '../protocols/controller-protocol.ts'
 import type { DataThreadReports, HostedStatus } from '../protocols/data-thread-protocol.ts'
@@ -106,7 +107,10 @@ export class NodeActor implements Actor<Own> {
         return this.#events.subscribe((lines) => context.reply(message.replyTo, { lines }))
       case 'status':
         return this.#threads?.listReplicas((others) => {
-          context.reply(message.replyTo, { status: JSON.stringify(this.#status(others)) })
+          const traffic = this.#view && TrafficMeter.of(this.#view).read()
+          context.reply(message.replyTo, {
+            status: JSON.stringify({ ...this.#status(others), traffic }),
+          })
         })
       case 'createTopics':
         return this.#createTopics(message.topics, message.replyTo, context)

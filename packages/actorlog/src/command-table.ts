@@ -20,6 +20,7 @@ export const commandTable: CommandTable = {
   wait: async () => (await import('./commands/wait.ts')).waitCommand,
   purge: async () => (await import('./commands/purge.ts')).purgeCommand,
   snapshot: async () => (await import('./commands/snapshot.ts')).snapshotCommand,
+  generate: async () => (await import('./commands/generate.ts')).generateCommand,
   doctor: async () => (await import('./commands/doctor.ts')).doctorCommand,
   completion: async () => (await import('./commands/completion.ts')).completionCommand,
   __complete: async () => (await import('./commands/completion.ts')).completeCommand,

@@ -10,7 +10,7 @@ export const helpScreen: string = `
   groups     group list|describe|seek|delete|offset-delete
   cluster    broker list|add|drain|remove  partition  quorum  config  feature
   security   acl  user  quota
-  measure    bench produce|consume|e2e
+  measure    bench produce|consume|e2e  generate prometheus|alerts|grafana
   break      chaos run|kill|cut|delay|disk|respond|inject|faults|heal  sim
   inspect    actor list|inspect|crash|stall|trace  dump-log  api-versions
 

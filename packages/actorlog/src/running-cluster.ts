@@ -5,6 +5,7 @@ import type { ListenerOptions } from '@actorlog/access'
 import type {
   AddBrokerOptions,
   BrokerAddress,
+  BrokerMeasures,
   Cluster,
   ClusterActors,
   ListenerAddresses,
@@ -142,6 +143,7 @@ export interface RunningCluster extends AsyncDisposable {
   /** Does the same for every log line of the brokers. */
   onLog(listener: (line: LogLine) => void): () => void
   status(): Promise<ClusterStatus>
+  measures(): Promise<readonly BrokerMeasures[]>
   /** Resolves when every broker knows what one of them knows now. */
   awaitMetadata?(): Promise<void>
   /** Starts one more broker, without partitions. An event follows whose `detail.state` is `added`. */

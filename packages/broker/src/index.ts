@@ -3,7 +3,7 @@
 export { awaitMetadata } from './await-metadata.ts'
 export { Cluster, type ClusterEvent } from './cluster.ts'
 export type { ClusterOptions } from './cluster-options.ts'
-export type { Counters } from './counters.ts'
+export type { BrokerMeasures, Counters } from './counters.ts'
 export { describeEvent, type ToldEvent } from './describe-event.ts'
 export { HomesError } from './homes.ts'
 export type { ClusterHooks } from './hooks/cluster-hooks.ts'

@@ -63,7 +63,9 @@ export class PartitionSampler {
     return Math.max(INTERVAL_MS, partitions.length * INTERVAL_MS_PER_PARTITION)
   }
 
-  /** The time until one partition of every leader has responded, retries included: what a client waits in a failover. */
+  /**
+   * The time until one partition of every leader has responded, retries included: what a client waits in a failover.
+   */
   async measureLatency(admin: Admin, signal: AbortSignal): Promise<number> {
     if (this.#probed.length === 0) return INTERVAL_MS
     const [at, begun] = [Date.now(), performance.now()]

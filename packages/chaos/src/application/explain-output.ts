@@ -164,7 +164,9 @@ export function explainMissing(
   }
 }
 
-/** Whether the output of a later record of the same partition was sent in this span: then the crash is not the cause. */
+/**
+ * Whether the output of a later record of the same partition was sent in this span: then the crash is not the cause.
+ */
 function hasMovedOn(
   { history, logs }: ApplicationEvidence,
   { inputs, by }: Match,

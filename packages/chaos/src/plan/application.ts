@@ -3,7 +3,9 @@
 /** A workload outside the catalogue: records with unique keys, for the application to consume. */
 export const FEED_WORKLOAD = 'feed'
 
-/** The parameters of a feed. Templates may contain `{{n}}`, `{{key}}`, `{{topic}}`, `{{random}}` and `{{timestamp}}`. */
+/**
+ * The parameters of a feed. Templates may contain `{{n}}`, `{{key}}`, `{{topic}}`, `{{random}}` and `{{timestamp}}`.
+ */
 export type FeedParams = {
   readonly topic: string
   /** Records per second. */

@@ -6,10 +6,12 @@ import { brokerRoutes } from './brokers.ts'
 import { clusterRoutes } from './cluster.ts'
 import { consoleRoutes } from './console.ts'
 import { faultRoutes } from './faults.ts'
+import { monitoringRoutes } from './monitoring.ts'
 
 export const routes: readonly Route[] = [
   // The cluster as a whole.
   ...clusterRoutes,
+  ...monitoringRoutes,
   ...brokerRoutes,
   ...actorRoutes,
   ...faultRoutes,

@@ -1,0 +1,37 @@
+// The routes that Prometheus and orchestrators call. They change nothing, and need no token.
+
+import { type Route, route } from '../route.ts'
+
+export const monitoringRoutes: readonly Route[] = [
+  route({
+    method: 'GET',
+    path: '/metrics',
+    summary: "Metrics in Prometheus' text format",
+    isPublic: true,
+    handle: async ({ cluster }) => (await import('../../metrics/scrape.ts')).scrape(cluster),
+  }),
+  route({
+    method: 'GET',
+    path: '/health',
+    summary: 'The process is alive',
+    isPublic: true,
+    handle: () => ({ status: 'alive' }),
+  }),
+  route({
+    method: 'GET',
+    path: '/ready',
+    summary: 'There is a controller, and every partition has a leader; otherwise status 503',
+    isPublic: true,
+    async handle({ cluster }) {
+      const { controllerId, offline, underReplicated } = await cluster.status()
+      const isReady = controllerId >= 0 && offline === 0
+      const body = {
+        status: isReady ? 'ready' : 'not ready',
+        controllerId,
+        offline,
+        underReplicated,
+      }
+      return Response.json(body, { status: isReady ? 200 : 503 })
+    },
+  }),
+]
