@@ -200,7 +200,9 @@ await check('export the scenario, and run it', async () => {
   await dialog.getByText('kind: kill').waitFor()
   const [file] = await Promise.all([page.waitForEvent('download'), submit('Download')])
   await file.saveAs(join(folder, 'scenario.yaml'))
-  await shell('actorlog sim scenario.yaml --seeds 1')
+  assert.doesNotMatch(await shell('actorlog sim scenario.yaml --seeds 1'), /inconclusive/)
+  // Nothing connects, so the verdict is inconclusive; a file that is refused has another exit code.
+  await assert.rejects(shell('actorlog chaos run scenario.yaml -- true'), { code: 6 })
 })
 
 await check('delete the topic', async () => {

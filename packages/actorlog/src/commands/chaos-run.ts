@@ -140,10 +140,17 @@ async function run(
 
 async function scenarioOf(file: string, warn: Warn): Promise<Scenario> {
   const { readSubject } = await import('../sim/scenario-file.ts')
+  const { workloadKinds } = await import('@actorlog/chaos/workloads')
   const subject = await readSubject(file, warn)
   if ('swarm' in subject) throw usageError(`${file} is a swarm`, `actorlog sim ${file}`)
   const { brokers: _, properties: __, ...simulated } = subject.cluster ?? {}
+  // A file for both commands has feeds for this one, and built-in workloads for sim.
+  const workloads = Array.isArray(subject.workloads) ? subject.workloads : []
+  const builtIn = workloads.some((each) => each?.kind === 'feed')
+    ? workloads.filter((each) => workloadKinds.some(({ name }) => name === each?.kind))
+    : []
   const ignored = [
+    ...builtIn.map(({ kind }) => `the workload ${kind}`),
     ...Object.keys(simulated).map((name) => `cluster.${name}`),
     ...(subject.checks === undefined ? [] : ['checks']),
     ...(subject.heal?.mode === 'core' ? ['heal.mode'] : []),
@@ -151,7 +158,12 @@ async function scenarioOf(file: string, warn: Warn): Promise<Scenario> {
   if (ignored.length > 0) warn(`${file}: only sim uses ${ignored.join(', ')}`)
   // The command takes the place of the module that sim runs.
   if (!Array.isArray(subject.workloads)) return subject
-  return { ...subject, workloads: subject.workloads.filter((each) => each?.kind !== 'program') }
+  return {
+    ...subject,
+    workloads: subject.workloads.filter(
+      (each) => each?.kind !== 'program' && !builtIn.includes(each),
+    ),
+  }
 }
 
 /** A run takes a minute, so a mistake in a path is reported before it. */

@@ -16,6 +16,7 @@ export interface GroupHistory {
   readonly records: Series
   readonly seconds: Series
   membership?: string
+  topics?: readonly string[]
   /** The last record whose time was looked up; it changes only with a commit. */
   next?: { readonly place: string; readonly timestamp: number }
 }
@@ -29,6 +30,11 @@ export class GroupSampler {
 
   constructor(events: EventHistory) {
     this.#events = events
+  }
+
+  /** The topics that the sampled groups read. */
+  get topics(): string[] {
+    return [...this.#groups.values()].flatMap(({ topics = [] }) => topics)
   }
 
   /** The history so far; the group is sampled from now on. */
@@ -53,6 +59,7 @@ export class GroupSampler {
         const history = this.#groups.get(group) ?? { records: new Series(), seconds: new Series() }
         this.#groups.set(group, history)
         this.#noteRebalance(described, history, reportsNew)
+        history.topics = [...new Set(described.offsets.map(({ topic }) => topic))]
         const at = Date.now()
         history.records.add(at, Number(described.lag))
         const since = await waitingSince(client, described, history, signal)

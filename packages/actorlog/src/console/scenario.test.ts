@@ -4,7 +4,7 @@ import type { ClusterEvent } from '../running-cluster.ts'
 import { EventHistory } from './event-history.ts'
 import { scenarioText } from './scenario.ts'
 
-const cluster = { brokers: [1, 2, 5], topics: [], actorKinds: ['partition'] }
+const cluster = { brokers: [1, 2, 5], topics: [], consumedTopics: [], actorKinds: ['partition'] }
 const event = (type: ClusterEvent['type'], timestamp: number, detail: ClusterEvent['detail']) => ({
   type,
   timestamp,

@@ -17,6 +17,8 @@ export interface ScenarioCluster {
     readonly replicas: number
     readonly config?: Readonly<Record<string, string>>
   }[]
+  /** These get the generated records; if there are none, all topics do. */
+  readonly consumedTopics: readonly string[]
   /** The kinds of actors that a scenario can crash. */
   readonly actorKinds: readonly string[]
 }
@@ -62,6 +64,7 @@ export function scenarioText(
   const size = cluster.brokers.length
   const topics =
     cluster.topics.length > 0 ? cluster.topics : [{ name: 'orders', partitions: 3, replicas: 3 }]
+  const read = topics.filter(({ name }) => cluster.consumedTopics.includes(name))
   return [
     '# Exported from the actorlog console.',
     '#   actorlog sim scenario.yaml --seeds 20',
@@ -74,7 +77,11 @@ export function scenarioText(
       (it) => `  - ${JSON.stringify({ ...it, replicas: Math.min(it.replicas, size) })}`,
     ),
     'workloads:',
+    '  # sim runs the queue, and chaos run the feeds.',
     '  - { kind: queue, params: { producers: 2, readers: 1, rate: 20 } }',
+    ...(read.length > 0 ? read : topics).map(
+      ({ name }) => `  - { kind: feed, params: { topic: ${JSON.stringify(name)}, rate: 10 } }`,
+    ),
     faults.length === 0 ? 'faults: []' : 'faults:',
     ...faults,
     `time: ${Math.ceil((Math.max(0, ...clock.values()) + AFTER_LAST_MS) / 1000)}s`,

@@ -104,7 +104,12 @@ class Run {
         throw new EarlyEnd(finding)
       })
     }
-    const hasApplication = plan.workloads.some(isOfApplication) || plan.expect !== undefined
+    // Feeds beside built-in workloads and without a program are for `chaos run`, which brings the application.
+    const isBuiltInOnly =
+      plan.workloads.some((each) => !isOfApplication(each)) &&
+      plan.workloads.every(({ kind }) => kind !== 'program')
+    const hasApplication =
+      (plan.workloads.some(isOfApplication) && !isBuiltInOnly) || plan.expect !== undefined
     this.#application = hasApplication ? this.#openApplication() : undefined
     countPlaces((place) => {
       this.#places[place] = (this.#places[place] ?? 0) + 1

@@ -72,7 +72,8 @@ export const consoleRoutes: readonly Route[] = [
       const context = consoleOf(request)
       const { faultKind } = await import('@actorlog/chaos/faults')
       const actor = faultKind('crash-actor')?.params['actor']
-      const known = (await context.session()).partitions.topics
+      const session = await context.session()
+      const known = session.partitions.topics
       // The export matters most when the cluster is broken, so it settles for what was last seen.
       const ask = { timeout: 2_000 }
       const listed = await withConsoleClient(request, ({ admin }) => admin.listTopics(ask)).catch(
@@ -91,7 +92,12 @@ export const consoleRoutes: readonly Route[] = [
         }),
       )
       const brokers = request.cluster.brokers.map(({ id }) => id)
-      const cluster = { brokers, topics, actorKinds: actor?.type === 'choice' ? actor.of : [] }
+      const cluster = {
+        brokers,
+        topics,
+        consumedTopics: session.groups.topics,
+        actorKinds: actor?.type === 'choice' ? actor.of : [],
+      }
       return { text: scenarioText(context.history.list(), cluster, Date.now()) }
     },
   }),
