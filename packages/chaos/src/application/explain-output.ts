@@ -55,9 +55,14 @@ interface Trace {
   readonly steps: readonly Step[]
 }
 
-function traceOf({ history }: ApplicationEvidence, match: Match, to: string): Trace {
+function traceOf(
+  { history }: ApplicationEvidence,
+  match: Match,
+  to: string,
+  untilMs = Infinity,
+): Trace {
   const sends = history.sends.all.flatMap((send) => {
-    if (send.topic !== to) return []
+    if (send.topic !== to || send.atMs > untilMs) return []
     const index = send.records.findIndex((each) => each.identities[match.by] === match.identity)
     return index < 0 ? [] : [{ send, index }]
   })
@@ -69,7 +74,9 @@ function traceOf({ history }: ApplicationEvidence, match: Match, to: string): Tr
   if (input === undefined || reads === undefined)
     return { fetches: [], commit: undefined, sends, steps: sent }
   const { offset } = input.record
-  const fetches = reads.fetches.filter((each) => each.from <= offset && offset < each.to)
+  const fetches = reads.fetches.filter(
+    (each) => each.from <= offset && offset < each.to && each.atMs <= untilMs,
+  )
   const commit = reads.commits.find((each) => !each.isRefused && each.offset > offset)
   const fetched = fetches.map((each, at) =>
     fetchStep(input, offset, each, at === 0 ? 'fetched' : 'fetched again'),
@@ -197,7 +204,17 @@ export function explainDuplicated(
   to: string,
 ): Explanation {
   const { history } = evidence
-  const { fetches, commit, sends, steps } = traceOf(evidence, match, to)
+  // The story ends with the first copy too many.
+  const stored = traceOf(evidence, match, to).sends.filter(({ send, index }) =>
+    match.outputs.some(
+      ({ partition, record }) =>
+        partition === send.partition && record.timestamp === send.records[index]?.timestamp,
+    ),
+  )
+  const excess = stored
+    .slice(Math.max(1, match.inputs.length))
+    .find(({ send }) => isAcknowledged(send))
+  const { fetches, commit, sends, steps } = traceOf(evidence, match, to, excess?.send.atMs)
   const first = sends[0]?.send
   const last = sends.at(-1)?.send
   const [fromMs, toMs] = [first?.atMs ?? 0, last?.atMs ?? 0]

@@ -15,7 +15,7 @@ def deliver(order):
     errors = []
     producer.produce('receipts', order.value(), order.key(), on_delivery=lambda error, _: errors.append(error))
     producer.flush()
-    return errors == [None]
+    return errors[0] is None
 
 
 while True:
