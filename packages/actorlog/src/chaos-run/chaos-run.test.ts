@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import t from 'tap'
 import { CommandHome } from '../testing/command-line.ts'
 
-t.setTimeout(180_000)
+t.setTimeout(120_000)
 const home = new CommandHome()
 t.teardown(() => home.end())
 const node = process.execPath

@@ -10,6 +10,7 @@ const IN_FLIGHT_MAX = 10_000
 
 /** Begins to feed. The returned function stops, and resolves when the last record is stored. */
 export function startFeeds(context: RunContext, feeds: readonly FeedParams[]): () => Promise<void> {
+  context.signal.throwIfAborted()
   const producer = context.cluster.producer({ linger: 0 })
   const startMs = context.now()
   const states = feeds.map((feed) => ({ feed, sent: 0 }))

@@ -143,6 +143,7 @@ async function conduct(
 ): Promise<ApplicationReport> {
   const { history, signal, now } = context
   const { scenario, plan, stopFeeds, isAtWork } = await begin(context, application, given, options)
+  signal.throwIfAborted()
   const schedule = new FaultSchedule(
     context,
     application,

@@ -22,7 +22,7 @@ export function standardBattery(history: ApplicationHistory): {
     const target = { calls: { api: 'Produce', topic: output.topic } }
     steps.push(
       [{ kind: 'disconnect', target, params: { when: 'amid' }, for: '1s' }, 3],
-      [{ kind: 'refusal', target, params: { error: 'NOT_ENOUGH_REPLICAS' }, for: '1s' }, 3],
+      [{ kind: 'refusal', target, params: { error: 'NOT_ENOUGH_REPLICAS' }, for: '2s' }, 4],
       [{ kind: 'isolate-leader', params: { from: 'peers' }, for: '8s' }, 10],
     )
   }
