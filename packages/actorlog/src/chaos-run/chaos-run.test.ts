@@ -22,8 +22,9 @@ const billing = file(
   const producer = cluster.producer()
   const consumer = cluster.consumer({ topics: 'orders', group: 'billing', from: 'earliest', commit: 'manual' })
   for await (const { key, value } of consumer) {
-    if (process.argv[2] === 'early') await consumer.commit()
-    await producer.send('invoices', { key, value })
+    const invoice = () => producer.send('invoices', { key, value })
+    if (process.argv[2] === 'early') setTimeout(invoice, 1500)
+    else await invoice()
     await consumer.commit()
   }`,
 )
