@@ -79,6 +79,7 @@ export class Injector {
       const work = world.capture(() => undo?.())
       undo = undefined
       scope.removeRules()
+      scope.cancelTimers()
       leave()
       await this.#healed(fault, work)
     })

@@ -19,6 +19,8 @@ const ROLES_MS = 200
 export interface Scope {
   readonly world: World
   removeRules(): void
+  /** What a fault has planned for "at once" takes real time here, and must not happen after its healing. */
+  cancelTimers(): void
 }
 
 /** One cluster. */
@@ -140,17 +142,32 @@ export class LiveWorld {
       isOver = true
       for (const remove of removals) remove()
     }
-    return { world: this.#world(own), removeRules }
+    const timers = new Set<Removal>()
+    const later = (ms: number, due: () => void): Removal => {
+      const cancel = this.later(ms, () => {
+        timers.delete(cancel)
+        due()
+      })
+      timers.add(cancel)
+      return () => timers.delete(cancel) && cancel()
+    }
+    const cancelTimers = (): void => {
+      for (const cancel of timers) cancel()
+    }
+    return { world: this.#world(own, later), removeRules, cancelTimers }
   }
 
-  #world(own: <Case, Fate>(hook: Hook<Case, Fate>) => Hook<Case, Fate>): World {
+  #world(
+    own: <Case, Fate>(hook: Hook<Case, Fate>) => Hook<Case, Fate>,
+    later: World['later'],
+  ): World {
     const rules = this.#rules
     const nowMs = (): number => this.#nowMs
     return {
       get nowMs() {
         return nowMs()
       },
-      later: (ms, due) => this.later(ms, due),
+      later,
       random: (name) => this.#key.child(name).stream(),
       cluster: this.cluster,
       processes: this.#processes,
