@@ -12,7 +12,7 @@ const YAML = `brokers: 2
 storage: memory
 topics:
   - { name: orders, partitions: 6, config: { cleanup.policy: [compact, delete] } }
-properties: { num.partitions: 2, log.retention.hours: 5, auto.create.topics.enable: false }
+properties: { num.partitions: 2, log.retention.hours: 5, auto.create.topics.enable: false, log.roll.ms: 9223372036854775807 }
 users:
   - { name: app, mechanism: SCRAM-SHA-256, password: { env: APP_PASSWORD } }
   - { name: other, password: hunter2 }
@@ -46,6 +46,7 @@ t.test('a flag comes before a variable, and that before the file', async (t) => 
     folder: undefined,
     properties: { 'num.partitions': '3', 'log.retention.hours': '7' },
   })
+  t.equal(options.properties['log.roll.ms'], '9223372036854775807')
   t.same(options.variables, ['KAFKA_NUM_PARTITIONS'])
   t.match(options.origins, {
     'num.partitions': 'KAFKA_NUM_PARTITIONS',

@@ -40,7 +40,8 @@ const text = v.pipe(v.string('must be text'), v.nonEmpty('must not be empty'))
 const count = (max: number) => {
   const message = `must be a whole number from 1 to ${max}`
   return v.pipe(
-    v.number(message),
+    // A template or a variable gives text.
+    v.union([v.number(), v.pipe(v.string(), v.digits(message), v.transform(Number))], message),
     v.integer(message),
     v.minValue(1, message),
     v.maxValue(max, message),
@@ -84,7 +85,7 @@ const schema = object({
   brokers: v.optional(count(100)),
   controllers: v.optional(v.number('must be a number')),
   threadsPerBroker: v.optional(count(29)),
-  port: v.optional(v.union([v.number(), v.literal('auto')], 'must be a number or auto')),
+  port: v.optional(v.union([v.number(), v.string()], 'must be a number or auto')),
   storage: v.optional(choice(['durable', 'memory'])),
   dir: v.optional(text),
   advertise: v.optional(text),
@@ -245,7 +246,7 @@ async function contentOf(path: string, warn: Warn): Promise<unknown> {
     return module.default
   }
   // JSON is YAML too, and this parser tells the line without quoting it.
-  const { LineCounter, parseDocument } = await import('yaml')
+  const { LineCounter, parseDocument, visit } = await import('yaml')
   const lineCounter = new LineCounter()
   const document = parseDocument(source, {
     lineCounter,
@@ -260,6 +261,13 @@ async function contentOf(path: string, warn: Warn): Promise<unknown> {
       `${path}: syntax error in line ${lineCounter.linePos(fault.pos[0]).line}: ${what}`,
     )
   }
+  visit(document, {
+    // Kafka's longs, such as 9223372036854775807, have more digits than a number keeps.
+    Scalar(_, node) {
+      if (typeof node.value === 'number' && /^-?\d{16,}$/.test(node.source ?? ''))
+        node.value = node.source
+    },
+  })
   try {
     return document.toJS()
   } catch {
