@@ -42,7 +42,8 @@ async function execute(
     import('../start/start-flags.ts'),
     import('../cluster/cluster.ts'),
   ])
-  const given = { ...flags, config: false, memory: true, port: 'auto' }
+  // `Cluster.start` sets up the listeners, so their settings must reach it.
+  const given = { ...flags, config: false, listeners: false, memory: true, port: 'auto' }
   const { brokers, properties, topics } = await startOptions(
     io,
     given,
