@@ -8,7 +8,8 @@ import { REQUESTS } from '../../../actors/dist/api/fixtures/requests.js'
 import { ORDERS } from '../../../actors/dist/api/fixtures/small-cluster.js'
 import { Broker } from '../differences/broker.mjs'
 
-const [ADMIN, CLIENT] = ['127.0.0.2', '127.0.0.1']
+// Kafka's broker is a client of its controller, from the first address.
+const [ADMIN, CLIENT] = ['127.0.0.1', '127.0.0.2']
 const [TOPIC, GROUP, CLUSTER, TRANSACTION] = [2, 3, 4, 5]
 const TYPES = [TOPIC, GROUP, CLUSTER, TRANSACTION]
 const [ALL, DESCRIBE, DENY, ALLOW] = [2, 8, 2, 3]
@@ -78,6 +79,8 @@ async function prepare(side) {
     { key: 'readers', keyType: 0 },
     (it) => it.errorCode === 0,
   )
+  const share = { coordinatorKeys: [`readers:${side.orders}:0`], keyType: 2 }
+  await until(side, 'FindCoordinator', 6, share, (it) => it.coordinators[0].errorCode === 0)
   const partitions = [{ partitionIndex: 0, committedOffset: 0, committedMetadata: '' }]
   const commit = { groupId: 'readers', topics: [{ name: 'orders', partitions }] }
   await until(side, 'OffsetCommit', 8, commit, (it) => it.topics[0].partitions[0].errorCode === 0)
@@ -142,10 +145,14 @@ for (const [column, creations] of Object.entries(COLUMNS)) {
     if (column === 'allowed' && DISRUPTIVE.test(of.name)) continue
     if (column.startsWith('groups') && /^(JoinGroup|SyncGroup|DeleteGroups)$/.test(of.name))
       continue
-    for (let version = Math.max(minVersion, of.versions[0]); version <= maxVersion; version++) {
+    // Served requests take longer, and ../differences compares them in every version.
+    const first = column === 'allowed' ? maxVersion : Math.max(minVersion, of.versions[0])
+    for (let version = first; version <= maxVersion; version++) {
       for (const [at, request] of REQUESTS[of.name](version).entries()) {
         // It has no response to compare.
         if (request.acks === 0) continue
+        // Kafka fails on it while it denies it, and never answers.
+        if (request.users === null) continue
         const [kafka, our] = await Promise.all(sides.map((it) => outcome(it, of, version, request)))
         requests++
         if (/=(29|30|31|53|65)\b/.test(kafka)) denials++

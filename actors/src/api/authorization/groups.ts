@@ -1,4 +1,5 @@
 // The rules of the APIs of classic and consumer groups, and of their offsets.
+
 import { ZERO_UUID } from '@actorlog/bytes'
 import { heartbeatRefused, undescribedGroup } from '@actorlog/groups'
 import { errorCodes } from '@actorlog/protocol'
@@ -8,6 +9,7 @@ import type {
   OffsetFetchResponsePartitionInput,
 } from '@actorlog/protocol/client'
 import type { Outcome } from '../api.ts'
+import { limitRepeats } from '../repeats.ts'
 import {
   CLUSTER_DENIED,
   GROUP_DENIED,
@@ -24,6 +26,7 @@ const KeyType = { group: 0, transaction: 1, share: 2 } as const
 /** The first versions that ask about several keys or groups. */
 const COORDINATOR_KEYS_FROM = 4
 const OFFSET_GROUPS_FROM = 8
+const SHARE_KEYS_FROM = 6
 
 /** The text for a group whose members have partitions of topics that the client may not see. */
 export const HIDDEN_TOPICS =
@@ -188,9 +191,9 @@ function coordinatorError(keyType: number, key: string, may: Permissions): numbe
   if (keyType === KeyType.group && !may.group('describe', key)) return GROUP_DENIED
   if (keyType === KeyType.transaction && !may.transaction('describe', key))
     return TRANSACTION_DENIED
-  return keyType === KeyType.share && !may.cluster('clusterAction')
-    ? CLUSTER_DENIED
-    : errorCodes.NONE
+  // Earlier versions have no such keys, and the handler says so.
+  const isShare = keyType === KeyType.share && may.caller.apiVersion >= SHARE_KEYS_FROM
+  return isShare && !may.cluster('clusterAction') ? CLUSTER_DENIED : errorCodes.NONE
 }
 
 type ServeOffsets = Serve<OffsetFetchRequest, OffsetFetchResponseInput>
@@ -221,10 +224,11 @@ function offsetsOfGroups(
 ): Outcome<OffsetFetchResponseInput> {
   const [groups, denied] = split(request.groups, ({ groupId }) => may.group('describe', groupId))
   const errors = denied.map(({ groupId }) => ({ groupId, errorCode: GROUP_DENIED, topics: [] }))
-  const listed = new Set(groups.filter(({ topics }) => topics === null).map((it) => it.groupId))
+  // The handler answers in this order.
+  const asked = limitRepeats(groups, ({ groupId }) => groupId)
   return serve({ ...request, groups }, (response) => {
-    const shown = (response.groups ?? []).map((group) => {
-      return { ...group, topics: visibleOffsets(group.topics, listed.has(group.groupId), may) }
+    const shown = (response.groups ?? []).map((group, at) => {
+      return { ...group, topics: visibleOffsets(group.topics, asked[at]?.topics === null, may) }
     })
     return { ...response, groups: [...shown, ...errors] }
   })

@@ -1,6 +1,9 @@
 // The rules of the APIs that write, read and delete records.
+import { errorCodes } from '@actorlog/protocol'
+import type { ProduceRequest } from '@actorlog/protocol/client'
 import { replicaIdOf } from '../../peers/fetch-plan.ts'
 import { mapAnswer } from '../api.ts'
+import { transactionRefusal } from '../transactional-produce.ts'
 import {
   partitionErrors,
   type Rules,
@@ -22,7 +25,10 @@ export const RECORD_RULES: Rules<
 > = {
   produce(request, may, serve) {
     const { transactionalId, acks } = request
-    const isOwner = transactionalId === null || may.transaction('write', transactionalId)
+    const isOwner =
+      transactionalId === null ||
+      may.transaction('write', transactionalId) ||
+      !hasTransactionalRecords(request)
     const [topicData, denied] = split(
       request.topicData,
       (it) => isOwner && may.topicByIdOrName('write', it),
@@ -99,4 +105,9 @@ export const RECORD_RULES: Rules<
     }))
     return serve({ ...request, topics }, (it) => ({ ...it, topics: [...it.topics, ...errors] }))
   },
+}
+
+/** They are the ones that would be refused without an id. */
+function hasTransactionalRecords(request: ProduceRequest): boolean {
+  return transactionRefusal({ ...request, transactionalId: null }) !== errorCodes.NONE
 }

@@ -1,9 +1,11 @@
 // The rules of the APIs of share groups, and of those between brokers and share coordinators.
+
 import { type Uuid, ZERO_UUID } from '@actorlog/bytes'
 import { shareHeartbeatRefused, undescribedShareGroup } from '@actorlog/groups'
 import { errorCodes } from '@actorlog/protocol'
 import { errorResponse, stateResult } from '@actorlog/share-groups'
 import type { Outcome } from '../api.ts'
+import { limitRepeats } from '../repeats.ts'
 import { HIDDEN_TOPICS, subscriptionError, withOperations } from './groups.ts'
 import {
   CLUSTER_DENIAL,
@@ -84,16 +86,17 @@ export const SHARE_GROUP_RULES: Rules<
   describeShareGroupOffsets(request, may, serve) {
     const [groups, denied] = split(request.groups, ({ groupId }) => may.group('describe', groupId))
     const errors = denied.map(({ groupId }) => ({ groupId, topics: [], errorCode: GROUP_DENIED }))
-    const listed = new Set(groups.filter(({ topics }) => topics === null).map((it) => it.groupId))
+    // The handler answers in this order.
+    const asked = limitRepeats(groups, ({ groupId }) => groupId)
     return serve({ groups }, (response) => {
-      const shown = response.groups.map((group) => ({
+      const shown = response.groups.map((group, at) => ({
         ...group,
         topics: group.topics.flatMap((topic) => {
           if (may.topic('describe', topic.topicName)) return [topic]
           const partitions = topic.partitions.map(({ partitionIndex }) => {
             return { partitionIndex, startOffset: -1, leaderEpoch: 0, ...TOPIC_DENIAL }
           })
-          return listed.has(group.groupId) ? [] : [{ ...topic, topicId: ZERO_UUID, partitions }]
+          return asked[at]?.topics === null ? [] : [{ ...topic, topicId: ZERO_UUID, partitions }]
         }),
       }))
       return { ...response, groups: [...shown, ...errors] }

@@ -1,4 +1,5 @@
 // The rules of the APIs that list, create, change and delete topics, and of those for settings.
+
 import { ZERO_UUID } from '@actorlog/bytes'
 import { ConfigResource } from '@actorlog/metadata'
 import { errorCodes } from '@actorlog/protocol'
@@ -10,6 +11,7 @@ import type {
   MetadataRequestTopic,
 } from '@actorlog/protocol/client'
 import type { Outcome } from '../api.ts'
+import { BROKER_LOGGER } from '../config-changes.ts'
 import {
   CLUSTER_DENIAL,
   CLUSTER_DENIED,
@@ -25,6 +27,8 @@ import {
 
 /** The first version of Metadata that may name topics by id. */
 const METADATA_IDS_FROM = 12
+
+const CONFIG_TYPES: readonly number[] = [...Object.values(ConfigResource), BROKER_LOGGER]
 
 interface Resource {
   readonly resourceType: number
@@ -137,6 +141,19 @@ export const TOPIC_RULES: Rules<
   },
 
   describeConfigs(request, may, serve) {
+    // As in Kafka, a type that no ACL covers fails the whole request.
+    if (!request.resources.every(({ resourceType }) => CONFIG_TYPES.includes(resourceType))) {
+      const error = {
+        errorCode: errorCodes.INVALID_REQUEST,
+        errorMessage: 'Unexpected resource type.',
+      }
+      return {
+        answer: {
+          throttleTimeMs: 0,
+          results: request.resources.map((it) => ({ ...it, ...error, configs: [] })),
+        },
+      }
+    }
     const [resources, errors] = splitResources(request.resources, 'describeConfigs', may)
     return serve({ ...request, resources }, (response) => ({
       ...response,
@@ -144,8 +161,16 @@ export const TOPIC_RULES: Rules<
     }))
   },
 
-  alterConfigs: alterAllowed,
-  incrementalAlterConfigs: alterAllowed,
+  alterConfigs: (request, may, serve) =>
+    alterAllowed(
+      request,
+      may,
+      serve,
+      (it) => isOtherBroker(it, may) || it.resourceType === BROKER_LOGGER,
+    ),
+
+  incrementalAlterConfigs: (request, may, serve) =>
+    alterAllowed(request, may, serve, (it) => isOtherBroker(it, may)),
 
   listConfigResources: (request, may, serve) =>
     may.cluster('describeConfigs')
@@ -188,12 +213,22 @@ function deletionError(
   return { name, topicId, errorCode: errorCodes.UNKNOWN_TOPIC_OR_PARTITION, errorMessage }
 }
 
+function isOtherBroker({ resourceType, resourceName }: Resource, { view }: Permissions): boolean {
+  return (
+    resourceType === ConfigResource.broker && !['', String(view.brokerId)].includes(resourceName)
+  )
+}
+
+/** As in Kafka, a resource that the handler refuses for everyone gets that error rather than a denial. */
 function alterAllowed<Q extends { readonly resources: readonly Resource[] }>(
   request: Q,
   may: Permissions,
   serve: Serve<Q, AlterConfigsResponseInput>,
+  isInvalid: (resource: Resource) => boolean,
 ): Outcome<AlterConfigsResponseInput> {
-  const [resources, errors] = splitResources(request.resources, 'alterConfigs', may)
+  const [invalid, valid] = split(request.resources, isInvalid)
+  const [allowed, errors] = splitResources(valid, 'alterConfigs', may)
+  const resources = [...allowed, ...invalid]
   return serve({ ...request, resources }, (it) => ({
     ...it,
     responses: [...it.responses, ...errors],
