@@ -154,6 +154,9 @@ for (const [column, creations] of Object.entries(COLUMNS)) {
         // Kafka fails on it while it denies it, and never answers.
         if (request.users === null) continue
         const [kafka, our] = await Promise.all(sides.map((it) => outcome(it, of, version, request)))
+        // Kafka leaves one of these samples unanswered where it is allowed.
+        if (of.name === 'DescribeShareGroupOffsets' && kafka === '(no answer)' && our === '')
+          continue
         requests++
         if (/=(29|30|31|53|65)\b/.test(kafka)) denials++
         const text = `${of.name} #${at}: ${kafka} | ${our}`
