@@ -30,12 +30,14 @@ final class Members {
   /** One consumer; all are polled in turn on one thread. */
   static final class Member implements ConsumerRebalanceListener {
     final KafkaConsumer<String, String> consumer;
+    final boolean isCooperative;
     int revoked = 0;
 
     Member(String group, Map<String, Object> more) {
       Map<String, Object> settings = new HashMap<>(Map.of(
           "bootstrap.servers", servers, "auto.offset.reset", "earliest", "group.id", group, "group.protocol", "consumer"));
       settings.putAll(more);
+      isCooperative = more.toString().contains("Cooperative");
       consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
       live.add(this);
     }
@@ -57,6 +59,12 @@ final class Members {
     public void onPartitionsAssigned(Collection<TopicPartition> partitions) {}
 
     public void onPartitionsRevoked(Collection<TopicPartition> partitions) {
+      revoked += partitions.size();
+      // A cooperative member reads on during a rebalance, after its automatic commit.
+      if (isCooperative) consumer.commitSync();
+    }
+
+    public void onPartitionsLost(Collection<TopicPartition> partitions) {
       revoked += partitions.size();
     }
   }

@@ -36,6 +36,7 @@ const SAYS: Readonly<Record<string, Expectation>> = {
     apis: ['ConsumerGroupHeartbeat', 'OffsetCommit', 'OffsetFetch'],
     params: { members: 3, usesRegex: true },
   },
+  'share-group': { apis: ['ShareGroupHeartbeat', 'ShareFetch'], params: {} },
   group: {
     apis: ['JoinGroup', 'SyncGroup', 'Heartbeat', 'LeaveGroup', 'OffsetCommit', 'OffsetFetch'],
     params: { members: 3, churnMs: 1_000, sessionMs: 6_000, rebalanceMs: 6_000, rate: 20 },
