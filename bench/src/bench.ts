@@ -24,6 +24,8 @@ export interface BenchOptions<Name extends string> {
   readonly figures: Readonly<Record<Name, Figure>>
   readonly warmUpRounds?: number
   readonly rounds?: number
+  /** Quotients to report, each of two figures of the same round. One whose figures were not taken is left out. */
+  readonly ratios?: Readonly<Record<string, readonly [dividend: string, divisor: string]>>
   /** What must hold between the figures: names a gate and tells its value and its bound. */
   readonly gates?: (readings: Readonly<Record<Name, Reading>>) => readonly Gate[]
   /** What else belongs to the figures, printed as it is. */
@@ -42,7 +44,7 @@ export async function bench<Name extends string>(
 ): Promise<Readonly<Record<Name, Reading>>> {
   const { name, figures, warmUpRounds = 2, rounds = 7 } = options
   const names = Object.keys(figures) as Name[]
-  const taken = new Map<Name, number[]>(names.map((figure) => [figure, []]))
+  const taken = new Map<string, number[]>(names.map((figure) => [figure, []]))
   for (let round = -warmUpRounds; round < rounds; round++) {
     for (const figure of names) {
       const value = await figures[figure].round()
@@ -52,12 +54,27 @@ export async function bench<Name extends string>(
   const readings = Object.fromEntries(
     names.map((figure) => [figure, summarize(figures[figure].unit, taken.get(figure) ?? [])]),
   ) as Record<Name, Reading>
+  const ratios: Record<string, Reading> = {}
+  for (const [ratio, pair] of Object.entries(options.ratios ?? {})) {
+    const [dividends, divisors] = pair.map((figure) => taken.get(figure))
+    if (dividends === undefined || divisors === undefined) continue
+    const quotients = dividends.map((value, round) => value / (divisors[round] ?? Number.NaN))
+    ratios[ratio] = summarize('×', quotients)
+  }
   const gates = (options.gates?.(readings) ?? []).map((gate) => ({
     ...gate,
     isMet: gate.value >= gate.atLeast,
   }))
   const machine = { cpu: cpus()[0]?.model, cores: cpus().length, load: loadavg()[0], node: version }
-  const result = { bench: name, readings, gates, ...options.details, machine, commit: commit() }
+  const result = {
+    bench: name,
+    readings,
+    ratios,
+    gates,
+    ...options.details,
+    machine,
+    commit: commit(),
+  }
   stdout.write(`${JSON.stringify(result)}\n`)
   if (argv.includes('--gate') && gates.some((gate) => !gate.isMet)) globalThis.process.exitCode = 1
   return readings

@@ -1,0 +1,199 @@
+// Apache Kafka as the other side of a benchmark: its published jars from Maven, combined nodes on loopback, and the JVM
+// options of its own start script.
+import { type ChildProcess, execFile, spawn, spawnSync } from 'node:child_process'
+import { randomBytes } from 'node:crypto'
+import { once } from 'node:events'
+import { closeSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { createServer } from 'node:net'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { setTimeout as pause } from 'node:timers/promises'
+import { fileURLToPath } from 'node:url'
+import { promisify } from 'node:util'
+import { ActorlogError, Client } from '@actorlog/client'
+
+const POM = fileURLToPath(new URL('../../test/compatibility/apache-kafka/pom.xml', import.meta.url))
+const HOST = '127.0.0.1'
+const START_MS_MAX = 180_000
+const JVM_OPTIONS = [
+  '-Xms1G',
+  '-Xmx1G',
+  '-server',
+  '-XX:+UseG1GC',
+  '-XX:MaxGCPauseMillis=20',
+  '-XX:InitiatingHeapOccupancyPercent=35',
+  '-XX:+ExplicitGCInvokesConcurrent',
+  '-XX:MaxInlineLevel=15',
+]
+const run = promisify(execFile)
+
+/** The shape of the cluster. */
+export interface ApacheKafkaOptions {
+  /** Default 3. */
+  readonly nodes?: number
+  /** Broker settings for every node. */
+  readonly settings?: Readonly<Record<string, string>>
+  /** Adds a listener named SECURED; brokers keep talking to each other in plaintext. */
+  readonly secured?: 'SSL' | 'SASL_PLAINTEXT' | 'SASL_SSL'
+}
+
+/** The ports of one node. */
+interface NodePorts {
+  readonly id: number
+  readonly client: number
+  readonly controller: number
+  readonly secured: number
+}
+
+/** A running cluster of Apache Kafka. */
+export class ApacheKafka {
+  readonly bootstrapServers: string
+  /** The addresses of the listener that `secured` asked for. */
+  readonly securedServers: string
+  readonly #folder = mkdtempSync(join(tmpdir(), 'actorlog-kafka-'))
+  readonly #children: ChildProcess[] = []
+
+  /** Why it cannot run on this machine; undefined when it can. */
+  static missing(): string | undefined {
+    const absent = ['java', 'mvn'].filter(
+      (program) => spawnSync(program, ['-version']).status !== 0,
+    )
+    return absent.length === 0 ? undefined : `no ${absent.join(' and ')} on this machine`
+  }
+
+  /** Resolves when every broker is listed in the metadata. */
+  static async start(options: ApacheKafkaOptions = {}): Promise<ApacheKafka> {
+    const nodes = await freePorts(options.nodes ?? 3)
+    const cluster = new ApacheKafka(nodes)
+    try {
+      await cluster.#start(nodes, options)
+    } catch (error) {
+      await cluster.stop()
+      throw error
+    }
+    return cluster
+  }
+
+  private constructor(nodes: readonly NodePorts[]) {
+    this.bootstrapServers = nodes.map(({ client }) => `${HOST}:${client}`).join()
+    this.securedServers = nodes.map(({ secured }) => `${HOST}:${secured}`).join()
+  }
+
+  get pids(): number[] {
+    return this.#children.flatMap(({ pid }) => pid ?? [])
+  }
+
+  /** Kills the nodes and removes their data. */
+  async stop(): Promise<void> {
+    const running = this.#children.filter(isRunning)
+    for (const child of running) child.kill('SIGKILL')
+    await Promise.all(running.map((child) => once(child, 'exit')))
+    rmSync(this.#folder, { recursive: true, force: true })
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.stop()
+  }
+
+  async #start(nodes: readonly NodePorts[], options: ApacheKafkaOptions): Promise<void> {
+    const classPath = await this.#classPath()
+    // An id that began with a hyphen would be taken for an option.
+    const clusterId = `A${randomBytes(16).toString('base64url').slice(1)}`
+    const files = nodes.map((node) => {
+      const file = join(this.#folder, `${node.id}.properties`)
+      const settings = settingsOf(node, nodes, options, join(this.#folder, `data-${node.id}`))
+      const lines = Object.entries(settings).map(([key, value]) => `${key}=${value}\n`)
+      writeFileSync(file, lines.join(''))
+      return file
+    })
+    const tool = ['-XX:TieredStopAtLevel=1', '-cp', classPath, 'kafka.tools.StorageTool']
+    await Promise.all(
+      files.map((it) => run('java', [...tool, 'format', '-t', clusterId, '-c', it])),
+    )
+    const output = openSync(this.#outputFile, 'a')
+    for (const file of files) {
+      const words = [...JVM_OPTIONS, '-cp', classPath, 'kafka.Kafka', file]
+      this.#children.push(spawn('java', words, { stdio: ['ignore', output, output] }))
+    }
+    closeSync(output)
+    const deadline = performance.now() + START_MS_MAX
+    while ((await this.#listedBrokers()) < nodes.length) {
+      if (performance.now() > deadline || !this.#children.every(isRunning)) {
+        throw new Error(`Apache Kafka did not start:\n${readFileSync(this.#outputFile, 'utf8')}`)
+      }
+      await pause(200)
+    }
+  }
+
+  get #outputFile(): string {
+    return join(this.#folder, 'output.log')
+  }
+
+  async #classPath(): Promise<string> {
+    const file = join(this.#folder, 'class-path')
+    const goal = ['dependency:build-classpath', '-DincludeScope=runtime']
+    await run('mvn', ['-q', '-B', '-f', POM, ...goal, `-Dmdep.outputFile=${file}`])
+    return readFileSync(file, 'utf8')
+  }
+
+  async #listedBrokers(): Promise<number> {
+    try {
+      await using client = await Client.connect(this.bootstrapServers)
+      return (await client.admin.describeCluster()).brokers.length
+    } catch (error) {
+      if (error instanceof ActorlogError) return 0
+      throw error
+    }
+  }
+}
+
+function isRunning({ exitCode, signalCode }: ChildProcess): boolean {
+  return exitCode === null && signalCode === null
+}
+
+function settingsOf(
+  node: NodePorts,
+  nodes: readonly NodePorts[],
+  { settings, secured }: ApacheKafkaOptions,
+  folder: string,
+): Readonly<Record<string, string | number>> {
+  const replicas = Math.min(3, nodes.length)
+  const inSync = replicas < 3 ? 1 : 2
+  const advertised = [`PLAINTEXT://${HOST}:${node.client}`]
+  if (secured !== undefined) advertised.push(`SECURED://${HOST}:${node.secured}`)
+  return {
+    'process.roles': 'broker,controller',
+    'node.id': node.id,
+    'controller.quorum.voters': nodes.map((it) => `${it.id}@${HOST}:${it.controller}`).join(),
+    listeners: [...advertised, `CONTROLLER://${HOST}:${node.controller}`].join(),
+    'advertised.listeners': advertised.join(),
+    'controller.listener.names': 'CONTROLLER',
+    'listener.security.protocol.map': `CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,SECURED:${secured ?? 'SSL'}`,
+    'log.dirs': folder,
+    'offsets.topic.replication.factor': replicas,
+    'transaction.state.log.replication.factor': replicas,
+    'transaction.state.log.min.isr': inSync,
+    'share.coordinator.state.topic.replication.factor': replicas,
+    'share.coordinator.state.topic.min.isr': inSync,
+    'default.replication.factor': replicas,
+    'min.insync.replicas': inSync,
+    // As here, the files of a deleted topic go at once, and do not fill the page cache for a minute.
+    'log.segment.delete.delay.ms': 0,
+    ...settings,
+  }
+}
+
+/** All are held at once, so that no two are the same. */
+async function freePorts(nodes: number): Promise<NodePorts[]> {
+  const servers = Array.from({ length: 3 * nodes }, () => createServer().listen(0, HOST))
+  await Promise.all(servers.map((server) => once(server, 'listening')))
+  const ports = servers.map((server) => {
+    const address = server.address()
+    return typeof address === 'object' && address !== null ? address.port : 0
+  })
+  await Promise.all(servers.map((server) => once(server.close(), 'close')))
+  return Array.from({ length: nodes }, (_, at) => {
+    const [client = 0, controller = 0, secured = 0] = ports.slice(3 * at)
+    return { id: at + 1, client, controller, secured }
+  })
+}
