@@ -26,6 +26,7 @@ export type {
   RemoteInspector,
   RingFill,
   ThreadListing,
+  ThreadLoad,
   TraceEntry,
   TraceFilter,
 } from './inspection/reports.ts'

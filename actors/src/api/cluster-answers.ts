@@ -41,7 +41,7 @@ export function partitionAnswer(
 }
 
 /** Its broker is down or has no such listener, or has lost the disk with the replica. */
-function isOffline(view: BrokerView, partition: PartitionImage, id: number): boolean {
+export function isOffline(view: BrokerView, partition: PartitionImage, id: number): boolean {
   const broker = view.image.brokers.get(id)
   if (broker === undefined || broker.fenced) return true
   return endpointOf(broker, view.listenerName) === undefined || !hasDirectory(broker, partition, id)

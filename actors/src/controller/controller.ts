@@ -50,7 +50,7 @@ import { PendingReplies, undecided } from './pending-replies.ts'
 import { type MemberMessages, QuorumMember, type Sent } from './quorum-member.ts'
 import { quorumTimeouts } from './quorum-timeouts.ts'
 import { type SnapshotKept, SnapshotTaking } from './snapshot-taking.ts'
-import { type VoterReport, voterReport } from './voter-report.ts'
+import { type VoterReport, voterMeasures, voterReport } from './voter-report.ts'
 
 /** The shortest interval between checks for timeouts. */
 const TICK_MS_MIN = 100
@@ -150,6 +150,10 @@ export class ControllerActor implements Actor<Own> {
         return this.#snapshot(context)
       case 'snapshotKept':
         return this.#snapshotKept(message, context)
+      case 'measure': {
+        const log = this.#log as MetadataLog
+        return context.reply(message.replyTo, voterMeasures(this.#props.nodeId, member.raft, log))
+      }
       case 'resign':
         this.#writeBootstrap(context)
         member.resign()

@@ -1,6 +1,7 @@
 // The state of a voter of the quorum, for consoles, invariants and post-mortems.
 import type { Controller, MetadataImage } from '@actorlog/metadata'
 import type { Raft, RoleName } from '@actorlog/raft'
+import type { VoterMeasures } from '../protocols/controller-protocol.ts'
 import type { MetadataLog } from './metadata-log.ts'
 
 /** One voter, between two messages. */
@@ -21,6 +22,24 @@ export interface VoterReport {
   readonly folder: string
   /** The committed state, as one immutable object. */
   readonly image: MetadataImage
+}
+
+export function voterMeasures<Waiter>(
+  nodeId: number,
+  raft: Raft<Waiter>,
+  log: MetadataLog,
+): VoterMeasures {
+  return {
+    nodeId,
+    role: raft.voterIds.includes(nodeId) || raft.role === 'leader' ? raft.role : 'observer',
+    epoch: raft.epoch,
+    leaderId: raft.leaderId ?? -1,
+    votedFor: raft.votedId ?? -1,
+    voters: raft.voterIds.length,
+    highWatermark: raft.highWatermark,
+    endOffset: log.endOffset,
+    lastEpoch: log.lastEpoch,
+  }
 }
 
 export function voterReport(

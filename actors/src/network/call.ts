@@ -2,6 +2,7 @@
 import type { RequestHeader } from '@actorlog/protocol'
 import type { Block } from '@actorlog/runtime'
 import type { ApiHandler, RoomReply, Scatter } from '../api/api.ts'
+import type { RequestTimes, Stopwatch } from '../view/request-times.ts'
 import type { Place } from './response-queue.ts'
 
 /** One request in flight. */
@@ -11,6 +12,9 @@ export interface Call {
   readonly handler: ApiHandler
   readonly request: unknown
   readonly arrivedAt: number
+  readonly times: RequestTimes
+  /** Only for the sample of requests whose time is split into parts. */
+  readonly stopwatch: Stopwatch | undefined
   /** Blocks of the request's records: needed until every room has replied. */
   readonly blocks: Block[]
   /** Blocks of the answer's records: needed until it is sent. */
@@ -33,6 +37,8 @@ export function newCall(
   handler: ApiHandler,
   request: unknown,
   arrivedAt: number,
+  times: RequestTimes,
+  stopwatch: Stopwatch | undefined,
 ): Call {
   const scatter: Scatter<unknown> = { asks: [], gather: () => ({ answer: null }) }
   return {
@@ -41,6 +47,8 @@ export function newCall(
     handler,
     request,
     arrivedAt,
+    times,
+    stopwatch,
     blocks: [],
     answerBlocks: [],
     scatter,

@@ -92,7 +92,9 @@ export class ConnectionActor implements Actor<Own> {
   /** The handlers that keep something for this connection. */
   readonly #closeListeners = new Set<ApiHandler>()
   readonly #outbox: Outbox
-  readonly #meter: TrafficMeter
+  #meter: TrafficMeter | undefined
+  /** When the socket was last read. The time of the turn would hide the wait for it. */
+  #arrivedAt = 0
   /** Copies of requests that wait until the client has read earlier answers, which may be far larger than they. */
   readonly #deferred: Uint8Array[] = []
   /** Of answers since the last write. */
@@ -113,7 +115,6 @@ export class ConnectionActor implements Actor<Own> {
     this.#socket = props.socket
     this.#outbox = new Outbox(props.socket)
     this.#idleness = props.idleness
-    this.#meter = TrafficMeter.of(props.view)
     this.#sasl = props.security?.sasl
     const { host, port } = props.socket.remote
     this.#faults = new ClientFaults(props.faults, `${host}:${port}`)
@@ -186,13 +187,19 @@ export class ConnectionActor implements Actor<Own> {
     const drained = context.device('drained')
     const ended = context.device('ended')
     const closed = context.device('closed')
+    const { clock } = context.doors
+    this.#meter = TrafficMeter.of(context)
+    this.#meter.connected(this.#props.view.listenerName, 1)
     this.#intake = new Intake({
       arena: context.arena,
       scratch: this.#props.scratch,
       frameBytesMax: this.#props.view.settings.number('socket.request.max.bytes'),
       frameBytesMaxNow: () =>
         this.#sasl?.identity === undefined ? this.#sasl?.options.frameBytesMax : undefined,
-      arrived: () => arrived({}),
+      arrived: () => {
+        this.#arrivedAt = clock.now()
+        return arrived({})
+      },
     })
     if (this.#sasl !== undefined) {
       this.#tokenVerified = context.device('tokenVerified')
@@ -258,9 +265,19 @@ export class ConnectionActor implements Actor<Own> {
       const kind = handler === undefined ? 'unknown_api' : 'unsupported_version'
       return this.#cut(kind, `API ${apiKey} version ${apiVersion} is not supported`, context)
     }
+    const times = (this.#meter as TrafficMeter).timesOf(apiKey)
+    const stopwatch = times.sample(context.doors.clock, this.#arrivedAt)
     const request = handler.api.request.decode(reader, apiVersion)
     expectWithinLimits(reader, apiKey)
-    const call = newCall(this.#queue.enter(), header, handler, request, context.now)
+    const call = newCall(
+      this.#queue.enter(),
+      header,
+      handler,
+      request,
+      this.#arrivedAt,
+      times,
+      stopwatch,
+    )
     this.#calls.add(call)
     if (handler.closed !== undefined) this.#closeListeners.add(handler)
     const caller = this.#caller(call, block, context)
@@ -339,6 +356,7 @@ export class ConnectionActor implements Actor<Own> {
         const options = { timeoutMs, carry: { call, index } }
         context.ask<AnyAsk, string, Awaited>(to as ActorRef<AnyAsk>, message, 'replied', options)
       }
+      call.stopwatch?.lap('local')
       if (outcome.pauseMs !== undefined) {
         call.awaited = 1
         const due = { type: 'replied', carry: { call, index: 0 } } as const
@@ -358,10 +376,14 @@ export class ConnectionActor implements Actor<Own> {
     // Until it is encoded, its memory belongs to the call, so that a stopping connection releases it.
     const parts = answer === null ? [] : encodeResponse(handler.api, header, answer as never)
     for (const { length } of parts) this.#unwrittenBytes += length
-    this.#meter.answered(call, answer, context.now)
+    this.#meter?.answered(call, answer, this.#props.view)
+    call.stopwatch?.lap('local')
+    // With acks=0 no write will end its time.
+    if (answer === null)
+      call.times.observe(context.doors.clock.now() - call.arrivedAt, call.stopwatch)
     this.#calls.delete(call)
     releaseAll(call.blocks)
-    this.#queue.settle(place, { parts, blocks })
+    this.#queue.settle(place, { parts, blocks, timed: answer === null ? undefined : call })
     this.#outbox.fill(this.#queue)
     if (!this.#outbox.isEmpty) context.atTurnEnd({ type: 'flushDue' })
     this.#resumeReading(context)
@@ -371,6 +393,7 @@ export class ConnectionActor implements Actor<Own> {
     call.replies[index] = reply
     if (--call.awaited > 0) return
     if (this.#isClosed) return this.#drop(call, context)
+    call.stopwatch?.lap('remote')
     this.#perform(call, call.scatter.gather(call.replies), context)
   }
 
@@ -382,7 +405,7 @@ export class ConnectionActor implements Actor<Own> {
 
   #flush(context: Context<Own>): void {
     if (this.#outbox.isEmpty || this.#isClosed) return
-    this.#outbox.write()
+    this.#outbox.write(context.doors.clock)
     this.#unwrittenBytes = 0
     this.#idleness.activeAt = context.now
     this.#pauseReading(context)
@@ -475,6 +498,7 @@ export class ConnectionActor implements Actor<Own> {
     this.#isClosed = true
     this.#props.ended()
     const { view, id } = this.#props
+    this.#meter?.connected(view.listenerName, -1)
     for (const handler of this.#closeListeners) handler.closed?.(view, id, context)
     this.#intake?.close()
     this.#socket.destroy()

@@ -1,9 +1,9 @@
 // Answers of one connection on their way out, one write per turn. The kernel reads them in place: their memory is held
 // until it has taken them, however many follow.
-import type { Socket } from '@actorlog/ports'
+import type { Clock, Socket } from '@actorlog/ports'
 import type { Block } from '@actorlog/runtime'
 import { releaseAll } from './call.ts'
-import type { ResponseQueue } from './response-queue.ts'
+import type { ResponseQueue, Timed } from './response-queue.ts'
 
 interface Written {
   readonly blocks: Block[]
@@ -17,6 +17,8 @@ export class Outbox {
   #parts: Uint8Array[] = []
   /** The blocks that `#parts` lie in. */
   #blocks: Block[] = []
+  /** The requests that `#parts` answer. */
+  readonly #timed: Timed[] = []
   /** Written but not yet taken by the kernel, oldest first. */
   readonly #written: Written[] = []
   #writtenBytes = 0
@@ -32,13 +34,19 @@ export class Outbox {
 
   /** Takes the answers that are due from the queue. */
   fill(queue: ResponseQueue): void {
-    queue.drainInto(this.#parts, this.#blocks)
+    queue.drainInto(this.#parts, this.#blocks, this.#timed)
   }
 
-  write(): void {
+  write(clock: Clock): void {
     const parts = this.#parts
     this.#parts = []
+    for (const { stopwatch } of this.#timed) stopwatch?.lap('responseQueue')
     this.#socket.write(parts)
+    const now = clock.now()
+    for (let timed = this.#timed.pop(); timed !== undefined; timed = this.#timed.pop()) {
+      timed.stopwatch?.lap('responseSend', now)
+      timed.times.observe(now - timed.arrivedAt, timed.stopwatch)
+    }
     for (const { length } of parts) this.#writtenBytes += length
     if (this.#blocks.length > 0) {
       this.#written.push({ blocks: this.#blocks, endsAtByte: this.#writtenBytes })

@@ -1,12 +1,21 @@
 // Sends answers in the order of their requests, whenever they are ready. Every request takes a place when it arrives;
 // its answer waits there until all places before it are settled.
 import type { Block } from '@actorlog/runtime'
+import type { RequestTimes, Stopwatch } from '../view/request-times.ts'
+
+/** A request whose time ends when its answer is written. */
+export interface Timed {
+  readonly arrivedAt: number
+  readonly times: RequestTimes
+  readonly stopwatch: Stopwatch | undefined
+}
 
 /** An answer: the parts to send (none when none is owed), and the memory they lie in. */
 export interface PlacedAnswer {
   readonly parts: readonly Uint8Array[]
   /** Held until the parts are sent. */
   readonly blocks: readonly Block[]
+  readonly timed?: Timed | undefined
 }
 
 /** The place of one request's answer. */
@@ -38,14 +47,15 @@ export class ResponseQueue {
     place.answer ??= answer
   }
 
-  /** Moves the answers that are due to `out`, and their memory to `blocks`. */
-  drainInto(out: Uint8Array[], blocks: Block[]): void {
+  /** Moves the answers that are due to `out`, their memory to `blocks`, and their requests to `timed`. */
+  drainInto(out: Uint8Array[], blocks: Block[], timed: Timed[]): void {
     for (;;) {
       const answer = this.#places[0]?.answer
       if (answer === undefined) return
       this.#places.shift()
       for (const part of answer.parts) out.push(part)
       for (const block of answer.blocks) blocks.push(block)
+      if (answer.timed !== undefined) timed.push(answer.timed)
     }
   }
 

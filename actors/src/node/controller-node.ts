@@ -75,6 +75,9 @@ export class ControllerNodeActor implements Actor<Own> {
         const known = { controllerId: this.#leaderId, isServing: this.#isServing, replicas: [] }
         return context.reply(message.replyTo, { status: JSON.stringify(nodeStatus(view, known)) })
       }
+      // It has neither traffic nor replicas.
+      case 'measure':
+        return context.reply(message.replyTo, { json: 'null' })
       case 'createTopics':
         return context.reply(message.replyTo, { faults: ['topics are made by a broker'] })
       case 'shutdown':

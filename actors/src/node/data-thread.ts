@@ -22,6 +22,7 @@ import type {
   RouteChange,
 } from '../protocols/data-thread-protocol.ts'
 import type { LiveView } from '../view/live-view.ts'
+import { ThreadMeter } from '../view/thread-meter.ts'
 import type { DataFolders } from './data-folders.ts'
 import type { DataThreadProps } from './node-props.ts'
 import { type HostMessages, ReplicaHost } from './replica-host.ts'
@@ -88,7 +89,10 @@ export class DataThreadActor implements Actor<Own> {
       case 'peerChanged':
         return host.replicas.fetchers.gateChanged(message.brokerId, message.gate)
       case 'replicas':
-        return context.reply(message.replyTo, { replicas: host.statuses })
+        return context.reply(message.replyTo, {
+          replicas: host.statuses,
+          measures: ThreadMeter.of(context).read(view.image),
+        })
       // This thread gets an image before the first one does.
       case 'awaitView':
         return context.reply(message.replyTo, {})

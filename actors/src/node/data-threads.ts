@@ -8,16 +8,15 @@ import type { ActorRef, Context, MessageOf, ReplyTo, Sent, TellOf } from '@actor
 import type {
   DataThreadProtocol,
   Followed,
-  HostedStatus,
   RouteChange,
   SharedReports,
+  ThreadReplicas,
 } from '../protocols/data-thread-protocol.ts'
 import type { HostProtocol } from '../protocols/host-protocol.ts'
 import type { LiveView } from '../view/live-view.ts'
 import { LOGS_TIMEOUT_MS } from './replica-host.ts'
 
 type Thread = ActorRef<DataThreadProtocol>
-type Replicas = { readonly replicas: readonly HostedStatus[] }
 type Closed = { readonly cleanPaths: readonly string[] }
 
 /** The messages that the root passes on to `receive`. If one of these asks fails, so must the root. */
@@ -25,7 +24,7 @@ export interface DataThreadsMessages
   extends Pick<SharedReports, 'routesChanged'>,
     Pick<HostProtocol, 'awaitView'> {
   threadFollows(message: Followed & { readonly carry: Replies<Followed> }): void
-  threadListed(message: Replicas & { readonly carry: Replies<Replicas> }): void
+  threadListed(message: ThreadReplicas & { readonly carry: Replies<ThreadReplicas> }): void
   threadClosed(message: Closed & { readonly carry: Replies<Closed> }): void
   routesDue(message: object): void
   viewDue(message: object): void
@@ -97,8 +96,8 @@ export class DataThreads {
   }
 
   /** Collects the replicas of all further threads. */
-  listReplicas(done: (replicas: readonly HostedStatus[]) => void): void {
-    const options = this.#gather<Replicas>((all) => done(all.flatMap(({ replicas }) => replicas)))
+  listReplicas(done: (threads: readonly ThreadReplicas[]) => void): void {
+    const options = this.#gather<ThreadReplicas>(done)
     for (const thread of this.#threads) {
       this.#context.ask(thread, { type: 'replicas' }, 'threadListed', options)
     }

@@ -4,8 +4,13 @@ import { delta, type MetadataImage, NO_LEADER } from '@actorlog/metadata'
 
 export type ImageEvent = Readonly<Record<string, unknown>>
 
-/** Events of the step from one image to the next, as broker `id` reports them. */
-export function imageEvents(before: MetadataImage, after: MetadataImage, id: number): ImageEvent[] {
+/** Events of the step from one image to the next, as broker `id` reports them, and counts them. */
+export function imageEvents(
+  before: MetadataImage,
+  after: MetadataImage,
+  id: number,
+  count: (name: string) => void,
+): ImageEvent[] {
   const events: ImageEvent[] = []
   const changes = delta(before, after)
   for (const { before: was, after: is } of changes.topics.values()) {
@@ -19,6 +24,8 @@ export function imageEvents(before: MetadataImage, after: MetadataImage, id: num
       const { name: topic } = is
       if (old.leader !== now.leader) {
         const { leader, leaderEpoch } = now
+        if (leader === id) count('leader.elections')
+        if (leader === id && now.recovering) count('leader.unclean_elections')
         events.push({
           event: 'election',
           topic,
@@ -30,6 +37,8 @@ export function imageEvents(before: MetadataImage, after: MetadataImage, id: num
       }
       if (old.isr.join() !== now.isr.join()) {
         const { isr, replicas } = now
+        if (old.isr.some((member) => !isr.includes(member))) count('isr.shrinks')
+        if (isr.some((member) => !old.isr.includes(member))) count('isr.expands')
         events.push({ event: 'isr', topic, partition, isr, replicas: replicas.length })
       }
     }

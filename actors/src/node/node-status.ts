@@ -1,7 +1,6 @@
 // What one broker is and does, for status commands and the console: its own replicas, and the cluster as it
 // knows it.
 import { disabledFeatures, type MetadataImage, NO_LEADER } from '@actorlog/metadata'
-import type { Traffic } from '../network/traffic-meter.ts'
 import type { HostedStatus } from '../protocols/data-thread-protocol.ts'
 import type { BrokerView } from '../view/broker-view.ts'
 
@@ -23,8 +22,8 @@ export interface NodeStatus {
   /** Partitions that each broker has a replica of, by broker id. */
   readonly assigned: Readonly<Record<string, number>>
   readonly replicas: readonly HostedStatus[]
-  /** Only in the reply of a broker to `status`. */
-  readonly traffic?: Traffic
+  /** Also when the replicas themselves were not asked for. */
+  readonly replicaCount: number
   /** The metadata records of ACLs, credentials, tokens and quotas, counted by type. */
   readonly keptRecords: Readonly<Record<string, number>>
   readonly hasAuthorizer?: boolean
@@ -55,6 +54,7 @@ export function nodeStatus(
     hasAuthorizer: view.access.authorizer(view) !== undefined,
     disabledFeatures: disabledFeatures(image),
     replicas,
+    replicaCount: replicas.length,
   }
 }
 

@@ -22,18 +22,24 @@ import { type AcceptorProtocol, acceptorKind, type Opened } from '../network/acc
 import { TrafficMeter } from '../network/traffic-meter.ts'
 import { nodeCodec } from '../protocols/codecs.ts'
 import type { ControllerAnswer } from '../protocols/controller-protocol.ts'
-import type { DataThreadReports, HostedStatus } from '../protocols/data-thread-protocol.ts'
+import type {
+  DataThreadReports,
+  HostedStatus,
+  ThreadReplicas,
+} from '../protocols/data-thread-protocol.ts'
 import type { GateProtocol } from '../protocols/gate.protocol.ts'
 import type { LifecycleProtocol } from '../protocols/lifecycle-protocol.ts'
 import type { NewTopic, NodeProtocol } from '../protocols/node-protocol.ts'
 import type { ControllerReports } from '../protocols/report-protocols.ts'
 import type { LiveView } from '../view/live-view.ts'
+import { ThreadMeter } from '../view/thread-meter.ts'
 import type { DataFolders } from './data-folders.ts'
 import { DataThreads, type DataThreadsMessages } from './data-threads.ts'
 import { type DirectoryAssignerProtocol, directoryAssignerKind } from './directory-assigner.ts'
 import { EventLog } from './event-log.ts'
 import { imageEvents } from './image-events.ts'
 import { lifecycleKind } from './lifecycle.ts'
+import { type NodeMeasures, topicStates } from './node-measures.ts'
 import { listenersOf, type NodeProps } from './node-props.ts'
 import { type NodeStatus, nodeStatus } from './node-status.ts'
 import { type HostMessages, ReplicaHost } from './replica-host.ts'
@@ -106,12 +112,13 @@ export class NodeActor implements Actor<Own> {
       case 'events':
         return this.#events.subscribe((lines) => context.reply(message.replyTo, { lines }))
       case 'status':
-        return this.#threads?.listReplicas((others) => {
-          const traffic = this.#view && TrafficMeter.of(this.#view).read()
-          context.reply(message.replyTo, {
-            status: JSON.stringify({ ...this.#status(others), traffic }),
-          })
+        return this.#threads?.listReplicas((threads) => {
+          const status = this.#status(threads.flatMap(({ replicas }) => replicas))
+          const shown = message.withoutReplicas === true ? { ...status, replicas: [] } : status
+          context.reply(message.replyTo, { status: JSON.stringify(shown) })
         })
+      case 'measure':
+        return this.#measure(message, context)
       case 'createTopics':
         return this.#createTopics(message.topics, message.replyTo, context)
       case 'topicsMade':
@@ -271,7 +278,8 @@ export class NodeActor implements Actor<Own> {
     // Earlier, clients would see a cluster without this broker, and librdkafka never refreshes an empty list of
     // brokers.
     if (isUp(image) && !isUp(before)) context.tell(acceptor, { type: 'serve' })
-    for (const event of imageEvents(before, image, brokerId)) this.#events.tell(event)
+    const count = (name: string): void => context.count(name)
+    for (const event of imageEvents(before, image, brokerId, count)) this.#events.tell(event)
     this.#tellLifecycle(context)
   }
 
@@ -316,6 +324,29 @@ export class NodeActor implements Actor<Own> {
     const replicas = [...(this.#host?.statuses ?? []), ...others]
     const known = { controllerId: this.#controllerId, isServing: this.#isReady, replicas }
     return nodeStatus(this.#view as LiveView, known)
+  }
+
+  #measure({ depth, replyTo }: MessageOf<Own> & { type: 'measure' }, context: Context<Own>): void {
+    const view = this.#view as LiveView
+    if (depth === 'topics')
+      return context.reply(replyTo, { json: JSON.stringify(topicStates(view)) })
+    const reply = (threads: readonly ThreadReplicas[]): void => {
+      const measures: NodeMeasures = {
+        brokerId: view.brokerId,
+        brokerEpoch: view.brokerEpoch,
+        metadataOffset: view.image.endOffset,
+        traffic: TrafficMeter.of(context).read(view.image),
+        offlineDirectories: this.#folders?.failedIds.length ?? 0,
+        replicas: threads.flatMap(({ replicas }) => replicas),
+        threads: threads.map(({ measures }) => measures),
+      }
+      context.reply(replyTo, { json: JSON.stringify(measures) })
+    }
+    if (depth === 'traffic') return reply([])
+    this.#threads?.listReplicas((others) => {
+      const measures = ThreadMeter.of(context).read(view.image)
+      reply([{ replicas: this.#host?.statuses ?? [], measures }, ...others])
+    })
   }
 
   #createTopics(topics: readonly NewTopic[], replyTo: TopicsReply, context: Context<Own>): void {

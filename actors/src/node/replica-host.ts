@@ -73,8 +73,8 @@ export class ReplicaHost {
 
   get statuses(): readonly HostedStatus[] {
     return this.replicas.logs.map(({ topic, partition, log }) => {
-      const { logStartOffset, highWatermark, endOffset, sizeBytes } = log
-      return { topic, partition, logStartOffset, highWatermark, endOffset, sizeBytes }
+      const { logStartOffset, highWatermark, endOffset, sizeBytes, segmentCount: segments } = log
+      return { topic, partition, logStartOffset, highWatermark, endOffset, sizeBytes, segments }
     })
   }
 

@@ -8,6 +8,7 @@ import { LONG_MAX } from '@actorlog/bytes'
 import type { TopicConfig } from '@actorlog/config'
 import type { BaseContext, Context, ReplyTo } from '@actorlog/runtime'
 import type { Log } from '@actorlog/storage'
+import { ThreadMeter } from '../view/thread-meter.ts'
 
 /** The message that the partition sends itself, and answers by calling `flush`. */
 export interface Flushable {
@@ -38,7 +39,7 @@ export class Flushing {
   /** The log has grown. Throws StorageError when it must be flushed immediately and cannot. */
   appended(context: Context<Flushable>): void {
     const { flushMessages, flushMs } = this.config
-    if (this.#log.endOffset - this.#log.recoveryPoint >= flushMessages) return this.#log.flush()
+    if (this.#log.endOffset - this.#log.recoveryPoint >= flushMessages) return this.#sync(context)
     if (flushMs === 0) {
       this.#isOwed = true
       context.atTurnEnd({ type: 'flushDue' })
@@ -62,7 +63,7 @@ export class Flushing {
   /** At the end of the turn, or of the interval. Throws StorageError; then call `refuse`. */
   flush(context: BaseContext): void {
     this.#hasTimer = false
-    this.#log.flush()
+    this.#sync(context)
     for (const { replyTo, reply } of this.#take()) context.reply(replyTo, reply)
   }
 
@@ -71,6 +72,17 @@ export class Flushing {
     for (const { replyTo, reply, refusal } of this.#take()) {
       context.reply(replyTo, refusal(reply as never))
     }
+  }
+
+  #sync(context: BaseContext): void {
+    const records = this.#log.endOffset - this.#log.recoveryPoint
+    if (records <= 0) return
+    const { clock } = context.doors
+    const begunAt = clock.now()
+    this.#log.flush()
+    const meter = ThreadMeter.of(context)
+    meter.flushMicroseconds.observe((clock.now() - begunAt) * 1000)
+    meter.flushRecords.observe(records)
   }
 
   #take(): readonly Held[] {

@@ -31,6 +31,7 @@ import type { FetchProtocol, HoldBlock } from '../protocols/fetch-protocol.ts'
 import type { PartitionFetched } from '../protocols/partition-protocol.ts'
 import type { BrokerView } from '../view/broker-view.ts'
 import { targetKey } from '../view/partition-key.ts'
+import { ThreadMeter } from '../view/thread-meter.ts'
 import { fetchAnswerOf } from './fetch-answer.ts'
 import { FetchPlan, type FetchPlanOptions, type PartitionRead, replicaIdOf } from './fetch-plan.ts'
 import { ReadSpace } from './read-space.ts'
@@ -365,7 +366,11 @@ export class FetchActor implements Actor<Own> {
     for (const { target, found } of reads) {
       const { topicId, want } = target
       const copy = { topicId, partition: want.partition, follower }
-      if (follower >= 0) this.#throttle.copied(copy, found.sizeBytes)
+      if (follower >= 0 && found.sizeBytes > 0) {
+        this.#throttle.copied(copy, found.sizeBytes)
+        ThreadMeter.of(context).replication.of(topicId, this.#view.image).bytesOut +=
+          found.sizeBytes
+      }
       for (const block of found.blocks ?? []) if (hold?.(block) !== true) block.release()
     }
     const { throttleTimeMs, errorCode, responses, nodeEndpoints } = answer

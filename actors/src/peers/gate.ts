@@ -18,6 +18,7 @@ import { gateCodec } from '../generated/gate.codec.ts'
 import type { GateProtocol } from '../protocols/gate.protocol.ts'
 import { type GateApi, gateApis, handledApiKeys } from '../protocols/gate-apis.ts'
 import type { BrokerView } from '../view/broker-view.ts'
+import { ThreadMeter } from '../view/thread-meter.ts'
 
 /** Requests of all other brokers together; each has only a few in flight. */
 const MAILBOX_CAPACITY = 16_384
@@ -33,6 +34,7 @@ type Parts = { readonly errorCode: number; readonly parts: Uint8Array[] }
 interface Carry {
   readonly replyTo: ReplyTo<Parts>
   readonly apiVersion: number
+  readonly arrivedAt: number
   readonly response: MessageCodec<unknown, never>
   /** The blocks of the answer's records; undefined once they are released. */
   blocks: Block[] | undefined
@@ -82,6 +84,11 @@ export class GateActor implements Actor<Own> {
         if (message.response === undefined) {
           return this.#refuse(message.carry, errorCodes.NOT_CONTROLLER, context)
         }
+        // Only the fetches of followers hold blocks.
+        if (message.carry.blocks !== undefined) {
+          const totalMs = context.doors.clock.now() - message.carry.arrivedAt
+          ThreadMeter.of(context).followerFetches.observe(totalMs)
+        }
         return this.#reply(message.carry, message.response, context)
       case 'quorumAnswered':
         return this.#reply(message.carry, message.response.body, context)
@@ -100,7 +107,13 @@ export class GateActor implements Actor<Own> {
     const api = gateApis.get(apiKey)
     if (api === undefined) return context.count('gate.unknown')
     const response = api.api.response as never
-    const carry: Carry = { replyTo, apiVersion, response, blocks: undefined }
+    const carry: Carry = {
+      replyTo,
+      apiVersion,
+      response,
+      arrivedAt: context.now,
+      blocks: undefined,
+    }
     if (handledApiKeys.has(apiKey)) {
       // The link's memory is only valid during this message.
       const copies = parts.map((part) => new Uint8Array(part))

@@ -28,6 +28,7 @@ import { type FetchAnswer, fetchAnswer, gateRequest } from '../protocols/gate-re
 import type { FetchPosition, PartitionProtocol } from '../protocols/partition-protocol.ts'
 import type { BrokerView } from '../view/broker-view.ts'
 import { targetKey } from '../view/partition-key.ts'
+import { ThreadMeter } from '../view/thread-meter.ts'
 import { held } from './held-records.ts'
 import type { CopiedReplica, Throttle } from './throttle.ts'
 
@@ -317,6 +318,10 @@ export class ReplicaFetcherActor implements Actor<Own> {
     }
     const sizeBytes = records.reduce((sum, view) => sum + view.length, 0)
     this.#props.throttle.copied(this.#copied(followed), sizeBytes)
+    if (sizeBytes > 0) {
+      const { image } = this.#props.view
+      ThreadMeter.of(context).replication.of(followed.topicId, image).bytesIn += sizeBytes
+    }
     const mustMove = records.length > 0 || !isConsistent(data)
     const taken: Taken = { followed, blocks, leaves: mustMove ? sent : undefined }
     context.ask(followed.replica, news, 'appended', { carry: taken })

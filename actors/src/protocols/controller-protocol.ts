@@ -2,7 +2,7 @@
 // Bodies are decoded messages of the protocol.
 import type { ControllerRequest, ControllerResponse } from '@actorlog/metadata'
 import type { DescribeQuorumRequest, DescribeQuorumResponse } from '@actorlog/protocol/client'
-import type { RaftRequest, RaftResponse } from '@actorlog/raft'
+import type { RaftRequest, RaftResponse, RoleName } from '@actorlog/raft'
 import type { ActorRef } from '@actorlog/runtime'
 import type { GateProtocol } from './gate.protocol.ts'
 
@@ -10,6 +10,21 @@ import type { GateProtocol } from './gate.protocol.ts'
 export interface ControllerAnswer {
   readonly errorCode: number
   readonly response: ControllerResponse | undefined
+}
+
+/** One member of the quorum, or a broker that observes it. */
+export interface VoterMeasures {
+  readonly nodeId: number
+  readonly role: RoleName | 'observer'
+  readonly epoch: number
+  /** -1 when unknown. */
+  readonly leaderId: number
+  /** -1 when it has not voted in this epoch. */
+  readonly votedFor: number
+  readonly voters: number
+  readonly highWatermark: number
+  readonly endOffset: number
+  readonly lastEpoch: number
 }
 
 /** What the room of the controller understands. */
@@ -39,6 +54,7 @@ export interface ControllerProtocol {
     readonly brokerId: number
     readonly gate: ActorRef<GateProtocol> | undefined
   }): void
+  measure(message: object): VoterMeasures
   /** Hands leadership over; replies when the voters have been told. */
   resign(message: object): { readonly done: true }
 }

@@ -2,6 +2,7 @@
 import type { Uuid } from '@actorlog/bytes'
 import type { ImagePatch } from '@actorlog/metadata'
 import type { ActorRef } from '@actorlog/runtime'
+import type { PackedHistogram } from '@actorlog/telemetry'
 import type { CoordinatorProtocol } from './coordinator-protocol.ts'
 import type { GateProtocol } from './gate.protocol.ts'
 import type { HostProtocol } from './host-protocol.ts'
@@ -39,6 +40,27 @@ export interface HostedStatus {
   readonly highWatermark: number
   readonly endOffset: number
   readonly sizeBytes: number
+  readonly segments: number
+}
+
+/** The records of one topic that were copied from leaders, and served to followers. */
+export interface ReplicationBytes {
+  bytesIn: number
+  bytesOut: number
+}
+
+/** What the replicas of one thread have counted since its start. */
+export interface ThreadMeasures {
+  readonly replication: readonly (Readonly<ReplicationBytes> & { readonly topic: string })[]
+  /** Of the flushes that `flush.messages` and `flush.ms` demand: their times, and the records of each. */
+  readonly flushMicroseconds: PackedHistogram
+  readonly flushRecords: PackedHistogram
+}
+
+/** The replicas of one thread. */
+export interface ThreadReplicas {
+  readonly replicas: readonly HostedStatus[]
+  readonly measures: ThreadMeasures
 }
 
 /** A thread's replicas follow an image. */
@@ -79,7 +101,7 @@ export interface DataThreadProtocol extends HostProtocol, SharedReports {
     readonly brokerId: number
     readonly gate: ActorRef<GateProtocol> | undefined
   }): void
-  replicas(message: object): { readonly replicas: readonly HostedStatus[] }
+  replicas(message: object): ThreadReplicas
   /** Flushes and closes the logs; replies with the directories in which nothing needs recovery. */
   close(message: object): { readonly cleanPaths: readonly string[] }
 }

@@ -30,7 +30,9 @@ export interface NodeProtocol {
   /** Events since the last reply, one JSON text each; replies when there is one. */
   events(message: object): { readonly lines: string[] }
   /** What this broker is and does, as JSON text. */
-  status(message: object): { readonly status: string }
+  status(message: { readonly withoutReplicas?: boolean }): { readonly status: string }
+  /** `NodeMeasures`, or for `topics` a list of `TopicState`. */
+  measure(message: { readonly depth: 'traffic' | 'replicas' | 'topics' }): { readonly json: string }
   /** Creates topics; existing ones are fine. `faults` says which could not be created, and why. */
   createTopics(message: { readonly topics: NewTopic[] }): { readonly faults: string[] }
   /** Moves leadership away, flushes and closes the logs; replies when all is on disk. The controller keeps running. */

@@ -13,6 +13,7 @@ import { endNode, type Host } from './host.ts'
 import { Inspection } from './inspection/inspection.ts'
 import type { ClusterActors } from './inspection/reports.ts'
 import { type ListenerAddresses, listenerAddresses } from './listeners.ts'
+import { Measures } from './measures.ts'
 import { answersOf, type BrokerState, type Member, membersOf, nodeName, propsOf } from './member.ts'
 import {
   type AddBrokerOptions,
@@ -104,6 +105,11 @@ export class Cluster implements AsyncDisposable {
     return this.#inspection
   }
 
+  /** The numbers for metrics. */
+  get measures(): Measures {
+    return new Measures(this.#host, () => this.#members)
+  }
+
   /** The system that runs the brokers, for faults that act below them. */
   get host(): Host {
     return this.#host
@@ -147,9 +153,12 @@ export class Cluster implements AsyncDisposable {
   }
 
   /** The status of each live broker, and its view of the cluster. */
-  async statuses(): Promise<NodeStatus[]> {
+  async statuses(options: { readonly withoutReplicas?: boolean } = {}): Promise<NodeStatus[]> {
     return await answersOf(this.#members, async ({ ref }) => {
-      const asked = this.#host.system.ask(ref as ActorRef<NodeProtocol>, { type: 'status' })
+      const asked = this.#host.system.ask(ref as ActorRef<NodeProtocol>, {
+        type: 'status',
+        ...options,
+      })
       return JSON.parse((await asked).status) as NodeStatus
     })
   }

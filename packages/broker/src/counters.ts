@@ -1,5 +1,5 @@
 // A broker's counters under flat names: those of its rooms, and those of the actor system.
-import type { NodeStatus } from '@actorlog/actors'
+import type { NodeMeasures } from '@actorlog/actors'
 import type { NodeCounters } from '@actorlog/runtime'
 import type { Host } from './host.ts'
 
@@ -7,7 +7,7 @@ import type { Host } from './host.ts'
 export type Counters = Readonly<Record<string, number>>
 
 /** A live broker's replicas and traffic. */
-export type BrokerMeasures = Pick<NodeStatus, 'brokerId' | 'replicas' | 'traffic'>
+export type BrokerMeasures = NodeMeasures
 
 /** A node's counters so far and its current memory use, sorted by name. */
 export async function readCounters({ system, inspect }: Host, node: string): Promise<Counters> {

@@ -22,6 +22,7 @@ export type {
   TracedMessage,
 } from './inspection/reports.ts'
 export type { ListenerAddresses } from './listeners.ts'
+export type { Measures, ThreadMeasures } from './measures.ts'
 export type { BrokerState } from './member.ts'
 export type {
   AddBrokerOptions,

@@ -151,12 +151,12 @@ export class StartedCluster implements AsyncDisposable {
   }
 
   measures(): Promise<readonly BrokerMeasures[]> {
-    return this.#cluster.statuses()
+    return this.#cluster.measures.brokers('replicas')
   }
 
   async status(): Promise<ClusterSummary> {
     const [statuses, counters] = await Promise.all([
-      this.#cluster.statuses(),
+      this.#cluster.statuses({ withoutReplicas: true }),
       this.#cluster.counters(),
     ])
     // The broker with the highest metadata offset has the latest view.
@@ -168,7 +168,7 @@ export class StartedCluster implements AsyncDisposable {
     const brokers = this.#cluster.brokers.map((broker) => {
       const own = statuses.find(({ brokerId }) => brokerId === broker.id)
       const leads = newest?.leads[String(broker.id)] ?? 0
-      const replicas = own?.replicas.length ?? 0
+      const replicas = own?.replicaCount ?? 0
       return { ...broker, leads, replicas, counters: counters.get(broker.id) ?? {} }
     })
     return {

@@ -125,6 +125,10 @@ export class Log {
     return this.#parts.segments.sizeBytes
   }
 
+  get segmentCount(): number {
+    return this.#parts.segments.count
+  }
+
   /** What a power failure could lose. */
   get unflushed(): Unflushed {
     const sizeBytes = this.#parts.segments.unsyncedBytesFrom(this.recoveryPoint)

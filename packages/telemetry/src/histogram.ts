@@ -40,6 +40,11 @@ export class Histogram {
   }
 }
 
+/** A histogram outside any registry, for its own thread only. */
+export function localHistogram(): Histogram {
+  return new Histogram(new Float64Array(HISTOGRAM_SLOTS), 0)
+}
+
 /** A snapshot of a histogram. */
 export interface HistogramSnapshot {
   readonly count: number
@@ -65,6 +70,31 @@ export function mergeHistograms(snapshots: readonly HistogramSnapshot[]): Histog
     }
   }
   return { count: buckets.reduce((total, bucket) => total + bucket, 0), sum, buckets }
+}
+
+/** A snapshot as plain data, without its empty buckets. */
+export interface PackedHistogram {
+  readonly sum: number
+  readonly buckets: readonly (readonly [bucket: number, count: number])[]
+}
+
+export function pack({ sum, buckets }: HistogramSnapshot): PackedHistogram {
+  const filled: [number, number][] = []
+  buckets.forEach((count, bucket) => {
+    if (count > 0) filled.push([bucket, count])
+  })
+  return { sum, buckets: filled }
+}
+
+/** The snapshot of `packed`; with `earlier`, of the values that the same histogram has observed since. */
+export function unpack(packed: PackedHistogram, earlier?: PackedHistogram): HistogramSnapshot {
+  const buckets = new Float64Array(BUCKETS)
+  for (const [bucket, count] of packed.buckets) buckets[bucket] = count
+  for (const [bucket, count] of earlier?.buckets ?? []) {
+    buckets[bucket] = (buckets[bucket] as number) - count
+  }
+  const count = buckets.reduce((total, bucket) => total + bucket, 0)
+  return { count, sum: packed.sum - (earlier?.sum ?? 0), buckets }
 }
 
 /** The value below which the share `q` (0 to 1) of all values lies; NaN without values. */

@@ -2,7 +2,17 @@
 // messages of a thread.
 export type { Counter } from './counter.ts'
 export type { Gauge } from './gauge.ts'
-export { type Histogram, type HistogramSnapshot, mergeHistograms, quantile } from './histogram.ts'
+export {
+  countBelow,
+  type Histogram,
+  type HistogramSnapshot,
+  localHistogram,
+  mergeHistograms,
+  type PackedHistogram,
+  pack,
+  quantile,
+  unpack,
+} from './histogram.ts'
 export { LineLimit } from './line-limit.ts'
 export { Log, LogLevels, type LogSink } from './log.ts'
 export {

@@ -10,6 +10,7 @@ export function remoteInspector(
 ): RemoteInspector {
   return {
     list: (pattern, limit) => deliver((it) => it.list(pattern, limit)),
+    load: () => deliver((it) => it.load()),
     detail: (path) => deliver((it) => it.detail(path)),
     crash: (path) => deliver((it) => it.crash(path)),
     stall: (path, durationMs) => deliver((it) => it.stall(path, durationMs)),

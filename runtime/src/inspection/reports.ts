@@ -40,6 +40,26 @@ export interface ThreadListing {
   readonly rings: readonly RingFill[]
 }
 
+/** The last minute of a worker's event loop. */
+export interface LoopLoad {
+  /** From 0 to 1: the share of the time in which it waited for events. */
+  readonly idleRatio: number
+  /** How late each tick of an interval timer was. */
+  readonly delaysMs: readonly number[]
+}
+
+/** A thread's actors, summed up by kind. */
+export interface ThreadLoad {
+  readonly kinds: readonly {
+    readonly kind: string
+    readonly actors: number
+    readonly mailbox: number
+  }[]
+  readonly rings: readonly RingFill[]
+  /** Left out on the caller's thread, whose event loop is not ours alone. */
+  readonly loop?: LoopLoad
+}
+
 /** An actor with a summary of its state. */
 export interface ActorDetail extends ActorEntry {
   readonly onFailure: 'restart' | 'stop' | 'escalate'
@@ -77,6 +97,7 @@ export interface TraceFilter {
 /** Inspects and disturbs the actors of one thread, between its turns. For patterns see `pattern.ts`. */
 export interface Inspector {
   list(pattern: string, limit: number): ThreadListing
+  load(): ThreadLoad
   /** Undefined if no actor has this path; the same holds for `crash` and `stall`. */
   detail(path: string): ActorDetail | undefined
   /** Fails the actor before its next message, as if it had thrown. */

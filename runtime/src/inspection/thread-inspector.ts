@@ -10,6 +10,7 @@ import type {
   Inspector,
   RingFill,
   ThreadListing,
+  ThreadLoad,
   TraceFilter,
   TracePage,
 } from './reports.ts'
@@ -39,6 +40,18 @@ export class ThreadInspector implements Inspector {
       if (matching++ < limit) actors.push(this.#entryOf(cell))
     }
     return { actors, matching, total: this.#core.lifecycle.population, rings: this.#rings() }
+  }
+
+  load(): ThreadLoad {
+    const kinds = new Map<string, { kind: string; actors: number; mailbox: number }>()
+    for (const cell of treeOf(this.#core.lifecycle.roots)) {
+      const kind = this.#kindOf(cell)
+      const sums = kinds.get(kind) ?? { kind, actors: 0, mailbox: 0 }
+      kinds.set(kind, sums)
+      sums.actors++
+      sums.mailbox += cell.mailbox.count
+    }
+    return { kinds: [...kinds.values()], rings: this.#rings() }
   }
 
   detail(path: string): ActorDetail | undefined {

@@ -19,6 +19,7 @@ import type {
   ActorDetail,
   ActorEntry,
   ThreadListing,
+  ThreadLoad,
   TraceFilter,
   TracePage,
 } from '../inspection/reports.ts'
@@ -36,6 +37,7 @@ import type {
 } from './control-plane.ts'
 import { oldGenerationShare } from './heap.ts'
 import { type FaultCounts, FaultyLink, type LinkFaults } from './link-faults.ts'
+import { LoopMeter } from './loop-meter.ts'
 import { Mesh } from './mesh.ts'
 import { waitAtGate } from './pause-gate.ts'
 import { RecordWriter } from './record-writer.ts'
@@ -63,6 +65,7 @@ export class WorkerHost implements ThreadHost, WorkerControl {
   readonly #vitals: Vitals
   readonly #loop: TurnLoop
   readonly #inspector: ThreadInspector
+  #loopMeter: LoopMeter | undefined
   #fullLooks = 0
 
   constructor(init: WorkerInit, module: ThreadModule, report: (report: WorkerReport) => void) {
@@ -109,7 +112,9 @@ export class WorkerHost implements ThreadHost, WorkerControl {
 
   /** Spawns the root actors and starts the loop. The interval also keeps the thread alive while it sleeps. */
   begin(): void {
-    setInterval(() => this.#checkUp(), Math.min(this.#init.heartbeatMs, CHECK_UP_MS_MAX))
+    const intervalMs = Math.min(this.#init.heartbeatMs, CHECK_UP_MS_MAX)
+    this.#loopMeter = new LoopMeter(intervalMs)
+    setInterval(() => this.#checkUp(), intervalMs)
     for (const root of this.#init.roots) {
       const { refusal } = this.spawn(root)
       if (refusal !== undefined) throw new ActorError(refusal.code, refusal.message)
@@ -202,6 +207,10 @@ export class WorkerHost implements ThreadHost, WorkerControl {
     return this.#inspector.list(pattern, limit)
   }
 
+  load(): ThreadLoad {
+    return { ...this.#inspector.load(), ...(this.#loopMeter && { loop: this.#loopMeter.read() }) }
+  }
+
   detail(path: string): ActorDetail | undefined {
     return this.#inspector.detail(path)
   }
@@ -255,6 +264,7 @@ export class WorkerHost implements ThreadHost, WorkerControl {
 
   #checkUp(): void {
     this.#vitals.beat()
+    this.#loopMeter?.tick()
     const share = oldGenerationShare()
     // A single reading may include garbage that is about to be collected.
     this.#fullLooks = share > HEAP_SHARE_MAX ? this.#fullLooks + 1 : 0

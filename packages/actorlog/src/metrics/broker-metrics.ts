@@ -1,6 +1,7 @@
 // Metrics that only the brokers know: Strimzi's names for the controller, logs and traffic, and ours for actors.
 
 import type { BrokerMeasures } from '@actorlog/broker'
+import { quantile, unpack } from '@actorlog/telemetry'
 import type { ClusterStatus, RunningCluster } from '../running-cluster.ts'
 import { version } from '../version.ts'
 import type { Samples } from './samples.ts'
@@ -94,20 +95,21 @@ export function addBrokerMetrics(
         )
       }
     }
-    for (const { api, count, quantiles } of traffic?.requests ?? []) {
-      const request = api === 'Fetch' ? 'FetchConsumer' : api
+    for (const { request, total } of traffic.requests) {
+      const times = unpack(total)
       samples.add(
         'kafka_network_requestmetrics_requests_total',
         'Requests answered.',
         { broker, request },
-        count,
+        times.count,
       )
-      for (const [quantile, ms] of quantiles) {
+      for (const q of ['0.50', '0.75', '0.95', '0.98', '0.99', '0.999']) {
         const help = "From a request's arrival to its answer, since the broker's start."
+        const ms = times.count === 0 ? undefined : quantile(times, Number(q)) / 1000
         samples.add(
           'kafka_network_requestmetrics_totaltimems',
           help,
-          { broker, request, quantile: quantile.toFixed(quantile > 0.99 ? 3 : 2) },
+          { broker, request, quantile: q },
           ms,
         )
       }
