@@ -157,6 +157,63 @@ t.test('a follower gets the new high watermark when its fetch times out', async 
   ])
 })
 
+/** A follower of partitions 0 and 1, at 100 ms; the high watermark of 0 has moved at 0 ms. */
+function withMovedHighWatermark(seen: BrokerView = view) {
+  const made = room(seen)
+  const wants = [0, 1].map((partition) => [partition, 5] as const)
+  const id = made.fetch(request([0, 0], wants, { maxWaitMs: 0 }))[0]?.response.sessionId ?? 0
+  made.change(0, read(5), 'highWatermark')
+  made.kit.advance(100)
+  return { ...made, id }
+}
+
+t.test(
+  "a follower's high watermark does not travel with another partition's records",
+  async (t) => {
+    const { kit, id, fetch, change, serve, state } = withMovedHighWatermark()
+    change(1, read(0, new Uint8Array(10)), 'end')
+    t.same(named(fetch(request([id, 1], []))), [1])
+    state.delete(1)
+    const waiting = fetch(request([id, 2], [[1, 6]]))
+    kit.advance(399)
+    serve()
+    t.equal(waiting.length, 0)
+    kit.advance(1)
+    serve()
+    t.same(named(waiting), [0], 'but one wait after it has moved')
+  },
+)
+
+t.test('a follower that never waits gets the high watermark in the same time', async (t) => {
+  const { kit, id, fetch, change } = withMovedHighWatermark()
+  change(1, read(0, new Uint8Array(10)), 'end')
+  kit.advance(400)
+  t.same(named(fetch(request([id, 1], []))).sort(), [0, 1])
+})
+
+t.test("a high watermark that went with its partition's records is not read again", async (t) => {
+  const { kit, id, fetch, change, state, serve, readsOf } = withMovedHighWatermark()
+  change(0, read(5, new Uint8Array(10)), 'end')
+  t.match(fetch(request([id, 1], []))[0]?.response.responses, [
+    { partitions: [{ partitionIndex: 0, highWatermark: 5 }] },
+  ])
+  state.set(0, read(5))
+  fetch(request([id, 2], [[0, 6]]))
+  kit.advance(500)
+  t.equal(readsOf(serve), 0)
+})
+
+t.test('where consumers read from followers, any response takes the high watermark', async (t) => {
+  const selector = 'org.apache.kafka.common.replica.RackAwareReplicaSelector'
+  const settings = new BrokerSettings({
+    ...NO_LAYERS,
+    fixed: new Map([['replica.selector.class', selector]]),
+  })
+  const { id, fetch, change } = withMovedHighWatermark({ ...view, settings })
+  change(1, read(0, new Uint8Array(10)), 'end')
+  t.same(named(fetch(request([id, 1], []))), [0, 1])
+})
+
 t.test('records above the high watermark cause no reads for consumers', async (t) => {
   const { fetch, change, readsOf } = room()
   const who = { replicaState: { replicaId: -1, replicaEpoch: -1 } }

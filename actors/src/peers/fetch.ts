@@ -113,11 +113,14 @@ export class FetchActor implements Actor<Own> {
   readonly #readSpace = new ReadSpace()
   /** Partitions with throttled followers. */
   readonly #throttled = new Set<string>()
+  /** Consumers may be sent to followers (KIP-392), and then wait for the high watermark there. */
+  readonly #readsFromFollowers: boolean
   #timerAt = Number.POSITIVE_INFINITY
 
   constructor({ view }: FetchProps) {
     this.#view = view
     this.#throttle = new Throttle(view, 'leader')
+    this.#readsFromFollowers = Boolean(view.settings.text('replica.selector.class'))
     const slots = view.settings.number('max.incremental.fetch.session.cache.slots')
     this.#sessions = new FetchSessions(slots)
   }
@@ -174,9 +177,8 @@ export class FetchActor implements Actor<Own> {
 
   #begin(message: FetchMessage, context: Context<Own>): void {
     const { request, apiVersion, replyTo, hold, reportError } = message
-    const { now } = context
     const opened = this.#sessions.open(request, {
-      now,
+      now: context.now,
       apiVersion,
       replicaId: replicaIdOf(request, apiVersion),
       id: () => 1 + context.random.below(2 ** 31 - 2),
@@ -189,9 +191,8 @@ export class FetchActor implements Actor<Own> {
     }
     const before = this.#inFlight.get(session)
     if (before !== undefined) this.#forceComplete(before, context)
-    const { targets, isIncremental } = opened
+    const { targets, isIncremental, deadline } = opened
     const maxBytes = Math.min(request.maxBytes, this.#view.settings.number('fetch.max.bytes'))
-    const deadline = now + Math.max(0, request.maxWaitMs)
     const options = {
       request,
       apiVersion,
@@ -322,7 +323,8 @@ export class FetchActor implements Actor<Own> {
   }
 
   #changed(key: string, change: PartitionChange, context: Context<Own>): void {
-    const sessions = this.#sessions.changed(key, change)
+    const postponedAt = this.#readsFromFollowers ? undefined : context.now
+    const sessions = this.#sessions.changed(key, change, postponedAt)
     for (const session of sessions) {
       const fetch = this.#inFlight.get(session)
       if (fetch !== undefined) fetch.isStale = true
@@ -340,7 +342,10 @@ export class FetchActor implements Actor<Own> {
 
   #deadlineDue(context: Context<Own>): void {
     this.#timerAt = Number.POSITIVE_INFINITY
-    for (const fetch of this.#delayed.due(context.now)) this.#again(fetch, context)
+    for (const fetch of this.#delayed.due(context.now)) {
+      fetch.session.endPostponement()
+      this.#again(fetch, context)
+    }
     const { firstDeadline } = this.#delayed
     if (firstDeadline < Number.POSITIVE_INFINITY) this.#wakeAt(firstDeadline, context)
   }

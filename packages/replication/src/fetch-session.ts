@@ -6,6 +6,9 @@
 //               ▲        ├── no room for its records ──▶ due still
 //               │        └── nothing ──▶ quiet
 //               └── changed ────────────────┘
+//
+// A follower does not need a new high watermark at once. It is postponed until the partition's next records, so that a
+// batch costs one read and one message to the replica, not two of each; without records, it goes out after one wait.
 import type { Uuid } from '@actorlog/bytes'
 import type { FetchRequestFetchPartition } from '@actorlog/protocol/client/01-fetch'
 
@@ -70,6 +73,8 @@ export class FetchSession {
   readonly #entries = new Map<string, Entry>()
   /** Partitions that may have news, in read order: those that just returned records come last. */
   readonly #due = new Map<string, Entry>()
+  /** Partitions whose high watermark has moved since they were last listed as due, and when; oldest first. */
+  readonly #postponed = new Map<string, number>()
 
   constructor(kind: FetchSessionKind) {
     this.id = kind.id
@@ -91,6 +96,11 @@ export class FetchSession {
   /** The epoch that the next request must carry. */
   get nextEpoch(): number {
     return this.#epoch === EPOCH_MAX ? 1 : this.#epoch + 1
+  }
+
+  /** When the oldest postponed high watermark moved; Infinity without any. */
+  get postponedSince(): number {
+    return this.#postponed.values().next().value ?? Number.POSITIVE_INFINITY
   }
 
   keys(): Iterable<string> {
@@ -118,6 +128,7 @@ export class FetchSession {
 
   forget(key: string): void {
     this.#entries.delete(key)
+    this.#postponed.delete(key)
     this.#due.delete(key)
   }
 
@@ -129,9 +140,22 @@ export class FetchSession {
     this.#due.set(key, entry)
   }
 
+  /** Only the high watermark has moved there, which can wait. */
+  postpone(key: string, now: number): void {
+    if (!this.#postponed.has(key)) this.#postponed.set(key, now)
+  }
+
+  /** Makes all partitions with a postponed high watermark due. */
+  endPostponement(): void {
+    for (const key of this.#postponed.keys()) this.changed(key)
+    this.#postponed.clear()
+  }
+
   /** Partitions without news for the client, as far as the session knows, and the high watermark it was told. */
   *atRest(): Iterable<{ readonly target: FetchTarget; readonly cachedHighWatermark: number }> {
-    for (const [key, entry] of this.#entries) if (!this.#due.has(key)) yield entry
+    for (const [key, entry] of this.#entries) {
+      if (!this.#due.has(key) && !this.#postponed.has(key)) yield entry
+    }
   }
 
   /** Partitions to read now, in order. A change from here on makes its partition due again. */
@@ -141,6 +165,7 @@ export class FetchSession {
       // An earlier request may still be in flight with a result from before the change: `told` must recognize it.
       if (entry.hasChanged) entry.target = { ...entry.target }
       entry.hasChanged = false
+      this.#postponed.delete(entry.target.key)
       targets.push(entry.target)
     }
     return targets

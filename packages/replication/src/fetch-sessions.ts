@@ -24,6 +24,8 @@ export type OpenedFetch =
       readonly targets: readonly FetchTarget[]
       /** The response omits partitions without news for the session. */
       readonly isIncremental: boolean
+      /** When the request is answered at the latest. */
+      readonly deadline: number
     }
 
 /** Context of a request that the sessions do not have. */
@@ -92,7 +94,10 @@ export class FetchSessions {
       this.#end(session)
       return { errorCode: errorCodes.INVALID_FETCH_SESSION_EPOCH }
     }
-    return { errorCode: 0, session, targets: session.due(), isIncremental: true }
+    // A postponed high watermark has already used up a part of the wait.
+    const deadline = Math.min(context.now, session.postponedSince) + Math.max(0, request.maxWaitMs)
+    if (deadline <= context.now) session.endPostponement()
+    return { errorCode: 0, session, targets: session.due(), isIncremental: true, deadline }
   }
 
   /** Ends a request; returns the session id for the response, 0 if the session does not continue. */
@@ -104,12 +109,17 @@ export class FetchSessions {
 
   /**
    * Marks a changed partition as due in the sessions for which that is news. Returns those to wake: a new high
-   * watermark alone does not wake followers, which learn it with their next response.
+   * watermark alone does not wake followers, which learn it with their next response; with `postponedAt`, with the
+   * partition's next records, or one wait after that time.
    */
-  changed(key: string, change: PartitionChange = 'all'): FetchSession[] {
+  changed(key: string, change: PartitionChange = 'all', postponedAt?: number): FetchSession[] {
     const woken: FetchSession[] = []
     for (const session of this.#byKey.get(key) ?? NOBODY) {
       if (change === 'end' && !session.readsToEnd) continue
+      if (change === 'highWatermark' && session.isPrivileged && postponedAt !== undefined) {
+        session.postpone(key, postponedAt)
+        continue
+      }
       session.changed(key)
       if (change !== 'highWatermark' || !session.readsToEnd) woken.push(session)
     }
@@ -133,7 +143,8 @@ export class FetchSessions {
     })
     for (const target of targets) this.#want(session, target)
     if (hasRoom) this.#byId.set(session.id, session)
-    return { errorCode: 0, session, targets: session.due(), isIncremental: false }
+    const deadline = context.now + Math.max(0, request.maxWaitMs)
+    return { errorCode: 0, session, targets: session.due(), isIncremental: false, deadline }
   }
 
   #update(session: FetchSession, request: FetchRequest, context: FetchContext): void {
