@@ -23,6 +23,7 @@ import {
   type PartitionAnswer,
   partitionAnswer,
 } from './cluster-answers.ts'
+import { withLiveLeaders } from './failing-leaders.ts'
 import { createTopicsAsk, refusedNames } from './topic-creation.ts'
 import { topicOf } from './topic-identity.ts'
 
@@ -38,7 +39,11 @@ export const metadataHandler: ApiHandler = handler({
     const isTooMany = missing.length > PARTITIONS_PER_REQUEST_MAX
     if (missing.length === 0 || isTooMany || !view.settings.flag('auto.create.topics.enable')) {
       reportErrors(topics, caller)
-      return { answer: answerOf(request, view, topics) }
+      const { image } = view
+      return withLiveLeaders(view, () => {
+        const current = view.image === image ? topics : topicsAsked(request, view, caller)
+        return answerOf(request, view, current)
+      })
     }
     // The topic may exist by the time the controller has answered; if not, clients ask again.
     return askOne(createTopicsAsk(view, missing), (reply) => {

@@ -61,6 +61,8 @@ export class ControllerNodeActor implements Actor<Own> {
           gate: this.#gate as ActorRef<GateProtocol>,
           controller: view.rooms.controller,
         })
+      case 'peerEnding':
+        return
       case 'peerChanged': {
         const { brokerId, gate } = message
         context.tell(view.rooms.controller, { type: 'peerChanged', brokerId, gate })

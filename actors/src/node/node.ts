@@ -106,6 +106,8 @@ export class NodeActor implements Actor<Own> {
         })
       case 'peerChanged':
         return this.#peerChanged(message.brokerId, message.gate, context)
+      case 'peerEnding':
+        return void this.#view?.failedAt.set(message.brokerId, context.now)
       case 'ready':
         this.#ready.push(message.replyTo)
         return this.#tellReady(context)
@@ -309,8 +311,10 @@ export class NodeActor implements Actor<Own> {
     gate: ActorRef<GateProtocol> | undefined,
     context: Context<Own>,
   ): void {
-    const { controller } = (this.#view as LiveView).rooms
-    context.tell(controller, { type: 'peerChanged', brokerId, gate })
+    const { rooms, failedAt } = this.#view as LiveView
+    if (gate !== undefined) failedAt.delete(brokerId)
+    else if (!failedAt.has(brokerId)) failedAt.set(brokerId, context.now)
+    context.tell(rooms.controller, { type: 'peerChanged', brokerId, gate })
     this.#host?.replicas.fetchers.gateChanged(brokerId, gate)
     this.#threads?.tell({ type: 'peerChanged', brokerId, gate })
   }

@@ -14,6 +14,8 @@ export interface NewTopic {
 export interface NodeProtocol {
   /** Where another broker's gate is; absent when that broker is down. */
   peerChanged(message: { readonly brokerId: number; readonly gate?: ActorRef<GateProtocol> }): void
+  /** Another broker is being killed. Its clients notice that before its threads are gone and `peerChanged` follows. */
+  peerEnding(message: { readonly brokerId: number }): void
   /** This broker's gate, for the others, and its member of the quorum, for the owner. */
   gate(message: object): {
     readonly gate: ActorRef<GateProtocol>

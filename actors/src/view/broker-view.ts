@@ -49,6 +49,8 @@ export interface BrokerView {
     topic: Topic,
     index: number,
   ): ActorRef<CoordinatorProtocols[Topic]> | undefined
+  /** When other brokers began to go down, until they are back. The image may still list them as leaders. */
+  readonly failedAt: ReadonlyMap<number, number>
   /** Where another broker takes requests; undefined while it is down. */
   gate(brokerId: number): ActorRef<GateProtocol> | undefined
 }

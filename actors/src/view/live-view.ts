@@ -50,6 +50,7 @@ export class LiveView implements BrokerView {
   /** By the key of their partition's topic name and index. */
   readonly coordinators: Map<string, ActorRef<CoordinatorProtocol>> = new Map()
   readonly gates: Map<number, ActorRef<GateProtocol>> = new Map()
+  readonly failedAt: Map<number, number> = new Map()
   readonly thread: BrokerThread
   dataFolders: readonly string[] = []
   hosts: readonly ActorRef<HostProtocol>[] = []

@@ -200,6 +200,7 @@ export class Cluster implements AsyncDisposable {
     member.starting.giveUp()
     this.#host.resume?.(member.node)
     member.state = 'killed'
+    this.#tellOthers(member, 'peerEnding')
     await this.#end(member)
     this.#tell({ event: 'broker', broker: id, state: 'killed' })
   }
@@ -444,11 +445,15 @@ export class Cluster implements AsyncDisposable {
   #gone(member: Member): void {
     member.ref = undefined
     this.#gates.delete(member.id)
+    this.#tellOthers(member, 'peerChanged')
+  }
+
+  #tellOthers({ id: brokerId }: Member, type: 'peerEnding' | 'peerChanged'): void {
     const { system } = this.#host
-    for (const { ref, node } of this.#members) {
+    for (const { id, ref, node } of this.#members) {
       // When the whole system is closing, no node is up.
-      if (ref === undefined || !system.nodes.includes(node)) continue
-      system.tell(ref, { type: 'peerChanged', brokerId: member.id })
+      if (id === brokerId || ref === undefined || !system.nodes.includes(node)) continue
+      system.tell(ref, { type, brokerId })
     }
   }
 
