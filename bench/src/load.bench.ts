@@ -1,24 +1,18 @@
 // How much three brokers take and give, and what a gigabyte costs them in CPU seconds. With another cluster in the
-// same run the figures that matter are ratios:
+// same run, each load goes to one and then to the other, and the figures that matter are the ratios:
 //
 //   node bench/dist/load.bench.js --against 127.0.0.1:29092 --pids 4711,4712,4713
 //
 // With --hooks the other cluster is ours without fault hooks, which shows what they cost while none is armed.
+// --only big,small picks loads.
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
-import { Client } from '@actorlog/client'
+import { eventBatch, plainBatch } from './batches.ts'
 import { bench, type Figure } from './bench.ts'
-import { LoadedTopic } from './loads.ts'
-import { cpuSeconds } from './processes.ts'
+import { type Load, LoadedCluster, type Throughput } from './loaded-cluster.ts'
 import { StartedCluster } from './started-cluster.ts'
-
-const MEGABYTE = 1_000_000
-const BIG = { totalBytes: 300 * MEGABYTE, batchBytes: 131_072, inFlight: 5 }
-const SMALL = { totalBytes: 100 * MEGABYTE, batchBytes: 16_384, inFlight: 20 }
-const RECORD_BYTES = 100
-const THROUGH_COUNT = 500
 
 const { values } = parseArgs({
   options: {
@@ -26,104 +20,93 @@ const { values } = parseArgs({
     pids: { type: 'string' },
     gate: { type: 'boolean' },
     hooks: { type: 'boolean' },
+    only: { type: 'string' },
+    'warm-up': { type: 'string', default: '4' },
+    rounds: { type: 'string', default: '5' },
   },
 })
 
-/** The figures of one cluster; each round has a topic of its own, made by the first of them. */
-class Judged {
-  readonly #bootstrap: string
-  readonly #pids: readonly number[]
-  #client: Client | undefined
-  #rounds = 0
-  #cpuPerGb = Number.NaN
-  #latencies: number[] = []
+/** A record of 100 bytes takes 110 in a batch: these make 128 KiB and 16 KiB. */
+const [BIG_RECORDS, SMALL_RECORDS] = [1190, 148]
+const BIG: Load = { batch: plainBatch(BIG_RECORDS), records: 3e6, partitions: 6, inFlight: 5 }
+const SMALL: Load = { batch: plainBatch(SMALL_RECORDS), records: 2e6, partitions: 6, inFlight: 20 }
+const LZ4: Load = { ...BIG, batch: eventBatch(BIG_RECORDS, 'lz4') }
+const ZSTD: Load = { ...BIG, batch: eventBatch(BIG_RECORDS, 'zstd') }
+const CONSUME_PASSES = 5
+const SINGLE_RECORDS = 500
 
-  constructor(bootstrap: string, pids: readonly number[]) {
-    this.#bootstrap = bootstrap
-    this.#pids = pids
-  }
+type Run = (cluster: LoadedCluster) => Promise<Throughput>
+const COMPARED: Readonly<Record<string, Run>> = {
+  big: (cluster) => cluster.produce(BIG),
+  small: (cluster) => cluster.produce(SMALL),
+  lz4: (cluster) => cluster.produce(LZ4),
+  zstd: (cluster) => cluster.produce(ZSTD),
+  consume: (cluster) => cluster.consume(BIG, CONSUME_PASSES),
+}
+const OURS_ONLY: Readonly<Record<string, Run>> = {
+  partitions60: (cluster) => cluster.produce({ ...SMALL, partitions: 60 }),
+  partitions600: (cluster) => cluster.produce({ ...SMALL, partitions: 600 }),
+}
 
-  figures(): Readonly<Record<string, Figure>> {
-    const cpu = { unit: 'CPU-s/GB', round: () => this.#cpuPerGb }
-    const percentile = (share: number) =>
-      this.#latencies[Math.floor(this.#latencies.length * share)]
-    return {
-      big: { unit: 'M records/s', round: () => this.#fill(BIG, true) },
-      bigCpu: cpu,
-      consume: { unit: 'M records/s', round: () => this.#measured((topic) => topic.drain()) },
-      consumeCpu: cpu,
-      small: { unit: 'M records/s', round: () => this.#fill(SMALL) },
-      smallCpu: cpu,
-      throughP50: {
-        unit: 'ms',
-        round: () => this.#through().then(() => percentile(0.5) as number),
-      },
-      throughP99: { unit: 'ms', round: () => percentile(0.99) as number },
-    }
-  }
+const figures: Record<string, Figure> = {}
+const ratios: Record<string, readonly [string, string]> = {
+  partitions: ['partitions600', 'partitions60'],
+  throughP50: ['throughP50', 'throughP50There'],
+  throughP99: ['throughP99', 'throughP99There'],
+}
 
-  async close(): Promise<void> {
-    await this.#client?.close()
-  }
+function isWanted(name: string): boolean {
+  return values.only?.split(',').some((word) => name.startsWith(word)) ?? true
+}
 
-  async #fill(load: typeof BIG, isFirst = false): Promise<number> {
-    this.#client ??= await Client.connect(this.#bootstrap)
-    const { admin } = this.#client
-    if (isFirst) {
-      if (this.#rounds > 0) await admin.deleteTopics([this.#name])
-      this.#rounds++
-      await admin.createTopics([{ name: this.#name, partitions: 6, replicas: 3 }])
-    }
-    const { totalBytes, batchBytes, inFlight } = load
-    return this.#measured((topic) => topic.fill(totalBytes, batchBytes, inFlight))
+function addThroughput(name: string, side: string, run: () => Promise<Throughput>): void {
+  let cpu = Number.NaN
+  const round = async (): Promise<number> => {
+    const { millionsPerSecond, cpuSecondsPerGb } = await run()
+    cpu = cpuSecondsPerGb
+    return millionsPerSecond
   }
+  figures[`${name}${side}`] = { unit: 'M records/s', round }
+  figures[`${name}Cpu${side}`] = { unit: 'CPU-s/GB', round: () => cpu }
+}
 
-  /** Millions of records a second; notes what they cost the cluster. */
-  async #measured(work: (topic: LoadedTopic) => Promise<number>): Promise<number> {
-    const topic = await LoadedTopic.find(this.#client as Client, this.#name)
-    const [begun, cpu] = [performance.now(), this.#cpuSeconds]
-    const records = await work(topic)
-    this.#cpuPerGb = ((this.#cpuSeconds - cpu) / (records * RECORD_BYTES)) * 1e9
-    return records / (performance.now() - begun) / 1000
+function addLatency(side: string, cluster: LoadedCluster): void {
+  let latencies: number[] = []
+  const percentile = (share: number): number =>
+    latencies[Math.floor(latencies.length * share)] ?? Number.NaN
+  const round = async (): Promise<number> => {
+    latencies = await cluster.latencies(SINGLE_RECORDS)
+    return percentile(0.5)
   }
-
-  async #through(): Promise<void> {
-    const topic = await LoadedTopic.find(this.#client as Client, this.#name)
-    this.#latencies = (await topic.passThrough(THROUGH_COUNT)).toSorted((a, b) => a - b)
-  }
-
-  get #cpuSeconds(): number {
-    return this.#pids.reduce((sum, pid) => sum + cpuSeconds(pid), 0)
-  }
-
-  get #name(): string {
-    return `load-${process.pid}-${this.#rounds}`
-  }
+  figures[`throughP50${side}`] = { unit: 'ms', round }
+  figures[`throughP99${side}`] = { unit: 'ms', round: () => percentile(0.99) }
 }
 
 const home = mkdtempSync(join(tmpdir(), 'actorlog-load-'))
 const cluster = await StartedCluster.start(home, [])
-const ours = new Judged(cluster.bootstrapServers, [cluster.pid])
-const pids = (values.pids ?? '').split(',').filter((text) => text !== '')
 if (values.hooks === true) process.env['ACTORLOG_FAULT_HOOKS'] = 'off'
 const bare = values.hooks === true ? await StartedCluster.start(join(home, 'bare'), []) : undefined
-const against = bare?.bootstrapServers ?? values.against
-const theirs =
-  against === undefined ? undefined : new Judged(against, bare ? [bare.pid] : pids.map(Number))
-const others = Object.entries(theirs?.figures() ?? {}).map(([name, figure]) => [
-  `${name}There`,
-  figure,
-])
 try {
-  await bench({
-    name: 'load',
-    figures: { ...ours.figures(), ...(Object.fromEntries(others) as Record<string, Figure>) },
-    warmUpRounds: 3,
-    rounds: 3,
-  })
+  const against = bare?.bootstrapServers ?? values.against
+  const pids = bare ? [bare.pid] : (values.pids?.split(',').map(Number) ?? [])
+  await using ours = await LoadedCluster.connect(cluster.bootstrapServers, [cluster.pid])
+  await using theirs =
+    against === undefined ? undefined : await LoadedCluster.connect(against, pids)
+  for (const [name, run] of Object.entries({ ...COMPARED, ...OURS_ONLY })) {
+    if (!isWanted(name)) continue
+    addThroughput(name, '', () => run(ours))
+    if (theirs === undefined || name in OURS_ONLY) continue
+    addThroughput(name, 'There', () => run(theirs))
+    ratios[name] = [name, `${name}There`]
+    ratios[`${name}Cpu`] = [`${name}Cpu`, `${name}CpuThere`]
+  }
+  if (isWanted('through')) {
+    addLatency('', ours)
+    if (theirs !== undefined) addLatency('There', theirs)
+  }
+  const [warmUpRounds, rounds] = [Number(values['warm-up']), Number(values.rounds)]
+  await bench({ name: 'load', figures, ratios, warmUpRounds, rounds })
 } finally {
-  await theirs?.close()
-  await ours.close()
   await bare?.stop()
   await cluster.stop()
   rmSync(home, { recursive: true })

@@ -5,13 +5,14 @@ import { ActorlogError, type Client, type TopicDescription } from '@actorlog/cli
 import { errorOf } from '@actorlog/protocol'
 import { produceApi } from '@actorlog/protocol/client/00-produce'
 import { fetchApi } from '@actorlog/protocol/client/01-fetch'
-import { BatchBuilder, forEachBatch, RecordBatch } from '@actorlog/records'
+import { forEachBatch, RecordBatch } from '@actorlog/records'
+import { plainBatch, VALUE_BYTES } from './batches.ts'
 import { RawConnection } from './raw-connection.ts'
 
 /** The newest versions that name topics by name. */
 const PRODUCE_VERSION = 9
 const FETCH_VERSION = 12
-const VALUE_BYTES = 100
+const PARTITIONS_PER_REQUEST = 4
 const FETCH_BYTES = 1024 * 1024
 const FETCH_WAIT_MS = 500
 const TIMEOUT_MS = 30_000
@@ -50,24 +51,28 @@ export class LoadedTopic {
 
   /** Writes `totalBytes` in batches to all partitions, acks=all; resolves to the count of records. */
   fill(totalBytes: number, batchBytes: number, inFlight: number): Promise<number> {
-    return this.fillWith(batchOf(Math.round(batchBytes / VALUE_BYTES)), totalBytes, inFlight)
+    return this.fillWith(plainBatch(Math.round(batchBytes / VALUE_BYTES)), totalBytes, inFlight)
   }
 
-  /** The same with a given batch. */
+  /** The same with a given batch. Every partition gets at least one. */
   async fillWith(batch: Uint8Array, totalBytes: number, inFlight: number): Promise<number> {
     const perBatch = RecordBatch.recordCount(batch, 0)
     let leftBytes = totalBytes
     let records = 0
-    const write = async (connection: RawConnection, partitions: readonly number[]) => {
-      while (leftBytes > 0) {
-        leftBytes -= batch.length * partitions.length
-        await this.#produce(connection, partitions, batch)
-        records += perBatch * partitions.length
-      }
-    }
     await this.#onEach(async (connection, { ends }) => {
-      const partitions = [...ends.keys()]
-      await Promise.all(Array.from({ length: inFlight }, () => write(connection, partitions)))
+      const led = [...ends.keys()]
+      const count = Math.min(PARTITIONS_PER_REQUEST, led.length)
+      let sent = 0
+      const write = async (): Promise<void> => {
+        while (leftBytes > 0 || sent < led.length) {
+          const partitions: number[] = []
+          while (partitions.length < count) partitions.push(led[sent++ % led.length] as number)
+          leftBytes -= batch.length * count
+          await this.#produce(connection, partitions, batch)
+          records += perBatch * count
+        }
+      }
+      await Promise.all(Array.from({ length: inFlight }, write))
     })
     return records
   }
@@ -97,7 +102,7 @@ export class LoadedTopic {
       await RawConnection.open(leader.address),
       await RawConnection.open(leader.address),
     ]
-    const batch = batchOf(1)
+    const batch = plainBatch(1)
     const sentAt: number[] = []
     const pace = setInterval(() => {
       if (sentAt.push(performance.now()) === count) clearInterval(pace)
@@ -172,11 +177,4 @@ async function described(client: Client, name: string): Promise<TopicDescription
 function mustBeFine({ errorCode }: { readonly errorCode: number }): void {
   if (errorCode !== 0)
     throw new Error(`a load that fails measures nothing: ${errorOf(errorCode).name}`)
-}
-
-function batchOf(records: number): Uint8Array {
-  const builder = new BatchBuilder()
-  const value = new Uint8Array(VALUE_BYTES).fill(7)
-  for (let i = 0; i < records; i++) builder.append(Date.now(), null, value)
-  return builder.build()
 }

@@ -14,9 +14,11 @@ export class RawConnection {
     readonly answered: (frame: Uint8Array) => void
     readonly reject: (error: Error) => void
   }[] = []
-  /** The frame that arrives, its size in front; it is as long as is known to be needed. */
-  #frame = new Uint8Array(4)
-  #received = 0
+  /** The kernel writes here, and responses are decoded in place: copying them would cost as much as serving them. */
+  #memory = new Uint8Array(READ_BYTES)
+  /** What has arrived and is not yet decoded. */
+  #start = 0
+  #end = 0
 
   static async open(address: {
     readonly host: string
@@ -28,9 +30,9 @@ export class RawConnection {
   }
 
   private constructor({ host, port }: { readonly host: string; readonly port: number }) {
-    const buffer = new Uint8Array(READ_BYTES)
+    const buffer = (): Uint8Array => this.#memory.subarray(this.#end)
     const callback = (length: number): boolean => {
-      this.#take(buffer.subarray(0, length))
+      this.#received(length)
       return true
     }
     this.#socket = connect({ host, port, noDelay: true, onread: { buffer, callback } })
@@ -38,7 +40,7 @@ export class RawConnection {
     this.#socket.on('end', () => this.fail(new Error(`${host}:${port} closed the connection`)))
   }
 
-  /** Sends a request; the answer's records are views of memory of its own. */
+  /** Sends a request; the answer's records are valid until more bytes arrive. */
   call<Q, QI, R, RI>(api: Api<Q, QI, R, RI>, apiVersion: number, request: QI): Promise<R> {
     const header = { apiVersion, correlationId: 0, clientId: 'bench' }
     this.#socket.cork()
@@ -64,26 +66,27 @@ export class RawConnection {
     for (const { reject } of this.#waiting.splice(0)) reject(error)
   }
 
-  #take(bytes: Uint8Array): void {
-    for (let at = 0; at < bytes.length; ) {
-      const taken = bytes.subarray(at, at + this.#frame.length - this.#received)
-      this.#frame.set(taken, this.#received)
-      this.#received += taken.length
-      at += taken.length
-      if (this.#received === this.#frame.length) this.#filled()
+  #received(length: number): void {
+    this.#end += length
+    const view = new DataView(this.#memory.buffer)
+    let needed = 4
+    while (this.#end - this.#start >= 4) {
+      needed = 4 + view.getInt32(this.#start)
+      if (this.#end - this.#start < needed) break
+      this.#waiting.shift()?.answered(this.#memory.subarray(this.#start + 4, this.#start + needed))
+      this.#start += needed
+      needed = 4
     }
+    if (this.#start === this.#end) this.#start = this.#end = 0
+    else if (this.#start + needed > this.#memory.length) this.#move(needed)
   }
 
-  #filled(): void {
-    const frame = this.#frame
-    if (frame.length === 4) {
-      const whole = new Uint8Array(4 + new DataView(frame.buffer).getInt32(0))
-      whole.set(frame)
-      this.#frame = whole
-      return
-    }
-    this.#frame = new Uint8Array(4)
-    this.#received = 0
-    this.#waiting.shift()?.answered(frame.subarray(4))
+  /** Takes the partial frame to new memory, where `needed` bytes fit. */
+  #move(needed: number): void {
+    const memory = new Uint8Array(Math.max(READ_BYTES, 2 * needed))
+    memory.set(this.#memory.subarray(this.#start, this.#end))
+    this.#memory = memory
+    this.#end -= this.#start
+    this.#start = 0
   }
 }

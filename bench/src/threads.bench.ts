@@ -2,7 +2,7 @@
 // so the work is in the partitions. It needs two idle cores; the load itself takes little of them.
 import { startThreads } from '@actorlog/broker'
 import { Client } from '@actorlog/client'
-import { BatchBuilder } from '@actorlog/records'
+import { eventBatch } from './batches.ts'
 import { bench, type Figure } from './bench.ts'
 import { LoadedTopic } from './loads.ts'
 
@@ -11,25 +11,7 @@ const RECORDS_PER_BATCH = 1_000
 const ROUND_BYTES = 32 * 1024 * 1024
 const IN_FLIGHT = 4
 
-/** JSON events of about 100 bytes, which gzip packs to about a fifth. */
-function gzipBatch(): Uint8Array {
-  const builder = new BatchBuilder()
-  const text = new TextEncoder()
-  for (let at = 0; at < RECORDS_PER_BATCH; at++) {
-    const id = Math.imul(at, 2_654_435_761) >>> 0
-    const event = {
-      id,
-      user: `user-${id % 9973}`,
-      page: `/products/${id % 311}`,
-      action: 'view',
-      ms: id % 1000,
-    }
-    builder.append(Date.now(), null, text.encode(JSON.stringify(event)))
-  }
-  return builder.build({ codec: 'gzip' })
-}
-
-const batch = gzipBatch()
+const batch = eventBatch(RECORDS_PER_BATCH, 'gzip')
 
 async function broker(threadsPerBroker: number): Promise<Figure & AsyncDisposable> {
   const options = { brokers: 1, host: '127.0.0.1', ports: [0], folder: undefined, properties: {} }

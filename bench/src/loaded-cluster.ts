@@ -1,0 +1,112 @@
+// One side of a comparison: a cluster of three brokers, each load on a topic of its own, and the CPU time it took.
+import { setTimeout as pause } from 'node:timers/promises'
+import { Client } from '@actorlog/client'
+import { RecordBatch } from '@actorlog/records'
+import { plainBatch, VALUE_BYTES } from './batches.ts'
+import { LoadedTopic } from './loads.ts'
+import { cpuSeconds } from './processes.ts'
+
+/** A cluster counts as idle below this share of a core. Apache Kafka's three nodes never reach 0. */
+const IDLE_SHARE = 0.25
+const IDLE_MS = 100
+const IDLE_WAIT_MS_MAX = 5_000
+
+/** Copies of one batch, written to a topic with three replicas. */
+export interface Load {
+  readonly batch: Uint8Array
+  readonly records: number
+  readonly partitions: number
+  /** Requests for each broker. */
+  readonly inFlight: number
+}
+
+/** What one load gave. A gigabyte is that of the records' values, before any compression. */
+export interface Throughput {
+  readonly millionsPerSecond: number
+  readonly cpuSecondsPerGb: number
+}
+
+/** A cluster that takes loads one after another. */
+export class LoadedCluster {
+  readonly #client: Client
+  readonly #pids: readonly number[]
+  #topics = 0
+
+  static async connect(bootstrapServers: string, pids: readonly number[]): Promise<LoadedCluster> {
+    return new LoadedCluster(await Client.connect(bootstrapServers), pids)
+  }
+
+  private constructor(client: Client, pids: readonly number[]) {
+    this.#client = client
+    this.#pids = pids
+  }
+
+  produce(load: Load): Promise<Throughput> {
+    return this.#withTopic(load.partitions, (topic) => this.#measured(() => fill(topic, load)))
+  }
+
+  /** Reads all of the load from the page cache. One pass is too short to be timed. */
+  consume(load: Load, passes: number): Promise<Throughput> {
+    return this.#withTopic(load.partitions, async (topic) => {
+      await fill(topic, load)
+      const filled = await LoadedTopic.find(this.#client, topic.name)
+      await this.#untilIdle()
+      return this.#measured(async () => {
+        let records = 0
+        for (let pass = 0; pass < passes; pass++) records += await filled.drain()
+        return records
+      })
+    })
+  }
+
+  /** The milliseconds of single records from producer to consumer, in ascending order. */
+  latencies(count: number): Promise<number[]> {
+    return this.#withTopic(1, async (topic) =>
+      (await topic.passThrough(count)).toSorted((a, b) => a - b),
+    )
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.#client.close()
+  }
+
+  /** Creating and deleting the topic goes on in the background, and must not be charged to a load of either side. */
+  async #withTopic<T>(partitions: number, work: (topic: LoadedTopic) => Promise<T>): Promise<T> {
+    const { admin } = this.#client
+    const name = `load-${process.pid}-${this.#topics++}`
+    await admin.createTopics([{ name, partitions, replicas: 3 }])
+    // The first record of a partition waits for its followers to start.
+    await (await LoadedTopic.find(this.#client, name)).fillWith(plainBatch(1), 0, 1)
+    await this.#untilIdle()
+    const result = await work(await LoadedTopic.find(this.#client, name))
+    await admin.deleteTopics([name])
+    await this.#untilIdle()
+    return result
+  }
+
+  async #measured(work: () => Promise<number>): Promise<Throughput> {
+    const [cpu, begun] = [this.#cpuSeconds, performance.now()]
+    const records = await work()
+    return {
+      millionsPerSecond: records / (performance.now() - begun) / 1000,
+      cpuSecondsPerGb: ((this.#cpuSeconds - cpu) / (records * VALUE_BYTES)) * 1e9,
+    }
+  }
+
+  async #untilIdle(): Promise<void> {
+    for (let waitedMs = 0; waitedMs < IDLE_WAIT_MS_MAX; waitedMs += IDLE_MS) {
+      const cpu = this.#cpuSeconds
+      await pause(IDLE_MS)
+      if ((this.#cpuSeconds - cpu) * 1000 < IDLE_SHARE * IDLE_MS) return
+    }
+  }
+
+  get #cpuSeconds(): number {
+    return this.#pids.reduce((sum, pid) => sum + cpuSeconds(pid), 0)
+  }
+}
+
+function fill(topic: LoadedTopic, { batch, records, inFlight }: Load): Promise<number> {
+  const batches = records / RecordBatch.recordCount(batch, 0)
+  return topic.fillWith(batch, batches * batch.length, inFlight)
+}
