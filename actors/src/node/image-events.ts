@@ -38,7 +38,9 @@ export function imageEvents(
       if (old.isr.join() !== now.isr.join()) {
         const { isr, replicas } = now
         if (old.isr.some((member) => !isr.includes(member))) count('isr.shrinks')
-        if (isr.some((member) => !old.isr.includes(member))) count('isr.expands')
+        // A new leader that enters an empty set has not caught up with anybody.
+        const hasGrown = old.leader === id && isr.some((member) => !old.isr.includes(member))
+        if (hasGrown) count('isr.expands')
         events.push({ event: 'isr', topic, partition, isr, replicas: replicas.length })
       }
     }

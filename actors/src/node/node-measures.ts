@@ -12,7 +12,13 @@ export interface NodeMeasures {
   readonly brokerEpoch: number
   readonly metadataOffset: number
   readonly traffic: Traffic
-  readonly offlineDirectories: number
+  /** Empty unless the replicas were asked for. The sizes are -1 where they are not known. */
+  readonly directories: readonly {
+    readonly path: string
+    readonly isOnline: boolean
+    readonly totalBytes: number
+    readonly freeBytes: number
+  }[]
   /** Empty unless asked for. */
   readonly replicas: readonly HostedStatus[]
   /** Empty unless the replicas were asked for. */

@@ -335,12 +335,15 @@ export class NodeActor implements Actor<Own> {
     if (depth === 'topics')
       return context.reply(replyTo, { json: JSON.stringify(topicStates(view)) })
     const reply = (threads: readonly ThreadReplicas[]): void => {
+      const directories = depth === 'traffic' ? [] : (this.#host?.replicas.logDirs() ?? [])
       const measures: NodeMeasures = {
         brokerId: view.brokerId,
         brokerEpoch: view.brokerEpoch,
         metadataOffset: view.image.endOffset,
         traffic: TrafficMeter.of(context).read(view.image),
-        offlineDirectories: this.#folders?.failedIds.length ?? 0,
+        directories: directories.map(({ path, errorCode, totalBytes, freeBytes }) => {
+          return { path, isOnline: errorCode === 0, totalBytes, freeBytes }
+        }),
         replicas: threads.flatMap(({ replicas }) => replicas),
         threads: threads.map(({ measures }) => measures),
       }

@@ -5,7 +5,6 @@ import type { ListenerOptions } from '@actorlog/access'
 import type {
   AddBrokerOptions,
   BrokerAddress,
-  BrokerMeasures,
   Cluster,
   ClusterActors,
   ListenerAddresses,
@@ -136,14 +135,13 @@ export interface RunningCluster extends AsyncDisposable {
   readonly controllers: readonly { readonly id: number }[]
   /** The actors that the brokers are made of. A refusal is an OperationError, with a `code` and a `hint`. */
   readonly actors: ClusterActors
-  /** The brokers, for faults of the catalogue; a fake has none. */
+  /** The brokers, for faults of the catalogue and for metrics; a fake has none. */
   readonly inner?: Cluster
   /** Calls `listener` with every event from now on; the returned function unsubscribes. */
   onEvent(listener: (event: ClusterEvent) => void): () => void
   /** Does the same for every log line of the brokers. */
   onLog(listener: (line: LogLine) => void): () => void
   status(): Promise<ClusterStatus>
-  measures(): Promise<readonly BrokerMeasures[]>
   /** Resolves when every broker knows what one of them knows now. */
   awaitMetadata?(): Promise<void>
   /** Starts one more broker, without partitions. An event follows whose `detail.state` is `added`. */

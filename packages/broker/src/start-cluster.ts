@@ -7,7 +7,7 @@ import type { LogLine } from '@actorlog/telemetry'
 import { awaitMetadata } from './await-metadata.ts'
 import type { Cluster, ClusterEvent } from './cluster.ts'
 import type { ClusterOptions } from './cluster-options.ts'
-import type { BrokerMeasures, Counters } from './counters.ts'
+import type { Counters } from './counters.ts'
 import { describeEvent, type ToldEvent } from './describe-event.ts'
 import type { ClusterActors } from './inspection/reports.ts'
 import type { ListenerAddresses } from './listeners.ts'
@@ -148,10 +148,6 @@ export class StartedCluster implements AsyncDisposable {
       const said = line as LogLine
       listener({ ...said, fields: { broker, ...said.fields } })
     })
-  }
-
-  measures(): Promise<readonly BrokerMeasures[]> {
-    return this.#cluster.measures.brokers('replicas')
   }
 
   async status(): Promise<ClusterSummary> {

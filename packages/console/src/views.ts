@@ -149,8 +149,11 @@ export interface EventView {
   readonly note: string | undefined
 }
 
-/** The latest events, oldest first, and the response time of the leaders in milliseconds. */
+/** The latest events, oldest first, and the milliseconds that the brokers took for produce requests. */
 export interface TimelineView {
   readonly events: readonly EventView[]
+  /** The 99th percentile of each interval that had a request. */
   readonly latency: readonly Sample[]
+  /** The median, at the same times. */
+  readonly medianLatency: readonly Sample[]
 }

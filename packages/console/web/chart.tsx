@@ -1,4 +1,4 @@
-// A line over time, drawn by uPlot, with a vertical mark for each event.
+// One or two lines over time, drawn by uPlot, with a vertical mark for each event.
 
 import type { Sample } from '@actorlog/console'
 import type { VNode } from 'preact'
@@ -14,12 +14,20 @@ const GAP_MS = 45_000
 interface ChartProps {
   label: string
   samples: readonly Sample[]
+  /** A second line, with samples at the same times. */
+  second?: { label: string; samples: readonly Sample[] }
+  /** Shown over the chart while it has no sample in view. */
+  empty?: string
+  /** Samples that are further apart are not joined. */
+  gapMs?: number
   /** `color` is the name of a CSS variable. */
   marks?: readonly { timestamp: number; color: string }[]
   height?: number
 }
 
-export function Chart({ label, samples, marks = [], height = 150 }: ChartProps): VNode {
+export function Chart(props: ChartProps): VNode {
+  const { label, samples, second, empty, gapMs = GAP_MS, marks = [], height = 150 } = props
+  const secondLabel = second?.label
   const box = useRef<HTMLDivElement>(null)
   const plot = useRef<uPlot | undefined>(undefined)
   const latestMarks = useRef(marks)
@@ -78,12 +86,22 @@ export function Chart({ label, samples, marks = [], height = 150 }: ChartProps):
           stroke: color('accent'),
           fill: color('accent-fill'),
           width: 1.5,
-          points: { show: false },
+          points: { show: false, size: 5, filter: lonePoints },
         },
+        ...(secondLabel === undefined
+          ? []
+          : [
+              {
+                label: secondLabel,
+                stroke: color('good'),
+                width: 1.5,
+                points: { show: false, size: 5, filter: lonePoints },
+              },
+            ]),
       ],
       hooks: { draw: [drawMarks] },
     }
-    const chart = new uPlot(options, [[], []], element)
+    const chart = new uPlot(options, secondLabel === undefined ? [[], []] : [[], [], []], element)
     plot.current = chart
     const observer = new ResizeObserver(() => chart.setSize({ width: element.clientWidth, height }))
     observer.observe(element)
@@ -91,28 +109,47 @@ export function Chart({ label, samples, marks = [], height = 150 }: ChartProps):
       observer.disconnect()
       chart.destroy()
     }
-  }, [label, height])
+  }, [label, secondLabel, height])
   useEffect(() => {
-    const points = samples.flatMap(([at, value], index): [number, number | null][] =>
-      at - (samples[index - 1]?.[0] ?? at) > GAP_MS
-        ? [
-            [at - 1, null],
-            [at, value],
-          ]
-        : [[at, value]],
-    )
+    const points = withGaps(samples, gapMs)
+    const lines = second === undefined ? [points] : [points, withGaps(second.samples, gapMs)]
     const max = Date.now()
     const first = Math.min(samples[0]?.[0] ?? max, (marks[0]?.timestamp ?? max) - 2000)
     const span = Math.min(SPAN_MS.max, Math.max(SPAN_MS.min, max - first))
-    plot.current?.setData([points.map(([at]) => at), points.map(([, value]) => value)], false)
+    plot.current?.setData(
+      [points.map(([at]) => at), ...lines.map((line) => line.map(([, value]) => value))],
+      false,
+    )
     plot.current?.setScale('x', { min: max - span, max })
   })
+  const isEmpty = (samples.at(-1)?.[0] ?? 0) < Date.now() - SPAN_MS.max
   return (
-    <div
-      class="chart"
-      ref={box}
-      role="img"
-      aria-label={`${label}, now ${samples.at(-1)?.[1] ?? 'unknown'}`}
-    />
+    <div class="chart-frame">
+      <div
+        class="chart"
+        ref={box}
+        role="img"
+        aria-label={`${label}, now ${samples.at(-1)?.[1] ?? 'unknown'}`}
+      />
+      {isEmpty && empty !== undefined && <p class="chart-note muted">{empty}</p>}
+    </div>
   )
+}
+
+function withGaps(samples: readonly Sample[], gapMs: number): [number, number | null][] {
+  return samples.flatMap(([at, value], index): [number, number | null][] =>
+    at - (samples[index - 1]?.[0] ?? at) > gapMs
+      ? [
+          [at - 1, null],
+          [at, value],
+        ]
+      : [[at, value]],
+  )
+}
+
+/** A sample between two gaps has no line, so it is drawn as a point. */
+function lonePoints({ data }: uPlot, series: number): number[] {
+  const values = Array.from(data[series] ?? [])
+  const isThere = (at: number): boolean => typeof values[at] === 'number'
+  return [...values.keys()].filter((at) => isThere(at) && !isThere(at - 1) && !isThere(at + 1))
 }

@@ -33,7 +33,7 @@ export async function serveHttp(
     const cluster = new StartedCluster(brokers)
     const console =
       options.console === true ? new ConsoleContext(cluster, { ownClient }) : undefined
-    return await serveControl({ cluster, stop, console }, port)
+    return await serveControl({ cluster, stop, console, ownClient }, port)
   } catch (cause) {
     const hint = 'http: true picks a free port'
     throw new ActorlogError('START_FAILED', `cannot serve HTTP on port ${port}`, { cause, hint })

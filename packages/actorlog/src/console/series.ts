@@ -9,7 +9,7 @@ export class Series {
   readonly #samples: Sample[] = []
 
   add(timestamp: number, value: number): void {
-    if (this.#samples.push([timestamp, Math.round(value * 10) / 10]) > SAMPLES_MAX)
+    if (this.#samples.push([timestamp, Math.round(value * 100) / 100]) > SAMPLES_MAX)
       this.#samples.shift()
   }
 

@@ -1,33 +1,35 @@
 // What the console's routes share: a client of the cluster, and measurements that run only while a page asks for them.
 
 import { setTimeout } from 'node:timers/promises'
-import { type CallOptions, Client } from '@actorlog/client'
+import { type CallOptions, Client, type TopicListing } from '@actorlog/client'
 import type { Overview } from '@actorlog/console'
 import { ownConnection } from '../listeners/own-client.ts'
 import type { ClusterStatus } from '../running-cluster.ts'
 import type { ConsoleContext } from './context.ts'
 import { GroupSampler } from './group-sampler.ts'
-import { PartitionSampler } from './partition-sampler.ts'
+import { TrafficSampler } from './traffic-sampler.ts'
 
 /** Measuring stops this long after the last request. */
 const IDLE_MS = 5_000
 const RETRY_MS = 1_000
+const TOPICS_INTERVAL_MS = 2_000
 /** Short, so that the client turns to another broker when one is paused. */
 const REQUEST_TIMEOUT_MS = 3_000
 const CALL_TIMEOUT_MS = 8_000
 
 /** One measurement; resolves to the milliseconds until the next. */
-type Measure = (client: Client, signal: AbortSignal) => Promise<number>
+type Measure = (signal: AbortSignal) => Promise<number>
 
 /** Made for the first request of a console. */
 export class ConsoleSession {
-  readonly partitions: PartitionSampler = new PartitionSampler()
+  readonly traffic: TrafficSampler = new TrafficSampler()
   readonly groups: GroupSampler
   readonly #context: ConsoleContext
   readonly #closed = new AbortController()
   readonly #measures: readonly Measure[]
   readonly #running = new Set<Measure>()
   #client: Promise<Client> | undefined
+  #topics: { listed: readonly TopicListing[]; counts?: string } = { listed: [] }
   #askedAt = 0
   #status: { value: Promise<ClusterStatus>; events: number; until: number } | undefined
 
@@ -35,10 +37,18 @@ export class ConsoleSession {
     this.#context = context
     this.groups = new GroupSampler(context.history)
     this.#measures = [
-      ({ admin }, signal) => this.partitions.measureThroughput(admin, signal),
-      ({ admin }, signal) => this.partitions.measureLatency(admin, signal),
-      (client, signal) => this.groups.measure(client, signal),
+      async () => {
+        const brokers = await context.cluster.inner?.measures.brokers('traffic')
+        return this.traffic.add(brokers ?? [], Date.now())
+      },
+      (signal) => this.#listTopics(signal),
+      async (signal) => this.groups.measure(await this.#shared(), signal),
     ]
+  }
+
+  /** As last seen; still known when no broker responds. */
+  get topics(): readonly TopicListing[] {
+    return this.#topics.listed
   }
 
   /** The shared client, and the options for the calls of one request. */
@@ -72,9 +82,9 @@ export class ConsoleSession {
       ...{ controllerId, topics, partitions, underReplicated, offline },
       brokers: brokers.map(({ id, host, port, state, leads, replicas }) => ({
         ...{ id, host, port, state, leads, replicas },
-        recordsPerSecond: state === 'running' ? this.partitions.rateOfBroker(id) : 0,
+        recordsPerSecond: state === 'running' ? this.traffic.rateOfBroker(id) : 0,
       })),
-      throughput: this.partitions.throughput.list(),
+      throughput: this.traffic.throughput.list(),
     }
   }
 
@@ -92,6 +102,17 @@ export class ConsoleSession {
     return this.#client
   }
 
+  /** A list has every partition, so it is only fetched when their number has changed. */
+  async #listTopics(signal: AbortSignal): Promise<number> {
+    const { topics, partitions } = await this.#recentStatus()
+    const counts = `${topics} ${partitions}`
+    if (counts !== this.#topics.counts) {
+      const { client, call } = await this.use(signal)
+      this.#topics = { listed: await client.admin.listTopics(call), counts }
+    }
+    return TOPICS_INTERVAL_MS
+  }
+
   /** A status visits every replica, so a large cluster is asked less often, unless something has happened. */
   #recentStatus(): Promise<ClusterStatus> {
     const { cluster, history } = this.#context
@@ -101,7 +122,7 @@ export class ConsoleSession {
     this.#status = next
     next.value.then(
       ({ partitions }) => {
-        next.until = performance.now() + partitions
+        next.until = performance.now() + partitions / 4
       },
       () => {
         next.until = 0
@@ -116,9 +137,7 @@ export class ConsoleSession {
     const { signal } = this.#closed
     while (!signal.aborted && performance.now() - this.#askedAt < IDLE_MS) {
       // A broken cluster refuses measurements; the charts show that as a gap.
-      const pauseMs = await this.#shared()
-        .then((client) => measure(client, signal))
-        .catch(() => RETRY_MS)
+      const pauseMs = await measure(signal).catch(() => RETRY_MS)
       await setTimeout(pauseMs, undefined, { signal, ref: false }).catch(() => {})
     }
     this.#running.delete(measure)

@@ -8,7 +8,7 @@ import { type Context, Hono } from 'hono'
 import { jsonLine } from '../output/json.ts'
 import { HttpError, httpErrorOf } from './http-error.ts'
 import { openApiDocument } from './openapi.ts'
-import { type ControlContext, type Route, route } from './route.ts'
+import { type Route, route, type ServerContext } from './route.ts'
 import { routes } from './routes/index.ts'
 
 const defaultBodyBytesMax = 16 * 1024
@@ -17,7 +17,7 @@ type Environment = { Bindings: HttpBindings }
 
 /** Handles the requests of a server at `url`. */
 export function requestListener(
-  context: ControlContext,
+  context: ServerContext,
   { url, token }: { readonly url: string; readonly token: string },
 ): RequestListener {
   const openApi: Route = route({
@@ -67,7 +67,7 @@ function notAllowed(hint: string): HttpError {
 async function respond(
   c: Context<Environment>,
   { handle, body, bodyBytesMax = defaultBodyBytesMax }: Route,
-  context: ControlContext,
+  context: ServerContext,
 ): Promise<Response> {
   const { incoming, outgoing } = c.env
   const ended = new AbortController()

@@ -5,6 +5,7 @@ import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import { createServer, type RequestListener } from 'node:http'
 import { assert } from '@actorlog/assert'
+import { MetricsContext } from '../metrics/context.ts'
 import { jsonLine } from '../output/json.ts'
 import type { ControlContext } from './route.ts'
 
@@ -28,9 +29,12 @@ export async function serveControl(context: ControlContext, wanted = 0): Promise
   assert(address !== null && typeof address === 'object', 'a TCP listener has an address')
   const { port } = address
   const access = { url: `http://127.0.0.1:${port}`, token: randomBytes(32).toString('base64url') }
+  const metrics = new MetricsContext(context.cluster, context.ownClient)
   let loading: Promise<RequestListener> | undefined
   server.on('request', (request, response) => {
-    loading ??= import('./app.ts').then(({ requestListener }) => requestListener(context, access))
+    loading ??= import('./app.ts').then(({ requestListener }) =>
+      requestListener({ ...context, metrics }, access),
+    )
     loading
       .then((listener) => listener(request, response))
       .catch((error: unknown) => {
@@ -46,7 +50,7 @@ export async function serveControl(context: ControlContext, wanted = 0): Promise
         server.close(resolve)
         server.closeAllConnections()
       })
-      await context.console?.close()
+      await Promise.all([context.console?.close(), metrics.close()])
     },
   }
 }

@@ -2,6 +2,8 @@
 
 import * as v from 'valibot'
 import type { ConsoleContext } from '../console/context.ts'
+import type { OwnClient } from '../listeners/own-client.ts'
+import type { MetricsContext } from '../metrics/context.ts'
 import type { RunningCluster } from '../running-cluster.ts'
 import { HttpError } from './http-error.ts'
 
@@ -10,12 +12,19 @@ export interface ControlContext {
   readonly cluster: RunningCluster
   /** Left out: the console is off. */
   readonly console?: ConsoleContext | undefined
+  /** What a client needs on a secured cluster. */
+  readonly ownClient?: OwnClient | undefined
   /** Shuts the cluster down. */
   readonly stop: (now: boolean) => void
 }
 
+/** The same, with what the server adds. */
+export interface ServerContext extends ControlContext {
+  readonly metrics: MetricsContext
+}
+
 /** A request after validation. */
-export interface RouteRequest<Query, Body> extends ControlContext {
+export interface RouteRequest<Query, Body> extends ServerContext {
   /** The values of the path's `:name` parts. */
   readonly params: Readonly<Record<string, string>>
   readonly query: Query

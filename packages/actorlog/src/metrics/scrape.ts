@@ -1,66 +1,116 @@
-// One scrape of a cluster. Nothing is measured for it in between, but the brokers' traffic.
+// Scrapes a cluster. The brokers report all but the groups themselves; those are read by a client that stays connected.
 
-import { Client } from '@actorlog/client'
-import type { RunningCluster } from '../running-cluster.ts'
-import { addActorMetrics, addBrokerMetrics, addClusterMetrics } from './broker-metrics.ts'
+import { Client, type GroupDescription } from '@actorlog/client'
+import { HttpError } from '../control/http-error.ts'
+import { ownConnection } from '../listeners/own-client.ts'
+import { faultsOf } from '../live/faults.ts'
+import { addActorMetrics, addFaultMetrics } from './actor-metrics.ts'
+import { addBrokerMetrics, addClusterMetrics, addQuorumMetrics } from './broker-metrics.ts'
+import type { MetricsContext } from './context.ts'
+import { addGroupMetrics } from './group-metrics.ts'
 import { LagClock } from './lag-clock.ts'
+import { type Reading, withLogs } from './reading.ts'
+import { addRedpandaMetrics } from './redpanda-metrics.ts'
+import { RequestMetrics } from './request-metrics.ts'
 import { Samples } from './samples.ts'
-import { addGroupMetrics, addTopicMetrics } from './topic-metrics.ts'
+import { addTopicMetrics } from './topic-metrics.ts'
 
-const CONNECT_MS = 2000
+/** A paused broker must not hold up the scrape. */
+const call = { timeout: 2000 }
 
-const states = new WeakMap<
-  RunningCluster,
-  { clock: LagClock; running?: Promise<Samples> | undefined }
->()
+/** Answers the scrapes of one cluster. Concurrent ones share one reading. */
+export class Scraper {
+  readonly #context: MetricsContext
+  readonly #lag = new LagClock()
+  readonly #requests = new RequestMetrics()
+  readonly #closed = new AbortController()
+  #client: Client | undefined
+  #reading: Promise<Reading> | undefined
 
-/** The metrics in Prometheus' text format. Concurrent requests share one scrape. */
-export async function scrape(cluster: RunningCluster): Promise<Response> {
-  const state = states.get(cluster) ?? { clock: new LagClock() }
-  states.set(cluster, state)
-  state.running ??= collect(cluster, state.clock).finally(() => {
-    state.running = undefined
-  })
-  return await (await state.running).response()
-}
-
-async function collect(cluster: RunningCluster, clock: LagClock): Promise<Samples> {
-  const samples = new Samples()
-  const [status, measures, topics] = await Promise.all([
-    cluster.status(),
-    cluster.measures(),
-    addClientMetrics(samples, cluster, clock),
-    addActorMetrics(samples, cluster),
-  ])
-  addClusterMetrics(samples, status)
-  addBrokerMetrics(samples, measures, topics)
-  return samples
-}
-
-/** The route needs no token, so it shows the names that a client without credentials may see, and no others. */
-async function addClientMetrics(
-  samples: Samples,
-  { brokers }: RunningCluster,
-  clock: LagClock,
-): Promise<ReadonlySet<string>> {
-  let topics: ReadonlySet<string> = new Set()
-  let client: Client | undefined
-  let isComplete = true
-  try {
-    client = await Client.connect(brokers, { clientId: 'actorlog-metrics', timeout: CONNECT_MS })
-    topics = await addTopicMetrics(samples, client.admin, clock)
-    await addGroupMetrics(samples, client.admin, clock)
-  } catch {
-    // A broken cluster is when the other metrics are needed most.
-    isComplete = false
-  } finally {
-    await client?.close()
+  constructor(context: MetricsContext) {
+    this.#context = context
   }
-  samples.add(
-    'actorlog_scrape_complete',
-    '0 if topics or groups could not be read.',
-    {},
-    isComplete,
-  )
-  return topics
+
+  /** In Prometheus' text format. */
+  async metrics(): Promise<Response> {
+    const { cluster, failovers } = this.#context
+    const reading = await this.#shared()
+    const samples = new Samples()
+    addClusterMetrics(samples, reading)
+    addQuorumMetrics(samples, reading)
+    addBrokerMetrics(samples, reading)
+    this.#requests.add(samples, reading)
+    addActorMetrics(samples, reading)
+    addFaultMetrics(samples, (cluster.inner && faultsOf(cluster.inner).list()) ?? [], failovers)
+    addTopicMetrics(samples, reading)
+    addGroupMetrics(samples, reading, this.#lag)
+    return await samples.response()
+  }
+
+  /** The smaller set under Redpanda's names. */
+  async publicMetrics(): Promise<Response> {
+    const samples = new Samples()
+    addRedpandaMetrics(samples, await this.#shared())
+    return await samples.response()
+  }
+
+  async close(): Promise<void> {
+    this.#closed.abort()
+    await Promise.allSettled([this.#reading])
+    await this.#client?.close()
+  }
+
+  #shared(): Promise<Reading> {
+    this.#reading ??= this.#read().finally(() => {
+      this.#reading = undefined
+    })
+    return this.#reading
+  }
+
+  async #read(): Promise<Reading> {
+    const { cluster } = this.#context
+    const measures = cluster.inner?.measures
+    if (measures === undefined)
+      throw new HttpError(503, 'NO_BROKERS', 'this cluster has no real brokers')
+    // First, so that no group seems to be ahead of the end of its partition.
+    const { groups, areAllGroups } = await this.#groups()
+    const [status, brokers, voters, threads] = await Promise.all([
+      cluster.status(),
+      measures.brokers('replicas'),
+      measures.voters(),
+      measures.threads(),
+    ])
+    const [newest] = brokers.toSorted((a, b) => b.metadataOffset - a.metadataOffset)
+    const known = newest && (await measures.topics(newest.brokerId))
+    const topics = withLogs(known ?? [], brokers)
+    const isComplete = areAllGroups && known !== undefined
+    return { at: Date.now(), status, brokers, voters, threads, topics, groups, isComplete }
+  }
+
+  async #groups(): Promise<{ groups: GroupDescription[]; areAllGroups: boolean }> {
+    const options = { ...call, signal: this.#closed.signal }
+    try {
+      this.#client ??= await this.#connect()
+      const { admin } = this.#client
+      const listed = await admin.listGroups(options)
+      // One group without a coordinator, or deleted meanwhile, must not hide the others.
+      const described = await Promise.allSettled(
+        listed.map(({ group }) => admin.describeGroups([group], options)),
+      )
+      const groups = described.flatMap((it) => (it.status === 'fulfilled' ? it.value : []))
+      return { groups, areAllGroups: groups.length === listed.length }
+    } catch {
+      // A broken cluster is when the other metrics are needed most. The next scrape starts from the brokers of its time.
+      await this.#client?.close()
+      this.#client = undefined
+      return { groups: [], areAllGroups: false }
+    }
+  }
+
+  #connect(): Promise<Client> {
+    const { cluster, ownClient } = this.#context
+    const own = ownClient && ownConnection(ownClient, cluster.listeners)
+    const options = { ...own?.[1], ...call, clientId: 'actorlog-metrics' }
+    return Client.connect(own?.[0] ?? cluster.brokers, { ...options, signal: this.#closed.signal })
+  }
 }

@@ -35,7 +35,10 @@ export async function announce(
   const console = hasConsole
     ? new ConsoleContext(cluster, { name, ownClient: options.ownClient })
     : undefined
-  const control = await serveOnFirstFree({ cluster, stop, console }, ports)
+  const control = await serveOnFirstFree(
+    { cluster, stop, console, ownClient: options.ownClient },
+    ports,
+  )
   const { brokers, bootstrapServers } = addressesOf(cluster)
   const file: RunFile = {
     name,

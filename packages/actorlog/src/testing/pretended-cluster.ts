@@ -78,10 +78,6 @@ class PretendedCluster implements RunningCluster {
     return () => this.#readers.delete(listener)
   }
 
-  measures(): Promise<[]> {
-    return Promise.resolve([])
-  }
-
   status(): Promise<ClusterStatus> {
     const running = this.brokers.filter((broker) => broker.state === 'running')
     return Promise.resolve({

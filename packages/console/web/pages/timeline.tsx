@@ -12,6 +12,8 @@ import { usePolled } from '../polling.ts'
 
 const PAGE_SIZE = 50
 const BURST_MS = 300
+/** Intervals without a produce request have no sample. */
+const GAP_MS = 6_000
 const FILE = 'scenario.yaml'
 const types: Readonly<Record<string, { label: string; tone: Tone }>> = {
   fault: { label: 'Fault', tone: 'bad' },
@@ -50,7 +52,7 @@ export function TimelinePage(): VNode {
         />
       </Heading>
       <Loaded of={timeline}>
-        {({ events: all, latency }) => {
+        {({ events: all, latency, medianLatency }) => {
           const events = folded(all.filter(({ type }) => !hidden.includes(type)))
           const marks = events.map(({ type, timestamp }) => ({
             timestamp,
@@ -58,8 +60,16 @@ export function TimelinePage(): VNode {
           }))
           return (
             <>
-              <Card title="Response time of the leaders" tools={filters}>
-                <Chart label="Milliseconds" samples={latency} marks={marks} height={200} />
+              <Card title="Produce latency in ms" tools={filters}>
+                <Chart
+                  label="p99"
+                  samples={latency}
+                  second={{ label: 'Median', samples: medianLatency }}
+                  empty="No produce requests yet. The curve shows how long the brokers take to acknowledge them."
+                  gapMs={GAP_MS}
+                  marks={marks}
+                  height={200}
+                />
               </Card>
               <Card>
                 {events.length === 0 ? (

@@ -33,7 +33,7 @@ export const consoleTopicRoutes: readonly Route[] = [
     handle: (request) =>
       withConsoleClient(request, async ({ admin }, call): Promise<Page<TopicSummary>> => {
         const { search, internal, page } = request.query
-        const { partitions: rates } = await consoleOf(request).session()
+        const { traffic: rates } = await consoleOf(request).session()
         const all = await admin.listTopics({ ...call, internal: internal === 'true' })
         const shown = pageOf(
           all.filter(({ name }) => name.includes(search)),

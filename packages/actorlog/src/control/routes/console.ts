@@ -51,17 +51,17 @@ export const consoleRoutes: readonly Route[] = [
   route({
     method: 'GET',
     path: '/v1/console/timeline',
-    summary: 'Console: the latest events, and the response time of the leaders',
+    summary: 'Console: the latest events, and the time of produce requests',
     async handle(request): Promise<TimelineView> {
       const context = consoleOf(request)
-      const latency = (await context.session()).partitions.latency.list()
+      const { produceP99, produceMedian } = (await context.session()).traffic
       const events = context.history
         .list()
         .map(({ id, type, timestamp, text, note, detail: { state } }) => {
           const isFault = state === 'killed' || state === 'failed'
           return { id, type: isFault ? 'fault' : type, timestamp, text, note }
         })
-      return { events, latency }
+      return { events, latency: produceP99.list(), medianLatency: produceMedian.list() }
     },
   }),
   route({
@@ -73,7 +73,7 @@ export const consoleRoutes: readonly Route[] = [
       const { faultKind } = await import('@actorlog/chaos/faults')
       const actor = faultKind('crash-actor')?.params['actor']
       const session = await context.session()
-      const known = session.partitions.topics
+      const known = session.topics
       // The export matters most when the cluster is broken, so it settles for what was last seen.
       const ask = { timeout: 2_000 }
       const listed = await withConsoleClient(request, ({ admin }) => admin.listTopics(ask)).catch(

@@ -8,7 +8,14 @@ export const monitoringRoutes: readonly Route[] = [
     path: '/metrics',
     summary: "Metrics in Prometheus' text format",
     isPublic: true,
-    handle: async ({ cluster }) => (await import('../../metrics/scrape.ts')).scrape(cluster),
+    handle: async ({ metrics }) => (await metrics.scraper()).metrics(),
+  }),
+  route({
+    method: 'GET',
+    path: '/public_metrics',
+    summary: "Fewer metrics, under Redpanda's names",
+    isPublic: true,
+    handle: async ({ metrics }) => (await metrics.scraper()).publicMetrics(),
   }),
   route({
     method: 'GET',
@@ -17,21 +24,24 @@ export const monitoringRoutes: readonly Route[] = [
     isPublic: true,
     handle: () => ({ status: 'alive' }),
   }),
-  route({
-    method: 'GET',
-    path: '/ready',
-    summary: 'There is a controller, and every partition has a leader; otherwise status 503',
-    isPublic: true,
-    async handle({ cluster }) {
-      const { controllerId, offline, underReplicated } = await cluster.status()
-      const isReady = controllerId >= 0 && offline === 0
-      const body = {
-        status: isReady ? 'ready' : 'not ready',
-        controllerId,
-        offline,
-        underReplicated,
-      }
-      return Response.json(body, { status: isReady ? 200 : 503 })
-    },
-  }),
+  // The second path is Redpanda's.
+  ...['/ready', '/v1/status/ready'].map((path) =>
+    route({
+      method: 'GET',
+      path,
+      summary: 'There is a controller, and every partition has a leader; otherwise status 503',
+      isPublic: true,
+      async handle({ cluster }) {
+        const { controllerId, offline, underReplicated } = await cluster.status()
+        const isReady = controllerId >= 0 && offline === 0
+        const body = {
+          status: isReady ? 'ready' : 'not ready',
+          controllerId,
+          offline,
+          underReplicated,
+        }
+        return Response.json(body, { status: isReady ? 200 : 503 })
+      },
+    }),
+  ),
 ]
