@@ -12,6 +12,8 @@ const PROGRAM = fileURLToPath(new URL('../../packages/actorlog/dist/cli.js', imp
 /** A cluster that serves. */
 export class StartedCluster {
   readonly bootstrapServers: string
+  /** Undefined with `--no-console`. */
+  readonly consoleUrl: string | undefined
   /** Told by the process of the brokers, from its own beginning. */
   readonly readyMs: number
   /** From before the program was started until it said that the cluster is ready. */
@@ -40,6 +42,7 @@ export class StartedCluster {
     this.#child = child
     this.readyMs = said['readyMs'] as number
     this.bootstrapServers = said['bootstrapServers'] as string
+    this.consoleUrl = said['consoleUrl'] as string | undefined
     this.cpuSeconds = cpuSeconds(this.pid)
     child.stdout?.resume()
   }
