@@ -217,7 +217,7 @@ export class ShareMember {
         if (hasFailed) caller.refresh()
         if (records.length > 0)
           this.#later(session.broker, this.#random.next() * workMs, () =>
-            this.#acknowledge(session, records),
+            this.#acknowledge(session, led, records),
           )
         else this.#later(session.broker, hasFailed ? RETRY_MS : 0, () => this.#fetch(session))
       },
@@ -243,22 +243,22 @@ export class ShareMember {
     )
   }
 
-  #acknowledge(session: Session, records: readonly AcquiredRecord[]): void {
+  /** Topics have the ids with which they were fetched: the metadata may have lost them since. */
+  #acknowledge(
+    session: Session,
+    led: readonly Assigned[],
+    records: readonly AcquiredRecord[],
+  ): void {
     const chosen = records.flatMap((record) => {
       const type = this.#typeOf(record)
       return type === undefined ? [] : [{ record, type }]
     })
-    const byPartition = new Map<string, typeof chosen>()
-    for (const each of chosen)
-      byPartition.set(placeName(each.record), [
-        ...(byPartition.get(placeName(each.record)) ?? []),
-        each,
-      ])
     const common = this.#operation(session)
-    const parts = [...byPartition.values()].flatMap((own) => {
-      const [first] = own
-      if (first === undefined) return []
-      const { topic, partition } = first.record
+    const parts = led.flatMap(({ topic, topicId, partition }) => {
+      const own = chosen.filter(
+        ({ record }) => record.topic === topic && record.partition === partition,
+      )
+      if (own.length === 0) return []
       const acknowledgementBatches = own.map(({ record: { offset }, type }) => ({
         firstOffset: offset,
         lastOffset: offset,
@@ -270,14 +270,7 @@ export class ShareMember {
         ...common,
         records: acknowledged,
       })
-      return [
-        {
-          operation,
-          topicId: this.#parts.caller.topicIdOf(topic) ?? '',
-          partitionIndex: partition,
-          acknowledgementBatches,
-        },
-      ]
+      return [{ operation, topicId, partitionIndex: partition, acknowledgementBatches }]
     })
     const renewed = chosen.filter(({ type }) => type === 'renew').map(({ record }) => record)
     const topics = parts.map(({ topicId, partitionIndex, acknowledgementBatches }) => ({
@@ -312,7 +305,7 @@ export class ShareMember {
         if (renewed.length === 0) this.#later(session.broker, 0, () => this.#fetch(session))
         else
           this.#later(session.broker, this.#random.next() * this.#options.workMs, () =>
-            this.#acknowledge(session, renewed),
+            this.#acknowledge(session, led, renewed),
           )
       },
     )
