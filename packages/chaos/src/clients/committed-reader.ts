@@ -34,6 +34,7 @@ export class CommittedReader {
   readonly #options: CommittedReaderOptions
   readonly #calls: TransactionCalls
   readonly #positions = new Map<number, number>()
+  #operation: CommittedReadOperation | undefined
   #isClosed = false
 
   constructor(parts: ClientParts, history: History, options: CommittedReaderOptions) {
@@ -52,9 +53,11 @@ export class CommittedReader {
     runSteps(this.#readAll(), () => this.#isClosed)
   }
 
+  /** A read that is running ends now: left open, it would look like one that the cluster never answered. */
   close(): void {
     this.#isClosed = true
     this.#calls.parts.caller.close()
+    if (this.#operation?.outcome === 'open') this.#history.end(this.#operation, 'info')
   }
 
   *#look(ordinal: number): Steps<void> {
@@ -106,7 +109,7 @@ export class CommittedReader {
     const { client } = this.#calls.parts
     const { workload } = this.#options
     this.isBusy = true
-    return this.#history.called<CommittedReadOperation>({
+    this.#operation = this.#history.called<CommittedReadOperation>({
       f: 'committedRead',
       client,
       workload,
@@ -115,6 +118,7 @@ export class CommittedReader {
       values: [],
       marks: {},
     })
+    return this.#operation
   }
 
   *#poll(partition: number): Steps<Answer<Polled>> {

@@ -57,6 +57,7 @@ export class TransactionalProducer {
   readonly #calls: TransactionCalls
   readonly #versions: (typeof VERSIONS)['old']
   #session: Session | undefined
+  #operation: InitOperation | TransactionOperation | undefined
   #isBusy = false
   #isClosed = false
 
@@ -72,9 +73,11 @@ export class TransactionalProducer {
     if (!this.#isBusy) runSteps(this.#run(plan), () => this.#isClosed)
   }
 
+  /** An operation that is running ends now: left open, it would look like one that the cluster never answered. */
   close(): void {
     this.#isClosed = true
     this.#calls.parts.caller.close()
+    if (this.#operation?.outcome === 'open') this.#history.end(this.#operation, 'info')
   }
 
   *#run(plan: TransactionPlan): Steps<void> {
@@ -98,6 +101,7 @@ export class TransactionalProducer {
       ordinal,
       transactionalId,
     })
+    this.#operation = operation
     const { response, error } = yield* this.#calls.init(transactionalId)
     this.#history.end(operation, response === undefined ? 'info' : 'ok', { error })
     if (response === undefined) return undefined
@@ -113,6 +117,7 @@ export class TransactionalProducer {
       ...{ f: 'transaction', client: this.#calls.parts.client, workload, ordinal, transactionalId },
       ...{ init: session.init, isOldProtocol, values, mark, lateValue, commitAtUs: undefined },
     })
+    this.#operation = operation
     const writeError = yield* this.#write(plan, session)
     if (plan.thinkMs > 0) yield* this.#calls.pause(plan.thinkMs)
     const committed = writeError === undefined && plan.ending === 'commit'
