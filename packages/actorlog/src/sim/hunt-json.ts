@@ -22,6 +22,7 @@ export function huntJson(found: Hunt, showsCoverage: boolean): object {
         checker: finding.checker,
         promise,
         sentence: finding.sentence,
+        ...(finding.stack === undefined ? {} : { stack: finding.stack }),
         atMs: finding.atUs / 1000,
         faults: verdict.plan.faults.length,
         operations: verdict.counts.operations,

@@ -26,9 +26,12 @@ export function spanLine({
 export function failureText(failure: Failure): string {
   const { seed, finding, promise, verdict, before } = failure
   const { faults } = verdict.plan
+  // A run whose thread has died or was stopped has no hash, and its time is unknown.
+  const when = verdict.hash === '' ? '' : `  broke at ${clock(finding.atUs)}`
   const lines = [
-    `seed ${seed}  "${promise}"  broke at ${clock(finding.atUs)}`,
+    `seed ${seed}  "${promise}"${when}`,
     `  ${finding.checker}: ${finding.sentence}`,
+    ...(finding.stack ?? []).map((call) => `      at ${call}`),
   ]
   if (before.replays > 0) {
     const was = `${plural(before.faults, 'fault')} and ${plural(before.operations, 'operation')}`

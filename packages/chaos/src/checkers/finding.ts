@@ -16,6 +16,8 @@ export interface Finding {
   readonly operations: readonly number[]
   /** For the user's application: the record, its story and the remedy, as lines. */
   readonly explanation?: readonly string[]
+  /** For an error that ended the run: the calls that led to it, innermost first. */
+  readonly stack?: readonly string[]
 }
 
 /** Limit per checker and run: more add no information. */

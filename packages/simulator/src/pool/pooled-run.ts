@@ -1,5 +1,6 @@
 // The messages to and from a worker: plain data, since both are copied.
 import type { Plan } from '@actorlog/chaos/plan'
+import { errorFinding } from '../run/error-finding.ts'
 import type { TimelineEntry, Verdict } from '../run/verdict.ts'
 
 /** One plan to run. */
@@ -16,19 +17,15 @@ export interface PooledRun {
   readonly timeline: readonly TimelineEntry[]
 }
 
-/** Findings of this checker are about the simulation itself: it crashed, or did not end. */
-export const RUN_CHECKER = 'run'
-
 /** Findings of this checker mean that the run was not determined by its seed. */
 export const SAME_RUN_CHECKER = 'W23'
 
 /** The verdict for a run that did not produce one: a finding like any other. */
-export function brokenOff(plan: Plan, why: string): PooledRun {
-  const sentence = `the run did not complete: ${why}`
+export function brokenOff(plan: Plan, why: unknown): PooledRun {
   const verdict = {
     plan,
     hash: '',
-    findings: [{ checker: RUN_CHECKER, sentence, atUs: 0, operations: [] }],
+    findings: [errorFinding(why, 0)],
     fired: plan.faults.map(({ id, kind }) => {
       return { fault: id, kind, count: 0, places: [], healedAtUs: undefined }
     }),

@@ -85,7 +85,7 @@ export class SimulationPool implements AsyncDisposable {
       outside.throwIfAborted()
       if (timeout.signal.aborted)
         return brokenOff(plan, `it was still running after ${this.#realMsMax / 1000} s`)
-      return brokenOff(plan, error instanceof Error ? withPlace(error) : String(error))
+      return brokenOff(plan, error)
     } finally {
       timeout.end()
       this.#idle++
@@ -108,11 +108,4 @@ export class SimulationPool implements AsyncDisposable {
     while (this.#idle === 0) await new Promise<void>((free) => this.#waiting.push(free))
     this.#idle--
   }
-}
-
-/** The error and its place, without the path of the file: the same on any machine. */
-function withPlace({ message, stack = '' }: Error): string {
-  const places = [...stack.matchAll(/^ +at (\S+) \(.*?([^/\\]+:\d+):\d+\)$/gm)]
-  const place = places.find(([, name]) => name !== 'assert')
-  return place === undefined ? message : `${message}, in ${place[1]} (${place[2]})`
 }

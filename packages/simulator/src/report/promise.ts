@@ -1,7 +1,8 @@
 // The promises of all checkers and invariants, in words.
 import { checkers, invariants } from '@actorlog/chaos'
 import type { CheckName } from '@actorlog/chaos/application'
-import { RUN_CHECKER, SAME_RUN_CHECKER } from '../pool/pooled-run.ts'
+import { SAME_RUN_CHECKER } from '../pool/pooled-run.ts'
+import { RUN_CHECKER } from '../run/error-finding.ts'
 
 const OF_APPLICATIONS: Readonly<Record<CheckName, string>> = {
   'application-failed': 'the application does not fail',

@@ -58,10 +58,11 @@ function outcomeOf({ findings }: Verdict): string {
 
 function findingsOf({ findings }: Verdict): Markup {
   if (findings.length === 0) return new Markup('')
-  return html`<ol>${findings.map(({ checker, sentence, atUs, explanation }, at) => {
+  return html`<ol>${findings.map(({ checker, sentence, atUs, explanation, stack }, at) => {
+    const lines = explanation ?? stack?.map((call) => `at ${call}`)
     const isFirst = findings.findIndex((each) => each.checker === checker) === at
     const promise = html`<br><span class="dim">Promise: ${promiseOf(checker)}.</span>`
-    return html`<li><b>${checker}</b> ${sentence} <span class="dim">seen at ${timeText(atUs)}</span>${isFirst ? promise : undefined}${explanation && html`<pre>${explanation.join('\n')}</pre>`}</li>`
+    return html`<li><b>${checker}</b> ${sentence} <span class="dim">seen at ${timeText(atUs)}</span>${isFirst ? promise : undefined}${lines && html`<pre>${lines.join('\n')}</pre>`}</li>`
   })}</ol>`
 }
 

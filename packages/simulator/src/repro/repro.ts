@@ -31,11 +31,13 @@ export function reproOf(
   { plan, hash, findings }: Verdict,
   versions: { readonly actorlog: string; readonly node: string },
 ): Repro {
-  const kept = findings.slice(0, FINDINGS_KEPT).map(({ explanation: _, ...finding }) => ({
-    ...finding,
-    sentence: finding.sentence.slice(0, SENTENCE_MAX),
-    operations: finding.operations.slice(0, OPERATIONS_KEPT),
-  }))
+  const kept = findings
+    .slice(0, FINDINGS_KEPT)
+    .map(({ explanation: _, stack: __, ...finding }) => ({
+      ...finding,
+      sentence: finding.sentence.slice(0, SENTENCE_MAX),
+      operations: finding.operations.slice(0, OPERATIONS_KEPT),
+    }))
   return { version: REPRO_VERSION, ...versions, hash, findings: kept, plan }
 }
 

@@ -57,6 +57,16 @@ t.test('a run can end at any time', async (t) => {
   t.same(findings, [])
 })
 
+t.test('an error that ends a run is reported with its time and its callers', async (t) => {
+  const plan = { ...planOf('1'), workloads: [{ id: 'w1', kind: 'unknown', params: {} }] }
+  const { findings, counts } = await simulate(plan, { reportsErrors: true })
+  t.match(findings, [{ checker: 'run', sentence: /no workload 'unknown', in simulate\.js:\d+$/ }])
+  t.ok(counts.virtualMs > 0)
+  t.equal(findings[0]?.atUs, Math.round(counts.virtualMs * 1000))
+  t.match(findings[0]?.stack?.[1], /^#trouble \(simulate\.js:\d+\)$/)
+  await t.rejects(simulate(plan), /no workload 'unknown'/)
+})
+
 t.test('a fault can wait for a rare event, and hit the broker where it occurs', async (t) => {
   // Leaders are elected by the controller.
   const when = { place: 'election.clean', nth: 1 }

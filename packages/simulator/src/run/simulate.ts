@@ -15,6 +15,7 @@ import type { Delivery } from '@actorlog/runtime'
 import { Application, isOfApplication } from '../application/application.ts'
 import { SimWorld } from '../world/sim-world.ts'
 import { isServed, isWritable, leaveCore } from './core.ts'
+import { errorFinding } from './error-finding.ts'
 import { FaultSchedule } from './fault-schedule.ts'
 import { groupLogs } from './group-logs.ts'
 import { Narrator } from './narrator.ts'
@@ -44,8 +45,9 @@ export const simulate: Simulate = async (plan, options = {}) => {
   try {
     return await run.toTheEnd()
   } catch (error) {
-    if (!(error instanceof EarlyEnd)) throw error
-    return run.brokenOff(error.finding)
+    if (error instanceof EarlyEnd) return run.brokenOff(error.finding)
+    if (options.reportsErrors !== true) throw error
+    return run.brokenOff(errorFinding(error, world.kernel.nowUs))
   } finally {
     countPlaces(undefined)
     run.close()

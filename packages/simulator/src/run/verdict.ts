@@ -87,6 +87,8 @@ export interface TimelineEntry {
 export interface SimulateOptions {
   /** Ends the run at this virtual time, whatever phase it is in: for an invariant that breaks earlier. */
   readonly endsAtMs?: number | undefined
+  /** An error that ends the run becomes a finding, with its time and stack; otherwise the run rejects. */
+  readonly reportsErrors?: boolean
   readonly told?: (entry: TimelineEntry) => void
   /** Called with every event until it returns false, to find the first difference between two runs. */
   readonly traced?: (event: { readonly atUs: number; readonly text: string }) => boolean
