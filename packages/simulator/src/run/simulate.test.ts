@@ -67,6 +67,19 @@ t.test('an error that ends a run is reported with its time and its callers', asy
   await t.rejects(simulate(plan), /no workload 'unknown'/)
 })
 
+t.test('healing does not wait for brokers that are merely busy', async (t) => {
+  const plan = {
+    ...planOf('1'),
+    workloads: [{ id: 'w1', kind: 'queue', params: { ...params, rate: 100 } }],
+  }
+  const { counts, findings } = await simulate(
+    { ...plan, cluster: { ...plan.cluster, messageUs: 3_000 }, troubleMs: 1_000 },
+    { endsAtMs: 30_000 },
+  )
+  t.same(findings, [])
+  t.ok(counts.virtualMs < 25_000, `the run ends after ${counts.virtualMs} ms`)
+})
+
 t.test('a fault can wait for a rare event, and hit the broker where it occurs', async (t) => {
   // Leaders are elected by the controller.
   const when = { place: 'election.clean', nth: 1 }

@@ -5,6 +5,8 @@ import type { Random } from '@actorlog/ports'
 import type { SimulatedSystem } from '@actorlog/runtime'
 
 const US_PER_MS = 1000
+/** A broker that is busy for less is only at work, and under load it may be so without a break. */
+const TURN_MS_MAX = 100
 /** The pause before a failed start is retried, as in an init system. */
 const RETRY_MS = 500
 
@@ -104,7 +106,10 @@ export class SimProcesses implements Processes {
   /** Still blocked: a disk call takes its time, even if the fault is over. */
   isHeldUp(broker: number): boolean {
     const { nowMs } = this.#parts.system
-    return this.state(broker) !== 'down' && this.#pace(broker).busyUntilUs > nowMs * US_PER_MS
+    return (
+      this.state(broker) !== 'down' &&
+      this.#pace(broker).busyUntilUs > (nowMs + TURN_MS_MAX) * US_PER_MS
+    )
   }
 
   crashActor(broker: number, kind: string): Removal | undefined {
