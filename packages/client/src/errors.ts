@@ -55,6 +55,11 @@ export class ActorlogError extends Error {
   }
 }
 
+/** The error for an argument or option that cannot be used. */
+export function invalidArgument(message: string): ActorlogError {
+  return new ActorlogError('INVALID_ARGUMENT', message)
+}
+
 /** Wraps a broken invariant, so that callers are rejected rather than left waiting forever. */
 export function bugOf(whom: 'producer' | 'consumer', cause: unknown): ActorlogError {
   if (cause instanceof ActorlogError) return cause

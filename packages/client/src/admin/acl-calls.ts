@@ -6,7 +6,7 @@ import {
   type DeleteAclsRequestDeleteAclsFilter,
   deleteAclsApi,
 } from '@actorlog/protocol/client/31-delete-acls'
-import { ActorlogError } from '../errors.ts'
+import { ActorlogError, invalidArgument } from '../errors.ts'
 import { meantName, type OptionNames } from '../unknown-options.ts'
 import { expectNone } from '../wire/refused.ts'
 import type { Calls } from './calls.ts'
@@ -66,7 +66,7 @@ export async function createAcls(calls: Calls, acls: readonly Acl[]): Promise<vo
   const creations = acls.map((acl) => {
     const { pattern = 'literal', permission = 'allow', host = '*', principal, resourceName } = acl
     if (!(principal && resourceName && acl.operation && acl.resourceType)) {
-      throw invalid('an ACL needs principal, operation, resourceType and resourceName')
+      throw invalidArgument('an ACL needs principal, operation, resourceType and resourceName')
     }
     const { resourceTypeFilter, patternTypeFilter, operation, permissionType } = wireFilter({
       ...acl,
@@ -119,7 +119,7 @@ function wireFilter(filter: AclFilter): DeleteAclsRequestDeleteAclsFilter {
   for (const name of Object.keys(filter)) {
     if (Object.hasOwn(fieldNames, name)) continue
     const meant = meantName(name, Object.keys(fieldNames))
-    throw invalid(
+    throw invalidArgument(
       `an ACL has no field '${name}'${meant === undefined ? '' : `; did you mean '${meant}'?`}`,
     )
   }
@@ -139,7 +139,7 @@ function codeOf(field: string, words: readonly string[], word: string | undefine
   if (word === undefined) return anyCode
   const plain = (text: string): string => String(text).toLowerCase().replace(/[-_]/g, '')
   const at = words.findIndex((each) => plain(each) === plain(word))
-  if (at < 0) throw invalid(`${field} must be one of ${words.join(', ')}; not '${word}'`)
+  if (at < 0) throw invalidArgument(`${field} must be one of ${words.join(', ')}; not '${word}'`)
   return anyCode + 1 + at
 }
 
@@ -159,8 +159,4 @@ function aclOf(wire: WireAcl): Required<Acl> {
     pattern: wordOf(patterns, wire.patternType) === 'prefixed' ? 'prefixed' : 'literal',
     host: wire.host,
   }
-}
-
-function invalid(message: string): ActorlogError {
-  return new ActorlogError('INVALID_ARGUMENT', message)
 }

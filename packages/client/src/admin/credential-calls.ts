@@ -10,7 +10,7 @@ import {
   alterUserScramCredentialsApi,
 } from '@actorlog/protocol/client/51-alter-user-scram-credentials'
 import { type Duration, durationMs } from '../duration.ts'
-import { ActorlogError } from '../errors.ts'
+import { invalidArgument } from '../errors.ts'
 import type { ScramMechanism } from '../security/sasl-options.ts'
 import { saltedPassword } from '../security/scram.ts'
 import { expectNone } from '../wire/refused.ts'
@@ -45,10 +45,10 @@ export async function listUsers(calls: Calls): Promise<ScramUser[]> {
 export async function setUserPassword(calls: Calls, credential: ScramCredential): Promise<void> {
   const { user: name, password, iterations = iterationRange.usual } = credential
   const mechanism = mechanismCode(credential.mechanism)
-  if (!name || !password) throw invalid('a user needs a name and a password')
+  if (!name || !password) throw invalidArgument('a user needs a name and a password')
   const { min, max } = iterationRange
   if (!(Number.isInteger(iterations) && iterations >= min && iterations <= max)) {
-    throw invalid(`iterations must be from ${min} to ${max}, not ${iterations}`)
+    throw invalidArgument(`iterations must be from ${min} to ${max}, not ${iterations}`)
   }
   const salt = calls.cluster.doors.random.bytes(24)
   const salted = saltedPassword(credential.mechanism, password, salt, iterations)
@@ -82,7 +82,7 @@ async function alterUsers(
 function mechanismCode(mechanism: ScramMechanism): number {
   const code = ['SCRAM-SHA-256', 'SCRAM-SHA-512'].indexOf(mechanism) + 1
   if (code > 0) return code
-  throw invalid(`mechanism must be SCRAM-SHA-256 or SCRAM-SHA-512, not ${mechanism}`)
+  throw invalidArgument(`mechanism must be SCRAM-SHA-256 or SCRAM-SHA-512, not ${mechanism}`)
 }
 
 export async function createDelegationToken(
@@ -157,10 +157,6 @@ function tokenOf(
 
 function wirePrincipal(principal: string): WirePrincipal {
   const colon = principal.indexOf(':')
-  if (colon < 1) throw invalid(`a principal has the form User:name, not '${principal}'`)
+  if (colon < 1) throw invalidArgument(`a principal has the form User:name, not '${principal}'`)
   return { principalType: principal.slice(0, colon), principalName: principal.slice(colon + 1) }
-}
-
-function invalid(message: string): ActorlogError {
-  return new ActorlogError('INVALID_ARGUMENT', message)
 }

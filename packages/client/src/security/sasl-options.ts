@@ -1,6 +1,6 @@
 // How a client proves who it is.
 
-import { ActorlogError } from '../errors.ts'
+import { invalidArgument } from '../errors.ts'
 import { warnOfUnknownOptions } from '../unknown-options.ts'
 
 /** The mechanisms whose credentials a cluster stores. */
@@ -35,12 +35,12 @@ export function checkedSasl(given: SaslOptions): SaslOptions {
   const mechanism = mechanisms.find((each) => each === name)
   if (mechanism === undefined) {
     const what = name === 'GSSAPI' ? 'Kerberos (GSSAPI)' : `the SASL mechanism ${name}`
-    throw invalid(`${what} is not supported; use one of ${mechanisms.join(', ')}`)
+    throw invalidArgument(`${what} is not supported; use one of ${mechanisms.join(', ')}`)
   }
   if (mechanism === 'OAUTHBEARER') {
     warnOfUnknownOptions('sasl', given, { mechanism: true, token: true, extensions: true })
     if ('token' in given && given.token) return { ...given, mechanism }
-    throw invalid('OAUTHBEARER needs a token, or a function that returns one')
+    throw invalidArgument('OAUTHBEARER needs a token, or a function that returns one')
   }
   const names = { mechanism: true, username: true, password: true, tokenAuth: true } as const
   warnOfUnknownOptions('sasl', given, names)
@@ -48,9 +48,5 @@ export function checkedSasl(given: SaslOptions): SaslOptions {
   if ('username' in given && isText(given.username) && isText(given.password)) {
     return { ...given, mechanism }
   }
-  throw invalid(`${mechanism} needs a username and a password`)
-}
-
-function invalid(message: string): ActorlogError {
-  return new ActorlogError('INVALID_ARGUMENT', message)
+  throw invalidArgument(`${mechanism} needs a username and a password`)
 }
