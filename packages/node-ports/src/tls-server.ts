@@ -20,11 +20,14 @@ export interface TlsServerEvents extends Pick<ListenerEvents, 'refused'> {
 
 /** The options as `tls.createSecureContext` takes them. */
 export function secureContextOptions(tls: TlsServerOptions): SecureContextOptions {
-  const { cert, key, pfx, passphrase, ca, minVersion, maxVersion } = tls
+  const { cert, key, pfx, passphrase, ca, ciphers, minVersion, maxVersion } = tls
   return {
     cert,
     key,
     passphrase,
+    ciphers,
+    // OpenSSL skips DHE suites that have no parameters.
+    dhparam: ciphers === undefined ? undefined : 'auto',
     minVersion,
     maxVersion,
     pfx: pfx === undefined ? undefined : Buffer.from(pfx, 'base64'),

@@ -18,6 +18,8 @@ export interface TlsServerOptions {
   /** The authorities of clients' certificates, as PEM. */
   readonly ca?: readonly string[] | undefined
   readonly clientAuth: 'none' | 'requested' | 'required'
+  /** OpenSSL's names, separated by colons. Left out: Node's defaults. */
+  readonly ciphers?: string | undefined
   readonly minVersion?: 'TLSv1.2' | 'TLSv1.3' | undefined
   readonly maxVersion?: 'TLSv1.2' | 'TLSv1.3' | undefined
 }

@@ -4,6 +4,7 @@ import { generateKeyPairSync, sign } from 'node:crypto'
 import { once } from 'node:events'
 import { createServer } from 'node:http'
 import { connect } from 'node:net'
+import { connect as connectTls } from 'node:tls'
 import { newAuthority } from '@actorlog/node-ports/local-authority'
 import t from 'tap'
 import { Cluster } from '../cluster/cluster.ts'
@@ -195,4 +196,25 @@ t.test('signed tokens, with keys from a file or a URL', async (t) => {
     await t.rejects(enter(jwt({}, newKeys().privateKey)), { message: /not signed by a known key/ })
     await t.rejects(enter(`${part({ alg: 'none' })}.${part(claims)}.`), { message: /not signed/ })
   }
+})
+
+t.test('ssl.cipher.suites leaves clients no other suite', async (t) => {
+  const start = (suites: string) =>
+    Cluster.start({ tls: true, config: { 'ssl.cipher.suites': suites } })
+  const agreed = async (cluster: Cluster, options: object = {}) => {
+    const port = Number(cluster.bootstrapServers.split(':')[1])
+    const socket = connectTls({ host: '127.0.0.1', port, ca: cluster.ca, ...options })
+    await once(socket, 'secureConnect')
+    const { standardName } = socket.getCipher()
+    socket.destroy()
+    return standardName
+  }
+  const older = ['RSA', 'ECDSA'].map((key) => `TLS_ECDHE_${key}_WITH_CHACHA20_POLY1305_SHA256`)
+  await using old = await start(older.join())
+  t.ok(older.includes(await agreed(old)))
+  await using recent = await start('TLS_AES_128_GCM_SHA256')
+  t.equal(await agreed(recent), 'TLS_AES_128_GCM_SHA256')
+  await t.rejects(agreed(recent, { ciphers: 'TLS_AES_256_GCM_SHA384' }))
+  await t.rejects(agreed(recent, { maxVersion: 'TLSv1.2' }))
+  await t.rejects(start('TLS_RSA_WITH_ROT13'), { message: /TLS_RSA_WITH_ROT13 is not supported/ })
 })

@@ -5,6 +5,7 @@ import { secureContextOptions } from '@actorlog/node-ports'
 import { KeyStoreError, readKeyStore, readTrustStore } from '@actorlog/node-ports/key-stores'
 import type { TlsServerOptions } from '@actorlog/ports'
 import { inlinePem } from '../connection/tls-properties.ts'
+import { cipherSuitesOf } from './cipher-suites.ts'
 import { ListenerError, type ListenerSettings } from './listener-settings.ts'
 
 const CLIENT_AUTH = ['none', 'requested', 'required'] as const
@@ -25,8 +26,19 @@ export function tlsOf(
   const clientAuth = CLIENT_AUTH.find((each) => each === (asked?.toLowerCase() ?? 'none'))
   if (clientAuth === undefined) throw error('ssl.client.auth must be none, requested or required')
   const enabled = settings.list('ssl.enabled.protocols')
-  const versions = VERSIONS.filter((each) => enabled.length === 0 || enabled.includes(each))
-  if (versions.length === 0) throw error('ssl.enabled.protocols must have TLSv1.2 or TLSv1.3')
+  const allowed = VERSIONS.filter((each) => enabled.length === 0 || enabled.includes(each))
+  if (allowed.length === 0) throw error('ssl.enabled.protocols must have TLSv1.2 or TLSv1.3')
+  const named = settings.list('ssl.cipher.suites')
+  const suites = cipherSuitesOf(named)
+  if ('unknown' in suites)
+    throw error(`ssl.cipher.suites: ${suites.unknown.slice(0, 80)} is not supported`)
+  // A version for which no suite is named would use OpenSSL's defaults.
+  const versions = allowed.filter(
+    (each) => named.length === 0 || suites.some(({ version }) => version === each),
+  )
+  if (versions.length === 0)
+    throw error(`ssl.cipher.suites has no suite of ${allowed.join(' or ')}`)
+  const ciphers = suites.map((suite) => suite.name).join(':') || undefined
   const principalRules = settings.text('ssl.principal.mapping.rules')
   const rules = parsePrincipalRules(principalRules ?? '')
   if ('fault' in rules) throw error(`ssl.principal.mapping.rules: ${rules.fault}`)
@@ -43,7 +55,14 @@ export function tlsOf(
     if (clientAuth !== 'none' && ca === undefined) {
       throw error('ssl.client.auth needs ssl.truststore.location or ssl.truststore.certificates')
     }
-    tls = { ...identity, ca, clientAuth, minVersion: versions[0], maxVersion: versions.at(-1) }
+    tls = {
+      ...identity,
+      ca,
+      clientAuth,
+      ciphers,
+      minVersion: versions[0],
+      maxVersion: versions.at(-1),
+    }
   } catch (cause) {
     throw cause instanceof KeyStoreError ? error(cause.message, cause.fix) : cause
   }
