@@ -60,6 +60,8 @@ export interface Caller {
   readonly reportError: (errorCode: number, subject: string) => void
   /** Reads no further request of the connection for that time. */
   readonly throttle?: (ms: number) => void
+  /** The time spent on this connection since the last call; measured only while a request quota is set. */
+  readonly takeHandlingMs?: () => number
   /** Set by authorization, for handlers that find topics which the request does not name. Left out: all are. */
   readonly isTopicAllowed?: (name: string) => boolean
 }

@@ -16,14 +16,17 @@ function rateOf(
   value: number,
   apiKey: number,
   request: object,
-  room: Room = WILLING,
+  { room = WILLING, handlingMs = 0 }: { room?: Room; handlingMs?: number } = {},
 ): number {
   const entity = [{ entityType: 'client-id', entityName: null }]
   const records = [{ type: 'clientQuota', body: { entity, key, value, remove: false } }] as const
   const view = { ...viewOf({ image: replay(IMAGE, { ...IMAGE, records }) }) }
   let served = 0
   while (view.now < SECONDS * 1000) {
-    const caller = callerOf(7, { throttle: (ms) => (mutedMs = ms) })
+    const caller = callerOf(7, {
+      throttle: (ms) => (mutedMs = ms),
+      takeHandlingMs: () => handlingMs,
+    })
     let mutedMs = 0
     const { answer } = send(handlerOf(apiKey) as ApiHandler, 7, request, { view, room, caller })
     const { throttleTimeMs, topics } = answer as {
@@ -52,9 +55,10 @@ holds('produce', rateOf('producer_byte_rate', records.length * 20, 0, produce), 
 const partitions = [{ partitionIndex: 0, errorCode: 0, highWatermark: 1, records: [records] }]
 const fetched: Room = () => ({ response: { responses: [{ topic: 'orders', partitions }] } })
 const fetch = { maxWaitMs: 0, minBytes: 1, topics: [], forgottenTopicsData: [] }
-holds('fetch', rateOf('consumer_byte_rate', records.length * 20, 1, fetch, fetched), 20)
+holds('fetch', rateOf('consumer_byte_rate', records.length * 20, 1, fetch, { room: fetched }), 20)
 
 holds('request', rateOf('request_percentage', 0.2, 3, { topics: [] }), 20)
+holds('slow request', rateOf('request_percentage', 10, 3, { topics: [] }, { handlingMs: 5 }), 20)
 
 const topics = [
   { name: 'new', numPartitions: 5, replicationFactor: 1, assignments: [], configs: [] },

@@ -8,8 +8,10 @@ import type { BrokerView } from '../view/broker-view.ts'
 import { type ApiHandler, type Caller, mapAnswer, type Outcome } from './api.ts'
 import { mutationsOf } from './topic-mutations.ts'
 
-/** Decisions read no clock, so every request counts as 0.1 ms of a thread: 0.01 % of a second. */
-const REQUEST_PERCENT = 0.01
+/** The least time of a request: that of partitions is not measured, and in a simulation none passes. */
+const REQUEST_MS_MIN = 0.1
+/** A millisecond of each second. */
+const PERCENT_PER_MS = 0.1
 /** Their responses have no throttle time. */
 const EXEMPT: ReadonlySet<string> = new Set([
   'SaslHandshake',
@@ -58,8 +60,9 @@ export function throttled(handler: ApiHandler): ApiHandler {
       const usage = new Usage(quotas, view, caller)
       const [outcome, throttleOf] = measured(handler, request, usage, view, caller)
       return mapAnswer(outcome, (answer) => {
+        const percent = Math.max(REQUEST_MS_MIN, caller.takeHandlingMs?.() ?? 0) * PERCENT_PER_MS
         // As in Kafka, a request without a response does not count against the request quota.
-        const ofRequests = answer === null ? 0 : usage.use('request_percentage', REQUEST_PERCENT)
+        const ofRequests = answer === null ? 0 : usage.use('request_percentage', percent)
         const throttleTimeMs = Math.max(ofRequests, throttleOf(answer))
         if (throttleTimeMs === 0) return { answer }
         caller.throttle?.(throttleTimeMs)

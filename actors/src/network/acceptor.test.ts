@@ -1,9 +1,10 @@
 // Which connections a broker accepts: none while it starts, and then up to its configured limits.
 import { BrokerSettings, NO_LAYERS } from '@actorlog/config'
+import { replay } from '@actorlog/metadata'
 import { MemorySockets, type Socket } from '@actorlog/ports'
 import { ActorKit } from '@actorlog/runtime/testing'
 import t from 'tap'
-import { viewOf } from '../api/fixtures/small-cluster.ts'
+import { IMAGE, viewOf } from '../api/fixtures/small-cluster.ts'
 import { AcceptorActor, type AcceptorProtocol, type AcceptorReport } from './acceptor.ts'
 import type { ConnectionProps } from './connection.ts'
 
@@ -21,9 +22,9 @@ function settingsOf(given: Readonly<Record<string, string>>): BrokerSettings {
 }
 
 /** An acceptor, and clients that know whether they were disconnected. */
-function broker(given: Readonly<Record<string, string>> = {}) {
+function broker(given: Readonly<Record<string, string>> = {}, image = IMAGE) {
   const sockets = new MemorySockets((run) => run())
-  const view = { ...viewOf(), settings: settingsOf(given) }
+  const view = { ...viewOf({ image }), settings: settingsOf(given) }
   const actor = new AcceptorActor({
     listeners: [
       { name: 'PLAINTEXT', protocol: 'PLAINTEXT', advertisedHost: 'localhost', ...ADDRESS },
@@ -143,3 +144,17 @@ t.test(
     t.same(served, [5, 6, 7, 8])
   },
 )
+
+t.test('the quota connection_creation_rate holds in virtual time', async (t) => {
+  const entity = [{ entityType: 'ip', entityName: null }]
+  const body = { entity, key: 'connection_creation_rate', value: 5, remove: false }
+  const image = replay(IMAGE, { ...IMAGE, records: [{ type: 'clientQuota', body }] })
+  const { kit, connect } = broker({}, image)
+  kit.tell({ type: 'serve' })
+  const clients = Array.from({ length: 1000 }, () => {
+    kit.advance(20)
+    return connect()
+  })
+  const served = clients.filter((it) => !it.isSentAway).length
+  t.ok(Math.abs(served / 100 - 1) <= 0.15, `${served} of 1000 clients in 20 s`)
+})

@@ -166,7 +166,8 @@ export class AcceptorActor implements Actor<Own> {
   #accept({ socket, listener }: Accepted, context: Context<Own>): void {
     if (this.#nursery === undefined) return socket.destroy()
     const isFull = this.#isServing && this.#waiting.length >= BACKLOG_MAX
-    if (isFull || this.#count >= CONNECTIONS_MAX) return this.#refuse(socket, this.#count)
+    if (isFull || this.#count >= CONNECTIONS_MAX)
+      return this.#refuse(socket, `${this.#count} connections are open`)
     context.count('connections.accepted')
     this.#waiting.push({ socket, listener })
     if (this.#isServing) return this.#admit(context)
@@ -192,9 +193,9 @@ export class AcceptorActor implements Actor<Own> {
       if (waitMs === Number.POSITIVE_INFINITY) return
       if (waitMs > 0) return context.startTimer('admission', waitMs, { type: 'admissionDue' })
       const { socket, listener } = this.#waiting.shift() as Accepted
-      const { host } = socket.remote
-      if (this.#quotas.allows(host, context.now)) this.#connect(socket, listener, context)
-      else this.#refuse(socket, this.#quotas.countOf(host))
+      const refusal = this.#quotas.refusalOf(socket.remote.host, context.now)
+      if (refusal === undefined) this.#connect(socket, listener, context)
+      else this.#refuse(socket, refusal)
     }
   }
 
@@ -228,8 +229,8 @@ export class AcceptorActor implements Actor<Own> {
     connection.ref = context.spawn(connectionKind, props, { name: `connection-${id}` })
   }
 
-  #refuse(socket: Socket, count: number): void {
-    this.#report(socket.remote, 'too_many_connections', `${count} connections are open`)
+  #refuse(socket: Socket, reason: string): void {
+    this.#report(socket.remote, 'too_many_connections', reason)
     socket.destroy()
   }
 

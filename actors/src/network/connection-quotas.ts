@@ -42,12 +42,15 @@ export class ConnectionQuotas {
     return Math.max(0, this.#isDueAt - now)
   }
 
-  /** Whether one more connection from that address is allowed. A refused one counts towards the rate all the same. */
-  allows(host: string, now: number): boolean {
+  /** Why one more connection from that address is refused, if it is. It counts towards the rate all the same. */
+  refusalOf(host: string, now: number): string | undefined {
     const rate = this.#limit('max.connection.creation.rate')
     this.#isDueAt = Math.max(this.#isDueAt, now - BURST_MS) + 1_000 / rate
     const limit = this.#overridden.get(addressOf(host)) ?? this.#limit('max.connections.per.ip')
-    return this.countOf(host) < limit && this.#isWithinRateOf(host, now)
+    const count = this.#ofHost.get(addressOf(host)) ?? 0
+    if (count >= limit) return `${count} connections are open`
+    if (this.#isWithinRateOf(host, now)) return undefined
+    return 'the address is over its quota connection_creation_rate'
   }
 
   /** The client quota `connection_creation_rate`; a refused connection does not count. */
@@ -57,11 +60,6 @@ export class ConnectionQuotas {
     if (allowance === undefined || quotas.use(allowance, 1, now, BURST_MS / 1000) === 0) return true
     quotas.use(allowance, -1, now, BURST_MS / 1000)
     return false
-  }
-
-  /** The connections of that address. */
-  countOf(host: string): number {
-    return this.#ofHost.get(addressOf(host)) ?? 0
   }
 
   add(connection: OpenConnection): void {

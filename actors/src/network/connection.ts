@@ -15,6 +15,7 @@ import type { ApiHandler, Caller, Outcome, RoomReply } from '../api/api.ts'
 import type { BrokerView } from '../view/broker-view.ts'
 import { type Awaited, type Call, newCall, releaseAll } from './call.ts'
 import { ClientFaults, type ConnectionFault, type FaultLog } from './client-faults.ts'
+import { HandlingTime } from './handling-time.ts'
 import type { Idleness } from './idleness.ts'
 import { Intake } from './intake.ts'
 import type { Nursery } from './nursery.ts'
@@ -95,6 +96,7 @@ export class ConnectionActor implements Actor<Own> {
   #meter: TrafficMeter | undefined
   /** When the socket was last read. The time of the turn would hide the wait for it. */
   #arrivedAt = 0
+  readonly #handlingTime = new HandlingTime()
   /** Copies of requests that wait until the client has read earlier answers, which may be far larger than they. */
   readonly #deferred: Uint8Array[] = []
   /** Of answers since the last write. */
@@ -127,9 +129,12 @@ export class ConnectionActor implements Actor<Own> {
   }
 
   receive(message: MessageOf<Own>, context: Context<Own>): void {
+    const { view } = this.#props
+    if (view.access.quotas(view).limitsRequests) this.#handlingTime.begin(context.doors.clock)
     this.#handle(message, context)
     // The mailbox was too full for the message, and the client may send nothing more before it gets an answer.
     if (this.#intake?.needsTake === true) this.#readFrames(context)
+    this.#handlingTime.end()
     if (this.#missedClose !== undefined) this.#closed(this.#missedClose.code, context)
     if (this.#deferred.length > 0) {
       if (!this.#isClosed && !this.#isBacklogged)
@@ -335,6 +340,7 @@ export class ConnectionActor implements Actor<Own> {
         return true
       },
       reportError: this.#faults.reportError,
+      takeHandlingMs: this.#handlingTime.take,
       throttle: (ms) => {
         this.#isThrottled = true
         context.startTimer('throttle', ms, { type: 'throttleDue' })

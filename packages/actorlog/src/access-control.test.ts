@@ -1,8 +1,17 @@
 // ACLs, users, tokens and quotas of a running cluster, through our client.
+
 import { mkdtempSync, rmSync } from 'node:fs'
+import { connect } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import t from 'tap'
+import { Reader } from '@actorlog/bytes'
+import { type Api, encodeRequest, readResponseHeader } from '@actorlog/protocol'
+import {
+  consumerGroupHeartbeatApi,
+  findCoordinatorApi,
+  metadataApi,
+} from '@actorlog/protocol/client'
+import t, { type Test } from 'tap'
 import { Cluster } from './index.ts'
 
 const mechanism = 'SCRAM-SHA-512'
@@ -99,4 +108,82 @@ t.test('without SASL, only the own client is a super user', async (t) => {
 t.test('an authorizer that cannot be loaded is refused', async (t) => {
   const config = { 'authorizer.class.name': 'com.example.Authorizer' }
   await t.rejects(Cluster.start({ config }), { code: 'INVALID_CONFIG' })
+})
+
+/** One request of the client `raw`, on a connection of its own. */
+async function ask<Q, QI, R, RI>(
+  cluster: Cluster,
+  api: Api<Q, QI, R, RI>,
+  apiVersion: number,
+  request: QI,
+): Promise<R> {
+  const socket = connect(Number(cluster.bootstrapServers.split(':')[1]), '127.0.0.1')
+  const header = { apiVersion, correlationId: 1, clientId: 'raw' }
+  socket.end(Buffer.concat(encodeRequest(api, header, request)))
+  const reader = new Reader(Buffer.concat(await socket.toArray()).subarray(4))
+  readResponseHeader(reader, api.responseHeaderVersion(apiVersion))
+  return api.response.decode(reader, apiVersion)
+}
+
+/** Two topics, and a client that may read `orders` in any group. */
+async function readerOfOrders(t: Test) {
+  const config = { 'group.consumer.assignment.interval.ms': 0 }
+  const cluster = await Cluster.start({ acl: true, port: 'auto', config })
+  const client = await Cluster.connect(cluster.bootstrapServers)
+  t.teardown(async () => {
+    await client.close()
+    await cluster.close()
+  })
+  await cluster.admin.createTopics([{ name: 'orders' }, { name: 'others' }])
+  const reads = { ...READ, principal: 'User:ANONYMOUS' }
+  await cluster.admin.createAcls([reads, { ...reads, resourceType: 'group', resourceName: '*' }])
+  return { cluster, client, reads }
+}
+
+t.test('a regular expression (KIP-848) follows what its subscriber may describe', async (t) => {
+  const { cluster, reads } = await readerOfOrders(t)
+  let memberEpoch = 0
+  let topicPartitions: { topicId: string; partitions: readonly number[] }[] = []
+  /** Sends heartbeats until the member has that many topics. */
+  const assigned = async (count: number) => {
+    while (topicPartitions.length !== count) {
+      const member = { groupId: 'g', memberId: 'a', memberEpoch, rebalanceTimeoutMs: 60_000 }
+      const request = { ...member, subscribedTopicRegex: 'o.*', topicPartitions }
+      const response = await ask(cluster, consumerGroupHeartbeatApi, 1, request)
+      if (response.errorCode === 0) memberEpoch = response.memberEpoch
+      topicPartitions = [...(response.assignment?.topicPartitions ?? topicPartitions)]
+    }
+    return topicPartitions.map(({ topicId }) => topicId)
+  }
+  await ask(cluster, findCoordinatorApi, 3, { key: 'g' })
+  const [orders, others] = await cluster.admin.describeTopics(['orders', 'others'])
+  t.same(await assigned(1), [orders?.id])
+  await cluster.admin.createAcls([{ ...reads, resourceName: 'others' }])
+  await assigned(2)
+  await cluster.admin.deleteAcls(reads)
+  t.same(await assigned(1), [others?.id])
+})
+
+t.test('an open share session loses a topic with its ACL', async (t) => {
+  const { cluster, client, reads } = await readerOfOrders(t)
+  const earliest = [
+    { name: 'share.auto.offset.reset', operation: 'set', value: 'earliest' },
+  ] as const
+  await cluster.admin.alterConfigs({ type: 'group', name: 'g' }, earliest)
+  const producer = cluster.producer()
+  await producer.send('orders', { value: 'allowed' })
+  const records = client.shareConsumer({ topics: 'orders', group: 'g' })[Symbol.asyncIterator]()
+  t.equal((await records.next()).value.topic, 'orders')
+  // Describing stays allowed, so the member keeps its assignment.
+  await cluster.admin.createAcls([{ ...reads, permission: 'deny' }])
+  await producer.send('orders', { value: 'denied' })
+  await t.rejects(records.next(), DENIED)
+})
+
+t.test('request_percentage counts the time that requests take', async (t) => {
+  await using cluster = await Cluster.start({ port: 'auto' })
+  // The quota has room for ten requests of the least time.
+  await cluster.admin.alterQuotas({ clientId: 'raw' }, { request_percentage: 0.1 })
+  const topics = Array.from({ length: 5000 }, (_, at) => ({ name: `no such topic ${at}` }))
+  t.ok((await ask(cluster, metadataApi, 4, { topics })).throttleTimeMs > 0)
 })

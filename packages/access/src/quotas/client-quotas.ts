@@ -34,6 +34,11 @@ export class ClientQuotas {
     return this.#rates.size === 0
   }
 
+  /** Whether any client has a quota on the time of its requests. */
+  get limitsRequests(): boolean {
+    return !this.isEmpty && this.#rates.has('request_percentage')
+  }
+
   add(quota: Quota): void {
     const rates = this.#rates.get(quota.key) ?? new Map<string, number>()
     for (const text of textsOf(quota)) rates.set(text, quota.value)
