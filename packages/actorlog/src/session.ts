@@ -10,6 +10,7 @@ import { type Cutoff, withCutoff } from './cutoff.ts'
 import { exitCodes } from './exit-codes.ts'
 import type { Globals } from './globals.ts'
 import type { Io } from './io.ts'
+import { propertiesInVariables } from './listeners/client-variables.ts'
 import { warner } from './output/warning.ts'
 
 const standardAddress = 'localhost:9092'
@@ -20,8 +21,13 @@ const FINISH_MS = 3_000
 /** The environment variables that other tools use for the same purpose. */
 const variables = ['KAFKA_BOOTSTRAP_SERVERS', 'KAFKA_BROKERS', 'RPK_BROKERS', 'ACTORLOG_BROKERS']
 
+interface Target extends ClientSettings {
+  /** Set if the command talks to a local cluster with that cluster's own credentials. */
+  readonly run?: RunFile
+}
+
 /** The addresses and settings of the command's client; no addresses if none are given and no cluster runs. */
-async function settingsFor(io: Io, globals: Globals): Promise<ClientSettings> {
+async function settingsFor(io: Io, globals: Globals): Promise<Target> {
   const warn = warner(io, globals)
   const read = async (defaults: RunFile['clientProperties']): Promise<ClientSettings> => {
     const { file, properties, tls } = globals.client
@@ -31,27 +37,29 @@ async function settingsFor(io: Io, globals: Globals): Promise<ClientSettings> {
     const { clientSettings } = await import('./connection/client-settings.ts')
     return await clientSettings(globals.client, defaults ?? {}, warn)
   }
+  const { file, properties, tls } = globals.client
+  const hasOwn =
+    file !== undefined || tls || properties.some((it) => /^(sasl|ssl|security)\./.test(it))
   // A cluster's own credentials go only to the addresses in its run file.
-  const of = async (run: RunFile): Promise<ClientSettings> => {
+  const of = async (run: RunFile): Promise<Target> => {
     const { clientProperties, clientServers, bootstrapServers } = run
     // Somebody who brings credentials means the listener for clients, not the one for our commands.
-    const { file, properties, tls } = globals.client
-    const hasOwn =
-      file !== undefined || tls || properties.some((it) => /^(sasl|ssl|security)\./.test(it))
     if (clientServers !== undefined && hasOwn)
       return { ...(await read(undefined)), bootstrap: bootstrapServers }
-    return { ...(await read(clientProperties)), bootstrap: clientServers ?? bootstrapServers }
+    return { ...(await read(clientProperties)), bootstrap: clientServers ?? bootstrapServers, run }
   }
   if (globals.brokers !== undefined)
     return { ...(await read(undefined)), bootstrap: globals.brokers }
   // An explicitly named cluster takes precedence over the environment.
   if (globals.name !== undefined) return await of(await expectRunning(io.env, globals.name))
-  const { file, properties } = globals.client
   const mayNameBrokers =
     file !== undefined || properties.some((it) => /^(bootstrap|metadata\.broker)/.test(it))
   const own = mayNameBrokers ? await read(undefined) : undefined
   if (own?.bootstrap !== undefined) return own
   const bootstrap = variables.map((name) => io.env[name]).find(Boolean)
+  // Credentials in the environment go only to the addresses in it.
+  const beside = bootstrap === undefined ? undefined : propertiesInVariables(io.env)
+  if (beside !== undefined) return { ...(await read(beside)), bootstrap }
   const running = bootstrap === undefined ? await findRunning(io.env, undefined) : undefined
   return running === undefined
     ? { ...(own ?? (await read(undefined))), bootstrap }
@@ -76,12 +84,12 @@ interface SessionOptions {
 
 /**
  * Runs `use` with a connected client and always closes it. At Ctrl-C, or at the end of --timeout, the client is closed
- * under the command, which fails whatever it waits for.
+ * under the command, which fails whatever it waits for. `run` is the file of the local cluster that was connected to.
  */
 export async function withClient<T>(
   io: Io,
   globals: Globals,
-  use: (client: Client, cutoff: Cutoff) => Promise<T>,
+  use: (client: Client, cutoff: Cutoff, run: RunFile | undefined) => Promise<T>,
   { guessMs = GUESS_MS, endsItself = false }: SessionOptions = {},
 ): Promise<T> {
   const { Client, ActorlogError } = await import('@actorlog/client')
@@ -114,7 +122,7 @@ export async function withClient<T>(
       })
     })
     try {
-      const result = await use(client, cutoff)
+      const result = await use(client, cutoff, settings.run)
       if (isAbandoned && endsItself) {
         warner(io, globals)('no response to the last requests: offsets may not have been committed')
       }

@@ -1,9 +1,10 @@
 // A cluster inside this process: real brokers, on this thread or on their own, and a client connected to them. Without
 // a port the client's frames go through memory; the protocol code is the same as over TCP.
 
-import { ADMIN_LISTENER } from '@actorlog/access'
+import { ADMIN_LISTENER, type ListenerOptions } from '@actorlog/access'
 import {
   awaitMetadata,
+  type ClusterOptions as BrokerOptions,
   type Cluster as Brokers,
   describeEvent,
   HomesError,
@@ -16,6 +17,7 @@ import {
 } from '@actorlog/broker'
 import {
   ActorlogError,
+  type Admin,
   type CallOptions,
   Client,
   type ClientDoors,
@@ -23,8 +25,10 @@ import {
 } from '@actorlog/client'
 import { consoleUrlOf } from '../console/context.ts'
 import type { ControlServer } from '../control/control-server.ts'
+import { type ClientVariables, clientVariables } from '../listeners/client-variables.ts'
 import { ownConnection } from '../listeners/own-client.ts'
 import { Actors } from './actors.ts'
+import { AuthorityFile } from './authority-file.ts'
 import { type AddOptions, type DrainOptions, runBrokerChange } from './broker-change-options.ts'
 import { type AddedBroker, addBroker, type RemovedBroker, removeBroker } from './broker-changes.ts'
 import { type Chaos, ClusterChaos } from './chaos.ts'
@@ -44,9 +48,14 @@ import { AdminUntil } from './until.ts'
 /** How long producers may take to deliver their records when the cluster closes. */
 const clientCloseMsMax = 5_000
 
-/** How `chaos run` sees the traffic of a cluster on this thread, and tells the cluster's own client from others. */
-interface Observer extends Pick<LocalClusterOptions, 'wrapSockets'> {
-  readonly client: ClientOptions
+/** What commands add to the options. `chaos run` sees the traffic of a cluster on this thread with `wrapSockets`. */
+interface CommandOptions extends Pick<LocalClusterOptions, 'wrapSockets'> {
+  /** Tells the cluster's own client from others. */
+  readonly client?: ClientOptions
+  /** Adds listeners that the command has resolved itself. */
+  readonly secure?: (plain: BrokerOptions) => SecuredOptions
+  /** All brokers know what it has created when the start resolves. */
+  readonly prepare?: (admin: Admin) => Promise<void>
 }
 
 interface Started extends Omit<SecuredOptions, 'brokerOptions'> {
@@ -54,6 +63,8 @@ interface Started extends Omit<SecuredOptions, 'brokerOptions'> {
   /** Left out: TCP. */
   readonly sockets?: ClientDoors['sockets']
   readonly isReachable: boolean
+  /** The listener of `bootstrapServers`, if any is configured. */
+  readonly firstListener: ListenerOptions | undefined
 }
 
 /** Brokers in this process. Leaving an `await using` block stops them and leaves nothing open. */
@@ -68,6 +79,7 @@ export class Cluster extends ConnectedCluster {
   readonly #unlisten: () => void
   readonly #isMemory: boolean
   readonly #signal: AbortSignal | undefined
+  readonly #caFile: AuthorityFile | undefined
   #server: ControlServer | undefined
   #consoleUrl: string | undefined
   #closing: Promise<void> | undefined
@@ -78,18 +90,25 @@ export class Cluster extends ConnectedCluster {
    */
   static start(options?: ClusterOptions): Promise<Cluster>
   /** @internal */
-  static start(options: ClusterOptions, observer: Observer): Promise<Cluster>
-  static async start(options: ClusterOptions = {}, observer?: Observer): Promise<Cluster> {
+  static start(options: ClusterOptions, command: CommandOptions): Promise<Cluster>
+  static async start(options: ClusterOptions = {}, command?: CommandOptions): Promise<Cluster> {
     options.signal?.throwIfAborted()
-    const started = await startBrokers(options, observer)
+    const started = await startBrokers(options, command)
     try {
       options.signal?.throwIfAborted()
       const { brokers } = started
       if (options.storage === 'durable')
         warnOfSettings(unenforcedWarnings(await brokers.statuses(), brokers.listeners))
-      const client = await connectTo(started, observer?.client)
+      const client = await connectTo(started, command?.client)
       const call = options.signal === undefined ? {} : { signal: options.signal }
-      const defaults = await storedDefaults(client.admin, call).catch(async (error: unknown) => {
+      const prepared = async (): Promise<StoredDefaults> => {
+        if (command?.prepare !== undefined) {
+          await command.prepare(client.admin)
+          await awaitMetadata(brokers)
+        }
+        return await storedDefaults(client.admin, call)
+      }
+      const defaults = await prepared().catch(async (error: unknown) => {
         await client.close()
         throw error
       })
@@ -126,6 +145,7 @@ export class Cluster extends ConnectedCluster {
     super(client, brokers.bootstrapServers, new AdminUntil(sources))
     this.#started = started
     this.#client = client
+    this.#caFile = started.ca === undefined ? undefined : new AuthorityFile(started.ca)
     this.#defaults = started.defaults
     this.#isMemory = (options.storage ?? 'memory') === 'memory'
     this.chaos = new ClusterChaos(brokers, {
@@ -178,13 +198,17 @@ export class Cluster extends ConnectedCluster {
     })
   }
 
-  /** With the option `http`, also ACTORLOG_URL and ACTORLOG_TOKEN. */
-  override get env(): ConnectedCluster['env'] & {
-    readonly ACTORLOG_URL?: string
-    readonly ACTORLOG_TOKEN?: string
-  } {
-    if (this.#server === undefined) return super.env
-    return { ...super.env, ACTORLOG_URL: this.#server.url, ACTORLOG_TOKEN: this.#server.token }
+  /**
+   * With TLS or SASL, also KAFKA_SECURITY_PROTOCOL, KAFKA_SSL_CA_LOCATION and KAFKA_SASL_MECHANISM, _USERNAME and
+   * _PASSWORD. With the option `http`, also ACTORLOG_URL and ACTORLOG_TOKEN.
+   */
+  override get env(): ConnectedCluster['env'] &
+    ClientVariables & { readonly ACTORLOG_URL?: string; readonly ACTORLOG_TOKEN?: string } {
+    const { firstListener } = this.#started
+    const caFile = this.#closing === undefined ? this.#caFile?.path : undefined
+    const env = { ...super.env, ...(firstListener && clientVariables(firstListener, caFile)) }
+    if (this.#server === undefined) return env
+    return { ...env, ACTORLOG_URL: this.#server.url, ACTORLOG_TOKEN: this.#server.token }
   }
 
   /** Starts one more broker, under an id that none has had. A durable cluster has it again at its next start. */
@@ -265,6 +289,7 @@ export class Cluster extends ConnectedCluster {
       await within(clientCloseMsMax, super.close({ timeout: clientCloseMsMax }))
     } finally {
       this.#unlisten()
+      this.#caFile?.remove()
       this.#streams.close()
       await this.#started.brokers.close({ now: this.#isMemory })
     }
@@ -286,11 +311,11 @@ function connectTo(
   return Client.connect(own?.[0] ?? addresses, { ...own?.[1], ...options, ...doors })
 }
 
-async function startBrokers(options: ClusterOptions, observer?: Observer): Promise<Started> {
-  const { brokerOptions: startOptions, ...security } = await withListeners(
-    brokerOptions(options),
-    options,
-  )
+async function startBrokers(options: ClusterOptions, command?: CommandOptions): Promise<Started> {
+  const plain = brokerOptions(options)
+  const { brokerOptions: startOptions, ...secured } =
+    command?.secure?.(plain) ?? (await withListeners(plain, options))
+  const security = { ...secured, firstListener: startOptions.listeners?.[0] }
   const isReachable =
     startOptions.listeners !== undefined ||
     options.port !== undefined ||
@@ -302,7 +327,7 @@ async function startBrokers(options: ClusterOptions, observer?: Observer): Promi
     const { cluster, sockets } = await startLocal({
       ...startOptions,
       isInternal: !isReachable,
-      wrapSockets: observer?.wrapSockets,
+      wrapSockets: command?.wrapSockets,
     })
     return { brokers: cluster, isReachable, ...security, ...(isReachable ? {} : { sockets }) }
   } catch (cause) {

@@ -3,9 +3,11 @@
 import type { Admin, BrokerDescription, TopicDescription } from '@actorlog/client'
 import type { Command } from 'commander'
 import { CommandError } from '../command-error.ts'
+import type { RunFile } from '../control/run-file.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { command, type Globals, globalsOf, wholeNumber, withGlobals } from '../globals.ts'
 import type { Io } from '../io.ts'
+import { type Endpoint, endpointsOf } from '../listeners/endpoints.ts'
 import { jsonLine } from '../output/json.ts'
 import { plural } from '../output/plural.ts'
 import { printable } from '../output/printable.ts'
@@ -20,6 +22,8 @@ interface BrokerShare extends BrokerDescription {
   readonly replicas: number
   /** Replicas that are not in sync. */
   readonly behind: number
+  /** What a local cluster with configured listeners advertises on each. */
+  readonly listeners?: readonly Omit<Endpoint, 'brokerId'>[]
 }
 
 export function brokerCommand(io: Io): Command {
@@ -40,15 +44,15 @@ export function brokerCommand(io: Io): Command {
 }
 
 async function list(io: Io, globals: Globals): Promise<void> {
-  await withClient(io, globals, async ({ admin }) => {
-    const { brokers } = await shares(admin, globals.timeoutMs)
+  await withClient(io, globals, async ({ admin }, _cutoff, run) => {
+    const { brokers } = await shares(admin, globals.timeoutMs, run)
     if (globals.json) {
       for (const broker of brokers) io.stdout.write(jsonLine(broker))
       return
     }
     const rows = brokers.map((broker) => [
       broker.id,
-      `${broker.host}:${broker.port}`,
+      addressOf(broker),
       broker.rack ?? '-',
       broker.leads,
       broker.replicas,
@@ -61,9 +65,9 @@ async function list(io: Io, globals: Globals): Promise<void> {
 }
 
 async function describe(io: Io, globals: Globals, id: number): Promise<void> {
-  await withClient(io, globals, async ({ admin }) => {
+  await withClient(io, globals, async ({ admin }, _cutoff, run) => {
     const timeout = globals.timeoutMs
-    const { brokers, topics } = await shares(admin, timeout)
+    const { brokers, topics } = await shares(admin, timeout, run)
     const broker = brokers.find((each) => each.id === id)
     if (broker === undefined) throw unknownBroker(id, brokers)
     const settings = await admin.describeConfigs({ type: 'broker', name: String(id) }, { timeout })
@@ -85,7 +89,7 @@ async function describe(io: Io, globals: Globals, id: number): Promise<void> {
       each.leads ? 'leader' : 'follower',
       each.inSync ? 'yes' : 'no',
     ])
-    const where = `${broker.host}:${broker.port}${broker.rack === null ? '' : `  rack ${broker.rack}`}`
+    const where = `${addressOf(broker)}${broker.rack === null ? '' : `  rack ${broker.rack}`}`
     const share = `leads ${broker.leads} of ${plural(broker.replicas, 'replica')}`
     const lines = chosen.map(({ name, value }) => `  ${printable(`${name}=${value ?? ''}`)}\n`)
     const its = table(['TOPIC', 'PARTITION', 'ROLE', 'IN-SYNC'], rows, io.stdout.columns)
@@ -96,16 +100,24 @@ async function describe(io: Io, globals: Globals, id: number): Promise<void> {
 async function shares(
   admin: Admin,
   timeout: number,
+  run: RunFile | undefined,
 ): Promise<{ brokers: BrokerShare[]; topics: TopicDescription[] }> {
   const { brokers, controllerId } = await admin.describeCluster({ timeout })
   const names = (await admin.listTopics({ internal: true, timeout })).map(({ name }) => name)
   const topics =
     names.length === 0 ? [] : await admin.describeTopics(names, { timeout, offsets: false })
   const partitions = topics.flatMap((topic) => topic.partitions)
+  const endpoints = run === undefined ? [] : endpointsOf(run)
   const shared = brokers.map((broker) => {
     const kept = partitions.filter(({ replicas }) => replicas.includes(broker.id))
+    const listeners = endpoints
+      .filter(({ brokerId }) => brokerId === broker.id)
+      .map(({ listener, protocol, host, port }) => ({ listener, protocol, host, port }))
+    const [first] = listeners
     return {
       ...broker,
+      // The command may have come to the admin listener, whose address is of no use to clients.
+      ...(first && { host: first.host, port: first.port, listeners }),
       controller: broker.id === controllerId,
       leads: kept.filter(({ leader }) => leader === broker.id).length,
       replicas: kept.length,
@@ -113,6 +125,11 @@ async function shares(
     }
   })
   return { brokers: shared, topics }
+}
+
+function addressOf({ host, port, listeners = [] }: BrokerShare): string {
+  if (listeners.length <= 1) return `${host}:${port}`
+  return listeners.map((it) => `${it.listener}://${it.host}:${it.port}`).join()
 }
 
 function unknownBroker(id: number, brokers: readonly BrokerDescription[]): CommandError {

@@ -48,13 +48,13 @@ export function doctorCommand(io: Io, exit: (code: number) => void): Command {
       for (const text of running?.warnings ?? [])
         findings.push(warning('settings', text, 'actorlog config get'))
       if (hasCluster) {
-        const found = await withClient(io, globals, ({ admin }) => checkCluster(admin)).catch(
-          (error: unknown) => {
-            if (io.interrupted.aborted) throw error
-            const hint = error instanceof Error && 'hint' in error ? error.hint : undefined
-            return [failed('cluster', error, typeof hint === 'string' ? hint : 'actorlog status')]
-          },
-        )
+        const found = await withClient(io, globals, ({ admin }, _cutoff, run) =>
+          checkCluster(admin, run),
+        ).catch((error: unknown) => {
+          if (io.interrupted.aborted) throw error
+          const hint = error instanceof Error && 'hint' in error ? error.hint : undefined
+          return [failed('cluster', error, typeof hint === 'string' ? hint : 'actorlog status')]
+        })
         findings.push(...found)
       }
       io.stdout.write(

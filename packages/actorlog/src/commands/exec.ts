@@ -1,13 +1,18 @@
 // `actorlog exec`: a cluster that lives exactly as long as one command.
 
+import { readFileSync } from 'node:fs'
+import type { ClusterOptions as BrokerOptions } from '@actorlog/broker'
 import type { Command } from 'commander'
 import { ProcessGroup } from '../chaos-run/process-group.ts'
+import type { SecuredOptions } from '../cluster/listener-options.ts'
 import { usageError } from '../command-error.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { command, repeated } from '../globals.ts'
 import { type Io, stylesFor } from '../io.ts'
 import { plural } from '../output/plural.ts'
-import { warner } from '../output/warning.ts'
+import { printable } from '../output/printable.ts'
+import { warner, warnLoudly } from '../output/warning.ts'
+import type { StartOptions } from '../running-cluster.ts'
 
 /** For a command that was asked to stop. */
 const STOP_GRACE_MS = 10_000
@@ -15,11 +20,17 @@ const STOP_GRACE_MS = 10_000
 export function execCommand(io: Io, exit: (code: number) => void): Command {
   return command('exec', 'run a command with a cluster in memory, and pass on its exit code')
     .usage('[options] -- command...')
-    .argument('[command...]', 'it gets KAFKA_BROKERS and KAFKA_BOOTSTRAP_SERVERS')
+    .argument('[command...]', 'it gets KAFKA_BROKERS, and what TLS and SASL need, as variables')
     .passThroughOptions()
     .option('--brokers <count>', 'the number of brokers; default: as for start')
     .option('--topic <name:partitions:replicas>', 'create a topic first (repeatable)', repeated, [])
     .option('--set <key=value>', 'a broker setting (repeatable)', repeated, [])
+    .option('--config <file>', 'configuration file; default: actorlog.config.{yaml,json,mjs}')
+    .option('--no-config', 'read no configuration file')
+    .option('--tls', 'use TLS, as for start')
+    .option('--sasl <user[:password]>', 'require SASL, as for start')
+    .option('--sasl-password-file <file>', "read that user's password from a file")
+    .option('--acl', 'allow clients only what ACLs allow')
     .option('--no-color', 'disable colors')
     .option('-q, --quiet', 'print nothing but the output of the command')
     .action(async (words: string[], flags: Record<string, unknown>) => {
@@ -38,26 +49,30 @@ async function execute(
   const { dim } = stylesFor(io.stderr, io.env)
   const say = (text: string): void =>
     void (quiet || io.stderr.write(`${dim('actorlog')}  ${text}\n`))
-  const [{ startOptions }, { Cluster }] = await Promise.all([
+  const [{ startOptions }, { createProvision }, { Cluster }] = await Promise.all([
     import('../start/start-flags.ts'),
+    import('../start/provision.ts'),
     import('../cluster/cluster.ts'),
   ])
-  // `Cluster.start` sets up the listeners, so their settings must reach it.
-  const given = { ...flags, config: false, listeners: false, memory: true, port: 'auto' }
-  const { brokers, properties, topics } = await startOptions(
-    io,
-    given,
-    warner(io, { json: false, quiet }),
+  const warn = warner(io, { json: false, quiet })
+  const options = await startOptions(io, { ...flags, memory: true, port: 'auto' }, warn)
+  const { brokers, threadsPerBroker = 1, properties, topics, provision, configFile } = options
+  if (options.controllers) warn(`${configFile}: controllers has no effect on exec`)
+  warnLoudly(io, { json: false }, options.warnings)
+  await using cluster = await Cluster.start(
+    { brokers, threadsPerBroker, port: 'auto', http: true, config: properties },
+    {
+      secure: (plain) => secured(plain, options),
+      async prepare(admin) {
+        // As with `start`, a topic of the flags wins over one of the file.
+        if (topics.length > 0) await admin.createTopics([...topics])
+        if (provision !== undefined) await createProvision(admin, provision)
+      },
+    },
   )
-  await using cluster = await Cluster.start({
-    brokers,
-    port: 'auto',
-    http: true,
-    config: properties,
-  })
-  if (topics.length > 0) await cluster.admin.createTopics([...topics])
   if (io.interrupted.aborted) return exitCodes.interrupted
   say(`${plural(brokers, 'broker')} in memory, KAFKA_BROKERS=${cluster.bootstrapServers}`)
+  if (configFile !== undefined) say(`configured by ${printable(configFile)}`)
   const isForeground = io.stdin.isTTY === true
   const env = { ...io.env, ...cluster.env }
   const running = await ProcessGroup.start(words, { env, stdio: 'inherit', isForeground })
@@ -70,4 +85,12 @@ async function execute(
   process.off('SIGTERM', stop)
   say(`stopped, exit ${code}`)
   return code
+}
+
+/** The brokers' options with the listeners that `start` would have. */
+function secured(plain: BrokerOptions, options: StartOptions): SecuredOptions {
+  const { host, ports, portStep = 1, listeners, ownClient, hints } = options
+  if (listeners === undefined || ownClient === undefined) return { brokerOptions: plain }
+  const ca = hints?.caFile === undefined ? undefined : readFileSync(hints.caFile, 'utf8')
+  return { brokerOptions: { ...plain, host, ports, portStep, listeners }, ownClient, ca }
 }

@@ -5,6 +5,7 @@
 import { readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { connect } from 'node:net'
 import { join } from 'node:path'
+import type { ListenerAddresses } from '@actorlog/broker'
 import { isProcessAlive } from '@actorlog/node-ports'
 import { CommandError } from '../command-error.ts'
 import { exitCodes } from '../exit-codes.ts'
@@ -24,6 +25,8 @@ export interface RunFile {
   readonly clusterId: string
   readonly brokers: readonly { readonly id: number; readonly host: string; readonly port: number }[]
   readonly bootstrapServers: string
+  /** The listeners for clients, with an address for each of `brokers`; left out if none is configured. */
+  readonly listeners?: readonly ListenerAddresses[] | undefined
   /** What a client needs to be let in, as Kafka's client properties; left out if nothing. */
   readonly clientProperties?: Readonly<Record<string, string>> | undefined
   /** Where those properties apply, if not at `bootstrapServers`. */

@@ -1,15 +1,29 @@
 // Checks a cluster as its clients see it from here. A bootstrap address that works says nothing about the addresses
 // that the brokers advertise, which is the usual trouble with containers.
 
-import type { Admin } from '@actorlog/client'
+import type { Admin, BrokerDescription } from '@actorlog/client'
+import type { RunFile } from '../control/run-file.ts'
 import { plural } from '../output/plural.ts'
 import { type Finding, failed, ok, warning } from './finding.ts'
 
 const REACH_MS = 3000
 
-export async function checkCluster(admin: Admin): Promise<Finding[]> {
+/** `run` is the file of a local cluster, which names all of its listeners. */
+export async function checkCluster(admin: Admin, run?: RunFile): Promise<Finding[]> {
   const { brokers, controllerId, clusterId } = await admin.describeCluster()
-  const reached = await Promise.all(
+  const reached =
+    run?.listeners === undefined
+      ? await checkBrokers(admin, brokers)
+      : await (await import('./listener-checks.ts')).checkListeners(run)
+  const cluster =
+    controllerId < 0
+      ? failed('cluster', `${clusterId} has no controller`, 'start a majority of its brokers')
+      : ok('cluster', `${clusterId}, ${plural(brokers.length, 'broker')}`)
+  return [cluster, ...reached, await checkPartitions(admin)]
+}
+
+function checkBrokers(admin: Admin, brokers: readonly BrokerDescription[]): Promise<Finding[]> {
+  return Promise.all(
     brokers.map(({ id, host, port }) =>
       admin.apiVersions(id, { timeout: REACH_MS }).then(
         () => ok(`broker ${id}`, `answers at ${host}:${port}`),
@@ -22,11 +36,6 @@ export async function checkCluster(admin: Admin): Promise<Finding[]> {
       ),
     ),
   )
-  const cluster =
-    controllerId < 0
-      ? failed('cluster', `${clusterId} has no controller`, 'start a majority of its brokers')
-      : ok('cluster', `${clusterId}, ${plural(brokers.length, 'broker')}`)
-  return [cluster, ...reached, await checkPartitions(admin)]
 }
 
 async function checkPartitions(admin: Admin): Promise<Finding> {

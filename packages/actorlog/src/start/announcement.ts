@@ -98,12 +98,14 @@ function addressesOf(cluster: RunningCluster): Pick<RunFile, 'brokers' | 'bootst
 }
 
 function clientAccessOf(
-  { ownClient }: StartOptions,
+  options: StartOptions,
   { listeners }: RunningCluster,
-): Pick<RunFile, 'clientProperties' | 'clientServers'> {
+): Pick<RunFile, 'listeners' | 'clientProperties' | 'clientServers'> {
+  const { ownClient } = options
   if (ownClient === undefined) return {}
   const isFirst = listeners?.[0]?.name === ownClient.listener
   return {
+    listeners: shownListeners(options, listeners ?? []),
     clientProperties: ownProperties(ownClient),
     clientServers: isFirst ? undefined : ownConnection(ownClient, listeners)[0],
   }

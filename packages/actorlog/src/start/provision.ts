@@ -28,14 +28,18 @@ export async function provide(
   const listener = ownClient ?? { listener: 'PLAINTEXT' }
   const client = await Client.connect(...ownConnection(listener, cluster.listeners))
   try {
-    await create(client.admin, provision)
+    await createProvision(client.admin, provision)
   } finally {
     await client.close()
   }
   await cluster.awaitMetadata?.()
 }
 
-async function create(admin: Admin, { topics, users, acls }: Provision): Promise<void> {
+/** Creates what is missing, and sets the passwords. */
+export async function createProvision(
+  admin: Admin,
+  { topics, users, acls }: Provision,
+): Promise<void> {
   for (const { name, password, mechanisms } of users) {
     for (const mechanism of mechanisms) {
       if (mechanism !== 'SCRAM-SHA-256' && mechanism !== 'SCRAM-SHA-512') continue

@@ -109,7 +109,6 @@ export async function startOptions(
     ...(applied.length === 0 ? {} : { variables: applied }),
     ...(Object.keys(origins).length === 0 ? {} : { origins }),
   }
-  if (flags['listeners'] === false) return plain
   const users = provision?.users ?? []
   const context = {
     plain,
