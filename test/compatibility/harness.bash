@@ -7,6 +7,7 @@
 #   same WANT GOT                  a command for `check`, or inside its functions
 #   need_apache_kafka POM          sets $jars, or skips everything
 #   start_apache_kafka [KEY=VALUE] one node; sets $kafka_bootstrap
+#   free_ports COUNT               prints the first of that many ports in a row
 #   skipped WHY                    counts nothing, and is seen
 #   finish                         the last line `N passed, N failed`, and the exit status
 
@@ -94,17 +95,34 @@ class_path() {
     "-Dmdep.outputFile=$folder/class-path" >"$folder/mvn.out" 2>&1
 }
 
+# free_ports COUNT: the first of that many ports in a row that nobody has now, below those of outgoing connections.
+free_ports() {
+  node -e '
+    const listen = (port) => new Promise((resolve) => {
+      const server = require("node:net").createServer().once("error", () => resolve(undefined))
+      server.listen(port, "127.0.0.1", () => resolve(server))
+    })
+    const look = async () => {
+      const first = 20_000 + Math.floor(Math.random() * 10_000)
+      const servers = await Promise.all(Array.from({ length: process.argv[1] }, (_, at) => listen(first + at)))
+      for (const server of servers) server?.close()
+      return servers.every(Boolean) ? console.log(String(first)) : look()
+    }
+    look()' "$1"
+}
+
 # start_apache_kafka [KEY=VALUE...]: one node, after need_apache_kafka; sets $kafka_bootstrap when it listens.
 start_apache_kafka() {
-  local port controller_port end=$((SECONDS + 90))
-  local jvm=(java -Xmx384M -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "$jars")
-  # Two ports that nobody has now.
-  read -r port controller_port < <(node -e "
-    const servers = [0, 0].map((port) => require('node:net').createServer().listen(port, '127.0.0.1'))
-    Promise.all(servers.map((it) => new Promise((done) => it.once('listening', done)))).then(() => {
-      console.log(servers.map((it) => it.address().port).join(' '))
-      servers.forEach((it) => it.close())
-    })")
+  local port
+  port=$(free_ports 2)
+  write_kafka_properties "$port" "$@"
+  launch_apache_kafka "$port"
+}
+
+# write_kafka_properties PORT [KEY=VALUE...]: $folder/server.properties; the controller has the port after PORT.
+write_kafka_properties() {
+  local port=$1 controller_port=$(($1 + 1))
+  shift
   cat >"$folder/server.properties" <<P
 process.roles=broker,controller
 node.id=1
@@ -124,11 +142,18 @@ min.insync.replicas=1
 group.initial.rebalance.delay.ms=0
 $(printf '%s\n' "$@")
 P
+}
+
+# launch_apache_kafka PORT: formats and starts that node, and waits for the port; sets $kafka_pid.
+launch_apache_kafka() {
+  local port=$1 end=$((SECONDS + 120))
+  local jvm=(java -Xmx384M -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "$jars")
   "${jvm[@]}" kafka.tools.StorageTool format -t YWN0b3Jsb2ctY29tcGF0IQ -c "$folder/server.properties" \
     >"$folder/format.out" 2>&1
   "${jvm[@]}" kafka.Kafka "$folder/server.properties" >"$folder/kafka.out" 2>&1 &
+  kafka_pid=$!
   until (exec 3<>"/dev/tcp/127.0.0.1/$port") 2>/dev/null; do
-    if ((SECONDS >= end)) || ! kill -0 $! 2>/dev/null; then
+    if ((SECONDS >= end)) || ! kill -0 "$kafka_pid" 2>/dev/null; then
       echo 'Apache Kafka did not start:'
       tail -n 5 "$folder/format.out" "$folder/kafka.out"
       failed=$((failed + 1))

@@ -62,7 +62,9 @@ export const produceHandler: ApiHandler = handler({
     const wholeError = refusalOfAll(request)
     for (const [t, data] of request.topicData.entries()) {
       const topic = topicOf(view.image, data)
-      const refusal = wholeError || refusalOf(topic, caller)
+      // As in Kafka, an unknown id is reported before anything else.
+      const isUnknownId = topic === undefined && caller.apiVersion >= IDS_FROM
+      const refusal = (!isUnknownId && wholeError) || refusalOf(topic, caller)
       for (const { index, records } of data.partitionData) {
         const found = replicaOf(view, topic, index)
         const errorCode = refusal || found.errorCode

@@ -3,6 +3,7 @@
 import { SUPPORTED_FEATURES } from '@actorlog/metadata'
 import { errorCodes } from '@actorlog/protocol'
 import {
+  type ApiVersionsRequest,
   type ApiVersionsResponseInput,
   apiVersionsApi,
 } from '@actorlog/protocol/client/18-api-versions'
@@ -21,14 +22,21 @@ export function apiVersionsHandler(table: () => readonly ApiHandler[]): ApiHandl
   return handler({
     api: apiVersionsApi,
     scatter(request, view, { apiVersion }) {
-      const { clientSoftwareName, clientSoftwareVersion } = request
-      const isNamed = SOFTWARE.test(clientSoftwareName) && SOFTWARE.test(clientSoftwareVersion)
-      if (apiVersion >= SOFTWARE_FROM && !isNamed) {
+      if (!isValidApiVersions(request, apiVersion)) {
         return { answer: { errorCode: errorCodes.INVALID_REQUEST, apiKeys: [] } }
       }
       return { answer: apiVersionsAnswer(table(), view, apiVersion) }
     },
   })
+}
+
+/** Whether the client names its software as Kafka requires. */
+export function isValidApiVersions(
+  { clientSoftwareName, clientSoftwareVersion }: ApiVersionsRequest,
+  apiVersion: number,
+): boolean {
+  if (apiVersion < SOFTWARE_FROM) return true
+  return SOFTWARE.test(clientSoftwareName) && SOFTWARE.test(clientSoftwareVersion)
 }
 
 /** What is served, and the features the cluster has agreed on. */

@@ -16,7 +16,10 @@ import {
 import { saslHandshakeApi } from '@actorlog/protocol/client/17-sasl-handshake'
 import { apiVersionsApi } from '@actorlog/protocol/client/18-api-versions'
 import { saslAuthenticateApi } from '@actorlog/protocol/client/36-sasl-authenticate'
-import { requestReader } from './request-limits.ts'
+import { isValidApiVersions } from '../api/18-api-versions.ts'
+import { handlerOf } from '../api/index.ts'
+import { errorResponse } from './error-response.ts'
+import { expectWithinLimits, requestReader } from './request-limits.ts'
 
 /** What the connection must do about a frame that is no ordinary request. */
 export type SaslAction =
@@ -34,6 +37,8 @@ export class SaslConnection {
   readonly #session: SaslSession
   /** After a handshake of version 0, messages travel without Kafka's headers. */
   #isBare = false
+  /** As in Kafka, ApiVersions succeeds only once before the handshake. */
+  #knowsVersions = false
 
   constructor(options: SaslOptions, environment: SaslEnvironment) {
     this.options = options
@@ -57,7 +62,7 @@ export class SaslConnection {
     const reader = requestReader(frame)
     const header = readRequestHeader(reader)
     const { apiKey, apiVersion } = header
-    const is = (api: typeof saslHandshakeApi | typeof saslAuthenticateApi): boolean =>
+    const is = (api: { readonly key: number; readonly latestStable: number }): boolean =>
       apiKey === api.key && apiVersion >= 0 && apiVersion <= api.latestStable
     if (is(saslHandshakeApi) && session.takesHandshake) {
       return this.#handshake(header, saslHandshakeApi.request.decode(reader, apiVersion).mechanism)
@@ -70,8 +75,20 @@ export class SaslConnection {
       const { authBytes } = saslAuthenticateApi.request.decode(reader, apiVersion)
       return actionOf(session.receive(authBytes, timestamp), header)
     }
-    if (apiKey === apiVersionsApi.key && session.takesHandshake) return undefined
-    return { refusal: `a request of API ${apiKey} came before SASL authentication`, last: [] }
+    if (apiKey === apiVersionsApi.key && session.takesHandshake && !this.#knowsVersions) {
+      this.#knowsVersions =
+        is(apiVersionsApi) &&
+        isValidApiVersions(apiVersionsApi.request.decode(reader, apiVersion), apiVersion)
+      return undefined
+    }
+    const refusal = `a request of API ${apiKey} came before SASL authentication`
+    // As in Kafka, only a client that has made its handshake is told why.
+    const { api, versions = [0, -1] } = (session.isExchanging ? handlerOf(apiKey) : undefined) ?? {}
+    if (api === undefined || apiVersion < versions[0] || apiVersion > versions[1])
+      return { refusal, last: [] }
+    const request = api.request.decode(reader, apiVersion)
+    expectWithinLimits(reader, apiKey)
+    return { refusal, last: errorResponse(api, header, request, errorCodes.ILLEGAL_SASL_STATE) }
   }
 
   #handshake(header: RequestHeader, mechanism: string): SaslAction {

@@ -1,100 +1,106 @@
-// node matrix.mjs KAFKA-HOST:PORT OUR-HOST:PORT: the sample requests of every API, sent to both under each set of ACLs.
-// All clients are User:ANONYMOUS; the administrator differs by the loopback address that it connects from.
+// node matrix.mjs KAFKA-HOST:PORT OUR-HOST:PORT [API...]: the sample requests of every version of every API, sent to the
+// SASL listeners of both, before authentication and under each set of ACLs.
 import { argv, exit } from 'node:process'
-import { setTimeout as pause } from 'node:timers/promises'
-import { inspect } from 'node:util'
 import { apis } from '@actorlog/protocol/apis'
-import { REQUESTS } from '../../../actors/dist/api/fixtures/requests.js'
+import { batch, REQUESTS } from '../../../actors/dist/api/fixtures/requests.js'
 import { ORDERS } from '../../../actors/dist/api/fixtures/small-cluster.js'
 import { Broker } from '../differences/broker.mjs'
+import { api, CLIENT_HOST, handshake, Side, SUBJECTS } from './side.mjs'
 
-// Kafka's broker is a client of its controller, from the first address.
-const [ADMIN, CLIENT] = ['127.0.0.1', '127.0.0.2']
-const [TOPIC, GROUP, CLUSTER, TRANSACTION] = [2, 3, 4, 5]
-const TYPES = [TOPIC, GROUP, CLUSTER, TRANSACTION]
-const [ALL, DESCRIBE, DENY, ALLOW] = [2, 8, 2, 3]
+const [TOPIC, GROUP, CLUSTER, TRANSACTION, TOKEN, USER] = [2, 3, 4, 5, 6, 7]
+const TYPES = [TOPIC, GROUP, CLUSTER, TRANSACTION, TOKEN, USER]
+const [ALL, READ, WRITE, DESCRIBE, DENY, ALLOW] = [2, 3, 4, 8, 2, 3]
 const DENIALS = new Set([29, 30, 31, 53, 65])
-/** The entries of these responses are filtered. */
-const LISTINGS = { Metadata: 'topics', DescribeTopicPartitions: 'topics', ListGroups: 'groups' }
-/** Allowed, they would wait for a rebalance, or take the subjects of other requests away. */
-const DISRUPTIVE =
-  /^(JoinGroup|SyncGroup|UnregisterBroker|UpdateFeatures|AlterClientQuotas|DeleteAcls|CreateAcls|Add.*Voter|DeleteTopics|DeleteGroups)$/
+const NOT_ASKED = -(2 ** 31)
+/** The fields that name an entry of a response. */
+const NAMES = [
+  'name',
+  'topic',
+  'topicName',
+  'groupId',
+  'resourceName',
+  'transactionalId',
+  'principalName',
+]
 
-const acls = (types, operation, permissionType, host = CLIENT) =>
+const acls = (types, operation, permissionType, name = '*') =>
   types.map((resourceType) => ({
     resourceType,
-    resourceName: resourceType === CLUSTER ? 'kafka-cluster' : '*',
+    resourceName: resourceType === CLUSTER ? 'kafka-cluster' : name,
     resourcePatternType: 3,
-    principal: 'User:ANONYMOUS',
-    host,
+    principal: 'User:app',
+    host: CLIENT_HOST,
     operation,
     permissionType,
   }))
-const COLUMNS = {
+/** What a connection has sent before the request. */
+const NOT_AUTHENTICATED = {
+  'not authenticated': undefined,
+  'not authenticated, after ApiVersions': (broker) => broker.ask(api('ApiVersions'), 2, {}),
+  'not authenticated, after SaslHandshake': handshake,
+}
+/** Those that change least come first. */
+const AUTHENTICATED = {
   'no ACL': [],
   denied: [...acls(TYPES, ALL, ALLOW), ...acls(TYPES, ALL, DENY)],
   'may describe': acls(TYPES, DESCRIBE, ALLOW),
   'groups and transactions allowed': acls([GROUP, TRANSACTION], ALL, ALLOW),
+  'may read': acls(TYPES, READ, ALLOW),
+  'may write': acls(TYPES, WRITE, ALLOW),
+  'one topic denied': [...acls(TYPES, ALL, ALLOW), ...acls([TOPIC], ALL, DENY, 'orders')],
   allowed: acls(TYPES, ALL, ALLOW),
 }
 
-const api = (name) => [...apis.values()].find((it) => it.name === name)
-const sides = argv.slice(2, 4).map((address) => {
-  return { admin: new Broker(address, ADMIN), client: new Broker(address, CLIENT) }
-})
-
-/** Repeats a request of the administrator until its response is as wanted. */
-async function until({ admin }, name, version, request, isWanted = () => true) {
-  let response
-  for (let tries = 0; tries < 100; tries++) {
-    response = await admin.ask(api(name), version, request).catch((error) => error)
-    if (!(response instanceof Error) && isWanted(response)) return response
-    await pause(200)
-  }
-  throw new Error(`${name} was never answered as expected: ${inspect(response, { depth: 5 })}`)
+/** Beside the samples that the handlers' own tests use: requests for the subjects, and one that succeeds unanswered. */
+const MORE_REQUESTS = {
+  Produce: (version) => {
+    const topic = version >= 13 ? { topicId: ORDERS } : { name: 'orders' }
+    const topicData = [{ ...topic, partitionData: [{ index: 0, records: batch() }] }]
+    return [{ transactionalId: null, acks: 0, timeoutMs: 100, topicData }]
+  },
+  OffsetFetch: (version) => {
+    const all = { groupId: 'readers', topics: null }
+    return version < 2 ? [] : [version < 8 ? all : { groups: [all] }]
+  },
+  ListTransactions: () => [{ stateFilters: [], producerIdFilters: [] }],
+  DescribeTransactions: () => [{ transactionalIds: ['writer'] }],
+  CreateDelegationToken: (version) => {
+    const owner = { ownerPrincipalType: 'User', ownerPrincipalName: 'ann' }
+    return version < 3 ? [] : [{ ...owner, renewers: [], maxLifetimeMs: -1 }]
+  },
 }
 
-async function prepare(side) {
-  await until(side, 'CreateAcls', 3, { creations: acls(TYPES, ALL, ALLOW, ADMIN) })
-  const orders = {
-    name: 'orders',
-    numPartitions: 2,
-    replicationFactor: 1,
-    assignments: [],
-    configs: [],
-  }
-  await until(side, 'CreateTopics', 7, { topics: [orders], timeoutMs: 30_000 })
-  const { topics } = await until(
-    side,
-    'Metadata',
-    12,
-    { topics: [{ name: 'orders' }], allowAutoTopicCreation: false },
-    (it) => it.topics[0].errorCode === 0,
-  )
-  side.orders = topics[0].topicId
-  await until(
-    side,
-    'FindCoordinator',
-    3,
-    { key: 'readers', keyType: 0 },
-    (it) => it.errorCode === 0,
-  )
-  const share = { coordinatorKeys: [`readers:${side.orders}:0`], keyType: 2 }
-  await until(side, 'FindCoordinator', 6, share, (it) => it.coordinators[0].errorCode === 0)
-  const partitions = [{ partitionIndex: 0, committedOffset: 0, committedMetadata: '' }]
-  const commit = { groupId: 'readers', topics: [{ name: 'orders', partitions }] }
-  await until(side, 'OffsetCommit', 8, commit, (it) => it.topics[0].partitions[0].errorCode === 0)
+let joins = 0
+/** Changes to samples that would wait, slow all later requests down, or make Kafka fail without an answer. */
+const CHANGES = {
+  // In a group of its own, a new member waits for nobody.
+  JoinGroup: (it) => ({ ...it, groupId: it.groupId && `${it.groupId}-${joins++}` }),
+  AlterClientQuotas: (it) => ({ ...it, validateOnly: true }),
+  Produce: (it) => ({
+    ...it,
+    topicData: it.topicData.map((topic) => ({
+      ...topic,
+      partitionData: topic.partitionData.map(({ index }) => ({ index, records: batch() })),
+    })),
+  }),
+  DescribeUserScramCredentials: (it) => ({ users: it.users ?? [] }),
+  DescribeShareGroupOffsets: (it) => ({
+    groups: it.groups
+      .slice(1)
+      .map(({ groupId, topics }) => ({
+        groupId,
+        topics: topics?.map((topic) => ({ ...topic, partitions: [0] })) ?? null,
+      })),
+  }),
 }
-
-async function setAcls(side, creations) {
-  const any = { resourceTypeFilter: 1, patternTypeFilter: 1, operation: 1, permissionType: 1 }
-  const filter = { ...any, resourceNameFilter: null, principalFilter: null, hostFilter: CLIENT }
-  const has = (count) => (it) => it.resources.flatMap(({ acls }) => acls).length === count
-  await until(side, 'DeleteAcls', 3, { filters: [filter] })
-  await until(side, 'DescribeAcls', 3, filter, has(0))
-  await until(side, 'CreateAcls', 3, { creations })
-  await until(side, 'DescribeAcls', 3, filter, has(creations.length))
+/** Undoes what a request that was served takes away from later ones. */
+const REPAIRS = {
+  CreateAcls: (side, creations) => side.setAcls(creations),
+  DeleteAcls: (side, creations) => side.setAcls(creations),
+  DeleteTopics: (side) => side.createTopics(),
 }
+/** A deleted topic takes its offsets along, and a feature that is turned off its APIs. */
+const LAST = ['DeleteTopics', 'UpdateFeatures']
 
 /** The request with this cluster's id of the topic, and without waiting. */
 function adapted(value, side, key) {
@@ -107,68 +113,103 @@ function adapted(value, side, key) {
   )
 }
 
-/** What authorization did to a response: each denial with its place, and the authorized operations. */
-function* marks(value, path = '') {
+/** What authorization did to a response: each error that `counts`, the authorized operations, the subjects shown. */
+function* marks(value, counts, path = '') {
   if (value === null || typeof value !== 'object' || value instanceof Uint8Array) return
-  const name =
-    value.name ?? value.topic ?? value.topicName ?? value.groupId ?? value.resourceName ?? ''
+  const name = NAMES.map((key) => value[key]).find((it) => typeof it === 'string') ?? ''
+  if (SUBJECTS.includes(name)) yield `${path}[${name}]`
+  // That topic is created by being asked for, which takes each side its own time.
+  const hasOperations = !value.errorCode && name !== 'nobodys'
   for (const [key, item] of Object.entries(value)) {
     const place = Array.isArray(value) ? path : `${path}${name && `[${name}]`}.${key}`
-    if (/errorCode$/i.test(key) && DENIALS.has(item)) yield `${place}=${item}`
-    else if (/authorizedOperations$/i.test(key) && value.errorCode === 0) yield `${place}=${item}`
-    else yield* marks(item, place)
+    if (/errorCode$/i.test(key) && counts(item)) yield `${place}=${item}`
+    else if (/authorizedOperations$/i.test(key) && hasOperations && item !== NOT_ASKED)
+      yield `${place}=${item}`
+    else yield* marks(item, counts, place)
   }
 }
 
-async function outcome(side, of, version, request) {
+async function outcome(broker, of, version, request, counts) {
   try {
-    const response = await side.client.ask(of, version, adapted(request, side))
-    const listed = (response[LISTINGS[of.name]] ?? [])
-      .map((it) => it.name ?? it.groupId)
-      .filter((name) => name === 'orders' || name === 'readers')
-    return [...new Set([...marks(response), ...listed])].sort().join(' ')
+    if (request.acks === 0) {
+      // The only sign of a failure is that the connection closes.
+      await broker.tell(of, version, request)
+      await broker.ask(api('ListGroups'), 0, {})
+      return '(stays open)'
+    }
+    const response = await broker.ask(of, version, request)
+    return [...new Set(marks(response, counts))].sort().join(' ')
   } catch (error) {
     return `(${error.message})`
   }
 }
 
-await Promise.all(sides.map(prepare))
-const [kafkas, ours] = await Promise.all(sides.map((side) => until(side, 'ApiVersions', 2, {})))
-let failures = 0
-for (const [column, creations] of Object.entries(COLUMNS)) {
-  await Promise.all(sides.map((side) => setAcls(side, creations)))
-  let [requests, denials] = [0, 0]
-  const differences = new Map()
-  for (const { apiKey, minVersion, maxVersion } of ours.apiKeys) {
+const sides = argv.slice(2, 4).map((address) => new Side(address))
+await Promise.all(sides.map((side) => side.prepare()))
+const advertised = await Promise.all(sides.map((side) => side.until('ApiVersions', 2, {})))
+const [kafkas, ours] = advertised.map(({ apiKeys }) => apiKeys)
+const place = ({ apiKey }) => LAST.indexOf(apis.get(apiKey).name)
+ours.sort((a, b) => place(a) - place(b))
+
+function* rows() {
+  for (const { apiKey, minVersion, maxVersion } of ours) {
     const of = apis.get(apiKey)
-    if (!kafkas.apiKeys.some((it) => it.apiKey === apiKey) || /^Sasl/.test(of.name)) continue
-    if (column === 'allowed' && DISRUPTIVE.test(of.name)) continue
-    if (column.startsWith('groups') && /^(JoinGroup|SyncGroup|DeleteGroups)$/.test(of.name))
-      continue
-    // Served requests take longer, and ../differences compares them in every version.
-    const first = column === 'allowed' ? maxVersion : Math.max(minVersion, of.versions[0])
-    for (let version = first; version <= maxVersion; version++) {
-      for (const [at, request] of REQUESTS[of.name](version).entries()) {
-        // It has no response to compare.
-        if (request.acks === 0) continue
-        // Kafka fails on it while it denies it, and never answers.
-        if (request.users === null) continue
-        const [kafka, our] = await Promise.all(sides.map((it) => outcome(it, of, version, request)))
-        // Kafka leaves one of these samples unanswered where it is allowed.
-        if (of.name === 'DescribeShareGroupOffsets' && kafka === '(no answer)' && our === '')
-          continue
-        requests++
-        if (/=(29|30|31|53|65)\b/.test(kafka)) denials++
-        const text = `${of.name} #${at}: ${kafka} | ${our}`
-        if (kafka !== our) differences.set(text, [...(differences.get(text) ?? []), version])
-      }
+    if (argv.length > 4 && !argv.slice(4).includes(of.name)) continue
+    for (let version = Math.max(minVersion, of.versions[0]); version <= maxVersion; version++) {
+      const samples = [...REQUESTS[of.name](version), ...(MORE_REQUESTS[of.name]?.(version) ?? [])]
+      for (const [at, sample] of samples.entries())
+        yield { of, version, at, request: CHANGES[of.name]?.(sample) ?? sample }
     }
   }
-  const isRight = differences.size === 0 && (denials === 0) === (column === 'allowed')
-  console.log(
-    `${isRight ? 'ok' : 'FAILED'} ${column}: ${requests} requests, ${denials} with denials`,
+}
+
+let failures = 0
+function report(isRight, text) {
+  console.log(`${isRight ? 'ok' : 'FAILED'} ${text}`)
+  if (!isRight) failures++
+}
+
+/** `send` gives the outcome of a row on a side; `refusal` matches those of refused requests. */
+async function compare(column, refusal, send) {
+  let [requests, refused] = [0, 0]
+  const differences = new Map()
+  const names = new Set()
+  for (const row of rows()) {
+    const [kafka, our] = await Promise.all(sides.map((side) => send(side, row)))
+    requests++
+    names.add(row.of.name)
+    if (refusal.test(kafka)) refused++
+    const text = `${row.of.name} #${row.at}: ${kafka} | ${our}`
+    if (kafka !== our) differences.set(text, [...(differences.get(text) ?? []), row.version])
+  }
+  report(
+    differences.size === 0 && (argv.length > 4 || (refused === 0) === (column === 'allowed')),
+    `${column}: ${requests} requests of ${names.size} APIs, ${refused} refused`,
   )
   for (const [text, versions] of differences) console.log(`  v${versions.join()} ${text}`)
-  if (!isRight) failures++
+}
+
+const missing = kafkas.filter((it) => !ours.some(({ apiKey }) => apiKey === it.apiKey))
+const missingKeys = missing.map(({ apiKey }) => apiKey).join()
+report(missingKeys === '88,89', `only the APIs of streams groups are not served: ${missingKeys}`)
+
+const isError = (code) => code !== 0
+for (const [column, opened] of Object.entries(NOT_AUTHENTICATED)) {
+  await compare(column, /closed|=34\b/, async (side, { of, version, request }) => {
+    const broker = new Broker(side.address, { opened })
+    const result = await outcome(broker, of, version, adapted(request, side), isError)
+    broker.close()
+    return result
+  })
+}
+for (const [column, creations] of Object.entries(AUTHENTICATED)) {
+  await Promise.all(sides.map((side) => side.setAcls(creations)))
+  // The errors of requests that are served depend on timing here; ../differences compares those.
+  const counts = column === 'no ACL' || column === 'denied' ? isError : (code) => DENIALS.has(code)
+  await compare(column, /=(29|30|31|53|65)\b/, async (side, { of, version, request }) => {
+    const result = await outcome(side.client, of, version, adapted(request, side), counts)
+    await REPAIRS[of.name]?.(side, creations)
+    return result
+  })
 }
 exit(failures > 0 ? 1 : 0)

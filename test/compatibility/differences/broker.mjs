@@ -14,16 +14,28 @@ export class Broker {
   #socket
   #waiting
   #bytes = Buffer.alloc(0)
+  #opened
 
-  constructor(address, localAddress) {
+  /** `opened` may send the first requests of each new connection. */
+  constructor(address, { localAddress, opened } = {}) {
+    this.#opened = opened
     this.#localAddress = localAddress
     this.#address = address
   }
 
-  async ask(api, apiVersion, request) {
+  /** Sends a request that has no response. */
+  async tell(api, apiVersion, request) {
     const header = { apiVersion, correlationId: 7, clientId: 'comparing' }
     const bytes = Buffer.concat(encodeRequest(api, header, request))
-    this.#socket ??= await this.#open()
+    if (this.#socket === undefined) {
+      this.#socket = await this.#open()
+      await this.#opened?.(this)
+    }
+    this.#socket.write(bytes)
+  }
+
+  async ask(api, apiVersion, request) {
+    await this.tell(api, apiVersion, request)
     const answer = new Promise((resolve, reject) => {
       // What comes later would be taken for the next answer.
       const timer = setTimeout(() => {
@@ -36,7 +48,6 @@ export class Broker {
         else reject(error)
       }
     })
-    this.#socket.write(bytes)
     const reader = new Reader(await answer)
     readResponseHeader(reader, api.responseHeaderVersion(apiVersion))
     return api.response.decode(reader, apiVersion)

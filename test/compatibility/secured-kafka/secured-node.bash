@@ -19,27 +19,17 @@ make_certificates() (
 
 # Sets $plain_port, $ssl_port, $sasl_port and $sasl_ssl_port. `admin` is a super user; `app` has no rights.
 write_server_properties() {
-  read -r plain_port ssl_port sasl_port sasl_ssl_port controller_port < <(node -e "
-    const servers = Array.from({ length: 5 }, () => require('node:net').createServer().listen(0, '127.0.0.1'))
-    Promise.all(servers.map((it) => new Promise((done) => it.once('listening', done)))).then(() => {
-      console.log(servers.map((it) => it.address().port).join(' '))
-      servers.forEach((it) => it.close())
-    })")
+  plain_port=$(free_ports 5)
+  ssl_port=$((plain_port + 2)) sasl_port=$((plain_port + 3)) sasl_ssl_port=$((plain_port + 4))
   local listeners="PLAINTEXT://localhost:$plain_port,SSL://localhost:$ssl_port" listener
   local modules=org.apache.kafka.common.security
   listeners+=",SASL_PLAINTEXT://localhost:$sasl_port,SASL_SSL://localhost:$sasl_ssl_port"
-  cat >"$folder/server.properties" <<P
-process.roles=broker,controller
-node.id=1
-controller.quorum.voters=1@127.0.0.1:$controller_port
-listeners=$listeners,CONTROLLER://127.0.0.1:$controller_port
+  write_kafka_properties "$plain_port" "$@"
+  cat >>"$folder/server.properties" <<P
+listeners=$listeners,CONTROLLER://127.0.0.1:$((plain_port + 1))
 advertised.listeners=$listeners
-controller.listener.names=CONTROLLER
 listener.security.protocol.map=CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT,SASL_SSL:SASL_SSL
-log.dirs=$folder/kafka
-offsets.topic.replication.factor=1
 offsets.topic.num.partitions=1
-group.initial.rebalance.delay.ms=0
 ssl.keystore.type=PKCS12
 ssl.keystore.location=$folder/broker.p12
 ssl.keystore.password=changeit
@@ -61,17 +51,4 @@ $listener.scram-sha-512.sasl.jaas.config=$modules.scram.ScramLoginModule require
 $listener.oauthbearer.sasl.jaas.config=$modules.oauthbearer.OAuthBearerLoginModule required unsecuredLoginStringClaim_sub="broker";
 P
   done >>"$folder/server.properties"
-}
-
-start_secured_kafka() {
-  local jvm=(java -Xmx384M -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "$jars")
-  "${jvm[@]}" kafka.tools.StorageTool format -t c2VjdXJlZC1rYWZrYS0xMg -c "$folder/server.properties" \
-    >"$folder/kafka.out" 2>&1
-  "${jvm[@]}" kafka.Kafka "$folder/server.properties" >>"$folder/kafka.out" 2>&1 &
-  if ! cluster_pid=$! eventually 120 bash -c "exec 3<>/dev/tcp/localhost/$plain_port"; then
-    echo 'Apache Kafka did not start:'
-    tail -n 5 "$folder/kafka.out"
-    failed=$((failed + 1))
-    finish
-  fi
 }

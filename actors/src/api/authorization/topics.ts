@@ -48,10 +48,13 @@ export const TOPIC_RULES: Rules<
 > = {
   metadata(request, may, serve) {
     const { apiVersion } = may.caller
-    const asked = request.topics ?? []
-    const hasIds = asked.some(({ name, topicId }) => name === null || topicId !== ZERO_UUID)
+    const given = request.topics ?? []
+    const hasIds = given.some(({ name, topicId }) => name === null || topicId !== ZERO_UUID)
     // The handler refuses it whole, without looking anything up.
     if (hasIds && apiVersion < METADATA_IDS_FROM) return serve(request)
+    // Beside ids, names are ignored.
+    const byId = given.filter(({ topicId }) => topicId !== ZERO_UUID)
+    const asked = byId.length > 0 ? byId : given
     const [allowed, denied] = split(asked, (topic) => mayLookUp(topic, request, may))
     const distinct = new Map(denied.map((it) => [`${it.topicId} ${it.name}`, it]))
     const errors = Array.from(distinct.values(), ({ name, topicId }) => {
