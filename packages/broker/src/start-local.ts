@@ -1,6 +1,5 @@
 // A cluster on the caller's thread: the same brokers, ready within milliseconds. One process can run several.
 import { randomBytes } from 'node:crypto'
-import { kinds } from '@actorlog/actors'
 import { uuidFromBytes } from '@actorlog/bytes'
 import { NodeSockets, NodeTokens, nodeClock, nodeFiles } from '@actorlog/node-ports'
 import {
@@ -64,6 +63,8 @@ function localHooks(hooks: ClusterHooks, node: string): NodeHooks {
  * test of placement: each broker has that many nodes, and every message that may cross threads goes through its codec.
  */
 export async function startLocal(options: LocalClusterOptions): Promise<LocalCluster> {
+  // Half of the package's code, which a client or a cluster on threads never runs on this thread.
+  const { kinds } = await import('./thread-module.ts')
   const shared = options.folder === undefined ? undefined : options.openDisk?.(nodeName(1))
   const found = findHomes(shared ?? nodeFiles, options)
   const { clusterId = uuidFromBytes(randomBytes(16), 0), homes, changed } = found
