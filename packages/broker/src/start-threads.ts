@@ -33,9 +33,15 @@ const BETWEEN_THREADS = {
   outboxRecords: 131_072,
 } as const
 
+/** The options of a cluster on threads. */
+export interface ThreadsOptions extends ClusterOptions {
+  /** Bundled copies of the runtime's `worker-main.js` and of `thread-module.js`, which load faster than these. */
+  readonly bundled?: { readonly entry: URL; readonly kinds: URL } | undefined
+}
+
 /** Starts each broker on its own threads; resolves when all of them serve requests. */
 export async function startThreads(
-  options: ClusterOptions,
+  { bundled, ...options }: ThreadsOptions,
   spares: readonly WorkerThread[] = [],
 ): Promise<Cluster> {
   const found = findHomes(nodeFiles, options)
@@ -55,7 +61,14 @@ export async function startThreads(
   }))
   const kinds = new URL('./thread-module.js', import.meta.url)
   const sizes = count === 1 ? {} : BETWEEN_THREADS
-  const system = await ThreadSystem.start({ kinds, outlines, threads, spares, ...sizes })
+  const system = await ThreadSystem.start({
+    kinds,
+    outlines,
+    threads,
+    spares,
+    ...sizes,
+    ...bundled,
+  })
   const nodeChanges: NodeChanges = {
     files: nodeFiles,
     add: ({ id }) => {

@@ -35,6 +35,7 @@ export interface SupervisorOptions {
   readonly topology: Topology
   /** The URL of the module that exports the kinds. */
   readonly module: string
+  readonly entry: URL | undefined
   readonly execArgv: readonly string[] | undefined
   /** Workers that are already loading the module, for the first threads. */
   readonly spares: readonly WorkerThread[]
@@ -194,12 +195,12 @@ export class Supervisor {
 
   /** A suitable spare worker, if there is one, or a new one. */
   #takeWorker({ resourceLimits }: ThreadOptions): WorkerThread {
-    const { module, execArgv } = this.#options
+    const { module, entry, execArgv } = this.#options
     while (resourceLimits === undefined && this.#spares.length > 0) {
       const spare = this.#spares.shift() as WorkerThread
       if (!spare.isGone) return spare
     }
-    return new WorkerThread({ module, execArgv, resourceLimits })
+    return new WorkerThread({ module, entry, execArgv, resourceLimits })
   }
 
   /** Keeps a worker ready for the next restart, as loading modules takes most of its time. */
@@ -211,8 +212,8 @@ export class Supervisor {
         options.restart?.onDeath === 'restart' && options.resourceLimits === undefined,
     )
     const isCalm = children.every(({ starting, life }) => starting === undefined || life?.isReady)
-    const { module, execArgv } = this.#options
-    if (isWanted && isCalm) this.#spares.push(new WorkerThread({ module, execArgv }))
+    const { module, entry, execArgv } = this.#options
+    if (isWanted && isCalm) this.#spares.push(new WorkerThread({ module, entry, execArgv }))
   }
 
   #connectPeers(newcomer: Child): void {

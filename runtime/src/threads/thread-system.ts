@@ -42,6 +42,8 @@ export interface ThreadSystemOptions extends TopologyOptions, OutboxOptions {
   readonly threads: readonly ThreadOptions[]
   /** Workers from `hireWorkers` for the same module, which speed up the first starts. They end with the system. */
   readonly spares?: readonly WorkerThread[]
+  /** A bundled copy of `worker-main.js` for the threads to run, from the bundle that `kinds` is in. */
+  readonly entry?: URL | undefined
   /** Node's command-line options for the threads. Default: none. */
   readonly execArgv?: readonly string[]
   /** The seed of all random streams. Default: a random one. */
@@ -125,6 +127,7 @@ export class ThreadSystem implements ActorSystem {
     this.#supervisor = new Supervisor(threads, {
       topology,
       module: options.kinds.href,
+      entry: options.entry,
       execArgv: options.execArgv,
       spares: options.spares ?? [],
       heartbeatTimeoutMs,

@@ -16,6 +16,7 @@ const WORKER_MAIN = new URL('./worker-main.js', import.meta.url)
 /** The options of a worker before it is assigned to a node. */
 export interface WorkerThreadOptions {
   readonly module: string
+  readonly entry?: URL | undefined
   readonly execArgv?: readonly string[] | undefined
   readonly resourceLimits?: ResourceLimits | undefined
 }
@@ -44,11 +45,11 @@ export class WorkerThread {
   /** Not a race with `#exit`, which would retain every answer until the thread ends. */
   readonly #unanswered = new Set<() => void>()
 
-  constructor({ module, execArgv = [], resourceLimits }: WorkerThreadOptions) {
+  constructor({ module, entry = WORKER_MAIN, execArgv = [], resourceLimits }: WorkerThreadOptions) {
     this.module = module
     const { port1, port2 } = new MessageChannel()
     this.#farPort = port2
-    this.#worker = new Worker(WORKER_MAIN, {
+    this.#worker = new Worker(entry, {
       workerData: { module } satisfies WorkerSeed,
       // The loaders and flags of the parent program cost a second per thread and are not meant for workers.
       execArgv: [...execArgv],

@@ -1,5 +1,6 @@
 // The cluster of the rounds as its tormentor sees it, and the one whose brokers are threads of this process.
-import { type Cluster, startThreads } from '@actorlog/broker'
+import type { Cluster } from '@actorlog/broker'
+import { startThreads } from '../bundled-threads.ts'
 
 /** What the rounds are played on. */
 export interface World {

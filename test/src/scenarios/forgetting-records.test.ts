@@ -1,8 +1,9 @@
 // A topic forgets what is too much, and what somebody deletes: on every replica, also after a restart, and whoever
 // asks for it is told where the topic begins now.
-import { startThreads } from '@actorlog/broker'
+
 import { Client } from '@actorlog/client'
 import t from 'tap'
+import { startThreads } from '../bundled-threads.ts'
 import { eventually } from '../eventually.ts'
 import { temporaryFolder } from './temporary-folder.ts'
 

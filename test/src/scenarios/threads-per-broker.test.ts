@@ -1,11 +1,12 @@
 // One broker on several real threads: its data outlives kills, and its directory opens with any number of threads.
 import { randomBytes } from 'node:crypto'
-import { type Cluster, startThreads } from '@actorlog/broker'
+import type { Cluster } from '@actorlog/broker'
 import { Client } from '@actorlog/client'
 import { nodeFiles } from '@actorlog/node-ports'
 import { OFFSET_CHECKPOINTS, readOffsetCheckpoint } from '@actorlog/storage'
 import { Cluster as Library } from 'actorlog'
 import t from 'tap'
+import { startThreads } from '../bundled-threads.ts'
 import { eventually } from '../eventually.ts'
 import { endsOf, readBack } from '../rounds/read-back.ts'
 import { temporaryFolder } from './temporary-folder.ts'

@@ -2,7 +2,7 @@
 
 import { resolve } from 'node:path'
 import { env } from 'node:process'
-import type { ClusterOptions as BrokerOptions } from '@actorlog/broker'
+import type { ThreadsOptions } from '@actorlog/broker'
 import { ActorlogError, type OptionNames, warnOfUnknownOptions } from '@actorlog/client'
 import {
   BROKER_KEYS,
@@ -13,6 +13,7 @@ import {
   STANDARD_AUTHORIZER,
   securityWarnings,
 } from '@actorlog/config'
+import { threadPrograms } from '../start/cluster-program.ts'
 import { checkedName, dataFolder } from '../state-folder.ts'
 
 const host = '127.0.0.1'
@@ -86,7 +87,7 @@ const defaults: Readonly<Record<string, string>> = {
 }
 
 /** The options in the form that the broker package expects. */
-export function brokerOptions(options: ClusterOptions): BrokerOptions {
+export function brokerOptions(options: ClusterOptions): ThreadsOptions {
   warnOfUnknownOptions('Cluster.start', options, optionNames)
   const brokers = options.brokers ?? 1
   if (!Number.isInteger(brokers) || brokers < 1 || brokers > brokersMax) {
@@ -101,6 +102,7 @@ export function brokerOptions(options: ClusterOptions): BrokerOptions {
     ports,
     folder: folderOf(options),
     properties: propertiesOf(options),
+    ...(hasThreads(options) && { bundled: threadPrograms() }),
   }
 }
 

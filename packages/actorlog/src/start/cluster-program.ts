@@ -1,6 +1,6 @@
-// Chooses the program for the cluster's process, for simulation workers, and for the command line: the bundle, which
-// loads five times as fast, or the modules it was built from. In a checkout these may be newer; then the bundle is
-// ignored. Inside the bundle there is nothing to choose: the URL of a module is that of its bundled form.
+// Chooses the program for the cluster's process, for worker threads, and for the command line: the bundle, which loads
+// five times as fast, or the modules it was built from. In a checkout these may be newer; then the bundle is ignored.
+// Inside the bundle there is nothing to choose: the URL of a module is that of its bundled form.
 
 import { existsSync, readFileSync, statSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
@@ -23,6 +23,12 @@ export function clusterProgram(): string {
 /** The program of a simulation worker; undefined: use the modules. */
 export function simulationProgram(): URL | undefined {
   return bundled('simulator-pool-simulation-thread.js')
+}
+
+/** The programs of a broker's threads; undefined: use the modules. */
+export function threadPrograms(): { entry: URL; kinds: URL } | undefined {
+  const entry = bundled('runtime-threads-worker-main.js')
+  return entry && { entry, kinds: new URL('broker-thread-module.js', entry) }
 }
 
 /** The script that exports `main`; undefined: use the modules. */
