@@ -2,7 +2,7 @@
 // its page names it, and a `text` block right behind it is its output. A console block behind `<!-- run -->` is a
 // session: its commands must succeed and print the lines that it shows.
 import { spawnSync } from 'node:child_process'
-import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import t from 'tap'
@@ -12,7 +12,8 @@ import { pages } from './pages.ts'
 const FILE = /^\/\/ ([\w.-]+\.[cm]js)\b/
 /** Examples for other test runners are run from the installed package, in test/compatibility/package. */
 const FOREIGN = /from '(vitest|@jest\/globals)'|require\('actorlog/
-const CLI = join(ROOT, 'packages/actorlog/dist/cli.js')
+const BUNDLE = join(ROOT, 'packages/actorlog/dist/bundle')
+const CLI = join(BUNDLE, 'actorlog-cli.js')
 /** The manual shows the default ports; a test must not take them. */
 const PRELUDE = `set -e -o pipefail
 npx() { "$@"; }
@@ -26,6 +27,22 @@ function run(folder: string, program: string, ...words: string[]) {
   return spawnSync(program, words, { cwd: folder, env, encoding: 'utf8', timeout: 120_000 })
 }
 
+/** A project in `parent` whose `actorlog` is the bundle, as for users; other packages are the checkout's. */
+function newProject(parent: string): string {
+  const folder = join(parent, 'project')
+  const installed = join(folder, 'node_modules/actorlog')
+  mkdirSync(installed, { recursive: true })
+  symlinkSync(join(ROOT, 'node_modules'), join(parent, 'node_modules'))
+  symlinkSync(BUNDLE, join(installed, 'bundle'))
+  const files = (name: string) => ({
+    import: `./bundle/${name}.mjs`,
+    default: `./bundle/${name}.js`,
+  })
+  const exports = { '.': files('index'), './*': files('*') }
+  writeFileSync(join(installed, 'package.json'), JSON.stringify({ exports }))
+  return folder
+}
+
 for (const { path, blocks } of pages()) {
   const files = blocks.flatMap((block, at) => {
     const name = FILE.exec(block.text)?.[1]
@@ -35,9 +52,9 @@ for (const { path, blocks } of pages()) {
   if (files.length + sessions.length === 0) continue
 
   t.test(path, async (t) => {
-    const folder = mkdtempSync(join(tmpdir(), 'actorlog-docs-'))
-    t.teardown(() => rmSync(folder, { recursive: true, force: true }))
-    symlinkSync(join(ROOT, 'node_modules'), join(folder, 'node_modules'))
+    const parent = mkdtempSync(join(tmpdir(), 'actorlog-docs-'))
+    t.teardown(() => rmSync(parent, { recursive: true, force: true }))
+    const folder = newProject(parent)
     for (const { name, text } of files) writeFileSync(join(folder, name), text)
 
     for (const { name, text, next } of files) {
