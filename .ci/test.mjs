@@ -1,90 +1,124 @@
-// npm test: compiles, then runs every test file as the program it is, as many at a time as there
-// are cores. Tap's own runner does the same with a loader hook in every process, which costs three
-// times the CPU (1.2 s a file against 0.4); it is used where the hook is needed: `npm run coverage`.
+// npm test: compiles, then runs the test files in a few processes side by side (test-process.mjs). Tap's own runner
+// starts a process with a loader hook for each file; it is used where the hook is needed: `npm run coverage`.
 //
-//   npm test                    all tests
-//   npm test -- records raft    those whose path contains one of the words
+//   npm test                    all tests, with long searches in their short form
+//   npm test -- --full          with long searches in full, as .ci/run does
+//   npm test -- --isolate       each file in a process of its own
+//   npm test -- records raft    the files whose path contains one of the words
 import { spawn } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
-import { argv, env, execPath, exit, stdout } from 'node:process'
+import { env, execPath, exit, stdout } from 'node:process'
+import { createInterface } from 'node:readline'
+import { parseArgs } from 'node:util'
 import { filesUnder, ready } from './ready.mjs'
+import { groupsOf } from './test-groups.mjs'
 import { ROOT, workspaceFolders } from './workspaces.mjs'
 
 /** A test file that takes longer hangs. Tap would say so after 30 s, which a slow machine may need. */
 const TIMEOUT_MS = 300_000
-const TAP_TIMEOUT = `${TIMEOUT_MS / 1000}`
+/** Lets tap report a timeout, with the test that hangs, before the process is killed. */
+const KILL_AFTER_MS = TIMEOUT_MS + 5_000
 const OUTPUT_BYTES_MAX = 4_194_304
+/** More than there are cores, as tests of live clusters wait for much of their time. */
+const PROCESSES = availableParallelism() + 2
+const RESULT = '# result '
 
+const { values: flags, positionals: words } = parseArgs({
+  options: { full: { type: 'boolean' }, isolate: { type: 'boolean' } },
+  allowPositionals: true,
+  strict: false,
+})
 await ready('test', 'bench')
-const words = argv.slice(2).filter((word) => !word.startsWith('-'))
-const queue = workspaceFolders()
+const files = workspaceFolders()
   .flatMap((folder) => [...filesUnder(`${folder}/src`)])
   .filter((path) => path.endsWith('.test.ts') && !path.includes('/fixtures/'))
   .filter((path) => words.length === 0 || words.some((word) => path.includes(word)))
   .map((path) => path.replace('/src/', '/dist/').replace(/\.ts$/, '.js'))
   .filter((path) => existsSync(join(ROOT, path)))
-const files = queue.length
+const queue = flags.isolate ? files.map((file) => [file]) : groupsOf(files)
+// No test connects to a public host, and reading extra CA certificates takes every process 50 ms.
+const { NODE_EXTRA_CA_CERTS: _, ...testEnv } = env
+testEnv.TAP_TIMEOUT = `${TIMEOUT_MS / 1000}`
+if (flags.full) testEnv.FULL_TESTS = '1'
 const startedMs = Date.now()
-const sum = { pass: 0, fail: 0, skip: 0, todo: 0 }
+const sum = { pass: 0, fail: 0, skip: 0, todo: 0, long: 0, cpuMs: 0 }
 
-await Promise.all(Array.from({ length: availableParallelism() }, work))
-const seconds = ((Date.now() - startedMs) / 1000).toFixed(1)
-const aside = [sum.skip && `${sum.skip} skipped`, sum.todo && `${sum.todo} to do`].filter(Boolean)
-stdout.write(`${files} files in ${seconds} s${aside.map((text) => `, ${text}`).join('')}\n`)
+await Promise.all(Array.from({ length: PROCESSES }, work))
+const aside = [
+  sum.skip > sum.long && `${sum.skip - sum.long} skipped`,
+  sum.todo && `${sum.todo} to do`,
+].filter(Boolean)
+const took = `${seconds(Date.now() - startedMs)} (${seconds(sum.cpuMs)} of CPU)`
+stdout.write(`${[`${files.length} files in ${took}`, ...aside].join(', ')}\n`)
+if (testEnv.FULL_TESTS !== '1') {
+  stdout.write(`long searches ran in short form, ${sum.long} not at all: npm test -- --full\n`)
+}
 stdout.write(`${sum.pass} passed, ${sum.fail} failed\n`)
-exit(sum.fail === 0 && files > 0 ? 0 : 1)
+exit(sum.fail === 0 && files.length > 0 ? 0 : 1)
 
 async function work() {
-  for (let file = queue.shift(); file !== undefined; file = queue.shift()) {
-    report(file, await runFile(file))
+  for (let group = queue.shift(); group !== undefined; group = queue.shift()) {
+    while (group.length > 0) group = await runGroup(group)
   }
 }
 
-/** Runs one file; resolves to its exit code, how long it took and what it printed. */
-function runFile(file) {
-  return new Promise((resolve) => {
-    const begin = Date.now()
-    const child = spawn(execPath, ['--enable-source-maps', file], {
-      cwd: ROOT,
-      env: { ...env, TAP_TIMEOUT },
-      stdio: ['ignore', 'pipe', 'pipe'],
-    })
-    const timer = setTimeout(() => child.kill('SIGKILL'), TIMEOUT_MS)
-    let output = ''
-    const take = (chunk) => {
-      if (output.length < OUTPUT_BYTES_MAX) output += chunk
-    }
-    child.stdout.on('data', take)
-    child.stderr.on('data', take)
-    child.on('close', (code, signal) => {
-      clearTimeout(timer)
-      resolve({ code, signal, output, tookMs: Date.now() - begin })
-    })
+/** Runs files in one process, which ends at the first that fails; resolves to those that it did not reach. */
+async function runGroup(group) {
+  const child = spawn(execPath, ['--enable-source-maps', '.ci/test-process.mjs', ...group], {
+    cwd: ROOT,
+    env: testEnv,
+    stdio: ['ignore', 'pipe', 'pipe'],
   })
+  const timer = setTimeout(() => child.kill('SIGKILL'), KILL_AFTER_MS)
+  let done = 0
+  let isOk = true
+  let output = ''
+  let sinceMs = Date.now()
+  const take = (text) => {
+    if (output.length < OUTPUT_BYTES_MAX) output += text
+  }
+  child.stderr.on('data', take)
+  createInterface({ input: child.stdout }).on('line', (line) => {
+    if (!line.startsWith(RESULT)) return take(`${line}\n`)
+    const result = JSON.parse(line.slice(RESULT.length))
+    report(group[done++], result, output)
+    isOk = result.isOk
+    output = ''
+    sinceMs = Date.now()
+    timer.refresh()
+  })
+  const [code, signal] = await new Promise((resolve) => child.on('close', (...how) => resolve(how)))
+  clearTimeout(timer)
+  if (isOk && (code !== 0 || done < group.length)) {
+    const culprit =
+      group[done++] ?? `the process of ${group[0]} and ${group.length - 1} more, at its end`
+    const ended = `ended by ${signal ?? `exit code ${code}`}\n`
+    report(culprit, { isOk: false, ms: Date.now() - sinceMs, cpuMs: 0 }, output + ended)
+  }
+  return group.slice(done)
 }
 
-/** Adds up the counts that the file printed last; a file that says nothing has failed once. */
-function report(file, { code, signal, output, tookMs }) {
-  const counts = /^# \{ total: \d+[^}]*\}$/gm
-  const last = output.match(counts)?.at(-1)
-  const count = (name) => Number(new RegExp(`${name}: (\\d+)`).exec(last ?? '')?.[1] ?? 0)
-  const failed = Math.max(count('fail'), code === 0 && last !== undefined ? 0 : 1)
-  sum.pass += count('pass')
-  sum.fail += failed
-  sum.skip += count('skip')
-  sum.todo += count('todo')
-  const took = `${(tookMs / 1000).toFixed(1)} s`.padStart(7)
+/** Adds up a file's counts and prints its line; a file that has not passed has failed at least once. */
+function report(file, { isOk, ms, cpuMs, pass = 0, fail = 0, skip = 0, todo = 0 }, output) {
+  const long = output.match(/# SKIP long\b/g)?.length ?? 0
+  const counts = { pass, fail: Math.max(fail, isOk ? 0 : 1), skip, todo, long, cpuMs }
+  for (const [name, count] of Object.entries(counts)) sum[name] += count
+  const times = `${seconds(ms).padStart(7)} ${seconds(cpuMs).padStart(7)} CPU`
+  const note = long === 0 ? '' : `  (${long} long, left out)`
   stdout.write(
-    `${failed === 0 ? 'ok    ' : 'not ok'} ${took}  ${file.replace('/dist/', '/src/')}\n`,
+    `${isOk ? 'ok    ' : 'not ok'} ${times}  ${file.replace('/dist/', '/src/')}${note}\n`,
   )
-  if (failed > 0)
-    stdout.write(`${failures(output)}${signal === null ? '' : `ended by ${signal}\n`}`)
+  if (!isOk) stdout.write(failures(output))
 }
 
 /** The output without the cases that passed. */
 function failures(output) {
   const lines = output.split('\n').filter((line) => !/^\s*(ok \d|#|1\.\.|TAP version|$)/.test(line))
   return lines.map((line) => `    ${line}\n`).join('')
+}
+
+function seconds(ms) {
+  return `${(ms / 1000).toFixed(1)} s`
 }

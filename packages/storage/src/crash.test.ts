@@ -1,6 +1,8 @@
 // Each disk call fails once, and power fails at each: everything durable is there, nothing is there that was not
 // written, and the recovered log equals one built from the same batches.
+
 import { assert } from '@actorlog/assert'
+import { searchSize } from '@actorlog/assert/long-tests'
 import {
   type FileCall,
   FileError,
@@ -246,6 +248,8 @@ function operationsOf(): FileOperation[] {
   return operations
 }
 
+/** The distance between the crash points that are tried. */
+const STRIDE = searchSize(11, 1)
 const OPERATIONS = operationsOf()
 const EVERY = [...OPERATIONS.keys()]
 const CHANGES = EVERY.filter((index) => !HARMLESS.has(OPERATIONS[index] as FileOperation))
@@ -256,13 +260,13 @@ function tryAll(
   fail: (owner: Owner, index: number) => void,
 ): void {
   t.test(name, async (t) => {
-    for (const index of indexes) {
+    for (const index of indexes.filter((_, at) => at % STRIDE === 0)) {
       const owner = new Owner()
       fail(owner, index)
       const fault = findFault(owner)
       if (fault !== undefined) t.fail(`call ${index}: ${fault}`)
     }
-    t.ok(indexes.length > 100, `${indexes.length} calls`)
+    t.ok(indexes.length > 100, `1 in ${STRIDE} of ${indexes.length} calls`)
   })
 }
 
@@ -300,4 +304,4 @@ tryAll(
   },
 )
 
-t.comment(`${EVERY.length + 3 * CHANGES.length} crash points`)
+t.comment(`1 in ${STRIDE} of ${EVERY.length + 3 * CHANGES.length} crash points`)

@@ -1,5 +1,7 @@
 // Random operations against a plain list of batches: the log always holds what the list holds.
+
 import { assert } from '@actorlog/assert'
+import { searchSize } from '@actorlog/assert/long-tests'
 import {
   type DiskModel,
   type Files,
@@ -13,7 +15,7 @@ import t from 'tap'
 import type { Log } from './index.ts'
 import { batch, filled, join, NOW, open, readBytes } from './log.test.kit.ts'
 
-const RUNS = 150
+const RUNS = searchSize(30, 150)
 
 type Step =
   | { readonly kind: 'append'; readonly counts: readonly number[]; readonly valueBytes: number }

@@ -1,5 +1,6 @@
 // A log that moves to another directory is unchanged there, whatever happened to it during the move; and a crash at any
 // call leaves at least one folder with everything durable.
+import { searchSize } from '@actorlog/assert/long-tests'
 import { type FileCall, FileError, type FileFault, faultyFiles, MemoryFiles } from '@actorlog/ports'
 import t from 'tap'
 import { type Log, logFileName, StorageError } from './index.ts'
@@ -38,7 +39,7 @@ function filled(files = new MemoryFiles()): Log {
 }
 
 t.test('a log is unchanged by a move, whatever is done to it in between', async (t) => {
-  for (let seed = 1; seed <= 300; seed++) {
+  for (let seed = 1; seed <= searchSize(30, 300); seed++) {
     let state = seed * 48_271
     const draw = (bound: number) => {
       state = (state * 48_271) % 2_147_483_647

@@ -1,14 +1,16 @@
 // Simulations that every change has to pass: the plans that once broke a promise, and a few that are drawn. `actorlog
 // sim` runs as many more as one has time for.
+
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { LONG, searchSize } from '@actorlog/assert/long-tests'
 import { parsePlan } from '@actorlog/chaos/scenario'
 import { drawPlan } from '@actorlog/chaos/swarm'
 import { simulate } from '@actorlog/simulator'
 import t from 'tap'
 import { ROOT } from '../style/repository.ts'
 
-const SEEDS = ['1', '2', '3', '4']
+const SEEDS = searchSize(['1'], ['1', '2', '3', '4'])
 const TROUBLE_MS = 4_000
 t.setTimeout(180_000)
 
@@ -24,8 +26,8 @@ interface KnownSeed {
 const file = join(ROOT, 'test/src/simulation/known-seeds.json')
 const knownSeeds = JSON.parse(readFileSync(file, 'utf8')) as readonly KnownSeed[]
 
-for (const { seed, found, plan } of knownSeeds) {
-  t.test(`seed ${seed} found once: ${found}`, async (t) => {
+for (const [index, { seed, found, plan }] of knownSeeds.entries()) {
+  t.test(`seed ${seed} found once: ${found}`, index % 10 === 0 ? {} : LONG, async (t) => {
     const { findings, fired } = await simulate(parsePlan(plan))
     t.same(findings, [])
     t.same(

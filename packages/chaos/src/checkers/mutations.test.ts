@@ -1,4 +1,5 @@
 // Clean runs have no findings, and a run with a single anomaly is reported only by the checker for it.
+import { searchSize } from '@actorlog/assert/long-tests'
 import t from 'tap'
 import type { Evidence } from './checker.ts'
 import { cleanRun } from './fixtures/clean-run.ts'
@@ -6,7 +7,7 @@ import { groupMutations } from './fixtures/group-mutations.ts'
 import { mutations } from './fixtures/mutations.ts'
 import { checkers } from './index.ts'
 
-const RUNS = 40
+const RUNS = searchSize(8, 40)
 const STEPS = 300
 
 /** Shared by all tests: mutations return a copy. */

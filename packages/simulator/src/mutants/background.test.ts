@@ -1,4 +1,5 @@
 // Background I/O takes time in a simulation, so code that does not wait for a sync is found.
+import { LONG } from '@actorlog/assert/long-tests'
 import { compileScenario } from '@actorlog/chaos/scenario'
 import t from 'tap'
 import { SimulationPool } from '../pool/simulation-pool.ts'
@@ -15,7 +16,7 @@ const plan = compileScenario(
   { timeMs: 1_000 },
 )
 
-t.test('without a planted bug', async (t) => {
+t.test('without a planted bug', LONG, async (t) => {
   await using pool = new SimulationPool({ workers: 1 })
   const { findings, looks } = (await pool.run(plan)).verdict
   t.same(findings, [])
@@ -23,7 +24,7 @@ t.test('without a planted bug', async (t) => {
 })
 
 for (const [mutant, checker] of Object.entries({ B01: 'W18', B02: 'W32' })) {
-  t.test(`${checker} finds ${mutant}`, async (t) => {
+  t.test(`${checker} finds ${mutant}`, LONG, async (t) => {
     const program = new URL('./mutant-thread.js', import.meta.url)
     await using pool = new SimulationPool({ workers: 1, program, programInput: mutant })
     t.match((await pool.run(plan)).verdict.findings, [{ checker }])

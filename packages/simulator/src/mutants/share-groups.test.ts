@@ -1,4 +1,5 @@
 // Each checker of share groups finds a planted bug in a run that has no findings without it.
+import { LONG } from '@actorlog/assert/long-tests'
 import { compileScenario } from '@actorlog/chaos/scenario'
 import t from 'tap'
 import { SimulationPool } from '../pool/simulation-pool.ts'
@@ -27,13 +28,13 @@ const plan = compileScenario(
   { timeMs: 11_000 },
 )
 
-t.test('without a planted bug', async (t) => {
+t.test('without a planted bug', LONG, async (t) => {
   await using pool = new SimulationPool({ workers: 1 })
   t.same((await pool.run(plan)).verdict.findings, [])
 })
 
 for (const [mutant, checker] of Object.entries({ S01: 'C54', S02: 'C55', S03: 'C56' })) {
-  t.test(`${checker} finds ${mutant}`, async (t) => {
+  t.test(`${checker} finds ${mutant}`, LONG, async (t) => {
     const program = new URL('./mutant-thread.js', import.meta.url)
     await using pool = new SimulationPool({ workers: 1, program, programInput: mutant })
     const { findings } = (await pool.run(plan)).verdict

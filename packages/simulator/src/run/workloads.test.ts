@@ -1,4 +1,5 @@
 // All workloads together in a cluster without faults: each sends its requests, and there are no findings.
+import { LONG } from '@actorlog/assert/long-tests'
 import { PLAN_VERSION, type Plan } from '@actorlog/chaos/plan'
 import { workloadKinds } from '@actorlog/chaos/workloads'
 import t from 'tap'
@@ -80,7 +81,7 @@ t.test('with racks, consumers fetch from replicas in their own', async (t) => {
 })
 
 for (const dialect of ['oldest', 'newest'])
-  t.test(`every workload sends all its requests in the ${dialect} versions`, async (t) => {
+  t.test(`every workload sends all its requests in the ${dialect} versions`, LONG, async (t) => {
     const { findings, shapes, counts } = await simulate(planOf(dialect))
     t.same(findings, [])
     t.ok(counts.ok > 0.9 * counts.operations, 'most operations succeed')

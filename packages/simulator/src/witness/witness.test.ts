@@ -1,5 +1,7 @@
 // Every invariant is checked in real runs: an actor reporting a false state ends the run with the invariant it breaks.
+
 import { kinds } from '@actorlog/actors'
+import { LONG } from '@actorlog/assert/long-tests'
 import {
   type FetcherView,
   invariants,
@@ -197,8 +199,8 @@ async function whileLying({ kind, told, isHasty }: Lie, plan: Plan) {
   }
 }
 
-for (const { id, name } of invariants) {
-  t.test(`${id} ${name} ends a run that violates it`, async (t) => {
+for (const [index, { id, name }] of invariants.entries()) {
+  t.test(`${id} ${name} ends a run that violates it`, index % 6 === 0 ? {} : LONG, async (t) => {
     const lie = lies[id]
     if (lie === undefined) return t.fail('no actor violates this invariant')
     const { findings, looks, counts } = await whileLying(lie, planOf(id))

@@ -1,6 +1,8 @@
 // Random histories against a plain list: after each round exactly the newest record of each key is left, tombstones
 // survive until their delete horizon, read_committed consumers miss nothing else, and producers can continue.
+
 import { assert } from '@actorlog/assert'
+import { searchSize } from '@actorlog/assert/long-tests'
 import {
   type DiskModel,
   type Files,
@@ -15,7 +17,7 @@ import type { Log } from '../index.ts'
 import { FOLDER, open } from '../log.test.kit.ts'
 import { compact, type Pair, pairsBatch, readCommitted, type SeenRecord } from './round.test.kit.ts'
 
-const RUNS = Number(process.env['RUNS'] ?? 300)
+const RUNS = Number(process.env['RUNS'] ?? searchSize(30, 300))
 const RETENTION_MS = 100
 
 type Step =

@@ -1,6 +1,8 @@
 // Compaction under every failure: each disk call fails once, and power fails at each. No newest value is lost, no
 // deleted one reappears, nothing is invented, and later rounds end where undisturbed ones do.
+
 import { assert } from '@actorlog/assert'
+import { searchSize } from '@actorlog/assert/long-tests'
 import {
   type FileCall,
   FileError,
@@ -199,6 +201,8 @@ function operationsOf(): FileOperation[] {
   return operations
 }
 
+/** The distance between the crash points that are tried. */
+const STRIDE = searchSize(11, 1)
 const OPERATIONS = operationsOf()
 const EVERY = [...OPERATIONS.keys()]
 const CHANGES = EVERY.filter((index) => !HARMLESS.has(OPERATIONS[index] as FileOperation))
@@ -211,13 +215,13 @@ function tryAll(
 ): void {
   t.test(name, async (t) => {
     for (let life = 0; life < LIVES; life++) {
-      for (const index of indexes) {
+      for (const index of indexes.filter((_, at) => at % STRIDE === 0)) {
         const owner = new Owner()
         const verdict = owner.verdict(fail(owner, index, life))
         if (verdict !== undefined) t.fail(`call ${index}, life ${life}: ${verdict}`)
       }
     }
-    t.ok(indexes.length > 100, `${indexes.length * LIVES} crash points`)
+    t.ok(indexes.length > 100, `1 in ${STRIDE} of ${indexes.length * LIVES} crash points`)
   })
 }
 

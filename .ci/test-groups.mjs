@@ -1,0 +1,32 @@
+// Which test files share a process, and in which order the processes start. The same files always give the same groups.
+
+/**
+ * The files that take longest, longest first. A file belongs to the first pattern that fits its path; files that none
+ * fits share a process with the rest of their package.
+ */
+const SLOW = [
+  /^packages\/simulator\/dist\/(application|hosted|witness)\//,
+  /^test\/dist\/docs\//,
+  /^runtime\/dist\/(threads|actors)\//,
+  /^test\/dist\/scenarios\/[a-l]/,
+  /^test\/dist\/scenarios\/[m-r]/,
+  /^test\/dist\/scenarios\//,
+  /^packages\/actorlog\/dist\/cluster/,
+  /^packages\/actorlog\/dist\/(actors|chaos-run|live)\//,
+  /^packages\/actorlog\/dist\/s/,
+  /^packages\/actorlog\//,
+  /^packages\/simulator\/|^test\/dist\/simulation\//,
+  /^test\//,
+  /^actors\//,
+  /^packages\/storage\//,
+]
+
+/** Groups compiled test files, given as paths from the root. */
+export function groupsOf(files) {
+  const groups = new Map(SLOW.map((pattern) => [pattern, []]))
+  for (const file of files) {
+    const key = SLOW.find((pattern) => pattern.test(file)) ?? file.split('/dist/')[0]
+    groups.set(key, [...(groups.get(key) ?? []), file])
+  }
+  return [...groups.values()].filter((group) => group.length > 0)
+}

@@ -1,0 +1,51 @@
+// Runs test files one after another in this process, each as a subtest of tap's root. They share the loaded modules and
+// V8's optimized code, which otherwise cost more than most files' tests do. After each file it writes a line for
+// test.mjs; after a file that fails it ends, as that file may have left anything behind.
+//
+//   node .ci/test-process.mjs FILE...
+import { existsSync, readFileSync } from 'node:fs'
+import { argv, cpuUsage, env, exit, stdout } from 'node:process'
+import { pathToFileURL } from 'node:url'
+import root, * as tap from 'tap'
+
+/** The methods of tap's root that act on the current file instead: subtests, hooks, fixtures and assertions. */
+const PER_FILE = [...Object.keys(tap), 'teardown', 'setTimeout'].filter(
+  (name) => typeof root[name] === 'function' && !['end', 'timeout'].includes(name),
+)
+
+const timeout = Number(env.TAP_TIMEOUT ?? 0) * 1000
+const subtest = root.test.bind(root)
+root.setTimeout(0)
+
+// Tap names the folders of `testdir` after the arguments.
+const files = argv.splice(2)
+let usedMs = 0
+for (const file of files) {
+  const startedMs = Date.now()
+  let own
+  await subtest(file, { timeout }, async (t) => {
+    own = t
+    for (const name of PER_FILE) forward(name, { value: t[name].bind(t) })
+    forward('jobs', { get: () => t.jobs, set: (jobs) => Object.assign(t, { jobs }) })
+    await import(pathToFileURL(file).href)
+  })
+  for (const name of [...PER_FILE, 'jobs']) delete root[name]
+  // A file that defines no test has not passed.
+  const isOk = own.passing() && own.count > 0
+  const result = { ...own.counts, isOk, ms: Date.now() - startedMs, cpuMs: cpuMs() - usedMs }
+  usedMs += result.cpuMs
+  await new Promise((resolve) => stdout.write(`\n# result ${JSON.stringify(result)}\n`, resolve))
+  if (!isOk) exit(1)
+}
+
+function forward(name, descriptor) {
+  Object.defineProperty(root, name, { configurable: true, ...descriptor })
+}
+
+/** The CPU time of this process; on Linux, with that of the children it has waited for. */
+function cpuMs() {
+  const { user, system } = cpuUsage()
+  const stat = existsSync('/proc/self/stat') ? readFileSync('/proc/self/stat', 'utf8') : ')'
+  const childTicks = stat.slice(stat.lastIndexOf(')')).split(' ').slice(14, 16)
+  return childTicks.reduce((sum, ticks) => sum + 10 * ticks, (user + system) / 1000)
+}
