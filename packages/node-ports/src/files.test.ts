@@ -74,6 +74,17 @@ t.test('files are synced and replaced in the background', async (t) => {
   t.equal(fs.readFileSync(`${path}/a`, 'utf8'), 'new')
 })
 
+t.test('a large file loses its name at once, and is freed by the thread pool', async (t) => {
+  const path = `${folder('large')}/a`
+  fs.writeFileSync(path, '')
+  fs.truncateSync(path, 64 * 1024 * 1024)
+  const closes = t.capture(fs, 'close', fs.close)
+  nodeFiles.remove(path)
+  t.notOk(fs.existsSync(path))
+  t.equal(closes().length, process.platform === 'win32' ? 0 : 1)
+  t.throws(() => nodeFiles.remove(path), { code: 'ENOENT' })
+})
+
 t.test('links to folders count as folders', async (t) => {
   const path = folder('links')
   fs.mkdirSync(`${path}/there`)

@@ -1,5 +1,5 @@
 // The real disk, through Node's synchronous calls, without buffering; the thread pool is used only for background
-// syncs. Works in any worker; Node closes the files that a terminated worker left open.
+// syncs and removals. Works in any worker; Node closes the files that a terminated worker left open.
 
 import fs from 'node:fs'
 import { dirname } from 'node:path'
@@ -18,6 +18,9 @@ import { lockFolder } from './folder-lock.ts'
 
 /** The most buffers per `writev` (IOV_MAX on Linux and macOS). */
 const PARTS_MAX = 1024
+
+/** Freeing a smaller file takes a few milliseconds at most. */
+const LARGE_FILE_BYTES = 8 * 1024 * 1024
 
 const FLAGS: Readonly<Record<OpenMode, number>> = {
   read: fs.constants.O_RDONLY,
@@ -75,7 +78,7 @@ export const nodeFiles: Files = {
   },
 
   remove(path: string): void {
-    guard('remove', path, () => fs.unlinkSync(path))
+    guard('remove', path, () => unlink(path))
   },
 
   removeFolder(path: string): void {
@@ -252,6 +255,30 @@ function syncOpened(path: string, flags: number, done: Callback): void {
       fs.close(descriptor, (closeError) => done(syncError ?? closeError ?? null))
     })
   })
+}
+
+/**
+ * Freeing a gigabyte blocks for 200 ms, and longer on a busy disk. The system does it when the last descriptor is
+ * closed, so for a large file the name goes now, and the thread pool closes a descriptor.
+ */
+function unlink(path: string): void {
+  const isLarge = !isWindows() && fs.lstatSync(path).size >= LARGE_FILE_BYTES
+  const descriptor = isLarge ? openIfPossible(path) : undefined
+  try {
+    fs.unlinkSync(path)
+  } finally {
+    // Nothing was written through it, so an error of the close loses nothing.
+    if (descriptor !== undefined) fs.close(descriptor, () => {})
+  }
+}
+
+/** A file can be removed without a free descriptor, and without the permission to read it. */
+function openIfPossible(path: string): number | undefined {
+  try {
+    return fs.openSync(path, fs.constants.O_RDONLY)
+  } catch {
+    return undefined
+  }
 }
 
 function rename(from: string, to: string): void {
