@@ -97,6 +97,7 @@ export class Cluster implements AsyncDisposable {
       start: (member) => this.restart(member.id),
       stop: (member) => this.#retire(member),
       tell: (broker, state) => this.#tell({ event: 'broker', broker, state }),
+      tellFailed: (member, error) => this.#tellFailed(member, error),
     })
   }
 

@@ -64,6 +64,7 @@ export interface MembershipParts {
   /** Shuts a member down, cleanly if it runs, and keeps it down. */
   readonly stop: (member: Member) => Promise<void>
   readonly tell: (broker: number, state: 'added' | 'removed') => void
+  readonly tellFailed: (member: Member, error: unknown) => void
 }
 
 /** The changing set of one cluster's brokers. */
@@ -131,7 +132,7 @@ export class Membership {
         const staying = this.#brokers.filter((each) => each !== member)
         this.#record({ removed: [...this.#stored.removed, id], voters }, staying)
       } catch (error) {
-        if (wasUp) void start(member).catch(() => {})
+        if (wasUp) void start(member).catch((cause) => this.#parts.tellFailed(member, cause))
         throw error
       }
       this.#forget(member)
