@@ -32,6 +32,15 @@ export interface BenchOptions<Name extends string> {
   readonly details?: Readonly<Record<string, unknown>>
 }
 
+/** The line that a benchmark prints, without its gates and details. */
+export interface BenchResult {
+  readonly bench: string
+  readonly readings: Readonly<Record<string, Reading>>
+  readonly ratios: Readonly<Record<string, Reading>>
+  readonly machine: { readonly cpu: string; readonly cores: number; readonly node: string }
+  readonly commit: string
+}
+
 export interface Gate {
   readonly name: string
   readonly value: number

@@ -100,6 +100,7 @@ try {
   await bench({
     name: 'consumer-group',
     figures,
+    ratios: { time: ['ours', 'theirs'] },
     warmUpRounds: 1,
     rounds: 5,
     gates: ({ ours, theirs }) =>

@@ -80,6 +80,7 @@ function addLatency(side: string, cluster: LoadedCluster): void {
   }
   figures[`throughP50${side}`] = { unit: 'ms', round }
   figures[`throughP99${side}`] = { unit: 'ms', round: () => percentile(0.99) }
+  figures[`throughMax${side}`] = { unit: 'ms', round: () => latencies.at(-1) ?? Number.NaN }
 }
 
 const home = mkdtempSync(join(tmpdir(), 'actorlog-load-'))

@@ -193,6 +193,10 @@ try {
   await bench({
     name: 'share-group',
     figures,
+    ratios: {
+      protocol: ['ours protocol', 'theirs protocol'],
+      client: ['ours client', 'theirs client'],
+    },
     // A JVM needs this long to compile its hot paths.
     warmUpRounds: 4,
     rounds: Number(values.rounds),

@@ -73,6 +73,9 @@ try {
   await bench({
     name: 'transactions',
     figures,
+    ratios: Object.fromEntries(
+      PRODUCERS.map((it) => [`${it} at a time`, [`ours ${it}`, `theirs ${it}`]]),
+    ),
     warmUpRounds: Number(values['warm-up']),
     rounds: 5,
     gates: (results) =>

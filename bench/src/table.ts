@@ -1,0 +1,26 @@
+// The result of a benchmark as a table for people.
+import type { BenchResult, Reading } from './bench.ts'
+
+/** Every figure and then every ratio, with the median and the range of its rounds. */
+export function tableOf({ bench, readings, ratios, machine, commit }: BenchResult): string {
+  const rows = [
+    ['', 'median', '', 'range'],
+    ...Object.entries(readings).map(([name, reading]) => rowOf(name, reading)),
+    ...Object.entries(ratios).map(([name, reading]) => rowOf(`ratio: ${name}`, reading)),
+  ]
+  const width = (column: number): number => Math.max(...rows.map((row) => row[column]?.length ?? 0))
+  const lines = rows.map(([name = '', median = '', unit = '', range = '']) => {
+    return `  ${name.padEnd(width(0))}  ${median.padStart(width(1))} ${unit.padEnd(width(2))}  ${range}`
+  })
+  const where = `${machine.cores} cores of ${machine.cpu}, Node ${machine.node}, commit ${commit}`
+  return [`${bench}: ${where}`, ...lines, ''].join('\n')
+}
+
+function rowOf(name: string, { median, unit, min, max }: Reading): string[] {
+  return [name, numberOf(median), unit, `${numberOf(min)} to ${numberOf(max)}`]
+}
+
+/** JSON has `null` for a figure that is not a number. */
+function numberOf(value: number | null): string {
+  return value?.toLocaleString('en-US', { maximumSignificantDigits: 3 }) ?? 'none'
+}
