@@ -4,6 +4,7 @@
 import type { Millis } from '@actorlog/ports'
 import { errorCodes } from '@actorlog/protocol'
 import type { RecordHeader } from '@actorlog/records'
+import type { Codec } from '../codec.ts'
 import { ActorlogError } from '../errors.ts'
 import { noHeaders, RecordHeaders } from '../record-headers.ts'
 import type { AnyTopic } from '../topic.ts'
@@ -18,16 +19,18 @@ interface Queued {
   readonly flow: PartitionFlow
   readonly round: number
   readonly chunk: FetchedChunk
+  readonly typed: AnyTopic
 }
 
-/** What the loop is processing. */
-interface Out {
-  readonly flow: PartitionFlow
-  readonly round: number
-  readonly startOffset: number
-  readonly doneOffset: number
-  readonly leaderEpoch: number
-  readonly since: Millis
+/** What the loop is processing. One object serves all records. */
+class Out {
+  /** Undefined while the loop holds nothing. */
+  flow: PartitionFlow | undefined = undefined
+  round = 0
+  startOffset = 0
+  doneOffset = 0
+  leaderEpoch = -1
+  since: Millis = 0
 }
 
 /** A record as it is stored. */
@@ -60,38 +63,37 @@ export interface Taken {
 
 /** The queue in front of the loop. */
 export class Delivery {
-  readonly #topics: ReadonlyMap<string, AnyTopic>
+  readonly #topicNamed: (name: string) => AnyTopic
   readonly #released: (chunk: FetchedChunk) => void
   #queue: Queued[] = []
-  #out: Out | undefined
+  readonly #out = new Out()
 
-  constructor(topics: ReadonlyMap<string, AnyTopic>, released: (chunk: FetchedChunk) => void) {
-    this.#topics = topics
+  constructor(topicNamed: (name: string) => AnyTopic, released: (chunk: FetchedChunk) => void) {
+    this.#topicNamed = topicNamed
     this.#released = released
   }
 
   /** When the loop received what it is processing; undefined if it holds nothing. */
   get processingSince(): Millis | undefined {
-    return this.#out?.since
+    return this.#out.flow === undefined ? undefined : this.#out.since
   }
 
   arrived(flow: PartitionFlow, chunk: FetchedChunk): void {
-    this.#queue.push({ flow, round: flow.round, chunk })
+    this.#queue.push({ flow, round: flow.round, chunk, typed: this.#topicNamed(flow.topic) })
   }
 
   /** The loop asks for the next item, so the previous one is done. */
   settle(): void {
     const out = this.#out
-    this.#out = undefined
-    if (out === undefined || out.round !== out.flow.round) return
-    out.flow.done(out.doneOffset, out.leaderEpoch)
+    if (out.round === out.flow?.round) out.flow.done(out.doneOffset, out.leaderEpoch)
+    out.flow = undefined
   }
 
   /** The loop ended without asking again: its last item is not done and is delivered again. */
   takeBack(): void {
     const out = this.#out
-    this.#out = undefined
-    if (out !== undefined && out.round === out.flow.round) out.flow.rewind(out.startOffset)
+    if (out.round === out.flow?.round) out.flow.rewind(out.startOffset)
+    out.flow = undefined
   }
 
   /** The next record; undefined if none is buffered. */
@@ -105,7 +107,7 @@ export class Delivery {
         this.#finish(queued)
         continue
       }
-      this.#hand(queued, { from: chunk.offset, to: chunk.nextOffset }, now)
+      this.#hand(queued, chunk.offset, chunk.nextOffset, now)
       return record
     }
   }
@@ -124,7 +126,7 @@ export class Delivery {
       }
       const isWhole = queued.round === queued.flow.round
       const to = isWhole ? queued.chunk.nextOffset : Number(records.at(-1)?.offset) + 1
-      this.#hand(queued, { from: Number(first.offset), to }, now)
+      this.#hand(queued, Number(first.offset), to, now)
       this.#drop(queued)
       return { topic, partition, records, lag: BigInt(Math.max(0, end - to)) }
     }
@@ -146,7 +148,7 @@ export class Delivery {
   /** Drops everything queued, and what the loop holds. */
   clear(): void {
     for (const queued of [...this.#queue]) this.#drop(queued)
-    this.#out = undefined
+    this.#out.flow = undefined
   }
 
   /** The oldest chunk that is not stale. */
@@ -158,21 +160,15 @@ export class Delivery {
     }
   }
 
-  #hand(
-    queued: Queued,
-    offsets: { readonly from: number; readonly to: number },
-    since: Millis,
-  ): void {
-    const { flow } = queued
-    flow.position = offsets.to
-    this.#out = {
-      flow,
-      round: flow.round,
-      startOffset: offsets.from,
-      doneOffset: offsets.to,
-      leaderEpoch: queued.chunk.leaderEpoch,
-      since,
-    }
+  #hand({ flow, chunk }: Queued, from: number, to: number, since: Millis): void {
+    const out = this.#out
+    flow.position = to
+    out.flow = flow
+    out.round = flow.round
+    out.startOffset = from
+    out.doneOffset = to
+    out.leaderEpoch = chunk.leaderEpoch
+    out.since = since
   }
 
   /** The chunk has no more records: its end offset is done, once everything before it is. */
@@ -209,10 +205,10 @@ export class Delivery {
   }
 
   #readWith<T>(queued: Queued, at: (typed: AnyTopic, chunk: FetchedChunk) => T): T | undefined {
-    const { chunk, flow } = queued
+    const { chunk, flow, typed } = queued
     const before = chunk.nextOffset
     try {
-      return chunk.next() ? at(this.#topics.get(chunk.topic) as AnyTopic, chunk) : undefined
+      return chunk.next() ? at(typed, chunk) : undefined
     } catch (error) {
       // The next read fails at the same record until the application seeks past it.
       flow.rewind(Math.max(before, chunk.nextOffset - 1))
@@ -229,8 +225,8 @@ export function recordAt(typed: AnyTopic, chunk: FetchedChunk): AnyRecord {
     partition,
     offset: BigInt(offset),
     timestamp: new Date(chunk.timestamp),
-    key: decoded(typed, 'key', chunk.key, chunk),
-    value: decoded(typed, 'value', chunk.value, chunk),
+    key: decoded(typed.key, 'key', chunk.key, chunk),
+    value: decoded(typed.value, 'value', chunk.value, chunk),
     headers:
       headers.length === 0
         ? noHeaders
@@ -253,22 +249,22 @@ function takenAt(typed: AnyTopic, chunk: FetchedChunk): TakenRecord {
 }
 
 function decoded(
-  topic: AnyTopic,
+  codec: Codec<never, unknown>,
   part: 'key' | 'value',
   bytes: Uint8Array | null,
-  at: { readonly partition: number; readonly offset: number },
+  at: FetchedChunk,
 ): unknown {
   try {
-    return topic[part].decode(bytes)
+    return codec.decode(bytes)
   } catch (cause) {
     const why = cause instanceof Error ? cause.message : String(cause)
-    const { partition, offset } = at
+    const { topic, partition, offset } = at
     throw new ActorlogError(
       'INVALID_RECORD',
-      `${topic.name}-${partition} at offset ${offset}: ${part}: ${why}`,
+      `${topic}-${partition} at offset ${offset}: ${part}: ${why}`,
       {
         errno: errorCodes.INVALID_RECORD,
-        topic: topic.name,
+        topic,
         partition,
         cause,
         hint: 'another codec wrote it; read it with codec.bytes, or seek past it',

@@ -50,6 +50,9 @@ export class FetchedChunk {
   #at = 0
   #batchEnd = 0
   #isInBatch = false
+  /** The memory of the cursor's bytes, unless they are a subclass, whose views are of that subclass too. */
+  #memory: ArrayBufferLike | undefined
+  #memoryStart = 0
 
   constructor(fields: ChunkFields) {
     this.topic = fields.topic
@@ -81,11 +84,11 @@ export class FetchedChunk {
   }
 
   get key(): Uint8Array | null {
-    return this.#cursor.key()
+    return this.#view(this.#cursor.keyStart, this.#cursor.keySizeBytes)
   }
 
   get value(): Uint8Array | null {
-    return this.#cursor.value()
+    return this.#view(this.#cursor.valueStart, this.#cursor.valueSizeBytes)
   }
 
   get headers(): readonly RecordHeader[] {
@@ -131,6 +134,13 @@ export class FetchedChunk {
     }
   }
 
+  /** The constructor is faster than `subarray`. */
+  #view(start: number, size: number): Uint8Array | null {
+    if (size < 0) return null
+    if (this.#memory === undefined) return this.#cursor.bytes.subarray(start, start + size)
+    return new Uint8Array(this.#memory, this.#memoryStart + start, size)
+  }
+
   /** Opens the next batch with visible records; false after the last whole batch. */
   #openBatch(): boolean {
     const bytes = this.#bytes
@@ -144,6 +154,9 @@ export class FetchedChunk {
       if (next > this.#from && !this.#isHidden(at)) {
         if (!RecordBatch.crcMatches(bytes, at)) this.#corrupt('checksum mismatch')
         if (!this.#cursor.open(bytes, at)) this.#undecodable()
+        const records = this.#cursor.bytes
+        this.#memory = records.constructor === Uint8Array ? records.buffer : undefined
+        this.#memoryStart = records.byteOffset
         this.leaderEpoch = RecordBatch.partitionLeaderEpoch(bytes, at)
         this.isLogAppendTime = RecordBatch.isLogAppendTime(bytes, at)
         this.#batchEnd = next

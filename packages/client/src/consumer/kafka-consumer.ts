@@ -43,6 +43,8 @@ interface Loop {
 /** The time for a commit that a run makes by itself. */
 const runCommitMs = 5000
 
+const resolved = Promise.resolve()
+
 let consumers = 0
 
 /** A consumer over a cluster. */
@@ -88,7 +90,10 @@ export class KafkaConsumer implements Consumer<unknown, unknown> {
     this.#topics = [...topics.keys()]
     this.#assigned = new Assigned()
     this.#callbacks = new Callbacks(options)
-    this.#delivery = new Delivery(topics, (chunk) => this.#fetcher.released(chunk))
+    this.#delivery = new Delivery(
+      (name) => topics.get(name) ?? rawTopic(name),
+      (chunk) => this.#fetcher.released(chunk),
+    )
     this.#fetcher = new Fetcher(cluster, {
       fetch: this.#settings.fetch,
       lane: `${this.#lane}-fetch`,
@@ -287,24 +292,37 @@ export class KafkaConsumer implements Consumer<unknown, unknown> {
       this.#idle?.()
       this.#serve()
     }
+    const failed = (error: unknown): never => {
+      loop.isAsking = false
+      end()
+      throw error
+    }
+    const resultOf = (value: T | undefined): IteratorResult<T> => {
+      loop.isAsking = false
+      if (value !== undefined) return { done: false, value }
+      end()
+      return { done: true, value: undefined }
+    }
+    let buffered: T | undefined
+    const bufferedResult = (): IteratorResult<T> => resultOf(buffered)
     return {
-      next: async () => {
+      // Not async: a record that is buffered, as nearly all are, costs one promise.
+      next: () => {
         if (loop.isAsking) {
           // Asking for the next record marks the current one as done, but it has not been delivered yet.
-          throw new ActorlogError('INVALID_ARGUMENT', 'next() was called again before it resolved')
+          const message = 'next() was called again before it resolved'
+          return Promise.reject(new ActorlogError('INVALID_ARGUMENT', message))
         }
+        if (loop.isOver) return Promise.resolve({ done: true, value: undefined })
         loop.isAsking = true
         try {
-          const value = loop.isOver ? undefined : await this.#next(loop, take)
-          if (value !== undefined) return { done: false, value }
+          this.#asked()
+          buffered = this.#buffered(take)
         } catch (error) {
-          end()
-          throw error
-        } finally {
-          loop.isAsking = false
+          return Promise.reject(error).catch(failed)
         }
-        end()
-        return { done: true, value: undefined }
+        if (buffered !== undefined) return resolved.then(bufferedResult)
+        return this.#arrival(loop, take).then(resultOf, failed)
       },
       return: async () => {
         if (!loop.isOver) {
@@ -317,24 +335,33 @@ export class KafkaConsumer implements Consumer<unknown, unknown> {
     }
   }
 
-  /** The next item to deliver; undefined once the loop has ended or the consumer is closed. */
-  async #next<T>(loop: Loop, take: (now: number) => T | undefined): Promise<T | undefined> {
+  /** The loop asks for the next item. */
+  #asked(): void {
     this.#delivery.settle()
     this.#idleSince = undefined
     this.#source.asked()
     this.#start()
-    for (;;) {
-      if (this.#error !== undefined) throw this.#error
-      if (loop.isOver || this.#closing !== undefined) return undefined
-      if (this.#isGateOpen && !this.#isPaused) {
-        const taken = take(this.#cluster.doors.clock.now())
-        if (taken !== undefined) return taken
-      }
+  }
+
+  /** The next item, if one may be delivered now. */
+  #buffered<T>(take: (now: number) => T | undefined): T | undefined {
+    if (this.#error !== undefined) throw this.#error
+    const mayDeliver = this.#closing === undefined && this.#isGateOpen && !this.#isPaused
+    return mayDeliver ? take(this.#cluster.doors.clock.now()) : undefined
+  }
+
+  /** Waits for the next item; undefined once the loop has ended or the consumer is closed. */
+  async #arrival<T>(loop: Loop, take: (now: number) => T | undefined): Promise<T | undefined> {
+    while (this.#closing === undefined) {
       this.#idle?.()
       await new Promise<void>((resolve) => {
         this.#wake = resolve
       })
+      if (loop.isOver && this.#error === undefined) break
+      const taken = this.#buffered(take)
+      if (taken !== undefined) return taken
     }
+    return undefined
   }
 
   /** Starts lazily, when the first record is asked for. */
