@@ -41,6 +41,7 @@ export const compiles: readonly (() => Promise<unknown>)[] = [
   () => producer.send(orders, { key: 'a', value: { id: 1, at: '2026-01-01' } }),
   () => producer.send(orders, { key: 'a', value: { id: 1, at: '' } }, { timeout: '5s' }),
   () => producer.send(keyless, {}),
+  () => producer.sendBatch(orders, [{ key: 'a', value: { id: 1, at: '' } }]),
   () => producer.send('orders', { key: 'a', value: new Uint8Array(1), headers: { trace: 'x' } }),
 ]
 
@@ -51,6 +52,8 @@ export const refused: readonly (() => unknown)[] = [
   () => producer.send(orders, { value: { id: 1, at: '' } }),
   // @ts-expect-error what comes out (a Date) is not what goes in
   () => producer.send(orders, { key: 'a', value: { id: 1, at: new Date() } }),
+  // @ts-expect-error each record of a batch has the topic's types
+  () => producer.sendBatch(orders, [{ key: 'a', value: 'text' }]),
   // @ts-expect-error days are not a unit
   (): Duration => '5d',
 ]

@@ -1,6 +1,7 @@
 // Converts values to bytes and back. A codec is two functions and a name. Input and output types may differ, as with
 // schemas that transform; the bytes on the wire always encode the input value.
 
+import { Buffer } from 'node:buffer'
 import { ActorlogError } from './errors.ts'
 import type { SchemaIssue, SchemaResult, StandardSchemaV1 } from './standard-schema.ts'
 
@@ -31,26 +32,53 @@ interface Codecs {
 const toText = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
 const toBytes = new TextEncoder()
 
+/** On the `encode` function of a built-in codec: its variant for `encodeBorrowed`. */
+const borrowing = Symbol('borrowing')
+type Encode<In> = ((value: In) => Uint8Array | null) & {
+  readonly [borrowing]?: (value: In) => Uint8Array | null
+}
+
+function encoding<In>(written: (value: In) => string | Uint8Array | null): Encode<In> {
+  const encode = (value: In): Uint8Array | null => {
+    const result = written(value)
+    return typeof result === 'string' ? toBytes.encode(result) : result
+  }
+  const borrowed = (value: In): Uint8Array | null => {
+    const result = written(value)
+    return typeof result === 'string' ? Buffer.from(result) : result
+  }
+  return Object.assign(encode, { [borrowing]: borrowed })
+}
+
+/**
+ * As `of.encode`, for a caller that only copies the bytes: they may share their memory with others. An array buffer
+ * for each text would cost more than all the rest of a send.
+ */
+export function encodeBorrowed<In>(of: Codec<In, unknown>, value: In): Uint8Array | null {
+  const encode: Encode<In> = of.encode
+  const borrowed = encode[borrowing]
+  if (borrowed === undefined) return of.encode(value)
+  return borrowed(value)
+}
+
 /** The built-in codecs. Any object that implements `Codec` works too. */
 export const codec: Codecs = {
   bytes: { name: 'bytes', encode: (value) => value, decode: (bytes) => bytes },
   string: {
     name: 'string',
-    encode: (value) => {
+    encode: encoding((value) => {
       if (typeof value !== 'string') throw refused(`expected a string, received ${kind(value)}`)
-      return toBytes.encode(value)
-    },
+      return value
+    }),
     decode: (bytes) => text(bytes),
   },
-  raw: {
-    name: 'raw',
-    encode: (value) => (typeof value === 'string' ? toBytes.encode(value) : value),
-    decode: (bytes) => bytes,
-  },
+  raw: { name: 'raw', encode: encoding((value) => value), decode: (bytes) => bytes },
   json: (schema?: StandardSchemaV1): Codec<never, never> => jsonCodec(schema),
-  nullable: (inner) => ({
+  nullable: <In, Out>(inner: Codec<In, Out>): Codec<In | null, Out | null> => ({
     name: `nullable ${inner.name}`,
-    encode: (value) => (value === null ? null : inner.encode(value)),
+    encode: Object.assign((value: In | null) => (value === null ? null : inner.encode(value)), {
+      [borrowing]: (value: In | null) => (value === null ? null : encodeBorrowed(inner, value)),
+    }),
     decode: (bytes) => (bytes === null ? null : inner.decode(bytes)),
   }),
 }
@@ -58,12 +86,12 @@ export const codec: Codecs = {
 function jsonCodec(schema: StandardSchemaV1 | undefined): Codec<never, never> {
   return {
     name: schema === undefined ? 'json' : `json (${schema['~standard'].vendor})`,
-    encode: (value) => {
+    encode: encoding((value) => {
       if (schema !== undefined) checked(schema, value)
       const written: string | undefined = JSON.stringify(value)
       if (written === undefined) throw refused(`cannot encode ${kind(value)} as JSON`)
-      return toBytes.encode(written)
-    },
+      return written
+    }),
     decode: (bytes) => {
       const value = parsed(text(bytes))
       return (schema === undefined ? value : checked(schema, value)) as never

@@ -60,6 +60,13 @@ export function invalidArgument(message: string): ActorlogError {
   return new ActorlogError('INVALID_ARGUMENT', message)
 }
 
+/** The fields of an error, for another that tells more about it. */
+export function detailOf(error: ActorlogError): ErrorDetail {
+  const { errno, retriable, hint, cause, topic, partition, group } = error
+  const fields = Object.entries({ errno, retriable, hint, cause, topic, partition, group })
+  return Object.fromEntries(fields.filter(([, value]) => value !== undefined))
+}
+
 /** Wraps a broken invariant, so that callers are rejected rather than left waiting forever. */
 export function bugOf(whom: 'producer' | 'consumer', cause: unknown): ActorlogError {
   if (cause instanceof ActorlogError) return cause

@@ -67,6 +67,7 @@ export { type CallOptions, type Duration, durationMs } from './duration.ts'
 export { ActorlogError, type ErrorDetail } from './errors.ts'
 export { onAbort } from './on-abort.ts'
 export type {
+  BatchMetadata,
   Compression,
   Producer,
   ProducerOptions,
@@ -74,6 +75,7 @@ export type {
   RawRecord,
   RecordMetadata,
 } from './producer/producer.ts'
+export { SendBatchError } from './producer/send-batch-error.ts'
 export { type HeadersInput, RecordHeaders } from './record-headers.ts'
 export type { SaslOptions, ScramMechanism } from './security/sasl-options.ts'
 export type {

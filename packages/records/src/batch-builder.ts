@@ -60,6 +60,11 @@ export class BatchBuilder {
     return this.#at
   }
 
+  /** The size of its buffer. */
+  get capacityBytes(): number {
+    return this.#bytes.length
+  }
+
   /** The largest timestamp so far; -1 without records. */
   get maxTimestamp(): number {
     return this.#maxTimestamp

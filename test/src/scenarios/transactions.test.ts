@@ -63,6 +63,20 @@ async function checkTransactions(t: Test, client: Connected): Promise<void> {
     t.same(await committedValues(client, name), expected)
   })
 
+  await t.test('the records of a sendBatch are committed together, or not at all', async (t) => {
+    const name = await named('batches')
+    await using producer = client.producer({ transactionalId: name })
+    const spread = (...values: string[]) => values.map((value, partition) => ({ partition, value }))
+    await t.rejects(producer.sendBatch(name, spread('outside')), { code: 'INVALID_ARGUMENT' })
+    const failing = await producer.transaction()
+    void failing.sendBatch(name, spread('lost', 'x'.repeat(2_000_000)))
+    await t.rejects(failing.commit(), { code: 'MESSAGE_TOO_LARGE' })
+    const next = await producer.transaction()
+    void next.sendBatch(name, spread('a', 'b', 'c'))
+    await next.commit()
+    t.same(await committedValues(client, name), ['a', 'b', 'c'])
+  })
+
   await t.test('a failed send aborts, and the producer goes on', async (t) => {
     const name = await named('failed')
     await using producer = client.producer({ transactionalId: name })

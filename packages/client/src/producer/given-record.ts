@@ -1,15 +1,19 @@
 // Validates and encodes a caller's record. Anything malformed is rejected here: inside a batch it would fail the
 // records beside it.
 
+import { Buffer } from 'node:buffer'
+import type { Millis } from '@actorlog/ports'
 import { errorCodes } from '@actorlog/protocol'
-import type { RecordHeader } from '@actorlog/records'
-import { ActorlogError } from '../errors.ts'
+import { BatchBuilder, type RecordHeader } from '@actorlog/records'
+import { encodeBorrowed } from '../codec.ts'
+import { ActorlogError, detailOf } from '../errors.ts'
 import type { HeadersInput } from '../record-headers.ts'
 import type { AnyTopic } from '../topic.ts'
 import { meantName, warnOfUnknownOptions } from '../unknown-options.ts'
+import type { Delivery, OutgoingRecord } from './outgoing-batch.ts'
+import type { ProducerRecord } from './producer.ts'
 
 const noHeaders: readonly RecordHeader[] = []
-const toBytes = new TextEncoder()
 
 const fieldNames = {
   key: true,
@@ -21,7 +25,47 @@ const fieldNames = {
 /** A consumed record may be sent on as it is. */
 const consumedNames = new Set(['topic', 'offset', 'leaderEpoch', 'rawTimestamp', 'deliveryCount'])
 const oneRecord = "pass { value: 'text' }, and a key if there is one"
-const manyRecords = 'use sendAll(topic, records) for several records'
+const manyRecords = 'use sendBatch(topic, records) or sendAll(topic, records) for several records'
+
+/** The record as a batch takes it, with `defaultTimestamp` unless it has its own. */
+export function outgoingOf(
+  topic: AnyTopic,
+  given: ProducerRecord<unknown, unknown> | undefined,
+  delivery: Delivery,
+  index: number,
+  sentAt: Millis,
+  defaultTimestamp: number,
+): OutgoingRecord {
+  expectRecord(given)
+  const key = encoded(topic, 'key', given.key)
+  const value = encoded(topic, 'value', given.value)
+  const headers = headersOf(topic, given.headers)
+  const partition = partitionOf(given.partition)
+  const timestamp = timestampOf(given.timestamp) ?? defaultTimestamp
+  const sizeBytes = BatchBuilder.recordSizeBound(
+    key?.length ?? 0,
+    value?.length ?? 0,
+    headers.length === 0 ? 0 : headersBytes(headers),
+  )
+  return { key, value, headers, timestamp, partition, sentAt, sizeBytes, delivery, index }
+}
+
+/** The error of one record of a `sendBatch`, which names that record. */
+export function invalidAt(index: number, error: unknown): unknown {
+  if (!(error instanceof ActorlogError)) return error
+  return new ActorlogError(error.code, `records[${index}]: ${error.message}`, detailOf(error))
+}
+
+/** Throws unless `sendBatch` can take it. */
+export function expectArray(given: unknown, lengthMax: number): void {
+  if (!Array.isArray(given)) {
+    const hint = "pass [{ value: 'text' }]; sendAll takes other iterables, and send one record"
+    throw invalid(`records must be an array, not ${kind(given)}`, hint)
+  }
+  if (given.length <= lengthMax) return
+  const message = `sendBatch takes at most ${lengthMax} records, not ${given.length}`
+  throw invalid(message, 'use sendAll, which takes any number')
+}
 
 /** Throws unless this is a topic's name or the result of `topic()`. */
 export function expectTopic(given: AnyTopic | string): void {
@@ -46,7 +90,7 @@ export function expectRecords(given: unknown): void {
  * Throws unless this is a record. Anything else has no `value`, and so would be stored as a tombstone: a list, bytes, a
  * promise, or the application's own object.
  */
-export function expectRecord(given: unknown): void {
+function expectRecord(given: unknown): asserts given is object {
   if (typeof given !== 'object' || given === null) {
     throw invalid(`a record must be an object, not ${kind(given)}`, oneRecord)
   }
@@ -57,7 +101,7 @@ export function expectRecord(given: unknown): void {
     throw invalid(`a record must be an object with a value, not of type ${tag}`, hint)
   }
   for (const name in given) {
-    if (name === 'value' || Object.hasOwn(fieldNames, name)) continue
+    if (name === 'value' || name === 'key' || Object.hasOwn(fieldNames, name)) continue
     if (!hasValue) throw withoutValue(name)
     if (!consumedNames.has(name)) warnOfUnknownOptions('a record', { [name]: true }, fieldNames)
   }
@@ -76,10 +120,10 @@ function invalid(message: string, hint: string): ActorlogError {
 }
 
 /** The key or value, encoded by the topic's codec. */
-export function encoded(topic: AnyTopic, part: 'key' | 'value', given: unknown): Uint8Array | null {
+function encoded(topic: AnyTopic, part: 'key' | 'value', given: unknown): Uint8Array | null {
   let bytes: unknown
   try {
-    bytes = topic[part].encode(given ?? null)
+    bytes = encodeBorrowed(part === 'key' ? topic.key : topic.value, given ?? null)
   } catch (cause) {
     throw refused(topic, part, cause instanceof Error ? cause.message : String(cause), cause)
   }
@@ -87,7 +131,7 @@ export function encoded(topic: AnyTopic, part: 'key' | 'value', given: unknown):
   throw refused(topic, part, `expected a string or bytes, received ${kind(bytes)}`)
 }
 
-export function headersOf(
+function headersOf(
   topic: AnyTopic,
   given: HeadersInput | null | undefined,
 ): readonly RecordHeader[] {
@@ -99,20 +143,20 @@ export function headersOf(
     // A string would be taken apart into its first two characters.
     if (!Array.isArray(pair)) throw refused(topic, 'headers', expected)
     const [key, value] = pair
-    const bytes: unknown = typeof value === 'string' ? toBytes.encode(value) : value
+    const bytes: unknown = typeof value === 'string' ? Buffer.from(value) : value
     if (typeof key === 'string' && (bytes === null || isBytes(bytes))) return { key, value: bytes }
     throw refused(topic, `header ${key}`, `expected a string or bytes, received ${kind(value)}`)
   })
 }
 
 /** An upper bound on the encoded size of the headers. */
-export function headersBytes(headers: readonly RecordHeader[]): number {
+function headersBytes(headers: readonly RecordHeader[]): number {
   let size = 0
   for (const { key, value } of headers) size += 10 + key.length * 3 + (value?.length ?? 0)
   return size
 }
 
-export function timestampOf(given: Date | number | null | undefined): number | undefined {
+function timestampOf(given: Date | number | null | undefined): number | undefined {
   if (given === null) return undefined
   const timestamp = typeof given === 'object' ? given.getTime() : given
   if (timestamp === undefined) return undefined
@@ -121,7 +165,7 @@ export function timestampOf(given: Date | number | null | undefined): number | u
 }
 
 /** Undefined: the producer chooses the partition. */
-export function partitionOf(given: number | null | undefined): number | undefined {
+function partitionOf(given: number | null | undefined): number | undefined {
   if (given === undefined || given === null) return undefined
   if (Number.isInteger(given) && given >= 0) return given
   throw new ActorlogError(

@@ -3,27 +3,19 @@
 
 import type { Millis } from '@actorlog/ports'
 import { errorCodes } from '@actorlog/protocol'
-import { BatchBuilder } from '@actorlog/records'
 import { Deadline } from '../deadline.ts'
 import { type CallOptions, durationMs } from '../duration.ts'
 import { ActorlogError } from '../errors.ts'
-import { type AnyTopic, rawTopic } from '../topic.ts'
+import type { AnyTopic } from '../topic.ts'
 import { callOptionNames, warnOfUnknownOptions } from '../unknown-options.ts'
 import type { Cluster } from '../wire/cluster.ts'
+import type { TopicView } from '../wire/cluster-view.ts'
 import { wireBytes } from '../wire-number.ts'
-import { SendDelivery, Tally } from './deliveries.ts'
-import {
-  encoded,
-  expectRecord,
-  expectRecords,
-  expectTopic,
-  headersBytes,
-  headersOf,
-  partitionOf,
-  timestampOf,
-} from './given-record.ts'
+import { BatchDelivery, SendDelivery, Tally } from './deliveries.ts'
+import { expectArray, expectRecords, expectTopic, invalidAt, outgoingOf } from './given-record.ts'
 import type { Delivery, OutgoingRecord } from './outgoing-batch.ts'
 import type {
+  BatchMetadata,
   Compression,
   Producer,
   ProducerOptions,
@@ -47,6 +39,8 @@ const waitingMax = 1_000_000
 /** A topic that does not appear within this time does not exist. */
 const findTopicMs = 5000
 
+type AnyRecord = ProducerRecord<unknown, unknown>
+
 /** A producer over a cluster. */
 export class KafkaProducer implements Producer {
   readonly #cluster: Cluster
@@ -55,7 +49,8 @@ export class KafkaProducer implements Producer {
   readonly #stickyBytes: number
   readonly #deliveryTimeoutMs: number
   readonly #lanes = new Map<string, TopicLane>()
-  readonly #rawTopics = new Map<string, AnyTopic>()
+  /** The lane of the previous call, which is usually that of the next. */
+  #lastLane: TopicLane | undefined
   #usedBytes = 0
   /** The number of sends waiting for memory or for their topic. */
   #waiting = 0
@@ -98,7 +93,7 @@ export class KafkaProducer implements Producer {
 
   send(
     topic: AnyTopic | string,
-    record: ProducerRecord<unknown, unknown>,
+    record: AnyRecord,
     options?: CallOptions,
   ): Promise<RecordMetadata> {
     warnOfUnknownOptions('send', options, callOptionNames)
@@ -108,12 +103,9 @@ export class KafkaProducer implements Producer {
     return this.#within(options, () => this.#send(topic, record))
   }
 
-  #send(
-    topic: AnyTopic | string,
-    record: ProducerRecord<unknown, unknown>,
-  ): Promise<RecordMetadata> {
+  #send(topic: AnyTopic | string, record: AnyRecord): Promise<RecordMetadata> {
     return new Promise((resolve, reject) => {
-      this.#append(topic, record, new SendDelivery(resolve, reject))
+      this.#append(topic, record, new SendDelivery(resolve, reject), 0)
     })
   }
 
@@ -121,12 +113,50 @@ export class KafkaProducer implements Producer {
     return await new Deadline(this.#cluster.doors, options, this.#deliveryTimeoutMs).race(begin)
   }
 
+  sendBatch(
+    topic: AnyTopic | string,
+    records: readonly AnyRecord[],
+    options?: CallOptions,
+  ): Promise<BatchMetadata> {
+    warnOfUnknownOptions('sendBatch', options, callOptionNames)
+    if (options?.signal === undefined && options?.timeout === undefined) {
+      return this.#sendBatch(topic, records)
+    }
+    return this.#within(options, () => this.#sendBatch(topic, records))
+  }
+
+  #sendBatch(topic: AnyTopic | string, records: readonly AnyRecord[]): Promise<BatchMetadata> {
+    return new Promise((resolve, reject) => {
+      const lane = this.#openLane(topic)
+      expectArray(records, waitingMax)
+      const count = records.length
+      const delivery = new BatchDelivery(lane.name, count, resolve, reject)
+      const typed = typeof topic === 'string' ? lane.raw : topic
+      const { clock } = this.#cluster.doors
+      const now = clock.now()
+      const timestamp = clock.timestamp()
+      // Everything that can refuse the call comes before the first record joins a batch.
+      const outgoing = new Array<OutgoingRecord>(count)
+      let index = 0
+      try {
+        for (; index < count; index++) {
+          outgoing[index] = outgoingOf(typed, records[index], delivery, index, now, timestamp)
+        }
+      } catch (error) {
+        throw invalidAt(index, error)
+      }
+      this.#expectSpaceToWait(lane, count)
+      const { view } = lane
+      for (const record of outgoing) this.#admit(lane, view, record)
+    })
+  }
+
+  /** `checkOpen` throws once the transaction of the call has ended. */
   async sendAll(
     topic: AnyTopic | string,
-    records:
-      | Iterable<ProducerRecord<unknown, unknown>>
-      | AsyncIterable<ProducerRecord<unknown, unknown>>,
+    records: Iterable<AnyRecord> | AsyncIterable<AnyRecord>,
     options: CallOptions = {},
+    checkOpen?: () => void,
   ): Promise<{ count: number; last: RecordMetadata | undefined }> {
     warnOfUnknownOptions('sendAll', options, callOptionNames)
     expectTopic(topic)
@@ -134,14 +164,27 @@ export class KafkaProducer implements Producer {
     const tally = new Tally()
     const isLimited = options.signal !== undefined || options.timeout !== undefined
     const deadline = new Deadline(this.#cluster.doors, options, Number.MAX_SAFE_INTEGER)
+    /** False if an earlier record has failed. */
+    const send = (record: AnyRecord): boolean => {
+      checkOpen?.()
+      // The caller has already seen the timeout and may send the rest again.
+      if (isLimited) deadline.check()
+      if (tally.error !== undefined) return false
+      this.#append(topic, record, tally, tally.begun++)
+      return true
+    }
     const all = async (): Promise<void> => {
-      for await (const record of records) {
-        // The caller has already seen the timeout and may send the rest again.
-        if (isLimited) deadline.check()
-        if (tally.error !== undefined) break
-        tally.begun += 1
-        this.#append(topic, record, tally)
-        if (this.#waiting > 0) await tally.oneDone()
+      if (Symbol.asyncIterator in records) {
+        for await (const record of records) {
+          if (!send(record)) break
+          if (this.#waiting > 0) await tally.oneDone()
+        }
+      } else {
+        // `for await` would cost three promises for each record.
+        for (const record of records) {
+          if (!send(isThenable(record) ? await record : record)) break
+          if (this.#waiting > 0) await tally.oneDone()
+        }
       }
       await tally.allDone()
     }
@@ -165,9 +208,7 @@ export class KafkaProducer implements Producer {
 
   /** Fails all records that are not acknowledged yet; the producer stays usable. */
   discard(error: ActorlogError): void {
-    for (const lane of this.#lanes.values()) {
-      for (const { record } of lane.takeAll()) this.#forgetWaiting(record.delivery, error)
-    }
+    for (const lane of this.#lanes.values()) this.#failWaiting(lane, error)
     this.#line.clear()
     this.#sender.discard(error)
   }
@@ -201,9 +242,7 @@ export class KafkaProducer implements Producer {
   /** Fails all unsent records immediately, and every later send. */
   abandon(error: ActorlogError): void {
     this.#closed = error
-    for (const lane of this.#lanes.values()) {
-      for (const { record } of lane.takeAll()) this.#forgetWaiting(record.delivery, error)
-    }
+    for (const lane of this.#lanes.values()) this.#failWaiting(lane, error)
     this.#sender.close(error)
     this.#ended()
   }
@@ -218,53 +257,53 @@ export class KafkaProducer implements Producer {
     if (this.#closed !== undefined) throw this.#closed
   }
 
-  #append(
-    topic: AnyTopic | string,
-    record: ProducerRecord<unknown, unknown>,
-    delivery: Delivery,
-  ): void {
+  /** The topic's lane; throws unless records may be sent. */
+  #openLane(topic: AnyTopic | string): TopicLane {
     this.#check()
     this.#transactional?.checkOpen()
     expectTopic(topic)
-    expectRecord(record)
-    const typed = typeof topic === 'string' ? this.#rawTopic(topic) : topic
-    const key = encoded(typed, 'key', record.key)
-    const value = encoded(typed, 'value', record.value)
-    const headers = headersOf(typed, record.headers)
-    const partition = partitionOf(record.partition)
-    const timestamp = timestampOf(record.timestamp) ?? this.#cluster.doors.clock.timestamp()
-    const sizeBytes = BatchBuilder.recordSizeBound(
-      key?.length ?? 0,
-      value?.length ?? 0,
-      headers.length === 0 ? 0 : headersBytes(headers),
-    )
-    const sentAt = this.#cluster.doors.clock.now()
-    const outgoing = { key, value, headers, timestamp, sentAt, sizeBytes, delivery }
-    const lane = this.#lane(typed.name)
-    const mustWait = lane.mustWait || this.#line.size > 0 || !this.#hasRoom(sizeBytes)
-    if (mustWait) this.#wait(lane, outgoing, partition)
-    else this.#place(lane, outgoing, partition)
+    const name = typeof topic === 'string' ? topic : topic.name
+    if (this.#lastLane === undefined || this.#lastLane.name !== name)
+      this.#lastLane = this.#lane(name)
+    return this.#lastLane
+  }
+
+  #append(topic: AnyTopic | string, given: AnyRecord, delivery: Delivery, index: number): void {
+    const lane = this.#openLane(topic)
+    const typed = typeof topic === 'string' ? lane.raw : topic
+    const { clock } = this.#cluster.doors
+    const record = outgoingOf(typed, given, delivery, index, clock.now(), clock.timestamp())
+    this.#admit(lane, lane.view, record)
+  }
+
+  #admit(lane: TopicLane, view: TopicView | undefined, record: OutgoingRecord): void {
+    const isBehindOthers = lane.hasWaiting || this.#line.size > 0
+    if (view === undefined || isBehindOthers || !this.#hasRoom(record.sizeBytes)) {
+      this.#wait(lane, record)
+    } else this.#place(lane, view, record)
   }
 
   /** Appends immediately: the topic is known and the buffer has space. */
-  #place(lane: TopicLane, record: OutgoingRecord, partition: number | undefined): void {
-    const view = lane.view()
-    const at = partition ?? lane.partitioner.partitionFor(record.key, record.sizeBytes, view)
+  #place(lane: TopicLane, view: TopicView, record: OutgoingRecord): void {
+    const at = record.partition ?? lane.partitioner.partitionFor(record.key, record.sizeBytes, view)
     if (at >= view.count) this.#findPartition(lane, at)
     this.#usedBytes += record.sizeBytes
     this.#sender.append(lane.name, at, record)
   }
 
-  #wait(lane: TopicLane, record: OutgoingRecord, partition: number | undefined): void {
-    if (this.#waiting >= waitingMax) {
-      throw new ActorlogError('BUFFER_EXHAUSTED', `${waitingMax} sends are already waiting`, {
-        retriable: true,
-        topic: lane.name,
-      })
-    }
+  #expectSpaceToWait(lane: TopicLane, count: number): void {
+    if (this.#waiting + count <= waitingMax) return
+    throw new ActorlogError('BUFFER_EXHAUSTED', `${this.#waiting} sends are already waiting`, {
+      retriable: true,
+      topic: lane.name,
+    })
+  }
+
+  #wait(lane: TopicLane, record: OutgoingRecord): void {
+    this.#expectSpaceToWait(lane, 1)
     this.#waiting += 1
-    lane.wait(record, partition)
-    if (lane.isKnown) this.#queue(lane)
+    lane.wait(record)
+    if (lane.view !== undefined) this.#queue(lane)
     else this.#find(lane)
   }
 
@@ -286,7 +325,7 @@ export class KafkaProducer implements Producer {
           this.#find(lane, since)
           return
         }
-        for (const { record } of lane.takeAll()) this.#forgetWaiting(record.delivery, error)
+        this.#failWaiting(lane, error)
       },
     )
   }
@@ -310,9 +349,11 @@ export class KafkaProducer implements Producer {
       })
   }
 
-  #forgetWaiting(delivery: Delivery, error: ActorlogError): void {
-    this.#waiting -= 1
-    delivery.failed(error)
+  #failWaiting(lane: TopicLane, error: ActorlogError): void {
+    for (const { delivery, index } of lane.takeAll()) {
+      this.#waiting -= 1
+      delivery.failed(index, error)
+    }
   }
 
   #queue(lane: TopicLane): void {
@@ -323,18 +364,21 @@ export class KafkaProducer implements Producer {
   /** Admits waiting records while memory lasts, one per topic in turn. */
   #serve(): void {
     for (const lane of this.#line) {
-      const next = lane.isKnown ? lane.peek() : undefined
-      if (next !== undefined && !this.#hasRoom(next.record.sizeBytes)) {
-        this.#sender.isFlushing = true
-        return
-      }
-      this.#line.delete(lane)
-      if (next !== undefined) {
+      const { view } = lane
+      for (let next = lane.peek(); view !== undefined && next !== undefined; next = lane.peek()) {
+        if (!this.#hasRoom(next.sizeBytes)) {
+          this.#sender.isFlushing = true
+          return
+        }
         lane.takeFirst()
         this.#waiting -= 1
-        this.#place(lane, next.record, next.partition)
-        this.#line.add(lane)
-      } else if (lane.peek() !== undefined) this.#find(lane)
+        this.#place(lane, view, next)
+        if (this.#line.size > 1) break
+      }
+      this.#line.delete(lane)
+      if (!lane.hasWaiting) continue
+      if (view === undefined) this.#find(lane)
+      else this.#line.add(lane)
     }
   }
 
@@ -357,14 +401,10 @@ export class KafkaProducer implements Producer {
     this.#lanes.set(name, lane)
     return lane
   }
+}
 
-  #rawTopic(name: string): AnyTopic {
-    const known = this.#rawTopics.get(name)
-    if (known !== undefined) return known
-    const raw = rawTopic(name)
-    this.#rawTopics.set(name, raw)
-    return raw
-  }
+function isThenable(given: unknown): given is PromiseLike<AnyRecord> {
+  return typeof given === 'object' && given !== null && 'then' in given
 }
 
 function senderOptionsOf(

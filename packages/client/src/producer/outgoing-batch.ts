@@ -4,16 +4,24 @@
 import { assert } from '@actorlog/assert'
 import type { Millis } from '@actorlog/ports'
 import { type BatchBuilder, RecordBatch, type RecordHeader } from '@actorlog/records'
+import type { TopicPartition } from '../consumer/consumer.ts'
 import { ActorlogError } from '../errors.ts'
 import type { Compression } from './producer.ts'
 
 /** Brokers close the connection on larger requests, which fails all others in flight on it. */
 const frameBytesMax = 100 * 1024 * 1024
 
-/** Receives the outcome of one record. Exactly one method is called, once. */
+/** Receives the outcomes of one call's records, each once. */
 export interface Delivery {
-  delivered(topic: string, partition: number, offset: number, timestamp: number): void
-  failed(error: ActorlogError): void
+  /** `count` records from `index` on were written from `offset` on, which is -1 if it is unknown. */
+  delivered(
+    index: number,
+    count: number,
+    to: TopicPartition,
+    offset: number,
+    timestamp: number,
+  ): void
+  failed(index: number, error: ActorlogError): void
 }
 
 /** One encoded record. */
@@ -22,17 +30,27 @@ export interface OutgoingRecord {
   readonly value: Uint8Array | null
   readonly headers: readonly RecordHeader[]
   readonly timestamp: number
+  /** Undefined: the producer chooses. */
+  readonly partition: number | undefined
   /** When the caller sent it; `deliveryTimeout` counts from here. */
   readonly sentAt: Millis
   /** An upper bound on its size in a batch; also what it occupies in the buffer. */
   readonly sizeBytes: number
   readonly delivery: Delivery
+  /** Its place among the records of its call. */
+  readonly index: number
 }
 
 /** An idempotent producer's id and epoch, or -1 and -1. */
 export interface ProducerIdentity {
   readonly producerId: number
   readonly producerEpoch: number
+}
+
+/** What makes a batch of an idempotent producer unique. */
+export interface Numbering extends ProducerIdentity {
+  readonly baseSequence: number
+  readonly transactional: boolean
 }
 
 /** One batch, from its first record to its outcome. */
@@ -53,8 +71,13 @@ export class OutgoingBatch {
   isSettled = false
   #builder: BatchBuilder | undefined
   #bytes: Uint8Array | undefined
+  /** The builder whose memory `#bytes` is, if they were not copied. */
+  #lender: BatchBuilder | undefined
   #recordCount = 0
+  // One entry in each for a run of records that follow each other in their call and have the same timestamp.
   readonly #deliveries: Delivery[] = []
+  readonly #indexes: number[] = []
+  readonly #counts: number[] = []
   readonly #timestamps: number[] = []
 
   constructor(at: { topic: string; partition: number; createdAt: Millis }, builder: BatchBuilder) {
@@ -91,23 +114,71 @@ export class OutgoingBatch {
     builder.append(record.timestamp, record.key, record.value, record.headers)
     this.#recordCount += 1
     this.bufferedBytes += record.sizeBytes
-    this.#deliveries.push(record.delivery)
-    this.#timestamps.push(record.timestamp)
+    this.#remember(record)
     return true
   }
 
-  /** Closes the batch and encodes it; returns the builder for reuse. */
-  seal(codec: Compression): BatchBuilder {
+  #remember({ delivery, index, timestamp }: OutgoingRecord): void {
+    const last = this.#deliveries.length - 1
+    if (last >= 0 && this.#deliveries[last] === delivery && this.#timestamps[last] === timestamp) {
+      const count = this.#counts[last] as number
+      if (this.#indexes[last] === index - count) {
+        this.#counts[last] = count + 1
+        return
+      }
+    }
+    this.#deliveries.push(delivery)
+    this.#indexes.push(index)
+    this.#counts.push(1)
+    this.#timestamps.push(timestamp)
+  }
+
+  /** For each record, its call and its place in that. */
+  #origins(): Pick<OutgoingRecord, 'delivery' | 'index'>[] {
+    const origins: Pick<OutgoingRecord, 'delivery' | 'index'>[] = []
+    for (const [run, delivery] of this.#deliveries.entries()) {
+      const first = this.#indexes[run] as number
+      const end = first + (this.#counts[run] as number)
+      for (let index = first; index < end; index++) origins.push({ delivery, index })
+    }
+    return origins
+  }
+
+  /**
+   * Closes the batch and encodes it; returns the builder for reuse. If it `mayBorrow` and fills most of the builder, it
+   * keeps the builder instead of copying the bytes.
+   */
+  seal(
+    codec: Compression,
+    numbering: Numbering | undefined,
+    mayBorrow: boolean,
+  ): BatchBuilder | undefined {
     const builder = this.#builder
     assert(builder !== undefined, 'a batch is sealed once')
-    this.#bytes = builder.build({ codec })
+    const fields = { codec, ...numbering }
+    const borrows = mayBorrow && codec === 'none' && 2 * builder.sizeBytes > builder.capacityBytes
+    this.#bytes = borrows ? builder.view(fields) : builder.build(fields)
+    this.sequence = numbering?.baseSequence ?? -1
+    this.producerEpoch = numbering?.producerEpoch ?? -1
     this.#builder = undefined
-    builder.reset()
+    if (!borrows) return builder
+    this.#lender = builder
+    return undefined
+  }
+
+  /**
+   * A broker has acknowledged the batch: returns the builder that it kept. Not after a retry, as the socket of an
+   * earlier attempt may still hold the bytes.
+   */
+  takeBuilder(): BatchBuilder | undefined {
+    const builder = this.attempts === 1 ? this.#lender : undefined
+    this.#lender = undefined
+    this.#bytes = undefined
     return builder
   }
 
-  /** Writes the producer's identity and the base sequence number into the batch header. */
-  number(identity: ProducerIdentity, sequence: number, transactional = false): void {
+  /** Writes another identity and base sequence number into the header of the sealed batch. */
+  renumber(identity: ProducerIdentity, sequence: number): void {
     const bytes = this.bytes
     this.sequence = sequence
     this.producerEpoch = identity.producerEpoch
@@ -116,7 +187,6 @@ export class OutgoingBatch {
       ...header,
       ...identity,
       baseSequence: sequence,
-      attributes: header.attributes | (transactional ? RecordBatch.TRANSACTIONAL_BIT : 0),
     })
   }
 
@@ -135,10 +205,12 @@ export class OutgoingBatch {
   delivered(baseOffset: number, appendTimestamp: number): void {
     if (this.isSettled) return
     this.isSettled = true
-    for (const [index, delivery] of this.#deliveries.entries()) {
-      const offset = baseOffset < 0 ? -1 : baseOffset + index
-      const timestamp = appendTimestamp < 0 ? (this.#timestamps[index] as number) : appendTimestamp
-      delivery.delivered(this.topic, this.partition, offset, timestamp)
+    let offset = Math.max(-1, baseOffset)
+    for (let run = 0; run < this.#deliveries.length; run++) {
+      const count = this.#counts[run] as number
+      const timestamp = appendTimestamp < 0 ? (this.#timestamps[run] as number) : appendTimestamp
+      this.#deliveries[run]?.delivered(this.#indexes[run] as number, count, this, offset, timestamp)
+      if (offset >= 0) offset += count
     }
   }
 
@@ -146,7 +218,9 @@ export class OutgoingBatch {
   failed(errorOf: (index: number) => ActorlogError): void {
     if (this.isSettled) return
     this.isSettled = true
-    for (const [index, delivery] of this.#deliveries.entries()) delivery.failed(errorOf(index))
+    for (const [at, { delivery, index }] of this.#origins().entries()) {
+      delivery.failed(index, errorOf(at))
+    }
   }
 
   /** The error for an expired batch: the cause of the last attempt, if there was one. */
@@ -178,14 +252,15 @@ export class OutgoingBatch {
     const half = Math.ceil(records.length / 2)
     let leftBytes = this.bufferedBytes
     const parts = [makeBuilder(), makeBuilder()].map((builder) => new OutgoingBatch(this, builder))
-    for (const [index, record] of records.entries()) {
+    for (const [index, origin] of this.#origins().entries()) {
+      const record = records[index] as SplitRecord
       const part = parts[index < half ? 0 : 1] as OutgoingBatch
       // The last record takes the remainder, or the buffer would never be empty again.
       const sizeBytes = Math.floor(leftBytes / (records.length - index))
       leftBytes -= sizeBytes
-      const delivery = this.#deliveries[index] as Delivery
-      const { createdAt: sentAt } = this
-      part.tryAppend({ ...record, sentAt, sizeBytes, delivery }, Number.POSITIVE_INFINITY)
+      const { createdAt: sentAt, partition } = this
+      const outgoing = { ...record, ...origin, partition, sentAt, sizeBytes }
+      part.tryAppend(outgoing, Number.POSITIVE_INFINITY)
     }
     this.isSettled = true
     return parts as [OutgoingBatch, OutgoingBatch]

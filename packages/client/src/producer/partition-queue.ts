@@ -12,7 +12,12 @@
 import { assert } from '@actorlog/assert'
 import type { Millis } from '@actorlog/ports'
 import type { BatchBuilder } from '@actorlog/records'
-import { OutgoingBatch, type OutgoingRecord, type ProducerIdentity } from './outgoing-batch.ts'
+import {
+  type Numbering,
+  OutgoingBatch,
+  type OutgoingRecord,
+  type ProducerIdentity,
+} from './outgoing-batch.ts'
 import type { Compression } from './producer.ts'
 
 /** The broker remembers a producer's last 5 batches, so no more may be unresolved. */
@@ -22,12 +27,15 @@ const unresolvedMax = 5
 export interface QueueOptions {
   readonly idempotent: boolean
   readonly transactional?: boolean
+  /** Whether brokers respond, which shows that the socket is done with a batch's bytes. */
+  readonly isAcknowledged: boolean
   readonly batchBytes: number
   /** The most batches in flight, including those still pending at a former leader. */
   readonly inFlight: number
   readonly lingerMs: number
   readonly codec: Compression
-  acquireBuilder(): BatchBuilder
+  /** `expectedBytes`: how large the batch will probably become, if that is known. */
+  acquireBuilder(expectedBytes?: number): BatchBuilder
   releaseBuilder(builder: BatchBuilder): void
 }
 
@@ -72,15 +80,20 @@ export class PartitionQueue {
     return [...this.#inFlight, ...this.#queued].filter((batch) => !batch.isSettled)
   }
 
-  append(record: OutgoingRecord): void {
+  /** Returns whether the record began a new batch. */
+  append(record: OutgoingRecord): boolean {
+    const { batchBytes } = this.#options
     const last = this.#queued.at(-1)
-    if (last?.tryAppend(record, this.#options.batchBytes) === true) return
+    if (last?.tryAppend(record, batchBytes) === true) return false
     const batch = new OutgoingBatch(
       { topic: this.topic, partition: this.partition, createdAt: record.sentAt },
-      this.#options.acquireBuilder(),
+      this.#options.acquireBuilder(
+        last?.isOpen === true ? Math.min(batchBytes, 2 * last.sizeBytes) : undefined,
+      ),
     )
-    batch.tryAppend(record, this.#options.batchBytes)
+    batch.tryAppend(record, batchBytes)
     this.#queued.push(batch)
+    return true
   }
 
   /** When the next batch may be sent; undefined: not before one in flight is settled. */
@@ -106,10 +119,9 @@ export class PartitionQueue {
       this.#setIdentity(identity)
     }
     this.#queued.shift()
-    if (batch.isOpen) this.#options.releaseBuilder(batch.seal(this.#options.codec))
-    if (this.#options.idempotent && batch.sequence < 0) {
-      batch.number(this.#identity, this.#nextSequence, this.#options.transactional)
-      this.#nextSequence = batch.nextSequence
+    if (batch.isOpen) {
+      this.#seal(batch, this.#nextSequence)
+      if (this.#options.idempotent) this.#nextSequence = batch.nextSequence
     }
     batch.attempts += 1
     this.#insertInFlight(batch)
@@ -119,6 +131,7 @@ export class PartitionQueue {
   /** The batch is written. */
   written(batch: OutgoingBatch): void {
     this.#land(batch)
+    this.#release(batch.takeBuilder())
     const isNews = this.#writtenTo < 0 || isBefore(this.#writtenTo, batch.nextSequence)
     if (isNews && batch.producerEpoch === this.#identity.producerEpoch) {
       this.#writtenTo = batch.nextSequence
@@ -142,11 +155,9 @@ export class PartitionQueue {
     this.#land(batch)
     let { sequence } = batch
     for (const half of halves) {
-      this.#options.releaseBuilder(half.seal(this.#options.codec))
+      this.#seal(half, sequence)
       half.attempts = 1
-      if (sequence < 0) continue
-      half.number(this.#identity, sequence, this.#options.transactional)
-      sequence = half.nextSequence
+      if (sequence >= 0) sequence = half.nextSequence
     }
     this.#putBack(batch, halves)
   }
@@ -170,7 +181,7 @@ export class PartitionQueue {
     this.#setIdentity(identity)
     for (const batch of this.#queued) {
       if (batch.sequence < 0) continue
-      batch.number(identity, this.#nextSequence)
+      batch.renumber(identity, this.#nextSequence)
       this.#nextSequence = batch.nextSequence
     }
   }
@@ -180,6 +191,20 @@ export class PartitionQueue {
     const late = this.unsettled().filter((batch) => batch.createdAt <= createdBefore)
     if (late.length > 0) this.#queued = this.#queued.filter((batch) => !late.includes(batch))
     return late
+  }
+
+  /** Numbering a batch while it is sealed saves computing its checksum twice. */
+  #seal(batch: OutgoingBatch, baseSequence: number): void {
+    const { codec, idempotent, isAcknowledged, transactional = false } = this.#options
+    const { producerId, producerEpoch } = this.#identity
+    const numbering: Numbering = { producerId, producerEpoch, baseSequence, transactional }
+    this.#release(batch.seal(codec, idempotent ? numbering : undefined, isAcknowledged))
+  }
+
+  #release(builder: BatchBuilder | undefined): void {
+    if (builder === undefined) return
+    builder.reset()
+    this.#options.releaseBuilder(builder)
   }
 
   #setIdentity(identity: ProducerIdentity): void {

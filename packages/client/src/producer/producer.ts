@@ -1,5 +1,5 @@
-// The producer interface. `send` is both the simple call and the fast one: concurrent sends to a partition share
-// batches, and batches for one broker share requests.
+// The producer interface. Concurrent sends to a partition share batches, and batches for one broker share requests,
+// whether the records come from `send`, `sendBatch` or `sendAll`.
 
 import type { CallOptions, Duration } from '../duration.ts'
 import type { HeadersInput } from '../record-headers.ts'
@@ -88,6 +88,13 @@ export interface RecordMetadata {
   readonly timestamp: Date
 }
 
+/** Where the records of a `sendBatch` were written, in the order given. `[...metadata]` makes an array of it. */
+export interface BatchMetadata extends Iterable<RecordMetadata> {
+  readonly length: number
+  /** As an array's `at`: -1 is the last record. */
+  at(index: number): RecordMetadata | undefined
+}
+
 /** A record for a topic that is named by a plain string. */
 export type RawRecord = ProducerRecord<string | Uint8Array | null, string | Uint8Array | null>
 
@@ -104,6 +111,21 @@ export interface Producer extends AsyncDisposable {
     options?: CallOptions,
   ): Promise<RecordMetadata>
   send(topic: string, record: RawRecord, options?: CallOptions): Promise<RecordMetadata>
+  /**
+   * Sends an array of up to 1,000,000 records as one `send` for each would, but faster; resolves with their metadata in
+   * the same order. If one is malformed, none is sent. If any fails later, rejects with a `SendBatchError` once all
+   * have their outcome: only a transaction writes all or none.
+   */
+  sendBatch<K, V>(
+    topic: Topic<K, V, unknown, unknown>,
+    records: readonly ProducerRecord<K, V>[],
+    options?: CallOptions,
+  ): Promise<BatchMetadata>
+  sendBatch(
+    topic: string,
+    records: readonly RawRecord[],
+    options?: CallOptions,
+  ): Promise<BatchMetadata>
   /**
    * Sends all records in order, waiting while the buffer is full; rejects with the first failure. No default
    * `timeout`.

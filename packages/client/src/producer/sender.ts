@@ -84,6 +84,8 @@ export class Sender {
   readonly #spares: BatchBuilder[] = []
   readonly #flushes = new Set<{ left: Set<OutgoingBatch>; resolve: () => void }>()
   readonly #whenIdle: (() => void)[] = []
+  /** The queue of the previous record, which is usually that of the next. */
+  #lastQueue: PartitionQueue | undefined
   #isFlushing = false
   #cancelPump: (() => void) | undefined
   #pumpAt = Number.POSITIVE_INFINITY
@@ -98,11 +100,12 @@ export class Sender {
     this.#queueOptions = {
       idempotent: options.idempotent,
       transactional: options.transactional !== undefined,
+      isAcknowledged: options.acks !== 0,
       batchBytes: options.batchBytes,
       inFlight: options.inFlight,
       lingerMs: options.lingerMs,
       codec: options.compression,
-      acquireBuilder: () => this.#spares.pop() ?? new BatchBuilder(),
+      acquireBuilder: (expectedBytes) => this.#spares.pop() ?? new BatchBuilder(expectedBytes),
       releaseBuilder: (builder) => {
         if (this.#spares.length < sparesMax) this.#spares.push(builder)
       },
@@ -111,8 +114,12 @@ export class Sender {
   }
 
   append(topic: string, partition: number, record: OutgoingRecord): void {
-    const queue = this.#queue(topic, partition)
-    queue.append(record)
+    const last = this.#lastQueue
+    const isSame = last?.partition === partition && last.topic === topic
+    const queue = isSame ? last : this.#queue(topic, partition)
+    this.#lastQueue = queue
+    // The first record of a batch has set its timers.
+    if (!queue.append(record)) return
     this.#active.add(queue)
     const readyAt = queue.isReadyForNewEpoch ? 0 : queue.readyAt(this.#isFlushing)
     // Usually the next pump is due early enough, and the clock need not be read.
@@ -177,6 +184,7 @@ export class Sender {
     this.#identity.close()
     for (const batch of this.#unsettled()) this.#settle(batch, () => batch.failed(() => error))
     this.#queues.clear()
+    this.#lastQueue = undefined
     this.#active.clear()
   }
 
@@ -413,7 +421,7 @@ export class Sender {
       for (const batch of queue.expired(Number.POSITIVE_INFINITY)) {
         this.#settle(batch, () => batch.failed(() => error))
       }
-      this.#active.delete(queue)
+      if (!queue.hasQueued) this.#active.delete(queue)
     }
   }
 

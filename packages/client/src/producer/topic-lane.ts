@@ -1,28 +1,24 @@
 // One topic within a producer: its partitioner, and the records that wait, in order, for the topic to be found or for
 // memory.
 
-import { assert } from '@actorlog/assert'
+import { type AnyTopic, rawTopic } from '../topic.ts'
 import type { Cluster } from '../wire/cluster.ts'
 import type { TopicView } from '../wire/cluster-view.ts'
 import type { OutgoingRecord } from './outgoing-batch.ts'
 import { Partitioner } from './partitioner.ts'
 
-/** A record waiting for its topic or for memory. */
-export interface WaitingRecord {
-  readonly record: OutgoingRecord
-  readonly partition: number | undefined
-}
-
 /** The records of one topic before they join a batch. */
 export class TopicLane {
   readonly name: string
+  /** The topic as a caller means it who gives only its name. */
+  readonly raw: AnyTopic
   readonly partitioner: Partitioner
   /** Whether a lookup of the topic is in flight. */
   isLookingUp = false
   /** Partitions with a lookup in flight. */
   readonly partitionLookups: Set<number> = new Set()
   readonly #cluster: Cluster
-  #waiting: WaitingRecord[] = []
+  #waiting: OutgoingRecord[] = []
   /** How many records were taken from the front of `#waiting`, which is compacted only now and then. */
   #taken = 0
   /** How many records have stopped waiting so far. */
@@ -31,30 +27,25 @@ export class TopicLane {
 
   constructor(name: string, cluster: Cluster, stickyBytes: number) {
     this.name = name
+    this.raw = rawTopic(name)
     this.#cluster = cluster
     this.partitioner = new Partitioner(cluster.doors.random, stickyBytes)
   }
 
-  get isKnown(): boolean {
-    return this.#cluster.view.topic(this.name) !== undefined
+  /** Undefined until the topic is found. */
+  get view(): TopicView | undefined {
+    return this.#cluster.view.topic(this.name)
   }
 
-  /** Whether a new record must queue behind others or wait for the topic. */
-  get mustWait(): boolean {
-    return this.#waiting.length > this.#taken || !this.isKnown
+  get hasWaiting(): boolean {
+    return this.#waiting.length > this.#taken
   }
 
-  view(): TopicView {
-    const view = this.#cluster.view.topic(this.name)
-    assert(view !== undefined, 'a record is placed when its topic is known')
-    return view
+  wait(record: OutgoingRecord): void {
+    this.#waiting.push(record)
   }
 
-  wait(record: OutgoingRecord, partition: number | undefined): void {
-    this.#waiting.push({ record, partition })
-  }
-
-  peek(): WaitingRecord | undefined {
+  peek(): OutgoingRecord | undefined {
     return this.#waiting[this.#taken]
   }
 
@@ -68,7 +59,7 @@ export class TopicLane {
     this.#went(1)
   }
 
-  takeAll(): WaitingRecord[] {
+  takeAll(): OutgoingRecord[] {
     const all = this.#waiting.slice(this.#taken)
     this.#waiting = []
     this.#taken = 0

@@ -10,9 +10,8 @@ import type { Consumer, TopicPartition } from '../consumer/consumer.ts'
 import { Deadline } from '../deadline.ts'
 import type { CallOptions } from '../duration.ts'
 import { ActorlogError } from '../errors.ts'
-import { expectRecords } from '../producer/given-record.ts'
 import type { KafkaProducer } from '../producer/kafka-producer.ts'
-import type { ProducerRecord, RecordMetadata } from '../producer/producer.ts'
+import type { BatchMetadata, ProducerRecord, RecordMetadata } from '../producer/producer.ts'
 import type { AnyTopic } from '../topic.ts'
 import { callOptionNames, warnOfUnknownOptions } from '../unknown-options.ts'
 import type { Cluster } from '../wire/cluster.ts'
@@ -76,15 +75,23 @@ export class KafkaTransaction implements Transaction {
     return this.#track(() => this.#producer.send(topic, record, options))
   }
 
+  sendBatch(
+    topic: AnyTopic | string,
+    records: readonly AnyRecord[],
+    options?: CallOptions,
+  ): Promise<BatchMetadata> {
+    return this.#track(() => this.#producer.sendBatch(topic, records, options))
+  }
+
   sendAll(
     topic: AnyTopic | string,
     records: Iterable<AnyRecord> | AsyncIterable<AnyRecord>,
     options?: CallOptions,
   ): Promise<{ count: number; last: RecordMetadata | undefined }> {
-    return this.#track(async () => {
-      expectRecords(records)
-      return await this.#producer.sendAll(topic, this.#whileOpen(records), options)
-    })
+    // While it iterates, the producer may go on to its next transaction.
+    return this.#track(() =>
+      this.#producer.sendAll(topic, records, options, () => this.checkOpen()),
+    )
   }
 
   flush(options?: CallOptions): Promise<void> {
@@ -180,16 +187,6 @@ export class KafkaTransaction implements Transaction {
       this.#producer.wake()
     } catch (error) {
       this.#fail(error)
-    }
-  }
-
-  async *#whileOpen(
-    records: Iterable<AnyRecord> | AsyncIterable<AnyRecord>,
-  ): AsyncIterable<AnyRecord> {
-    for await (const record of records) {
-      // The producer may be in its next transaction by now.
-      this.checkOpen()
-      yield record
     }
   }
 

@@ -24,10 +24,12 @@ export interface TransactionOffsets {
 }
 
 /**
- * One transaction. Leaving an `await using` block without `commit` aborts it. So does any `send`, `sendAll` or
- * `sendOffsets` that fails: `commit` then rejects with that error, so these calls need not be awaited one by one.
+ * One transaction. Leaving an `await using` block without `commit` aborts it. So does any call that sends records
+ * or offsets and fails: `commit` then rejects with that error, so these calls need not be awaited one by one.
  */
-export interface Transaction extends Pick<Producer, 'send' | 'sendAll' | 'flush'>, AsyncDisposable {
+export interface Transaction
+  extends Pick<Producer, 'send' | 'sendBatch' | 'sendAll' | 'flush'>,
+    AsyncDisposable {
   /**
    * Commits a group's offsets with the transaction. For a consumer, these cover every record it has delivered,
    * including the current one; create it with `commit: 'manual'`. An abort does not move the consumer back.

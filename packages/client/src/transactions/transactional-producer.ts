@@ -51,6 +51,10 @@ export class TransactionalProducer implements Producer {
     return Promise.reject(outsideTransaction())
   }
 
+  sendBatch(): Promise<never> {
+    return Promise.reject(outsideTransaction())
+  }
+
   sendAll(): Promise<never> {
     return Promise.reject(outsideTransaction())
   }

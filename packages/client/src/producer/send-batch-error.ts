@@ -1,0 +1,29 @@
+// The error of a `sendBatch` whose records were not all acknowledged.
+
+import { assert } from '@actorlog/assert'
+import { ActorlogError, detailOf } from '../errors.ts'
+import type { RecordMetadata } from './producer.ts'
+
+/**
+ * Some records of a `sendBatch` failed. The code is that of the first one whose error is not retriable, or else of the
+ * first that failed.
+ */
+export class SendBatchError extends ActorlogError {
+  /** For each record, in the order given: what `send` would have resolved or rejected with. */
+  readonly results: readonly (RecordMetadata | ActorlogError)[]
+
+  constructor(results: readonly (RecordMetadata | ActorlogError)[]) {
+    const errors = results.filter((result) => result instanceof ActorlogError)
+    const cause = errors.find((error) => !error.retriable) ?? errors[0]
+    assert(cause !== undefined, 'a batch fails because of a record')
+    const message = `${errors.length} of ${results.length} records failed: ${cause.message}`
+    const isPartial = errors.length < results.length
+    const partly = isPartial
+      ? { hint: 'the other records were written; `results` tells which' }
+      : {}
+    super(cause.code, message, { ...detailOf(cause), ...partly, cause })
+    this.results = results
+    // A logged error should not print thousands of results.
+    Object.defineProperty(this, 'results', { enumerable: false })
+  }
+}
