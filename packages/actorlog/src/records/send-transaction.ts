@@ -18,9 +18,7 @@ export async function sendTransaction(
   try {
     await sendRecords(transaction, { ...sending, isInputIdle: () => false }, cutoff)
   } catch (error) {
-    // If this fails too, the coordinator aborts at the transaction's timeout.
-    await transaction.abort({ timeout }).catch(() => {})
-    throw withReason(error, ABORTED)
+    throw withReason(error, await transaction.abort({ timeout }).then(() => ABORTED, notAborted))
   }
   try {
     await transaction.commit({ timeout })
@@ -28,4 +26,10 @@ export async function sendTransaction(
     const isRefused = error instanceof ActorlogError && !error.retriable && error.code !== 'CLOSED'
     throw withReason(error, isRefused ? ABORTED : 'the transaction may or may not be committed')
   }
+}
+
+/** Until the coordinator aborts, readers of committed records cannot get past the transaction. */
+function notAborted(error: unknown): string {
+  const why = error instanceof Error ? error.message : String(error)
+  return `the transaction is not committed, but its abort failed (${why}); it stays open until --transaction-timeout`
 }
