@@ -274,6 +274,15 @@ t.test("latencies: our line, and Kafka's word for word", (t) => {
     kafkaLine(measured),
     /^100 records sent, 50\.0 records\/sec \(0\.05 MB\/sec\), 50\.\d\d ms avg latency, 100\.\d\d ms max latency, 50 ms 50th, 95 ms 95th, 99 ms 99th, 100 ms 99\.9th\.\n$/,
   )
+  latencies.record(7, 900_000, 900)
+  t.same(latencies.measured(2000).latencyMs, {
+    mean: 11.35,
+    p50: 7,
+    p95: 50,
+    p99: 90,
+    p999: 99,
+    max: 100,
+  })
   t.match(new Latencies().measured(1000), { records: 0, latencyMs: { p50: 0, max: 0 } })
   t.end()
 })

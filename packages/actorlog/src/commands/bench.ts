@@ -1,7 +1,7 @@
 // `actorlog bench`: measures a cluster's throughput and latency: producing, consuming, and end to end.
 
 import { randomBytes } from 'node:crypto'
-import type { Client, ProducerOptions } from '@actorlog/client'
+import { type Client, type ProducerOptions, SendBatchError } from '@actorlog/client'
 import type { Command } from 'commander'
 import { usageError } from '../command-error.ts'
 import type { Cutoff } from '../cutoff.ts'
@@ -24,6 +24,8 @@ type Options = Record<string, unknown>
 
 /** The most records in flight: enough to fill batches, few enough for meaningful latencies. */
 const unacknowledgedMax = 20_000
+/** One `sendBatch` takes at most this many records, and bytes unless one record has more. */
+const callMax = { records: 1000, bytes: 1024 * 1024 }
 /** The interval at which a rate-limited run sends the records that are due. */
 const paceMs = 5
 
@@ -102,6 +104,11 @@ class Goal {
     this.#endAt = performance.now() + (durationMs ?? Number.POSITIVE_INFINITY)
   }
 
+  /** How many records are missing after `records`; infinite in a run that only has a duration. */
+  left(records: number): number {
+    return this.#count - records
+  }
+
   isReached(records: number): boolean {
     return records >= this.#count || performance.now() >= this.#endAt || this.#cutoff.isReached
   }
@@ -121,25 +128,29 @@ async function benchProduce(
   const rate = wholeNumber(typedRate as string | undefined, '--throughput', { min: 1 })
   const latencies = new Latencies()
   const goal = new Goal(cutoff, options, 1_000_000)
-  const room = new Room(unacknowledgedMax)
+  const perCall = Math.min(callMax.records, Math.ceil(callMax.bytes / value.length))
+  const records = Array.from({ length: perCall }, () => ({ value }))
+  const inFlight = new InFlight(unacknowledgedMax)
   const begun = performance.now()
   let failure: unknown
-  for (let sent = 0; !goal.isReached(sent) && failure === undefined; sent += 1) {
-    if (rate !== undefined) await paced(begun, sent, rate)
-    await room.enter()
+  for (let sent = 0; !goal.isReached(sent) && failure === undefined; ) {
+    const due = rate === undefined ? perCall : await dueAfter(begun, sent, rate)
+    const count = Math.min(perCall, due, goal.left(sent))
+    await inFlight.add(count)
+    sent += count
     const at = performance.now()
-    producer.send(topic, { value }).then(
+    producer.sendBatch(topic, records.slice(0, count)).then(
       () => {
-        latencies.record(performance.now() - at, value.length)
-        room.leave()
+        latencies.record(performance.now() - at, count * value.length, count)
+        inFlight.remove(count)
       },
       (error: unknown) => {
-        if (!cutoff.isReached) failure ??= error
-        room.leave()
+        if (!cutoff.isReached) failure ??= error instanceof SendBatchError ? error.cause : error
+        inFlight.remove(count)
       },
     )
   }
-  await room.empty()
+  await inFlight.empty()
   const ms = performance.now() - begun
   await producer.close()
   if (failure !== undefined) throw failure
@@ -165,9 +176,9 @@ async function benchConsume(
   let asked = begun
   for await (const { records } of consumer.batches()) {
     const now = performance.now()
-    for (const { key, value } of records) {
-      latencies.record(now - asked, (key?.length ?? 0) + (value?.length ?? 0))
-    }
+    let bytes = 0
+    for (const { key, value } of records) bytes += (key?.length ?? 0) + (value?.length ?? 0)
+    latencies.record(now - asked, bytes, records.length)
     if (goal.isReached(latencies.records) || latencies.records >= there) break
     asked = performance.now()
   }
@@ -223,7 +234,7 @@ async function positioned(consumer: ReturnType<Client['consumer']>, cutoff: Cuto
 }
 
 /** Limits the records in flight. */
-class Room {
+class InFlight {
   readonly #max: number
   #inside = 0
   #wake: (() => void) | undefined
@@ -232,13 +243,13 @@ class Room {
     this.#max = max
   }
 
-  async enter(): Promise<void> {
-    while (this.#inside >= this.#max) await this.#left()
-    this.#inside += 1
+  async add(count: number): Promise<void> {
+    while (this.#inside + count > this.#max) await this.#left()
+    this.#inside += count
   }
 
-  leave(): void {
-    this.#inside -= 1
+  remove(count: number): void {
+    this.#inside -= count
     this.#wake?.()
   }
 
@@ -256,8 +267,11 @@ class Room {
   }
 }
 
-async function paced(begun: number, sent: number, rate: number): Promise<void> {
-  while (sent > ((performance.now() - begun) / 1000) * rate) {
+/** Waits until the rate allows a record after the `sent` ones; resolves to how many it allows. */
+async function dueAfter(begun: number, sent: number, rate: number): Promise<number> {
+  for (;;) {
+    const due = Math.floor(((performance.now() - begun) / 1000) * rate) + 1 - sent
+    if (due > 0) return due
     await new Promise((resolve) => setTimeout(resolve, paceMs))
   }
 }

@@ -1,10 +1,6 @@
 // Formats throughput and latency: as our own line, as Kafka's, or as JSON.
 
-import { createHistogram, type RecordableHistogram } from 'node:perf_hooks'
-
 const bytesPerMegabyte = 1024 * 1024
-/** The histogram counts in whole microseconds. */
-const perMs = 1000
 
 /** The results of a run. Latencies are in milliseconds. */
 export interface Measured {
@@ -25,7 +21,9 @@ export interface Measured {
 
 /** Collects the latencies of one run. */
 export class Latencies {
-  readonly #histogram: RecordableHistogram = createHistogram()
+  /** Records by latency, to three digits. Node's histogram takes a call for each record, which a run would measure. */
+  readonly #counts = new Map<number, number>()
+  #sumMs = 0
   #records = 0
   #bytes = 0
 
@@ -33,16 +31,26 @@ export class Latencies {
     return this.#records
   }
 
-  record(ms: number, bytes: number): void {
-    this.#histogram.record(Math.max(1, Math.round(ms * perMs)))
-    this.#records += 1
+  /** Notes `records` records with the same latency, and `bytes` in all. */
+  record(ms: number, bytes: number, records = 1): void {
+    const rounded = Number(Math.max(0.001, ms).toPrecision(3))
+    this.#counts.set(rounded, (this.#counts.get(rounded) ?? 0) + records)
+    this.#sumMs += ms * records
+    this.#records += records
     this.#bytes += bytes
   }
 
   measured(ms: number): Measured {
     const seconds = ms / 1000
-    const at = (percentile: number): number => this.#histogram.percentile(percentile) / perMs
-    const isEmpty = this.#records === 0
+    const sorted = [...this.#counts].sort(([a], [b]) => a - b)
+    const at = (percentile: number): number => {
+      let seen = 0
+      for (const [latency, count] of sorted) {
+        seen += count
+        if (seen >= (this.#records * percentile) / 100) return latency
+      }
+      return 0
+    }
     return {
       records: this.#records,
       bytes: this.#bytes,
@@ -50,12 +58,12 @@ export class Latencies {
       recordsPerSecond: this.#records / seconds,
       megabytesPerSecond: this.#bytes / bytesPerMegabyte / seconds,
       latencyMs: {
-        mean: isEmpty ? 0 : this.#histogram.mean / perMs,
-        p50: isEmpty ? 0 : at(50),
-        p95: isEmpty ? 0 : at(95),
-        p99: isEmpty ? 0 : at(99),
-        p999: isEmpty ? 0 : at(99.9),
-        max: isEmpty ? 0 : this.#histogram.max / perMs,
+        mean: this.#records === 0 ? 0 : this.#sumMs / this.#records,
+        p50: at(50),
+        p95: at(95),
+        p99: at(99),
+        p999: at(99.9),
+        max: at(100),
       },
     }
   }
