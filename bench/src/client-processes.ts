@@ -1,0 +1,106 @@
+// The clients that clients.bench.ts compares, each in a process of its own. Their programs are in bench/clients.
+import { type ChildProcessByStdio, spawn, spawnSync } from 'node:child_process'
+import { once } from 'node:events'
+import { existsSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { execPath, stderr } from 'node:process'
+import { createInterface } from 'node:readline'
+import type { Readable, Writable } from 'node:stream'
+import { fileURLToPath } from 'node:url'
+
+const PROGRAMS = fileURLToPath(new URL('../clients', import.meta.url))
+const CACHE = fileURLToPath(new URL('../../node_modules/.cache/bench-clients', import.meta.url))
+/** No workload takes this long unless its client hangs. */
+const RUN_MS_MAX = 60_000
+
+/** What each JavaScript client needs from npm. @platformatic/kafka does not support Node.js 20. */
+export const PACKAGES = {
+  kafkajs: ['kafkajs@2.2.4'],
+  platformatic: ['@platformatic/kafka@2.15.0', 'node@22.22.0'],
+} as const
+
+export type ClientName = 'actorlog' | 'librdkafka' | keyof typeof PACKAGES
+
+/** What one run of a workload did and cost. */
+export interface Run {
+  readonly records: number
+  readonly seconds: number
+  readonly cpuSeconds: number
+}
+
+/** A client that runs workloads on request. */
+export class ClientProcess {
+  readonly #name: ClientName
+  readonly #child: ChildProcessByStdio<Writable, Readable, null>
+  readonly #lines: AsyncIterator<string>
+  readonly #exited: Promise<unknown>
+
+  /** Undefined, after a line that says why, if the client cannot be installed. `folder` takes temporary files. */
+  static start(name: ClientName, brokers: string, folder: string): ClientProcess | undefined {
+    const command = commandOf(name, brokers, folder)
+    return command === undefined ? undefined : new ClientProcess(name, command)
+  }
+
+  private constructor(name: ClientName, [program, ...words]: Command) {
+    this.#name = name
+    this.#child = spawn(program, words, { stdio: ['pipe', 'pipe', 'inherit'] })
+    this.#exited = once(this.#child, 'exit')
+    this.#lines = createInterface({ input: this.#child.stdout })[Symbol.asyncIterator]()
+  }
+
+  /** Runs a workload for at least `ms`. `stored` is the number of records in the topic. */
+  async run(workload: string, topic: string, ms: number, stored = 0): Promise<Run> {
+    const limit = setTimeout(() => this.#child.kill(), RUN_MS_MAX)
+    this.#child.stdin.write(`${workload} ${topic} ${ms} ${stored}\n`)
+    const line = await this.#lines.next()
+    clearTimeout(limit)
+    if (line.done === true) throw new Error(`${this.#name} did not finish the workload ${workload}`)
+    return JSON.parse(line.value) as Run
+  }
+
+  async stop(): Promise<void> {
+    this.#child.kill()
+    await this.#exited
+  }
+}
+
+type Command = readonly [program: string, ...words: string[]]
+
+function commandOf(name: ClientName, brokers: string, folder: string): Command | undefined {
+  const script = join(PROGRAMS, `${name}.mjs`)
+  if (name === 'actorlog') return [execPath, script, brokers]
+  if (name === 'librdkafka') {
+    const program = join(folder, name)
+    const words = ['-O2', '-o', program, join(PROGRAMS, 'librdkafka.c'), '-lrdkafka']
+    if (spawnSync('cc', words).status === 0) return [program, brokers]
+    return skipped(name, 'it needs cc and its headers (Debian: apt-get install gcc librdkafka-dev)')
+  }
+  const installed = install(name)
+  if (installed === undefined)
+    return skipped(name, `npm cannot install ${PACKAGES[name].join(' ')}`)
+  const ownNode = join(installed, 'node_modules/.bin/node')
+  return [existsSync(ownNode) ? ownNode : execPath, script, brokers, installed]
+}
+
+/** Installs a client once, apart from the project's dependencies; returns its folder. */
+function install(name: keyof typeof PACKAGES): string | undefined {
+  const folder = join(CACHE, PACKAGES[name].join('+').replaceAll('/', '-'))
+  const complete = join(folder, 'complete')
+  if (existsSync(complete)) return folder
+  const quietly = ['--silent', '--no-fund', '--no-audit', '--no-save']
+  const { status } = spawnSync('npm', [
+    'install',
+    ...quietly,
+    '--prefix',
+    folder,
+    ...PACKAGES[name],
+  ])
+  if (status !== 0) return undefined
+  writeFileSync(complete, '')
+  return folder
+}
+
+function skipped(name: ClientName, why: string): undefined {
+  stderr.write(`skipped ${name}: ${why}\n`)
+  return undefined
+}
