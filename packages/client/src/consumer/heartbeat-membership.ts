@@ -7,7 +7,6 @@ import {
   type ConsumerGroupHeartbeatResponse,
   consumerGroupHeartbeatApi,
 } from '@actorlog/protocol/client/68-consumer-group-heartbeat'
-import { Deadline } from '../deadline.ts'
 import { ActorlogError } from '../errors.ts'
 import { groupBy } from '../group-by.ts'
 import { backoffMs, isRetriable } from '../retry.ts'
@@ -22,8 +21,6 @@ import type { GroupMember, MembershipOptions } from './membership.ts'
 const joinEpoch = 0
 const leaveEpoch = -1
 const staticLeaveEpoch = -2
-/** The longest that leaving waits for the coordinator, as programs usually leave while they shut down. */
-const leaveMs = 5000
 /** A crashed predecessor holds its instance id until its session expires, which Kafka limits to a minute by default. */
 const instanceWaitMs = 65_000
 
@@ -264,14 +261,8 @@ export class HeartbeatMembership implements GroupMember {
     this.#owned = []
     this.#target = []
     const request = { groupId: group, memberId: this.#memberId, memberEpoch, instanceId }
-    try {
-      // In the member's lane, so that it follows a join that is still on its way.
-      await new Deadline(this.#cluster.doors, {}, leaveMs).race(() =>
-        this.#coordinators.call(group, consumerGroupHeartbeatApi, () => request, { lane }),
-      )
-    } catch {
-      // The coordinator removes the member when its session expires.
-    }
+    // In the member's lane, so that it follows a join that is still on its way.
+    await this.#coordinators.leave(group, consumerGroupHeartbeatApi, () => request, lane)
   }
 }
 

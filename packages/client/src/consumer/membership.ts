@@ -12,7 +12,7 @@ import { Deadline } from '../deadline.ts'
 import type { ActorlogError } from '../errors.ts'
 import { backoffMs, isRetriable } from '../retry.ts'
 import type { Cluster, Lane } from '../wire/cluster.ts'
-import { type Coordinators, movesCoordinator } from '../wire/coordinators.ts'
+import { type Coordinators, leaveMs, movesCoordinator } from '../wire/coordinators.ts'
 import { refused } from '../wire/refused.ts'
 import { placeOf } from './assigned.ts'
 import { type Assignment, assignors } from './assignors.ts'
@@ -29,8 +29,6 @@ import { again, isKnown, leaveError, lostCodes, shouldRetry } from './member-fau
 const protocolType = 'consumer'
 /** Extra time for the answer to a join, which the coordinator may hold for the whole rebalance timeout. */
 const joinGraceMs = 5000
-/** The longest that leaving waits for the coordinator, as programs usually leave while they shut down. */
-const leaveMs = 5000
 /** How long to wait for a subscribed topic that may not exist yet, before it counts as empty. */
 const findTopicMs = 1000
 
@@ -345,17 +343,11 @@ export class Membership implements GroupMember {
     const memberId = this.#memberId
     if (memberId === '' || keepsPlace) return
     this.#lose(false)
-    try {
-      // Not in the member's own lane, where this call would queue behind a pending join.
-      await new Deadline(this.#cluster.doors, {}, leaveMs).race(() =>
-        this.#coordinators.call(group, leaveGroupApi, (version) => ({
-          groupId: group,
-          ...(version >= 3 ? { members: [{ memberId, groupInstanceId }] } : { memberId }),
-        })),
-      )
-    } catch {
-      // The coordinator evicts the member when its session times out.
-    }
+    // Not in the member's own lane, where this call would queue behind a pending join.
+    await this.#coordinators.leave(group, leaveGroupApi, (version) => ({
+      groupId: group,
+      ...(version >= 3 ? { members: [{ memberId, groupInstanceId }] } : { memberId }),
+    }))
   }
 
   /** Resets the generation; keeps the member id if the group still knows it. */

@@ -6,7 +6,6 @@ import {
   type ShareGroupHeartbeatResponse,
   shareGroupHeartbeatApi,
 } from '@actorlog/protocol/client/76-share-group-heartbeat'
-import { Deadline } from '../deadline.ts'
 import { ActorlogError } from '../errors.ts'
 import { backoffMs } from '../retry.ts'
 import type { Cluster, Lane } from '../wire/cluster.ts'
@@ -15,8 +14,6 @@ import { isTransient, refused } from '../wire/refused.ts'
 
 const joinEpoch = 0
 const leaveEpoch = -1
-/** A member that cannot say that it leaves is removed when its session times out. */
-const leaveTimeoutMs = 5000
 /** The group prepares its partitions after a member's first heartbeat, so the next ones follow soon. */
 const firstIntervalMs = 50
 
@@ -69,8 +66,9 @@ export class ShareMembership {
       (this.#epoch === joinEpoch && this.#coordinators.brokerOf(this.#options.group) < 0)
     )
       return
-    const deadline = new Deadline(this.#cluster.doors, {}, leaveTimeoutMs)
-    await deadline.race(() => this.#send()).catch(() => {})
+    const { group, lane } = this.#options
+    const request = { groupId: group, memberId: this.memberId, memberEpoch: leaveEpoch }
+    await this.#coordinators.leave(group, shareGroupHeartbeatApi, () => request, lane)
   }
 
   #send(): Promise<ShareGroupHeartbeatResponse> {

@@ -2,7 +2,9 @@
 
 import { type Api, errorCodes } from '@actorlog/protocol'
 import { findCoordinatorApi } from '@actorlog/protocol/client/10-find-coordinator'
+import { Deadline } from '../deadline.ts'
 import { ActorlogError } from '../errors.ts'
+import { retrying } from '../retry.ts'
 import type { BrokerLink } from './broker-link.ts'
 import type { Cluster, Lane } from './cluster.ts'
 import type { RequestFor, RequestOptions } from './connection.ts'
@@ -12,6 +14,9 @@ const keyTypes = { group: 0, transaction: 1 } as const
 const firstVersionWithLists = 4
 /** The most groups whose coordinators are cached. */
 const rememberedMax = 1000
+
+/** The longest that leaving waits for the coordinator, as programs usually leave while they shut down. */
+export const leaveMs = 5000
 
 /** Errors by which a broker reports that it is not, or no longer, the group's coordinator. */
 const coordinatorMoved = new Set<number>([
@@ -49,6 +54,39 @@ export class Coordinators {
       this.forget(group)
       this.#cluster.refreshSoon()
       throw error
+    }
+  }
+
+  /**
+   * Tells the group that a member leaves, following its coordinator if that moves. Gives up after `leaveMs`, or when no
+   * broker can be asked for the coordinator; the group then removes the member when its session expires.
+   */
+  async leave<Q, QI, R extends { readonly errorCode: number }, RI>(
+    group: string,
+    api: Api<Q, QI, R, RI>,
+    request: RequestFor<QI>,
+    lane: Lane = 'main',
+  ): Promise<void> {
+    const { doors, view } = this.#cluster
+    let unreachable = 0
+    const attempt = async (): Promise<void> => {
+      try {
+        if (!this.#known.has(group)) await this.#find(group)
+      } catch (error) {
+        const isAnswer = error instanceof ActorlogError && error.code.startsWith('COORDINATOR_')
+        unreachable = isAnswer ? 0 : unreachable + 1
+        if (unreachable >= Math.min(3, view.brokers.length)) return
+        throw error
+      }
+      unreachable = 0
+      const { errorCode } = await this.call(group, api, request, { lane })
+      if (movesCoordinator(errorCode)) this.forget(group)
+      expectNone(errorCode, { group })
+    }
+    try {
+      await retrying(new Deadline(doors, {}, leaveMs), doors.random, attempt)
+    } catch (error) {
+      if (!(error instanceof ActorlogError)) throw error
     }
   }
 
