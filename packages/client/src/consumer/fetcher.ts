@@ -96,6 +96,7 @@ export class Fetcher {
     const lost: PartitionFlow[] = []
     const ready: PartitionFlow[] = []
     for (const flow of this.#flows) {
+      if (flow.unreachableLeader >= 0) this.#followLeader(flow)
       if (flow.isAsking || flow.buffered >= bufferedMax) continue
       if (flow.pausedUntil > now) next = Math.min(next, flow.pausedUntil)
       else if (flow.fetchOffset === undefined) lost.push(flow)
@@ -126,8 +127,15 @@ export class Fetcher {
   }
 
   #leaderOf(flow: PartitionFlow): number {
-    const leader = this.#cluster.view.topic(flow.topic)?.partitions[flow.partition]?.leader ?? -1
-    return this.#cluster.view.broker(leader) === undefined ? -1 : leader
+    return this.#cluster.view.leader(flow.topic, flow.partition)
+  }
+
+  /** A back-off is meant for the broker that failed: it ends as soon as the partition has another leader. */
+  #followLeader(flow: PartitionFlow): void {
+    const leader = this.#leaderOf(flow)
+    if (leader < 0 || leader === flow.unreachableLeader) return this.#cluster.seekLeaders()
+    flow.unreachableLeader = -1
+    flow.pausedUntil = 0
   }
 
   #seekLeader(): void {
@@ -156,6 +164,7 @@ export class Fetcher {
       .then(
         (answer) => {
           this.#fetching.delete(leader)
+          for (const flow of flows) flow.unreachableLeader = -1
           this.#cluster.view.applyEndpoints(answer.nodeEndpoints)
           if (answer.errorCode !== 0) this.#fetchFailed(flows, refused(answer.errorCode, {}))
           for (const [place, data, topicId] of answersOf(asked, answer, view)) {
@@ -164,6 +173,7 @@ export class Fetcher {
         },
         (error: ActorlogError) => {
           this.#fetching.delete(leader)
+          for (const flow of flows) flow.unreachableLeader = leader
           this.#fetchFailed(flows, error)
         },
       )

@@ -37,6 +37,8 @@ export class PartitionFlow implements TopicPartition {
   /** Not fetched before this time: the back-off after an error. */
   pausedUntil: Millis = 0
   failures = 0
+  /** The leader that could not be reached, until a fetch succeeds or it is replaced; else -1. */
+  unreachableLeader = -1
   /** Consecutive failures caused by damaged data. */
   damages = 0
   /** Fetched chunks that the loop has not consumed yet. */

@@ -65,6 +65,10 @@ export class OutgoingBatch {
   producerEpoch = -1
   attempts = 0
   retryAt: Millis = 0
+  /** The broker of the last attempt. */
+  leader = -1
+  /** The last attempt suggests that this broker no longer leads the partition. */
+  doubtsLeader = false
   /** The cause of the last failed attempt, reported if there is no time for another. */
   lastError: ActorlogError | undefined
   /** The outcome has been reported; a late answer no longer matters to the callers. */

@@ -70,6 +70,11 @@ export class PartitionQueue {
     return this.#queued.length > 0
   }
 
+  /** The batch to send next. */
+  get head(): OutgoingBatch | undefined {
+    return this.#queued[0]
+  }
+
   /** Whether the queue needs a higher epoch and nothing of the old one is in flight. */
   get isReadyForNewEpoch(): boolean {
     return this.#wantsNewEpoch && this.#inFlight.length === 0

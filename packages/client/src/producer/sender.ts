@@ -8,7 +8,8 @@ import { BatchBuilder, readRecords } from '@actorlog/records'
 import { ActorlogError, bugOf } from '../errors.ts'
 import { backoffMs } from '../retry.ts'
 import type { Cluster } from '../wire/cluster.ts'
-import { movesLeader, refused } from '../wire/refused.ts'
+import { LeaderWatch } from '../wire/leader-watch.ts'
+import { doubtsLeader, movesLeader, refused } from '../wire/refused.ts'
 import { Identity } from './identity.ts'
 import type { OutgoingBatch, OutgoingRecord, ProducerIdentity } from './outgoing-batch.ts'
 import { PartitionQueue, type QueueOptions } from './partition-queue.ts'
@@ -80,7 +81,7 @@ export class Sender {
   readonly #queues = new Map<string, Map<number, PartitionQueue>>()
   /** Queues with something to send, the most recently served last. */
   readonly #active = new Set<PartitionQueue>()
-  readonly #requestsTo = new Map<number, number>()
+  readonly #requests: LeaderWatch
   readonly #spares: BatchBuilder[] = []
   readonly #flushes = new Set<{ left: Set<OutgoingBatch>; resolve: () => void }>()
   readonly #whenIdle: (() => void)[] = []
@@ -96,6 +97,7 @@ export class Sender {
   constructor(cluster: Cluster, options: SenderOptions) {
     this.#cluster = cluster
     this.#options = options
+    this.#requests = new LeaderWatch(cluster)
     this.#identity = new Identity(cluster, () => this.#pump())
     this.#queueOptions = {
       idempotent: options.idempotent,
@@ -168,12 +170,8 @@ export class Sender {
 
   /** Resolves when no request is in flight. */
   idle(): Promise<void> {
-    if (this.#isIdle) return Promise.resolve()
+    if (this.#requests.isIdle) return Promise.resolve()
     return new Promise((resolve) => this.#whenIdle.push(resolve))
-  }
-
-  get #isIdle(): boolean {
-    return [...this.#requestsTo.values()].every((count) => count === 0)
   }
 
   /** Fails all remaining batches and stops sending. */
@@ -182,6 +180,7 @@ export class Sender {
     this.#cancelPump?.()
     this.#cancelExpiry?.()
     this.#identity.close()
+    this.#requests.close()
     for (const batch of this.#unsettled()) this.#settle(batch, () => batch.failed(() => error))
     this.#queues.clear()
     this.#lastQueue = undefined
@@ -238,6 +237,7 @@ export class Sender {
     let next = Number.POSITIVE_INFINITY
     for (const queue of [...this.#active]) {
       if (queue.isReadyForNewEpoch && !this.#beginEpoch(queue)) break
+      this.#followLeader(queue)
       const readyAt = queue.readyAt(this.#isFlushing)
       if (readyAt === undefined) continue
       if (readyAt > now) {
@@ -251,18 +251,25 @@ export class Sender {
     return requests.size > 0
   }
 
+  /** A back-off is meant for the broker that failed: it ends as soon as the partition has another leader. */
+  #followLeader({ topic, partition, head }: PartitionQueue): void {
+    if (head?.doubtsLeader !== true) return
+    const leader = this.#cluster.view.leader(topic, partition)
+    if (leader >= 0 && leader !== head.leader) head.retryAt = 0
+    else this.#cluster.seekLeaders()
+  }
+
   #take(queue: PartitionQueue, now: number, requests: Map<number, OpenRequest>): void {
     this.#cluster.use(queue.topic)
-    const topic = this.#cluster.view.topic(queue.topic)
-    const leader = topic?.partitions[queue.partition]?.leader ?? -1
-    if (leader < 0 || this.#cluster.view.broker(leader) === undefined) {
+    const leader = this.#cluster.view.leader(queue.topic, queue.partition)
+    if (leader < 0) {
       this.#cluster.seekLeaders()
       return
     }
     const { transactional } = this.#options
     if (transactional?.admits(queue.topic, queue.partition) === false) return
     const open = requests.get(leader)
-    if (open === undefined && (this.#requestsTo.get(leader) ?? 0) >= this.#options.inFlight) return
+    if (open === undefined && this.#requests.inFlight(leader) >= this.#options.inFlight) return
     // Batches stay queued during a throttle: they fill up, and one that expires there was certainly not written.
     const throttleMs = open === undefined ? (this.#cluster.link(leader)?.throttleLeftMs ?? 0) : 0
     if (throttleMs > 0) return this.#pumpSoon(throttleMs)
@@ -273,6 +280,7 @@ export class Sender {
       this.#isFlushing,
     )
     if (batch === undefined) return
+    batch.leader = leader
     this.#options.left(queue.topic, queue.partition)
     this.#active.delete(queue)
     if (queue.hasQueued) this.#active.add(queue)
@@ -304,7 +312,7 @@ export class Sender {
       )
       return
     }
-    this.#requestsTo.set(leader, (this.#requestsTo.get(leader) ?? 0) + 1)
+    this.#requests.sent(leader)
     const { view, requestTimeoutMs } = this.#cluster
     const { acks, transactional } = this.#options
     const ids = topicIdsOf(batches, view)
@@ -319,8 +327,8 @@ export class Sender {
     link
       .call(produceApi, requestFor, options)
       .finally(() => {
-        this.#requestsTo.set(leader, (this.#requestsTo.get(leader) ?? 1) - 1)
-        if (this.#whenIdle.length > 0 && this.#isIdle)
+        this.#requests.settled(leader)
+        if (this.#whenIdle.length > 0 && this.#requests.isIdle)
           for (const resolve of this.#whenIdle.splice(0)) resolve()
       })
       .then(
@@ -398,6 +406,7 @@ export class Sender {
   #retry(batch: OutgoingBatch, error: ActorlogError, atOnce: boolean): void {
     const { clock, random } = this.#cluster.doors
     batch.lastError = error
+    batch.doubtsLeader = doubtsLeader(error)
     const queue = this.#queue(batch.topic, batch.partition)
     const pauseMs = atOnce ? 0 : backoffMs(batch.attempts, random)
     queue.retry(batch, clock.now() + pauseMs)

@@ -74,6 +74,12 @@ export class ClusterView {
     return this.#topics.get(name)
   }
 
+  /** The partition's leader; -1 if it has none among the brokers. */
+  leader(topic: string, partition: number): number {
+    const leader = this.#topics.get(topic)?.partitions[partition]?.leader ?? -1
+    return this.#brokers.has(leader) ? leader : -1
+  }
+
   /** Finds a topic's name by its id, for answers that carry only ids. */
   nameOf(id: string): string | undefined {
     return this.#names.get(id)

@@ -31,10 +31,13 @@ const topicIdleMsMax = 300_000
 const refreshEveryMsMin = 50
 const refreshBurst = 4
 /**
- * While a partition has no leader, the view is refreshed at intervals of this fraction of the time elapsed, up to the
- * maximum below: a broker that comes back must not be met by a stampede of clients.
+ * While a partition has no leader, the view is refreshed at intervals of this fraction of the time elapsed, up to a
+ * maximum. That is short for as long as an election may take, and longer afterwards: a broker that comes back must not
+ * be met by a stampede of clients.
  */
 const seekPart = 1 / 16
+const electionMs = 20_000
+const electionSeekEveryMsMax = 300
 const seekEveryMsMax = 1000
 /** How often the view is refreshed during a long request. */
 const watchEveryMs = 10_000
@@ -229,12 +232,14 @@ export class Cluster {
     return await answer.finally(() => cancel())
   }
 
-  /** Refreshes the view repeatedly, because a partition has no leader in it. */
+  /** Refreshes the view repeatedly, because a partition has no leader in it, or one that does not respond. */
   seekLeaders(): void {
     if (this.isClosed || this.#cancelSeek !== undefined) return
     const now = this.doors.clock.now()
     if (now - this.#soughtAt > 2 * seekEveryMsMax) this.#soughtSince = now
-    const pauseMs = Math.min(seekEveryMsMax, (now - this.#soughtSince) * seekPart)
+    const soughtMs = now - this.#soughtSince
+    const pauseMsMax = soughtMs < electionMs ? electionSeekEveryMsMax : seekEveryMsMax
+    const pauseMs = Math.min(pauseMsMax, soughtMs * seekPart)
     this.#cancelSeek = this.doors.timer(pauseMs, () => {
       this.#cancelSeek = undefined
       this.#soughtAt = this.doors.clock.now()

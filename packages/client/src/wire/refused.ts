@@ -26,6 +26,11 @@ export function movesLeader(errorCode: number): boolean {
   return errorOf(errorCode).refreshMetadata
 }
 
+/** Whether a leader's failure, or its answer, suggests that it is being replaced. */
+export function doubtsLeader({ code, errno }: ActorlogError): boolean {
+  return code === 'BROKER_UNREACHABLE' || (errno !== undefined && movesLeader(errno))
+}
+
 /** Whether a retry may succeed. UNKNOWN_SERVER_ERROR counts, as its cause may be transient. */
 export function isTransient(error: ActorlogError): boolean {
   return error.retriable || error.code === 'UNKNOWN_SERVER_ERROR'
