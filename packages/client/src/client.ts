@@ -90,7 +90,7 @@ export class Client implements AsyncDisposable {
     return this.#keep((closed) => new Kind(this.#cluster, options, closed))
   }
 
-  consumer<T extends AnyTopic | string>(
+  consumer<T extends AnyTopic | string | RegExp>(
     options: ConsumerOptions<T>,
   ): Consumer<KeyOf<T>, ValueOf<T>> {
     this.#check()

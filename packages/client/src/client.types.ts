@@ -32,6 +32,7 @@ expectTypeOf(orders.value).toEqualTypeOf<Codec<Order, ReadOrder>>()
 expectTypeOf<KeyOf<typeof orders>>().toEqualTypeOf<string>()
 expectTypeOf<ValueOf<typeof orders>>().toEqualTypeOf<ReadOrder>()
 expectTypeOf<ValueOf<'orders'>>().toEqualTypeOf<Uint8Array | null>()
+expectTypeOf<ValueOf<RegExp | typeof orders>>().toEqualTypeOf<Uint8Array | null | ReadOrder>()
 expectTypeOf<ConsumedRecord<string, ReadOrder>['offset']>().toEqualTypeOf<bigint>()
 expectTypeOf<Consumer<string, ReadOrder>>().toExtend<
   AsyncIterable<ConsumedRecord<string, ReadOrder>>

@@ -29,13 +29,13 @@ export type RawTopic = Topic<
 >
 
 /** The type of the keys received from a topic. */
-export type KeyOf<T> = T extends string
+export type KeyOf<T> = T extends string | RegExp
   ? Uint8Array | null
   : T extends { key: Codec<never, infer Out> }
     ? Out
     : never
 /** The type of the values received from a topic. */
-export type ValueOf<T> = T extends string
+export type ValueOf<T> = T extends string | RegExp
   ? Uint8Array | null
   : T extends { value: Codec<never, infer Out> }
     ? Out

@@ -150,3 +150,35 @@ t.test('members keep their partitions when the coordinator is killed', async (t)
   t.equal(anna.revoked.length, 3)
   await verify()
 })
+
+for (const groupProtocol of ['classic', 'consumer'] as const) {
+  t.test(`a ${groupProtocol} group follows the topics that match an expression`, async (t) => {
+    const read: string[] = []
+    const members = [1, 2].map(() => {
+      const consumer = cluster.consumer({
+        // `__consumer_offsets` matches too, but is internal.
+        topics: new RegExp(`^${groupProtocol}\\.|offsets`),
+        group: `matching-${groupProtocol}`,
+        groupProtocol,
+        discoveryInterval: 50,
+        maxWait: 20,
+        ...(groupProtocol === 'classic' ? { heartbeatInterval: 50 } : {}),
+      })
+      const ended = consumer.run(({ topic }) => read.push(topic))
+      return { consumer, ended }
+    })
+    const owned = (count: number) => () =>
+      members.every(({ consumer }) => consumer.assignment().length === count)
+    const [first, second] = [`${groupProtocol}.a`, `${groupProtocol}.b`]
+    for (const [at, name] of [first, second].entries()) {
+      await cluster.admin.createTopics({ name, partitions: 2 })
+      await producer.send(name, { value: 'x' })
+      await eventually(`${name} is read`, () => read.includes(name))
+      await eventually(`${name} is shared`, owned(at + 1))
+    }
+    await cluster.admin.deleteTopics([first])
+    await eventually(`${first} is given up`, owned(1))
+    for (const { consumer, ended } of members) await Promise.all([consumer.close(), ended])
+    t.same(read, [first, second])
+  })
+}

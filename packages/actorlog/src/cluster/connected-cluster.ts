@@ -56,7 +56,7 @@ export class ConnectedCluster implements AsyncDisposable {
     return this.#client.producer(options)
   }
 
-  consumer<T extends AnyTopic | string>(
+  consumer<T extends AnyTopic | string | RegExp>(
     options: ConsumerOptions<T>,
   ): Consumer<KeyOf<T>, ValueOf<T>> {
     return this.#client.consumer(options)

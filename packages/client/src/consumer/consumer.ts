@@ -51,8 +51,14 @@ export interface ConsumedBatch<K, V> {
 export type StartOffset = 'earliest' | 'latest' | 'committed' | Date | bigint
 
 /** Options of `client.consumer`. */
-export interface ConsumerOptions<T extends AnyTopic | string = AnyTopic | string> {
+export interface ConsumerOptions<T extends AnyTopic | string | RegExp = AnyTopic | string> {
+  /**
+   * A regular expression stands for every topic with a match in its name, now or later, except Kafka's internal ones.
+   * Their keys and values are bytes.
+   */
   readonly topics: T | readonly T[]
+  /** How often to look for topics that match a regular expression. Default 5 s. */
+  readonly discoveryInterval?: Duration
   /** Shares the topics' partitions with the group's other members. Left out: reads all partitions, without a group. */
   readonly group?: string
   /**
@@ -101,6 +107,9 @@ export interface ConsumerOptions<T extends AnyTopic | string = AnyTopic | string
   /** Awaited before partitions are given up; done records are committed afterwards. */
   onRevoked?(partitions: readonly TopicPartition[]): void | Promise<void>
 }
+
+/** The options with topics of any kind. */
+export type AnyConsumerOptions = ConsumerOptions<AnyTopic | string | RegExp>
 
 /** Reads records. Leaving an `await using` block commits and closes the consumer. */
 export interface Consumer<K, V> extends AsyncIterable<ConsumedRecord<K, V>>, AsyncDisposable {

@@ -7,6 +7,7 @@ import { KafkaProducer } from '../producer/kafka-producer.ts'
 import type { AnyTopic } from '../topic.ts'
 import type { Cluster } from '../wire/cluster.ts'
 import type { StoredRecord } from './delivery.ts'
+import type { Subscription } from './subscription.ts'
 
 const prefix = 'dead-letter.'
 const errorCharactersMax = 1000
@@ -22,7 +23,7 @@ export class DeadLetters {
   constructor(
     cluster: Cluster,
     topic: AnyTopic | string,
-    consumer: { readonly read: readonly string[]; readonly group: string | undefined },
+    consumer: { readonly read: Subscription; readonly group: string | undefined },
   ) {
     this.#topic = typeof topic === 'string' ? { name: topic } : topic
     const name = this.#topic?.name

@@ -47,7 +47,7 @@ export class GroupSource implements Source {
   #revokedAt: Millis = Number.NEGATIVE_INFINITY
 
   constructor(cluster: Cluster, hooks: SourceHooks, group: string) {
-    const { settings, options, lane, topics } = hooks
+    const { settings, options, lane, subscription } = hooks
     this.#cluster = cluster
     this.#hooks = hooks
     this.#group = group
@@ -57,7 +57,7 @@ export class GroupSource implements Source {
     this.#membership = new Member(cluster, coordinators, {
       group,
       groupInstanceId: options.groupInstanceId ?? null,
-      topics,
+      topics: () => subscription.names,
       assignors: options.assignors ?? assignorNames,
       serverAssignor: options.serverAssignor ?? null,
       sessionTimeoutMs: settings.sessionTimeoutMs,
@@ -75,10 +75,14 @@ export class GroupSource implements Source {
   }
 
   start(): void {
-    for (const topic of this.#hooks.topics) this.#find(topic)
+    for (const topic of this.#hooks.subscription.named) this.#find(topic)
     this.#membership.run()
     this.#watch()
     this.#commitLater()
+  }
+
+  resubscribe(): void {
+    this.#membership.resubscribe()
   }
 
   asked(): void {

@@ -44,6 +44,7 @@ export class HeartbeatMembership implements GroupMember {
   #owned: readonly Owned[] = []
   /** What the coordinator is known to have heard; undefined after a request without a response. */
   #reported: readonly Owned[] | undefined
+  #reportedTopics: readonly string[] | undefined
   #isLost = false
   #isLeaving = false
   #isOver = false
@@ -75,6 +76,10 @@ export class HeartbeatMembership implements GroupMember {
     this.#running ??= this.#run().finally(() => {
       this.#running = undefined
     })
+  }
+
+  resubscribe(): void {
+    this.#heartbeatDue.wake()
   }
 
   async leave(): Promise<void> {
@@ -127,11 +132,13 @@ export class HeartbeatMembership implements GroupMember {
 
   /** Returns the time until the next heartbeat. */
   async #heartbeat(): Promise<number> {
-    const { group, groupInstanceId, topics, serverAssignor, rebalanceTimeoutMs } = this.#options
+    const { group, groupInstanceId, serverAssignor, rebalanceTimeoutMs } = this.#options
+    const topics = this.#options.topics()
     const owned = this.#owned
     const memberEpoch = this.#epoch
     // A request with all fields also makes the coordinator repeat the assignment.
-    const isFull = memberEpoch === joinEpoch || owned !== this.#reported
+    const isFull =
+      memberEpoch === joinEpoch || owned !== this.#reported || topics !== this.#reportedTopics
     const request = {
       groupId: group,
       memberId: this.#memberId,
@@ -156,6 +163,7 @@ export class HeartbeatMembership implements GroupMember {
     if (response === undefined) return 0
     this.#expectNone(response, memberEpoch)
     this.#reported = owned
+    this.#reportedTopics = topics
     this.#epoch = response.memberEpoch
     if (response.assignment !== null) {
       this.#target = response.assignment.topicPartitions.flatMap(({ topicId, partitions }) =>
@@ -163,7 +171,8 @@ export class HeartbeatMembership implements GroupMember {
       )
       this.#targetChanged.wake()
     }
-    return this.#owned === owned ? response.heartbeatIntervalMs : 0
+    const isCurrent = this.#owned === owned && this.#options.topics() === topics
+    return isCurrent ? response.heartbeatIntervalMs : 0
   }
 
   /** A member that has left does not wait for a silent coordinator. */
@@ -233,7 +242,7 @@ export class HeartbeatMembership implements GroupMember {
     const named = added.flatMap((place) => {
       const topic = view.nameOf(place.topicId) ?? ''
       const isKnown =
-        this.#options.topics.includes(topic) && place.partition < (view.topic(topic)?.count ?? 0)
+        this.#options.topics().includes(topic) && place.partition < (view.topic(topic)?.count ?? 0)
       return isKnown && view.topic(topic)?.id === place.topicId ? [{ ...place, topic }] : []
     })
     if (named.length === 0) {

@@ -5,7 +5,6 @@ import { Deadline } from '../deadline.ts'
 import type { CallOptions } from '../duration.ts'
 import { ActorlogError } from '../errors.ts'
 import { onAbort } from '../on-abort.ts'
-import { type AnyTopic, rawTopic } from '../topic.ts'
 import type { TransactionOffsets } from '../transactions/transaction.ts'
 import { callOptionNames, warnOfUnknownOptions } from '../unknown-options.ts'
 import type { Cluster } from '../wire/cluster.ts'
@@ -13,10 +12,10 @@ import { latestTimestamp, leaderOffsets } from '../wire/leader-offsets.ts'
 import { Assigned } from './assigned.ts'
 import { Callbacks } from './callbacks.ts'
 import type {
+  AnyConsumerOptions,
   ConsumedBatch,
   ConsumedRecord,
   Consumer,
-  ConsumerOptions,
   TopicPartition,
 } from './consumer.ts'
 import { DeadLetters } from './dead-letters.ts'
@@ -29,6 +28,7 @@ import { Run } from './run.ts'
 import { type RecordHandler, type RunOptions, runSettingsOf } from './run-options.ts'
 import { placeOf, type Settings, settingsOf } from './settings.ts'
 import { alone, type Source } from './source.ts'
+import { Subscription } from './subscription.ts'
 
 type AnyRecord = ConsumedRecord<unknown, unknown>
 type AnyBatch = ConsumedBatch<unknown, unknown>
@@ -58,7 +58,7 @@ export class KafkaConsumer implements Consumer<unknown, unknown> {
   readonly #source: Source
   readonly #lane: string
   readonly #group: string | undefined
-  readonly #topics: readonly string[]
+  readonly #subscription: Subscription
   #run: Run | undefined
   /** Transactions commit the offsets. */
   #isTransactional = false
@@ -71,6 +71,8 @@ export class KafkaConsumer implements Consumer<unknown, unknown> {
   /** Since when no loop has been reading, after an earlier one ended. */
   #idleSince: Millis | undefined
   #isStarted = false
+  /** With regular expressions, only once it is known what they match. */
+  #isSourceStarted = false
   #error: unknown
   #idle: (() => void) | undefined
   #closing: Promise<void> | undefined
@@ -79,19 +81,19 @@ export class KafkaConsumer implements Consumer<unknown, unknown> {
   readonly #closed: () => void
 
   /** `closed` is called once all resources are released. */
-  constructor(cluster: Cluster, options: ConsumerOptions, closed: () => void) {
+  constructor(cluster: Cluster, options: AnyConsumerOptions, closed: () => void) {
     this.#cluster = cluster
     this.#closed = closed
     this.#settings = settingsOf(options)
     consumers += 1
     this.#lane = `consumer-${consumers}`
-    const topics = new Map([options.topics].flat().map((topic) => [nameOf(topic), typed(topic)]))
+    const subscription = new Subscription(cluster, [options.topics].flat())
     this.#group = options.group
-    this.#topics = [...topics.keys()]
+    this.#subscription = subscription
     this.#assigned = new Assigned()
     this.#callbacks = new Callbacks(options)
     this.#delivery = new Delivery(
-      (name) => topics.get(name) ?? rawTopic(name),
+      (name) => subscription.typed(name),
       (chunk) => this.#fetcher.released(chunk),
     )
     this.#fetcher = new Fetcher(cluster, {
@@ -103,7 +105,7 @@ export class KafkaConsumer implements Consumer<unknown, unknown> {
       failed: (error) => this.#fail(error),
     })
     const hooks = {
-      topics: this.#topics,
+      subscription,
       settings: this.#settings,
       lane: this.#lane,
       options,
@@ -145,7 +147,7 @@ export class KafkaConsumer implements Consumer<unknown, unknown> {
   async run(handler: RecordHandler<unknown, unknown>, options: RunOptions = {}): Promise<void> {
     const settings = runSettingsOf(handler, options)
     const { deadLetter, signal } = options
-    const consumer = { read: this.#topics, group: this.#group }
+    const consumer = { read: this.#subscription, group: this.#group }
     if (this.#error !== undefined) throw this.#error
     if (this.#closing !== undefined || signal?.aborted === true) return
     const deadLetters =
@@ -368,6 +370,18 @@ export class KafkaConsumer implements Consumer<unknown, unknown> {
   #start(): void {
     if (this.#isStarted || this.#closing !== undefined) return
     this.#isStarted = true
+    if (!this.#subscription.hasPatterns) return this.#startSource()
+    this.#subscription.watch(this.#settings.discoveryIntervalMs, {
+      listed: () => {
+        if (this.#isSourceStarted) this.#source.resubscribe()
+        else this.#startSource()
+      },
+      failed: (error) => this.#fail(error),
+    })
+  }
+
+  #startSource(): void {
+    this.#isSourceStarted = true
     this.#source.start()
   }
 
@@ -390,6 +404,7 @@ export class KafkaConsumer implements Consumer<unknown, unknown> {
   #fail(error: unknown): void {
     this.#error ??= error
     this.#run?.fail(error)
+    this.#subscription.stop()
     this.#fetcher.close()
     this.#idle?.()
     this.#serve()
@@ -426,6 +441,7 @@ export class KafkaConsumer implements Consumer<unknown, unknown> {
 
   async #close(): Promise<void> {
     this.#unlisten()
+    this.#subscription.stop()
     this.#isGateOpen = false
     this.#run?.close()
     this.#delivery.takeBack()
@@ -433,7 +449,7 @@ export class KafkaConsumer implements Consumer<unknown, unknown> {
     this.#serve()
     this.#fetcher.close()
     try {
-      if (this.#isStarted) await this.#source.stop()
+      if (this.#isSourceStarted) await this.#source.stop()
     } finally {
       this.#isClosed = true
       this.#delivery.clear()
@@ -444,12 +460,4 @@ export class KafkaConsumer implements Consumer<unknown, unknown> {
       this.#closed()
     }
   }
-}
-
-function nameOf(topic: AnyTopic | string): string {
-  return typeof topic === 'string' ? topic : topic.name
-}
-
-function typed(topic: AnyTopic | string): AnyTopic {
-  return typeof topic === 'string' ? rawTopic(topic) : topic
 }

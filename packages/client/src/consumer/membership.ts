@@ -39,7 +39,8 @@ type End = 'rebalance' | 'lost' | 'unknown'
 export interface MembershipOptions {
   readonly group: string
   readonly groupInstanceId: string | null
-  readonly topics: readonly string[]
+  /** The subscribed topics; another array after each change. */
+  topics(): readonly string[]
   readonly assignors: readonly ('range' | 'roundrobin')[]
   readonly serverAssignor: string | null
   readonly sessionTimeoutMs: number
@@ -60,6 +61,8 @@ export interface GroupMember {
   readonly isIn: boolean
   /** Joins the group and stays in it until `leave`. */
   run(): void
+  /** Tells the group that the subscribed topics have changed. */
+  resubscribe(): void
   /** Gives up the partitions and leaves. */
   leave(): Promise<void>
 }
@@ -109,6 +112,11 @@ export class Membership implements GroupMember {
       })
   }
 
+  resubscribe(): void {
+    this.#rejoinNeeded = true
+    this.#wake?.()
+  }
+
   /** Gives up the partitions and leaves. A static member only stops its heartbeats and keeps its place. */
   async leave(): Promise<void> {
     this.#isLeaving = true
@@ -140,7 +148,8 @@ export class Membership implements GroupMember {
 
   async #join(): Promise<void> {
     const { group, groupInstanceId, sessionTimeoutMs, rebalanceTimeoutMs, lane } = this.#options
-    const metadata = subscriptionBytes(this.#options.topics)
+    const topics = this.#options.topics()
+    const metadata = subscriptionBytes(topics)
     const join = (): Promise<JoinGroupResponse> =>
       this.#coordinators.call(
         group,
@@ -193,7 +202,7 @@ export class Membership implements GroupMember {
       await this.#join()
       return
     }
-    if (!partitions.every(({ topic }) => this.#options.topics.includes(topic))) {
+    if (!partitions.every(({ topic }) => topics.includes(topic))) {
       // A returning static member gets its old assignment, even if its topics have changed. Leaving forces a rebalance.
       await this.#leave(false)
       throw again(refused(errorCodes.UNKNOWN_MEMBER_ID, { group }))
@@ -322,7 +331,7 @@ export class Membership implements GroupMember {
 
   /** Keeps the group's topics in the view, even those without a partition here; refreshes it for missing ones. */
   #useTopics(): void {
-    const counts = this.#assignedFor ?? new Map(this.#options.topics.map((topic) => [topic, -1]))
+    const counts = this.#assignedFor ?? new Map(this.#options.topics().map((topic) => [topic, -1]))
     for (const topic of counts.keys()) this.#cluster.use(topic)
     if ([...counts.values()].includes(0)) this.#cluster.refreshSoon()
   }

@@ -1,15 +1,17 @@
 // Consumer options with their defaults, validated once.
 
+import { isRegExp } from 'node:util/types'
 import { durationMs } from '../duration.ts'
 import { ActorlogError } from '../errors.ts'
 import { type OptionNames, warnOfUnknownOptions } from '../unknown-options.ts'
 import { wireBytes, wireMs } from '../wire-number.ts'
-import type { ConsumerOptions, StartOffset } from './consumer.ts'
+import type { AnyConsumerOptions, StartOffset } from './consumer.ts'
 import type { FetchOptions } from './fetch-exchange.ts'
 import type { Reset } from './partition-flow.ts'
 
 const defaults = {
   commitIntervalMs: 5000,
+  discoveryIntervalMs: 5000,
   sessionTimeoutMs: 45_000,
   heartbeatIntervalMs: 3000,
   maxPollIntervalMs: 300_000,
@@ -19,8 +21,9 @@ const defaults = {
   prefetchBytes: 16 * 1024 * 1024,
 }
 
-const optionNames: OptionNames<ConsumerOptions> = {
+const optionNames: OptionNames<AnyConsumerOptions> = {
   topics: true,
+  discoveryInterval: true,
   group: true,
   groupProtocol: true,
   serverAssignor: true,
@@ -49,6 +52,7 @@ export interface Settings {
   readonly prefetchBytes: number
   readonly commitsItself: boolean
   readonly commitIntervalMs: number
+  readonly discoveryIntervalMs: number
   readonly sessionTimeoutMs: number
   readonly heartbeatIntervalMs: number
   readonly maxPollIntervalMs: number
@@ -58,7 +62,7 @@ export interface Settings {
 }
 
 /** Validates the options and fills in the defaults. */
-export function settingsOf(options: ConsumerOptions): Settings {
+export function settingsOf(options: AnyConsumerOptions): Settings {
   warnOfUnknownOptions('consumer', options, optionNames)
   if (typeof options !== 'object' || options === null) {
     throw invalid('a consumer needs options', "pass { topics: 'orders' }")
@@ -74,6 +78,9 @@ export function settingsOf(options: ConsumerOptions): Settings {
   if (isGrouped && options.partitions !== undefined) {
     throw invalid('partitions cannot be combined with group, which assigns them')
   }
+  if (options.partitions !== undefined && [options.topics].flat().some(isRegExp)) {
+    throw invalid('partitions cannot be combined with a regular expression')
+  }
   if (options.partitions?.length === 0) throw invalid('partitions must not be empty')
   if (options.partitions?.some((partition) => !Number.isInteger(partition) || partition < 0)) {
     throw invalid(`partitions must be integers of at least 0, not ${options.partitions}`)
@@ -84,10 +91,11 @@ export function settingsOf(options: ConsumerOptions): Settings {
     throw invalid('heartbeatInterval must be less than sessionTimeout')
   }
   if (!(settings.prefetchBytes > 0)) throw invalid('prefetchBytes must be greater than 0')
+  if (settings.discoveryIntervalMs === 0) throw invalid('discoveryInterval must be greater than 0')
   return settings
 }
 
-function checkProtocol(options: ConsumerOptions): void {
+function checkProtocol(options: AnyConsumerOptions): void {
   expectOneOf('groupProtocol', options.groupProtocol, ['classic', 'consumer'])
   if (options.groupProtocol !== 'consumer') {
     if (options.serverAssignor !== undefined)
@@ -106,7 +114,7 @@ function checkProtocol(options: ConsumerOptions): void {
   }
 }
 
-function filled(options: ConsumerOptions, from: Reset | number): Settings {
+function filled(options: AnyConsumerOptions, from: Reset | number): Settings {
   return {
     fetch: {
       maxWaitMs: wireMs(options.maxWait ?? defaults.maxWaitMs),
@@ -120,6 +128,7 @@ function filled(options: ConsumerOptions, from: Reset | number): Settings {
     prefetchBytes: options.prefetchBytes ?? defaults.prefetchBytes,
     commitsItself: options.group !== undefined && options.commit !== 'manual',
     commitIntervalMs: durationMs(options.commitInterval ?? defaults.commitIntervalMs),
+    discoveryIntervalMs: durationMs(options.discoveryInterval ?? defaults.discoveryIntervalMs),
     sessionTimeoutMs: wireMs(options.sessionTimeout ?? defaults.sessionTimeoutMs),
     heartbeatIntervalMs: durationMs(options.heartbeatInterval ?? defaults.heartbeatIntervalMs),
     maxPollIntervalMs: wireMs(options.maxPollInterval ?? defaults.maxPollIntervalMs),

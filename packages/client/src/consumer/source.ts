@@ -7,18 +7,19 @@ import type { TransactionOffsets } from '../transactions/transaction.ts'
 import type { Cluster } from '../wire/cluster.ts'
 import type { Assigned } from './assigned.ts'
 import type { Callbacks } from './callbacks.ts'
-import type { ConsumerOptions } from './consumer.ts'
+import type { AnyConsumerOptions } from './consumer.ts'
 import { PartitionFlow } from './partition-flow.ts'
 import type { Settings } from './settings.ts'
+import type { Subscription } from './subscription.ts'
 
 const findTopicMs = 30_000
 
 /** The consumer as its source sees it. */
 export interface SourceHooks {
-  readonly topics: readonly string[]
+  readonly subscription: Subscription
   readonly settings: Settings
   readonly lane: string
-  readonly options: ConsumerOptions
+  readonly options: AnyConsumerOptions
   readonly assigned: Assigned
   readonly callbacks: Callbacks
   /** Replaces the set of partitions to read. */
@@ -36,6 +37,8 @@ export interface SourceHooks {
 /** Provides a consumer's partitions. */
 export interface Source {
   start(): void
+  /** The names of the subscription have changed. */
+  resubscribe(): void
   /** The loop asked for the next record. */
   asked(): void
   commit(deadline: Deadline): Promise<void>
@@ -45,13 +48,13 @@ export interface Source {
   stop(): Promise<void>
 }
 
-/** All partitions, or those that the options name; partitions added later are read from their start. */
+/** All partitions, or those that the options name; partitions and topics added later are read from their start. */
 export function alone(cluster: Cluster, hooks: SourceHooks): Source {
-  const { topics, settings, options } = hooks
+  const { subscription, settings, options } = hooks
   let isStopped = false
-  let unsubscribe = (): void => {}
+  let unsubscribe: (() => void) | undefined
   const flowsNow = (isFirst: boolean): PartitionFlow[] =>
-    topics.flatMap((topic) => {
+    subscription.names.flatMap((topic) => {
       // A topic missing from one view may be back in the next: keep its partitions.
       const read = hooks.assigned.flows.filter((flow) => flow.topic === topic)
       const count = Math.max(read.length, cluster.view.topic(topic)?.count ?? 0)
@@ -68,12 +71,16 @@ export function alone(cluster: Cluster, hooks: SourceHooks): Source {
     })
   const noticeNew = (): void => {
     const flows = flowsNow(false)
-    if (flows.length > hooks.assigned.flows.length) hooks.added(flows)
+    const wanted = new Set(flows)
+    const gone = hooks.assigned.flows.filter((flow) => !wanted.has(flow))
+    if (gone.length > 0) hooks.removed(gone, flows)
+    else if (flows.length > hooks.assigned.flows.length) hooks.added(flows)
   }
   const begin = async (): Promise<void> => {
     const deadline = new Deadline(cluster.doors, {}, findTopicMs)
     const partition = Math.max(0, ...(options.partitions ?? []))
-    for (const topic of topics) await cluster.findTopic(topic, deadline, { partition })
+    for (const topic of subscription.named) await cluster.findTopic(topic, deadline, { partition })
+    if (subscription.hasPatterns) await cluster.refreshWithin(deadline)
     if (isStopped) return
     hooks.flows(flowsNow(true))
     await options.onAssigned?.(hooks.assigned.flows)
@@ -83,6 +90,7 @@ export function alone(cluster: Cluster, hooks: SourceHooks): Source {
   }
   return {
     start: () => void begin().catch((error: unknown) => hooks.failed(error)),
+    resubscribe: () => cluster.refreshSoon(),
     asked: () => {},
     commit: () => Promise.reject(nowhere()),
     transactionOffsets: () => {
@@ -90,7 +98,7 @@ export function alone(cluster: Cluster, hooks: SourceHooks): Source {
     },
     stop: () => {
       isStopped = true
-      unsubscribe()
+      unsubscribe?.()
       return Promise.resolve()
     },
   }
