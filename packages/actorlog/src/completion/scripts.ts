@@ -21,8 +21,23 @@ _actorlog() {
   found=(\${(f)"$(actorlog __complete -- "\${(@)words[2,CURRENT]}" 2>/dev/null)"})
   if (( $#found )); then compadd -a found; else _files; fi
 }
-compdef _actorlog actorlog
+if [[ $funcstack[1] == _actorlog ]]; then
+  # Loaded from a file in fpath, for the first Tab.
+  _actorlog "$@"
+else
+  (( $+functions[compdef] )) || { autoload -Uz compinit && compinit -i }
+  compdef _actorlog actorlog
+fi
 `,
-  fish: `complete -c actorlog -a '(actorlog __complete -- (commandline -opc)[2..] (commandline -ct | string collect -a) 2>/dev/null)'
+  fish: `function __actorlog_complete
+  set -l typed (commandline -ct | string collect -a)
+  set -l found (actorlog __complete -- (commandline -opc)[2..] $typed 2>/dev/null)
+  if set -q found[1]
+    printf '%s\\n' $found
+  else
+    __fish_complete_path $typed
+  end
+end
+complete -c actorlog -f -a '(__actorlog_complete)'
 `,
 }
