@@ -1,7 +1,7 @@
 // What the console and the metrics cost: the time to answer each page at 10,000 partitions and 10 million records, the
 // throughput with a page open, and the start. Pages are the requests that the browser sends; it draws nothing here.
 //
-//   node bench/dist/console.bench.js [pages] [throughput] [start]
+//   node bench/dist/console.bench.js [pages] [throughput] [start] [--disk]
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -25,6 +25,7 @@ const { values, positionals } = parseArgs({
   options: {
     partitions: { type: 'string', default: '10000' },
     records: { type: 'string', default: '10000000' },
+    disk: { type: 'boolean' },
     gate: { type: 'boolean' },
   },
 })
@@ -123,13 +124,14 @@ async function createTopic(client: Client, partitions: number): Promise<LoadedTo
 }
 
 async function benchPages(): Promise<void> {
-  const cluster = await start()
+  // On disk, creating and filling 30,000 logs takes minutes.
+  const cluster = await start(...(values.disk === true ? [] : ['--memory']))
   try {
     await using client = await Client.connect(cluster.bootstrapServers)
     const partitions = Number(values.partitions)
     const topic = await createTopic(client, partitions)
-    const batch = batchOf(100)
-    const records = await topic.fillWith(batch, (Number(values.records) / 100) * batch.length, 1)
+    const batch = batchOf(500)
+    const records = await topic.fillWith(batch, (Number(values.records) / 500) * batch.length, 1)
     const figures: Record<string, Figure> = {}
     for (const [name, polls] of Object.entries<readonly Poll[]>(pages)) {
       const load = () => Promise.all([overview, ...polls].map((poll) => request(cluster, poll)))

@@ -57,6 +57,8 @@ t.test('/metrics, /health and /ready follow the cluster', async (t) => {
   }
   t.equal(sumOf(lines.join('\n'), 'kafka_server_groupmetadatamanager_numgroupsempty'), 1)
   t.equal(sumOf(lines.join('\n'), 'kafka_server_groupmetadatamanager_numoffsets'), 1)
+  const fewer = await scrape(cluster, '/metrics?without=kafka_log_,kafka_cluster_')
+  t.same([fewer('kafka_log_log_size'), fewer('kafka_brokers')], [Number.NaN, 3])
   const redpanda = await scrape(cluster, '/public_metrics')
   t.equal(redpanda('redpanda_kafka_max_offset', 'redpanda_topic="orders"'), 3)
   t.equal(redpanda('redpanda_kafka_consumer_group_committed_offset'), 1)

@@ -1,5 +1,6 @@
 // Collects the samples of one scrape, and has prom-client write them.
 
+import { setImmediate } from 'node:timers/promises'
 import { countBelow, type HistogramSnapshot } from '@actorlog/telemetry'
 import { Gauge, Registry } from 'prom-client'
 
@@ -47,6 +48,13 @@ export class Samples {
   readonly #registry = new Registry()
   readonly #families = new Map<string, Family>()
 
+  readonly #without: readonly string[]
+
+  /** Metrics whose names begin with one of `without` are left out of the response. */
+  constructor(without: readonly string[] = []) {
+    this.#without = without
+  }
+
   /** Each set of labels may be added once. */
   add(name: string, help: string, labels: Labels, value: Value): void {
     if (value === undefined) return
@@ -76,7 +84,14 @@ export class Samples {
 
   async response(): Promise<Response> {
     const headers = { 'content-type': this.#registry.contentType, 'cache-control': 'no-store' }
-    return new Response(await this.#registry.metrics(), { headers })
+    const chunks: Buffer[] = []
+    for (const name of this.#families.keys()) {
+      if (this.#without.some((prefix) => name.startsWith(prefix))) continue
+      chunks.push(Buffer.from(`${await this.#registry.getSingleMetricAsString(name)}\n`))
+      // The text of a large cluster takes a second, and the console shares this thread.
+      await setImmediate()
+    }
+    return new Response(Buffer.concat(chunks), { headers })
   }
 
   #create(name: string, help: string, type: string): Family {

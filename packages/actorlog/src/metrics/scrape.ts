@@ -31,11 +31,11 @@ export class Scraper {
     this.#context = context
   }
 
-  /** In Prometheus' text format. */
-  async metrics(): Promise<Response> {
+  /** In Prometheus' text format, without the metrics that begin with these prefixes. */
+  async metrics(without: readonly string[]): Promise<Response> {
     const { cluster, failovers } = this.#context
     const reading = await this.#shared()
-    const samples = new Samples()
+    const samples = new Samples(without)
     addClusterMetrics(samples, reading)
     addQuorumMetrics(samples, reading)
     addBrokerMetrics(samples, reading)

@@ -1,5 +1,6 @@
 // The routes that Prometheus and orchestrators call. They change nothing, and need no token.
 
+import * as v from 'valibot'
 import { type Route, route } from '../route.ts'
 
 export const monitoringRoutes: readonly Route[] = [
@@ -8,7 +9,9 @@ export const monitoringRoutes: readonly Route[] = [
     path: '/metrics',
     summary: "Metrics in Prometheus' text format",
     isPublic: true,
-    handle: async ({ metrics }) => (await metrics.scraper()).metrics(),
+    query: v.object({ without: v.optional(v.string(), '') }),
+    handle: async ({ metrics, query }) =>
+      (await metrics.scraper()).metrics(query.without.split(',').filter((prefix) => prefix !== '')),
   }),
   route({
     method: 'GET',
