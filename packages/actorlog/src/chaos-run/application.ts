@@ -1,6 +1,7 @@
 // The application under test: starts, kills, pauses and restarts its process, and records each of those.
 
 import { seconds } from '@actorlog/chaos/application'
+import { removeMembers } from './group-members.ts'
 import { outputTail } from './output-tail.ts'
 import { type Exit, ProcessGroup } from './process-group.ts'
 import { messageOf, type RunContext, slept } from './run-context.ts'
@@ -101,8 +102,10 @@ export class Application {
    * clients), and its transactions are aborted (60 s).
    */
   async expire(): Promise<void> {
-    const { cluster, history, signal } = this.#context
-    const options = { timeout: EXPIRE_MS, signal }
+    const { cluster, history } = this.#context
+    const late = new AbortController()
+    const timer = setTimeout(() => late.abort(), EXPIRE_MS)
+    const options = { signal: AbortSignal.any([this.#context.signal, late.signal]) }
     const abortOpen = async (): Promise<void> => {
       if (history.transactionalIds.size === 0) return
       const open = await cluster.admin.listTransactions({ ...options, states: ['Ongoing'] })
@@ -111,9 +114,10 @@ export class Application {
     }
     // If a fault prevents it, the timeouts remain.
     await Promise.allSettled([
-      ...[...history.groups].map((group) => cluster.admin.removeGroupMembers(group, options)),
+      ...[...history.groups].map((group) => removeMembers(this.#context, group, options.signal)),
       abortOpen(),
     ])
+    clearTimeout(timer)
   }
 
   #restart(ended: ProcessGroup, downMs: number): void {

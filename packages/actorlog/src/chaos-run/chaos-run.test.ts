@@ -1,9 +1,11 @@
 // `chaos run` and `exec` as real programs around real processes. Foreign clients are in test/compatibility/gallery.
-import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { once } from 'node:events'
+import { readFileSync, writeFileSync } from 'node:fs'
+import { createServer } from 'node:net'
 import { join } from 'node:path'
-import { setTimeout as sleep } from 'node:timers/promises'
 import t from 'tap'
 import { CommandHome } from '../testing/command-line.ts'
+import { ProcessGroup } from './process-group.ts'
 
 t.setTimeout(120_000)
 const home = new CommandHome()
@@ -76,29 +78,38 @@ t.test('what is not a verdict on the cluster is reported as what it is', async (
 
 t.test('no process of the application stays, however the run ends', async (t) => {
   for (const signal of ['SIGINT', 'SIGKILL'] as const) {
-    const pidFile = join(home.folder, `${signal}.pid`)
-    const script = 'sleep 600 & echo $! > "$0.new"; mv "$0.new" "$0"; wait'
-    const running = home.start('chaos', 'run', '--', 'sh', '-c', script, pidFile)
-    let progress = ''
-    running.child.stderr?.on('data', (text) => {
-      progress += text
-    })
-    while (!existsSync(pidFile) || !progress.includes('started')) await sleep(20)
+    // The application's child holds a connection, which closes when it ends.
+    const server = createServer().listen(join(home.folder, `${signal}.sock`))
+    const connected = once(server, 'connection')
+    const child = `require('node:net').connect(${JSON.stringify(server.address())})`
+    const running = home.start('chaos', 'run', '--', 'sh', '-c', '"$0" -e "$1" & wait', node, child)
+    const [[socket]] = await Promise.all([connected, once(running.child.stderr ?? server, 'data')])
+    const closed = once(socket.resume(), 'close')
     running.child.kill(signal)
     t.equal((await running.finished).code, signal === 'SIGINT' ? 130 : null)
-    while (isRunning(Number(readFileSync(pidFile, 'utf8')))) await sleep(20)
+    await closed
+    server.close()
   }
 })
 
-function isRunning(pid: number): boolean {
-  try {
-    process.kill(pid, 0)
-    // An init that reaps nothing leaves zombies.
-    return !existsSync('/proc') || !/\) Z /.test(readFileSync(`/proc/${pid}/stat`, 'utf8'))
-  } catch {
-    return false
-  }
-}
+t.test('an application behind a shell has time to stop cleanly', async (t) => {
+  const child = `const timer = setInterval(() => {}, 1000)
+    process.on('SIGTERM', () => setTimeout(() => { console.log('flushed'); clearInterval(timer) }, 50))
+    console.log('ready')`
+  const running = await ProcessGroup.start(['sh', '-c', '"$0" -e "$1"; true', node, child], {
+    env: {},
+    stdio: ['ignore', 'pipe', 'pipe'],
+  })
+  let output = ''
+  await new Promise((ready) =>
+    running.child.stdout?.on('data', (text) => {
+      output += text
+      ready(undefined)
+    }),
+  )
+  await running.stop(60_000)
+  t.equal(output, 'ready\nflushed\n')
+})
 
 t.test('exec passes on the exit code', async (t) => {
   const cli = new URL('../cli.js', import.meta.url).pathname

@@ -5,9 +5,12 @@ import { AIM_WAIT_MS, aimClause, defaultAim, seconds } from '@actorlog/chaos/app
 import type { Aim, Plan, PlannedFault } from '@actorlog/chaos/plan'
 import type { FaultInfo } from '../live/fault.ts'
 import type { Application } from './application.ts'
-import { rebalance } from './rebalance.ts'
+import { rebalance } from './group-members.ts'
 import { messageOf, type RunContext, slept, until } from './run-context.ts'
 import { entryOf, triggerOf } from './scenario-plan.ts'
+
+/** How long a fault that has its turn waits for an application that is starting. */
+const START_MS = 20_000
 
 /** What became of one entry of the scenario's `faults`. */
 export interface Tally {
@@ -34,7 +37,8 @@ export class FaultSchedule {
   #lastEndMs = 0
   readonly #troubleMs: number
 
-  constructor(context: RunContext, application: Application, plan: Plan) {
+  /** With `isInTurn` each fault waits for the one before it, and for the application to be at work. */
+  constructor(context: RunContext, application: Application, plan: Plan, isInTurn: boolean) {
     this.#context = context
     this.#application = application
     this.#seed = plan.seed
@@ -43,16 +47,11 @@ export class FaultSchedule {
       this.#closed.abort()
       this.#healed.abort()
     })
-    for (const fault of plan.faults) {
-      const tally = this.tallyOf(entryOf(fault.id))
-      const task = this.#run(fault, tally).catch((error: unknown) => {
-        tally.error = messageOf(error)
-      })
-      this.#tasks.push(task)
-    }
+    if (isInTurn) this.#tasks.push(this.#whileOverdue(this.#runInTurn(plan.faults)))
+    else for (const fault of plan.faults) this.#tasks.push(this.#tallied(fault, 0))
   }
 
-  /** A fault whose time has come has not had the effect or the duration that the scenario gives it. */
+  /** A fault whose time has come, or that waits for a request, has not had the effect or the duration that the scenario gives it. */
   get isOverdue(): boolean {
     return this.#overdue > 0 || this.#context.now() < this.#lastEndMs
   }
@@ -72,7 +71,32 @@ export class FaultSchedule {
     await this.#context.cluster.chaos.healAll()
   }
 
-  async #run(fault: PlannedFault, tally: Tally): Promise<void> {
+  async #runInTurn(faults: readonly PlannedFault[]): Promise<void> {
+    const { signal } = this.#closed
+    const timeOf = (fault: PlannedFault | undefined): number =>
+      fault !== undefined && 'atMs' in fault.when ? fault.when.atMs : this.#troubleMs
+    for (const [at, fault] of faults.entries()) {
+      await until(() => this.#isAtWork, START_MS, signal)
+      const gap = slept(timeOf(faults[at + 1]) - timeOf(fault), signal)
+      await Promise.all([this.#tallied(fault, timeOf(fault)), gap])
+    }
+  }
+
+  get #isAtWork(): boolean {
+    return this.#application.isRunning && this.#context.history.isAtWork
+  }
+
+  /** `nowMs` is the time that the scenario has reached. */
+  async #tallied(fault: PlannedFault, nowMs: number): Promise<void> {
+    const tally = this.tallyOf(entryOf(fault.id))
+    try {
+      await this.#run(fault, tally, nowMs)
+    } catch (error) {
+      tally.error = messageOf(error)
+    }
+  }
+
+  async #run(fault: PlannedFault, tally: Tally, nowMs: number): Promise<void> {
     const { when, params } = fault
     const name = faultKind(fault.kind)?.name ?? fault.kind
     const application = this.#application
@@ -83,17 +107,19 @@ export class FaultSchedule {
           ? application.crash(clause, Number(params['downMs']))
           : application.pause(clause, Number(params['ms']))
       if (hasActed) tally.fired += 1
+      if (hasActed && name === 'crash-client' && aim === 'processing')
+        this.#context.history.withholdCommit()
       return hasActed
     }
     const isOfProcess = name === 'crash-client' || name === 'pause-client'
     if ('atMs' in when) {
-      if (!(await slept(when.atMs, this.#closed.signal))) return
+      if (!(await slept(when.atMs - nowMs, this.#closed.signal))) return
     } else {
       const trigger = triggerOf(when)
       const isLast = isOfProcess && fault.after === undefined
       let seen = 0
-      const isMet = await this.#at(
-        (aim) => aim === trigger && ++seen >= when.nth && (!isLast || act(aim)),
+      const isMet = await this.#whileOverdue(
+        this.#at((aim) => aim === trigger && ++seen >= when.nth && (!isLast || act(aim))),
       )
       if (!isMet || isLast) return
     }
@@ -134,8 +160,7 @@ export class FaultSchedule {
     const { signal } = this.#closed
     if (after !== undefined) return void (await this.#at((aim) => aim === after && act(aim)))
     // Killing an instance that is still starting would show nothing.
-    const isUp = (): boolean => this.#application.isRunning && history.isAtWork
-    if (!(await until(isUp, Number.POSITIVE_INFINITY, signal))) return
+    if (!(await until(() => this.#isAtWork, Number.POSITIVE_INFINITY, signal))) return
     const wanted = defaultAim(history, this.#unaimed++)
     const waited = new AbortController()
     const waiting = slept(wanted === undefined ? 0 : AIM_WAIT_MS, signal)

@@ -35,6 +35,8 @@ export class ProcessGroup {
   readonly exited: Promise<Exit>
   readonly #isGroup: boolean
   #hasExited = false
+  /** While the group is asked to stop: ends the wait for the processes that the command has started. */
+  #graceOver: AbortSignal | undefined
 
   /** Rejects with a CommandError if the command cannot be started. */
   static async start(command: readonly string[], options: ProcessOptions): Promise<ProcessGroup> {
@@ -72,7 +74,11 @@ export class ProcessGroup {
     const kill = (): void => this.signal('SIGKILL')
     process.on('exit', kill)
     this.exited = new Promise((resolve) => {
-      child.once('exit', (code, signal) => {
+      child.once('exit', async (code, signal) => {
+        // A shell or `npm start` ends at SIGTERM before its children have; the pipes close when they all have.
+        const isPiped = child.stdout !== null
+        if (isGroup && isPiped && this.#graceOver !== undefined)
+          await Promise.allSettled([once(child, 'close', { signal: this.#graceOver })])
         kill()
         this.#hasExited = true
         process.off('exit', kill)
@@ -97,7 +103,12 @@ export class ProcessGroup {
   async stop(graceMs: number): Promise<Exit> {
     this.signal('SIGCONT')
     this.signal('SIGTERM')
-    const timer = setTimeout(() => this.signal('SIGKILL'), graceMs)
+    const grace = new AbortController()
+    this.#graceOver = grace.signal
+    const timer = setTimeout(() => {
+      this.signal('SIGKILL')
+      grace.abort()
+    }, graceMs)
     try {
       return await this.exited
     } finally {

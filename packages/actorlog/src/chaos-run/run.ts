@@ -8,6 +8,7 @@ import {
   backlogs,
   eventText,
   type FaultOutcome,
+  fedCount,
   feedsOf,
   HARNESS_CLIENT_ID,
   hasCaughtUp,
@@ -22,7 +23,7 @@ import type { CompileOptions, Scenario, ScenarioFault } from '@actorlog/chaos/sc
 import { Cluster } from '../cluster/cluster.ts'
 import type { Io } from '../io.ts'
 import { Application } from './application.ts'
-import { runExpectCommands } from './expect-command.ts'
+import { commandsOf, resetStores, runExpectCommands } from './expect-command.ts'
 import { FaultSchedule } from './fault-schedule.ts'
 import { startFeeds } from './feeder.ts'
 import { LogReader } from './log-reader.ts'
@@ -38,6 +39,8 @@ const BROKER_DEFAULTS: Readonly<Record<string, string>> = {
   'broker.heartbeat.interval.ms': '500',
   'group.consumer.heartbeat.interval.ms': '500',
   'group.consumer.min.heartbeat.interval.ms': '500',
+  'group.share.heartbeat.interval.ms': '500',
+  'group.share.min.heartbeat.interval.ms': '500',
 }
 const STANDARD: Scenario = {
   name: 'standard battery',
@@ -46,7 +49,7 @@ const STANDARD: Scenario = {
 /** How long a run without a file feeds the application before it looks at what the application does. */
 const OBSERVE_MS = { min: 2_000, max: 6_000 }
 /** How far the time of a scenario is stretched for faults that a slow application or machine has delayed. */
-const OVERDUE_MS = 20_000
+const OVERDUE_MS = { file: 20_000, battery: 60_000 }
 const CHECK_EVERY_MS = 500
 const HEALTHY_MS = 60_000
 
@@ -107,6 +110,7 @@ export async function runApplication(options: RunOptions): Promise<ApplicationRe
     void recordElections(context)
     // Loaded now, so that the first fault is not late.
     await Promise.all([createTopics(context, plan), import('../live/injector.ts')])
+    await resetStores(context, plan)
     startMs = performance.now()
     await application.start()
     if (isBattery) void missingTopics.create(application)
@@ -144,14 +148,20 @@ async function conduct(
   const { history, signal, now } = context
   const { scenario, plan, stopFeeds, isAtWork } = await begin(context, application, given, options)
   signal.throwIfAborted()
+  const isBattery = options.scenario === undefined
   const schedule = new FaultSchedule(
     context,
     application,
     isAtWork ? plan : { ...plan, faults: [] },
+    isBattery,
   )
   const endMs = now() + (isAtWork ? plan.troubleMs : 0)
   await until(() => application.exit !== undefined, endMs - now(), signal)
-  await until(() => application.exit !== undefined || !schedule.isOverdue, OVERDUE_MS, signal)
+  await until(
+    () => application.exit !== undefined || !schedule.isOverdue,
+    OVERDUE_MS[isBattery ? 'battery' : 'file'],
+    signal,
+  )
   signal.throwIfAborted()
   const feeding = stopFeeds()
   // What an application lost just before it finished shows only when the fault has had its effect.
@@ -170,16 +180,17 @@ async function conduct(
   }
   if (isAtWork && unhealthy.length === 0) await awaitCatchUp(context, application, plan, look)
   const waitedMs = now()
-  const fed = feedsOf(plan)
-    .flatMap(({ topic }) => reader.logs.ofTopic(topic))
-    .reduce((sum, { records }) => sum + records.length, 0)
   await application.stop()
   await application.expire()
   const seen = await look(true, waitedMs)
-  const evidence = options.scenario === undefined ? withInferredExpectations(seen) : seen
+  const evidence = isBattery ? withInferredExpectations(seen) : seen
   const isJudged =
     isAtWork && (application.exit?.code ?? 0) === 0 && backlogs(evidence).length === 0
-  const commands = await runExpectCommands(context, isJudged ? plan : { ...plan, expect: [] }, fed)
+  const commands = await runExpectCommands(
+    context,
+    isJudged ? plan : { ...plan, expect: [] },
+    fedCount(evidence),
+  )
   signal.throwIfAborted()
   const faults = (scenario.faults ?? []).map(
     (fault, at): FaultOutcome => ({ name: nameOf(fault), ...schedule.tallyOf(at) }),
@@ -187,9 +198,16 @@ async function conduct(
   const inconclusive = [
     ...unhealthy,
     ...commands.inconclusive,
-    ...unfired(faults, options.scenario === undefined, application.exit),
+    ...unfired(faults, isBattery, application.exit),
   ]
-  return reportOf(evidence, { faults, findings: commands.findings, inconclusive })
+  return reportOf(evidence, {
+    faults,
+    findings: commands.findings,
+    inconclusive,
+    skipsCommands: !isJudged && commandsOf(plan).length > 0,
+    failureRemedy:
+      'handle the error; or pass --restart, if a supervisor starts the application again',
+  })
 }
 
 interface Begun {

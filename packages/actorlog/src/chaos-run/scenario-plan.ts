@@ -15,6 +15,9 @@ import {
 /** The faults that a run applies to the application itself. */
 const APPLICATION_FAULTS = ['crash-client', 'pause-client', 'rebalance-storm']
 
+/** The requests that `on` can count. */
+const OPERATIONS = AIMS.filter((aim) => aim !== 'processing')
+
 /** A simulation draws what a file leaves out, and tries many seeds. One live run takes values that show something. */
 const DEFAULTS: Readonly<Record<string, Pick<ScenarioFault, 'for'> & Pick<FaultWords, 'params'>>> =
   {
@@ -43,7 +46,10 @@ export function livePlan(scenario: Scenario, options: CompileOptions): Plan {
     const why = kind && !APPLICATION_FAULTS.includes(kind.name) && whySimulationOnly(kind)
     if (why) throw new ScenarioError(`${path}.kind`, `${kind.name} runs only under sim: ${why}`)
     if (!('atMs' in when) && triggerOf(when) === undefined)
-      throw new ScenarioError(`${path}.on`, `a live run waits for an operation: ${AIMS.join(', ')}`)
+      throw new ScenarioError(
+        `${path}.on`,
+        `a live run waits for an operation: ${OPERATIONS.join(', ')}`,
+      )
   }
   return plan
 }
@@ -60,5 +66,5 @@ export function entryOf(id: string): number {
 /** The request of the application that `on` names. */
 export function triggerOf(when: When): Aim | undefined {
   if (!('operation' in when) || when.outcome !== 'ok') return undefined
-  return AIMS.find((aim) => aim === when.operation)
+  return OPERATIONS.find((aim) => aim === when.operation)
 }

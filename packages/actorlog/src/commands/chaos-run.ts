@@ -1,7 +1,6 @@
 // `actorlog chaos run`: runs the user's application against a cluster with faults, and judges what it did.
 
-import { accessSync, constants, existsSync, statSync, writeFileSync } from 'node:fs'
-import { dirname } from 'node:path'
+import { writeFileSync } from 'node:fs'
 import type { ApplicationReport } from '@actorlog/chaos/application'
 import type { Scenario } from '@actorlog/chaos/scenario'
 import type { Command } from 'commander'
@@ -11,6 +10,7 @@ import { command, milliseconds } from '../globals.ts'
 import { type Io, stylesFor } from '../io.ts'
 import { jsonLine } from '../output/json.ts'
 import { printable } from '../output/printable.ts'
+import { expectWritable } from '../output/report-file.ts'
 import { type Warn, warner } from '../output/warning.ts'
 
 const START_TIMEOUT_MS = 60_000
@@ -164,17 +164,6 @@ async function scenarioOf(file: string, warn: Warn): Promise<Scenario> {
       (each) => each?.kind !== 'program' && !builtIn.includes(each),
     ),
   }
-}
-
-/** A run takes a minute, so a mistake in a path is reported before it. */
-function expectWritable(path: string): void {
-  try {
-    accessSync(existsSync(path) ? path : dirname(path), constants.W_OK)
-    if (statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true) return
-  } catch {
-    // Reported below.
-  }
-  throw usageError(`cannot write ${path}: it needs an existing folder, and must not be one`)
 }
 
 async function print(io: Io, report: ApplicationReport, flags: Flags): Promise<void> {

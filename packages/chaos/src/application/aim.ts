@@ -8,6 +8,7 @@ export const AIM_WAIT_MS = 6_000
 
 const CLAUSES: Readonly<Record<Aim, string>> = {
   commit: 'just after its commit',
+  processing: 'just before its commit',
   send: 'just after its send',
   fetch: 'just after its fetch',
   transaction: 'just after it committed a transaction',
@@ -19,6 +20,8 @@ export function defaultAim(history: ApplicationHistory, nth: number): Aim | unde
   if (history.counts.commits > 0 || history.members.size > 0) aims.push('commit')
   if (history.transactionalIds.size > 0) aims.push('transaction')
   if (history.sends.counts.sent > 0) aims.push('send')
+  // Work that shows in no request, such as a write to a database, is repeated only after this.
+  if (aims.includes('commit') && !aims.includes('transaction')) aims.push('processing')
   if (aims.length < 2 && history.counts.fetched > 0) aims.push('fetch')
   return aims[nth % aims.length]
 }

@@ -40,7 +40,7 @@ export class ApplicationHistory {
   /** The groups that any instance has joined. */
   readonly groups: Set<string> = new Set()
   readonly transactionalIds: Set<string> = new Set()
-  /** Topics that the application asked for, and that did not exist then. */
+  /** Topics that the application asked for, and that were not known to exist then. */
   readonly missingTopics: Set<string> = new Set()
   /** When the application began to join a group. */
   readonly joins: number[] = []
@@ -61,6 +61,7 @@ export class ApplicationHistory {
   readonly #listeners = new Set<(aim: Aim) => void>()
   #instance = 0
   #session = 0
+  #isWithheld = false
 
   constructor({ now, expect = [], sentRecordsMax = SENT_RECORDS_MAX }: HistoryOptions) {
     this.#now = now
@@ -83,12 +84,17 @@ export class ApplicationHistory {
   }
 
   /**
-   * Calls `listener` at each commit that advances, send, commit of a transaction, and fetch with records: after the
+   * Calls `listener` at each commit that advances or acknowledgement, send, commit of a transaction, and fetch with records: after the
    * request has arrived, and before its response leaves. The returned function unsubscribes.
    */
   onAim(listener: (aim: Aim) => void): () => void {
     this.#listeners.add(listener)
     return () => this.#listeners.delete(listener)
+  }
+
+  /** For a listener at `processing`: the commit does not reach the broker, as if the application had died before it. */
+  withholdCommit(): void {
+    this.#isWithheld = true
   }
 
   /** Records what the harness or the cluster did. */
@@ -100,6 +106,7 @@ export class ApplicationHistory {
       this.connectedAtMs = undefined
       this.isAtWork = false
     }
+    if (event.type === 'crashed' || event.type === 'exited') this.tap.doubtConnections()
     const isEssential = event.type !== 'leader' && event.type !== 'fault'
     if (isEssential || this.events.length < ENTRIES_MAX)
       this.events.push({ ...event, atMs: this.#now() })
@@ -127,6 +134,12 @@ export class ApplicationHistory {
         return this.#reached('fetch')
       case 'commit':
         return this.#commit(event, moment)
+      case 'acknowledge':
+        if (!this.#letsCommitPass()) return
+        for (const { from, to, ...place } of event.ranges)
+          this.#partition(place).acknowledge({ ...moment, group: event.group, from, to })
+        this.counts.commits += 1
+        return this.#reached('commit')
       case 'committed':
         return this.#committed(event)
       case 'listedLatest':
@@ -180,6 +193,10 @@ export class ApplicationHistory {
       if (commit !== undefined && offset > 0) commits.set(partitionName(place), commit)
     }
     if (commits.size === 0) return
+    if (!this.#letsCommitPass()) {
+      for (const commit of commits.values()) commit.isRefused = true
+      return
+    }
     this.counts.commits += 1
     if (this.#pendingCommits.size >= ENTRIES_MAX) this.#pendingCommits.clear()
     this.#pendingCommits.set(event.request, commits)
@@ -205,6 +222,13 @@ export class ApplicationHistory {
     const reads = this.readsOf(place) ?? new PartitionReads(place)
     this.#reads.set(partitionName(place), reads)
     return reads
+  }
+
+  #letsCommitPass(): boolean {
+    this.#isWithheld = false
+    this.#reached('processing')
+    if (this.#isWithheld) this.tap.cutConnection()
+    return !this.#isWithheld
   }
 
   #reached(aim: Aim): void {

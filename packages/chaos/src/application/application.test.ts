@@ -1,6 +1,9 @@
 // Each check gets a history that must fail, and a similar one of a correct application that must pass.
 import { encodeRequest, encodeResponse, errorCodes } from '@actorlog/protocol'
 import { produceApi } from '@actorlog/protocol/client/00-produce'
+import { metadataApi } from '@actorlog/protocol/client/03-metadata'
+import { consumerGroupHeartbeatApi } from '@actorlog/protocol/client/68-consumer-group-heartbeat'
+import { shareFetchApi } from '@actorlog/protocol/client/78-share-fetch'
 import { BatchBuilder } from '@actorlog/records'
 import t from 'tap'
 import { compileScenario, readScenario, type Scenario } from '../scenario/index.ts'
@@ -220,7 +223,9 @@ t.test('a consumer that never resumes is told from one that has exited', async (
   t.same(failed.found(['a', 'b'], ['a']), ['violation application-failed'])
   const done = stopped()
   done.note({ type: 'exited', isFailure: false, text: 'exited with code 0' })
-  t.equal(done.report(['a', 'b'], ['a']).verdict, 'inconclusive')
+  const { verdict, checks } = done.report(['a', 'b'], ['a'])
+  t.equal(verdict, 'inconclusive')
+  t.equal(checks.find(({ check }) => check === 'output-missing')?.status, 'skipped')
 })
 
 t.test('missing output names its cause, and redelivery is at-least-once', async (t) => {
@@ -244,6 +249,110 @@ t.test('missing output names its cause, and redelivery is at-least-once', async 
   }
   t.equal(redelivered('at-least-once').verdict, 'passed')
   t.match(redelivered('exactly-once').findings, [{ remedy: /outside the transaction/ }])
+})
+
+t.test('a consumer that starts at the end is told whether it had a committed offset', async (t) => {
+  const remedies = (commits: number[]) => {
+    const it = run(atLeastOnce)
+    it.fetch(0, 2)
+    for (const [offset, key] of ['a', 'b'].entries()) it.send(key, offset)
+    for (const offset of commits) it.commit(offset)
+    it.crash()
+    it.history.observe({ type: 'listedLatest', request: 0, offsets: [{ ...input, offset: 3 }] })
+    it.fetch(3)
+    return it.report(['a', 'b', 'c'], ['a', 'b']).findings.map(({ remedy }) => remedy)
+  }
+  t.match(remedies([]), [/auto.offset.reset=earliest/])
+  t.match(remedies([1, 2]), [/though its group has a committed offset/])
+})
+
+/** A connection of a share consumer of `in`. */
+function shareConnection(history: ApplicationHistory) {
+  const connection = history.tap.connection(1)
+  const topicId = 'AAAAAAAAAAAAAAAAAAAAAQ'
+  const header = { apiVersion: 1, correlationId: 1, clientId: 'app' }
+  const metadata = { ...header, apiVersion: 12 }
+  connection.request(Buffer.concat(encodeRequest(metadataApi, metadata, { topics: null })))
+  const topics = [{ errorCode: 0, name: 'in', topicId, partitions: [] }]
+  connection.response(Buffer.concat(encodeResponse(metadataApi, metadata, { brokers: [], topics })))
+  return {
+    /** `acknowledgeTypes` are for the offsets from 0. */
+    fetch(...acknowledgeTypes: number[]) {
+      const batch = { firstOffset: 0, lastOffset: acknowledgeTypes.length - 1, acknowledgeTypes }
+      const partitions = [{ partitionIndex: 0, acknowledgementBatches: [batch] }]
+      const request = { ...shareFetchDefaults, topics: [{ topicId, partitions }] }
+      connection.request(Buffer.concat(encodeRequest(shareFetchApi, header, request)))
+    },
+    respond(firstOffset: number, lastOffset: number) {
+      const partition = {
+        partitionIndex: 0,
+        errorCode: 0,
+        acknowledgeErrorCode: 0,
+        currentLeader: { leaderId: 1, leaderEpoch: 0 },
+        records: new Uint8Array(),
+        acquiredRecords: [{ firstOffset, lastOffset, deliveryCount: 1 }],
+      }
+      const responses = [{ topicId, partitions: [partition] }]
+      const response = {
+        throttleTimeMs: 0,
+        errorCode: 0,
+        acquisitionLockTimeoutMs: 1,
+        responses,
+        nodeEndpoints: [],
+      }
+      connection.response(Buffer.concat(encodeResponse(shareFetchApi, header, response)))
+    },
+  }
+}
+const shareFetchDefaults = {
+  groupId: 'workers',
+  memberId: 'm',
+  shareSessionEpoch: 0,
+  maxWaitMs: 1,
+  minBytes: 1,
+  maxRecords: 10,
+  batchSize: 10,
+  forgottenTopicsData: [],
+}
+
+t.test(
+  'a share consumer that acknowledges first is found; a released record is open',
+  async (t) => {
+    const report = (...types: number[]) => {
+      const it = run(atLeastOnce)
+      const first = shareConnection(it.history)
+      first.fetch()
+      first.respond(0, 1)
+      it.send('a', 0)
+      first.fetch(...types)
+      it.crash()
+      shareConnection(it.history).fetch()
+      return it.report(['a', 'b'], ['a'])
+    }
+    t.match(report(1, 1).findings, [{ record: { offset: 1 }, remedy: /acknowledged before/ }])
+    t.match(report(1, 2), { verdict: 'inconclusive', inconclusive: [/did not finish/] })
+  },
+)
+
+t.test('records for a killed process count only if their connection lives on', async (t) => {
+  const { history, crash } = run()
+  const connection = shareConnection(history)
+  connection.fetch()
+  crash()
+  connection.respond(0, 4)
+  t.equal(history.counts.fetched, 0)
+  connection.fetch()
+  connection.respond(5, 5)
+  t.equal(history.counts.fetched, 6)
+})
+
+t.test('a subscription in a heartbeat names the topics of a run without a file', async (t) => {
+  const { history } = run()
+  const header = { apiVersion: 1, correlationId: 1, clientId: 'app' }
+  const joining = { groupId: 'g', memberId: 'm', memberEpoch: 0, subscribedTopicNames: ['in'] }
+  const connection = history.tap.connection(1)
+  connection.request(Buffer.concat(encodeRequest(consumerGroupHeartbeatApi, header, joining)))
+  t.same([...history.missingTopics], ['in'])
 })
 
 t.test('order is judged by first copies', async (t) => {

@@ -84,6 +84,14 @@ export function inputTopics({ plan }: Pick<ApplicationEvidence, 'plan'>): Readon
   return new Set([...feedsOf(plan).map(({ topic }) => topic), ...named])
 }
 
+/** The number of records in the fed topics. */
+export function fedCount({ plan, logs }: Pick<ApplicationEvidence, 'plan' | 'logs'>): number {
+  const topics = new Set(feedsOf(plan).map(({ topic }) => topic))
+  return [...topics]
+    .flatMap((topic) => logs.ofTopic(topic))
+    .reduce((sum, { records }) => sum + records.length, 0)
+}
+
 /** What is left to fetch of the input, and of the topics that the application reads in a group. */
 export function backlogs(evidence: ApplicationEvidence): readonly Backlog[] {
   const { history, logs } = evidence

@@ -199,7 +199,9 @@ function explainDoubled(
   const isAllowed =
     stated.length > 0
       ? stated.every((each) => each.delivery === 'at-least-once')
-      : evidence.history.reads.some((each) => each.topic !== topic && each.commits.length > 0)
+      : evidence.history.reads.some(
+          (each) => each.topic !== topic && each.commits.length + each.acknowledgements.length > 0,
+        )
   const { story, ...rest } = common(evidence, retried)
   const places = ownCopies(retried).map(
     (each) => `${topic}-${each.partition} offset ${each.offset}`,

@@ -12,11 +12,18 @@ import { initProducerIdApi } from '@actorlog/protocol/client/22-init-producer-id
 import { endTxnApi } from '@actorlog/protocol/client/26-end-txn'
 import { txnOffsetCommitApi } from '@actorlog/protocol/client/28-txn-offset-commit'
 import { consumerGroupHeartbeatApi } from '@actorlog/protocol/client/68-consumer-group-heartbeat'
+import { shareGroupHeartbeatApi } from '@actorlog/protocol/client/76-share-group-heartbeat'
 import { shareFetchApi } from '@actorlog/protocol/client/78-share-fetch'
+import {
+  type ShareAcknowledgeRequest,
+  shareAcknowledgeApi,
+} from '@actorlog/protocol/client/79-share-acknowledge'
 import { forEachBatch, type LogRecord, RecordBatch, readRecords } from '@actorlog/records'
 import { type ProducedBatch, partitionName, type TopicPartition, type WireEvent } from './events.ts'
 
 const LATEST = -1
+/** The types of acknowledgement after which a record is delivered again, or kept: release and renew. */
+const UNFINISHED = [2, 4]
 
 /** One request, and where its events go. */
 export interface Exchange {
@@ -128,7 +135,8 @@ const fetchRecords: RequestDecoder = (body, exchange) => {
 
 const shareFetch: RequestDecoder = (body, exchange) => {
   const { request, version, emit } = exchange
-  const positions = shareFetchApi.request.decode(body, version).topics.flatMap((each) =>
+  const asked = shareFetchApi.request.decode(body, version)
+  const positions = asked.topics.flatMap((each) =>
     each.partitions.map(({ partitionIndex }) => ({
       topic: nameOf(exchange, '', each.topicId),
       partition: partitionIndex,
@@ -136,6 +144,8 @@ const shareFetch: RequestDecoder = (body, exchange) => {
     })),
   )
   emit({ type: 'fetch', request, positions })
+  // Last, since the application may be killed at it.
+  emitAcknowledged(asked, exchange)
   return (response) => {
     for (const each of shareFetchApi.response.decode(response, version).responses) {
       const topic = nameOf(exchange, '', each.topicId)
@@ -144,6 +154,50 @@ const shareFetch: RequestDecoder = (body, exchange) => {
           emit({ type: 'fetched', request, topic, partition, from, to: lastOffset + 1 })
     }
   }
+}
+
+const shareAcknowledge: RequestDecoder = (body, exchange) => {
+  emitAcknowledged(shareAcknowledgeApi.request.decode(body, exchange.version), exchange)
+  return undefined
+}
+
+function emitAcknowledged(
+  { groupId, topics }: Pick<ShareAcknowledgeRequest, 'groupId' | 'topics'>,
+  exchange: Exchange,
+): void {
+  const ranges = topics.flatMap(({ topicId, partitions }) =>
+    partitions.flatMap(({ partitionIndex: partition, acknowledgementBatches }) =>
+      // One type stands for the whole batch; otherwise each offset has its own.
+      acknowledgementBatches.flatMap(({ firstOffset, lastOffset, acknowledgeTypes: types }) =>
+        types.flatMap((type, at) => {
+          if (UNFINISHED.includes(type)) return []
+          const from = firstOffset + at
+          const to = (types.length === 1 ? lastOffset : from) + 1
+          return [{ topic: nameOf(exchange, '', topicId), partition, from, to }]
+        }),
+      ),
+    ),
+  )
+  if (ranges.length > 0)
+    exchange.emit({ type: 'acknowledge', request: exchange.request, group: groupId ?? '', ranges })
+}
+
+/** A member whose coordinator assigns the partitions may name its topics in no other request. */
+function emitSubscribed(names: readonly string[] | null, exchange: Exchange): void {
+  if (names === null) return
+  const known = new Set(exchange.topicNames.values())
+  const topics = names.filter((name) => !known.has(name))
+  if (topics.length > 0) exchange.emit({ type: 'topicsMissing', request: exchange.request, topics })
+}
+
+const shareHeartbeat: RequestDecoder = (body, exchange) => {
+  const { request, version, emit } = exchange
+  const asked = shareGroupHeartbeatApi.request.decode(body, version)
+  const { groupId, memberId, memberEpoch } = asked
+  emitSubscribed(asked.subscribedTopicNames, exchange)
+  const member = { group: groupId, memberId, instanceId: null, assignor: undefined }
+  if (memberEpoch === 0) emit({ type: 'joined', request, ...member })
+  return undefined
 }
 
 const listOffsets: RequestDecoder = (body, { request, version, emit }) => {
@@ -201,8 +255,10 @@ const joinGroup: RequestDecoder = (body, { request, version, emit }) => {
   }
 }
 
-const consumerHeartbeat: RequestDecoder = (body, { request, version, emit }) => {
+const consumerHeartbeat: RequestDecoder = (body, exchange) => {
+  const { request, version, emit } = exchange
   const asked = consumerGroupHeartbeatApi.request.decode(body, version)
+  emitSubscribed(asked.subscribedTopicNames, exchange)
   if (asked.memberEpoch === 0) emit({ type: 'joining', request })
   return (response) => {
     const { memberId, assignment } = consumerGroupHeartbeatApi.response.decode(response, version)
@@ -247,5 +303,7 @@ const DECODERS: ReadonlyMap<number, RequestDecoder> = new Map([
   [endTxnApi.key, endTransaction],
   [txnOffsetCommitApi.key, commit(txnOffsetCommitApi)],
   [consumerGroupHeartbeatApi.key, consumerHeartbeat],
+  [shareGroupHeartbeatApi.key, shareHeartbeat],
   [shareFetchApi.key, shareFetch],
+  [shareAcknowledgeApi.key, shareAcknowledge],
 ])

@@ -37,7 +37,7 @@ export interface GroupMember {
   readonly group: string
   readonly memberId: string
   readonly instanceId: string | null
-  /** The assignor of a classic group; undefined for the consumer protocol (KIP-848). */
+  /** The assignor of a classic group; undefined for the consumer protocol (KIP-848), and in a share group. */
   readonly assignor: string | undefined
 }
 
@@ -60,6 +60,12 @@ export type WireEvent = { readonly request: number } & (
       readonly group: string
       readonly isTransactional: boolean
       readonly offsets: readonly PartitionOffset[]
+    }
+  /** A share consumer has accepted or rejected the offsets from `from` up to, but without, `to`. */
+  | {
+      readonly type: 'acknowledge'
+      readonly group: string
+      readonly ranges: readonly (TopicPartition & { readonly from: number; readonly to: number })[]
     }
   | { readonly type: 'committed'; readonly refused: readonly TopicPartition[] }
   | { readonly type: 'listedLatest'; readonly offsets: readonly PartitionOffset[] }

@@ -4,16 +4,18 @@ import type { Located, Match } from './check-expectations.ts'
 import { HANDLE_SEND_ERRORS } from './check-retries.ts'
 import { partitionName } from './events.ts'
 import type { ApplicationEvidence, ApplicationFinding, Step } from './finding.ts'
-import type { Commit, Fetched } from './reads.ts'
+import type { Acknowledgement, Commit, Fetched, Moment } from './reads.ts'
 import { isAcknowledged, type Send } from './sends.ts'
 import { commitStep, eventSteps, fetchStep, lastFault, sendSteps, storyOf } from './story.ts'
 
 type Cause =
   | 'commit-first'
+  | 'acknowledge-first'
   | 'send-error'
   | 'aborted'
   | 'committed-ahead'
   | 'latest'
+  | 'ignores-commit'
   | 'retry'
   | 'resent'
   | 'offsets-outside'
@@ -24,12 +26,16 @@ type Cause =
 const REMEDIES: Readonly<Record<Cause, string | undefined>> = {
   'commit-first':
     'the offset is committed before the record is processed; commit only after the output is acknowledged',
+  'acknowledge-first':
+    'the record is acknowledged before it is processed; acknowledge it only after its output is stored',
   'send-error': HANDLE_SEND_ERRORS,
   aborted:
     'the offset moved on though the transaction did not commit; send the offsets to the transaction, and seek back after an abort',
   'committed-ahead': COMMIT_POSITION,
   latest:
     'without a committed offset the consumer starts at the end; set auto.offset.reset=earliest',
+  'ignores-commit':
+    'the consumer starts at the end though its group has a committed offset; start from that offset',
   retry: 'the producer retries without idempotence; set enable.idempotence=true',
   resent:
     'the application sends a record again after an error; leave retries to an idempotent producer',
@@ -50,7 +56,7 @@ export interface Explanation extends Pick<ApplicationFinding, 'record' | 'story'
 interface Trace {
   readonly fetches: readonly Fetched[]
   /** The first that passed the record. */
-  readonly commit: Commit | undefined
+  readonly commit: Commit | Acknowledgement | undefined
   readonly sends: readonly { readonly send: Send; readonly index: number }[]
   readonly steps: readonly Step[]
 }
@@ -77,7 +83,7 @@ function traceOf(
   const fetches = reads.fetches.filter(
     (each) => each.from <= offset && offset < each.to && each.atMs <= untilMs,
   )
-  const commit = reads.commits.find((each) => !each.isRefused && each.offset > offset)
+  const commit = reads.commitOf(offset)
   const fetched = fetches.map((each, at) =>
     fetchStep(input, offset, each, at === 0 ? 'fetched' : 'fetched again'),
   )
@@ -111,6 +117,12 @@ export function explainMissing(
   const steps = [...traced, ...(input && commit ? [commitStep(input, commit)] : [])]
   const told = (cause: Cause, more: readonly Step[], ending: string): Explanation =>
     explanation(input, cause, storyOf([...steps, ...more], ending))
+  const commits = (input && history.readsOf(input))?.commits ?? []
+  // The commit during which an instance was killed may not have been stored.
+  const latest = ({ atMs }: Moment): Cause =>
+    commits.filter((each) => !each.isRefused && each.atMs < atMs).length > 1
+      ? 'ignores-commit'
+      : 'latest'
   const fetched = fetches.at(-1)
   const last = sends.at(-1)?.send
   const sinceMs = last?.atMs ?? fetched?.atMs ?? commit?.atMs ?? 0
@@ -125,10 +137,11 @@ export function explainMissing(
     const text = `the consumer asked for the latest offset, and began at ${start.offset}`
     return explanation(
       input,
-      'latest',
+      latest(start),
       storyOf([{ atMs: start.atMs, text }], 'it was never fetched'),
     )
   }
+  const early = commit !== undefined && 'from' in commit ? 'acknowledge-first' : 'commit-first'
   const never = `it was never fetched again, and ${to} has no output for it`
   if (last?.isTransactional === true)
     return told(
@@ -141,18 +154,18 @@ export function explainMissing(
   if (last !== undefined && !isAcknowledged(last)) {
     const fault = lastFault(history, last.result?.atMs ?? last.atMs)
     if (isCutShort && commit !== undefined && commit.atMs < last.atMs)
-      return told('commit-first', crash, never)
+      return told(early, crash, never)
     return told('send-error', fault, `the output was not sent again, and is not in ${to}`)
   }
   if (isCutShort && last === undefined) {
     if (commit !== undefined && commit.instance === fetched?.instance)
-      return told('commit-first', crash, never)
+      return told(early, crash, never)
     const start = (input && history.readsOf(input))?.latestStarts.find(({ atMs }) => atMs > sinceMs)
     if (start !== undefined) {
       const text = `the consumer asked for the latest offset, and began at ${start.offset}`
       return explanation(
         input,
-        'latest',
+        latest(start),
         storyOf([...traced, ...crash, { atMs: start.atMs, text }], never),
       )
     }
@@ -237,7 +250,8 @@ export function explainDuplicated(
   if (first.isTransactional) {
     const atMs = history.transactionCommits.find((each) => each >= fromMs && each < toMs)
     const text = 'the transaction was committed, without the offset of the input'
-    if (commit?.isTransactional === true) return told('unknown', ends)
+    if (commit !== undefined && ('from' in commit || commit.isTransactional))
+      return told('unknown', ends)
     return told('offsets-outside', [...(atMs === undefined ? [] : [{ atMs, text }]), ...ends])
   }
   const joinMs = history.joins.findLast((each) => each >= (fetches[0]?.atMs ?? 0) && each <= toMs)

@@ -2,14 +2,21 @@
 export { AIM_WAIT_MS, aimClause, defaultAim } from './aim.ts'
 export { ApplicationHistory, type HistoryOptions } from './application-history.ts'
 export { standardBattery } from './battery.ts'
-export { backlogs, inputTopics } from './check-consumers.ts'
+export { backlogs, fedCount, inputTopics } from './check-consumers.ts'
 export type { GroupMember, RunEvent, TopicPartition, WireEvent } from './events.ts'
 export { feedCount, feedRecord, feedsOf } from './feed.ts'
 export { type FinalLog, FinalLogs, type LogBounds } from './final-logs.ts'
 export type { ApplicationEvidence, ApplicationFinding, CheckName, Step } from './finding.ts'
 export { FrameReader } from './frame-reader.ts'
 export { withInferredExpectations } from './infer.ts'
-export { type HarnessResults, hasCaughtUp, type Judgement, judge } from './judge.ts'
+export {
+  COMMANDS_SKIPPED,
+  type HarnessResults,
+  hasCaughtUp,
+  type Judgement,
+  judge,
+} from './judge.ts'
+export { conclusiveCase, type JunitCase, junitXml } from './junit.ts'
 export { type ApplicationReport, type CheckOutcome, type FaultOutcome, reportOf } from './report.ts'
 export { reportHtml, reportJunit } from './report-markup.ts'
 export { findingLines, headlineOf, reportLines } from './report-text.ts'

@@ -15,6 +15,10 @@ import { counted, eventText, lastFault, storyOf } from './story.ts'
 /** Time without progress after which an application has finished: if its output is complete, and if it is not. */
 const QUIET_MS = { complete: 1_000, incomplete: 6_000, uncommitted: 15_000 }
 
+/** Why a run whose commands were not run proves nothing. */
+export const COMMANDS_SKIPPED =
+  'the commands of expect were not run: the application did not finish its input'
+
 /** The result of the checks. */
 export interface Judgement {
   readonly verdict: 'passed' | 'violated' | 'inconclusive'
@@ -30,12 +34,16 @@ export interface HarnessResults {
   readonly findings?: readonly ApplicationFinding[]
   /** Such as a fault that never fired. */
   readonly inconclusive?: readonly string[]
+  /** For an application that has failed under a fault, and was not started again. */
+  readonly failureRemedy?: string | undefined
+  /** The commands of `expect` were not run. */
+  readonly skipsCommands?: boolean
 }
 
 /** Runs every check. */
 export function judge(evidence: ApplicationEvidence, harness: HarnessResults = {}): Judgement {
   const lost = lostRecords(evidence)
-  const failures = checkFailures(evidence)
+  const failures = checkFailures(evidence, harness)
   const found = [
     ...failures,
     ...checkLost(evidence, lost),
@@ -51,10 +59,15 @@ export function judge(evidence: ApplicationEvidence, harness: HarnessResults = {
   )
   const all = [...found, ...compared, ...(harness.findings ?? [])]
   const violations = all.filter(({ severity }) => severity === 'violation')
-  const notes = all.filter(
-    ({ severity, remedy }) =>
-      severity === 'note' && !violations.some((each) => each.remedy === remedy),
-  )
+  const isTold = ({ check, remedy, record }: ApplicationFinding): boolean =>
+    violations.some(
+      (each) =>
+        (remedy !== undefined && each.remedy === remedy) ||
+        (check === 'committed-unfetched' &&
+          each.check === 'output-missing' &&
+          each.record?.topic === record?.topic),
+    )
+  const notes = all.filter((each) => each.severity === 'note' && !isTold(each))
   const silence = silenceOf(evidence)
   const inconclusive =
     silence === undefined
@@ -62,6 +75,7 @@ export function judge(evidence: ApplicationEvidence, harness: HarnessResults = {
           ...unread(evidence, isSettled),
           ...comparisons.flatMap(({ obstacle }) => obstacle ?? []),
           ...(harness.inconclusive ?? []),
+          ...(harness.skipsCommands === true ? [COMMANDS_SKIPPED] : []),
         ]
       : [silence]
   const verdict = inconclusive.length > 0 ? 'inconclusive' : 'passed'
@@ -98,10 +112,7 @@ export function hasCaughtUp(evidence: ApplicationEvidence): boolean {
     last?.atMs ?? 0,
   )
   const quietMs = endMs - activeMs
-  const isCommitted = reads.every((each) => {
-    const lastOffset = logs.of(each)?.records.at(-1)?.offset ?? -1
-    return Math.max(0, ...each.committedOffsets().values()) > lastOffset
-  })
+  const isCommitted = reads.every((each) => each.areDone(logs.of(each)?.records ?? []))
   const hasCommand = plan.expect?.some((each) => 'command' in each) === true
   // Retries of the last failed sends, and writes to an outside store, are not visible until they happen.
   const isCertain = isComplete && !hasCommand && outputs.size > 0
@@ -111,15 +122,20 @@ export function hasCaughtUp(evidence: ApplicationEvidence): boolean {
   const isOpen = comparisons.some(({ missing }) =>
     missing.some(({ inputs }) =>
       inputs.some((input) => {
-        const committed = history.readsOf(input)?.committedOffsets().values() ?? []
-        return Math.max(0, ...committed) <= input.record.offset
+        const reads = history.readsOf(input)
+        const { offset } = input.record
+        const isSkipped = reads?.latestStarts.some((start) => start.offset > offset) === true
+        return !isSkipped && reads?.isDone(offset) !== true
       }),
     ),
   )
   return (!isOpen || history.counts.commits === 0) && quietMs >= QUIET_MS.uncommitted
 }
 
-function checkFailures({ history, isInferred }: ApplicationEvidence): ApplicationFinding[] {
+function checkFailures(
+  { history, isInferred }: ApplicationEvidence,
+  { failureRemedy }: HarnessResults,
+): ApplicationFinding[] {
   const failures = history.events.filter((event) => event.type === 'exited' && event.isFailure)
   const [first] = failures
   if (first?.type !== 'exited') return []
@@ -144,16 +160,21 @@ function checkFailures({ history, isInferred }: ApplicationEvidence): Applicatio
       summary: `${eventText(shown)}${failures.length > 1 ? `, ${failures.length} times` : ''}`,
       count: 0,
       story: storyOf(fault, eventText(shown), shown.atMs),
+      ...(failureRemedy !== undefined &&
+        fault.length > 0 &&
+        !wasRestarted && { remedy: failureRemedy }),
       ...(shown.output && { output: shown.output }),
     },
   ]
 }
 
-function silenceOf({ history }: ApplicationEvidence): string | undefined {
+function silenceOf({ history, isInferred }: ApplicationEvidence): string | undefined {
   const { requests, fetched } = history.counts
   if (history.sends.counts.sent > 0 || fetched > 0) return undefined
-  if (requests === 0) return 'no traffic: the application never connected to the cluster'
-  return 'no traffic: the application connected, but neither sent nor received a record'
+  if (requests === 0)
+    return 'no traffic: the application never connected to the cluster, whose address is in KAFKA_BROKERS'
+  const hint = isInferred === true ? '; name its topics and feeds in a file' : ''
+  return `no traffic: the application connected, but neither sent nor received a record${hint}`
 }
 
 function unread(evidence: ApplicationEvidence, isSettled: boolean): string[] {

@@ -34,12 +34,18 @@ export interface Commit extends Moment {
   isAhead: boolean
 }
 
+/** Records that a member of a share group has accepted or rejected, which takes the place of a commit there. */
+export interface Acknowledgement extends OffsetRange, Moment {
+  readonly group: string
+}
+
 /** The fetches and commits of one partition. */
 export class PartitionReads implements TopicPartition {
   readonly topic: string
   readonly partition: number
   readonly fetches: Fetched[] = []
   readonly commits: Commit[] = []
+  readonly acknowledgements: Acknowledgement[] = []
   /** Ranges that a consumer jumped over while it kept the partition: seeks. */
   readonly seeks: OffsetRange[] = []
   /** Where instances began to read after they had asked for the latest offset. */
@@ -50,6 +56,7 @@ export class PartitionReads implements TopicPartition {
   next = 0
   lastRequestAtMs = 0
   #ranges: OffsetRange[] = []
+  #acknowledged: OffsetRange[] = []
   #latest: number | undefined
   #session: number | undefined
 
@@ -64,6 +71,32 @@ export class PartitionReads implements TopicPartition {
 
   wasFetched(offset: number): boolean {
     return this.#ranges.some(({ from, to }) => from <= offset && offset < to)
+  }
+
+  /** The first commit or acknowledgement by which a group gave up the record at this offset. */
+  commitOf(offset: number): Commit | Acknowledgement | undefined {
+    return (
+      this.commits.find((each) => !each.isRefused && each.offset > offset) ??
+      this.acknowledgements.find(({ from, to }) => from <= offset && offset < to)
+    )
+  }
+
+  /** Whether a group has committed past this offset, or acknowledged it. */
+  isDone(offset: number): boolean {
+    if (this.#acknowledged.some(({ from, to }) => from <= offset && offset < to)) return true
+    return Math.max(0, ...this.committedOffsets().values()) > offset
+  }
+
+  /** Whether that holds for all these records, which are in the order of their offsets. */
+  areDone(records: readonly { readonly offset: number }[]): boolean {
+    const decisive = this.#acknowledged.length > 0 ? records : records.slice(-1)
+    return decisive.every(({ offset }) => this.isDone(offset))
+  }
+
+  acknowledge(acknowledgement: Acknowledgement): void {
+    const { from, to } = acknowledgement
+    append(this.acknowledgements, acknowledgement)
+    this.#acknowledged = merged([...this.#acknowledged, { from, to }])
   }
 
   /** The last offset of each group that has committed here. */

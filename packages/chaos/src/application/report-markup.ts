@@ -1,91 +1,91 @@
 // A report as JUnit XML, and as an HTML page without scripts or external files.
 import type { ApplicationFinding } from './finding.ts'
+import { conclusiveCase, escaped, type JunitCase, junitXml } from './junit.ts'
 import type { ApplicationReport } from './report.ts'
-import { findingLines, firedText, headlineOf, trafficLine, verdictLine } from './report-text.ts'
+import {
+  findingLines,
+  firedText,
+  headlineOf,
+  recordLine,
+  subjectRows,
+  trafficLine,
+  verdictLine,
+} from './report-text.ts'
 import { seconds } from './story.ts'
 
-const STYLE = `body{font:15px/1.5 system-ui,sans-serif;max-width:60rem;margin:2rem auto;padding:0 1rem;color-scheme:light dark}
-pre{overflow-x:auto;padding:.75rem;background:#8881}td{padding:.1rem 1rem .1rem 0;vertical-align:top}
-h2{font-size:1.1rem;margin-top:2rem}.passed{color:#1a7f37}.violated{color:#d1242f}.inconclusive,.noted{color:#9a6700}.skipped{color:#777}`
-
-/** Text for XML and HTML; characters that XML 1.0 forbids become escapes. */
-function escaped(text: string): string {
-  return text
-    .replace(
-      /[^\n\t\P{Cc}]|[\p{Cs}\ufffe\uffff]/gu,
-      (each) => `\\u${each.charCodeAt(0).toString(16).padStart(4, '0')}`,
-    )
-    .replace(/[&<>"']/g, (each) => `&#${each.charCodeAt(0)};`)
-}
-
-function details(finding: ApplicationFinding): string {
-  return escaped([headlineOf(finding), ...findingLines(finding)].join('\n'))
-}
+const STYLE = `:root{color-scheme:light dark;--good:#1a7f37;--bad:#d1242f;--doubt:#9a6700}
+@media(prefers-color-scheme:dark){:root{--good:#56d364;--bad:#ff7b72;--doubt:#e3b341}}
+body{font:15px/1.5 system-ui,sans-serif;max-width:60rem;margin:2rem auto;padding:0 1rem;overflow-wrap:anywhere}
+h1{font-size:1.5rem;white-space:pre-wrap}h2{font-size:1.1rem;margin:2rem 0 .5rem}table{border-spacing:0}
+td{padding:.1rem 1rem .1rem 0;vertical-align:top}td:first-child{white-space:nowrap}
+pre{white-space:pre-wrap;padding:.75rem;background:#8882}section{border-left:3px solid;padding-left:1rem}
+section>:not(h2){color:CanvasText}.time{text-align:right;font-variant-numeric:tabular-nums}.time,.skipped{color:#888}
+.passed{color:var(--good)}.violated{color:var(--bad)}.inconclusive,.noted{color:var(--doubt)}`
 
 /** One test case for each check, and one that has an error if the run was inconclusive. */
 export function reportJunit(report: ApplicationReport): string {
-  const name = escaped(report.name)
-  const testCase = (title: string, body: string): string =>
-    `    <testcase classname="${name}" name="${escaped(title)}">${body}</testcase>`
-  const cases = report.checks.map(({ check, title, status }) => {
+  const cases = report.checks.map(({ check, title: name, status }): JunitCase => {
+    if (status === 'passed') return { name }
+    if (status === 'skipped') return { name, outcome: { element: 'skipped' } }
     const findings = report.findings.filter((each) => each.check === check)
-    const text = findings.map(details).join('\n\n')
-    const message = escaped(findings[0]?.summary ?? '')
-    const bodies = {
-      passed: '',
-      skipped: '<skipped/>',
-      noted: `<system-out>${text}</system-out>`,
-      violated: `<failure type="${check}" message="${message}">${text}</failure>`,
-    }
-    return testCase(title, bodies[status])
+    const text = findings
+      .map((each) => [headlineOf(each), ...findingLines(each)].join('\n'))
+      .join('\n\n')
+    if (status === 'noted') return { name, outcome: { element: 'system-out', text } }
+    const message = findings[0]?.summary ?? ''
+    return { name, outcome: { element: 'failure', type: check, message, text } }
   })
-  const reasons = escaped(report.inconclusive.join('; '))
-  const error = reasons === '' ? '' : `<error type="inconclusive" message="${reasons}"/>`
-  cases.push(testCase('the run is conclusive', error))
-  const count = (status: string): number =>
-    report.checks.filter((each) => each.status === status).length
-  const totals = `tests="${cases.length}" failures="${count('violated')}" errors="${error === '' ? 0 : 1}" skipped="${count('skipped')}" time="${report.durationMs / 1000}"`
+  return junitXml(report.name, report.durationMs, [...cases, conclusiveCase(report.inconclusive)])
+}
+
+type Row = readonly [name: string, text: string, style?: string]
+
+function table(rows: readonly Row[]): string {
+  const cells = rows.map(
+    ([name, text, style = '']) => `<tr><td class="${style}">${escaped(name)}<td>${escaped(text)}`,
+  )
+  return `<table>${cells.join('\n')}</table>`
+}
+
+function section(title: string, rows: readonly Row[]): string {
+  return rows.length === 0 ? '' : `<h2>${title}</h2>${table(rows)}`
+}
+
+function findingHtml(finding: ApplicationFinding): string {
+  const { severity, record, story, output = [], remedy } = finding
+  const style = severity === 'note' ? 'noted' : 'violated'
   return [
-    '<?xml version="1.0" encoding="UTF-8"?>',
-    '<testsuites>',
-    `  <testsuite name="${name}" ${totals}>`,
-    ...cases,
-    '  </testsuite>',
-    '</testsuites>',
-    '',
+    `<section class="${style}"><h2>${escaped(headlineOf(finding))}</h2>`,
+    ...recordLine(record).map((line) => `<p><code>${escaped(line)}</code></p>`),
+    table(story.map(({ atMs, text }) => [`${(atMs / 1000).toFixed(3)} s`, text, 'time'])),
+    output.length === 0 ? '' : `<pre>${escaped(output.join('\n'))}</pre>`,
+    remedy === undefined ? '' : `<p><strong>Remedy:</strong> ${escaped(remedy)}</p>`,
+    '</section>',
   ].join('\n')
 }
 
 /** The verdict, the findings, the report card and the timeline. */
 export function reportHtml(report: ApplicationReport): string {
-  const table = (title: string, rows: readonly (readonly [string, string, string?])[]): string =>
-    `<h2>${title}</h2><table>${rows
-      .map(
-        ([first, second, style = '']) =>
-          `<tr><td class="${style}">${escaped(first)}<td>${escaped(second)}`,
-      )
-      .join('\n')}</table>`
+  const { name, verdict, checks, faults, timeline } = report
   return [
     '<!doctype html><html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width">',
-    `<title>${escaped(`${report.name}: ${report.verdict}`)}</title><style>${STYLE}</style>`,
-    `<h1 class="${report.verdict}">${escaped(verdictLine(report))}</h1>`,
+    `<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">`,
+    `<title>${escaped(`${name}: ${verdict}`)}</title><style>${STYLE}</style>`,
+    `<h1 class="${verdict}">${escaped(verdictLine(report))}</h1>`,
     ...report.inconclusive.map((reason) => `<p>${escaped(reason)}</p>`),
-    `<p>${escaped(`Seed ${report.seed}; ${trafficLine(report)}.`)}</p>`,
-    ...report.findings.map(
-      (each) =>
-        `<h2 class="${each.severity === 'note' ? 'noted' : 'violated'}">${escaped(headlineOf(each))}</h2><pre>${escaped(findingLines(each).join('\n'))}</pre>`,
-    ),
-    table(
+    table([...subjectRows(report), ['records', trafficLine(report)], ['seed', report.seed]]),
+    ...report.findings.map(findingHtml),
+    section(
       'Checks',
-      report.checks.map(({ status, title }) => [status, title, status]),
+      checks.map(({ status, title }) => [status, title, status]),
     ),
-    table(
+    section(
       'Faults',
-      report.faults.map((each) => [each.name, firedText(each)]),
+      faults.map((each) => [each.name, firedText(each)]),
     ),
-    table(
+    section(
       'Timeline',
-      report.timeline.map(({ atMs, text }) => [seconds(atMs), text]),
+      timeline.map(({ atMs, text }) => [seconds(atMs), text, 'time']),
     ),
     '</html>\n',
   ].join('\n')

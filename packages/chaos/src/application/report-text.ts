@@ -1,4 +1,5 @@
 // A report as lines of text. Users' text is not escaped here: each output does that in its own way.
+import type { Expectation } from '../plan/application.ts'
 import type { ApplicationFinding } from './finding.ts'
 import type { ApplicationReport, FaultOutcome } from './report.ts'
 import { counted, seconds } from './story.ts'
@@ -16,9 +17,8 @@ export function headlineOf({ severity, summary, blame }: ApplicationFinding): st
 
 /** The record, its story and the remedy. */
 export function findingLines({ record, story, remedy, output = [] }: ApplicationFinding): string[] {
-  const offset = record?.offset === undefined ? '' : ` offset ${record.offset}`
   return [
-    ...(record ? [`${record.label}, ${record.topic}-${record.partition}${offset}`] : []),
+    ...recordLine(record),
     ...story.map(({ atMs, text }) => `${(atMs / 1000).toFixed(3).padStart(9)} s  ${text}`),
     ...output.map((line) => `  | ${line}`),
     ...(remedy === undefined ? [] : [`remedy: ${remedy}`]),
@@ -39,6 +39,33 @@ export function trafficLine({ traffic }: ApplicationReport): string {
   return `sent ${sent}, acknowledged ${acknowledged}, fetched ${fetched}, ${counted(commits, 'commit')}${limit}`
 }
 
+/** What was checked: the topics, the groups and the expectations. */
+export function subjectRows({
+  topics,
+  groups,
+  expect,
+}: ApplicationReport): (readonly [name: string, text: string])[] {
+  const rows: (readonly [string, string])[] = [
+    ['topics', topics.join(', ')],
+    ['groups', groups.join(', ')],
+    ...expect.map((each) => ['expect', expectationText(each)] as const),
+  ]
+  return rows.filter(([, text]) => text !== '')
+}
+
+function expectationText(expectation: Expectation): string {
+  if ('command' in expectation) return [expectation.command].flat().join(' ')
+  const { from = 'what is sent', to, by, delivery, ordered } = expectation
+  return `${from} to ${to} by ${by}, ${delivery}${ordered ? ', ordered' : ''}`
+}
+
+/** The record that a finding is told through. */
+export function recordLine(record: ApplicationFinding['record']): string[] {
+  if (record === undefined) return []
+  const offset = record.offset === undefined ? '' : ` offset ${record.offset}`
+  return [`${record.label}, ${record.topic}-${record.partition}${offset}`]
+}
+
 /** The last line. */
 export function verdictLine(report: ApplicationReport): string {
   const violations = report.findings.filter(({ severity }) => severity === 'violation')
@@ -57,15 +84,7 @@ export function reportLines(report: ApplicationReport): string[] {
   })
   return [
     ...report.faults.map((each) => `fault     ${each.name.padEnd(width)}  ${firedText(each)}`),
-    ...(report.topics.length > 0 ? [`topics    ${report.topics.join(', ')}`] : []),
-    ...(report.groups.length > 0 ? [`groups    ${report.groups.join(', ')}`] : []),
-    ...report.expect.flatMap((each) =>
-      'to' in each
-        ? [
-            `expect    ${each.from ?? 'what is sent'} to ${each.to} by ${each.by}, ${each.delivery}${each.ordered ? ', ordered' : ''}`,
-          ]
-        : [],
-    ),
+    ...subjectRows(report).map(([name, text]) => `${name.padEnd(8)}  ${text}`),
     `records   ${trafficLine(report)}`,
     '',
     ...report.checks.map(({ status, title }) => `${status.padEnd(8)}  ${title}`),

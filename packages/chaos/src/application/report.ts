@@ -1,5 +1,7 @@
 // The report of a run with an application, as plain data; it is the JSON output, and the other formats render it.
 import type { Expectation } from '../plan/application.ts'
+import { backlogs } from './check-consumers.ts'
+import { compareAll } from './check-expectations.ts'
 import type { ApplicationEvidence, ApplicationFinding, CheckName, Step } from './finding.ts'
 import { type HarnessResults, type Judgement, judge } from './judge.ts'
 import { eventText } from './story.ts'
@@ -18,7 +20,7 @@ export interface FaultOutcome {
 export interface CheckOutcome {
   readonly check: CheckName
   readonly title: string
-  /** `skipped`: the application did nothing that this check is about. */
+  /** `skipped`: the application did nothing that this check is about, or did not get far enough. */
   readonly status: 'passed' | 'violated' | 'noted' | 'skipped'
 }
 
@@ -61,7 +63,7 @@ export function reportOf(
     groups: [...new Set([...groups, ...history.groups])].sort(),
     expect: plan.expect ?? [],
     faults: harness.faults,
-    checks: checksOf(evidence, judgement.findings),
+    checks: checksOf(evidence, judgement.findings, harness),
     timeline: history.events
       .filter(({ type }) => type !== 'leader')
       .map((event) => ({ atMs: event.atMs, text: eventText(event) })),
@@ -69,9 +71,15 @@ export function reportOf(
 }
 
 function checksOf(
-  { plan, history }: ApplicationEvidence,
+  evidence: ApplicationEvidence,
   findings: readonly ApplicationFinding[],
+  { skipsCommands = false }: HarnessResults,
 ): CheckOutcome[] {
+  const { plan, history } = evidence
+  // Output may be missing without a finding of its own: after a failure, or with input left.
+  const isComplete = compareAll(evidence).every(
+    ({ missing, obstacle }) => missing.length === 0 && obstacle === undefined,
+  )
   const sends = history.sends.counts.sent > 0
   const reads = history.counts.fetched > 0
   const expect = plan.expect ?? []
@@ -83,12 +91,16 @@ function checksOf(
     ['duplicated-by-retry', 'retries store no record twice', sends],
     ['reordered-by-retry', 'retries keep the order', sends],
     ['send-abandoned', 'failed sends are repeated', sends],
-    ['committed-unfetched', 'commits skip no record', history.counts.commits > 0],
-    ['consumer-stalled', 'consumers resume', reads],
+    [
+      'committed-unfetched',
+      'commits skip no record',
+      history.reads.some(({ commits }) => commits.length > 0),
+    ],
+    ['consumer-stalled', 'consumers resume', reads && backlogs(evidence).length === 0],
     [
       'output-missing',
       'every input has its output',
-      mapped.length > 0 ? reads : reads ? false : undefined,
+      mapped.length > 0 ? reads && isComplete : reads ? false : undefined,
     ],
     [
       'output-duplicated',
@@ -103,7 +115,7 @@ function checksOf(
     [
       'command-failed',
       'the commands of expect succeed',
-      expect.some((each) => 'command' in each) ? sends || reads : undefined,
+      expect.some((each) => 'command' in each) ? !skipsCommands : undefined,
     ],
   ]
   return rows.flatMap(([check, title, applies]): CheckOutcome[] => {

@@ -3,7 +3,7 @@ import { errorOf } from '@actorlog/protocol'
 import type { ApplicationHistory } from './application-history.ts'
 import { partitionName, type RunEvent, type TopicPartition } from './events.ts'
 import type { Step } from './finding.ts'
-import type { Commit, Fetched } from './reads.ts'
+import type { Acknowledgement, Commit, Fetched } from './reads.ts'
 import { isAcknowledged, type Send } from './sends.ts'
 
 /** A longer story keeps its beginning and its end. */
@@ -47,7 +47,9 @@ export function fetchStep(
   return { atMs, text: `${verb} from ${partitionName(place)} at offset ${offset}` }
 }
 
-export function commitStep(place: TopicPartition, commit: Commit): Step {
+export function commitStep(place: TopicPartition, commit: Commit | Acknowledgement): Step {
+  if ('from' in commit)
+    return { atMs: commit.atMs, text: `share group ${commit.group} acknowledged it` }
   const how = commit.isTransactional ? ' in a transaction' : ''
   const text = `group ${commit.group} committed offset ${commit.offset} of ${partitionName(place)}${how}`
   return { atMs: commit.atMs, text }

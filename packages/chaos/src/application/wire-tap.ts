@@ -16,7 +16,8 @@ const PENDING_MAX = 4_096
 
 /** The two directions of one connection. The bytes may be cut anywhere, and are copied. */
 export interface TappedConnection {
-  request(bytes: Uint8Array): void
+  /** False if the bytes must not reach the broker. */
+  request(bytes: Uint8Array): boolean
   response(bytes: Uint8Array): void
 }
 
@@ -26,10 +27,27 @@ export class WireTap {
   readonly #topicNames = new Map<string, string>()
   #connections = 0
   #requests = 0
+  /** The connections up to this number may belong to a process that has ended. */
+  #doubtedUpTo = 0
+  /** The connection whose bytes were read last. */
+  #current: { isCut: boolean } = { isCut: false }
 
   /** `emit` is called before the broker gets a request, and before a response leaves. */
   constructor(emit: (event: WireEvent) => void) {
     this.#emit = emit
+  }
+
+  /**
+   * A process has ended. A broker may still answer its waiting fetches, so the records sent on an open connection count
+   * only once that connection fetches again, as that of another process would.
+   */
+  doubtConnections(): void {
+    this.#doubtedUpTo = this.#connections
+  }
+
+  /** During the event of a request: neither it nor anything later on its connection reaches the broker. */
+  cutConnection(): void {
+    this.#current.isCut = true
   }
 
   /** The same sockets for a broker, with every accepted connection observed. */
@@ -51,8 +69,11 @@ export class WireTap {
     const connection = ++this.#connections
     const positions = new Map<string, number>()
     const pending = new Map<number, { headerVersion: number; decode: ResponseDecoder }>()
-    const shared = { broker, connection, positions, topicNames: this.#topicNames, emit: this.#emit }
-    const request = framesTo((reader) => {
+    const emit = this.#emitterOf(connection)
+    const shared = { broker, connection, positions, topicNames: this.#topicNames, emit }
+    const state = { isCut: false }
+    const read = framesTo((reader) => {
+      if (state.isCut) return
       const { apiKey, apiVersion: version, correlationId, clientId } = readRequestHeader(reader)
       if (clientId === HARNESS_CLIENT_ID || !isKnown(apiKey, version)) return
       const decode = decodeRequest(apiKey, reader, {
@@ -72,7 +93,29 @@ export class WireTap {
       if (waiting.headerVersion >= 1) reader.skipTags()
       waiting.decode(reader)
     })
+    const request = (bytes: Uint8Array): boolean => {
+      this.#current = state
+      read(bytes)
+      return !state.isCut
+    }
     return { request, response }
+  }
+
+  #emitterOf(connection: number): (event: WireEvent) => void {
+    let held: WireEvent[] = []
+    /** The doubt that this connection has outlived. */
+    let clearedUpTo = 0
+    return (event) => {
+      const isDoubted = connection <= this.#doubtedUpTo && clearedUpTo < this.#doubtedUpTo
+      if (event.type === 'fetched' && isDoubted) return void held.push(event)
+      if (event.type === 'fetch' && held.length > 0) {
+        const received = held
+        held = []
+        clearedUpTo = this.#doubtedUpTo
+        for (const each of received) this.#emit(each)
+      }
+      this.#emit(event)
+    }
   }
 }
 
@@ -115,8 +158,7 @@ function tapped(socket: Socket, connection: TappedConnection): Socket {
         return memory
       }
       const received = (length: number): void => {
-        connection.request(memory.subarray(0, length))
-        receiver.received(length)
+        if (connection.request(memory.subarray(0, length))) receiver.received(length)
       }
       socket.start({ buffer, received }, events)
     },

@@ -18,6 +18,8 @@ export interface Finding {
   readonly explanation?: readonly string[]
   /** For an error that ended the run: the calls that led to it, innermost first. */
   readonly stack?: readonly string[]
+  /** For the user's application: equal for findings of one checker that have the same cause. */
+  readonly cause?: string
 }
 
 /** Limit per checker and run: more add no information. */

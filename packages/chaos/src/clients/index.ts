@@ -10,6 +10,7 @@ export type {
   Dialect,
 } from './caller.ts'
 export { Connections, type ConnectionsParts } from './connections.ts'
+export { Coordinator } from './coordinator.ts'
 export { produceOf } from './produce-request.ts'
 export { Producer, type ProducerOptions } from './producer.ts'
 export { Sessions } from './producer-session.ts'

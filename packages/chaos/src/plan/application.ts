@@ -18,8 +18,11 @@ export type FeedParams = {
   readonly values: readonly string[]
 }
 
-/** The requests of an application that a crash or pause can wait for. */
-export const AIMS = ['commit', 'send', 'fetch', 'transaction'] as const
+/**
+ * The moments that a crash or pause can wait for: requests of the application, and `processing`, which ends when a
+ * commit arrives. A crash then keeps that commit from the broker.
+ */
+export const AIMS = ['commit', 'send', 'fetch', 'transaction', 'processing'] as const
 
 export type Aim = (typeof AIMS)[number]
 
@@ -37,6 +40,8 @@ export interface DeliveryExpectation {
 /** A command that checks an outside store, and exits with 0 if it is right. */
 export interface CommandExpectation {
   readonly command: string | readonly string[]
+  /** Empties the store before each run. */
+  readonly reset?: string | readonly string[]
 }
 
 export type Expectation = DeliveryExpectation | CommandExpectation

@@ -25,11 +25,9 @@ export function expectationsAt(field: Field): { readonly expect?: readonly Expec
 
 function expectationAt(field: Field): Expectation {
   if (field.has('command')) {
-    const command = field.fields('command').of('command')
-    if (command.isText) return { command: command.text() }
-    if (!Array.isArray(command.value) || command.value.length === 0)
-      throw command.wrong('a line for the shell, or a list of a program and its arguments')
-    return { command: command.list().map((each) => each.word()) }
+    field.fields('command', 'reset')
+    const reset = field.has('reset') ? { reset: commandAt(field.of('reset')) } : {}
+    return { command: commandAt(field.of('command')), ...reset }
   }
   field.fields('from', 'to', 'by', 'delivery', 'ordered', 'command')
   const to = field.of('to').text()
@@ -44,6 +42,13 @@ function expectationAt(field: Field): Expectation {
     delivery: field.of('delivery').choice(['at-least-once', 'exactly-once'], 'at-least-once'),
     ordered: field.of('ordered').flag(false),
   }
+}
+
+function commandAt(field: Field): string | readonly string[] {
+  if (field.isText && field.text().trim() !== '') return field.text()
+  if (!Array.isArray(field.value) || field.value.length === 0)
+    throw field.wrong('a line for the shell, or a list of a program and its arguments')
+  return field.list().map((each) => each.word())
 }
 
 /** The `after` field of a fault; empty if there is none. */

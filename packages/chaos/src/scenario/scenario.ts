@@ -36,7 +36,11 @@ export type ScenarioExpectation =
       readonly ordered?: boolean
     }
   /** A line for the shell, or a program and its arguments; it must exit with 0. */
-  | { readonly command: string | readonly string[] }
+  | {
+      readonly command: string | readonly string[]
+      /** Empties the store before each run; a simulation needs it to run more than once. */
+      readonly reset?: string | readonly string[]
+    }
 
 /** The brokers: three by default. */
 export interface ScenarioCluster {

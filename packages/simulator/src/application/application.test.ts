@@ -1,4 +1,5 @@
 // Ordinary kafkajs scripts in virtual time: their bugs are found from the wire, and their corrected twins pass.
+import { LONG } from '@actorlog/assert/long-tests'
 import { compileScenario, type Scenario } from '@actorlog/chaos/scenario'
 import t from 'tap'
 import { simulate } from '../run/simulate.ts'
@@ -42,6 +43,32 @@ t.test('a crash just after a commit finds a script that commits first', async (t
   t.equal(fired[0]?.count, 1)
   t.match(findings, [{ checker: 'output-missing', sentence: /1 record of orders never reached/ }])
 })
+
+t.test(
+  'a crash after processing loses the commit, so the record is processed again',
+  LONG,
+  async (t) => {
+    const scenario: Scenario = {
+      ...billing,
+      faults: [{ at: '4s', kind: 'crash-client', after: 'processing', params: { downMs: 500 } }],
+      expect: [{ from: 'orders', to: 'invoices', delivery: 'exactly-once' }],
+    }
+    const { findings } = await run(scenario, 'billing')
+    t.match(findings, [{ checker: 'output-duplicated', sentence: /^1 record of orders/ }])
+    t.match(findings[0]?.explanation?.join('\n'), /killed just before its commit.*fetched again/s)
+  },
+)
+
+t.test(
+  'the next instance does not wait for the session of the one that was killed',
+  LONG,
+  async (t) => {
+    const crash = { kind: 'crash-client', after: 'send', params: { downMs: 100 } } as const
+    const faults = [4_000, 5_000].map((at) => ({ ...crash, at }))
+    const { fired } = await run({ ...billing, time: '9s', faults }, 'billing')
+    t.match(fired, [{ count: 1 }, { count: 1 }])
+  },
+)
 
 t.test('its twin survives crashes and pauses, in two identical runs', async (t) => {
   const pause = { at: '0s', kind: 'pause-client', params: { ms: 300 } }

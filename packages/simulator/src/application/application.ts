@@ -5,8 +5,9 @@ import {
   type ApplicationEvidence,
   type ApplicationFinding,
   ApplicationHistory,
+  backlogs,
+  fedCount,
   feedsOf,
-  findingLines,
   hasCaughtUp,
   headlineOf,
   inputTopics,
@@ -25,10 +26,11 @@ import { pass } from '../run/time.ts'
 import type { ApplicationOutcome } from '../run/verdict.ts'
 import type { SimWorld } from '../world/sim-world.ts'
 import { Feed } from './feed.ts'
+import { findingOf } from './finding.ts'
 import { leaderLogs } from './leader-logs.ts'
 import { ProgramFaults } from './program-faults.ts'
+import { removeMembers } from './remove-members.ts'
 
-const US_PER_MS = 1000
 /** The feed begins at the first fetch, so that a consumer which starts at the end misses nothing; or else now. */
 const FEED_WAIT_MS = 10_000
 /** A group waits for the session timeout of each member that was killed, which is 45 s by default. */
@@ -60,7 +62,7 @@ export class Application {
     this.#world = world
     this.#failed = failed
     this.history = new ApplicationHistory({ now: () => world.nowMs, expect: plan.expect })
-    this.faults = new ProgramFaults(world, this.history, this.#programs)
+    this.faults = new ProgramFaults(world, this.history, this.#programs, plan.troubleMs)
     const isProgram = (host: string): boolean =>
       this.#programs.some(({ client }) => host === `client-${client}`)
     world.tap.attach(this.history.tap, isProgram)
@@ -74,7 +76,7 @@ export class Application {
         clients: world.clients,
         later: (ms, due) => world.later(ms, due),
         mayRestart: () => this.#hasFaults,
-        restarted: () => this.history.note({ type: 'started' }),
+        restarted: () => this.#restarted(),
         exited: (exit, isFinal) => {
           const isLast = this.#programs.every(({ hasEnded }) => hasEnded) && !this.#isStopped
           if (exit.isFailure || isLast) this.history.note({ type: 'exited', ...exit })
@@ -132,25 +134,32 @@ export class Application {
   verdict(): { readonly findings: readonly Finding[]; readonly outcome: ApplicationOutcome } {
     const hanging = this.#isStopped ? this.#programs.filter(({ hasEnded }) => !hasEnded) : []
     const unwritten = this.#feeds.reduce((sum, { queued }) => sum + queued, 0)
-    const hasCommand = this.#plan.expect?.some((each) => 'command' in each) === true
-    const { findings, inconclusive } = judge(this.#evidence(), {
+    const evidence = this.#evidence()
+    const { findings, inconclusive } = judge(evidence, {
       findings: hanging.map(({ id }) => this.#hangs(id)),
-      inconclusive: [
-        ...(unwritten > 0 ? [`the feed could not write ${unwritten} of its records`] : []),
-        ...(hasCommand ? ['the commands of expect run only under `actorlog chaos run`'] : []),
-      ],
+      inconclusive: unwritten > 0 ? [`the feed could not write ${unwritten} of its records`] : [],
     })
     const { sent, acknowledged } = this.history.sends.counts
     const { fetched, commits } = this.history.counts
     const isViolation = ({ severity }: ApplicationFinding): boolean => severity === 'violation'
     return {
-      findings: findings.filter(isViolation).map((each) => this.#findingOf(each)),
+      findings: findings.filter(isViolation).map((each) => findingOf(each, this.#world.nowMs)),
       outcome: {
         traffic: { sent, acknowledged, fetched, commits },
         notes: findings.filter((each) => !isViolation(each)).map(headlineOf),
         inconclusive,
+        fed: fedCount(evidence),
+        hasFinished: sent + fetched > 0 && backlogs(evidence).length === 0,
       },
     }
+  }
+
+  #restarted(): void {
+    const members = [...this.history.members.values()]
+    // The history does not say which of several programs a member belongs to.
+    if (this.#programs.length === 1 && members.length > 0)
+      removeMembers(this.#world.clients.open(), members)
+    this.history.note({ type: 'started' })
   }
 
   #hasCaughtUp(): boolean {
@@ -198,18 +207,6 @@ export class Application {
       count: 0,
       story: [{ atMs: this.#world.nowMs, text: summary }],
       remedy: 'return from the default function when `signal` is aborted',
-    }
-  }
-
-  #findingOf(finding: ApplicationFinding): Finding {
-    const { check, story, record } = finding
-    return {
-      checker: check,
-      sentence: headlineOf(finding),
-      atUs: Math.round((story.at(-1)?.atMs ?? this.#world.nowMs) * US_PER_MS),
-      ...(record && { topic: record.topic, partition: record.partition }),
-      operations: [],
-      explanation: findingLines(finding),
     }
   }
 }

@@ -18,10 +18,17 @@ export class ProgramFaults {
   readonly #world: World
   readonly #history: ApplicationHistory
   readonly #programs: readonly HostedProgram[]
+  readonly #troubleMs: number
   readonly #waiting = new Set<Removal>()
   #unaimed = 0
 
-  constructor(world: World, history: ApplicationHistory, programs: readonly HostedProgram[]) {
+  constructor(
+    world: World,
+    history: ApplicationHistory,
+    programs: readonly HostedProgram[],
+    troubleMs: number,
+  ) {
+    this.#troubleMs = troubleMs
     this.#world = world
     this.#history = history
     this.#programs = programs
@@ -38,10 +45,12 @@ export class ProgramFaults {
     if (!this.takes(fault)) return false
     const { when, after } = fault
     const act = (aim: Aim | undefined): void => this.#act(fault, begun, aim)
-    if (after !== undefined) this.#wait(after, undefined, act)
-    else if ('atMs' in when)
-      this.#wait(defaultAim(this.#history, this.#unaimed++), AIM_WAIT_MS, act)
-    else act(undefined)
+    if (after !== undefined) this.#wait(fault, after, undefined, act)
+    else if ('atMs' in when) {
+      // A fault that named no moment acts before healing, aimed or not.
+      const msMax = Math.max(0, Math.min(AIM_WAIT_MS, this.#troubleMs - when.atMs - 1))
+      this.#wait(fault, defaultAim(this.#history, this.#unaimed++), msMax, act)
+    } else act(undefined)
     return true
   }
 
@@ -50,7 +59,12 @@ export class ProgramFaults {
     for (const cancel of [...this.#waiting]) cancel()
   }
 
-  #wait(aim: Aim | undefined, msMax: number | undefined, act: (aim?: Aim) => void): void {
+  #wait(
+    { kind }: PlannedFault,
+    aim: Aim | undefined,
+    msMax: number | undefined,
+    act: (aim?: Aim) => void,
+  ): void {
     if (aim === undefined) return act()
     const cancel = (): void => {
       unsubscribe()
@@ -60,7 +74,8 @@ export class ProgramFaults {
     const unsubscribe = this.#history.onAim((reached) => {
       if (reached !== aim) return
       cancel()
-      // Deferred, so that the broker gets the request.
+      if (kind === CRASH && aim === 'processing') this.#history.withholdCommit()
+      // Deferred, so that the broker gets any other request.
       this.#world.later(0, () => act(aim))
     })
     const timedOut = (): void => {

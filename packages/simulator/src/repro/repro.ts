@@ -33,7 +33,7 @@ export function reproOf(
 ): Repro {
   const kept = findings
     .slice(0, FINDINGS_KEPT)
-    .map(({ explanation: _, stack: __, ...finding }) => ({
+    .map(({ explanation: _, stack: __, cause: ___, ...finding }) => ({
       ...finding,
       sentence: finding.sentence.slice(0, SENTENCE_MAX),
       operations: finding.operations.slice(0, OPERATIONS_KEPT),

@@ -125,7 +125,9 @@ class Run {
       const { findings } = application.verdict()
       throw new EarlyEnd(findings.find(({ checker }) => checker === 'application-failed'))
     })
-    application.history.onAim((aim) => this.#faults.ended({ f: aim, outcome: 'ok' }))
+    application.history.onAim((aim) => {
+      if (aim !== 'processing') this.#faults.ended({ f: aim, outcome: 'ok' })
+    })
     this.#faults.intercept = (fault, begun) => application.faults.begin(fault, begun)
     this.#faults.firstAct = (fault, text) => application.faultActed(fault, text)
     return application

@@ -45,6 +45,10 @@ export interface ApplicationOutcome {
   readonly notes: readonly string[]
   /** Why a run without findings proves nothing. */
   readonly inconclusive: readonly string[]
+  /** The records in the fed topics. */
+  readonly fed: number
+  /** It has worked, and has fetched all its input: the commands of `expect` can check its store. */
+  readonly hasFinished: boolean
 }
 
 /** The outcome of one run. */

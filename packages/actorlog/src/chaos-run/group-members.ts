@@ -1,14 +1,16 @@
-// Makes an application's group rebalance: a member joins and leaves. It sends plain requests, because it must name
-// the application's own assignor, and must never fetch or commit.
+// Changes the members of an application's group: one joins and leaves, or all are removed. It sends plain requests,
+// because it must name the application's own assignor, and must never fetch or commit.
 
 import { randomUUID } from 'node:crypto'
 import { connect } from 'node:net'
 import { Reader } from '@actorlog/bytes'
 import { FrameReader, type GroupMember, HARNESS_CLIENT_ID } from '@actorlog/chaos/application'
+import type { GroupDescription } from '@actorlog/client'
 import { type Api, encodeRequest, errorCodes, readResponseHeader } from '@actorlog/protocol'
 import { joinGroupApi } from '@actorlog/protocol/client/11-join-group'
 import { leaveGroupApi } from '@actorlog/protocol/client/13-leave-group'
 import { consumerGroupHeartbeatApi } from '@actorlog/protocol/client/68-consumer-group-heartbeat'
+import { shareGroupHeartbeatApi } from '@actorlog/protocol/client/76-share-group-heartbeat'
 import { encodeSubscription } from '@actorlog/protocol/consumer-protocol'
 import { type RunContext, slept } from './run-context.ts'
 
@@ -24,21 +26,23 @@ type Send = <Q, QI, R, RI>(api: Api<Q, QI, R, RI>, version: number, request: QI)
 
 /** Joins and leaves the group of this member; resolves to whether the coordinator let it join. */
 export async function rebalance(context: RunContext, member: GroupMember): Promise<boolean> {
-  const { cluster, signal } = context
+  const { signal } = context
   const groupId = member.group
-  const [group] = await cluster.admin.describeGroups([groupId], { signal })
-  const { brokers } = await cluster.admin.describeCluster({ signal })
-  const coordinator = brokers.find(({ id }) => id === group?.coordinator)
-  if (coordinator === undefined || group?.protocolType !== 'consumer') return false
-  const send = senderTo(coordinator.host, coordinator.port, signal)
+  const { group, send } = await coordinatorOf(context, groupId, signal)
+  const topics = group.members.flatMap(({ assignment }) => assignment.map(({ topic }) => topic))
+  const own = { groupId, memberId: randomUUID() }
+  const joining = { ...own, memberEpoch: 0, subscribedTopicNames: [...new Set(topics)] }
+  if (group.protocolType === 'share') {
+    const { errorCode } = await send(shareGroupHeartbeatApi, 1, joining)
+    await slept(STAY_MS, signal)
+    await send(shareGroupHeartbeatApi, 1, { ...own, memberEpoch: -1 })
+    return errorCode === errorCodes.NONE
+  }
+  if (group.protocolType !== 'consumer') return false
   if (member.assignor === undefined) {
-    const topics = group.members.flatMap(({ assignment }) => assignment.map(({ topic }) => topic))
-    const own = { groupId, memberId: randomUUID() }
     const { errorCode } = await send(consumerGroupHeartbeatApi, 1, {
-      ...own,
-      memberEpoch: 0,
+      ...joining,
       rebalanceTimeoutMs: SESSION_MS,
-      subscribedTopicNames: [...new Set(topics)],
       topicPartitions: [],
     })
     await slept(STAY_MS, signal)
@@ -56,6 +60,33 @@ export async function rebalance(context: RunContext, member: GroupMember): Promi
   if (errorCode !== errorCodes.NONE) return false
   await send(leaveGroupApi, 1, { groupId, memberId })
   return true
+}
+
+/** Removes all members of a group. */
+export async function removeMembers(
+  context: RunContext,
+  groupId: string,
+  signal: AbortSignal,
+): Promise<void> {
+  const { group, send } = await coordinatorOf(context, groupId, signal)
+  if (group.protocolType !== 'share')
+    return await context.cluster.admin.removeGroupMembers(groupId, { signal })
+  // Kafka has no request by which an administrator removes the members of a share group.
+  for (const { memberId } of group.members)
+    await send(shareGroupHeartbeatApi, 1, { groupId, memberId, memberEpoch: -1 })
+}
+
+async function coordinatorOf(
+  { cluster }: RunContext,
+  groupId: string,
+  signal: AbortSignal,
+): Promise<{ readonly group: GroupDescription; readonly send: Send }> {
+  const [group] = await cluster.admin.describeGroups([groupId], { signal })
+  const { brokers } = await cluster.admin.describeCluster({ signal })
+  const coordinator = brokers.find(({ id }) => id === group?.coordinator)
+  if (group === undefined || coordinator === undefined)
+    throw new Error(`group ${groupId} has no coordinator`)
+  return { group, send: senderTo(coordinator.host, coordinator.port, signal) }
 }
 
 /** Each request has a connection of its own. */
