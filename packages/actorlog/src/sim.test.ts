@@ -45,7 +45,13 @@ class Caught implements Out {
 async function run(...words: readonly string[]) {
   const [stdout, stderr] = [new Caught(), new Caught()]
   const interrupted = new AbortController().signal
-  const io = { env: {}, stdin: new PassThrough(), stdout, stderr, interrupted }
+  const io = {
+    env: { PATH: process.env['PATH'] },
+    stdin: new PassThrough(),
+    stdout,
+    stderr,
+    interrupted,
+  }
   const code = await main(['sim', ...words], io)
   return { code, stdout: stdout.text, stderr: stderr.text }
 }
@@ -80,13 +86,65 @@ t.test('what breaks is shrunk, explained, written down, and happens again', asyn
 t.test('a run whose fault never fired is inconclusive', async (t) => {
   const folder = t.testdir({ 'quiet.yaml': QUIET })
   const found = join(folder, 'found')
-  const words = ['--seeds', '2', '--json', '--folder', found]
+  const junit = join(folder, 'junit.xml')
+  const words = ['--seeds', '2', '--json', '--folder', found, '--junit', junit]
   const { code, stdout } = await run(join(folder, 'quiet.yaml'), ...words)
   t.equal(code, 6)
   const told = JSON.parse(stdout)
   t.match(told, { ok: true, runs: 2, failed: 0, findings: [], neverFired: ['kill'] })
   t.match(told, { verdict: 'inconclusive', inconclusive: ['kill (F1) fired in no run'] })
+  t.match(readFileSync(junit, 'utf8'), '<error type="inconclusive" message="kill (F1) fired')
   t.notOk(existsSync(found), 'nothing is written')
+})
+
+/** Books each order in a file; with `once`, only if it is not there yet. */
+const LEDGER = `import { appendFileSync, readFileSync } from 'node:fs'
+import { Kafka } from 'kafkajs'
+const [, , file, mode] = process.argv
+const consumer = new Kafka({ brokers: process.env.KAFKA_BROKERS.split(',') })
+  .consumer({ groupId: 'ledger', sessionTimeout: 6000, maxWaitTimeInMs: 1000 })
+await consumer.subscribe({ topic: 'orders', fromBeginning: true })
+await consumer.run({ autoCommit: false, eachMessage: async ({ message: { key } }) => {
+  if (mode !== 'once' || !readFileSync(file, 'utf8').includes(key + ';')) appendFileSync(file, key + ';\\n')
+} })`
+
+t.test('a command of expect checks a store, which is reset between runs', async (t) => {
+  const folder = t.testdir({ 'ledger.mjs': LEDGER })
+  const [store, junit, html, file] = ['store', 'junit.xml', 'page.html', 'ledger.json'].map(
+    (name) => join(folder, name),
+  ) as [string, string, string, string]
+  const ledger = async (reset: string[] | undefined, mode: string, ...more: string[]) => {
+    const command = ['sh', '-c', 'wc -l <"$0"; test $(wc -l <"$0") = $ACTORLOG_FED', store]
+    const scenario = {
+      name: 'a <ledger>',
+      time: '3s',
+      cluster: {
+        brokers: 1,
+        properties: { 'offsets.topic.num.partitions': 1, 'group.initial.rebalance.delay.ms': 0 },
+      },
+      topics: [{ name: 'orders', partitions: 1 }],
+      workloads: [{ kind: 'feed', params: { topic: 'orders', rate: 2 } }],
+      faults: [{ at: '1s', kind: 'crash-client' }],
+      expect: [{ command, reset }],
+    }
+    writeFileSync(file, JSON.stringify(scenario))
+    const files = ['--junit', junit, '--html', html, '--folder', folder, '--workers', '1']
+    return await run(file, ...files, ...more, '--', 'node', join(folder, 'ledger.mjs'), store, mode)
+  }
+  t.match(await ledger(['cp', '/dev/null', store], 'once', '--seeds', '2'), { code: 0 })
+  t.match(readFileSync(junit, 'utf8'), 'failures="0" errors="0"')
+  t.match(readFileSync(html, 'utf8'), /--seed 2 -- node/)
+
+  writeFileSync(store, '')
+  const doubled = await ledger(undefined, 'always')
+  t.equal(doubled.code, 4)
+  t.match(doubled.stdout, /command-failed: the check `sh -c .*` exited with code 1/)
+  t.match(readFileSync(junit, 'utf8'), /a &#60;ledger&#62;" tests="2" failures="1" errors="0"/)
+  t.match(readFileSync(html, 'utf8'), 'command-failed')
+  const [, lines] = /\| +(\d+)/.exec(doubled.stdout) ?? []
+  t.equal(readFileSync(store, 'utf8').split('\n').length - 1, Number(lines), 'it ran only once')
+  t.match(await ledger(undefined, 'once', '--seeds', '2'), { code: 2, stderr: /needs a reset/ })
+  t.match(await ledger(['false'], 'once'), { code: 2, stderr: /expect\[0\].reset: `false` failed/ })
 })
 
 t.test('hashes can be compared, line by line', async (t) => {

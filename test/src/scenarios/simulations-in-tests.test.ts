@@ -41,6 +41,11 @@ t.test('a failure is a story, and its seed is tried first the next time', async 
   t.match(outcome, { isOk: false, runs: 1, findings: [{ seed: '7' }], neverFired: [] })
 })
 
+t.test('a test without traffic has proved nothing, and fails', async (t) => {
+  const idle = scenario({ cluster: { brokers: 1 }, time: '1s' })
+  await t.rejects(simTest(idle)(), { code: 'INCONCLUSIVE', message: /no traffic/ })
+})
+
 t.test('without a scenario seeds bring everything', async (t) => {
   const some = swarm({ brokers: 1, faults: ['none'], workloads: ['queue'] })
   const outcome = await sim(some, { seeds: 2, time: '1s' })

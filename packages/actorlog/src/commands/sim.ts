@@ -4,6 +4,7 @@ import type { Command } from 'commander'
 import { usageError } from '../command-error.ts'
 import { command, milliseconds, wholeNumber } from '../globals.ts'
 import type { Io } from '../io.ts'
+import { expectWritable } from '../output/report-file.ts'
 import type { SimFlags } from '../sim/sim-flags.ts'
 
 type Options = Readonly<Record<string, unknown>>
@@ -32,6 +33,8 @@ export function simCommand(io: Io, exit: (code: number) => void): Command {
     .option('--replay <file>', 'replay a failure')
     .option('--example', 'print an example scenario')
     .option('--folder <folder>', 'directory for reports and replay files', join('.actorlog', 'sim'))
+    .option('--junit <file>', 'also write the result as JUnit XML')
+    .option('--html <file>', 'also write the page of the first failure, or else of the last run')
     .option('--json', 'print one JSON value')
     .option('--no-color', 'disable colors')
     .option('-q, --quiet', 'print only failures and the summary')
@@ -65,6 +68,8 @@ function flagsOf(file: string | undefined, words: readonly string[], options: Op
     showsHashes: options['hashes'] === true,
     replay: text('replay'),
     folder: text('folder') as string,
+    junit: text('junit'),
+    html: text('html'),
     json: options['json'] === true,
     quiet: options['quiet'] === true,
   }
@@ -73,5 +78,6 @@ function flagsOf(file: string | undefined, words: readonly string[], options: Op
       '--replay takes no scenario: the replay file contains it',
       `actorlog sim --replay ${flags.replay}`,
     )
+  for (const path of [flags.junit, flags.html]) if (path !== undefined) expectWritable(path)
   return flags
 }

@@ -34,8 +34,10 @@ export function failureText(failure: Failure): string {
     ...(finding.stack ?? []).map((call) => `      at ${call}`),
   ]
   if (before.replays > 0) {
-    const was = `${plural(before.faults, 'fault')} and ${plural(before.operations, 'operation')}`
-    const is = `${count(faults.length)} and ${count(verdict.counts.operations)}`
+    // The requests of an application are not operations: what shrinks there is its time.
+    const isTimed = finding.cause !== undefined
+    const was = `${plural(before.faults, 'fault')} and ${isTimed ? lasting(before.troubleMs) : plural(before.operations, 'operation')}`
+    const is = `${count(faults.length)} and ${isTimed ? lasting(verdict.plan.troubleMs) : count(verdict.counts.operations)}`
     lines.push(`  shrunk in ${plural(before.replays, 'run')} from ${was} to ${is}:`)
   }
   lines.push(...storyOfFailure(failure).map((line) => `    ${line}`))

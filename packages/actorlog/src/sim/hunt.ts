@@ -6,8 +6,9 @@ import { join, relative, resolve } from 'node:path'
 import type { Plan } from '@actorlog/chaos/plan'
 import { nodeFiles } from '@actorlog/node-ports'
 import type { ShrinkStep, Verdict } from '@actorlog/simulator'
-import { type PooledRun, SimulationPool } from '@actorlog/simulator/pool'
+import type { PooledRun, SimulationPool } from '@actorlog/simulator/pool'
 import {
+  buildReport,
   type Coverage,
   type Examined,
   examine,
@@ -15,9 +16,11 @@ import {
   promiseOf,
   search,
 } from '@actorlog/simulator/search'
+import type { Io } from '../io.ts'
 import { ownCommand } from '../own-command.ts'
 import { simulationProgram } from '../start/cluster-program.ts'
 import { version } from '../version.ts'
+import { CheckingPool, isRepeatable } from './checking-pool.ts'
 import { Inconclusive } from './inconclusive.ts'
 
 /** The extent of the search, and its callbacks. */
@@ -33,6 +36,10 @@ export interface HuntOptions {
   /** Ends the search early; findings up to then count. */
   readonly signal?: AbortSignal
   readonly keepsTimeline?: boolean
+  /** For the commands of `expect`. Default: that of the process. */
+  readonly env?: Io['env']
+  /** Asks for `page`; gives the command that runs a plan again. */
+  readonly commandOf?: (plan: Plan) => string
   /** The plans are of a scenario, whose traffic and faults were asked for. Default false. */
   readonly isScenario?: boolean
   readonly searched?: (progress: Progress) => void
@@ -63,6 +70,8 @@ export interface Hunt extends Progress {
   readonly inconclusive: readonly string[]
   /** What the scenario allows its application to do, from the first run with any. */
   readonly notes: readonly string[]
+  /** With `commandOf`: the report of the first failure, or else of the last run. */
+  readonly page: string | undefined
 }
 
 /** The result in one word. */
@@ -81,10 +90,13 @@ export async function hunt(plans: Iterable<Plan>, options: HuntOptions): Promise
   const { workers, bail = false, signal, keepsTimeline = false, searched, ended } = options
   const begunMs = performance.now()
   const program = simulationProgram()
-  await using pool = new SimulationPool({
-    ...(workers === undefined ? {} : { workers }),
-    ...(program === undefined ? {} : { program }),
-  })
+  await using pool = new CheckingPool(
+    {
+      ...(workers === undefined ? {} : { workers }),
+      ...(program === undefined ? {} : { program }),
+    },
+    options.env ?? process.env,
+  )
   const doubts = new Inconclusive()
   let notes: readonly string[] = []
   const outcome = await search(pool, plans, {
@@ -100,10 +112,19 @@ export async function hunt(plans: Iterable<Plan>, options: HuntOptions): Promise
   })
   const realMs = performance.now() - begunMs
   const failures: Failure[] = []
+  const { last } = outcome
+  const onlyTimeline = last && !isRepeatable(last.verdict.plan) ? last.timeline : undefined
   for (const verdict of differing(outcome.failures))
-    failures.push(await explain(pool, verdict, options))
+    failures.push(await explain(pool, verdict, options, onlyTimeline))
   const inconclusive = outcome.failed > 0 ? [] : doubts.reasons
-  return { ...outcome, realMs, failures, inconclusive, notes }
+  let page = failures[0]?.page
+  if (page === undefined && last !== undefined && options.commandOf !== undefined) {
+    const { plan } = last.verdict
+    const isComplete = keepsTimeline || signal?.aborted === true
+    const run = isComplete ? last : await pool.run(plan, { keepsTimeline: true })
+    page = buildReport({ ...run, inconclusive, replay: options.commandOf(plan) })
+  }
+  return { ...outcome, realMs, failures, inconclusive, notes, page }
 }
 
 /** Picks one run for each broken guarantee: the one with the fewest faults. */
@@ -122,13 +143,14 @@ async function explain(
   pool: SimulationPool,
   verdict: Verdict,
   { folder, shrinkMsMax = SHRINK_MS_MAX, signal, shrunk }: HuntOptions,
+  onlyTimeline: PooledRun['timeline'] | undefined,
 ): Promise<Failure> {
   const { seed } = verdict.plan
   const file = join(folder, fileStem(verdict.plan))
   const [reproFile, reportFile] = [`${file}.json`, `${file}.html`]
   const replay = `${ownCommand()} sim --replay ${relative('.', reproFile)}`
   const unshrunk = (): Promise<Examined> =>
-    examine(pool, verdict, { shrinkMsMax: 0, version, replay })
+    examine(pool, verdict, { shrinkMsMax: 0, version, replay, onlyTimeline })
   // Shrinking ends at the signal, but the failure is still reported.
   const examined = signal?.aborted
     ? await unshrunk()
@@ -136,6 +158,7 @@ async function explain(
         shrinkMsMax,
         version,
         replay,
+        onlyTimeline,
         ...(signal === undefined ? {} : { signal }),
         ...(shrunk === undefined ? {} : { told: shrunk }),
       }).catch((error: unknown) => {

@@ -1,5 +1,6 @@
 // The actions of `actorlog sim`: a search through seeds, a detailed report of one run, a replay, an example.
 
+import { writeFileSync } from 'node:fs'
 import type { Plan } from '@actorlog/chaos/plan'
 import { readScenario, ScenarioError, wholeCatalogue } from '@actorlog/chaos/scenario'
 import { chosenKinds } from '@actorlog/chaos/swarm'
@@ -11,13 +12,15 @@ import { exitCodes } from '../exit-codes.ts'
 import { type Io, type Styles, stylesFor } from '../io.ts'
 import { jsonLine } from '../output/json.ts'
 import { count, plural } from '../output/plural.ts'
-import { printable, printableLines } from '../output/printable.ts'
+import { printable, printableLines, shellWord } from '../output/printable.ts'
 import { ProgressLine } from '../output/progress-line.ts'
 import { type Warn, warner } from '../output/warning.ts'
+import { ownCommand } from '../own-command.ts'
 import { coverageText, neverReached } from './coverage-text.ts'
 import { FIRST_LOOK } from './first-look.ts'
 import { type Hunt, type HuntOptions, hunt } from './hunt.ts'
 import { huntJson } from './hunt-json.ts'
+import { huntJunit } from './hunt-junit.ts'
 import { excusedText, failureText, neverFiredText, spanLine, storyLines } from './hunt-text.ts'
 import { readSubject, readText } from './scenario-file.ts'
 import { withScript } from './script-subject.ts'
@@ -29,22 +32,25 @@ const RANDOM_SEEDS = 1_000_000_000
 
 /** Runs the requested simulation; resolves to the exit code. */
 export async function simulate(io: Io, flags: SimFlags): Promise<number> {
-  const isFirstLook =
-    flags.file === undefined &&
-    [flags.seeds, flags.seed, flags.faults, flags.timeMs].every((each) => each === undefined)
-  const subject = isFirstLook ? readScenario(FIRST_LOOK) : await subjectOf(flags, warner(io, flags))
+  const subject = isFirstLook(flags)
+    ? readScenario(FIRST_LOOK)
+    : await subjectOf(flags, warner(io, flags))
   const seeds = flags.seeds ?? 1
   const found = await told(io, flags, seeds, plansFor(subject, flags, seeds), {
+    name: 'swarm' in subject ? 'random clusters' : (subject.name ?? 'scenario'),
     isScenario: flags.file !== undefined && !('swarm' in subject),
   })
-  if (isFirstLook && !flags.json && !flags.quiet) io.stdout.write(goOn(io))
+  if (isFirstLook(flags) && !flags.json && !flags.quiet) io.stdout.write(goOn(io))
   return exitCodeOf(found, flags)
 }
 
 /** Runs the plan of a repro again, unchanged. */
 export async function replay(io: Io, flags: SimFlags, path: string): Promise<number> {
   const repro = understood(path, () => parseRepro(readText(path, warner(io, flags))))
-  const found = await told(io, { ...flags, shrinks: false }, 1, [repro.plan], { repro })
+  const found = await told(io, { ...flags, shrinks: false }, 1, [repro.plan], {
+    repro,
+    name: repro.plan.name,
+  })
   const verdict = found.last?.verdict
   if (!flags.json && verdict !== undefined) {
     const { reproduces, sameEvents } = replayOf(repro, verdict)
@@ -98,7 +104,11 @@ async function told(
   flags: SimFlags,
   seeds: number,
   plans: Iterable<Plan>,
-  { repro, isScenario = false }: { readonly repro?: Repro; readonly isScenario?: boolean },
+  {
+    name,
+    repro,
+    isScenario = false,
+  }: { readonly name: string; readonly repro?: Repro; readonly isScenario?: boolean },
 ): Promise<Hunt> {
   const line = new ProgressLine(io.stderr)
   const begunMs = performance.now()
@@ -110,6 +120,8 @@ async function told(
     folder: flags.folder,
     keepsTimeline: seeds === 1,
     signal: cutoff.signal,
+    env: io.env,
+    ...(flags.html === undefined ? {} : { commandOf: ({ seed }) => commandOf(flags, seed) }),
     ...(workers === undefined ? {} : { workers }),
     ...(flags.shrinks ? {} : { shrinkMsMax: 0 }),
     ...(flags.showsHashes
@@ -123,7 +135,9 @@ async function told(
     shrunk: ({ replays, faults, operations }) =>
       line.show(() => `shrinking, run ${replays}: ${faults} faults, ${operations} operations`),
   }
-  const found = await hunt(plans, options).finally(() => {
+  const found = await understoodLater(flags.file ?? flags.replay ?? name, () =>
+    hunt(plans, options),
+  ).finally(() => {
     line.end()
     cutoff.end()
   })
@@ -131,6 +145,8 @@ async function told(
   if (flags.json)
     io.stdout.write(jsonLine({ ...huntJson(found, flags.showsCoverage), ...replayed }))
   else (flags.showsHashes ? io.stderr : io.stdout).write(huntText(io, flags, found))
+  if (flags.junit !== undefined) writeFileSync(flags.junit, huntJunit(name, found))
+  if (flags.html !== undefined && found.page !== undefined) writeFileSync(flags.html, found.page)
   if (cutoff.isReached && found.runs < seeds) {
     const error = cutoff.error(`${count(found.runs)} of ${plural(seeds, 'seed')} finished`)
     // A search with --timeout is meant to end that way, and a failure has its own exit code.
@@ -138,6 +154,25 @@ async function told(
     warner(io, flags)(error.message)
   }
   return found
+}
+
+/** The command that runs one seed of this search again. */
+function commandOf(flags: SimFlags, seed: string): string {
+  const { file, replay, timeMs, faults, command } = flags
+  const seeded = [
+    ...(file === undefined ? [] : [file]),
+    ...['--seed', seed],
+    ...(timeMs === undefined ? [] : ['--time', `${timeMs}ms`]),
+    ...(faults === undefined ? [] : ['--faults', faults.join()]),
+    ...(command.length === 0 ? [] : ['--', ...command]),
+  ]
+  const words = replay !== undefined ? ['--replay', replay] : isFirstLook(flags) ? [] : seeded
+  return [ownCommand(), 'sim', ...words.map(shellWord)].join(' ')
+}
+
+/** Without a file and options, the example runs. */
+function isFirstLook({ file, seeds, seed, faults, timeMs }: SimFlags): boolean {
+  return [file, seeds, seed, faults, timeMs].every((each) => each === undefined)
 }
 
 function huntText(io: Io, flags: SimFlags, found: Hunt): string {

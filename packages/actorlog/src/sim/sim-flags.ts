@@ -19,6 +19,9 @@ export interface SimFlags {
   readonly showsHashes: boolean
   readonly replay: string | undefined
   readonly folder: string
+  /** Files for the result, besides the standard output. */
+  readonly junit: string | undefined
+  readonly html: string | undefined
   readonly json: boolean
   readonly quiet: boolean
 }

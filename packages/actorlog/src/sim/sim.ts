@@ -1,7 +1,9 @@
 // Simulations for programs and tests, with the same search as on the command line.
 import { join } from 'node:path'
 import type { Plan } from '@actorlog/chaos/plan'
+import { compileScenario } from '@actorlog/chaos/scenario'
 import { type Duration, durationMs, type OptionNames, warnOfUnknownOptions } from '@actorlog/client'
+import { isRepeatable } from './checking-pool.ts'
 import { failedSeeds } from './failed-seeds.ts'
 import { type Failure, hunt } from './hunt.ts'
 import { failureText, neverFiredText, spanLine } from './hunt-text.ts'
@@ -50,14 +52,21 @@ export interface SimOutcome {
   readonly summary: string
 }
 
-/** A simulation broke a guarantee. The message describes all findings. */
+/** A simulation broke a guarantee, or proved nothing. The message describes all findings, or all reasons. */
 export class SimulationError extends Error {
   override readonly name = 'SimulationError'
-  readonly code = 'PROMISE_BROKEN'
+  readonly code: 'PROMISE_BROKEN' | 'INCONCLUSIVE'
   readonly outcome: SimOutcome
 
   constructor(outcome: SimOutcome) {
-    super(outcome.findings.map(({ story }) => story).join('\n\n'))
+    const { findings, inconclusive } = outcome
+    const isInconclusive = findings.length === 0 && inconclusive.length > 0
+    super(
+      isInconclusive
+        ? `the simulation is inconclusive: ${inconclusive.join('; ')}`
+        : findings.map(({ story }) => story).join('\n\n'),
+    )
+    this.code = isInconclusive ? 'INCONCLUSIVE' : 'PROMISE_BROKEN'
     this.outcome = outcome
     // The stack of this throw would be of no use; the message says what to look at.
     this.stack = `${this.name}: ${this.message}`
@@ -81,11 +90,14 @@ const FOLDER = join('.actorlog', 'sim')
 export async function sim(subject: Subject, options: SimOptions = {}): Promise<SimOutcome> {
   warnOfUnknownOptions('sim', options, optionNames)
   const { goesOn = false, folder = FOLDER, shrinkFor, ...rest } = options
-  const found = await hunt(allPlans(subject, rest, folder), {
+  const isOnce = !('swarm' in subject) && !isRepeatable(compileScenario(subject))
+  const failed = isOnce ? [] : failedSeeds(folder, subject)
+  const found = await hunt(allPlans(subject, rest, new Set(failed)), {
     ...rest,
     ...(shrinkFor === undefined ? {} : { shrinkMsMax: durationMs(shrinkFor) }),
     folder,
     bail: !goesOn,
+    keepsTimeline: isOnce,
     isScenario: !('swarm' in subject),
   })
   rest.signal?.throwIfAborted()
@@ -104,7 +116,7 @@ export async function sim(subject: Subject, options: SimOptions = {}): Promise<S
 /**
  * Creates the body of a test for node:test, tap and other runners that await promises: `test('orders survive their
  * leader', simTest(scenario, { seeds: 50 }))`. `ACTORLOG_SEEDS=1000` searches more seeds, `ACTORLOG_SEED=7` runs only
- * that one.
+ * that one. The test fails at a finding, and if the runs are inconclusive.
  */
 export function simTest(subject: Subject, options: SimOptions = {}): () => Promise<void> {
   return async () => {
@@ -114,7 +126,7 @@ export function simTest(subject: Subject, options: SimOptions = {}): () => Promi
       ...(seeds === undefined ? {} : { seeds: Number(seeds) }),
       ...(seed === undefined ? {} : { seed, seeds: Number(seeds ?? 1) }),
     })
-    if (!outcome.isOk) throw new SimulationError(outcome)
+    if (!outcome.isOk || outcome.inconclusive.length > 0) throw new SimulationError(outcome)
   }
 }
 
@@ -125,8 +137,7 @@ function findingOf(failure: Failure): SimFinding {
 }
 
 /** Seeds that failed last time come first, for quick feedback. */
-function* allPlans(subject: Subject, span: Span, folder: string): Generator<Plan> {
-  const failed = new Set(failedSeeds(folder, subject))
+function* allPlans(subject: Subject, span: Span, failed: ReadonlySet<string>): Generator<Plan> {
   for (const seed of failed) yield* plansOf(subject, { ...span, seed, seeds: 1 })
   for (const plan of plansOf(subject, span)) if (!failed.has(plan.seed)) yield plan
 }

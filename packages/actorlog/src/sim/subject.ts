@@ -1,8 +1,14 @@
 // What to simulate: a written scenario, or random clusters, workloads and faults drawn from each seed.
 import { type Json, type Plan, PROGRAM_WORKLOAD } from '@actorlog/chaos/plan'
-import { compileScenario, type Scenario, type ScenarioWorkload } from '@actorlog/chaos/scenario'
+import {
+  compileScenario,
+  type Scenario,
+  ScenarioError,
+  type ScenarioWorkload,
+} from '@actorlog/chaos/scenario'
 import { type DrawOptions, drawPlan } from '@actorlog/chaos/swarm'
 import { type Duration, durationMs, type OptionNames, warnOfUnknownOptions } from '@actorlog/client'
+import { isRepeatable } from './checking-pool.ts'
 
 /** A different cluster, workload and set of faults for each seed. */
 export interface Swarm {
@@ -50,8 +56,16 @@ export function* plansOf(subject: Subject, span: Span): Generator<Plan> {
   const time = span.time === undefined ? {} : { timeMs: durationMs(span.time) }
   for (const seed of seedsOf(span, subject)) {
     if ('swarm' in subject) yield drawPlan(seed, { ...subject.swarm, ...time })
-    else yield compileScenario(subject, { seed, ...time })
+    else yield repeated(compileScenario(subject, { seed, ...time }), span)
   }
+}
+
+function repeated(plan: Plan, { seeds = 1 }: Span): Plan {
+  if (seeds === 1 || isRepeatable(plan)) return plan
+  throw new ScenarioError(
+    'expect',
+    'with several seeds each command needs a reset, which empties its store before each run: { command: …, reset: rm -f store.db }',
+  )
 }
 
 function* seedsOf({ seed, seeds = 1 }: Span, subject: Subject): Generator<string> {

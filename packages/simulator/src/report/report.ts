@@ -13,6 +13,8 @@ export interface ReportParts {
   readonly timeline: readonly TimelineEntry[]
   /** The command that reproduces the run. */
   readonly replay: string
+  /** Why a run without findings proves nothing. */
+  readonly inconclusive?: readonly string[]
   /** The size of the plan before it was shrunk. */
   readonly before?: {
     readonly faults: number
@@ -26,14 +28,14 @@ const LISTED_MAX = 2_000
 
 /** The report as HTML. */
 export function buildReport(parts: ReportParts): string {
-  const { verdict } = parts
-  const title = `${verdict.plan.name}: ${outcomeOf(verdict)}`
+  const { verdict, inconclusive = [] } = parts
+  const title = `${verdict.plan.name}: ${inconclusive.length > 0 ? 'inconclusive' : outcomeOf(verdict)}`
   return html`<!doctype html>
 <html lang="en"><head><meta charset="utf-8"><title>${title}</title>
 <meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'">
 <meta name="viewport" content="width=device-width"><style>${new Markup(STYLE)}</style></head><body>
-<h1 class="${verdict.findings.length === 0 ? 'good' : 'bad'}">${title}</h1>
-${findingsOf(verdict)}${replayOf(parts)}
+<h1 class="${verdict.findings.length + inconclusive.length === 0 ? 'good' : 'bad'}">${title}</h1>
+${inconclusive.map((reason) => html`<p>${reason}</p>`)}${findingsOf(verdict)}${replayOf(parts)}
 <h2>Timeline</h2>${picture(parts)}
 <p id="what">Hover over a mark for details. Scroll to zoom, double-click to reset.</p>${linesOf(parts.timeline)}
 ${faultsOf(verdict)}${countsOf(verdict)}${placesOf(verdict)}
@@ -67,10 +69,14 @@ function findingsOf({ findings }: Verdict): Markup {
 }
 
 function replayOf({ verdict, replay, before }: ReportParts): Markup {
+  // The requests of an application are not counted as operations.
+  const operations = before?.operations
+    ? ` and from ${before.operations} to ${verdict.counts.operations} operations`
+    : ''
   const shrunk =
     before === undefined || before.replays === 0
       ? new Markup('')
-      : html` Shrunk from ${before.faults} to ${verdict.plan.faults.length} faults and from ${before.operations} to ${verdict.counts.operations} operations in ${before.replays} runs.`
+      : html` Shrunk from ${before.faults} to ${verdict.plan.faults.length} faults${operations} in ${before.replays} runs.`
   return html`<p>Seed <b>${verdict.plan.seed}</b>, event hash <code>${verdict.hash}</code>.${shrunk} To replay it:</p><pre>${replay}</pre>`
 }
 
@@ -93,8 +99,11 @@ function firstActs(places: Fired['places']): Fired['places'] {
   return places.filter(({ where }, at) => places.findIndex((each) => each.where === where) === at)
 }
 
-function countsOf({ counts }: Verdict): Markup {
-  const rows = Object.entries(counts).map(
+function countsOf({ counts, application }: Verdict): Markup {
+  const { events, virtualMs, operations } = counts
+  const isOnlyApplication = application !== undefined && operations === 0
+  const shown = isOnlyApplication ? { events, virtualMs, ...application.traffic } : counts
+  const rows = Object.entries(shown).map(
     ([name, count]) => html`<tr><td>${name}</td><td>${count}</td></tr>`,
   )
   return html`<h2>Counts</h2><table><tbody>${rows}</tbody></table>`

@@ -6,7 +6,8 @@ import { buildReport } from '../report/report.ts'
 import { formatRepro, reproOf } from '../repro/repro.ts'
 import type { TimelineEntry, Verdict } from '../run/verdict.ts'
 import { shrink } from '../shrink/shrink.ts'
-import type { Replay, ShrinkStep } from '../shrink/shrinking.ts'
+import { shrinkApplication } from '../shrink/shrink-application.ts'
+import type { Replay, ShrinkStep, Shrunk } from '../shrink/shrinking.ts'
 
 /** The effort to spend. */
 export interface ExamineOptions {
@@ -16,6 +17,8 @@ export interface ExamineOptions {
   readonly version: string
   /** The command that replays the repro, for the report. */
   readonly replay: string
+  /** The timeline of the failed run, for a plan that cannot run again; it is then not shrunk either. */
+  readonly onlyTimeline?: readonly TimelineEntry[] | undefined
   readonly signal?: AbortSignal
   readonly told?: (step: ShrinkStep) => void
 }
@@ -30,6 +33,7 @@ export interface Examined {
   readonly before: {
     readonly faults: number
     readonly operations: number
+    readonly troubleMs: number
     readonly replays: number
   }
   /** A repro file of at most 10 KB; undefined when the plan is too long. */
@@ -44,29 +48,39 @@ const REPLAYS_MAX = 600
 export async function examine(
   pool: SimulationPool,
   failure: Verdict,
-  { shrinkMsMax, version, replay, signal, told }: ExamineOptions,
+  { shrinkMsMax, version, replay, onlyTimeline, signal, told }: ExamineOptions,
 ): Promise<Examined> {
-  const { checker, explanation } = failure.findings[0] as Finding
+  const first = failure.findings[0] as Finding
+  const { checker, cause } = first
   const options = signal === undefined ? {} : { signal }
-  const limits = { replaysMax: REPLAYS_MAX, realMsMax: shrinkMsMax, parallel: pool.workers }
+  const limits = {
+    replaysMax: REPLAYS_MAX,
+    realMsMax: shrinkMsMax,
+    parallel: pool.workers,
+    ...(told && { told }),
+  }
   const run: Replay = async (plan, how) => (await pool.run(plan, { ...options, ...how })).verdict
-  // The finding of an application tells only the story of one record, and a smaller plan may fail for another reason.
+  const shrunk = (): Promise<Shrunk> =>
+    cause === undefined
+      ? shrink(failure, checker, run, limits)
+      : shrinkApplication(failure, first, run, limits)
   const small =
-    shrinkMsMax === 0 || explanation !== undefined
+    shrinkMsMax === 0 || onlyTimeline !== undefined
       ? { plan: failure.plan, replays: 0 }
-      : await shrink(failure, checker, run, told === undefined ? limits : { ...limits, told })
-  const { verdict, timeline }: PooledRun = await pool.run(small.plan, {
-    ...options,
-    keepsTimeline: true,
-  })
+      : await shrunk()
+  const { verdict, timeline }: PooledRun =
+    onlyTimeline === undefined
+      ? await pool.run(small.plan, { ...options, keepsTimeline: true })
+      : { verdict: failure, timeline: onlyTimeline }
   const before = {
     faults: failure.plan.faults.length,
     operations: failure.counts.operations,
+    troubleMs: failure.plan.troubleMs,
     replays: small.replays,
   }
   return {
     finding:
-      verdict.findings.find((each) => each.checker === checker) ?? (failure.findings[0] as Finding),
+      verdict.findings.find((each) => each.checker === checker && each.cause === cause) ?? first,
     verdict,
     timeline,
     before,

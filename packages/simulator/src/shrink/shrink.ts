@@ -21,7 +21,7 @@ export const shrink: Shrink = async (failure, checker, run, options) => {
     await leaveOutWorkloads(attempts)
     await leaveOutFaults(attempts)
     await leaveOutOperations(attempts)
-    await simplify(attempts)
+    await simplify(attempts, simplerPlans)
     if (JSON.stringify(attempts.plan) === before) break
   }
   return attempts.confirmed()
@@ -56,7 +56,8 @@ function endedAt(plan: Plan, troubleMs: number): Plan {
   return { ...plan, troubleMs, faults, workloads }
 }
 
-async function leaveOutFaults(attempts: Attempts): Promise<void> {
+/** Removes the faults that the failure does not need. */
+export async function leaveOutFaults(attempts: Attempts): Promise<void> {
   await probdd(attempts.plan.faults, (lists) =>
     attempts.takeFirst(
       each(lists, (faults) => ({
@@ -126,11 +127,15 @@ function onlyThese(
   return workloads.map((workload) => ({ ...workload, only: only.get(workload.id) ?? [] }))
 }
 
-async function simplify(attempts: Attempts): Promise<void> {
+/** Takes simpler plans as long as one of them fails. */
+export async function simplify(
+  attempts: Attempts,
+  simplerOf: (plan: Plan) => Iterable<Simpler>,
+): Promise<void> {
   const tried = new Set<string>()
   for (;;) {
     // Each success changes the plan that the next ones are derived from.
-    const left = simplerPlans(attempts.plan).filter(({ what }) => !tried.has(what))
+    const left = [...simplerOf(attempts.plan)].filter(({ what }) => !tried.has(what))
     const taken = await attempts.takeFirst(left)
     if (taken === -1) return
     for (const { what } of left.slice(0, taken + 1)) tried.add(what)

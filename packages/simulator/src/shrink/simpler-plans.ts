@@ -82,7 +82,8 @@ function* simplerTopics(plan: Plan): Iterable<Simpler> {
   }
 }
 
-function* milderFaults(plan: Plan): Iterable<Simpler> {
+/** The plans in which one fault is shorter, earlier or milder. */
+export function* milderFaults(plan: Plan): Iterable<Simpler> {
   for (const [at, fault] of plan.faults.entries()) {
     const having = (changed: Partial<PlannedFault>, what: string): Simpler => ({
       plan: { ...plan, faults: plan.faults.with(at, { ...fault, ...changed }) },
