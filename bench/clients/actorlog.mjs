@@ -27,10 +27,11 @@ function records(count) {
   return all
 }
 
+// With arrays, 100,000 records are in flight, as in librdkafka's queue.
 await serve({
   send: (run) => produce(run, 5000, 1, (producer) => producer.send(run.topic, { value })),
   arrays: (run) =>
-    produce(run, 16, 1000, (producer) => producer.sendBatch(run.topic, records(1000))),
+    produce(run, 100, 1000, (producer) => producer.sendBatch(run.topic, records(1000))),
   records: (run) =>
     consume(run, async (consumer, isLast) => {
       for await (const record of consumer) if (isLast(record)) return

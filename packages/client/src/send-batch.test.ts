@@ -161,3 +161,32 @@ t.test('text is encoded as its codec does; sendAll awaits promises in an array',
   t.equal(codec.string.encode('abc')?.buffer.byteLength, 3, 'callers get memory of their own')
   await end()
 })
+
+t.test('unsent batches grow beyond the default size, while brokers take them', async (t) => {
+  const values = numbered(6000).map((value) => value.padEnd(100))
+  const largest = async (options: ProducerOptions, limit = Infinity): Promise<number> => {
+    const { cluster, client, until, end } = await clientWorld()
+    cluster.createTopic('orders')
+    const producer = client.producer(options)
+    let sizes: number[] = []
+    cluster.intercept = ({ api, body }) => {
+      if (api !== 'Produce') return undefined
+      const [{ topicId, partitionData }] = body.topicData
+      sizes.push(partitionData[0].records.length)
+      const refusal = { index: 0, errorCode: errorCodes.MESSAGE_TOO_LARGE, baseOffset: -1 }
+      const answer = { responses: [{ topicId, partitionResponses: [refusal] }] }
+      return partitionData[0].records.length > limit ? { answer } : undefined
+    }
+    await until(producer.sendBatch('orders', recordsOf(values)))
+    sizes = []
+    await until(producer.sendBatch('orders', recordsOf(values)))
+    t.equal(cluster.log('orders').values().join(), [...values, ...values].join())
+    await end()
+    return Math.round(Math.max(...sizes) / 1024)
+  }
+  t.equal(await largest({}), 512)
+  t.equal(await largest({ batchBytes: 128 * 1024 }), 128)
+  t.equal(await largest({ idempotent: false }), 128)
+  t.equal(await largest({ requestBytes: 400 * 1024 }), 200)
+  t.equal(await largest({}, 150_000), 128)
+})

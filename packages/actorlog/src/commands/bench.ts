@@ -22,8 +22,8 @@ import { withClient } from '../session.ts'
 
 type Options = Record<string, unknown>
 
-/** The most records in flight: enough to fill batches, few enough for meaningful latencies. */
-const unacknowledgedMax = 20_000
+/** The most records in flight: as many as librdkafka queues by default. */
+const unacknowledgedMax = 100_000
 /** One `sendBatch` takes at most this many records, and bytes unless one record has more. */
 const callMax = { records: 1000, bytes: 1024 * 1024 }
 /** The interval at which a rate-limited run sends the records that are due. */
@@ -69,7 +69,10 @@ function sending(to: Command): Command {
     .option('--throughput <rate>', 'maximum number of records per second')
     .option('--acks <acks>', '-1 (all), 1 or 0', '-1')
     .option('-z, --compression <codec>', 'none, gzip, snappy, lz4 or zstd', 'none')
-    .option('--batch-size <bytes>', 'size at which a batch is sent', '131072')
+    .option(
+      '--batch-size <bytes>',
+      'size at which a batch is sent (default: 131072, more under load)',
+    )
     .option('--linger-ms <ms>', 'how long a batch waits for more records', '0')
 }
 
@@ -283,11 +286,11 @@ function producerOptions(options: Options): ProducerOptions {
     | 0
     | undefined
   if (acks === undefined) throw usageError(`--acks must be -1, 1 or 0, not '${options['acks']}'`)
-  const bytes = wholeNumber(options['batchSize'] as string, '--batch-size', { min: 1 })
+  const bytes = wholeNumber(options['batchSize'] as string | undefined, '--batch-size', { min: 1 })
   return {
     acks,
     compression: compressionOf(options['compression'] as string),
-    batchBytes: bytes as number,
+    ...(bytes === undefined ? {} : { batchBytes: bytes }),
     linger: wholeNumber(options['lingerMs'] as string, '--linger-ms', { min: 0 }) as number,
   }
 }

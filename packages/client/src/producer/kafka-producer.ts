@@ -29,6 +29,7 @@ import { TopicLane } from './topic-lane.ts'
 const defaults = {
   deliveryTimeoutMs: 120_000,
   batchBytes: 128 * 1024,
+  grownBytes: 512 * 1024,
   requestBytes: 1024 * 1024,
   bufferBytes: 32 * 1024 * 1024,
   inFlight: 5,
@@ -436,6 +437,10 @@ function senderOptionsOf(
     )
   }
   const deliveryTimeoutMs = durationMs(options.deliveryTimeout ?? defaults.deliveryTimeoutMs)
+  const batchBytes = wireBytes('batchBytes', options.batchBytes ?? defaults.batchBytes)
+  const requestBytes = wireBytes('requestBytes', options.requestBytes ?? defaults.requestBytes)
+  // A batch that is too large for its topic is split, and only sequence numbers keep the halves before later batches.
+  const mayGrow = idempotent && options.batchBytes === undefined
   return {
     acks: acks === 'all' ? -1 : acks,
     idempotent,
@@ -444,8 +449,9 @@ function senderOptionsOf(
     // A batch that never fills up still needs part of the delivery timeout for its requests.
     lingerMs: Math.min(durationMs(options.linger ?? 0), deliveryTimeoutMs / 2),
     deliveryTimeoutMs,
-    batchBytes: wireBytes('batchBytes', options.batchBytes ?? defaults.batchBytes),
-    requestBytes: wireBytes('requestBytes', options.requestBytes ?? defaults.requestBytes),
+    batchBytes,
+    grownBytes: mayGrow ? Math.min(defaults.grownBytes, requestBytes / 2) : 0,
+    requestBytes,
   }
 }
 

@@ -63,6 +63,8 @@ export class OutgoingBatch {
   /** -1 until an idempotent producer first sends it. */
   sequence = -1
   producerEpoch = -1
+  /** It has outgrown `batchBytes`, and lingers no longer. */
+  isFull = false
   attempts = 0
   retryAt: Millis = 0
   /** The broker of the last attempt. */

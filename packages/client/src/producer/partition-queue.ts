@@ -22,6 +22,8 @@ import type { Compression } from './producer.ts'
 
 /** The broker remembers a producer's last 5 batches, so no more may be unresolved. */
 const unresolvedMax = 5
+/** A record larger than this part of `batchBytes` gains little from company, and a broker may refuse it. */
+const smallPart = 1 / 8
 
 /** What a partition's queue needs to know about its producer. */
 export interface QueueOptions {
@@ -30,6 +32,8 @@ export interface QueueOptions {
   /** Whether brokers respond, which shows that the socket is done with a batch's bytes. */
   readonly isAcknowledged: boolean
   readonly batchBytes: number
+  /** Up to this size a full batch takes further small records until it is sent. */
+  readonly grownBytes: number
   /** The most batches in flight, including those still pending at a former leader. */
   readonly inFlight: number
   readonly lingerMs: number
@@ -55,6 +59,8 @@ export class PartitionQueue {
   #writtenTo = -1
   /** A broker reported a gap: sequences restart once nothing is in flight. */
   #wantsNewEpoch = false
+  /** False once a broker has found a batch too large. */
+  #mayGrow = true
 
   constructor(topic: string, partition: number, options: QueueOptions) {
     this.topic = topic
@@ -85,11 +91,17 @@ export class PartitionQueue {
     return [...this.#inFlight, ...this.#queued].filter((batch) => !batch.isSettled)
   }
 
-  /** Returns whether the record began a new batch. */
+  /** Returns whether the record began a batch or filled one, which may change when to send. */
   append(record: OutgoingRecord): boolean {
-    const { batchBytes } = this.#options
+    const { batchBytes, grownBytes } = this.#options
     const last = this.#queued.at(-1)
     if (last?.tryAppend(record, batchBytes) === true) return false
+    const mayGrow = this.#mayGrow && record.sizeBytes <= batchBytes * smallPart
+    if (mayGrow && last?.tryAppend(record, grownBytes) === true) {
+      const wasFull = last.isFull
+      last.isFull = true
+      return !wasFull
+    }
     const batch = new OutgoingBatch(
       { topic: this.topic, partition: this.partition, createdAt: record.sentAt },
       this.#options.acquireBuilder(
@@ -109,7 +121,7 @@ export class PartitionQueue {
     const inFlightMax = idempotent && this.#writtenTo < 0 ? 1 : Math.min(unresolvedMax, inFlight)
     if (this.#inFlight.length >= inFlightMax) return undefined
     if (head.attempts > 0) return this.#mayRepeat(head) ? head.retryAt : undefined
-    const isFull = !head.isOpen || this.#queued.length > 1
+    const isFull = head.isFull || !head.isOpen || this.#queued.length > 1
     return isFlushing || isFull ? 0 : head.createdAt + this.#options.lingerMs
   }
 
@@ -158,6 +170,7 @@ export class PartitionQueue {
   /** Replaces a batch that was too large by its halves, which share its sequence numbers. */
   replace(batch: OutgoingBatch, halves: readonly OutgoingBatch[]): void {
     this.#land(batch)
+    this.#mayGrow = false
     let { sequence } = batch
     for (const half of halves) {
       this.#seal(half, sequence)

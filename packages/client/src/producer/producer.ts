@@ -26,7 +26,10 @@ export interface ProducerOptions {
    * the event loop share a batch.
    */
   readonly linger?: Duration
-  /** A batch of this size is sent immediately. Default 128 KiB. */
+  /**
+   * A batch of this size is sent immediately. Default 128 KiB; left out, an idempotent producer's batch that is still
+   * unsent grows to 512 KiB, since brokers take few large batches faster than many small ones.
+   */
   readonly batchBytes?: number
   /** The most bytes in one request. Default 1 MiB. */
   readonly requestBytes?: number

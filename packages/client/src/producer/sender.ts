@@ -22,8 +22,9 @@ import {
 } from './produce-exchange.ts'
 import type { Compression } from './producer.ts'
 
-/** The most idle builders kept for reuse. */
+/** The most idle builders kept for reuse, and the most memory in them. */
 const sparesMax = 64
+const spareBytesMax = 16 * 1024 * 1024
 
 /** A broker's errors for an unexpected sequence number or epoch. */
 const sequenceTrouble = new Set<number>([
@@ -55,6 +56,7 @@ export interface SenderOptions {
   readonly compression: Compression
   readonly lingerMs: number
   readonly batchBytes: number
+  readonly grownBytes: number
   readonly requestBytes: number
   readonly deliveryTimeoutMs: number
   readonly inFlight: number
@@ -104,12 +106,17 @@ export class Sender {
       transactional: options.transactional !== undefined,
       isAcknowledged: options.acks !== 0,
       batchBytes: options.batchBytes,
+      grownBytes: options.grownBytes,
       inFlight: options.inFlight,
       lingerMs: options.lingerMs,
       codec: options.compression,
       acquireBuilder: (expectedBytes) => this.#spares.pop() ?? new BatchBuilder(expectedBytes),
       releaseBuilder: (builder) => {
-        if (this.#spares.length < sparesMax) this.#spares.push(builder)
+        const bytes = this.#spares.reduce(
+          (sum, it) => sum + it.capacityBytes,
+          builder.capacityBytes,
+        )
+        if (this.#spares.length < sparesMax && bytes <= spareBytesMax) this.#spares.push(builder)
       },
     }
     this.#unsubscribe = cluster.onChange(() => this.#pumpSoon(0))
