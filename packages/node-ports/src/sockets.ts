@@ -17,6 +17,7 @@ import type {
   SocketEvents,
   Sockets,
 } from '@actorlog/ports'
+import { readTls } from './tls-reads.ts'
 import { tlsServer } from './tls-server.ts'
 
 /** The most connections waiting to be accepted. Kafka's default is 50; here 1,000 clients may connect at once. */
@@ -156,7 +157,7 @@ function adopt(socket: NetSocket): NodeSocket {
   return new NodeSocket(socket)
 }
 
-/** A socket whose bytes arrive as 'data' events: those of a TLS socket are not its handle's. */
+/** A socket whose bytes are copied to the receiver: those of a TLS socket are not its handle's. */
 export function copyingSocket(socket: NetSocket): Socket {
   return new NodeSocket(socket, true)
 }
@@ -251,15 +252,18 @@ class NodeSocket implements Socket {
   }
 
   #startByCopy(receiver: Receiver): void {
-    this.#socket.on('data', (chunk: Buffer) => {
+    const received = (chunk: Uint8Array): void => {
       for (let at = 0; at < chunk.length; ) {
         const target = receiver.buffer()
         const length = Math.min(target.length, chunk.length - at)
-        target.set(chunk.subarray(at, at + length))
+        // Into shared memory, `set` copies unaligned bytes one by one; `fill` is eight times as fast.
+        Buffer.prototype.fill.call(target, at === 0 ? chunk : chunk.subarray(at), 0, length)
         receiver.received(length)
         at += length
       }
-    })
+    }
+    if (this.#copies) readTls(this.#socket, received)
+    else this.#socket.on('data', received)
   }
 
   readonly #written = (): void => {
