@@ -3,6 +3,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import t from 'tap'
+import { clientSettings } from './connection/client-settings.ts'
 import { moduleVariable } from './start/cluster-module.ts'
 import { CommandHome } from './testing/command-line.ts'
 
@@ -46,4 +47,12 @@ t.test('an added broker is secured, and commands show the addresses for clients'
   t.match(doctor.stdout, /ok +broker 2 +listens at SASL_SSL:/)
   await home.run('stop')
   t.match(await cluster.finished, { code: 0 })
+})
+
+t.test("a user in JAAS replaces the cluster's own", async (t) => {
+  const own = { 'sasl.mechanism': 'PLAIN', 'sasl.username': 'admin', 'sasl.password': 'his' }
+  const properties = ['sasl.jaas.config=ScramLoginModule required username="ann" password="hers";']
+  const flags = { file: undefined, properties, tls: false, sasl: false }
+  const { client } = await clientSettings(flags, own, t.fail)
+  t.match(client.sasl, { mechanism: 'SCRAM-SHA-256', username: 'ann', password: 'hers' })
 })

@@ -40,11 +40,11 @@ export async function clientSettings(
   warn: Warn,
 ): Promise<ClientSettings> {
   const file = flags.file === undefined ? [] : parseProperties(readTextFile(flags.file, warn))
-  const properties = new Properties([
-    ...Object.entries(defaults),
-    ...file,
-    ...flags.properties.map(pairOf),
-  ])
+  const given = [...file, ...flags.properties.map(pairOf)]
+  // Credentials have several spellings, so the default user could otherwise win over the one that is given.
+  const hasUser = given.some(([name]) => /^sasl\.(username|jaas\.config|oauthbearer\.)/.test(name))
+  const kept = Object.entries(defaults).filter(([name]) => !(hasUser && name.startsWith('sasl.')))
+  const properties = new Properties([...kept, ...given])
   const tls = await tlsOf(properties)
   const sasl = saslOf(properties)
   const protocol = properties.choice(protocols, 'security.protocol')
