@@ -30,13 +30,21 @@ export interface Throughput {
 export class LoadedCluster {
   readonly #client: Client
   readonly #pids: readonly number[]
+  readonly #ca: string | undefined
   #topics = 0
 
-  static async connect(bootstrapServers: string, pids: readonly number[]): Promise<LoadedCluster> {
-    return new LoadedCluster(await Client.connect(bootstrapServers), pids)
+  /** With `ca`, everything goes over TLS. */
+  static async connect(
+    bootstrapServers: string,
+    pids: readonly number[],
+    ca?: string,
+  ): Promise<LoadedCluster> {
+    const client = await Client.connect(bootstrapServers, ca === undefined ? {} : { tls: { ca } })
+    return new LoadedCluster(client, pids, ca)
   }
 
-  private constructor(client: Client, pids: readonly number[]) {
+  private constructor(client: Client, pids: readonly number[], ca: string | undefined) {
+    this.#ca = ca
     this.#client = client
     this.#pids = pids
   }
@@ -49,7 +57,7 @@ export class LoadedCluster {
   consume(load: Load, passes: number): Promise<Throughput> {
     return this.#withTopic(load.partitions, async (topic) => {
       await fill(topic, load)
-      const filled = await LoadedTopic.find(this.#client, topic.name)
+      const filled = await LoadedTopic.find(this.#client, topic.name, this.#ca)
       await this.#untilIdle()
       return this.#measured(async () => {
         let records = 0
@@ -76,9 +84,9 @@ export class LoadedCluster {
     const name = `load-${process.pid}-${this.#topics++}`
     await admin.createTopics([{ name, partitions, replicas: 3 }])
     // The first record of a partition waits for its followers to start.
-    await (await LoadedTopic.find(this.#client, name)).fillWith(plainBatch(1), 0, 1)
+    await (await LoadedTopic.find(this.#client, name, this.#ca)).fillWith(plainBatch(1), 0, 1)
     await this.#untilIdle()
-    const result = await work(await LoadedTopic.find(this.#client, name))
+    const result = await work(await LoadedTopic.find(this.#client, name, this.#ca))
     await admin.deleteTopics([name])
     await this.#untilIdle()
     return result

@@ -7,7 +7,7 @@ import { produceApi } from '@actorlog/protocol/client/00-produce'
 import { fetchApi } from '@actorlog/protocol/client/01-fetch'
 import { forEachBatch, RecordBatch } from '@actorlog/records'
 import { plainBatch, VALUE_BYTES } from './batches.ts'
-import { RawConnection } from './raw-connection.ts'
+import { type RawAddress, RawConnection } from './raw-connection.ts'
 
 /** The newest versions that name topics by name. */
 const PRODUCE_VERSION = 9
@@ -20,7 +20,7 @@ const THROUGH_EVERY_MS = 2
 
 /** A broker, and what it leads of the topic: partitions with the offsets at which they ended. */
 interface Leader {
-  readonly address: { readonly host: string; readonly port: number }
+  readonly address: RawAddress
   readonly ends: ReadonlyMap<number, number>
 }
 
@@ -29,14 +29,14 @@ export class LoadedTopic {
   readonly name: string
   readonly #leaders: readonly Leader[]
 
-  /** Finds the leaders as they are now. */
-  static async find(client: Client, name: string): Promise<LoadedTopic> {
+  /** Finds the leaders as they are now. With `ca`, the loads use TLS. */
+  static async find(client: Client, name: string, ca?: string): Promise<LoadedTopic> {
     const { brokers } = await client.admin.describeCluster()
     const topic = await described(client, name)
     const leaders = brokers.map((address) => {
       const led = topic.partitions.filter(({ leader }) => leader === address.id)
       const ends = led.map(({ partition, highWatermark }) => [partition, Number(highWatermark)])
-      return { address, ends: new Map(ends as [number, number][]) }
+      return { address: { ...address, ca }, ends: new Map(ends as [number, number][]) }
     })
     return new LoadedTopic(
       name,

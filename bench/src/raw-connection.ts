@@ -2,10 +2,19 @@
 // client. Answers come in the order of the requests.
 import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
+import { connect as connectTls } from 'node:tls'
 import { Reader } from '@actorlog/bytes'
 import { type Api, encodeRequest, readResponseHeader } from '@actorlog/protocol'
 
 const READ_BYTES = 1024 * 1024
+
+/** A broker's listener. */
+export interface RawAddress {
+  readonly host: string
+  readonly port: number
+  /** The authority of a TLS listener, as PEM. */
+  readonly ca?: string | undefined
+}
 
 /** An open connection to one broker. */
 export class RawConnection {
@@ -20,22 +29,21 @@ export class RawConnection {
   #start = 0
   #end = 0
 
-  static async open(address: {
-    readonly host: string
-    readonly port: number
-  }): Promise<RawConnection> {
+  static async open(address: RawAddress): Promise<RawConnection> {
     const connection = new RawConnection(address)
-    await once(connection.#socket, 'connect')
+    await once(connection.#socket, address.ca === undefined ? 'connect' : 'secureConnect')
     return connection
   }
 
-  private constructor({ host, port }: { readonly host: string; readonly port: number }) {
+  private constructor({ host, port, ca }: RawAddress) {
     const buffer = (): Uint8Array => this.#memory.subarray(this.#end)
     const callback = (length: number): boolean => {
       this.#received(length)
       return true
     }
-    this.#socket = connect({ host, port, noDelay: true, onread: { buffer, callback } })
+    const options = { host, port, onread: { buffer, callback } }
+    this.#socket = ca === undefined ? connect(options) : connectTls({ ...options, ca })
+    this.#socket.setNoDelay(true)
     this.#socket.on('error', (error) => this.fail(error))
     this.#socket.on('end', () => this.fail(new Error(`${host}:${port} closed the connection`)))
   }
