@@ -122,7 +122,6 @@ t.test('a command of expect checks a store, which is reset between runs', async 
         brokers: 1,
         properties: { 'offsets.topic.num.partitions': 1, 'group.initial.rebalance.delay.ms': 0 },
       },
-      topics: [{ name: 'orders', partitions: 1 }],
       workloads: [{ kind: 'feed', params: { topic: 'orders', rate: 2 } }],
       faults: [{ at: '1s', kind: 'crash-client' }],
       expect: [{ command, reset }],

@@ -33,15 +33,6 @@ import { messageOf, type RunContext, slept, until } from './run-context.ts'
 import { livePlan } from './scenario-plan.ts'
 import { awaitFirstTraffic, discoverInputs } from './warm-up.ts'
 
-/** Failures are noticed sooner than with Kafka's defaults, so that a run of a minute has several elections. */
-const BROKER_DEFAULTS: Readonly<Record<string, string>> = {
-  'broker.session.timeout.ms': '3000',
-  'broker.heartbeat.interval.ms': '500',
-  'group.consumer.heartbeat.interval.ms': '500',
-  'group.consumer.min.heartbeat.interval.ms': '500',
-  'group.share.heartbeat.interval.ms': '500',
-  'group.share.min.heartbeat.interval.ms': '500',
-}
 const STANDARD: Scenario = {
   name: 'standard battery',
   cluster: { properties: { 'num.partitions': 2 } },
@@ -79,7 +70,7 @@ export async function runApplication(options: RunOptions): Promise<ApplicationRe
     {
       brokers: plan.cluster.brokers,
       port: 'auto',
-      config: { ...BROKER_DEFAULTS, ...plan.cluster.properties },
+      config: plan.cluster.properties,
     },
     {
       client: { clientId: HARNESS_CLIENT_ID },
@@ -131,11 +122,7 @@ async function recordElections({ cluster, history }: RunContext): Promise<void> 
 }
 
 async function createTopics({ cluster, signal }: RunContext, plan: Plan): Promise<void> {
-  const outputs = (plan.expect ?? []).flatMap((each) => ('to' in each ? [each.to] : []))
-  const unlisted = [...new Set([...inputTopics({ plan }), ...outputs])]
-    .filter((name) => !plan.topics.some((topic) => topic.name === name))
-    .map((name) => ({ name }))
-  const topics = [...plan.topics, ...unlisted]
+  const topics = [...plan.topics]
   if (topics.length > 0) await cluster.admin.createTopics(topics, { signal })
 }
 

@@ -6,11 +6,10 @@ import { AIMS, type Aim, FEED_WORKLOAD, type Plan, type When } from '@actorlog/c
 import {
   type CompileOptions,
   compileScenario,
-  type FaultWords,
   type Scenario,
   ScenarioError,
-  type ScenarioFault,
 } from '@actorlog/chaos/scenario'
+import { withApplicationDefaults } from './application-defaults.ts'
 
 /** The faults that a run applies to the application itself. */
 const APPLICATION_FAULTS = ['crash-client', 'pause-client', 'rebalance-storm']
@@ -18,24 +17,9 @@ const APPLICATION_FAULTS = ['crash-client', 'pause-client', 'rebalance-storm']
 /** The requests that `on` can count. */
 const OPERATIONS = AIMS.filter((aim) => aim !== 'processing')
 
-/** A simulation draws what a file leaves out, and tries many seeds. One live run takes values that show something. */
-const DEFAULTS: Readonly<Record<string, Pick<ScenarioFault, 'for'> & Pick<FaultWords, 'params'>>> =
-  {
-    'crash-client': { params: { downMs: 500 } },
-    'pause-client': { params: { ms: 5_000 } },
-    'isolate-leader': { params: { from: 'peers' }, for: '8s' },
-    'rebalance-storm': { params: { gapMs: 4_000 } },
-  }
-
 /** The plan; throws a ScenarioError. */
 export function livePlan(scenario: Scenario, options: CompileOptions): Plan {
-  // Mistakes are reported for what the user wrote.
-  compileScenario(scenario, options)
-  const faults = (scenario.faults ?? []).map((fault) => {
-    if (!('kind' in fault)) return { ...fault, oneOf: fault.oneOf.map(withDefaultParams) }
-    return { ...DEFAULTS[fault.kind], ...fault, ...withDefaultParams(fault) }
-  })
-  const plan = compileScenario({ ...scenario, faults }, options)
+  const plan = compileScenario(withApplicationDefaults(scenario, options), options)
   for (const [at, { kind }] of plan.workloads.entries()) {
     if (kind !== FEED_WORKLOAD)
       throw new ScenarioError(`workloads[${at}].kind`, `${kind} runs only under sim; use feed`)
@@ -52,10 +36,6 @@ export function livePlan(scenario: Scenario, options: CompileOptions): Plan {
       )
   }
   return plan
-}
-
-function withDefaultParams(fault: FaultWords): FaultWords {
-  return { ...fault, params: { ...DEFAULTS[fault.kind]?.params, ...fault.params } }
 }
 
 /** The position in the scenario's `faults` that a planned fault, such as `F2.3`, comes from. */

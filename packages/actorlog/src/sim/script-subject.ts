@@ -3,12 +3,18 @@ import { existsSync } from 'node:fs'
 import { basename, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { PROGRAM_WORKLOAD } from '@actorlog/chaos/plan'
+import type { CompileOptions } from '@actorlog/chaos/scenario'
+import { withApplicationDefaults } from '../chaos-run/application-defaults.ts'
 import { CommandError, usageError } from '../command-error.ts'
 import { exitCodes } from '../exit-codes.ts'
 import type { Subject } from './subject.ts'
 
 /** The subject with the script of a command; throws unless that is `node SCRIPT ARGS…`. */
-export function withScript(subject: Subject, command: readonly string[]): Subject {
+export function withScript(
+  subject: Subject,
+  command: readonly string[],
+  options: CompileOptions,
+): Subject {
   const [program = '', script, ...args] = command
   if (!/^node(\.exe)?$/.test(basename(program)))
     throw usageError(
@@ -27,9 +33,11 @@ export function withScript(subject: Subject, command: readonly string[]): Subjec
     })
   if ('swarm' in subject)
     throw usageError('a script needs a scenario, not a swarm', 'actorlog sim --example')
-  const { workloads = [] } = subject
-  // The mistake is reported when the scenario is compiled.
-  if (!Array.isArray(workloads)) return subject
+  const scenario = withApplicationDefaults(subject, options)
+  const { workloads = [] } = scenario
   const params = { module: pathToFileURL(resolve(script)).href, args }
-  return { ...subject, workloads: [...workloads, { id: 'script', kind: PROGRAM_WORKLOAD, params }] }
+  return {
+    ...scenario,
+    workloads: [...workloads, { id: 'script', kind: PROGRAM_WORKLOAD, params }],
+  }
 }

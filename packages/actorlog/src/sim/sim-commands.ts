@@ -73,10 +73,16 @@ export function printExample(io: Io): void {
   io.stdout.write(FIRST_LOOK)
 }
 
-async function subjectOf({ file, faults, command }: SimFlags, warn: Warn): Promise<Subject> {
+async function subjectOf(
+  { file, faults, command, timeMs }: SimFlags,
+  warn: Warn,
+): Promise<Subject> {
   if (file === undefined) return swarm(faults === undefined ? {} : { faults })
   const subject = await understoodLater(file, () => readSubject(file, warn))
-  return command.length === 0 ? subject : withScript(subject, command)
+  if (command.length === 0) return subject
+  return understood(file, () =>
+    withScript(subject, command, timeMs === undefined ? {} : { timeMs }),
+  )
 }
 
 function* plansFor(subject: Subject, flags: SimFlags, seeds: number): Generator<Plan> {

@@ -3,7 +3,9 @@ import { closestName } from '@actorlog/config'
 import type { Random } from '@actorlog/ports'
 import type { AnyFaultKind, ParamRange } from '../faults/fault.ts'
 import { faultKinds } from '../faults/index.ts'
+import { FEED_WORKLOAD } from '../plan/application.ts'
 import type { Json, JsonFields } from '../plan/json.ts'
+import { PROGRAM_WORKLOAD } from '../plan/plan.ts'
 import { workloadKinds } from '../workloads/index.ts'
 import type { AnyWorkloadKind } from '../workloads/workload.ts'
 import type { Field } from './field.ts'
@@ -39,7 +41,8 @@ export function workloadKindAt(field: Field, { workloads }: Catalogue): AnyWorkl
   const word = field.text()
   const kind = workloads.find(({ name }) => name === word)
   if (kind !== undefined) return kind
-  throw field.wrong(`a workload: ${workloads.map(({ name }) => name).join(', ')}`)
+  const names = [...workloads.map(({ name }) => name), FEED_WORKLOAD, PROGRAM_WORKLOAD]
+  throw field.wrong(`a workload: ${names.join(', ')}`)
 }
 
 /** All parameters; `absent` provides those that are not given. */

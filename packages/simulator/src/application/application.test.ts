@@ -70,6 +70,16 @@ t.test(
   },
 )
 
+t.test('a rebalance kills no program', LONG, async (t) => {
+  const scenario: Scenario = {
+    ...billing,
+    faults: [{ at: '4s', for: '1s', kind: 'rebalance-storm', params: { gapMs: 2_000 } }],
+  }
+  const { findings, fired } = await run(scenario, 'billing', 'commits-first')
+  t.match(fired, [{ count: 1, places: [{ where: 'group billing' }] }])
+  t.same(findings, [])
+})
+
 t.test('its twin survives crashes and pauses, in two identical runs', async (t) => {
   const pause = { at: '0s', kind: 'pause-client', params: { ms: 300 } }
   const scenario = { ...billing, faults: [...(billing.faults as object[]), pause] } as Scenario

@@ -27,15 +27,16 @@ import type { ApplicationOutcome } from '../run/verdict.ts'
 import type { SimWorld } from '../world/sim-world.ts'
 import { Feed } from './feed.ts'
 import { findingOf } from './finding.ts'
+import { removeMembers } from './group-members.ts'
 import { leaderLogs } from './leader-logs.ts'
 import { ProgramFaults } from './program-faults.ts'
-import { removeMembers } from './remove-members.ts'
 
 /** The feed begins at the first fetch, so that a consumer which starts at the end misses nothing; or else now. */
 const FEED_WAIT_MS = 10_000
 /** A group waits for the session timeout of each member that was killed, which is 45 s by default. */
 const CATCH_UP_MS_MIN = 120_000
 const LOOK_MS = 1_000
+const NO_PROGRAM = 'no traffic: the scenario has no application; add one with -- node app.mjs'
 
 /** Whether a workload belongs to the application. */
 export function isOfApplication({ kind }: WorkloadPlan): boolean {
@@ -62,7 +63,7 @@ export class Application {
     this.#world = world
     this.#failed = failed
     this.history = new ApplicationHistory({ now: () => world.nowMs, expect: plan.expect })
-    this.faults = new ProgramFaults(world, this.history, this.#programs, plan.troubleMs)
+    this.faults = new ProgramFaults(world, this.history, this.#programs, plan)
     const isProgram = (host: string): boolean =>
       this.#programs.some(({ client }) => host === `client-${client}`)
     world.tap.attach(this.history.tap, isProgram)
@@ -147,7 +148,7 @@ export class Application {
       outcome: {
         traffic: { sent, acknowledged, fetched, commits },
         notes: findings.filter((each) => !isViolation(each)).map(headlineOf),
-        inconclusive,
+        inconclusive: this.#programs.length === 0 ? [NO_PROGRAM] : inconclusive,
         fed: fedCount(evidence),
         hasFinished: sent + fetched > 0 && backlogs(evidence).length === 0,
       },

@@ -1,4 +1,4 @@
-// Crashes and pauses of the user's programs, each just after one of their requests has reached a broker.
+// The faults of the user's programs: crashes and pauses, each at one of their requests, and rebalances of their groups.
 import {
   AIM_WAIT_MS,
   type ApplicationHistory,
@@ -6,29 +6,38 @@ import {
   defaultAim,
 } from '@actorlog/chaos/application'
 import type { BegunFault } from '@actorlog/chaos/faults'
-import type { Aim, PlannedFault } from '@actorlog/chaos/plan'
-import type { Removal, World } from '@actorlog/chaos/world'
+import {
+  type Aim,
+  FEED_WORKLOAD,
+  type Plan,
+  type PlannedFault,
+  PROGRAM_WORKLOAD,
+} from '@actorlog/chaos/plan'
+import type { Removal } from '@actorlog/chaos/world'
 import type { HostedProgram } from '../hosted/program.ts'
+import type { SimWorld } from '../world/sim-world.ts'
+import { rebalance } from './group-members.ts'
 
 const CRASH = 'U01'
 const PAUSE = 'U02'
+const STORM = 'L11'
 
 /** The faults of one run that act on its programs. */
 export class ProgramFaults {
-  readonly #world: World
+  readonly #world: SimWorld
   readonly #history: ApplicationHistory
   readonly #programs: readonly HostedProgram[]
-  readonly #troubleMs: number
+  readonly #plan: Plan
   readonly #waiting = new Set<Removal>()
   #unaimed = 0
 
   constructor(
-    world: World,
+    world: SimWorld,
     history: ApplicationHistory,
     programs: readonly HostedProgram[],
-    troubleMs: number,
+    plan: Plan,
   ) {
-    this.#troubleMs = troubleMs
+    this.#plan = plan
     this.#world = world
     this.#history = history
     this.#programs = programs
@@ -36,6 +45,12 @@ export class ProgramFaults {
 
   /** Whether a fault acts on a program. */
   takes({ kind, target }: PlannedFault): boolean {
+    // Beside built-in workloads it keeps its meaning for their members.
+    if (kind === STORM)
+      return (
+        this.#programs.length > 0 &&
+        this.#plan.workloads.every((each) => [PROGRAM_WORKLOAD, FEED_WORKLOAD].includes(each.kind))
+      )
     const isForAny = !('client' in target) || target.client === 'any'
     return (kind === CRASH || kind === PAUSE) && isForAny && this.#programs.length > 0
   }
@@ -45,10 +60,11 @@ export class ProgramFaults {
     if (!this.takes(fault)) return false
     const { when, after } = fault
     const act = (aim: Aim | undefined): void => this.#act(fault, begun, aim)
-    if (after !== undefined) this.#wait(fault, after, undefined, act)
+    if (fault.kind === STORM) this.#rebalances(fault, begun.fired, fault.forMs ?? 0)
+    else if (after !== undefined) this.#wait(fault, after, undefined, act)
     else if ('atMs' in when) {
       // A fault that named no moment acts before healing, aimed or not.
-      const msMax = Math.max(0, Math.min(AIM_WAIT_MS, this.#troubleMs - when.atMs - 1))
+      const msMax = Math.max(0, Math.min(AIM_WAIT_MS, this.#plan.troubleMs - when.atMs - 1))
       this.#wait(fault, defaultAim(this.#history, this.#unaimed++), msMax, act)
     } else act(undefined)
     return true
@@ -57,6 +73,27 @@ export class ProgramFaults {
   /** Faults that still wait for their request never fire. */
   heal(): void {
     for (const cancel of [...this.#waiting]) cancel()
+  }
+
+  #rebalances(fault: PlannedFault, fired: (where: string) => void, leftMs: number): void {
+    const history = this.#history
+    const topics = [...new Set(history.reads.map(({ topic }) => topic))]
+    for (const [group, member] of new Map(
+      [...history.members.values()].map((it) => [it.group, it]),
+    )) {
+      history.note({
+        type: 'fault',
+        text: `rebalance-storm: a member joins and leaves group ${group}`,
+      })
+      rebalance(this.#world.clients.open(), member, topics, () => fired(`group ${group}`))
+    }
+    const gapMs = Number(fault.params['gapMs'])
+    if (gapMs >= leftMs) return
+    const cancel = this.#world.later(gapMs, () => {
+      this.#waiting.delete(cancel)
+      this.#rebalances(fault, fired, leftMs - gapMs)
+    })
+    this.#waiting.add(cancel)
   }
 
   #wait(
