@@ -12,9 +12,14 @@ import { entryOf, triggerOf } from './scenario-plan.ts'
 /** How long a fault that has its turn waits for an application that is starting. */
 const START_MS = 20_000
 
+/** How far the time of a scenario is stretched for delayed faults: for each while the application works, and in all. */
+const OVERDUE_MS = { each: 20_000, all: 120_000 }
+
 /** What became of one entry of the scenario's `faults`. */
 export interface Tally {
   fired: number
+  /** Crashes and pauses whose time had come, and whose moment did not. */
+  missed?: number
   error?: string
 }
 
@@ -52,8 +57,21 @@ export class FaultSchedule {
   }
 
   /** A fault whose time has come, or that waits for a request, has not had the effect or the duration that the scenario gives it. */
-  get isOverdue(): boolean {
+  get #isOverdue(): boolean {
     return this.#overdue > 0 || this.#context.now() < this.#lastEndMs
+  }
+
+  /** Waits for the faults that a slow application or machine has delayed. A start may take `startMs`. */
+  async awaitOverdue(startMs: number): Promise<void> {
+    const { now, history, signal } = this.#context
+    const stateOf = (): string => `${this.#isAtWork} ${history.events.length}`
+    const isOver = (): boolean => this.#application.exit !== undefined || !this.#isOverdue
+    const endMs = now() + OVERDUE_MS.all
+    while (!isOver() && now() < endMs) {
+      const state = stateOf()
+      const ms = Math.min(endMs - now(), this.#isAtWork ? OVERDUE_MS.each : startMs)
+      if (!(await until(() => isOver() || stateOf() !== state, ms, signal))) return
+    }
   }
 
   tallyOf(entry: number): Tally {
@@ -124,7 +142,9 @@ export class FaultSchedule {
       if (!isMet || isLast) return
     }
     if (isOfProcess) {
-      const aimed = (): Promise<void> => this.#aimed(fault.after, act)
+      const aimed = async (): Promise<void> => {
+        if (!(await this.#aimed(fault.after, act))) tally.missed = (tally.missed ?? 0) + 1
+      }
       if (fault.after === undefined) this.#aiming = this.#aiming.then(aimed)
       await this.#whileOverdue(fault.after === undefined ? this.#aiming : aimed())
     } else if (name === 'rebalance-storm') await this.#rebalances(fault, tally)
@@ -155,17 +175,18 @@ export class FaultSchedule {
     })
   }
 
-  async #aimed(after: Aim | undefined, act: (aim: Aim | undefined) => boolean): Promise<void> {
+  /** Resolves to whether it has acted. */
+  async #aimed(after: Aim | undefined, act: (aim: Aim | undefined) => boolean): Promise<boolean> {
     const { history } = this.#context
     const { signal } = this.#closed
-    if (after !== undefined) return void (await this.#at((aim) => aim === after && act(aim)))
+    if (after !== undefined) return await this.#at((aim) => aim === after && act(aim))
     // Killing an instance that is still starting would show nothing.
-    if (!(await until(() => this.#isAtWork, Number.POSITIVE_INFINITY, signal))) return
+    if (!(await until(() => this.#isAtWork, Number.POSITIVE_INFINITY, signal))) return false
     const wanted = defaultAim(history, this.#unaimed++)
     const waited = new AbortController()
     const waiting = slept(wanted === undefined ? 0 : AIM_WAIT_MS, signal)
     void waiting.then(() => waited.abort())
-    if (!(await this.#at((aim) => aim === wanted && act(aim), waited.signal))) act(undefined)
+    return (await this.#at((aim) => aim === wanted && act(aim), waited.signal)) || act(undefined)
   }
 
   async #rebalances({ params, forMs = 0 }: PlannedFault, tally: Tally): Promise<void> {

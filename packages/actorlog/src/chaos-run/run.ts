@@ -39,8 +39,6 @@ const STANDARD: Scenario = {
 }
 /** How long a run without a file feeds the application before it looks at what the application does. */
 const OBSERVE_MS = { min: 2_000, max: 6_000 }
-/** How far the time of a scenario is stretched for faults that a slow application or machine has delayed. */
-const OVERDUE_MS = { file: 20_000, battery: 60_000 }
 const CHECK_EVERY_MS = 500
 const HEALTHY_MS = 60_000
 
@@ -144,11 +142,7 @@ async function conduct(
   )
   const endMs = now() + (isAtWork ? plan.troubleMs : 0)
   await until(() => application.exit !== undefined, endMs - now(), signal)
-  await until(
-    () => application.exit !== undefined || !schedule.isOverdue,
-    OVERDUE_MS[isBattery ? 'battery' : 'file'],
-    signal,
-  )
+  await schedule.awaitOverdue(options.startTimeoutMs)
   signal.throwIfAborted()
   const feeding = stopFeeds()
   // What an application lost just before it finished shows only when the fault has had its effect.

@@ -5,7 +5,7 @@ import type { StoredRecord } from './final-logs.ts'
 import { type ApplicationEvidence, type ApplicationFinding, earliestOfEach } from './finding.ts'
 import type { RecordSummary } from './record-summary.ts'
 import { isAcknowledged, type Send } from './sends.ts'
-import { counted, lastFault, sendSteps, storyOf } from './story.ts'
+import { counted, firstOf, lastFault, sendSteps, storyOf } from './story.ts'
 
 const IDEMPOTENCE = 'the producer retries without idempotence; set enable.idempotence=true'
 /** A record that was not sent again within this time, while its instance ran, was given up. */
@@ -212,10 +212,7 @@ function explainDoubled(
     summary: `${counted(count, 'record')} of ${topic} stored more than once by retries`,
     count,
     ...rest,
-    story: storyOf(
-      story,
-      `it is in the log ${places.length} times: ${places.slice(0, 4).join(', ')}`,
-    ),
+    story: storyOf(story, `it is in the log ${places.length} times: ${firstOf(places)}`),
     remedy: IDEMPOTENCE,
   }
 }

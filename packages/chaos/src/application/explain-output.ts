@@ -6,7 +6,15 @@ import { partitionName } from './events.ts'
 import type { ApplicationEvidence, ApplicationFinding, Step } from './finding.ts'
 import type { Acknowledgement, Commit, Fetched, Moment } from './reads.ts'
 import { isAcknowledged, type Send } from './sends.ts'
-import { commitStep, eventSteps, fetchStep, lastFault, sendSteps, storyOf } from './story.ts'
+import {
+  commitStep,
+  eventSteps,
+  fetchStep,
+  firstOf,
+  lastFault,
+  sendSteps,
+  storyOf,
+} from './story.ts'
 
 type Cause =
   | 'commit-first'
@@ -232,7 +240,7 @@ export function explainDuplicated(
   const last = sends.at(-1)?.send
   const [fromMs, toMs] = [first?.atMs ?? 0, last?.atMs ?? 0]
   const places = match.outputs.map((each) => `${partitionName(each)} offset ${each.record.offset}`)
-  const ending = `its output is committed ${places.length} times: ${places.slice(0, 4).join(', ')}`
+  const ending = `its output is committed ${places.length} times: ${firstOf(places)}`
   const told = (cause: Cause, more: readonly Step[]): Explanation =>
     explanation(
       match.inputs.at(-1) ?? match.outputs[0],

@@ -26,7 +26,9 @@ export function findingLines({ record, story, remedy, output = [] }: Application
 }
 
 /** `fired 3 times`. */
-export function firedText({ fired, error }: FaultOutcome): string {
+export function firedText({ fired, missed = 0, error }: FaultOutcome): string {
+  if (fired > 0 && missed > 0)
+    return `fired only ${fired} of ${fired + missed} times: its moment did not come again`
   if (fired > 0) return `fired ${counted(fired, 'time')}`
   return error === undefined ? 'never fired' : `never fired: ${error}`
 }

@@ -12,6 +12,8 @@ export interface FaultOutcome {
   readonly name: string
   /** How often it acted. */
   readonly fired: number
+  /** How often it was due, and the application did not get to the moment that it waits for. */
+  readonly missed?: number
   /** Why it could not be injected. */
   readonly error?: string
 }

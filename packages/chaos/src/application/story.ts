@@ -8,10 +8,16 @@ import { isAcknowledged, type Send } from './sends.ts'
 
 /** A longer story keeps its beginning and its end. */
 const STEPS_MAX = 14
+const ITEMS_MAX = 4
 
 /** `1 record`, `1,200 records`. */
 export function counted(count: number, noun: string): string {
   return `${String(count).replace(/\B(?=(\d{3})+$)/g, ',')} ${noun}${count === 1 ? '' : 's'}`
+}
+
+/** The first few items of a list. */
+export function firstOf(items: readonly string[]): string {
+  return [...items.slice(0, ITEMS_MAX), ...(items.length > ITEMS_MAX ? ['…'] : [])].join(', ')
 }
 
 /** `12.3 s`. */
