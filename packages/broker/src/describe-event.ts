@@ -73,7 +73,8 @@ function adviceOn(reason: string): string | undefined {
 function recoveredText(event: ClusterEvent): string {
   const logs = event['recovered'] as readonly { report: { bytesCut: number } }[]
   const bytes = logs.reduce((sum, { report }) => sum + report.bytesCut, 0)
-  return `broker ${event['broker']} recovered ${logs.length} logs, ${bytes} torn bytes truncated`
+  const some = (count: number, what: string): string => `${count} ${what}${count === 1 ? '' : 's'}`
+  return `broker ${event['broker']} recovered ${some(logs.length, 'log')}, ${some(bytes, 'torn byte')} truncated`
 }
 
 function faultText(event: ClusterEvent): string {

@@ -10,6 +10,7 @@ import {
   onAbort,
   warnOfUnknownOptions,
 } from '@actorlog/client'
+import { plural } from '../output/plural.ts'
 import { findGroup, groupLag } from './group-progress.ts'
 
 const defaultTimeoutMs = 30_000
@@ -73,7 +74,7 @@ export class AdminUntil implements Until {
     count: number,
     options: CallOptions = {},
   ): Promise<void> {
-    const fault = `${topic}-${partition} has fewer than ${count} replicas in sync`
+    const fault = `${topic}-${partition} has fewer than ${plural(count, 'replica')} in sync`
     await this.#until(fault, options, async (call) => {
       const isr = (await this.#partition(topic, partition, call))?.isr ?? []
       return isr.length >= count ? true : undefined
@@ -101,13 +102,13 @@ export class AdminUntil implements Until {
     { members, ...options }: CallOptions & { readonly members?: number } = {},
   ): Promise<void> {
     let seen = 'does not exist'
-    const wanted = members === undefined ? '' : ` with ${members} members`
+    const wanted = members === undefined ? '' : ` with ${plural(members, 'member')}`
     const fault = (): string => `group ${group} is not stable${wanted}: it ${seen}`
     await this.#until(fault, options, async (call) => {
       const found = await findGroup(this.#sources.admin, group, call)
       if (found === undefined) return undefined
       const count = found.members.length
-      seen = `is ${found.state} with ${count} members`
+      seen = `is ${found.state} with ${plural(count, 'member')}`
       return found.state === 'Stable' && count === (members ?? count) ? true : undefined
     })
   }
