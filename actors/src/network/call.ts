@@ -19,6 +19,8 @@ export interface Call {
   readonly blocks: Block[]
   /** Blocks of the answer's records: needed until it is sent. */
   readonly answerBlocks: Block[]
+  /** Of a produce request, for each partition in its order. */
+  recordCounts: number[] | undefined
   scatter: Scatter<unknown>
   replies: RoomReply[]
   awaited: number
@@ -51,6 +53,7 @@ export function newCall(
     stopwatch,
     blocks: [],
     answerBlocks: [],
+    recordCounts: undefined,
     scatter,
     replies: [],
     awaited: 0,

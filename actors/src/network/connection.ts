@@ -283,6 +283,7 @@ export class ConnectionActor implements Actor<Own> {
       times,
       stopwatch,
     )
+    this.#meter?.arrived(call)
     this.#calls.add(call)
     if (handler.closed !== undefined) this.#closeListeners.add(handler)
     const caller = this.#caller(call, block, context)

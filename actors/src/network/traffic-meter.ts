@@ -77,12 +77,25 @@ export class TrafficMeter {
     return times
   }
 
-  /** Counts a call, while the memory of its request is still its own. `answer` is null for acks=0. */
-  answered({ header: { apiKey }, request }: Call, answer: unknown, view: BrokerView): void {
+  /** A small request lies in memory that the next socket read reuses, so its batches can only be read now. */
+  arrived(call: Call): void {
+    if (call.header.apiKey !== produceApi.key) return
+    call.recordCounts = []
+    for (const { partitionData } of (call.request as ProduceRequest).topicData) {
+      for (const { records } of partitionData) {
+        const hasHeader = records !== null && records.length >= RecordBatch.HEADER_BYTES
+        call.recordCounts.push(hasHeader ? RecordBatch.recordCount(records, 0) : 0)
+      }
+    }
+  }
+
+  /** Counts a call. `answer` is null for acks=0. */
+  answered(call: Call, answer: unknown, view: BrokerView): void {
+    const { apiKey } = call.header
     // The key says which codec decoded the request and encodes the answer.
     if (apiKey === fetchApi.key) this.#fetched(answer as FetchResponseInput, view.image)
     else if (apiKey === produceApi.key) {
-      this.#produced(request as ProduceRequest, answer as ProduceResponseInput | null, view.image)
+      this.#produced(call, answer as ProduceResponseInput | null, view.image)
     }
   }
 
@@ -96,12 +109,15 @@ export class TrafficMeter {
   }
 
   #produced(
-    { topicData }: ProduceRequest,
+    { request, recordCounts }: Call,
     answer: ProduceResponseInput | null,
     image: MetadataImage,
   ): void {
     let at = 0
-    for (const data of topicData) {
+    let end = 0
+    for (const data of (request as ProduceRequest).topicData) {
+      const first = end
+      end += data.partitionData.length
       // An answer keeps the order of its request, unless topics or partitions were refused before the handler.
       const usual = answer?.responses[at++]
       const traffic = this.#trafficOf(image, data.name, data.topicId)
@@ -111,12 +127,13 @@ export class TrafficMeter {
       let place = 0
       for (const { records } of data.partitionData) {
         traffic.produceRequests += 1
-        const isWritten = answer === null || results?.[place++]?.errorCode === 0
+        const isWritten = answer === null || results?.[place]?.errorCode === 0
         if (!isWritten || records === null) traffic.failedProduceRequests += 1
         else {
           traffic.bytesIn += records.length
-          traffic.messagesIn += RecordBatch.recordCount(records, 0)
+          traffic.messagesIn += recordCounts?.[first + place] ?? 0
         }
+        place++
       }
     }
   }

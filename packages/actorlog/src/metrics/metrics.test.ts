@@ -1,5 +1,6 @@
 // What a scrape shows of a cluster that works, and of one that does not.
 
+import { setImmediate } from 'node:timers/promises'
 import { localHistogram, pack } from '@actorlog/telemetry'
 import t from 'tap'
 import { Cluster } from '../index.ts'
@@ -74,6 +75,30 @@ t.test('/metrics, /health and /ready follow the cluster', async (t) => {
   t.ok(broken.includes('kafka_controller_kafkacontroller_offlinepartitionscount 1'))
   t.ok(broken.includes('actorlog_fault_active{kind="kill",target="broker-2"} 1'))
 })
+
+t.test(
+  'records are counted although other requests arrive before their acknowledgement',
+  async (t) => {
+    await using cluster = await Cluster.start({ http: true })
+    await cluster.admin.createTopics([
+      { name: 'slow', partitions: 1 },
+      { name: 'other', partitions: 1 },
+    ])
+    const first = cluster.producer()
+    await first.send('slow', { value: 'a' })
+    await using other = await Cluster.connect(cluster.bootstrapServers)
+    await cluster.actors.stall('partition-slow-0', 60_000)
+    const sent = first.sendAll('slow', [{ value: 'b' }, { value: 'c' }])
+    while ((await cluster.actors.inspect('partition-slow-0')).mailbox === 0) await setImmediate()
+    await other.producer().send('other', { value: 'x'.repeat(1000) })
+    await cluster.actors.stall('partition-slow-0', 0)
+    await sent
+    t.equal(
+      (await scrape(cluster))('kafka_server_brokertopicmetrics_messagesin_total', '"slow"'),
+      3,
+    )
+  },
+)
 
 t.test('replication, flushes, ISR changes and elections are counted on every thread', async (t) => {
   await using cluster = await Cluster.start({ brokers: 3, threadsPerBroker: 2, http: true })

@@ -65,7 +65,7 @@ export function TimelinePage(): VNode {
                   label="p99"
                   samples={latency}
                   second={{ label: 'Median', samples: medianLatency }}
-                  empty="No produce requests yet. The curve shows how long the brokers take to acknowledge them."
+                  empty="No produce requests since the console was opened. The curve shows how long the brokers take to acknowledge them."
                   gapMs={GAP_MS}
                   marks={marks}
                   height={200}
