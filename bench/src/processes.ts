@@ -15,9 +15,18 @@ export function cpuSeconds(pid: number): number {
 
 /** Resident memory now of a process and its children. */
 export function residentMib(pid: number): number {
+  return statusMib(pid, /VmRSS:\s+(\d+)/)
+}
+
+/** The most resident memory that a process and each of its children have had, added up. */
+export function peakResidentMib(pid: number): number {
+  return statusMib(pid, /VmHWM:\s+(\d+)/)
+}
+
+function statusMib(pid: number, field: RegExp): number {
   return sum(pid, (each) => {
     const status = readFileSync(`/proc/${each}/status`, 'utf8')
-    const [, kibibytes] = /VmRSS:\s+(\d+)/.exec(status) ?? []
+    const [, kibibytes] = field.exec(status) ?? []
     return (Number(kibibytes) * 1024) / MEBIBYTE
   })
 }

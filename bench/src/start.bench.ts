@@ -1,34 +1,55 @@
-// How soon `actorlog start` serves, and what it holds in memory: three brokers in memory, on a new disk, and again
-// after a clean stop with a gigabyte of logs. Each round is a program of its own; nothing is warm but the disk's cache.
+// What the installed package costs before it does any work, and its memory: the import beside kafkajs's, the start of
+// three brokers by the command line and by the library, on a new disk, and again with a gigabyte of logs. Each round is
+// a process of its own. Memory is resident memory, of both processes for the command line.
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { Cluster, codec, topic } from 'actorlog'
+import { setTimeout as pause } from 'node:timers/promises'
+import { Client } from '@actorlog/client'
+import { eventBatch, plainBatch } from './batches.ts'
 import { bench, type Figure, type Gate, type Reading } from './bench.ts'
+import { type ImportCost, InstalledPackage } from './installed-package.ts'
+import { type Load, LoadedCluster } from './loaded-cluster.ts'
+import { LoadedTopic } from './loads.ts'
+import { peakResidentMib } from './processes.ts'
 import { StartedCluster } from './started-cluster.ts'
 
 const LOG_BYTES = 2 ** 30
 const REPLICAS = 3
-const RECORD_BYTES = 10_240
-/** A start leaves garbage, and the first heartbeats make more: after so long a cluster counts as idle. */
-const IDLE_MS = 2_000
+const MB_PER_MIB = 1.048576
+/** A start leaves garbage, and its threads store their compiled code after 2 s: then a cluster counts as idle. */
+const IDLE_MS = 2_500
+const CONSOLE_POLL_MS = 1_000
 
-const Records = topic('records', {
-  key: codec.bytes,
-  value: codec.bytes,
-  partitions: 6,
-  replicas: REPLICAS,
+/** Loads of load.bench.ts. */
+const BIG: Load = { batch: plainBatch(1190), records: 3e6, partitions: 6, inFlight: 5 }
+const SMALL: Load = { batch: plainBatch(148), records: 2e6, partitions: 6, inFlight: 20 }
+const COMPRESSED = (['lz4', 'zstd'] as const).map((codec) => {
+  return { ...BIG, batch: eventBatch(1190, codec) }
 })
+
 const root = mkdtempSync(join(tmpdir(), 'actorlog-start-'))
-let starts = 0
+process.once('exit', () => rmSync(root, { recursive: true }))
+const installed = new InstalledPackage(join(root, 'project'))
+const library = installed.write(
+  'library',
+  `import { Cluster } from 'actorlog'
+  const { bootstrapServers } = await Cluster.start({ brokers: 3, threads: true })
+  console.log(JSON.stringify({ event: 'ready', bootstrapServers, readyMs: performance.now() }))`,
+)
+let homes = 0
+
+function newHome(): string {
+  return join(root, `home-${++homes}`)
+}
 
 /** Starts, reads figures, stops. */
-async function round<T>(
-  home: string,
-  words: readonly string[],
+async function run<T>(
+  program: string,
+  { home = newHome(), words = [] }: { home?: string; words?: readonly string[] },
   read: (cluster: StartedCluster) => T | Promise<T>,
 ): Promise<T> {
-  const cluster = await StartedCluster.start(home, words)
+  const cluster = await StartedCluster.start(home, words, program)
   try {
     return await read(cluster)
   } finally {
@@ -36,82 +57,108 @@ async function round<T>(
   }
 }
 
-function newHome(): string {
-  return join(root, `home-${++starts}`)
+async function idleMb(cluster: StartedCluster): Promise<number> {
+  await pause(IDLE_MS)
+  return cluster.residentMib * MB_PER_MIB
 }
 
-async function firstOnDisk(): Promise<number> {
-  const home = newHome()
-  try {
-    return await round(home, [], (cluster) => cluster.readyMs)
-  } finally {
-    rmSync(home, { recursive: true })
+/** Requests what a browser does that shows the console's first page, until `work` is done. */
+async function withConsole({ consoleUrl }: StartedCluster, work: Promise<unknown>): Promise<void> {
+  const { origin, hash } = new URL(consoleUrl ?? '')
+  const get = async (path: string): Promise<string> => {
+    const headers = { authorization: `Bearer ${hash.slice('#token='.length)}` }
+    const response = await fetch(origin + path, { headers })
+    if (!response.ok) throw new Error(`${path}: status ${response.status}`)
+    return response.text()
   }
-}
-
-/** Writes the logs that restarts find; resolves to the memory that their writing left in use. */
-async function fill(started: StartedCluster): Promise<number> {
-  await using cluster = await Cluster.connect(started.bootstrapServers)
-  await cluster.admin.createTopics(Records)
-  await using producer = cluster.producer()
-  const value = new Uint8Array(RECORD_BYTES).fill(7)
-  const perTurn = 1_000
-  for (let sent = 0; sent < LOG_BYTES / REPLICAS; sent += perTurn * RECORD_BYTES) {
-    await Promise.all(Array.from({ length: perTurn }, () => producer.send(Records, { value })))
+  const done = work.then(() => true)
+  const polling = async (): Promise<void> => {
+    for (const [asset] of (await get('/')).matchAll(/\/assets\/[^"]+/g)) await get(asset)
+    do await Promise.all([get('/v1/console/overview'), get('/v1/faults')])
+    while (!(await Promise.race([done, pause(CONSOLE_POLL_MS, false)])))
   }
-  return started.residentMib
+  await Promise.all([done, polling()])
 }
 
-type Name = 'memory' | 'memoryWait' | 'memoryCpu' | 'idle' | 'disk' | 'filled' | 'restart'
+/** Reads the memory of one cluster as it does more and more, and leaves the logs that restarts find. */
+async function memoryOf(cluster: StartedCluster) {
+  const idle = await idleMb(cluster)
+  await withConsole(cluster, pause(IDLE_MS))
+  const idleWithConsole = cluster.residentMib * MB_PER_MIB
+  await using loads = await LoadedCluster.connect(cluster.bootstrapServers, [cluster.pid])
+  const peakAfter = async (work: Promise<unknown>): Promise<number> => {
+    await withConsole(cluster, work)
+    return peakResidentMib(cluster.pid) * MB_PER_MIB
+  }
+  await peakAfter(loads.consume(BIG, 1))
+  const loaded = await peakAfter(loads.produce(SMALL))
+  let loadedCompressed = loaded
+  for (const load of COMPRESSED) loadedCompressed = await peakAfter(loads.produce(load))
+  const loaded600 = await peakAfter(loads.produce({ ...SMALL, partitions: 600 }))
 
-let inMemory: StartedCluster | undefined
-
-/** Figures of one start in memory: the first of them starts it, the last one waits and stops it. */
-async function memoryRound(name: 'memory' | 'memoryWait' | 'memoryCpu' | 'idle'): Promise<number> {
-  if (name === 'memory') inMemory = await StartedCluster.start(newHome(), ['--memory'])
-  const cluster = inMemory as StartedCluster
-  if (name === 'memory') return cluster.readyMs
-  if (name === 'memoryWait') return cluster.waitMs
-  if (name === 'memoryCpu') return cluster.cpuSeconds
-  await new Promise((resolve) => setTimeout(resolve, IDLE_MS))
-  const resident = cluster.residentMib
-  await cluster.stop()
-  return resident
+  await using client = await Client.connect(cluster.bootstrapServers)
+  await client.admin.createTopics([{ name: 'kept', partitions: 6, replicas: REPLICAS }])
+  const kept = await LoadedTopic.find(client, 'kept')
+  await kept.fillWith(BIG.batch, LOG_BYTES / REPLICAS, BIG.inFlight)
+  return { idle, idleWithConsole, loaded, loadedCompressed, loaded600 }
 }
 
-const filledHome = newHome()
-const filledMib = await round(filledHome, [], fill)
+const figures: Record<string, Figure> = {}
 
-const figures: Readonly<Record<Name, Figure>> = {
-  memory: { unit: 'ms', round: () => memoryRound('memory') },
-  memoryWait: { unit: 'ms', round: () => memoryRound('memoryWait') },
-  memoryCpu: { unit: 'CPU-s', round: () => memoryRound('memoryCpu') },
-  idle: { unit: 'MiB', round: () => memoryRound('idle') },
-  disk: { unit: 'ms', round: firstOnDisk },
-  filled: { unit: 'MiB', round: () => filledMib },
-  restart: { unit: 'ms', round: () => round(filledHome, [], (cluster) => cluster.readyMs) },
+function addImport(figure: string, name: string): void {
+  let cost: ImportCost
+  const round = (): number => {
+    cost = installed.importCost(name)
+    return cost.ms
+  }
+  figures[figure] = { unit: 'ms', round }
+  figures[`${figure}Cpu`] = { unit: 'CPU-ms', round: () => cost.cpuMs }
 }
+
+/** From before the process is spawned until it says that the cluster is ready. */
+function addStart(figure: string, program: string, options: Parameters<typeof run>[1]): void {
+  let started: StartedCluster
+  const round = async (): Promise<number> => {
+    started = await run(program, options, (cluster) => cluster)
+    return started.waitMs
+  }
+  figures[figure] = { unit: 'ms', round }
+  figures[`${figure}Cpu`] = { unit: 'CPU-s', round: () => started.cpuSeconds }
+}
+
+// These first starts also leave V8's compiled code for all later ones.
+const filled = { home: newHome() }
+const idleLibrary = await run(library, {}, idleMb)
+await run(installed.commandLine, { words: ['--memory'] }, idleMb)
+const memory = { idleLibrary, ...(await run(installed.commandLine, filled, memoryOf)) }
+
+addImport('import', 'actorlog')
+addImport('importKafkajs', 'kafkajs')
+addStart('library', library, {})
+addStart('commandLine', installed.commandLine, { words: ['--memory'] })
+addStart('disk', installed.commandLine, {})
+addStart('restart', installed.commandLine, filled)
+for (const [name, mb] of Object.entries(memory)) figures[name] = { unit: 'MB', round: () => mb }
 
 /** What it may cost at most, as a share of it that is used. */
-function within(readings: Readonly<Record<Name, Reading>>, name: Name, most: number): Gate {
-  const { unit, median } = readings[name]
-  return { name: `${name} within ${most} ${unit}`, value: most / median, atLeast: 1 }
+function within(reading: Reading | undefined, name: string, most: number): Gate {
+  const value = most / (reading?.median ?? Number.NaN)
+  return { name: `${name} within ${most} ${reading?.unit}`, value, atLeast: 1 }
 }
 
-try {
-  await bench({
-    name: 'start',
-    figures,
-    warmUpRounds: 1,
-    rounds: 5,
-    gates: (readings) => [
-      within(readings, 'memory', 600),
-      within(readings, 'disk', 1_000),
-      within(readings, 'restart', 1_500),
-      within(readings, 'idle', 300),
-      within(readings, 'filled', 700),
-    ],
-  })
-} finally {
-  rmSync(root, { recursive: true })
-}
+await bench({
+  name: 'start',
+  figures,
+  warmUpRounds: 1,
+  rounds: 5,
+  ratios: {
+    import: ['import', 'importKafkajs'],
+    importCpu: ['importCpu', 'importKafkajsCpu'],
+    library: ['library', 'commandLine'],
+    libraryCpu: ['libraryCpu', 'commandLineCpu'],
+  },
+  gates: (readings) =>
+    Object.entries({ commandLine: 600, disk: 1_000, restart: 1_500, idle: 200, loaded: 500 }).map(
+      ([name, most]) => within(readings[name], name, most),
+    ),
+})

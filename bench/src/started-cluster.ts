@@ -22,11 +22,11 @@ export class StartedCluster {
   readonly cpuSeconds: number
   readonly #child: ChildProcess
 
-  /** Starts three brokers with their state in `home`. */
-  static async start(home: string, words: readonly string[]): Promise<StartedCluster> {
+  /** Starts three brokers with their state in `home`. Another `program` must print the same `ready` line. */
+  static async start(home: string, words: readonly string[], program: string = PROGRAM): Promise<StartedCluster> {
     const begun = performance.now()
     const fixed = ['start', '--brokers', '3', '--port', 'auto', '--name', 'bench', '--json']
-    const child = spawn(execPath, [PROGRAM, ...fixed, ...words], {
+    const child = spawn(execPath, [program, ...fixed, ...words], {
       env: { ...env, ACTORLOG_HOME: home },
       stdio: ['ignore', 'pipe', 'inherit'],
     })
