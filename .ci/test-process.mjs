@@ -4,6 +4,7 @@
 //
 //   node .ci/test-process.mjs FILE...
 import { existsSync, readFileSync } from 'node:fs'
+import { resolve } from 'node:path'
 import { argv, cpuUsage, env, exit, stdout } from 'node:process'
 import { pathToFileURL } from 'node:url'
 import root, * as tap from 'tap'
@@ -17,14 +18,14 @@ const timeout = Number(env.TAP_TIMEOUT ?? 0) * 1000
 const subtest = root.test.bind(root)
 root.setTimeout(0)
 
-// Tap names the folders of `testdir` after the arguments.
-const files = argv.splice(2)
 let usedMs = 0
-for (const file of files) {
+for (const file of argv.slice(2)) {
   const startedMs = Date.now()
   let own
   await subtest(file, { timeout }, async (t) => {
     own = t
+    // Tap's name for it has all arguments in it, and can be too long.
+    t.testdirName = resolve('.tap/fixtures', file.replaceAll('/', '-'))
     for (const name of PER_FILE) forward(name, { value: t[name].bind(t) })
     forward('jobs', { get: () => t.jobs, set: (jobs) => Object.assign(t, { jobs }) })
     await import(pathToFileURL(file).href)
@@ -34,7 +35,7 @@ for (const file of files) {
   const isOk = own.passing() && own.count > 0
   const result = { ...own.counts, isOk, ms: Date.now() - startedMs, cpuMs: cpuMs() - usedMs }
   usedMs += result.cpuMs
-  await new Promise((resolve) => stdout.write(`\n# result ${JSON.stringify(result)}\n`, resolve))
+  await new Promise((written) => stdout.write(`\n# result ${JSON.stringify(result)}\n`, written))
   if (!isOk) exit(1)
 }
 
