@@ -24,9 +24,9 @@ const CONSOLE_POLL_MS = 1_000
 /** Loads of load.bench.ts. */
 const BIG: Load = { batch: plainBatch(1190), records: 3e6, partitions: 6, inFlight: 5 }
 const SMALL: Load = { batch: plainBatch(148), records: 2e6, partitions: 6, inFlight: 20 }
-const COMPRESSED = (['lz4', 'zstd'] as const).map((codec) => {
-  return { ...BIG, batch: eventBatch(1190, codec) }
-})
+
+/** Adds the compressed loads, and the one with 600 partitions; they take much longer. */
+const hasAllLoads = process.argv.includes('--all-loads')
 
 const root = mkdtempSync(join(tmpdir(), 'actorlog-start-'))
 process.once('exit', () => rmSync(root, { recursive: true }))
@@ -92,15 +92,19 @@ async function memoryOf(cluster: StartedCluster) {
   }
   await peakAfter(loads.consume(BIG, 1))
   const loaded = await peakAfter(loads.produce(SMALL))
-  let loadedCompressed = loaded
-  for (const load of COMPRESSED) loadedCompressed = await peakAfter(loads.produce(load))
-  const loaded600 = await peakAfter(loads.produce({ ...SMALL, partitions: 600 }))
+  const more: Record<string, number> = {}
+  if (hasAllLoads) {
+    for (const codec of ['lz4', 'zstd'] as const) {
+      more[`after-${codec}`] = await peakAfter(loads.produce({ ...BIG, batch: eventBatch(1190, codec) }))
+    }
+    more['after-600'] = await peakAfter(loads.produce({ ...SMALL, partitions: 600 }))
+  }
 
   await using client = await Client.connect(cluster.bootstrapServers)
   await client.admin.createTopics([{ name: 'kept', partitions: 6, replicas: REPLICAS }])
   const kept = await LoadedTopic.find(client, 'kept')
   await kept.fillWith(BIG.batch, LOG_BYTES / REPLICAS, BIG.inFlight)
-  return { idle, idleWithConsole, loaded, loadedCompressed, loaded600 }
+  return { idle, idleWithConsole, loaded, ...more }
 }
 
 const figures: Record<string, Figure> = {}
