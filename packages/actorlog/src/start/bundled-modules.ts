@@ -2,13 +2,14 @@
 // the same kind, because reading and compiling them takes half of the startup time. Without cached code V8 compiles as
 // usual.
 
-import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { mkdirSync, renameSync, writeFileSync } from 'node:fs'
 import { createRequire, Module } from 'node:module'
 import { join } from 'node:path'
 import { arch, pid, versions } from 'node:process'
 import { Script } from 'node:vm'
 import { threadId } from 'node:worker_threads'
 import { crc32 } from 'node:zlib'
+import { withFileBytes } from './scratch-bytes.ts'
 
 /**
  * Precedes the cached code: the checksums of the source it was compiled from, and of the code itself. V8 verifies
@@ -37,7 +38,7 @@ export class BundledModules {
   readonly #folder: string
   readonly #kept: string
   readonly #require: NodeJS.Require
-  readonly #compiled = new Map<string, { script: Script; text: Buffer }>()
+  readonly #compiled = new Map<string, { script: Script; checksum: number }>()
 
   constructor(folder: string, kind: string) {
     this.#folder = join(folder, 'code')
@@ -66,13 +67,13 @@ export class BundledModules {
 
   /** Stores newly compiled code. Failures, as in a read-only folder, are ignored. */
   keep(): void {
-    for (const [name, { script, text }] of this.#compiled) {
+    for (const [name, { script, checksum }] of this.#compiled) {
       const code = script.createCachedData()
       const path = `${this.#kept}/${name}`
       const unfinished = `${path}.${pid}.${threadId}`
       try {
         mkdirSync(this.#kept, { recursive: true })
-        writeFileSync(unfinished, Buffer.concat([headerOf(text, code), code]), { flush: true })
+        writeFileSync(unfinished, Buffer.concat([headerOf(checksum, code), code]), { flush: true })
         renameSync(unfinished, path)
       } catch {
         return
@@ -82,37 +83,38 @@ export class BundledModules {
   }
 
   #compile(name: string, filename: string): Script {
-    const text = readFileSync(filename)
-    const cachedData = this.#keptCode(name, text)
-    const columnOffset = -BEFORE.length
-    const script = new Script(`${BEFORE}${text.toString('latin1')}\n})`, {
-      filename,
-      columnOffset,
-      cachedData,
-    })
+    const read = (bytes: Buffer) => ({ source: bytes.toString('latin1'), checksum: crc32(bytes) })
+    const { source, checksum } = withFileBytes(filename, read, { before: BEFORE, after: '\n})' })
+    const options = { filename, columnOffset: -BEFORE.length }
     // V8 rejects cached code if its flags differ; what is stored then stays as it is.
-    if (cachedData === undefined) this.#compiled.set(name, { script, text })
+    const cached = this.#withKeptCode(name, checksum, (cachedData) => {
+      return new Script(source, { ...options, cachedData })
+    })
+    if (cached !== undefined) return cached
+    const script = new Script(source, options)
+    this.#compiled.set(name, { script, checksum })
     return script
   }
 
-  #keptCode(name: string, text: Buffer): Buffer | undefined {
-    let kept: Buffer
+  #withKeptCode(name: string, checksum: number, use: (code: Buffer) => Script): Script | undefined {
     try {
-      kept = readFileSync(`${this.#kept}/${name}`)
+      return withFileBytes(`${this.#kept}/${name}`, (kept) => {
+        const code = kept.subarray(HEADER_BYTES)
+        const isWhole = headerOf(checksum, code).equals(kept.subarray(0, HEADER_BYTES))
+        return isWhole ? use(code) : undefined
+      })
     } catch {
       return undefined
     }
-    const code = kept.subarray(HEADER_BYTES)
-    return headerOf(text, code).equals(kept.subarray(0, HEADER_BYTES)) ? code : undefined
   }
 
   readonly #requireByName = (name: string): unknown =>
     name.startsWith('./') ? this.load(name.slice(2, -3)) : this.#require(name)
 }
 
-function headerOf(text: Buffer, code: Buffer): Buffer {
+function headerOf(sourceChecksum: number, code: Buffer): Buffer {
   const header = Buffer.alloc(HEADER_BYTES)
-  header.writeUInt32LE(crc32(text), 0)
+  header.writeUInt32LE(sourceChecksum, 0)
   header.writeUInt32LE(crc32(code), 4)
   return header
 }

@@ -1,0 +1,32 @@
+// Memory for reading files at the start of a thread. Buffers would stay until the next full garbage collection, which
+// an idle thread never has; a resizable ArrayBuffer gives its pages back at once.
+/// <reference lib="es2024.arraybuffer" />
+
+import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
+
+/** Calls `use` with a file's bytes between two ASCII texts. They are gone when it returns. */
+export function withFileBytes<T>(
+  path: string,
+  use: (bytes: Buffer) => T,
+  { before = '', after = '' }: { before?: string; after?: string } = {},
+): T {
+  const file = openSync(path, 'r')
+  try {
+    const end = before.length + fstatSync(file).size
+    const size = end + after.length
+    const memory = new ArrayBuffer(size, { maxByteLength: size })
+    const bytes = Buffer.from(memory, 0, size)
+    bytes.write(before, 'latin1')
+    for (let at = before.length; at < end; ) {
+      const count = readSync(file, bytes, at, end - at, null)
+      if (count === 0) throw new Error(`${path} was cut short while it was read`)
+      at += count
+    }
+    bytes.write(after, end, 'latin1')
+    const result = use(bytes)
+    memory.resize(0)
+    return result
+  } finally {
+    closeSync(file)
+  }
+}
