@@ -1,5 +1,5 @@
 // The workloads of clients.bench.ts with @platformatic/kafka: idempotent, which implies acks=all. It verifies no
-// checksums when it consumes, and has no batches to iterate over: its 'data' events are its fastest way to read.
+// checksums when it consumes, and offers no batches: records come from a stream, by iteration or as 'data' events.
 import { brokers, installed, maxWaitMs, partitions, serve, value } from './serve.mjs'
 
 const { Consumer, Producer } = installed('@platformatic/kafka')

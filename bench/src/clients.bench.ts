@@ -52,6 +52,7 @@ const CONSUME: readonly Workload[] = [
     name: 'events',
     rivalOf: 'othersConsume',
   },
+  { figure: 'platformaticLoop', client: 'platformatic', name: 'records', rivalOf: 'othersConsume' },
   { figure: 'consumeBatches', client: 'actorlog', name: 'batches' },
   { figure: 'kafkajsEachBatch', client: 'kafkajs', name: 'batches', rivalOf: 'othersConsume' },
 ]
