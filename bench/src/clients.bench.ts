@@ -1,6 +1,6 @@
 // Our client beside librdkafka, kafkajs and @platformatic/kafka, on three of our brokers: values of 100 bytes without
-// keys, six partitions, three replicas, idempotent producers with acks=all, consumers in a group. The clients take turns,
-// and the CPU figures are those of the client's process alone, for a gigabyte of values.
+// keys, six partitions, three replicas, idempotent producers with acks=all, consumers in a group. The clients take
+// turns, and the CPU figures are those of the client's process alone, for a gigabyte of values.
 //
 //   node bench/dist/clients.bench.js [--quick] [--only REGEX] [--gate]
 import { mkdtempSync, rmSync } from 'node:fs'
