@@ -1,7 +1,7 @@
 // What the console and the metrics cost: the time to answer each page at 10,000 partitions and 10 million records, the
 // throughput with a page open, and the start. Pages are the requests that the browser sends; it draws nothing here.
 //
-//   node bench/dist/console.bench.js [pages] [throughput] [start] [--disk]
+//   node bench/dist/console.bench.js [pages] [throughput] [polling] [start] [--disk]
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -182,7 +182,21 @@ async function benchThroughput(): Promise<void> {
       warmUpRounds: 1,
       rounds: 7,
     })
-    const cpu = async (cluster: StartedCluster): Promise<number> => {
+  } finally {
+    await Promise.all(clusters.map((cluster) => cluster.stop()))
+  }
+}
+
+/** The CPU time of an otherwise idle cluster, which other programs on the machine hardly change. */
+async function benchPolling(): Promise<void> {
+  const cluster = await start('--memory')
+  try {
+    await using client = await Client.connect(cluster.bootstrapServers)
+    const batch = batchOf(20)
+    await (await createTopic(client, 6)).fillWith(batch, 600 * batch.length, 1)
+    const cpu = async (): Promise<number> => {
+      // Loading and compiling the routes is not polling.
+      await pause(IDLE_MS / 2)
       const before = cpuSeconds(cluster.pid)
       const ms = await timed(() => pause(IDLE_MS))
       return ((cpuSeconds(cluster.pid) - before) * 100_000) / ms
@@ -191,15 +205,15 @@ async function benchThroughput(): Promise<void> {
     await bench({
       name: 'console polling',
       figures: {
-        closed: { unit, round: () => cpu(closed) },
-        map: { unit, round: () => withPage(open, pages.map, () => cpu(open)) },
-        records: { unit, round: () => withRecords(() => cpu(open)) },
+        closed: { unit, round: cpu },
+        map: { unit, round: () => withPage(cluster, pages.map, cpu) },
+        records: { unit, round: () => withPage(cluster, pages.records, cpu) },
       },
       warmUpRounds: 0,
       rounds: 1,
     })
   } finally {
-    await Promise.all(clusters.map((cluster) => cluster.stop()))
+    await cluster.stop()
   }
 }
 
@@ -216,14 +230,19 @@ async function benchStart(): Promise<void> {
       without: { unit: 'ms', round: () => waitMs('--no-console') },
     },
     warmUpRounds: 1,
-    rounds: 9,
+    rounds: 7,
     gates: (it) => [
       { name: 'ms left of 50', value: 50 - (it.with.median - it.without.median), atLeast: 0 },
     ],
   })
 }
 
-const parts = { pages: benchPages, throughput: benchThroughput, start: benchStart }
+const parts = {
+  pages: benchPages,
+  throughput: benchThroughput,
+  polling: benchPolling,
+  start: benchStart,
+}
 try {
   for (const word of positionals) {
     if (!Object.hasOwn(parts, word))
