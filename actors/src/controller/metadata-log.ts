@@ -36,7 +36,7 @@ const REPLAY_BYTES = 1024 * 1024
 /** The result of a sync: everything below `endOffset` is durable, unless the disk has failed. */
 export interface Synced {
   readonly endOffset: number
-  readonly error: FileError | undefined
+  readonly error: FileError | StorageError | undefined
 }
 
 /** The place of the log, and its callback. */
@@ -247,8 +247,18 @@ export class MetadataLog implements LogView {
     this.#files.syncInBackground([path], (error) => {
       this.#isSyncing = false
       this.#synced({ endOffset: this.#syncingTo, error })
-      if (this.#isSyncWanted && error === undefined) this.sync()
+      if (this.#isSyncWanted && error === undefined) this.#syncAgain()
     })
+  }
+
+  /** Runs outside of the controller's turn, where nobody would catch an error. */
+  #syncAgain(): void {
+    try {
+      this.sync()
+    } catch (error) {
+      if (!(error instanceof StorageError)) throw error
+      this.#synced({ endOffset: this.#syncingTo, error })
+    }
   }
 
   set highWatermark(offset: number) {

@@ -1,7 +1,14 @@
 // The snapshots of the metadata log on this replica's disk: written as `.part`, renamed once they are durable, read in
 // pieces, removed when the log start has passed them.
 import { MalformedError } from '@actorlog/bytes'
-import { type File, type FileError, type Files, folderOf, readWhole } from '@actorlog/ports'
+import {
+  type File,
+  type FileError,
+  type Files,
+  folderOf,
+  readWhole,
+  tryFiles,
+} from '@actorlog/ports'
 import {
   compareSnapshots,
   isSameSnapshot,
@@ -117,8 +124,9 @@ export class SnapshotFiles {
 
   #headerOf(id: SnapshotId): { readonly sizeBytes: number; readonly header?: SnapshotHeader } {
     const file = this.#files.open(this.#pathOf(id), 'read')
-    const sizeBytes = file.size()
+    let sizeBytes = 0
     try {
+      sizeBytes = file.size()
       const head = new Uint8Array(Math.min(sizeBytes, HEADER_BYTES_MAX))
       file.read(head, 0)
       return { sizeBytes, header: readSnapshotHeader(head) }
@@ -188,8 +196,8 @@ export class SnapshotDraft {
         return done(failure as FileError)
       }
       this.#files.syncInBackground([folderOf(this.#path)], (failure) => {
-        if (failure === undefined) this.#kept()
-        done(failure)
+        if (failure === undefined) tryFiles(this.#kept, done)
+        else done(failure)
       })
     })
   }

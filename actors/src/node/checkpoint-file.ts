@@ -1,6 +1,6 @@
 // One checkpoint file of a data directory, with an offset per replica. While the broker runs it is replaced in the
 // background, since a sync can take as long as all pending writes; when something depends on it, synchronously.
-import type { FileError } from '@actorlog/ports'
+import { type FileError, tryFiles } from '@actorlog/ports'
 import { type Log, logFolderName } from '@actorlog/storage'
 import { areSame, type CheckpointStore, type Entries, type Entry } from './checkpoint-store.ts'
 
@@ -66,7 +66,11 @@ export class CheckpointFile {
    */
   writeSoon(logs: Iterable<HostedLog>, failed: (error: FileError) => void): void {
     if (this.#giveUp !== undefined) {
-      this.#writeAgain = () => this.writeSoon(logs, failed)
+      this.#writeAgain = () =>
+        tryFiles(
+          () => this.writeSoon(logs, failed),
+          (error) => error && failed(error),
+        )
       return
     }
     let isDone = false

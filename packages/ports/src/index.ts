@@ -36,4 +36,5 @@ export {
   replaceInBackground,
   replaceWhole,
   syncNow,
+  tryFiles,
 } from './whole-file.ts'

@@ -40,8 +40,7 @@ export function replaceInBackground(
   files.syncInBackground([draft], (error) => {
     if (!isWanted) return
     if (error !== undefined) return done(error)
-    // An error thrown here would be uncaught.
-    finish(
+    tryFiles(
       () => files.rename(draft, path),
       (failure) => {
         if (failure !== undefined) return done(failure)
@@ -82,7 +81,7 @@ export function syncNow(
   paths: readonly string[],
   done: (error: FileError | undefined) => void,
 ): void {
-  finish(() => {
+  tryFiles(() => {
     for (const path of paths) syncOne(files, path)
   }, done)
 }
@@ -93,12 +92,13 @@ export function removeFoldersNow(
   paths: readonly string[],
   done: (error: FileError | undefined) => void,
 ): void {
-  finish(() => {
+  tryFiles(() => {
     for (const path of paths) files.removeFolder(path)
   }, done)
 }
 
-function finish(work: () => void, done: (error: FileError | undefined) => void): void {
+/** Passes the FileError of `work` to `done`: in the callback of background work, nobody would catch it. */
+export function tryFiles(work: () => void, done: (error: FileError | undefined) => void): void {
   let failure: FileError | undefined
   try {
     work()
