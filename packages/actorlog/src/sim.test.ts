@@ -83,6 +83,14 @@ t.test('what breaks is shrunk, explained, written down, and happens again', asyn
   t.match(fixed.stderr, /no longer reproduces V01/)
 })
 
+t.test('failed seeds that are not explained are listed', async (t) => {
+  const folder = t.testdir({ 'scenario.yaml': TOO_LITTLE_TIME })
+  const words = ['--seeds', '2', '--no-shrink', '--workers', '1', '--folder', join(folder, 'found')]
+  const { stdout } = await run(join(folder, 'scenario.yaml'), ...words)
+  t.match(stdout, /seed 1 {2}"after healing/)
+  t.match(stdout, /also failed, run one with --seed: 2 \(V01\)\n/)
+})
+
 t.test('a run whose fault never fired is inconclusive', async (t) => {
   const folder = t.testdir({ 'quiet.yaml': QUIET })
   const found = join(folder, 'found')

@@ -31,6 +31,7 @@ export function huntJson(found: Hunt, showsCoverage: boolean): object {
         report: reportFile,
       }
     }),
+    otherFailures: found.otherFailures,
     neverFired: coverage.neverFired.map((id) => faultKind(id)?.name ?? id),
     excused: coverage.excused,
     ...(showsCoverage

@@ -46,6 +46,15 @@ export function failureText(failure: Failure): string {
   return lines.join('\n')
 }
 
+/** The failed seeds that are not explained; undefined if there are none. */
+export function otherFailuresText({
+  otherFailures,
+}: Pick<Hunt, 'otherFailures'>): string | undefined {
+  if (otherFailures.length === 0) return undefined
+  const seeds = otherFailures.map(({ seed, checker }) => `${seed} (${checker})`)
+  return `also failed, run one with --seed: ${seeds.join(', ')}`
+}
+
 /** What led to a finding, as lines. */
 export function storyOfFailure({ finding, timeline }: Failure): readonly string[] {
   return finding.explanation ?? storyLines(storyOf(timeline, finding))

@@ -65,6 +65,8 @@ export interface Hunt extends Progress {
   readonly realMs: number
   readonly coverage: Coverage
   readonly failures: readonly Failure[]
+  /** Seeds that have failed too, but are not explained; each with its first checker. */
+  readonly otherFailures: readonly { readonly seed: string; readonly checker: string }[]
   readonly last: PooledRun | undefined
   /** Why a search without failures proves nothing. */
   readonly inconclusive: readonly string[]
@@ -80,7 +82,7 @@ export function verdictOf(found: Hunt): 'passed' | 'violated' | 'inconclusive' {
   return found.runs === 0 || found.inconclusive.length > 0 ? 'inconclusive' : 'passed'
 }
 
-/** The most broken guarantees that are explained; others are only counted. */
+/** The most broken guarantees that are explained; others are only listed. */
 const EXPLAINED_MAX = 3
 const STEM_MAX = 80
 const SHRINK_MS_MAX = 60_000
@@ -116,6 +118,11 @@ export async function hunt(plans: Iterable<Plan>, options: HuntOptions): Promise
   const onlyTimeline = last && !isRepeatable(last.verdict.plan) ? last.timeline : undefined
   for (const verdict of differing(outcome.failures))
     failures.push(await explain(pool, verdict, options, onlyTimeline))
+  const otherFailures = outcome.failures
+    .filter(({ plan }) => failures.every(({ seed }) => seed !== plan.seed))
+    .flatMap(({ plan: { seed }, findings }) =>
+      findings.slice(0, 1).map(({ checker }) => ({ seed, checker })),
+    )
   const inconclusive = outcome.failed > 0 ? [] : doubts.reasons
   let page = failures[0]?.page
   if (page === undefined && last !== undefined && options.commandOf !== undefined) {
@@ -124,7 +131,7 @@ export async function hunt(plans: Iterable<Plan>, options: HuntOptions): Promise
     const run = isComplete ? last : await pool.run(plan, { keepsTimeline: true })
     page = buildReport({ ...run, inconclusive, replay: options.commandOf(plan) })
   }
-  return { ...outcome, realMs, failures, inconclusive, notes, page }
+  return { ...outcome, realMs, failures, otherFailures, inconclusive, notes, page }
 }
 
 /** Picks one run for each broken guarantee: the one with the fewest faults. */

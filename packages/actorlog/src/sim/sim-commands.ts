@@ -21,7 +21,14 @@ import { FIRST_LOOK } from './first-look.ts'
 import { type Hunt, type HuntOptions, hunt } from './hunt.ts'
 import { huntJson } from './hunt-json.ts'
 import { huntJunit } from './hunt-junit.ts'
-import { excusedText, failureText, neverFiredText, spanLine, storyLines } from './hunt-text.ts'
+import {
+  excusedText,
+  failureText,
+  neverFiredText,
+  otherFailuresText,
+  spanLine,
+  storyLines,
+} from './hunt-text.ts'
 import { readSubject, readText } from './scenario-file.ts'
 import { withScript } from './script-subject.ts'
 import type { SimFlags } from './sim-flags.ts'
@@ -211,6 +218,8 @@ function huntText(io: Io, flags: SimFlags, found: Hunt): string {
   }
   if (!flags.quiet) lines.push(...found.notes.map(printable))
   for (const failure of failures) lines.push(printableLines(failureText(failure)), '')
+  const others = otherFailuresText(found)
+  if (others !== undefined) lines.push(printable(others), '')
   lines.push(`${spanLine(found)}  ${verdictOf(found, styles)}`)
   lines.push(...found.inconclusive.map((reason) => styles.yellow(printable(reason))))
   const excused = excusedText(found)
