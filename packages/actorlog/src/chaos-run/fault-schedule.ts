@@ -56,7 +56,7 @@ export class FaultSchedule {
     else for (const fault of plan.faults) this.#tasks.push(this.#tallied(fault, 0))
   }
 
-  /** A fault whose time has come, or that waits for a request, has not had the effect or the duration that the scenario gives it. */
+  /** A fault that is due, or waits for a request, has not had its effect or its duration yet. */
   get #isOverdue(): boolean {
     return this.#overdue > 0 || this.#context.now() < this.#lastEndMs
   }

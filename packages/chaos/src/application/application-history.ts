@@ -84,8 +84,8 @@ export class ApplicationHistory {
   }
 
   /**
-   * Calls `listener` at each commit that advances or acknowledgement, send, commit of a transaction, and fetch with records: after the
-   * request has arrived, and before its response leaves. The returned function unsubscribes.
+   * Calls `listener` at each commit that advances, acknowledgement, send, commit of a transaction, and fetch with
+   * records: after the request has arrived, and before its response leaves. The returned function unsubscribes.
    */
   onAim(listener: (aim: Aim) => void): () => void {
     this.#listeners.add(listener)

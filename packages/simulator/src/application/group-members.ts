@@ -78,8 +78,8 @@ export function rebalance(
 }
 
 /**
- * Otherwise the next instance of a program would wait for their session timeouts, and the following faults would meet no
- * work. Asks once for each member; if a fault prevents that, its timeout remains.
+ * Otherwise the next instance of a program would wait for their session timeouts, and the following faults would meet
+ * no work. Asks once for each member; if a fault prevents that, its timeout remains.
  */
 export function removeMembers(parts: ClientParts, members: readonly GroupMember[]): void {
   let pending = members.length
