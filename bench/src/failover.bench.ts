@@ -1,6 +1,6 @@
 // What a librdkafka producer notices of a killed broker: the longest time in which one partition has no record
 // acknowledged. The producer is kcat with default settings but for idempotence, and gets 500 records a second for six
-// partitions with three replicas. Each round kills a broker that is not the active controller, and then the one that is.
+// partitions with three replicas. Each round kills a broker that is not the active controller, then the one that is.
 import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtempSync, rmSync } from 'node:fs'

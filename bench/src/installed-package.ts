@@ -44,7 +44,7 @@ export class InstalledPackage {
     const program = this.write(
       `import-${name}`,
       `const [begun, cpu] = [performance.now(), process.cpuUsage()]
-      await import('${name}')
+      await import(${JSON.stringify(name)})
       const [ms, { user, system }] = [performance.now() - begun, process.cpuUsage(cpu)]
       console.log(JSON.stringify({ ms, cpuMs: (user + system) / 1000 }))`,
     )
@@ -53,5 +53,8 @@ export class InstalledPackage {
 }
 
 function npm(cwd: string, ...words: readonly string[]): string {
-  return execFileSync('npm', [...words, '--loglevel=error', '--foreground-scripts=false'], { cwd, encoding: 'utf8' })
+  return execFileSync('npm', [...words, '--loglevel=error', '--foreground-scripts=false'], {
+    cwd,
+    encoding: 'utf8',
+  })
 }

@@ -5,7 +5,7 @@ import type { MetadataResponseInput } from '@actorlog/protocol/client/03-metadat
 import type { BrokerView } from '../view/broker-view.ts'
 import { type Outcome, pause } from './api.ts'
 
-/** Counted from the death, and longer than electing a controller and then leaders takes. Without a quorum it ends here. */
+/** From the death on: longer than the elections of a controller and of leaders, which without a quorum never end. */
 const DELAY_MS_MAX = 500
 const PAUSE_MS = 5
 

@@ -5,7 +5,7 @@ import { codeOf, workspaces } from './repository.ts'
 
 t.test('every broker setting is read by somebody, or known to have no effect', async (t) => {
   const code = workspaces()
-    .filter(({ folder }) => folder !== 'packages/config' && folder !== 'test')
+    .filter(({ folder }) => !['packages/config', 'test', 'bench'].includes(folder))
     .flatMap(codeOf)
     // Client properties in connection/ share some names with the settings of brokers.
     .filter(({ path }) => !/\.test\.ts$|\/testing\/|actorlog\/src\/connection\//.test(path))

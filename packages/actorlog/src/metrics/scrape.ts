@@ -100,7 +100,7 @@ export class Scraper {
       const groups = described.flatMap((it) => (it.status === 'fulfilled' ? it.value : []))
       return { groups, areAllGroups: groups.length === listed.length }
     } catch {
-      // A broken cluster is when the other metrics are needed most. The next scrape starts from the brokers of its time.
+      // A broken cluster needs the other metrics most. The next scrape starts from the brokers of its time.
       await this.#client?.close()
       this.#client = undefined
       return { groups: [], areAllGroups: false }
