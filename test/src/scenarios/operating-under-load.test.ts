@@ -1,5 +1,6 @@
 // Every kind of actor that holds state is crashed, and brokers are added and removed, while idempotent producers,
 // a consumer group, transactions and a share group all work with acks=all. Nothing is lost or doubled.
+import { LONG } from '@actorlog/assert/long-tests'
 import { Client, Cluster, type ClusterOptions, codec, topic } from 'actorlog'
 import t, { type Test } from 'tap'
 import { eventually } from '../eventually.ts'
@@ -130,7 +131,7 @@ async function underLoad(
   t.equal(history.unknown, 0)
 }
 
-t.test('crashing partitions, coordinators and controllers', (t) =>
+t.test('crashing partitions, coordinators and controllers', LONG, (t) =>
   underLoad(t, {}, async (cluster, flows) => {
     const { actors, admin, until } = cluster
     const crash = async (pattern: string, outcome: string): Promise<void> => {

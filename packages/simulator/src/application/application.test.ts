@@ -24,7 +24,7 @@ const billing: Scenario = {
   expect: [{ from: 'orders', to: 'invoices' }],
 }
 
-t.test('acks=1 loses a record when its leader is isolated', async (t) => {
+t.test('acks=1 loses a record when its leader is isolated', LONG, async (t) => {
   const scenario: Scenario = {
     time: '14s',
     topics: [{ name: 'orders', partitions: 1 }],
@@ -80,7 +80,7 @@ t.test('a rebalance kills no program', LONG, async (t) => {
   t.same(findings, [])
 })
 
-t.test('its twin survives crashes and pauses, in two identical runs', async (t) => {
+t.test('its twin survives crashes and pauses, in two identical runs', LONG, async (t) => {
   const pause = { at: '0s', kind: 'pause-client', params: { ms: 300 } }
   const scenario = { ...billing, faults: [...(billing.faults as object[]), pause] } as Scenario
   const { findings, fired, application, hash } = await run(scenario, 'billing')
