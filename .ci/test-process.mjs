@@ -19,7 +19,8 @@ const subtest = root.test.bind(root)
 root.setTimeout(0)
 
 let usedMs = 0
-for (const file of argv.slice(2)) {
+// A file must see no arguments: some take their own.
+for (const file of argv.splice(2)) {
   const startedMs = Date.now()
   let own
   await subtest(file, { timeout }, async (t) => {
