@@ -95,7 +95,9 @@ async function memoryOf(cluster: StartedCluster) {
   const more: Record<string, number> = {}
   if (hasAllLoads) {
     for (const codec of ['lz4', 'zstd'] as const) {
-      more[`after-${codec}`] = await peakAfter(loads.produce({ ...BIG, batch: eventBatch(1190, codec) }))
+      more[`after-${codec}`] = await peakAfter(
+        loads.produce({ ...BIG, batch: eventBatch(1190, codec) }),
+      )
     }
     more['after-600'] = await peakAfter(loads.produce({ ...SMALL, partitions: 600 }))
   }

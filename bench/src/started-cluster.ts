@@ -23,7 +23,11 @@ export class StartedCluster {
   readonly #child: ChildProcess
 
   /** Starts three brokers with their state in `home`. Another `program` must print the same `ready` line. */
-  static async start(home: string, words: readonly string[], program: string = PROGRAM): Promise<StartedCluster> {
+  static async start(
+    home: string,
+    words: readonly string[],
+    program: string = PROGRAM,
+  ): Promise<StartedCluster> {
     const begun = performance.now()
     const fixed = ['start', '--brokers', '3', '--port', 'auto', '--name', 'bench', '--json']
     const child = spawn(execPath, [program, ...fixed, ...words], {

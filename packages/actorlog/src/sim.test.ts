@@ -1,7 +1,9 @@
 // `actorlog sim` as people use it: it says what happened, shows what broke, and shows it again.
+
 import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { PassThrough } from 'node:stream'
+import { LONG } from '@actorlog/assert/long-tests'
 import t from 'tap'
 import type { Out } from './io.ts'
 import { main } from './main.ts'
@@ -116,7 +118,7 @@ await consumer.run({ autoCommit: false, eachMessage: async ({ message: { key } }
   if (mode !== 'once' || !readFileSync(file, 'utf8').includes(key + ';')) appendFileSync(file, key + ';\\n')
 } })`
 
-t.test('a command of expect checks a store, which is reset between runs', async (t) => {
+t.test('a command of expect checks a store, which is reset between runs', LONG, async (t) => {
   const folder = t.testdir({ 'ledger.mjs': LEDGER })
   const [store, junit, html, file] = ['store', 'junit.xml', 'page.html', 'ledger.json'].map(
     (name) => join(folder, name),

@@ -1,5 +1,6 @@
 // Random members of both protocols against one shard whose writes fail and whose leadership moves. The log never gives
 // a partition to two members, the live state is what the log says, and the group settles once the faults end.
+import { searchSize } from '@actorlog/assert/long-tests'
 import { errorCodes as E } from '@actorlog/protocol'
 import {
   decodeAssignment,
@@ -201,5 +202,5 @@ t.test('one owner for each partition, whatever fails', async (t) => {
       loaded.replay(record, { offset, producerId: -1 })
     return textOf(loaded.records()) === textOf(world.coordinator.records())
   })
-  t.doesNotThrow(() => fc.assert(holds, { seed: 848, numRuns: 300 }))
+  t.doesNotThrow(() => fc.assert(holds, { seed: 848, numRuns: searchSize(60, 300) }))
 })

@@ -200,7 +200,7 @@ async function whileLying({ kind, told, isHasty }: Lie, plan: Plan) {
 }
 
 for (const [index, { id, name }] of invariants.entries()) {
-  t.test(`${id} ${name} ends a run that violates it`, index % 6 === 0 ? {} : LONG, async (t) => {
+  t.test(`${id} ${name} ends a run that violates it`, index % 11 === 0 ? {} : LONG, async (t) => {
     const lie = lies[id]
     if (lie === undefined) return t.fail('no actor violates this invariant')
     const { findings, looks, counts } = await whileLying(lie, planOf(id))
