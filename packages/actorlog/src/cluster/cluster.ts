@@ -11,7 +11,6 @@ import {
   type ListenerAddresses,
   type LocalClusterOptions,
   StartError,
-  startLocal,
   startThreads,
   unenforcedWarnings,
 } from '@actorlog/broker'
@@ -324,6 +323,7 @@ async function startBrokers(options: ClusterOptions, command?: CommandOptions): 
   try {
     if (hasThreads(options))
       return { brokers: await startThreads(startOptions), isReachable, ...security }
+    const { startLocal } = await import('./local-brokers.ts')
     const { cluster, sockets } = await startLocal({
       ...startOptions,
       isInternal: !isReachable,
