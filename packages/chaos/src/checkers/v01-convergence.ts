@@ -1,6 +1,6 @@
 // V01, V02: after healing the cluster is healthy within the time that the plan allows; when only a core is healed, that
 // core is.
-import type { Operation } from '../history/operation.ts'
+import { groupOf, type Operation } from '../history/operation.ts'
 import { type Plan, votersOf } from '../plan/plan.ts'
 import type { Checker, Evidence, StoredReplica } from './checker.ts'
 import { hasOtherDisk, haveDisksChanged, isBehindDamage, isDiskFault } from './excuses.ts'
@@ -201,12 +201,6 @@ function isHasty({ plan }: Evidence, { f, error, calledAtUs, endedAtUs = 0 }: Op
   const { delayMsMax, slowRate } = plan.cluster.network
   const tripUs = delayMsMax * 1_000 * (slowRate > 0 ? SLOW_FACTOR_MAX : 1)
   return endedAtUs - calledAtUs < TRIPS * tripUs
-}
-
-/** The group whose coordinator has to answer. */
-function groupOf(one: Operation): string | undefined {
-  if (one.f !== 'admin') return 'group' in one ? one.group : undefined
-  return (one.request as { readonly group?: string } | null)?.group
 }
 
 function refused(checker: string, evidence: Evidence): Finding[] {

@@ -23,3 +23,4 @@ export type {
   PollOperation,
   SendOperation,
 } from './operation.ts'
+export { groupOf } from './operation.ts'

@@ -229,3 +229,9 @@ export type Call<Kind extends Operation> = Omit<
   Kind,
   'index' | 'calledAtUs' | 'outcome' | 'endedAtUs' | 'endedAs' | 'error'
 >
+
+/** The group whose coordinator has to answer. */
+export function groupOf(one: Operation): string | undefined {
+  if (one.f !== 'admin') return 'group' in one ? one.group : undefined
+  return (one.request as { readonly group?: string } | null)?.group
+}

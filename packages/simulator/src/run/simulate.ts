@@ -315,7 +315,7 @@ class Run {
       replicas: storedReplicas(world, [...names, OFFSETS_TOPIC]),
       excused: world.disks.excused,
       groupLogs: groupLogs(world, world.cluster.groups()),
-      uncoordinated: world.cluster.groups().filter((group) => this.#unreadable.has(group)),
+      uncoordinated: this.#unreadable.namedBy(this.#history.operations),
       faultSpans: this.#faults.spans,
       elections: world.witness.elections,
       topicSpans: world.witness.topicSpans,

@@ -1,4 +1,5 @@
 // Whether a group's log is readable, and how often it is read to find out.
+import type { Operation } from '@actorlog/chaos/history'
 import { MemoryFiles, readWhole } from '@actorlog/ports'
 import { BatchBuilder } from '@actorlog/records'
 import t from 'tap'
@@ -71,3 +72,17 @@ t.test(
     t.same([has(1, 2), has(1, 2, 3)], [true, false])
   },
 )
+
+t.test('a group counts even if no client has ever found its coordinator', async (t) => {
+  const operations = [
+    { f: 'claim', group: 'anna' },
+    { f: 'admin', request: { group: 'bert' } },
+    { f: 'send' },
+  ] as unknown as Operation[]
+  const named = (isr: readonly number[]) => {
+    const shard = { topic: '__consumer_offsets', partition: 0, leader: -1, isr }
+    const cluster = { partitions: () => [shard], partition: () => shard, groups: () => [] }
+    return new UnreadableGroups({ cluster } as unknown as SimWorld).namedBy(operations)
+  }
+  t.same([named([]), named([3])], [['anna', 'bert'], []])
+})

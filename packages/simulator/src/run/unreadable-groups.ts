@@ -3,6 +3,7 @@
 // partition.
 import { GroupLogReader } from '@actorlog/actors'
 import { MalformedError, partitionOfId } from '@actorlog/bytes'
+import { groupOf, type Operation } from '@actorlog/chaos/history'
 import { OFFSETS_TOPIC } from '@actorlog/chaos/plan'
 import { CommittedState } from '@actorlog/groups'
 import { forEachBatch } from '@actorlog/records'
@@ -46,6 +47,12 @@ export class UnreadableGroups {
     const isUnreadable = paths.some((path) => !isLoaded(reader, disks.read(leader, path)))
     this.#looks.set(partition, { content, isUnreadable })
     return isUnreadable
+  }
+
+  /** Those that operations name. Clients may never have found their coordinator. */
+  namedBy(operations: readonly Operation[]): readonly string[] {
+    const groups = new Set(operations.flatMap((one) => groupOf(one) ?? []))
+    return [...groups].filter((group) => this.has(group))
   }
 
   #stateOf(leader: number, path: string): string {
