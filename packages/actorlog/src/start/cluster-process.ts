@@ -133,7 +133,8 @@ async function authenticateFaults(
 }
 
 function tell(message: FromCluster): void {
-  if (process.connected) process.send?.(message)
+  // Without a callback, EPIPE from a parent that was just killed would end this process before its logs are closed.
+  if (process.connected) process.send?.(message, () => {})
 }
 
 const running = new ClusterProcess()
