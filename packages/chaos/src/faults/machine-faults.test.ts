@@ -70,6 +70,17 @@ t.test('every fault acts, reports it, and heals completely', async (t) => {
   t.equal(kinds.length, 88)
 })
 
+t.test('a fault of the cluster acts on the partition that its target names', async (t) => {
+  const kind = faultKind('kill-leaders') as AnyFaultKind
+  const partitions = new FaultWorld().cluster.partitions()
+  t.ok(new Set(partitions.map(({ leader }) => leader)).size > 1)
+  for (const { topic, partition, leader } of partitions) {
+    const trial = new Trial(kind, mild(kind), { leaderOf: [topic, partition] })
+    trial.world.run(kind.lasts === 'once' ? 0 : kind.lasts.msMax)
+    t.same([...new Set(trial.fired)], [`broker-${leader}`], `${topic}-${partition}`)
+  }
+})
+
 t.test('a fault that heals immediately leaves no damage', async (t) => {
   for (const kind of kinds) {
     const trial = new Trial(kind, mild(kind))

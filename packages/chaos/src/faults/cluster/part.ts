@@ -10,15 +10,17 @@ import type { BegunFault } from '../fault.ts'
 /** The prefix of internal topics. */
 const INTERNAL = '__'
 
-/** A random partition of the users' topics; undefined while there is none. */
+/** The partition that the fault's target names, or else a random one of the users' topics; undefined without one. */
 export function somePartition<Params>(
   { cluster }: World,
-  { random }: BegunFault<Params>,
+  { random, target }: BegunFault<Params>,
   replicasMin = 1,
 ): { readonly topic: string; readonly partition: number } | undefined {
-  const all = cluster
-    .partitions()
-    .filter(({ topic, replicas }) => !topic.startsWith(INTERNAL) && replicas.length >= replicasMin)
+  const named = 'leaderOf' in target ? target.leaderOf : undefined
+  const all = cluster.partitions().filter(({ topic, partition, replicas }) => {
+    if (replicas.length < replicasMin) return false
+    return named ? topic === named[0] && partition === named[1] : !topic.startsWith(INTERNAL)
+  })
   return all.length === 0 ? undefined : pick(all, random)
 }
 
