@@ -60,10 +60,12 @@ t.test('a run can end at any time', async (t) => {
 t.test('an error that ends a run is reported with its time and its callers', async (t) => {
   const plan = { ...planOf('1'), workloads: [{ id: 'w1', kind: 'unknown', params: {} }] }
   const { findings, counts } = await simulate(plan, { reportsErrors: true })
-  t.match(findings, [{ checker: 'run', sentence: /no workload 'unknown', in simulate\.js:\d+$/ }])
+  // With source maps Node words a frame differently.
+  const sentence = /no workload 'unknown', in (simulate\.js:\d+|<anonymous> \(simulate\.ts:\d+\))$/
+  t.match(findings, [{ checker: 'run', sentence }])
   t.ok(counts.virtualMs > 0)
   t.equal(findings[0]?.atUs, Math.round(counts.virtualMs * 1000))
-  t.match(findings[0]?.stack?.[1], /^#trouble \(simulate\.js:\d+\)$/)
+  t.match(findings[0]?.stack?.[1], /^(Run\.)?#trouble \(simulate\.[jt]s:\d+\)$/)
   await t.rejects(simulate(plan), /no workload 'unknown'/)
 })
 
