@@ -22,6 +22,8 @@ export interface CallOptions {
   /** Defaults to the client's own. */
   readonly dialect?: Dialect | undefined
   readonly apiVersion?: number | undefined
+  /** The oldest version that can express this call. If the broker offers less, the call ends as `unsent`. */
+  readonly versionMin?: number | undefined
   /** Distinguishes this call from others of its API, for coverage statistics: `acks=1 zstd`. */
   readonly shape?: string | undefined
   /** The broker sends no answer (acks=0): the call ends once it is written, with `response: undefined`. */

@@ -53,11 +53,11 @@ function opened() {
   const ends: string[] = []
   return {
     ends,
-    ask(name: string, timeoutMs: number): void {
+    ask(name: string, timeoutMs: number, versionMin?: number): void {
       wire.call(
         heartbeatApi as never,
         () => BODY,
-        { timeoutMs },
+        { timeoutMs, versionMin },
         (end) => {
           ends.push(`${name} ${'failure' in end ? end.failure : 'answered'} at ${now}`)
         },
@@ -97,4 +97,12 @@ t.test('a request that times out closes the connection', async (t) => {
   ask('second', 2_000)
   pass(9_000)
   t.same(ends, ['first timedOut at 3000', 'second disconnected at 3000'])
+})
+
+t.test('a call is not sent in a version that cannot express it', async (t) => {
+  const { ask, answer, ends } = opened()
+  ask('offered', 5_000, VERSION)
+  answer(1)
+  ask('too new', 5_000, VERSION + 1)
+  t.same(ends, ['offered answered at 0', 'too new unsent at 0'])
 })

@@ -184,20 +184,23 @@ export class Wire {
     under.ended({ response: undefined, apiVersion: version })
   }
 
-  #versionOf(api: WireApi, { apiVersion, dialect }: CallOptions): number | undefined {
+  #versionOf(
+    api: WireApi,
+    { apiVersion, dialect, versionMin = 0 }: CallOptions,
+  ): number | undefined {
     if (apiVersion !== undefined) return apiVersion
-    if (dialect !== undefined) return this.#choose(api, dialect)
+    if (dialect !== undefined) return this.#choose(api, dialect, versionMin)
     const known = this.#spoken.get(api.key)
-    if (known !== undefined) return known
-    const chosen = this.#choose(api, this.#options.dialect)
+    if (known !== undefined && known >= versionMin) return known
+    const chosen = this.#choose(api, this.#options.dialect, versionMin)
     if (chosen !== undefined) this.#spoken.set(api.key, chosen)
     return chosen
   }
 
-  #choose(api: WireApi, dialect: Dialect): number | undefined {
+  #choose(api: WireApi, dialect: Dialect, versionMin: number): number | undefined {
     const range = this.#versions?.get(api.key)
     if (range === undefined) return undefined
-    const oldest = Math.max(api.versions[0], range[0])
+    const oldest = Math.max(api.versions[0], range[0], versionMin)
     const newest = Math.min(api.latestStable, range[1])
     if (newest < oldest) return undefined
     if (dialect === 'mixed') return oldest + this.#doors.random.below(newest - oldest + 1)

@@ -1,7 +1,7 @@
 // Finds the coordinator of one group on demand, and forgets it when it has moved.
 import { type Api, errorCodes } from '@actorlog/protocol'
 import { findCoordinatorApi } from '@actorlog/protocol/client/10-find-coordinator'
-import type { CallEnd, ClientParts } from './caller.ts'
+import type { CallEnd, CallOptions, ClientParts } from './caller.ts'
 
 const GROUP = 0
 /** The first version that takes several groups. */
@@ -41,13 +41,13 @@ export class Coordinator {
     body: (version: number) => QI,
     timeoutMs: number,
     ended: (end: CallEnd<R>) => void,
-    apiVersion?: number,
+    version: Pick<CallOptions, 'apiVersion' | 'versionMin'> = {},
   ): void {
     if (this.#broker < 0)
       return this.#find((isFound) =>
-        isFound ? this.call(api, body, timeoutMs, ended, apiVersion) : ended({ failure: 'unsent' }),
+        isFound ? this.call(api, body, timeoutMs, ended, version) : ended({ failure: 'unsent' }),
       )
-    this.#parts.caller.call(this.#broker, api, body, { timeoutMs, apiVersion }, (end) => {
+    this.#parts.caller.call(this.#broker, api, body, { timeoutMs, ...version }, (end) => {
       if ('failure' in end) this.#broker = -1
       ended(end)
     })

@@ -35,6 +35,8 @@ const SURELY_NOT: ReadonlySet<number> = new Set([
 export interface OffsetOptions extends GroupOptions {
   /** How long offsets are kept after a commit. Default: the broker's setting. */
   readonly retentionMs?: number
+  /** The oldest version of OffsetCommit that the coordinator accepts from this kind of member. */
+  readonly commitVersionMin?: number
 }
 
 /** The offsets of one group, as one client sees them. */
@@ -75,18 +77,24 @@ export class GroupOffsets {
         }),
       })),
     })
-    this.#coordinator.call(offsetCommitApi, body, requestMs, (end) => {
-      const answers = 'response' in end ? end.response.topics : []
-      for (const commit of commits) {
-        const topicId = caller.topicIdOf(commit.topic)
-        const errorCode = answers
-          .filter(({ name, topicId: id }) => name === commit.topic || id === topicId)
-          .flatMap(({ partitions }) => partitions)
-          .find(({ partitionIndex }) => partitionIndex === commit.partition)?.errorCode
-        this.#committed(commit, errorCode, 'failure' in end ? end.failure : 'disconnected')
-      }
-      done()
-    })
+    this.#coordinator.call(
+      offsetCommitApi,
+      body,
+      requestMs,
+      (end) => {
+        const answers = 'response' in end ? end.response.topics : []
+        for (const commit of commits) {
+          const topicId = caller.topicIdOf(commit.topic)
+          const errorCode = answers
+            .filter(({ name, topicId: id }) => name === commit.topic || id === topicId)
+            .flatMap(({ partitions }) => partitions)
+            .find(({ partitionIndex }) => partitionIndex === commit.partition)?.errorCode
+          this.#committed(commit, errorCode, 'failure' in end ? end.failure : 'disconnected')
+        }
+        done()
+      },
+      { versionMin: this.#options.commitVersionMin },
+    )
   }
 
   /**

@@ -14,6 +14,10 @@ import type { GroupOptions, Identity } from './member-requests.ts'
 import { type Place, placeName } from './place.ts'
 import { Reader, type ReaderOptions } from './reader.ts'
 
+/** The first version of OffsetCommit with member epochs, and of the heartbeat with regular expressions. */
+const MEMBER_EPOCH_SINCE = 9
+const REGEX_SINCE = 1
+
 /** The options of such a consumer. */
 export interface HeartbeatConsumerOptions
   extends GroupOptions,
@@ -65,7 +69,10 @@ export class HeartbeatConsumer {
     this.#history = history
     this.#options = options
     this.#coordinator = new Coordinator(parts, options)
-    this.#offsets = new GroupOffsets(parts, history, this.#coordinator, options)
+    this.#offsets = new GroupOffsets(parts, history, this.#coordinator, {
+      ...options,
+      commitVersionMin: MEMBER_EPOCH_SINCE,
+    })
     this.#reader = new Reader(parts, history, { ...options, via: 'group' })
     parts.caller.refresh()
     this.#later('heartbeat', 0, () => this.#heartbeat())
@@ -178,6 +185,7 @@ export class HeartbeatConsumer {
         }
         this.#later('heartbeat', pauseMs, () => this.#heartbeat())
       },
+      { versionMin: usesRegex ? REGEX_SINCE : 0 },
     )
   }
 

@@ -20,6 +20,8 @@ import { type Place, placeName } from './place.ts'
 import { valuesOf } from './producer-values.ts'
 
 const TYPES = { gap: 0, accept: 1, release: 2, reject: 3, renew: 4 } as const
+/** The first version of ShareAcknowledge that can renew a lock. */
+const RENEW_SINCE = 2
 const CLOSE_EPOCH = -1
 const MAX_BYTES = 1_000_000
 const RANGE_MAX = 10_000
@@ -282,7 +284,7 @@ export class ShareMember {
       session.broker,
       shareAcknowledgeApi,
       () => body,
-      { timeoutMs: ACKNOWLEDGE_MS },
+      { timeoutMs: ACKNOWLEDGE_MS, versionMin: body.isRenewAck ? RENEW_SINCE : 0 },
       (end) => {
         const response = this.#responseOf(
           session,

@@ -55,7 +55,7 @@ export class TransactionCalls {
       const end = yield* waitFor<CallEnd<R>>((done) => {
         if ('topic' in to)
           caller.call(caller.leaderOf(to.topic, to.partition), api, () => body, options, done)
-        else coordinator?.call(api, () => body, REQUEST_MS, done, apiVersion)
+        else coordinator?.call(api, () => body, REQUEST_MS, done, { apiVersion })
       })
       let error: string
       if ('failure' in end) {

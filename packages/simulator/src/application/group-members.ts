@@ -73,7 +73,7 @@ export function rebalance(
       const { memberId } = end.response
       removeMembers(parts, [{ group: groupId, memberId, instanceId: null, assignor }])
     },
-    JOIN_VERSION,
+    { apiVersion: JOIN_VERSION },
   )
 }
 
