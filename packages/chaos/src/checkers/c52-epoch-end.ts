@@ -2,7 +2,15 @@
 // earlier ones are below it, and those of later epochs are at or above it.
 import type { EpochEndOperation, PollOperation } from '../history/operation.ts'
 import type { Checker, Evidence } from './checker.ts'
-import { deletedTo, haveDisksCorrupted, isDamaged, isDuringFault, isForgetful } from './excuses.ts'
+import {
+  coveredTo,
+  deletedTo,
+  haveDisksCorrupted,
+  isCompacted,
+  isDamaged,
+  isDuringFault,
+  isForgetful,
+} from './excuses.ts'
 import { FINDINGS_MAX, type Finding } from './finding.ts'
 import { nameOf } from './ledger.ts'
 import { byKey } from './timeline.ts'
@@ -47,8 +55,10 @@ function wrongOf(
 ): Finding[] {
   const { epoch, offset: endOffset, topic, partition, client, endedAtUs, index } = one
   const read = polls.find(({ readEpoch, offsets, endedAtUs: readAtUs = 0 }) => {
-    const isBefore = (offsets.at(-1) as number) < endOffset
-    return readAtUs < one.calledAtUs && readEpoch <= epoch !== isBefore
+    const last = offsets.at(-1) as number
+    const isBefore = last < endOffset
+    if (readAtUs >= one.calledAtUs || readEpoch <= epoch === isBefore) return false
+    return !(isBefore && isCompactedAway(evidence, one, last))
   })
   if (read === undefined || isDuringFault(evidence, one, 'K') || !isKnown(evidence, one, read))
     return []
@@ -58,6 +68,19 @@ function wrongOf(
     `although offset ${offset} had been read with epoch ${read.readEpoch}`
   const operations = [read.index, index]
   return [{ checker: 'C52', sentence, atUs: endedAtUs ?? 0, topic, partition, offset, operations }]
+}
+
+/**
+ * Whether compaction has removed everything from `from` to the end that was answered. A replica learns where an epoch
+ * begins from the first batch that it has of it, which is later if it copies or recovers a compacted log.
+ */
+function isCompactedAway(evidence: Evidence, one: EpochEndOperation, from: number): boolean {
+  const final = evidence.finalReads.find((read) => nameOf(read) === nameOf(one))
+  if (final === undefined || !isCompacted(evidence, one.topic)) return false
+  return (
+    coveredTo(final) >= one.offset &&
+    final.offsets.every((offset) => offset < from || offset >= one.offset)
+  )
 }
 
 /** Whether the leader asked was elected in the newest epoch at the time of the read: it must have the record. */

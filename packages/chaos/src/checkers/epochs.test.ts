@@ -64,3 +64,23 @@ t.test('C52: an epoch ends where the next one begins', async (t) => {
   t.equal(ask(1, 1, { elections }, 2).length, 1)
   t.same(ask(0, 2, { faultSpans: [bitRot] }), [])
 })
+
+t.test('C52: an epoch may begin later once compaction has removed its first records', async (t) => {
+  const reads = [polled(0, 0, ['a'], { readEpoch: 0 }), polled(1, 1, ['b'], { readEpoch: 1 })]
+  const ask = (epoch: number, offset: number, offsets: number[], policy = 'compact') => {
+    const one = { ...called(2), f: 'epochEnd', epoch, askedEpoch: 1, offset } as const
+    const evidence = seen([...reads, one])
+    const place = { topic: 'orders', partition: 0 }
+    const topics = [
+      { name: 'orders', partitions: 1, replicas: 3, config: { 'cleanup.policy': policy } },
+    ]
+    const log = { logStartOffset: 0, endOffset: 3, isComplete: true, isDamaged: false, values: [] }
+    const finalReads = [{ ...place, ...log, offsets }]
+    return epochEnd.check({ ...evidence, plan: { ...evidence.plan, topics }, finalReads }).length
+  }
+  t.equal(ask(0, 2, [0, 2]), 0)
+  t.equal(ask(0, 2, [0, 1, 2]), 1, 'the record is still there')
+  t.equal(ask(0, 3, [0, 2]), 1, 'a later one is still there')
+  t.equal(ask(0, 2, [0, 2], 'delete'), 1, 'the topic is not compacted')
+  t.equal(ask(1, 1, [0, 2]), 1, 'an epoch never ends earlier')
+})
