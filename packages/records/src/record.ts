@@ -84,14 +84,15 @@ export class RecordCursor {
   }
 
   /**
-   * Opens the whole batch at `at`, before its first record. False if it cannot be decompressed; `isStrict` as in
-   * `Codec.decompress`.
+   * Opens the whole batch at `at`, before its first record. False if it cannot be decompressed; `isStrict` and
+   * `isBorrowed` as in `Codec.decompress`.
    */
   open(
     batch: Uint8Array,
     at: number,
     inflatedBytesMax: number = INFLATED_BYTES_MAX,
     isStrict = false,
+    isBorrowed = false,
   ): boolean {
     const codec = RecordBatch.codecId(batch, at)
     const end = at + RecordBatch.sizeBytes(batch, at)
@@ -108,7 +109,13 @@ export class RecordCursor {
       ? RecordBatch.maxTimestamp(batch, at)
       : undefined
     if (codec === 0 || this.#count === 0) return this.#over(batch, start, end)
-    const inflated = inflate(codec, batch.subarray(start, end), inflatedBytesMax, isStrict)
+    const inflated = inflate(
+      codec,
+      batch.subarray(start, end),
+      inflatedBytesMax,
+      isStrict,
+      isBorrowed,
+    )
     if (!(inflated instanceof CodecFault)) return this.#over(inflated, 0, inflated.length)
     this.codecFault = inflated.reason
     return this.#fail(inflated.message)

@@ -136,7 +136,7 @@ function checkRecords(bytes: Uint8Array, at: number, rules: BatchRules): BatchVe
   }
   const cursor = new RecordCursor()
   const inflatedBytesMax = rules.inflatedBytesMax ?? INFLATED_BYTES_MAX
-  if (!cursor.open(bytes, at, inflatedBytesMax, true)) return undecodable(cursor, bytes, at)
+  if (!cursor.open(bytes, at, inflatedBytesMax, true, true)) return undecodable(cursor, bytes, at)
   if (isCompressed) {
     const inflated = cursor.bytes
     if (inflated.length + count * GROWTH_BYTES_MAX > inflatedBytesMax && count < inflated.length) {

@@ -26,9 +26,15 @@ export interface Codec {
   compress(bytes: Uint8Array, level?: number): Uint8Array
   /**
    * Decompresses to at most `maxBytes`; larger or invalid input yields a fault. With `isStrict`, so does input that we
-   * could read but common consumers could not.
+   * could read but common consumers could not. With `isBorrowed`, the result is valid only until the next call of any
+   * codec: new memory for each batch that a leader checks would cost more in garbage collection than the check.
    */
-  decompress(bytes: Uint8Array, maxBytes: number, isStrict?: boolean): Uint8Array | CodecFault
+  decompress(
+    bytes: Uint8Array,
+    maxBytes: number,
+    isStrict?: boolean,
+    isBorrowed?: boolean,
+  ): Uint8Array | CodecFault
 }
 
 /** Thrown by a codec whose library does not load on this machine. */

@@ -236,3 +236,18 @@ function sharedCopy(bytes: Uint8Array): Uint8Array {
   copy.set(bytes)
   return copy
 }
+
+t.test('a borrowed result equals an owned one, and does not overwrite it', async (t) => {
+  for (const name of PACKING) {
+    const codec = codecNamed(name)
+    for (const size of [1000, 200_000, 3 * MIB]) {
+      const [first, second] = [7, 11].map((step) =>
+        Uint8Array.from({ length: size }, (_, at) => (at * step) >> 4),
+      ) as [Uint8Array, Uint8Array]
+      const owned = codec.decompress(codec.compress(first), 4 * MIB) as Uint8Array
+      const borrowed = codec.decompress(codec.compress(second), 4 * MIB, true, true) as Uint8Array
+      const differences = [Buffer.compare(owned, first), Buffer.compare(borrowed, second)]
+      t.same(differences, [0, 0], `${name}, ${size} bytes`)
+    }
+  }
+})

@@ -27,11 +27,12 @@ export function inflate(
   bytes: Uint8Array,
   maxBytes: number,
   isStrict = false,
+  isBorrowed = false,
 ): Uint8Array | CodecFault {
   const codec = codecOf(id)
   if (codec === undefined) return new CodecFault('unknown-codec', `codec ${id} is not known`)
   try {
-    return codec.decompress(bytes, maxBytes, isStrict)
+    return codec.decompress(bytes, maxBytes, isStrict, isBorrowed)
   } catch (error) {
     if (!(error instanceof CodecUnavailableError)) throw error
     return new CodecFault('unavailable', error.message)

@@ -15,6 +15,9 @@ const STORED_BIT = 0x8000_0000
 /** An LZ4 block never inflates more than this many times. */
 const MAX_RATIO = 255
 
+/** Holds a block of the usual 64 KiB and its size, for one call of the library. */
+const sizedBlock = new Uint8Array(4 + 65_536)
+
 const lz4Library = lazyLibrary<typeof Lz4>('lz4', 'lz4-napi')
 
 export const lz4: Codec = {
@@ -37,6 +40,7 @@ function decompress(
   bytes: Uint8Array,
   maxBytes: number,
   isStrict = false,
+  isBorrowed = false,
 ): Uint8Array | CodecFault {
   const header = readHeader(bytes)
   if (typeof header === 'string') return corrupt('lz4', header)
@@ -49,7 +53,7 @@ function decompress(
     at += 4
     if (word === 0) {
       const wrong = isStrict ? faultOfFrame(bytes, header, at) : undefined
-      return wrong === undefined ? join(chunks, size) : corrupt('lz4', wrong)
+      return wrong === undefined ? join(chunks, size, isBorrowed) : corrupt('lz4', wrong)
     }
     const stored = word >= STORED_BIT
     const length = stored ? word - STORED_BIT : word
@@ -107,7 +111,9 @@ function readHeader(bytes: Uint8Array): FrameHeader | string {
 /** The library expects the output size before the block; an upper bound is enough. */
 function inflateBlock(block: Uint8Array, maxBlockBytes: number): Uint8Array | string {
   const bound = Math.min(maxBlockBytes, block.length * MAX_RATIO)
-  const sized = new Uint8Array(4 + block.length)
+  const sizeBytes = 4 + block.length
+  const sized =
+    sizeBytes <= sizedBlock.length ? sizedBlock.subarray(0, sizeBytes) : new Uint8Array(sizeBytes)
   for (let i = 0; i < 4; i++) sized[i] = bound >> (8 * i)
   sized.set(block, 4)
   const library = lz4Library()

@@ -9,7 +9,7 @@ import { load, locate } from './load.ts'
 export interface ZstdLibrary {
   compress(bytes: Uint8Array, level: number): Uint8Array
   /** The decompressed bytes, `too-large`, or why the input is corrupt. */
-  decompress(bytes: Uint8Array, maxBytes: number): Uint8Array | string
+  decompress(bytes: Uint8Array, maxBytes: number, isBorrowed?: boolean): Uint8Array | string
 }
 
 interface WasmModule {
@@ -40,9 +40,14 @@ const SMALLEST_ROOM = 2_097_152
 /** Compiles and starts the module: about 10 ms, once per thread. */
 export function zstdWasm(): ZstdLibrary {
   const wasm = start()
+  /** The address of the output that callers borrow; 0 until one does. */
+  let borrowed = 0
   return {
     compress: (bytes, level) => compress(wasm, bytes, level),
-    decompress: (bytes, maxBytes) => decompress(wasm, bytes, maxBytes),
+    decompress(bytes, maxBytes, isBorrowed = false) {
+      if (isBorrowed) borrowed ||= wasm._malloc(SMALLEST_ROOM)
+      return decompress(wasm, bytes, maxBytes, isBorrowed ? borrowed : 0)
+    },
   }
 }
 
@@ -73,12 +78,23 @@ function compress(wasm: WasmModule, bytes: Uint8Array, level: number): Uint8Arra
   }
 }
 
-function decompress(wasm: WasmModule, bytes: Uint8Array, maxBytes: number): Uint8Array | string {
+function decompress(
+  wasm: WasmModule,
+  bytes: Uint8Array,
+  maxBytes: number,
+  borrowed: number,
+): Uint8Array | string {
   const from = copyIn(wasm, bytes)
   try {
     let room = Math.min(maxBytes, Math.max(SMALLEST_ROOM, bytes.length * GUESSED_RATIO))
     for (;;) {
-      const inflated = inflateInto(wasm, from, bytes.length, room)
+      const inflated = inflateInto(
+        wasm,
+        from,
+        bytes.length,
+        room,
+        room <= SMALLEST_ROOM ? borrowed : 0,
+      )
       if (inflated !== 'too-large' || room >= maxBytes) return inflated
       room = Math.min(maxBytes, room * 4)
     }
@@ -92,15 +108,19 @@ function inflateInto(
   from: number,
   length: number,
   room: number,
+  borrowed: number,
 ): Uint8Array | string {
-  const to = wasm._malloc(Math.max(room, 1))
+  const to = borrowed || wasm._malloc(Math.max(room, 1))
   if (to === 0) return 'too-large'
   try {
     const size = wasm._ZSTD_decompress(to, room, from, length)
-    if (wasm._ZSTD_isError(size) === 0) return wasm.HEAPU8.slice(to, to + size)
+    if (wasm._ZSTD_isError(size) === 0) {
+      const inflated = wasm.HEAPU8.subarray(to, to + size)
+      return to === borrowed ? inflated : inflated.slice()
+    }
     return (size | 0) === ROOM_TOO_SMALL ? 'too-large' : `code ${size | 0}`
   } finally {
-    wasm._free(to)
+    if (to !== borrowed) wasm._free(to)
   }
 }
 

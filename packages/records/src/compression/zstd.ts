@@ -37,9 +37,9 @@ export const zstd: Codec = {
     compressor ??= chooseCompressor()
     return compressor(bytes, level)
   },
-  decompress(bytes, maxBytes, isStrict = false): Uint8Array | CodecFault {
+  decompress(bytes, maxBytes, isStrict = false, isBorrowed = false): Uint8Array | CodecFault {
     if (bytes.length === 0) return corrupt('zstd', 'no frame')
-    const inflated = wasmLibrary().decompress(bytes, maxBytes)
+    const inflated = wasmLibrary().decompress(bytes, maxBytes, isBorrowed)
     if (typeof inflated !== 'string') {
       const isTooWide = isStrict && largestWindow(bytes) > WINDOW_BYTES_MAX
       return isTooWide ? corrupt('zstd', 'its window is larger than 128 MiB') : inflated
