@@ -69,6 +69,11 @@ export class MainHost implements Inbound {
     return admission === 'taken'
   }
 
+  /** Shows what was sent to its threads now, instead of in the next turn. */
+  publish(): void {
+    this.#mesh.publish()
+  }
+
   ask(to: AnyRef, message: AnyMessage, options: OutsideAskOptions = {}): Promise<unknown> {
     const { envelope, answer } = this.#outside.ask({
       target: to,

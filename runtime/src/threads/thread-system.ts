@@ -236,6 +236,8 @@ export class ThreadSystem implements ActorSystem {
 
   async killNode(node: string): Promise<void> {
     this.#checkOpen()
+    // The other threads get what they were told about this kill before they can notice it.
+    this.#main.publish()
     await this.#supervisor.kill(node)
   }
 
