@@ -21,7 +21,7 @@ const { values } = parseArgs({
     gate: { type: 'boolean' },
     hooks: { type: 'boolean' },
     only: { type: 'string' },
-    'warm-up': { type: 'string', default: '4' },
+    'warm-up': { type: 'string', default: '3' },
     rounds: { type: 'string', default: '5' },
   },
 })

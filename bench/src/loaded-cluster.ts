@@ -1,4 +1,7 @@
 // One side of a comparison: a cluster of three brokers, each load on a topic of its own, and the CPU time it took.
+import { closeSync, openSync, rmSync, writeSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { Client } from '@actorlog/client'
 import { RecordBatch } from '@actorlog/records'
@@ -6,10 +9,11 @@ import { plainBatch, VALUE_BYTES } from './batches.ts'
 import { LoadedTopic } from './loads.ts'
 import { cpuSeconds } from './processes.ts'
 
-/** A cluster counts as idle below this share of a core. Apache Kafka's three nodes never reach 0. */
+/** A cluster counts as idle below this share of a core for each process: a JVM goes on compiling and collecting. */
 const IDLE_SHARE = 0.25
+const REPLICAS = 3
 const IDLE_MS = 100
-const IDLE_WAIT_MS_MAX = 5_000
+const IDLE_WAIT_MS_MAX = 2_000
 
 /** Copies of one batch, written to a topic with three replicas. */
 export interface Load {
@@ -50,7 +54,10 @@ export class LoadedCluster {
   }
 
   produce(load: Load): Promise<Throughput> {
-    return this.#withTopic(load.partitions, (topic) => this.#measured(() => fill(topic, load)))
+    return this.#withTopic(load.partitions, (topic) => {
+      touchPageCache(REPLICAS * bytesOf(load))
+      return this.#measured(() => fill(topic, load))
+    })
   }
 
   /** Reads all of the load from the page cache. One pass is too short to be timed. */
@@ -82,7 +89,7 @@ export class LoadedCluster {
   async #withTopic<T>(partitions: number, work: (topic: LoadedTopic) => Promise<T>): Promise<T> {
     const { admin } = this.#client
     const name = `load-${process.pid}-${this.#topics++}`
-    await admin.createTopics([{ name, partitions, replicas: 3 }])
+    await admin.createTopics([{ name, partitions, replicas: REPLICAS }])
     // The first record of a partition waits for its followers to start.
     await (await LoadedTopic.find(this.#client, name, this.#ca)).fillWith(plainBatch(1), 0, 1)
     await this.#untilIdle()
@@ -105,7 +112,7 @@ export class LoadedCluster {
     for (let waitedMs = 0; waitedMs < IDLE_WAIT_MS_MAX; waitedMs += IDLE_MS) {
       const cpu = this.#cpuSeconds
       await pause(IDLE_MS)
-      if ((this.#cpuSeconds - cpu) * 1000 < IDLE_SHARE * IDLE_MS) return
+      if ((this.#cpuSeconds - cpu) * 1000 <= IDLE_SHARE * IDLE_MS * this.#pids.length) return
     }
   }
 
@@ -114,7 +121,23 @@ export class LoadedCluster {
   }
 }
 
-function fill(topic: LoadedTopic, { batch, records, inFlight }: Load): Promise<number> {
-  const batches = records / RecordBatch.recordCount(batch, 0)
-  return topic.fillWith(batch, batches * batch.length, inFlight)
+function fill(topic: LoadedTopic, load: Load): Promise<number> {
+  return topic.fillWith(load.batch, bytesOf(load), load.inFlight)
+}
+
+function bytesOf({ batch, records }: Load): number {
+  return (records / RecordBatch.recordCount(batch, 0)) * batch.length
+}
+
+/**
+ * A virtual machine may hand unused memory back to its host. The side that writes first would then pay for getting it
+ * again, and the other would reuse it.
+ */
+function touchPageCache(sizeBytes: number): void {
+  const path = join(tmpdir(), `actorlog-pages-${process.pid}`)
+  const descriptor = openSync(path, 'wx')
+  rmSync(path)
+  const chunk = new Uint8Array(1024 * 1024)
+  for (let left = sizeBytes; left > 0; ) left -= writeSync(descriptor, chunk)
+  closeSync(descriptor)
 }
