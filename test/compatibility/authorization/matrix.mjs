@@ -85,12 +85,10 @@ const CHANGES = {
   }),
   DescribeUserScramCredentials: (it) => ({ users: it.users ?? [] }),
   DescribeShareGroupOffsets: (it) => ({
-    groups: it.groups
-      .slice(1)
-      .map(({ groupId, topics }) => ({
-        groupId,
-        topics: topics?.map((topic) => ({ ...topic, partitions: [0] })) ?? null,
-      })),
+    groups: it.groups.slice(1).map(({ groupId, topics }) => ({
+      groupId,
+      topics: topics?.map((topic) => ({ ...topic, partitions: [0] })) ?? null,
+    })),
   }),
 }
 /** Undoes what a request that was served takes away from later ones. */

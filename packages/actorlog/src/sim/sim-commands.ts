@@ -146,7 +146,10 @@ async function told(
         return `${spanLine({ ...progress, realMs })}  ${progress.failed} of ${count(seeds)} failed`
       }),
     shrunk: ({ replays, faults, operations }) =>
-      line.show(() => `shrinking, run ${replays}: ${plural(faults, 'fault')}, ${plural(operations, 'operation')}`),
+      line.show(
+        () =>
+          `shrinking, run ${replays}: ${plural(faults, 'fault')}, ${plural(operations, 'operation')}`,
+      ),
   }
   const found = await understoodLater(flags.file ?? flags.replay ?? name, () =>
     hunt(plans, options),
