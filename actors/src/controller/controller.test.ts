@@ -20,6 +20,7 @@ import type { ControllerProtocol } from '../protocols/controller-protocol.ts'
 import type { GateProtocol } from '../protocols/gate.protocol.ts'
 import { ControllerActor, type ControllerProps } from './controller.ts'
 import { MetadataLog } from './metadata-log.ts'
+import { PROPAGATION_MS_MAX } from './pending-replies.ts'
 
 const request = topicOrder([{ name: 'orders', partitions: 1, replicas: 1 }])
 
@@ -60,6 +61,22 @@ function leads(kit: ActorKit<ControllerProtocol>, leaderId: number, leaderEpoch:
   kit.ask({ type: 'quorum', from: leaderId, request: { api: 'beginQuorumEpoch', body } })
   kit.takeEffects()
   return gate
+}
+
+function registration(brokerId: number): ControllerRequest {
+  const broker = { brokerId, clusterId: 'c', incarnationId: ONE_UUID, listeners: [], rack: null }
+  const features = SUPPORTED_FEATURES.map(({ name, minVersion, maxVersion }) => {
+    return { name, minSupportedVersion: minVersion, maxSupportedVersion: maxVersion }
+  })
+  const logDirs = ['bQg6Xk1ISsiUSXLWmeHnDg']
+  const more = { features, logDirs, isMigratingZkBroker: false, previousBrokerEpoch: -1 }
+  return { api: 'brokerRegistration', body: { ...broker, ...more } }
+}
+
+function heartbeat(brokerId: number, brokerEpoch: number): ControllerRequest {
+  const wishes = { wantFence: false, wantShutDown: false, offlineLogDirs: [] }
+  const body = { brokerId, brokerEpoch, currentMetadataOffset: 99, cordonedLogDirs: null }
+  return { api: 'brokerHeartbeat', body: { ...body, ...wishes } }
 }
 
 /** The forwarded CreateTopics request, if any. */
@@ -156,19 +173,8 @@ t.test('a controller that was paused does not fence brokers for it', async (t) =
     return replies[0]?.response?.body
   }
   kit.endTurn()
-  const broker = { brokerId: 1, clusterId: 'c', incarnationId: ONE_UUID, listeners: [], rack: null }
-  const features = SUPPORTED_FEATURES.map(({ name, minVersion, maxVersion }) => {
-    return { name, minSupportedVersion: minVersion, maxSupportedVersion: maxVersion }
-  })
-  const logDirs = ['bQg6Xk1ISsiUSXLWmeHnDg']
-  const more = { features, logDirs, isMigratingZkBroker: false, previousBrokerEpoch: -1 }
-  const registered = decide({ api: 'brokerRegistration', body: { ...broker, ...more } })
-  const { brokerEpoch } = registered as BrokerRegistrationResponse
-  const beat = () => {
-    const wishes = { wantFence: false, wantShutDown: false, offlineLogDirs: [] }
-    const body = { brokerId: 1, brokerEpoch, currentMetadataOffset: 99, cordonedLogDirs: null }
-    return decide({ api: 'brokerHeartbeat', body: { ...body, ...wishes } })
-  }
+  const { brokerEpoch } = decide(registration(1)) as BrokerRegistrationResponse
+  const beat = () => decide(heartbeat(1, brokerEpoch))
   t.match(beat(), { isFenced: false })
   const { endOffset } = image
   const sessionMs = settings.number('broker.session.timeout.ms')
@@ -180,4 +186,59 @@ t.test('a controller that was paused does not fence brokers for it', async (t) =
   kit.advance(200)
   for (let turn = 0; turn < 3; turn++) kit.endTurn()
   t.equal(image.brokers.get(1)?.fenced, true, 'a silent broker is fenced')
+})
+
+/** A single voter, with broker 2 registered, unfenced and connected. */
+function withOtherBroker() {
+  let image = EMPTY_IMAGE
+  const kit = voter(undefined, [1], (next) => {
+    image = next
+  })
+  const decide = (request: ControllerRequest) => {
+    const { replies } = kit.ask({ type: 'decide', request })
+    for (let turn = 0; turn < 3; turn++) kit.endTurn()
+    return replies
+  }
+  kit.endTurn()
+  kit.tell({ type: 'peerChanged', brokerId: 2, gate: kit.probe<GateProtocol>() })
+  const registered = decide(registration(2))[0]?.response?.body as BrokerRegistrationResponse
+  decide(heartbeat(2, registered.brokerEpoch))
+  /** Broker 2 has the whole log, and takes all but `behind` records for committed. */
+  const fetch = (behind: number) => {
+    const partition = { partition: 0, currentLeaderEpoch: 1, lastFetchedEpoch: 1 }
+    const offsets = { fetchOffset: image.endOffset, highWatermark: image.endOffset - behind }
+    const partitions = [{ ...partition, ...offsets, replicaDirectoryId: ZERO_UUID }]
+    const topics = [{ topic: METADATA_TOPIC, partitions }]
+    const body = { clusterId: 'c', replicaId: 2, replicaState: { replicaId: 2 }, maxWaitMs: 500 }
+    kit.ask({
+      type: 'quorum',
+      from: 2,
+      request: { api: 'fetch', body: { ...body, topics } } as never,
+    })
+  }
+  return { kit, fetch, replies: decide(request) }
+}
+
+const CREATED = [{ errorCode: errorCodes.NONE, response: { body: { topics: [{ errorCode: 0 }] } } }]
+
+t.test("a client's change is answered when the other brokers know it", async (t) => {
+  const { fetch, replies } = withOtherBroker()
+  fetch(1)
+  t.same(replies, [])
+  fetch(0)
+  t.match(replies, CREATED)
+})
+
+t.test('a broker that hangs delays that answer only briefly', async (t) => {
+  const { kit, replies } = withOtherBroker()
+  kit.advance(PROPAGATION_MS_MAX - 1)
+  t.same(replies, [])
+  kit.advance(1)
+  t.match(replies, CREATED)
+})
+
+t.test('a committed change is not refused when its controller resigns', async (t) => {
+  const { kit, replies } = withOtherBroker()
+  kit.ask({ type: 'resign' })
+  t.match(replies, CREATED)
 })

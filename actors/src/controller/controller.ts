@@ -46,7 +46,7 @@ import {
 } from './forwarding.ts'
 import { MetadataLog } from './metadata-log.ts'
 import { ParkedDecisions } from './parked-decisions.ts'
-import { PendingReplies, undecided } from './pending-replies.ts'
+import { PendingReplies, type PropagationMessages, undecided } from './pending-replies.ts'
 import { type MemberMessages, QuorumMember, type Sent } from './quorum-member.ts'
 import { quorumTimeouts } from './quorum-timeouts.ts'
 import { type SnapshotKept, SnapshotTaking } from './snapshot-taking.ts'
@@ -72,7 +72,7 @@ export interface ControllerProps {
   readonly reportTo: ActorRef<ControllerReports>
 }
 
-interface Own extends ControllerProtocol, MemberMessages, ForwardMessages {
+interface Own extends ControllerProtocol, MemberMessages, ForwardMessages, PropagationMessages {
   publishDue(message: object): void
   tickDue(message: object): void
   lookDue(message: object): void
@@ -113,7 +113,10 @@ export class ControllerActor implements Actor<Own> {
       case 'decide':
         return this.#decide({ ...message, isForwarded: message.isForwarded === true }, context)
       case 'quorum':
-        return member.ask(message.request, message.replyTo)
+        member.ask(message.request, message.replyTo)
+        return this.#answerPropagated(context)
+      case 'propagationDue':
+        return this.#answerPropagated(context)
       case 'describeQuorum':
         return this.#describe(message, message.replyTo, context)
       case 'changeVoters':
@@ -335,6 +338,18 @@ export class ControllerActor implements Actor<Own> {
   #answerCommitted(context: Context<Own>): void {
     const { endOffset } = (this.#controller as Controller).committed
     this.#pending.answer(endOffset, context)
+    this.#answerPropagated(context)
+  }
+
+  #answerPropagated(context: Context<Own>): void {
+    if (!this.#pending.isPropagating) return
+    const member = this.#member as QuorumMember
+    let propagated = Number.POSITIVE_INFINITY
+    for (const [id, { fenced }] of (this.#controller as Controller).committed.brokers) {
+      if (id === this.#props.nodeId || fenced || !member.isConnectedTo(id)) continue
+      propagated = Math.min(propagated, member.raft.highWatermarkOf(id))
+    }
+    this.#pending.answerPropagated(propagated, context)
   }
 
   #activate(context: Context<Own>): void {

@@ -1,10 +1,9 @@
 // Clients' requests that arrive while the quorum has no leader, or its leader is not active yet: they wait for the next
 // controller, as on Kafka's brokers. Requests of brokers are refused immediately, since brokers retry.
-import type { ControllerRequest } from '@actorlog/metadata'
 import { errorCodes } from '@actorlog/protocol'
 import type { Context } from '@actorlog/runtime'
 import type { Undecided } from './forwarding.ts'
-import { undecided } from './pending-replies.ts'
+import { OF_BROKERS, undecided } from './pending-replies.ts'
 
 /** Longer than an election takes; after that the client gets an error. */
 const TIMEOUT_MS = 5_000
@@ -12,14 +11,6 @@ const TIMEOUT_MS = 5_000
 const LOOK_MS = 100
 /** Requests that may wait at the same time. */
 const PARKED_MAX = 1_000
-
-const OF_BROKERS: ReadonlySet<ControllerRequest['api']> = new Set([
-  'allocateProducerIds',
-  'alterPartition',
-  'assignReplicasToDirs',
-  'brokerHeartbeat',
-  'brokerRegistration',
-])
 
 interface Own {
   parkedDue(message: object): void

@@ -1,12 +1,29 @@
 // Replies of the active controller, in the order of its decisions: each is sent once everything before it is committed.
-import type { ControllerResponse } from '@actorlog/metadata'
+// A client's reply also waits a moment for the other brokers, so that its next request finds the change on any of them.
+import type { ControllerRequest, ControllerResponse } from '@actorlog/metadata'
 import { errorCodes } from '@actorlog/protocol'
-import type { BaseContext } from '@actorlog/runtime'
+import type { BaseContext, Context } from '@actorlog/runtime'
 import type { ControllerAnswer } from '../protocols/controller-protocol.ts'
 import type { DecideReply } from './forwarding.ts'
 
 /** Decisions that may wait for the quorum; beyond it new ones are refused. */
 const PENDING_MAX = 10_000
+/** A broker that hangs delays a committed reply by this much, until it is fenced. */
+export const PROPAGATION_MS_MAX = 250
+
+/** Requests that only brokers send. */
+export const OF_BROKERS: ReadonlySet<ControllerRequest['api']> = new Set([
+  'allocateProducerIds',
+  'alterPartition',
+  'assignReplicasToDirs',
+  'brokerHeartbeat',
+  'brokerRegistration',
+])
+
+/** The message that the controller sends itself, and answers by calling `answerPropagated`. */
+export interface PropagationMessages {
+  propagationDue(message: object): void
+}
 
 interface Pending {
   readonly replyTo: DecideReply
@@ -18,9 +35,15 @@ interface Pending {
 /** Replies that wait for the quorum. */
 export class PendingReplies {
   #waiting: Pending[] = []
+  /** Committed, but not known to every broker yet; oldest first. */
+  #propagating: (Pending & { readonly dueAt: number })[] = []
 
   get isFull(): boolean {
-    return this.#waiting.length >= PENDING_MAX
+    return this.#waiting.length + this.#propagating.length >= PENDING_MAX
+  }
+
+  get isPropagating(): boolean {
+    return this.#propagating.length > 0
   }
 
   add(replyTo: DecideReply, response: ControllerResponse, endOffset: number): void {
@@ -30,20 +53,38 @@ export class PendingReplies {
   /** Everything below `committed` is on the disks of a majority. */
   answer(committed: number, context: BaseContext): void {
     let count = 0
-    for (const { replyTo, response, endOffset } of this.#waiting) {
-      if (endOffset > committed) break
-      context.reply(replyTo, { errorCode: errorCodes.NONE, response })
+    for (const pending of this.#waiting) {
+      if (pending.endOffset > committed) break
+      if (OF_BROKERS.has(pending.response.api)) succeed(pending, context)
+      else this.#propagating.push({ ...pending, dueAt: context.now + PROPAGATION_MS_MAX })
       count++
     }
     if (count > 0) this.#waiting.splice(0, count)
   }
 
+  /** Every live broker knows that everything below `propagated` is committed. */
+  answerPropagated(propagated: number, context: Context<PropagationMessages>): void {
+    const count = this.#propagating.findIndex(
+      ({ endOffset, dueAt }) => endOffset > propagated && dueAt > context.now,
+    )
+    const answered = this.#propagating.splice(0, count < 0 ? this.#propagating.length : count)
+    for (const pending of answered) succeed(pending, context)
+    const [next] = this.#propagating
+    if (next === undefined) context.cancelTimer('propagation')
+    else context.startTimer('propagation', next.dueAt - context.now, { type: 'propagationDue' })
+  }
+
   /** This replica is no longer the active controller: its decisions may never be committed. */
   refuseAll(context: BaseContext): void {
+    for (const pending of this.#propagating.splice(0)) succeed(pending, context)
     for (const { replyTo } of this.#waiting.splice(0)) {
       context.reply(replyTo, undecided(errorCodes.NOT_CONTROLLER))
     }
   }
+}
+
+function succeed({ replyTo, response }: Pending, context: BaseContext): void {
+  context.reply(replyTo, { errorCode: errorCodes.NONE, response })
 }
 
 /** The answer to a request that was not decided here. */

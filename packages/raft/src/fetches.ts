@@ -44,7 +44,7 @@ export function fetchAsked<W>(
     if (!isReplaced) role.leadership.heard(replicaId, now)
     return answer(errorCodes.NONE, invalid)
   }
-  if (!isReplaced) role.leadership.fetched(replicaId, directoryId, offset, now)
+  if (!isReplaced) role.leadership.fetched(replicaId, partition, now)
   role.leadership.commit(replica)
   role.leadership.answerOrWait(replica, {
     waiter,

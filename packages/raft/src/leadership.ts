@@ -3,7 +3,7 @@
 import { assert } from '@actorlog/assert'
 import { type Uuid, ZERO_UUID } from '@actorlog/bytes'
 import { errorCodes } from '@actorlog/protocol'
-import type { FetchResponse } from '@actorlog/protocol/client'
+import type { FetchRequestFetchPartition, FetchResponse } from '@actorlog/protocol/client'
 import type { QuorumVoter, QuorumVoters } from './quorum-voters.ts'
 import type { Replica } from './replica.ts'
 import type { VoterSet } from './voter-set.ts'
@@ -32,6 +32,8 @@ export interface Progress {
   /** The leader's end at its last fetch. */
   readonly leaderEndOffset: number
   readonly hasFetched: boolean
+  /** Its own, as of its last fetch (KIP-1166). */
+  readonly highWatermark: number
 }
 
 /** A fetch that waits for news. */
@@ -97,6 +99,7 @@ export class Leadership<Waiter> {
         lastCaughtUpAt: -1,
         leaderEndOffset: 0,
         hasFetched: false,
+        highWatermark: -1,
       })
     }
   }
@@ -119,8 +122,9 @@ export class Leadership<Waiter> {
     return this.#progress.get(id)
   }
 
-  /** A fetch from `offset` proves that the replica has everything below it on disk. */
-  fetched(id: number, directoryId: Uuid, offset: number, now: number): void {
+  /** A fetch from an offset proves that the replica has everything below it on disk. */
+  fetched(id: number, asked: FetchRequestFetchPartition, now: number): void {
+    const { replicaDirectoryId: directoryId, fetchOffset: offset, highWatermark } = asked
     assert(offset <= this.#endOffset, 'a replica that does not diverge is not ahead of its leader')
     const known = this.#progress.get(id)
     // The progress of another directory does not count for this one.
@@ -144,6 +148,7 @@ export class Leadership<Waiter> {
       lastCaughtUpAt,
       leaderEndOffset: this.#endOffset,
       hasFetched: true,
+      highWatermark,
     })
   }
 

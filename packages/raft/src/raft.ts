@@ -83,6 +83,12 @@ export class Raft<Waiter> {
     return role.name === 'leader' && role.leadership.isActive
   }
 
+  /** What that replica last reported as committed to this leader; -1 if nothing, or if this is no leader. */
+  highWatermarkOf(id: number): number {
+    const { role } = this.#replica
+    return role.name === 'leader' ? (role.leadership.progressOf(id)?.highWatermark ?? -1) : -1
+  }
+
   /** Assumes the role that follows from the file and the log. Must be the first input, given once. */
   start(now: number): RaftEffect<Waiter>[] {
     return this.#decide(now, (replica) => {
