@@ -219,8 +219,9 @@ export class ReplicaFetcherActor implements Actor<Own> {
   }
 
   /** The replica's new position: included in the next Fetch if it has changed. */
-  #updatePosition(followed: Followed, position: FetchPosition, context: Context<Own>): void {
+  #updatePosition(followed: Followed, reply: FetchPosition, context: Context<Own>): void {
     if (this.#followed.get(followed.key) !== followed) return
+    const position = positionOf(reply)
     const { position: before, key, index } = followed
     followed.position = position
     if (isSame(before, position)) return
@@ -362,6 +363,13 @@ export class ReplicaFetcherActor implements Actor<Own> {
   #resumeLater(context: Context<Own>, afterMs: number = this.#options.backoffMs): void {
     context.startTimer('resume', afterMs, { type: 'resume' })
   }
+}
+
+/** A reply carries the position before it, so keeping replies would keep every position that the replica ever had. */
+function positionOf(reply: FetchPosition): FetchPosition {
+  const { errorCode, leaderEpoch, fetchOffset, lastFetchedEpoch, logStartOffset, highWatermark } =
+    reply
+  return { errorCode, leaderEpoch, fetchOffset, lastFetchedEpoch, logStartOffset, highWatermark }
 }
 
 function isSame(before: FetchPosition | undefined, position: FetchPosition): boolean {
