@@ -24,6 +24,8 @@ export interface Call {
   scatter: Scatter<unknown>
   replies: RoomReply[]
   awaited: number
+  /** Among the open calls of its connection; -1 when it is not one of them. */
+  position: number
 }
 
 /** The position of one reply within its call. */
@@ -57,6 +59,7 @@ export function newCall(
     scatter,
     replies: [],
     awaited: 0,
+    position: -1,
   }
 }
 

@@ -19,6 +19,7 @@ import { HandlingTime } from './handling-time.ts'
 import type { Idleness } from './idleness.ts'
 import { Intake } from './intake.ts'
 import type { Nursery } from './nursery.ts'
+import { OpenCalls } from './open-calls.ts'
 import { Outbox } from './outbox.ts'
 import { expectWithinLimits, requestReader } from './request-limits.ts'
 import { ResponseQueue } from './response-queue.ts'
@@ -89,7 +90,7 @@ export class ConnectionActor implements Actor<Own> {
   #saslWait: Exclude<SaslAction, { readonly send: unknown }> | undefined
   #tokenVerified: ((message: { readonly verdict: JwtVerdict }) => boolean) | undefined
   #intake: Intake | undefined
-  readonly #calls = new Set<Call>()
+  readonly #calls = new OpenCalls()
   /** The handlers that keep something for this connection. */
   readonly #closeListeners = new Set<ApiHandler>()
   readonly #outbox: Outbox
@@ -515,11 +516,10 @@ export class ConnectionActor implements Actor<Own> {
 
   #stop(context: Context<Own>): void {
     this.#leave(context)
-    for (const { blocks, answerBlocks } of this.#calls) {
+    for (const { blocks, answerBlocks } of this.#calls.takeAll()) {
       releaseAll(blocks)
       releaseAll(answerBlocks)
     }
-    this.#calls.clear()
   }
 }
 

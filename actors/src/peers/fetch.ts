@@ -16,6 +16,7 @@ import {
   type FetchTarget,
   isAnswered,
   type PartitionChange,
+  TransientMap,
 } from '@actorlog/replication'
 import {
   type Actor,
@@ -108,7 +109,7 @@ export class FetchActor implements Actor<Own> {
   readonly #sessions: FetchSessions
   readonly #delayed = new DelayedFetches<Fetch>()
   /** The newest request in flight of each session. */
-  readonly #inFlight = new Map<FetchSession, Fetch>()
+  readonly #inFlight = new TransientMap<FetchSession, Fetch>()
   readonly #throttle: Throttle
   readonly #readSpace = new ReadSpace()
   /** Partitions with throttled followers. */

@@ -3,6 +3,7 @@
 import { assert, sometimes } from '@actorlog/assert'
 import { errorCodes } from '@actorlog/protocol'
 import type { FetchFinding, FetchSession, FetchTarget } from './fetch-session.ts'
+import { TransientMap } from './transient-map.ts'
 
 /** Limits of a whole fetch. */
 export interface FetchParams {
@@ -51,7 +52,7 @@ interface Delayed<Waiter> {
 
 /** Waiting fetches by session: each session has one request at a time. */
 export class DelayedFetches<Waiter> {
-  readonly #delayed = new Map<FetchSession, Delayed<Waiter>>()
+  readonly #delayed = new TransientMap<FetchSession, Delayed<Waiter>>()
 
   get count(): number {
     return this.#delayed.size

@@ -58,6 +58,7 @@ export {
   ReplicaFetchPlan,
 } from './replica-fetch-plan.ts'
 export { isThrottled, ReplicationQuota } from './replication-quota.ts'
+export { TransientMap } from './transient-map.ts'
 export {
   type DeletionAnswer,
   type DeletionVerdict,

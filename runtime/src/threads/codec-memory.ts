@@ -26,7 +26,7 @@ export class Loans {
   readonly #arena: Arena
   #reader = 0
   // Fields sent as descriptors: the message's view → the bytes in our arena.
-  readonly #byDescriptor = new Map<Uint8Array, Uint8Array>()
+  #byDescriptor = new Map<Uint8Array, Uint8Array>()
   readonly #slots: number[] = []
   readonly #fresh: Block[] = []
 
@@ -116,7 +116,8 @@ export class Loans {
 
   #clear(): void {
     if (this.#byDescriptor.size === 0) return
-    this.#byDescriptor.clear()
+    // Cleared, its old table would keep the views alive until the next major garbage collection.
+    this.#byDescriptor = new Map()
     this.#slots.length = 0
     // The leases now keep the blocks alive.
     for (const block of this.#fresh) block.release()
