@@ -203,6 +203,24 @@ t.test("a high watermark that went with its partition's records is not read agai
   t.equal(readsOf(serve), 0)
 })
 
+t.test('a high watermark that the follower moves itself is postponed too', async (t) => {
+  const { kit, id, fetch, change, state, serve } = withMovedHighWatermark()
+  change(0, read(5, new Uint8Array(10)), 'end')
+  fetch(request([id, 1], []))
+  state.set(0, read(6))
+  change(1, read(0, new Uint8Array(10)), 'end')
+  t.same(named(fetch(request([id, 2], [[0, 6]]))), [1])
+  state.delete(1)
+  kit.advance(499)
+  const waiting = fetch(request([id, 3], [[1, 6]]))
+  t.equal(waiting.length, 0)
+  kit.advance(1)
+  serve()
+  t.match(waiting[0]?.response.responses, [
+    { partitions: [{ partitionIndex: 0, highWatermark: 6 }] },
+  ])
+})
+
 t.test('where consumers read from followers, any response takes the high watermark', async (t) => {
   const selector = 'org.apache.kafka.common.replica.RackAwareReplicaSelector'
   const settings = new BrokerSettings({

@@ -308,8 +308,16 @@ export class FetchActor implements Actor<Own> {
     const { request, apiVersion } = fetch.options
     this.#readSpace.hold(read, context.arena, replicaIdOf(request, apiVersion) >= 0)
     // A throttled partition is due again once its quota allows.
-    plan.take(target, isThrottled ? { ...read, isWithheld: false } : read)
+    if (isThrottled) plan.take(target, { ...read, isWithheld: false })
+    else if (!this.#postpones(fetch, target, read, context.now)) plan.take(target, read)
     if (--fetch.awaited === 0) this.#decide(fetch, context)
+  }
+
+  /** Whether the read has only a high watermark for a follower, which can wait. */
+  #postpones(fetch: Fetch, target: FetchTarget, read: PartitionFetched, now: number): boolean {
+    const { session, isIncremental, params } = fetch
+    const mayWait = session.isPrivileged && isIncremental && !this.#readsFromFollowers
+    return mayWait && now < params.deadline && session.postponeFound(target, read, now)
   }
 
   #decide(fetch: Fetch, context: Context<Own>): void {

@@ -51,6 +51,8 @@ interface Entry {
   cachedLogStartOffset: number
   /** Something changed since it was last listed as due. */
   hasChanged: boolean
+  /** Its high watermark was postponed, and must go with the next response. */
+  isOverdue: boolean
 }
 
 /** Fixed properties of a session. */
@@ -120,6 +122,7 @@ export class FetchSession {
         cachedHighWatermark: NOTHING_CACHED,
         cachedLogStartOffset: NOTHING_CACHED,
         hasChanged: false,
+        isOverdue: false,
       }
       this.#entries.set(target.key, entry)
     } else entry.target = target
@@ -145,9 +148,29 @@ export class FetchSession {
     if (!this.#postponed.has(key)) this.#postponed.set(key, now)
   }
 
+  /**
+   * Postpones a high watermark that is the only news of a read, as when the follower's own fetch has moved it. True if
+   * so: the read is then left out of the response.
+   */
+  postponeFound(target: FetchTarget, found: FetchFinding, now: number): boolean {
+    const entry = this.#entries.get(target.key)
+    if (entry?.target !== target || entry.hasChanged || entry.isOverdue) return false
+    const { cachedHighWatermark, cachedLogStartOffset } = entry
+    const hasRisen = cachedHighWatermark >= 0 && found.highWatermark > cachedHighWatermark
+    const hasMore = isUrgent(found) || found.isWithheld === true
+    if (!hasRisen || hasMore || found.logStartOffset !== cachedLogStartOffset) return false
+    this.#due.delete(target.key)
+    this.postpone(target.key, now)
+    return true
+  }
+
   /** Makes all partitions with a postponed high watermark due. */
   endPostponement(): void {
-    for (const key of this.#postponed.keys()) this.changed(key)
+    for (const key of this.#postponed.keys()) {
+      const entry = this.#entries.get(key)
+      if (entry !== undefined) entry.isOverdue = true
+      this.changed(key)
+    }
     this.#postponed.clear()
   }
 
@@ -198,6 +221,7 @@ export class FetchSession {
     entry.cachedHighWatermark = isFailed(found) ? NOTHING_CACHED : found.highWatermark
     entry.cachedLogStartOffset = found.logStartOffset
     const isOutdated = entry.target !== target
+    if (!isOutdated && !entry.hasChanged) entry.isOverdue = false
     // A partition with records or an error stays due until the client moves on, but goes to the back, to be fair. One
     // that did not fit into the response, or that changed or was requested anew since the read, keeps its place.
     if (found.isWithheld !== true && !isOutdated) this.#due.delete(key)
