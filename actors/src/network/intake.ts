@@ -6,6 +6,7 @@
 //           └─▶ a part of a frame, or a large one: own memory from here on; what is left is moved there
 //   own     ──▶ whole frames, in place; records may be held there for as long as somebody needs them
 //           └─▶ full: the next block, twice as large; after a block of small frames only: the scratch
+import { copyInto } from '@actorlog/bytes'
 import type { Receiver } from '@actorlog/ports'
 import { type Frames, splitFrames } from '@actorlog/protocol'
 import type { Block, Memory } from '@actorlog/runtime'
@@ -143,7 +144,7 @@ export class Intake implements Receiver {
     // if much has piled up since the last `take`, as much again may come.
     const sizeBytes = Math.max(SMALL_OWN_BYTES, needed, 2 * left)
     const memory = block?.bytes ?? new Uint8Array(sizeBytes)
-    memory.set(from)
+    copyInto(memory, 0, from)
     this.#release()
     this.#block = block
     this.#memory = memory

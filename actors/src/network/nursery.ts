@@ -1,5 +1,6 @@
 // Small batches whose memory is about to be reused are moved here: into arena blocks, filled from front to back. A
 // block lives until its last batch is released.
+import { copyInto } from '@actorlog/bytes'
 import type { Block, Memory } from '@actorlog/runtime'
 
 /**
@@ -32,7 +33,7 @@ export class Nursery {
     const block = this.#roomFor(bytes.length)
     if (block === undefined) return { bytes: bytes.slice(), block: undefined }
     const target = block.bytes.subarray(this.#used, this.#used + bytes.length)
-    target.set(bytes)
+    copyInto(target, 0, bytes)
     this.#used += Math.ceil(bytes.length / ALIGNMENT) * ALIGNMENT
     block.retain()
     return { bytes: target, block }

@@ -101,8 +101,21 @@ export class PartitionActor implements Actor<Own> {
 
   constructor(props: PartitionProps, { view, logs }: PartitionThread) {
     const recoveryPointFell = (): void => logs.recoveryPointFell()
-    this.#props = { ...props, view, log: logs.take(props.logId), recoveryPointFell }
-    this.#partition = props.partition
+    const { topicId, topicName, index, partition, logId, reportTo } = props
+    const log = logs.take(logId)
+    // A spread would give each new topic's replicas another shape, and V8 would compile the hot path again.
+    this.#props = {
+      topicId,
+      topicName,
+      index,
+      partition,
+      logId,
+      reportTo,
+      view,
+      log,
+      recoveryPointFell,
+    }
+    this.#partition = partition
     this.#readers = new Readers(this.#props)
   }
 

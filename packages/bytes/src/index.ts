@@ -1,4 +1,5 @@
 // Building blocks of all binary formats: cursors, lengths, checksums, hashes, uuids.
+export { copyInto } from './copy-into.ts'
 export { crc32c, crc32cPortable } from './crc32c.ts'
 export { firstBytes } from './first-bytes.ts'
 export { int32At } from './int32.ts'

@@ -5,7 +5,7 @@
 //   varint key size (-1 null)  key   varint value size (-1 null)  value
 //   varint header count  { varint size  name   varint size (-1 null)  value } …
 import { readUtf8 } from '@actorlog/bytes'
-import { CodecFault } from './compression/codec.ts'
+import { CodecFault, type DecompressOptions } from './compression/codec.ts'
 import { INFLATED_BYTES_MAX, inflate } from './compression/index.ts'
 import * as RecordBatch from './record-batch.ts'
 
@@ -83,16 +83,12 @@ export class RecordCursor {
     return this.codecFault === 'too-large'
   }
 
-  /**
-   * Opens the whole batch at `at`, before its first record. False if it cannot be decompressed; `isStrict` and
-   * `isBorrowed` as in `Codec.decompress`.
-   */
+  /** Opens the whole batch at `at`, before its first record. False if it cannot be decompressed. */
   open(
     batch: Uint8Array,
     at: number,
     inflatedBytesMax: number = INFLATED_BYTES_MAX,
-    isStrict = false,
-    isBorrowed = false,
+    options?: DecompressOptions,
   ): boolean {
     const codec = RecordBatch.codecId(batch, at)
     const end = at + RecordBatch.sizeBytes(batch, at)
@@ -109,13 +105,7 @@ export class RecordCursor {
       ? RecordBatch.maxTimestamp(batch, at)
       : undefined
     if (codec === 0 || this.#count === 0) return this.#over(batch, start, end)
-    const inflated = inflate(
-      codec,
-      batch.subarray(start, end),
-      inflatedBytesMax,
-      isStrict,
-      isBorrowed,
-    )
+    const inflated = inflate(codec, batch.subarray(start, end), inflatedBytesMax, options)
     if (!(inflated instanceof CodecFault)) return this.#over(inflated, 0, inflated.length)
     this.codecFault = inflated.reason
     return this.#fail(inflated.message)

@@ -19,6 +19,8 @@ const GROWTH_BYTES_MAX = 12
 /** Bounds the time for a small batch. Consecutive offsets alone compress to about a byte for each record. */
 const RECORDS_MAX = 1_000_000
 
+const CHECKING = { isStrict: true, isBorrowed: true }
+
 /** Validates the records of one partition in [start, end), which must be exactly one batch. */
 export function validateBatch(
   bytes: Uint8Array,
@@ -136,7 +138,7 @@ function checkRecords(bytes: Uint8Array, at: number, rules: BatchRules): BatchVe
   }
   const cursor = new RecordCursor()
   const inflatedBytesMax = rules.inflatedBytesMax ?? INFLATED_BYTES_MAX
-  if (!cursor.open(bytes, at, inflatedBytesMax, true, true)) return undecodable(cursor, bytes, at)
+  if (!cursor.open(bytes, at, inflatedBytesMax, CHECKING)) return undecodable(cursor, bytes, at)
   if (isCompressed) {
     const inflated = cursor.bytes
     if (inflated.length + count * GROWTH_BYTES_MAX > inflatedBytesMax && count < inflated.length) {

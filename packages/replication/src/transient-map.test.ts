@@ -1,3 +1,4 @@
+// The map for requests in flight.
 import t from 'tap'
 import { TransientMap } from './transient-map.ts'
 

@@ -15,6 +15,17 @@ export class CodecFault {
   }
 }
 
+/** What a leader asks for when it checks a batch. */
+export interface DecompressOptions {
+  /** Input that we could read, but common consumers could not, is a fault too. */
+  readonly isStrict?: boolean
+  /**
+   * The result is valid only until the next call of any codec: new memory for each batch would cost more in garbage
+   * collection than the check.
+   */
+  readonly isBorrowed?: boolean
+}
+
 /** One codec; its library is loaded at the first use. */
 export interface Codec {
   /** Bits 0 to 2 of a batch's attributes. */
@@ -24,16 +35,11 @@ export interface Codec {
   begins(bytes: Uint8Array, start: number, end: number): boolean
   /** `level` is the codec's own scale; a codec without levels ignores it. */
   compress(bytes: Uint8Array, level?: number): Uint8Array
-  /**
-   * Decompresses to at most `maxBytes`; larger or invalid input yields a fault. With `isStrict`, so does input that we
-   * could read but common consumers could not. With `isBorrowed`, the result is valid only until the next call of any
-   * codec: new memory for each batch that a leader checks would cost more in garbage collection than the check.
-   */
+  /** Decompresses to at most `maxBytes`; larger or invalid input yields a fault. */
   decompress(
     bytes: Uint8Array,
     maxBytes: number,
-    isStrict?: boolean,
-    isBorrowed?: boolean,
+    options?: DecompressOptions,
   ): Uint8Array | CodecFault
 }
 

@@ -245,7 +245,9 @@ t.test('a borrowed result equals an owned one, and does not overwrite it', async
         Uint8Array.from({ length: size }, (_, at) => (at * step) >> 4),
       ) as [Uint8Array, Uint8Array]
       const owned = codec.decompress(codec.compress(first), 4 * MIB) as Uint8Array
-      const borrowed = codec.decompress(codec.compress(second), 4 * MIB, true, true) as Uint8Array
+      const borrowed = codec.decompress(codec.compress(second), 4 * MIB, {
+        isBorrowed: true,
+      }) as Uint8Array
       const differences = [Buffer.compare(owned, first), Buffer.compare(borrowed, second)]
       t.same(differences, [0, 0], `${name}, ${size} bytes`)
     }

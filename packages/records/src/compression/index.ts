@@ -1,5 +1,11 @@
 // Codec id → codec. A new codec is one file and one line here.
-import { type Codec, CodecFault, type CodecName, CodecUnavailableError } from './codec.ts'
+import {
+  type Codec,
+  CodecFault,
+  type CodecName,
+  CodecUnavailableError,
+  type DecompressOptions,
+} from './codec.ts'
 import { gzip } from './gzip.ts'
 import { lz4 } from './lz4.ts'
 import { none } from './none.ts'
@@ -26,13 +32,12 @@ export function inflate(
   id: number,
   bytes: Uint8Array,
   maxBytes: number,
-  isStrict = false,
-  isBorrowed = false,
+  options?: DecompressOptions,
 ): Uint8Array | CodecFault {
   const codec = codecOf(id)
   if (codec === undefined) return new CodecFault('unknown-codec', `codec ${id} is not known`)
   try {
-    return codec.decompress(bytes, maxBytes, isStrict, isBorrowed)
+    return codec.decompress(bytes, maxBytes, options)
   } catch (error) {
     if (!(error instanceof CodecUnavailableError)) throw error
     return new CodecFault('unavailable', error.message)

@@ -4,8 +4,9 @@
 //
 //   04 22 4d 18   flags  block size code  [content size 8]  header checksum   { block } …  00000000
 //   block: uint32 LE size, top bit = stored as it is   bytes   [checksum 4]
+import { copyInto } from '@actorlog/bytes'
 import type * as Lz4 from 'lz4-napi'
-import { type Codec, type CodecFault, corrupt, tooLarge } from './codec.ts'
+import { type Codec, type CodecFault, corrupt, type DecompressOptions, tooLarge } from './codec.ts'
 import { join } from './join.ts'
 import { lazyLibrary } from './load.ts'
 import { xxh32Short } from './xxh32-short.ts'
@@ -39,8 +40,7 @@ interface FrameHeader {
 function decompress(
   bytes: Uint8Array,
   maxBytes: number,
-  isStrict = false,
-  isBorrowed = false,
+  { isStrict = false, isBorrowed = false }: DecompressOptions = {},
 ): Uint8Array | CodecFault {
   const header = readHeader(bytes)
   if (typeof header === 'string') return corrupt('lz4', header)
@@ -115,7 +115,7 @@ function inflateBlock(block: Uint8Array, maxBlockBytes: number): Uint8Array | st
   const sized =
     sizeBytes <= sizedBlock.length ? sizedBlock.subarray(0, sizeBytes) : new Uint8Array(sizeBytes)
   for (let i = 0; i < 4; i++) sized[i] = bound >> (8 * i)
-  sized.set(block, 4)
+  copyInto(sized, 4, block)
   const library = lz4Library()
   try {
     return library.uncompressSync(sized)

@@ -7,7 +7,7 @@
 import { int32At } from '@actorlog/bytes'
 import type * as Snappy from 'snappy'
 import { setInt32 } from '../big-endian.ts'
-import { type Codec, CodecFault, corrupt, tooLarge } from './codec.ts'
+import { type Codec, CodecFault, corrupt, type DecompressOptions, tooLarge } from './codec.ts'
 import { join } from './join.ts'
 import { lazyLibrary } from './load.ts'
 
@@ -38,11 +38,21 @@ function compress(bytes: Uint8Array): Uint8Array {
   return join(chunks, size)
 }
 
-function decompress(bytes: Uint8Array, maxBytes: number): Uint8Array | CodecFault {
-  return startsStream(bytes, 0) ? inflateStream(bytes, maxBytes) : inflateBlock(bytes, maxBytes)
+function decompress(
+  bytes: Uint8Array,
+  maxBytes: number,
+  { isBorrowed = false }: DecompressOptions = {},
+): Uint8Array | CodecFault {
+  return startsStream(bytes, 0)
+    ? inflateStream(bytes, maxBytes, isBorrowed)
+    : inflateBlock(bytes, maxBytes)
 }
 
-function inflateStream(bytes: Uint8Array, maxBytes: number): Uint8Array | CodecFault {
+function inflateStream(
+  bytes: Uint8Array,
+  maxBytes: number,
+  isBorrowed: boolean,
+): Uint8Array | CodecFault {
   const chunks: Uint8Array[] = []
   let size = 0
   let at = STREAM_HEADER_BYTES
@@ -62,7 +72,7 @@ function inflateStream(bytes: Uint8Array, maxBytes: number): Uint8Array | CodecF
     size += chunk.length
     at += length
   }
-  return join(chunks, size)
+  return join(chunks, size, isBorrowed)
 }
 
 function inflateBlock(block: Uint8Array, maxBytes: number): Uint8Array | CodecFault {

@@ -3,6 +3,7 @@
 // the package is pinned to an exact version.
 import type * as Fs from 'node:fs'
 import type * as Path from 'node:path'
+import { copyInto } from '@actorlog/bytes'
 import { load, locate } from './load.ts'
 
 /** An implementation of Zstandard. */
@@ -127,6 +128,6 @@ function inflateInto(
 function copyIn(wasm: WasmModule, bytes: Uint8Array): number {
   const pointer = wasm._malloc(Math.max(bytes.length, 1))
   if (pointer === 0) throw new Error(`no memory for ${bytes.length} bytes of zstd input`)
-  wasm.HEAPU8.set(bytes, pointer)
+  copyInto(wasm.HEAPU8, pointer, bytes)
   return pointer
 }

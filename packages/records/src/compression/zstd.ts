@@ -37,7 +37,11 @@ export const zstd: Codec = {
     compressor ??= chooseCompressor()
     return compressor(bytes, level)
   },
-  decompress(bytes, maxBytes, isStrict = false, isBorrowed = false): Uint8Array | CodecFault {
+  decompress(
+    bytes,
+    maxBytes,
+    { isStrict = false, isBorrowed = false } = {},
+  ): Uint8Array | CodecFault {
     if (bytes.length === 0) return corrupt('zstd', 'no frame')
     const inflated = wasmLibrary().decompress(bytes, maxBytes, isBorrowed)
     if (typeof inflated !== 'string') {
