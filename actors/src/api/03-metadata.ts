@@ -83,7 +83,9 @@ function reportErrors(
   { reportError }: Caller,
 ): void {
   for (const { errorCode, name, topicId } of topics) {
-    if (errorCode !== errorCodes.NONE) reportError(errorCode, `Metadata of ${name ?? topicId}`)
+    const isProbe = errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION
+    if (errorCode !== errorCodes.NONE)
+      reportError(errorCode, `Metadata of ${name ?? topicId}`, isProbe)
   }
 }
 

@@ -56,8 +56,8 @@ export interface Caller {
   keep(records: Uint8Array): Uint8Array
   /** Takes over a block that holds the answer's records, until they are sent; false when the connection is gone. */
   readonly hold: (block: Block) => boolean
-  /** Reports an error answer: clients' faults are counted, and logged once. `subject`: the topic or partition. */
-  readonly reportError: (errorCode: number, subject: string) => void
+  /** Reports an error answer: clients' faults are counted, and logged once. See `ClientFaults.reportError`. */
+  readonly reportError: (errorCode: number, subject: string, isProbe?: boolean) => void
   /** Reads no further request of the connection for that time. */
   readonly throttle?: (ms: number) => void
   /** The time spent on this connection since the last call; measured only while a request quota is set. */

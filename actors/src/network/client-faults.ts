@@ -30,6 +30,8 @@ export type ConnectionFault =
   /** The peer has gone without closing the connection. */
   | 'half_open'
 
+const PROBED_MAX = 100
+
 /** Errors that only clients can cause; all others are about the cluster. */
 const CLIENT_ERRORS: ReadonlySet<number> = new Set([
   errorCodes.CORRUPT_MESSAGE,
@@ -75,6 +77,8 @@ export class ClientFaults {
   readonly #log: FaultLog
   readonly #peer: string
   readonly #reported = new Set<string>()
+  /** Subjects that a probe has not found once. */
+  readonly #probed = new Set<string>()
   clientId: string | null = null
 
   constructor(log: FaultLog, peer: string) {
@@ -87,11 +91,19 @@ export class ClientFaults {
     this.#report(NETWORK_LOG, kind, message)
   }
 
-  /** A request was answered with an error. `subject`: the topic or partition. */
-  readonly reportError = (errorCode: number, subject: string): void => {
+  /**
+   * A request was answered with an error. `subject`: the topic or partition. A probe may only have asked whether the
+   * subject exists, before creating it: it is logged when it is repeated.
+   */
+  readonly reportError = (errorCode: number, subject: string, isProbe = false): void => {
     if (!CLIENT_ERRORS.has(errorCode)) return
     const { name } = errorOf(errorCode)
-    this.#report(REQUEST_LOG, name.toLowerCase(), `${name}: ${subject}`)
+    const kind = name.toLowerCase()
+    if (!isProbe || this.#probed.has(subject))
+      return this.#report(REQUEST_LOG, kind, `${name}: ${subject}`)
+    this.#log.count(kind)
+    if (this.#probed.size >= PROBED_MAX) this.#probed.clear()
+    this.#probed.add(subject)
   }
 
   #report(component: string, kind: string, message: string): void {

@@ -150,14 +150,21 @@ t.test('an error response is counted each time, and logged once', async (t) => {
   t.equal(counted.get('bad_input.unknown_topic_or_partition'), 3)
   t.equal(counted.get('bad_input.invalid_topic_exception'), 3)
   t.match(lines, [
+    { message: 'INVALID_TOPIC_EXCEPTION: Metadata of no body' },
     {
       component: 'kafka.request.logger',
       message: 'UNKNOWN_TOPIC_OR_PARTITION: Metadata of nobodys',
       fields: { client: 'web-1' },
     },
-    { message: 'INVALID_TOPIC_EXCEPTION: Metadata of no body' },
   ])
   t.equal(lines.length, 2)
+})
+
+t.test('asking once whether a topic exists, as before creating it, is not logged', async (t) => {
+  const { lines, connect } = broker()
+  const { peer } = connect()
+  for (const name of ['first', 'second']) peer.sends(metadataOf(name))
+  t.same(lines, [])
 })
 
 t.test('errors that the client did not cause are neither counted nor logged', async (t) => {
