@@ -67,6 +67,8 @@ export interface BaseContext {
   readonly random: Random
   readonly doors: Doors
   readonly arena: Memory
+  /** How many messages wait behind the current one. Some may yet expire or be canceled, and never arrive. */
+  readonly mailboxSize: number
 
   /**
    * Sends a message. False if it was not accepted: the mailbox or link was full, or the actor is dead. It then counts

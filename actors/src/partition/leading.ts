@@ -20,17 +20,23 @@ import type {
   RecordsDeleted,
 } from '../protocols/partition-protocol.ts'
 import { refused } from './append-answers.ts'
+import { AppendGroup, type CheckedAppend, isGroupable } from './append-group.ts'
 import { Deleting } from './deleting.ts'
 import type { Flushable } from './flushing.ts'
 import { IsrKeeper, type ProposalAnswer } from './isr-keeper.ts'
 import type { ReplicaParts } from './partition.ts'
 import type { Readers } from './readers.ts'
-import type { ReplicaLog } from './replica-log.ts'
+import type { AppendMoment, ReplicaLog } from './replica-log.ts'
 
 /** An append that waits for its replication, and the answer to send then. */
 interface Waiter {
   readonly replyTo: ReplyTo<AppendAnswer>
   readonly answer: AppendAnswer
+}
+
+/** The messages that a leader sends itself; `groupDue` is answered by calling `writeGroup`. */
+export interface LeadingMessages extends Flushable {
+  groupDue(message: object): void
 }
 
 /** Sent along with a proposal, to ignore answers to an earlier leadership. */
@@ -54,6 +60,7 @@ export class Leading {
   readonly #keeper: IsrKeeper
   readonly #leader: PartitionLeader<Waiter>
   readonly #deleting: Deleting
+  #group: AppendGroup | undefined
 
   constructor(options: LeadingOptions, context: BaseContext, before?: Leading) {
     const { props, data, readers, state } = options
@@ -121,27 +128,41 @@ export class Leading {
     return this.#keeper.dueAfterMs
   }
 
+  /** Before one that is not groupable, and before any other input, `writeGroup` must be called. */
   append(
     request: AppendRequest,
     replyTo: ReplyTo<AppendAnswer>,
-    context: Context<Flushable>,
+    context: Context<LeadingMessages>,
   ): void {
-    const { data, readers, props } = this.#options
-    const { leaderEpoch } = this
-    const at = { leaderId: props.view.brokerId, leaderEpoch, timestamp: context.timestamp }
-    const refusal = this.#leader.refuseAppend(request.acks)
-    if (refusal !== 0) {
-      const { logStartOffset } = data.log
-      return context.reply(replyTo, { ...refused(refusal, at), logStartOffset })
+    const batch = this.#check(request, context)
+    const isLast = context.mailboxSize === 0 || !isGroupable(request)
+    if (!(batch instanceof Uint8Array)) context.reply(replyTo, batch)
+    else if (isLast && this.#group === undefined)
+      this.#write([{ request, replyTo, batch }], context)
+    else {
+      this.#group ??= new AppendGroup()
+      this.#group.add({ request, replyTo, batch }, context.arena)
     }
-    const answer = data.append(request, at)
-    if (answer.errorCode !== 0) return context.reply(replyTo, answer)
-    data.flushing.appended(context)
-    this.#perform(this.#leader.appended(data.log.endOffset, context.now), context)
-    readers.endMoved(context)
-    if (request.acks !== -1) return this.#reply(replyTo, answer, context)
-    const deadline = context.now + request.timeoutMs
-    this.#perform(this.#leader.wait(answer.endOffset, { replyTo, answer }, deadline), context)
+    if (this.#group === undefined) return
+    if (isLast || this.#group.isFull) return this.writeGroup(context)
+    // The next message may never arrive.
+    context.atTurnEnd({ type: 'groupDue' })
+  }
+
+  /** Writes the appends that have been collected. Throws StorageError; then call `resign`. */
+  writeGroup(context: Context<Flushable>): void {
+    if (this.#group === undefined) return
+    this.#write(this.#group.appends, context)
+    this.#group.release()
+    this.#group = undefined
+  }
+
+  refuseGroup(errorCode: number, context: BaseContext): void {
+    if (this.#group === undefined) return
+    const at = this.#moment(context)
+    for (const { replyTo } of this.#group.appends) context.reply(replyTo, refused(errorCode, at))
+    this.#group.release()
+    this.#group = undefined
   }
 
   followerFetched(fetch: PartitionFetch, context: BaseContext): void {
@@ -235,9 +256,42 @@ export class Leading {
 
   /** The leadership ends: all pending requests fail with `errorCode`. */
   resign(errorCode: number, context: BaseContext): void {
+    this.refuseGroup(errorCode, context)
     this.#perform(this.#leader.resign(errorCode), context)
     this.#deleting.resign(errorCode, context)
     this.#options.data.forgetTail()
+  }
+
+  #moment({ timestamp }: BaseContext): AppendMoment {
+    return { leaderId: this.#options.props.view.brokerId, leaderEpoch: this.leaderEpoch, timestamp }
+  }
+
+  #check(request: AppendRequest, context: BaseContext): Uint8Array | AppendAnswer {
+    const { data } = this.#options
+    const at = this.#moment(context)
+    const refusal = this.#leader.refuseAppend(request.acks, this.#group?.appends.length)
+    if (refusal === 0) return data.check(request, at)
+    return { ...refused(refusal, at), logStartOffset: data.log.logStartOffset }
+  }
+
+  #write(appends: readonly CheckedAppend[], context: Context<Flushable>): void {
+    const { data, readers } = this.#options
+    const answers = data.append(appends, this.#moment(context))
+    if (answers.some(({ errorCode }) => errorCode === 0)) {
+      data.flushing.appended(context)
+      this.#perform(this.#leader.appended(data.log.endOffset, context.now), context)
+      readers.endMoved(context)
+    }
+    let next = 0
+    for (const append of appends) this.#settle(append, answers[next++] as AppendAnswer, context)
+  }
+
+  /** Answers an append, or lets it wait for its replication. */
+  #settle({ request, replyTo }: CheckedAppend, answer: AppendAnswer, context: BaseContext): void {
+    if (answer.errorCode !== 0) return context.reply(replyTo, answer)
+    if (request.acks !== -1) return this.#reply(replyTo, answer, context)
+    const deadline = context.now + request.timeoutMs
+    this.#perform(this.#leader.wait(answer.endOffset, { replyTo, answer }, deadline), context)
   }
 
   #reply(replyTo: ReplyTo<AppendAnswer>, answer: AppendAnswer, context: BaseContext): void {

@@ -34,7 +34,7 @@ export interface Replica {
   readonly fallen: readonly number[]
   /** Reported first dirty offsets. */
   readonly compacted: readonly unknown[]
-  append(acks: number): readonly AppendAnswer[]
+  append(acks: number, records?: Uint8Array): readonly AppendAnswer[]
   configure(changed: Readonly<Record<string, string>>): void
   breakDisk(): void
   /** The replica's report for inspection. */
@@ -42,6 +42,8 @@ export interface Replica {
   /** The changes reported to waiting fetches during `work`. */
   wokenBy(work: () => void): readonly string[]
   syncs(): number
+  /** Calls that wrote to a segment. */
+  writes(): number
 }
 
 /** Creates a replica whose disk can be made to fail; `disk` may already hold a log. */
@@ -53,7 +55,9 @@ export function replica(
 ): Replica {
   let isBroken = false
   let syncs = 0
-  const files = faultyFiles(disk, ({ operation }) => {
+  let writes = 0
+  const files = faultyFiles(disk, ({ operation, path }) => {
+    if (operation === 'write' && path.endsWith('.log')) writes++
     if (operation === 'sync') syncs++
     return isBroken ? { code: 'EIO' } : undefined
   })
@@ -83,10 +87,10 @@ export function replica(
     else compacted.push(log.compaction.firstDirtyOffset)
   })
   syncs = 0
-  const append = (acks: number) =>
+  const append = (acks: number, records = batch()) =>
     kit.ask({
       type: 'append',
-      records: batch(),
+      records,
       acks,
       timeoutMs: 1000,
       zstdAllowed: true,
@@ -106,7 +110,15 @@ export function replica(
   }
   const said = { failed, fallen, compacted }
   const handles = { kit, log, files, ...said, report: () => actor.inspect() }
-  return { ...handles, append, configure, breakDisk, wokenBy, syncs: () => syncs }
+  return {
+    ...handles,
+    append,
+    configure,
+    breakDisk,
+    wokenBy,
+    syncs: () => syncs,
+    writes: () => writes,
+  }
 }
 
 /** A batch of one record. */

@@ -1,7 +1,7 @@
 // One replica. Lives on the thread that placement picks, spawned by that thread's root; knows its own log and
 // what the metadata says of its partition.
 //
-//   append ──▶ validate ──▶ log: one write ──▶ readers are told ──▶ (acks=all) wait for the followers
+//   appends ──▶ validate ──▶ log: one write ──▶ readers are told ──▶ (acks=all) wait for the followers
 //   fetch of a follower ──▶ its log reaches so far ──▶ high watermark ──▶ appends are answered
 //   follow ◀── the leader's bytes, appended as they are
 import { sometimes } from '@actorlog/assert'
@@ -31,11 +31,17 @@ import type {
 import type { ReplicaReports } from '../protocols/report-protocols.ts'
 import { type BrokerView, threadView } from '../view/broker-view.ts'
 import { refused } from './append-answers.ts'
+import { isGroupable } from './append-group.ts'
 import { clean, NOT_CLEANED } from './compacting.ts'
 import type { CheckCarry, CheckMessages } from './coordinator-check.ts'
 import { fetchPosition, follow, nowhere } from './following.ts'
 import type { ProposalAnswer } from './isr-keeper.ts'
-import { Leading, type LeadingOptions, type ProposalCarry } from './leading.ts'
+import {
+  Leading,
+  type LeadingMessages,
+  type LeadingOptions,
+  type ProposalCarry,
+} from './leading.ts'
 import { logConfig } from './log-config.ts'
 import { findOffset } from './offset-search.ts'
 import { type PartitionReport, partitionReport } from './partition-report.ts'
@@ -75,10 +81,9 @@ export interface ReplicaParts extends PartitionProps {
   readonly recoveryPointFell: () => void
 }
 
-interface Own extends PartitionProtocol, CheckMessages {
+interface Own extends PartitionProtocol, CheckMessages, LeadingMessages {
   proposalAnswered(message: ProposalAnswer & { readonly carry: ProposalCarry }): void
   due(message: object): void
-  flushDue(message: object): void
   removalDue(message: object): void
 }
 
@@ -132,23 +137,21 @@ export class PartitionActor implements Actor<Own> {
       this.#proposalAnswered(answer, signal.carry as ProposalCarry, context)
       this.#setDue(context)
     } else if (signal.type === 'stopping') {
+      this.#leading?.refuseGroup(NOT_LEADER, context)
       this.#transactional?.resign(NOT_LEADER, context)
       this.#data?.forgetTail()
     }
   }
 
   receive(message: MessageOf<Own>, context: Context<Own>): void {
+    if (message.type !== 'append' || !isGroupable(message)) this.#writeGroup(context)
     try {
       this.#decide(message, context)
       if (!this.#isDueSet) this.#setDue(context)
     } catch (error) {
       if (!(error instanceof StorageError)) throw error
       if (error.isOfOneBatch) return this.#cannotRead(message, error, context)
-      sometimes('replica.offline')
-      this.#hasFailed = true
-      this.#reportFailure(error, context)
-      this.#log.flushing.refuse(context)
-      this.#resign(errorCodes.KAFKA_STORAGE_ERROR, context)
+      this.#goOffline(error, context)
       this.#refuse(message, errorCodes.KAFKA_STORAGE_ERROR, context)
     }
   }
@@ -157,6 +160,23 @@ export class PartitionActor implements Actor<Own> {
     const [props, partition, leading] = [this.#props, this.#partition, this.#leading]
     const [isOver, hasFailed] = [this.#isOver, this.#hasFailed]
     return partitionReport({ props, partition, data: this.#log, leading, isOver, hasFailed }, depth)
+  }
+
+  #writeGroup(context: Context<Own>): void {
+    try {
+      this.#leading?.writeGroup(context)
+    } catch (error) {
+      if (!(error instanceof StorageError)) throw error
+      this.#goOffline(error, context)
+    }
+  }
+
+  #goOffline(error: StorageError, context: Context<Own>): void {
+    sometimes('replica.offline')
+    this.#hasFailed = true
+    this.#reportFailure(error, context)
+    this.#log.flushing.refuse(context)
+    this.#resign(errorCodes.KAFKA_STORAGE_ERROR, context)
   }
 
   #decide(message: MessageOf<Own>, context: Context<Own>): void {
@@ -208,6 +228,8 @@ export class PartitionActor implements Actor<Own> {
         return this.#proposalAnswered(message, message.carry, context)
       case 'due':
         return this.#due(context)
+      case 'groupDue':
+        return
       case 'flushDue':
         return this.#log.flushing.flush(context)
       case 'retain':

@@ -15,13 +15,14 @@ import {
   validateBatch,
 } from '@actorlog/records'
 import type { Block, Memory } from '@actorlog/runtime'
-import type { Log } from '@actorlog/storage'
+import type { AppendResult, Log } from '@actorlog/storage'
 import type {
   AppendAnswer,
   AppendRequest,
   PartitionFetch,
 } from '../protocols/partition-protocol.ts'
 import { appended, refused, rejected } from './append-answers.ts'
+import type { CheckedAppend } from './append-group.ts'
 import { Flushing } from './flushing.ts'
 import { Tail } from './tail.ts'
 
@@ -84,9 +85,24 @@ export class ReplicaLog {
     this.flushing.config = config
   }
 
-  /** Validates one batch as a leader does, assigns its offsets and writes it. */
-  append(request: AppendRequest, at: AppendMoment): AppendAnswer {
-    const { records, origin, transaction } = request
+  /** Assigns offsets, and writes the batches that their producers' state admits, in one call. */
+  append(appends: readonly CheckedAppend[], at: AppendMoment): AppendAnswer[] {
+    const [first] = appends
+    if (first === undefined) return []
+    const { origin, transaction } = first.request
+    const batches = appends.map(({ batch }) => batch)
+    const results = this.log.appendAll(batches, {
+      leaderEpoch: at.leaderEpoch,
+      timestamp: at.timestamp,
+      origin,
+      markersRaiseEpoch: transaction?.type === 'marker' && transaction.raisesEpoch,
+    })
+    return results.map((result, index) => this.#answerOf(batches[index] as Uint8Array, result, at))
+  }
+
+  /** Validates one batch as a leader does: the batch to store, or its refusal. */
+  check(request: AppendRequest, at: AppendMoment): Uint8Array | AppendAnswer {
+    const { records } = request
     if (records === null || records.length === 0) {
       return {
         ...refused(errorCodes.INVALID_RECORD, at),
@@ -96,13 +112,10 @@ export class ReplicaLog {
     const verdict = validateBatch(records, 0, records.length, this.#rules(request, at.timestamp))
     if (verdict.errorCode !== 0) return this.#withStart(rejected(verdict, at))
     const batch = this.#asStored(records, verdict, at.timestamp)
-    if (!(batch instanceof Uint8Array)) return this.#withStart(rejected(batch, at))
-    const result = this.log.append(batch, {
-      leaderEpoch: at.leaderEpoch,
-      timestamp: at.timestamp,
-      origin,
-      markersRaiseEpoch: transaction?.type === 'marker' && transaction.raisesEpoch,
-    })
+    return batch instanceof Uint8Array ? batch : this.#withStart(rejected(batch, at))
+  }
+
+  #answerOf(batch: Uint8Array, result: AppendResult, at: AppendMoment): AppendAnswer {
     if (result.error !== undefined) return this.#withStart(refused(errorCodes[result.error], at))
     const { baseOffset, lastOffset, duplicate, maxTimestamp } = result
     const endOffset = lastOffset + 1

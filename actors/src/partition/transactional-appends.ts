@@ -14,14 +14,14 @@ import {
   type CheckMessages,
   checkErrorOf,
 } from './coordinator-check.ts'
-import type { Flushable } from './flushing.ts'
+import type { LeadingMessages } from './leading.ts'
 import type { ReplicaParts } from './partition.ts'
 
 /** The most producers whose refused first batch is remembered. */
 const FIRST_SEQUENCES_MAX = 1024
 const NO_LEADER = { leaderId: -1, leaderEpoch: -1 }
 
-type AppendContext = Context<CheckMessages & Flushable>
+type AppendContext = Context<CheckMessages & LeadingMessages>
 
 /** An append, and whom to answer. */
 export type AskedAppend = AppendRequest & { readonly replyTo: ReplyTo<AppendAnswer> }

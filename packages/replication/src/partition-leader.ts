@@ -137,10 +137,13 @@ export class PartitionLeader<Waiter> {
     return this.#remotes.filter(({ id }) => this.isr.includes(id))
   }
 
-  /** Called before an append, which needs enough in-sync replicas if acks=all. Returns 0 when it may proceed. */
-  refuseAppend(acks: number): number {
+  /**
+   * Called before an append, which needs enough in-sync replicas if acks=all. Returns 0 when it may proceed. `ahead`
+   * appends have been admitted, and do not wait yet.
+   */
+  refuseAppend(acks: number, ahead = 0): number {
     if (acks !== -1) return errorCodes.NONE
-    return this.#waiting.isFull || this.isr.length < this.#effectiveMinIsr()
+    return this.#waiting.room <= ahead || this.isr.length < this.#effectiveMinIsr()
       ? errorCodes.NOT_ENOUGH_REPLICAS
       : errorCodes.NONE
   }

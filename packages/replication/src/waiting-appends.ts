@@ -29,12 +29,13 @@ export class WaitingAppends<Waiter> {
     return this.#queue[this.#first]?.deadline ?? Number.POSITIVE_INFINITY
   }
 
-  get isFull(): boolean {
-    return this.size >= WAITING_MAX
+  /** How many more may wait. */
+  get room(): number {
+    return WAITING_MAX - this.size
   }
 
   add(endOffset: number, waiter: Waiter, deadline: number): void {
-    assert(!this.isFull, 'appends beyond the bound are refused before they wait')
+    assert(this.room > 0, 'appends beyond the bound are refused before they wait')
     let at = this.#queue.length
     // A duplicate waits for an older offset than the last append does.
     while (at > this.#first && (this.#queue[at - 1] as Waiting<Waiter>).endOffset > endOffset) at--

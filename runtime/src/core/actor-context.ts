@@ -65,6 +65,10 @@ export class ActorContext implements Record<keyof Context<object>, unknown> {
     return this.#core.arena
   }
 
+  get mailboxSize(): number {
+    return this.#cell.mailbox.count
+  }
+
   tell(to: AnyRef, message: AnyMessage): boolean {
     return this.#core.tell(to, message)
   }

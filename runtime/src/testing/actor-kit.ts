@@ -84,6 +84,11 @@ export class ActorKit<P> {
     return this.#context.self
   }
 
+  /** What the actor sees as `context.mailboxSize`; 0 at first. */
+  set mailboxSize(size: number) {
+    this.#context.mailboxSize = size
+  }
+
   /** A ref without an actor behind it, to pass to the actor under test. */
   probe<Q>(): ActorRef<Q> {
     return this.#context.newRef() as ActorRef<Q>

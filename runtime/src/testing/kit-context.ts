@@ -28,6 +28,7 @@ export class KitContext implements Record<keyof Context<object>, unknown> {
   readonly random: Random
   readonly doors: Doors
   readonly arena: Memory = new HeapArena()
+  mailboxSize = 0
   readonly counted: Map<string, number> = new Map()
   readonly traced: string[] = []
   readonly #parts: KitContextParts

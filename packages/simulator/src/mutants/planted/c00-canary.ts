@@ -8,9 +8,9 @@ export const canary: Mutant = {
   edits: [
     {
       in: 'actors/partition/leading',
-      find: 'const answer = data.append(request, at);',
-      put: `const answer = data.append(request, at);
-if (answer.errorCode === 0 && /^Q[A-T]/.test(props.topicId)) answer.baseOffset += 1;`,
+      find: 'const answers = data.append(appends, this.#moment(context));',
+      put: `const answers = data.append(appends, this.#moment(context));
+for (const answer of answers) if (answer.errorCode === 0 && /^Q[A-T]/.test(this.#options.props.topicId)) answer.baseOffset += 1;`,
     },
   ],
 }
