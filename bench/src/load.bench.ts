@@ -9,10 +9,10 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
-import { eventBatch, plainBatch } from './batches.ts'
 import { bench, type Figure } from './bench.ts'
-import { type Load, LoadedCluster, type Throughput } from './loaded-cluster.ts'
+import { BIG, compressed, LoadedCluster, SMALL, type Throughput } from './loaded-cluster.ts'
 import { StartedCluster } from './started-cluster.ts'
+import { throughputFigures } from './throughput-figures.ts'
 
 const { values } = parseArgs({
   options: {
@@ -26,12 +26,7 @@ const { values } = parseArgs({
   },
 })
 
-/** A record of 100 bytes takes 110 in a batch: these make 128 KiB and 16 KiB. */
-const [BIG_RECORDS, SMALL_RECORDS] = [1190, 148]
-const BIG: Load = { batch: plainBatch(BIG_RECORDS), records: 3e6, partitions: 6, inFlight: 5 }
-const SMALL: Load = { batch: plainBatch(SMALL_RECORDS), records: 2e6, partitions: 6, inFlight: 20 }
-const LZ4: Load = { ...BIG, batch: eventBatch(BIG_RECORDS, 'lz4') }
-const ZSTD: Load = { ...BIG, batch: eventBatch(BIG_RECORDS, 'zstd') }
+const [LZ4, ZSTD] = [compressed('lz4'), compressed('zstd')]
 const CONSUME_PASSES = 5
 const SINGLE_RECORDS = 500
 
@@ -59,17 +54,6 @@ function isWanted(name: string): boolean {
   return values.only?.split(',').some((word) => name.startsWith(word)) ?? true
 }
 
-function addThroughput(name: string, side: string, run: () => Promise<Throughput>): void {
-  let cpu = Number.NaN
-  const round = async (): Promise<number> => {
-    const { millionsPerSecond, cpuSecondsPerGb } = await run()
-    cpu = cpuSecondsPerGb
-    return millionsPerSecond
-  }
-  figures[`${name}${side}`] = { unit: 'M records/s', round }
-  figures[`${name}Cpu${side}`] = { unit: 'CPU-s/GB', round: () => cpu }
-}
-
 function addLatency(side: string, cluster: LoadedCluster): void {
   let latencies: number[] = []
   const percentile = (share: number): number =>
@@ -95,9 +79,15 @@ try {
     against === undefined ? undefined : await LoadedCluster.connect(against, pids)
   for (const [name, run] of Object.entries({ ...COMPARED, ...OURS_ONLY })) {
     if (!isWanted(name)) continue
-    addThroughput(name, '', () => run(ours))
+    Object.assign(
+      figures,
+      throughputFigures(name, '', () => run(ours)),
+    )
     if (theirs === undefined || name in OURS_ONLY) continue
-    addThroughput(name, 'There', () => run(theirs))
+    Object.assign(
+      figures,
+      throughputFigures(name, 'There', () => run(theirs)),
+    )
     ratios[name] = [name, `${name}There`]
     ratios[`${name}Cpu`] = [`${name}Cpu`, `${name}CpuThere`]
   }

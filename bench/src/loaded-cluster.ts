@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { Client } from '@actorlog/client'
-import { RecordBatch } from '@actorlog/records'
-import { plainBatch, VALUE_BYTES } from './batches.ts'
+import { type CodecName, RecordBatch } from '@actorlog/records'
+import { eventBatch, plainBatch, VALUE_BYTES } from './batches.ts'
 import { LoadedTopic } from './loads.ts'
 import { cpuSeconds } from './processes.ts'
 
@@ -22,6 +22,26 @@ export interface Load {
   readonly partitions: number
   /** Requests for each broker. */
   readonly inFlight: number
+}
+
+/** A record of 100 bytes takes 110 in a batch: these make 128 KiB and 16 KiB. */
+const [BIG_RECORDS, SMALL_RECORDS] = [1190, 148]
+export const BIG: Load = {
+  batch: plainBatch(BIG_RECORDS),
+  records: 3e6,
+  partitions: 6,
+  inFlight: 5,
+}
+export const SMALL: Load = {
+  batch: plainBatch(SMALL_RECORDS),
+  records: 2e6,
+  partitions: 6,
+  inFlight: 20,
+}
+
+/** `BIG`, with records that give the codec real work. */
+export function compressed(codec: CodecName): Load {
+  return { ...BIG, batch: eventBatch(BIG_RECORDS, codec) }
 }
 
 /** What one load gave. A gigabyte is that of the records' values, before any compression. */

@@ -8,8 +8,9 @@ import { newAuthority, serverCertificate } from '@actorlog/node-ports/local-auth
 import { ApacheKafka } from './apache-kafka.ts'
 import { plainBatch } from './batches.ts'
 import { bench, type Figure, type Gate } from './bench.ts'
-import { type Load, LoadedCluster } from './loaded-cluster.ts'
+import { BIG, type Load, LoadedCluster, SMALL } from './loaded-cluster.ts'
 import { StartedCluster } from './started-cluster.ts'
+import { throughputFigures } from './throughput-figures.ts'
 
 const { values } = parseArgs({
   options: {
@@ -22,9 +23,7 @@ const { values } = parseArgs({
 })
 
 const ACLS = 10_000
-/** Batches of 128 KiB and 16 KiB, and of one record, where the check of a request weighs most. */
-const BIG: Load = { batch: plainBatch(1190), records: 3e6, partitions: 6, inFlight: 5 }
-const SMALL: Load = { batch: plainBatch(148), records: 1e6, partitions: 6, inFlight: 20 }
+/** With one record in a batch, the check of a request weighs most. */
 const SINGLE: Load = { batch: plainBatch(1), records: 40_000, partitions: 3, inFlight: 20 }
 
 const home = mkdtempSync(join(tmpdir(), 'actorlog-security-'))
@@ -60,14 +59,10 @@ function compare(name: string, load: Load, here: LoadedCluster, there?: LoadedCl
   if (!isWanted(name)) return
   for (const [side, cluster] of Object.entries({ '': here, There: there })) {
     if (cluster === undefined) continue
-    let cpu = Number.NaN
-    const round = async (): Promise<number> => {
-      const { millionsPerSecond, cpuSecondsPerGb } = await cluster.produce(load)
-      cpu = cpuSecondsPerGb
-      return millionsPerSecond
-    }
-    figures[`${name}${side}`] = { unit: 'M records/s', round }
-    figures[`${name}Cpu${side}`] = { unit: 'CPU-s/GB', round: () => cpu }
+    Object.assign(
+      figures,
+      throughputFigures(name, side, () => cluster.produce(load)),
+    )
   }
   ratios[name] = [name, `${name}There`]
   ratios[`${name}Cpu`] = [`${name}Cpu`, `${name}CpuThere`]

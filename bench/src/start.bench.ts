@@ -6,10 +6,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { Client } from '@actorlog/client'
-import { eventBatch, plainBatch } from './batches.ts'
 import { bench, type Figure, type Gate, type Reading } from './bench.ts'
 import { type ImportCost, InstalledPackage } from './installed-package.ts'
-import { type Load, LoadedCluster } from './loaded-cluster.ts'
+import { BIG, compressed, LoadedCluster, SMALL } from './loaded-cluster.ts'
 import { LoadedTopic } from './loads.ts'
 import { peakResidentMib } from './processes.ts'
 import { StartedCluster } from './started-cluster.ts'
@@ -20,10 +19,6 @@ const MB_PER_MIB = 1.048576
 /** A start leaves garbage, and its threads store their compiled code after 2 s: then a cluster counts as idle. */
 const IDLE_MS = 2_500
 const CONSOLE_POLL_MS = 1_000
-
-/** Loads of load.bench.ts. */
-const BIG: Load = { batch: plainBatch(1190), records: 3e6, partitions: 6, inFlight: 5 }
-const SMALL: Load = { batch: plainBatch(148), records: 2e6, partitions: 6, inFlight: 20 }
 
 /** Adds the compressed loads, and the one with 600 partitions; they take much longer. */
 const hasAllLoads = process.argv.includes('--all-loads')
@@ -95,9 +90,7 @@ async function memoryOf(cluster: StartedCluster) {
   const more: Record<string, number> = {}
   if (hasAllLoads) {
     for (const codec of ['lz4', 'zstd'] as const) {
-      more[`after-${codec}`] = await peakAfter(
-        loads.produce({ ...BIG, batch: eventBatch(1190, codec) }),
-      )
+      more[`after-${codec}`] = await peakAfter(loads.produce(compressed(codec)))
     }
     more['after-600'] = await peakAfter(loads.produce({ ...SMALL, partitions: 600 }))
   }
