@@ -54,8 +54,8 @@ export async function addBroker(
   const address = await owner.addBroker({ port, signal })
   onProgress({ step: 'starting', broker: address.id, moved: 0, total: 0 })
   const moves = movesOf(change, address.id)
-  await moves.awaitBroker(address.id)
-  return { ...address, moved: rebalance ? await moves.rebalance() : 0 }
+  const brokers = await moves.awaitBroker(address.id)
+  return { ...address, moved: rebalance ? await moves.rebalance(brokers) : 0 }
 }
 
 /** Drains a broker, and takes it out of the cluster. What would prevent the second step is found before the first. */

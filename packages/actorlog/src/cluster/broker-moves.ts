@@ -106,9 +106,9 @@ export class BrokerMoves {
       await awaitOpenBrokers(this.#admin, openAmong(brokers, id).length + 1, this.#call)
   }
 
-  /** Evens out replicas and leaders over the running brokers that are not drained; resolves with the moves' count. */
-  async rebalance(): Promise<number> {
-    const open = openAmong(await this.#brokers())
+  /** Evens out replicas and leaders over those of the brokers that are not drained; resolves with the moves' count. */
+  async rebalance(brokers: readonly CordonedBroker[]): Promise<number> {
+    const open = openAmong(brokers)
     const isOpen = (id: number): boolean => open.some((broker) => broker.id === id)
     const movable = (await this.#partitions()).filter(
       (it) => it.replicas.every(isOpen) && it.move === undefined,
@@ -119,10 +119,16 @@ export class BrokerMoves {
     return moves.length
   }
 
-  /** Resolves once clients are told of this broker, which may be a moment after it serves requests. */
-  async awaitBroker(id: number): Promise<void> {
-    while (!(await this.#admin.describeCluster(this.#call)).brokers.some((it) => it.id === id))
+  /**
+   * The running brokers, once clients are told of this one, which may be a moment after it serves requests. Asking
+   * again could reach a broker that does not know it yet.
+   */
+  async awaitBroker(id: number): Promise<readonly CordonedBroker[]> {
+    for (;;) {
+      const brokers = await this.#brokers()
+      if (brokers.some((it) => it.id === id)) return brokers
       await pause(LOOK_MS)
+    }
   }
 
   /** `adopted` are in progress already, as after an interrupted call; they get this call's throttle too. */
