@@ -54,7 +54,12 @@ public class ShareChecks {
         same("1#1", take(consumer, 1, (it, record) -> it.acknowledge(record, AcknowledgeType.RENEW)));
         var again = new ArrayList<String>();
         for (long end = System.nanoTime() + 4_000_000_000L; System.nanoTime() < end || again.isEmpty(); ) {
-          same("1#1", take(consumer, 1, (it, record) -> it.acknowledge(record, AcknowledgeType.RENEW)));
+          // The expired record may go to either member.
+          take(consumer, 1, (it, record) -> {
+            var isRenewed = name(record).equals("1#1");
+            it.acknowledge(record, isRenewed ? AcknowledgeType.RENEW : AcknowledgeType.ACCEPT);
+            if (!isRenewed) again.add(name(record));
+          });
           other.poll(POLL).forEach(record -> again.add(name(record)));
           if (System.nanoTime() > end + 20_000_000_000L) break;
         }
