@@ -162,49 +162,52 @@ t.test('a controller starts with any number of decisions since its last snapshot
   t.match(asked.replies, [{ errorCode: errorCodes.NONE }])
 })
 
-t.test('a controller that was paused does not fence brokers for it', async (t) => {
-  let image = EMPTY_IMAGE
+/** The only voter, once it is active, and the image that it last published. */
+function singleVoter() {
+  const published = { image: EMPTY_IMAGE }
   const kit = voter(undefined, [1], (next) => {
-    image = next
-  })
-  const decide = (request: ControllerRequest) => {
-    const { replies } = kit.ask({ type: 'decide', request })
-    for (let turn = 0; turn < 3; turn++) kit.endTurn()
-    return replies[0]?.response?.body
-  }
-  kit.endTurn()
-  const { brokerEpoch } = decide(registration(1)) as BrokerRegistrationResponse
-  const beat = () => decide(heartbeat(1, brokerEpoch))
-  t.match(beat(), { isFenced: false })
-  const { endOffset } = image
-  const sessionMs = settings.number('broker.session.timeout.ms')
-  kit.advance(sessionMs)
-  kit.tell({ type: 'peerChanged', brokerId: 2, gate: undefined })
-  beat()
-  kit.advance(sessionMs - 1)
-  t.equal(image.endOffset, endOffset, 'the heartbeat was read after the timer')
-  kit.advance(200)
-  for (let turn = 0; turn < 3; turn++) kit.endTurn()
-  t.equal(image.brokers.get(1)?.fenced, true, 'a silent broker is fenced')
-})
-
-/** A single voter, with broker 2 registered, unfenced and connected. */
-function withOtherBroker() {
-  let image = EMPTY_IMAGE
-  const kit = voter(undefined, [1], (next) => {
-    image = next
+    published.image = next
   })
   const decide = (request: ControllerRequest) => {
     const { replies } = kit.ask({ type: 'decide', request })
     for (let turn = 0; turn < 3; turn++) kit.endTurn()
     return replies
   }
+  /** Registers a broker; the result sends its heartbeat. */
+  const register = (brokerId: number) => {
+    const registered = decide(registration(brokerId))[0]?.response
+      ?.body as BrokerRegistrationResponse
+    return () => decide(heartbeat(brokerId, registered.brokerEpoch))[0]?.response?.body
+  }
   kit.endTurn()
+  return { kit, published, decide, register }
+}
+
+t.test('a controller that was paused does not fence brokers for it', async (t) => {
+  const { kit, published, register } = singleVoter()
+  const beat = register(1)
+  t.match(beat(), { isFenced: false })
+  const { endOffset } = published.image
+  const sessionMs = settings.number('broker.session.timeout.ms')
+  kit.advance(sessionMs)
+  kit.tell({ type: 'peerChanged', brokerId: 2, gate: undefined })
+  beat()
+  kit.advance(sessionMs - 1)
+  t.equal(published.image.endOffset, endOffset, 'the heartbeat was read after the timer')
+  kit.advance(200)
+  for (let turn = 0; turn < 3; turn++) kit.endTurn()
+  t.equal(published.image.brokers.get(1)?.fenced, true, 'a silent broker is fenced')
+})
+
+/** A single voter, with broker 2 registered, unfenced and connected. */
+function withOtherBroker() {
+  const { kit, published, decide, register } = singleVoter()
   kit.tell({ type: 'peerChanged', brokerId: 2, gate: kit.probe<GateProtocol>() })
-  const registered = decide(registration(2))[0]?.response?.body as BrokerRegistrationResponse
-  decide(heartbeat(2, registered.brokerEpoch))
+  const beat = register(2)
+  beat()
   /** Broker 2 has the whole log, and takes all but `behind` records for committed. */
   const fetch = (behind: number) => {
+    const { image } = published
     const partition = { partition: 0, currentLeaderEpoch: 1, lastFetchedEpoch: 1 }
     const offsets = { fetchOffset: image.endOffset, highWatermark: image.endOffset - behind }
     const partitions = [{ ...partition, ...offsets, replicaDirectoryId: ZERO_UUID }]
