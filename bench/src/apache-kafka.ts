@@ -11,6 +11,7 @@ import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import { ActorlogError, Client } from '@actorlog/client'
 import { freePorts } from './free-ports.ts'
+import { isRunning } from './processes.ts'
 
 /** Names the jars of its brokers, tools and clients. */
 export const POM: string = fileURLToPath(
@@ -151,10 +152,6 @@ export async function classPathOf(pom: string, folder: string): Promise<string> 
   return readFileSync(file, 'utf8')
 }
 
-function isRunning({ exitCode, signalCode }: ChildProcess): boolean {
-  return exitCode === null && signalCode === null
-}
-
 function settingsOf(
   node: NodePorts,
   nodes: readonly NodePorts[],
@@ -183,6 +180,10 @@ function settingsOf(
     'min.insync.replicas': inSync,
     // As here, the files of a deleted topic go at once, and do not fill the page cache for a minute.
     'log.segment.delete.delay.ms': 0,
+    // As here, the kernel sizes the sockets' buffers. The defaults are fixed at 100 KiB, and 64 KiB for followers.
+    'socket.send.buffer.bytes': -1,
+    'socket.receive.buffer.bytes': -1,
+    'replica.socket.receive.buffer.bytes': -1,
     ...settings,
   }
 }

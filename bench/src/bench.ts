@@ -9,6 +9,8 @@ import { fileURLToPath } from 'node:url'
 export interface Figure {
   readonly unit: string
   readonly round: () => number | Promise<number>
+  /** False if its warm-up ended while the rate still rose. */
+  readonly isLevel?: boolean
 }
 
 /** What the rounds gave. */
@@ -17,6 +19,8 @@ export interface Reading {
   readonly median: number
   readonly min: number
   readonly max: number
+  /** Only there if the figure, or one of a ratio's two, was taken before it was warm. */
+  readonly isLevel?: false
 }
 
 export interface BenchOptions<Name extends string> {
@@ -60,15 +64,21 @@ export async function bench<Name extends string>(
       if (round >= 0) taken.get(figure)?.push(value)
     }
   }
+  const cold = new Set<string>(names.filter((figure) => figures[figure].isLevel === false))
+  const marked = (reading: Reading, of: readonly string[]): Reading =>
+    of.some((figure) => cold.has(figure)) ? { ...reading, isLevel: false } : reading
   const readings = Object.fromEntries(
-    names.map((figure) => [figure, summarize(figures[figure].unit, taken.get(figure) ?? [])]),
+    names.map((figure) => [
+      figure,
+      marked(summarize(figures[figure].unit, taken.get(figure) ?? []), [figure]),
+    ]),
   ) as Record<Name, Reading>
   const ratios: Record<string, Reading> = {}
   for (const [ratio, pair] of Object.entries(options.ratios ?? {})) {
     const [dividends, divisors] = pair.map((figure) => taken.get(figure))
     if (dividends === undefined || divisors === undefined) continue
     const quotients = dividends.map((value, round) => value / (divisors[round] ?? Number.NaN))
-    ratios[ratio] = summarize('×', quotients)
+    ratios[ratio] = marked(summarize('×', quotients), pair)
   }
   const gates = (options.gates?.(readings) ?? []).map((gate) => ({
     ...gate,

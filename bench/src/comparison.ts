@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import process from 'node:process'
 import { LoadedCluster } from './loaded-cluster.ts'
-import { signalAll } from './processes.ts'
+import { atExit, signalAll } from './processes.ts'
 import { StartedCluster } from './started-cluster.ts'
 
 const LONGER_THAN_A_STOP_MS = '1800000'
@@ -74,9 +74,11 @@ export class Comparison {
 
   private constructor(stopsIdle: boolean) {
     this.#stopsIdle = stopsIdle
-    // A stopped process would not act on the Ctrl-C that ends this one.
-    process.once('exit', () => this.#continueAll())
-    for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.exit(130))
+    // A signal or an uncaught error skips the disposal, and a stopped process would not act on a Ctrl-C.
+    atExit(() => {
+      this.#continueAll()
+      this.#removeFolder()
+    })
   }
 
   /** Runs `work` while only that side is on the CPU. */
@@ -93,7 +95,11 @@ export class Comparison {
     this.#continueAll()
     for (const { cluster } of this.sides) await cluster[Symbol.asyncDispose]()
     for (const started of this.#started) await started.stop()
-    rmSync(this.folder, { recursive: true })
+    this.#removeFolder()
+  }
+
+  #removeFolder(): void {
+    rmSync(this.folder, { recursive: true, force: true, maxRetries: 10 })
   }
 
   #continueAll(): void {

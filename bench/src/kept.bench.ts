@@ -1,8 +1,9 @@
 // The load that is left running: a topic whose retention keeps 20 GB on disk, all replicas together. One side after the
-// other fills it, and then takes two loads, each with a consumer that reads the tail:
+// other fills it, and then takes three loads, each with a consumer that reads the tail:
 //
 //   steady   a producer at full speed, while retention deletes as much as it writes
-//   replay   a consumer reads everything from the disk, beside a producer at a fixed rate
+//   paced    the same at a fixed rate, for the tail's latency: at full speed that would only restate the throughput
+//   replay   a consumer reads everything from the disk, beside a producer at that rate
 //
 //   node bench/dist/kept.bench.js [--gigabytes 20] [--rate MB_PER_SECOND] [--rounds 1] [--warm-up SECONDS]
 //                                 [--against HOST:PORT --pids 4711,4712,4713 [--stop-idle]]
@@ -16,7 +17,7 @@ import { LoadedTopic } from './loads.ts'
 import { LogFiles } from './log-files.ts'
 import { percentile } from './percentile.ts'
 import { diskReadBytes } from './processes.ts'
-import { type WarmUp, warmUp } from './warm-up.ts'
+import { type WarmUp, type WarmUpRun, warmUp } from './warm-up.ts'
 
 const { values } = parseArgs({
   options: {
@@ -33,17 +34,19 @@ const KEPT_BYTES = Number(values.gigabytes) * 1e9
 /** What producers write for it. */
 const TOPIC_BYTES = KEPT_BYTES / REPLICAS
 const PARTITION_BYTES = Math.round(TOPIC_BYTES / BIG.partitions)
+const SEGMENTS = 8
+const PACED_BYTES_PER_SECOND = Number(values.rate) * 1e6
 const CONFIG = {
   'retention.bytes': PARTITION_BYTES,
   // Retention deletes whole segments: with those of 1 GiB the topic would be up to twice as large.
-  'segment.bytes': Math.max(2 ** 20, Math.round(PARTITION_BYTES / 8)),
+  'segment.bytes': Math.max(2 ** 20, Math.round(PARTITION_BYTES / SEGMENTS)),
   'file.delete.delay.ms': 1_000,
 }
 const UNITS = {
   fill: 'MB/s',
   steady: 'MB/s',
-  steadyTailP50: 'ms',
-  steadyTailP99: 'ms',
+  pacedTailP50: 'ms',
+  pacedTailP99: 'ms',
   onDisk: 'GB',
   replay: 'MB/s',
   replayFromDisk: '%',
@@ -74,14 +77,16 @@ async function measure(
   find: () => Promise<LoadedTopic>,
   client: Client,
 ): Promise<Figures> {
-  const write = async (bytes: number) => {
+  const write = async (bytes: number, bytesPerSecond?: number) => {
     const topic = await find()
     const begun = performance.now()
-    const latencies = await topic.stream(BIG, (sentBytes) => sentBytes >= bytes)
+    const latencies = await topic.stream(BIG, (sentBytes) => sentBytes >= bytes, bytesPerSecond)
     return { latencies, rate: rateOf(latencies.length * BIG.batch.length, begun) }
   }
   const fill = await write(TOPIC_BYTES)
   const steady = await write(TOPIC_BYTES / 2)
+  // Each partition rolls a segment, and retention deletes one.
+  const paced = await write(TOPIC_BYTES / SEGMENTS, PACED_BYTES_PER_SECOND)
   files.evict()
   await side.cluster.untilIdle()
   const onDisk = files.sizeBytes / 1e9
@@ -97,14 +102,14 @@ async function measure(
     }
   }
   const [tail] = await Promise.all([
-    topic.stream(BIG, () => isOver, Number(values.rate) * 1e6),
+    topic.stream(BIG, () => isOver, PACED_BYTES_PER_SECOND),
     replaying(),
   ])
   return {
     fill: fill.rate,
     steady: steady.rate,
-    steadyTailP50: percentile(steady.latencies, 0.5),
-    steadyTailP99: percentile(steady.latencies, 0.99),
+    pacedTailP50: percentile(paced.latencies, 0.5),
+    pacedTailP99: percentile(paced.latencies, 0.99),
     onDisk,
     replay,
     replayFromDisk: (100 * (diskReadBytes(side.pids) - readBefore)) / replayedBytes,
@@ -127,20 +132,24 @@ const figures: Record<string, Figure> = {}
 const warmUps: Record<string, WarmUp> = {}
 for (const side of comparison.sides) {
   const load = { ...BIG, records: Math.min(BIG.records, TOPIC_BYTES / 1000) }
-  const rate = async (): Promise<number> => (await side.cluster.produce(load)).millionsPerSecond
-  const limits = { level: 8, most: Number(values['warm-up']) }
+  const run = async (): Promise<WarmUpRun> => {
+    const { millionsPerSecond, seconds } = await side.cluster.produce(load)
+    return { rate: millionsPerSecond, seconds }
+  }
+  const limits = { level: 4, most: Number(values['warm-up']) }
   const name = `kept${side.suffix}`
-  warmUps[name] = await comparison.on(side, () => warmUp(name, rate, limits))
+  const warm = await comparison.on(side, () => warmUp(name, run, limits))
+  warmUps[name] = warm
   let taken: Readonly<Record<string, number>> = {}
   for (const [at, [figure, unit]] of Object.entries(UNITS).entries()) {
     const round = async (): Promise<number> => {
       if (at === 0) taken = await comparison.on(side, () => keep(side))
       return taken[figure] ?? Number.NaN
     }
-    figures[`${figure}${side.suffix}`] = { unit, round }
+    figures[`${figure}${side.suffix}`] = { unit, round, isLevel: warm.isLevel }
   }
 }
-const compared = ['fill', 'steady', 'steadyTailP99', 'replay', 'replayTailP99']
+const compared = ['fill', 'steady', 'pacedTailP99', 'replay', 'replayTailP99']
 await bench({
   name: 'kept',
   figures,

@@ -4,6 +4,8 @@
 //   node bench/dist/load.bench.js --against 127.0.0.1:29092 --pids 4711,4712,4713 [--stop-idle]
 //
 // With --hooks the other cluster is ours without fault hooks, which shows what they cost while none is armed.
+// big and small keep several requests in flight on one connection to each broker; connectionsBig and connectionsSmall
+// give each of those a connection.
 // --only big,small picks loads by the beginning of their names. --warm-up is the most seconds for one load on one side,
 // and --scale 0.01 shrinks every load, to try the benchmark itself.
 import { parseArgs } from 'node:util'
@@ -11,9 +13,10 @@ import { bench, type Figure } from './bench.ts'
 import { ClientProcess } from './client-processes.ts'
 import { COMPARISON_OPTIONS, Comparison, type Side } from './comparison.ts'
 import { BIG, compressed, type Load, SMALL, type Throughput } from './loaded-cluster.ts'
+import { THROUGH_EVERY_MS } from './loads.ts'
 import { percentile } from './percentile.ts'
 import { throughputFigures } from './throughput-figures.ts'
-import { type WarmUp, warmUp } from './warm-up.ts'
+import { type WarmUp, type WarmUpRun, warmUp } from './warm-up.ts'
 
 const { values } = parseArgs({
   options: {
@@ -32,8 +35,8 @@ const CONSUME_PASSES = 5
 const SINGLE_RECORDS = Math.ceil(500 * SCALE)
 const CONNECTIONS = 100
 const TIMED_MS = Math.ceil(1_000 * SCALE)
-/** Seconds for which a rate must be level. A side's first load finds all of its code cold, the later ones a part. */
-const [FIRST_LEVEL, LATER_LEVEL] = [15, 4]
+/** Seconds under load for which a rate must be level. A side's first load finds all of its code cold, the later ones a part. */
+const [FIRST_LEVEL, LATER_LEVEL] = [8, 2]
 
 type Run = (side: Side) => Promise<Throughput>
 
@@ -52,6 +55,8 @@ function isWanted(name: string): boolean {
 const COMPARED: Readonly<Record<string, Run>> = {
   big: produce(BIG),
   small: produce(SMALL),
+  connectionsBig: produce({ ...BIG, hasOwnConnections: true }),
+  connectionsSmall: produce({ ...SMALL, hasOwnConnections: true }),
   lz4: produce(compressed('lz4')),
   zstd: produce(compressed('zstd')),
   consume: ({ cluster }) => cluster.consume(scaled(BIG), CONSUME_PASSES),
@@ -74,22 +79,28 @@ const clients: ClientProcess[] = []
 
 await using comparison = await Comparison.start(values)
 
-async function warm(name: string, side: Side, rate: () => Promise<number>): Promise<void> {
+/** Resolves to whether the rate is level. */
+async function warm(name: string, side: Side, run: () => Promise<WarmUpRun>): Promise<boolean> {
   const limits = {
     level: warmed.has(side) ? LATER_LEVEL : FIRST_LEVEL,
     most: Number(values['warm-up']),
   }
   const figure = `${name}${side.suffix}`
-  warmUps[figure] = await comparison.on(side, () => warmUp(figure, rate, limits))
+  const result = await comparison.on(side, () => warmUp(figure, run, limits))
+  warmUps[figure] = result
   warmed.add(side)
+  return result.isLevel
 }
 
 async function addLoad(name: string, sides: readonly Side[], run: Run): Promise<void> {
   if (!isWanted(name)) return
   for (const side of sides) {
-    await warm(name, side, async () => (await run(side)).millionsPerSecond)
+    const isLevel = await warm(name, side, async () => {
+      const { millionsPerSecond, seconds } = await run(side)
+      return { rate: millionsPerSecond, seconds }
+    })
     const round = (): Promise<Throughput> => comparison.on(side, () => run(side))
-    Object.assign(figures, throughputFigures(name, side.suffix, round))
+    Object.assign(figures, throughputFigures(name, side.suffix, round, isLevel))
   }
   ratios[name] = [name, `${name}There`]
   ratios[`${name}Cpu`] = [`${name}Cpu`, `${name}CpuThere`]
@@ -122,10 +133,19 @@ async function addLatency(side: Side): Promise<void> {
     latencies = await comparison.on(side, () => side.cluster.latencies(SINGLE_RECORDS))
     return percentile(latencies, 0.5)
   }
-  await warm('through', side, async () => 1 / (await round()))
-  figures[`throughP50${side.suffix}`] = { unit: 'ms', round }
-  figures[`throughP99${side.suffix}`] = { unit: 'ms', round: () => percentile(latencies, 0.99) }
-  figures[`throughMax${side.suffix}`] = { unit: 'ms', round: () => percentile(latencies, 1) }
+  const seconds = (SINGLE_RECORDS * THROUGH_EVERY_MS) / 1000
+  const isLevel = await warm('through', side, async () => ({ rate: 1 / (await round()), seconds }))
+  figures[`throughP50${side.suffix}`] = { unit: 'ms', isLevel, round }
+  figures[`throughP99${side.suffix}`] = {
+    unit: 'ms',
+    isLevel,
+    round: () => percentile(latencies, 0.99),
+  }
+  figures[`throughMax${side.suffix}`] = {
+    unit: 'ms',
+    isLevel,
+    round: () => percentile(latencies, 1),
+  }
 }
 
 try {

@@ -10,7 +10,7 @@ import type { Run } from './client-processes.ts'
 import { LoadedTopic } from './loads.ts'
 import { cpuSeconds } from './processes.ts'
 
-/** A cluster counts as idle below this share of a core for each process: a JVM goes on compiling and collecting. */
+/** A cluster counts as idle below this share of one core, all its processes together: a JVM goes on compiling and collecting. */
 const IDLE_SHARE = 0.25
 const REPLICAS = 3
 const IDLE_MS = 100
@@ -23,6 +23,8 @@ export interface Load {
   readonly partitions: number
   /** Requests for each broker. */
   readonly inFlight: number
+  /** Each on a connection of its own. Apache Kafka reads a connection's next request only when it has answered. */
+  readonly hasOwnConnections?: boolean
 }
 
 /** A record of 100 bytes takes 110 in a batch: these make 128 KiB and 16 KiB. */
@@ -49,6 +51,8 @@ export function compressed(codec: CodecName): Load {
 export interface Throughput {
   readonly millionsPerSecond: number
   readonly cpuSecondsPerGb: number
+  /** What was timed. */
+  readonly seconds: number
 }
 
 /** A cluster that takes loads one after another. */
@@ -77,7 +81,7 @@ export class LoadedCluster {
   produce(load: Load): Promise<Throughput> {
     return this.#withTopic(load.partitions, (topic) => {
       touchPageCache(REPLICAS * bytesOf(load))
-      return this.#measured(() => fill(topic, load))
+      return this.#written(topic, () => fill(topic, load))
     })
   }
 
@@ -87,24 +91,37 @@ export class LoadedCluster {
       await fill(topic, load)
       const filled = await LoadedTopic.find(this.#client, topic.name, this.#ca)
       await this.untilIdle()
-      return this.#measured(async () => {
+      const throughput = await this.#measured(async () => {
         let records = 0
         for (let pass = 0; pass < passes; pass++) records += await filled.drain()
         return records
       })
+      await filled.mustHold(load.batch)
+      return throughput
     })
   }
 
   /** One record in each request, and one request at a time on each connection. */
   produceSingly(connections: number, ms: number): Promise<Throughput> {
     return this.#withTopic(BIG.partitions, (topic) =>
-      this.#measured(() => topic.fillSingly(connections, ms)),
+      this.#written(topic, () => topic.fillSingly(connections, ms)),
     )
   }
 
   /** A client in another process writes a new topic. */
   produceBy(run: (topic: string) => Promise<Run>): Promise<Throughput> {
-    return this.#withTopic(BIG.partitions, ({ name }) => this.#measuredBy(() => run(name)))
+    return this.#withTopic(BIG.partitions, async (topic) => {
+      let records = 0
+      const throughput = await this.#measuredBy(async () => {
+        const done = await run(topic.name)
+        records = done.records
+        return done
+      })
+      // A client also sends records to connect, which it does not count.
+      const added = await this.#addedTo(topic)
+      if (added < records) throw new Error(`${topic.name} has ${added} of ${records} records`)
+      return throughput
+    })
   }
 
   /** A client in another process reads all of the load. */
@@ -139,6 +156,22 @@ export class LoadedCluster {
     return result
   }
 
+  /** Measures a producer, and then compares the end offsets with what was acknowledged. */
+  async #written(topic: LoadedTopic, write: () => Promise<number>): Promise<Throughput> {
+    let records = 0
+    const throughput = await this.#measured(async () => {
+      records = await write()
+      return records
+    })
+    const added = await this.#addedTo(topic)
+    if (added !== records) throw new Error(`${topic.name} has ${added} of ${records} records`)
+    return throughput
+  }
+
+  async #addedTo({ name, records }: LoadedTopic): Promise<number> {
+    return (await LoadedTopic.find(this.#client, name, this.#ca)).records - records
+  }
+
   #measured(work: () => Promise<number>): Promise<Throughput> {
     return this.#measuredBy(async () => {
       const begun = performance.now()
@@ -153,6 +186,7 @@ export class LoadedCluster {
     return {
       millionsPerSecond: records / seconds / 1e6,
       cpuSecondsPerGb: ((this.#cpuSeconds - cpu) / (records * VALUE_BYTES)) * 1e9,
+      seconds,
     }
   }
 
@@ -161,7 +195,7 @@ export class LoadedCluster {
     for (let waitedMs = 0; waitedMs < IDLE_WAIT_MS_MAX; waitedMs += IDLE_MS) {
       const cpu = this.#cpuSeconds
       await pause(IDLE_MS)
-      if ((this.#cpuSeconds - cpu) * 1000 <= IDLE_SHARE * IDLE_MS * this.#pids.length) return
+      if ((this.#cpuSeconds - cpu) * 1000 <= IDLE_SHARE * IDLE_MS) return
     }
   }
 
@@ -171,7 +205,7 @@ export class LoadedCluster {
 }
 
 function fill(topic: LoadedTopic, load: Load): Promise<number> {
-  return topic.fillWith(load.batch, bytesOf(load), load.inFlight)
+  return topic.fillWith(load.batch, bytesOf(load), load.inFlight, load.hasOwnConnections)
 }
 
 function bytesOf({ batch, records }: Load): number {

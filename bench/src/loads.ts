@@ -16,7 +16,10 @@ const PARTITIONS_PER_REQUEST = 4
 const FETCH_BYTES = 1024 * 1024
 const FETCH_WAIT_MS = 500
 const TIMEOUT_MS = 30_000
-const THROUGH_EVERY_MS = 2
+/** The pace of `passThrough`. */
+export const THROUGH_EVERY_MS = 2
+/** A broker sets a batch's offset and leader epoch, which come before its checksum. */
+const CRC_AT = 17
 
 /** A broker, and what it leads of the topic: partitions with the offsets at which they ended. */
 interface Leader {
@@ -26,7 +29,7 @@ interface Leader {
 
 /** What a reader wants to be told. Without `outOfRange`, that is an error. */
 interface FetchHooks {
-  readonly arrived?: (partition: number, batchBytes: number) => void
+  readonly arrived?: (partition: number, batch: Uint8Array) => void
   readonly outOfRange?: (partition: number) => void
 }
 
@@ -68,15 +71,21 @@ export class LoadedTopic {
   }
 
   /** The same with a given batch. Every partition gets at least one. */
-  async fillWith(batch: Uint8Array, totalBytes: number, inFlight: number): Promise<number> {
+  async fillWith(
+    batch: Uint8Array,
+    totalBytes: number,
+    inFlight: number,
+    hasOwnConnections = false,
+  ): Promise<number> {
     const perBatch = RecordBatch.recordCount(batch, 0)
     let leftBytes = totalBytes
     let records = 0
-    await this.#onEach(async (connection, { ends }) => {
+    await this.#onEach(async (shared, { address, ends }) => {
       const led = [...ends.keys()]
       const count = Math.min(PARTITIONS_PER_REQUEST, led.length)
       let sent = 0
       const write = async (): Promise<void> => {
+        const connection = hasOwnConnections ? await RawConnection.open(address) : shared
         while (leftBytes > 0 || sent < led.length) {
           const partitions: number[] = []
           while (partitions.length < count) partitions.push(led[sent++ % led.length] as number)
@@ -84,6 +93,7 @@ export class LoadedTopic {
           await this.#produce(connection, partitions, batch)
           records += perBatch * count
         }
+        if (connection !== shared) connection.close()
       }
       await Promise.all(Array.from({ length: inFlight }, write))
     })
@@ -166,8 +176,8 @@ export class LoadedTopic {
       const positions = new Map([...ends.keys()].map((partition) => [partition, 0]))
       const deleted: number[] = [...ends.keys()]
       const hooks: FetchHooks = {
-        arrived: (_, batchBytes) => {
-          bytes += batchBytes
+        arrived: (_, batch) => {
+          bytes += batch.length
         },
         outOfRange: (partition) => deleted.push(partition),
       }
@@ -186,12 +196,12 @@ export class LoadedTopic {
   }
 
   /** Reads from the beginning to the ends; resolves to the count of records. */
-  async drain(): Promise<number> {
+  async drain(hooks: FetchHooks = {}): Promise<number> {
     let records = 0
     await this.#onEach(async (connection, { ends }) => {
       const positions = new Map([...ends.keys()].map((partition) => [partition, 0]))
       while (positions.size > 0) {
-        await this.#fetch(connection, positions)
+        await this.#fetch(connection, positions, hooks)
         for (const [partition, offset] of positions) {
           if (offset < (ends.get(partition) as number)) continue
           records += offset
@@ -200,6 +210,21 @@ export class LoadedTopic {
       }
     })
     return records
+  }
+
+  /** Reads everything. Rejects unless each partition has one first batch and then only `batch`, without a gap. */
+  async mustHold(batch: Uint8Array): Promise<void> {
+    const written = batch.subarray(CRC_AT)
+    const next = new Map<number, number>()
+    const arrived = (partition: number, read: Uint8Array): void => {
+      const offset = next.get(partition) ?? 0
+      const end = RecordBatch.lastOffset(read, 0) + 1
+      const isSame = offset === 0 || Buffer.compare(read.subarray(CRC_AT), written) === 0
+      if (!isSame || end !== offset + RecordBatch.recordCount(read, 0))
+        throw new Error(`${this.name}-${partition} has not what was written at offset ${offset}`)
+      next.set(partition, end)
+    }
+    await this.drain({ arrived })
   }
 
   /** Milliseconds from sending one record to partition 0 until a waiting reader has it, of `count` records. */
@@ -268,7 +293,7 @@ export class LoadedTopic {
         if (records === null) continue
         forEachBatch(records, 0, records.length, (at) => {
           positions.set(partitionIndex, RecordBatch.lastOffset(records, at) + 1)
-          arrived?.(partitionIndex, RecordBatch.sizeBytes(records, at))
+          arrived?.(partitionIndex, records.subarray(at, at + RecordBatch.sizeBytes(records, at)))
         })
       }
     }

@@ -1,7 +1,7 @@
 // Runs benchmarks one after another, each as a process of its own, and prints their figures as tables. Those that
 // compare with Apache Kafka share one cluster of it, which runs only while they do. A name may be followed by
 // options, in the same argument: 'kept --gigabytes 2'.
-import { spawn } from 'node:child_process'
+import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { readdirSync } from 'node:fs'
 import process from 'node:process'
@@ -33,22 +33,34 @@ interface Wanted {
   readonly options: readonly string[]
 }
 
+let running: ChildProcess | undefined
+let isInterrupted = false
+
+/** The benchmark that runs cleans up and ends, no other starts, and Apache Kafka is stopped as after the last. */
+function interrupt(): void {
+  isInterrupted = true
+  process.exitCode = 130
+  running?.kill('SIGTERM')
+}
+
 function say(text: string): void {
   process.stderr.write(`${text}\n`)
 }
 
 async function run({ name, options }: Wanted, words: readonly string[]): Promise<void> {
+  if (isInterrupted) return
   say(`running ${name} …`)
   const program = fileURLToPath(new URL(`${name}${SUFFIX}`, import.meta.url))
   const child = spawn(process.execPath, [program, ...words, ...options], {
     stdio: ['ignore', 'pipe', 'inherit'],
   })
+  running = child
   createInterface({ input: child.stdout }).on('line', (line) => {
     const isResult = values.json !== true && line.startsWith('{"bench":')
     process.stdout.write(`${isResult ? tableOf(JSON.parse(line) as BenchResult) : line}\n`)
   })
   const [code] = await once(child, 'close')
-  if (code === 0) return
+  if (code === 0 || isInterrupted) return
   say(`${name} has failed`)
   process.exitCode = 1
 }
@@ -75,7 +87,8 @@ if (unknown.length > 0) {
   say(`no benchmark is named ${unknown.join(' or ')}; there are ${KNOWN.join(', ')}`)
   process.exitCode = 2
 } else {
+  for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, interrupt)
   for (const each of wanted) if (!BESIDE_KAFKA.includes(each.name)) await run(each, [])
   const compared = wanted.filter(({ name }) => BESIDE_KAFKA.includes(name))
-  if (compared.length > 0) await runBesideKafka(compared)
+  if (compared.length > 0 && !isInterrupted) await runBesideKafka(compared)
 }

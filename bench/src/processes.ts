@@ -1,16 +1,21 @@
 // What processes have used, read from Linux's /proc: a process with all that it has started.
+import type { ChildProcess } from 'node:child_process'
 import { readdirSync, readFileSync } from 'node:fs'
-import { kill } from 'node:process'
+import process, { kill } from 'node:process'
 
 const MEBIBYTE = 1024 * 1024
+/** Linux's USER_HZ. */
+const TICKS_PER_SECOND = 100
 
-/** CPU seconds so far of a process and its children, by the scheduler's count: finer than the clock's ticks. */
+/**
+ * CPU seconds so far of a process and its children. The scheduler's count is exact, but only of living threads, and a
+ * JVM ends its idle compilers. The process's own count has all threads, rounded down by up to 20 ms.
+ */
 export function cpuSeconds(pid: number): number {
   return sum(pid, (each) => {
-    const nanoseconds = readdirSync(`/proc/${each}/task`).map((thread) =>
-      nanosecondsOf(each, thread),
-    )
-    return nanoseconds.reduce((total, of) => total + of, 0) / 1e9
+    const threads = readdirSync(`/proc/${each}/task`)
+    const living = threads.reduce((total, thread) => total + nanosecondsOf(each, thread), 0)
+    return Math.max(living / 1e9, ticksOf(each) / TICKS_PER_SECOND)
   })
 }
 
@@ -36,9 +41,43 @@ export function diskReadBytes(pids: readonly number[]): number {
   return pids.reduce((total, pid) => total + sum(pid, of), 0)
 }
 
-/** Stops or continues processes and their children. */
-export function signalAll(pids: readonly number[], signal: 'SIGSTOP' | 'SIGCONT'): void {
-  for (const pid of pids.flatMap(treeOf)) kill(pid, signal)
+/** Signals processes and their children. One that has ended does not keep the signal from the others. */
+export function signalAll(pids: readonly number[], signal: NodeJS.Signals): void {
+  for (const pid of pids) {
+    unlessEnded(() => {
+      for (const each of treeOf(pid)) unlessEnded(() => kill(each, signal))
+    })
+  }
+}
+
+/** False once it has exited, or a signal has ended it. */
+export function isRunning({ exitCode, signalCode }: ChildProcess): boolean {
+  return exitCode === null && signalCode === null
+}
+
+/** Calls `cleanUp` however this process ends, short of SIGKILL. */
+export function atExit(cleanUp: () => void): void {
+  process.once('exit', cleanUp)
+  for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(130))
+}
+
+function unlessEnded(work: () => void): void {
+  try {
+    work()
+  } catch (error) {
+    const code = error instanceof Error && 'code' in error ? error.code : undefined
+    if (code !== 'ENOENT' && code !== 'ESRCH') throw error
+  }
+}
+
+/** `utime` and `stime`, which follow a name that may hold spaces. */
+function ticksOf(pid: number): number {
+  const stat = readFileSync(`/proc/${pid}/stat`, 'utf8')
+  const [user, system] = stat
+    .slice(stat.lastIndexOf(')') + 2)
+    .split(' ')
+    .slice(11)
+  return Number(user) + Number(system)
 }
 
 function nanosecondsOf(pid: number, thread: string): number {

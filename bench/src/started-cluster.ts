@@ -2,10 +2,10 @@
 // and the one that holds the brokers.
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { env, execPath } from 'node:process'
+import process, { env, execPath } from 'node:process'
 import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
-import { cpuSeconds, residentMib } from './processes.ts'
+import { cpuSeconds, isRunning, residentMib, signalAll } from './processes.ts'
 
 const PROGRAM = fileURLToPath(new URL('../../packages/actorlog/dist/cli.js', import.meta.url))
 
@@ -36,6 +36,10 @@ export class StartedCluster {
       env: { ...env, ACTORLOG_HOME: home },
       stdio: ['ignore', 'pipe', 'inherit'],
     })
+    // Before any listener that removes its files.
+    const kill = (): void => signalAll(child.pid === undefined ? [] : [child.pid], 'SIGKILL')
+    process.prependOnceListener('exit', kill)
+    child.once('exit', () => process.off('exit', kill))
     for await (const line of createInterface({ input: child.stdout })) {
       const said = JSON.parse(line) as Record<string, unknown>
       if (said['event'] === 'ready') return new StartedCluster(child, said, begun)
@@ -63,8 +67,9 @@ export class StartedCluster {
     return residentMib(this.pid)
   }
 
-  /** Controlled shutdown; resolves to the milliseconds it took. */
+  /** Controlled shutdown; resolves to the milliseconds it took, or to NaN if it had ended before. */
   async stop(): Promise<number> {
+    if (!isRunning(this.#child)) return Number.NaN
     const begun = performance.now()
     const ended = once(this.#child, 'exit')
     this.#child.kill('SIGTERM')

@@ -16,8 +16,9 @@ export function tableOf({ bench, readings, ratios, machine, commit }: BenchResul
   return [`${bench}: ${where}`, ...lines, ''].join('\n')
 }
 
-function rowOf(name: string, { median, unit, min, max }: Reading): string[] {
-  return [name, numberOf(median), unit, `${numberOf(min)} to ${numberOf(max)}`]
+function rowOf(name: string, { median, unit, min, max, isLevel }: Reading): string[] {
+  const mark = isLevel === false ? '  NOT LEVEL' : ''
+  return [name, numberOf(median), unit, `${numberOf(min)} to ${numberOf(max)}${mark}`]
 }
 
 /** JSON has `null` for a figure that is not a number. */

@@ -7,6 +7,7 @@ export function throughputFigures(
   name: string,
   side: string,
   run: () => Promise<Throughput>,
+  isLevel = true,
 ): Record<string, Figure> {
   let cpu = Number.NaN
   const round = async (): Promise<number> => {
@@ -15,7 +16,7 @@ export function throughputFigures(
     return millionsPerSecond
   }
   return {
-    [`${name}${side}`]: { unit: 'M records/s', round },
-    [`${name}Cpu${side}`]: { unit: 'CPU-s/GB', round: () => cpu },
+    [`${name}${side}`]: { unit: 'M records/s', round, isLevel },
+    [`${name}Cpu${side}`]: { unit: 'CPU-s/GB', round: () => cpu, isLevel },
   }
 }
