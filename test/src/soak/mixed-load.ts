@@ -4,7 +4,7 @@ import { Client } from '@actorlog/client'
 import { breakConnections, endSlowReader, slowReader } from './bad-connections.ts'
 import { LastingClients } from './lasting-clients.ts'
 import { inspectCluster, passingTopic, passingUser } from './passing-clients.ts'
-import { type RawTarget, sendRawRequests } from './raw-requests.ts'
+import { type RawTarget, repeat, sendRawRequests } from './raw-requests.ts'
 import type { SoakCluster } from './soak-cluster.ts'
 
 /** More than the kernel's buffers of a connection take. */
@@ -58,9 +58,9 @@ export class MixedLoad {
       this.#lasting.round(round),
       this.#topicWithSlowReader(round),
       passingUser(admin, this.#soak, `user-${round}`),
-      inspectCluster(admin),
+      repeat(() => inspectCluster(admin)),
       sendRawRequests(this.#target, `raw-${round}`),
-      breakConnections(this.#target.leader, LARGE.name),
+      repeat(() => breakConnections(this.#target.leader, LARGE.name)),
     ]
     await Promise.all(parts.map((part) => part.catch(this.#onError)))
   }

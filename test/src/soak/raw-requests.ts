@@ -15,6 +15,7 @@ const KEY_TYPES = { group: 0, transaction: 1, share: 2 } as const
 const TOPIC_RESOURCE = 2
 const TIMEOUT_MS = 60_000
 const NOTHING = new Uint8Array(0)
+const REPEATS = 5
 
 /** A topic that lasts, and the broker that leads its only partition. */
 export interface RawTarget {
@@ -25,11 +26,16 @@ export interface RawTarget {
 
 /** `name` is new in each round. */
 export async function sendRawRequests(target: RawTarget, name: string): Promise<void> {
-  await aboutTheCluster(target)
+  await repeat(() => aboutTheCluster(target))
   await classicMember(target, `${name}-classic`)
   await streamsMember(target, `${name}-streams`)
   await oldTransaction(target, name)
   await shareState(target, name)
+}
+
+/** For what is cheap and leaves nothing behind: once a round, a small leak in it would stay below what is allowed. */
+export async function repeat(work: () => Promise<unknown>): Promise<void> {
+  for (let done = 0; done < REPEATS; done++) await work()
 }
 
 async function aboutTheCluster({ leader, topic }: RawTarget): Promise<void> {
@@ -66,8 +72,8 @@ async function classicMember({ leader }: RawTarget, groupId: string): Promise<vo
     protocols: [{ name: 'any', metadata: NOTHING }],
   })
   const member = { groupId, memberId, generationId }
-  await ask(broker, apis.syncGroupApi, 2, { ...member, assignments: [] })
-  await ask(broker, apis.heartbeatApi, 2, member)
+  await repeat(() => ask(broker, apis.syncGroupApi, 2, { ...member, assignments: [] }))
+  await repeat(() => ask(broker, apis.heartbeatApi, 2, member))
   await ask(broker, apis.leaveGroupApi, 2, { groupId, memberId })
 }
 
@@ -94,7 +100,7 @@ async function streamsMember({ leader, topic }: RawTarget, groupId: string): Pro
     warmupTasks: [],
   })
   const described = { groupIds: [groupId], includeAuthorizedOperations: true }
-  await ask(broker, apis.streamsGroupDescribeApi, 0, described)
+  await repeat(() => ask(broker, apis.streamsGroupDescribeApi, 0, described))
   await ask(broker, apis.streamsGroupHeartbeatApi, 0, { ...member, memberEpoch: -1 })
 }
 
@@ -113,7 +119,9 @@ async function oldTransaction(
     v3AndBelowProducerEpoch: producerEpoch,
     v3AndBelowTopics: [{ name: topic, partitions: [0] }],
   })
-  await ask(broker, apis.addOffsetsToTxnApi, 3, { ...producer, groupId: transactionalId })
+  await repeat(() =>
+    ask(broker, apis.addOffsetsToTxnApi, 3, { ...producer, groupId: transactionalId }),
+  )
   await ask(broker, apis.endTxnApi, 3, { ...producer, committed: false })
   const topics = [{ name: topic, partitionIndexes: [0] }]
   const marker = {
@@ -133,9 +141,9 @@ async function shareState({ leader, topicId }: RawTarget, groupId: string): Prom
   const partitions = [{ partition: 0, stateEpoch: 1, leaderEpoch: 0, startOffset: 0, stateBatches }]
   const state = { groupId, topics: [{ topicId, partitions }] }
   await ask(broker, apis.initializeShareGroupStateApi, 0, state)
-  await ask(broker, apis.readShareGroupStateApi, 0, state)
+  await repeat(() => ask(broker, apis.readShareGroupStateApi, 0, state))
   await ask(broker, apis.writeShareGroupStateApi, 0, state)
-  await ask(broker, apis.readShareGroupStateSummaryApi, 0, state)
+  await repeat(() => ask(broker, apis.readShareGroupStateSummaryApi, 0, state))
   await ask(broker, apis.deleteShareGroupStateApi, 0, state)
 }
 

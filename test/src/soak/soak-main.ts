@@ -1,7 +1,7 @@
 // Rounds of mixed load on three brokers, in which every API is used and nothing may grow. See ../../README.md.
 //
 //   npm run soak -w test -- [--minutes 10 | --rounds N] [--rate ROUNDS_PER_SECOND] [--plant LEAK]
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempSync, realpathSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import process from 'node:process'
@@ -14,12 +14,13 @@ import { MixedLoad } from './mixed-load.ts'
 import { PLANT_VARIABLE, PLANTED_LEAKS } from './planted-leaks.ts'
 import { type SoakCluster, startSoakCluster } from './soak-cluster.ts'
 import { Threads } from './thread-memory.ts'
-import { takeVitals } from './vitals.ts'
+import { countersOf, openDeletedFiles, takeVitals } from './vitals.ts'
 
 /** The first part of a run is not judged: caches fill, code is compiled, and nothing has expired yet. */
 const WARM_UP_SHARE = 1 / 3
 const SAMPLES = 12
 const ERRORS_MAX = 20
+const RELEASE_MS_MAX = 30_000
 /** What Node keeps for its own streams; all else must be gone. */
 const STANDARD = new Set(['TTYWrap', 'PipeWrap', 'FSReqCallback', 'Timeout', 'Immediate'])
 
@@ -39,7 +40,7 @@ if (values.plant !== undefined && !Object.hasOwn(PLANTED_LEAKS, values.plant))
 process.env[PLANT_VARIABLE] = values.plant ?? ''
 
 const faults: string[] = []
-const folder = mkdtempSync(join(tmpdir(), 'actorlog-soak-'))
+const folder = realpathSync(mkdtempSync(join(tmpdir(), 'actorlog-soak-')))
 process.once('exit', () => rmSync(folder, { recursive: true, maxRetries: 10 }))
 for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.exit(130))
 await soak()
@@ -56,16 +57,23 @@ async function soak(): Promise<void> {
   })
   try {
     judge(await loaded(started, threads))
-    // Without clients there is nothing to hold; a fetch between brokers may be on its way.
-    const blocks = async (): Promise<number[]> =>
-      [...(await started.cluster.counters()).values()].flatMap((counters) =>
-        ['memory.arena_blocks', 'memory.arena_lent_blocks'].map((name) => counters[name] ?? 0),
-      )
-    const isEmpty = async (): Promise<boolean> => (await blocks()).every((count) => count <= 1)
-    await eventually('the arenas are empty', isEmpty, 30_000, blocks)
+    await untilReleased(started).catch((error: unknown) => faults.push(String(error)))
   } finally {
     await started.cluster.close()
   }
+}
+
+/** Without clients there is nothing to hold. This finds a single descriptor, which the slope would take for noise. */
+async function untilReleased({ cluster }: SoakCluster): Promise<void> {
+  const blocks = async (): Promise<number[]> =>
+    ['memory.arena_blocks', 'memory.arena_lent_blocks'].flatMap(await countersOf(cluster))
+  // A fetch between brokers may be on its way.
+  const isEmpty = async (): Promise<boolean> => (await blocks()).every((count) => count <= 1)
+  await eventually('the arenas are empty', isEmpty, RELEASE_MS_MAX, blocks)
+  if (process.platform !== 'linux')
+    return say('skipped the check for deleted files: it needs Linux')
+  const deleted = (): string[] => openDeletedFiles(folder)
+  await eventually('no deleted file is open', () => deleted().length === 0, RELEASE_MS_MAX, deleted)
 }
 
 /** Runs all rounds; resolves to the samples after the warm-up. */

@@ -1,5 +1,5 @@
 // What the process, each of its threads and the brokers hold between two rounds, and how much of it may be added.
-import { readdirSync } from 'node:fs'
+import { readdirSync, readlinkSync } from 'node:fs'
 import process from 'node:process'
 import type { Cluster } from '@actorlog/broker'
 import type { Limit, Vital } from './growth.ts'
@@ -32,8 +32,8 @@ export async function takeVitals(
     add(owner, 'heap KiB', heapBytes / KIB)
     add(owner, 'external KiB', externalBytes / KIB)
   }
-  const counters = [...(await cluster.counters()).values()]
-  const sum = (name: string): number => counters.reduce((all, each) => all + (each[name] ?? 0), 0)
+  const counters = await countersOf(cluster)
+  const sum = (name: string): number => counters(name).reduce((all, each) => all + each, 0)
   if (sum('actors.failures') > 0) throw new Error(`${sum('actors.failures')} actors have failed`)
   add('', 'resident KiB', process.memoryUsage.rss() / KIB)
   add('', 'descriptors', readdirSync('/dev/fd').length)
@@ -41,4 +41,30 @@ export async function takeVitals(
   add('', 'arena blocks', sum('memory.arena_blocks'))
   add('', 'lent blocks', sum('memory.arena_lent_blocks'))
   return vitals
+}
+
+/** Resolves to a counter's value on each broker. A missing counter throws, since 0 would pass every check. */
+export async function countersOf(cluster: Cluster): Promise<(name: string) => number[]> {
+  const brokers = [...(await cluster.counters())]
+  if (brokers.length === 0) throw new Error('no broker has given its counters')
+  return (name) =>
+    brokers.map(([id, counters]) => {
+      const value = counters[name]
+      if (value === undefined) throw new Error(`broker ${id} has no counter ${name}`)
+      return value
+    })
+}
+
+/** The deleted files below `folder`, a real path, that this process holds open. Linux only. */
+export function openDeletedFiles(folder: string): string[] {
+  const targets = readdirSync('/proc/self/fd').flatMap((descriptor) => {
+    try {
+      return readlinkSync(`/proc/self/fd/${descriptor}`)
+    } catch (error) {
+      // It has been closed since it was listed.
+      if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return []
+      throw error
+    }
+  })
+  return targets.filter((path) => path.startsWith(folder) && path.endsWith(' (deleted)'))
 }
