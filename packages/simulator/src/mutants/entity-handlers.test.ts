@@ -11,6 +11,7 @@ const cases: Cases = {
   L11: ['C93', bank()],
   L12: ['C94', bank()],
   L13: ['V01', bank()],
+  L16: ['V01', bank({ concurrency: 1 })],
 }
 
 for (const [mutant, its] of Object.entries(cases))

@@ -54,6 +54,7 @@ import { lostDeadLetter } from './planted/l12-lost-dead-letter.ts'
 import { missedRetry } from './planted/l13-missed-retry.ts'
 import { fastestSource } from './planted/l14-fastest-source.ts'
 import { uncommittedTable } from './planted/l15-uncommitted-table.ts'
+import { forgottenSpill } from './planted/l16-forgotten-spill.ts'
 import { unchangedLeader } from './planted/q01-unchanged-leader.ts'
 import { lateDivergence } from './planted/q02-late-divergence.ts'
 import { lonelyController } from './planted/q07-lonely-controller.ts'
@@ -113,6 +114,7 @@ export const mutants: readonly Mutant[] = [
   missedRetry,
   fastestSource,
   uncommittedTable,
+  forgottenSpill,
   earlyAnswer,
   noTruncation,
   noComparison,

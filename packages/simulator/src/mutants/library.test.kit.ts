@@ -9,7 +9,13 @@ const SEEDS_MAX = 20
 export type Cases = Record<string, [checker: string, Scenario]>
 
 /** A bank; with `aborts`, its process is killed while a transaction is open. */
-export function bank({ aborts = false }: { aborts?: boolean } = {}): Scenario {
+export function bank({
+  aborts = false,
+  concurrency = 4,
+}: {
+  aborts?: boolean
+  concurrency?: number
+} = {}): Scenario {
   const properties = {
     'offsets.topic.num.partitions': 1,
     'transaction.state.log.num.partitions': 1,
@@ -23,7 +29,7 @@ export function bank({ aborts = false }: { aborts?: boolean } = {}): Scenario {
   return {
     time: '6s',
     cluster: { brokers: 1, properties },
-    workloads: [{ kind: 'entities', params: { rate: 10, isAsync: true } }],
+    workloads: [{ kind: 'entities', params: { rate: 10, isAsync: true, concurrency } }],
     faults: aborts ? faults : [],
   }
 }

@@ -11,6 +11,7 @@ import {
 import { partitionActor, type RunnableDefinition } from '../engine/partition-actor.ts'
 import { type VersionOptions, versioningOf } from '../state/versions.ts'
 import { EntityLogic, type EntitySettings } from './entity-logic.ts'
+import { WAITING_MAX } from './limits.ts'
 import type { EntityRef } from './ref.ts'
 import { type Kind, namesOf, prepareKind } from './topics.ts'
 
@@ -57,6 +58,8 @@ export interface EntityOptions<State, On> extends VersionOptions<State> {
   readonly on: On & Handlers<NoInfer<State>> & ThisType<EntityContext>
   /** The most threads that can share the kind. It counts only when the topics are created. Default 8. */
   readonly partitions?: number
+  /** The most entities of one partition that are busy at once, apart from those that a handler asks. Default 5,000. */
+  readonly concurrency?: number
   /** For a tell or timer whose handler throws: 3 attempts in all, the first pause 100 ms, doubled up to 30 s. */
   readonly retry?: { readonly attempts?: number; readonly backoff?: Duration }
   /** How long after its call an idempotency key is known. Default 24 h. */
@@ -77,6 +80,7 @@ const KEYS = [
   'state',
   'on',
   'partitions',
+  'concurrency',
   'retry',
   'keepIdempotencyKeys',
   'sessionTimeout',
@@ -87,6 +91,7 @@ const KEYS = [
 const NAME = /^[a-zA-Z0-9._-]{1,200}$/
 const PARTITIONS = 8
 const PARTITIONS_MAX = 1000
+const CONCURRENCY = 5000
 const ATTEMPTS = 3
 
 /** Defines a kind of entity. An entity exists by its id; a process that calls `system.run` handles its messages. */
@@ -103,7 +108,7 @@ export function entity<State extends object, On extends Handlers<never>>(
     throw invalid(`${owner} needs 'on', an object of handlers.`)
   checkKeys(options, KEYS, owner)
   const { module, state = () => ({}), partitions = PARTITIONS, retry = {} } = options
-  const { keepIdempotencyKeys = '24h', sessionTimeout = '10s' } = options
+  const { keepIdempotencyKeys = '24h', sessionTimeout = '10s', concurrency = CONCURRENCY } = options
   const handlers: EntitySettings['handlers'] = new Map(Object.entries(options.on))
   for (const [message, handler] of handlers)
     if (typeof handler !== 'function')
@@ -115,12 +120,14 @@ export function entity<State extends object, On extends Handlers<never>>(
   const { attempts = ATTEMPTS, backoff = '100ms' } = retry
   checkInteger(attempts, 'attempts', 1)
   checkInteger(partitions, 'partitions', 1, PARTITIONS_MAX)
+  checkInteger(concurrency, 'concurrency', 1, WAITING_MAX)
   const kind = { name, partitions, messages: [...handlers.keys()] }
   const settings: EntitySettings = {
     kind,
     handlers,
     state,
     versioning: versioningOf(options, owner),
+    concurrency,
     attempts,
     backoffMs: millisOf(backoff, 'backoff'),
     keepKeysMs: millisOf(keepIdempotencyKeys, 'keepIdempotencyKeys'),

@@ -5,23 +5,31 @@
 //                        └── back-off ───────────────────────────────────────────┘
 import {
   ActorError,
+  codeOf,
   inEmptyContext,
   invalid,
   isThenable,
   messageOf,
 } from '@actorlog/runtime/actors'
 import type { RawRecord } from '../cluster/read-up-to.ts'
-import { randomId } from '../cluster/thread-client.ts'
+import { randomId, stateDirOf } from '../cluster/thread-client.ts'
 import { inTrace, type TraceHeaders, traceIn } from '../cluster/tracing.ts'
 import { latin1, recordPartOf, textIn } from '../engine/byte-strings.ts'
 import type { Logic, Task } from '../engine/program.ts'
 import { checkVersion, type Versioning } from '../state/versions.ts'
 import { type MadeAsk, NUMBER_REFUSED } from './ask-numbers.ts'
+import { Backpressure, type OpenAsks } from './backpressure.ts'
 import { followProbe } from './deadlocks.ts'
 import { Destinations } from './destinations.ts'
 import { deadlockError, HandlerCall, HandlerContext, type HandlerHost } from './handler-context.ts'
 import { Idempotency, type KeyedCall, keyedCallOf } from './idempotency.ts'
-import { checkName, ID_BYTES_MAX, MAILBOX_MAX, VALUE_BYTES_MAX } from './limits.ts'
+import {
+  checkName,
+  ID_BYTES_MAX,
+  MAILBOX_MAX,
+  SPILLED_BYTES_MAX,
+  VALUE_BYTES_MAX,
+} from './limits.ts'
 import { type Mail, type Mailbox, Mailboxes } from './mailboxes.ts'
 import {
   decodeEnvelope,
@@ -35,6 +43,7 @@ import {
   resultOutcome,
   summaryOf,
 } from './records.ts'
+import { SpilledMail } from './spilled-mail.ts'
 import { type LoadedState, States } from './states.ts'
 import { Timers } from './timers.ts'
 import { type Kind, type KindNames, namesOf } from './topics.ts'
@@ -50,6 +59,7 @@ export interface EntitySettings {
   >
   readonly state: () => unknown
   readonly versioning: Versioning
+  readonly concurrency: number
   readonly attempts: number
   readonly backoffMs: number
   readonly keepKeysMs: number
@@ -61,6 +71,8 @@ interface Attempt {
   readonly invocation: Invocation
   readonly firing: Firing | undefined
   readonly call: HandlerCall
+  /** `Mailboxes.passed` when it began. */
+  readonly passed: number
   keyed: KeyedCall | undefined
 }
 
@@ -76,12 +88,15 @@ export class EntityLogic implements Logic, HandlerHost {
   readonly kind: Kind
   readonly destinations: Destinations
   readonly origin: string
+  readonly openAsks: OpenAsks = { all: 0, ofOwnKind: 0 }
   readonly #settings: EntitySettings
   readonly #names: KindNames
   readonly #states: States
   readonly #timers: Timers
   readonly #idempotency: Idempotency
+  readonly #spilled: SpilledMail
   readonly #mailboxes: Mailboxes
+  readonly #backpressure = new Backpressure()
   /** Cancel the pauses before further attempts. */
   readonly #backoffs = new Set<() => void>()
   /** The message that was taken last, as it was decoded then; nearly always the next one to be handled. */
@@ -110,7 +125,8 @@ export class EntityLogic implements Logic, HandlerHost {
     this.#states = new States(store, kind.name, settings.state, versioning, progress.entities ?? 0)
     this.#timers = new Timers(store, progress.timers ?? 0)
     this.#idempotency = new Idempotency(store, settings.keepKeysMs)
-    this.#mailboxes = new Mailboxes(store)
+    this.#spilled = new SpilledMail(store, progress)
+    this.#mailboxes = new Mailboxes(store, this.#spilled, settings.concurrency)
     this.#sequence = progress.sequence ?? 0
     this.#handled = progress.handled ?? 0
     this.#failed = progress.failed ?? 0
@@ -140,19 +156,15 @@ export class EntityLogic implements Logic, HandlerHost {
       this.#begin(ready)
       return true
     }
-    if (mailboxes.isFull) return false
     const now = this.#now()
     const hasExpired = this.#idempotency.expire(now)
+    if (mailboxes.isFull) return this.#readPastBacklog() || hasExpired
+    this.#backpressure.release()
     const firings = this.#timers.fire(now)
     for (const [id, firing] of firings) {
       const trace = this.#timers.current(id, firing)?.trace ?? undefined
-      mailboxes.add({
-        id,
-        trace,
-        envelope: encodeValue(firing),
-        sequence: this.nextSequence(),
-        attempts: 0,
-      })
+      const envelope = encodeValue(firing)
+      mailboxes.add({ id, trace, envelope, sequence: this.nextSequence(), attempts: 0 }, false)
     }
     // As many as there are timers, so that neither starves the other.
     let taken = 0
@@ -178,6 +190,8 @@ export class EntityLogic implements Logic, HandlerHost {
       failed: this.#failed,
       deadLetters: this.#deadLetters,
       nextTimerAt: Number.isFinite(nextAt) ? nextAt : null,
+      spilled: this.#spilled.count,
+      spilledBytes: this.#spilled.bytes,
       sequence: this.#sequence,
       origin: this.origin,
       version: this.#settings.versioning.version,
@@ -186,6 +200,20 @@ export class EntityLogic implements Logic, HandlerHost {
 
   #now(): number {
     return this.task.client.doors.clock.timestamp()
+  }
+
+  get #canSpill(): boolean {
+    return this.#spilled.bytes < SPILLED_BYTES_MAX || stateDirOf(this.task.thread) !== undefined
+  }
+
+  #readPastBacklog(): boolean {
+    const { task } = this
+    const now = task.client.doors.clock.now()
+    const pauseMs = this.#backpressure.pauseMs(this.openAsks, this.#mailboxes.finished, now)
+    if (pauseMs > 0 && Number.isFinite(pauseMs)) task.wake(pauseMs)
+    const record = pauseMs === 0 && this.#canSpill ? task.inputs[0]?.take() : undefined
+    if (record !== undefined) this.#accept(record)
+    return record !== undefined
   }
 
   #accept({ key, value, headers }: RawRecord): void {
@@ -217,7 +245,7 @@ export class EntityLogic implements Logic, HandlerHost {
     }
     if ('message' in decoded) {
       if (mailbox !== undefined && !this.#mayWait(mailbox, mail, decoded)) return
-      this.#mailboxes.add(mail)
+      this.#mailboxes.add(mail, decoded.chain !== undefined)
       this.#decoded = { mail, invocation: decoded }
     } else if ('probe' in decoded)
       followProbe(this.task, labelOf(this.kind.name, id), mailbox, decoded)
@@ -240,7 +268,8 @@ export class EntityLogic implements Logic, HandlerHost {
     const label = labelOf(this.kind.name, id)
     const keyed = keyedCallOf(id, invocation)
     const outcome = keyed && this.#idempotency.recall(keyed, this.#now())
-    if (outcome === undefined && mailbox.count >= MAILBOX_MAX) {
+    // Handlers' asks are as many as handlers wait, and a refusal would make their tells dead letters.
+    if (outcome === undefined && chain === undefined && mailbox.count >= MAILBOX_MAX) {
       const text = `${mailbox.count} messages wait for ${label}.`
       this.#refuse(
         mail,
@@ -292,7 +321,14 @@ export class EntityLogic implements Logic, HandlerHost {
     else if (known !== undefined) this.#reply(invocation, known)
     if (known !== undefined) return this.#mailboxes.finish(mailbox)
     const call = new HandlerCall(this, mail, invocation.chain ?? NO_CHAIN)
-    const attempt: Attempt = { mailbox, invocation, firing, call, keyed }
+    const attempt: Attempt = {
+      mailbox,
+      invocation,
+      firing,
+      call,
+      keyed,
+      passed: this.#mailboxes.passed,
+    }
     const { message, args } = invocation
     if (invocation.isGuess === true)
       return this.#finish(attempt, errorOutcome(invalid(NUMBER_REFUSED)))
@@ -392,6 +428,14 @@ export class EntityLogic implements Logic, HandlerHost {
     const mail = mailbox.first
     call.end('failed')
     this.#failed++
+    if (isAskDeadline(cause) && this.#mailboxes.isOverLimit) {
+      if (!this.#canSpill) return this.task.fail(backlogError(this.kind.name, this.task.partition))
+      // The ask has waited behind the backlog, which is no fault of this message.
+      if (invocation.reply === undefined && this.#mailboxes.passed > attempt.passed) {
+        mailbox.call = undefined
+        return this.#mailboxes.makeReady(mailbox)
+      }
+    }
     if (invocation.reply !== undefined && !(call.hasMismatch && mail.attempts + 1 < attempts)) {
       const text = `${labelOf(this.kind.name, mail.id)} failed in '${invocation.message}': ${messageOf(cause)}`
       return this.#finish(
@@ -485,6 +529,19 @@ function checkCode(
     throw invalid(
       `The state of ${owner} was stored with version ${version}. For version ${versioning.version} it needs 'migrate'.`,
     )
+}
+
+/** Also that of an ask within the ask. */
+function isAskDeadline(error: unknown): boolean {
+  if (codeOf(error) === 'ACTOR_ASK_DEADLINE') return true
+  return error instanceof ActorError && error.code === 'ACTOR_FAILED' && isAskDeadline(error.cause)
+}
+
+function backlogError(kind: string, partition: number): ActorError {
+  return new ActorError(
+    'ACTOR_OVERLOADED',
+    `The handlers of '${kind}' in partition ${partition} get no answers to their asks, which may lie behind more than the ${SPILLED_BYTES_MAX} bytes of backlog that memory holds. Nothing is lost. Give the system a 'stateDir', and check that the kinds that they ask are running.`,
+  )
 }
 
 function traced<Output>(record: Output, trace: TraceHeaders | undefined): Output {

@@ -6,6 +6,7 @@ import { hashOf, utf8Of } from '../engine/byte-strings.ts'
 import { Outputs } from '../engine/outputs.ts'
 import type { Task } from '../engine/program.ts'
 import { type AskNumber, AskNumbers, type MadeAsk, NUMBER_REFUSED } from './ask-numbers.ts'
+import type { OpenAsks } from './backpressure.ts'
 import { Caller, envelopeOf } from './caller.ts'
 import type { EntityContext, EntityDefinition, EntityTimer, EntityTimers } from './definition.ts'
 import type { Destinations, SizedRecord } from './destinations.ts'
@@ -21,6 +22,7 @@ export interface HandlerHost {
   readonly kind: Kind
   readonly destinations: Destinations
   readonly origin: string
+  readonly openAsks: OpenAsks
   nextSequence(): number
   /** The asks that were made for the message that this entity handles. They are stored with the next commit. */
   asksOf(id: string): MadeAsk[]
@@ -149,7 +151,7 @@ export class HandlerCall implements Sender {
   }
 
   async #ask(target: Target, invocation: Invocation): Promise<unknown> {
-    const { task, destinations } = this.host
+    const { task, destinations, kind, openAsks } = this.host
     const caller = Caller.of(task.thread)
     const request = caller.encode(target, invocation, true, this.#trace())
     await destinations.prepareKind(target.kind)
@@ -163,10 +165,16 @@ export class HandlerCall implements Sender {
     const place = { kind: target.kind.name, id: target.id, partition }
     this.asked ??= new Set()
     this.asked.add(place)
+    const ofOwnKind = Number(place.kind === kind.name)
+    openAsks.all++
+    openAsks.ofOwnKind += ofOwnKind
+    task.wake()
     try {
       return await caller.send(request)
     } finally {
       this.asked.delete(place)
+      openAsks.all--
+      openAsks.ofOwnKind -= ofOwnKind
     }
   }
 

@@ -12,10 +12,12 @@ export const EFFECT_BYTES_MAX: number = 64 * 1024 * 1024
 /** The calls of one thread that have no outcome yet. */
 export const OPEN_CALLS_MAX = 1_000_000
 export const OPEN_CALL_BYTES_MAX: number = 256 * 1024 * 1024
-/** Behind one busy entity, further asks are refused. Behind those of a partition, its inbox waits. */
+/** Behind one busy entity, further asks of callers are refused. Behind those of a partition, its inbox waits. */
 export const MAILBOX_MAX = 10_000
 export const WAITING_MAX = 100_000
 export const WAITING_BYTES_MAX: number = 64 * 1024 * 1024
+/** What a partition without a disk spills. */
+export const SPILLED_BYTES_MAX: number = 256 * 1024 * 1024
 /** Asks within asks. */
 export const CHAIN_MAX = 32
 

@@ -1,10 +1,13 @@
 // The messages of one partition that were taken from the inbox and are not done. Those that are left at a commit are
 // parked in the store, so the inbox's offset moves on past a slow entity, and the next owner finds them.
+//
+// An entity's messages are, in this order: those of its mailbox, and those that are spilled.
 import type { Store } from '../engine/program.ts'
 import type { MadeAsk } from './ask-numbers.ts'
 import type { Handled, HandlerCall } from './handler-context.ts'
 import { WAITING_BYTES_MAX, WAITING_MAX } from './limits.ts'
 import { decodeParked, encodeParked, numberedKey, numberIn, PARKED } from './records.ts'
+import type { SpilledMail } from './spilled-mail.ts'
 
 /** A message for an entity. */
 export interface Mail extends Handled {
@@ -27,21 +30,27 @@ export interface Mailbox {
 
 /** Mailboxes by id. */
 export class Mailboxes {
-  /** The messages in all of them. */
-  count = 0
+  /** The messages that are done, and those that were spilled to get past them, since this owner began. */
+  finished = 0
+  passed = 0
   readonly #store: Store
+  readonly #spilled: SpilledMail
+  readonly #concurrency: number
   readonly #byId = new Map<string, Mailbox>()
   /** Those whose first message can be handled, in two lists so that taking one moves no other. */
   #ready: Mailbox[] = []
   #readyLater: Mailbox[] = []
   readonly #toPark = new Set<Mail>()
+  #count = 0
   #bytes = 0
 
-  constructor(store: Store) {
+  constructor(store: Store, spilled: SpilledMail, concurrency: number) {
     this.#store = store
+    this.#spilled = spilled
+    this.#concurrency = concurrency
     for (const [key, { value }] of store.range(PARKED, Number.POSITIVE_INFINITY)) {
       const [{ id, attempts, trace, asks }, envelope] = decodeParked(value)
-      this.add({
+      this.#hold({
         id,
         attempts,
         asks,
@@ -54,8 +63,25 @@ export class Mailboxes {
     this.#toPark.clear()
   }
 
+  /** With those that are spilled. */
+  get count(): number {
+    return this.#count + this.#spilled.count
+  }
+
+  get isOverLimit(): boolean {
+    return this.count >= WAITING_MAX || this.#bytes + this.#spilled.bytes >= WAITING_BYTES_MAX
+  }
+
   get isFull(): boolean {
-    return this.count >= WAITING_MAX || this.#bytes >= WAITING_BYTES_MAX
+    return this.#byId.size >= this.#concurrency || this.isOverLimit
+  }
+
+  get #hasRoom(): boolean {
+    return (
+      this.#byId.size < this.#concurrency &&
+      this.#count < WAITING_MAX &&
+      this.#bytes < WAITING_BYTES_MAX
+    )
   }
 
   get all(): Iterable<Mailbox> {
@@ -66,19 +92,14 @@ export class Mailboxes {
     return this.#byId.get(id)
   }
 
-  add(mail: Mail): void {
+  /** A handler may be waiting for it, and holding the room that it lacks, so then its entity begins regardless. */
+  add(mail: Mail, isFromHandler: boolean): void {
     const mailbox = this.#byId.get(mail.id)
-    this.count++
-    this.#bytes += mail.envelope.length
-    this.#toPark.add(mail)
-    if (mailbox === undefined) {
-      const added = { first: mail, last: mail, count: 1, call: undefined, key: undefined }
-      this.#byId.set(mail.id, added)
-      return this.makeReady(added)
-    }
-    mailbox.last.next = mail
-    mailbox.last = mail
-    mailbox.count++
+    const followsSpilled = this.#spilled.has(mail.id, mailbox?.last.sequence ?? 0)
+    if (!followsSpilled && (isFromHandler || this.#hasRoom)) return this.#hold(mail)
+    this.#spilled.add(mail, mailbox === undefined && !followsSpilled)
+    if (!isFromHandler) this.passed++
+    else if (mailbox === undefined) this.#hold(this.#spilled.takeQueued(mail.id))
   }
 
   makeReady(mailbox: Mailbox): void {
@@ -86,6 +107,8 @@ export class Mailboxes {
   }
 
   takeReady(): Mailbox | undefined {
+    const isIdle = this.#ready.length + this.#readyLater.length === 0
+    if (isIdle && this.#spilled.count > 0 && this.#hasRoom) this.#hold(this.#spilled.takeQueued())
     if (this.#ready.length === 0 && this.#readyLater.length > 0)
       [this.#ready, this.#readyLater] = [this.#readyLater.reverse(), this.#ready]
     return this.#ready.pop()
@@ -94,6 +117,8 @@ export class Mailboxes {
   /** The first message is done. */
   finish(mailbox: Mailbox): void {
     const { first } = mailbox
+    if (first.next === undefined) this.#hold(this.#spilled.takeNext(first.id, first.sequence))
+    this.finished++
     this.#forget(mailbox, first)
     mailbox.call = undefined
     if (first.next === undefined) return void this.#byId.delete(first.id)
@@ -124,7 +149,7 @@ export class Mailboxes {
     let before = mailbox.first
     while (before.next !== undefined && before.next.sequence !== sequence) before = before.next
     const mail = before.next
-    if (mail === undefined) return undefined
+    if (mail === undefined) return this.#spilled.remove(id, sequence)
     before.next = mail.next
     if (mailbox.last === mail) mailbox.last = before
     this.#forget(mailbox, mail)
@@ -143,9 +168,25 @@ export class Mailboxes {
     this.#toPark.clear()
   }
 
+  #hold(mail: Mail | undefined): void {
+    if (mail === undefined) return
+    const mailbox = this.#byId.get(mail.id)
+    this.#count++
+    this.#bytes += mail.envelope.length
+    this.#toPark.add(mail)
+    if (mailbox === undefined) {
+      const added = { first: mail, last: mail, count: 1, call: undefined, key: undefined }
+      this.#byId.set(mail.id, added)
+      return this.makeReady(added)
+    }
+    mailbox.last.next = mail
+    mailbox.last = mail
+    mailbox.count++
+  }
+
   #forget(mailbox: Mailbox, mail: Mail): void {
     mailbox.count--
-    this.count--
+    this.#count--
     this.#bytes -= mail.envelope.length
     this.#toPark.delete(mail)
     if (mail.isParked === true) this.#store.delete(numberedKey(PARKED, mail.sequence))

@@ -13,6 +13,7 @@ import {
   type EntityProgress,
   PARKED,
   type StoredTimer,
+  spilledPrefix,
   stateKey,
   timerKey,
 } from './records.ts'
@@ -137,9 +138,12 @@ export function readEntity(
     const partition = partitionOf(id, await partitionCount(client, name))
     const [ofState, ofTimers] = [stateKey(id), timerKey(id, '')]
     const own = new Map<string, Stored>()
+    const ofSpilled = spilledPrefix(id)
+    const isWaiting = (key: string): boolean => key.startsWith(PARKED) || key.startsWith(ofSpilled)
     const each = (key: string, stored: Stored | null): void => {
       if (stored === null) own.delete(key)
-      else if (key === ofState || key.startsWith(ofTimers)) own.set(key, stored)
+      else if (key === ofState || key.startsWith(ofTimers) || key.startsWith(ofSpilled))
+        own.set(key, stored)
       else if (key.startsWith(PARKED) && decodeParked(stored.value)[0].id === id)
         own.set(key, stored)
     }
@@ -164,7 +168,7 @@ export function readEntity(
       state: stored && decodeValue(stored.value),
       version: stored && storedShape(stored.headers).version,
       timers: timers.sort((a, b) => a.dueAt - b.dueAt),
-      waiting: [...own.keys()].filter((key) => key.startsWith(PARKED)).length,
+      waiting: [...own.keys()].filter(isWaiting).length,
     }
   })
 }

@@ -4,6 +4,8 @@
 //   replies     key: the call's `reply`     value: an outcome, 'R' and a result or 'E' and an error
 //   changelog   s:<id>                      its state
 //               m:<sequence>                a Parked message, which was taken from the inbox and is not done
+//               q:<id>NUL<sequence>         such a message that is spilled: the mailboxes had no room for it
+//               w:<sequence><0>             the key of the first of these, for an entity that is not busy
 //               n:<id>NUL<name>             a StoredTimer
 //               t:<due><serial>             the key of a timer that has not fired
 //               k:<id>NUL<key>              what an idempotency key was used for, and the outcome
@@ -99,6 +101,9 @@ export interface EntityFigures {
 /** What entities add to the engine's progress. */
 export interface EntityProgress extends EntityFigures {
   readonly nextTimerAt: number | null
+  /** Of the waiting messages. */
+  readonly spilled: number
+  readonly spilledBytes: number
   /** The last number that was given to a message or a timer. */
   readonly sequence: number
   /** Random. With a sequence, it identifies a message among those of all partitions, kinds and copies of a cluster. */
@@ -108,6 +113,7 @@ export interface EntityProgress extends EntityFigures {
 }
 
 export const PARKED = 'm:'
+export const SPILLED_ENTITY = 'w:'
 export const DUE = 't:'
 export const EXPIRY = 'x:'
 
@@ -120,6 +126,10 @@ export function stateKey(id: string): string {
 
 export function timerKey(id: string, name: string): string {
   return `n:${utf8Of(id)}\0${utf8Of(name)}`
+}
+
+export function spilledPrefix(id: string): string {
+  return `q:${utf8Of(id)}\0`
 }
 
 export function idempotencyKeyOf(id: string, key: string): string {

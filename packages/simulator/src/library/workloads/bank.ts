@@ -26,12 +26,17 @@ export interface Bank {
 }
 
 /** The kind `name`, which sends a record to `<name>-output` for each order. */
-export function bank(name: string, partitions: number): EntityDefinition<Bank> {
+export function bank(
+  name: string,
+  partitions: number,
+  concurrency: number,
+): EntityDefinition<Bank> {
   const add = (state: Account, what: Trace, order: number): void => {
     state.traces.push(traceOf(what, order))
   }
   const account: EntityDefinition<Bank> = entity(name, {
     partitions,
+    concurrency,
     sessionTimeout: SESSION_MS,
     keepIdempotencyKeys: KEEP_KEYS,
     state: (): Account => ({ balance: 0, traces: [], dueAt: {} }),

@@ -36,6 +36,7 @@ type EntityParams = {
   readonly accounts: number
   readonly members: number
   readonly partitions: number
+  readonly concurrency: number
   /** Some handlers wait, or ask another account. */
   readonly isAsync: boolean
 }
@@ -78,6 +79,8 @@ export const entities: LibraryKind<EntityParams> = {
     accounts: { type: 'number', min: 2, max: 8, mild: 3 },
     members: PROCESSES,
     partitions: PARTITIONS,
+    // Below the number of accounts, messages are spilled.
+    concurrency: { type: 'number', min: 1, max: 4, mild: 4 },
     isAsync: FLAG,
   },
   calls: {
@@ -118,7 +121,7 @@ class Banking implements RunningLibraryWorkload {
   constructor(stage: LibraryStage, params: EntityParams) {
     this.#stage = stage
     this.#params = params
-    this.#definition = bank(stage.id, params.partitions)
+    this.#definition = bank(stage.id, params.partitions, params.concurrency)
     this.#accounts = Array.from({ length: params.accounts }, (_, at) => `a${at}`)
     this.#members = Array.from(
       { length: params.members },

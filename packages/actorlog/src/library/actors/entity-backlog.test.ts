@@ -1,0 +1,99 @@
+// Backlogs for which a partition has no room, whose handlers wait for asks that lie behind them.
+import { LONG } from '@actorlog/assert/long-tests'
+import t from 'tap'
+import { Cluster } from '../../index.ts'
+import { type ActorEvent, type EntityDefinition, entity, System } from './index.ts'
+
+t.setTimeout(600_000)
+
+const cluster = await Cluster.start({ brokers: 1 })
+t.teardown(() => cluster.close())
+
+interface Ledger {
+  add(value: number, padding?: string): void
+  rate(): number
+  note(): void
+  read(): number[]
+}
+
+/** Its entities ask `other` for a rate, which may ask back. */
+function ledger(name: string, options: object, other?: () => EntityDefinition<Ledger>) {
+  const self: EntityDefinition<Ledger> = entity(name, {
+    partitions: 1,
+    retry: { attempts: 1 },
+    ...options,
+    state: () => ({ values: [] as number[] }),
+    on: {
+      async add({ values }, value: number) {
+        const rates = this.entity(other?.() ?? self, 'rates')
+        values.push(value * (await rates.ask.rate()))
+        rates.tell.note()
+      },
+      rate: () => 2,
+      note() {},
+      read: ({ values }) => values,
+    },
+  })
+  return self
+}
+
+async function started(options = {}) {
+  const system = await System.start({ workers: 0, cluster, askTimeout: '5m', ...options })
+  const events: ActorEvent[] = []
+  system.watch((event) => 'error' in event && events.push(event))
+  return { system, events, [Symbol.asyncDispose]: () => system.close() }
+}
+
+async function fill(system: System, kind: EntityDefinition<Ledger>, count: number, padding = '') {
+  for (let value = 0; value < count; value++)
+    await system.entity(kind, `e${value % 5}`).tell.add(value, padding)
+}
+
+async function valuesOf(system: System, kind: EntityDefinition<Ledger>) {
+  return Promise.all([0, 1, 2, 3, 4].map((at) => system.entity(kind, `e${at}`).ask.read()))
+}
+
+function doubled(count: number) {
+  const values = Array.from({ length: count }, (_, value) => value)
+  return [0, 1, 2, 3, 4].map((at) => values.filter((it) => it % 5 === at).map((it) => it * 2))
+}
+
+t.test('handlers that ask their own kind', async (t) => {
+  await using run = await started()
+  const kind = ledger('own', { concurrency: 2 })
+  await fill(run.system, kind, 20)
+  await run.system.run(kind)
+  t.same(await valuesOf(run.system, kind), doubled(20))
+  t.same(run.events, [])
+})
+
+t.test('two kinds that ask each other', async (t) => {
+  await using run = await started()
+  const left: EntityDefinition<Ledger> = ledger('left', { concurrency: 1 }, () => right)
+  const right: EntityDefinition<Ledger> = ledger('right', { concurrency: 1 }, () => left)
+  for (const kind of [left, right]) await fill(run.system, kind, 10)
+  await Promise.all([run.system.run(left), run.system.run(right)])
+  for (const kind of [left, right]) t.same(await valuesOf(run.system, kind), doubled(10))
+  t.same(run.events, [])
+})
+
+t.test('more than memory may hold is refused, and handled with a stateDir', LONG, async (t) => {
+  const kind = ledger('large', {})
+  {
+    await using run = await started({ askTimeout: '2s' })
+    await using writer = await started()
+    await fill(writer.system, kind, 380, 'x'.repeat(990_000))
+    const failed = new Promise<ActorEvent>((resolve) =>
+      run.system.watch((event) => 'error' in event && resolve(event)),
+    )
+    await run.system.run(kind)
+    t.match(await failed, {
+      type: 'actorFailed',
+      error: { code: 'ACTOR_OVERLOADED', message: /Nothing is lost.*'stateDir'/ },
+    })
+  }
+  await using run = await started({ stateDir: t.testdir() })
+  await run.system.run(kind)
+  t.same(await valuesOf(run.system, kind), doubled(380))
+  t.same(run.events, [])
+})
