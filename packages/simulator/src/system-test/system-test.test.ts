@@ -60,6 +60,60 @@ t.test('a processor keeps its state over a restart and a month', async (t) => {
   t.ok(globalThis.setTimeout === realTimeout && Date === RealDate, 'the real time is back')
 })
 
+t.test("a handler's ask waits in a queue that moves, and not in one that stands", async (t) => {
+  const slow = entity('slow', { partitions: 1, on: { wait: (_, ms: number) => sleep(ms) } })
+  const asker = entity('asker', {
+    partitions: 1,
+    on: {
+      ask(_, ms: number) {
+        return this.entity(slow, 'one').ask.wait(ms)
+      },
+    },
+  })
+  let outcomes: unknown[] = []
+  await runSystemTest({ run: [slow, asker] }, async ({ system }) => {
+    const asks = [20, 20, 20, 20, 40].map((seconds, id) =>
+      system
+        .entity(asker, `${id}`)
+        .with({ timeout: '1h' })
+        .ask.ask(seconds * 1000),
+    )
+    outcomes = await Promise.all(asks.map((ask) => ask.catch(({ cause }) => cause.code)))
+  })
+  t.same(outcomes, [undefined, undefined, undefined, undefined, 'ACTOR_ASK_DEADLINE'])
+})
+
+t.test('concurrency holds back neither an ask from a handler nor a timer', async (t) => {
+  const seen: string[] = []
+  const narrow = entity('narrow', {
+    partitions: 1,
+    concurrency: 1,
+    on: {
+      wait: () => sleep(HOUR_MS / 60),
+      set() {
+        this.after('90s', 'note', 'timer')
+      },
+      note: (_, what: string) => void seen.push(what),
+    },
+  })
+  const asker = entity('asker', {
+    partitions: 1,
+    on: {
+      ask() {
+        return this.entity(narrow, 'idle').ask.note('ask')
+      },
+    },
+  })
+  await runSystemTest({ run: [narrow, asker] }, async ({ system, advance }) => {
+    await system.entity(narrow, 'clock').ask.set()
+    for (const id of 'abc') await system.entity(narrow, id).tell.wait()
+    await system.entity(asker, 'one').ask.ask()
+    await advance('100s')
+    await system.entity(narrow, 'late').with({ timeout: '1h' }).ask.note('later message')
+  })
+  t.same(seen, ['ask', 'timer', 'later message'])
+})
+
 t.test('advance fires the timers of plain actors and of Node, each at its time', async (t) => {
   const hours: [string, number][] = []
   await runSystemTest({}, async ({ system, advance }) => {

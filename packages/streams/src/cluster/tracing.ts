@@ -21,8 +21,9 @@ interface OpenTelemetry {
 
 const REGISTERED = Symbol.for('opentelemetry.js.api.1')
 const NAMES = ['traceparent', 'tracestate', 'baggage']
-/** Within W3C's limit for baggage, and no longer as JSON. Other values are not passed on. */
-const WELL_FORMED = /^[\t !#-[\]-~]{1,8192}$/
+/** Other values are not passed on. The length is W3C's limit for baggage; it also bounds the JSON that is stored. */
+const PRINTABLE = /^[\t -~]+$/
+const LENGTH_MAX = 8192
 
 /** Null if it is not installed. */
 let loaded: OpenTelemetry | null | undefined
@@ -38,7 +39,14 @@ export function activeTrace(): TraceHeaders | undefined {
 
 /** The context in the headers of a record. */
 export function traceIn(headers: RecordHeaders): TraceHeaders | undefined {
-  return headers.size === 0 ? undefined : picked((name) => headers.get(name))
+  if (headers.size === 0) return undefined
+  // W3C joins repeated headers, of which a traceparent has none.
+  const joined = (name: string): string =>
+    headers
+      .getAll(name)
+      .flatMap((value) => (value === null ? [] : Buffer.from(value).toString()))
+      .join()
+  return picked((name) => (name === 'traceparent' ? headers.get(name) : joined(name)))
 }
 
 /** Calls `work` with that context as the active one. */
@@ -54,16 +62,17 @@ export function withTrace(headers: HeadersInput | undefined, trace: TraceHeaders
   // The producer says what is wrong with them.
   if (typeof headers !== 'object') return headers
   const pairs = Symbol.iterator in headers ? [...headers] : Object.entries(headers)
-  return pairs.some((pair) => pair?.[0] === 'traceparent')
-    ? pairs
-    : [...Object.entries(trace), ...pairs]
+  const has = (name: string): boolean => pairs.some((pair) => pair?.[0] === name)
+  if (has('traceparent')) return pairs
+  return [...Object.entries(trace).filter(([name]) => !has(name)), ...pairs]
 }
 
 function picked(get: (name: string) => string | undefined): TraceHeaders | undefined {
   let trace: Record<string, string> | undefined
   for (const name of NAMES) {
-    const value = get(name)
-    if (value !== undefined && WELL_FORMED.test(value)) trace = { ...trace, [name]: value }
+    const value = get(name) ?? ''
+    if (PRINTABLE.test(value) && JSON.stringify(value).length - 2 <= LENGTH_MAX)
+      trace = { ...trace, [name]: value }
   }
   return trace
 }

@@ -98,11 +98,12 @@ export class PartitionStore implements Store {
   range(prefix: string, limit: number, from: string = prefix): [string, Stored][] {
     const found: [string, Stored][] = []
     const sorted = this.#sortedKeys(prefix.charAt(0))
-    for (let next = from < prefix ? prefix : from; ; ) {
+    // Deletions that are not saved yet may hide thousands of the disk's entries in a row.
+    for (let next = from < prefix ? prefix : from, chunk = limit; ; chunk *= 8) {
       const wanted = limit - found.length
-      const saved = this.#disk?.range(prefix, wanted, next) ?? []
+      const saved = this.#disk?.range(prefix, chunk, next) ?? []
       // Beyond this key the disk may have more.
-      const last = saved.length === wanted ? saved.at(-1)?.[0] : undefined
+      const last = saved.length === chunk ? saved.at(-1)?.[0] : undefined
       const merged = saved.filter(([key]) => !this.#entries.has(key))
       let added = 0
       for (const [key] of sorted.entries(next)) {

@@ -1,6 +1,7 @@
 // One partition of an input: its fetched records, and the position that the next commit stores.
-import { ActorlogError, type Client, type Consumer } from '@actorlog/client'
-import { codeOf, invalid } from '@actorlog/runtime/actors'
+import { ActorlogError, type Consumer } from '@actorlog/client'
+import { invalid } from '@actorlog/runtime/actors'
+import { groupOffsetsOf } from '../cluster/group-offsets.ts'
 import { plainTopic } from '../cluster/plain-bytes.ts'
 import type { RawRecord } from '../cluster/read-up-to.ts'
 import { warn } from '../cluster/thread-client.ts'
@@ -49,8 +50,8 @@ export class TaskInput implements Input {
     const described = await describeTopic(client, name)
     const input = { ...described, partitions: host.partitions ?? described.partitions }
     const group = program.name
-    const offsets =
-      progress.input?.id === input.id ? [] : await groupOffsetsOf(client, group, partition)
+    // They count only for copies of the topics: a deposed coordinator would answer with old offsets.
+    const offsets = progress.input?.id === input.id ? [] : await groupOffsetsOf(client, group)
     const { from, resetFrom, warning, stored } = inputPosition({
       processor: group,
       hasState: program.hasState,
@@ -58,7 +59,11 @@ export class TaskInput implements Input {
       changelog,
       offset: progress.offset === undefined ? undefined : BigInt(progress.offset),
       stored: progress.input,
-      groupOffsets: new Map(offsets),
+      groupOffsets: new Map(
+        offsets
+          .filter((each) => each.partition === partition)
+          .map((each) => [each.topic, each.offset]),
+      ),
     })
     const isLossless = program.lossless?.includes(name) === true
     if (resetFrom !== undefined && isLossless) {
@@ -193,24 +198,5 @@ export class TaskInput implements Input {
     if (now.id === id) return
     const text = `'${name}' was deleted and created again, so the partition starts again`
     throw new ActorlogError('UNKNOWN_TOPIC_ID', text, { topic: name })
-  }
-}
-
-/** By topic. They count only for copies of the topics: a deposed coordinator would answer with old offsets. */
-async function groupOffsetsOf(
-  client: Client,
-  group: string,
-  partition: number,
-): Promise<[string, bigint][]> {
-  try {
-    const [description] = await client.admin.describeGroups([group], { lag: 'offsets' })
-    return (description?.offsets ?? []).flatMap((each): [string, bigint][] =>
-      each.partition === partition && each.committed !== undefined
-        ? [[each.topic, each.committed]]
-        : [],
-    )
-  } catch (error) {
-    if (codeOf(error) === 'GROUP_ID_NOT_FOUND') return []
-    throw error
   }
 }

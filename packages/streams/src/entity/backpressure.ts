@@ -1,6 +1,6 @@
-// Decides whether a partition whose mailboxes are full takes more from its inbox. Usually it does not. But what its
-// handlers wait for may lie in that very inbox, behind the backlog: their own asks, or those of the entities that they
-// ask. Then it reads on, and spills what it has no room for.
+// Decides whether a partition with too many waiting messages takes more from its inbox. Usually it does not. But what
+// its handlers wait for may lie in that very inbox, behind the backlog: their own asks, or those of the entities that
+// they ask. Then it reads on, and spills what it has no room for.
 
 /** The asks of a partition's handlers that have no answer yet. */
 export interface OpenAsks {
@@ -15,12 +15,17 @@ const STALL_MS = 1000
 export class Backpressure {
   #finished = -1
   #finishedAt = 0
-  #hasStalled = false
+  #hasFoundAsk = false
 
-  /** The mailboxes have room again. */
+  /** The partition is within its limit. */
   release(): void {
     this.#finished = -1
-    this.#hasStalled = false
+    this.#hasFoundAsk = false
+  }
+
+  /** A handler's ask has been taken. If that needed a stall, so would each further one. */
+  foundAsk(): void {
+    this.#hasFoundAsk = true
   }
 
   /** For how many ms the inbox is left alone, unless something changes. `finished` counts the messages that are done. */
@@ -30,9 +35,7 @@ export class Backpressure {
       this.#finishedAt = now
     }
     if (asks.all === 0) return Number.POSITIVE_INFINITY
-    const leftMs = this.#finishedAt + STALL_MS - now
-    // Otherwise each further ask would wait as long.
-    this.#hasStalled ||= leftMs <= 0
-    return this.#hasStalled || asks.ofOwnKind > 0 ? 0 : leftMs
+    if (this.#hasFoundAsk || asks.ofOwnKind > 0) return 0
+    return Math.max(0, this.#finishedAt + STALL_MS - now)
   }
 }

@@ -9,12 +9,14 @@ import {
   messageOf,
   type Thread,
 } from '@actorlog/runtime/actors'
+import { groupOffsetsOf } from '../cluster/group-offsets.ts'
 import { plainTopic } from '../cluster/plain-bytes.ts'
 import { clientOf, doorsOfThread, randomId } from '../cluster/thread-client.ts'
 import { activeTrace, type TraceHeaders } from '../cluster/tracing.ts'
 import { discard } from '../cluster/transactions.ts'
 import { latin1, recordPartOf } from '../engine/byte-strings.ts'
 import { OPEN_CALL_BYTES_MAX, OPEN_CALLS_MAX } from './limits.ts'
+import { type QueuedAsk, QueuedAsks } from './queued-asks.ts'
 import { decodeOutcome, type Invocation, isFailure, labelOf } from './records.ts'
 import type { Sender, Target } from './ref.ts'
 import { type Kind, namesOf, partitionOf, prepareKind } from './topics.ts'
@@ -27,6 +29,7 @@ export interface Request {
   /** Identifies the call, and for an ask its reply. */
   readonly name: string
   readonly isAsk: boolean
+  readonly isFromHandler: boolean
   readonly envelope: string
   readonly trace: TraceHeaders | undefined
 }
@@ -36,8 +39,11 @@ interface OpenCall {
   isSent: boolean
   resolve(result: unknown): void
   reject(error: unknown): void
-  /** Ends the watch for its timeout and its signal. */
-  cancel(): void
+  cancelTimer(): void
+  /** Ends the watch for its signal. */
+  readonly unlisten: (() => void) | undefined
+  /** For a handler's ask without a timeout of its own, once it is sent. */
+  place?: { readonly asks: QueuedAsks; readonly ask: QueuedAsk }
 }
 
 /** How the calls to one kind travel. */
@@ -46,11 +52,13 @@ interface Route {
   readonly closed: AbortController
   /** The calls that were made before it was open. */
   readonly queued: OpenCall[]
-  open?: { readonly producer: Producer; partitions: number }
+  open?: { readonly producer: Producer; readonly asks: QueuedAsks; partitions: number }
   isRefreshing: boolean
 }
 
 const CALLER_ID_LENGTH = 16
+const POLL_MS_MAX = 2000
+const POLLS_PER_TIMEOUT = 6
 const callers = new WeakMap<Thread, Caller>()
 
 /** Calls entities of any kind. */
@@ -114,6 +122,7 @@ export class Caller implements Sender {
       message: invocation.message,
       name,
       isAsk,
+      isFromHandler: invocation.chain !== undefined,
       envelope: envelopeOf(target, invocation),
       trace,
     }
@@ -131,11 +140,7 @@ export class Caller implements Sender {
       const cancelTimer = this.#doors.timer(timeoutMs, () => this.#timedOut(call, timeoutMs))
       const unlisten =
         signal && onAbort(signal, () => this.#take(request.name)?.reject(signal.reason))
-      const cancel = (): void => {
-        cancelTimer()
-        unlisten?.()
-      }
-      const call: OpenCall = { request, isSent: false, resolve, reject, cancel }
+      const call: OpenCall = { request, isSent: false, resolve, reject, cancelTimer, unlisten }
       this.#calls.set(request.name, call)
       this.#bytes += request.envelope.length
       const route = this.#routes.get(kind.name) ?? this.#addRoute(kind)
@@ -175,22 +180,31 @@ export class Caller implements Sender {
     if (call === undefined) return undefined
     this.#calls.delete(name)
     this.#bytes -= call.request.envelope.length
-    call.cancel()
+    call.cancelTimer()
+    call.unlisten?.()
+    call.place?.asks.delete(call.place.ask)
     if (this.#calls.size === 0) this.#drained?.()
     return call
   }
 
   #write({ inbox, open }: Route, call: OpenCall): void {
-    const { target, name, isAsk, envelope, trace } = call.request
+    const { target, name, isAsk, isFromHandler, envelope, trace } = call.request
     const record = {
       partition: partitionOf(target.id, open?.partitions ?? 1),
       key: target.id,
       value: recordPartOf(envelope),
     }
     call.isSent = true
+    if (open !== undefined && isFromHandler && target.timeoutMs === undefined)
+      call.place = { asks: open.asks, ask: open.asks.add(record.partition, serialOf(name)) }
+    const stored = ({ offset }: { readonly offset: bigint }): void => {
+      if (!isAsk) this.#take(name)?.resolve(undefined)
+      // A retried send may be acknowledged without its offset.
+      else if (call.place !== undefined && offset >= 0n) call.place.ask.offset = offset
+    }
     open?.producer
       .send(inbox, trace === undefined ? record : { ...record, headers: trace })
-      .then(isAsk ? undefined : () => this.#take(name)?.resolve(undefined), (cause: unknown) => {
+      .then(stored, (cause: unknown) => {
         const isRefused = cause instanceof ActorlogError && cause.outcome === 'not-written'
         this.#failed(call, cause, isRefused ? 'not-written' : 'unknown')
         void this.#refresh(target.kind)
@@ -204,8 +218,15 @@ export class Caller implements Sender {
   }
 
   #timedOut(call: OpenCall, timeoutMs: number): void {
-    const { request, isSent } = call
+    const { request, isSent, place } = call
     const { kind } = request.target
+    const leftMs = place
+      ? place.asks.advancedAt(place.ask) + timeoutMs - this.#doors.clock.now()
+      : 0
+    if (leftMs > 0) {
+      call.cancelTimer = this.#doors.timer(leftMs, () => this.#timedOut(call, timeoutMs))
+      return
+    }
     const hint = isSent
       ? `It may still be handled. Does a process run '${kind.name}'?`
       : 'It was not sent, as the cluster has not answered.'
@@ -253,7 +274,7 @@ export class Caller implements Sender {
   async #serve(kind: Kind, route: Route): Promise<never> {
     const client = await clientOf(this.#thread)
     const partitions = await prepareKind(client, kind)
-    const { replies: topic } = namesOf(kind.name)
+    const { replies: topic, group } = namesOf(kind.name)
     const numbers = Array.from({ length: partitions }, (_, partition) => partition)
     // Before the first call, so that every reply lies behind these offsets.
     const ends = await client.admin.listOffsets(
@@ -270,13 +291,23 @@ export class Caller implements Sender {
         for (const end of ends) consumer.seek(end, end.offset ?? 'earliest')
       },
     })
-    route.open = { producer: client.producer({ allowAutoTopicCreation: false }), partitions }
+    const asks = new QueuedAsks({
+      doors: this.#doors,
+      pollMs: Math.min(POLL_MS_MAX, this.#thread.askTimeoutMs / POLLS_PER_TIMEOUT),
+      readOffsets: () => groupOffsetsOf(client, group),
+      closed: route.closed.signal,
+    })
+    route.open = { producer: client.producer({ allowAutoTopicCreation: false }), asks, partitions }
     for (const call of route.queued.splice(0))
       if (this.#calls.has(call.request.name)) this.#write(route, call)
     for await (const { records } of consumer.batches()) {
-      for (const { key, value } of records) {
-        const call = key === null || value === null ? undefined : this.#take(latin1(key))
-        if (call !== undefined && value !== null) settle(call, latin1(value))
+      const at = this.#doors.clock.now()
+      for (const { key, value, partition } of records) {
+        const name = key === null ? '' : latin1(key)
+        if (value === null || !name.startsWith(this.#id)) continue
+        if (!asks.isEmpty) asks.replied(partition, serialOf(name), at)
+        const call = this.#take(name)
+        if (call !== undefined) settle(call, latin1(value))
       }
     }
     throw new Error(`'${topic}' was created again, or the client is closed`)
@@ -298,6 +329,10 @@ function settle(call: OpenCall, outcome: string): void {
   } catch (error) {
     call.reject(error)
   }
+}
+
+function serialOf(name: string): number {
+  return Number(name.slice(CALLER_ID_LENGTH))
 }
 
 function outcomeOf({ isSent }: OpenCall): ActorOutcome {

@@ -12,7 +12,7 @@ import {
   messageOf,
 } from '@actorlog/runtime/actors'
 import type { RawRecord } from '../cluster/read-up-to.ts'
-import { randomId, stateDirOf } from '../cluster/thread-client.ts'
+import { randomId } from '../cluster/thread-client.ts'
 import { inTrace, type TraceHeaders, traceIn } from '../cluster/tracing.ts'
 import { latin1, recordPartOf, textIn } from '../engine/byte-strings.ts'
 import type { Logic, Task } from '../engine/program.ts'
@@ -23,13 +23,7 @@ import { followProbe } from './deadlocks.ts'
 import { Destinations } from './destinations.ts'
 import { deadlockError, HandlerCall, HandlerContext, type HandlerHost } from './handler-context.ts'
 import { Idempotency, type KeyedCall, keyedCallOf } from './idempotency.ts'
-import {
-  checkName,
-  ID_BYTES_MAX,
-  MAILBOX_MAX,
-  SPILLED_BYTES_MAX,
-  VALUE_BYTES_MAX,
-} from './limits.ts'
+import { checkName, ID_BYTES_MAX, MAILBOX_MAX, VALUE_BYTES_MAX } from './limits.ts'
 import { type Mail, type Mailbox, Mailboxes } from './mailboxes.ts'
 import {
   decodeEnvelope,
@@ -43,6 +37,7 @@ import {
   resultOutcome,
   summaryOf,
 } from './records.ts'
+import { SpillBudget } from './spill-budget.ts'
 import { SpilledMail } from './spilled-mail.ts'
 import { type LoadedState, States } from './states.ts'
 import { Timers } from './timers.ts'
@@ -71,8 +66,6 @@ interface Attempt {
   readonly invocation: Invocation
   readonly firing: Firing | undefined
   readonly call: HandlerCall
-  /** `Mailboxes.passed` when it began. */
-  readonly passed: number
   keyed: KeyedCall | undefined
 }
 
@@ -95,6 +88,7 @@ export class EntityLogic implements Logic, HandlerHost {
   readonly #timers: Timers
   readonly #idempotency: Idempotency
   readonly #spilled: SpilledMail
+  readonly #budget: SpillBudget
   readonly #mailboxes: Mailboxes
   readonly #backpressure = new Backpressure()
   /** Cancel the pauses before further attempts. */
@@ -126,6 +120,7 @@ export class EntityLogic implements Logic, HandlerHost {
     this.#timers = new Timers(store, progress.timers ?? 0)
     this.#idempotency = new Idempotency(store, settings.keepKeysMs)
     this.#spilled = new SpilledMail(store, progress)
+    this.#budget = SpillBudget.join(task, this.#spilled)
     this.#mailboxes = new Mailboxes(store, this.#spilled, settings.concurrency)
     this.#sequence = progress.sequence ?? 0
     this.#handled = progress.handled ?? 0
@@ -150,16 +145,20 @@ export class EntityLogic implements Logic, HandlerHost {
   }
 
   step(): boolean {
+    const ready = this.#mailboxes.takeReady()
+    if (ready === undefined) return this.#takeMore()
+    this.#begin(ready)
+    // Spilled messages are always ready, and must not keep timers and asks out.
+    if (this.#spilled.count > 0) this.#takeMore()
+    return true
+  }
+
+  #takeMore(): boolean {
     const mailboxes = this.#mailboxes
-    const ready = mailboxes.takeReady()
-    if (ready !== undefined) {
-      this.#begin(ready)
-      return true
-    }
     const now = this.#now()
     const hasExpired = this.#idempotency.expire(now)
-    if (mailboxes.isFull) return this.#readPastBacklog() || hasExpired
-    this.#backpressure.release()
+    if (!mailboxes.isFull) this.#backpressure.release()
+    else if (!this.#readsPastBacklog()) return hasExpired
     const firings = this.#timers.fire(now)
     for (const [id, firing] of firings) {
       const trace = this.#timers.current(id, firing)?.trace ?? undefined
@@ -202,18 +201,14 @@ export class EntityLogic implements Logic, HandlerHost {
     return this.task.client.doors.clock.timestamp()
   }
 
-  get #canSpill(): boolean {
-    return this.#spilled.bytes < SPILLED_BYTES_MAX || stateDirOf(this.task.thread) !== undefined
-  }
-
-  #readPastBacklog(): boolean {
+  #readsPastBacklog(): boolean {
     const { task } = this
     const now = task.client.doors.clock.now()
     const pauseMs = this.#backpressure.pauseMs(this.openAsks, this.#mailboxes.finished, now)
-    if (pauseMs > 0 && Number.isFinite(pauseMs)) task.wake(pauseMs)
-    const record = pauseMs === 0 && this.#canSpill ? task.inputs[0]?.take() : undefined
-    if (record !== undefined) this.#accept(record)
-    return record !== undefined
+    if (pauseMs === 0 && !this.#budget.isSpent) return true
+    // Also because other partitions may give some of the budget back.
+    if (Number.isFinite(pauseMs)) task.wake(pauseMs || CLOCK_CHECK_MS)
+    return false
   }
 
   #accept({ key, value, headers }: RawRecord): void {
@@ -244,6 +239,7 @@ export class EntityLogic implements Logic, HandlerHost {
       )
     }
     if ('message' in decoded) {
+      if (decoded.chain !== undefined) this.#backpressure.foundAsk()
       if (mailbox !== undefined && !this.#mayWait(mailbox, mail, decoded)) return
       this.#mailboxes.add(mail, decoded.chain !== undefined)
       this.#decoded = { mail, invocation: decoded }
@@ -268,7 +264,7 @@ export class EntityLogic implements Logic, HandlerHost {
     const label = labelOf(this.kind.name, id)
     const keyed = keyedCallOf(id, invocation)
     const outcome = keyed && this.#idempotency.recall(keyed, this.#now())
-    // Handlers' asks are as many as handlers wait, and a refusal would make their tells dead letters.
+    // The refusal of a handler's ask would make its tell a dead letter.
     if (outcome === undefined && chain === undefined && mailbox.count >= MAILBOX_MAX) {
       const text = `${mailbox.count} messages wait for ${label}.`
       this.#refuse(
@@ -321,14 +317,7 @@ export class EntityLogic implements Logic, HandlerHost {
     else if (known !== undefined) this.#reply(invocation, known)
     if (known !== undefined) return this.#mailboxes.finish(mailbox)
     const call = new HandlerCall(this, mail, invocation.chain ?? NO_CHAIN)
-    const attempt: Attempt = {
-      mailbox,
-      invocation,
-      firing,
-      call,
-      keyed,
-      passed: this.#mailboxes.passed,
-    }
+    const attempt: Attempt = { mailbox, invocation, firing, call, keyed }
     const { message, args } = invocation
     if (invocation.isGuess === true)
       return this.#finish(attempt, errorOutcome(invalid(NUMBER_REFUSED)))
@@ -428,14 +417,8 @@ export class EntityLogic implements Logic, HandlerHost {
     const mail = mailbox.first
     call.end('failed')
     this.#failed++
-    if (isAskDeadline(cause) && this.#mailboxes.isOverLimit) {
-      if (!this.#canSpill) return this.task.fail(backlogError(this.kind.name, this.task.partition))
-      // The ask has waited behind the backlog, which is no fault of this message.
-      if (invocation.reply === undefined && this.#mailboxes.passed > attempt.passed) {
-        mailbox.call = undefined
-        return this.#mailboxes.makeReady(mailbox)
-      }
-    }
+    if (isAskDeadline(cause) && this.#mailboxes.isFull && this.#budget.isSpent)
+      return this.task.fail(this.#budget.error(this.kind.name, this.task.partition))
     if (invocation.reply !== undefined && !(call.hasMismatch && mail.attempts + 1 < attempts)) {
       const text = `${labelOf(this.kind.name, mail.id)} failed in '${invocation.message}': ${messageOf(cause)}`
       return this.#finish(
@@ -535,13 +518,6 @@ function checkCode(
 function isAskDeadline(error: unknown): boolean {
   if (codeOf(error) === 'ACTOR_ASK_DEADLINE') return true
   return error instanceof ActorError && error.code === 'ACTOR_FAILED' && isAskDeadline(error.cause)
-}
-
-function backlogError(kind: string, partition: number): ActorError {
-  return new ActorError(
-    'ACTOR_OVERLOADED',
-    `The handlers of '${kind}' in partition ${partition} get no answers to their asks, which may lie behind more than the ${SPILLED_BYTES_MAX} bytes of backlog that memory holds. Nothing is lost. Give the system a 'stateDir', and check that the kinds that they ask are running.`,
-  )
 }
 
 function traced<Output>(record: Output, trace: TraceHeaders | undefined): Output {

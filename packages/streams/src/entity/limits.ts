@@ -16,8 +16,6 @@ export const OPEN_CALL_BYTES_MAX: number = 256 * 1024 * 1024
 export const MAILBOX_MAX = 10_000
 export const WAITING_MAX = 100_000
 export const WAITING_BYTES_MAX: number = 64 * 1024 * 1024
-/** What a partition without a disk spills. */
-export const SPILLED_BYTES_MAX: number = 256 * 1024 * 1024
 /** Asks within asks. */
 export const CHAIN_MAX = 32
 

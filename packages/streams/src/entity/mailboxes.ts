@@ -30,9 +30,8 @@ export interface Mailbox {
 
 /** Mailboxes by id. */
 export class Mailboxes {
-  /** The messages that are done, and those that were spilled to get past them, since this owner began. */
+  /** The messages that are done since this owner began. */
   finished = 0
-  passed = 0
   readonly #store: Store
   readonly #spilled: SpilledMail
   readonly #concurrency: number
@@ -68,20 +67,16 @@ export class Mailboxes {
     return this.#count + this.#spilled.count
   }
 
-  get isOverLimit(): boolean {
+  get isFull(): boolean {
     return this.count >= WAITING_MAX || this.#bytes + this.#spilled.bytes >= WAITING_BYTES_MAX
   }
 
-  get isFull(): boolean {
-    return this.#byId.size >= this.#concurrency || this.isOverLimit
+  get #hasRoom(): boolean {
+    return this.#count < WAITING_MAX && this.#bytes < WAITING_BYTES_MAX
   }
 
-  get #hasRoom(): boolean {
-    return (
-      this.#byId.size < this.#concurrency &&
-      this.#count < WAITING_MAX &&
-      this.#bytes < WAITING_BYTES_MAX
-    )
+  get #canBegin(): boolean {
+    return this.#byId.size < this.#concurrency && this.#hasRoom
   }
 
   get all(): Iterable<Mailbox> {
@@ -96,10 +91,10 @@ export class Mailboxes {
   add(mail: Mail, isFromHandler: boolean): void {
     const mailbox = this.#byId.get(mail.id)
     const followsSpilled = this.#spilled.has(mail.id, mailbox?.last.sequence ?? 0)
-    if (!followsSpilled && (isFromHandler || this.#hasRoom)) return this.#hold(mail)
+    const fits = mailbox === undefined ? isFromHandler || this.#canBegin : this.#hasRoom
+    if (fits && !followsSpilled) return this.#hold(mail)
     this.#spilled.add(mail, mailbox === undefined && !followsSpilled)
-    if (!isFromHandler) this.passed++
-    else if (mailbox === undefined) this.#hold(this.#spilled.takeQueued(mail.id))
+    if (isFromHandler && mailbox === undefined) this.#hold(this.#spilled.takeQueued(mail.id))
   }
 
   makeReady(mailbox: Mailbox): void {
@@ -108,7 +103,7 @@ export class Mailboxes {
 
   takeReady(): Mailbox | undefined {
     const isIdle = this.#ready.length + this.#readyLater.length === 0
-    if (isIdle && this.#spilled.count > 0 && this.#hasRoom) this.#hold(this.#spilled.takeQueued())
+    if (isIdle && this.#spilled.count > 0 && this.#canBegin) this.#hold(this.#spilled.takeQueued())
     if (this.#ready.length === 0 && this.#readyLater.length > 0)
       [this.#ready, this.#readyLater] = [this.#readyLater.reverse(), this.#ready]
     return this.#ready.pop()

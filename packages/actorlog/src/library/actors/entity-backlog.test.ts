@@ -1,10 +1,15 @@
 // Backlogs for which a partition has no room, whose handlers wait for asks that lie behind them.
+import { syncBuiltinESMExports } from 'node:module'
+import v8 from 'node:v8'
 import { LONG } from '@actorlog/assert/long-tests'
 import t from 'tap'
 import { Cluster } from '../../index.ts'
 import { type ActorEvent, type EntityDefinition, entity, System } from './index.ts'
 
 t.setTimeout(600_000)
+
+/** Some 68 of them are a partition's limit. */
+const LARGE = 'x'.repeat(990_000)
 
 const cluster = await Cluster.start({ brokers: 1 })
 t.teardown(() => cluster.close())
@@ -67,22 +72,29 @@ t.test('handlers that ask their own kind', async (t) => {
   t.same(run.events, [])
 })
 
-t.test('two kinds that ask each other', async (t) => {
+t.test('two kinds beyond their limits that ask each other', LONG, async (t) => {
   await using run = await started()
-  const left: EntityDefinition<Ledger> = ledger('left', { concurrency: 1 }, () => right)
-  const right: EntityDefinition<Ledger> = ledger('right', { concurrency: 1 }, () => left)
-  for (const kind of [left, right]) await fill(run.system, kind, 10)
+  const left: EntityDefinition<Ledger> = ledger('left', {}, () => right)
+  const right: EntityDefinition<Ledger> = ledger('right', {}, () => left)
+  for (const kind of [left, right]) await fill(run.system, kind, 75, LARGE)
   await Promise.all([run.system.run(left), run.system.run(right)])
-  for (const kind of [left, right]) t.same(await valuesOf(run.system, kind), doubled(10))
+  for (const kind of [left, right]) t.same(await valuesOf(run.system, kind), doubled(75))
   t.same(run.events, [])
 })
 
 t.test('more than memory may hold is refused, and handled with a stateDir', LONG, async (t) => {
   const kind = ledger('large', {})
+  const statistics = { ...v8.getHeapStatistics(), heap_size_limit: 40e6 }
+  const { restore } = t.capture(v8, 'getHeapStatistics', () => statistics)
+  syncBuiltinESMExports()
+  t.teardown(() => {
+    restore()
+    syncBuiltinESMExports()
+  })
   {
     await using run = await started({ askTimeout: '2s' })
     await using writer = await started()
-    await fill(writer.system, kind, 380, 'x'.repeat(990_000))
+    await fill(writer.system, kind, 85, LARGE)
     const failed = new Promise<ActorEvent>((resolve) =>
       run.system.watch((event) => 'error' in event && resolve(event)),
     )
@@ -94,6 +106,32 @@ t.test('more than memory may hold is refused, and handled with a stateDir', LONG
   }
   await using run = await started({ stateDir: t.testdir() })
   await run.system.run(kind)
-  t.same(await valuesOf(run.system, kind), doubled(380))
+  t.same(await valuesOf(run.system, kind), doubled(85))
+  t.same(run.events, [])
+})
+
+t.test('an ask outlasts its timeout behind messages that are being handled', LONG, async (t) => {
+  await using run = await started({ askTimeout: '3s' })
+  const blocker = new Int32Array(new SharedArrayBuffer(4))
+  const kind: EntityDefinition<{ first(): void; block(): void; rate(): number }> = entity(
+    'moving',
+    {
+      partitions: 1,
+      retry: { attempts: 1 },
+      on: {
+        async first() {
+          await this.entity(kind, 'rates').ask.rate()
+        },
+        block: () => void Atomics.wait(blocker, 0, 0, 5),
+        rate: () => 2,
+      },
+    },
+  )
+  const asker = run.system.entity(kind, 'asker').with({ timeout: '5m' })
+  await asker.tell.first()
+  const other = run.system.entity(kind, 'other').with({ timeout: '5m' })
+  await Promise.all(Array.from({ length: 1200 }, () => other.tell.block()))
+  await run.system.run(kind)
+  t.equal(await asker.ask.rate(), 2)
   t.same(run.events, [])
 })

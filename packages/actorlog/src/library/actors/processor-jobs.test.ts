@@ -134,7 +134,14 @@ t.test('a record keeps its place, headers and time, and a late one is reported',
 t.test('an output has the trace context of its record, also after keyBy', async (t) => {
   await Promise.all([created('traced'), created('traced-out')])
   const traceparent = `00-${'a'.repeat(32)}-${'b'.repeat(16)}-01`
-  await producer.send('traced', { value: '0', headers: { traceparent } })
+  await producer.send('traced', {
+    value: '0',
+    headers: [
+      ['traceparent', traceparent],
+      ['tracestate', 'a="1"'],
+      ['tracestate', 'b=2'],
+    ],
+  })
   await using system = await start()
   function process(this: ProcessorContext): void {
     this.send('traced-out', { value: '0' })
@@ -143,6 +150,7 @@ t.test('an output has the trace context of its record, also after keyBy', async 
   await using consumer = cluster.consumer({ topics: 'traced-out', from: 'earliest' })
   const { value } = await consumer[Symbol.asyncIterator]().next()
   t.equal(value.headers.get('traceparent'), traceparent)
+  t.equal(value.headers.get('tracestate'), 'a="1",b=2')
 })
 
 t.test('with a state directory, sessions go on after a restart', async (t) => {
