@@ -1,8 +1,9 @@
 // A region has the batches that a read would return, and keeps them whatever happens to its log afterwards.
 import { type FileFault, type Files, faultyFiles, MemoryFiles } from '@actorlog/ports'
 import t from 'tap'
-import type { Log, LogRegion } from './index.ts'
+import type { Log } from './index.ts'
 import { batch, FOLDER, filled, NOW } from './log.test.kit.ts'
+import { LogRegion } from './log-region.ts'
 
 function sendable(files: Files = new MemoryFiles()): Files {
   const open: Files['open'] = (path, mode) =>
@@ -78,6 +79,47 @@ for (const [name, change] of Object.entries(changes)) {
     t.same(failures, [])
   })
 }
+
+t.test('regions that overlap are copied once, and each keeps its own bytes', async (t) => {
+  const files = new MemoryFiles()
+  const log = filled(25, sendable(files))
+  const held = [6, 0, 2, 2, 4, 0, 12].flatMap((offset) =>
+    [1, 250, 900].map((max) => chosen(log, offset, max)),
+  )
+  log.close(false)
+  files.removeFolder(FOLDER)
+  t.same(
+    held.map(({ region }) => bytesOf(region)),
+    held.map(({ wanted }) => wanted),
+  )
+})
+
+t.test('one change of a file copies at most 64 MiB, and further regions end', async (t) => {
+  const MIB = 1 << 20
+  let readBytes = 0
+  const file = Object.assign(new MemoryFiles().open('/file', 'create'), {
+    read(target: Uint8Array) {
+      readBytes += target.length
+      return target.length
+    },
+  })
+  const attached = new Set<LogRegion>()
+  const events = { transferred() {}, failed: (code: string) => t.fail(code) }
+  const regions = [0, 0, 10, 100, 200, 300].map(
+    (at) =>
+      new LogRegion(
+        { file, position: at * MIB, length: 20 * MIB, baseOffset: 0 },
+        attached,
+        events,
+      ),
+  )
+  LogRegion.detach(attached)
+  t.same([readBytes / MIB, attached.size], [50, 0])
+  t.same(
+    regions.map((region) => region.read(new Uint8Array(1), 0)),
+    [true, true, true, true, false, false],
+  )
+})
 
 t.test('a read error is reported once, and a released region is not read', async (t) => {
   let fault: FileFault | undefined

@@ -1,8 +1,11 @@
 // Whole batches of a segment that a response sends later, from the file. Before the segment is cut or its file closed,
-// its regions are read into memory. So a region always yields the bytes that were chosen, and keeps no file open.
+// its regions are read into memory. So a region yields the bytes that were chosen or none, and keeps no file open.
 
 import { type File, FileError, type FileRegion } from '@actorlog/ports'
 import { RecordBatch } from '@actorlog/records'
+
+/** What one change of a segment copies, while its thread serves nobody. */
+const DETACHED_BYTES_MAX = 64 * 1024 * 1024
 
 /** What the owner of a log learns of its regions. */
 export interface RegionEvents {
@@ -21,6 +24,13 @@ export interface RegionPlace {
   readonly baseOffset: number
 }
 
+/** Regions that overlap, and the part of their file that they cover. */
+interface Span {
+  readonly start: number
+  end: number
+  readonly regions: LogRegion[]
+}
+
 /** Held once by whoever has chosen it, and readable until its last holder has released it. */
 export class LogRegion implements FileRegion {
   readonly length: number
@@ -31,6 +41,42 @@ export class LogRegion implements FileRegion {
   /** Undefined after a failure, and after the last release. */
   #source: 'file' | Uint8Array | undefined = 'file'
   #holders = 1
+
+  /** Reads regions of one file into memory, each byte once: the file is about to change. */
+  static detach(regions: Iterable<LogRegion>): void {
+    const spans: Span[] = []
+    let leftBytes = DETACHED_BYTES_MAX
+    for (const region of [...regions].sort((a, b) => a.#place.position - b.#place.position)) {
+      const { position, length } = region.#place
+      const last = spans.at(-1)
+      const span = last !== undefined && position < last.end ? last : undefined
+      const addedBytes = Math.max(0, position + length - (span?.end ?? position))
+      // Its connection is closed, and the consumer fetches again.
+      if (addedBytes > leftBytes) {
+        region.#leaveFile(undefined)
+        continue
+      }
+      leftBytes -= addedBytes
+      if (span === undefined)
+        spans.push({ start: position, end: position + length, regions: [region] })
+      else {
+        span.end += addedBytes
+        span.regions.push(region)
+      }
+    }
+    for (const { start, end, regions } of spans) {
+      const copy = new Uint8Array(end - start)
+      let readTo = start
+      for (const region of regions) {
+        const { position, length } = region.#place
+        const from = Math.max(position, readTo)
+        const unread = copy.subarray(from - start, position + length - start)
+        if (unread.length > 0 && !region.read(unread, from - position)) continue
+        readTo = Math.max(readTo, position + length)
+        region.#leaveFile(copy.subarray(position - start, position + length - start))
+      }
+    }
+  }
 
   constructor(place: RegionPlace, attached: Set<LogRegion>, events: RegionEvents) {
     this.length = place.length
@@ -59,12 +105,6 @@ export class LogRegion implements FileRegion {
     const count = file.transferTo?.(socket, position + from, this.length - from) ?? 0
     this.#events.transferred(count)
     return count
-  }
-
-  /** Reads the region into memory: its file is about to change. */
-  detach(): void {
-    const copy = new Uint8Array(this.length)
-    if (this.read(copy, 0)) this.#leaveFile(copy)
   }
 
   retain(): void {

@@ -223,7 +223,8 @@ export class Segment {
     events: RegionEvents,
   ): LogRegion {
     this.#regions ??= new Set()
-    if (this.#regions.size >= REGIONS_MAX) this.#regions.values().next().value?.detach()
+    const [oldest] = this.#regions.size >= REGIONS_MAX ? this.#regions : []
+    if (oldest !== undefined) LogRegion.detach([oldest])
     const place = { file: this.#open(), position, length, baseOffset }
     return new LogRegion(place, this.#regions, events)
   }
@@ -387,7 +388,7 @@ export class Segment {
   }
 
   #detachRegions(): void {
-    for (const region of this.#regions ?? []) region.detach()
+    if (this.#regions !== undefined) LogRegion.detach(this.#regions)
   }
 
   #closeIndexes(): void {
