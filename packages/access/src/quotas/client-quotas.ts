@@ -6,6 +6,7 @@ import { canonicalAddress } from '../authorization/address.ts'
 
 /** Buckets are named by client ids, which clients choose freely; beyond this the oldest is dropped. */
 const BUCKETS_MAX = 100_000
+const SWEEP_BUCKETS_MIN = 64
 const THROTTLE_MS_MAX = 2 ** 31 - 1
 const LOCALHOST = ['127.0.0.1', '::1']
 
@@ -25,12 +26,25 @@ export interface Allowance {
 /** A name; null for the default entity; undefined if the entity has no such part. */
 type Part = string | null | undefined
 
+/** What is left at the time `at`, the rate at which it then filled, and how much it holds. */
+interface Bucket {
+  left: number
+  at: number
+  perSecond: number
+  full: number
+}
+
 /** Quotas and their use. */
 export class ClientQuotas {
   /** By key, then by `entityText`. */
   readonly #rates = new Map<string, Map<string, number>>()
-  /** For each bucket, what is left at the time `at`, and the rate at which it then filled. */
-  readonly #buckets = new Map<string, { left: number; at: number; perSecond: number }>()
+  readonly #buckets = new Map<string, Bucket>()
+  /** The number of buckets at which those that are full again are dropped. */
+  #sweepAt = SWEEP_BUCKETS_MIN
+
+  get bucketCount(): number {
+    return this.#buckets.size
+  }
 
   get isEmpty(): boolean {
     return this.#rates.size === 0
@@ -92,16 +106,25 @@ export class ClientQuotas {
    */
   use({ perSecond, bucket }: Allowance, amount: number, now: number, burstSeconds: number): number {
     const full = perSecond * burstSeconds
-    const state = this.#buckets.get(bucket) ?? { left: full, at: now, perSecond }
+    const state = this.#buckets.get(bucket) ?? { left: full, at: now, perSecond, full }
     state.left = Math.min(full, state.left + ((now - state.at) / 1000) * state.perSecond) - amount
     state.at = now
     state.perSecond = perSecond
+    state.full = full
     this.#buckets.set(bucket, state)
+    if (this.#buckets.size >= this.#sweepAt) this.#sweep(now)
     if (this.#buckets.size > BUCKETS_MAX) {
       const [oldest = ''] = this.#buckets.keys()
       this.#buckets.delete(oldest)
     }
     return Math.min(THROTTLE_MS_MAX, Math.max(0, Math.round((-state.left / perSecond) * 1000)))
+  }
+
+  /** A full bucket is as good as none. */
+  #sweep(now: number): void {
+    for (const [name, { left, at, perSecond, full }] of this.#buckets)
+      if (left + ((now - at) / 1000) * perSecond >= full) this.#buckets.delete(name)
+    this.#sweepAt = Math.max(SWEEP_BUCKETS_MIN, 2 * this.#buckets.size)
   }
 }
 
