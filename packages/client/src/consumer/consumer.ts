@@ -84,6 +84,8 @@ export interface ConsumerOptions<T extends AnyTopic | string | RegExp = AnyTopic
    * 'reset'.
    */
   readonly outOfRange?: 'reset' | 'error'
+  /** With 'ignore' a group's offsets are not read, for positions that are stored elsewhere. Default 'resume'. */
+  readonly groupOffsets?: 'resume' | 'ignore'
   /** 'auto' commits done records in the background. Default 'auto' with a group. */
   readonly commit?: 'auto' | 'manual'
   /** The interval between background commits. Default 5 s. */

@@ -185,11 +185,12 @@ export class GroupSource implements Source {
   }
 
   async #taken(partitions: readonly TopicPartition[]): Promise<void> {
-    const { callbacks, settings } = this.#hooks
+    const { callbacks, settings, options } = this.#hooks
     const flows = partitions.map(({ topic, partition }) => new PartitionFlow(topic, partition))
     const { signal } = this.#stopped
     const deadline = new Deadline(this.#cluster.doors, { signal }, this.#cluster.requestTimeoutMs)
-    const committed = await this.#offsets.fetch(partitions, deadline)
+    const committed =
+      options.groupOffsets === 'ignore' ? [] : await this.#offsets.fetch(partitions, deadline)
     for (const flow of flows) {
       const known = committed.find((each) => isAt(each, flow))
       const former = this.#former.get(placeOf(flow))

@@ -31,6 +31,7 @@ const optionNames: OptionNames<AnyConsumerOptions> = {
   partitions: true,
   from: true,
   outOfRange: true,
+  groupOffsets: true,
   commit: true,
   commitInterval: true,
   isolation: true,
@@ -73,6 +74,7 @@ export function settingsOf(options: AnyConsumerOptions): Settings {
   expectOneOf('commit', options.commit, ['auto', 'manual'])
   expectOneOf('isolation', options.isolation, ['read_committed', 'read_uncommitted'])
   expectOneOf('outOfRange', options.outOfRange, ['reset', 'error'])
+  expectOneOf('groupOffsets', options.groupOffsets, ['resume', 'ignore'])
   checkProtocol(options)
   const isGrouped = options.group !== undefined
   // In plain JavaScript no type check catches a missing name.

@@ -57,6 +57,18 @@ t.test('the bank, on a worker thread, called by a system that does not run it', 
   t.equal(String((await first('transfers')).value), '4')
 })
 
+t.test("a new owner does not wait for its predecessor's open transaction", async (t) => {
+  const kind = entity('heir', { partitions: 1, on: { ping: () => 'pong' } })
+  await system.entity(kind, 'a').tell.ping()
+  const dead = cluster.producer({ transactionalId: 'entity.heir/0', transactionTimeout: '15m' })
+  const open = await dead.transaction()
+  const offsets = [{ topic: 'entity.heir.inbox', partition: 0, offset: 1n }]
+  await open.sendOffsets({ group: 'entity.heir', offsets })
+  await system.run(kind)
+  t.equal(await system.entity(kind, 'a').ask.ping(), 'pong')
+  await rejects(open.commit(), { code: 'PRODUCER_FENCED' })
+})
+
 t.test('a throw undoes all, and a tell that keeps failing is a dead letter', async (t) => {
   let attempts = 0
   const flaky = entity('flaky', {
