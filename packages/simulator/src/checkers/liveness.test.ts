@@ -88,6 +88,7 @@ t.test('V01: the cluster recovers in time after healing', async (t) => {
   const still = sent(1, -1, ['b'], overdue)
   t.match(convergence.check(seen([sent(0, 0, ['a']), still])), [{ operations: [1] }])
   t.same(convergence.check(seen([sent(0, 0, ['a'], late), still])), [], 'others were ahead of it')
+  t.same(convergence.check(seen([sent(0, -1, ['a'], tooLarge), still])), [], 'also a refused one')
   t.match(convergence.check(seen([sent(0, 0, ['a'], { ...late, partition: 1 }), still])), [{}])
   const over = (network: Partial<NetworkPlan>) => {
     const cluster = { ...plan.cluster, network: { ...plan.cluster.network, ...network } }

@@ -174,7 +174,7 @@ function newsTo({ plan }: Evidence): (one: Operation) => boolean {
 
 /**
  * It timed out in the producer's queue, since clients may request more than they can send: other sends to the same
- * partition succeeded meanwhile, so nothing was stuck.
+ * partition succeeded meanwhile, or were refused for their size, so nothing was stuck.
  */
 function isQueued({ operations }: Evidence, one: Operation): boolean {
   if (one.f !== 'send' || one.outcome !== 'fail' || one.error !== 'REQUEST_TIMED_OUT') return false
@@ -182,7 +182,7 @@ function isQueued({ operations }: Evidence, one: Operation): boolean {
   return operations.some(
     (other) =>
       other.f === 'send' &&
-      other.outcome === 'ok' &&
+      (other.outcome === 'ok' || TOO_LARGE.has(other.error ?? '')) &&
       other.client === client &&
       other.topic === topic &&
       other.partition === partition &&
@@ -190,6 +190,8 @@ function isQueued({ operations }: Evidence, one: Operation): boolean {
       (other.endedAtUs ?? 0) <= endedAtUs,
   )
 }
+
+const TOO_LARGE = new Set(['MESSAGE_TOO_LARGE', 'RECORD_LIST_TOO_LARGE'])
 
 /** The most by which a slow delivery multiplies the delay. */
 const SLOW_FACTOR_MAX = 10
