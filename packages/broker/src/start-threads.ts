@@ -37,11 +37,13 @@ const BETWEEN_THREADS = {
 export interface ThreadsOptions extends ClusterOptions {
   /** Bundled copies of the runtime's `worker-main.js` and of `thread-module.js`, which load faster than these. */
   readonly bundled?: { readonly entry: URL; readonly kinds: URL } | undefined
+  /** A thread that blocks for longer is killed. */
+  readonly heartbeatTimeoutMs?: number
 }
 
 /** Starts each broker on its own threads; resolves when all of them serve requests. */
 export async function startThreads(
-  { bundled, ...options }: ThreadsOptions,
+  { bundled, heartbeatTimeoutMs, ...options }: ThreadsOptions,
   spares: readonly WorkerThread[] = [],
 ): Promise<Cluster> {
   const found = findHomes(nodeFiles, options)
@@ -68,6 +70,7 @@ export async function startThreads(
     spares,
     ...sizes,
     ...bundled,
+    ...(heartbeatTimeoutMs === undefined ? {} : { heartbeatTimeoutMs }),
   })
   const nodeChanges: NodeChanges = {
     files: nodeFiles,

@@ -5,8 +5,13 @@ import { Client, type ClientOptions } from '@actorlog/client'
 import { newAuthority, serverCertificate } from '@actorlog/node-ports/local-authority'
 
 const HOST = '127.0.0.1'
+/** A thread stands still while its heap is measured, and must not count as dead. */
+const STILL_MS_MAX = 120_000
 const SETTINGS = {
   'auto.create.topics.enable': false,
+  'broker.session.timeout.ms': STILL_MS_MAX,
+  'controller.quorum.fetch.timeout.ms': STILL_MS_MAX,
+  'replica.lag.time.max.ms': STILL_MS_MAX,
   'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
   'allow.everyone.if.no.acl.found': true,
   'delegation.token.secret.key': 'soak',
@@ -57,6 +62,7 @@ export async function startSoakCluster(folder: string): Promise<SoakCluster> {
     host: HOST,
     ports: [0, 0, 0],
     folder,
+    heartbeatTimeoutMs: STILL_MS_MAX,
     properties: Object.fromEntries(Object.entries(SETTINGS).map(([key, it]) => [key, String(it)])),
     listeners: [
       { name: 'PLAINTEXT', protocol: 'PLAINTEXT', ...address },

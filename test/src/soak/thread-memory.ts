@@ -1,12 +1,18 @@
 // What each thread of this process holds after a full garbage collection. Without one, garbage hides megabytes.
+import { execFileSync } from 'node:child_process'
+import { rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import process from 'node:process'
-import { getHeapCodeStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8'
+import { fileURLToPath } from 'node:url'
+import { setFlagsFromString, writeHeapSnapshot } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import { BroadcastChannel, threadId } from 'node:worker_threads'
 import { eventually } from '../eventually.ts'
 
 const CHANNEL = 'actorlog-soak'
 const ANSWER_MS_MAX = 120_000
+const SNAPSHOT_SIZE = fileURLToPath(new URL('./snapshot-size-main.js', import.meta.url))
 
 /** The memory of one thread. */
 export interface ThreadMemory {
@@ -71,9 +77,16 @@ function measure(): ThreadMemory {
   // The buffers that one collection finds dead are only counted as free after the next.
   collect()
   collect()
-  const usedBytes = getHeapStatistics().used_heap_size
-  const code = getHeapCodeStatistics()
-  const heapBytes = usedBytes - code.code_and_metadata_size - code.bytecode_and_metadata_size
   const externalBytes = process.memoryUsage().external
-  return { threadId, heapBytes, externalBytes }
+  return { threadId, heapBytes: dataBytes(), externalBytes }
+}
+
+/** V8's own statistics count much of what belongs to compiled code as data. */
+function dataBytes(): number {
+  const file = writeHeapSnapshot(join(tmpdir(), `actorlog-soak-${process.pid}-${threadId}.json`))
+  try {
+    return Number(execFileSync(process.execPath, [SNAPSHOT_SIZE, file], { encoding: 'utf8' }))
+  } finally {
+    rmSync(file)
+  }
 }

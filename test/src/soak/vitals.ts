@@ -8,7 +8,7 @@ import type { ThreadMemory } from './thread-memory.ts'
 const KIB = 1024
 
 const LIMITS = {
-  'heap KiB': { noise: 512, perRound: 0.1, settling: 40_000 },
+  'heap KiB': { noise: 192, perRound: 0.1, settling: 12_000 },
   'external KiB': { noise: 4_096, perRound: 0.1 },
   'resident KiB': { noise: 65_536, perRound: 4 },
   // The replicas of a topic roll their segments together.
