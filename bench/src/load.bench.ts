@@ -35,7 +35,10 @@ const CONSUME_PASSES = 5
 const SINGLE_RECORDS = Math.ceil(500 * SCALE)
 const CONNECTIONS = 100
 const TIMED_MS = Math.ceil(1_000 * SCALE)
-/** Seconds under load for which a rate must be level. A side's first load finds all of its code cold, the later ones a part. */
+/**
+ * Seconds under load for which a rate must be level. A side's first load finds all of its code cold, the later ones a
+ * part.
+ */
 const [FIRST_LEVEL, LATER_LEVEL] = [8, 2]
 
 type Run = (side: Side) => Promise<Throughput>

@@ -10,7 +10,10 @@ import type { Run } from './client-processes.ts'
 import { LoadedTopic } from './loads.ts'
 import { cpuSeconds } from './processes.ts'
 
-/** A cluster counts as idle below this share of one core, all its processes together: a JVM goes on compiling and collecting. */
+/**
+ * A cluster counts as idle below this share of one core, all its processes together: a JVM goes on compiling and
+ * collecting.
+ */
 const IDLE_SHARE = 0.25
 const REPLICAS = 3
 const IDLE_MS = 100

@@ -28,7 +28,9 @@ export class Backpressure {
     this.#hasFoundAsk = true
   }
 
-  /** For how many ms the inbox is left alone, unless something changes. `finished` counts the messages that are done. */
+  /**
+   * For how many ms the inbox is left alone, unless something changes. `finished` counts the messages that are done.
+   */
   pauseMs(asks: OpenAsks, finished: number, now: number): number {
     if (finished !== this.#finished || asks.all === 0) {
       this.#finished = finished
