@@ -193,3 +193,13 @@ t.test('a throttled replica waits, unless it has caught up', async (t) => {
     t.same(wanted(only(settle()).body), next)
   }
 })
+
+t.test('a Fetch times out replica.socket.timeout.ms after its own wait', async (t) => {
+  const timeoutOf = (given: Record<string, string>) => {
+    const settings = new BrokerSettings({ ...NO_LAYERS, fixed: new Map(Object.entries(given)) })
+    return only(follower(1, viewOf({ settings })).settle()).ask.timeoutMs
+  }
+  t.equal(timeoutOf({}), 2000)
+  t.equal(timeoutOf({ 'replica.fetch.wait.max.ms': '5000' }), 6500)
+  t.equal(timeoutOf({ 'replica.socket.timeout.ms': '30000' }), 30_500)
+})

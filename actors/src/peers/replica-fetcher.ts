@@ -35,16 +35,17 @@ import { held } from './held-records.ts'
 import type { CopiedReplica, Throttle } from './throttle.ts'
 
 /** On top of the time that the leader may hold a Fetch, before the link counts as dead. */
-const GRACE_MS = 1500
+const GRACE_MS = OWN_DEFAULTS['replica.socket.timeout.ms']
 /**
  * Pause of a link after an error, unless configured (Kafka: 1000), and the longest one of a partition: mostly its
  * leader is only a few milliseconds behind with the metadata.
  */
 const BACKOFF_MS = OWN_DEFAULTS['replica.fetch.backoff.ms']
 const BACKOFF_MS_MIN = 3
-/** The settings of every Fetch: `replica.fetch.*`. */
+/** The settings of every Fetch. */
 interface FetchOptions {
   readonly waitMs: number
+  readonly timeoutMs: number
   readonly minBytes: number
   /** Limits for one partition in an answer, and for the whole answer. */
   readonly partitionBytes: number
@@ -129,8 +130,10 @@ export class ReplicaFetcherActor implements Actor<Own> {
   constructor(props: ReplicaFetcherProps) {
     this.#props = props
     const { settings } = props.view
+    const waitMs = settings.number('replica.fetch.wait.max.ms')
     this.#options = {
-      waitMs: settings.number('replica.fetch.wait.max.ms'),
+      waitMs,
+      timeoutMs: waitMs + (settings.given('replica.socket.timeout.ms') ?? GRACE_MS),
       minBytes: settings.number('replica.fetch.min.bytes'),
       partitionBytes: settings.number('replica.fetch.max.bytes'),
       answerBytes: settings.number('replica.fetch.response.max.bytes'),
@@ -253,7 +256,7 @@ export class ReplicaFetcherActor implements Actor<Own> {
     if (planned === undefined) return
     for (const followed of planned.named) followed.sent = followed.position
     const message = gateRequest('fetch', this.#props.view.brokerId, this.#request(planned))
-    const options = { timeoutMs: this.#options.waitMs + GRACE_MS, carry: planned }
+    const options = { timeoutMs: this.#options.timeoutMs, carry: planned }
     context.ask(this.#gate, message, 'answered', options)
   }
 

@@ -11,6 +11,7 @@ export const OWN_DEFAULTS = {
   'controller.quorum.retry.backoff.ms': 20,
   'initial.broker.registration.timeout.ms': 2_147_483_647,
   'replica.fetch.backoff.ms': 50,
+  'replica.socket.timeout.ms': 1500,
 } as const
 
 const DEFAULTS: ReadonlyMap<string, number> = new Map(Object.entries(OWN_DEFAULTS))

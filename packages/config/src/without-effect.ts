@@ -31,7 +31,7 @@ const REASONS: readonly (readonly [why: string, names: RegExp])[] = [
   ],
   [
     'brokers do not communicate through sockets',
-    /^(controller|replica)\.socket\.|^(sasl\.mechanism|security)\.|^request\.timeout\.ms$|^socket\.(connection|listen|receive|send)/,
+    /^controller\.socket\.|^replica\.socket\.receive\.|^(sasl\.mechanism|security)\.|^request\.timeout\.ms$|^socket\.(connection|listen|receive|send)/,
   ],
   [
     'the value is fixed',
