@@ -12,6 +12,8 @@ const SETTINGS = {
   'broker.session.timeout.ms': STILL_MS_MAX,
   'controller.quorum.fetch.timeout.ms': STILL_MS_MAX,
   'replica.lag.time.max.ms': STILL_MS_MAX,
+  // After a timeout a follower opens a new fetch session, which would free what the old one has leaked.
+  'replica.socket.timeout.ms': STILL_MS_MAX,
   'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
   'allow.everyone.if.no.acl.found': true,
   'delegation.token.secret.key': 'soak',
