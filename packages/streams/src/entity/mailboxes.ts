@@ -55,7 +55,7 @@ export class Mailboxes {
         asks,
         trace: trace ?? undefined,
         envelope,
-        sequence: numberIn(key),
+        sequence: numberIn(key, PARKED),
         isParked: true,
       })
     }

@@ -142,8 +142,8 @@ export function numberedKey(prefix: string, ...numbers: number[]): string {
 }
 
 /** The first number of such a key. */
-export function numberIn(key: string): number {
-  return Number.parseInt(key.slice(2, 2 + DIGITS), 16)
+export function numberIn(key: string, prefix: string): number {
+  return Number.parseInt(key.slice(prefix.length, prefix.length + DIGITS), 16)
 }
 
 /** How chains, errors and events name an entity. */

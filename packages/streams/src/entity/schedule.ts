@@ -21,7 +21,8 @@ export class Schedule {
   get nextAt(): number {
     if (!this.#isExact) {
       const [first] = this.#store.range(this.#prefix, 1, this.#from())
-      this.#earliest = first === undefined ? Number.POSITIVE_INFINITY : numberIn(first[0])
+      this.#earliest =
+        first === undefined ? Number.POSITIVE_INFINITY : numberIn(first[0], this.#prefix)
       this.#isExact = true
     }
     return this.#earliest
@@ -42,7 +43,7 @@ export class Schedule {
     if (now < this.#earliest || now < this.nextAt) return []
     const due = this.#store
       .range(this.#prefix, limit, this.#from())
-      .filter(([key]) => numberIn(key) <= now)
+      .filter(([key]) => numberIn(key, this.#prefix) <= now)
     for (const [key] of due) this.#store.delete(key)
     this.#isExact = false
     return due.map(([, { value }]) => value)

@@ -7,6 +7,7 @@ import {
   type EntityProgress,
   encodeParked,
   numberedKey,
+  numberIn,
   SPILLED_ENTITY,
   spilledPrefix,
 } from './records.ts'
@@ -79,7 +80,7 @@ export class SpilledMail {
     this.count--
     this.bytes -= value.length + ENTRY_BYTES
     const [{ id, trace }, envelope] = decodeParked(value)
-    const sequence = Number.parseInt(key.slice(key.lastIndexOf('\0') + 1), 16)
+    const sequence = numberIn(key, spilledPrefix(id))
     return { id, sequence, trace: trace ?? undefined, envelope, attempts: 0 }
   }
 }
