@@ -12,7 +12,7 @@ import { parseArgs } from 'node:util'
 import { Client } from '@actorlog/client'
 import { bench, type Figure } from './bench.ts'
 import { COMPARISON_OPTIONS, Comparison, type Side } from './comparison.ts'
-import { BIG } from './loaded-cluster.ts'
+import { BIG, warmUpRunOf } from './loaded-cluster.ts'
 import { LoadedTopic } from './loads.ts'
 import { LogFiles } from './log-files.ts'
 import { percentile } from './percentile.ts'
@@ -25,7 +25,7 @@ const { values } = parseArgs({
     gigabytes: { type: 'string', default: '20' },
     rate: { type: 'string', default: '25' },
     rounds: { type: 'string', default: '1' },
-    'warm-up': { type: 'string', default: '120' },
+    'warm-up': { type: 'string', default: '600' },
   },
 })
 
@@ -132,10 +132,7 @@ const figures: Record<string, Figure> = {}
 const warmUps: Record<string, WarmUp> = {}
 for (const side of comparison.sides) {
   const load = { ...BIG, records: Math.min(BIG.records, TOPIC_BYTES / 1000) }
-  const run = async (): Promise<WarmUpRun> => {
-    const { millionsPerSecond, seconds } = await side.cluster.produce(load)
-    return { rate: millionsPerSecond, seconds }
-  }
+  const run = async (): Promise<WarmUpRun> => warmUpRunOf(await side.cluster.produce(load))
   const limits = { level: 4, most: Number(values['warm-up']) }
   const name = `kept${side.suffix}`
   const warm = await comparison.on(side, () => warmUp(name, run, limits))

@@ -12,7 +12,14 @@ import { parseArgs } from 'node:util'
 import { bench, type Figure } from './bench.ts'
 import { ClientProcess } from './client-processes.ts'
 import { COMPARISON_OPTIONS, Comparison, type Side } from './comparison.ts'
-import { BIG, compressed, type Load, SMALL, type Throughput } from './loaded-cluster.ts'
+import {
+  BIG,
+  compressed,
+  type Load,
+  SMALL,
+  type Throughput,
+  warmUpRunOf,
+} from './loaded-cluster.ts'
 import { THROUGH_EVERY_MS } from './loads.ts'
 import { percentile } from './percentile.ts'
 import { throughputFigures } from './throughput-figures.ts'
@@ -24,7 +31,7 @@ const { values } = parseArgs({
     gate: { type: 'boolean' },
     hooks: { type: 'boolean' },
     only: { type: 'string' },
-    'warm-up': { type: 'string', default: '120' },
+    'warm-up': { type: 'string', default: '600' },
     rounds: { type: 'string', default: '5' },
     scale: { type: 'string', default: '1' },
   },
@@ -98,10 +105,7 @@ async function warm(name: string, side: Side, run: () => Promise<WarmUpRun>): Pr
 async function addLoad(name: string, sides: readonly Side[], run: Run): Promise<void> {
   if (!isWanted(name)) return
   for (const side of sides) {
-    const isLevel = await warm(name, side, async () => {
-      const { millionsPerSecond, seconds } = await run(side)
-      return { rate: millionsPerSecond, seconds }
-    })
+    const isLevel = await warm(name, side, async () => warmUpRunOf(await run(side)))
     const round = (): Promise<Throughput> => comparison.on(side, () => run(side))
     Object.assign(figures, throughputFigures(name, side.suffix, round, isLevel))
   }

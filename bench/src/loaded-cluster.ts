@@ -9,6 +9,7 @@ import { eventBatch, plainBatch, VALUE_BYTES } from './batches.ts'
 import type { Run } from './client-processes.ts'
 import { LoadedTopic } from './loads.ts'
 import { cpuSeconds } from './processes.ts'
+import type { WarmUpRun } from './warm-up.ts'
 
 /**
  * A cluster counts as idle below this share of one core, all its processes together: a JVM goes on compiling and
@@ -56,6 +57,11 @@ export interface Throughput {
   readonly cpuSecondsPerGb: number
   /** What was timed. */
   readonly seconds: number
+}
+
+/** The same as a run of a warm-up. */
+export function warmUpRunOf({ millionsPerSecond, seconds }: Throughput): WarmUpRun {
+  return { rate: millionsPerSecond, seconds }
 }
 
 /** A cluster that takes loads one after another. */
