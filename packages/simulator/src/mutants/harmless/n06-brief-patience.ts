@@ -8,8 +8,8 @@ export const briefPatience: Mutant = {
   edits: [
     {
       in: 'actors/peers/replica-fetcher',
-      find: "waitMs: settings.number('replica.fetch.wait.max.ms'),",
-      put: 'waitMs: 300,',
+      find: "const waitMs = settings.number('replica.fetch.wait.max.ms');",
+      put: 'const waitMs = 300;',
     },
   ],
 }
