@@ -1,4 +1,5 @@
 // Work that repeats leaves no objects behind, in the brokers or in the client. All of them live on this thread.
+import process from 'node:process'
 import { queryObjects } from 'node:v8'
 import { LONG } from '@actorlog/assert/long-tests'
 import { Cluster } from 'actorlog'
@@ -7,10 +8,20 @@ import t from 'tap'
 t.setTimeout(240_000)
 
 const ROUNDS = 300
+/** Counting stops the thread. A timeout would then renew fetch sessions and leaders, and free what they have leaked. */
+const STILL_MS_MAX = 120_000
+
+// The first error with a frame in some file would parse that file's source map, into thousands of objects.
+const { sourceMapsEnabled } = process
+process.setSourceMapsEnabled(false)
+t.teardown(() => process.setSourceMapsEnabled(sourceMapsEnabled))
 
 const cluster = await Cluster.start({
   brokers: 3,
   config: {
+    'broker.session.timeout.ms': STILL_MS_MAX,
+    'controller.quorum.fetch.timeout.ms': STILL_MS_MAX,
+    'replica.socket.timeout.ms': STILL_MS_MAX,
     'group.initial.rebalance.delay.ms': 0,
     'group.consumer.assignment.interval.ms': 0,
     'group.share.assignment.interval.ms': 0,
