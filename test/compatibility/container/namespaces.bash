@@ -18,6 +18,8 @@ mapfile -t variables < <(sed -n 's/^ *\(KAFKA_[A-Z_]*\): /\1=/p' "$docker/compos
 say() { if "${@:2}" >"$folder/said" 2>&1; then echo "ok $1"; else echo "FAILED $1" && tail -n 5 "$folder/said" "$folder/log"; fi; }
 inside() { nsenter --target "$first" --pid --mount env "${variables[@]}" "$@"; }
 up() {
+  # The background job empties it too late: the last container's "ready" would count.
+  : >"$folder/log"
   unshare --pid --fork --mount-proc --kill-child env "$@" >"$folder/log" 2>&1 &
   container=$!
   until grep -q 'ready in' "$folder/log"; do kill -0 "$container" && sleep 0.1 || return 1; done
