@@ -62,6 +62,7 @@ export type {
   StartOffset,
   TopicPartition,
 } from './consumer/consumer.ts'
+export { batchesUpTo, type ReadOptions, readUpTo } from './consumer/read-up-to.ts'
 export type {
   HandlerContext,
   RecordHandler,

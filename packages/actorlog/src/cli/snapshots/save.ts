@@ -1,16 +1,17 @@
 // Saves a running cluster's topics, committed records and group offsets, through its client, and says what the file
 // does not hold exactly.
 
-import type {
-  Admin,
-  Client,
-  GroupDescription,
-  TopicDescription,
-  TopicPartition,
+import {
+  type Admin,
+  batchesUpTo,
+  type Client,
+  type GroupDescription,
+  type TopicDescription,
+  type TopicPartition,
 } from '@actorlog/client'
 import { plural, someOf } from '../../library/output/plural.ts'
 import { partitionName } from '../../library/partitions/partition-name.ts'
-import { type Offsets, watchEnds } from '../../library/records/read-bounds.ts'
+import type { Offsets } from '../../library/records/read-bounds.ts'
 import type { RawConsumedRecord } from '../../library/records/record-line.ts'
 import type { Cutoff } from '../cutoff.ts'
 import { watchPrograms } from './running-programs.ts'
@@ -69,7 +70,7 @@ export async function saveSnapshot(
   let records = 0
   let running: string[] = []
   async function* batches(): AsyncGenerator<readonly SnapshotRecord[]> {
-    for await (const batch of readUpTo(client, names, ends, cutoff)) {
+    for await (const batch of committedBatches(client, places, ends, cutoff)) {
       const offsets = saved.get(partitionName(batch))
       for (const { offset, timestamp, timestampType } of batch.records) {
         offsets?.add(Number(offset))
@@ -189,32 +190,27 @@ function savedGroup(
   }
 }
 
-async function* readUpTo(
+async function* committedBatches(
   client: Client,
-  topics: readonly string[],
+  places: readonly TopicPartition[],
   ends: Offsets,
   cutoff: Cutoff,
-): AsyncGenerator<{ topic: string; partition: number; records: readonly RawConsumedRecord[] }> {
-  if (topics.length === 0) return
-  const stop = new AbortController()
-  cutoff.onReached(() => stop.abort())
-  const { signal } = stop
-  const consumer = client.consumer({
-    topics,
-    from: 'earliest',
-    isolation: 'read_committed',
-    signal,
-  })
-  watchEnds(consumer, ends, () => stop.abort())
+): ReturnType<typeof batchesUpTo> {
+  if (places.length === 0) return
+  const { signal } = cutoff
+  const topics = [...new Set(places.map(({ topic }) => topic))]
+  const ranges = places.map((it) => ({ ...it, from: 0n, end: ends.get(partitionName(it)) ?? 0n }))
   try {
-    for await (const batch of consumer.batches()) {
-      const end = ends.get(partitionName(batch)) ?? 0n
-      yield { ...batch, records: batch.records.filter(({ offset }) => offset < end) }
-    }
-  } finally {
-    await consumer.close()
+    const consumer = client.consumer({
+      topics,
+      from: 'earliest',
+      isolation: 'read_committed',
+      signal,
+    })
+    yield* batchesUpTo(consumer, ranges, signal)
+  } catch (error) {
+    throw cutoff.isReached ? cutoff.error('no snapshot was saved') : error
   }
-  if (cutoff.isReached) throw cutoff.error('no snapshot was saved')
 }
 
 function savedForm({
