@@ -1,5 +1,5 @@
 // Counts an actor's failures, and decides the back-off before its next instance or when to give up.
-import type { Millis, Random } from '@actorlog/ports'
+import { exponentialBackoffMs, type Millis, type Random } from '@actorlog/ports'
 import type { RestartSupervision, Supervision } from './system.ts'
 
 const BACKOFF_MS_MIN = 100
@@ -38,7 +38,7 @@ export class FailureHistory {
   /** The back-off before the next instance. */
   backoffMs(supervision: RestartSupervision, random: Random): Millis {
     const { backoffMsMin = BACKOFF_MS_MIN, backoffMsMax = BACKOFF_MS_MAX } = supervision
-    const pause = Math.min(backoffMsMax, backoffMsMin * 2 ** (this.#count - 1))
+    const pause = exponentialBackoffMs(backoffMsMin, this.#count - 1, backoffMsMax)
     return pause * (1 + (supervision.jitter ?? JITTER) * random.next())
   }
 }

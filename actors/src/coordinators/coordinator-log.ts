@@ -1,8 +1,10 @@
 // A coordinator's use of its partition: it reads the log to its end before it serves, and appends with acks=all.
 //
 //   load ─▶ read ─▶ replay ─▶ … ─▶ the end ─▶ replicated ─▶ loaded
+
 import { sometimes } from '@actorlog/assert'
 import { MalformedError } from '@actorlog/bytes'
+import { exponentialBackoffMs } from '@actorlog/ports'
 import { errorCodes } from '@actorlog/protocol'
 import type { Context } from '@actorlog/runtime'
 import type { CoordinatorProps } from '../protocols/coordinator-protocol.ts'
@@ -56,7 +58,7 @@ export class CoordinatorLog {
   readonly #props: CoordinatorProps
   readonly #replay: LogReplay
   readonly #readBytes: number
-  #replicationMs = REPLICATION_MS
+  #replicationWaits = 0
 
   /** `readBytes` is the most that one read returns. */
   constructor(props: CoordinatorProps, replay: LogReplay, readBytes: number) {
@@ -107,8 +109,10 @@ export class CoordinatorLog {
     } else if (fetched.highWatermark < nextOffset) {
       // Unreplicated records would be lost with this leader, so no client may learn of them yet.
       sometimes('coordinator.unreplicated')
-      this.retryLater(context, this.#replicationMs)
-      this.#replicationMs = Math.min(2 * this.#replicationMs, RETRY_MS)
+      this.retryLater(
+        context,
+        exponentialBackoffMs(REPLICATION_MS, this.#replicationWaits++, RETRY_MS),
+      )
     } else return 'loaded'
     return 'loading'
   }

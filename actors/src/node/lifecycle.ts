@@ -6,6 +6,7 @@
 import type { Uuid } from '@actorlog/bytes'
 import type { BrokerImage } from '@actorlog/metadata'
 import { type ControllerRequest, knowsDirectories, SUPPORTED_FEATURES } from '@actorlog/metadata'
+import { exponentialBackoffMs } from '@actorlog/ports'
 import { errorCodes } from '@actorlog/protocol'
 import type { BrokerHeartbeatResponse, BrokerRegistrationResponse } from '@actorlog/protocol/client'
 import {
@@ -141,7 +142,7 @@ export class LifecycleActor implements Actor<Own> {
     const { controller } = rooms
     const sessionMs = settings.number('broker.session.timeout.ms')
     const usualMs = Math.min(ANSWER_TIMEOUT_MS, sessionMs / 3)
-    const longerMs = Math.min(ANSWER_TIMEOUT_MS_MAX, usualMs * 2 ** this.#unanswered)
+    const longerMs = exponentialBackoffMs(usualMs, this.#unanswered, ANSWER_TIMEOUT_MS_MAX)
     const options = { timeoutMs: this.#isUnfenced ? usualMs : longerMs }
     const isKnown = this.#brokerEpoch >= 0 && !this.#lacksDirectories
     const request = isKnown ? this.#heartbeat() : this.#registration()
@@ -280,7 +281,7 @@ export class LifecycleActor implements Actor<Own> {
 
   #scheduleRetry(context: Context<Own>): void {
     if (this.#hasNews) return this.#send(context)
-    const waitMs = Math.min(RETRY_MS_MAX, RETRY_MS_MIN * 2 ** this.#retries)
+    const waitMs = exponentialBackoffMs(RETRY_MS_MIN, this.#retries, RETRY_MS_MAX)
     if (waitMs < RETRY_MS_MAX) this.#retries++
     this.#schedule(context, waitMs)
   }

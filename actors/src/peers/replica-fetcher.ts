@@ -8,6 +8,7 @@
 
 import type { Uuid } from '@actorlog/bytes'
 import { OWN_DEFAULTS } from '@actorlog/config'
+import { exponentialBackoffMs } from '@actorlog/ports'
 import { errorCodes } from '@actorlog/protocol'
 import { fetchApi } from '@actorlog/protocol/client/01-fetch'
 import { type FetchWant, type PlannedFetch, ReplicaFetchPlan } from '@actorlog/replication'
@@ -346,7 +347,7 @@ export class ReplicaFetcherActor implements Actor<Own> {
     this.#paused.add(followed)
     this.#resumeLater(
       context,
-      Math.min(this.#options.backoffMs, BACKOFF_MS_MIN * 2 ** followed.failures),
+      exponentialBackoffMs(BACKOFF_MS_MIN, followed.failures, this.#options.backoffMs),
     )
     followed.failures++
   }

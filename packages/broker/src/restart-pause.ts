@@ -1,6 +1,8 @@
 // A broker that died on its own is restarted after a back-off that doubles each time, so that a persistent cause does
 // not keep the others busy. The back-off is reset once the broker has served for a while.
 
+import { exponentialBackoffMs } from '@actorlog/ports'
+
 const PAUSE_MS_MIN = 100
 const PAUSE_MS_MAX = 10_000
 /** A broker that served for this long was healthy. */
@@ -25,6 +27,6 @@ export class RestartPause {
     const wasWell = this.#servingSince !== undefined && now - this.#servingSince >= WELL_MS
     if (wasWell) this.#count = 0
     this.#servingSince = undefined
-    return Math.min(PAUSE_MS_MAX, PAUSE_MS_MIN * 2 ** this.#count++)
+    return exponentialBackoffMs(PAUSE_MS_MIN, this.#count++, PAUSE_MS_MAX)
   }
 }

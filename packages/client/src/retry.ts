@@ -1,7 +1,7 @@
 // When to retry, and the back-off before it: exponential, with jitter, so that clients that lost the same broker do
 // not reconnect in step.
 
-import type { Random } from '@actorlog/ports'
+import { exponentialBackoffMs, type Random } from '@actorlog/ports'
 import type { Deadline } from './deadline.ts'
 import { ActorlogError } from './errors.ts'
 import type { EventReporter } from './event-reporter.ts'
@@ -13,7 +13,7 @@ const jitter = 0.2
 
 /** The pause before retry number `attempt`, counted from 1. */
 export function backoffMs(attempt: number, random: Random): number {
-  const exponential = Math.min(longestMs, firstMs * 2 ** Math.min(attempt - 1, 10))
+  const exponential = exponentialBackoffMs(firstMs, attempt - 1, longestMs)
   return exponential * (1 - jitter / 2 + jitter * random.next())
 }
 

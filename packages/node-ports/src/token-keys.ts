@@ -1,7 +1,7 @@
 // The keys that verify tokens, from a URL or a file. Those that were loaded last stay in use while their source fails.
 
 import { readFile } from 'node:fs/promises'
-import type { JwtOptions } from '@actorlog/ports'
+import { exponentialBackoffMs, type JwtOptions } from '@actorlog/ports'
 import type { JWTVerifyGetKey } from 'jose'
 
 const FETCH_MS = 5_000
@@ -34,7 +34,7 @@ export class TokenKeys {
     await this.#load()
     if (this.#closed.signal.aborted) return
     const { keysRefreshMs, keysRetryMs = 100, keysRetryMaxMs = 10_000 } = this.#options
-    const retryMs = Math.min(keysRetryMaxMs, keysRetryMs * 2 ** Math.min(this.#failures - 1, 30))
+    const retryMs = exponentialBackoffMs(keysRetryMs, this.#failures - 1, keysRetryMaxMs)
     const pauseMs = Math.max(PAUSE_MS_MIN, this.#failures === 0 ? keysRefreshMs : retryMs)
     this.#timer = setTimeout(() => this.keepCurrent(), Math.min(pauseMs, TIMER_MS_MAX)).unref()
   }

@@ -1,3 +1,4 @@
+export { exponentialBackoffMs } from './backoff.ts'
 export type { Clock, Millis } from './clock.ts'
 export { type Duration, parseDuration } from './duration.ts'
 export { type FileCall, type FileFault, type FileOperation, faultyFiles } from './faulty-files.ts'

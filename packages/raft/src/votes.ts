@@ -1,6 +1,8 @@
 // Elections: requesting votes, granting them, and counting the responses.
+
 import { sometimes } from '@actorlog/assert'
 import { ZERO_UUID } from '@actorlog/bytes'
+import { exponentialBackoffMs } from '@actorlog/ports'
 import { errorCodes } from '@actorlog/protocol'
 import type { VoteRequest, VoteRequestPartitionData, VoteResponse } from '@actorlog/protocol/client'
 import type { RaftResponse } from './effects.ts'
@@ -139,7 +141,7 @@ function backOff<W>(replica: Replica<W>): void {
   role.isBackingOff = true
   replica.electionsLost += 1
   const { electionBackoffMaxMs, retryBackoffMs } = timeouts
-  const upTo = Math.min(electionBackoffMaxMs, retryBackoffMs * 2 ** replica.electionsLost)
+  const upTo = exponentialBackoffMs(retryBackoffMs, replica.electionsLost, electionBackoffMaxMs)
   replica.deadlines.set(
     'election',
     now + replica.draw() * (upTo + replica.roundTrips.allowanceMs(now)),

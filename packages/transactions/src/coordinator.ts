@@ -5,7 +5,9 @@
 // An id has one change under way at a time, which takes effect and is answered once its record is replicated. Calls
 // that arrive meanwhile, or while markers are written, wait for a moment instead of being refused as in Kafka: a
 // producer's next transaction begins without a back-off.
+
 import { assert, sometimes } from '@actorlog/assert'
+import { exponentialBackoffMs } from '@actorlog/ports'
 import { errorCodes } from '@actorlog/protocol'
 import {
   type AddCall,
@@ -394,7 +396,7 @@ export class TransactionCoordinator<Waiter> {
   #retryLater(id: string): void {
     const before = this.#retries.get(id)?.pauseMs
     const pauseMs =
-      before === undefined ? this.#settings.retryMs : Math.min(2 * before, RETRY_MS_MAX)
+      before === undefined ? this.#settings.retryMs : exponentialBackoffMs(before, 1, RETRY_MS_MAX)
     this.#retries.set(id, { at: this.#time.now + pauseMs, pauseMs })
     this.#wakeAt(this.#time.now + pauseMs)
   }

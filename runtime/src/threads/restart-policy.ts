@@ -1,6 +1,6 @@
 // Decides what happens after a thread dies: it stays down until started explicitly, or it restarts, immediately the
 // first time and after a growing back-off if it keeps dying.
-import type { Millis } from '@actorlog/ports'
+import { exponentialBackoffMs, type Millis } from '@actorlog/ports'
 
 /** Whether and when a dead thread is restarted. */
 export type RestartPolicy =
@@ -40,7 +40,7 @@ export class RestartClock {
     if (now - this.#startedAt >= (policy.quietMs ?? QUIET_MS)) this.#deaths = 0
     const doublings = this.#deaths++ - 1
     if (doublings < 0) return 0
-    const pauseMs = (policy.backoffMsMin ?? BACKOFF_MS_MIN) * 2 ** Math.min(doublings, 20)
-    return Math.min(pauseMs, policy.backoffMsMax ?? BACKOFF_MS_MAX)
+    const { backoffMsMin = BACKOFF_MS_MIN, backoffMsMax = BACKOFF_MS_MAX } = policy
+    return exponentialBackoffMs(backoffMsMin, Math.min(doublings, 20), backoffMsMax)
   }
 }

@@ -1,7 +1,7 @@
 // Takes one record of a run to its end: calls the handler, again after a pause if it throws, and at last hands the
 // record to the dead-letter topic.
 
-import type { Millis } from '@actorlog/ports'
+import { exponentialBackoffMs, type Millis } from '@actorlog/ports'
 import type { ClientDoors } from '../doors.ts'
 import { onAbort } from '../on-abort.ts'
 import type { DeadLetters } from './dead-letters.ts'
@@ -46,8 +46,8 @@ export class Attempts {
         if (this.#lost.aborted) return false
         if (attempt >= settings.attempts) return await this.#giveUp(taken, error, attempt)
       }
-      const doubled = settings.backoffMs * 2 ** Math.min(attempt - 1, 30)
-      await this.#pause(Math.min(doubled, Math.max(backoffMsMax, settings.backoffMs)))
+      const maxMs = Math.max(backoffMsMax, settings.backoffMs)
+      await this.#pause(exponentialBackoffMs(settings.backoffMs, attempt - 1, maxMs))
       if (this.#lost.aborted || this.#interrupted.aborted) return false
       this.busySince = doors.clock.now()
     }

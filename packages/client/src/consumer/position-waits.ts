@@ -1,6 +1,7 @@
 // The calls of `consumer.reach`. A flow reports when it gets to an awaited offset, also by transaction markers and
 // aborted records, which no loop sees.
 
+import { exponentialBackoffMs } from '@actorlog/ports'
 import { Deadline } from '../deadline.ts'
 import { type CallOptions, durationMs } from '../duration.ts'
 import { ActorlogError, invalidArgument } from '../errors.ts'
@@ -117,13 +118,13 @@ export class PositionWaits {
           settle(value)
         }
       const wait: Wait = { offsets, resolve: ending(resolve), reject: ending(reject) }
-      const confirmIn = (afterMs: number): (() => void) =>
-        doors.timer(afterMs, () => {
-          cancelConfirm = confirmIn(Math.min(2 * afterMs, confirmMsMax))
+      const confirmLater = (confirms: number): (() => void) =>
+        doors.timer(exponentialBackoffMs(confirmMsMin, confirms, confirmMsMax), () => {
+          cancelConfirm = confirmLater(confirms + 1)
           const behind = this.#flowsOf(wait).filter((flow) => isBehind(flow, wait))
           confirmLeaders(this.#cluster, behind).catch(wait.reject)
         })
-      let cancelConfirm = confirmIn(confirmMsMin)
+      let cancelConfirm = confirmLater(0)
       const cancelTimeout =
         timeoutMs === undefined
           ? undefined

@@ -4,6 +4,7 @@
 // The coordinator is not asked, so this fences only while the successor has the same producer id, and the partition
 // remembers it. Hence appends follow a committed transaction closely, and not where the epochs of an id run out.
 
+import { exponentialBackoffMs } from '@actorlog/ports'
 import { errorCodes } from '@actorlog/protocol'
 import { produceApi } from '@actorlog/protocol/client/00-produce'
 import { BatchBuilder, RecordBatch } from '@actorlog/records'
@@ -99,7 +100,7 @@ export class FencedAppender {
       if (!this.#hasLease) throw notSent('the last transaction is too long ago')
       if (cluster.view.topic(topic)?.id !== topicId) throw notSent(`${topic} has another id`)
     }
-    for (let pauseMs = 1; ; pauseMs *= 2) {
+    for (let refusals = 0; ; refusals += 1) {
       const leader = cluster.view.leader(topic, partition)
       const { errorCode, errorMessage, baseOffset, currentLeader } = await deadline.race(
         () =>
@@ -116,7 +117,7 @@ export class FencedAppender {
       // The partition says this until it has the marker of the last transaction.
       if (errorCode !== errorCodes.INVALID_TXN_STATE)
         throw refused(errorCode, { topic, partition }, errorMessage)
-      await deadline.wait(pauseMs)
+      await deadline.wait(exponentialBackoffMs(1, refusals))
     }
   }
 

@@ -2,6 +2,7 @@
 // leader still answers, with an end from before. So the producer commits a transaction without records, and looks for
 // its marker, which no consumer sees. Only replicated records are fetched, so whoever returns it has all before it.
 
+import { exponentialBackoffMs } from '@actorlog/ports'
 import { errorCodes } from '@actorlog/protocol'
 import { fetchApi } from '@actorlog/protocol/client/01-fetch'
 import { RecordBatch, stepBatch } from '@actorlog/records'
@@ -79,7 +80,8 @@ async function findMarker(
     if (next > before) continue
     if (++emptyFetches % emptyFetchesPerRefresh === 0) cluster.refreshSoon()
     // The coordinator writes markers just after its response, so the first pauses are short.
-    await deadline.wait(Math.min(2 ** emptyFetches, backoffMs(emptyFetches, cluster.doors.random)))
+    const usualMs = backoffMs(emptyFetches, cluster.doors.random)
+    await deadline.wait(exponentialBackoffMs(1, emptyFetches, usualMs))
   }
 }
 

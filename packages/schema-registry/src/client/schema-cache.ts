@@ -2,6 +2,7 @@
 
 import { setTimeout as delay } from 'node:timers/promises'
 import { ActorlogError, type CallOptions } from '@actorlog/client'
+import { exponentialBackoffMs } from '@actorlog/ports'
 import {
   InvalidSchemaError,
   InvalidValueError,
@@ -154,7 +155,8 @@ export class SchemaCache {
   async #retried<T>(attempt: (call: CallOptions) => Promise<T>): Promise<T> {
     const { timeoutMs } = this.#patience
     const end = performance.now() + timeoutMs
-    for (let pauseMs = BACKOFF_MS.first; ; pauseMs = Math.min(2 * pauseMs, BACKOFF_MS.max)) {
+    for (let failures = 0; ; failures++) {
+      const pauseMs = exponentialBackoffMs(BACKOFF_MS.first, failures, BACKOFF_MS.max)
       const { signal } = this.#patience
       try {
         const timeout = Math.max(BACKOFF_MS.max, Math.round(end - performance.now()))

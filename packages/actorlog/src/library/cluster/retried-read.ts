@@ -2,6 +2,7 @@
 
 import { setTimeout as pause } from 'node:timers/promises'
 import { ActorlogError, type CallOptions } from '@actorlog/client'
+import { exponentialBackoffMs } from '@actorlog/ports'
 
 const FIRST_MS = 2_000
 const ATTEMPTS_MAX = 5
@@ -14,7 +15,7 @@ export async function retriedRead<Result>(
 ): Promise<Result> {
   for (let attempt = 1; ; attempt++) {
     try {
-      return await read({ signal, timeout: FIRST_MS * 2 ** (attempt - 1) })
+      return await read({ signal, timeout: exponentialBackoffMs(FIRST_MS, attempt - 1) })
     } catch (error) {
       const mayPass = error instanceof ActorlogError && error.retriable
       if (!mayPass || signal.aborted || attempt === ATTEMPTS_MAX) throw error
