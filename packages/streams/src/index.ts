@@ -2,8 +2,8 @@ export { type RawRecord, readUpTo } from './cluster/read-up-to.ts'
 export type { ClusterConnection } from './cluster/thread-client.ts'
 export type { TopicOptions } from './cluster/topic-options.ts'
 export { actor, type DurableOptions } from './durable/durable-actor.ts'
-export type { RunningProcessor } from './engine/member.ts'
-export { PROGRESS } from './engine/read-changelog.ts'
+export type { RunningProcessor } from './engine/group/member.ts'
+export { PROGRESS } from './engine/store/read-changelog.ts'
 export {
   type EntityContext,
   type EntityDefinition,
@@ -12,13 +12,14 @@ export {
   type EntityTimers,
   entity,
 } from './entity/definition.ts'
+export type { EntityFigures } from './entity/store/records.ts'
 export {
   type EntityFailures,
   type FailureChoice,
   listEntityFailures,
   type SettledFailures,
   settleEntityFailures,
-} from './entity/failures.ts'
+} from './entity/tools/failures.ts'
 export {
   describeEntityKind,
   type EntityDescription,
@@ -28,9 +29,8 @@ export {
   type EntityTotals,
   listEntityKinds,
   readEntity,
-} from './entity/reading.ts'
-export type { EntityFigures } from './entity/records.ts'
-export type { EntityCallOptions, EntityRef } from './entity/ref.ts'
+} from './entity/tools/reading.ts'
+export type { EntityCallOptions, EntityRef } from './messages/ref.ts'
 export { type ProcessorDefinition, processor } from './processor/definition.ts'
 export type {
   ClosedWindow,
@@ -41,6 +41,6 @@ export type {
   ToldEntity,
   WindowState,
 } from './processor/options.ts'
-export type { ProcessorReader } from './processor/state-reader.ts'
-export type { TimeWindow } from './processor/windows.ts'
+export type { ProcessorReader } from './processor/reading/state-reader.ts'
+export type { TimeWindow } from './processor/records/windows.ts'
 export { System, type SystemOptions } from './system.ts'

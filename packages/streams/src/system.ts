@@ -19,14 +19,14 @@ import {
   connectMainThread,
   doorsOfThread,
 } from './cluster/thread-client.ts'
-import { loadLmdb } from './engine/disk.ts'
-import { Member, type RunningProcessor } from './engine/member.ts'
-import type { RunnableDefinition } from './engine/partition-actor.ts'
-import { Caller } from './entity/caller.ts'
+import { Member, type RunningProcessor } from './engine/group/member.ts'
+import type { RunnableDefinition } from './engine/group/partition-actor.ts'
+import { loadLmdb } from './engine/store/disk.ts'
+import { Caller } from './entity/calls/caller.ts'
 import type { EntityDefinition } from './entity/definition.ts'
-import { type EntityRef, refOf } from './entity/ref.ts'
+import { type EntityRef, refOf } from './messages/ref.ts'
 import type { ProcessorDefinition } from './processor/definition.ts'
-import { type ProcessorReader, StateReader } from './processor/state-reader.ts'
+import { type ProcessorReader, StateReader } from './processor/reading/state-reader.ts'
 
 /** How long `close` waits for open calls to entities. Nobody may be there to answer them. */
 const DRAIN_MS = 2000

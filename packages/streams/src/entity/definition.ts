@@ -8,19 +8,23 @@ import {
   type MessagesOf,
   millisOf,
 } from '@actorlog/runtime/actors'
-import { partitionActor, type RunnableDefinition } from '../engine/partition-actor.ts'
-import { PROGRAM_OPTIONS, type ProgramOptions, programSettings } from '../engine/program-options.ts'
+import { partitionActor, type RunnableDefinition } from '../engine/group/partition-actor.ts'
+import {
+  PROGRAM_OPTIONS,
+  type ProgramOptions,
+  programSettings,
+} from '../engine/program/program-options.ts'
+import { WAITING_MAX } from '../messages/limits.ts'
+import type { EntityRef } from '../messages/ref.ts'
+import { checkKind, type Kind, namesOf } from '../messages/topics.ts'
 import { type VersionOptions, versioningOf } from '../state/versions.ts'
-import { EntityLogic } from './entity-logic.ts'
-import { WAITING_MAX } from './limits.ts'
-import type { EntityRef } from './ref.ts'
+import { EntityLogic } from './partition/entity-logic.ts'
 import {
   type EntityHandlerOptions,
   type EntityRetryOptions,
   type EntitySettings,
   handlersOf,
 } from './settings.ts'
-import { checkKind, type Kind, namesOf } from './topics.ts'
 
 /** A timer that a handler has set. Keep its `name` in the state to cancel it in a later handler. */
 export interface EntityTimer {

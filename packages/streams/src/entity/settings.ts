@@ -1,8 +1,8 @@
 // The options of a kind as its tasks use them. Pure.
 import type { Duration } from '@actorlog/client'
 import { checkInteger, checkKeys, invalid, millisOf } from '@actorlog/runtime/actors'
+import type { Kind } from '../messages/topics.ts'
 import type { Versioning } from '../state/versions.ts'
-import type { Kind } from './topics.ts'
 
 /** How a tell or timer whose handler throws is tried again. */
 export interface EntityRetryOptions {

@@ -1,18 +1,18 @@
 // `processor()`: checks the options of a stream processor, and makes them a program of the engine.
 import { type AnyTopic, codec, type Duration } from '@actorlog/client'
 import { checkKeys, type Handlers, invalid, millisOf } from '@actorlog/runtime/actors'
-import { partitionActor, type RunnableDefinition } from '../engine/partition-actor.ts'
-import type { Program } from '../engine/program.ts'
-import { PROGRAM_OPTIONS, programSettings } from '../engine/program-options.ts'
+import { partitionActor, type RunnableDefinition } from '../engine/group/partition-actor.ts'
+import type { Program } from '../engine/program/program.ts'
+import { PROGRAM_OPTIONS, programSettings } from '../engine/program/program-options.ts'
 import { retryOf } from '../entity/settings.ts'
 import { isPlainObject } from '../state/storable.ts'
 import { versioningOf } from '../state/versions.ts'
-import { prepareTopics } from './internal-topics.ts'
 import type { GivenOptions, Inputs, StateKey, StateResult, WindowOptions } from './options.ts'
-import { ProcessorLogic } from './processor-logic.ts'
-import type { RepartitionKey } from './repartition-record.ts'
+import { prepareTopics } from './partition/internal-topics.ts'
+import { ProcessorLogic } from './partition/processor-logic.ts'
+import type { RepartitionKey } from './records/repartition-record.ts'
+import type { Windowing } from './records/windows.ts'
 import type { ProcessorSettings, Steps, TableSettings } from './settings.ts'
-import type { Windowing } from './windows.ts'
 
 /** What `processor` returns and `system.run` takes. `Key` and `Result` are those of `get`. */
 export interface ProcessorDefinition<Key = unknown, Result = unknown> extends RunnableDefinition {

@@ -10,13 +10,13 @@ import type {
   ValueOf,
 } from '@actorlog/client'
 import type { Handlers } from '@actorlog/runtime/actors'
-import type { ProgramOptions } from '../engine/program-options.ts'
+import type { ProgramOptions } from '../engine/program/program-options.ts'
 import type { EntityDefinition, EntityTimer, EntityTimers } from '../entity/definition.ts'
-import type { EntityRef } from '../entity/ref.ts'
 import type { EntityRetryOptions } from '../entity/settings.ts'
+import type { EntityRef } from '../messages/ref.ts'
 import type { VersionOptions } from '../state/versions.ts'
-import type { RepartitionKey } from './repartition-record.ts'
-import type { TimeWindow } from './windows.ts'
+import type { RepartitionKey } from './records/repartition-record.ts'
+import type { TimeWindow } from './records/windows.ts'
 
 type Named = AnyTopic | string
 

@@ -3,7 +3,7 @@ import type { AnyTopic } from '@actorlog/client'
 import type { TopicOptions } from '../cluster/topic-options.ts'
 import type { Retry } from '../entity/settings.ts'
 import type { Versioning } from '../state/versions.ts'
-import type { Windowing } from './windows.ts'
+import type { Windowing } from './records/windows.ts'
 
 /** The user's functions. Methods rather than functions, so that those of any types fit. */
 export interface Steps {

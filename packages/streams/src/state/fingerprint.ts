@@ -1,7 +1,7 @@
 // A hash that is the same for equal values: whatever the order of their fields or of the entries of a Map or Set, and
 // whether they share a part or hold copies of it. Its results are stored, so it cannot change. Pure.
 import { types } from 'node:util'
-import { hashOf, latin1 } from '../engine/byte-strings.ts'
+import { hashOf, latin1 } from './byte-strings.ts'
 
 /** What is nested deeper is left out, so that the result does not depend on the size of the stack. */
 const DEPTH_MAX = 500

@@ -7,7 +7,7 @@ export const earlyTell: Mutant = {
   summary: 'the tells of an entity are sent outside its transaction',
   edits: [
     {
-      in: 'streams/entity/attempts',
+      in: 'streams/entity/partition/attempts',
       find: 'task.send(inbox,',
       put: 'void (this.plain ??= task.client.producer()).send(inbox,',
     },

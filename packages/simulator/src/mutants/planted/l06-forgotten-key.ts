@@ -7,7 +7,7 @@ export const forgottenKey: Mutant = {
   summary: 'an entity does not remember idempotency keys',
   edits: [
     {
-      in: 'streams/entity/attempts',
+      in: 'streams/entity/partition/attempts',
       find: 'parts.idempotency.remember(keyed, outcome, parts.now(), sequence);',
       put: ';',
     },

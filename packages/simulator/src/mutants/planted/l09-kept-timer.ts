@@ -7,7 +7,7 @@ export const keptTimer: Mutant = {
   summary: 'a cancelled timer of an entity fires',
   edits: [
     {
-      in: 'streams/entity/timers',
+      in: 'streams/entity/store/timers',
       find: 'this.#remove(timerKey(id, name));',
       put: 'if (this.#get(timerKey(id, name))?.intervalMs !== null) this.#remove(timerKey(id, name));',
     },

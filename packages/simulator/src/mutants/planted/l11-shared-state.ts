@@ -7,7 +7,7 @@ export const sharedState: Mutant = {
   summary: 'the state of an entity is not rolled back',
   edits: [
     {
-      in: 'streams/entity/states',
+      in: 'streams/entity/store/states',
       find: 'prepare(loaded, handler, isReadOnly) {',
       put: 'prepare(loaded, handler, isReadOnly) { const kept = (this.kept ??= new Map()); if (kept.has(loaded.id)) loaded.state = kept.get(loaded.id); else { this.fresh(loaded, handler, true); kept.set(loaded.id, loaded.state); } } fresh(loaded, handler, isReadOnly) {',
     },

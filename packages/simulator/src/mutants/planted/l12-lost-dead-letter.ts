@@ -7,7 +7,7 @@ export const lostDeadLetter: Mutant = {
   summary: 'an entity drops its dead letters',
   edits: [
     {
-      in: 'streams/entity/outcomes',
+      in: 'streams/entity/partition/outcomes',
       find: 'task.send(this.#names.deadLetters,',
       put: 'void (',
     },

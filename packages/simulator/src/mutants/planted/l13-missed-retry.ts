@@ -6,6 +6,6 @@ export const missedRetry: Mutant = {
   class: 'easy',
   summary: 'an entity never retries a failed tell',
   edits: [
-    { in: 'streams/entity/retry-pauses', find: 'this.#mailboxes.makeReady(mailbox);', put: '' },
+    { in: 'streams/handlers/retry-pauses', find: 'this.#mailboxes.makeReady(mailbox);', put: '' },
   ],
 }

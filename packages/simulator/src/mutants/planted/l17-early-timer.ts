@@ -7,7 +7,7 @@ export const earlyTimer: Mutant = {
   summary: 'timers that are due overtake the inbox',
   edits: [
     {
-      in: 'streams/entity/intake',
+      in: 'streams/entity/partition/intake',
       find: 'if (time !== undefined && nextAt <= time) this.#fire(time);',
       put: 'if (nextAt <= now) this.#fire(nextAt);',
     },

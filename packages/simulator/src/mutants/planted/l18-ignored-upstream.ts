@@ -7,7 +7,7 @@ export const ignoredUpstream: Mutant = {
   summary: 'event time is not carried from one processor to the next',
   edits: [
     {
-      in: 'streams/processor/source',
+      in: 'streams/processor/time/source',
       find: 'if (origin !== undefined && time !== NEVER)',
       put: 'if (false)',
     },

@@ -7,7 +7,7 @@ export const abandonedHandler: Mutant = {
   summary: 'a stop does not wait for running handlers',
   edits: [
     {
-      in: 'streams/engine/task-stop',
+      in: 'streams/engine/task/task-stop',
       find: 'logic.drain === undefined || now >= this.#endsAt',
       put: 'true',
     },

@@ -6,6 +6,10 @@ export const failedPartition: Mutant = {
   class: 'medium',
   summary: 'an entity that needs other code fails its partition',
   edits: [
-    { in: 'streams/entity/unhandled', find: 'mail.heldSince = since;', put: 'task.fail(cause);' },
+    {
+      in: 'streams/entity/partition/unhandled',
+      find: 'mail.heldSince = since;',
+      put: 'task.fail(cause);',
+    },
   ],
 }

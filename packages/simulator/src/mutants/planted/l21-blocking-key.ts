@@ -7,7 +7,7 @@ export const blockingKey: Mutant = {
   summary: 'a key that fails stops its partition',
   edits: [
     {
-      in: 'streams/processor/key-queues',
+      in: 'streams/processor/partition/key-queues',
       find: 'this.#held.size >= HELD_KEYS_MAX',
       put: '[...this.#held.values()].some(({ failure }) => failure !== undefined)',
     },

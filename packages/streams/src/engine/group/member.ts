@@ -1,0 +1,231 @@
+// A system's membership in the consumer group of a program. It reads no records: it starts and stops the actors of
+// the partitions that it is assigned. It lives on the main thread, so the death of a worker causes no rebalance.
+import type { Client, Duration, TopicPartition } from '@actorlog/client'
+import {
+  type ActorEvent,
+  checkKeys,
+  codeOf,
+  millisOf,
+  type System,
+  type Thread,
+} from '@actorlog/runtime/actors'
+import { clientOf } from '../../cluster/thread-client.ts'
+import { type Division, describeInputs, prepareTopics } from '../input/program-topics.ts'
+import type { Program } from '../program/program.ts'
+import { HEARTBEAT_MS_MAX } from '../program/program-options.ts'
+import type { RunnableDefinition } from './partition-actor.ts'
+import { PartitionActors } from './partition-actors.ts'
+
+/** A processor, or a kind of entity, that runs in a system. Leaving an `await using` block closes it. */
+export interface RunningProcessor extends AsyncDisposable {
+  /** The partitions of the input that this system processes now, in order. */
+  readonly partitions: readonly number[]
+  /**
+   * Lets the running handlers finish and commit, for at most `timeout` (default: `stopTimeout`), and leaves the group,
+   * whose other members take over. Idempotent.
+   */
+  close(options?: {
+    /** How long to wait for the work in progress. */
+    readonly timeout?: Duration
+  }): Promise<void>
+}
+
+/** What a member uses of its system. */
+export interface MemberHost {
+  readonly system: System
+  readonly thread: Thread
+  report(event: ActorEvent): void
+  closed(): void
+}
+
+const STOP_TIMEOUT_MS = 10_000
+const HANDOVER_MS = 3000
+const REJOIN_MS = 1000
+// A member reads no records, so nothing else would show it an added partition for five minutes.
+const DISCOVERY_MS = 5000
+// A member whose JoinGroup is never answered waits this long, and no record is handled in its callbacks.
+const REBALANCE_MS_MIN = 30_000
+/** What a rebalance has beyond the time for a stop. */
+const REBALANCE_MARGIN_MS = 10_000
+
+/** One member of a program's group. */
+export class Member implements RunningProcessor {
+  readonly #definition: RunnableDefinition
+  readonly #program: Program
+  readonly #host: MemberHost
+  readonly #actors: PartitionActors
+  readonly #stopTimeoutMs: number
+  readonly #closed = new AbortController()
+  #running: Promise<void> | undefined
+  #closing: Promise<void> | undefined
+  #wake: (() => void) | undefined
+
+  constructor(definition: RunnableDefinition, host: MemberHost) {
+    this.#program = definition.program
+    this.#definition = definition
+    this.#host = host
+    this.#actors = new PartitionActors(definition, host)
+    this.#stopTimeoutMs = definition.program.stopTimeoutMs ?? STOP_TIMEOUT_MS
+  }
+
+  get partitions(): readonly number[] {
+    return this.#actors.partitions
+  }
+
+  /** Undefined unless the user has set it. */
+  get stopTimeoutMs(): number | undefined {
+    return this.#program.stopTimeoutMs
+  }
+
+  /** Resolves after the first assignment. A failure before it rejects; after it, the member rejoins. */
+  start(): Promise<void> {
+    return new Promise((resolve, reject) => {
+      this.#running = this.#run(resolve)
+        .finally(() => this.#host.closed())
+        .then(resolve, reject)
+    })
+  }
+
+  async close(options: { readonly timeout?: Duration } = {}): Promise<void> {
+    checkKeys(options, ['timeout'], 'close()')
+    await Member.closeAll([this], millisOf(options.timeout ?? this.#stopTimeoutMs, 'timeout'))
+  }
+
+  /** No partition ends before all have drained, as the handlers of one kind may ask another. */
+  static async closeAll(members: readonly Member[], timeoutMs: number): Promise<void> {
+    const stopped = PartitionActors.close(
+      members.map((member) => member.#actors),
+      timeoutMs,
+    )
+    await Promise.all(members.map((member) => (member.#closing ??= member.#leave(stopped))))
+  }
+
+  /** Heartbeats go on until the actors have stopped, so that no successor fences them. */
+  async #leave(stopped: Promise<void>): Promise<void> {
+    await stopped
+    this.#closed.abort()
+    this.#wake?.()
+    await this.#running
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close()
+  }
+
+  async #run(started: () => void): Promise<void> {
+    const client = await clientOf(this.#host.thread)
+    let hasStarted = false
+    while (!this.#closed.signal.aborted) {
+      try {
+        const division = await prepareTopics(client, this.#program)
+        const hasGrown = await this.#join(client, division, () => {
+          hasStarted = true
+          started()
+        })
+        // Otherwise the loop has ended by `close`, or because the system has closed the client.
+        if (!hasGrown) return
+      } catch (error) {
+        if (!hasStarted) throw error
+        if (codeOf(error) === 'CLOSED' || codeOf(error) === 'ACTOR_SYSTEM_CLOSED') return
+        const { name } = this.#definition
+        this.#host.report({
+          type: 'actorFailed',
+          name,
+          id: 'group',
+          handler: 'join',
+          error,
+          isAsk: false,
+        })
+      }
+      await this.#pause(client)
+    }
+  }
+
+  /** Resolves with whether it has left because one of several inputs has got more partitions. */
+  async #join(client: Client, division: Division, assigned: () => void): Promise<boolean> {
+    const { name, sessionTimeoutMs } = this.#program
+    let cancel: (() => void) | undefined
+    const consumer = client.consumer({
+      group: name,
+      topics: division.topic,
+      // The second is for a group that still has members of release 0.1.0.
+      assignors: ['cooperative-sticky', 'range'],
+      commit: 'manual',
+      // Reading them would wait for the open transaction of a dead owner, which only its successor's start aborts.
+      groupOffsets: 'ignore',
+      discoveryInterval: DISCOVERY_MS,
+      sessionTimeout: sessionTimeoutMs,
+      maxPollInterval: Math.max(
+        REBALANCE_MS_MIN,
+        sessionTimeoutMs,
+        this.#stopTimeoutMs + REBALANCE_MARGIN_MS,
+      ),
+      heartbeatInterval: Math.min(HEARTBEAT_MS_MAX, Math.ceil(sessionTimeoutMs / 3)),
+      signal: this.#closed.signal,
+      onAssigned: async (partitions) => {
+        await this.#startActors(client, partitions)
+        // Partitions that others have to give up come with the next generation, which a spare member never sees.
+        if (partitions.length > 0) assigned()
+        else cancel ??= client.doors.timer(HANDOVER_MS, assigned)
+      },
+      onRevoked: (partitions) =>
+        this.#actors.stop(
+          partitions.map(({ partition }) => partition),
+          this.#stopTimeoutMs,
+        ),
+    })
+    consumer.pause()
+    let hasGrown = false
+    const stopWatching = this.#watchInputs(client, division, () => {
+      hasGrown = true
+      // As below.
+      consumer.close().catch(() => {})
+    })
+    try {
+      await consumer[Symbol.asyncIterator]().next()
+    } finally {
+      cancel?.()
+      stopWatching()
+      // It commits nothing, and the group evicts a member that could not leave.
+      await consumer.close().catch(() => {})
+      await this.#actors.stop(this.partitions, this.#stopTimeoutMs)
+    }
+    return hasGrown
+  }
+
+  /** The group sees only the topic that it divides, but a task also reads its partition of the others. */
+  #watchInputs(client: Client, { inputs }: Division, grown: () => void): () => void {
+    if (inputs.length === 1) return () => {}
+    let isWatching = true
+    const look = async (): Promise<void> => {
+      // The tasks report an input that cannot be reached, and the next look asks again.
+      const now = await describeInputs(client, this.#program).catch(() => inputs)
+      if (!isWatching) return
+      if (now.some(({ partitions }, at) => partitions > (inputs[at]?.partitions ?? 0))) grown()
+      else cancel = client.doors.timer(DISCOVERY_MS, () => void look())
+    }
+    let cancel = client.doors.timer(DISCOVERY_MS, () => void look())
+    return () => {
+      isWatching = false
+      cancel()
+    }
+  }
+
+  async #startActors(client: Client, partitions: readonly TopicPartition[]): Promise<void> {
+    if (partitions.length === 0) return
+    const { partitions: count } = await prepareTopics(client, this.#program)
+    await this.#actors.start(
+      partitions.map(({ partition }) => partition).filter((it) => it < count),
+    )
+  }
+
+  #pause({ doors }: Client): Promise<void> {
+    return new Promise((resolve) => {
+      const cancel = doors.timer(this.#closed.signal.aborted ? 0 : REJOIN_MS, resolve)
+      this.#wake = () => {
+        cancel()
+        resolve()
+      }
+    })
+  }
+}

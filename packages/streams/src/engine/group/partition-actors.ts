@@ -1,0 +1,111 @@
+// The actors of the partitions that one member has: their start, and their clean stop.
+import type { ActorDefinition, Ref, System, Thread } from '@actorlog/runtime/actors'
+import { doorsOfThread } from '../../cluster/thread-client.ts'
+import {
+  drainedService,
+  type PartitionMessages,
+  type RunnableDefinition,
+} from './partition-actor.ts'
+
+/** The end of a stop's time is kept for the last commit: a third of it, and at most this. */
+const COMMIT_MS_MAX = 3000
+
+interface Host {
+  readonly system: System
+  readonly thread: Thread
+}
+
+interface Started {
+  readonly ref: Ref<PartitionMessages>
+  /** Resolves when it has nothing left to finish. */
+  readonly drained: Promise<void>
+  readonly onDrained: () => void
+  stopped?: Promise<void>
+}
+
+/** One actor for each partition. */
+export class PartitionActors {
+  readonly #definition: ActorDefinition<unknown, number>
+  readonly #host: Host
+  readonly #started = new Map<number, Started>()
+  #isClosed = false
+
+  constructor(definition: RunnableDefinition, host: Host) {
+    this.#definition = definition
+    this.#host = host
+    host.thread.serve(drainedService(definition.program), (_, partition: number) =>
+      this.#started.get(partition)?.onDrained(),
+    )
+  }
+
+  get partitions(): number[] {
+    return [...this.#started.keys()].sort((a, b) => a - b)
+  }
+
+  /** Stops the actors of several members of one system together. They start none afterwards. */
+  static close(all: readonly PartitionActors[], timeoutMs: number): Promise<void> {
+    for (const actors of all) actors.#isClosed = true
+    const stops = all.flatMap((actors) => actors.partitions.map((it) => [actors, it] as const))
+    return PartitionActors.#stop(stops, timeoutMs)
+  }
+
+  async start(partitions: readonly number[]): Promise<void> {
+    const starts = partitions
+      .filter((partition) => !this.#isClosed && !this.#started.has(partition))
+      .map(async (partition) => {
+        const options = { input: partition }
+        const ref = await this.#host.system.spawn(this.#definition, `${partition}`, options)
+        let onDrained = (): void => {}
+        const drained = new Promise<void>((resolve) => {
+          onDrained = resolve
+        })
+        // The definition hides its messages from users.
+        this.#started.set(partition, { ref: ref as Ref<PartitionMessages>, drained, onDrained })
+      })
+    // All are awaited, so that none is left running after a failure.
+    for (const start of await Promise.allSettled(starts))
+      if (start.status === 'rejected') throw start.reason
+  }
+
+  /** Those that are stopping already keep the time that they were given. */
+  async stop(partitions: readonly number[], timeoutMs: number): Promise<void> {
+    const running = partitions.filter((it) => this.#started.get(it)?.stopped === undefined)
+    const stopping = partitions.map((it) => this.#started.get(it)?.stopped)
+    const stops = running.map((it) => [this, it] as const)
+    await Promise.all([PartitionActors.#stop(stops, timeoutMs), ...stopping])
+  }
+
+  /** An actor that has not stopped in time is ended, and its successor fences its transaction. */
+  static async #stop(
+    partitions: readonly (readonly [PartitionActors, number])[],
+    timeoutMs: number,
+  ): Promise<void> {
+    const stops = partitions.flatMap(([actors, partition]) => {
+      const started = actors.#started.get(partition)
+      return started === undefined ? [] : [{ actors, partition, started }]
+    })
+    if (stops[0] === undefined) return
+    const { system, thread } = stops[0].actors.#host
+    const doors = doorsOfThread(thread)
+    const { clock } = doors
+    const endsAt = clock.now() + timeoutMs
+    const drainMs = timeoutMs - Math.min(timeoutMs / 3, COMMIT_MS_MAX)
+    // An actor that is gone has nothing to finish.
+    for (const { started } of stops) started.ref.tell.drain(drainMs).catch(started.onDrained)
+    const drained = new Promise<void>((resolve) => {
+      const cancel = doors.timer(drainMs, resolve)
+      void Promise.all(stops.map(({ started }) => started.drained)).then(() => {
+        cancel()
+        resolve()
+      })
+    })
+    const stopped = stops.map(({ actors, partition, started }) => {
+      started.stopped = drained.then(async () => {
+        await system.stop(started.ref, { timeout: Math.max(0, endsAt - clock.now()) })
+        if (actors.#started.get(partition) === started) actors.#started.delete(partition)
+      })
+      return started.stopped
+    })
+    await Promise.all(stopped)
+  }
+}

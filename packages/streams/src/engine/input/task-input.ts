@@ -1,0 +1,257 @@
+// One partition of an input: its fetched records, and the position that the next commit stores.
+import { ActorlogError, type Consumer } from '@actorlog/client'
+import { invalid } from '@actorlog/runtime/actors'
+import { groupOffsetsOf } from '../../cluster/group-offsets.ts'
+import { plainTopic } from '../../cluster/plain-bytes.ts'
+import { type RawRecord, readUpTo } from '../../cluster/read-up-to.ts'
+import { warn } from '../../cluster/thread-client.ts'
+import { describeTopic, type TopicIdentity } from '../../cluster/topics.ts'
+import type { Input, Program, Task } from '../program/program.ts'
+import type { InputProgress } from '../store/read-changelog.ts'
+import { InputEnd } from './input-end.ts'
+import {
+  inputPosition,
+  isProcessed,
+  partitionsChanged,
+  type StoredInput,
+} from './input-position.ts'
+
+/** What an input uses of its task. */
+export interface InputHost
+  extends Pick<Task, 'client' | 'partition' | 'signal' | 'changelog' | 'wake' | 'fail'> {
+  readonly program: Program
+  /** The number of partitions in use, if the program has fixed it. */
+  readonly partitions: number | undefined
+}
+
+const PREFETCH_BYTES = 2 * 1024 * 1024
+
+/** Fetches from its stored position on. */
+export class TaskInput implements Input {
+  readonly topic: TopicIdentity
+  offset: bigint | undefined
+  /** The records that were taken since the group was last sent the offset. */
+  aheadOfGroup = 0
+  readonly #host: InputHost
+  readonly #consumer: Consumer<Uint8Array | null, Uint8Array | null>
+  readonly #batches: AsyncIterator<{ readonly records: readonly RawRecord[] }>
+  readonly #stored: StoredInput
+  #leaderEpoch: number | undefined
+  #records: readonly RawRecord[] = []
+  #next = 0
+  /** The consumer's position behind the fetched records; undefined until it is known. */
+  #position: bigint | undefined
+  /** The offset after the last record that was fetched. */
+  #fetchedTo: bigint | undefined
+  #isFetching = false
+  #batchCount = 0
+  /** The wait for the consumer to move on without a batch. */
+  #awaited: { readonly offset: bigint; readonly canceled: AbortController } | undefined
+  readonly #end: InputEnd
+
+  /** Reports a position that is not simply the stored one. */
+  static async open(host: InputHost, name: string, progress: InputProgress): Promise<TaskInput> {
+    const { client, program, partition, changelog } = host
+    const described = await describeTopic(client, name)
+    const input = { ...described, partitions: host.partitions ?? described.partitions }
+    const group = program.name
+    // They count only for copies of the topics: a deposed coordinator would answer with old offsets.
+    const offsets = progress.input?.id === input.id ? [] : await groupOffsetsOf(client, group)
+    const { from, isOfGroup, resetFrom, warning, stored } = inputPosition({
+      processor: group,
+      hasState: program.hasState,
+      input,
+      changelog,
+      offset: progress.offset === undefined ? undefined : BigInt(progress.offset),
+      stored: progress.input,
+      groupOffsets: new Map(
+        offsets
+          .filter((each) => each.partition === partition)
+          .map((each) => [each.topic, each.offset]),
+      ),
+    })
+    const isLossless = program.lossless?.includes(name) === true
+    if (resetFrom !== undefined && isLossless) {
+      throw invalid(
+        `'${name}' was deleted and created again, so records that ${program.owner} had yet to process may be lost. To start again, use a new name.`,
+      )
+    }
+    if (warning !== undefined) warn(warning)
+    if (resetFrom !== undefined) {
+      client.emit({
+        type: 'offsetReset',
+        reason: 'topic-recreated',
+        message: `'${name}' was deleted and created again, so ${program.owner} reads partition ${partition} from its start, not from offset ${resetFrom}`,
+        topic: name,
+        partition,
+        group,
+        from: resetFrom,
+        to: 0n,
+      })
+    }
+    const skipped = isOfGroup === true ? (progress.aheadOfGroup ?? 0) : 0
+    const first = from === 'earliest' ? from : await offsetAfter(host, name, from, skipped)
+    const opened = new TaskInput(host, input, stored, first)
+    if (partition >= input.partitions) return opened
+    if (resetFrom !== undefined || isLossless) opened.offset ??= 0n
+    void opened.#fetch()
+    return opened
+  }
+
+  private constructor(
+    host: InputHost,
+    topic: TopicIdentity,
+    stored: StoredInput,
+    from: bigint | 'earliest',
+  ) {
+    this.topic = topic
+    this.offset = from === 'earliest' ? undefined : from
+    this.#host = host
+    this.#stored = stored
+    this.#end = new InputEnd(host, this)
+    this.#leaderEpoch = stored.leaderEpoch
+    const isLossless = host.program.lossless?.includes(topic.name) === true
+    this.#consumer = host.client.consumer({
+      topics: plainTopic(topic.name),
+      partitions: [host.partition],
+      from: isLossless ? (this.offset ?? 0n) : from,
+      outOfRange: isLossless ? 'error' : 'reset',
+      isolation: 'read_committed',
+      prefetchBytes: PREFETCH_BYTES,
+      signal: host.signal,
+    })
+    this.#batches = this.#consumer.batches()[Symbol.asyncIterator]()
+  }
+
+  get progress(): InputProgress {
+    const aheadOfGroup = this.aheadOfGroup || undefined
+    return { offset: this.offset?.toString(), input: this.#storedNow(), aheadOfGroup }
+  }
+
+  get position(): bigint {
+    return this.peek()?.offset ?? this.#position ?? this.offset ?? 0n
+  }
+
+  peek(): RawRecord | undefined {
+    return this.#records[this.#next]
+  }
+
+  take(): RawRecord | undefined {
+    const record = this.#records[this.#next]
+    if (record === undefined) return undefined
+    this.#leaderEpoch = record.leaderEpoch
+    this.offset = record.offset + 1n
+    this.aheadOfGroup++
+    if (++this.#next < this.#records.length) return record
+    // Includes the transaction markers behind the last record, so that the group's lag can reach 0.
+    this.offset = this.#position ?? this.offset
+    void this.#fetch()
+    return record
+  }
+
+  hasReached(offset: bigint): boolean {
+    if (this.position >= offset) return true
+    if (this.#isFetching) this.#awaitMove()
+    return false
+  }
+
+  passMarkers(): void {
+    if (!this.#isFetching) return
+    if (this.position > (this.offset ?? 0n)) this.offset = this.position
+    this.#awaitMove()
+  }
+
+  hasReachedTime(timestamp: number): boolean {
+    return this.#host.partition >= this.topic.partitions || this.#end.hasReachedTime(timestamp)
+  }
+
+  /** Markers and aborted records move the consumer's position without a batch. */
+  #awaitMove(): void {
+    const { partition } = this.#host
+    const offset = this.position + 1n
+    if (this.#awaited !== undefined && this.#awaited.offset <= offset) return
+    this.#awaited?.canceled.abort()
+    const canceled = new AbortController()
+    const batchCount = this.#batchCount
+    this.#awaited = { offset, canceled }
+    const place = { topic: this.topic.name, partition, offset }
+    this.#consumer.reach([place], { signal: canceled.signal }).then(
+      ([done]) => {
+        if (canceled.signal.aborted) return
+        this.#awaited = undefined
+        if (batchCount === this.#batchCount) this.#position = done?.offset
+        this.#host.wake()
+      },
+      // The fetch reports the consumer's failure.
+      () => {},
+    )
+  }
+
+  #storedNow(): StoredInput {
+    const leaderEpoch = this.#leaderEpoch
+    return leaderEpoch === undefined ? this.#stored : { ...this.#stored, leaderEpoch }
+  }
+
+  #notePosition(): void {
+    const { partition } = this.#host
+    this.#position = this.#consumer.position({ topic: this.topic.name, partition })
+  }
+
+  async #fetch(): Promise<void> {
+    this.#records = []
+    this.#next = 0
+    try {
+      while (this.#records.length === 0) {
+        this.#isFetching = true
+        const { done, value } = await this.#batches.next()
+        this.#isFetching = false
+        this.#batchCount++
+        if (done === true) throw new ActorlogError('CLOSED', 'the client is closed')
+        const { records } = value
+        const first = records[0]?.offset ?? 0n
+        // A fixed number of partitions needs no watching, and a new topic shows by its offsets.
+        const follows = this.#fetchedTo !== undefined && first >= this.#fetchedTo
+        if (this.#host.partitions === undefined || !follows) await this.#checkTopic()
+        this.#fetchedTo = (records.at(-1)?.offset ?? first) + 1n
+        this.#notePosition()
+        const taken = { offset: this.offset, input: this.#storedNow() }
+        const repeats = first < (this.offset ?? 0n)
+        this.#records = repeats ? records.filter((record) => !isProcessed(record, taken)) : records
+        this.#host.wake()
+      }
+    } catch (error) {
+      this.#host.fail(error)
+    }
+  }
+
+  /** Records of a new topic, or of keys that new partitions have moved, must not meet the old position and state. */
+  async #checkTopic(): Promise<void> {
+    const { client, program, partitions } = this.#host
+    const { name, id, partitions: before } = this.topic
+    const now = await describeTopic(client, name)
+    if (program.hasState && (partitions ?? now.partitions) > before)
+      throw partitionsChanged(program.name, now, before)
+    if (now.id === id) return
+    const text = `'${name}' was deleted and created again, so the partition starts again`
+    throw new ActorlogError('UNKNOWN_TOPIC_ID', text, { topic: name })
+  }
+}
+
+/** The offset behind `count` committed records from `from` on. */
+async function offsetAfter(
+  { client, partition, signal }: InputHost,
+  topic: string,
+  from: bigint,
+  count: number,
+): Promise<bigint> {
+  if (count === 0) return from
+  const [last] = await client.admin.listOffsets([{ topic, partition }], 'latest', {
+    confirmLeaders: true,
+  })
+  let [after, left] = [from, count]
+  const each = ({ offset }: RawRecord): void => {
+    if (left-- > 0) after = offset + 1n
+  }
+  await readUpTo(client, { topic, partition, from, end: last?.offset ?? from, signal, each })
+  return after
+}

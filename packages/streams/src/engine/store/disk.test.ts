@@ -1,0 +1,116 @@
+// Damaged files are found before LMDB gets them, and whole ones are not taken for damaged.
+import { deepStrictEqual, equal, throws } from 'node:assert/strict'
+import { cpSync, mkdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { searchSize } from '@actorlog/assert/long-tests'
+import { WITH_LMDB } from '@actorlog/assert/wine-limits'
+import t from 'tap'
+import { hashOf } from '../../state/byte-strings.ts'
+import { damageIn, LmdbDisk, loadLmdb } from './disk.ts'
+import { PartitionStore } from './partition-store.ts'
+import { checkRoom } from './state-files.ts'
+
+const HEADERS = [undefined, { version: '2' }, { version: '3' }]
+const root = t.testdir()
+const whole = join(root, 'whole')
+const damage = (path: string) => damageIn(path, async () => {})
+let draws = 0
+const below = (limit: number) => (hashOf(`${draws++} draws`) >>> 4) % limit
+
+function change(disk: LmdbDisk, count: number) {
+  const store = new PartitionStore(disk)
+  for (let done = 0; done < count; done++) {
+    const number = below(300)
+    const key = `${String.fromCharCode(number % 256)}${number}`.padEnd(number % 50 ? 0 : 1500, 'k')
+    const value = `${draws}`.padEnd(below(20) === 0 ? below(12_000) : below(100), 'v')
+    if (below(4) === 0) store.delete(key)
+    else store.put(key, { value, headers: HEADERS[below(3)] })
+  }
+  store.committed(store.takeChanges())
+  store.save('id', 7n)
+}
+
+function copy(name: string) {
+  const path = join(root, name)
+  cpSync(whole, path, { recursive: true })
+  return path
+}
+
+t.test('a file that LMDB has written is whole', WITH_LMDB, async (t) => {
+  const disk = new LmdbDisk(whole, 'first')
+  for (let round = 0; round < searchSize(20, 60); round++) {
+    if (round === 5) disk.clear()
+    change(disk, 1 + below(400))
+    equal(await damage(whole), undefined)
+  }
+  disk.close()
+  t.pass()
+})
+
+t.test('damage to any page is found, or changes nothing', WITH_LMDB, async (t) => {
+  const bytes = readFileSync(join(whole, 'data.mdb'))
+  const original = new LmdbDisk(copy('original'), 'second')
+  const entries = original.range('', Infinity)
+  original.close()
+  let found = 0
+  for (let round = 0; round < searchSize(100, 400); round++) {
+    const path = join(root, `round-${round}`)
+    const damaged = Buffer.from(bytes)
+    const page = 4096 * (round % (bytes.length / 4096))
+    const at = page + below([32, 168, 4096][below(3)] ?? 0)
+    if (below(4) === 0) damaged.fill(below(2) * 255, at, page + 4096)
+    else damaged.writeUInt8(damaged.readUInt8(at) ^ (1 << below(8)), at)
+    mkdirSync(path)
+    writeFileSync(join(path, 'data.mdb'), damaged)
+    if ((await damage(path)) !== undefined) found++
+    else {
+      const disk = new LmdbDisk(path, 'third')
+      // Without its newer meta page, a file is an older copy.
+      if (page >= 8192) deepStrictEqual(disk.range('', Infinity), entries)
+      change(disk, 30)
+      disk.close()
+      equal(await damage(path), undefined)
+    }
+    rmSync(path, { recursive: true })
+  }
+  t.ok(found > 10)
+})
+
+t.test('files that are cut short or foreign are found', WITH_LMDB, async (t) => {
+  const path = copy('cut')
+  for (const size of [20_000, 8192, 100]) {
+    truncateSync(join(path, 'data.mdb'), size)
+    t.match(await damage(path), /cut short/)
+  }
+  const foreign = loadLmdb().open({ path: join(root, 'foreign'), overlappingSync: false })
+  foreign.putSync('theirs', 1)
+  await foreign.close()
+  t.match(await damage(join(root, 'foreign')), /foreign keys/)
+  mkdirSync(join(root, 'nested', 'lock.mdb'), { recursive: true })
+  t.match(await damage(join(root, 'nested')), /directory/)
+  throws(() => checkRoom(root, 2 ** 60), { code: 'ENOSPC' })
+})
+
+// Windows does not shorten a file that is mapped.
+t.test(
+  'a file that is damaged while it is open',
+  { skip: process.platform === 'win32' },
+  async (t) => {
+    for (const file of ['data.mdb', 'lock.mdb']) {
+      for (const content of ['', 'garbage'.repeat(3000)]) {
+        const path = copy(`open-${file}-${content.length}`)
+        const disk = new LmdbDisk(path, 'fourth')
+        disk.range('', 1)
+        writeFileSync(join(path, file), content)
+        t.throws(() => disk.checkOwner(), /its files were changed/)
+        t.throws(() => disk.get('a'), /its files were changed/)
+        disk.close()
+        await new Promise(setImmediate)
+        if (file === 'data.mdb') continue
+        const next = new LmdbDisk(path, 'fifth')
+        t.equal(next.range('', 1).length, 1)
+        next.close()
+      }
+    }
+  },
+)

@@ -1,0 +1,128 @@
+// The records of a changelog, and reading them without owning its partition.
+//
+//   key `progress`   a Progress as JSON; the last record of each commit
+//   any other key    an entry of the store; null once it is deleted
+import type { Client, RecordHeaders, TopicPartition } from '@actorlog/client'
+import { invalid } from '@actorlog/runtime/actors'
+import { type RawRecord, readUpTo } from '../../cluster/read-up-to.ts'
+import { latin1 } from '../../state/byte-strings.ts'
+import type { StoredInput } from '../input/input-position.ts'
+import type { Program, Stored } from '../program/program.ts'
+
+export const PROGRESS = 'progress'
+
+/** Where an input is read from next. Release 0.1.0 wrote only the offset. */
+export interface InputProgress {
+  readonly offset?: string | undefined
+  readonly input?: StoredInput | undefined
+  /** How many processed records lie at or after the offset of the group, if any. */
+  readonly aheadOfGroup?: number | undefined
+}
+
+/** The position in the first input, these fields, and those of the program. */
+export interface Progress extends InputProgress, Readonly<Record<string, unknown>> {
+  /** The further inputs, by name. */
+  readonly others?: Readonly<Record<string, InputProgress>> | undefined
+  /** The number of the store's entries, and their checksum. */
+  readonly slots?: number
+  readonly checksum?: number
+  /** The number of partitions in use, if the program has fixed it. */
+  readonly partitions?: number | undefined
+  /** The keys and values, in base64, of the replies that are sent after this commit. */
+  readonly replies?: readonly (readonly [key: string, value: string])[]
+}
+
+/** The first attempt to find the progress reads so many offsets. */
+const TAIL_OFFSETS = 8n
+const EMPTY = new Uint8Array()
+
+/** Passes the committed records from the offset `from` on; resolves with the offset to continue from. */
+export async function readChangelog(
+  client: Client,
+  place: TopicPartition,
+  from: bigint,
+  each: (key: string, stored: Stored | null) => void,
+  signal?: AbortSignal,
+): Promise<bigint> {
+  // Not the last stable offset: a commit is acknowledged before its marker is written.
+  const end = await endOf(client, place, { confirmLeaders: true })
+  const decode = changelogDecoder()
+  await readUpTo(client, { ...place, from, end, signal, each: (record) => decode(record, each) })
+  return end > from ? end : from
+}
+
+/** The last progress before any open transaction; undefined if there is none. */
+export async function readProgress(
+  client: Client,
+  place: TopicPartition,
+  signal?: AbortSignal,
+): Promise<Progress | undefined> {
+  let progress: Progress | undefined
+  const each = ({ key, value }: RawRecord): void => {
+    if (key !== null && value !== null && latin1(key) === PROGRESS)
+      progress = progressIn(latin1(value))
+  }
+  let end = await endOf(client, place, { isolation: 'read_committed' })
+  for (let span = TAIL_OFFSETS; progress === undefined && end > 0n; span *= 8n) {
+    const from = end > span ? end - span : 0n
+    await readUpTo(client, { ...place, from, end, signal, each })
+    end = from
+  }
+  return progress
+}
+
+export function progressIn(byteString: string): Progress {
+  return JSON.parse(Buffer.from(byteString, 'latin1').toString())
+}
+
+/** What is stored for each of today's inputs, in their order. A new one has nothing; one that is gone is refused. */
+export function progressByInput(
+  { inputs, owner }: Program,
+  progress: Progress = {},
+): Map<string, InputProgress> {
+  const { input, others = {} } = progress
+  // If the only one is gone, `inputPosition` compares it with the one in its place.
+  const first = input !== undefined && inputs.includes(input.name) ? input.name : inputs[0]
+  const names = Object.keys(others)
+  if (input !== undefined && names.length > 0) names.push(input.name)
+  const gone = names.find((name) => !inputs.includes(name))
+  if (gone !== undefined)
+    throw invalid(`'${gone}' is no longer read by ${owner}. For that change, use a new name.`)
+  const stored = new Map(Object.entries(others))
+  return new Map(inputs.map((name) => [name, name === first ? progress : (stored.get(name) ?? {})]))
+}
+
+/** Makes entries of records. Neighbours with the same headers share them. */
+export function changelogDecoder(): (
+  record: RawRecord,
+  each: (key: string, stored: Stored | null) => void,
+) => void {
+  let shared: Record<string, string> = {}
+  let last: [name: string, byteString: string][] = []
+  const headersOf = (headers: RecordHeaders): Stored['headers'] => {
+    if (headers.size === 0) return undefined
+    const pairs = [...headers]
+    const isSame = ([name, bytes]: (typeof pairs)[number], at: number): boolean => {
+      const [lastName, lastBytes] = last[at] ?? []
+      return name === lastName && latin1(bytes ?? EMPTY) === lastBytes
+    }
+    // Bytes are compared, as decoding them costs more.
+    if (pairs.length === last.length && pairs.every(isSame)) return shared
+    last = pairs.map(([name, bytes]) => [name, latin1(bytes ?? EMPTY)])
+    shared = Object.fromEntries(pairs.map(([name]) => [name, headers.get(name) ?? '']))
+    return shared
+  }
+  return ({ key, value, headers }, each) => {
+    if (key === null) return
+    each(latin1(key), value && { value: latin1(value), headers: headersOf(headers) })
+  }
+}
+
+async function endOf(
+  client: Client,
+  place: TopicPartition,
+  options: Parameters<Client['admin']['listOffsets']>[2],
+): Promise<bigint> {
+  const [end] = await client.admin.listOffsets([place], 'latest', options)
+  return end?.offset ?? 0n
+}

@@ -1,0 +1,302 @@
+// The messages of one partition that were taken from the inbox and are not done. Those that are left at a commit are
+// parked in the store, so the inbox's offset moves on past a slow entity, and the next owner finds them.
+//
+// An entity's messages are, in this order: those of its mailbox, and those that are spilled. The store keeps that
+// order, by sequence, also when one is moved to the front.
+import type { Store } from '../../engine/program/program.ts'
+import { WAITING_BYTES_MAX, WAITING_MAX } from '../../messages/limits.ts'
+import type { HandlerCall } from '../handler/handler-context.ts'
+import { numberedKey, numberIn, PARKED } from '../store/records.ts'
+import { decodeMail, encodeMail, type Mail } from './mail.ts'
+import type { SpilledMail } from './spilled-mail.ts'
+
+/** The messages of an entity that is not idle. The first is being handled, is ready, or waits for its next attempt. */
+export interface Mailbox {
+  /** The entity's id, unless the mailbox is that of one read beside it. */
+  readonly name: string
+  first: Mail
+  last: Mail
+  count: number
+  /** Of these, the ones that handlers have sent. */
+  fromHandlers: number
+  /** The highest sequence that it has had. Spilled messages have higher ones. */
+  highest: number
+  call: HandlerCall | undefined
+  /** The idempotency key of the message whose handler has begun last. */
+  key: string | undefined
+}
+
+/** Messages that wait behind another get this share of the room, so that other entities can still begin. */
+const FOLLOWERS_SHARE = 1 / 2
+/** About what is stored beside an id and an envelope. */
+const PARKED_OVERHEAD_BYTES = 100
+
+/** Mailboxes by id. */
+export class Mailboxes {
+  /** The messages that are done since this owner began. */
+  finished = 0
+  /** The mailboxes that do not count against the concurrency, as they wait for messages. */
+  suspended = 0
+  readonly #store: Store
+  readonly #spilled: SpilledMail
+  readonly #concurrency: number
+  readonly #byName = new Map<string, Mailbox>()
+  /** Those whose first message can be handled, in two lists so that taking one moves no other. */
+  #ready: Mailbox[] = []
+  #readyLater: Mailbox[] = []
+  readonly #toPark = new Set<Mail>()
+  #toParkBytes = 0
+  #count = 0
+  #bytes = 0
+
+  constructor(store: Store, spilled: SpilledMail, concurrency: number) {
+    this.#store = store
+    this.#spilled = spilled
+    this.#concurrency = concurrency
+    for (const [key, { value }] of store.range(PARKED, Number.POSITIVE_INFINITY))
+      this.#keep({ ...decodeMail(value, numberIn(key, PARKED)), storedIn: 'parked' })
+    this.#toPark.clear()
+    this.#toParkBytes = 0
+  }
+
+  /** What `park` would add to the next transaction. */
+  get unparkedBytes(): number {
+    return this.#toParkBytes
+  }
+
+  /** With those that are spilled. */
+  get count(): number {
+    return this.#count + this.#spilled.count
+  }
+
+  /** The number of mailboxes. */
+  get size(): number {
+    return this.#byName.size
+  }
+
+  get isFull(): boolean {
+    return this.count >= WAITING_MAX || this.#bytes + this.#spilled.bytes >= WAITING_BYTES_MAX
+  }
+
+  /** Whether a message for an idle entity would be handled at once. */
+  get canBegin(): boolean {
+    return this.#byName.size - this.suspended < this.#concurrency && this.hasRoom()
+  }
+
+  /** Whether the first message of any has failed before. */
+  get isRetrying(): boolean {
+    for (const { first } of this.#byName.values()) if (first.attempts > 0) return true
+    return false
+  }
+
+  get hasReady(): boolean {
+    return this.#ready.length + this.#readyLater.length > 0
+  }
+
+  get all(): Iterable<Mailbox> {
+    return this.#byName.values()
+  }
+
+  hasRoom(share = 1): boolean {
+    return this.#count < WAITING_MAX * share && this.#bytes < WAITING_BYTES_MAX * share
+  }
+
+  of(id: string): Mailbox | undefined {
+    return this.#byName.get(id)
+  }
+
+  /** Whether the entity has any message that is not done. */
+  has(id: string): boolean {
+    return this.#byName.has(id) || this.#spilled.has(id, 0)
+  }
+
+  /** `isAwaited`: what waits for this message may be holding the room that it lacks, so it is taken regardless. */
+  add(mail: Mail, isAwaited: boolean): void {
+    if (mail.isRead === true) return this.#keep(mail)
+    const mailbox = this.#byName.get(mail.id)
+    const followsSpilled = this.#spilled.has(mail.id, mailbox?.highest ?? 0)
+    const fits =
+      mailbox === undefined
+        ? isAwaited || this.canBegin
+        : this.hasRoom(FOLLOWERS_SHARE) || (isAwaited && mailbox.fromHandlers === 0)
+    if (fits && !followsSpilled) return this.#keep(mail)
+    this.#spilled.add(mail, mailbox === undefined && !followsSpilled)
+    if (isAwaited && mailbox === undefined) this.#keep(this.#spilled.takeQueued(mail.id))
+  }
+
+  makeReady(mailbox: Mailbox): void {
+    this.#readyLater.push(mailbox)
+  }
+
+  /** Undoes `takeReady`. */
+  putBack(mailbox: Mailbox): void {
+    this.#ready.push(mailbox)
+  }
+
+  takeReady(): Mailbox | undefined {
+    if (!this.hasReady && this.#spilled.count > 0 && this.canBegin)
+      this.#keep(this.#spilled.takeQueued())
+    if (this.#ready.length === 0 && this.#readyLater.length > 0)
+      [this.#ready, this.#readyLater] = [this.#readyLater.reverse(), this.#ready]
+    return this.#ready.pop()
+  }
+
+  /** The first message is done. */
+  finish(mailbox: Mailbox): void {
+    const { first } = mailbox
+    this.finished++
+    this.#forget(mailbox, first)
+    if (first.isRead !== true) this.#refill(mailbox, first.next)
+    mailbox.call = undefined
+    if (first.next === undefined) return void this.#byName.delete(mailbox.name)
+    mailbox.first = first.next
+    this.makeReady(mailbox)
+  }
+
+  /** The first message stays, with one attempt more. */
+  countAttempt(mailbox: Mailbox): void {
+    mailbox.call = undefined
+    mailbox.first.attempts++
+    this.#willPark(mailbox.first)
+  }
+
+  /** The message is stored again with the next commit, unless it is done. */
+  changed(mail: Mail): void {
+    if (this.#byName.get(nameOf(mail))?.first === mail) this.#willPark(mail)
+  }
+
+  /** Removes a message, if it still waits behind another. */
+  remove(id: string, sequence: number): Mail | undefined {
+    const mailbox = this.#byName.get(id)
+    if (mailbox === undefined || mailbox.first.sequence === sequence) return undefined
+    const mail = unlink(mailbox, sequence)
+    if (mail === undefined) return this.#spilled.remove(id, sequence)
+    this.#forget(mailbox, mail)
+    this.#refill(mailbox, mailbox.first)
+    return mail
+  }
+
+  /** Makes a message the first, ahead of one that has not begun. False if the entity has no such message. */
+  moveToFront(mailbox: Mailbox, sequence: number): boolean {
+    const { first } = mailbox
+    if (first.sequence === sequence) return true
+    const unlinked = sequence > mailbox.highest ? undefined : unlink(mailbox, sequence)
+    // It stays among the spilled ones in the store: a parked message is older than all of those.
+    const mail = unlinked ?? this.#spilled.get(first.id, sequence)
+    if (mail === undefined) return false
+    if (unlinked === undefined) this.#countIn(mailbox, mail, 1)
+    mail.next = first
+    mailbox.first = mail
+    return true
+  }
+
+  /** Spills all messages of an entity that is not ready or running. They stay there until it is queued or opened. */
+  close(mailbox: Mailbox): void {
+    for (let mail: Mail | undefined = mailbox.first; mail !== undefined; mail = mail.next) {
+      this.#forget(mailbox, mail)
+      this.#spilled.add(mail, false)
+    }
+    this.#byName.delete(mailbox.name)
+  }
+
+  /** The mailbox, not yet ready, of an entity whose messages are all spilled. */
+  open(id: string): Mailbox | undefined {
+    const mail = this.#spilled.takeQueued(id)
+    return mail && this.#create(mail)
+  }
+
+  /** Before a commit, or earlier. */
+  park(): void {
+    for (const mail of this.#toPark) {
+      if (mail.storedIn === 'spilled') this.#spilled.replace(mail)
+      else this.#store.put(numberedKey(PARKED, mail.sequence), { value: encodeMail(mail) })
+      mail.storedIn ??= 'parked'
+    }
+    this.#toPark.clear()
+    this.#toParkBytes = 0
+  }
+
+  /** The next owner finds a busy entity by a parked message, so one must be among `left`, if it has any. */
+  #refill(mailbox: Mailbox, left: Mail | undefined): void {
+    const moved: Mail[] = []
+    for (let mail = left; mail !== undefined; mail = mail.next) {
+      if (mail.storedIn !== 'spilled') return
+      moved.push(mail)
+    }
+    const next = this.#spilled.takeNext(mailbox.first.id, mailbox.highest)
+    const known = moved.find(({ sequence }) => sequence === next?.sequence)
+    if (known === undefined) return this.#keep(next)
+    this.#countIn(mailbox, known, -1)
+    known.storedIn = undefined
+    this.#countIn(mailbox, known, 1)
+    mailbox.highest = known.sequence
+    this.#willPark(known)
+  }
+
+  #willPark(mail: Mail): void {
+    if (this.#toPark.size < this.#toPark.add(mail).size) this.#toParkBytes += parkedBytes(mail)
+  }
+
+  #keep(mail: Mail | undefined): void {
+    if (mail === undefined) return
+    const mailbox = this.#byName.get(nameOf(mail))
+    if (mailbox === undefined) return this.makeReady(this.#create(mail))
+    mailbox.last.next = mail
+    mailbox.last = mail
+    mailbox.highest = mail.sequence
+    this.#countIn(mailbox, mail, 1)
+    this.#willPark(mail)
+  }
+
+  #create(mail: Mail): Mailbox {
+    const mailbox: Mailbox = {
+      name: nameOf(mail),
+      first: mail,
+      last: mail,
+      count: 0,
+      fromHandlers: 0,
+      highest: mail.sequence,
+      call: undefined,
+      key: undefined,
+    }
+    this.#byName.set(mailbox.name, mailbox)
+    this.#countIn(mailbox, mail, 1)
+    this.#willPark(mail)
+    return mailbox
+  }
+
+  #countIn(mailbox: Mailbox, mail: Mail, change: 1 | -1): void {
+    mailbox.count += change
+    if (mail.causedAt !== undefined) mailbox.fromHandlers += change
+    if (mail.storedIn === 'spilled') return
+    this.#count += change
+    this.#bytes += change * mail.envelope.length
+  }
+
+  #forget(mailbox: Mailbox, mail: Mail): void {
+    this.#countIn(mailbox, mail, -1)
+    if (this.#toPark.delete(mail)) this.#toParkBytes -= parkedBytes(mail)
+    if (mail.storedIn === 'parked') this.#store.delete(numberedKey(PARKED, mail.sequence))
+    else if (mail.storedIn === 'spilled') this.#spilled.remove(mail.id, mail.sequence)
+  }
+}
+
+function parkedBytes({ id, envelope }: Mail): number {
+  return id.length + envelope.length + PARKED_OVERHEAD_BYTES
+}
+
+/** No id has a NUL. */
+function nameOf({ id, sequence, isRead }: Mail): string {
+  return isRead === true ? `${id}\0${sequence}` : id
+}
+
+/** Takes a message other than the first out of the list. */
+function unlink(mailbox: Mailbox, sequence: number): Mail | undefined {
+  let before = mailbox.first
+  while (before.next !== undefined && before.next.sequence !== sequence) before = before.next
+  const mail = before.next
+  if (mail === undefined) return undefined
+  before.next = mail.next
+  if (mailbox.last === mail) mailbox.last = before
+  return mail
+}

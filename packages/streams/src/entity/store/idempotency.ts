@@ -1,0 +1,119 @@
+// The outcomes of the calls with an idempotency key, in one partition.
+import { ActorError } from '@actorlog/runtime/actors'
+import type { Store } from '../../engine/program/program.ts'
+import { type Fingerprint, fingerprintOf, fingerprintOfCall } from '../../state/values.ts'
+import {
+  EXPIRY,
+  errorOutcome,
+  type Invocation,
+  idempotencyKeyOf,
+  isFailure,
+  namesIn,
+} from './records.ts'
+import { Schedule } from './schedule.ts'
+
+/** A call with a key, before its handler can change the arguments. */
+export interface KeyedCall {
+  readonly key: string
+  readonly fingerprint: Fingerprint
+  readonly attempt: number
+}
+
+interface Remembered {
+  readonly legacy: number
+  /** Undefined if the first release with entities has stored it. */
+  readonly canonical: number | undefined
+  readonly attempt: number
+  readonly expiresAt: number
+  readonly serial: number
+  readonly outcome: string
+}
+
+const EXPIRIES_MAX = 256
+const BUSY_MS = 600_000
+
+/** Undefined for a call without a key. */
+export function keyedCallOf(id: string, invocation: Invocation): KeyedCall | undefined {
+  const { idempotencyKey, message, args, attempt } = invocation
+  if (idempotencyKey === undefined) return undefined
+  // A handler that runs again may compute other arguments for the ask that it has made already.
+  const fingerprint =
+    attempt === undefined ? fingerprintOfCall(message, args) : fingerprintOf(message)
+  return { key: idempotencyKeyOf(id, idempotencyKey), fingerprint, attempt: attempt ?? 0 }
+}
+
+/** Outcomes by entity and key, each until it expires. */
+export class Idempotency {
+  readonly #store: Store
+  readonly #schedule: Schedule
+  readonly #keepMs: number
+
+  constructor(store: Store, keepMs: number) {
+    this.#store = store
+    this.#schedule = new Schedule(store, EXPIRY)
+    this.#keepMs = keepMs
+  }
+
+  get nextAt(): number {
+    return this.#schedule.nextAt
+  }
+
+  /** The outcome of the first call with this key. A refusal if that was another call. */
+  recall({ key, fingerprint, attempt }: KeyedCall, now: number): string | undefined {
+    const known = this.#get(key)
+    if (known === undefined || known.expiresAt <= now) return undefined
+    if (known.canonical === undefined && known.legacy !== fingerprint.legacy) {
+      const text =
+        'The idempotency key was used for another message or other arguments, or for these with their fields in another order.'
+      return errorOutcome(new ActorError('ACTOR_INVALID_ARGUMENT', text, { outcome: 'unknown' }))
+    }
+    if (known.canonical !== undefined && known.canonical !== fingerprint.canonical) {
+      const text = 'The idempotency key was used for another message, or other arguments.'
+      return errorOutcome(
+        new ActorError('ACTOR_INVALID_ARGUMENT', text, { outcome: 'not-written' }),
+      )
+    }
+    // The next attempt of a handler may ask again for what has failed.
+    return isFailure(known.outcome) && attempt > known.attempt ? undefined : known.outcome
+  }
+
+  remember(
+    { key, fingerprint, attempt }: KeyedCall,
+    outcome: string,
+    now: number,
+    serial: number,
+  ): void {
+    const known = this.#get(key)
+    if (known !== undefined) this.#schedule.remove(known.expiresAt, known.serial)
+    const expiresAt = now + this.#keepMs
+    const { legacy, canonical } = fingerprint
+    this.#store.put(key, {
+      value: `${JSON.stringify([legacy, attempt, expiresAt, serial, canonical])}${outcome}`,
+    })
+    this.#schedule.add(expiresAt, serial, key)
+  }
+
+  /**
+   * Deletes some of the keys that expired by `time`; returns whether there were any. `busyAt` gives the present time
+   * for an entity with waiting messages, which may still repeat a key.
+   */
+  expire(time: number, busyAt: (id: string) => number | undefined): boolean {
+    const due = this.#schedule.takeEntries(time, EXPIRIES_MAX)
+    for (const [, serial, key] of due) {
+      // It was used again since its deletion was put off.
+      if (this.#get(key)?.serial !== serial) continue
+      const now = busyAt(namesIn(key)[0])
+      if (now === undefined) this.#store.delete(key)
+      else this.#schedule.add(now + BUSY_MS, serial, key)
+    }
+    return due.length > 0
+  }
+
+  #get(key: string): Remembered | undefined {
+    const value = this.#store.get(key)?.value
+    if (value === undefined) return undefined
+    const end = value.indexOf(']') + 1
+    const [legacy, attempt, expiresAt, serial, canonical] = JSON.parse(value.slice(0, end))
+    return { legacy, canonical, attempt, expiresAt, serial, outcome: value.slice(end) }
+  }
+}

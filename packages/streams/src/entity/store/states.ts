@@ -1,0 +1,163 @@
+// The states of one partition's entities. Each handler gets a copy that is decoded for it, so a throw leaves nothing
+// to undo, and an idle entity is nothing but its entry in the store.
+import { invalid, messageOf } from '@actorlog/runtime/actors'
+import type { Store, Stored } from '../../engine/program/program.ts'
+import { isFromNewerCode } from '../../state/deserialize-value.ts'
+import { checkStorable } from '../../state/storable.ts'
+import { checkSize, decodeValue, encodeValue } from '../../state/values.ts'
+import {
+  type CurrentShape,
+  shapeHeaders,
+  storedShape,
+  upgraded,
+  type Versioning,
+} from '../../state/versions.ts'
+import { type EntityProgress, labelOf, stateKey } from './records.ts'
+import { WriteWatch } from './write-watch.ts'
+
+/** A copy of a state, and the entry that it was made of. */
+export interface LoadedState {
+  readonly id: string
+  readonly key: string
+  readonly stored: Stored | undefined
+  state: unknown
+  /** For a state that is not stored yet, while its handler runs. */
+  watch: WriteWatch | undefined
+  /** The encoded state that the handler got, if that is read-only or the state is new. */
+  given: string | undefined
+}
+
+/** A state that only other code can use. */
+export interface UnusableState {
+  readonly reason: 'version' | 'encoding'
+  readonly error: unknown
+}
+
+/** States by id. */
+export class States {
+  count: number
+  /** Of all states that were ever stored. */
+  highestVersion: number
+  readonly #store: Store
+  readonly #kind: string
+  readonly #shape: CurrentShape
+  readonly #headers: Record<string, string>
+  /** An entity needs no entry while its state is this one, and nothing has been assigned to it. */
+  readonly #initial: string
+  /** The handlers that have changed a new state. They are taken to do so again, as watching them is slow. */
+  readonly #writers = new Set<string>()
+
+  constructor(
+    store: Store,
+    kind: string,
+    create: () => unknown,
+    versioning: Versioning,
+    progress: Partial<EntityProgress>,
+  ) {
+    const owner = `the entity '${kind}'`
+    const initial = (): object => {
+      const state = create()
+      if (typeof state === 'object' && state !== null && !('then' in state)) return state
+      throw invalid(`'state' of ${owner} must return an object, such as { balance: 0 }.`)
+    }
+    const state = initial()
+    checkStorable(state, owner)
+    const fields = Object.keys(state)
+    this.count = progress.entities ?? 0
+    this.highestVersion = (this.count > 0 ? progress.version : undefined) ?? versioning.version
+    this.#store = store
+    this.#kind = kind
+    this.#shape = { ...versioning, owner, fields, initial }
+    this.#headers = shapeHeaders({ version: versioning.version, fields })
+    this.#initial = encodeValue(state)
+  }
+
+  /** Throws if the state is damaged. */
+  find(id: string): LoadedState | UnusableState {
+    const key = stateKey(id)
+    const stored = this.#store.get(key)
+    const error = stored && this.#versionError(id, stored)
+    if (error !== undefined) return { reason: 'version', error }
+    try {
+      const state = stored && decodeValue(stored.value)
+      return { id, key, stored, state, watch: undefined, given: undefined }
+    } catch (cause) {
+      if (isFromNewerCode(cause)) return { reason: 'encoding', error: cause }
+      throw invalid(`The state of ${labelOf(this.#kind, id)} cannot be read: ${messageOf(cause)}`)
+    }
+  }
+
+  /** False if the entity would have to wait for other code. */
+  isUsable(id: string): boolean {
+    try {
+      return !('reason' in this.find(id))
+    } catch {
+      // Its handler fails with that.
+      return true
+    }
+  }
+
+  /** Makes the state what a handler expects. This runs the user's `state` or `migrate`. */
+  prepare(loaded: LoadedState, handler: string, isReadOnly: boolean): void {
+    const { stored } = loaded
+    if (stored === undefined) {
+      loaded.given = encodeValue(this.#shape.initial())
+      // A copy too, as `state()` may return objects that it shares.
+      loaded.state = decodeValue(loaded.given)
+      if (!isReadOnly && !this.#writers.has(handler)) loaded.watch = new WriteWatch(loaded.state)
+      return
+    }
+    if (!this.#isCurrent(stored))
+      loaded.state = upgraded(loaded.state, storedShape(stored.headers), this.#shape)
+    if (isReadOnly) loaded.given = encodeValue(loaded.state)
+  }
+
+  /** After a read-only handler. */
+  checkUnchanged({ id, state, given }: LoadedState, handler: string): void {
+    if (encodeValue(state) === given) return
+    const label = labelOf(this.#kind, id)
+    throw invalid(`The handler '${handler}' is read-only, but has changed the state of ${label}.`)
+  }
+
+  /** What to store after a handler; undefined if nothing has changed. Throws if the state cannot be stored. */
+  encode({ id, stored, state, watch }: LoadedState, handler: string): string | undefined {
+    const label = labelOf(this.#kind, id)
+    checkStorable(state, label)
+    const value = encodeValue(state)
+    checkSize(value.length, `The state of ${label}`)
+    if (stored === undefined && value !== this.#initial) this.#writers.add(handler)
+    const isSame =
+      stored === undefined
+        ? value === this.#initial && watch?.mayBeWritten === false
+        : value === stored.value && this.#isCurrent(stored)
+    return isSame ? undefined : value
+  }
+
+  /** At least those of its record in the changelog. */
+  bytesOf({ key }: LoadedState, value: string): number {
+    return key.length + value.length + Buffer.byteLength(JSON.stringify(this.#headers))
+  }
+
+  /** Null deletes the state. */
+  save({ key, stored }: LoadedState, value: string | null): void {
+    if (value === null) this.#store.delete(key)
+    else this.#store.put(key, { value, headers: this.#headers })
+    this.count += Number(value !== null) - Number(stored !== undefined)
+    if (value !== null) this.highestVersion = Math.max(this.highestVersion, this.#shape.version)
+  }
+
+  #versionError(id: string, stored: Stored): Error | undefined {
+    if (stored.headers?.['version'] === this.#headers['version']) return undefined
+    const { version, migrate } = this.#shape
+    const found = storedShape(stored.headers).version
+    const text = `The state of ${labelOf(this.#kind, id)} was stored with version ${found}`
+    if (found > version) return invalid(`${text}, and this code has version ${version}.`)
+    if (found === version || migrate !== undefined) return undefined
+    return invalid(`${text}. For version ${version} it needs 'migrate'.`)
+  }
+
+  #isCurrent({ headers }: Stored): boolean {
+    const current = this.#headers
+    return headers?.['fields'] === current['fields'] && headers?.['version'] === current['version']
+  }
+}

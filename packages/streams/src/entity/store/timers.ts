@@ -1,0 +1,101 @@
+// The timers of one partition. A timer that has fired keeps its entry until its message is done, so it can still be
+// cancelled or replaced while that message waits.
+import type { TraceHeaders } from '../../cluster/tracing.ts'
+import type { Store } from '../../engine/program/program.ts'
+import { decodeValue, encodeValue } from '../../state/values.ts'
+import { DUE, type Firing, namesIn, type StoredTimer, timerKey } from './records.ts'
+import { Schedule } from './schedule.ts'
+
+const FIRINGS_MAX = 256
+
+/** A timer that has become due. */
+interface Fired {
+  readonly id: string
+  readonly firing: Firing
+  readonly dueAt: number
+  readonly trace: TraceHeaders | undefined
+}
+
+/** Timers by entity and name. */
+export class Timers {
+  count: number
+  readonly #store: Store
+  readonly #schedule: Schedule
+
+  constructor(store: Store, count: number) {
+    this.count = count
+    this.#store = store
+    this.#schedule = new Schedule(store, DUE)
+  }
+
+  get nextAt(): number {
+    return this.#schedule.nextAt
+  }
+
+  /** The timer, unless it was cancelled or replaced since it fired. Throws if it cannot be decoded. */
+  current(id: string, { timer: name, serial }: Firing): StoredTimer | undefined {
+    const timer = decodeValue<StoredTimer | undefined>(this.storedOf(id, name))
+    return timer?.serial === serial ? timer : undefined
+  }
+
+  /** Its encoded form; empty if there is none. */
+  storedOf(id: string, name: string): string {
+    return this.#store.get(timerKey(id, name))?.value ?? ''
+  }
+
+  set(id: string, name: string, timer: StoredTimer): void {
+    const key = timerKey(id, name)
+    this.#remove(key)
+    this.#store.put(key, { value: encodeValue(timer) })
+    this.#schedule.add(timer.dueAt, timer.serial, key)
+    this.count++
+  }
+
+  cancel(id: string, name: string): void {
+    this.#remove(timerKey(id, name))
+  }
+
+  cancelAll(id: string): void {
+    if (this.count === 0) return
+    for (const [key] of this.#store.range(timerKey(id, ''), Number.POSITIVE_INFINITY))
+      this.#remove(key)
+  }
+
+  /** Some of the timers that are due, the earliest first. */
+  fire(time: number): Fired[] {
+    return this.#schedule.takeEntries(time, FIRINGS_MAX).map(([dueAt, serial, key]) => {
+      const [id, timer] = namesIn(key)
+      return { id, firing: { timer, serial }, dueAt, trace: this.#get(key)?.trace ?? undefined }
+    })
+  }
+
+  /**
+   * The message of a timer is done: it ends, or is set for its next interval. Only the intervals that its handler has
+   * taken itself, `busyMs`, are left out: the entity could never catch up with those.
+   */
+  finish(id: string, firing: Firing, busyMs: number): void {
+    const timer = this.current(id, firing)
+    if (timer === undefined) return
+    const { dueAt, intervalMs } = timer
+    if (intervalMs === null) return this.cancel(id, firing.timer)
+    const intervals = Math.max(1, Math.floor(busyMs / intervalMs) + 1)
+    this.set(id, firing.timer, { ...timer, dueAt: dueAt + intervals * intervalMs })
+  }
+
+  /** Undefined also if it cannot be decoded, which is its entity's trouble when it is due. */
+  #get(key: string): StoredTimer | undefined {
+    try {
+      return decodeValue<StoredTimer | undefined>(this.#store.get(key)?.value ?? '')
+    } catch {
+      return undefined
+    }
+  }
+
+  #remove(key: string): void {
+    if (this.#store.get(key) === undefined) return
+    const timer = this.#get(key)
+    if (timer !== undefined) this.#schedule.remove(timer.dueAt, timer.serial)
+    this.#store.delete(key)
+    this.count--
+  }
+}

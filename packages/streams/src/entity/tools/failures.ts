@@ -1,0 +1,164 @@
+// The messages of a kind that have failed, and a person's decision to retry or skip them. For tools, like `reading.ts`.
+import type { CallOptions, Client } from '@actorlog/client'
+import type { Stored } from '../../engine/program/program.ts'
+import { readChangelog, readProgress } from '../../engine/store/read-changelog.ts'
+import { namesOf, partitionOf } from '../../messages/topics.ts'
+import { recordPartOf } from '../../state/byte-strings.ts'
+import { decodeValue } from '../../state/values.ts'
+import {
+  type Command,
+  decodeParked,
+  encodeCommand,
+  HELD,
+  type Hold,
+  numberIn,
+  PARKED,
+} from '../store/records.ts'
+import {
+  type DeadLetter,
+  type DeadLetterChoice,
+  invocationIn,
+  type KindAccess,
+  openDeadLetters,
+  settleDeadLetters,
+} from './dead-letters.ts'
+import { partitionCount, withinLimits } from './reading.ts'
+
+/** The first message of an entity, which holds up its others. */
+export interface BlockedMessage {
+  /** It waits for other code, or for its next attempt. */
+  readonly status: 'held' | 'retrying'
+  readonly id: string
+  /** Tells it from the entity's other messages. */
+  readonly sequence: number
+  readonly message: string
+  readonly error: string
+  /** Only if it is retrying. */
+  readonly attempts: number | undefined
+  /** Only if it is held: since when, and when it is given up, in ms since 1970. */
+  readonly since: number | undefined
+  readonly until: number | undefined
+}
+
+/** What has failed in a kind, and nobody has dealt with. */
+export interface EntityFailures {
+  readonly blocked: readonly BlockedMessage[]
+  readonly deadLetters: readonly DeadLetter[]
+  /** Also those beyond the `limit`. */
+  readonly blockedCount: number
+  readonly deadLetterCount: number
+}
+
+/** Without any field, everything of the kind. `offsets` chooses only dead letters. */
+export interface FailureChoice extends DeadLetterChoice {
+  /** Only blocked messages; a number means the one with this sequence. */
+  readonly blocked?: true | number | undefined
+}
+
+/** The numbers of dead letters that were dealt with, and of blocked messages whose entities were told. */
+export interface SettledFailures {
+  readonly deadLetters: number
+  readonly blocked: number
+}
+
+/**
+ * Reads all dead letters, and the changelog's partitions that have blocked messages. `from` and `limit` cut both lists.
+ */
+export function listEntityFailures(
+  client: Client,
+  kind: string,
+  options: CallOptions & {
+    readonly id?: string | undefined
+    readonly from?: number
+    readonly limit: number
+  },
+): Promise<EntityFailures> {
+  const { id, from = 0, limit } = options
+  return withinLimits(client, options, async (signal) => {
+    const access = { client, kind, signal, partitions: await partitionCount(client, kind) }
+    const blocked = await blockedMessages(access, id)
+    const { items, total } = await openDeadLetters(access, { id }, { from, limit })
+    return {
+      blocked: blocked.slice(from, from + limit),
+      deadLetters: items,
+      blockedCount: blocked.length,
+      deadLetterCount: total,
+    }
+  })
+}
+
+/**
+ * 'retry' sends each dead letter to its entity again, once, and has a blocked message attempted now. 'skip' takes a
+ * dead letter off the list, and makes a blocked message one. The latter happens when a process runs the entity.
+ */
+export function settleEntityFailures(
+  client: Client,
+  kind: string,
+  command: Command['command'],
+  choice: FailureChoice,
+  options: CallOptions = {},
+): Promise<SettledFailures> {
+  return withinLimits(client, options, async (signal) => {
+    const access = { client, kind, signal, partitions: await partitionCount(client, kind) }
+    // Looked up first, and told last: neither half may act on what the other has caused.
+    const found = choice.offsets === undefined ? await blockedMessages(access, choice.id) : []
+    const blocked = found.filter(
+      ({ sequence }) => typeof choice.blocked !== 'number' || sequence === choice.blocked,
+    )
+    const deadLetters =
+      choice.blocked === undefined ? await settleDeadLetters(access, command, choice) : 0
+    if (blocked.length > 0) {
+      await using producer = client.producer()
+      const commands = blocked.map(({ id, sequence }) => ({
+        partition: partitionOf(id, access.partitions),
+        key: id,
+        value: recordPartOf(encodeCommand({ command, sequence })),
+      }))
+      await producer.sendAll(namesOf(kind).inbox, commands, { signal })
+    }
+    return { deadLetters, blocked: blocked.length }
+  })
+}
+
+async function blockedMessages(
+  { client, kind, partitions, signal }: KindAccess,
+  id: string | undefined,
+): Promise<BlockedMessage[]> {
+  const found = new Map<string, BlockedMessage>()
+  for (let partition = 0; partition < partitions; partition++) {
+    if (id !== undefined && partition !== partitionOf(id, partitions)) continue
+    const place = { topic: namesOf(kind).changelog, partition }
+    const progress = await readProgress(client, place, signal)
+    const { waiting, held, isRetrying, nextRetryAt } = progress ?? {}
+    // Mere backlog is no reason to read a whole partition. The first release with entities has no `nextRetryAt`.
+    if (!waiting || (!held && !isRetrying && nextRetryAt === null)) continue
+    const each = (key: string, stored: Stored | null): void => {
+      const blocked = stored === null ? undefined : blockedIn(key, stored.value)
+      if (blocked === undefined) found.delete(`${partition} ${key}`)
+      else if (blocked.id === (id ?? blocked.id)) found.set(`${partition} ${key}`, blocked)
+    }
+    await readChangelog(client, place, 0n, each, signal)
+  }
+  return [...found.values()]
+}
+
+function blockedIn(key: string, value: string): BlockedMessage | undefined {
+  if (key.startsWith(HELD)) {
+    const { id, sequence, message, error, since, until } = decodeValue<Hold>(value)
+    const times = { since, until: until ?? undefined }
+    return { status: 'held', id, sequence, message, error, attempts: undefined, ...times }
+  }
+  if (!key.startsWith(PARKED)) return undefined
+  const [parked, envelope] = decodeParked(value)
+  if (parked.attempts === 0) return undefined
+  return {
+    status: 'retrying',
+    id: parked.id,
+    sequence: numberIn(key, PARKED),
+    message: invocationIn(envelope)?.message ?? '',
+    error: parked.error ?? '',
+    attempts: parked.attempts,
+    since: undefined,
+    until: undefined,
+  }
+}

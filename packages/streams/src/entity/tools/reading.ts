@@ -1,0 +1,243 @@
+// What is committed of entities, for tools. It needs neither their code nor a process that runs them.
+import { type CallOptions, type Client, Deadline, type GroupDescription } from '@actorlog/client'
+import { codeOf } from '@actorlog/runtime/actors'
+import { describeTopic } from '../../cluster/topics.ts'
+import type { Stored } from '../../engine/program/program.ts'
+import {
+  type InputProgress,
+  readChangelog,
+  readProgress,
+} from '../../engine/store/read-changelog.ts'
+import { checkName, ID_BYTES_MAX } from '../../messages/limits.ts'
+import { kindOfInbox, namesOf, partitionOf } from '../../messages/topics.ts'
+import { textIn } from '../../state/byte-strings.ts'
+import { decodeValue } from '../../state/values.ts'
+import { storedShape } from '../../state/versions.ts'
+import {
+  decodeParked,
+  type EntityFigures,
+  type EntityProgress,
+  type Hold,
+  holdKey,
+  PARKED,
+  type StoredTimer,
+  spilledPrefix,
+  stateKey,
+  timerKey,
+} from '../store/records.ts'
+
+/** The figures of a partition, or of a kind. */
+export interface EntityTotals extends EntityFigures {
+  /** The records in the inbox that were not taken yet. */
+  readonly backlog: number
+  /** The entities that wait for other code. */
+  readonly held: number
+  /** When the first timer is due, in ms since 1970. */
+  readonly nextTimerAt: number | undefined
+}
+
+/** A partition, and the member of the group that has it. */
+export interface EntityPartitionDescription extends EntityTotals {
+  readonly partition: number
+  readonly owner:
+    | { readonly memberId: string; readonly clientId: string; readonly host: string }
+    | undefined
+}
+
+/** A kind, with the sums of its partitions. */
+export interface EntityKindDescription extends EntityTotals {
+  readonly name: string
+  readonly partitions: readonly EntityPartitionDescription[]
+}
+
+/** A timer; one that repeats has an interval. */
+export interface EntityTimerDescription {
+  readonly name: string
+  readonly message: string
+  readonly args: readonly unknown[]
+  readonly dueAt: number
+  readonly intervalMs: number | undefined
+}
+
+/** What is stored of one entity. */
+export interface EntityDescription {
+  readonly name: string
+  readonly id: string
+  readonly partition: number
+  /** As it was stored, so not migrated; undefined, like `version`, if there is none. */
+  readonly state: unknown
+  readonly version: number | undefined
+  /** The earliest first. */
+  readonly timers: readonly EntityTimerDescription[]
+  readonly waiting: number
+  /** Why its messages wait for other code, if they do. */
+  readonly held: string | undefined
+}
+
+/** The names of the kinds that have topics, in order. */
+export async function listEntityKinds(
+  client: Client,
+  options: CallOptions = {},
+): Promise<string[]> {
+  const topics = await client.admin.listTopics(options)
+  return topics.flatMap(({ name }) => kindOfInbox(name) ?? []).sort()
+}
+
+/** Reads the last records of each changelog partition. Rejects with UNKNOWN_TOPIC_OR_PARTITION for an unknown kind. */
+export function describeEntityKind(
+  client: Client,
+  name: string,
+  options: CallOptions = {},
+): Promise<EntityKindDescription> {
+  return withinLimits(client, options, async (signal) => {
+    const { group, inbox, changelog: topic } = namesOf(name)
+    const length = await partitionCount(client, name)
+    const numbers = Array.from({ length }, (_, partition) => partition)
+    const progresses = await Promise.all(
+      numbers.map((partition) => readProgress(client, { topic, partition }, signal)),
+    )
+    const described = await describeGroup(client, group, signal)
+    const ends = await client.admin.listOffsets(
+      numbers.map((partition) => ({ topic: inbox, partition })),
+      'latest',
+      { signal },
+    )
+    const partitions = numbers.map((partition): EntityPartitionDescription => {
+      const isHere = (place: { topic: string; partition: number }): boolean =>
+        place.topic === inbox && place.partition === partition
+      const figures: Partial<EntityProgress> & InputProgress = progresses[partition] ?? {}
+      const member = described?.members.find(({ assignment }) => assignment.some(isHere))
+      const { committed, lag } = described?.offsets.find(isHere) ?? {}
+      const taken = BigInt(figures.offset ?? 0)
+      const end = ends.find(isHere)?.offset ?? taken
+      // The lag leaves markers out. What was committed after the figures were read still counts as backlog.
+      const moved = (committed ?? taken) - taken
+      const correction = moved < 0n ? -BigInt(figures.aheadOfGroup ?? 0) : moved
+      const backlog = lag === undefined ? end - taken : lag + correction
+      return {
+        partition,
+        owner: member && {
+          memberId: member.memberId,
+          clientId: member.clientId,
+          host: member.clientHost,
+        },
+        ...totalsOf([
+          {
+            ...figures,
+            backlog: Math.max(0, Number(backlog)),
+            nextTimerAt: figures.nextTimerAt ?? undefined,
+          },
+        ]),
+      }
+    })
+    return { name, ...totalsOf(partitions), partitions }
+  })
+}
+
+/** Reads the entity's partition of the changelog from its start. */
+export function readEntity(
+  client: Client,
+  name: string,
+  id: string,
+  options: CallOptions = {},
+): Promise<EntityDescription> {
+  return withinLimits(client, options, async (signal) => {
+    checkName(id, 'The id of an entity', ID_BYTES_MAX)
+    const partition = partitionOf(id, await partitionCount(client, name))
+    const [ofState, ofHold, ofTimers] = [stateKey(id), holdKey(id), timerKey(id, '')]
+    const own = new Map<string, Stored>()
+    const ofSpilled = spilledPrefix(id)
+    const isWaiting = (key: string): boolean => key.startsWith(PARKED) || key.startsWith(ofSpilled)
+    const each = (key: string, stored: Stored | null): void => {
+      if (stored === null) own.delete(key)
+      else if (
+        key === ofState ||
+        key === ofHold ||
+        key.startsWith(ofTimers) ||
+        key.startsWith(ofSpilled)
+      )
+        own.set(key, stored)
+      else if (key.startsWith(PARKED) && decodeParked(stored.value)[0].id === id)
+        own.set(key, stored)
+    }
+    await readChangelog(client, { topic: namesOf(name).changelog, partition }, 0n, each, signal)
+    const timers = [...own]
+      .filter(([key]) => key.startsWith(ofTimers))
+      .map(([key, { value }]): EntityTimerDescription => {
+        const { message, args, dueAt, intervalMs } = decodeValue<StoredTimer>(value)
+        return {
+          name: textIn(key.slice(ofTimers.length)),
+          message,
+          args,
+          dueAt,
+          intervalMs: intervalMs ?? undefined,
+        }
+      })
+    const [stored, hold] = [own.get(ofState), own.get(ofHold)]
+    return {
+      name,
+      id,
+      partition,
+      state: stored && decodeValue(stored.value),
+      version: stored && storedShape(stored.headers).version,
+      timers: timers.sort((a, b) => a.dueAt - b.dueAt),
+      waiting: [...own.keys()].filter(isWaiting).length,
+      held: hold && decodeValue<Hold>(hold.value).error,
+    }
+  })
+}
+
+function totalsOf(parts: readonly Partial<EntityTotals>[]): EntityTotals {
+  const sum = (name: keyof EntityTotals): number =>
+    parts.reduce((total, part) => total + (part[name] ?? 0), 0)
+  const times = parts.flatMap(({ nextTimerAt }) => nextTimerAt ?? [])
+  return {
+    backlog: sum('backlog'),
+    entities: sum('entities'),
+    timers: sum('timers'),
+    waiting: sum('waiting'),
+    held: sum('held'),
+    handled: sum('handled'),
+    failed: sum('failed'),
+    deadLetters: sum('deadLetters'),
+    nextTimerAt: times.length === 0 ? undefined : Math.min(...times),
+  }
+}
+
+/** The number of partitions that the ids of a kind are spread over. */
+export async function partitionCount(client: Client, kind: string): Promise<number> {
+  const { inbox, changelog, replies } = namesOf(kind)
+  const topics = await Promise.all(
+    [inbox, changelog, replies].map((name) => describeTopic(client, name)),
+  )
+  return Math.min(...topics.map(({ partitions }) => partitions))
+}
+
+/** Undefined if no process has run the kind yet. */
+async function describeGroup(
+  client: Client,
+  group: string,
+  signal: AbortSignal,
+): Promise<GroupDescription | undefined> {
+  try {
+    return (await client.admin.describeGroups([group], { allPartitions: true, signal }))[0]
+  } catch (error) {
+    if (codeOf(error) === 'GROUP_ID_NOT_FOUND') return undefined
+    throw error
+  }
+}
+
+/** Without a `timeout` there is none, as a changelog may be long. */
+export async function withinLimits<Result>(
+  { doors }: Client,
+  options: CallOptions,
+  work: (signal: AbortSignal) => Promise<Result>,
+): Promise<Result> {
+  const ended = new AbortController()
+  const deadline = new Deadline(doors, options, Number.MAX_SAFE_INTEGER)
+  try {
+    return await deadline.race(() => work(ended.signal))
+  } finally {
+    ended.abort()
+  }
+}

@@ -1,0 +1,171 @@
+// The topics that the handlers of one partition write to. A record that its topic refuses would abort every
+// transaction of the partition, so it is found out before, and fails only its handler.
+import {
+  ActorlogError,
+  type AnyTopic,
+  type Client,
+  type RawRecord as RawOutput,
+} from '@actorlog/client'
+import { codeOf, invalid } from '@actorlog/runtime/actors'
+import { describeSettings } from '../cluster/own-topics.ts'
+import { ensureTopic } from '../cluster/topics.ts'
+import { checkNotRefused } from '../engine/commit/refusals.ts'
+import { type Kind, namesOf, partitionOf, prepareKind } from '../messages/topics.ts'
+
+/** A record of `this.send`, with an upper bound of its size. */
+export interface SizedRecord {
+  readonly topic: string
+  readonly record: RawOutput
+  readonly sizeBytes: number
+}
+
+interface TopicRules {
+  readonly given: AnyTopic | string
+  readonly partitions: number
+  /** False without the right to read its settings. */
+  readonly isDescribed: boolean
+  readonly bytesMax: number
+  readonly needsKey: boolean
+  readonly beforeMsMax: number
+  readonly afterMsMax: number
+}
+
+const BATCH_HEADER_BYTES = 61
+const RETRY_MS = 500
+
+/** Looks each kind and topic up once, and creates what is missing. */
+export class Destinations {
+  readonly #client: Client
+  readonly #signal: AbortSignal
+  readonly #kinds = new Map<string, number>()
+  readonly #topics = new Map<string, TopicRules>()
+  readonly #lookups = new Map<string, Promise<void>>()
+
+  /** A kind of entity names itself, with the partitions that it uses. */
+  constructor(client: Client, signal: AbortSignal, kind?: string, partitions = 1) {
+    this.#client = client
+    this.#signal = signal
+    if (kind !== undefined) this.#kinds.set(kind, partitions)
+  }
+
+  /** Undefined if the kind is known. */
+  prepareKind(kind: Kind): Promise<void> | undefined {
+    if (this.#kinds.has(kind.name)) return undefined
+    return this.#lookUp(`kind ${kind.name}`, async () => {
+      const partitions = await prepareKind(this.#client, kind)
+      await checkWritable(this.#client, namesOf(kind.name).inbox)
+      this.#kinds.set(kind.name, partitions)
+    })
+  }
+
+  /** Undefined if the topic is known. A missing one is created as its `topic()` value says. */
+  prepareTopic(topic: AnyTopic | string): Promise<void> | undefined {
+    const name = typeof topic === 'string' ? topic : topic.name
+    if (this.#topics.has(name)) return undefined
+    return this.#lookUp(`topic ${name}`, async () => {
+      this.#topics.set(name, await rulesOf(this.#client, topic))
+    })
+  }
+
+  isPrepared(topic: string): boolean {
+    return this.#topics.has(topic)
+  }
+
+  /** The kind must be prepared. */
+  partitionOf(kind: string, id: string): number {
+    return partitionOf(id, this.#kinds.get(kind) ?? 1)
+  }
+
+  /** Throws if its topic, which must be prepared, would refuse the record. */
+  check({ topic, record, sizeBytes }: SizedRecord): void {
+    const flaw = flawOf(
+      this.#topics.get(topic),
+      record,
+      sizeBytes,
+      this.#client.doors.clock.timestamp(),
+    )
+    if (flaw === undefined) {
+      if (this.#topics.get(topic)?.isDescribed !== true)
+        checkNotRefused(this.#client, topic, sizeBytes, record)
+      return
+    }
+    // The topic may have been changed by the next attempt.
+    void this.#lookUp(`topic ${topic}`, async () => {
+      const given = this.#topics.get(topic)?.given ?? topic
+      this.#topics.set(topic, await rulesOf(this.#client, given))
+    })
+    throw invalid(`The topic '${topic}' would refuse the record: ${flaw}.`)
+  }
+
+  #lookUp(name: string, lookUp: () => Promise<void>): Promise<void> {
+    let running = this.#lookups.get(name)
+    if (running === undefined) {
+      running = this.#patiently(lookUp)
+      this.#lookups.set(name, running)
+      const forget = (): void => void this.#lookups.delete(name)
+      // A failure belongs to the handlers that wait for it.
+      running.then(forget, forget)
+    }
+    return running
+  }
+
+  /** An outage of the cluster is no fault of the handler. */
+  async #patiently(lookUp: () => Promise<void>): Promise<void> {
+    for (;;) {
+      try {
+        return await lookUp()
+      } catch (error) {
+        if (REFUSAL.test(codeOf(error) ?? '') || this.#signal.aborted) throw error
+      }
+      await new Promise<void>((resolve) => this.#client.doors.timer(RETRY_MS, resolve))
+    }
+  }
+}
+
+const REFUSAL = /AUTHORIZATION|POLICY|INVALID_(TOPIC|ARGUMENT|CONFIG|PARTITIONS|REPLICATION)|CLOSED/
+
+async function rulesOf(client: Client, given: AnyTopic | string): Promise<TopicRules> {
+  const topic = typeof given === 'string' ? { name: given } : given
+  const { name, partitions } = await ensureTopic(client, topic)
+  const [settings = []] = await Promise.all([
+    describeSettings(client, name),
+    checkWritable(client, name),
+  ])
+  const setting = (key: string): string | undefined =>
+    settings.find((each) => each.name === key)?.value ?? undefined
+  const limit = (key: string): number => Number(setting(key) ?? Number.POSITIVE_INFINITY)
+  return {
+    given,
+    partitions,
+    isDescribed: settings.length > 0,
+    bytesMax: limit('max.message.bytes'),
+    needsKey: setting('cleanup.policy')?.includes('compact') === true,
+    beforeMsMax: limit('message.timestamp.before.max.ms'),
+    afterMsMax: limit('message.timestamp.after.max.ms'),
+  }
+}
+
+async function checkWritable(client: Client, topic: string): Promise<void> {
+  const [{ operations = [] } = {}] = await client.admin.describeTopicAccess([topic])
+  // A broker that does not tell names no operation at all.
+  if (operations.length === 0 || operations.includes('write')) return
+  const text = `${topic}: writing to the topic is not allowed`
+  throw new ActorlogError('TOPIC_AUTHORIZATION_FAILED', text, { topic, hint: 'allow Write on it' })
+}
+
+function flawOf(
+  rules: TopicRules | undefined,
+  record: RawOutput,
+  sizeBytes: number,
+  now: number,
+): string | undefined {
+  if (rules === undefined) return undefined
+  const aheadMs = Number(record.timestamp ?? now) - now
+  if ((record.partition ?? 0) >= rules.partitions) return `it has no partition ${record.partition}`
+  if (sizeBytes + BATCH_HEADER_BYTES > rules.bytesMax)
+    return `its max.message.bytes is ${rules.bytesMax}`
+  if (rules.needsKey && (record.key ?? null) === null) return 'it is compacted, and needs a key'
+  if (aheadMs > rules.afterMsMax || -aheadMs > rules.beforeMsMax)
+    return 'the timestamp is too far from now'
+  return undefined
+}

@@ -1,0 +1,45 @@
+// A tell that is part of a transaction: from a handler, or from the step of a processor. Pure.
+import type { RawRecord as RawOutput } from '@actorlog/client'
+import { ActorError } from '@actorlog/runtime/actors'
+import type { TraceHeaders } from '../cluster/tracing.ts'
+import type { Invocation } from '../entity/store/records.ts'
+import { recordPartOf } from '../state/byte-strings.ts'
+import { checkSize, encodeValue } from '../state/values.ts'
+import type { Target } from './ref.ts'
+import { namesOf } from './topics.ts'
+
+/** A tell that is encoded, so that its arguments can no longer change. */
+export interface Told {
+  readonly target: Target
+  readonly envelope: string
+  readonly trace: TraceHeaders | undefined
+}
+
+/** The record's value for a message; throws if it cannot be sent. */
+export function envelopeOf(target: Target, invocation: Invocation): string {
+  if (target.idempotencyKey !== undefined) invocation.idempotencyKey = target.idempotencyKey
+  const envelope = encodeMessage(invocation)
+  checkSize(envelope.length, `The message '${invocation.message}'`)
+  return envelope
+}
+
+function encodeMessage(invocation: Invocation): string {
+  try {
+    return encodeValue(invocation)
+  } catch (error) {
+    if (!(error instanceof ActorError)) throw error
+    throw new ActorError(error.code, error.message, { cause: error.cause, outcome: 'not-written' })
+  }
+}
+
+/** The arguments of `Task.send`. `partition` is that of the target's id. */
+export function inboxRecordOf(
+  { target, envelope, trace }: Told,
+  partition: number,
+): [topic: string, record: RawOutput] {
+  const record = { partition, key: target.id, value: recordPartOf(envelope) }
+  return [
+    namesOf(target.kind.name).inbox,
+    trace === undefined ? record : { ...record, headers: trace },
+  ]
+}

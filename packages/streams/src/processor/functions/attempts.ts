@@ -1,0 +1,177 @@
+// One attempt at a step: decodes its record, calls the user's functions, and hands over what they have sent.
+import { partitionOfKey } from '@actorlog/bytes'
+import { type AnyTopic, codec } from '@actorlog/client'
+import { type HandlerOrigin, invalid, isThenable, traceHandler } from '@actorlog/runtime/actors'
+import { inTrace } from '../../cluster/tracing.ts'
+import { bytesOf } from '../../state/byte-strings.ts'
+import {
+  type DecodedRecord,
+  decoded,
+  eventTimeOf,
+  invalidRecord,
+  prepareDecode,
+  rekeyed,
+} from '../records/decoding.ts'
+import { encodeRecord, keyIn, keyText } from '../records/repartition-record.ts'
+import { handlerOf, keyShown, placeOf, type RecordStep, type Step } from '../records/steps.ts'
+import type { ProcessorSettings } from '../settings.ts'
+import type { KeyedSteps } from './keyed-steps.ts'
+import { StepContext } from './step-context.ts'
+
+/** Where `keyBy` sends a record. */
+export interface Repartitioning {
+  readonly partitions: number
+  /** How far the record's source has come. */
+  streamTime(topic: string): number
+}
+
+const RAW = { name: '', key: codec.raw, value: codec.raw }
+
+/** Its fields are read only after a failure. */
+class StepOrigin implements HandlerOrigin {
+  readonly #settings: ProcessorSettings
+  readonly #step: Step
+
+  constructor(settings: ProcessorSettings, step: Step) {
+    this.#settings = settings
+    this.#step = step
+  }
+
+  get name(): string {
+    return this.#settings.name
+  }
+
+  get id(): string {
+    return keyShown(this.#step, this.#settings.repartition !== undefined)
+  }
+
+  get handler(): string {
+    return handlerOf(this.#step)
+  }
+
+  get input(): string {
+    return placeOf(this.#step)
+  }
+}
+
+/** One for each task. */
+export class Attempts {
+  readonly #settings: ProcessorSettings
+  readonly #keyed: KeyedSteps
+  readonly #repartitioning: Repartitioning
+  #context: StepContext
+
+  constructor(keyed: KeyedSteps, repartitioning: Repartitioning) {
+    this.#settings = keyed.settings
+    this.#keyed = keyed
+    this.#repartitioning = repartitioning
+    this.#context = new StepContext(keyed.host)
+  }
+
+  /** Undefined if the step is done at once. If it throws or rejects, call `failed`. `number` counts from 1. */
+  attempt(step: Step, number: number): Promise<void> | undefined {
+    const { task, effects } = this.#keyed.host
+    const context = this.#context
+    context.begin(step, number)
+    const result = traceHandler(task.thread, new StepOrigin(this.#settings, step), () =>
+      inTrace(context.trace, () => this.#perform(context, step)),
+    )
+    const waiting = isThenable(result)
+      ? task.thread.inTime(handlerOf(step), result).then(() => effects.prepare())
+      : effects.prepare()
+    return waiting === undefined ? this.#end(step) : waiting.then(() => this.#end(step))
+  }
+
+  /** The attempt has no effects, whatever its function goes on to do. */
+  failed(): void {
+    const { timestamp, lookupTime } = this.#context
+    this.#keyed.host.effects.discard()
+    this.#context.hasFailed = true
+    this.#context = Object.assign(new StepContext(this.#keyed.host), { timestamp, lookupTime })
+  }
+
+  /** Hands over what a function has sent after it returned. */
+  async complete(): Promise<void> {
+    const { effects, task } = this.#keyed.host
+    try {
+      await effects.prepare()
+      effects.apply('\0', this.#context)
+    } catch (error) {
+      effects.discard()
+      const actor = { name: this.#settings.name, id: `${task.partition}` }
+      task.thread.report({ type: 'actorFailed', ...actor, handler: 'send', error, isAsk: false })
+    }
+  }
+
+  #end({ queue }: Step): undefined {
+    this.#keyed.host.effects.apply(queue, this.#context)
+    this.#context.step = undefined
+    return undefined
+  }
+
+  #perform(context: StepContext, step: Step): unknown {
+    if (step.kind === 'closed') return this.#keyed.close(context, step)
+    if (step.kind === 'timer') return this.#keyed.fire(context, step)
+    const { inputs, owner } = this.#settings
+    const { raw, decoded: record } = step
+    const topic =
+      inputs[0].name === raw.topic ? inputs[0] : inputs.find(({ name }) => name === raw.topic)
+    if (topic === undefined)
+      return this.#invalid(context, step, invalid(`it was not written by ${owner}`))
+    step.decoded = undefined
+    if (record !== undefined) return this.#handle(context, step, topic, record)
+    return context.next(prepareDecode(topic, raw, this.#keyed.host.task.signal), () => {
+      let again: DecodedRecord
+      try {
+        again = this.#decode(step, topic)
+        // It was invalid, and other code may know better.
+        if (!Number.isFinite(step.time) && this.#settings.usesTime)
+          context.time = eventTimeOf(this.#settings.steps.timestamp?.(again) ?? raw.timestamp)
+      } catch (error) {
+        return this.#invalid(context, step, error)
+      }
+      return this.#handle(context, step, topic, again)
+    })
+  }
+
+  #decode({ kind, key, raw }: RecordStep, topic: AnyTopic): DecodedRecord {
+    const isRekeyed = kind === 'record' && key !== null && this.#settings.repartition !== undefined
+    return isRekeyed ? rekeyed(topic, raw, keyIn(key)) : decoded(topic, raw)
+  }
+
+  #handle(context: StepContext, step: RecordStep, topic: AnyTopic, record: DecodedRecord): unknown {
+    if (step.kind === 'keyBy') {
+      const key = this.#settings.steps.keyBy?.call(context, record)
+      return context.next(key, (it) => this.#repartition(context, step, it))
+    }
+    const copy = (): DecodedRecord => this.#decode(step, topic)
+    return this.#keyed.handle(context, { step, record, time: context.time, copy })
+  }
+
+  #repartition(context: StepContext, step: RecordStep, given: unknown): unknown {
+    let key: string
+    try {
+      key = keyText(given)
+    } catch (error) {
+      return this.#invalid(context, step, error)
+    }
+    const { raw } = step
+    const { partitions } = this.#repartitioning
+    const partition = partitionOfKey(bytesOf(key), partitions)
+    const streamTime = this.#repartitioning.streamTime(raw.topic)
+    const value = encodeRecord({ raw, key, time: context.time, streamTime })
+    return this.#keyed.host.effects.sendOwn(
+      this.#settings.repartition ?? '',
+      partition,
+      value,
+      raw.headers,
+    )
+  }
+
+  #invalid(context: StepContext, { raw }: RecordStep, error: unknown): unknown {
+    const { steps } = this.#settings
+    const hint = "to go past such records, give the processor the function 'invalid'"
+    if (steps.invalid === undefined) throw invalidRecord(raw, error, hint)
+    return steps.invalid.call(context, decoded(RAW, raw), error)
+  }
+}

@@ -1,0 +1,108 @@
+// Joins the records of two inputs that have the same key, and event times at most `within` apart.
+//
+// The records of one key and time share a slot. Its window is that time alone while a partner can come in order. Then
+// `unmatched` is called, and the window is extended by `within`: so a record that is not late finds all its partners.
+
+import { isThenable } from '@actorlog/runtime/actors'
+import { type DecodedRecord, decoded, prepareDecode, rekeyed } from '../records/decoding.ts'
+import { keyIn } from '../records/repartition-record.ts'
+import { type SessionWindowing, type Slot, slotOf } from '../records/windows.ts'
+import { type PlainRecord, plainRecord, rawRecord } from '../store/blocked-records.ts'
+import type { Handled, KeyedSteps } from './keyed-steps.ts'
+import type { StepContext } from './step-context.ts'
+
+interface Kept {
+  readonly records: { readonly record: PlainRecord; isMatched: boolean }[]
+}
+
+export function joinRecord(
+  keyed: KeyedSteps,
+  context: StepContext,
+  { step: { key, raw }, record, time, copy }: Handled,
+  windowing: SessionWindowing,
+): unknown {
+  const { state, settings } = keyed
+  const { steps, inputs } = settings
+  // Records without a key have nothing in common.
+  if (key === null) return steps.unmatched?.call(context, record)
+  const partners: { readonly record: PlainRecord; readonly time: number }[] = []
+  for (const slot of state.windows?.slotsOf(key) ?? []) {
+    const start = slot.window?.start ?? time
+    const kept = Math.abs(start - time) <= windowing.gapMs ? state.find<Kept>(slot) : undefined
+    for (const each of kept?.records ?? []) {
+      if (each.record.topic === raw.topic) continue
+      partners.push({ record: each.record, time: start })
+      if (each.isMatched || steps.unmatched === undefined) continue
+      each.isMatched = true
+      state.put(slot, kept)
+    }
+  }
+  const end = steps.unmatched === undefined ? time + windowing.gapMs : time
+  const slot = slotOf(windowing, key, { start: time, end })
+  const { records = [] } = state.find<Kept>(slot) ?? {}
+  records.push({ record: plainRecord(raw), isMatched: partners.length > 0 })
+  state.put(slot, { records })
+  partners.sort((a, b) => a.time - b.time)
+  return inTurn(context, partners, (partner) =>
+    withDecoded(keyed, context, partner.record, key, (other) => {
+      const own = partner === partners[0] ? record : copy()
+      context.time = Math.max(time, partner.time)
+      context.timestamp = Math.max(raw.timestamp.getTime(), other.timestamp.getTime())
+      const isLeft = raw.topic === inputs[0].name
+      return steps.join?.call(context, isLeft ? own : other, isLeft ? other : own)
+    }),
+  )
+}
+
+/** No partner in order can come for the records of this slot any more. */
+export function closeJoined(
+  keyed: KeyedSteps,
+  context: StepContext,
+  slot: Slot,
+  windowing: SessionWindowing,
+): unknown {
+  const { state, settings } = keyed
+  const { key, window } = slot
+  if (key === null || window === undefined || window.end > window.start) return state.delete(slot)
+  const { records = [] } = state.take<Kept>(slot) ?? {}
+  const extended = slotOf(windowing, key, { ...window, end: window.start + windowing.gapMs })
+  state.put(extended, { records: [...(state.find<Kept>(extended)?.records ?? []), ...records] })
+  const lone = records.filter(({ isMatched }) => !isMatched)
+  return inTurn(context, lone, ({ record }) =>
+    withDecoded(keyed, context, record, key, (each) => {
+      context.key = each.key
+      context.timestamp = each.timestamp.getTime()
+      return settings.steps.unmatched?.call(context, each)
+    }),
+  )
+}
+
+function withDecoded(
+  { settings, host }: KeyedSteps,
+  context: StepContext,
+  plain: PlainRecord,
+  key: string,
+  next: (record: DecodedRecord) => unknown,
+): unknown {
+  const topic = settings.inputs.find(({ name }) => name === plain.topic) ?? settings.inputs[0]
+  const raw = rawRecord(plain)
+  return context.next(prepareDecode(topic, raw, host.task.signal), () =>
+    next(
+      settings.repartition === undefined ? decoded(topic, raw) : rekeyed(topic, raw, keyIn(key)),
+    ),
+  )
+}
+
+function inTurn<Item>(
+  context: StepContext,
+  items: readonly Item[],
+  each: (item: Item) => unknown,
+  from = 0,
+): unknown {
+  for (let at = from; at < items.length; at++) {
+    const item = items[at]
+    const result = item && each(item)
+    if (isThenable(result)) return context.next(result, () => inTurn(context, items, each, at + 1))
+  }
+  return undefined
+}

@@ -1,0 +1,166 @@
+// Calls a processor's functions with the states of a key: in each window of a record, when one closes, and for a timer.
+import { invalid, isThenable } from '@actorlog/runtime/actors'
+import { bytesOf } from '../../state/byte-strings.ts'
+import { isPlainObject } from '../../state/storable.ts'
+import type { DecodedRecord } from '../records/decoding.ts'
+import { keyIn } from '../records/repartition-record.ts'
+import type { CloseStep, RecordStep, TimerStep } from '../records/steps.ts'
+import {
+  limitOf,
+  type Slot,
+  slotOf,
+  type TimeWindow,
+  timeOf,
+  windowsAt,
+} from '../records/windows.ts'
+import type { ProcessorSettings } from '../settings.ts'
+import { type KeyedState, waitForOtherCode } from '../store/keyed-state.ts'
+import { closeJoined, joinRecord } from './join.ts'
+import type { ContextHost, StepContext } from './step-context.ts'
+
+/** A record that is decoded. `copy` decodes it again, since the state of each window may keep it. */
+export interface Handled {
+  readonly step: RecordStep
+  readonly record: DecodedRecord
+  readonly time: number
+  readonly copy: () => DecodedRecord
+}
+
+/** The part of a task that has state. What its methods return is awaited if it is a promise. */
+export class KeyedSteps {
+  readonly settings: ProcessorSettings
+  readonly state: KeyedState
+  readonly host: ContextHost
+
+  constructor(settings: ProcessorSettings, state: KeyedState, host: ContextHost) {
+    this.settings = settings
+    this.state = state
+    this.host = host
+  }
+
+  handle(context: StepContext, handled: Handled): unknown {
+    const { windowing, steps } = this.settings
+    const { step, record, time } = handled
+    const { key, closedUpTo } = step
+    context.key = record.key
+    if (windowing === undefined)
+      return this.#process(context, record, slotOf(windowing, key, undefined))
+    if ('gapMs' in windowing) {
+      const alone = { window: { start: time, end: time }, merged: [] }
+      const found = steps.join
+        ? undefined
+        : this.state.windows?.sessionAt(key, time, windowing.gapMs)
+      const { window, merged } = found ?? alone
+      if (limitOf(windowing, window) <= closedUpTo) return this.#late(context, handled, [window])
+      if (steps.join !== undefined) return joinRecord(this, context, handled, windowing)
+      return this.#inSession(context, record, slotOf(windowing, key, window), merged)
+    }
+    const windows = windowsAt(windowing, time)
+    if ((windows[0]?.end ?? 0) > closedUpTo) return this.#inWindows(context, handled, windows, 0)
+    const missed = windows.filter(({ end }) => end <= closedUpTo)
+    return context.next(this.#late(context, handled, missed), () =>
+      this.#inWindows(context, handled, windows, missed.length),
+    )
+  }
+
+  close(context: StepContext, { slot }: CloseStep): unknown {
+    const { steps, windowing } = this.settings
+    const { window } = slot
+    if ((steps.closed ?? steps.unmatched) === undefined || !window || !windowing)
+      return this.state.delete(slot)
+    const last = timeOf(windowing, limitOf(windowing, window))
+    context.window = window
+    context.time = context.lookupTime = last
+    // A result belongs to its window in the next processor too. An own event time may be none that a topic accepts.
+    if (steps.timestamp === undefined) context.timestamp = Math.max(0, last)
+    if ('gapMs' in windowing && steps.join) return closeJoined(this, context, slot, windowing)
+    const state = this.state.take(slot)
+    return this.#withKey(context, slot.key, (key) =>
+      steps.closed?.call(context, state, { ...window, key }),
+    )
+  }
+
+  fire(context: StepContext, { key, at, timer }: TimerStep): unknown {
+    const { handlers, steps, owner } = this.settings
+    const { timers, task } = this.host
+    const slot = slotOf(undefined, key, undefined)
+    if (timer === undefined) {
+      this.state.delete(slot)
+      return timers?.used(key, undefined)
+    }
+    const handler = handlers.get(timer.message)
+    if (handler === undefined)
+      throw waitForOtherCode(invalid(`There is no handler '${timer.message}' in 'on' of ${owner}.`))
+    const { args = [] } = timers?.take(key, task.client.doors.clock.timestamp()) ?? {}
+    context.isDeleted = false
+    return this.#withKey(context, key, () => {
+      const state = steps.state && this.state.touch(slot)
+      return context.next(handler.call(context, state, ...args), () => {
+        timers?.finish(key, context.busyMs)
+        return context.isDeleted ? this.#processed(context, slot) : timers?.keep(key, at)
+      })
+    })
+  }
+
+  #withKey(context: StepContext, key: string | null, next: (key: unknown) => unknown): unknown {
+    const { repartition, inputs } = this.settings
+    const [{ key: codec }] = inputs
+    const isNew = repartition !== undefined && key !== null
+    const bytes = key === null ? null : bytesOf(key)
+    return context.next(isNew || codec.prepareDecode?.(bytes, this.host.task.signal), () => {
+      context.key = isNew ? keyIn(key) : codec.decode(bytes)
+      return next(context.key)
+    })
+  }
+
+  #inWindows(context: StepContext, handled: Handled, windows: TimeWindow[], from: number): unknown {
+    for (let at = from; at < windows.length; at++) {
+      const slot = slotOf(this.settings.windowing, handled.step.key, windows[at])
+      const result = this.#process(context, at === 0 ? handled.record : handled.copy(), slot)
+      if (isThenable(result))
+        return context.next(result, () => this.#inWindows(context, handled, windows, at + 1))
+    }
+    return undefined
+  }
+
+  #inSession(
+    context: StepContext,
+    record: DecodedRecord,
+    slot: Slot,
+    merged: readonly Slot[],
+  ): unknown {
+    const { steps, owner } = this.settings
+    const [earlier, later] = merged.map((each) => this.state.take(each))
+    context.window = slot.window
+    return context.next(later && steps.merge?.call(context, earlier, later), (result) => {
+      if (isPlainObject(result) && result !== earlier)
+        throw invalid(
+          `'merge' of ${owner} must change its first state in place, and return no other.`,
+        )
+      if (earlier !== undefined) this.state.put(slot, earlier)
+      return this.#process(context, record, slot)
+    })
+  }
+
+  #process(context: StepContext, record: DecodedRecord, slot: Slot): unknown {
+    const { steps } = this.settings
+    context.window = slot.window
+    context.isDeleted = false
+    const result = steps.process?.call(context, steps.state && this.state.touch(slot), record)
+    if (!isThenable(result)) return this.#processed(context, slot)
+    return context.next(result, () => this.#processed(context, slot))
+  }
+
+  #processed(context: StepContext, slot: Slot): void {
+    if (context.isDeleted && this.settings.isStateful) this.state.delete(slot)
+    this.host.timers?.used(slot.key, context.isDeleted ? undefined : context.now)
+  }
+
+  #late(context: StepContext, { step, record }: Handled, missed: readonly TimeWindow[]): unknown {
+    const { late } = this.settings.steps
+    context.window = missed.at(-1)
+    return late === undefined
+      ? this.host.effects.drop(step.raw)
+      : late.call(context, record, missed)
+  }
+}

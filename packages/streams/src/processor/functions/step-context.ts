@@ -1,0 +1,214 @@
+// `this` in a processor's functions.
+import type { AnyTopic, Duration, ProducerRecord } from '@actorlog/client'
+import { invalid, isThenable } from '@actorlog/runtime/actors'
+import type { RawRecord } from '../../cluster/read-up-to.ts'
+import { activeTrace, type TraceHeaders, traceIn } from '../../cluster/tracing.ts'
+import type { Task } from '../../engine/program/program.ts'
+import { checkName, NAME_BYTES_MAX } from '../../messages/limits.ts'
+import { refOf, type Sender } from '../../messages/ref.ts'
+import { envelopeOf } from '../../messages/tells.ts'
+import type { Kind } from '../../messages/topics.ts'
+import type { Table } from '../options.ts'
+import { ORIGIN } from '../records/origin.ts'
+import type { Step } from '../records/steps.ts'
+import type { TimeWindow } from '../records/windows.ts'
+import type { KeyTimers, TimerOrder } from '../store/key-timers.ts'
+import type { TableReader } from '../tables/table-reader.ts'
+import type { Cause, StepEffects } from './step-effects.ts'
+
+/** What the contexts of a task share. */
+export interface ContextHost {
+  readonly task: Task
+  readonly tables: readonly TableReader[]
+  readonly effects: StepEffects
+  readonly timers: KeyTimers | undefined
+}
+
+interface Timer {
+  readonly name: string
+  cancel(): void
+}
+
+type SetTimer = (delay: Duration, message: string, ...args: unknown[]) => Timer
+
+/** The default of a topic's message.timestamp.after.max.ms. */
+const AHEAD_MS_MAX = 3_600_000
+const DONE = Promise.resolve()
+
+/** The steps set its fields before each call. It is replaced when a step fails, whose function may still run. */
+export class StepContext implements Cause {
+  readonly partition: number
+  readonly tables: Readonly<Record<string, Table<unknown, unknown>>>
+  key: unknown
+  window: TimeWindow | undefined
+  attempt = 1
+  /** The step that is running. */
+  step: Step | undefined
+  raw: RawRecord | undefined
+  isClosing = false
+  time: number = Number.NaN
+  /** The time at which tables are looked up. */
+  lookupTime: number = Number.NEGATIVE_INFINITY
+  /** The default timestamp of outputs, if a topic would accept it. */
+  timestamp: number = Number.NaN
+  /** The trace context of the current record. */
+  trace: TraceHeaders | undefined
+  isDeleted = false
+  hasFailed = false
+  readonly #host: ContextHost
+  #now: number | undefined
+  /** When the running timer began, by the wall clock. */
+  #beganAt = 0
+
+  constructor(host: ContextHost) {
+    this.partition = host.task.partition
+    this.#host = host
+    this.tables = Object.fromEntries(
+      host.tables.map((table) => [
+        table.settings.name,
+        { get: (key: unknown) => table.get(key, this.lookupTime) },
+      ]),
+    )
+  }
+
+  get now(): number {
+    if (this.#now !== undefined) return this.#now
+    const { step, raw } = this
+    const clock = this.#host.task.client.doors.clock.timestamp()
+    const stamped = raw?.timestamp.getTime() ?? -1
+    this.#now = stamped >= 0 ? Math.min(stamped, clock) : clock
+    if (step?.kind === 'timer') this.#now = step.at
+    if (step?.kind === 'record') this.#now = Math.max(this.#now, step.at)
+    return this.#now
+  }
+
+  /** How long the running timer has taken. */
+  get busyMs(): number {
+    return Math.max(0, Math.floor(this.#host.task.client.doors.clock.timestamp() - this.#beganAt))
+  }
+
+  /** The next calls are for this step. */
+  begin(step: Step, attempt: number): void {
+    this.step = step
+    this.attempt = attempt
+    this.key = undefined
+    this.window = undefined
+    this.isClosing = step.kind === 'closed'
+    this.#now = undefined
+    // A result does not belong to the record that happens to close its window.
+    this.raw = undefined
+    this.trace = undefined
+    if (step.kind === 'closed') return
+    this.time = this.timestamp = step.at
+    if (step.kind === 'timer') {
+      this.#beganAt = this.#host.task.client.doors.clock.timestamp()
+      return
+    }
+    const { raw } = step
+    this.raw = raw
+    this.time = step.time
+    this.lookupTime = step.lookupTime
+    this.timestamp = raw.timestamp.getTime()
+    if (raw.headers.size > 1 || (raw.headers.size === 1 && raw.headers.getAll(ORIGIN).length === 0))
+      this.trace = traceIn(raw.headers)
+  }
+
+  /**
+   * Calls `next` with the value: at once, since a promise for each record would cost more than the record, or when it
+   * resolves. What follows a function that has failed by its timeout is left out.
+   */
+  next(value: unknown, next: (value: unknown) => unknown): unknown {
+    if (!isThenable(value)) return next(value)
+    return Promise.resolve(value).then((result) => (this.hasFailed ? undefined : next(result)))
+  }
+
+  send(topic: AnyTopic | string, record: ProducerRecord<unknown, unknown>): void {
+    this.#check()
+    const { timestamp } = this
+    const { task, effects } = this.#host
+    const latest = task.client.doors.clock.timestamp() + AHEAD_MS_MAX
+    const isAccepted = timestamp >= 0 && timestamp < latest
+    effects.send(topic, record, isAccepted ? Math.floor(timestamp) : undefined, this.#trace())
+    // A function that has returned may have left work behind, which the next commit takes.
+    if (this.step === undefined) task.afterCommit(() => {})
+  }
+
+  entity(definition: { readonly entity: Kind }, id: string): unknown {
+    const sender: Sender = {
+      tell: (target, message, args) => {
+        this.#check()
+        const envelope = envelopeOf(target, { message, args, causedAt: this.now })
+        this.#host.effects.tell({ target, envelope, trace: this.#trace() })
+        return DONE
+      },
+      ask: () => {
+        throw invalid(
+          'A processor cannot ask an entity, since that is no part of its commit. Use a tell.',
+        )
+      },
+    }
+    return refOf(sender, definition, id)
+  }
+
+  after(delay: Duration, message: string, ...args: unknown[]): Timer {
+    return this.#set({ name: undefined, delay, repeats: false, message, args })
+  }
+
+  every(delay: Duration, message: string, ...args: unknown[]): Timer {
+    return this.#set({ name: undefined, delay, repeats: true, message, args })
+  }
+
+  timer(name: string): Timer & { readonly after: SetTimer; readonly every: SetTimer } {
+    checkName(name, 'The name of a timer', NAME_BYTES_MAX)
+    return {
+      name,
+      after: (delay, message, ...args) => this.#set({ name, delay, repeats: false, message, args }),
+      every: (delay, message, ...args) => this.#set({ name, delay, repeats: true, message, args }),
+      cancel: () => this.#cancel(name),
+    }
+  }
+
+  delete(): void {
+    this.#check()
+    this.isDeleted = true
+    if (this.step !== undefined && this.step.kind !== 'keyBy')
+      this.#host.timers?.cancelAll(this.step.key)
+  }
+
+  #set(order: TimerOrder): Timer {
+    const [timers, key] = this.#timers()
+    const { step } = this
+    const setter =
+      step?.kind === 'timer'
+        ? { message: step.timer?.message, beganAt: this.#beganAt, busyMs: this.busyMs }
+        : undefined
+    const name = timers.set(key, this.now, order, setter)
+    return { name, cancel: () => this.#cancel(name) }
+  }
+
+  #cancel(name: string): void {
+    const [timers, key] = this.#timers()
+    timers.cancel(key, name)
+  }
+
+  #timers(): [KeyTimers, key: string | null] {
+    this.#check()
+    const { timers } = this.#host
+    if (timers !== undefined && this.step !== undefined && this.step.kind !== 'keyBy')
+      return [timers, this.step.key]
+    throw invalid(
+      "Timers need handlers in 'on', and are set while 'process' or such a handler runs.",
+    )
+  }
+
+  #trace(): TraceHeaders | undefined {
+    return activeTrace() ?? this.trace
+  }
+
+  #check(): void {
+    if (this.hasFailed)
+      throw invalid(
+        "The function has failed, so its 'this' can no longer be used. Await what it starts.",
+      )
+  }
+}

@@ -1,0 +1,52 @@
+// From the bytes of a record to what a processor's functions get.
+import { ActorlogError, type AnyTopic, bytesToDecode, type ConsumedRecord } from '@actorlog/client'
+import { messageOf } from '@actorlog/runtime/actors'
+import type { RawRecord } from '../../cluster/read-up-to.ts'
+
+export type DecodedRecord = ConsumedRecord<unknown, unknown>
+
+const DATE_MS_MAX = 8.64e15
+
+/** What the codecs must look up first. A failure says nothing about the record, so it is not given to `invalid`. */
+export function prepareDecode(
+  { key, value }: AnyTopic,
+  raw: RawRecord,
+  signal: AbortSignal,
+): Promise<unknown> | undefined {
+  const forKey = key.prepareDecode?.(bytesToDecode(key, raw.key, raw), signal)
+  const forValue = value.prepareDecode?.(bytesToDecode(value, raw.value, raw), signal)
+  return (forKey ?? forValue) && Promise.all([forKey, forValue])
+}
+
+export function decoded({ key, value }: AnyTopic, raw: RawRecord): DecodedRecord {
+  return {
+    ...raw,
+    key: key.decode(bytesToDecode(key, raw.key, raw)),
+    value: value.decode(bytesToDecode(value, raw.value, raw)),
+  }
+}
+
+/** Field by field, since adding one to a copy is several times slower. */
+export function rekeyed(
+  codecs: AnyTopic,
+  raw: RawRecord,
+  key: unknown,
+): DecodedRecord & { readonly inputKey: unknown } {
+  const { topic, partition, offset, timestamp, headers, leaderEpoch } = raw
+  const inputKey = codecs.key.decode(bytesToDecode(codecs.key, raw.key, raw))
+  const value = codecs.value.decode(bytesToDecode(codecs.value, raw.value, raw))
+  return { topic, partition, offset, timestamp, key, inputKey, value, headers, leaderEpoch }
+}
+
+/** Throws unless it is a time that a Date can hold. */
+export function eventTimeOf(given: number | Date): number {
+  const time: unknown = given?.valueOf()
+  if (typeof time === 'number' && Math.abs(time) <= DATE_MS_MAX) return time
+  throw new RangeError(`its event time is ${given}, not a Date or a number of ms`)
+}
+
+export function invalidRecord(raw: RawRecord, cause: unknown, hint: string): ActorlogError {
+  const { topic, partition, offset } = raw
+  const message = `${topic}-${partition} at offset ${offset}: ${messageOf(cause)}; ${hint}`
+  return new ActorlogError('INVALID_RECORD', message, { topic, partition, cause, hint })
+}

@@ -1,0 +1,129 @@
+// The records of `<name>-repartition`, which carry an input's records to the partition of their new key, and tell every
+// partition how far each source has come. Pure.
+//
+//   both kinds  int8 kind, string topic, int32 partition, int64 offset, float64 stream time
+//   a report    int8 1 if the source waits for another processor; earlier releases neither write nor read it
+//   a record    float64 event time, float64 timestamp, int32 leader epoch, string new key, bytes key, bytes value
+//
+// All is in the value, and the headers are the input record's. Without a key, a compacted topic refuses them.
+import { bytesSize, Reader, shortLivedBytes, stringSize, Writer } from '@actorlog/bytes'
+import type { RecordHeaders } from '@actorlog/client'
+import type { RawRecord } from '../../cluster/read-up-to.ts'
+
+/** What `keyBy` may return. */
+export type RepartitionKey = string | number
+
+/** A source has sent all of its records before `offset`. */
+export interface SourceReport {
+  readonly topic: string
+  readonly partition: number
+  readonly offset: bigint
+  readonly streamTime: number
+  /** It must not be taken for idle. */
+  readonly isWaiting: boolean
+}
+
+/** A record of an input, with its new key. */
+export interface Repartitioned {
+  readonly raw: RawRecord
+  /** From `keyText`. */
+  readonly key: string
+  readonly time: number
+  /** That of its source, with this record. */
+  readonly streamTime: number
+}
+
+const REPORT = 1
+const RECORD = 2
+const COMMON_BYTES = 1 + 4 + 8 + 8
+const RECORD_BYTES = 8 + 8 + 4
+const KEY_LENGTH_MAX = 1000
+/** Needs no escape in JSON. */
+const PLAIN = /^[\w .:/@-]*$/
+
+/** A key as JSON in ASCII, so that it is its own byte string, and a number differs from its digits as text. */
+export function keyText(key: unknown): string {
+  const isText = typeof key === 'string'
+  if (isText ? key.length > KEY_LENGTH_MAX : !Number.isFinite(key)) {
+    const given = isText ? `a string of ${key.length} characters` : describe(key)
+    throw new TypeError(
+      `the key of 'keyBy' is ${given}, not a finite number or a string of up to ${KEY_LENGTH_MAX} characters`,
+    )
+  }
+  if (isText && PLAIN.test(key)) return `"${key}"`
+  return JSON.stringify(key).replace(/[\u0080-\uffff]/g, escaped)
+}
+
+/** Reverses `keyText`. */
+export function keyIn(text: string): RepartitionKey {
+  return text.startsWith('"') && !text.includes('\\') ? text.slice(1, -1) : JSON.parse(text)
+}
+
+export function encodeReport(report: SourceReport): Uint8Array {
+  const writer = begin(REPORT, report, report.streamTime, 1)
+  writer.int8(Number(report.isWaiting))
+  return writer.bytes
+}
+
+export function encodeRecord({ raw, key, time, streamTime }: Repartitioned): Uint8Array {
+  const size = RECORD_BYTES + stringSize(key) + bytesSize(raw.key) + bytesSize(raw.value)
+  const writer = begin(RECORD, raw, streamTime, size)
+  writer.float64(time)
+  writer.float64(raw.timestamp.getTime())
+  writer.int32(raw.leaderEpoch)
+  writer.string(key)
+  writer.nullableBytes(raw.key)
+  writer.nullableBytes(raw.value)
+  return writer.bytes
+}
+
+/** Throws for bytes that no processor has written. */
+export function decodeRepartitioned(
+  bytes: Uint8Array | null,
+  headers: RecordHeaders,
+): SourceReport | Repartitioned {
+  const reader = new Reader(bytes ?? new Uint8Array())
+  const kind = reader.int8()
+  if (kind !== REPORT && kind !== RECORD) reader.fail('it was not written by the processor')
+  const topic = reader.string()
+  const partition = reader.int32()
+  const offset = BigInt(reader.int64())
+  const streamTime = reader.float64()
+  if (kind === REPORT) {
+    const isWaiting = (bytes?.length ?? 0) > COMMON_BYTES + stringSize(topic) && reader.int8() === 1
+    return { topic, partition, offset, streamTime, isWaiting }
+  }
+  const time = reader.float64()
+  const timestamp = new Date(reader.float64())
+  const leaderEpoch = reader.int32()
+  const newKey = reader.string()
+  const key = reader.nullableBytesView()
+  const value = reader.nullableBytesView()
+  const raw = { topic, partition, offset, timestamp, key, value, headers, leaderEpoch }
+  return { raw, key: newKey, time, streamTime }
+}
+
+function begin(
+  kind: number,
+  { topic, partition, offset }: Pick<SourceReport, 'topic' | 'partition' | 'offset'>,
+  streamTime: number,
+  moreBytes: number,
+): Writer {
+  const writer = new Writer(shortLivedBytes(COMMON_BYTES + stringSize(topic) + moreBytes))
+  writer.int8(kind)
+  writer.string(topic)
+  writer.int32(partition)
+  writer.int64(Number(offset))
+  writer.float64(streamTime)
+  return writer
+}
+
+function escaped(character: string): string {
+  return `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`
+}
+
+function describe(key: unknown): string {
+  return key === null || key === undefined || typeof key === 'number'
+    ? `${key}`
+    : `of type ${typeof key}`
+}

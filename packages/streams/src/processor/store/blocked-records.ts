@@ -1,0 +1,139 @@
+// The records that were taken from an input and wait for their key. They are in the store, so they move with it.
+import { RecordHeaders } from '@actorlog/client'
+import type { RawRecord } from '../../cluster/read-up-to.ts'
+import type { Store } from '../../engine/program/program.ts'
+import { bytesOf, latin1 } from '../../state/byte-strings.ts'
+import { deserializeValue } from '../../state/deserialize-value.ts'
+import { serializeValue } from '../../state/serialize-value.ts'
+import type { Queue, RecordStep } from '../records/steps.ts'
+import { HELD } from '../records/windows.ts'
+import { entriesOf } from './keyed-state.ts'
+
+/** A record as a value that can be stored. */
+export type PlainRecord = Omit<RawRecord, 'headers'> & {
+  readonly headers: (readonly [string, Uint8Array | null])[]
+}
+
+type StoredStep = Omit<RecordStep, 'raw'> & { readonly raw: PlainRecord }
+
+/** Where a record is in the store. */
+interface Entry {
+  readonly sequence: number
+  readonly at: number
+  readonly sizeBytes: number
+}
+
+/** The entries from `first` on. */
+interface Entries {
+  readonly all: Entry[]
+  first: number
+}
+
+/** A record may be as large as the changelog takes one, so it is stored in parts. */
+const PART_BYTES = 256 * 1024
+const DIGITS = 14
+
+/** Copies the bytes, which are part of a whole fetch. */
+export function plainRecord(raw: RawRecord): PlainRecord {
+  const copy = (bytes: Uint8Array | null): Uint8Array | null => bytes && Uint8Array.from(bytes)
+  const headers = [...raw.headers].map(([name, value]) => [name, copy(value)] as const)
+  return { ...raw, key: copy(raw.key), value: copy(raw.value), headers }
+}
+
+/** Reverses `plainRecord`. */
+export function rawRecord(plain: PlainRecord): RawRecord {
+  return { ...plain, headers: new RecordHeaders(plain.headers) }
+}
+
+/** A queue has its records in the order of `at`, and then in that of their arrival. */
+export class HeldRecords {
+  count = 0
+  sizeBytes = 0
+  readonly #store: Store
+  readonly #headers: Readonly<Record<string, string>>
+  readonly #queues = new Map<Queue, Entries>()
+  #sequence = 0
+
+  /** `headers` are those of a state, so that earlier releases do not try to migrate an entry. */
+  constructor(store: Store, headers: Readonly<Record<string, string>>) {
+    this.#store = store
+    this.#headers = headers
+  }
+
+  /** Finds what the store has, and passes each record. */
+  restore(each: (step: RecordStep) => void): void {
+    for (const [id] of entriesOf(this.#store, HELD)) {
+      if (!id.endsWith('.0')) continue
+      this.#sequence = Number.parseInt(id.slice(HELD.length), 16)
+      const value = this.#read(this.#sequence)
+      const step = stepIn(value)
+      this.#index(step, value.length)
+      each(step)
+    }
+  }
+
+  add(step: RecordStep): void {
+    const stored: StoredStep = { ...step, raw: plainRecord(step.raw), decoded: undefined }
+    const value = latin1(serializeValue(stored))
+    this.#sequence++
+    for (let part = 0; part * PART_BYTES < value.length; part++) {
+      const slice = value.slice(part * PART_BYTES, (part + 1) * PART_BYTES)
+      this.#store.put(idOf(this.#sequence, part), { value: slice, headers: this.#headers })
+    }
+    this.#index(step, value.length)
+  }
+
+  countOf(queue: Queue): number {
+    const entries = this.#queues.get(queue)
+    return entries === undefined ? 0 : entries.all.length - entries.first
+  }
+
+  first(queue: Queue): RecordStep | undefined {
+    const entries = this.#queues.get(queue)
+    const entry = entries?.all[entries.first]
+    return entry && stepIn(this.#read(entry.sequence))
+  }
+
+  removeFirst(queue: Queue): void {
+    const entries = this.#queues.get(queue)
+    const entry = entries?.all[entries.first]
+    if (entries === undefined || entry === undefined) return
+    for (let part = 0; part * PART_BYTES < entry.sizeBytes; part++)
+      this.#store.delete(idOf(entry.sequence, part))
+    this.count--
+    this.sizeBytes -= entry.sizeBytes
+    if (2 * ++entries.first < entries.all.length) return
+    entries.all.splice(0, entries.first)
+    entries.first = 0
+    if (entries.all.length === 0) this.#queues.delete(queue)
+  }
+
+  #index({ queue, at }: RecordStep, sizeBytes: number): void {
+    const entries = this.#queues.get(queue) ?? { all: [], first: 0 }
+    this.#queues.set(queue, entries)
+    const after = entries.all.findLastIndex((each) => each.at <= at) + 1
+    entries.all.splice(Math.max(after, entries.first), 0, {
+      sequence: this.#sequence,
+      at,
+      sizeBytes,
+    })
+    this.count++
+    this.sizeBytes += sizeBytes
+  }
+
+  #read(sequence: number): string {
+    let value = ''
+    for (let part = 0; value.length === part * PART_BYTES; part++)
+      value += this.#store.get(idOf(sequence, part))?.value ?? ''
+    return value
+  }
+}
+
+function idOf(sequence: number, part: number): string {
+  return `${HELD}${sequence.toString(16).padStart(DIGITS, '0')}.${part}`
+}
+
+function stepIn(value: string): RecordStep {
+  const stored = deserializeValue<StoredStep>(bytesOf(value))
+  return { ...stored, raw: rawRecord(stored.raw) }
+}

@@ -1,0 +1,191 @@
+// The states of one partition of a processor, by key and window. The store has them serialized; those in use are
+// objects until the next `flush`.
+import { invalid, messageOf } from '@actorlog/runtime/actors'
+import type { Store, Stored } from '../../engine/program/program.ts'
+import { bytesOf, latin1 } from '../../state/byte-strings.ts'
+import { deserializeValue, isFromNewerCode } from '../../state/deserialize-value.ts'
+import { serializeValue } from '../../state/serialize-value.ts'
+import { checkStorable } from '../../state/storable.ts'
+import { type CurrentShape, shapeHeaders, storedShape, upgraded } from '../../state/versions.ts'
+import { OWN, parseSlot, type Slot, type Windowing } from '../records/windows.ts'
+import type { ProcessorSettings } from '../settings.ts'
+import { OpenWindows } from './open-windows.ts'
+
+/** A state that the store does not have yet; undefined if it is deleted. */
+interface Change {
+  readonly slot: Slot
+  state: unknown
+}
+
+const SCAN_ENTRIES = 10_000
+const MEAN_OF = 16
+const GUESSED_BYTES = 1024
+
+const forOtherCode = new WeakSet<object>()
+
+/** Marks an error that another version of the code would not have, so that nothing is given up for it. */
+export function waitForOtherCode(error: Error): Error {
+  forOtherCode.add(error)
+  return error
+}
+
+export function needsOtherCode(error: unknown): boolean {
+  return isFromNewerCode(error) || (error instanceof Error && forOtherCode.has(error))
+}
+
+/** What today's code expects of a state. */
+export function shapeOf({ steps, owner, versioning }: ProcessorSettings): CurrentShape {
+  const initial = (): object => {
+    const state = steps.state === undefined ? {} : steps.state()
+    if (typeof state === 'object' && state !== null && !('then' in state)) return state
+    throw invalid(`'state' of ${owner} must return an object, such as { count: 0 }.`)
+  }
+  const first = initial()
+  checkStorable(first, owner)
+  return { ...versioning, owner, fields: Object.keys(first), initial }
+}
+
+/** A stored state in today's shape. */
+export function stateOf({ value, headers }: Stored, shape: CurrentShape): unknown {
+  return upgraded(deserializeValue(bytesOf(value)), storedShape(headers), shape)
+}
+
+/** Keyed state with event-time windows. */
+export class KeyedState {
+  /** Of every entry. */
+  readonly headers: Readonly<Record<string, string>>
+  /** Undefined without windows. */
+  readonly windows: OpenWindows | undefined
+  readonly #store: Store
+  readonly #shape: CurrentShape
+  readonly #checkSize: (sizeBytes: number) => void
+  /** By id. */
+  #changed = new Map<string, Change>()
+  /** Those of the previous `flush`, which are likely to be used again. */
+  #recent = new Map<string, Change>()
+  #meanBytes = 0
+
+  /** `checkSize` throws if the changelog would refuse so large a key and value. */
+  constructor(
+    store: Store,
+    windowing: Windowing | undefined,
+    shape: CurrentShape,
+    checkSize: (sizeBytes: number) => void,
+  ) {
+    this.headers = shapeHeaders(shape)
+    this.windows = windowing && new OpenWindows(windowing)
+    this.#store = store
+    this.#shape = shape
+    const headerBytes = Buffer.byteLength(JSON.stringify(this.headers))
+    this.#checkSize = (sizeBytes) => checkSize(sizeBytes + headerBytes)
+    if (windowing === undefined) return
+    for (const [id] of entriesOf(store, ''))
+      if (!id.startsWith(OWN)) this.windows?.add(parseSlot(windowing, id))
+  }
+
+  get changedCount(): number {
+    return this.#changed.size
+  }
+
+  /** A guess, from the states that were last read or stored. */
+  get changedBytes(): number {
+    return this.#changed.size * (this.#meanBytes || GUESSED_BYTES)
+  }
+
+  /** The state of a slot, created if need be. It counts as changed. */
+  touch(slot: Slot): unknown {
+    const changed = this.#changed.get(slot.id)?.state
+    if (changed !== undefined) return changed
+    const state = this.find(slot) ?? this.#shape.initial()
+    this.put(slot, state)
+    return state
+  }
+
+  /** Call `put` if you change it. The type is the caller's claim. */
+  find<State>(slot: Slot): State | undefined
+  find({ id }: Slot): unknown {
+    const known = this.#changed.get(id) ?? this.#recent.get(id)
+    if (known !== undefined) return known.state
+    const stored = this.#store.get(id)
+    if (stored === undefined) return undefined
+    this.#noteSize(stored.value)
+    if (id.startsWith(OWN)) return deserializeValue(bytesOf(stored.value))
+    try {
+      return stateOf(stored, this.#shape)
+    } catch (cause) {
+      if (stored.headers?.['version'] === this.headers['version']) throw cause
+      throw waitForOtherCode(cause instanceof Error ? cause : invalid(messageOf(cause)))
+    }
+  }
+
+  put(slot: Slot, state: unknown): void {
+    this.#changed.set(slot.id, { slot, state })
+    this.windows?.add(slot)
+  }
+
+  /** Deletes a state, and returns it. */
+  take<State>(slot: Slot): State | undefined {
+    const state = this.find<State>(slot)
+    this.delete(slot)
+    return state
+  }
+
+  delete(slot: Slot): void {
+    this.#changed.set(slot.id, { slot, state: undefined })
+    this.windows?.remove(slot)
+  }
+
+  /** Gives these keys the states that the store has. */
+  rollBack(keys: ReadonlySet<string | null>): void {
+    for (const [id, { slot }] of this.#changed) {
+      if (!keys.has(slot.key)) continue
+      this.#changed.delete(id)
+      this.#recent.delete(id)
+      if (this.#store.get(id) === undefined) this.windows?.remove(slot)
+      else this.windows?.add(slot)
+    }
+  }
+
+  /** Passes the changes to the store. A key with a state that cannot be stored is rolled back, and returned. */
+  flush(): Map<string | null, unknown> {
+    const errors = new Map<string | null, unknown>()
+    if (this.#changed.size === 0) return errors
+    const values = new Map<string, string>()
+    for (const [id, { slot, state }] of this.#changed) {
+      if (state === undefined) continue
+      try {
+        checkStorable(state, this.#shape.owner)
+        const value = latin1(serializeValue(state))
+        this.#checkSize(id.length + value.length)
+        values.set(id, value)
+        this.#noteSize(value)
+      } catch (error) {
+        errors.set(slot.key, error)
+      }
+    }
+    if (errors.size > 0) this.rollBack(new Set(errors.keys()))
+    for (const id of this.#changed.keys()) {
+      const value = values.get(id)
+      if (value === undefined) this.#store.delete(id)
+      else this.#store.put(id, { value, headers: this.headers })
+    }
+    this.#recent = this.#changed
+    this.#changed = new Map()
+    return errors
+  }
+
+  #noteSize({ length }: string): void {
+    this.#meanBytes += this.#meanBytes === 0 ? length : (length - this.#meanBytes) / MEAN_OF
+  }
+}
+
+/** The store may change between two entries. */
+export function* entriesOf(store: Store, prefix: string): Generator<[string, Stored]> {
+  for (let from: string | undefined; ; ) {
+    const entries = store.range(prefix, SCAN_ENTRIES, from)
+    yield* entries
+    const [last] = entries.at(SCAN_ENTRIES - 1) ?? []
+    if (last === undefined) return
+    from = `${last}\0`
+  }
+}

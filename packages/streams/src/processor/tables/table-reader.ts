@@ -1,0 +1,219 @@
+// Reads all partitions of a table's topic for one task, so that any key can be looked up. A table has no offsets of its
+// own: each task reads it from the start.
+import {
+  ActorlogError,
+  bytesToDecode,
+  type Client,
+  type ConsumedBatch,
+  type Consumer,
+} from '@actorlog/client'
+import { codeOf, invalid, messageOf } from '@actorlog/runtime/actors'
+import { warn } from '../../cluster/thread-client.ts'
+import { describeTopic, partitionsOf, type TopicIdentity } from '../../cluster/topics.ts'
+import { bytesOf, latin1 } from '../../state/byte-strings.ts'
+import { decoded, eventTimeOf, prepareDecode } from '../records/decoding.ts'
+import type { TableSettings } from '../settings.ts'
+import { TableVersions } from './table-versions.ts'
+
+type Bytes = Uint8Array | null
+type Batch = ConsumedBatch<Bytes, Bytes>
+
+const MIB = 1024 * 1024
+const SIZE_BYTES_MAX = 512 * MIB
+/** With more than this in former values, the table is read only as far as the input's records need. */
+const HISTORY_BYTES = 32 * MIB
+const PREFETCH_BYTES = 2 * MIB
+/** The leader may have been replaced since it named its end, so that is asked for again after this long. */
+const RELIST_MS = 2000
+/** An abort without a reason makes an error, which takes longer than a batch. */
+const CANCELED = Symbol('canceled')
+
+/** What a table needs of its task. */
+export interface TableHost {
+  readonly client: Client
+  readonly signal: AbortSignal
+  readonly owner: string
+}
+
+interface Opened {
+  readonly topic: TopicIdentity
+  readonly consumer: Consumer<Bytes, Bytes>
+  readonly batches: AsyncIterator<Batch>
+}
+
+/** One table of one task. */
+export class TableReader {
+  /** Lookups before this time find all that was committed when `read` was last called. */
+  completeBefore: number = Number.NEGATIVE_INFINITY
+  readonly settings: TableSettings
+  readonly #host: TableHost
+  readonly #versions: TableVersions
+  /** By partition: the next offset, and the time of the last record. */
+  readonly #positions: bigint[] = []
+  readonly #times: number[] = []
+  readonly #warned = new Set<string>()
+  #earliest = Number.POSITIVE_INFINITY
+  #opened: Opened | undefined
+  #next: Promise<IteratorResult<Batch>> | undefined
+
+  constructor(settings: TableSettings, host: TableHost, floor: number) {
+    this.settings = settings
+    this.#host = host
+    this.#versions = new TableVersions(floor)
+  }
+
+  /** Decodes anew each time, so that the caller may change the value. */
+  get(key: unknown, time: number): unknown {
+    const { topic } = this.settings
+    const bytes = key === null || key === undefined ? null : topic.key.encode(key)
+    const value = bytes === null ? undefined : this.#versions.get(latin1(bytes), time)
+    if (value !== undefined) return topic.value.decode(bytesOf(value))
+    if (time < this.#earliest && Number.isFinite(this.#earliest))
+      this.#warn(
+        "has only records that are later than the one being processed, so the lookup finds nothing. For values that hold at all times, give the table 'timestamp: () => 0'.",
+      )
+    return undefined
+  }
+
+  prune(floor: number): void {
+    this.#versions.prune(floor)
+  }
+
+  /** Reads to the end of the committed records, or at least past `time`. One call at a time. */
+  async read(time: number): Promise<void> {
+    let opened = await this.#open()
+    let ends = await this.#listEnds(opened)
+    for (;;) {
+      const behind = ends.flatMap((end, partition) =>
+        (this.#positions[partition] ?? 0n) < end
+          ? [this.#times[partition] ?? Number.NEGATIVE_INFINITY]
+          : [],
+      )
+      const reached = Math.min(...behind)
+      if (behind.length === 0 || (reached > time && this.#versions.historyBytes > HISTORY_BYTES)) {
+        this.completeBefore = reached
+        return
+      }
+      if (await this.#readOn(opened, ends)) continue
+      opened = await this.#open()
+      ends = await this.#listEnds(opened)
+    }
+  }
+
+  async #open(): Promise<Opened> {
+    const { client, signal } = this.#host
+    const topic = await describeTopic(client, this.settings.topic.name)
+    if (this.#opened === undefined) {
+      await this.settings.topic.key.prepareEncode?.(signal)
+      const consumer = client.consumer({
+        topics: topic.name,
+        partitions: partitionsOf(topic).map(({ partition }) => partition),
+        from: 'earliest',
+        isolation: 'read_committed',
+        // Going back would bring former values back; the next task reads the table anew.
+        outOfRange: 'error',
+        prefetchBytes: PREFETCH_BYTES,
+        signal,
+      })
+      this.#opened = { topic, consumer, batches: consumer.batches()[Symbol.asyncIterator]() }
+    }
+    const { id, partitions } = this.#opened.topic
+    if (topic.id === id && topic.partitions <= partitions) return this.#opened
+    const text = `the table '${topic.name}' was created again or has more partitions, so it is read anew`
+    throw new ActorlogError('UNKNOWN_TOPIC_ID', text, { topic: topic.name })
+  }
+
+  async #listEnds({ topic }: Opened): Promise<bigint[]> {
+    const { client, signal } = this.#host
+    const options = { isolation: 'read_committed', confirmLeaders: true, signal } as const
+    const ends: bigint[] = []
+    for (const each of await client.admin.listOffsets(partitionsOf(topic), 'latest', options))
+      ends[each.partition] = each.offset ?? 0n
+    return ends
+  }
+
+  /** Takes the next batch, or the transaction markers before the ends. False if neither has come for a while. */
+  async #readOn({ topic, consumer, batches }: Opened, ends: readonly bigint[]): Promise<boolean> {
+    const places = partitionsOf(topic).map((it) => ({ ...it, offset: ends[it.partition] ?? 0n }))
+    const canceled = new AbortController()
+    this.#next ??= batches.next()
+    const reached = consumer
+      .reach(places, { signal: canceled.signal, timeout: RELIST_MS })
+      .catch((error: unknown) =>
+        codeOf(error) === 'TIMED_OUT' ? undefined : Promise.reject(error),
+      )
+    const result = await Promise.race([this.#next, reached]).finally(() => canceled.abort(CANCELED))
+    if (result === undefined) return false
+    if (Array.isArray(result)) {
+      for (const { partition, offset } of result) this.#positions[partition] = offset
+      return true
+    }
+    if (result.done === true) throw new ActorlogError('CLOSED', 'the client is closed')
+    this.#next = undefined
+    await this.#apply(result.value)
+    for (const place of places) this.#positions[place.partition] = consumer.position(place) ?? 0n
+    return true
+  }
+
+  async #apply({ records, partition }: Batch): Promise<void> {
+    const { settings } = this
+    for (const raw of records) {
+      if (raw.key === null) {
+        this.#warn('has records without a key, which no lookup can find.')
+        continue
+      }
+      const whole = bytesToDecode(settings.topic.key, raw.key, raw)
+      const key = whole === raw.key ? raw.key : await this.#asLookedUp(whole)
+      if (key === null) continue
+      const lookup = raw.value && prepareDecode(settings.topic, raw, this.#host.signal)
+      if (lookup) await lookup
+      let time: number
+      try {
+        if (settings.timestamp === undefined) time = eventTimeOf(raw.timestamp)
+        // A tombstone has no value to take a time from.
+        else if (raw.value === null) time = this.#times[partition] ?? Number.NEGATIVE_INFINITY
+        else time = eventTimeOf(settings.timestamp(decoded(settings.topic, raw)))
+      } catch (cause) {
+        // If it cannot be decoded either, only the lookups of its key fail.
+        time = this.#times[partition] ?? Number.NEGATIVE_INFINITY
+        const place = `${raw.topic}-${partition} at offset ${raw.offset}: ${messageOf(cause)}`
+        this.#warn('has a record without a valid time, which gets that of the one before it', place)
+      }
+      this.#times[partition] = time
+      this.#earliest = Math.min(this.#earliest, time)
+      const value = bytesToDecode(settings.topic.value, raw.value, raw)
+      this.#versions.put(latin1(key), {
+        time,
+        partition,
+        value: value && latin1(value),
+      })
+    }
+    if (this.#versions.sizeBytes <= SIZE_BYTES_MAX) return
+    throw invalid(
+      `The table '${settings.topic.name}' of ${this.#host.owner} needs more than ${SIZE_BYTES_MAX / MIB} MiB of memory. Make it an input, and keep its values in the state.`,
+    )
+  }
+
+  /** A key whose schema a header names has other bytes than the codec gives the key of a lookup. */
+  async #asLookedUp(bytes: Uint8Array | null): Promise<Uint8Array | null> {
+    const { key } = this.settings.topic
+    await key.prepareDecode?.(bytes, this.#host.signal)
+    try {
+      return key.encode(key.decode(bytes))
+    } catch (cause) {
+      this.#warn(
+        'has a key that does not fit its codec, which no lookup can find',
+        messageOf(cause),
+      )
+      return null
+    }
+  }
+
+  #warn(text: string, detail?: string): void {
+    if (this.#warned.has(text)) return
+    this.#warned.add(text)
+    warn(
+      `The table '${this.settings.topic.name}' of ${this.#host.owner} ${text}${detail ? `: ${detail}` : ''}`,
+    )
+  }
+}

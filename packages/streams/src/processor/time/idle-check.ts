@@ -1,0 +1,106 @@
+// Once in each `idleTimeout`, looks at the ends of the logs, so that time passes where no record makes it.
+import { describeTopic, partitionsOf } from '../../cluster/topics.ts'
+import type { Task } from '../../engine/program/program.ts'
+import type { ProcessorSettings } from '../settings.ts'
+import type { ReadAhead } from './read-ahead.ts'
+import type { Source } from './source.ts'
+import { sourceName, type Watermark } from './watermark.ts'
+
+/** What a check works on. */
+export interface IdleParts {
+  readonly task: Task
+  readonly sources: readonly Source[]
+  readonly watermark: Watermark
+  readonly readAhead: ReadAhead
+}
+
+/** Asks the brokers beside the steps, and changes the times between two of them. */
+export class IdleCheck {
+  readonly #settings: ProcessorSettings
+  readonly #parts: IdleParts
+  /** Infinite while the brokers are asked. */
+  #dueAt: number
+  #ends: ReadonlyMap<string, bigint> | undefined
+
+  constructor(settings: ProcessorSettings, parts: IdleParts) {
+    this.#settings = settings
+    this.#parts = parts
+    this.#dueAt = parts.task.client.doors.clock.now()
+  }
+
+  /** Has the task woken for the next check. */
+  schedule(): void {
+    const { task } = this.#parts
+    if (!Number.isFinite(this.#dueAt)) return
+    task.wake(Math.max(1, this.#dueAt - task.client.doors.clock.now()))
+  }
+
+  /** Returns whether a time has moved. */
+  step(): boolean {
+    const { task } = this.#parts
+    const now = task.client.doors.clock.now()
+    const ends = this.#ends
+    if (ends === undefined && now < this.#dueAt) return false
+    this.#dueAt = now + this.#settings.idleMs
+    this.#ends = undefined
+    if (ends !== undefined) return this.#apply(ends)
+    // Others take a source for idle by its offset, which must pass the transaction markers at the end of its log.
+    for (const input of task.inputs) input.passMarkers()
+    if (!this.#isNeeded()) return false
+    this.#dueAt = Number.POSITIVE_INFINITY
+    this.#listEnds().then(
+      (listed) => {
+        this.#ends = listed
+        task.wake()
+      },
+      (error: unknown) => task.fail(error),
+    )
+    return false
+  }
+
+  /** A table is read now and then, before compaction removes its tombstones. An end may be a deposed leader's. */
+  #isNeeded(): boolean {
+    const { sources, watermark } = this.#parts
+    if (this.#settings.tables.length > 0 || sources.length > 1) return true
+    return watermark.isHeldBack || sources.some(({ streamTime }) => streamTime.jump !== undefined)
+  }
+
+  /** These ends include open transactions: a source with one is not idle. */
+  async #listEnds(): Promise<Map<string, bigint>> {
+    const { task, sources, readAhead } = this.#parts
+    const { client, partition, signal } = task
+    await readAhead.read(Number.NEGATIVE_INFINITY)
+    let places = sources.map(({ topic }) => ({ topic: topic.name, partition }))
+    if (this.#settings.repartition !== undefined) {
+      const topics = this.#settings.inputs.map(({ name }) => describeTopic(client, name))
+      places = (await Promise.all(topics)).flatMap(partitionsOf)
+    }
+    const ends = await client.admin.listOffsets(places, 'latest', { confirmLeaders: true, signal })
+    return new Map(ends.map((end) => [sourceName(end.topic, end.partition), end.offset ?? 0n]))
+  }
+
+  #apply(ends: ReadonlyMap<string, bigint>): boolean {
+    const { task, sources, watermark, readAhead } = this.#parts
+    const { repartition, clockSkewMs } = this.#settings
+    const latest = task.client.doors.clock.timestamp() + clockSkewMs
+    const before = watermark.time
+    let hasSettled = false
+    for (const name of ends.keys()) watermark.expect(name)
+    for (const source of sources) {
+      const { input, streamTime, name } = source
+      const { jump } = streamTime
+      const isQuiet = input.position === source.checkedPosition
+      source.checkedPosition = input.position
+      if (jump !== undefined && isQuiet && input.hasReached(readAhead.endOf(input))) {
+        streamTime.settle(jump, latest)
+        hasSettled ||= streamTime.jump === undefined
+      }
+      source.update()
+      if (repartition !== undefined) continue
+      watermark.moved(name, input.position, source.isWaiting)
+      watermark.advance(name, source.time)
+    }
+    watermark.passIdle(ends)
+    return hasSettled || watermark.time > before
+  }
+}

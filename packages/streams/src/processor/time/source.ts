@@ -1,0 +1,163 @@
+// A task's own partition of each input: its next record, decoded, and its stream time.
+import type { AnyTopic } from '@actorlog/client'
+import type { RawRecord } from '../../cluster/read-up-to.ts'
+import { warn } from '../../cluster/thread-client.ts'
+import type { Input, Task } from '../../engine/program/program.ts'
+import { type DecodedRecord, decoded, eventTimeOf } from '../records/decoding.ts'
+import { type Origin, OriginReader } from '../records/origin.ts'
+import type { ProcessorSettings } from '../settings.ts'
+import type { Progress, StoredSource } from './progress.ts'
+import { StreamTime } from './stream-time.ts'
+import { Upstream } from './upstream.ts'
+import type { StoredUpstream } from './upstream-time.ts'
+import { sourceName } from './watermark.ts'
+
+/** The next record of a source. One without `record` is invalid; its time puts it before all others. */
+export interface Head {
+  readonly raw: RawRecord
+  readonly record: DecodedRecord | undefined
+  readonly time: number
+  readonly origin: Origin | undefined
+}
+
+const NEVER = Number.NEGATIVE_INFINITY
+/** The records of further processors count like those of any producer. */
+const UPSTREAM_MAX = 32
+
+/** One partition of one input. */
+export class Source {
+  readonly input: Input
+  readonly topic: AnyTopic
+  readonly name: string
+  readonly streamTime: StreamTime
+  /** The processors whose records it has had. */
+  readonly upstream: Upstream[] = []
+  /** The stream time, as far as those processors have come. It never goes back. */
+  time: number = NEVER
+  head: Head | undefined
+  /** The position at the previous check for idle sources. */
+  checkedPosition: bigint | undefined
+  readonly #settings: ProcessorSettings
+  readonly #task: Task
+  readonly #origins = new OriginReader()
+  #hasWarned = false
+
+  constructor(
+    settings: ProcessorSettings,
+    place: { readonly task: Task; readonly input: Input; readonly topic: AnyTopic },
+    { times, streamTime }: Progress,
+  ) {
+    this.#settings = settings
+    this.#task = place.task
+    this.input = place.input
+    this.topic = place.topic
+    this.name = sourceName(place.topic.name, place.task.partition)
+    const [, time = streamTime, jump, upstream = {}] =
+      times?.find(([name]) => name === place.topic.name) ?? []
+    this.streamTime = new StreamTime(time ?? NEVER, jump ?? undefined, settings.checksJumps)
+    for (const [name, stored] of Object.entries(upstream)) this.#add(name, stored)
+    this.update()
+  }
+
+  get stored(): StoredSource {
+    const { time, jump = null } = this.streamTime
+    if (this.upstream.length === 0) return [this.topic.name, time, jump]
+    const upstream = this.upstream.map(({ name, times }) => [name, times.stored])
+    return [this.topic.name, time, jump, Object.fromEntries(upstream)]
+  }
+
+  /** Whether a processor that writes to it has more to come, so that it is not idle. */
+  get isWaiting(): boolean {
+    return this.upstream.some(({ times, isCircular }) => times.isWaiting && !isCircular)
+  }
+
+  /** The codecs must be prepared for the record. */
+  decode(raw: RawRecord): void {
+    try {
+      const record = decoded(this.topic, raw)
+      this.head = {
+        raw,
+        record,
+        time: this.#timeOf(record),
+        origin: this.#origins.read(raw.headers),
+      }
+    } catch {
+      this.leaveEncoded(raw)
+    }
+  }
+
+  /** The record's step decodes it, and so fails with the error, or finds that it has passed. */
+  leaveEncoded(raw: RawRecord): void {
+    this.head = { raw, record: undefined, time: NEVER, origin: this.#origins.read(raw.headers) }
+  }
+
+  /** The stream time has seen the head. Doing so again changes nothing. */
+  see({ raw, time, origin }: Head): void {
+    if (origin !== undefined && time !== NEVER) {
+      const upstream =
+        this.upstream.find(({ name }) => name === origin.processor) ??
+        this.#add(origin.processor, { time: this.time, hasWindows: false })
+      upstream?.times.see(origin, origin.time ?? raw.timestamp.getTime(), time)
+      upstream?.hurry()
+    }
+    this.update()
+  }
+
+  /** Looks how far the processors before it have come. Returns whether that has changed anything. */
+  follow(): boolean {
+    let hasChanged = false
+    for (const upstream of this.upstream)
+      hasChanged = upstream.step(this.streamTime.time) || hasChanged
+    const before = this.time
+    if (this.upstream.length > 0) this.update()
+    return hasChanged || this.time > before
+  }
+
+  /** After a change of the stream time. */
+  update(): void {
+    let time = this.streamTime.time
+    for (const { times } of this.upstream) time = Math.max(time, times.floor)
+    for (const { times, isCircular } of this.upstream)
+      if (!isCircular) time = Math.min(time, times.time)
+    if (time > this.time) this.time = time
+  }
+
+  /** The head counts as processed from now on. `latest` is the latest believable time. */
+  take({ raw, time }: Head, latest: number): void {
+    this.input.take()
+    this.head = undefined
+    this.streamTime.took(time)
+    if (time <= latest || this.#hasWarned || !this.#settings.usesTime) return
+    const { checksJumps, owner } = this.#settings
+    if (checksJumps && (this.streamTime.jump === undefined || this.streamTime.time === NEVER))
+      return
+    this.#hasWarned = true
+    const effect = checksJumps
+      ? `'maxClockSkew' ahead of the clock, so it closes no window of ${owner}`
+      : `an hour ahead of the clock, and closes all earlier windows of ${owner} in that partition. If such a time can be a mistake, set 'maxClockSkew'`
+    warn(
+      `${raw.topic}-${raw.partition} has the event time ${new Date(time).toISOString()} at offset ${raw.offset}. That is more than ${effect}.`,
+    )
+  }
+
+  #timeOf(record: DecodedRecord): number {
+    const { steps, usesTime } = this.#settings
+    try {
+      return eventTimeOf(steps.timestamp === undefined ? record.timestamp : steps.timestamp(record))
+    } catch (error) {
+      if (usesTime) throw error
+      return NEVER
+    }
+  }
+
+  #add(name: string, stored: StoredUpstream): Upstream | undefined {
+    if (this.upstream.length === UPSTREAM_MAX) return undefined
+    const upstream = new Upstream(
+      this.#settings,
+      { task: this.#task, input: this.input, name },
+      stored,
+    )
+    this.upstream.push(upstream)
+    return upstream
+  }
+}

@@ -1,0 +1,152 @@
+// Follows a processor that writes to a partition of an input. What its group says counts once the partition is read as
+// far as it reached afterwards, since then no record that was committed with those offsets is still to come.
+import { ActorlogError } from '@actorlog/client'
+import { warn } from '../../cluster/thread-client.ts'
+import type { Input, Task } from '../../engine/program/program.ts'
+import type { ProcessorSettings } from '../settings.ts'
+import {
+  behind,
+  type InputEnd,
+  listEnds,
+  POLL_MS,
+  readGroup,
+  warnOfStandstill,
+} from './upstream-group.ts'
+import { type StoredUpstream, type UpstreamTask, UpstreamTime } from './upstream-time.ts'
+import { sourceName } from './watermark.ts'
+
+interface Answer {
+  readonly tasks: readonly UpstreamTask[]
+  /** Whether it has the ends of that processor's inputs, which tell idle partitions. */
+  readonly isCheck: boolean
+  /** Of our input. */
+  readonly end: bigint
+}
+
+/** Asks the brokers beside the steps, and changes the times between two of them. */
+export class Upstream {
+  readonly name: string
+  readonly times: UpstreamTime
+  /** The processors before it. */
+  before: readonly string[] = []
+  readonly #settings: ProcessorSettings
+  readonly #task: Task
+  readonly #input: Input
+  #answer: Answer | undefined
+  #isAsking = false
+  #askedAt = Number.NEGATIVE_INFINITY
+  #checkedAt = Number.NEGATIVE_INFINITY
+  #pauseMs = POLL_MS
+  #ends: readonly InputEnd[] | undefined
+  #endsBefore: readonly InputEnd[] = []
+  #hasWarned = false
+
+  constructor(
+    settings: ProcessorSettings,
+    place: { readonly task: Task; readonly input: Input; readonly name: string },
+    stored: StoredUpstream,
+  ) {
+    this.name = place.name
+    this.times = new UpstreamTime(stored)
+    this.#settings = settings
+    this.#task = place.task
+    this.#input = place.input
+  }
+
+  /** In a circle each would wait for the other. */
+  get isCircular(): boolean {
+    const { name } = this.#settings
+    return this.name === name || (this.before.length > 0 && this.before.includes(name))
+  }
+
+  /** Returns whether anything that is stored or passed on has changed. */
+  step(streamTime: number): boolean {
+    const { times } = this
+    const answer = this.#answer
+    if (answer === undefined) return this.#askIfDue(streamTime > times.time)
+    if (!this.#input.hasReached(answer.end)) return false
+    this.#answer = undefined
+    const { time, floor, isWaiting } = times
+    times.advance(answer.tasks)
+    if (answer.isCheck) times.check(answer.tasks, streamTime)
+    this.#pauseMs = times.time > time ? POLL_MS : 1.5 * this.#pauseMs
+    this.#warnIfStalled()
+    const hasMoved = Math.min(times.time, streamTime) > time || times.floor > floor
+    return hasMoved || times.isWaiting !== isWaiting || this.#askIfDue(streamTime > times.time)
+  }
+
+  /** A record has come, so the other processor is at work. */
+  hurry(): void {
+    this.#pauseMs = POLL_MS
+  }
+
+  #askIfDue(isHeldBack: boolean): false {
+    if (this.#isAsking) return false
+    const task = this.#task
+    const now = task.client.doors.clock.now()
+    const checkAt = this.#checkedAt + this.#settings.idleMs
+    const askAt = Math.min(checkAt, isHeldBack ? this.#askedAt + this.#pauseMs : checkAt)
+    if (now < askAt) {
+      task.wake(askAt - now)
+      return false
+    }
+    this.#isAsking = true
+    this.#ask(now >= checkAt)
+      .catch((error: unknown) => {
+        // Time stands still until the brokers answer the next question.
+        if (!(error instanceof ActorlogError)) task.fail(error)
+      })
+      .finally(() => {
+        this.#isAsking = false
+        this.#askedAt = task.client.doors.clock.now()
+        if (now >= checkAt) this.#checkedAt = this.#askedAt
+        task.wake()
+      })
+    return false
+  }
+
+  async #ask(isCheck: boolean): Promise<void> {
+    const { client, partition, signal } = this.#task
+    const { owner } = this.#settings
+    const group = await readGroup(client, this.name, owner)
+    this.before = group.upstream
+    if (isCheck) {
+      const listed = await listEnds(this.#task, this.name, group, owner)
+      this.#endsBefore = this.#ends ?? listed
+      this.#ends = listed
+    }
+    const ends = this.#ends ?? []
+    const [lagging, unfinished] = [behind(group, this.#endsBefore), behind(group, ends)]
+    if (lagging.size > 0 && this.#settings.windowing !== undefined && !this.isCircular)
+      warnOfStandstill(client, this.name, group, owner)
+    const length = ends.reduce(
+      (most, it) => Math.max(most, it.partition + 1),
+      group.frontiers.length,
+    )
+    const tasks = Array.from({ length }, (_, at) => ({
+      frontier: group.frontiers[at],
+      position: group.inputs.reduce(
+        (sum, it) => sum + (group.offsets.get(sourceName(it, at)) ?? 0n),
+        0n,
+      ),
+      isCaughtUp: !lagging.has(at),
+      isAtEnd: !unfinished.has(at),
+    }))
+    this.times.expect(length)
+    const place = { topic: this.#input.topic.name, partition }
+    const [end] = await client.admin.listOffsets([place], 'latest', {
+      confirmLeaders: true,
+      signal,
+    })
+    this.#answer = { tasks, isCheck, end: end?.offset ?? 0n }
+  }
+
+  #warnIfStalled(): void {
+    const { stalled } = this.times
+    if (stalled === undefined || this.#hasWarned) return
+    this.#hasWarned = true
+    warn(
+      `Partition ${stalled} of the processor '${this.name}' gets no records, and ${this.#settings.owner} waits for its open window. With 'keyBy: (record) => record.key' in '${this.name}', its other partitions close that window.`,
+    )
+  }
+}

@@ -1,0 +1,79 @@
+// Arguments, results and states as byte strings: JSON where that loses nothing, since it is several times faster and
+// any consumer can read it; otherwise the format of `state/value-format.ts`. Pure.
+import { ActorError, deserialize, serialize } from '@actorlog/runtime/actors'
+import { VALUE_BYTES_MAX } from '../messages/limits.ts'
+import { bytesOf, hashOf, latin1, textIn, utf8Of } from './byte-strings.ts'
+import { deserializeValue } from './deserialize-value.ts'
+import { canonicalHash } from './fingerprint.ts'
+import { serializeValue } from './serialize-value.ts'
+import { HEADER } from './value-format.ts'
+
+/** The hashes of a value. Both are stored, as processes of two releases may share a kind. */
+export interface Fingerprint {
+  /** The same for equal values. */
+  readonly canonical: number
+  /** The only one that the first release with entities knows. It depends on V8 and on the order of fields. */
+  readonly legacy: number
+}
+
+const JSON_DEPTH_MAX = 32
+
+/** Throws ACTOR_NOT_ENCODABLE for what `structuredClone` refuses. */
+export function encodeValue(value: unknown): string {
+  if (value === undefined) return ''
+  return isJson(value, new Set(), 0) ? utf8Of(JSON.stringify(value)) : latin1(serializeValue(value))
+}
+
+/** The type is the caller's claim, as that of `JSON.parse`. See `isFromNewerCode` for what it throws. */
+export function decodeValue<Value>(encoded: string): Value
+export function decodeValue(encoded: string): unknown {
+  if (encoded === '') return undefined
+  // No UTF-8 has this byte.
+  if (encoded.charCodeAt(0) === HEADER) return deserializeValue(bytesOf(encoded))
+  return JSON.parse(textIn(encoded))
+}
+
+/** Of a value that a handler has made. Throws as `encodeValue` does. */
+export function fingerprintOf(value: unknown): Fingerprint {
+  const encoded = isJson(value, new Set(), 0) ? encodeValue(value) : latin1(serialize(value))
+  return { canonical: canonicalHash(value), legacy: hashOf(encoded) }
+}
+
+/** Of a message that has arrived. */
+export function fingerprintOfCall(message: string, args: readonly unknown[]): Fingerprint {
+  const call = [message, args]
+  if (isJson(call, new Set(), 0)) return fingerprintOf(call)
+  const canonical = canonicalHash(call)
+  try {
+    // V8 writes the arrays that it has read in another way than others.
+    const legacy = hashOf(latin1(serialize([message, deserialize(serializeValue(args))])))
+    return { canonical, legacy }
+  } catch {
+    // A release that leaves the reading to this V8 could not take the message either.
+    return { canonical, legacy: canonical }
+  }
+}
+
+/** Throws if it does not fit into a record. `what` begins a sentence. */
+export function checkSize(bytes: number, what: string): void {
+  if (bytes <= VALUE_BYTES_MAX) return
+  const text = `${what} has ${bytes} bytes; the limit is ${VALUE_BYTES_MAX}.`
+  throw new ActorError('ACTOR_NOT_ENCODABLE', text, { outcome: 'not-written' })
+}
+
+function isJson(value: unknown, seen: Set<object>, depth: number): boolean {
+  if (typeof value === 'string' || typeof value === 'boolean' || value === null) return true
+  if (typeof value === 'number') return Number.isFinite(value) && !Object.is(value, -0)
+  if (typeof value !== 'object' || depth === JSON_DEPTH_MAX || seen.has(value)) return false
+  seen.add(value)
+  const items = Object.values(value)
+  if (Array.isArray(value)) {
+    // A hole is undefined here, and a named field makes the counts differ.
+    if (items.length !== value.length || 'toJSON' in value) return false
+    for (const item of value) if (!isJson(item, seen, depth + 1)) return false
+    return true
+  }
+  if (Object.getPrototypeOf(value) !== Object.prototype) return false
+  for (const item of items) if (!isJson(item, seen, depth + 1)) return false
+  return true
+}
