@@ -62,6 +62,11 @@ export type {
   StartOffset,
   TopicPartition,
 } from './consumer/consumer.ts'
+export {
+  type ProducerBatch,
+  producerBatchesOf,
+  withProducerBatches,
+} from './consumer/producer-batches.ts'
 export { batchesUpTo, type ReadOptions, readUpTo } from './consumer/read-up-to.ts'
 export type {
   HandlerContext,

@@ -12,6 +12,7 @@ import type { AnyTopic } from '../topic.ts'
 import type { ConsumedBatch, ConsumedRecord } from './consumer.ts'
 import type { FetchedChunk } from './fetched-chunk.ts'
 import type { PartitionFlow } from './partition-flow.ts'
+import { noteProducerBatches } from './producer-batches.ts'
 
 type AnyRecord = ConsumedRecord<unknown, unknown>
 type AnyBatch = ConsumedBatch<unknown, unknown>
@@ -190,8 +191,10 @@ export class Delivery {
       const isWhole = queued.round === queued.flow.round && queued.lookup === undefined
       const to = isWhole ? queued.chunk.nextOffset : Number(records.at(-1)?.offset) + 1
       this.#hand(queued, Number(first.offset), to, now)
+      const batch = { topic, partition, records, lag: BigInt(Math.max(0, end - to)) }
+      noteProducerBatches(queued.typed, batch, queued.chunk.bytes)
       if (queued.lookup === undefined) this.#drop(queued)
-      return { topic, partition, records, lag: BigInt(Math.max(0, end - to)) }
+      return batch
     }
   }
 

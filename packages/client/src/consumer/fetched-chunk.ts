@@ -66,6 +66,10 @@ export class FetchedChunk {
     this.#aborted = (fields.aborted ?? []).toSorted((a, b) => a.firstOffset - b.firstOffset)
   }
 
+  get bytes(): Uint8Array {
+    return this.#bytes
+  }
+
   get sizeBytes(): number {
     return this.#bytes.length
   }
