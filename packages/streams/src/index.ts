@@ -1,17 +1,12 @@
-export { type RawRecord, readUpTo } from './cluster/read-up-to.ts'
+export { readUpTo } from '@actorlog/client'
+export type { RawRecord } from './cluster/plain-bytes.ts'
 export type { ClusterConnection } from './cluster/thread-client.ts'
 export type { TopicOptions } from './cluster/topic-options.ts'
 export { actor, type DurableOptions } from './durable/durable-actor.ts'
 export type { RunningProcessor } from './engine/group/member.ts'
 export { PROGRESS } from './engine/store/read-changelog.ts'
-export {
-  type EntityContext,
-  type EntityDefinition,
-  type EntityOptions,
-  type EntityTimer,
-  type EntityTimers,
-  entity,
-} from './entity/definition.ts'
+export { type EntityOptions, entity } from './entity/definition.ts'
+export type { EntityContext } from './entity/handler/context.ts'
 export type { EntityFigures } from './entity/store/records.ts'
 export {
   type EntityFailures,
@@ -30,17 +25,18 @@ export {
   listEntityKinds,
   readEntity,
 } from './entity/tools/reading.ts'
-export type { EntityCallOptions, EntityRef } from './messages/ref.ts'
+export type { EntityTimer, EntityTimers } from './handlers/timers.ts'
+export type { EntityCallOptions, EntityDefinition, EntityRef } from './messages/ref.ts'
 export { type ProcessorDefinition, processor } from './processor/definition.ts'
 export type {
   ClosedWindow,
   KeyedContext,
   ProcessorContext,
   ProcessorOptions,
-  Table,
   ToldEntity,
   WindowState,
 } from './processor/options.ts'
 export type { ProcessorReader } from './processor/reading/state-reader.ts'
 export type { TimeWindow } from './processor/records/windows.ts'
+export type { Table } from './processor/tables/table-reader.ts'
 export { System, type SystemOptions } from './system.ts'

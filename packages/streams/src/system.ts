@@ -23,8 +23,7 @@ import { Member, type RunningProcessor } from './engine/group/member.ts'
 import type { RunnableDefinition } from './engine/group/partition-actor.ts'
 import { loadLmdb } from './engine/store/disk.ts'
 import { Caller } from './entity/calls/caller.ts'
-import type { EntityDefinition } from './entity/definition.ts'
-import { type EntityRef, refOf } from './messages/ref.ts'
+import { type EntityDefinition, type EntityRef, refOf } from './messages/ref.ts'
 import type { ProcessorDefinition } from './processor/definition.ts'
 import { type ProcessorReader, StateReader } from './processor/reading/state-reader.ts'
 
@@ -132,8 +131,8 @@ export class System extends ActorSystem {
 
   /**
    * Lets the actors finish the messages they have, and entities and processors their running handlers, and ends the
-   * threads. What is unfinished after `timeout` is dropped. The default is 5 s, or a little more than the
-   * longest `stopTimeout` that is set. Idempotent.
+   * threads. What is unfinished after `timeout` is dropped. The default is 5 s, or a second more than the
+   * longest `stopTimeout` of what the system runs. Idempotent.
    */
   override async close(
     options: {
@@ -141,7 +140,7 @@ export class System extends ActorSystem {
       readonly timeout?: Duration
     } = {},
   ): Promise<void> {
-    const wanted = [...this.#members.values()].map(({ stopTimeoutMs = 0 }) => stopTimeoutMs)
+    const wanted = [...this.#members.values()].map(({ stopTimeoutMs }) => stopTimeoutMs)
     const timeout =
       options.timeout ?? Math.max(CLOSE_TIMEOUT_MS, Math.max(...wanted) + LEAVE_MS_MAX)
     this.#closeTimeoutMs = millisOf(timeout, 'timeout')

@@ -147,6 +147,50 @@ t.test('in the checker of applications, data flows from the tap to the report', 
   t.same(upwards, [])
 })
 
+t.test('in streams, no import runs sideways or up', async (t) => {
+  const root = 'packages/streams/src/'
+  // From the bottom up. Those of one line do not know each other.
+  const layers = [
+    'state/',
+    'cluster/',
+    'durable/ engine/program/',
+    'engine/store/',
+    'engine/input/ engine/commit/',
+    'engine/task/',
+    'engine/group/',
+    'messages/',
+    'handlers/',
+    'entity/settings entity/store/ entity/calls/ processor/records/',
+    'entity/mailbox/ entity/tools/ processor/settings',
+    'entity/time/ entity/handler/ processor/tables/ processor/store/',
+    'entity/partition/ processor/time/',
+    'entity/definition processor/functions/',
+    'processor/partition/ processor/reading/ processor/options',
+    'processor/definition',
+    'system.ts',
+    'index.ts',
+  ].map((line) => line.split(' '))
+  const partOf = (path: string) => layers.flat().find((part) => path.startsWith(root + part))
+  const rankOf = (path: string) => layers.findIndex((parts) => parts.includes(partOf(path) ?? ''))
+  const programOf = (path: string) =>
+    /^(durable|entity|processor)\//.exec(path.slice(root.length))?.[1]
+  const sources = all.flatMap(codeOf).filter((it) => it.path.startsWith(root) && !isTest(it))
+  const strays = sources.filter(({ path }) => partOf(path) === undefined).map(({ path }) => path)
+  t.same(strays, [], 'every file is in a layer')
+  const wrong = sources.flatMap(({ path, ...source }) =>
+    importsOf({ path, ...source })
+      .filter(({ from }) => from.startsWith('.'))
+      .map(({ from }) => join(dirname(path), from))
+      .filter((target) => {
+        const [own, other] = [programOf(path), programOf(target)]
+        if (own !== undefined && other !== undefined && own !== other) return true
+        return partOf(target) !== partOf(path) && rankOf(target) >= rankOf(path)
+      })
+      .map((target) => `${path} imports ${target}`.replaceAll(root, '')),
+  )
+  t.same(wrong, [])
+})
+
 function faultOf(workspace: Workspace, source: Source, from: string): string | undefined {
   if (from.startsWith('.')) return faultOfPath(workspace, source, from)
   if (from.startsWith('node:')) return faultOfNode(workspace, source)
@@ -185,5 +229,5 @@ function faultOfLibrary(workspace: Workspace, source: Source, name: string): str
 }
 
 function isTest({ path }: Source): boolean {
-  return /\.(test|types)\.ts$|-suite\.ts$|\/fixtures\//.test(path)
+  return /\.(test|test\.kit|types)\.ts$|-suite\.ts$|\/fixtures\//.test(path)
 }

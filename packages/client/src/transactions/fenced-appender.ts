@@ -4,7 +4,6 @@
 // The coordinator is not asked, so this fences only while the successor has the same producer id, and the partition
 // remembers it. Hence appends follow a committed transaction closely, and not where the epochs of an id run out.
 
-import { exponentialBackoffMs } from '@actorlog/ports'
 import { errorCodes } from '@actorlog/protocol'
 import { produceApi } from '@actorlog/protocol/client/00-produce'
 import { BatchBuilder, RecordBatch } from '@actorlog/records'
@@ -83,7 +82,10 @@ export class FencedAppender {
     return clock.now() - now < leaseMs && Math.abs(clock.timestamp() - timestamp) < leaseMs
   }
 
-  /** Resolves with the offset of the last record. After a rejection the batch may or may not be written. */
+  /**
+   * Resolves with the offset of the last record. After a rejection the batch may or may not be written. The partition
+   * refuses it until it has the marker of the last transaction.
+   */
   async append(
     { topic, partition }: TopicPartition,
     topicId: string,
@@ -100,25 +102,18 @@ export class FencedAppender {
       if (!this.#hasLease) throw notSent('the last transaction is too long ago')
       if (cluster.view.topic(topic)?.id !== topicId) throw notSent(`${topic} has another id`)
     }
-    for (let refusals = 0; ; refusals += 1) {
-      const leader = cluster.view.leader(topic, partition)
-      const { errorCode, errorMessage, baseOffset, currentLeader } = await deadline.race(
-        () =>
-          new Promise<Verdict>((resolve, reject) =>
-            sendSoon(cluster, { topic, partition, bytes, leader, check, resolve, reject }),
-          ),
-      )
-      if (errorCode === errorCodes.NONE) {
-        this.#sequence = RecordBatch.advanceSequence(this.#sequence, records.length)
-        this.#isReady = true
-        return BigInt(baseOffset + records.length - 1)
-      }
-      if (movesLeader(errorCode)) cluster.leaderMoved(topic, partition, currentLeader)
-      // The partition says this until it has the marker of the last transaction.
-      if (errorCode !== errorCodes.INVALID_TXN_STATE)
-        throw refused(errorCode, { topic, partition }, errorMessage)
-      await deadline.wait(exponentialBackoffMs(1, refusals))
-    }
+    const leader = cluster.view.leader(topic, partition)
+    const { errorCode, errorMessage, baseOffset, currentLeader } = await deadline.race(
+      () =>
+        new Promise<Verdict>((resolve, reject) =>
+          sendSoon(cluster, { topic, partition, bytes, leader, check, resolve, reject }),
+        ),
+    )
+    if (movesLeader(errorCode)) cluster.leaderMoved(topic, partition, currentLeader)
+    if (errorCode !== errorCodes.NONE) throw refused(errorCode, { topic, partition }, errorMessage)
+    this.#sequence = RecordBatch.advanceSequence(this.#sequence, records.length)
+    this.#isReady = true
+    return BigInt(baseOffset + records.length - 1)
   }
 
   #batchOf(name: string, records: readonly RawRecord[]): Uint8Array {

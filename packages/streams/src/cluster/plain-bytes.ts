@@ -1,5 +1,7 @@
 // Topics whose keys and values are read as they are.
-import type { Codec } from '@actorlog/client'
+import type { Codec, ConsumedRecord } from '@actorlog/client'
+
+export type RawRecord = ConsumedRecord<Uint8Array | null, Uint8Array | null>
 
 type PlainCodec = Codec<Uint8Array | null>
 

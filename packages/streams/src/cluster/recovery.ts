@@ -4,9 +4,16 @@
 //
 // All that an earlier instance has committed lies before the markers. An end offset from a broker would not do, since
 // a deposed leader goes on answering with an old one.
-import { type Client, fenceAndMark, type Producer, type TopicPartition } from '@actorlog/client'
+import {
+  type Client,
+  fenceAndMark,
+  type Producer,
+  type ReadOptions,
+  readUpTo,
+  type TopicPartition,
+} from '@actorlog/client'
 import { codeOf, invalid } from '@actorlog/runtime/actors'
-import { type RawRecord, type ReadOptions, readUpTo } from './read-up-to.ts'
+import type { RawRecord } from './plain-bytes.ts'
 import { describeTopic, type TopicIdentity } from './topics.ts'
 import { discard, transactionalProducer } from './transactions.ts'
 

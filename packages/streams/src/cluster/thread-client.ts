@@ -95,6 +95,10 @@ export function randomId(random: ClientDoors['random'], length: number): string 
   return customRandom(urlAlphabet, length, (size) => random.bytes(size))()
 }
 
+export function sleep(doors: Pick<ClientDoors, 'timer'>, ms: number): Promise<void> {
+  return new Promise((resolve) => doors.timer(ms, resolve))
+}
+
 /** Tells the user of something that stops nothing. */
 export function warn(message: string): void {
   process.emitWarning(message, 'ActorWarning')

@@ -2,6 +2,7 @@
 import type { Client, NewTopic, TopicPartition } from '@actorlog/client'
 import { codeOf } from '@actorlog/runtime/actors'
 import { createTopic, type WantedSetting } from './create-topic.ts'
+import { sleep } from './thread-client.ts'
 
 const KNOWN_WITHIN_MS = 10_000
 const RETRY_MS = 50
@@ -71,6 +72,6 @@ export async function onceKnown<Result>(
     } catch (error) {
       if (codeOf(error) !== 'UNKNOWN_TOPIC_OR_PARTITION' || doors.clock.now() > endsAt) throw error
     }
-    await new Promise<void>((resolve) => doors.timer(RETRY_MS, resolve))
+    await sleep(doors, RETRY_MS)
   }
 }

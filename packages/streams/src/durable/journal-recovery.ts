@@ -2,7 +2,7 @@
 import { partitionOfKey } from '@actorlog/bytes'
 import type { Client, Producer } from '@actorlog/client'
 import { ActorError, type ActorOutcome } from '@actorlog/runtime/actors'
-import type { RawRecord } from '../cluster/read-up-to.ts'
+import type { RawRecord } from '../cluster/plain-bytes.ts'
 import { type TakeOver, takeOver } from '../cluster/recovery.ts'
 import { warn } from '../cluster/thread-client.ts'
 import { discard } from '../cluster/transactions.ts'

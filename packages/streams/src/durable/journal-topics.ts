@@ -1,9 +1,8 @@
 // The two topics of a journal: checked at each take-over, and read by a few actors at a time.
 import { partitionOfKey } from '@actorlog/bytes'
-import type { Client, NewTopic } from '@actorlog/client'
+import { type Client, type NewTopic, readUpTo } from '@actorlog/client'
 import { invalid } from '@actorlog/runtime/actors'
 import { checkOwnTopic, sizeFor } from '../cluster/own-topics.ts'
-import { readUpTo } from '../cluster/read-up-to.ts'
 import { retentionLimits, SMALL_COMPACTED_SEGMENTS } from '../cluster/topic-needs.ts'
 import { optionsFor, type TopicOptions } from '../cluster/topic-options.ts'
 import { partitionsOf, type TopicIdentity } from '../cluster/topics.ts'

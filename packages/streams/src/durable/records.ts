@@ -13,7 +13,7 @@
 // Keys in brackets are JSON. `state/versions.ts` adds headers to the journal's records.
 import { isDeepStrictEqual } from 'node:util'
 import type { Codec } from '@actorlog/client'
-import type { RawRecord } from '../cluster/read-up-to.ts'
+import type { RawRecord } from '../cluster/plain-bytes.ts'
 import { deserializeValue } from '../state/deserialize-value.ts'
 import { serializeValue } from '../state/serialize-value.ts'
 import { type Shape, shapeHeaders, shapeIn } from '../state/versions.ts'

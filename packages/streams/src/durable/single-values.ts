@@ -1,6 +1,5 @@
 // Single values in a snapshot topic, outside transactions: they are written and read without fencing anybody.
-import { ActorlogError, type Client, type TopicPartition } from '@actorlog/client'
-import { readUpTo } from '../cluster/read-up-to.ts'
+import { ActorlogError, type Client, readUpTo, type TopicPartition } from '@actorlog/client'
 import { DELIVERY_TIMEOUT_MS, discard } from '../cluster/transactions.ts'
 import { hasKey, textOf } from './records.ts'
 

@@ -1,5 +1,5 @@
 // `entity()`: a kind of entity as a definition. It is the definition of the actor that runs one of its partitions.
-import type { Duration, ProducerRecord, RawRecord, Topic } from '@actorlog/client'
+import type { Duration } from '@actorlog/client'
 import {
   checkInteger,
   checkKeys,
@@ -8,76 +8,20 @@ import {
   type MessagesOf,
   millisOf,
 } from '@actorlog/runtime/actors'
-import { partitionActor, type RunnableDefinition } from '../engine/group/partition-actor.ts'
+import { partitionActor } from '../engine/group/partition-actor.ts'
 import {
   PROGRAM_OPTIONS,
   type ProgramOptions,
   programSettings,
 } from '../engine/program/program-options.ts'
+import type { EntityRetryOptions } from '../handlers/retry.ts'
 import { WAITING_MAX } from '../messages/limits.ts'
-import type { EntityRef } from '../messages/ref.ts'
-import { checkKind, type Kind, namesOf } from '../messages/topics.ts'
+import type { EntityDefinition } from '../messages/ref.ts'
+import { checkKind, namesOf } from '../messages/topics.ts'
 import { type VersionOptions, versioningOf } from '../state/versions.ts'
+import type { EntityContext } from './handler/context.ts'
 import { EntityLogic } from './partition/entity-logic.ts'
-import {
-  type EntityHandlerOptions,
-  type EntityRetryOptions,
-  type EntitySettings,
-  handlersOf,
-} from './settings.ts'
-
-/** A timer that a handler has set. Keep its `name` in the state to cancel it in a later handler. */
-export interface EntityTimer {
-  /** The name of the timer, which `timer` takes. */
-  readonly name: string
-  /** Its message is not handled afterwards, even if it is already due. Does nothing if there is no such timer. */
-  cancel(): void
-}
-
-/** The arguments of a message. */
-type ArgumentsOf<Handler> = Handler extends (state: never, ...args: infer Args) => unknown
-  ? Args
-  : never
-
-/** Handlers of which nothing is known. */
-type AnyHandlers = Record<string, (state: never, ...args: unknown[]) => unknown>
-
-/** Sets timers. They are stored with the commit, and survive every restart. `On` is the type of the handlers. */
-export interface EntityTimers<On = AnyHandlers> {
-  /** Sends this entity a message after a delay, which counts from `this.now`. */
-  after<Name extends keyof On & string>(
-    delay: Duration,
-    message: Name,
-    ...args: ArgumentsOf<On[Name]>
-  ): EntityTimer
-  /** Like `after`, repeatedly. Intervals that were missed are made up for, unless the handler itself took them. */
-  every<Name extends keyof On & string>(
-    interval: Duration,
-    message: Name,
-    ...args: ArgumentsOf<On[Name]>
-  ): EntityTimer
-}
-
-/** `this` in the handlers of an entity. All that it does, except for asks, takes effect with the handler's commit. */
-export interface EntityContext<On = AnyHandlers> extends EntityTimers<On> {
-  /** The id of this entity. */
-  readonly id: string
-  /** When the message was stored or the timer was due, in ms since 1970. It runs on while the handler awaits. */
-  readonly now: number
-  /** The number of this attempt at the message, counted from 1. */
-  readonly attempt: number
-  /** Aborted when the handler's outcome no longer counts: it took too long, or the partition has moved. */
-  readonly signal: AbortSignal
-  /** Another entity, or this one. */
-  entity<Messages>(definition: EntityDefinition<Messages>, id: string): EntityRef<Messages>
-  /** Sends a record. A topic that does not exist is created. */
-  send<K, V>(topic: Topic<K, V, unknown, unknown>, record: ProducerRecord<K, V>): void
-  send(topic: string, record: RawRecord): void
-  /** This entity's timer of that name. Setting it replaces the one that was set before. */
-  timer(name: string): EntityTimer & EntityTimers<On>
-  /** Deletes the state, and cancels the timers that were set so far. The next message finds a new state. */
-  delete(): void
-}
+import { type EntityHandlerOptions, type EntitySettings, handlersOf } from './settings.ts'
 
 /**
  * The `this` that knows the handlers. As a conditional type it counts only once they are inferred: until then, a
@@ -114,14 +58,6 @@ export interface EntityOptions<State, On>
   readonly grace?: Duration
   /** How long after its call an idempotency key is known. Default 24 h. */
   readonly keepIdempotencyKeys?: Duration
-}
-
-/** What `entity` returns, and `system.run` and `system.entity` take. */
-export interface EntityDefinition<Messages = unknown> extends RunnableDefinition {
-  /** The name, messages and topics of the kind. @internal */
-  readonly entity: Kind
-  /** Carries the types for the compiler, and is never set. */
-  readonly messageTypes?: Messages
 }
 
 const KEYS = [
@@ -185,7 +121,9 @@ export function entity<State extends object, On extends Handlers<never>>(
   checkInteger(partitions, 'partitions', 1, PARTITIONS_MAX)
   checkInteger(concurrency, 'concurrency', 1, WAITING_MAX)
   const program = programSettings(options, owner, TOPICS)
-  const kind = { name, partitions, messages: [...handlers.keys()], topics: program.topics }
+  const messages = [...handlers.keys()]
+  const reads = messages.filter((message) => handlers.get(message)?.isReadOnly)
+  const kind = { name, partitions, messages, reads, topics: program.topics }
   const settings: EntitySettings = {
     kind,
     handlers,

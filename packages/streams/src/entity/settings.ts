@@ -1,19 +1,8 @@
 // The options of a kind as its tasks use them. Pure.
-import type { Duration } from '@actorlog/client'
-import { checkInteger, checkKeys, invalid, millisOf } from '@actorlog/runtime/actors'
+import { invalid } from '@actorlog/runtime/actors'
+import { checkObject, type EntityRetryOptions, type Retry, retryOf } from '../handlers/retry.ts'
 import type { Kind } from '../messages/topics.ts'
 import type { Versioning } from '../state/versions.ts'
-
-/** How a tell or timer whose handler throws is tried again. */
-export interface EntityRetryOptions {
-  /** The number of attempts in all, so 1 never retries and `Infinity` never gives up. The default is 3. */
-  readonly attempts?: number
-  /** The first pause, which is doubled up to 30 s. Default 100 ms. */
-  readonly backoff?: Duration
-  /** Return false for an error that is not retried: its message is a dead letter at once. */
-  // biome-ignore lint/suspicious/noExplicitAny: as in a promise's `catch`, only the caller knows the error's type.
-  readonly if?: (error: any) => boolean
-}
 
 /** The options of one handler. */
 export interface EntityHandlerOptions {
@@ -21,13 +10,6 @@ export interface EntityHandlerOptions {
   readonly retry?: EntityRetryOptions
   /** It changes nothing, so an ask for it is answered from the committed state even while the entity is busy. */
   readonly readOnly?: boolean
-}
-
-/** Validated `EntityRetryOptions`. */
-export interface Retry {
-  readonly attempts: number
-  readonly backoffMs: number
-  readonly isRetried: (error: unknown) => boolean
 }
 
 /** A handler with its options. */
@@ -74,21 +56,4 @@ export function handlersOf(given: GivenHandlers, owner: string): Map<string, Han
     handlers.set(message, { handle, retry: retryOf(retry, common), isReadOnly: readOnly })
   }
   return handlers
-}
-
-export function retryOf(given: EntityRetryOptions | undefined, defaults: Retry): Retry {
-  if (given === undefined) return defaults
-  checkObject(given, ['attempts', 'backoff', 'if'], "'retry'")
-  const { attempts = defaults.attempts, backoff = defaults.backoffMs } = given
-  const { if: isRetried = defaults.isRetried } = given
-  if (attempts !== Number.POSITIVE_INFINITY) checkInteger(attempts, 'attempts', 1)
-  if (typeof isRetried !== 'function')
-    throw invalid("'if' of 'retry' takes a function, such as (error) => error.status >= 500.")
-  return { attempts, backoffMs: millisOf(backoff, 'backoff'), isRetried }
-}
-
-function checkObject(given: object, keys: readonly string[], name: string): void {
-  if (typeof given !== 'object' || given === null)
-    throw invalid(`${name} takes an object: { ${keys.join(', ')} }.`)
-  checkKeys(given, keys, name)
 }

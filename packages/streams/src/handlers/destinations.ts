@@ -8,6 +8,7 @@ import {
 } from '@actorlog/client'
 import { codeOf, invalid } from '@actorlog/runtime/actors'
 import { describeSettings } from '../cluster/own-topics.ts'
+import { sleep } from '../cluster/thread-client.ts'
 import { ensureTopic } from '../cluster/topics.ts'
 import { checkNotRefused } from '../engine/commit/refusals.ts'
 import { type Kind, namesOf, partitionOf, prepareKind } from '../messages/topics.ts'
@@ -117,7 +118,7 @@ export class Destinations {
       } catch (error) {
         if (REFUSAL.test(codeOf(error) ?? '') || this.#signal.aborted) throw error
       }
-      await new Promise<void>((resolve) => this.#client.doors.timer(RETRY_MS, resolve))
+      await sleep(this.#client.doors, RETRY_MS)
     }
   }
 }

@@ -8,23 +8,27 @@ interface Due {
 }
 
 /** Each key is in it at most once. */
-export class DueKeys {
+export class DueKeys<Key> {
   /** The earliest time; infinite without a key. */
   nextAt: number = Number.POSITIVE_INFINITY
-  readonly #byKey = new Map<string | null, Due>()
-  readonly #byTime = new sortedBtree.default<Due, string | null>(
+  readonly #byKey = new Map<Key, Due>()
+  readonly #byTime = new sortedBtree.default<Due, Key>(
     undefined,
     (a, b) => a.at - b.at || a.serial - b.serial,
   )
   #serial = 0
 
+  get size(): number {
+    return this.#byKey.size
+  }
+
   /** Infinite if the key is not in it. */
-  dueAt(key: string | null): number {
+  dueAt(key: Key): number {
     return this.#byKey.get(key)?.at ?? Number.POSITIVE_INFINITY
   }
 
   /** An infinite time removes the key. */
-  set(key: string | null, at: number): void {
+  set(key: Key, at: number): void {
     const before = this.#byKey.get(key)
     if (before !== undefined) this.#byTime.delete(before)
     if (at === Number.POSITIVE_INFINITY) this.#byKey.delete(key)
@@ -37,7 +41,7 @@ export class DueKeys {
   }
 
   /** Removes the key that is due first; undefined if there is none. */
-  take(): string | null | undefined {
+  take(): Key | undefined {
     const first = this.#byTime.minKey()
     const key = first && this.#byTime.get(first)
     if (key !== undefined) this.set(key, Number.POSITIVE_INFINITY)

@@ -1,6 +1,7 @@
-// Encodes what the user's code passes to `this.send`.
+// The records and tells of one attempt. They go to the task only if it succeeds, and their topics would take them.
 import {
   type AnyTopic,
+  checkedRecord,
   copyForEncoding,
   type ProducerRecord,
   type RawRecord as RawOutput,
@@ -8,25 +9,39 @@ import {
 } from '@actorlog/client'
 import { invalid } from '@actorlog/runtime/actors'
 import { type TraceHeaders, withTrace } from '../cluster/tracing.ts'
+import { checkNotRefused, hasRefusals } from '../engine/commit/refusals.ts'
 import type { Task } from '../engine/program/program.ts'
+import { inboxRecordOf, type Told } from '../messages/tells.ts'
+import type { Destinations } from './destinations.ts'
 
-/** Records, each with its topic's name and the topic as it was given, until they are handed to a task. */
+/** Everything is encoded at once: a value may be a state that changes before the commit. */
 export class Outputs {
+  /** Each with its topic's name, and the topic as it was given. */
   readonly records: [topic: string, record: RawOutput, given: AnyTopic | string][] = []
+  readonly #tells: Told[] = []
   /** Complete the records whose codecs were not ready. */
   readonly #deferred: (() => Promise<void>)[] = []
-  readonly #closed: AbortSignal
+  readonly #task: Pick<Task, 'client' | 'signal'>
+  readonly #destinations: Destinations
 
-  constructor(closed: AbortSignal) {
-    this.#closed = closed
+  constructor(task: Pick<Task, 'client' | 'signal'>, destinations: Destinations) {
+    this.#task = task
+    this.#destinations = destinations
   }
 
-  /** Whether all records are encoded; otherwise await `complete`. */
-  get isComplete(): boolean {
-    return this.#deferred.length === 0
+  get hasTells(): boolean {
+    return this.#tells.length > 0
   }
 
-  /** Encodes at once: the value may be a state that changes before the commit. */
+  tell(told: Told): void {
+    const { client } = this.#task
+    if (hasRefusals(client)) {
+      const [inbox, record] = inboxRecordOf(told, 0)
+      checkNotRefused(client, inbox, checkedRecord(inbox, record).sizeBytes)
+    }
+    this.#tells.push(told)
+  }
+
   add(
     topic: AnyTopic | string,
     record: ProducerRecord<unknown, unknown>,
@@ -41,10 +56,10 @@ export class Outputs {
       value: unknown = record[part] ?? null,
     ): string | Uint8Array | null => {
       const codec = typeof topic === 'string' ? undefined : topic[part]
-      if (codec?.prepareEncode?.(this.#closed) !== undefined) {
+      if (codec?.prepareEncode?.(this.#task.signal) !== undefined) {
         const copy = copyForEncoding(value)
         this.#deferred.push(async () => {
-          await codec.prepareEncode?.(this.#closed)
+          await codec.prepareEncode?.(this.#task.signal)
           output[part] = encoded(part, copy)
         })
         return null
@@ -73,15 +88,30 @@ export class Outputs {
     this.records.push([name, output, topic])
   }
 
-  /** Resolves when all outputs are encoded. */
-  async complete(): Promise<void> {
-    for (const encode of this.#deferred) await encode()
-    this.#deferred.length = 0
+  /** Undefined if all is encoded, and the topics are known. */
+  prepare(): Promise<unknown> | undefined {
+    let waits = this.#deferred.length === 0 ? undefined : new Set([this.#encodeDeferred()])
+    for (const [, , topic] of this.records) {
+      const lookup = this.#destinations.prepareTopic(topic)
+      if (lookup !== undefined) waits = (waits ?? new Set()).add(lookup)
+    }
+    for (const { target } of this.#tells) {
+      const lookup = this.#destinations.prepareKind(target.kind)
+      if (lookup !== undefined) waits = (waits ?? new Set()).add(lookup)
+    }
+    return waits && Promise.all(waits)
   }
 
-  /** Hands the complete records over. */
-  moveTo(task: Pick<Task, 'send'>): void {
-    for (const [topic, record] of this.records) task.send(topic, record)
-    this.records.length = 0
+  /** After `prepare`: removes the tells, and returns the arguments of `Task.send` for each. */
+  takeTells(): [topic: string, record: RawOutput][] {
+    return this.#tells.splice(0).map((told) => {
+      const { kind, id } = told.target
+      return inboxRecordOf(told, this.#destinations.partitionOf(kind.name, id))
+    })
+  }
+
+  async #encodeDeferred(): Promise<void> {
+    for (const encode of this.#deferred) await encode()
+    this.#deferred.length = 0
   }
 }

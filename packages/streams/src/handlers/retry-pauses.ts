@@ -1,78 +1,55 @@
-// The entities of one partition that wait for their next attempt. A pause goes by the wall clock, which a test skips
-// and holds. If that clock is set back by more than the pause, the pause ends after its length.
-import type { Task } from '../engine/program/program.ts'
-import type { Mailbox, Mailboxes } from '../entity/mailbox/mailboxes.ts'
-import type { Retry } from '../entity/settings.ts'
+// The entities or keys of one partition that wait for their next attempt. A pause goes by the wall clock, which a test
+// skips and stops. If that clock is set back, a pause still ends after its length. Pure.
+import { exponentialBackoffMs } from '@actorlog/ports'
+import { DueKeys } from './due-keys.ts'
+import type { Retry } from './retry.ts'
 
 const BACKOFF_MS_MAX = 30_000
-/** Between two searches for pauses that the wall clock has ended. */
-const SEARCH_MS = 250
-/** Timers and the wall clock may disagree by this much. */
-const EARLY_MS_MAX = 10
 
-/** Pauses by mailbox. */
-export class RetryPauses {
-  readonly #task: Task
-  readonly #mailboxes: Mailboxes
-  readonly #pauses = new Map<Mailbox, { readonly until: number; cancel(): void }>()
-  #searchAt = 0
-
-  constructor(task: Task, mailboxes: Mailboxes) {
-    this.#task = task
-    this.#mailboxes = mailboxes
-    task.signal.addEventListener('abort', () => {
-      for (const { cancel } of this.#pauses.values()) cancel()
-    })
-  }
+/** `now` is always by the wall clock. */
+export class RetryPauses<Key> {
+  /** By a clock that never goes back: the wall clock, and all that it was set back by. */
+  readonly #ends = new DueKeys<Key>()
+  #setBackMs = 0
+  #latest = 0
 
   get count(): number {
-    return this.#pauses.size
+    return this.#ends.size
   }
 
   /** When the first one ends; infinite without one. */
   get nextAt(): number {
-    let next = Number.POSITIVE_INFINITY
-    for (const { until } of this.#pauses.values()) next = Math.min(next, until)
-    return next
+    return Math.max(0, this.#ends.nextAt - this.#setBackMs)
   }
 
-  /** After a failed attempt, which is counted. */
-  begin(mailbox: Mailbox, { backoffMs }: Retry): void {
-    const { doors } = this.#task.client
-    const pauseMs = Math.min(
-      backoffMs * 2 ** Math.min(mailbox.first.attempts - 1, 32),
-      Math.max(backoffMs, BACKOFF_MS_MAX),
-    )
-    const until = doors.clock.timestamp() + pauseMs
-    const wait = (ms: number): void => {
-      const cancel = doors.timer(ms, () => {
-        const leftMs = until - doors.clock.timestamp()
-        if (leftMs > EARLY_MS_MAX && leftMs <= pauseMs) wait(leftMs)
-        else this.end(mailbox)
-      })
-      this.#pauses.set(mailbox, { until, cancel })
-    }
-    wait(pauseMs)
+  has(key: Key): boolean {
+    return Number.isFinite(this.#ends.dueAt(key))
   }
 
-  /** Has the next attempt made now, if the mailbox is paused. */
-  end(mailbox: Mailbox): void {
-    if (!this.remove(mailbox)) return
-    this.#mailboxes.makeReady(mailbox)
-    this.#task.wake()
+  /** After the `attempts`-th failed attempt. */
+  begin(key: Key, { backoffMs }: Retry, attempts: number, now: number): void {
+    const maxMs = Math.max(backoffMs, BACKOFF_MS_MAX)
+    const pauseMs = exponentialBackoffMs(backoffMs, attempts - 1, maxMs)
+    this.#ends.set(key, this.#time(now) + Math.max(1, pauseMs))
   }
 
-  /** Returns whether the mailbox was paused. It is not ready afterwards. */
-  remove(mailbox: Mailbox): boolean {
-    this.#pauses.get(mailbox)?.cancel()
-    return this.#pauses.delete(mailbox)
+  /** Makes the key due at once. */
+  end(key: Key): void {
+    this.#ends.set(key, 0)
   }
 
-  endDue(now: number): void {
-    if (this.#pauses.size === 0) return
-    const at = this.#task.client.doors.clock.now()
-    if (at < this.#searchAt) return
-    this.#searchAt = at + SEARCH_MS
-    for (const [mailbox, { until }] of this.#pauses) if (until <= now) this.end(mailbox)
+  remove(key: Key): void {
+    this.#ends.set(key, Number.POSITIVE_INFINITY)
+  }
+
+  /** Removes the key whose pause has ended first; undefined if none has. */
+  takeDue(now: number): Key | undefined {
+    return this.#ends.nextAt <= this.#time(now) ? this.#ends.take() : undefined
+  }
+
+  #time(now: number): number {
+    this.#setBackMs = Math.max(this.#setBackMs, this.#latest - now)
+    this.#latest = now + this.#setBackMs
+    return this.#latest
   }
 }

@@ -1,5 +1,5 @@
 // The limits of entities. limits.md says what happens past each.
-import { invalid } from '@actorlog/runtime/actors'
+import { ActorError, invalid } from '@actorlog/runtime/actors'
 
 /** Ids, idempotency keys and timer names are parts of the store's keys. */
 export const ID_BYTES_MAX = 512
@@ -29,4 +29,11 @@ export function checkName(name: unknown, what: string, bytesMax: number): assert
   if (name.length * 3 > bytesMax && Buffer.byteLength(name) > bytesMax)
     throw invalid(`${what} has ${Buffer.byteLength(name)} bytes; the limit is ${bytesMax}.`)
   if (UNUSABLE.test(name)) throw invalid(`${what} cannot contain NUL or half a surrogate pair.`)
+}
+
+/** Throws if it does not fit into a record. `what` begins a sentence. */
+export function checkSize(bytes: number, what: string): void {
+  if (bytes <= VALUE_BYTES_MAX) return
+  const text = `${what} has ${bytes} bytes; the limit is ${VALUE_BYTES_MAX}.`
+  throw new ActorError('ACTOR_NOT_ENCODABLE', text, { outcome: 'not-written' })
 }

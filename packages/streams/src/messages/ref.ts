@@ -1,7 +1,8 @@
 // The address of an entity, with a method for each of its messages.
 import type { Duration } from '@actorlog/client'
 import { type Asks, checkKeys, invalid, millisOf, type Tells } from '@actorlog/runtime/actors'
-import { labelOf } from '../entity/store/records.ts'
+import type { RunnableDefinition } from '../engine/group/partition-actor.ts'
+import { labelOf } from './envelopes.ts'
 import { checkName, ID_BYTES_MAX, NAME_BYTES_MAX } from './limits.ts'
 import type { Kind } from './topics.ts'
 
@@ -27,6 +28,14 @@ export interface EntityRef<Messages> {
   readonly ask: Asks<Messages>
   /** The same entity, with options for each call. */
   with(options: EntityCallOptions): EntityRef<Messages>
+}
+
+/** What `entity` returns, and `system.run` and `system.entity` take. */
+export interface EntityDefinition<Messages = unknown> extends RunnableDefinition {
+  /** The name, messages and topics of the kind. @internal */
+  readonly entity: Kind
+  /** Carries the types for the compiler, and is never set. */
+  readonly messageTypes?: Messages
 }
 
 /** An entity, and the validated options of a call. */

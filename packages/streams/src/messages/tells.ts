@@ -2,9 +2,10 @@
 import type { RawRecord as RawOutput } from '@actorlog/client'
 import { ActorError } from '@actorlog/runtime/actors'
 import type { TraceHeaders } from '../cluster/tracing.ts'
-import type { Invocation } from '../entity/store/records.ts'
 import { recordPartOf } from '../state/byte-strings.ts'
-import { checkSize, encodeValue } from '../state/values.ts'
+import { encodeValue } from '../state/values.ts'
+import type { Invocation } from './envelopes.ts'
+import { checkSize } from './limits.ts'
 import type { Target } from './ref.ts'
 import { namesOf } from './topics.ts'
 

@@ -12,6 +12,8 @@ export interface Kind {
   /** For topics that do not exist yet. */
   readonly partitions: number
   readonly messages: readonly string[]
+  /** Those whose handlers are read-only. */
+  readonly reads: readonly string[]
   /** For topics that do not exist yet, whichever process creates them. */
   readonly topics?: TopicOptions
 }

@@ -4,7 +4,7 @@ import { checkKeys, type Handlers, invalid, millisOf } from '@actorlog/runtime/a
 import { partitionActor, type RunnableDefinition } from '../engine/group/partition-actor.ts'
 import type { Program } from '../engine/program/program.ts'
 import { PROGRAM_OPTIONS, programSettings } from '../engine/program/program-options.ts'
-import { retryOf } from '../entity/settings.ts'
+import { retryOf } from '../handlers/retry.ts'
 import { isPlainObject } from '../state/storable.ts'
 import { versioningOf } from '../state/versions.ts'
 import type { GivenOptions, Inputs, StateKey, StateResult, WindowOptions } from './options.ts'

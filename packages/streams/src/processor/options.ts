@@ -11,12 +11,13 @@ import type {
 } from '@actorlog/client'
 import type { Handlers } from '@actorlog/runtime/actors'
 import type { ProgramOptions } from '../engine/program/program-options.ts'
-import type { EntityDefinition, EntityTimer, EntityTimers } from '../entity/definition.ts'
-import type { EntityRetryOptions } from '../entity/settings.ts'
-import type { EntityRef } from '../messages/ref.ts'
+import type { EntityRetryOptions } from '../handlers/retry.ts'
+import type { AnyHandlers, EntityTimer, EntityTimers } from '../handlers/timers.ts'
+import type { EntityDefinition, EntityRef } from '../messages/ref.ts'
 import type { VersionOptions } from '../state/versions.ts'
 import type { RepartitionKey } from './records/repartition-record.ts'
 import type { TimeWindow } from './records/windows.ts'
+import type { Table } from './tables/table-reader.ts'
 
 type Named = AnyTopic | string
 
@@ -55,15 +56,6 @@ export type TableOptions<T> =
       /** Returns the time from which a value holds. The default is the timestamp of its record. */
       readonly timestamp?: (record: RecordOf<T>) => number | Date
     }
-
-/** The values of a topic by key, as of the current record's time. */
-export interface Table<Key, Value> {
-  /**
-   * Returns the value of a key. It is undefined if the key has no record up to that time, or its last one is a
-   * tombstone.
-   */
-  get(key: Key): Value | undefined
-}
 
 /** The type of the keys that are sent to a topic. */
 type SentKey<T> = T extends string
@@ -137,9 +129,6 @@ export interface ToldEntity<Messages> extends Pick<EntityRef<Messages>, 'name' |
     readonly idempotencyKey?: string | undefined
   }): ToldEntity<Messages>
 }
-
-/** Handlers of which nothing is known. */
-type AnyHandlers = Record<string, (state: never, ...args: unknown[]) => unknown>
 
 /** `this` in `process` and in the handlers of timers. `On` is the type of those handlers. */
 export interface KeyedContext<Tables = unknown, Key = unknown, On = AnyHandlers>

@@ -1,7 +1,7 @@
 // A processor's options after validation, as its tasks use them.
 import type { AnyTopic } from '@actorlog/client'
 import type { TopicOptions } from '../cluster/topic-options.ts'
-import type { Retry } from '../entity/settings.ts'
+import type { Retry } from '../handlers/retry.ts'
 import type { Versioning } from '../state/versions.ts'
 import type { Windowing } from './records/windows.ts'
 

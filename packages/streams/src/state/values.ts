@@ -1,7 +1,6 @@
 // Arguments, results and states as byte strings: JSON where that loses nothing, since it is several times faster and
 // any consumer can read it; otherwise the format of `state/value-format.ts`. Pure.
-import { ActorError, deserialize, serialize } from '@actorlog/runtime/actors'
-import { VALUE_BYTES_MAX } from '../messages/limits.ts'
+import { deserialize, serialize } from '@actorlog/runtime/actors'
 import { bytesOf, hashOf, latin1, textIn, utf8Of } from './byte-strings.ts'
 import { deserializeValue } from './deserialize-value.ts'
 import { canonicalHash } from './fingerprint.ts'
@@ -52,13 +51,6 @@ export function fingerprintOfCall(message: string, args: readonly unknown[]): Fi
     // A release that leaves the reading to this V8 could not take the message either.
     return { canonical, legacy: canonical }
   }
-}
-
-/** Throws if it does not fit into a record. `what` begins a sentence. */
-export function checkSize(bytes: number, what: string): void {
-  if (bytes <= VALUE_BYTES_MAX) return
-  const text = `${what} has ${bytes} bytes; the limit is ${VALUE_BYTES_MAX}.`
-  throw new ActorError('ACTOR_NOT_ENCODABLE', text, { outcome: 'not-written' })
 }
 
 function isJson(value: unknown, seen: Set<object>, depth: number): boolean {

@@ -74,10 +74,20 @@ export function checkVersion(stored: number, { version }: Versioning, owner: str
   )
 }
 
+/** Throws unless this code can use a state of that version. */
+export function checkUpgradable(stored: number, versioning: Versioning, owner: string): void {
+  const { version, migrate } = versioning
+  checkVersion(stored, versioning, owner)
+  if (stored === version || migrate !== undefined) return
+  throw invalid(
+    `The state of ${owner} was stored with version ${stored}. For version ${version} it needs 'migrate'.`,
+  )
+}
+
 /** A stored state, migrated if its version is lower; at the same version, with the fields that `state()` has gained. */
 export function upgraded(state: unknown, stored: Shape, current: CurrentShape): unknown {
   const { version, migrate, owner, fields, initial } = current
-  checkVersion(stored.version, current, owner)
+  checkUpgradable(stored.version, current, owner)
   if (stored.version === version) {
     const added = fields.filter((field) => stored.fields?.includes(field) === false)
     if (added.length === 0 || typeof state !== 'object' || state === null) return state
@@ -86,12 +96,7 @@ export function upgraded(state: unknown, stored: Shape, current: CurrentShape): 
       if (!Object.hasOwn(state, field)) Reflect.set(state, field, Reflect.get(values, field))
     return state
   }
-  if (migrate === undefined) {
-    throw invalid(
-      `The state of ${owner} was stored with version ${stored.version}. For version ${version} it needs 'migrate'.`,
-    )
-  }
-  const migrated = migrate(state, stored.version) ?? state
+  const migrated = migrate?.(state, stored.version) ?? state
   if (typeof migrated !== 'object' || migrated === null || 'then' in migrated)
     throw invalid(`'migrate' of ${owner} must return the state, and cannot be async.`)
   checkStorable(migrated, owner)

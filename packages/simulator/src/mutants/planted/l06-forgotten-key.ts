@@ -7,8 +7,8 @@ export const forgottenKey: Mutant = {
   summary: 'an entity does not remember idempotency keys',
   edits: [
     {
-      in: 'streams/entity/partition/attempts',
-      find: 'parts.idempotency.remember(keyed, outcome, parts.now(), sequence);',
+      in: 'streams/entity/partition/results',
+      find: 'idempotency.remember(keyed, outcome, task.client.doors.clock.timestamp(), mail.sequence);',
       put: ';',
     },
   ],

@@ -8,8 +8,8 @@ export const unparkedMessage: Mutant = {
   edits: [
     {
       in: 'streams/entity/partition/entity-logic',
-      find: 'mailboxes.park(); const hasWork',
-      put: 'const hasWork',
+      find: 'mailboxes.park(); takenBatches.flush();',
+      put: 'takenBatches.flush();',
     },
   ],
 }

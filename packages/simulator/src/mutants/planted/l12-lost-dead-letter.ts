@@ -8,7 +8,7 @@ export const lostDeadLetter: Mutant = {
   edits: [
     {
       in: 'streams/entity/partition/outcomes',
-      find: 'task.send(this.#names.deadLetters,',
+      find: 'this.#task.send(namesOf(name).deadLetters,',
       put: 'void (',
     },
   ],

@@ -8,8 +8,8 @@ export const earlyTimer: Mutant = {
   edits: [
     {
       in: 'streams/entity/partition/intake',
-      find: 'if (time !== undefined && nextAt <= time) this.#fire(time);',
-      put: 'if (nextAt <= now) this.#fire(nextAt);',
+      find: 'if (time !== undefined && nextAt <= time) dueTimers.fire(time);',
+      put: 'if (nextAt <= now) dueTimers.fire(nextAt);',
     },
   ],
 }

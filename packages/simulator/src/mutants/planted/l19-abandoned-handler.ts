@@ -7,9 +7,9 @@ export const abandonedHandler: Mutant = {
   summary: 'a stop does not wait for running handlers',
   edits: [
     {
-      in: 'streams/engine/task/task-stop',
-      find: 'logic.drain === undefined || now >= this.#endsAt',
-      put: 'true',
+      in: 'streams/engine/commit/commit-machine',
+      find: 'now >= this.#at.stop ||',
+      put: 'this.#at.stop !== NEVER ||',
     },
   ],
 }

@@ -8,8 +8,8 @@ export const blockingKey: Mutant = {
   edits: [
     {
       in: 'streams/processor/partition/key-queues',
-      find: 'this.#held.size >= HELD_KEYS_MAX',
-      put: '[...this.#held.values()].some(({ failure }) => failure !== undefined)',
+      find: 'this.#blocked.size >= BLOCKED_KEYS_MAX',
+      put: '[...this.#blocked.values()].some(({ failure }) => failure !== undefined)',
     },
   ],
 }

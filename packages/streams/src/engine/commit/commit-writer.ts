@@ -1,27 +1,30 @@
 // Writes the commits of one task. A small one that has no output but replies needs no transaction:
 //
-//   append        one batch to the changelog, with a copy of the replies ──▶ the replies
+//   append        one batch to the changelog (see `stored-replies.ts`) ──▶ the replies
 //   transaction   the changelog, the outputs and the group's offsets
 //
 // After any failure of an append, a transaction writes the same again, which changes nothing if the batch was stored.
-// The next owner sends the replies that it finds in the changelog, and a caller takes only the first reply to a call.
+
 import {
   appenderOf,
   type Client,
   type Producer,
   type RawRecord as RawOutput,
+  type TopicPartition,
   type TransactionOffset,
 } from '@actorlog/client'
-import { invalid, messageOf } from '@actorlog/runtime/actors'
+import { exponentialBackoffMs } from '@actorlog/ports'
+import { invalid } from '@actorlog/runtime/actors'
 import { unlessDeleted } from '../../cluster/deleted-topics.ts'
-import { warn } from '../../cluster/thread-client.ts'
+import { sleep } from '../../cluster/thread-client.ts'
 import type { TopicIdentity } from '../../cluster/topics.ts'
 import { type Transacted, transact } from '../../cluster/transactions.ts'
-import type { Program, Task } from '../program/program.ts'
+import type { Program, Reply, Task } from '../program/program.ts'
 import type { Change } from '../store/partition-store.ts'
 import type { Progress } from '../store/read-changelog.ts'
 import { remembersProducers } from './producer-expiry.ts'
-import { checkNotRefused, noteRefusal } from './refusals.ts'
+import { noteRefusal } from './refusals.ts'
+import { bytesOfRecord, storedReplies } from './stored-replies.ts'
 import { changelogRecords, write } from './write-records.ts'
 
 /** Beyond this a transaction costs little beside its records. */
@@ -29,6 +32,9 @@ const APPEND_BYTES_MAX = 128 * 1024
 /** A reply of this size is taken to fit any topic. */
 const SMALL_REPLY_BYTES = 4096
 const REPLY_TIMEOUT_MS = 2000
+/** How often, and each time for how long, the changelog is asked for the marker of the last transaction. */
+const MARKER_LOOKS = 8
+const MARKER_TIMEOUT_MS = 1000
 
 /** What takes effect together. */
 export interface Commit {
@@ -36,13 +42,15 @@ export interface Commit {
   readonly progress: Progress
   /** By topic. */
   readonly outputs: ReadonlyMap<string, readonly RawOutput[]>
+  /** They are among the outputs too. */
+  readonly replies: readonly Reply[]
   /** Undefined if the group gets them later. */
   readonly offsets: readonly TransactionOffset[] | undefined
   readonly sizeBytes: number
 }
 
 /** What a writer uses of its task. */
-export interface CommitHost extends Pick<Task, 'client' | 'partition' | 'progress' | 'send'> {
+export interface CommitHost extends Pick<Task, 'client' | 'partition'> {
   readonly program: Program
   readonly changelog: TopicIdentity
 }
@@ -60,43 +68,26 @@ export class CommitWriter {
   readonly #producer: Producer
   /** An append cannot be taken back if its reply is refused, so a larger one is first tried in a transaction. */
   #replyBytesMax = SMALL_REPLY_BYTES
+  #wasAppended = false
 
   constructor(host: CommitHost, producer: Producer, progressOffset: bigint) {
     this.progressOffset = progressOffset
     this.#host = host
     this.#producer = producer
-  }
-
-  /** Adds the replies that the last owner may not have sent to the first commit. */
-  start(): void {
-    const host = this.#host
-    const { client, program, partition } = host
-    if (program.replies === undefined) return
     // So that the answer is there for the second commit.
-    remembersProducers(client)
-    const { replies = [] }: Progress = host.progress ?? {}
-    this.hasStoredReplies = replies.length > 0
-    for (const [key, value] of replies) {
-      const record = { partition, key: bytesIn(key), value: bytesIn(value) }
-      try {
-        checkNotRefused(client, program.replies, bytesOf(record))
-        host.send(program.replies, record)
-      } catch (error) {
-        warn(`A call to ${program.owner} was handled, but gets no reply. ${messageOf(error)}`)
-      }
-    }
+    if (host.program.replies !== undefined) remembersProducers(host.client)
   }
 
   /** Never rejects. */
   async write(commit: Commit): Promise<Transacted<bigint>> {
-    const replies = commit.outputs.get(this.#host.program.replies ?? '') ?? []
-    const replyBytes = replies.reduce((most, reply) => Math.max(most, bytesOf(reply)), 0)
+    const { replies } = commit
+    const replyBytes = replies.reduce((most, it) => Math.max(most, bytesOfRecord(it.record)), 0)
     const fits =
       commit.offsets === undefined &&
       commit.outputs.size === Math.min(1, replies.length) &&
       commit.sizeBytes <= APPEND_BYTES_MAX &&
       replyBytes <= this.#replyBytesMax
-    const appended = fits ? await this.#append(commit, replies) : undefined
+    const appended = fits ? await this.#append(commit) : undefined
     const isAppended = appended?.outcome === 'committed'
     const written =
       isAppended || appended?.outcome === 'not-written' ? appended : await this.#transact(commit)
@@ -104,31 +95,46 @@ export class CommitWriter {
       return appended === undefined ? written : { ...written, outcome: 'unknown' }
     this.progressOffset = written.result
     this.hasStoredReplies = isAppended && replies.length > 0
+    this.#wasAppended = isAppended
     this.#replyBytesMax = Math.max(this.#replyBytesMax, replyBytes)
     return written
   }
 
   /** Undefined if nothing was tried. */
-  async #append(
-    { changes, progress }: Commit,
-    replies: readonly RawOutput[],
-  ): Promise<Transacted<bigint> | undefined> {
+  async #append(commit: Commit): Promise<Transacted<bigint> | undefined> {
     const { client, program, partition, changelog } = this.#host
     const appender = appenderOf(this.#producer)
     if (appender === undefined || program.replies === undefined || !remembersProducers(client))
       return undefined
-    const copies = replies.map(({ key, value }) => [base64Of(key), base64Of(value)] as const)
-    const stored = copies.length === 0 ? progress : { ...progress, replies: copies }
-    const records = changelogRecords(partition, changes, stored)
+    // Before any pause, as the next steps change what a request depends on.
+    const stored = storedReplies(commit.replies, client.doors.clock.timestamp())
+    const place = { topic: changelog.name, partition }
+    if (stored === undefined || !(this.#wasAppended || (await this.#hasMarker(place))))
+      return undefined
+    const records = changelogRecords(partition, commit.changes, { ...commit.progress, ...stored })
+    const replies = commit.outputs.get(program.replies)
     try {
-      const place = { topic: changelog.name, partition }
       const result = await appender.append(place, changelog.id, records)
       if (!this.#follows(result, records)) return { outcome: 'not-written', error: this.#lost() }
-      if (replies.length > 0) await replyProducerOf(client).sendBatch(program.replies, replies)
+      if (replies !== undefined) await replyProducerOf(client).sendBatch(program.replies, replies)
       return { outcome: 'committed', result }
     } catch (error) {
       return { outcome: 'unknown', error }
     }
+  }
+
+  /** A commit is acknowledged before its markers are written. Until then Kafka refuses an append, and logs an error. */
+  async #hasMarker(place: TopicPartition): Promise<boolean> {
+    const { admin, doors } = this.#host.client
+    const options = { isolation: 'read_committed', timeout: MARKER_TIMEOUT_MS } as const
+    for (let looks = 0; looks < MARKER_LOOKS; looks++) {
+      // The transaction that is made instead reports what is wrong with the cluster.
+      const [stable] = await admin.listOffsets([place], 'latest', options).catch(() => [])
+      if (stable?.offset === undefined) break
+      if (stable.offset > this.progressOffset) return true
+      await sleep(doors, exponentialBackoffMs(1, looks))
+    }
+    return false
   }
 
   async #transact({
@@ -180,16 +186,4 @@ function replyProducerOf(client: Client): Producer {
     })
   replyProducers.set(client, producer)
   return producer
-}
-
-function bytesOf({ key, value }: RawOutput): number {
-  return Buffer.byteLength(key ?? '') + Buffer.byteLength(value ?? '')
-}
-
-function base64Of(part: RawOutput['key']): string {
-  return Buffer.from(part ?? '').toString('base64')
-}
-
-function bytesIn(base64: string): Uint8Array {
-  return Buffer.from(base64, 'base64')
 }

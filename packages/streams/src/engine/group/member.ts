@@ -38,7 +38,6 @@ export interface MemberHost {
   closed(): void
 }
 
-const STOP_TIMEOUT_MS = 10_000
 const HANDOVER_MS = 3000
 const REJOIN_MS = 1000
 // A member reads no records, so nothing else would show it an added partition for five minutes.
@@ -50,11 +49,11 @@ const REBALANCE_MARGIN_MS = 10_000
 
 /** One member of a program's group. */
 export class Member implements RunningProcessor {
+  readonly stopTimeoutMs: number
   readonly #definition: RunnableDefinition
   readonly #program: Program
   readonly #host: MemberHost
   readonly #actors: PartitionActors
-  readonly #stopTimeoutMs: number
   readonly #closed = new AbortController()
   #running: Promise<void> | undefined
   #closing: Promise<void> | undefined
@@ -65,16 +64,11 @@ export class Member implements RunningProcessor {
     this.#definition = definition
     this.#host = host
     this.#actors = new PartitionActors(definition, host)
-    this.#stopTimeoutMs = definition.program.stopTimeoutMs ?? STOP_TIMEOUT_MS
+    this.stopTimeoutMs = definition.program.stopTimeoutMs
   }
 
   get partitions(): readonly number[] {
     return this.#actors.partitions
-  }
-
-  /** Undefined unless the user has set it. */
-  get stopTimeoutMs(): number | undefined {
-    return this.#program.stopTimeoutMs
   }
 
   /** Resolves after the first assignment. A failure before it rejects; after it, the member rejoins. */
@@ -88,7 +82,7 @@ export class Member implements RunningProcessor {
 
   async close(options: { readonly timeout?: Duration } = {}): Promise<void> {
     checkKeys(options, ['timeout'], 'close()')
-    await Member.closeAll([this], millisOf(options.timeout ?? this.#stopTimeoutMs, 'timeout'))
+    await Member.closeAll([this], millisOf(options.timeout ?? this.stopTimeoutMs, 'timeout'))
   }
 
   /** No partition ends before all have drained, as the handlers of one kind may ask another. */
@@ -158,7 +152,7 @@ export class Member implements RunningProcessor {
       maxPollInterval: Math.max(
         REBALANCE_MS_MIN,
         sessionTimeoutMs,
-        this.#stopTimeoutMs + REBALANCE_MARGIN_MS,
+        this.stopTimeoutMs + REBALANCE_MARGIN_MS,
       ),
       heartbeatInterval: Math.min(HEARTBEAT_MS_MAX, Math.ceil(sessionTimeoutMs / 3)),
       signal: this.#closed.signal,
@@ -171,7 +165,7 @@ export class Member implements RunningProcessor {
       onRevoked: (partitions) =>
         this.#actors.stop(
           partitions.map(({ partition }) => partition),
-          this.#stopTimeoutMs,
+          this.stopTimeoutMs,
         ),
     })
     consumer.pause()
@@ -188,7 +182,7 @@ export class Member implements RunningProcessor {
       stopWatching()
       // It commits nothing, and the group evicts a member that could not leave.
       await consumer.close().catch(() => {})
-      await this.#actors.stop(this.partitions, this.#stopTimeoutMs)
+      await this.#actors.stop(this.partitions, this.stopTimeoutMs)
     }
     return hasGrown
   }

@@ -4,8 +4,7 @@ import { type ActorDefinition, actor, threadOf } from '@actorlog/runtime/actors'
 import { isExpiredId } from '../../cluster/recovery.ts'
 import { MAIN } from '../../cluster/socket-relay.ts'
 import type { Program } from '../program/program.ts'
-import { runTask } from '../task/partition-task.ts'
-import { TaskStop } from '../task/task-stop.ts'
+import { RunningTask } from '../task/running-task.ts'
 
 /** What `system.run` takes. Worker threads find it among the exports of its module, as they find any actor. */
 export interface RunnableDefinition extends ActorDefinition<unknown, number> {
@@ -24,7 +23,9 @@ export function drainedService({ name }: Program): string {
 }
 
 interface Running {
-  readonly stop: TaskStop
+  readonly task: RunningTask
+  readonly partition: number
+  /** Never rejects. */
   readonly ended: Promise<void>
   failure?: { readonly error: unknown }
 }
@@ -42,36 +43,31 @@ export function partitionActor(
     supervise: { backoff: '50ms', maxBackoff: '5s', resetAfter: '5s' },
     state(partition: number, context): Running {
       const thread = threadOf(context)
-      const stop = new TaskStop(() => thread.notify(MAIN, drainedService(program), partition))
-      const ended = runTask({
-        thread,
-        program,
-        partition,
-        renewsId: expired.delete(context.id),
-        stop,
-        killed: context.signal,
-      }).catch((error: unknown) => {
+      const renewsId = expired.delete(context.id)
+      const task = new RunningTask({ thread, program, partition, renewsId, killed: context.signal })
+      const ended = task.ended.catch((error: unknown) => {
         // The next owner continues from what is committed.
-        if (stop.hasBegun || context.signal.aborted) return
+        if (task.isStopping || context.signal.aborted) return
         if (isExpiredId(error)) expired.add(context.id)
         running.failure = { error }
         context.after(0, 'process')
       })
-      const running: Running = { stop, ended }
+      const running: Running = { task, partition, ended }
       return running
     },
     on: {
-      process({ failure, stop }) {
+      process({ failure, task }) {
         // A new task would take the partition over only to give it up.
-        if (!stop.hasBegun) throw failure?.error
+        if (!task.isStopping) throw failure?.error
       },
-      drain({ stop, ended }, timeoutMs: number) {
-        stop.drain(timeoutMs)
-        void ended.then(() => stop.drained())
+      drain({ task, partition }, timeoutMs: number) {
+        const thread = threadOf(this)
+        task.stop({ type: 'stop', timeoutMs })
+        void task.drained.then(() => thread.notify(MAIN, drainedService(program), partition))
       },
     },
-    stop({ stop, ended }) {
-      stop.end()
+    stop({ task, ended }) {
+      task.stop({ type: 'end' })
       return ended
     },
   })

@@ -2,15 +2,7 @@
 // the topic that it was taken from. Pure.
 import { invalid } from '@actorlog/runtime/actors'
 import type { TopicIdentity } from '../../cluster/topics.ts'
-
-/** The topics that a stored offset belongs to. */
-export interface StoredInput extends TopicIdentity {
-  readonly changelogId: string
-  /** The id of the input before it was created again. */
-  readonly formerId?: string | undefined
-  /** The leader epoch of the last record that was processed. */
-  readonly leaderEpoch?: number
-}
+import type { StoredInput } from '../store/read-changelog.ts'
 
 /** A processor's partition when it starts. */
 export interface InputFacts {

@@ -1,20 +1,21 @@
 // One partition of an input: its fetched records, and the position that the next commit stores.
-import { ActorlogError, type Consumer } from '@actorlog/client'
+import {
+  ActorlogError,
+  type Consumer,
+  type ProducerBatch,
+  producerBatchesOf,
+  readUpTo,
+  withProducerBatches,
+} from '@actorlog/client'
 import { invalid } from '@actorlog/runtime/actors'
 import { groupOffsetsOf } from '../../cluster/group-offsets.ts'
-import { plainTopic } from '../../cluster/plain-bytes.ts'
-import { type RawRecord, readUpTo } from '../../cluster/read-up-to.ts'
+import { plainTopic, type RawRecord } from '../../cluster/plain-bytes.ts'
 import { warn } from '../../cluster/thread-client.ts'
 import { describeTopic, type TopicIdentity } from '../../cluster/topics.ts'
 import type { Input, Program, Task } from '../program/program.ts'
-import type { InputProgress } from '../store/read-changelog.ts'
+import type { InputProgress, StoredInput } from '../store/read-changelog.ts'
 import { InputEnd } from './input-end.ts'
-import {
-  inputPosition,
-  isProcessed,
-  partitionsChanged,
-  type StoredInput,
-} from './input-position.ts'
+import { inputPosition, isProcessed, partitionsChanged } from './input-position.ts'
 
 /** What an input uses of its task. */
 export interface InputHost
@@ -39,6 +40,8 @@ export class TaskInput implements Input {
   #leaderEpoch: number | undefined
   #records: readonly RawRecord[] = []
   #next = 0
+  /** Those of the records, the last first. */
+  #producerBatches: ProducerBatch[] = []
   /** The consumer's position behind the fetched records; undefined until it is known. */
   #position: bigint | undefined
   /** The offset after the last record that was fetched. */
@@ -111,8 +114,9 @@ export class TaskInput implements Input {
     this.#end = new InputEnd(host, this)
     this.#leaderEpoch = stored.leaderEpoch
     const isLossless = host.program.lossless?.includes(topic.name) === true
+    const plain = plainTopic(topic.name)
     this.#consumer = host.client.consumer({
-      topics: plainTopic(topic.name),
+      topics: host.program.trimmed?.includes(topic.name) ? withProducerBatches(plain) : plain,
       partitions: [host.partition],
       from: isLossless ? (this.offset ?? 0n) : from,
       outOfRange: isLossless ? 'error' : 'reset',
@@ -130,6 +134,17 @@ export class TaskInput implements Input {
 
   get position(): bigint {
     return this.peek()?.offset ?? this.#position ?? this.offset ?? 0n
+  }
+
+  get producerBatch(): ProducerBatch | undefined {
+    const batches = this.#producerBatches
+    const offset = Number(this.peek()?.offset)
+    for (let batch = batches.at(-1); batch !== undefined; batch = batches.at(-1)) {
+      if (!(offset >= batch.baseOffset)) break
+      if (offset < batch.nextOffset) return batch
+      batches.pop()
+    }
+    return undefined
   }
 
   peek(): RawRecord | undefined {
@@ -217,6 +232,7 @@ export class TaskInput implements Input {
         const taken = { offset: this.offset, input: this.#storedNow() }
         const repeats = first < (this.offset ?? 0n)
         this.#records = repeats ? records.filter((record) => !isProcessed(record, taken)) : records
+        this.#producerBatches = producerBatchesOf(value).toReversed()
         this.#host.wake()
       }
     } catch (error) {

@@ -24,8 +24,7 @@ export interface ProgramOptions<Role extends TopicRole = TopicRole> {
 export interface ProgramSettings {
   readonly sessionTimeoutMs: number
   readonly transactionTimeoutMs?: number
-  /** Undefined unless the user has set it. */
-  readonly stopTimeoutMs?: number | undefined
+  readonly stopTimeoutMs: number
   readonly topics?: TopicOptions
 }
 
@@ -46,12 +45,12 @@ export function programSettings(
   owner: string,
   roles: readonly TopicRole[],
 ): Required<ProgramSettings> {
-  const { sessionTimeout = '10s', transactionTimeout, stopTimeout, topics = {} } = options
+  const { sessionTimeout = '10s', transactionTimeout, stopTimeout = '10s', topics = {} } = options
   checkTopicOptions(topics, owner, roles)
   return {
     sessionTimeoutMs: millisOf(sessionTimeout, 'sessionTimeout'),
     transactionTimeoutMs: transactionTimeoutOf(transactionTimeout),
-    stopTimeoutMs: stopTimeout === undefined ? undefined : millisOf(stopTimeout, 'stopTimeout'),
+    stopTimeoutMs: millisOf(stopTimeout, 'stopTimeout'),
     topics,
   }
 }

@@ -3,9 +3,9 @@
 //   inputs ──▶ Logic.step ──▶ store, outputs ──▶ Logic.flush ──▶ one commit ──▶ afterCommit
 //
 // Steps go on while a transaction commits. After any failure a new task starts from what is committed.
-import type { Client, RawRecord as RawOutput } from '@actorlog/client'
+import type { Client, ProducerBatch, RawRecord as RawOutput } from '@actorlog/client'
 import type { Thread } from '@actorlog/runtime/actors'
-import type { RawRecord } from '../../cluster/read-up-to.ts'
+import type { RawRecord } from '../../cluster/plain-bytes.ts'
 import type { TopicIdentity } from '../../cluster/topics.ts'
 import type { ProgramSettings } from './program-options.ts'
 
@@ -17,7 +17,10 @@ export interface Program extends ProgramSettings {
   readonly owner: string
   /** The group divides the one with the most partitions. Where another lacks a partition, it has no records. */
   readonly inputs: readonly string[]
-  /** The inputs that nobody else reads: their records are deleted once they are processed. */
+  /**
+   * The inputs that nobody else reads: their records are deleted once they are processed. The brokers may then forget
+   * a producer, and store its retry again; see `Input.producerBatch`.
+   */
   readonly trimmed?: readonly string[]
   /** The inputs whose records must all be read: where some are gone, the task fails rather than going on. */
   readonly lossless?: readonly string[]
@@ -44,23 +47,22 @@ export interface Logic {
    */
   step(): boolean | Promise<boolean>
   /** Called between steps, before each commit, for last changes. The result's fields are stored as `Task.progress`. */
-  flush(): object | Promise<object>
+  flush(): object
   /** Whether work is under way outside the steps, which the task's successor would have to begin again. */
   readonly isWaiting?: boolean
   /** Read after `flush`, and committed with each offset of the group. */
   readonly offsetMetadata?: string | undefined
   /**
-   * Called once, between steps, when a clean stop or a revocation begins. From then on `step` begins no new work, but
-   * goes on with what is running, and with what other partitions of the same stop wait for. Without it, steps end
-   * at once.
+   * Called once, when a clean stop or a revocation begins. From then on `step` begins no new work, but goes on with
+   * what is running, and with what other partitions of the same stop wait for.
    */
-  drain?(): void
+  drain(): void
   /**
-   * Whether nothing is running; default true. Steps and commits go on until it has held in every partition of the stop
-   * and holds here, or the time is up. Call `wake` when it changes outside a step.
+   * Whether nothing is running. Steps and commits go on until it has held in every partition of the stop and holds
+   * here, or the time is up. Call `wake` when it changes outside a step.
    */
-  readonly isDrained?: boolean
-  /** Called once all partitions of the stop have drained, and perhaps again: nobody waits for new work any more. */
+  readonly isDrained: boolean
+  /** Called once, when all partitions of the stop have drained: nobody waits for new work any more. */
   end?(): void
 }
 
@@ -77,18 +79,34 @@ export interface Task {
   readonly store: Store
   /** What `flush` returned for the last commit before this task; undefined if there was none. */
   readonly progress: Readonly<Record<string, unknown>> | undefined
+  /** The `request` of each reply that the last owner has committed, but not sent. */
+  readonly unanswered: readonly string[]
   /** How many more bytes the next transaction takes. A logic that keeps changes back passes them on before that. */
   readonly roomBytes: number
   /** Adds a record to the next transaction. */
   send(topic: string, record: RawOutput): void
+  /**
+   * Adds a record for `Program.replies`. The changelog may get a copy, unless the reply has changed nothing and comes
+   * with `request`. That is called after `flush`, and gives what a next owner needs to make the reply again; or
+   * undefined, and then the commit is a transaction.
+   */
+  reply(record: Reply['record'], request?: Reply['request']): void
   /** Takes back records that were sent since the last `flush`. */
   withdraw(records: ReadonlySet<RawOutput>): void
   /** Has all that was done so far committed, and calls `done` unless that is known to have failed. */
   afterCommit(done: (outcome: 'committed' | 'unknown') => void): void
+  /** Has all that was done so far committed, even if no step has done it. */
+  requestCommit(): void
   /** Has `step` called again, at the latest after `afterMs` (default: now). */
   wake(afterMs?: number): void
   /** Fails the task from outside a step. */
   fail(error: unknown): void
+}
+
+/** The arguments of `Task.reply`. */
+export interface Reply {
+  readonly record: RawOutput & { readonly key: string }
+  readonly request: (() => string | undefined) | undefined
 }
 
 /** One partition of an input. A record that is taken counts as processed in the next commit. */
@@ -99,6 +117,8 @@ export interface Input {
   /** The next record, if it has been fetched. An input that is not taken from is not fetched further. */
   peek(): RawRecord | undefined
   take(): RawRecord | undefined
+  /** The batch of the next record, if an idempotent producer has written it to a trimmed input outside a transaction. */
+  readonly producerBatch: ProducerBatch | undefined
   /** Whether all records before this offset are taken. If not, the task is woken when that may have changed. */
   hasReached(offset: bigint): boolean
   /** Counts the transaction markers behind the last record as processed, and looks for more of them. */

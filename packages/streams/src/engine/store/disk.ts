@@ -9,7 +9,7 @@ import { join } from 'node:path'
 import type { Client } from '@actorlog/client'
 import { invalid, messageOf, type Thread, withoutTermination } from '@actorlog/runtime/actors'
 import type * as Lmdb from 'lmdb'
-import { randomId, stateDirOf, warn } from '../../cluster/thread-client.ts'
+import { randomId, sleep, stateDirOf, warn } from '../../cluster/thread-client.ts'
 import { bytesOf, hashOf } from '../../state/byte-strings.ts'
 import type { Stored } from '../program/program.ts'
 import {
@@ -58,7 +58,7 @@ export async function openDisk(
   const path = join(directory, name)
   withoutTermination(loadLmdb)
   const pause = async (): Promise<void> => {
-    await new Promise<void>((resolve) => doors.timer(0, resolve))
+    await sleep(doors, 0)
     signal.throwIfAborted()
   }
   try {

@@ -2,14 +2,23 @@
 //
 //   key `progress`   a Progress as JSON; the last record of each commit
 //   any other key    an entry of the store; null once it is deleted
-import type { Client, RecordHeaders, TopicPartition } from '@actorlog/client'
+import { type Client, type RecordHeaders, readUpTo, type TopicPartition } from '@actorlog/client'
 import { invalid } from '@actorlog/runtime/actors'
-import { type RawRecord, readUpTo } from '../../cluster/read-up-to.ts'
+import type { RawRecord } from '../../cluster/plain-bytes.ts'
+import type { TopicIdentity } from '../../cluster/topics.ts'
 import { latin1 } from '../../state/byte-strings.ts'
-import type { StoredInput } from '../input/input-position.ts'
 import type { Program, Stored } from '../program/program.ts'
 
 export const PROGRESS = 'progress'
+
+/** The topics that a stored offset belongs to. */
+export interface StoredInput extends TopicIdentity {
+  readonly changelogId: string
+  /** The id of the input before it was created again. */
+  readonly formerId?: string | undefined
+  /** The leader epoch of the last record that was processed. */
+  readonly leaderEpoch?: number
+}
 
 /** Where an input is read from next. Release 0.1.0 wrote only the offset. */
 export interface InputProgress {
@@ -29,7 +38,11 @@ export interface Progress extends InputProgress, Readonly<Record<string, unknown
   /** The number of partitions in use, if the program has fixed it. */
   readonly partitions?: number | undefined
   /** The keys and values, in base64, of the replies that are sent after this commit. */
-  readonly replies?: readonly (readonly [key: string, value: string])[]
+  readonly replies?: readonly (readonly [key: string, value: string])[] | undefined
+  /** For those of them that have no copy: the key, and the `request` that `Task.reply` was given. */
+  readonly requests?: readonly (readonly [key: string, request: string])[] | undefined
+  /** With `requests`: a time before their replies, in ms since 1970. */
+  readonly repliesAfter?: number | undefined
 }
 
 /** The first attempt to find the progress reads so many offsets. */

@@ -14,12 +14,13 @@ import { plainTopic } from '../../cluster/plain-bytes.ts'
 import { clientOf, doorsOfThread, randomId } from '../../cluster/thread-client.ts'
 import { activeTrace, type TraceHeaders } from '../../cluster/tracing.ts'
 import { discard } from '../../cluster/transactions.ts'
+import { type Invocation, labelOf } from '../../messages/envelopes.ts'
 import { OPEN_CALL_BYTES_MAX, OPEN_CALLS_MAX } from '../../messages/limits.ts'
+import { decodeOutcome, isFailure } from '../../messages/outcomes.ts'
 import type { Sender, Target } from '../../messages/ref.ts'
 import { envelopeOf } from '../../messages/tells.ts'
 import { type Kind, namesOf, partitionOf, prepareKind } from '../../messages/topics.ts'
 import { latin1, recordPartOf } from '../../state/byte-strings.ts'
-import { decodeOutcome, type Invocation, isFailure, labelOf } from '../store/records.ts'
 import { type QueuedAsk, QueuedAsks } from './queued-asks.ts'
 
 /** A call that is encoded, so that its arguments can no longer change. */
@@ -134,6 +135,7 @@ export class Caller implements Sender {
     }
   }
 
+  /** For an ask from a handler it resolves with the outcome as it is encoded, and rejects only if there is none. */
   send(request: Request): Promise<unknown> {
     return new Promise((resolve, reject) => {
       const { kind, signal, timeoutMs = this.#thread.askTimeoutMs } = request.target
@@ -342,7 +344,8 @@ export class Caller implements Sender {
 
 function settle(call: OpenCall, outcome: string): void {
   try {
-    if (isFailure(outcome)) call.reject(decodeOutcome(outcome))
+    if (call.request.isFromHandler) call.resolve(outcome)
+    else if (isFailure(outcome)) call.reject(decodeOutcome(outcome))
     else call.resolve(decodeOutcome(outcome))
   } catch (error) {
     call.reject(error)

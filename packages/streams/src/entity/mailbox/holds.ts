@@ -4,8 +4,8 @@ import type { Store } from '../../engine/program/program.ts'
 import { decodeValue, encodeValue } from '../../state/values.ts'
 import { HELD, HOLD_END, type Hold, holdKey } from '../store/records.ts'
 import { Schedule } from '../store/schedule.ts'
+import type { Mail } from './mail.ts'
 import type { Mailbox, Mailboxes } from './mailboxes.ts'
-import type { SpilledMail } from './spilled-mail.ts'
 
 const ENDS_MAX = 256
 
@@ -14,14 +14,12 @@ export class Holds {
   count: number
   readonly #store: Store
   readonly #mailboxes: Mailboxes
-  readonly #spilled: SpilledMail
   readonly #ends: Schedule
 
   /** This owner may have the code that they wait for, so each gets another attempt. */
-  constructor(store: Store, mailboxes: Mailboxes, spilled: SpilledMail) {
+  constructor(store: Store, mailboxes: Mailboxes) {
     this.#store = store
     this.#mailboxes = mailboxes
-    this.#spilled = spilled
     this.#ends = new Schedule(store, HOLD_END)
     const stored = store.range(HELD, Number.POSITIVE_INFINITY)
     this.count = stored.length
@@ -45,13 +43,18 @@ export class Holds {
     this.count++
   }
 
-  /** The entity's first message is attempted again. */
-  release({ id, until, sequence }: Hold): void {
+  /** As `Mailboxes.add`, for an entity that may be held. */
+  deliver(mail: Mail, isAwaited: boolean): void {
+    if (mail.isRead !== true && this.of(mail.id) !== undefined) this.#mailboxes.spill(mail)
+    else this.#mailboxes.add(mail, isAwaited)
+  }
+
+  /** The entity's first message is attempted again. Without `isQueued`, the caller opens its mailbox. */
+  release({ id, until, sequence }: Hold, isQueued = true): void {
     this.#store.delete(holdKey(id))
     if (until !== null) this.#ends.remove(until, sequence)
     this.count--
-    // A release without holds may have taken its messages up in between.
-    if (this.#mailboxes.of(id) === undefined) this.#spilled.queue(id)
+    if (isQueued) this.#mailboxes.reopen(id)
   }
 
   /** Releases some of those whose time is up; returns whether there were any. */

@@ -1,7 +1,10 @@
 // A message between the inbox and its end, and its stored form. Pure.
 import type { TraceHeaders } from '../../cluster/tracing.ts'
+import type { Store } from '../../engine/program/program.ts'
+import type { AskLog } from '../../messages/ask-log.ts'
 import type { MadeAsk } from '../../messages/ask-numbers.ts'
-import { decodeParked, encodeParked } from '../store/records.ts'
+import { invocationIn } from '../../messages/envelopes.ts'
+import { decodeParked, encodeParked, numberedKey, PARKED } from '../store/records.ts'
 
 /** A message for an entity, or a timer that is due. */
 export interface Mail {
@@ -17,40 +20,83 @@ export interface Mail {
   attempts: number
   /** Of the last one. */
   error?: string | undefined
+  /** Only if a release without `askLog` has stored it. */
   asks?: MadeAsk[] | undefined
+  askLog?: AskLog | undefined
   /** An ask for a read-only handler, which runs beside the entity's other messages. */
   isRead?: boolean | undefined
+  /** Such a read whose handler has run and changed nothing, but whose reply was lost. It must change nothing now. */
+  isRepeat?: boolean | undefined
   /** Since when its entity has waited for other code. */
   heldSince?: number | undefined
   /** A person has skipped it during an attempt, which is therefore its last. */
   isSkipped?: boolean | undefined
   /** The following are not stored. */
   storedIn?: 'parked' | 'spilled' | undefined
+  /** The `reply` of an ask that a handler waits for. */
+  awaitedAs?: string | undefined
   /** When this owner made its first attempt at it. */
   begunAt?: number | undefined
   next?: Mail | undefined
 }
 
 export function encodeMail(mail: Mail): string {
-  const { id, attempts, error, trace = null, asks, time, causedAt, isRead, heldSince } = mail
+  const { id, attempts, error, trace = null, time, causedAt, heldSince, envelope } = mail
+  const { isRead, isRepeat, isSkipped, askLog: log } = mail
+  const asks = log?.made ?? mail.asks
+  const askLog = log && { scope: log.scope, attempts: log.attempts, sent: log.sent }
+  const flags = { isRead, isRepeat, isSkipped }
   return encodeParked(
-    {
-      id,
-      attempts,
-      error,
-      trace,
-      asks,
-      time,
-      causedAt,
-      isRead,
-      heldSince,
-      isSkipped: mail.isSkipped,
-    },
-    mail.envelope,
+    { id, attempts, error, trace, asks, askLog, time, causedAt, heldSince, ...flags },
+    envelope,
   )
 }
 
 export function decodeMail(value: string, sequence: number): Mail {
   const [parked, envelope] = decodeParked(value)
-  return { ...parked, sequence, envelope, trace: parked.trace ?? undefined, time: parked.time }
+  const { trace, time, asks = [], askLog } = parked
+  const { chain, reply } = (envelope.includes('chain') && invocationIn(envelope)) || {}
+  return {
+    ...parked,
+    sequence,
+    envelope,
+    time,
+    trace: trace ?? undefined,
+    askLog: askLog && { ...askLog, made: asks },
+    awaitedAs: chain && reply,
+  }
+}
+
+/** Whether the handler has asked another entity in any attempt. */
+export function hasAsked({ askLog, asks }: Mail): boolean {
+  return askLog !== undefined || (asks?.length ?? 0) > 0
+}
+
+/** Created at the first ask. `origin` is the partition's. */
+export function askLogOf(mail: Mail, origin: string): AskLog {
+  mail.askLog ??= {
+    scope: `${origin}/${mail.sequence}`,
+    attempts: 0,
+    made: mail.asks ?? [],
+    sent: {},
+  }
+  return mail.askLog
+}
+
+/** For a message that has failed, and may be sent again; undefined if its handler has made no ask. */
+export function passedAskLog(mail: Mail, origin: string): AskLog | undefined {
+  if (!hasAsked(mail)) return undefined
+  const log = askLogOf(mail, origin)
+  return { ...log, attempts: log.attempts + mail.attempts + 1 }
+}
+
+/** An ask that has changed nothing, as `Task.reply` takes it. */
+export function requestOf(mail: Mail): string {
+  return `${mail.sequence} ${encodeMail({ ...mail, isRead: true, isRepeat: true })}`
+}
+
+/** Before the mailboxes are restored: makes a parked message of what `requestOf` has returned. */
+export function parkRequest(store: Store, request: string): void {
+  const value = request.slice(request.indexOf(' ') + 1)
+  store.put(numberedKey(PARKED, Number.parseInt(request, 10)), { value })
 }

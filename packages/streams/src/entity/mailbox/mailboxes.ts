@@ -3,11 +3,17 @@
 //
 // An entity's messages are, in this order: those of its mailbox, and those that are spilled. The store keeps that
 // order, by sequence, also when one is moved to the front.
+//
+// Only an active mailbox has a share of `concurrency`. One that a handler waits for gets it regardless, as that handler
+// may have the last one.
+//
+//   active ──suspend──▶ suspended ──resume──▶ queued ──a share is free, or a handler asks──▶ active
 import type { Store } from '../../engine/program/program.ts'
+import type { EntityPlace } from '../../messages/envelopes.ts'
 import { WAITING_BYTES_MAX, WAITING_MAX } from '../../messages/limits.ts'
-import type { HandlerCall } from '../handler/handler-context.ts'
 import { numberedKey, numberIn, PARKED } from '../store/records.ts'
 import { decodeMail, encodeMail, type Mail } from './mail.ts'
+import { Queue } from './queue.ts'
 import type { SpilledMail } from './spilled-mail.ts'
 
 /** The messages of an entity that is not idle. The first is being handled, is ready, or waits for its next attempt. */
@@ -21,11 +27,21 @@ export interface Mailbox {
   fromHandlers: number
   /** The highest sequence that it has had. Spilled messages have higher ones. */
   highest: number
-  call: HandlerCall | undefined
+  /** 'active': ready or running. 'suspended': it waits for a time or an event. 'queued': for a share. */
+  status: 'active' | 'suspended' | 'queued'
+  /** Those that its running handler waits for. */
+  openAsks: Set<OpenAsk> | undefined
   /** The idempotency key of the message whose handler has begun last. */
   key: string | undefined
 }
 
+/** An ask that a handler has sent, and that has no answer yet. */
+export interface OpenAsk extends EntityPlace {
+  readonly reply: string
+}
+
+/** So much of the messages that wait for an attempt or a share takes no room from the others. */
+const INACTIVE_BYTES_MAX = 256 * 1024 * 1024
 /** Messages that wait behind another get this share of the room, so that other entities can still begin. */
 const FOLLOWERS_SHARE = 1 / 2
 /** About what is stored beside an id and an envelope. */
@@ -35,15 +51,22 @@ const PARKED_OVERHEAD_BYTES = 100
 export class Mailboxes {
   /** The messages that are done since this owner began. */
   finished = 0
-  /** The mailboxes that do not count against the concurrency, as they wait for messages. */
-  suspended = 0
+  /** In a stop only what a handler waits for is begun: its ask, and the messages ahead of that. */
+  isStopping = false
   readonly #store: Store
   readonly #spilled: SpilledMail
   readonly #concurrency: number
   readonly #byName = new Map<string, Mailbox>()
-  /** Those whose first message can be handled, in two lists so that taking one moves no other. */
-  #ready: Mailbox[] = []
-  #readyLater: Mailbox[] = []
+  /** Those whose first message can be handled. */
+  readonly #ready = new Queue<Mailbox>()
+  /** May also have some that have left that status since. */
+  readonly #queued = new Queue<Mailbox>()
+  /** The number of those that are not active, and the size of their first messages. */
+  readonly #inactive = { count: 0, bytes: 0 }
+  /** By id and `awaitedAs`: the name of the mailbox that has the ask, or will have it. */
+  readonly #awaited = new Map<string, Map<string, string>>()
+  /** A free share goes in turn to a queued mailbox and to a spilled entity. */
+  #isSpilledTurn = false
   readonly #toPark = new Set<Mail>()
   #toParkBytes = 0
   #count = 0
@@ -57,6 +80,10 @@ export class Mailboxes {
       this.#keep({ ...decodeMail(value, numberIn(key, PARKED)), storedIn: 'parked' })
     this.#toPark.clear()
     this.#toParkBytes = 0
+    // Those that were suspended may be more than have a share.
+    while (this.#ready.shift() !== undefined);
+    for (const mailbox of this.all) this.suspend(mailbox)
+    for (const mailbox of this.all) this.resume(mailbox)
   }
 
   /** What `park` would add to the next transaction. */
@@ -80,7 +107,16 @@ export class Mailboxes {
 
   /** Whether a message for an idle entity would be handled at once. */
   get canBegin(): boolean {
-    return this.#byName.size - this.suspended < this.#concurrency && this.hasRoom()
+    return this.#hasShare && this.hasRoom()
+  }
+
+  /** Whether those that are not active take the room that others need to begin. */
+  get isFullOfInactive(): boolean {
+    return this.#inactive.count > 0 && this.#hasShare && !this.hasRoom()
+  }
+
+  get #hasShare(): boolean {
+    return this.#byName.size - this.#inactive.count < this.#concurrency
   }
 
   /** Whether the first message of any has failed before. */
@@ -90,7 +126,7 @@ export class Mailboxes {
   }
 
   get hasReady(): boolean {
-    return this.#ready.length + this.#readyLater.length > 0
+    return this.#ready.length > 0
   }
 
   get all(): Iterable<Mailbox> {
@@ -98,11 +134,17 @@ export class Mailboxes {
   }
 
   hasRoom(share = 1): boolean {
-    return this.#count < WAITING_MAX * share && this.#bytes < WAITING_BYTES_MAX * share
+    const bytes = this.#bytes - Math.min(this.#inactive.bytes, INACTIVE_BYTES_MAX)
+    return this.#count < WAITING_MAX * share && bytes < WAITING_BYTES_MAX * share
   }
 
   of(id: string): Mailbox | undefined {
     return this.#byName.get(id)
+  }
+
+  /** The mailbox that a handler's ask waits in or is handled in; undefined once it is answered. */
+  ofAsk(id: string, reply: string): Mailbox | undefined {
+    return this.#byName.get(this.#awaited.get(id)?.get(reply) ?? '')
   }
 
   /** Whether the entity has any message that is not done. */
@@ -110,10 +152,12 @@ export class Mailboxes {
     return this.#byName.has(id) || this.#spilled.has(id, 0)
   }
 
-  /** `isAwaited`: what waits for this message may be holding the room that it lacks, so it is taken regardless. */
+  /** `isAwaited`: what waits for this message may have the room that it lacks, so it is taken regardless. */
   add(mail: Mail, isAwaited: boolean): void {
     if (mail.isRead === true) return this.#keep(mail)
     const mailbox = this.#byName.get(mail.id)
+    this.#noteAsk(mail)
+    if (mailbox?.status === 'queued') this.resume(mailbox)
     const followsSpilled = this.#spilled.has(mail.id, mailbox?.highest ?? 0)
     const fits =
       mailbox === undefined
@@ -124,38 +168,56 @@ export class Mailboxes {
     if (isAwaited && mailbox === undefined) this.#keep(this.#spilled.takeQueued(mail.id))
   }
 
-  makeReady(mailbox: Mailbox): void {
-    this.#readyLater.push(mailbox)
+  /** For a mailbox that is neither ready nor running. */
+  suspend(mailbox: Mailbox): void {
+    this.#setStatus(mailbox, 'suspended')
+  }
+
+  /** It is ready as soon as it has a share. */
+  resume(mailbox: Mailbox): void {
+    if ((this.#hasShare && !this.isStopping) || this.#isAwaited(mailbox.first.id, mailbox.name)) {
+      this.#setStatus(mailbox, 'active')
+      return this.#ready.push(mailbox)
+    }
+    if (mailbox.status !== 'queued') this.#queued.push(mailbox)
+    this.#setStatus(mailbox, 'queued')
   }
 
   /** Undoes `takeReady`. */
   putBack(mailbox: Mailbox): void {
-    this.#ready.push(mailbox)
+    this.#ready.unshift(mailbox)
   }
 
   takeReady(): Mailbox | undefined {
-    if (!this.hasReady && this.#spilled.count > 0 && this.canBegin)
-      this.#keep(this.#spilled.takeQueued())
-    if (this.#ready.length === 0 && this.#readyLater.length > 0)
-      [this.#ready, this.#readyLater] = [this.#readyLater.reverse(), this.#ready]
-    return this.#ready.pop()
+    if (!this.hasReady && !this.isStopping && this.#hasShare) this.#activateNext()
+    for (;;) {
+      const mailbox = this.#ready.shift()
+      if (mailbox === undefined || !this.isStopping) return mailbox
+      if (this.#isAwaited(mailbox.first.id, mailbox.name)) return mailbox
+      this.#setStatus(mailbox, 'queued')
+    }
   }
 
   /** The first message is done. */
   finish(mailbox: Mailbox): void {
     const { first } = mailbox
+    const wasActive = mailbox.status === 'active'
+    this.#setStatus(mailbox, 'active')
     this.finished++
+    this.#forgetAsk(first)
     this.#forget(mailbox, first)
     if (first.isRead !== true) this.#refill(mailbox, first.next)
-    mailbox.call = undefined
+    mailbox.openAsks = undefined
     if (first.next === undefined) return void this.#byName.delete(mailbox.name)
     mailbox.first = first.next
-    this.makeReady(mailbox)
+    if (wasActive) return this.#ready.push(mailbox)
+    this.suspend(mailbox)
+    this.resume(mailbox)
   }
 
   /** The first message stays, with one attempt more. */
   countAttempt(mailbox: Mailbox): void {
-    mailbox.call = undefined
+    mailbox.openAsks = undefined
     mailbox.first.attempts++
     this.#willPark(mailbox.first)
   }
@@ -170,7 +232,9 @@ export class Mailboxes {
     const mailbox = this.#byName.get(id)
     if (mailbox === undefined || mailbox.first.sequence === sequence) return undefined
     const mail = unlink(mailbox, sequence)
-    if (mail === undefined) return this.#spilled.remove(id, sequence)
+    const removed = mail ?? this.#spilled.remove(id, sequence)
+    if (removed !== undefined) this.#forgetAsk(removed)
+    if (mail === undefined) return removed
     this.#forget(mailbox, mail)
     this.#refill(mailbox, mailbox.first)
     return mail
@@ -197,6 +261,19 @@ export class Mailboxes {
       this.#spilled.add(mail, false)
     }
     this.#byName.delete(mailbox.name)
+  }
+
+  /** For an entity that is closed. */
+  spill(mail: Mail): void {
+    this.#noteAsk(mail)
+    this.#spilled.add(mail, false)
+  }
+
+  /** Undoes `close`. A release without holds may have taken its messages up in between. */
+  reopen(id: string): void {
+    if (this.#byName.has(id)) return
+    this.#spilled.queue(id)
+    if (this.#isAwaited(id, id)) this.#keep(this.#spilled.takeQueued(id))
   }
 
   /** The mailbox, not yet ready, of an entity whose messages are all spilled. */
@@ -233,14 +310,50 @@ export class Mailboxes {
     this.#willPark(known)
   }
 
+  #setStatus(mailbox: Mailbox, status: Mailbox['status']): void {
+    const change = Number(status !== 'active') - Number(mailbox.status !== 'active')
+    this.#inactive.count += change
+    this.#inactive.bytes += change * mailbox.first.envelope.length
+    mailbox.status = status
+  }
+
+  /** Gives a free share away. */
+  #activateNext(): void {
+    this.#isSpilledTurn = !this.#isSpilledTurn
+    const hasSpilled = this.#spilled.hasQueued && this.hasRoom()
+    while (this.#queued.length > 0 && !(hasSpilled && this.#isSpilledTurn)) {
+      const mailbox = this.#queued.shift()
+      if (mailbox?.status === 'queued') return this.resume(mailbox)
+    }
+    if (hasSpilled) this.#keep(this.#spilled.takeQueued())
+  }
+
+  #isAwaited(id: string, name: string): boolean {
+    for (const its of this.#awaited.get(id)?.values() ?? []) if (its === name) return true
+    return false
+  }
+
+  #noteAsk(mail: Mail): void {
+    const { id, awaitedAs } = mail
+    if (awaitedAs !== undefined)
+      this.#awaited.set(id, (this.#awaited.get(id) ?? new Map()).set(awaitedAs, nameOf(mail)))
+  }
+
+  #forgetAsk({ id, awaitedAs }: Mail): void {
+    if (awaitedAs === undefined) return
+    const asks = this.#awaited.get(id)
+    if (asks?.delete(awaitedAs) && asks.size === 0) this.#awaited.delete(id)
+  }
+
   #willPark(mail: Mail): void {
     if (this.#toPark.size < this.#toPark.add(mail).size) this.#toParkBytes += parkedBytes(mail)
   }
 
   #keep(mail: Mail | undefined): void {
     if (mail === undefined) return
+    this.#noteAsk(mail)
     const mailbox = this.#byName.get(nameOf(mail))
-    if (mailbox === undefined) return this.makeReady(this.#create(mail))
+    if (mailbox === undefined) return this.#ready.push(this.#create(mail))
     mailbox.last.next = mail
     mailbox.last = mail
     mailbox.highest = mail.sequence
@@ -256,7 +369,8 @@ export class Mailboxes {
       count: 0,
       fromHandlers: 0,
       highest: mail.sequence,
-      call: undefined,
+      status: 'active',
+      openAsks: undefined,
       key: undefined,
     }
     this.#byName.set(mailbox.name, mailbox)

@@ -37,7 +37,7 @@ export class SpillBudget {
 
   warning(kind: string, partition: number): string {
     const mib = Math.round(this.#bytesMax / 2 ** 20)
-    return `The messages that wait for slow or held entities fill the ${mib} MiB that this thread has for them, so partition ${partition} of '${kind}' takes no more until some are done. Nothing is lost. Give the system a 'stateDir'.`
+    return `The messages that wait for slow, failing or held entities fill the ${mib} MiB that this thread has for them, so partition ${partition} of '${kind}' takes no more until some are done. Nothing is lost. Give the system a 'stateDir'.`
   }
 
   error(kind: string, partition: number): ActorError {

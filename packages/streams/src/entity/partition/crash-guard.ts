@@ -8,8 +8,9 @@
 import { ActorError, type Thread } from '@actorlog/runtime/actors'
 import { systemIdOf } from '../../cluster/thread-client.ts'
 import type { Task } from '../../engine/program/program.ts'
+import { labelOf } from '../../messages/envelopes.ts'
 import type { Mailbox, Mailboxes } from '../mailbox/mailboxes.ts'
-import { type Crashes, labelOf } from '../store/records.ts'
+import type { Crashes } from '../store/records.ts'
 
 /** The suspect that runs on a thread, and what to call when it has ended. */
 interface Turn {
@@ -143,7 +144,7 @@ export class CrashGuard {
     this.#suspects.clear()
     this.#noted.clear()
     this.#endTurn()
-    if (hadStored) this.#task.afterCommit(() => {})
+    if (hadStored) this.#task.requestCommit()
   }
 
   #commitFirst(mailbox: Mailbox): false {
@@ -164,8 +165,9 @@ export class CrashGuard {
       this.#inTurn = mailbox.first.sequence
       return true
     }
+    this.#mailboxes.suspend(mailbox)
     turn.waiting.push(() => {
-      this.#mailboxes.makeReady(mailbox)
+      this.#mailboxes.resume(mailbox)
       this.#task.wake()
     })
     return false

@@ -1,97 +1,110 @@
-// The entities of one partition.
+// The entities of one partition. This file puts the parts together, gives each its turn, and stores their figures.
 //
-//   inbox, timers ──▶ mailbox ──▶ handler ──▶ succeeded: state, tells, records, timers and the reply, all at once
-//     (intake.ts)      ▲   │    (attempts.ts) └▶ threw: an ask gets the error; a tell is retried, or is a dead letter
-//                      │   └──▶ needs other code: held (unhandled.ts)                 │
-//                      └── back-off ──────────────────────────────────────────────────┘
+//   inbox, timers ──▶ intake ──▶ admission ──▶ mailbox ──▶ dispatcher ──▶ attempts ──▶ results: state, tells, records,
+//                                                 ▲            │             │         timers and the reply, all at once
+//                                                 └──────── failures ◀───────┘──▶ dead letter
+
+import { randomId } from '../../cluster/thread-client.ts'
 import type { Logic, Task } from '../../engine/program/program.ts'
+import { Destinations } from '../../handlers/destinations.ts'
+import { wakeAt } from '../../handlers/timers.ts'
+import { Holds } from '../mailbox/holds.ts'
+import { parkRequest } from '../mailbox/mail.ts'
+import { Mailboxes } from '../mailbox/mailboxes.ts'
+import { SpillBudget } from '../mailbox/spill-budget.ts'
+import { SpilledMail } from '../mailbox/spilled-mail.ts'
 import type { EntitySettings } from '../settings.ts'
+import { Idempotency } from '../store/idempotency.ts'
 import type { EntityProgress } from '../store/records.ts'
+import { Sequences } from '../store/sequences.ts'
+import { States } from '../store/states.ts'
+import { TakenBatches } from '../store/taken-batches.ts'
+import { Timers } from '../store/timers.ts'
+import { DueTimers } from '../time/due-timers.ts'
+import { InboxClock } from '../time/inbox-clock.ts'
+import { TimeOrder } from '../time/time-order.ts'
+import { TimerGrace } from '../time/timer-grace.ts'
+import { Admission, type AdmissionListener } from './admission.ts'
 import { Attempts } from './attempts.ts'
-import { Draining } from './draining.ts'
+import { Backpressure } from './backpressure.ts'
+import { CrashGuard } from './crash-guard.ts'
+import { Dispatcher } from './dispatcher.ts'
+import { Failures } from './failures.ts'
 import { Intake } from './intake.ts'
-import { PartitionParts } from './partition-parts.ts'
+import { Outcomes } from './outcomes.ts'
+import { Results } from './results.ts'
+import { RunningCalls } from './running-calls.ts'
 
 /** Entities with long queues are always ready, and must not keep the messages of the others out. */
 const ATTEMPTS_IN_A_ROW_MAX = 64
+const ORIGIN_LENGTH = 16
 
-/** Handles messages as their entities become free. */
-export class EntityLogic implements Logic {
-  readonly #parts: PartitionParts
-  readonly #intake: Intake
-  readonly #attempts: Attempts
-  readonly #draining: Draining
-  #attemptsInARow = 0
+/** Restores the parts from the store and the last progress. Each is given those that it uses. */
+function assemble(task: Task, settings: EntitySettings) {
+  const progress: Partial<EntityProgress> = task.progress ?? {}
+  const { kind, versioning, graceMs } = settings
+  const { client, store, signal } = task
+  const { clock, random } = client.doors
+  const inbox = task.inputs[0]?.topic
+  const origin = progress.origin ?? randomId(random, ORIGIN_LENGTH)
+  for (const request of task.unanswered) parkRequest(store, request)
 
-  constructor(task: Task, settings: EntitySettings) {
-    const progress: Partial<EntityProgress> = task.progress ?? {}
-    const parts = new PartitionParts(task, settings, progress)
-    this.#parts = parts
-    this.#draining = new Draining(parts.mailboxes)
-    this.#intake = new Intake(parts, {
-      command: (id, command) => this.#attempts.unhandled.obey(id, command),
-      asked: (mail) => this.#draining.asked(mail),
-    })
-    this.#attempts = new Attempts(parts, this.#intake, this.#draining, progress)
-    task.signal.addEventListener('abort', () => {
-      for (const { call } of parts.mailboxes.all) call?.end('failed')
-    })
+  const sequences = new Sequences(origin, progress.sequence ?? 0)
+  const states = new States(store, kind.name, settings.state, versioning, progress)
+  const timers = new Timers(store, progress.timers ?? 0)
+  const idempotency = new Idempotency(store, settings.keepKeysMs)
+  const takenBatches = new TakenBatches(store, inbox?.id ?? '')
+
+  const spilled = new SpilledMail(store, progress)
+  const budget = SpillBudget.join(task, spilled)
+  const mailboxes = new Mailboxes(store, spilled, settings.concurrency)
+  const holds = new Holds(store, mailboxes)
+
+  const order = new TimeOrder(store, mailboxes, progress.time ?? 0)
+  const grace = new TimerGrace(task, mailboxes, graceMs)
+  const inboxClock = new InboxClock(task, progress.hasSenderTimes === true)
+  const dueTimers = new DueTimers({ clock, timers, order, holds, spilled, sequences })
+
+  const destinations = new Destinations(client, signal, kind.name, inbox?.partitions)
+  const openAsks = { all: 0, ofOwnKind: 0 }
+  const host = { task, kind, destinations, sequences, openAsks, mailboxes, graceMs }
+  const guard = new CrashGuard(task, mailboxes, progress.crashes)
+  const running = new RunningCalls(task, mailboxes)
+  const outcomes = new Outcomes(task, kind.name, origin, progress.deadLetters ?? 0)
+  const ends = { task, mailboxes, timers, dueTimers, guard, outcomes }
+  const results = new Results({ ...ends, kind, states, idempotency }, progress.handled ?? 0)
+  const failures = new Failures({ ...ends, settings, spilled, holds })
+  const attempts = new Attempts(
+    { host, mailboxes, budget, states, guard, running, results, failures },
+    progress.failed ?? 0,
+  )
+
+  const messages = { settings, mailboxes, grace, states, idempotency, outcomes }
+  const dispatcher = new Dispatcher({ ...messages, timers, order, failures })
+  const backpressure = new Backpressure({ task, kind, mailboxes, budget, grace, openAsks })
+  const listener: AdmissionListener = {
+    command: (id, command) => failures.obey(id, command),
+    added(mail, invocation) {
+      dispatcher.decoded = { mail, invocation }
+      if (invocation.chain !== undefined) backpressure.foundAsk()
+    },
   }
+  const admission = new Admission({ ...messages, task, sequences, holds, listener })
+  const inputs = { inboxClock, takenBatches, dueTimers, order }
+  const intake = new Intake({ ...inputs, task, idempotency, mailboxes, admission })
 
-  get isWaiting(): boolean {
-    return this.#parts.mailboxes.size > 0
-  }
-
-  get isDrained(): boolean {
-    return this.#draining.isDone
-  }
-
-  drain(): void {
-    this.#draining.begin()
-    this.#parts.guard.clear()
-  }
-
-  end(): void {
-    this.#draining.phase = 'ending'
-  }
-
-  step(): boolean {
-    const draining = this.#draining
-    const { mailboxes, guard } = this.#parts
-    if (this.#attempts.applyNext()) {
-      this.#parkIfLarge()
-      return true
-    }
-    if (draining.phase === 'ending' || guard.isBlocked) return false
-    const ready = mailboxes.takeReady()
-    if (ready !== undefined && !draining.defers(ready)) this.#attempts.begin(ready)
-    if (guard.isBlocked) return false
-    if (this.#parkIfLarge()) return true
-    if (ready !== undefined && ++this.#attemptsInARow < ATTEMPTS_IN_A_ROW_MAX) return true
-    this.#attemptsInARow = 0
-    const hasWorked = this.#intake.step() || ready !== undefined
-    return guard.step(!hasWorked) || hasWorked
-  }
-
-  /** So that the engine sees the transaction grow by the messages that wait. */
-  #parkIfLarge(): boolean {
-    const { mailboxes, task } = this.#parts
-    const isLarge = mailboxes.unparkedBytes > Math.max(0, task.roomBytes)
-    if (isLarge) mailboxes.park()
-    return isLarge
-  }
-
-  flush(): EntityProgress {
-    const { mailboxes, timers, states, spilled, holds, pauses, order, outcomes } = this.#parts
+  const flush = (): EntityProgress => {
+    const { pauses } = failures
     mailboxes.park()
+    takenBatches.flush()
     const hasWork = mailboxes.size > pauses.count || (mailboxes.canBegin && spilled.hasQueued)
     return {
       entities: states.count,
       timers: timers.count,
       waiting: mailboxes.count,
       held: holds.count,
-      handled: this.#attempts.handled,
-      failed: this.#attempts.failed,
+      handled: results.handled,
+      failed: attempts.failed,
       deadLetters: outcomes.deadLetters,
       nextTimerAt: finiteOrNull(timers.nextAt),
       nextRetryAt: finiteOrNull(Math.min(pauses.nextAt, holds.nextAt)),
@@ -99,13 +112,91 @@ export class EntityLogic implements Logic {
       isPaused: mailboxes.count > 0 && !hasWork,
       spilled: spilled.count,
       spilledBytes: spilled.bytes,
-      sequence: this.#parts.sequence,
+      sequence: sequences.last,
       time: order.time,
-      hasSenderTimes: this.#parts.inboxClock.hasSenderTimes || undefined,
-      crashes: this.#parts.guard.stored,
-      origin: this.#parts.origin,
+      hasSenderTimes: inboxClock.hasSenderTimes || undefined,
+      crashes: guard.stored,
+      origin,
       version: states.highestVersion,
     }
+  }
+  const waits = { failures, holds, grace, backpressure }
+  return { mailboxes, guard, running, dispatcher, attempts, intake, waits, flush }
+}
+
+/** Handles messages as their entities become free. */
+export class EntityLogic implements Logic {
+  readonly #task: Task
+  readonly #parts: ReturnType<typeof assemble>
+  #attemptsInARow = 0
+
+  constructor(task: Task, settings: EntitySettings) {
+    this.#task = task
+    this.#parts = assemble(task, settings)
+  }
+
+  get isWaiting(): boolean {
+    return this.#parts.mailboxes.size > 0
+  }
+
+  get isDrained(): boolean {
+    return this.#parts.running.isDrained
+  }
+
+  drain(): void {
+    const { running, mailboxes, guard } = this.#parts
+    running.phase = 'draining'
+    mailboxes.isStopping = true
+    guard.clear()
+  }
+
+  end(): void {
+    this.#parts.running.phase = 'ending'
+  }
+
+  step(): boolean {
+    const { mailboxes, guard, running, dispatcher, attempts } = this.#parts
+    if (running.applyNext()) {
+      this.#parkIfLarge()
+      return true
+    }
+    if (running.phase === 'ending' || guard.isBlocked) return false
+    const ready = mailboxes.takeReady()
+    const now = this.#task.client.doors.clock.timestamp()
+    const attempt = ready && dispatcher.attemptOf(ready, now)
+    if (attempt !== undefined) attempts.begin(attempt, now)
+    if (guard.isBlocked) return false
+    if (this.#parkIfLarge()) return true
+    if (ready !== undefined && ++this.#attemptsInARow < ATTEMPTS_IN_A_ROW_MAX) return true
+    this.#attemptsInARow = 0
+    const hasWorked = this.#takeNext() || ready !== undefined
+    return guard.step(!hasWorked) || hasWorked
+  }
+
+  flush(): EntityProgress {
+    return this.#parts.flush()
+  }
+
+  /** Returns whether it has done anything. If not, the task is woken when there may be more. */
+  #takeNext(): boolean {
+    const { mailboxes, intake, waits } = this.#parts
+    const { failures, holds, grace, backpressure } = waits
+    const now = this.#task.client.doors.clock.timestamp()
+    const mayRead = backpressure.mayRead()
+    const hasReleased = failures.endDue(now)
+    grace.endDue(now, mayRead)
+    if ((mayRead && intake.step(now)) || hasReleased || mailboxes.hasReady) return true
+    for (const at of [intake.nextAt, holds.nextAt, failures.pauses.nextAt])
+      wakeAt(this.#task, at, now)
+    return false
+  }
+
+  /** So that the engine sees the transaction grow by the messages that wait. */
+  #parkIfLarge(): boolean {
+    const { mailboxes } = this.#parts
+    const isLarge = mailboxes.unparkedBytes > Math.max(0, this.#task.roomBytes)
+    if (isLarge) mailboxes.park()
+    return isLarge
   }
 }
 

@@ -1,66 +1,61 @@
 // The ends of messages that leave the partition: replies and dead letters.
 import { ActorError, messageOf } from '@actorlog/runtime/actors'
-import type { Task } from '../../engine/program/program.ts'
+import type { Reply, Task } from '../../engine/program/program.ts'
+import { deadLetterHeaders, reportDeadLetter } from '../../handlers/dead-letters.ts'
+import { type Invocation, labelOf } from '../../messages/envelopes.ts'
 import { ID_BYTES_MAX, VALUE_BYTES_MAX } from '../../messages/limits.ts'
-import { type KindNames, namesOf } from '../../messages/topics.ts'
+import { errorOutcome } from '../../messages/outcomes.ts'
+import { namesOf } from '../../messages/topics.ts'
 import { recordPartOf } from '../../state/byte-strings.ts'
-import type { Mail } from '../mailbox/mail.ts'
-import { errorOutcome, type Invocation, labelOf, summaryOf } from '../store/records.ts'
+import { encodeValue } from '../../state/values.ts'
+import { type Mail, passedAskLog } from '../mailbox/mail.ts'
 
 /** Adds them to the next commit. */
 export class Outcomes {
   deadLetters: number
   readonly #task: Task
   readonly #kind: string
-  readonly #names: KindNames
+  readonly #origin: string
 
-  constructor(task: Task, kind: string, deadLetters: number) {
+  constructor(task: Task, kind: string, origin: string, deadLetters: number) {
     this.deadLetters = deadLetters
     this.#task = task
     this.#kind = kind
-    this.#names = namesOf(kind)
+    this.#origin = origin
   }
 
-  /** Does nothing for a tell. */
-  reply({ reply: key }: Invocation, outcome: string): void {
+  /** Does nothing for a tell. `request` is for a reply that has changed nothing, as `Task.reply` says. */
+  reply({ reply: key }: Invocation, outcome: string, request?: Reply['request']): void {
     const { partition } = this.#task
     if (key !== undefined)
-      this.#task.send(this.#names.replies, { partition, key, value: recordPartOf(outcome) })
+      this.#task.reply({ partition, key, value: recordPartOf(outcome) }, request)
+  }
+
+  /** The outcome of an ask that has failed. A handler that repeats it passes the log of its asks back. */
+  failure(mail: Mail, { chain }: Invocation, text: string, cause: unknown): string {
+    const error = new ActorError('ACTOR_FAILED', text, { cause, outcome: 'not-written' })
+    return errorOutcome(error, chain && passedAskLog(mail, this.#origin))
   }
 
   /** A message that is not handled: its asker gets the error, or it is a dead letter. */
-  giveUp(
-    { id, envelope, trace, attempts }: Mail,
-    invocation: Invocation | undefined,
-    error: unknown,
-  ): void {
-    const task = this.#task
+  giveUp(mail: Mail, invocation: Invocation | undefined, error: unknown): void {
     const name = this.#kind
     // Only a record that no caller has written can be longer.
-    const key = id.slice(0, ID_BYTES_MAX)
+    const id = mail.id.slice(0, ID_BYTES_MAX)
     if (invocation?.reply !== undefined) {
-      const text = `${labelOf(name, key)} has refused a message: ${messageOf(error)}`
-      return this.reply(
-        invocation,
-        errorOutcome(
-          new ActorError('ACTOR_FAILED', text, { cause: error, outcome: 'not-written' }),
-        ),
-      )
+      const text = `${labelOf(name, id)} has refused a message: ${messageOf(error)}`
+      return this.reply(invocation, this.failure(mail, invocation, text, error))
     }
-    const message = invocation?.message.slice(0, ID_BYTES_MAX) ?? ''
-    task.send(this.#names.deadLetters, {
-      key,
-      value: recordPartOf(envelope.slice(0, VALUE_BYTES_MAX + 1000)),
-      headers: {
-        ...trace,
-        'dead-letter.message': message,
-        'dead-letter.attempts': `${attempts}`,
-        'dead-letter.error': summaryOf(error),
-      },
-    })
+    const handler = invocation?.message.slice(0, ID_BYTES_MAX) ?? ''
+    const failed = { name, id, handler, attempts: mail.attempts, error }
+    // In the value, so that it comes back however the dead letter is sent again.
+    const askLog = invocation && passedAskLog(mail, this.#origin)
+    const value = askLog
+      ? encodeValue({ ...invocation, askLog })
+      : mail.envelope.slice(0, VALUE_BYTES_MAX + 1000)
+    const headers = [...Object.entries(mail.trace ?? {}), ...deadLetterHeaders(failed)]
+    this.#task.send(namesOf(name).deadLetters, { key: id, value: recordPartOf(value), headers })
     this.deadLetters++
-    task.afterCommit(() =>
-      task.thread.report({ type: 'deadLetter', name, id: key, message, reason: 'failed', error }),
-    )
+    reportDeadLetter(this.#task, failed)
   }
 }

@@ -1,8 +1,8 @@
 // Which calls count as the same, also between this release and the first one with entities.
 import t from 'tap'
 import type { Store, Stored } from '../../engine/program/program.ts'
+import { decodeOutcome } from '../../messages/outcomes.ts'
 import { Idempotency, type KeyedCall, keyedCallOf } from './idempotency.ts'
-import { decodeOutcome } from './records.ts'
 
 const KEY = 'k:ada\0req'
 

@@ -1,22 +1,20 @@
 // The outcomes of the calls with an idempotency key, in one partition.
 import { ActorError } from '@actorlog/runtime/actors'
 import type { Store } from '../../engine/program/program.ts'
+import type { AskLog } from '../../messages/ask-log.ts'
+import type { Invocation } from '../../messages/envelopes.ts'
+import { askLogIn, errorOutcome, isFailure } from '../../messages/outcomes.ts'
 import { type Fingerprint, fingerprintOf, fingerprintOfCall } from '../../state/values.ts'
-import {
-  EXPIRY,
-  errorOutcome,
-  type Invocation,
-  idempotencyKeyOf,
-  isFailure,
-  namesIn,
-} from './records.ts'
+import { EXPIRY, idempotencyKeyOf, namesIn } from './records.ts'
 import { Schedule } from './schedule.ts'
 
 /** A call with a key, before its handler can change the arguments. */
 export interface KeyedCall {
   readonly key: string
   readonly fingerprint: Fingerprint
-  readonly attempt: number
+  /** Undefined unless the key was made for a handler's ask. */
+  readonly attempt: number | undefined
+  readonly sentAt: number | undefined
 }
 
 interface Remembered {
@@ -31,15 +29,17 @@ interface Remembered {
 
 const EXPIRIES_MAX = 256
 const BUSY_MS = 600_000
+/** An asker needs its key until it has stored the answer, which a crash, a take-over and a pause can put off. */
+const ASK_KEEP_MS_MIN = 600_000
 
 /** Undefined for a call without a key. */
 export function keyedCallOf(id: string, invocation: Invocation): KeyedCall | undefined {
-  const { idempotencyKey, message, args, attempt } = invocation
+  const { idempotencyKey, message, args, attempt, sentAt } = invocation
   if (idempotencyKey === undefined) return undefined
   // A handler that runs again may compute other arguments for the ask that it has made already.
   const fingerprint =
     attempt === undefined ? fingerprintOfCall(message, args) : fingerprintOf(message)
-  return { key: idempotencyKeyOf(id, idempotencyKey), fingerprint, attempt: attempt ?? 0 }
+  return { key: idempotencyKeyOf(id, idempotencyKey), fingerprint, attempt, sentAt }
 }
 
 /** Outcomes by entity and key, each until it expires. */
@@ -58,10 +58,16 @@ export class Idempotency {
     return this.#schedule.nextAt
   }
 
-  /** The outcome of the first call with this key. A refusal if that was another call. */
-  recall({ key, fingerprint, attempt }: KeyedCall, now: number): string | undefined {
+  /** The outcome of the first call with this key. A refusal if that was another call, or may have been forgotten. */
+  recall(call: KeyedCall, now: number): string | undefined {
+    const { key, fingerprint, attempt = 0, sentAt } = call
     const known = this.#get(key)
-    if (known === undefined || known.expiresAt <= now) return undefined
+    const keepMs = this.#keepMsOf(call)
+    if (known === undefined && sentAt !== undefined && sentAt + keepMs <= now) {
+      const text = `The ask was first sent at ${new Date(sentAt).toISOString()} and may have been applied, but its key has expired since, so it is not handled again. Check the asked entity, and send a new message if need be.`
+      return errorOutcome(new ActorError('ACTOR_FAILED', text, { outcome: 'unknown' }))
+    }
+    if (known === undefined || (known.expiresAt <= now && sentAt === undefined)) return undefined
     if (known.canonical === undefined && known.legacy !== fingerprint.legacy) {
       const text =
         'The idempotency key was used for another message or other arguments, or for these with their fields in another order.'
@@ -74,18 +80,24 @@ export class Idempotency {
       )
     }
     // The next attempt of a handler may ask again for what has failed.
-    return isFailure(known.outcome) && attempt > known.attempt ? undefined : known.outcome
+    if (isFailure(known.outcome) && attempt > known.attempt) return undefined
+    // The asker has no room for the answer, and so needs it for as long as it goes on asking.
+    if (sentAt !== undefined && known.expiresAt < now + keepMs / 2)
+      this.remember({ ...call, attempt: known.attempt }, known.outcome, now, known.serial)
+    return known.outcome
   }
 
-  remember(
-    { key, fingerprint, attempt }: KeyedCall,
-    outcome: string,
-    now: number,
-    serial: number,
-  ): void {
+  /** For a call that repeats one whose handler has failed: the asks that it had made. */
+  askLogOf({ key }: KeyedCall): AskLog | undefined {
+    const outcome = this.#get(key)?.outcome
+    return outcome !== undefined && isFailure(outcome) ? askLogIn(outcome) : undefined
+  }
+
+  remember(call: KeyedCall, outcome: string, now: number, serial: number): void {
+    const { key, fingerprint, attempt = 0 } = call
     const known = this.#get(key)
     if (known !== undefined) this.#schedule.remove(known.expiresAt, known.serial)
-    const expiresAt = now + this.#keepMs
+    const expiresAt = now + this.#keepMsOf(call)
     const { legacy, canonical } = fingerprint
     this.#store.put(key, {
       value: `${JSON.stringify([legacy, attempt, expiresAt, serial, canonical])}${outcome}`,
@@ -107,6 +119,10 @@ export class Idempotency {
       else this.#schedule.add(now + BUSY_MS, serial, key)
     }
     return due.length > 0
+  }
+
+  #keepMsOf({ attempt }: KeyedCall): number {
+    return attempt === undefined ? this.#keepMs : Math.max(this.#keepMs, ASK_KEEP_MS_MIN)
   }
 
   #get(key: string): Remembered | undefined {

@@ -2,17 +2,20 @@
 // to undo, and an idle entity is nothing but its entry in the store.
 import { invalid, messageOf } from '@actorlog/runtime/actors'
 import type { Store, Stored } from '../../engine/program/program.ts'
-import { isFromNewerCode } from '../../state/deserialize-value.ts'
+import { holdError, holdReasonOf } from '../../handlers/holds.ts'
+import { labelOf } from '../../messages/envelopes.ts'
+import { checkSize } from '../../messages/limits.ts'
 import { checkStorable } from '../../state/storable.ts'
-import { checkSize, decodeValue, encodeValue } from '../../state/values.ts'
+import { decodeValue, encodeValue } from '../../state/values.ts'
 import {
   type CurrentShape,
+  checkUpgradable,
   shapeHeaders,
   storedShape,
   upgraded,
   type Versioning,
 } from '../../state/versions.ts'
-import { type EntityProgress, labelOf, stateKey } from './records.ts'
+import { type EntityProgress, stateKey } from './records.ts'
 import { WriteWatch } from './write-watch.ts'
 
 /** A copy of a state, and the entry that it was made of. */
@@ -25,12 +28,6 @@ export interface LoadedState {
   watch: WriteWatch | undefined
   /** The encoded state that the handler got, if that is read-only or the state is new. */
   given: string | undefined
-}
-
-/** A state that only other code can use. */
-export interface UnusableState {
-  readonly reason: 'version' | 'encoding'
-  readonly error: unknown
 }
 
 /** States by id. */
@@ -72,17 +69,17 @@ export class States {
     this.#initial = encodeValue(state)
   }
 
-  /** Throws if the state is damaged. */
-  find(id: string): LoadedState | UnusableState {
+  /** Throws if the state is damaged, or only other code can use it. */
+  find(id: string): LoadedState {
     const key = stateKey(id)
     const stored = this.#store.get(key)
-    const error = stored && this.#versionError(id, stored)
-    if (error !== undefined) return { reason: 'version', error }
+    if (stored !== undefined && stored.headers?.['version'] !== this.#headers['version'])
+      this.#checkVersion(id, stored)
     try {
       const state = stored && decodeValue(stored.value)
       return { id, key, stored, state, watch: undefined, given: undefined }
     } catch (cause) {
-      if (isFromNewerCode(cause)) return { reason: 'encoding', error: cause }
+      if (holdReasonOf(cause) !== undefined) throw cause
       throw invalid(`The state of ${labelOf(this.#kind, id)} cannot be read: ${messageOf(cause)}`)
     }
   }
@@ -90,11 +87,17 @@ export class States {
   /** False if the entity would have to wait for other code. */
   isUsable(id: string): boolean {
     try {
-      return !('reason' in this.find(id))
-    } catch {
-      // Its handler fails with that.
+      this.find(id)
       return true
+    } catch (error) {
+      // With any other error its handler fails.
+      return holdReasonOf(error) === undefined
     }
+  }
+
+  /** Whether the store still has the entry that this copy was made of. */
+  isUnchanged({ key, stored }: Pick<LoadedState, 'key' | 'stored'>): boolean {
+    return this.#store.get(key)?.value === stored?.value
   }
 
   /** Makes the state what a handler expects. This runs the user's `state` or `migrate`. */
@@ -146,14 +149,12 @@ export class States {
     if (value !== null) this.highestVersion = Math.max(this.highestVersion, this.#shape.version)
   }
 
-  #versionError(id: string, stored: Stored): Error | undefined {
-    if (stored.headers?.['version'] === this.#headers['version']) return undefined
-    const { version, migrate } = this.#shape
-    const found = storedShape(stored.headers).version
-    const text = `The state of ${labelOf(this.#kind, id)} was stored with version ${found}`
-    if (found > version) return invalid(`${text}, and this code has version ${version}.`)
-    if (found === version || migrate !== undefined) return undefined
-    return invalid(`${text}. For version ${version} it needs 'migrate'.`)
+  #checkVersion(id: string, { headers }: Stored): void {
+    try {
+      checkUpgradable(storedShape(headers).version, this.#shape, labelOf(this.#kind, id))
+    } catch (error) {
+      throw holdError('version', error)
+    }
   }
 
   #isCurrent({ headers }: Stored): boolean {

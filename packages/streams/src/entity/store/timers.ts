@@ -2,6 +2,7 @@
 // cancelled or replaced while that message waits.
 import type { TraceHeaders } from '../../cluster/tracing.ts'
 import type { Store } from '../../engine/program/program.ts'
+import { skippedMs } from '../../handlers/timers.ts'
 import { decodeValue, encodeValue } from '../../state/values.ts'
 import { DUE, type Firing, namesIn, type StoredTimer, timerKey } from './records.ts'
 import { Schedule } from './schedule.ts'
@@ -69,17 +70,14 @@ export class Timers {
     })
   }
 
-  /**
-   * The message of a timer is done: it ends, or is set for its next interval. Only the intervals that its handler has
-   * taken itself, `busyMs`, are left out: the entity could never catch up with those.
-   */
+  /** The message of a timer is done, after `busyMs`: it ends, or is set for its next interval. */
   finish(id: string, firing: Firing, busyMs: number): void {
     const timer = this.current(id, firing)
     if (timer === undefined) return
     const { dueAt, intervalMs } = timer
     if (intervalMs === null) return this.cancel(id, firing.timer)
-    const intervals = Math.max(1, Math.floor(busyMs / intervalMs) + 1)
-    this.set(id, firing.timer, { ...timer, dueAt: dueAt + intervals * intervalMs })
+    const nextAt = dueAt + intervalMs + skippedMs(intervalMs, Math.max(0, busyMs))
+    this.set(id, firing.timer, { ...timer, dueAt: nextAt })
   }
 
   /** Undefined also if it cannot be decoded, which is its entity's trouble when it is due. */

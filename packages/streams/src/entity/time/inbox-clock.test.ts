@@ -1,7 +1,7 @@
 // The times of records whose leader or sender has a wrong clock.
 import { setImmediate } from 'node:timers/promises'
 import t from 'tap'
-import type { RawRecord } from '../../cluster/read-up-to.ts'
+import type { RawRecord } from '../../cluster/plain-bytes.ts'
 import type { Input, Task } from '../../engine/program/program.ts'
 import { InboxClock } from './inbox-clock.ts'
 

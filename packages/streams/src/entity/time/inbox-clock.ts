@@ -3,11 +3,11 @@
 // The inbox has its leader's timestamps, whose clock may be wrong. So before a record is believed to be old, or from
 // the future, a record that means nothing is written to measure the difference. An inbox whose setting could not be
 // changed has the senders' timestamps; those are kept within the time in which the record is known to have arrived.
-import type { RawRecord } from '../../cluster/read-up-to.ts'
+import type { RawRecord } from '../../cluster/plain-bytes.ts'
 import { discard } from '../../cluster/transactions.ts'
 import type { Input, Task } from '../../engine/program/program.ts'
+import { encodeCommand } from '../../messages/envelopes.ts'
 import { partitionOf } from '../../messages/topics.ts'
-import { encodeCommand } from '../store/records.ts'
 
 /** Clocks that differ by less are taken to agree. */
 const TOLERANCE_MS = 500

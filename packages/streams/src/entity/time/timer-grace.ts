@@ -59,7 +59,7 @@ export class TimerGrace {
     if (group === ofStart) this.#groups.set(0, group)
     group.mailboxes.add(mailbox)
     this.#groupOf.set(mailbox, group)
-    this.#mailboxes.suspended++
+    this.#mailboxes.suspend(mailbox)
     return true
   }
 
@@ -71,11 +71,10 @@ export class TimerGrace {
   resume(mailbox: Mailbox): void {
     if (this.#groupOf.get(mailbox)?.mailboxes.delete(mailbox) !== true) return
     this.#groupOf.delete(mailbox)
-    this.#mailboxes.suspended--
-    this.#mailboxes.makeReady(mailbox)
+    this.#mailboxes.resume(mailbox)
   }
 
-  /** Ends the waits that are over. `isReading`: the inbox is not held back, so it can be waited for. */
+  /** Ends the waits that are over. `isReading`: the inbox is being read, so it can be waited for. */
   endDue(now: number, isReading: boolean): void {
     if (this.#groups.size === 0) return
     const task = this.#task

@@ -6,17 +6,25 @@
 // written in one transaction with the message that is sent again.
 
 import { createHash } from 'node:crypto'
-import { ActorlogError, type Client, type Producer, type Transaction } from '@actorlog/client'
+import {
+  ActorlogError,
+  type Client,
+  type Producer,
+  readUpTo,
+  type Transaction,
+} from '@actorlog/client'
+import { exponentialBackoffMs } from '@actorlog/ports'
 import { codeOf, invalid, messageOf } from '@actorlog/runtime/actors'
 import { checkOwnTopic } from '../../cluster/own-topics.ts'
-import { type RawRecord, readUpTo } from '../../cluster/read-up-to.ts'
+import type { RawRecord } from '../../cluster/plain-bytes.ts'
+import { sleep } from '../../cluster/thread-client.ts'
 import { SMALL_COMPACTED_SEGMENTS } from '../../cluster/topic-needs.ts'
 import { findTopic, onceKnown, partitionsOf, type TopicIdentity } from '../../cluster/topics.ts'
 import { traceIn } from '../../cluster/tracing.ts'
 import { discard, transact } from '../../cluster/transactions.ts'
+import { type Command, invocationIn } from '../../messages/envelopes.ts'
 import { namesOf, partitionOf } from '../../messages/topics.ts'
 import { latin1, textIn } from '../../state/byte-strings.ts'
-import { type Command, decodeEnvelope } from '../store/records.ts'
 
 /** A message that an entity has given up. */
 export interface DeadLetter {
@@ -118,8 +126,8 @@ export async function settleDeadLetters(
     } finally {
       discard(producer)
     }
-    const pauseMs = client.doors.random.next() * FENCED_PAUSE_MS * 2 ** fencings
-    await new Promise<void>((resolve) => client.doors.timer(pauseMs, resolve))
+    const pauseMs = client.doors.random.next() * exponentialBackoffMs(FENCED_PAUSE_MS, fencings)
+    await sleep(client.doors, pauseMs)
   }
 }
 
@@ -210,18 +218,6 @@ function deadLetterIn(record: RawRecord): DeadLetter {
     args: invocationIn(value === null ? '' : latin1(value))?.args,
     attempts: Number(headers.get('dead-letter.attempts')) || 0,
     error: headers.get('dead-letter.error') ?? '',
-  }
-}
-
-/** Undefined for what this code cannot read as a message, which may be the very reason of its failure. */
-export function invocationIn(
-  envelope: string,
-): { readonly message: string; readonly args: readonly unknown[] } | undefined {
-  try {
-    const decoded = decodeEnvelope(envelope)
-    return 'message' in decoded ? decoded : undefined
-  } catch {
-    return undefined
   }
 }
 

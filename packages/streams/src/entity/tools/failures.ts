@@ -2,22 +2,14 @@
 import type { CallOptions, Client } from '@actorlog/client'
 import type { Stored } from '../../engine/program/program.ts'
 import { readChangelog, readProgress } from '../../engine/store/read-changelog.ts'
+import { type Command, encodeCommand, invocationIn } from '../../messages/envelopes.ts'
 import { namesOf, partitionOf } from '../../messages/topics.ts'
 import { recordPartOf } from '../../state/byte-strings.ts'
 import { decodeValue } from '../../state/values.ts'
-import {
-  type Command,
-  decodeParked,
-  encodeCommand,
-  HELD,
-  type Hold,
-  numberIn,
-  PARKED,
-} from '../store/records.ts'
+import { decodeParked, HELD, type Hold, numberIn, PARKED } from '../store/records.ts'
 import {
   type DeadLetter,
   type DeadLetterChoice,
-  invocationIn,
   type KindAccess,
   openDeadLetters,
   settleDeadLetters,

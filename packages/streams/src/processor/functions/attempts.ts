@@ -46,7 +46,7 @@ class StepOrigin implements HandlerOrigin {
   }
 
   get handler(): string {
-    return handlerOf(this.#step)
+    return handlerOf(this.#step, this.#settings.steps)
   }
 
   get input(): string {
@@ -68,6 +68,15 @@ export class Attempts {
     this.#context = new StepContext(keyed.host)
   }
 
+  get isRunning(): boolean {
+    return this.#context.step !== undefined
+  }
+
+  /** The pair of a join that the attempt is at, if any. */
+  get pair(): string | undefined {
+    return this.#context.pair
+  }
+
   /** Undefined if the step is done at once. If it throws or rejects, call `failed`. `number` counts from 1. */
   attempt(step: Step, number: number): Promise<void> | undefined {
     const { task, effects } = this.#keyed.host
@@ -77,7 +86,9 @@ export class Attempts {
       inTrace(context.trace, () => this.#perform(context, step)),
     )
     const waiting = isThenable(result)
-      ? task.thread.inTime(handlerOf(step), result).then(() => effects.prepare())
+      ? task.thread
+          .inTime(handlerOf(step, this.#settings.steps), result)
+          .then(() => effects.prepare())
       : effects.prepare()
     return waiting === undefined ? this.#end(step) : waiting.then(() => this.#end(step))
   }

@@ -4,10 +4,13 @@
 // `unmatched` is called, and the window is extended by `within`: so a record that is not late finds all its partners.
 
 import { isThenable } from '@actorlog/runtime/actors'
+import type { RawRecord } from '../../cluster/plain-bytes.ts'
 import { type DecodedRecord, decoded, prepareDecode, rekeyed } from '../records/decoding.ts'
 import { keyIn } from '../records/repartition-record.ts'
+import { placeOfRecord } from '../records/steps.ts'
 import { type SessionWindowing, type Slot, slotOf } from '../records/windows.ts'
 import { type PlainRecord, plainRecord, rawRecord } from '../store/blocked-records.ts'
+import type { KeyedState } from '../store/keyed-state.ts'
 import type { Handled, KeyedSteps } from './keyed-steps.ts'
 import type { StepContext } from './step-context.ts'
 
@@ -18,7 +21,7 @@ interface Kept {
 export function joinRecord(
   keyed: KeyedSteps,
   context: StepContext,
-  { step: { key, raw }, record, time, copy }: Handled,
+  { step: { key, raw, skippedPairs }, record, time, copy }: Handled,
   windowing: SessionWindowing,
 ): unknown {
   const { state, settings } = keyed
@@ -43,38 +46,64 @@ export function joinRecord(
   records.push({ record: plainRecord(raw), isMatched: partners.length > 0 })
   state.put(slot, { records })
   partners.sort((a, b) => a.time - b.time)
-  return inTurn(context, partners, (partner) =>
-    withDecoded(keyed, context, partner.record, key, (other) => {
+  return inTurn(context, partners, (partner) => {
+    context.pair = placeOfRecord(partner.record)
+    if (skippedPairs?.includes(context.pair)) return undefined
+    return withDecoded(keyed, context, partner.record, key, (other) => {
       const own = partner === partners[0] ? record : copy()
       context.time = Math.max(time, partner.time)
       context.timestamp = Math.max(raw.timestamp.getTime(), other.timestamp.getTime())
       const isLeft = raw.topic === inputs[0].name
       return steps.join?.call(context, isLeft ? own : other, isLeft ? other : own)
-    }),
-  )
+    })
+  })
 }
 
-/** No partner in order can come for the records of this slot any more. */
+/** No partner in order can come for the records of this slot any more. Passes the first that has none to `unmatched`. */
 export function closeJoined(
   keyed: KeyedSteps,
   context: StepContext,
   slot: Slot,
   windowing: SessionWindowing,
 ): unknown {
-  const { state, settings } = keyed
+  const record = extendFirst(keyed.state, slot, windowing)
+  if (record === undefined || slot.key === null) return undefined
+  return withDecoded(keyed, context, record, slot.key, (each) => {
+    context.key = each.key
+    context.timestamp = each.timestamp.getTime()
+    return keyed.settings.steps.unmatched?.call(context, each)
+  })
+}
+
+/** The record that `closeJoined` would pass. */
+export function firstUnmatched(state: KeyedState, slot: Slot): RawRecord | undefined {
+  if (slot.window === undefined || slot.window.end > slot.window.start) return undefined
+  try {
+    const first = state.find<Kept>(slot)?.records.find(({ isMatched }) => !isMatched)
+    return first && rawRecord(first.record)
+  } catch {
+    // The step fails with that.
+    return undefined
+  }
+}
+
+/** Extends the window of a slot's records up to the first without a partner, and returns that. The rest close again. */
+export function extendFirst(
+  state: KeyedState,
+  slot: Slot,
+  windowing: SessionWindowing,
+): PlainRecord | undefined {
   const { key, window } = slot
-  if (key === null || window === undefined || window.end > window.start) return state.delete(slot)
+  if (window === undefined || window.end > window.start) return void state.delete(slot)
   const { records = [] } = state.take<Kept>(slot) ?? {}
+  const at = records.findIndex(({ isMatched }) => !isMatched)
+  const first = records[at]?.record
   const extended = slotOf(windowing, key, { ...window, end: window.start + windowing.gapMs })
-  state.put(extended, { records: [...(state.find<Kept>(extended)?.records ?? []), ...records] })
-  const lone = records.filter(({ isMatched }) => !isMatched)
-  return inTurn(context, lone, ({ record }) =>
-    withDecoded(keyed, context, record, key, (each) => {
-      context.key = each.key
-      context.timestamp = each.timestamp.getTime()
-      return settings.steps.unmatched?.call(context, each)
-    }),
-  )
+  const kept = state.find<Kept>(extended) ?? { records: [] }
+  for (const each of records.splice(0, at < 0 ? records.length : at + 1)) kept.records.push(each)
+  state.put(extended, kept)
+  if (records.length > 0) state.put(slot, { records })
+  return first
 }
 
 function withDecoded(
@@ -104,5 +133,7 @@ function inTurn<Item>(
     const result = item && each(item)
     if (isThenable(result)) return context.next(result, () => inTurn(context, items, each, at + 1))
   }
+  // What fails from here on is not the fault of a pair.
+  context.pair = undefined
   return undefined
 }

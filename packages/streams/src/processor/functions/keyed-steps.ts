@@ -1,5 +1,6 @@
 // Calls a processor's functions with the states of a key: in each window of a record, when one closes, and for a timer.
 import { invalid, isThenable } from '@actorlog/runtime/actors'
+import { holdError } from '../../handlers/holds.ts'
 import { bytesOf } from '../../state/byte-strings.ts'
 import { isPlainObject } from '../../state/storable.ts'
 import type { DecodedRecord } from '../records/decoding.ts'
@@ -14,8 +15,8 @@ import {
   windowsAt,
 } from '../records/windows.ts'
 import type { ProcessorSettings } from '../settings.ts'
-import { type KeyedState, waitForOtherCode } from '../store/keyed-state.ts'
-import { closeJoined, joinRecord } from './join.ts'
+import type { KeyedState } from '../store/keyed-state.ts'
+import { closeJoined, firstUnmatched, joinRecord } from './join.ts'
 import type { ContextHost, StepContext } from './step-context.ts'
 
 /** A record that is decoded. `copy` decodes it again, since the state of each window may keep it. */
@@ -63,6 +64,13 @@ export class KeyedSteps {
     )
   }
 
+  /** The next step for a window that has closed. */
+  closeStepOf(slot: Slot): CloseStep {
+    const { key } = slot
+    const unmatched = this.settings.steps.unmatched && firstUnmatched(this.state, slot)
+    return { kind: 'closed', queue: key, key, slot, unmatched }
+  }
+
   close(context: StepContext, { slot }: CloseStep): unknown {
     const { steps, windowing } = this.settings
     const { window } = slot
@@ -90,7 +98,10 @@ export class KeyedSteps {
     }
     const handler = handlers.get(timer.message)
     if (handler === undefined)
-      throw waitForOtherCode(invalid(`There is no handler '${timer.message}' in 'on' of ${owner}.`))
+      throw holdError(
+        'handler',
+        invalid(`There is no handler '${timer.message}' in 'on' of ${owner}.`),
+      )
     const { args = [] } = timers?.take(key, task.client.doors.clock.timestamp()) ?? {}
     context.isDeleted = false
     return this.#withKey(context, key, () => {

@@ -1,19 +1,18 @@
 // `this` in a processor's functions.
-import type { AnyTopic, Duration, ProducerRecord } from '@actorlog/client'
+import type { AnyTopic, ProducerRecord } from '@actorlog/client'
 import { invalid, isThenable } from '@actorlog/runtime/actors'
-import type { RawRecord } from '../../cluster/read-up-to.ts'
+import type { RawRecord } from '../../cluster/plain-bytes.ts'
 import { activeTrace, type TraceHeaders, traceIn } from '../../cluster/tracing.ts'
 import type { Task } from '../../engine/program/program.ts'
-import { checkName, NAME_BYTES_MAX } from '../../messages/limits.ts'
+import { TimerContext, type TimerRequest } from '../../handlers/timers.ts'
 import { refOf, type Sender } from '../../messages/ref.ts'
 import { envelopeOf } from '../../messages/tells.ts'
 import type { Kind } from '../../messages/topics.ts'
-import type { Table } from '../options.ts'
 import { ORIGIN } from '../records/origin.ts'
 import type { Step } from '../records/steps.ts'
 import type { TimeWindow } from '../records/windows.ts'
-import type { KeyTimers, TimerOrder } from '../store/key-timers.ts'
-import type { TableReader } from '../tables/table-reader.ts'
+import type { KeyTimers } from '../store/key-timers.ts'
+import type { Table, TableReader } from '../tables/table-reader.ts'
 import type { Cause, StepEffects } from './step-effects.ts'
 
 /** What the contexts of a task share. */
@@ -24,19 +23,12 @@ export interface ContextHost {
   readonly timers: KeyTimers | undefined
 }
 
-interface Timer {
-  readonly name: string
-  cancel(): void
-}
-
-type SetTimer = (delay: Duration, message: string, ...args: unknown[]) => Timer
-
 /** The default of a topic's message.timestamp.after.max.ms. */
 const AHEAD_MS_MAX = 3_600_000
 const DONE = Promise.resolve()
 
 /** The steps set its fields before each call. It is replaced when a step fails, whose function may still run. */
-export class StepContext implements Cause {
+export class StepContext extends TimerContext implements Cause {
   readonly partition: number
   readonly tables: Readonly<Record<string, Table<unknown, unknown>>>
   key: unknown
@@ -45,6 +37,8 @@ export class StepContext implements Cause {
   /** The step that is running. */
   step: Step | undefined
   raw: RawRecord | undefined
+  /** In a join: the place of the record that the step's own is being joined with. */
+  pair: string | undefined
   isClosing = false
   time: number = Number.NaN
   /** The time at which tables are looked up. */
@@ -61,6 +55,7 @@ export class StepContext implements Cause {
   #beganAt = 0
 
   constructor(host: ContextHost) {
+    super({ setTimer: (it) => this.#setTimer(it), cancelTimer: (it) => this.#cancelTimer(it) })
     this.partition = host.task.partition
     this.#host = host
     this.tables = Object.fromEntries(
@@ -93,6 +88,7 @@ export class StepContext implements Cause {
     this.attempt = attempt
     this.key = undefined
     this.window = undefined
+    this.pair = undefined
     this.isClosing = step.kind === 'closed'
     this.#now = undefined
     // A result does not belong to the record that happens to close its window.
@@ -129,8 +125,8 @@ export class StepContext implements Cause {
     const latest = task.client.doors.clock.timestamp() + AHEAD_MS_MAX
     const isAccepted = timestamp >= 0 && timestamp < latest
     effects.send(topic, record, isAccepted ? Math.floor(timestamp) : undefined, this.#trace())
-    // A function that has returned may have left work behind, which the next commit takes.
-    if (this.step === undefined) task.afterCommit(() => {})
+    // A function that has returned may have left work behind, which the next step hands over.
+    if (this.step === undefined) task.wake()
   }
 
   entity(definition: { readonly entity: Kind }, id: string): unknown {
@@ -139,6 +135,7 @@ export class StepContext implements Cause {
         this.#check()
         const envelope = envelopeOf(target, { message, args, causedAt: this.now })
         this.#host.effects.tell({ target, envelope, trace: this.#trace() })
+        if (this.step === undefined) this.#host.task.wake()
         return DONE
       },
       ask: () => {
@@ -150,24 +147,6 @@ export class StepContext implements Cause {
     return refOf(sender, definition, id)
   }
 
-  after(delay: Duration, message: string, ...args: unknown[]): Timer {
-    return this.#set({ name: undefined, delay, repeats: false, message, args })
-  }
-
-  every(delay: Duration, message: string, ...args: unknown[]): Timer {
-    return this.#set({ name: undefined, delay, repeats: true, message, args })
-  }
-
-  timer(name: string): Timer & { readonly after: SetTimer; readonly every: SetTimer } {
-    checkName(name, 'The name of a timer', NAME_BYTES_MAX)
-    return {
-      name,
-      after: (delay, message, ...args) => this.#set({ name, delay, repeats: false, message, args }),
-      every: (delay, message, ...args) => this.#set({ name, delay, repeats: true, message, args }),
-      cancel: () => this.#cancel(name),
-    }
-  }
-
   delete(): void {
     this.#check()
     this.isDeleted = true
@@ -175,18 +154,17 @@ export class StepContext implements Cause {
       this.#host.timers?.cancelAll(this.step.key)
   }
 
-  #set(order: TimerOrder): Timer {
+  #setTimer(request: TimerRequest): string {
     const [timers, key] = this.#timers()
     const { step } = this
     const setter =
       step?.kind === 'timer'
         ? { message: step.timer?.message, beganAt: this.#beganAt, busyMs: this.busyMs }
         : undefined
-    const name = timers.set(key, this.now, order, setter)
-    return { name, cancel: () => this.#cancel(name) }
+    return timers.set(key, this.now, request, setter)
   }
 
-  #cancel(name: string): void {
+  #cancelTimer(name: string): void {
     const [timers, key] = this.#timers()
     timers.cancel(key, name)
   }

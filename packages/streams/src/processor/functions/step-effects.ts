@@ -7,13 +7,12 @@ import {
   type RawRecord as RawOutput,
   type RecordHeaders,
 } from '@actorlog/client'
-import type { RawRecord } from '../../cluster/read-up-to.ts'
+import type { RawRecord } from '../../cluster/plain-bytes.ts'
 import type { TraceHeaders } from '../../cluster/tracing.ts'
-import { checkNotRefused, hasRefusals } from '../../engine/commit/refusals.ts'
 import type { Task } from '../../engine/program/program.ts'
 import { Destinations } from '../../handlers/destinations.ts'
 import { Outputs } from '../../handlers/outputs.ts'
-import { inboxRecordOf, type Told } from '../../messages/tells.ts'
+import type { Told } from '../../messages/tells.ts'
 import { hashOf } from '../../state/byte-strings.ts'
 import { CLOSED, encodeOrigin, ORIGIN, type Origin, OriginReader } from '../records/origin.ts'
 import type { Queue } from '../records/steps.ts'
@@ -57,7 +56,6 @@ export class StepEffects {
   readonly #origins = new OriginReader()
   /** Of the step that is running. */
   #outputs: Outputs
-  #tells: Told[] = []
   #own: [topic: string, record: RawOutput][] = []
   #late: RawRecord | undefined
   /** Since the last `settle`; the records and their queues side by side. */
@@ -75,7 +73,12 @@ export class StepEffects {
     this.destinations = new Destinations(task.client, task.signal)
     this.#settings = settings
     this.#task = task
-    this.#outputs = new Outputs(task.signal)
+    this.#outputs = new Outputs(task, this.destinations)
+  }
+
+  /** Between steps: whether a function has sent something after it returned. */
+  get isPending(): boolean {
+    return this.#outputs.records.length > 0 || this.#outputs.hasTells
   }
 
   send(
@@ -88,12 +91,7 @@ export class StepEffects {
   }
 
   tell(told: Told): void {
-    const { client } = this.#task
-    if (hasRefusals(client)) {
-      const [inbox, record] = inboxRecordOf(told, 0)
-      checkNotRefused(client, inbox, checkedRecord(inbox, record).sizeBytes)
-    }
-    this.#tells.push(told)
+    this.#outputs.tell(told)
   }
 
   /** For the repartition topic. Throws if the record is too large, as one can be that its input had compressed. */
@@ -111,17 +109,7 @@ export class StepEffects {
 
   /** Undefined if `apply` can be called now. */
   prepare(): Promise<unknown> | undefined {
-    const outputs = this.#outputs
-    let waits = outputs.isComplete ? undefined : [outputs.complete()]
-    for (const [, , topic] of outputs.records) {
-      const lookup = this.destinations.prepareTopic(topic)
-      if (lookup !== undefined) waits = waits?.includes(lookup) ? waits : [...(waits ?? []), lookup]
-    }
-    for (const { target } of this.#tells) {
-      const lookup = this.destinations.prepareKind(target.kind)
-      if (lookup !== undefined) waits = waits?.includes(lookup) ? waits : [...(waits ?? []), lookup]
-    }
-    return waits && Promise.all(waits)
+    return this.#outputs.prepare()
   }
 
   /** The step has succeeded. Throws, and sends nothing, if a topic would refuse a record. */
@@ -136,20 +124,15 @@ export class StepEffects {
     }
     if (this.#late !== undefined) this.#dropped.push([queue, this.#late])
     this.#late = undefined
-    if (this.#tells.length + this.#own.length === 0) return
-    for (const told of this.#tells) {
-      const partition = this.destinations.partitionOf(told.target.kind.name, told.target.id)
-      this.#hand(queue, ...inboxRecordOf(told, partition))
-    }
+    if (!this.#outputs.hasTells && this.#own.length === 0) return
+    for (const [inbox, record] of this.#outputs.takeTells()) this.#hand(queue, inbox, record)
     for (const [topic, record] of this.#own) this.#task.send(topic, record)
-    this.#tells = []
     this.#own = []
   }
 
   /** The step has failed. */
   discard(): void {
-    this.#outputs = new Outputs(this.#task.signal)
-    this.#tells = []
+    this.#outputs = new Outputs(this.#task, this.destinations)
     this.#own = []
     this.#late = undefined
   }

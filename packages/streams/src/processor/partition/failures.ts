@@ -2,10 +2,12 @@
 import { ActorlogError, checkedRecord, type RawRecord as RawOutput } from '@actorlog/client'
 import { ActorError, codeOf, messageOf } from '@actorlog/runtime/actors'
 import type { Stored } from '../../engine/program/program.ts'
-import { summaryOf } from '../../entity/store/records.ts'
+import { deadLetterHeaders, reportDeadLetter } from '../../handlers/dead-letters.ts'
+import type { FailedAttempt } from '../../handlers/retry.ts'
 import { bytesOf } from '../../state/byte-strings.ts'
 import { deserializeValue } from '../../state/deserialize-value.ts'
 import { encodeValue } from '../../state/values.ts'
+import { extendFirst } from '../functions/join.ts'
 import type { KeyedSteps } from '../functions/keyed-steps.ts'
 import { ORIGIN } from '../records/origin.ts'
 import { keyIn } from '../records/repartition-record.ts'
@@ -19,56 +21,70 @@ export interface Failure {
   readonly place: string
   readonly attempts: number
   readonly error: unknown
+  /** In a join: the place of the other record, if it has failed with just that one. */
+  readonly pair: string | undefined
   /** It is not tried again. */
   readonly isFinal: boolean
+}
+
+/** As events, dead letters and `retry` know it. */
+export function failedAttemptOf(
+  settings: ProcessorSettings,
+  step: Step,
+  { attempts, error }: Pick<Failure, 'attempts' | 'error'>,
+): FailedAttempt {
+  const [id, handler] = [keyOf(settings, step), handlerOf(step, settings.steps)]
+  return { name: settings.name, id, handler, attempts, error }
 }
 
 /** Tells the system's listeners that a key waits. */
 export function reportFailure({ settings, host }: KeyedSteps, step: Step, failure: Failure): void {
   const error = errorOf(settings, step, failure.error, 'Its key waits, and is tried again.')
-  const [id, handler] = [keyOf(settings, step), handlerOf(step)]
-  const { name } = settings
+  const { name, id, handler } = failedAttemptOf(settings, step, failure)
   host.task.thread.report({ type: 'actorFailed', name, id, handler, error, isAsk: false })
 }
 
-/** Writes the dead letter of a step, and deletes the window or timer that it is for. Rejects before any of that. */
+/** Writes the dead letter of a step, and ends the window or timer that it is for. Rejects before any of that. */
 export async function giveUp(keyed: KeyedSteps, step: Step, failure: Failure): Promise<void> {
   const { settings, host, state } = keyed
   const { task, timers, effects } = host
+  const { windowing } = settings
   const topic = `${settings.name}-dead-letters`
-  if (!effects.destinations.isPrepared(topic))
-    await prepareDeadLetters(task.client, settings, settings.topics)
-  await effects.destinations.prepareTopic(topic)
-  const checked = checkedRecord(topic, deadLetterOf(keyed, step, failure))
-  effects.destinations.check({ topic, ...checked })
-  task.send(topic, checked.record)
-  if (step.kind === 'closed') state.delete(step.slot)
+  try {
+    if (!effects.destinations.isPrepared(topic))
+      await prepareDeadLetters(task.client, settings, settings.topics)
+    await effects.destinations.prepareTopic(topic)
+    const checked = checkedRecord(topic, deadLetterOf(keyed, step, failure))
+    effects.destinations.check({ topic, ...checked })
+    task.send(topic, checked.record)
+  } catch (error) {
+    const text = `${messageOf(failure.error).replace(/\.$/, '')}. Its dead letter cannot be written: ${messageOf(error)}`
+    throw new ActorError('ACTOR_FAILED', text, { cause: failure.error })
+  }
   if (step.kind === 'timer') timers?.take(step.key, task.client.doors.clock.timestamp())
+  else if (step.kind === 'closed' && step.unmatched && windowing && 'gapMs' in windowing)
+    extendFirst(state, step.slot, windowing)
+  else if (step.kind === 'closed') state.delete(step.slot)
   const error = errorOf(settings, step, failure.error, `It is in '${topic}'.`)
-  const event = { name: settings.name, id: keyOf(settings, step), message: handlerOf(step), error }
-  task.afterCommit(() => task.thread.report({ type: 'deadLetter', reason: 'failed', ...event }))
+  reportDeadLetter(task, failedAttemptOf(settings, step, { ...failure, error }))
 }
 
 function deadLetterOf({ settings, host }: KeyedSteps, step: Step, failure: Failure): RawOutput {
-  const headers: [string, string | Uint8Array | null][] = [
-    ['dead-letter.message', handlerOf(step)],
-    ['dead-letter.attempts', `${failure.attempts}`],
-    ['dead-letter.error', summaryOf(failure.error)],
-  ]
-  if ('raw' in step) {
-    const { topic, partition, offset, timestamp, key, value } = step.raw
+  const headers = deadLetterHeaders(failedAttemptOf(settings, step, failure))
+  if (failure.pair !== undefined) headers.push(['dead-letter.of', `the pair with ${failure.pair}`])
+  const raw = step.kind === 'timer' ? undefined : step.kind === 'closed' ? step.unmatched : step.raw
+  if (raw !== undefined) {
+    const { topic, partition, offset, timestamp, key, value } = raw
     const place = { topic, partition, offset, timestamp: timestamp.getTime() }
     for (const [name, it] of Object.entries(place)) headers.push([`dead-letter.${name}`, `${it}`])
-    const own = [...step.raw.headers].filter(
-      ([it]) => it !== ORIGIN && !it.startsWith('dead-letter.'),
-    )
+    const own = [...raw.headers].filter(([it]) => it !== ORIGIN && !it.startsWith('dead-letter.'))
     return { key, value, headers: [...own, ...headers] }
   }
   const isNew = settings.repartition !== undefined
   const key = step.key === null ? null : isNew ? `${keyIn(step.key)}` : bytesOf(step.key)
   headers.push(['dead-letter.of', placeOf(step)])
-  const value =
-    step.kind === 'closed' ? storedState(host.task.store.get(step.slot.id)) : step.timer?.args
+  let value = step.kind === 'timer' ? step.timer?.args : undefined
+  if (step.kind === 'closed') value = storedState(host.task.store.get(step.slot.id))
   return { key, value: bytesOf(value ?? ''), headers }
 }
 

@@ -118,7 +118,7 @@ async function run(window: object, seed: number, faults: number) {
     now += 60_000
     while (queues.closeNext(1e6) || queues.retryNext());
     queues.settle()
-  } while (Number.isFinite(queues.ready.nextAt))
+  } while (Number.isFinite(queues.pauses.nextAt))
   const of = (key: string) => sent.filter((it) => it.key === key).map(({ value }) => value)
   return { outputs: ['k0', 'k1', 'k2'].map((key) => of(key).sort()), left: store.range('', 1) }
 }

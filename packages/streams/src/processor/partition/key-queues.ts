@@ -1,10 +1,12 @@
 // Runs the steps of a partition so that a failure stays with its key.
 //
 // A state is changed in place, and serialized only when many steps are settled together. So after a failure its key is
-// rolled back to the store, with all that it has sent since, and its records since then are held. A held key settles
+// rolled back to the store, with all that it has sent since, and its records since then are blocked. A blocked key settles
 // after each step, which finds the step that fails, and repeats only that one from then on.
 import { warn } from '../../cluster/thread-client.ts'
-import { DueKeys } from '../../handlers/due-keys.ts'
+import { holdReasonOf } from '../../handlers/holds.ts'
+import { isRetried } from '../../handlers/retry.ts'
+import { RetryPauses } from '../../handlers/retry-pauses.ts'
 import type { Attempts } from '../functions/attempts.ts'
 import type { KeyedSteps } from '../functions/keyed-steps.ts'
 import {
@@ -16,16 +18,15 @@ import {
   type Step,
 } from '../records/steps.ts'
 import { limitOf, timeOf } from '../records/windows.ts'
-import { HeldRecords } from '../store/blocked-records.ts'
-import { needsOtherCode } from '../store/keyed-state.ts'
+import { BlockedRecords } from '../store/blocked-records.ts'
 import type { RecordClock } from '../time/record-clock.ts'
-import { type Failure, giveUp, reportFailure } from './failures.ts'
+import { type Failure, failedAttemptOf, giveUp, reportFailure } from './failures.ts'
 
 /** As `Logic.step`. */
 export type Stepped = boolean | Promise<boolean>
 
 /** A queue that is behind the others. */
-interface Held {
+interface Blocked {
   /** By the monotonic clock. */
   readonly since: number
   /** The number of steps that had succeeded by then. */
@@ -47,11 +48,10 @@ export interface QueueHost {
 }
 
 const LATER = Number.POSITIVE_INFINITY
-const BACKOFF_MS_MAX = 30_000
-/** With more held than this, the partition takes no further record. */
-const HELD_KEYS_MAX = 10_000
-const HELD_RECORDS_MAX = 1_000_000
-const HELD_BYTES_MAX = 256 * 1024 * 1024
+/** With more blocked than this, the partition takes no further record. */
+const BLOCKED_KEYS_MAX = 10_000
+const BLOCKED_RECORDS_MAX = 1_000_000
+const BLOCKED_BYTES_MAX = 256 * 1024 * 1024
 /** So that the engine sees a transaction grow large while the one before commits, and little has to be repeated. */
 const CHANGED_MAX = 20_000
 const UNSETTLED_MAX = 50_000
@@ -61,61 +61,63 @@ const UNSETTLED_BYTES_MAX = 8 * 1024 * 1024
 export class KeyQueues {
   /** No window takes a time before this any more: the watermark, less the grace. */
   closedUpTo: number
-  /** When held queues go on, by the wall clock. One that waits for a timer is not in it. */
-  readonly ready: DueKeys = new DueKeys()
+  /** When blocked queues go on. One that waits for a timer is not in it. */
+  readonly pauses: RetryPauses<Queue> = new RetryPauses()
   /** Whether the last step has failed. */
   hasJustFailed = false
   readonly #host: QueueHost
   readonly #keyed: KeyedSteps
-  readonly #records: HeldRecords
-  readonly #held = new Map<Queue, Held>()
+  readonly #records: BlockedRecords
+  readonly #blocked = new Map<Queue, Blocked>()
   /** Those whose first record comes after a timer that may not fire yet. */
   readonly #behindTimer = new Set<Queue>()
   /** The records that have changed a state since the last `settle`. */
   #unsettled: RecordStep[] = []
   #unsettledBytes = 0
   #successes = 0
-  #heldTimes: { readonly all: number; readonly beforeKeyBy: number } | undefined
+  #blockedTimes: { readonly all: number; readonly beforeKeyBy: number } | undefined
   #hasWarned = false
 
   constructor(host: QueueHost, closedUpTo: number) {
     this.closedUpTo = closedUpTo
     this.#host = host
     this.#keyed = host.keyed
-    this.#records = new HeldRecords(host.keyed.host.task.store, host.keyed.state.headers)
-    this.#records.restore((step) => this.#hold(step))
+    this.#records = new BlockedRecords(host.keyed.host.task.store, host.keyed.state.headers)
+    this.#records.restore((step) => this.#block(step))
   }
 
-  /** The earliest event time that a held step will send with, and that of those which `keyBy` has yet to take. */
-  get heldTimes(): { readonly all: number; readonly beforeKeyBy: number } {
-    if (this.#heldTimes !== undefined) return this.#heldTimes
+  /** The earliest event time that a blocked step will send with, and that of those which `keyBy` has yet to take. */
+  get blockedTimes(): { readonly all: number; readonly beforeKeyBy: number } {
+    if (this.#blockedTimes !== undefined) return this.#blockedTimes
     let [all, beforeKeyBy] = [LATER, LATER]
-    for (const { time, isBeforeKeyBy } of this.#held.values()) {
+    for (const { time, isBeforeKeyBy } of this.#blocked.values()) {
       all = Math.min(all, time)
       if (isBeforeKeyBy) beforeKeyBy = Math.min(beforeKeyBy, time)
     }
-    this.#heldTimes = { all, beforeKeyBy }
-    return this.#heldTimes
+    this.#blockedTimes = { all, beforeKeyBy }
+    return this.#blockedTimes
   }
 
   /** Whether the partition must take no further record. */
   get isFull(): boolean {
-    if (this.#held.size === 0) return false
+    if (this.#blocked.size === 0) return false
     const { count, sizeBytes } = this.#records
     return (
-      this.#held.size >= HELD_KEYS_MAX || count >= HELD_RECORDS_MAX || sizeBytes >= HELD_BYTES_MAX
+      this.#blocked.size >= BLOCKED_KEYS_MAX ||
+      count >= BLOCKED_RECORDS_MAX ||
+      sizeBytes >= BLOCKED_BYTES_MAX
     )
   }
 
-  /** Runs a record that was taken from its input, or holds it behind the others of its key. */
+  /** Runs a record that was taken from its input, or queues it behind the others of its key. */
   handle(step: RecordStep): Stepped {
     const { timers } = this.#keyed.host
-    const isHeld = this.#held.size > 0 && this.#held.has(step.queue)
-    if (!isHeld && !(step.kind === 'record' && timers && timers.due.dueAt(step.key) <= step.at))
+    const isBlocked = this.#blocked.size > 0 && this.#blocked.has(step.queue)
+    if (!isBlocked && !(step.kind === 'record' && timers && timers.due.dueAt(step.key) <= step.at))
       return this.#run(step, undefined)
     // Otherwise a failure would roll back steps that are in no queue.
-    if (!isHeld) this.settle()
-    this.#hold(step)
+    if (!isBlocked) this.settle()
+    this.#block(step)
     this.#records.add(step)
     this.#resume(step.queue)
     if (this.isFull) this.#becameFull()
@@ -129,9 +131,9 @@ export class KeyQueues {
     this.closedUpTo = Math.max(this.closedUpTo, watermark - settings.windowing.graceMs)
     const slot = state.windows?.takeClosed(this.closedUpTo)
     if (slot === undefined) return false
-    const step = { kind: 'closed', queue: slot.key, key: slot.key, slot } as const
-    if (!this.#held.has(slot.key)) return this.#run(step, undefined)
-    this.#hold(step)
+    const step = this.#keyed.closeStepOf(slot)
+    if (!this.#blocked.has(slot.key)) return this.#run(step, undefined)
+    this.#block(step)
     return true
   }
 
@@ -141,24 +143,25 @@ export class KeyQueues {
     if (timers === undefined || this.#host.clock?.hasPassed(timers.due.nextAt) !== true)
       return false
     const key = timers.due.take() ?? null
-    const step = this.#held.has(key) ? void this.#resume(key) : timers.next(key)
+    const step = this.#blocked.has(key) ? void this.#resume(key) : timers.next(key)
     return step === undefined || this.#run(step, undefined)
   }
 
-  /** The next step of a held queue whose pause is over. */
+  /** The next step of a blocked queue whose pause is over. */
   retryNext(): Stepped {
-    if (this.#held.size === 0 || this.ready.nextAt > this.#now()) return false
-    const queue = this.ready.take() ?? null
-    const held = this.#held.get(queue)
+    const queue = this.#blocked.size === 0 ? undefined : this.pauses.takeDue(this.#now())
+    if (queue === undefined) return false
+    const blocked = this.#blocked.get(queue)
     const step = this.#nextOf(queue)
-    if (held === undefined || step === undefined) return true
-    this.ready.set(queue, 0)
+    if (blocked === undefined || step === undefined) return true
+    this.pauses.end(queue)
     if ('lookupTime' in step && !this.#host.coversTime(step.lookupTime)) return false
-    const { failure } = held
-    if (failure?.isFinal !== true || failure.place !== placeOf(step)) return this.#run(step, held)
+    const { failure } = blocked
+    if (failure?.isFinal !== true || failure.place !== placeOf(step))
+      return this.#run(step, blocked)
     return giveUp(this.#keyed, step, failure).then(
-      () => this.#succeeded(step, held),
-      (error: unknown) => this.#failed(step, held, error, false),
+      () => this.#gaveUp(step, blocked, failure),
+      (error: unknown) => this.#failed(step, blocked, error, false),
     )
   }
 
@@ -186,30 +189,38 @@ export class KeyQueues {
     return errors
   }
 
-  #run(step: Step, held: Held | undefined): Stepped {
-    const failure = held?.failure
+  #run(step: Step, blocked: Blocked | undefined): Stepped {
+    const failure = blocked?.failure
     const attempt =
       failure !== undefined && failure.place === placeOf(step) ? failure.attempts + 1 : 1
     let running: Promise<void> | undefined
     try {
       running = this.#host.attempts.attempt(step, attempt)
     } catch (error) {
-      return this.#failed(step, held, error)
+      return this.#failed(step, blocked, error)
     }
-    if (running === undefined) return this.#succeeded(step, held)
+    if (running === undefined) return this.#succeeded(step, blocked)
     return running.then(
-      () => this.#succeeded(step, held),
-      (error: unknown) => this.#failed(step, held, error),
+      () => this.#succeeded(step, blocked),
+      (error: unknown) => this.#failed(step, blocked, error),
     )
   }
 
-  #succeeded(step: Step, held: Held | undefined): true {
+  /** A record whose join has failed with one other record is still joined with the rest. */
+  #gaveUp(step: Step, blocked: Blocked, { pair }: Failure): Stepped {
+    if (pair === undefined || step.kind !== 'record') return this.#succeeded(step, blocked)
+    this.#records.replaceFirst({ ...step, skippedPairs: [...(step.skippedPairs ?? []), pair] })
+    blocked.failure = undefined
+    return true
+  }
+
+  #succeeded(step: Step, blocked: Blocked | undefined): Stepped {
     this.hasJustFailed = false
-    if (held !== undefined) {
+    if (blocked !== undefined) {
       const errors = this.settle()
-      if (errors.has(step.queue)) return this.#failed(step, held, errors.get(step.queue))
+      if (errors.has(step.queue)) return this.#failed(step, blocked, errors.get(step.queue))
       if ('raw' in step) this.#records.removeFirst(step.queue)
-      if (held.failure?.place === placeOf(step)) held.failure = undefined
+      if (blocked.failure?.place === placeOf(step)) blocked.failure = undefined
       return true
     }
     this.#successes++
@@ -219,51 +230,47 @@ export class KeyQueues {
     return true
   }
 
-  #failed(step: Step, before: Held | undefined, error: unknown, mayGiveUp = true): true {
+  #failed(step: Step, before: Blocked | undefined, error: unknown, mayGiveUp = true): Stepped {
     const { settings, state, host } = this.#keyed
     const { retry } = settings
     host.task.signal.throwIfAborted()
     this.hasJustFailed = true
+    const { pair } = this.#host.attempts
     this.#host.attempts.failed()
     if (settings.isStateful && step.kind !== 'keyBy') {
       state.rollBack(new Set([step.queue]))
       this.#rollBack(new Set([step.queue]))
     }
-    const held = this.#hold(step)
+    const blocked = this.#block(step)
     if (before === undefined && 'raw' in step) this.#records.add(step)
     this.settle()
     const place = placeOf(step)
-    const attempts = held.failure?.place === place ? held.failure.attempts + 1 : 1
-    const isFinal = mayGiveUp && !needsOtherCode(error) && !this.#isRetried(error, attempts)
-    held.failure = { place, attempts, error, isFinal }
-    const doubled = retry.backoffMs * 2 ** Math.min(attempts - 1, 32)
-    const pauseMs = Math.min(doubled, Math.max(retry.backoffMs, BACKOFF_MS_MAX))
-    this.ready.set(step.queue, isFinal ? 0 : this.#now() + Math.max(1, pauseMs))
-    // Ever more seldom: the attempts 1, 2, 4, 8 and so on.
-    if (!isFinal && (attempts & (attempts - 1)) === 0)
-      reportFailure(this.#keyed, step, held.failure)
-    if (!needsOtherCode(error)) this.#overtakeIfLasting(step, held)
-    if (before === undefined && this.isFull) this.#becameFull()
-    return true
-  }
-
-  #isRetried(error: unknown, attempts: number): boolean {
-    const { retry } = this.#keyed.settings
-    try {
-      return attempts < retry.attempts && retry.isRetried(error)
-    } catch {
-      // Then nothing is given up.
+    const attempts = blocked.failure?.place === place ? blocked.failure.attempts + 1 : 1
+    const isHeld = holdReasonOf(error) !== undefined
+    const decided = (retries: boolean): true => {
+      blocked.failure = { place, attempts, error, pair, isFinal: !retries }
+      if (retries) this.pauses.begin(step.queue, retry, attempts, this.#now())
+      else this.pauses.end(step.queue)
+      // Ever more seldom: the attempts 1, 2, 4, 8 and so on.
+      if (retries && (attempts & (attempts - 1)) === 0)
+        reportFailure(this.#keyed, step, blocked.failure)
+      if (!isHeld) this.#overtakeIfLasting(step, blocked)
+      if (before === undefined && this.isFull) this.#becameFull()
       return true
     }
+    if (isHeld || !mayGiveUp) return decided(true)
+    const failed = failedAttemptOf(settings, step, { attempts, error })
+    const retries = isRetried(host.task.thread, retry, failed)
+    return typeof retries === 'boolean' ? decided(retries) : retries.then(decided)
   }
 
   /** The states of these queues are those of the store again. */
   #rollBack(queues: ReadonlySet<Queue>): void {
     this.#keyed.host.effects.rollBack(queues)
-    for (const queue of queues) this.#heldOf(queue)
+    for (const queue of queues) this.#blockedOf(queue)
     for (const step of this.#unsettled) {
       if (!queues.has(step.queue)) continue
-      this.#hold(step)
+      this.#block(step)
       this.#records.add(step)
     }
     this.#unsettled = this.#unsettled.filter(({ queue }) => !queues.has(queue))
@@ -271,21 +278,21 @@ export class KeyQueues {
   }
 
   /** Event time waits for a failure that passes, and for one of all keys, but not for good for a single key. */
-  #overtakeIfLasting(step: Step, held: Held): void {
+  #overtakeIfLasting(step: Step, blocked: Blocked): void {
     const { settings, host } = this.#keyed
-    if (host.task.client.doors.clock.now() - held.since < 2 * settings.idleMs) return
+    if (host.task.client.doors.clock.now() - blocked.since < 2 * settings.idleMs) return
     const isKeyless = step.key === null && (step.queue === inputQueue(null) || !settings.isStateful)
     if ('raw' in step && isKeyless && step.queue !== ownQueue(step.raw)) {
       // Nothing but the order in the partition ties the records without a key to each other.
       this.#records.removeFirst(step.queue)
-      this.ready.set(step.queue, 0)
+      this.pauses.end(step.queue)
       const alone = { ...step, queue: ownQueue(step.raw) }
       this.#records.add(alone)
-      this.#hold(alone).failure = held.failure
-    } else if (this.#successes > held.successes || this.#records.count <= 1) {
-      held.isOvertaken = true
-      held.time = LATER
-      this.#heldTimes = undefined
+      this.#block(alone).failure = blocked.failure
+    } else if (this.#successes > blocked.successes || this.#records.count <= 1) {
+      blocked.isOvertaken = true
+      blocked.time = LATER
+      this.#blockedTimes = undefined
     }
   }
 
@@ -295,7 +302,7 @@ export class KeyQueues {
     const record = this.#records.first(queue)
     if (record?.kind === 'keyBy') return record
     const slot = state.windows?.firstOverdue(queue, record?.closedUpTo ?? this.closedUpTo)
-    if (slot !== undefined) return { kind: 'closed', queue, key: queue, slot }
+    if (slot !== undefined) return this.#keyed.closeStepOf(slot)
     const timer = host.timers?.next(queue)
     const isFirst = timer !== undefined && timer.at <= (record?.at ?? LATER)
     if (isFirst && this.#host.clock?.hasPassed(timer.at)) return timer
@@ -305,53 +312,53 @@ export class KeyQueues {
     if (record !== undefined) this.#behindTimer.add(queue)
     else {
       this.#behindTimer.delete(queue)
-      this.#held.delete(queue)
-      this.#heldTimes = undefined
+      this.#blocked.delete(queue)
+      this.#blockedTimes = undefined
     }
     return undefined
   }
 
   #resume(queue: Queue): void {
-    if (this.#behindTimer.delete(queue)) this.ready.set(queue, 0)
+    if (this.#behindTimer.delete(queue)) this.pauses.end(queue)
   }
 
   #becameFull(): void {
     for (const queue of this.#behindTimer) this.#resume(queue)
-    const failing = [...this.#held].filter(([, { failure }]) => failure !== undefined)
+    const failing = [...this.#blocked].filter(([, { failure }]) => failure !== undefined)
     if (this.#hasWarned || failing.length === 0) return
     this.#hasWarned = true
     const { settings, host } = this.#keyed
     warn(
-      `Partition ${host.task.partition} of ${settings.owner} holds ${this.#records.count} records for ${failing.length} keys that fail, and reads no more until some succeed. With 'retry: { attempts }' they become dead letters.`,
+      `Partition ${host.task.partition} of ${settings.owner} keeps ${this.#records.count} records for ${failing.length} keys that fail, and reads no more until some succeed. With 'retry: { attempts }' they become dead letters.`,
     )
   }
 
-  /** From now on the step's queue is held. */
-  #hold(step: Step): Held {
+  /** From now on the step's queue is blocked. */
+  #block(step: Step): Blocked {
     const { settings, state, host } = this.#keyed
     const { windowing } = settings
-    const held = this.#heldOf(step.queue)
+    const blocked = this.#blockedOf(step.queue)
     let time = 'time' in step ? step.time : LATER
     if (step.kind === 'closed' && step.slot.window !== undefined && windowing !== undefined) {
       // Otherwise it was rolled back, and its records make it again.
       if (host.task.store.get(step.slot.id) !== undefined) state.windows?.setOverdue(step.slot)
       time = timeOf(windowing, limitOf(windowing, step.slot.window))
     }
-    held.isBeforeKeyBy = step.kind === 'keyBy'
-    if (held.isOvertaken || time >= held.time) return held
-    held.time = time
-    const { all = LATER, beforeKeyBy = LATER } = this.#heldTimes ?? {}
-    this.#heldTimes &&= {
+    blocked.isBeforeKeyBy = step.kind === 'keyBy'
+    if (blocked.isOvertaken || time >= blocked.time) return blocked
+    blocked.time = time
+    const { all = LATER, beforeKeyBy = LATER } = this.#blockedTimes ?? {}
+    this.#blockedTimes &&= {
       all: Math.min(all, time),
-      beforeKeyBy: held.isBeforeKeyBy ? Math.min(beforeKeyBy, time) : beforeKeyBy,
+      beforeKeyBy: blocked.isBeforeKeyBy ? Math.min(beforeKeyBy, time) : beforeKeyBy,
     }
-    return held
+    return blocked
   }
 
-  #heldOf(queue: Queue): Held {
-    const known = this.#held.get(queue)
+  #blockedOf(queue: Queue): Blocked {
+    const known = this.#blocked.get(queue)
     if (known !== undefined) return known
-    const held = {
+    const blocked = {
       since: this.#keyed.host.task.client.doors.clock.now(),
       successes: this.#successes,
       time: LATER,
@@ -359,9 +366,9 @@ export class KeyQueues {
       isOvertaken: false,
       failure: undefined,
     }
-    this.#held.set(queue, held)
-    this.ready.set(queue, 0)
-    return held
+    this.#blocked.set(queue, blocked)
+    this.pauses.end(queue)
+    return blocked
   }
 
   #now(): number {

@@ -4,9 +4,10 @@
 //                     └───────────────── without keyBy ────────────────▲
 import { bytesToDecode } from '@actorlog/client'
 import { ActorError, messageOf } from '@actorlog/runtime/actors'
-import type { RawRecord } from '../../cluster/read-up-to.ts'
+import type { RawRecord } from '../../cluster/plain-bytes.ts'
 import { partitionsOf } from '../../cluster/topics.ts'
 import type { Input, Logic, Task } from '../../engine/program/program.ts'
+import { wakeAt } from '../../handlers/timers.ts'
 import { latin1 } from '../../state/byte-strings.ts'
 import { Attempts } from '../functions/attempts.ts'
 import { KeyedSteps } from '../functions/keyed-steps.ts'
@@ -32,8 +33,6 @@ import { KeyQueues, type Stepped } from './key-queues.ts'
 
 const NEVER = Number.NEGATIVE_INFINITY
 const LATER = Number.POSITIVE_INFINITY
-/** The wall clock can be set, so it is looked at this often while something is due by it. */
-const CLOCK_LOOK_MS = 1000
 /** While records wait, the processors before this one are looked at after so many steps. */
 const STEPS_PER_LOOK = 32
 /** At most so much of a changelog's record is not its key, value and headers. */
@@ -63,7 +62,6 @@ export class ProcessorLogic implements Logic {
   readonly #origins = new OriginReader()
   #stepCount = 0
   #isKeyedTurn = false
-  #isCommitRequested = false
   #isDraining = false
 
   static async start(settings: ProcessorSettings, task: Task): Promise<ProcessorLogic> {
@@ -118,12 +116,13 @@ export class ProcessorLogic implements Logic {
     const coversTime = (time: number): boolean => readAhead.coversTime(time)
     const host = { keyed, attempts, clock: this.#clock, coversTime }
     this.#queues = new KeyQueues(host, progress.closedUpTo ?? NEVER)
-    this.#reports = new SourceReports(task, sources, () => this.#queues.heldTimes.beforeKeyBy)
+    this.#reports = new SourceReports(task, sources, () => this.#queues.blockedTimes.beforeKeyBy)
     // So that the group has an offset for the repartition topic, and its lag counts the records there.
-    if (this.#keyed !== undefined && task.progress === undefined) this.#requestCommit()
+    if (this.#keyed !== undefined && task.progress === undefined) this.#task.requestCommit()
   }
 
   step(): Stepped {
+    if (this.#effects.isPending) return this.#attempts.complete().then(() => true)
     if (this.#isDraining) return false
     const queues = this.#queues
     if (queues.settleIfLarge() || this.#idleCheck.step()) return true
@@ -142,33 +141,34 @@ export class ProcessorLogic implements Logic {
     if (!isRetryFirst) stepped ||= queues.retryNext()
     stepped ||= this.#followUpstream()
     if (stepped !== false) return stepped
-    if (this.#keyed !== undefined && this.#reports.unreported.length > 0) this.#requestCommit()
+    if (this.#keyed !== undefined && this.#reports.unreported.length > 0) this.#task.requestCommit()
     this.#idleCheck.schedule()
     const now = this.#task.client.doors.clock.timestamp()
-    for (const at of [queues.ready.nextAt, this.#timers?.due.nextAt ?? LATER])
-      if (at < LATER) this.#task.wake(Math.min(at > now ? at - now : LATER, CLOCK_LOOK_MS))
+    for (const at of [queues.pauses.nextAt, this.#timers?.due.nextAt ?? LATER])
+      wakeAt(this.#task, at, now)
     return false
   }
 
-  /** Between steps nothing is running. */
+  get isDrained(): boolean {
+    return !this.#attempts.isRunning && !this.#effects.isPending
+  }
+
   drain(): void {
     this.#isDraining = true
   }
 
-  async flush(): Promise<Progress> {
-    await this.#attempts.complete()
-    this.#isCommitRequested = false
+  flush(): Progress {
     const queues = this.#queues
     queues.settle()
     if (this.#keyed !== undefined) this.#reports.send(this.#keyed.topic)
     const watermark = this.#watermark
-    const heldTime = queues.heldTimes.all
+    const blockedTime = queues.blockedTimes.all
     // A partition that was added to an input has no keys, and so no watermark.
     const hasKeys = this.#task.partition < (this.#layout.keyPartitions ?? LATER)
     const ownTime = Math.min(...this.#sources.map(({ time }) => time))
-    const time = Math.min(hasKeys ? watermark.time : ownTime, heldTime)
+    const time = Math.min(hasKeys ? watermark.time : ownTime, blockedTime)
     for (const table of this.#tables) table.prune(time)
-    this.#publish(time, heldTime < LATER)
+    this.#publish(time, blockedTime < LATER)
     return {
       ...this.#layout,
       streamTime: watermark.time,
@@ -181,17 +181,17 @@ export class ProcessorLogic implements Logic {
           : [...watermark.sources].map(([name, { time, position, isWaiting }]) =>
               isWaiting ? [name, time, `${position}`, true] : [name, time, `${position}`],
             ),
-      heldTime,
+      heldTime: blockedTime,
       hasSent: this.#effects.hasSent,
       isExpiring: this.#timers?.isExpiring,
       clock: this.#clock?.stored,
       nextTimerAt: this.#timers?.due.nextAt ?? null,
-      nextRetryAt: queues.ready.nextAt,
+      nextRetryAt: queues.pauses.nextAt,
     }
   }
 
   /** For the processors that read our outputs. */
-  #publish(time: number, isHeld: boolean): void {
+  #publish(time: number, isBlocked: boolean): void {
     const open = this.#state.windows?.firstTime ?? LATER
     this.#effects.flush(time, open)
     const isKeyedWaiting = this.#keyed !== undefined && this.#watermark.isWaiting
@@ -199,7 +199,7 @@ export class ProcessorLogic implements Logic {
     this.offsetMetadata = encodeFrontier({
       time,
       open,
-      isWaiting: isHeld || isKeyedWaiting || this.#sources.some((it) => it.isWaiting),
+      isWaiting: isBlocked || isKeyedWaiting || this.#sources.some((it) => it.isWaiting),
       inputs: this.#task.inputs.map(({ topic }) => topic.name),
       upstream: [...new Set([...known.flatMap((it) => it.before), ...known.map((it) => it.name)])],
     })
@@ -318,13 +318,6 @@ export class ProcessorLogic implements Logic {
       at,
       decoded: record,
     })
-  }
-
-  /** A commit follows without a record. */
-  #requestCommit(): void {
-    if (this.#isCommitRequested) return
-    this.#isCommitRequested = true
-    this.#task.afterCommit(() => {})
   }
 
   #stepKeyed(keyed: Input): Stepped {

@@ -1,7 +1,7 @@
 // From the bytes of a record to what a processor's functions get.
 import { ActorlogError, type AnyTopic, bytesToDecode, type ConsumedRecord } from '@actorlog/client'
 import { messageOf } from '@actorlog/runtime/actors'
-import type { RawRecord } from '../../cluster/read-up-to.ts'
+import type { RawRecord } from '../../cluster/plain-bytes.ts'
 
 export type DecodedRecord = ConsumedRecord<unknown, unknown>
 

@@ -8,7 +8,7 @@
 // All is in the value, and the headers are the input record's. Without a key, a compacted topic refuses them.
 import { bytesSize, Reader, shortLivedBytes, stringSize, Writer } from '@actorlog/bytes'
 import type { RecordHeaders } from '@actorlog/client'
-import type { RawRecord } from '../../cluster/read-up-to.ts'
+import type { RawRecord } from '../../cluster/plain-bytes.ts'
 
 /** What `keyBy` may return. */
 export type RepartitionKey = string | number

@@ -1,6 +1,6 @@
 // The pieces of work of a processor's partition. Each belongs to one queue, whose steps keep their order, and which
 // waits by itself if one fails. A queue is a key of the state, unless its name begins with NUL. Pure.
-import type { RawRecord } from '../../cluster/read-up-to.ts'
+import type { RawRecord } from '../../cluster/plain-bytes.ts'
 import { textIn } from '../../state/byte-strings.ts'
 import type { DecodedRecord } from './decoding.ts'
 import { keyIn } from './repartition-record.ts'
@@ -22,6 +22,8 @@ export interface RecordStep {
   readonly closedUpTo: number
   /** Its place among timers: the latest timestamp of its source so far. */
   readonly at: number
+  /** In a join: the places of the records with which it has failed for good. */
+  readonly skippedPairs?: readonly string[]
   /** Only until its first attempt, which may change it. */
   decoded: DecodedRecord | undefined
 }
@@ -32,6 +34,8 @@ export interface CloseStep {
   readonly queue: Queue
   readonly key: string | null
   readonly slot: Slot
+  /** In a join: the record that this step passes to `unmatched`. Each has a step of its own. */
+  readonly unmatched: RawRecord | undefined
 }
 
 /** The first timer of a key is due, or its state expires. */
@@ -61,17 +65,25 @@ export function ownQueue({ topic, offset }: RawRecord): Queue {
 }
 
 /** The user's function that a step is for. */
-export function handlerOf(step: Step): string {
+export function handlerOf(step: Step, steps: { readonly join?: unknown }): string {
   if (step.kind === 'timer') return step.timer?.message ?? 'expireAfter'
+  if (steps.join !== undefined && step.kind !== 'keyBy')
+    return step.kind === 'closed' || step.key === null ? 'unmatched' : 'join'
   return step.kind === 'record' ? 'process' : step.kind
 }
 
 /** Tells it from the other steps of its queue, in words. */
 export function placeOf(step: Step): string {
   if (step.kind === 'timer') return `the timer '${step.timer?.name ?? 'expireAfter'}' at ${step.at}`
-  if (step.kind === 'closed')
-    return `the window ${step.slot.window?.start} to ${step.slot.window?.end}`
-  return `${step.raw.topic}-${step.raw.partition} at offset ${step.raw.offset}`
+  if (step.kind !== 'closed') return placeOfRecord(step.raw)
+  const { unmatched, slot } = step
+  return unmatched
+    ? placeOfRecord(unmatched)
+    : `the window ${slot.window?.start} to ${slot.window?.end}`
+}
+
+export function placeOfRecord(record: Pick<RawRecord, 'topic' | 'partition' | 'offset'>): string {
+  return `${record.topic}-${record.partition} at offset ${record.offset}`
 }
 
 /** The key as a person reads it. */

@@ -1,12 +1,12 @@
 // The records that were taken from an input and wait for their key. They are in the store, so they move with it.
 import { RecordHeaders } from '@actorlog/client'
-import type { RawRecord } from '../../cluster/read-up-to.ts'
+import type { RawRecord } from '../../cluster/plain-bytes.ts'
 import type { Store } from '../../engine/program/program.ts'
 import { bytesOf, latin1 } from '../../state/byte-strings.ts'
 import { deserializeValue } from '../../state/deserialize-value.ts'
 import { serializeValue } from '../../state/serialize-value.ts'
 import type { Queue, RecordStep } from '../records/steps.ts'
-import { HELD } from '../records/windows.ts'
+import { BLOCKED } from '../records/windows.ts'
 import { entriesOf } from './keyed-state.ts'
 
 /** A record as a value that can be stored. */
@@ -46,7 +46,7 @@ export function rawRecord(plain: PlainRecord): RawRecord {
 }
 
 /** A queue has its records in the order of `at`, and then in that of their arrival. */
-export class HeldRecords {
+export class BlockedRecords {
   count = 0
   sizeBytes = 0
   readonly #store: Store
@@ -62,9 +62,9 @@ export class HeldRecords {
 
   /** Finds what the store has, and passes each record. */
   restore(each: (step: RecordStep) => void): void {
-    for (const [id] of entriesOf(this.#store, HELD)) {
+    for (const [id] of entriesOf(this.#store, BLOCKED)) {
       if (!id.endsWith('.0')) continue
-      this.#sequence = Number.parseInt(id.slice(HELD.length), 16)
+      this.#sequence = Number.parseInt(id.slice(BLOCKED.length), 16)
       const value = this.#read(this.#sequence)
       const step = stepIn(value)
       this.#index(step, value.length)
@@ -73,14 +73,7 @@ export class HeldRecords {
   }
 
   add(step: RecordStep): void {
-    const stored: StoredStep = { ...step, raw: plainRecord(step.raw), decoded: undefined }
-    const value = latin1(serializeValue(stored))
-    this.#sequence++
-    for (let part = 0; part * PART_BYTES < value.length; part++) {
-      const slice = value.slice(part * PART_BYTES, (part + 1) * PART_BYTES)
-      this.#store.put(idOf(this.#sequence, part), { value: slice, headers: this.#headers })
-    }
-    this.#index(step, value.length)
+    this.#index(step, this.#write(++this.#sequence, step))
   }
 
   countOf(queue: Queue): number {
@@ -92,6 +85,16 @@ export class HeldRecords {
     const entries = this.#queues.get(queue)
     const entry = entries?.all[entries.first]
     return entry && stepIn(this.#read(entry.sequence))
+  }
+
+  /** Stores the first record of its queue anew, and keeps its place. */
+  replaceFirst(step: RecordStep): void {
+    const entries = this.#queues.get(step.queue)
+    const entry = entries?.all[entries.first]
+    if (entries === undefined || entry === undefined) return
+    const sizeBytes = this.#write(entry.sequence, step)
+    this.sizeBytes += sizeBytes - entry.sizeBytes
+    entries.all[entries.first] = { ...entry, sizeBytes }
   }
 
   removeFirst(queue: Queue): void {
@@ -106,6 +109,17 @@ export class HeldRecords {
     entries.all.splice(0, entries.first)
     entries.first = 0
     if (entries.all.length === 0) this.#queues.delete(queue)
+  }
+
+  /** Returns the size. */
+  #write(sequence: number, step: RecordStep): number {
+    const stored: StoredStep = { ...step, raw: plainRecord(step.raw), decoded: undefined }
+    const value = latin1(serializeValue(stored))
+    for (let part = 0; part * PART_BYTES < value.length; part++) {
+      const slice = value.slice(part * PART_BYTES, (part + 1) * PART_BYTES)
+      this.#store.put(idOf(sequence, part), { value: slice, headers: this.#headers })
+    }
+    return value.length
   }
 
   #index({ queue, at }: RecordStep, sizeBytes: number): void {
@@ -130,7 +144,7 @@ export class HeldRecords {
 }
 
 function idOf(sequence: number, part: number): string {
-  return `${HELD}${sequence.toString(16).padStart(DIGITS, '0')}.${part}`
+  return `${BLOCKED}${sequence.toString(16).padStart(DIGITS, '0')}.${part}`
 }
 
 function stepIn(value: string): RecordStep {

@@ -1,9 +1,8 @@
 // The timers of each key, and when its state expires. They are stored beside the state, and are rolled back with it.
-import type { Duration } from '@actorlog/client'
 import { invalid } from '@actorlog/runtime/actors'
 import type { Store } from '../../engine/program/program.ts'
 import { DueKeys } from '../../handlers/due-keys.ts'
-import { timerDelayMs } from '../../handlers/timers.ts'
+import { earliestAfter, skippedMs, type TimerRequest } from '../../handlers/timers.ts'
 import { decodeValue, encodeValue } from '../../state/values.ts'
 import type { TimerStep } from '../records/steps.ts'
 import { OWN, parseSlot, type Slot, TIMERS } from '../records/windows.ts'
@@ -28,15 +27,6 @@ interface Stored {
   serial: number
 }
 
-/** What a handler asks for. */
-export interface TimerOrder {
-  readonly name: string | undefined
-  readonly delay: Duration
-  readonly repeats: boolean
-  readonly message: string
-  readonly args: readonly unknown[]
-}
-
 /** The handler of a timer that is running. */
 export interface Setter {
   readonly message: string | undefined
@@ -52,8 +42,8 @@ const ADOPTED_PER_STEP = 1000
 
 /** The timers of one partition. */
 export class KeyTimers {
-  /** A key that is held may be missing, or have an outdated time; `schedule` corrects that. */
-  readonly due: DueKeys = new DueKeys()
+  /** A key that is blocked may be missing, or have an outdated time; `schedule` corrects that. */
+  readonly due: DueKeys<string | null> = new DueKeys()
   readonly #settings: ProcessorSettings
   readonly #state: KeyedState
   /** The states that may be from before `expireAfter` was set. */
@@ -123,24 +113,22 @@ export class KeyTimers {
     const timer = this.#repeated
     if (timer?.intervalMs === undefined || busyMs < timer.intervalMs) return
     if (this.#find(key)?.timers.includes(timer) !== true) return
-    this.#put(key, { ...timer, dueAt: timer.dueAt + busyMs - (busyMs % timer.intervalMs) })
+    this.#put(key, { ...timer, dueAt: timer.dueAt + skippedMs(timer.intervalMs, busyMs) })
   }
 
   /** Returns the timer's name. */
-  set(key: string | null, now: number, order: TimerOrder, setter?: Setter): string {
+  set(key: string | null, now: number, request: TimerRequest, setter?: Setter): string {
     const { handlers, owner } = this.#settings
-    const { delay, repeats, message } = order
-    const delayMs = timerDelayMs(delay, repeats)
+    const { delayMs, intervalMs, message } = request
     if (!handlers.has(message))
       throw invalid(`There is no handler '${message}' in 'on' of ${owner}.`)
-    const args = encodeValue(order.args)
+    const args = encodeValue(request.args)
     let dueAt = now + delayMs
-    // Timers that set each other must let time move on, or no record of the partition would have its turn.
-    if (setter !== undefined) dueAt = Math.max(dueAt, now + Math.max(1, setter.busyMs))
+    if (setter !== undefined) dueAt = Math.max(dueAt, earliestAfter(now, setter.busyMs))
     if (setter?.message === message && delayMs > 0)
       dueAt = Math.max(dueAt, setter.beganAt - MISSED_MAX * delayMs)
-    const name = order.name ?? `#${dueAt}-${this.#find(key)?.serial ?? 0}`
-    this.#put(key, { name, message, args, dueAt, intervalMs: repeats ? delayMs : undefined })
+    const name = request.name ?? `#${dueAt}-${this.#find(key)?.serial ?? 0}`
+    this.#put(key, { name, message, args, dueAt, intervalMs: intervalMs ?? undefined })
     return name
   }
 

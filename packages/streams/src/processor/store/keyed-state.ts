@@ -1,9 +1,10 @@
 // The states of one partition of a processor, by key and window. The store has them serialized; those in use are
 // objects until the next `flush`.
-import { invalid, messageOf } from '@actorlog/runtime/actors'
+import { invalid } from '@actorlog/runtime/actors'
 import type { Store, Stored } from '../../engine/program/program.ts'
+import { holdError } from '../../handlers/holds.ts'
 import { bytesOf, latin1 } from '../../state/byte-strings.ts'
-import { deserializeValue, isFromNewerCode } from '../../state/deserialize-value.ts'
+import { deserializeValue } from '../../state/deserialize-value.ts'
 import { serializeValue } from '../../state/serialize-value.ts'
 import { checkStorable } from '../../state/storable.ts'
 import { type CurrentShape, shapeHeaders, storedShape, upgraded } from '../../state/versions.ts'
@@ -20,18 +21,6 @@ interface Change {
 const SCAN_ENTRIES = 10_000
 const MEAN_OF = 16
 const GUESSED_BYTES = 1024
-
-const forOtherCode = new WeakSet<object>()
-
-/** Marks an error that another version of the code would not have, so that nothing is given up for it. */
-export function waitForOtherCode(error: Error): Error {
-  forOtherCode.add(error)
-  return error
-}
-
-export function needsOtherCode(error: unknown): boolean {
-  return isFromNewerCode(error) || (error instanceof Error && forOtherCode.has(error))
-}
 
 /** What today's code expects of a state. */
 export function shapeOf({ steps, owner, versioning }: ProcessorSettings): CurrentShape {
@@ -114,7 +103,7 @@ export class KeyedState {
       return stateOf(stored, this.#shape)
     } catch (cause) {
       if (stored.headers?.['version'] === this.headers['version']) throw cause
-      throw waitForOtherCode(cause instanceof Error ? cause : invalid(messageOf(cause)))
+      throw holdError('version', cause)
     }
   }
 

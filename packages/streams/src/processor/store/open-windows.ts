@@ -19,7 +19,7 @@ export class OpenWindows {
   /** Kept, since a new iterator would step over all removed entries again. */
   #closing: Iterator<Slot, undefined> | undefined
   readonly #sessions = new Map<string | null, readonly Slot[]>()
-  /** The slots of held keys that would have closed. They are in no other index but `#sessions`. */
+  /** The slots of blocked keys that would have closed. They are in no other index but `#sessions`. */
   readonly #overdue = new Map<string | null, Map<string, Slot>>()
 
   constructor(windowing: Windowing) {

@@ -28,6 +28,15 @@ const RELIST_MS = 2000
 /** An abort without a reason makes an error, which takes longer than a batch. */
 const CANCELED = Symbol('canceled')
 
+/** The values of a topic by key, as of the current record's time. */
+export interface Table<Key, Value> {
+  /**
+   * Returns the value of a key. It is undefined if the key has no record up to that time, or its last one is a
+   * tombstone.
+   */
+  get(key: Key): Value | undefined
+}
+
 /** What a table needs of its task. */
 export interface TableHost {
   readonly client: Client

@@ -1,10 +1,9 @@
 // Once in each `idleTimeout`, looks at the ends of the logs, so that time passes where no record makes it.
-import { describeTopic, partitionsOf } from '../../cluster/topics.ts'
 import type { Task } from '../../engine/program/program.ts'
 import type { ProcessorSettings } from '../settings.ts'
 import type { ReadAhead } from './read-ahead.ts'
-import type { Source } from './source.ts'
-import { sourceName, type Watermark } from './watermark.ts'
+import { listSourceEnds, type Source } from './source.ts'
+import type { Watermark } from './watermark.ts'
 
 /** What a check works on. */
 export interface IdleParts {
@@ -62,21 +61,16 @@ export class IdleCheck {
   #isNeeded(): boolean {
     const { sources, watermark } = this.#parts
     if (this.#settings.tables.length > 0 || sources.length > 1) return true
-    return watermark.isHeldBack || sources.some(({ streamTime }) => streamTime.jump !== undefined)
+    return (
+      watermark.hasSourceAhead || sources.some(({ streamTime }) => streamTime.jump !== undefined)
+    )
   }
 
   /** These ends include open transactions: a source with one is not idle. */
   async #listEnds(): Promise<Map<string, bigint>> {
     const { task, sources, readAhead } = this.#parts
-    const { client, partition, signal } = task
     await readAhead.read(Number.NEGATIVE_INFINITY)
-    let places = sources.map(({ topic }) => ({ topic: topic.name, partition }))
-    if (this.#settings.repartition !== undefined) {
-      const topics = this.#settings.inputs.map(({ name }) => describeTopic(client, name))
-      places = (await Promise.all(topics)).flatMap(partitionsOf)
-    }
-    const ends = await client.admin.listOffsets(places, 'latest', { confirmLeaders: true, signal })
-    return new Map(ends.map((end) => [sourceName(end.topic, end.partition), end.offset ?? 0n]))
+    return listSourceEnds(task, this.#settings, sources)
   }
 
   #apply(ends: ReadonlyMap<string, bigint>): boolean {

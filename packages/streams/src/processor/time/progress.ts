@@ -40,7 +40,7 @@ export interface Progress extends Layout {
   ])[]
   /** The `version` of the code that has last run. */
   readonly stateVersion?: number
-  /** The earliest event time of the records that are held. */
+  /** The earliest event time of the records of blocked keys. The name is that of the stored format. */
   readonly heldTime?: number | null
   /** Whether it has had outputs, whose readers need its event time. */
   readonly hasSent?: boolean
@@ -48,7 +48,7 @@ export interface Progress extends Layout {
   readonly isExpiring?: boolean | undefined
   /** Once it has had timers. */
   readonly clock?: StoredClock | undefined
-  /** The first timer or expiry, and the next attempt of a held key, by the wall clock. The test kit reads them. */
+  /** The first timer or expiry, and the next attempt of a blocked key, by the wall clock. The test kit reads them. */
   readonly nextTimerAt?: number | null
   readonly nextRetryAt?: number | null
 }

@@ -1,12 +1,11 @@
 // The time by which timers are due: how far a partition has come in the timestamps of its records. A timer waits for
 // it, so that no timer overtakes a record that was stored in time, however late the process comes to both.
 import { ActorlogError } from '@actorlog/client'
-import type { RawRecord } from '../../cluster/read-up-to.ts'
-import { describeTopic, partitionsOf } from '../../cluster/topics.ts'
+import type { RawRecord } from '../../cluster/plain-bytes.ts'
 import type { Task } from '../../engine/program/program.ts'
 import type { Origin } from '../records/origin.ts'
 import type { ProcessorSettings } from '../settings.ts'
-import type { Source } from './source.ts'
+import { listSourceEnds, type Source } from './source.ts'
 import { caughtUp } from './upstream-group.ts'
 import { sourceName, type Watermark } from './watermark.ts'
 
@@ -118,16 +117,8 @@ export class RecordClock {
   /** With `keyBy` every partition of the inputs is a source, so `Input.hasReachedTime` would not do. */
   async #listEnds(time: number): Promise<void> {
     const { task, sources } = this.#parts
-    const { client, partition, signal } = task
-    const { name, owner, inputs, repartition } = this.#settings
+    const { name, owner } = this.#settings
     await Promise.all([...this.#upstream].map((each) => caughtUp(task, each, name, owner)))
-    let places = sources.map(({ topic }) => ({ topic: topic.name, partition }))
-    if (repartition !== undefined) {
-      const topics = inputs.map((input) => describeTopic(client, input.name))
-      places = (await Promise.all(topics)).flatMap(partitionsOf)
-    }
-    const ends = await client.admin.listOffsets(places, 'latest', { confirmLeaders: true, signal })
-    const offsets = ends.map((it) => [sourceName(it.topic, it.partition), it.offset ?? 0n] as const)
-    this.#ends = { time, offsets: new Map(offsets) }
+    this.#ends = { time, offsets: await listSourceEnds(task, this.#settings, sources) }
   }
 }

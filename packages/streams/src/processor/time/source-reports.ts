@@ -13,14 +13,14 @@ const NOTHING: Report = { offset: 0n, streamTime: Number.NEGATIVE_INFINITY, isWa
 export class SourceReports {
   readonly #task: Task
   readonly #sources: readonly Source[]
-  readonly #heldTime: () => number
+  readonly #blockedTime: () => number
   readonly #sent = new Map<Source, Report>()
 
-  /** `heldTime` gives the earliest time of the records that `keyBy` has failed on; infinite without one. */
-  constructor(task: Task, sources: readonly Source[], heldTime: () => number) {
+  /** `blockedTime` gives the earliest time of the records that `keyBy` has failed on; infinite without one. */
+  constructor(task: Task, sources: readonly Source[], blockedTime: () => number) {
     this.#task = task
     this.#sources = sources
-    this.#heldTime = heldTime
+    this.#blockedTime = blockedTime
   }
 
   /** The sources that have come further than the partitions know. */
@@ -35,7 +35,7 @@ export class SourceReports {
   /** How far the task's partition of an input has come. */
   streamTime(input: string): number {
     const source = this.#sources.find(({ topic }) => topic.name === input)
-    return Math.min(source?.time ?? NOTHING.streamTime, this.#heldTime())
+    return Math.min(source?.time ?? NOTHING.streamTime, this.#blockedTime())
   }
 
   send(repartition: TopicIdentity): void {
@@ -54,7 +54,7 @@ export class SourceReports {
 
   /** An offset of -1 says that records before the source's position are still to come. */
   #reportOf({ topic, input, isWaiting }: Source): Report {
-    const offset = this.#heldTime() < Number.POSITIVE_INFINITY ? -1n : input.position
+    const offset = this.#blockedTime() < Number.POSITIVE_INFINITY ? -1n : input.position
     return { offset, streamTime: this.streamTime(topic.name), isWaiting }
   }
 }

@@ -1,7 +1,8 @@
 // A task's own partition of each input: its next record, decoded, and its stream time.
 import type { AnyTopic } from '@actorlog/client'
-import type { RawRecord } from '../../cluster/read-up-to.ts'
+import type { RawRecord } from '../../cluster/plain-bytes.ts'
 import { warn } from '../../cluster/thread-client.ts'
+import { describeTopic, partitionsOf } from '../../cluster/topics.ts'
 import type { Input, Task } from '../../engine/program/program.ts'
 import { type DecodedRecord, decoded, eventTimeOf } from '../records/decoding.ts'
 import { type Origin, OriginReader } from '../records/origin.ts'
@@ -23,6 +24,21 @@ export interface Head {
 const NEVER = Number.NEGATIVE_INFINITY
 /** The records of further processors count like those of any producer. */
 const UPSTREAM_MAX = 32
+
+/** The ends of a task's sources by their names, with open transactions. With `keyBy` every partition is a source. */
+export async function listSourceEnds(
+  { client, partition, signal }: Task,
+  { inputs, repartition }: ProcessorSettings,
+  sources: readonly Source[],
+): Promise<Map<string, bigint>> {
+  let places = sources.map(({ topic }) => ({ topic: topic.name, partition }))
+  if (repartition !== undefined) {
+    const topics = inputs.map(({ name }) => describeTopic(client, name))
+    places = (await Promise.all(topics)).flatMap(partitionsOf)
+  }
+  const ends = await client.admin.listOffsets(places, 'latest', { confirmLeaders: true, signal })
+  return new Map(ends.map((end) => [sourceName(end.topic, end.partition), end.offset ?? 0n]))
+}
 
 /** One partition of one input. */
 export class Source {

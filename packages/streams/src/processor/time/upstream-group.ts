@@ -1,7 +1,7 @@
 // Asks the brokers how far another processor has come. Its group's offsets say so, also while no process runs it.
 import type { Client } from '@actorlog/client'
 import { codeOf, messageOf } from '@actorlog/runtime/actors'
-import { warn } from '../../cluster/thread-client.ts'
+import { sleep, warn } from '../../cluster/thread-client.ts'
 import { findTopic, partitionsOf } from '../../cluster/topics.ts'
 import type { Task } from '../../engine/program/program.ts'
 import { decodeFrontier, type Frontier } from '../records/origin.ts'
@@ -121,7 +121,7 @@ export async function caughtUp(
       const ends = await listEnds(task, each, group, owner)
       while (group.inputs.length > 0 && behind(group, ends).size > 0) {
         warnOfStandstill(client, each, group, owner)
-        await new Promise<void>((resolve) => client.doors.timer(POLL_MS, resolve))
+        await sleep(client.doors, POLL_MS)
         signal.throwIfAborted()
         group = await readGroup(client, each, owner)
       }

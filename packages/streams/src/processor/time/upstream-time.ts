@@ -128,7 +128,7 @@ export class UpstreamTime {
     const stalled = tasks.findIndex(
       ({ frontier }, at) => isQuiet[at] && (frontier?.open ?? NEVER) === watermark.time,
     )
-    const isOvertaken = this.#hasWindows && watermark.isHeldBack && isQuiet.includes(false)
+    const isOvertaken = this.#hasWindows && watermark.hasSourceAhead && isQuiet.includes(false)
     this.stalled = stalled >= 0 && isOvertaken ? stalled : undefined
     if (!isIdle.includes(false)) this.time = Math.max(this.time, this.#checked.streamTime)
     if (!isIdle.includes(false) || watermark.time > this.#checked.latest) {

@@ -80,12 +80,12 @@ export class Upstream {
     this.#pauseMs = POLL_MS
   }
 
-  #askIfDue(isHeldBack: boolean): false {
+  #askIfDue(isAhead: boolean): false {
     if (this.#isAsking) return false
     const task = this.#task
     const now = task.client.doors.clock.now()
     const checkAt = this.#checkedAt + this.#settings.idleMs
-    const askAt = Math.min(checkAt, isHeldBack ? this.#askedAt + this.#pauseMs : checkAt)
+    const askAt = Math.min(checkAt, isAhead ? this.#askedAt + this.#pauseMs : checkAt)
     if (now < askAt) {
       task.wake(askAt - now)
       return false

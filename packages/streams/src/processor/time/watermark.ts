@@ -37,7 +37,7 @@ export class Watermark {
   }
 
   /** Whether some source is ahead, so that a check for idle ones can have an effect. */
-  get isHeldBack(): boolean {
+  get hasSourceAhead(): boolean {
     return [...this.#sources.values()].some(({ time }) => time > this.time)
   }
 

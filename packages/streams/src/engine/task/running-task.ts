@@ -1,0 +1,85 @@
+// A task from its take-over to its end, as its actor sees it.
+import type { Producer } from '@actorlog/client'
+import type { Thread } from '@actorlog/runtime/actors'
+import { takeOver } from '../../cluster/recovery.ts'
+import { clientOf } from '../../cluster/thread-client.ts'
+import { discard } from '../../cluster/transactions.ts'
+import type { CommitEvent } from '../commit/commit-events.ts'
+import { checkPartitions } from '../input/program-topics.ts'
+import type { Program } from '../program/program.ts'
+import { openDisk } from '../store/disk.ts'
+import type { Disk } from '../store/partition-store.ts'
+import { restore } from '../store/restore.ts'
+import { PartitionTask } from './partition-task.ts'
+
+/** Which partition to run. */
+export interface TaskOptions {
+  readonly thread: Thread
+  readonly program: Program
+  readonly partition: number
+  /** The task before has failed because its transactional id had expired. */
+  readonly renewsId: boolean
+  /** Aborted to end at once. */
+  readonly killed: AbortSignal
+}
+
+/** The partitions of a stop end together, as a handler of one may wait for another: first `stop` on all, then `end`. */
+export class RunningTask {
+  /** Resolves when it was stopped, and rejects with its failure. */
+  readonly ended: Promise<void>
+  /** Resolves when it has nothing left to finish in a stop, or has ended. */
+  readonly drained: Promise<void>
+  isStopping = false
+  readonly #aborter = new AbortController()
+  /** Undefined during the take-over. */
+  #task: PartitionTask | undefined
+
+  constructor(options: TaskOptions) {
+    let onDrained = (): void => {}
+    this.drained = new Promise((resolve) => {
+      onDrained = resolve
+    })
+    options.killed.addEventListener('abort', () => this.#aborter.abort())
+    this.ended = this.#run(options, onDrained).finally(onDrained)
+  }
+
+  stop(event: Extract<CommitEvent, { type: 'stop' | 'end' }>): void {
+    this.isStopping = true
+    if (this.#task === undefined) this.#aborter.abort()
+    else this.#task.dispatch(event)
+  }
+
+  async #run(options: TaskOptions, onDrained: () => void): Promise<void> {
+    const { thread, program, partition, renewsId } = options
+    const { signal } = this.#aborter
+    let producer: Producer | undefined
+    let disk: Disk | undefined
+    try {
+      const client = await clientOf(thread)
+      const partitions = await program.prepare(client, program.topics)
+      const taken = await takeOver(client, {
+        transactionalId: `${program.name}/${partition}`,
+        transactionTimeoutMs: program.transactionTimeoutMs,
+        partitions: { changelog: { topic: program.changelog, partition } },
+        signal,
+        renewsId,
+      })
+      producer = taken.producer
+      const changelog = await taken.partition('changelog')
+      disk = await openDisk(client, thread, `${program.changelog}-${partition}`, signal)
+      const restored = await restore(changelog, disk, program.owner)
+      await checkPartitions(client, program, partitions, restored.progress)
+      const opened = { client, producer, changelog: changelog.topic, disk, partitions, signal }
+      const task = new PartitionTask({ ...options, ...restored, ...opened, onDrained })
+      await task.open()
+      signal.throwIfAborted()
+      taken.recovered()
+      this.#task = task
+      await task.run()
+    } finally {
+      this.#aborter.abort()
+      discard(producer)
+      disk?.close()
+    }
+  }
+}

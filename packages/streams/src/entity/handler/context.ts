@@ -1,0 +1,67 @@
+// `this` in the handlers of an entity: the part of a call that the user's code sees.
+import type { AnyTopic, ProducerRecord, RawRecord, Topic } from '@actorlog/client'
+import {
+  type AnyHandlers,
+  type EntityTimer,
+  type EntityTimers,
+  TimerContext,
+} from '../../handlers/timers.ts'
+import { type EntityDefinition, type EntityRef, refOf } from '../../messages/ref.ts'
+import type { HandlerCall } from './handler-call.ts'
+
+/** `this` in the handlers of an entity. All that it does, except for asks, takes effect with the handler's commit. */
+export interface EntityContext<On = AnyHandlers> extends EntityTimers<On> {
+  /** The id of this entity. */
+  readonly id: string
+  /** When the message was stored or the timer was due, in ms since 1970. It runs on while the handler awaits. */
+  readonly now: number
+  /** The number of this attempt at the message, counted from 1. */
+  readonly attempt: number
+  /** Aborted when the handler's outcome no longer counts: it took too long, or the partition has moved. */
+  readonly signal: AbortSignal
+  /** Another entity, or this one. */
+  entity<Messages>(definition: EntityDefinition<Messages>, id: string): EntityRef<Messages>
+  /** Sends a record. A topic that does not exist is created. */
+  send<K, V>(topic: Topic<K, V, unknown, unknown>, record: ProducerRecord<K, V>): void
+  send(topic: string, record: RawRecord): void
+  /** This entity's timer of that name. Setting it replaces the one that was set before. */
+  timer(name: string): EntityTimer & EntityTimers<On>
+  /** Deletes the state, and cancels the timers that were set so far. The next message finds a new state. */
+  delete(): void
+}
+
+/** One for each attempt. */
+export class HandlerContext extends TimerContext implements EntityContext {
+  readonly id: string
+  readonly #call: HandlerCall
+
+  constructor(call: HandlerCall) {
+    super(call)
+    this.id = call.mail.id
+    this.#call = call
+  }
+
+  get now(): number {
+    return this.#call.now
+  }
+
+  get attempt(): number {
+    return this.#call.mail.attempts + 1
+  }
+
+  get signal(): AbortSignal {
+    return this.#call.signal
+  }
+
+  entity<Messages>(definition: EntityDefinition<Messages>, id: string): EntityRef<Messages> {
+    return refOf(this.#call, definition, id)
+  }
+
+  send(topic: AnyTopic | string, record: ProducerRecord<unknown, unknown>): void {
+    this.#call.send(topic, record)
+  }
+
+  delete(): void {
+    this.#call.delete()
+  }
+}

@@ -1,0 +1,159 @@
+// What becomes of a first message that no handler has finished: it waits for its next attempt or for other code, is
+// given up, or a person decides about it.
+import { ActorError, messageOf } from '@actorlog/runtime/actors'
+import type { Task } from '../../engine/program/program.ts'
+import { holdReasonOf } from '../../handlers/holds.ts'
+import type { Retry } from '../../handlers/retry.ts'
+import { RetryPauses } from '../../handlers/retry-pauses.ts'
+import { type Command, type Invocation, labelOf } from '../../messages/envelopes.ts'
+import { ID_BYTES_MAX } from '../../messages/limits.ts'
+import { summaryOf } from '../../messages/outcomes.ts'
+import { decodeValue, encodeValue } from '../../state/values.ts'
+import type { Holds } from '../mailbox/holds.ts'
+import type { Mailbox, Mailboxes } from '../mailbox/mailboxes.ts'
+import type { SpilledMail } from '../mailbox/spilled-mail.ts'
+import type { EntitySettings } from '../settings.ts'
+import type { Firing } from '../store/records.ts'
+import type { Timers } from '../store/timers.ts'
+import type { DueTimers } from '../time/due-timers.ts'
+import type { CrashGuard } from './crash-guard.ts'
+import type { Outcomes } from './outcomes.ts'
+
+/** What failures use. */
+export interface FailuresParts {
+  readonly task: Task
+  readonly settings: EntitySettings
+  readonly mailboxes: Mailboxes
+  readonly spilled: Pick<SpilledMail, 'get' | 'replace'>
+  readonly holds: Holds
+  readonly timers: Pick<Timers, 'storedOf'>
+  readonly dueTimers: Pick<DueTimers, 'finish'>
+  readonly guard: Pick<CrashGuard, 'ended'>
+  readonly outcomes: Outcomes
+}
+
+/** For the mailboxes of one partition, while they are neither ready nor running. */
+export class Failures {
+  readonly pauses: RetryPauses<Mailbox> = new RetryPauses()
+  readonly #parts: FailuresParts
+  /** So that the messages behind one that was given up do not each begin a new wait. */
+  readonly #heldSince = new WeakMap<Mailbox, number>()
+
+  constructor(parts: FailuresParts) {
+    this.#parts = parts
+  }
+
+  /** After a failed attempt, which is counted. */
+  pause(mailbox: Mailbox, retry: Retry): void {
+    this.#parts.mailboxes.suspend(mailbox)
+    this.pauses.begin(mailbox, retry, mailbox.first.attempts, this.#now())
+  }
+
+  /** Ends the pauses and some of the holds whose time is up. Returns whether there were any holds. */
+  endDue(now: number): boolean {
+    const { mailboxes, holds } = this.#parts
+    for (let due = this.pauses.takeDue(now); due !== undefined; due = this.pauses.takeDue(now))
+      mailboxes.resume(due)
+    return holds.expire(now)
+  }
+
+  /**
+   * For an error before the handler is called: it is held if other code would not have it, and otherwise given up.
+   * `isOfMessage`: the cause is the message, which is given up after `waitForHandler`. A state is waited for without end.
+   */
+  holdOrGiveUp(mailbox: Mailbox, name: string, cause: unknown, isOfMessage: boolean): void {
+    const { task, settings, holds } = this.#parts
+    const { kind, waitForHandlerMs } = settings
+    const mail = mailbox.first
+    const { id, sequence } = mail
+    const reason = holdReasonOf(cause)
+    if (reason === undefined || mail.isSkipped === true)
+      return this.giveUp(mailbox, cause, isOfMessage)
+    const now = this.#now()
+    const since = mail.heldSince ?? this.#heldSince.get(mailbox) ?? now
+    const until = isOfMessage
+      ? Math.ceil(Math.max(since, mail.time ?? since) + waitForHandlerMs)
+      : null
+    // A read has no place in the entity's order to wait in.
+    if (mail.isRead === true || (until !== null && until <= now)) {
+      this.#heldSince.set(mailbox, since)
+      return this.giveUp(mailbox, cause, true)
+    }
+    const message = name.slice(0, ID_BYTES_MAX)
+    mail.heldSince = since
+    holds.add(mailbox, { id, reason, sequence, message, error: summaryOf(cause), since, until })
+    const limit = until === null ? '' : `, for ${Math.ceil((until - now) / 1000)} s at most`
+    const text = `${labelOf(kind.name, id)} waits for other code${limit}: ${summaryOf(messageOf(cause))}`
+    const error = new ActorError('ACTOR_FAILED', text, { cause })
+    const origin = { name: kind.name, id, handler: message }
+    task.afterCommit(() =>
+      task.thread.report({ type: 'actorFailed', ...origin, error, isAsk: false }),
+    )
+  }
+
+  /** `endsTimer`: even one that repeats, as each of its messages would block the entity again. */
+  giveUp(mailbox: Mailbox, error: unknown, endsTimer: boolean): void {
+    const { timers, dueTimers, guard, outcomes, mailboxes } = this.#parts
+    const mail = mailbox.first
+    guard.ended(mail.sequence)
+    // Decoded anew, as the handler may have changed the arguments that it got.
+    const envelope = decodedOrUndefined(mail.envelope)
+    if (envelope === undefined || 'message' in envelope) outcomes.giveUp(mail, envelope, error)
+    else {
+      const stored = timers.storedOf(mail.id, envelope.timer)
+      const timer = decodedOrUndefined(stored)
+      // As a tell that can be sent again.
+      const told =
+        timer && 'message' in timer ? { message: timer.message, args: timer.args } : undefined
+      outcomes.giveUp({ ...mail, envelope: told ? encodeValue(told) : stored }, told, error)
+      const busyMs = this.#now() - (mail.begunAt ?? this.#now())
+      dueTimers.finish(mailbox, envelope, endsTimer || told === undefined ? undefined : busyMs)
+    }
+    mailboxes.finish(mailbox)
+  }
+
+  /** Does nothing unless that message is what the entity waits with, so a command can be sent twice. */
+  obey(id: string, { command, sequence }: Command): void {
+    const { holds, mailboxes, spilled } = this.#parts
+    const hold = holds.of(id)
+    if (hold?.sequence === sequence) {
+      holds.release(hold, command === 'retry')
+      const opened = command === 'skip' ? mailboxes.open(id) : undefined
+      if (opened === undefined) return
+      mailboxes.moveToFront(opened, sequence)
+      return this.giveUp(opened, skippedError(hold.error), hold.until !== null)
+    }
+    const mailbox = mailboxes.of(id)
+    if (mailbox === undefined && command === 'skip') {
+      // A new owner has released the hold, and has yet to make its attempt.
+      const mail = spilled.get(id, sequence)
+      if (mail?.heldSince !== undefined) spilled.replace({ ...mail, isSkipped: true })
+    }
+    if (mailbox?.first.sequence !== sequence) return
+    if (!this.pauses.has(mailbox)) {
+      if (command === 'retry') return
+      mailbox.first.isSkipped = true
+      return mailboxes.changed(mailbox.first)
+    }
+    this.pauses.remove(mailbox)
+    if (command === 'retry') mailboxes.resume(mailbox)
+    else this.giveUp(mailbox, skippedError(mailbox.first.error), false)
+  }
+
+  #now(): number {
+    return this.#parts.task.client.doors.clock.timestamp()
+  }
+}
+
+function skippedError(cause = ''): ActorError {
+  return new ActorError('ACTOR_FAILED', `The message was skipped. ${cause}`.trim())
+}
+
+function decodedOrUndefined(envelope: string): Invocation | Firing | undefined {
+  try {
+    return decodeValue<Invocation | Firing | undefined>(envelope)
+  } catch {
+    // Its bytes are the dead letter.
+    return undefined
+  }
+}

@@ -1,0 +1,21 @@
+// What every dead letter has, of an entity or of a processor: its headers, and the event that follows its commit.
+import type { Task } from '../engine/program/program.ts'
+import { summaryOf } from '../messages/outcomes.ts'
+import type { FailedAttempt } from './retry.ts'
+
+export function deadLetterHeaders({ handler, attempts, error }: FailedAttempt): [string, string][] {
+  return [
+    ['dead-letter.message', handler],
+    ['dead-letter.attempts', `${attempts}`],
+    ['dead-letter.error', summaryOf(error)],
+  ]
+}
+
+export function reportDeadLetter(
+  task: Pick<Task, 'afterCommit' | 'thread'>,
+  { name, id, handler: message, error }: FailedAttempt,
+): void {
+  task.afterCommit(() =>
+    task.thread.report({ type: 'deadLetter', name, id, message, reason: 'failed', error }),
+  )
+}

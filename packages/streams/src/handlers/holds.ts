@@ -1,0 +1,22 @@
+// An entity, or a key of a processor, is *held* while it waits for other code: a version that has its handler, or can
+// use its state or decode its message. That is no failed attempt, so `retry` gives nothing up for it. Pure.
+import { invalid, messageOf } from '@actorlog/runtime/actors'
+import { isFromNewerCode } from '../state/deserialize-value.ts'
+
+/** This code lacks the handler, cannot use the state's version, or cannot decode the message or the state. */
+export type HoldReason = 'handler' | 'version' | 'encoding'
+
+const reasons = new WeakMap<object, HoldReason>()
+
+/** Marks an error that another version of the code would not have. */
+export function holdError(reason: HoldReason, cause: unknown): Error {
+  const error = cause instanceof Error ? cause : invalid(messageOf(cause))
+  reasons.set(error, reason)
+  return error
+}
+
+/** Undefined for an ordinary failure. */
+export function holdReasonOf(error: unknown): HoldReason | undefined {
+  if (isFromNewerCode(error)) return 'encoding'
+  return error instanceof Error ? reasons.get(error) : undefined
+}

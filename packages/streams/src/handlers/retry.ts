@@ -1,0 +1,74 @@
+// The option `retry` of entities and processors, and whether a failed attempt gets another.
+import type { Duration } from '@actorlog/client'
+import {
+  checkInteger,
+  checkKeys,
+  invalid,
+  isThenable,
+  millisOf,
+  type Thread,
+} from '@actorlog/runtime/actors'
+
+/** How a tell or timer whose handler throws is tried again. */
+export interface EntityRetryOptions {
+  /** The number of attempts in all, so 1 never retries and `Infinity` never gives up. The default is 3. */
+  readonly attempts?: number
+  /** The first pause, which is doubled up to 30 s. Default 100 ms. */
+  readonly backoff?: Duration
+  /** Return false for an error that is not retried: its message is a dead letter at once. May be async. */
+  // biome-ignore lint/suspicious/noExplicitAny: as in a promise's `catch`, only the caller knows the error's type.
+  readonly if?: (error: any) => boolean | PromiseLike<boolean>
+}
+
+/** Validated `EntityRetryOptions`. */
+export interface Retry {
+  readonly attempts: number
+  readonly backoffMs: number
+  readonly isRetried: (error: unknown) => unknown
+}
+
+/** An attempt that has failed. `name`, `id` and `handler` are those of an event. */
+export interface FailedAttempt {
+  readonly name: string
+  readonly id: string
+  readonly handler: string
+  /** With this one. */
+  readonly attempts: number
+  readonly error: unknown
+}
+
+/** Never throws or rejects: an `if` that fails is reported, and nothing is given up for it. */
+export function isRetried(
+  thread: Pick<Thread, 'report' | 'inTime'>,
+  retry: Retry,
+  { name, id, handler, attempts, error }: FailedAttempt,
+): boolean | Promise<boolean> {
+  if (attempts >= retry.attempts) return false
+  const failed = (cause: unknown): true => {
+    thread.report({ type: 'actorFailed', name, id, handler, error: cause, isAsk: false })
+    return true
+  }
+  try {
+    const answer = retry.isRetried(error)
+    return isThenable(answer) ? thread.inTime('if', answer).then(Boolean, failed) : Boolean(answer)
+  } catch (cause) {
+    return failed(cause)
+  }
+}
+
+export function retryOf(given: EntityRetryOptions | undefined, defaults: Retry): Retry {
+  if (given === undefined) return defaults
+  checkObject(given, ['attempts', 'backoff', 'if'], "'retry'")
+  const { attempts = defaults.attempts, backoff = defaults.backoffMs } = given
+  const { if: isRetried = defaults.isRetried } = given
+  if (attempts !== Number.POSITIVE_INFINITY) checkInteger(attempts, 'attempts', 1)
+  if (typeof isRetried !== 'function')
+    throw invalid("'if' of 'retry' takes a function, such as (error) => error.status >= 500.")
+  return { attempts, backoffMs: millisOf(backoff, 'backoff'), isRetried }
+}
+
+export function checkObject(given: object, keys: readonly string[], name: string): void {
+  if (typeof given !== 'object' || given === null)
+    throw invalid(`${name} takes an object: { ${keys.join(', ')} }.`)
+  checkKeys(given, keys, name)
+}

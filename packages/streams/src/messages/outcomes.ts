@@ -1,0 +1,51 @@
+// The records of a kind's replies. The key is the call's `reply`, and the value an outcome: 'R' and a result, or 'E'
+// and an error. Pure.
+import {
+  ActorError,
+  codeOf,
+  messageOf,
+  packThrown,
+  type Thrown,
+  unpackThrown,
+} from '@actorlog/runtime/actors'
+import { decodeValue, encodeValue } from '../state/values.ts'
+import { type AskLog, isAskLog } from './ask-log.ts'
+import { VALUE_BYTES_MAX } from './limits.ts'
+
+const ERROR_CHARACTERS_MAX = 1000
+
+export function resultOutcome(result: unknown): string {
+  return `R${encodeValue(result)}`
+}
+
+/** `askLog` has the asks of the handler that has failed, for when its asker makes it run again. */
+export function errorOutcome(error: ActorError, askLog?: AskLog): string {
+  const encoded = encodeValue({ ...packThrown(error), ...(askLog && { askLog }) })
+  if (encoded.length <= VALUE_BYTES_MAX) return `E${encoded}`
+  const short = new ActorError(error.code, summaryOf(error), { outcome: 'not-written' })
+  return errorOutcome(short, askLog)
+}
+
+export function askLogIn(failure: string): AskLog | undefined {
+  const { askLog } = decodeValue<{ askLog?: unknown }>(failure.slice(1))
+  return isAskLog(askLog) ? askLog : undefined
+}
+
+export function isFailure(outcome: string): boolean {
+  return outcome.startsWith('E')
+}
+
+/** The result, or the error. */
+export function decodeOutcome(outcome: string): unknown {
+  const encoded = outcome.slice(1)
+  return isFailure(outcome) ? unpackThrown(decodeValue<Thrown>(encoded)) : decodeValue(encoded)
+}
+
+/** An error as text of a limited length. */
+export function summaryOf(error: unknown): string {
+  const code = codeOf(error)
+  return `${code === undefined ? '' : `${code}: `}${messageOf(error)}`.slice(
+    0,
+    ERROR_CHARACTERS_MAX,
+  )
+}
