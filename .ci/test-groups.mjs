@@ -15,7 +15,7 @@ const SLOW = [
   /^test\/dist\/scenarios\/[m-r]/,
   /^test\/dist\/scenarios\//,
   /^packages\/actorlog\/dist\/library\/cluster/,
-  /^packages\/actorlog\/dist\/(library\/(actors|faults)\/|cli\/chaos-run)/,
+  /^packages\/actorlog\/dist\/(library\/(streams|faults)\/|cli\/chaos-run)/,
   /^packages\/actorlog\/dist\/(cli|library)\/s/,
   /^packages\/actorlog\//,
   /^packages\/simulator\/|^test\/dist\/simulation\//,

@@ -1,7 +1,7 @@
 // A failure in a processor stays with its key, and loses nothing.
 import t from 'tap'
+import { type ProcessorDefinition, processor } from '../actors/index.ts'
 import { Processing, until } from './fixtures/processing.ts'
-import { type ProcessorDefinition, processor } from './index.ts'
 
 t.setTimeout(120_000)
 

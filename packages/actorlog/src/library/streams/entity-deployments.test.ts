@@ -5,8 +5,8 @@ import { inspect } from 'node:util'
 import { describeEntityKind, settleEntityFailures } from '@actorlog/streams'
 import t from 'tap'
 import { codec, topic } from '../../index.ts'
+import { type ActorEvent, type EntityDefinition, entity } from '../actors/index.ts'
 import { withSystem } from '../test/index.ts'
-import { type ActorEvent, type EntityDefinition, entity } from './index.ts'
 
 t.setTimeout(300_000)
 

@@ -2,8 +2,8 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Client } from '@actorlog/client'
 import t from 'tap'
+import { entity } from '../actors/index.ts'
 import { withSystem } from '../test/index.ts'
-import { entity } from './index.ts'
 
 t.setTimeout(300_000)
 

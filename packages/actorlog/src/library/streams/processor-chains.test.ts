@@ -1,8 +1,8 @@
 // Event time is carried from one processor to the next: records that are in order in each partition are never late.
 import t from 'tap'
 import type { Topic } from '../../index.ts'
+import { processor } from '../actors/index.ts'
 import { Processing, until } from './fixtures/processing.ts'
-import { processor } from './index.ts'
 
 t.setTimeout(120_000)
 

@@ -4,8 +4,13 @@ import { setTimeout } from 'node:timers/promises'
 import { LONG } from '@actorlog/assert/long-tests'
 import t from 'tap'
 import { type ClientEvent, Cluster } from '../../index.ts'
+import {
+  type ProcessorDefinition,
+  type ProcessorOptions,
+  processor,
+  System,
+} from '../actors/index.ts'
 import { punctual } from './fixtures/shop.ts'
-import { type ProcessorDefinition, type ProcessorOptions, processor, System } from './index.ts'
 
 const events: ClientEvent[] = []
 const cluster = await Cluster.start({ onEvent: (event) => events.push(event) })

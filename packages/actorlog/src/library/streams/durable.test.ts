@@ -2,8 +2,8 @@
 import { rejects } from 'node:assert/strict'
 import t from 'tap'
 import { Cluster } from '../../index.ts'
+import { actor, System } from '../actors/index.ts'
 import { account, cart, payments } from './fixtures/shop.ts'
-import { actor, System } from './index.ts'
 
 const cluster = await Cluster.start()
 const system = await System.start({ workers: 1, cluster })

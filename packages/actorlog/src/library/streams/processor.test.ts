@@ -3,8 +3,8 @@ import { rejects, throws } from 'node:assert/strict'
 import { setImmediate } from 'node:timers/promises'
 import t from 'tap'
 import { Cluster } from '../../index.ts'
+import { processor, System } from '../actors/index.ts'
 import { orders, strict, sums } from './fixtures/shop.ts'
-import { processor, System } from './index.ts'
 
 t.test('two systems share the partitions, and state moves with them', async (t) => {
   await using cluster = await Cluster.start()

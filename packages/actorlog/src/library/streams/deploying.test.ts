@@ -7,7 +7,7 @@ import { WITH_LMDB } from '@actorlog/assert/wine-limits'
 import { Client } from '@actorlog/client'
 import t, { type Test } from 'tap'
 import { Cluster, codec, topic } from '../../index.ts'
-import { actor, entity, processor, System } from './index.ts'
+import { actor, entity, processor, System } from '../actors/index.ts'
 
 const cluster = await Cluster.start({ brokers: 1, onEvent() {} })
 const { admin } = cluster

@@ -5,8 +5,8 @@ import { Client } from '@actorlog/client'
 import { readEntity } from '@actorlog/streams'
 import t from 'tap'
 import { Cluster } from '../../index.ts'
+import { type ActorEvent, type EntityDefinition, entity, System } from '../actors/index.ts'
 import { account } from './fixtures/bank.ts'
-import { type ActorEvent, type EntityDefinition, entity, System } from './index.ts'
 
 const cluster = await Cluster.start({ brokers: 1 })
 const system = await System.start({ workers: 0, cluster })

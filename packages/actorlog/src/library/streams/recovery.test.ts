@@ -3,8 +3,8 @@ import { rejects } from 'node:assert/strict'
 import { setImmediate } from 'node:timers/promises'
 import t from 'tap'
 import { Cluster } from '../../index.ts'
+import { type ActorDefinition, actor, System } from '../actors/index.ts'
 import { account, branch } from './fixtures/shop.ts'
-import { type ActorDefinition, actor, System } from './index.ts'
 
 const cluster = await Cluster.start()
 t.teardown(() => cluster.close())

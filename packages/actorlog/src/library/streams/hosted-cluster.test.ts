@@ -2,7 +2,7 @@
 import type { Acl } from '@actorlog/client'
 import t from 'tap'
 import { Cluster } from '../../index.ts'
-import { actor, entity, processor, System } from './index.ts'
+import { actor, entity, processor, System } from '../actors/index.ts'
 
 const mechanism = 'SCRAM-SHA-512'
 const cluster = await Cluster.start({

@@ -2,7 +2,7 @@
 import { rejects } from 'node:assert/strict'
 import t from 'tap'
 import { Cluster } from '../../index.ts'
-import { type ActorDefinition, type ActorEvent, actor, type Ref, System } from './index.ts'
+import { type ActorDefinition, type ActorEvent, actor, type Ref, System } from '../actors/index.ts'
 
 const cluster = await Cluster.start()
 const system = await System.start({ workers: 0, cluster })

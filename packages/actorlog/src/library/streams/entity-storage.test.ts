@@ -11,8 +11,8 @@ import { describeEntityKind, listEntityKinds, readEntity } from '@actorlog/strea
 import { type Context, context, propagation, ROOT_CONTEXT } from '@opentelemetry/api'
 import t from 'tap'
 import { Cluster } from '../../index.ts'
+import { entity, System } from '../actors/index.ts'
 import { account } from './fixtures/bank.ts'
-import { entity, System } from './index.ts'
 
 const cluster = await Cluster.start({ brokers: 1 })
 const client = await Client.connect(cluster.connection.bootstrap, cluster.connection.options)

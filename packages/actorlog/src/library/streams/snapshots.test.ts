@@ -3,7 +3,7 @@ import { rejects, throws } from 'node:assert/strict'
 import { once } from 'node:events'
 import t from 'tap'
 import { Cluster } from '../../index.ts'
-import { type ActorDefinition, actor, type DurableOptions, System } from './index.ts'
+import { type ActorDefinition, actor, type DurableOptions, System } from '../actors/index.ts'
 
 const cluster = await Cluster.start()
 const system = await System.start({ workers: 0, cluster })

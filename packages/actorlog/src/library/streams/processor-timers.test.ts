@@ -2,8 +2,8 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import t from 'tap'
 import { codec, topic } from '../../index.ts'
+import { processor } from '../actors/index.ts'
 import { withSystem } from '../test/index.ts'
-import { processor } from './index.ts'
 
 t.setTimeout(300_000)
 

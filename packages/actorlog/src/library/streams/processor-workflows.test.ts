@@ -1,8 +1,8 @@
 // Tells, timers, expiry and joins in a processor. test/compatibility/processors has joins beside Kafka Streams.
 import { throws } from 'node:assert/strict'
 import t from 'tap'
+import { entity, processor } from '../actors/index.ts'
 import { Processing, until } from './fixtures/processing.ts'
-import { entity, processor } from './index.ts'
 
 t.setTimeout(120_000)
 

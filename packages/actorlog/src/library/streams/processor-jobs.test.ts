@@ -6,7 +6,12 @@ import { LONG } from '@actorlog/assert/long-tests'
 import { WITH_LMDB } from '@actorlog/assert/wine-limits'
 import t from 'tap'
 import { type ClientEvent, Cluster, codec, topic } from '../../index.ts'
-import { type ProcessorContext, type ProcessorDefinition, processor, System } from './index.ts'
+import {
+  type ProcessorContext,
+  type ProcessorDefinition,
+  processor,
+  System,
+} from '../actors/index.ts'
 
 t.setTimeout(120_000)
 

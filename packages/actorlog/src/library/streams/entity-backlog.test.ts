@@ -4,7 +4,7 @@ import v8 from 'node:v8'
 import { LONG } from '@actorlog/assert/long-tests'
 import t from 'tap'
 import { Cluster } from '../../index.ts'
-import { type ActorEvent, type EntityDefinition, entity, System } from './index.ts'
+import { type ActorEvent, type EntityDefinition, entity, System } from '../actors/index.ts'
 
 t.setTimeout(600_000)
 

@@ -4,7 +4,7 @@ import { Client, type ClientDoors, fenceAndMark } from '@actorlog/client'
 import type { Socket } from '@actorlog/ports'
 import { describeEntityKind, entity, readEntity, readUpTo, System } from '@actorlog/streams'
 import t, { type Test } from 'tap'
-import { CLUSTER_ID, OPTIONS, until, world } from './fixtures/virtual-cluster.ts'
+import { CLUSTER_ID, OPTIONS, until, world } from '../scenarios/fixtures/virtual-cluster.ts'
 
 t.setTimeout(240_000)
 
@@ -20,6 +20,9 @@ const WRITES: Record<number, string> = {
   28: 'TxnOffsetCommit',
 }
 
+const described: number[] = []
+const told = { isSo: false }
+
 function counterOf(partitions: number) {
   return entity('counter', {
     partitions,
@@ -28,6 +31,11 @@ function counterOf(partitions: number) {
     on: {
       add: (state) => ++state.count,
       read: (state) => state.count,
+      describe(state) {
+        described.push(state.count)
+        return `secret ${state.count}`
+      },
+      addIfTold: (state) => (told.isSo ? ++state.count : 'no'),
       publish(state) {
         this.send('counts', { value: `${state.count}` })
       },
@@ -41,6 +49,9 @@ class Network {
   holdsFrom: ((request: Buffer) => boolean) | undefined
   /** These are lost, and others are delivered. */
   drops: ((request: Buffer) => boolean) | undefined
+  /** This request is the last one that is delivered, and no response arrives from then on. */
+  cutsAfter: ((request: Buffer) => boolean) | undefined
+  isCut = false
   readonly held: (() => void)[] = []
   readonly doors: ClientDoors
 
@@ -48,11 +59,22 @@ class Network {
     const watched = (socket: Socket): Socket => {
       const write = socket.write.bind(socket)
       const destroy = socket.destroy.bind(socket)
+      const start = socket.start.bind(socket)
       return Object.assign(socket, {
+        start: (...[receiver, events]: Parameters<Socket['start']>) =>
+          start(
+            {
+              buffer: () => receiver.buffer(),
+              received: (length) => (this.isCut ? destroy() : receiver.received(length)),
+            },
+            events,
+          ),
         write: (parts: readonly Uint8Array[]) => {
           const request = Buffer.concat(parts)
           const api = WRITES[request.readInt16BE(4)]
           if (api !== undefined) this.counts[api] = (this.counts[api] ?? 0) + 1
+          if (this.isCut) return destroy()
+          this.isCut = this.cutsAfter?.(request) === true
           if (this.drops?.(request)) return
           if (this.held.length > 0 || this.holdsFrom?.(request))
             this.held.push(() => write([request]))
@@ -76,6 +98,8 @@ class Network {
   heal(): void {
     this.holdsFrom = undefined
     this.drops = undefined
+    this.cutsAfter = undefined
+    this.isCut = false
     for (const deliver of this.held.splice(0)) deliver()
   }
 }
@@ -134,7 +158,7 @@ async function stage(
     // The coordinator completes it a little later.
     await pass(300)
   }
-  return { counter, doors, run, pass, client, appends, process, owner, groupOffset, warm }
+  return { cluster, counter, doors, run, pass, client, appends, process, owner, groupOffset, warm }
 }
 
 const isProduce = (request: Buffer) => request.readInt16BE(4) === 0
@@ -157,7 +181,7 @@ t.test('the cost of a call', async (t) => {
     (await run(client.admin.listOffsets([{ topic: CHANGELOG, partition: 0 }], 'latest')))[0]?.offset
   const before = (await end()) ?? 0n
   t.strictSame(await costOf(ask().read), { Produce: 3, replicatedWrites: 3 }, 'a read')
-  t.equal(await end(), before + 1n, 'which stores only the progress')
+  t.equal(await end(), before + 2n, "which stores only the progress and its producer's sequence")
   t.equal(await groupOffset(), 3n, 'the group is behind')
   t.match(await run(describeEntityKind(client, 'counter')), { backlog: 0, handled: 5 })
   await costOf(ask().publish)
@@ -207,6 +231,18 @@ t.test('a clean stop gives the group its offsets', async (t) => {
   await run(actors.close())
   await pass(20)
   t.equal(await groupOffset(), 3n)
+})
+
+t.test('close() grants the default stopTimeout, as it does one that is written out', async (t) => {
+  const { doors, run, pass, client, process } = await stage(t, 1)
+  const wait = () => new Promise<void>((done) => doors.timer(6500, done))
+  const slow = entity('slow', { partitions: 1, on: { wait } })
+  const { actors } = await process()
+  await run(actors.run(slow))
+  await run(actors.entity(slow, 'a').tell.wait())
+  await pass(200)
+  await run(actors.close())
+  t.match(await run(describeEntityKind(client, 'slow')), { handled: 1, waiting: 0 })
 })
 
 t.test('a stop waits only a second for those offsets', async (t) => {
@@ -324,6 +360,100 @@ t.test('the next owner sends the replies that the last one could not', async (t)
   await pass(20)
   t.equal(await groupOffset(), 3n)
   t.equal(await run(ask().add()), 4)
+})
+
+t.test(
+  'a call counts once although its producer was forgotten, and it was stored twice',
+  async (t) => {
+    const { cluster, counter, run, pass, client, process, owner } = await stage(t, 1)
+    const [first, caller] = [await owner(), await process()]
+    const offsetAt = async (end: 'earliest' | 'latest') =>
+      (await run(client.admin.listOffsets([{ topic: INBOX, partition: 0 }], end)))[0]?.offset
+    await run(caller.ask().read())
+    caller.network.cutsAfter = isProduce
+    const added = caller.actors.entity(counter, 'a').with({ timeout: '110s' }).tell.add()
+    await pass(8000)
+    t.strictSame([await offsetAt('earliest'), await offsetAt('latest')], [2n, 2n], 'it is trimmed')
+    await run(first.actors.close())
+    for (const id of [1, 2, 3]) {
+      await run(cluster.stop(id))
+      await run(cluster.restart(id))
+      await pass(3000)
+    }
+    caller.network.heal()
+    await run(added)
+    t.equal(await offsetAt('latest'), 3n, 'the leader has stored the retry')
+    const { ask } = await owner()
+    t.equal(await run(ask().read()), 1)
+  },
+)
+
+t.test('an answer that changes nothing', async (t) => {
+  const { run, pass, client, process, owner, warm } = await stage(t, 1)
+  const { ask } = await process()
+  let { network } = await owner()
+  const replaceOwner = async () => {
+    ;({ network } = await owner())
+  }
+  await warm(ask().add)
+  network.counts = {}
+  t.equal(await run(ask().describe()), 'secret 2')
+  await pass(20)
+  t.equal(network.counts['EndTxn'], undefined, 'needs no transaction')
+  network.holdsFrom = () => true
+  await replaceOwner()
+  await warm(ask().add)
+  t.strictSame(described.splice(0), [2], 'is not made again once it was sent')
+
+  network.holdsFrom = (request) => isProduce(request) && !toChangelog(request)
+  const asked = ask().describe()
+  await pass(20)
+  const added = ask().add()
+  await replaceOwner()
+  t.strictSame([await run(asked), await run(added)], ['secret 4', 5], 'is made again if it was not')
+  t.strictSame(described.splice(0), [4, 4])
+
+  await warm(ask().add)
+  network.holdsFrom = (request) => isProduce(request) && !toChangelog(request)
+  const refused = ask()
+    .addIfTold()
+    .catch((error) => error)
+  await pass(20)
+  told.isSo = true
+  await replaceOwner()
+  t.match(await run(refused), { outcome: 'not-written', message: /Repeat the call/ })
+  t.equal(await run(ask().read()), 7, 'and then changes nothing either')
+
+  const place = { topic: CHANGELOG, partition: 0 }
+  const [last] = await run(client.admin.listOffsets([place], 'latest'))
+  const copies: string[] = []
+  const each = ({ key, value }: { key: unknown; value: unknown }) => {
+    const { replies = [] } = `${key}` === 'progress' ? JSON.parse(`${value}`) : {}
+    for (const [, copy] of replies) copies.push(Buffer.from(copy, 'base64').toString())
+  }
+  await run(readUpTo(client, { ...place, from: 0n, end: last?.offset ?? 0n, each }))
+  t.strictSame(
+    copies.filter((it) => /secret|no/.test(it)),
+    [],
+    'has no copy in the changelog',
+  )
+})
+
+t.test('no append is sent before the marker of the last transaction is written', async (t) => {
+  const { run, owner, pass, warm } = await stage(t, 1)
+  const { network, ask } = await owner()
+  await warm(ask().add)
+  let writes = 0
+  network.drops = (request) => {
+    writes += Number(toChangelog(request))
+    return false
+  }
+  await pass(2000)
+  // The first is a transaction, and the second waits for nothing but its response.
+  const first = ask().add()
+  await pass(1)
+  t.strictSame(await run(Promise.all([first, first.then(() => ask().add())])), [3, 4])
+  t.equal(writes, 2)
 })
 
 t.test('a write without a response is repeated in a transaction, and counts once', async (t) => {
