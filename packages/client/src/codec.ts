@@ -158,6 +158,7 @@ function jsonCodec(schema: StandardSchemaV1 | undefined): Codec<never, never> {
       if (schema !== undefined) checked(schema, value)
       const written: string | undefined = JSON.stringify(value)
       if (written === undefined) throw refused(`cannot encode ${kind(value)} as JSON`)
+      if (written.includes('{}')) JSON.stringify(value, refusePromise)
       return written
     }),
     decode: (bytes) => {
@@ -165,6 +166,12 @@ function jsonCodec(schema: StandardSchemaV1 | undefined): Codec<never, never> {
       return (schema === undefined ? value : checked(schema, value)) as never
     },
   }
+}
+
+/** JSON would make an empty object of it. */
+function refusePromise(key: string, value: unknown): unknown {
+  if (!(value instanceof Promise)) return value
+  throw refused(`cannot encode ${key === '' ? 'a promise' : `the promise in '${key}'`}: await it`)
 }
 
 function parsed(written: string): unknown {

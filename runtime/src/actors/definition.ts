@@ -1,5 +1,6 @@
 // `actor()`: an actor as a name, a state and handlers. A definition is plain data and functions, so that it works with
 // any copy of this library that a worker thread has loaded.
+import { types } from 'node:util'
 import type { Duration } from '@actorlog/ports'
 import type { OpenJournal } from './extension.ts'
 import { checkSpawnSettings, invalid, type SpawnSettings } from './options.ts'
@@ -139,10 +140,12 @@ export function actor<State, On extends Handlers<never>, Input = undefined, Even
   for (const [message, handler] of Object.entries(options.on)) {
     if (typeof handler !== 'function')
       throw invalid(`The handler '${message}' of the actor '${name}' is not a function.`)
+    checkNoGenerator(handler, `The handler '${message}' of the actor '${name}'`)
   }
   for (const hook of HOOKS) {
     if (options[hook] !== undefined && typeof options[hook] !== 'function')
       throw invalid(`'${hook}' of the actor '${name}' must be a function.`)
+    checkNoGenerator(options[hook], `'${hook}' of the actor '${name}'`)
   }
   checkSpawnSettings(options)
   return { kind: 'actorlog.actor', name, module: options.module?.toString(), behavior: options }
@@ -164,4 +167,10 @@ export function checkIdentity(definition: unknown, id: unknown): void {
 /** Identifies an actor among its siblings. */
 export function identityOf(name: string, id: string): string {
   return `${name.length}:${name}:${id}`
+}
+
+/** Calling a generator runs none of its code. `subject` begins a sentence. */
+export function checkNoGenerator(handler: unknown, subject: string): void {
+  if (types.isGeneratorFunction(handler))
+    throw invalid(`${subject} is a generator, which would never run. Use an async function.`)
 }

@@ -8,6 +8,7 @@ export {
   type ActorOptions,
   type AnyDefinition,
   actor,
+  checkNoGenerator,
   type Handlers,
   type MessagesOf,
   type RefOf,

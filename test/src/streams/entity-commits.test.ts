@@ -235,13 +235,18 @@ t.test('a clean stop gives the group its offsets', async (t) => {
 
 t.test('close() grants the default stopTimeout, as it does one that is written out', async (t) => {
   const { doors, run, pass, client, process } = await stage(t, 1)
-  const wait = () => new Promise<void>((done) => doors.timer(6500, done))
+  let hasBegun = false
+  const wait = () => {
+    hasBegun = true
+    return new Promise<void>((done) => doors.timer(6500, done))
+  }
   const slow = entity('slow', { partitions: 1, on: { wait } })
   const { actors } = await process()
   await run(actors.run(slow))
   await run(actors.entity(slow, 'a').tell.wait())
-  await pass(200)
+  while (!hasBegun) await pass(10)
   await run(actors.close())
+  await pass(100)
   t.match(await run(describeEntityKind(client, 'slow')), { handled: 1, waiting: 0 })
 })
 
@@ -369,17 +374,21 @@ t.test(
     const [first, caller] = [await owner(), await process()]
     const offsetAt = async (end: 'earliest' | 'latest') =>
       (await run(client.admin.listOffsets([{ topic: INBOX, partition: 0 }], end)))[0]?.offset
+    const leader = async () =>
+      (await run(client.admin.describeTopics([INBOX])))[0]?.partitions[0]?.leader ?? 0
+    const absent = await leader()
+    await run(cluster.stop(absent))
     await run(caller.ask().read())
     caller.network.cutsAfter = isProduce
     const added = caller.actors.entity(counter, 'a').with({ timeout: '110s' }).tell.add()
     await pass(8000)
     t.strictSame([await offsetAt('earliest'), await offsetAt('latest')], [2n, 2n], 'it is trimmed')
     await run(first.actors.close())
-    for (const id of [1, 2, 3]) {
-      await run(cluster.stop(id))
-      await run(cluster.restart(id))
-      await pass(3000)
-    }
+    await run(cluster.restart(absent))
+    await pass(5000)
+    await run(client.admin.electLeaders('preferred', [{ topic: INBOX, partition: 0 }]))
+    await pass(500)
+    t.equal(await leader(), absent)
     caller.network.heal()
     await run(added)
     t.equal(await offsetAt('latest'), 3n, 'the leader has stored the retry')

@@ -1,5 +1,6 @@
 // The journal of one actor in a Kafka topic. Handlers do not wait for it: while one transaction commits, the entries of
 // later messages collect for the next, and only the replies and tells wait.
+import { inspect, types } from 'node:util'
 import {
   ActorError,
   type ActorOutcome,
@@ -145,6 +146,9 @@ export class LogJournal implements Journal {
     if (apply === undefined) throw invalid(`To persist events, the actor '${name}' needs 'apply'.`)
     this.#current()
     const encoded = encodeEvent(event, topic.value)
+    // On a copy, which it may go on changing after it is refused.
+    if (types.isAsyncFunction(apply))
+      checkFinished(apply(structuredClone(state), decodeEntry(encoded, topic.value)), name)
     try {
       // The event as recovery will see it.
       apply(state, decodeEntry(encoded, topic.value))
@@ -352,4 +356,14 @@ async function isReplaced(opened: OpenedJournal, error: unknown): Promise<boolea
   if (codeOf(error) !== 'PRODUCER_FENCED' && codeOf(cause) !== 'PRODUCER_FENCED') return false
   // If the cluster cannot say now, the recovery that follows asks again before it fences.
   return !(await opened.isOwner().catch(() => true))
+}
+
+/** An async `apply` that awaits nothing has finished when it returns. Only `inspect` tells that at once. */
+function checkFinished(result: unknown, name: string): void {
+  if (!/^Promise {\s*<(pending|rejected)>/.test(inspect(result))) return
+  // The error below stands for its outcome.
+  Promise.resolve(result).catch(() => {})
+  throw invalid(
+    `'apply' of the actor '${name}' has awaited or rejected, but recovery cannot wait for it. Remove its 'async'.`,
+  )
 }

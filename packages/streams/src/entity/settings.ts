@@ -1,5 +1,5 @@
 // The options of a kind as its tasks use them. Pure.
-import { invalid } from '@actorlog/runtime/actors'
+import { checkNoGenerator, invalid } from '@actorlog/runtime/actors'
 import { checkObject, type EntityRetryOptions, type Retry, retryOf } from '../handlers/retry.ts'
 import type { Kind } from '../messages/topics.ts'
 import type { Versioning } from '../state/versions.ts'
@@ -49,6 +49,7 @@ export function handlersOf(given: GivenHandlers, owner: string): Map<string, Han
   for (const [message, handle] of Object.entries(on)) {
     if (typeof handle !== 'function')
       throw invalid(`${owner} has a handler '${message}' that is not a function.`)
+    checkNoGenerator(handle, `${owner} has a handler '${message}' that`)
     const own = (Object.hasOwn(options, message) ? options[message] : undefined) ?? {}
     checkObject(own, ['retry', 'readOnly'], `'handlers.${message}'`)
     const { retry, readOnly = false } = own

@@ -10,7 +10,10 @@ import type { Kind } from './topics.ts'
 export interface EntityCallOptions {
   /** Calls to this entity with the same key are applied once, and get the same answer. */
   readonly idempotencyKey?: string | undefined
-  /** The call rejects with ACTOR_ASK_DEADLINE after this time. Default: the system's `askTimeout`. */
+  /**
+   * The call rejects with ACTOR_ASK_DEADLINE after this time. Without it the system's `askTimeout` applies, which for a
+   * handler's ask begins again whenever the backlog ahead of it shrinks.
+   */
   readonly timeout?: Duration
   /** Aborting it rejects the call with the signal's reason. */
   readonly signal?: AbortSignal

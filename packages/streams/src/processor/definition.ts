@@ -1,6 +1,13 @@
 // `processor()`: checks the options of a stream processor, and makes them a program of the engine.
+import { types } from 'node:util'
 import { type AnyTopic, codec, type Duration } from '@actorlog/client'
-import { checkKeys, type Handlers, invalid, millisOf } from '@actorlog/runtime/actors'
+import {
+  checkKeys,
+  checkNoGenerator,
+  type Handlers,
+  invalid,
+  millisOf,
+} from '@actorlog/runtime/actors'
 import { partitionActor, type RunnableDefinition } from '../engine/group/partition-actor.ts'
 import type { Program } from '../engine/program/program.ts'
 import { PROGRAM_OPTIONS, programSettings } from '../engine/program/program-options.ts'
@@ -117,6 +124,7 @@ export function processor<
   for (const key of FUNCTIONS) {
     if (options[key] !== undefined && typeof options[key] !== 'function')
       throw invalid(`'${key}' of ${owner} must be a function.`)
+    checkNoGenerator(options[key], `'${key}' of ${owner}`)
   }
   const { module, window, expireAfter, idleTimeout = '5s', maxClockSkew = '1h' } = options
   const steps: Steps = options
@@ -142,7 +150,8 @@ export function processor<
   // All that release 0.1.0 could run. Such programs may rely on a single record to close their windows.
   const isPlain =
     inputs.length + tables.length === 1 &&
-    (repartition ?? window?.advance ?? window?.gap ?? options.maxClockSkew) === undefined
+    (repartition ?? window?.gap ?? options.maxClockSkew) === undefined &&
+    !(windowing !== undefined && 'sizeMs' in windowing && windowing.advanceMs < windowing.sizeMs)
   const common = programSettings(options, owner, TOPICS)
   const settings: ProcessorSettings = {
     name,
@@ -164,6 +173,10 @@ export function processor<
     isStateful: hasState || hasTimers || steps.join !== undefined,
     usesTime: (window ?? repartition) !== undefined || inputs.length + tables.length > 1,
   }
+  // The order of records depends on their times, so nothing can wait for one.
+  const timed = [...(settings.usesTime ? [steps] : []), ...tables]
+  if (timed.some(({ timestamp }) => types.isAsyncFunction(timestamp)))
+    throw invalid(`A 'timestamp' of ${owner} must return the time, and cannot be async.`)
   const { sessionTimeoutMs } = common
   const trimmed = repartition === undefined ? [] : [repartition]
   const program: Program = {
@@ -211,6 +224,8 @@ function checkSteps(steps: Steps, windowing: Windowing | undefined, subject: str
 function handlersOf(on: object, owner: string): ProcessorSettings['handlers'] {
   if (typeof on !== 'object' || Object.values(on).some((each) => typeof each !== 'function'))
     throw invalid(`'on' of ${owner} takes an object of functions, which timers name.`)
+  for (const [name, each] of Object.entries(on))
+    checkNoGenerator(each, `The handler '${name}' of ${owner}`)
   return new Map(Object.entries(on))
 }
 

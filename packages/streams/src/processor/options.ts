@@ -224,8 +224,8 @@ interface OtherOptions<
   /** A partition without new records stops holding windows open after this time. Default 5 s. */
   readonly idleTimeout?: Duration
   /**
-   * A jump of event time to further than this ahead of the clock closes no window. Default 1 h; but without it,
-   * tumbling windows of one input without `keyBy` and `tables` take every time at once.
+   * A jump of event time to further than this ahead of the clock closes no window. The default is 1 h,
+   * except for tumbling windows of one input without `keyBy` and `tables`. Those have none, and take every time at once.
    */
   readonly maxClockSkew?: Duration
 }

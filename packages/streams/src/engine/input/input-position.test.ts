@@ -5,7 +5,8 @@ import { type InputFacts, inputPosition, isProcessed } from './input-position.ts
 const input = { name: 'in', id: 'i1', partitions: 2 }
 const stored = { ...input, changelogId: 'c1', leaderEpoch: 3 }
 const facts: InputFacts = {
-  processor: 'p',
+  group: 'p',
+  owner: "the processor 'p'",
   hasState: true,
   input,
   changelog: { name: 'p-changelog', id: 'c1', partitions: 2 },

@@ -6,7 +6,9 @@ import type { StoredInput } from '../store/read-changelog.ts'
 
 /** A processor's partition when it starts. */
 export interface InputFacts {
-  readonly processor: string
+  readonly group: string
+  /** As in `Program`. */
+  readonly owner: string
   readonly hasState: boolean
   readonly input: TopicIdentity
   readonly changelog: TopicIdentity
@@ -31,25 +33,25 @@ export interface InputPosition {
 
 /** Throws if the processor cannot continue without skipping records or splitting a key's state. */
 export function inputPosition(facts: InputFacts): InputPosition {
-  const { processor, hasState, input, changelog, offset, stored, groupOffsets } = facts
+  const { group, owner, hasState, input, changelog, offset, stored, groupOffsets } = facts
   const groupTopics = [...groupOffsets.keys()]
   const now = { ...input, changelogId: changelog.id }
   if (offset === undefined) {
     if (!groupTopics.includes(input.name)) return { from: 'earliest', stored: now }
-    const warning = `The group '${processor}' has offsets, but '${changelog.name}' has none, so '${input.name}' is read from its start, without any earlier state.`
+    const warning = `The group '${group}' has offsets, but '${changelog.name}' has none, so '${input.name}' is read from its start, without any earlier state.`
     return { from: 'earliest', stored: now, warning }
   }
   const name = stored?.name ?? (groupTopics.includes(input.name) ? input.name : groupTopics[0])
   if (name !== undefined && name !== input.name) {
     throw invalid(
-      `The processor '${processor}' has read '${name}' so far, and its offsets do not fit '${input.name}'. For another input, give the processor a new name.`,
+      `The input has changed: ${owner} has read '${name}' so far, and its offsets do not fit '${input.name}'. For another input, give it a new name.`,
     )
   }
   if (stored === undefined) return { from: offset, stored: now }
   if (stored.formerId === input.id)
     throw invalid(`A broker still describes the '${input.name}' that was deleted.`)
   if (hasState && stored.partitions !== input.partitions)
-    throw partitionsChanged(processor, input, stored.partitions)
+    throw partitionsChanged(owner, input, stored.partitions)
   if (stored.id === input.id) return { from: offset, stored: { ...stored, ...now } }
   if (stored.changelogId === changelog.id)
     return { from: 'earliest', stored: { ...now, formerId: stored.id }, resetFrom: offset }
@@ -59,7 +61,7 @@ export function inputPosition(facts: InputFacts): InputPosition {
     translated === undefined
       ? `offset ${offset}, which is right only if the copy has kept the offsets`
       : `the offset of its group, ${translated}, which is right only if it did not run during the copy`
-  const warning = `'${input.name}' and '${changelog.name}' are copies of the topics that the processor '${processor}' has used. It continues at ${where}.`
+  const warning = `'${input.name}' and '${changelog.name}' are copies of the topics that ${owner} has used. It continues at ${where}.`
   if (translated === undefined) return { from: offset, stored: now, warning }
   return { from: translated, isOfGroup: true, stored: now, warning }
 }
@@ -77,8 +79,8 @@ export function isProcessed(
 }
 
 /** The error of a processor with state whose keys have moved to other partitions. */
-export function partitionsChanged(processor: string, input: TopicIdentity, before: number): Error {
+export function partitionsChanged(owner: string, input: TopicIdentity, before: number): Error {
   return invalid(
-    `'${input.name}' has ${input.partitions} partitions, but the state of the processor '${processor}' is for ${before}, so keys would lose their state. To process the topic again from its start, give the processor a new name.`,
+    `'${input.name}' has ${input.partitions} partitions, but the state of ${owner} is for ${before}, so keys would lose their state. To process the topic again from its start, give it a new name.`,
   )
 }

@@ -39,7 +39,7 @@ export async function prepareTopics(client: Client, program: Program): Promise<D
   if (program.hasState) {
     const ends = await client.admin.listOffsets(partitionsOf(changelog), 'latest')
     if (ends.some(({ offset }) => offset !== 0n))
-      throw partitionsChanged(program.name, input, changelog.partitions)
+      throw partitionsChanged(program.owner, input, changelog.partitions)
   }
   await client.admin.createPartitions(changelog.name, partitions).catch((error: unknown) => {
     // Another member was first.
@@ -100,7 +100,7 @@ async function compareWithStored(
     const stored = progressByInput(program, progress).get(input.name)
     const before = stored?.offset === undefined ? undefined : stored.input?.partitions
     if (before === input.partitions) return
-    if (before !== undefined) throw partitionsChanged(program.name, input, before)
+    if (before !== undefined) throw partitionsChanged(program.owner, input, before)
   }
 }
 

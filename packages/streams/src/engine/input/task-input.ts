@@ -61,7 +61,8 @@ export class TaskInput implements Input {
     // They count only for copies of the topics: a deposed coordinator would answer with old offsets.
     const offsets = progress.input?.id === input.id ? [] : await groupOffsetsOf(client, group)
     const { from, isOfGroup, resetFrom, warning, stored } = inputPosition({
-      processor: group,
+      group,
+      owner: program.owner,
       hasState: program.hasState,
       input,
       changelog,
@@ -246,7 +247,7 @@ export class TaskInput implements Input {
     const { name, id, partitions: before } = this.topic
     const now = await describeTopic(client, name)
     if (program.hasState && (partitions ?? now.partitions) > before)
-      throw partitionsChanged(program.name, now, before)
+      throw partitionsChanged(program.owner, now, before)
     if (now.id === id) return
     const text = `'${name}' was deleted and created again, so the partition starts again`
     throw new ActorlogError('UNKNOWN_TOPIC_ID', text, { topic: name })

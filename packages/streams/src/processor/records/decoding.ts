@@ -1,6 +1,6 @@
 // From the bytes of a record to what a processor's functions get.
 import { ActorlogError, type AnyTopic, bytesToDecode, type ConsumedRecord } from '@actorlog/client'
-import { messageOf } from '@actorlog/runtime/actors'
+import { isThenable, messageOf } from '@actorlog/runtime/actors'
 import type { RawRecord } from '../../cluster/plain-bytes.ts'
 
 export type DecodedRecord = ConsumedRecord<unknown, unknown>
@@ -42,7 +42,8 @@ export function rekeyed(
 export function eventTimeOf(given: number | Date): number {
   const time: unknown = given?.valueOf()
   if (typeof time === 'number' && Math.abs(time) <= DATE_MS_MAX) return time
-  throw new RangeError(`its event time is ${given}, not a Date or a number of ms`)
+  const shown = isThenable(given) ? 'a promise' : given
+  throw new RangeError(`its event time is ${shown}, not a Date or a number of ms`)
 }
 
 export function invalidRecord(raw: RawRecord, cause: unknown, hint: string): ActorlogError {
