@@ -116,6 +116,25 @@ t.test('a recovery that outlasts the transactional id is not repeated for ever',
   t.same(findings, [])
 })
 
+t.test("a chain's outgrown state is refused, whatever size the brokers allow", async (t) => {
+  const properties = {
+    'offsets.topic.num.partitions': 1,
+    'transaction.state.log.num.partitions': 1,
+    'group.initial.rebalance.delay.ms': 0,
+    'message.max.bytes': 2 ** 31 - 1,
+  }
+  const params = { rate: 2, chain: 'dead-letters', quota: 'tight', deploys: 'versions' }
+  // The first operation of this seed makes a state of 2 MB.
+  const plan = compileScenario(
+    { cluster: { brokers: 1, properties }, workloads: [{ kind: 'processor', params }] },
+    { seed: '28', timeMs: 1_000, catalogue: simCatalogue },
+  )
+  const lines: string[] = []
+  const { findings } = await simulate(plan, { told: ({ what }) => lines.push(what) })
+  t.same(findings, [])
+  t.match(lines.join('\n'), /chain-first\/outgrows\d fails .*max\.message\.bytes/)
+})
+
 t.test('the events of a bank do not depend on the stacks of its errors', LONG, async (t) => {
   const properties = {
     'offsets.topic.num.partitions': 1,

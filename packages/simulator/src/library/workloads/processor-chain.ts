@@ -42,6 +42,8 @@ interface Count {
 
 const BAD_RATE = 0.03
 const BAD = ['throws', 'outgrows', 'undecodable'] as const
+/** Whatever the brokers allow: a state that the changelog took would use up minutes of a tight quota. */
+const INPUT_LIMIT = { 'max.message.bytes': '1048588' }
 /** A processor's changelog takes 1 MiB more than its input. */
 const OUTGROWN_LENGTH = 2_200_000
 const PROBE = 'healthy'
@@ -52,7 +54,7 @@ export function chainTopics(id: string, params: ChainParams): Omit<TopicPlan, 'r
   if (params.chain === 'none') return []
   const partitions = { source: params.partitions, middle: MIDDLE_PARTITIONS, totals: 1, probes: 1 }
   return Object.entries(partitions).map(([name, partitions]) => {
-    return { name: `${id}-chain-${name}`, partitions, config: KEPT }
+    return { name: `${id}-chain-${name}`, partitions, config: { ...KEPT, ...INPUT_LIMIT } }
   })
 }
 
