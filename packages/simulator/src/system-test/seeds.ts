@@ -1,11 +1,25 @@
 // Runs a test without faults and then for each seed, and says how to repeat the run that fails.
+import { mkdirSync } from 'node:fs'
+import { fileURLToPath } from 'node:url'
 import { ActorlogError } from '@actorlog/client'
-import { checkKeys, invalid, messageOf } from '@actorlog/runtime/actors'
+import { checkKeys, invalid, messageOf, millisOf } from '@actorlog/runtime/actors'
 import { drawFaults, TEST_FAULTS } from './draw-faults.ts'
 import type { SystemTest, SystemTestOptions } from './system-test.ts'
 import { type RunResult, type RunSettings, TestRun } from './test-run.ts'
 
-const KEYS = ['run', 'topics', 'faults', 'seeds', 'seed', 'now', 'processes', 'brokers']
+const KEYS = [
+  'run',
+  'topics',
+  'faults',
+  'seeds',
+  'seed',
+  'now',
+  'processes',
+  'brokers',
+  'askTimeout',
+  'handlerTimeout',
+  'stateDir',
+]
 const SEEDS = 5
 const SEEDS_MAX = 1_000_000
 const NODES_MAX = 9
@@ -35,6 +49,9 @@ async function runSeeds(options: SystemTestOptions, body: SystemTest): Promise<v
     seed: hasFaults ? 0 : first,
     faults: [],
     now: options.now === undefined ? undefined : timeOf(options.now),
+    askTimeoutMs: timeoutOf(options, 'askTimeout'),
+    handlerTimeoutMs: timeoutOf(options, 'handlerTimeout'),
+    stateDir: options.stateDir === undefined ? undefined : directoryOf(options.stateDir),
   }
   if (!settings.run.every((each) => each?.program !== undefined))
     throw invalid("'run' takes definitions, as entity() and processor() return them.")
@@ -96,6 +113,24 @@ function timeOf(now: Date | number): number {
   const ms = typeof now === 'object' ? Number(now) : now
   if (Number.isInteger(ms) && ms > 0 && ms <= DATE_MS_MAX) return ms
   throw invalid("'now' takes a Date after 1970, or its milliseconds.")
+}
+
+function timeoutOf(
+  options: SystemTestOptions,
+  name: 'askTimeout' | 'handlerTimeout',
+): number | undefined {
+  const given = options[name]
+  return given === undefined ? undefined : millisOf(given, name)
+}
+
+function directoryOf(given: string | URL): string {
+  try {
+    const path = given instanceof URL ? fileURLToPath(given) : given
+    mkdirSync(path, { recursive: true })
+    return path
+  } catch (error) {
+    throw invalid(`'stateDir' cannot be used: ${messageOf(error)}`)
+  }
 }
 
 function whole(value: number, name: string, min: number, max: number): number {

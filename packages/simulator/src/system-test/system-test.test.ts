@@ -1,6 +1,7 @@
 // Tests of users in virtual time: what time they see, what faults do to them, and what the real world does.
 import assert from 'node:assert/strict'
 import { scrypt } from 'node:crypto'
+import { readdirSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { connect, createServer } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -487,3 +488,41 @@ t.test("records may carry today's date", async (t) => {
 t.test('the clock is the real one again', async (t) => {
   t.equal(Date.now, realNow)
 })
+
+t.test('a test can raise the timeouts of its systems, and then waits for as long', async (t) => {
+  const video = entity('video', {
+    partitions: 1,
+    on: { encode: (_, ms: number) => sleep(ms, 'encoded') },
+  })
+  const outcome = async (options: object, ms: number): Promise<string> => {
+    let seen = ''
+    await runSystemTest({ run: [video], ...options }, async ({ system }) => {
+      const ref = system.entity(video, 'v')
+      seen = await ref.ask.encode(ms).catch((error: Error) => error.message)
+    })
+    return seen
+  }
+  t.match(await outcome({ handlerTimeout: '2s' }, 3_000), /within 2000 ms.*raise 'handlerTimeout'/)
+  t.match(await outcome({ askTimeout: '2s' }, 3_000), /no answer within 2000 ms/)
+  const ms = searchSize(40_000, 630_000)
+  t.equal(await outcome({ handlerTimeout: '11m', askTimeout: '11m' }, ms), 'encoded')
+  await t.rejects(outcome({ handlerTimeout: 'long' }, 0), /'handlerTimeout'/)
+})
+
+t.test(
+  'a test can give its systems a stateDir',
+  { skip: process.platform === 'win32' },
+  async (t) => {
+    const stateDir = t.testdir()
+    let totals: unknown
+    await runSystemTest({ run: [counting()], topics, stateDir }, async (test) => {
+      await clicking(test)
+      await test.restart()
+      await test.cluster.producer().send(Clicks, { key: 'home', value: 0 })
+      totals = (await test.records(Totals)).at(-1)?.value
+    })
+    t.equal(totals, 6)
+    const files = readdirSync(stateDir, { recursive: true, encoding: 'utf8' })
+    t.equal(files.filter((path) => path.endsWith('data.mdb')).length, 4, 'two partitions, twice')
+  },
+)

@@ -41,6 +41,12 @@ export interface SystemTestOptions {
   readonly processes?: number
   /** The number of brokers. The default is 1, or 3 with faults. */
   readonly brokers?: number
+  /** As in `System.start`. The default is 30 s, or 5 min with faults. */
+  readonly askTimeout?: Duration
+  /** As in `System.start`. Default 5 min. */
+  readonly handlerTimeout?: Duration
+  /** A real directory, in which each simulated process leaves a new folder with its state. Default: in memory. */
+  readonly stateDir?: string | URL
 }
 
 /** The argument of a test. Its functions can be destructured. */

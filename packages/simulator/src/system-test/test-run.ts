@@ -1,4 +1,6 @@
 // One run of a test: a simulated cluster, processes that run the user's definitions, and one that runs the test.
+import { mkdtempSync } from 'node:fs'
+import { join } from 'node:path'
 import { type PlannedFault, pick } from '@actorlog/chaos/plan'
 import { compileScenario } from '@actorlog/chaos/scenario'
 import { ActorlogError, type Client } from '@actorlog/client'
@@ -23,8 +25,10 @@ const BOOT_MS = 60_000
 const STEP_MS = 1_000
 /** Turns in a row at one moment. */
 const STILL_MAX = 100_000
-/** Without a skip. Longer than `handlerTimeout`, and than any wait for the definitions. */
-const WAIT_MS_MAX = 600_000
+/** The default of `handlerTimeout`. */
+const HANDLER_MS = 300_000
+/** A wait for the definitions, and one of the test without a skip, end this long after the longest timeout. */
+const BEYOND_TIMEOUT_MS = { busy: 60_000, test: 300_000 }
 /** Longer than the faults of a run and the recovery from them, so that a test need not expect unknown outcomes. */
 const FAULTY_ASK_MS = 300_000
 /** After a fault, requests time out and sessions end within this time. */
@@ -48,6 +52,9 @@ export interface RunSettings
   readonly faults: readonly PlannedFault[]
   /** When the wall clocks begin, in ms since 1970. */
   readonly now?: number | undefined
+  readonly askTimeoutMs?: number | undefined
+  readonly handlerTimeoutMs?: number | undefined
+  readonly stateDir?: string | undefined
   /** Further settings of the brokers. */
   readonly properties?: Readonly<Record<string, number>>
 }
@@ -121,6 +128,19 @@ export class TestRun implements RunState {
     ]
   }
 
+  get busyMsMax(): number {
+    return this.#longestTimeoutMs + BEYOND_TIMEOUT_MS.busy
+  }
+
+  get #waitMsMax(): number {
+    return this.#longestTimeoutMs + BEYOND_TIMEOUT_MS.test
+  }
+
+  get #longestTimeoutMs(): number {
+    const { askTimeoutMs = 0, handlerTimeoutMs = 0 } = this.#settings
+    return Math.max(HANDLER_MS, askTimeoutMs, handlerTimeoutMs)
+  }
+
   stepped(): void {
     this.#steppedAtMs = this.#world.nowMs
   }
@@ -147,7 +167,7 @@ export class TestRun implements RunState {
       still = system.nowMs > atMs ? 0 : still + 1
       if (still > STILL_MAX) this.#fail(new Error(`virtual time stands still at ${atMs} ms`))
       await this.#turns.drain().catch((error: unknown) => this.#fail(error))
-      if (system.nowMs > this.#steppedAtMs + WAIT_MS_MAX) this.#fail(this.#neverEnds())
+      if (system.nowMs > this.#steppedAtMs + this.#waitMsMax) this.#fail(this.#neverEnds())
     }
     // The warnings that a client without `onEvent` would have given. With faults, the run without them has.
     for (const { event } of this.#settings.faults.length === 0 ? this.#stage.notices : [])
@@ -156,7 +176,7 @@ export class TestRun implements RunState {
   }
 
   async #test(own: SimProcess, body: SystemTest): Promise<void> {
-    const { run, processes, brokers, faults } = this.#settings
+    const { run, processes, brokers } = this.#settings
     const client = await own.connect()
     const replicas = Math.min(3, brokers)
     const topics = this.#settings.topics.map((it) => (typeof it === 'string' ? { name: it } : it))
@@ -168,7 +188,7 @@ export class TestRun implements RunState {
       { length: run.length === 0 ? 0 : processes },
       () => new Service(this.#stage, (its) => this.#host(its)),
     )
-    const system = await this.#startSystem(client, faults.length > 0)
+    const system = await this.#startSystem(client)
     const test = testSystemOf({ system, client, run, state: this })
     await test.advance(0)
     this.writes = 0
@@ -178,14 +198,25 @@ export class TestRun implements RunState {
   }
 
   async #host(client: Client): Promise<System> {
-    const system = await this.#startSystem(client, this.#settings.faults.length > 0)
+    const { stateDir } = this.#settings
+    // A killed process keeps its files open, and runs of one seed have the same topic ids.
+    const own = stateDir === undefined ? undefined : mkdtempSync(join(stateDir, 'process-'))
+    const system = await this.#startSystem(client, own)
     await Promise.all(this.#settings.run.map((definition) => system.run(definition)))
     return system
   }
 
-  async #startSystem(cluster: Client, hasFaults: boolean): Promise<System> {
-    const patience = hasFaults ? { askTimeout: FAULTY_ASK_MS } : {}
-    const system = await System.start({ workers: 0, cluster, ...patience })
+  async #startSystem(cluster: Client, stateDir?: string): Promise<System> {
+    const hasFaults = this.#settings.faults.length > 0
+    const { askTimeoutMs = hasFaults ? FAULTY_ASK_MS : undefined, handlerTimeoutMs } =
+      this.#settings
+    const system = await System.start({
+      workers: 0,
+      cluster,
+      stateDir,
+      ...(askTimeoutMs === undefined ? {} : { askTimeout: askTimeoutMs }),
+      ...(handlerTimeoutMs === undefined ? {} : { handlerTimeout: handlerTimeoutMs }),
+    })
     system.watch((event) => {
       if (this.events.push(event) > EVENTS_MAX) this.events.shift()
     })
@@ -285,7 +316,7 @@ export class TestRun implements RunState {
   }
 
   #neverEnds(): ActorlogError {
-    const message = `the test has waited for ${WAIT_MS_MAX / 60_000} minutes of virtual time: it awaits something that does not happen, or something in the real world`
+    const message = `the test has waited for ${Math.round(this.#waitMsMax / 60_000)} minutes of virtual time: it awaits something that does not happen, or something in the real world`
     return new ActorlogError('TIMED_OUT', message, { hint: 'let long times pass with advance()' })
   }
 }

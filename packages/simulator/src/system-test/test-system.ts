@@ -20,8 +20,8 @@ const LEAD_MS = 1_000
 const TAIL_MS_MAX = 200_000
 const STEPS_MAX = 10_000
 const LOOK_MS = { min: 10, max: 1_000 }
-/** Longer than `handlerTimeout`. */
-const IDLE_MS_MAX = 360_000
+/** A retry that is further off is not waited for. */
+const RETRY_PAUSE_MS_MAX = 360_000
 /** A partition that fails this often while no fault acts will go on failing. */
 const FAILURES_MAX = 12
 const RETRY_HINT = 'to pass through retries that take long, call advance() with a duration'
@@ -37,6 +37,8 @@ export interface RunState {
   readonly writes: number
   /** The faults, brokers and processes that are not at rest, in words. */
   readonly unsettled: readonly string[]
+  /** How long the definitions may be busy: longer than `handlerTimeout`. */
+  readonly busyMsMax: number
   /** The test has got further. */
   stepped(): void
   restart(): void
@@ -135,7 +137,7 @@ async function throughRetries(parts: Parts): Promise<void> {
   const beganAt = clock.timestamp()
   for (let { nextRetryAt } = await untilIdle(parts); ; ) {
     const pauseMs = nextRetryAt - clock.timestamp()
-    if (pauseMs > IDLE_MS_MAX) return
+    if (pauseMs > RETRY_PAUSE_MS_MAX) return
     const waitedMs = clock.timestamp() - beganAt
     checkNotStuck(state, before, waitedMs, 'a message or record is retried', RETRY_HINT)
     nextRetryAt = (await advance(parts, Math.max(1, pauseMs), LEAD_MS)).nextRetryAt
@@ -170,7 +172,7 @@ async function untilIdle({ client, run, state }: Parts): Promise<Progress> {
 
 /** `before` is the last event that does not count. */
 function checkNotStuck(
-  { events }: RunState,
+  { events, busyMsMax }: RunState,
   before: ActorEvent | undefined,
   waitedMs: number,
   what: string,
@@ -181,7 +183,7 @@ function checkNotStuck(
     .filter((event) => event.type === 'actorFailed')
   const last = failures.at(-1)
   const repeats = failures.filter(({ name, id }) => name === last?.name && id === last.id).length
-  if (waitedMs < IDLE_MS_MAX && repeats < FAILURES_MAX) return
+  if (waitedMs < busyMsMax && repeats < FAILURES_MAX) return
   const why = last ? `; ${last.name}/${last.id} fails: ${messageOf(last.error)}` : ''
   const message = `still busy after ${Math.round(waitedMs / 1000)} s of virtual time: ${what}${why}`
   throw new ActorlogError('TIMED_OUT', message, { cause: last?.error, hint })
