@@ -67,7 +67,7 @@ t.test('every fault acts, reports it, and heals completely', async (t) => {
       if (trial.fired.length !== acted) t.fail(`${said} acts after it has healed`)
     }
   }
-  t.equal(kinds.length, 88)
+  t.equal(kinds.length, 89)
 })
 
 t.test('a fault of the cluster acts on the partition that its target names', async (t) => {
@@ -316,3 +316,27 @@ t.test('client faults crash, pause and delay clients', async (t) => {
   const fates = new Set(commits.world.callFates.map(({ type }) => type))
   t.same([...fates].sort(), ['delay', 'silence'])
 })
+
+t.test(
+  'a late retry meets restarted replicas, or the preferred one after a downtime',
+  async (t) => {
+    const after = (leader: string) => {
+      const { world } = begun('late-retry', { ms: 9000, leader, writes: 'any' })
+      world.run(8000)
+      const [early, stalled] = [[...world.log], world.attemptFates.length]
+      world.run(2000)
+      const attempts = world.attemptFates.length
+      world.run(1000)
+      t.ok(
+        stalled > 0 && world.attemptFates.length === attempts,
+        'the client is cut off until then',
+      )
+      return [early, world.log.slice(early.length)]
+    }
+    t.same(after('late-follower'), [['stop 1'], ['start 1']])
+    t.same(after('restarted'), [
+      [],
+      ['kill 1', 'start 1', 'kill 3', 'start 3', 'kill 2', 'start 2'],
+    ])
+  },
+)

@@ -33,6 +33,7 @@ const reasons: Readonly<Record<string, string>> = {
   'crash-client': APPLICATION,
   'pause-client': APPLICATION,
   'rebalance-storm': APPLICATION,
+  'late-retry': 'it cuts off one client, and a live cluster cannot tell which connections are its',
   'change-voters': MEMBERSHIP,
   'forget-broker': MEMBERSHIP,
   'move-replicas': "it moves replicas between the simulator's two disks of a broker",

@@ -51,6 +51,7 @@ const OPERATIONS: readonly FileOperation[] = [
   'removeFolder',
   'list',
 ]
+const PRODUCE = 0
 const OFFSET_COMMIT = 8
 /** What brokers ask each other, in turn: Fetch, the quorum's own, and what is for the controller. */
 const PEER_APIS = [1, 52, 53, 54, 56, 59, 62, 63, 67, 73]
@@ -260,8 +261,14 @@ export class FaultWorld implements World {
     const segment = this.#segments.fateOf({ link: client, connection: 0, position: 0, bytes })
     if (segment !== undefined) this.segmentFates.push(segment)
     const asked = { broker, from: 'client-1', plane: 'client', apiVersion: 8, ordinal: 1 } as const
-    const fate = this.#calls.fateOf({ ...asked, apiKey: OFFSET_COMMIT, body: {} })
-    if (fate !== undefined) this.callFates.push(fate)
+    const topicData = [{ name: 'orders', partitionData: [{ index: broker - 1 }] }]
+    for (const request of [
+      { apiKey: OFFSET_COMMIT, body: {} },
+      { apiKey: PRODUCE, body: { acks: -1, transactionalId: null, topicData } },
+    ]) {
+      const fate = this.#calls.fateOf({ ...asked, ...request })
+      if (fate !== undefined) this.callFates.push(fate)
+    }
     const link = { from: party, to, plane: 'peer' } as const
     const apiKey = PEER_APIS[this.#asked++ % PEER_APIS.length] ?? -1
     const message = this.#messages.fateOf({ link, apiKey, direction: 'request', sizeBytes: 9 })

@@ -77,6 +77,12 @@ export interface RunningLibraryWorkload {
 /** A fault that matters to a workload; its time is drawn. */
 export type AimedFault = Pick<PlannedFault, 'kind' | 'target' | 'params'>
 
+/** A topic at which the fault `late-retry` is aimed, with that fault's parameter `writes`. */
+export interface TrimmedTopic {
+  readonly topic: string
+  readonly writes: 'any' | 'without-transaction'
+}
+
 /** A kind of workload that runs the library. `rate` is its operations per second. */
 export interface LibraryKind<Params extends JsonFields = JsonFields>
   extends WorkloadDescription<Params> {
@@ -84,6 +90,8 @@ export interface LibraryKind<Params extends JsonFields = JsonFields>
   readonly stateTopics: readonly string[]
   topics(id: string, params: Params): readonly Omit<TopicPlan, 'replicas'>[]
   aimedFaults(id: string): readonly AimedFault[]
+  /** The topics whose records it deletes once it has processed them. One listed twice is drawn twice as often. */
+  trimmed?(id: string, params: Params): readonly TrimmedTopic[]
   /** Whether it needs features that Kafka 3 lacks. */
   needsKafka4?(params: Params): boolean
   start(stage: LibraryStage, params: Params): RunningLibraryWorkload

@@ -40,6 +40,8 @@ const WHOLE_DISK = ['P13', 'P14']
 const SPARE_DISK_MIN = 3
 /** Removes a voter for a while: the others must keep their disks, and come back. */
 const FEWER_VOTERS = 'L23'
+/** Takes up much of a run, so it takes part only by name, and where a workload of the library aims it. */
+export const LATE_RETRY = 'U10'
 
 /** The share of kinds in a run. */
 const KIND_RATE = 0.5
@@ -141,6 +143,7 @@ function isAllowed(
   mayLose: boolean,
 ): boolean {
   if (budgets === undefined) return true
+  if (id === LATE_RETRY) return false
   if (brokers < SPARE_DISK_MIN && WHOLE_DISK.includes(id)) return false
   if ((mayLose || isCore) && id === FEWER_VOTERS) return false
   return budgets.includes(budget) && (budget === 'safe' || budget === 'unclean' || mayLose)

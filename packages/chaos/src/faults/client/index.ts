@@ -6,6 +6,7 @@ import { pauseClient } from './u02-pause-client.ts'
 import { lateAnswers } from './u04-late-answers.ts'
 import { slowCommits } from './u07-slow-commits.ts'
 import { reconnectStorm } from './u08-reconnect-storm.ts'
+import { lateRetry } from './u10-late-retry.ts'
 
 /** All kinds of the family. */
 export const clientFaults: readonly AnyFaultKind[] = [
@@ -14,4 +15,5 @@ export const clientFaults: readonly AnyFaultKind[] = [
   lateAnswers,
   slowCommits,
   reconnectStorm,
+  lateRetry,
 ]

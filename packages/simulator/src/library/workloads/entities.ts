@@ -116,6 +116,11 @@ export const entities: LibraryKind<EntityParams> = {
     KILLED_PROCESS,
     PAUSED_PROCESS,
   ],
+  // Calls come from outside in no transaction, and from handlers in one.
+  trimmed: (id) =>
+    (['without-transaction', 'without-transaction', 'without-transaction', 'any'] as const).map(
+      (writes) => ({ topic: `entity.${id}.inbox`, writes }),
+    ),
   start: (stage, params) => new Banking(stage, params),
 }
 

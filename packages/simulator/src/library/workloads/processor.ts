@@ -113,6 +113,8 @@ export const processors: LibraryKind<ProcessorParams> = {
     ...chainTopics(id, { chain, partitions, deploys }),
   ],
   aimedFaults: (id) => [deposedLeader(`${id}-changelog`), lostAnswers('EndTxn'), KILLED_PROCESS],
+  trimmed: (id, { keyBy }) =>
+    keyBy === 'none' ? [] : [{ topic: `${id}-repartition`, writes: 'any' }],
   start: (stage, params) => new Processing(stage, params),
 }
 
