@@ -7,9 +7,12 @@
 #   same WANT GOT                  a command for `check`, or inside its functions
 #   need_apache_kafka POM          sets $jars, or skips everything
 #   start_apache_kafka [KEY=VALUE] one node; sets $kafka_bootstrap
+#   add_tarball                    puts the packed actorlog into $folder
 #   free_ports COUNT               prints the first of that many ports in a row
 #   skipped WHY                    counts nothing, and is seen
 #   finish                         the last line `N passed, N failed`, and the exit status
+#
+# `.ci/run` sets $ACTORLOG_CI_SHARED to a folder with what it has prepared for all: the tarball, and class paths.
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 folder=$(mktemp -d "${TMPDIR:-/tmp}/actorlog-compat.XXXXXX")
@@ -91,8 +94,21 @@ need_apache_kafka() {
   echo 'Apache Kafka 4.3.1'
 }
 class_path() {
+  local shared=${ACTORLOG_CI_SHARED:-}/$(basename "$(dirname "$1")").class-path
+  if [[ -n ${ACTORLOG_CI_SHARED:-} && -s $shared ]]; then
+    cp "$shared" "$folder/class-path"
+    return
+  fi
   mvn "${@:2}" -q -B -f "$1" dependency:build-classpath -DincludeScope=runtime \
     "-Dmdep.outputFile=$folder/class-path" >"$folder/mvn.out" 2>&1
+}
+
+add_tarball() {
+  if [[ -n ${ACTORLOG_CI_SHARED:-} ]]; then
+    cp "$ACTORLOG_CI_SHARED"/actorlog-*.tgz "$folder"
+  else
+    (cd "$root" && npm pack --silent --pack-destination "$folder" -w actorlog)
+  fi
 }
 
 # free_ports COUNT: the first of that many ports in a row that nobody has now, below those of outgoing connections.
