@@ -1,12 +1,12 @@
 // The plans of the default search. Some seeds run the library in place of the protocol clients, on the same cluster;
 // all others get the plan that the swarm draws for them.
 
-import { type ClusterPlan, type Plan, type PlannedFault, pick } from '@actorlog/chaos/plan'
-import { type Catalogue, drawParams } from '@actorlog/chaos/scenario'
+import type { ClusterPlan, Plan, PlannedFault } from '@actorlog/chaos/plan'
+import type { Catalogue } from '@actorlog/chaos/scenario'
 import { RandomKey } from '@actorlog/runtime'
 import { isCorruption } from '../checkers/index.ts'
-import { LATE_RETRY } from '../swarm/draw-faults.ts'
 import { chosenKinds, type DrawOptions, drawPlan, wholeCatalogue } from '../swarm/index.ts'
+import { drawLateRetries, steadyMsOf } from './late-retries.ts'
 import type { AimedFault } from './library-workload.ts'
 import { libraryKind, libraryKinds } from './workloads/index.ts'
 
@@ -23,9 +23,6 @@ const KAFKA_3_RATE = 0.4
 const AIMED_RATE = 0.6
 const AIMED_GAP_MS = 20_000
 const AIMED_MS = { min: 2_000, max: 20_000 }
-/** A late retry begins this early in its gap, so that it can end there. */
-const RETRY_BEGINS_MS = 3_000
-const LATE_FOLLOWER_RATE = 0.8
 /** With fewer, no replica can be down while the others trim. */
 const LATE_FOLLOWER_BROKERS = 3
 
@@ -82,7 +79,8 @@ export function drawSearchPlan(seed: string, options: Omit<DrawOptions, 'catalog
   const plan = isTooSmall
     ? drawWith({ ...options, brokers: options.brokers ?? LATE_FOLLOWER_BROKERS })
     : usual
-  const aimed = [...drawAimed(key.child('faults'), plan).filter(isChosen), ...retries].map(
+  const fromMs = steadyMsOf({ ...plan, faults: retries })
+  const aimed = [...drawAimed(key.child('faults'), plan, fromMs).filter(isChosen), ...retries].map(
     (fault, at) => ({ id: `F${plan.faults.length + at + 1}`, ...fault }),
   )
   return {
@@ -105,42 +103,20 @@ function drawCluster(key: RandomKey, { cluster, workloads }: Plan): ClusterPlan 
   return { ...cluster, properties, ...(isKafka3 ? { features: KAFKA_3 } : {}) }
 }
 
-function drawAimed(key: RandomKey, { workloads, troubleMs }: Plan): Omit<PlannedFault, 'id'>[] {
+function drawAimed(
+  key: RandomKey,
+  { workloads, troubleMs }: Plan,
+  fromMs: number,
+): Omit<PlannedFault, 'id'>[] {
   const own = workloads.flatMap(({ id, kind }) => libraryKind(kind)?.aimedFaults(id) ?? [])
   return [ANY_LOST_ANSWER, ...own].flatMap((fault, at) => {
     const random = key.child('fault', at).stream()
     if (random.next() >= AIMED_RATE) return []
     const lasts = wholeCatalogue.faults.find(({ id }) => id === fault.kind)?.lasts
     return Array.from({ length: Math.ceil(troubleMs / AIMED_GAP_MS) }, () => {
-      const when = { atMs: Math.floor(troubleMs * random.next()) }
+      const when = { atMs: Math.floor(fromMs + (troubleMs - fromMs) * random.next()) }
       const forMs = AIMED_MS.min + random.below(AIMED_MS.max - AIMED_MS.min)
       return { ...fault, when, ...(lasts === 'once' ? {} : { forMs }) }
-    })
-  })
-}
-
-/** One after the other, for each workload that trims. Where brokers expire producers, any lost answer does as much. */
-function drawLateRetries(
-  key: RandomKey,
-  { cluster, workloads, troubleMs }: Plan,
-): Omit<PlannedFault, 'id'>[] {
-  if ('producer.id.expiration.ms' in cluster.properties) return []
-  const ranges = wholeCatalogue.faults.find(({ id }) => id === LATE_RETRY)?.params ?? {}
-  return workloads.flatMap(({ id, kind, params }) => {
-    const trimmed = libraryKind(kind)?.trimmed?.(id, params) ?? []
-    const length = trimmed.length === 0 ? 0 : Math.ceil(troubleMs / AIMED_GAP_MS)
-    return Array.from({ length }, (_, at) => {
-      const random = key.child(id, at).stream()
-      const { topic, writes } = pick(trimmed, random)
-      const leader = random.next() < LATE_FOLLOWER_RATE ? 'late-follower' : 'restarted'
-      const fromMs = at * AIMED_GAP_MS
-      return {
-        kind: LATE_RETRY,
-        target: { calls: { api: 'Produce', topic } },
-        params: { ...drawParams(ranges, random), leader, writes },
-        when: { atMs: fromMs + random.below(Math.min(RETRY_BEGINS_MS, troubleMs - fromMs)) },
-        forMs: AIMED_GAP_MS,
-      }
     })
   })
 }

@@ -63,7 +63,7 @@ export interface LibraryChecker {
 
 /** A running workload. */
 export interface RunningLibraryWorkload {
-  /** Performs one operation. Once `isCalm`, it must neither disturb its processes nor change its topics. */
+  /** Performs one operation. While `isCalm`, it must neither disturb its processes nor change its topics. */
   operate(ordinal: number, isCalm: boolean): void
   /** No more operations follow. */
   hold?(): void
@@ -77,9 +77,10 @@ export interface RunningLibraryWorkload {
 /** A fault that matters to a workload; its time is drawn. */
 export type AimedFault = Pick<PlannedFault, 'kind' | 'target' | 'params'>
 
-/** A topic at which the fault `late-retry` is aimed, with that fault's parameter `writes`. */
+/** A topic at which the fault `late-retry` is aimed. */
 export interface TrimmedTopic {
   readonly topic: string
+  /** That fault's parameter: 'any' if the topic is written only in transactions. */
   readonly writes: 'any' | 'without-transaction'
 }
 
@@ -90,8 +91,8 @@ export interface LibraryKind<Params extends JsonFields = JsonFields>
   readonly stateTopics: readonly string[]
   topics(id: string, params: Params): readonly Omit<TopicPlan, 'replicas'>[]
   aimedFaults(id: string): readonly AimedFault[]
-  /** The topics whose records it deletes once it has processed them. One listed twice is drawn twice as often. */
-  trimmed?(id: string, params: Params): readonly TrimmedTopic[]
+  /** The topic whose records it deletes once it has processed them, if any. */
+  trimmed?(id: string, params: Params): TrimmedTopic | undefined
   /** Whether it needs features that Kafka 3 lacks. */
   needsKafka4?(params: Params): boolean
   start(stage: LibraryStage, params: Params): RunningLibraryWorkload

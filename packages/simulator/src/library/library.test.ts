@@ -124,10 +124,10 @@ t.test("a chain's outgrown state is refused, whatever size the brokers allow", a
     'message.max.bytes': 2 ** 31 - 1,
   }
   const params = { rate: 2, chain: 'dead-letters', quota: 'tight', deploys: 'versions' }
-  // The first operation of this seed makes a state of 2 MB.
+  // The third operation of this seed makes a state of 2 MB.
   const plan = compileScenario(
     { cluster: { brokers: 1, properties }, workloads: [{ kind: 'processor', params }] },
-    { seed: '28', timeMs: 1_000, catalogue: simCatalogue },
+    { seed: '16', timeMs: 2_000, catalogue: simCatalogue },
   )
   const lines: string[] = []
   const { findings } = await simulate(plan, { told: ({ what }) => lines.push(what) })

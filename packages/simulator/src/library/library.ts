@@ -8,6 +8,7 @@ import { slotMs } from '../shrink/sooner-plans.ts'
 import type { RunningWorkload, Stage } from '../workloads/index.ts'
 import type { SimWorld } from '../world/sim-world.ts'
 import { unexpectedError } from './checkers/c87-own-errors.ts'
+import { steadyMsOf } from './late-retries.ts'
 import type {
   LibraryKind,
   LibraryStage,
@@ -68,13 +69,15 @@ export class Library {
     let phase: 'trouble' | 'calm' | 'held' = 'trouble'
     const slot = slotMs(plan)
     const beganAtMs = base.nowMs
+    const trims = kind.trimmed?.(plan.id, plan.params) !== undefined
+    const steadyUntilMs = beganAtMs + (trims ? steadyMsOf(this.#parts.plan) : 0)
     const next = (ordinal: number): void => {
       const atMs = beganAtMs + slot * (ordinal + base.random(`time/${ordinal}`).next())
       base.later(atMs - base.nowMs, () => {
         if (phase === 'held') return
         if (base.wants(ordinal)) {
           this.counts.operations++
-          running.operate(ordinal, phase === 'calm')
+          running.operate(ordinal, phase === 'calm' || atMs < steadyUntilMs)
         }
         next(ordinal + 1)
       })

@@ -15,6 +15,8 @@ const CONFIG: LogConfig = {
   indexIntervalBytes: 4096,
   producerIdExpirationMs: Number.MAX_SAFE_INTEGER,
 }
+/** A producer expires by the timestamp of its last record, and some workloads give theirs event times of 1970. */
+const LONG_AGO = Date.UTC(1971, 0)
 const FOLDER = '/log'
 /** Rebuilt by recovery. */
 const INDEX = /\.(index|timeindex)$/
@@ -41,8 +43,10 @@ export function reopened(
   const view = actor.inspect('whole')
   if (view.hasFailed) return undefined
   const { logStartOffset, endOffset, folder, producers = [], lastEpoch = -1 } = view
+  const mayExpire = ({ lastTimestamp }: ProducerView): boolean =>
+    expiresProducers || lastTimestamp < LONG_AGO
   const describe = (all: readonly ProducerView[]): string =>
-    textOf(all.filter((each) => !expiresProducers || each.transactionStartOffset !== -1))
+    textOf(all.filter((each) => each.transactionStartOffset !== -1 || !mayExpire(each)))
   const copy = copyOf(files, folder, (name) => !INDEX.test(name))
   const once = opened(copy, logStartOffset, describe)
   const endsInGap = isCompacted && once.isWhole && once.endOffset < endOffset

@@ -116,11 +116,7 @@ export const entities: LibraryKind<EntityParams> = {
     KILLED_PROCESS,
     PAUSED_PROCESS,
   ],
-  // Calls come from outside in no transaction, and from handlers in one.
-  trimmed: (id) =>
-    (['without-transaction', 'without-transaction', 'without-transaction', 'any'] as const).map(
-      (writes) => ({ topic: `entity.${id}.inbox`, writes }),
-    ),
+  trimmed: (id) => ({ topic: `entity.${id}.inbox`, writes: 'without-transaction' }),
   start: (stage, params) => new Banking(stage, params),
 }
 

@@ -114,7 +114,7 @@ export const processors: LibraryKind<ProcessorParams> = {
   ],
   aimedFaults: (id) => [deposedLeader(`${id}-changelog`), lostAnswers('EndTxn'), KILLED_PROCESS],
   trimmed: (id, { keyBy }) =>
-    keyBy === 'none' ? [] : [{ topic: `${id}-repartition`, writes: 'any' }],
+    keyBy === 'none' ? undefined : { topic: `${id}-repartition`, writes: 'any' },
   start: (stage, params) => new Processing(stage, params),
 }
 
