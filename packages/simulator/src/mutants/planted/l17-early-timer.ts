@@ -7,9 +7,9 @@ export const earlyTimer: Mutant = {
   summary: 'timers that are due overtake the inbox',
   edits: [
     {
-      in: 'streams/entity/intake',
-      find: 'if (time !== undefined && nextAt <= time) this.#fire(time);',
-      put: 'if (nextAt <= now) this.#fire(nextAt);',
+      in: 'streams/entity/partition/intake',
+      find: 'if (time !== undefined && nextAt <= time) dueTimers.fire(time);',
+      put: 'if (nextAt <= now) dueTimers.fire(nextAt);',
     },
   ],
 }

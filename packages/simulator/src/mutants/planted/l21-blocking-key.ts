@@ -7,9 +7,9 @@ export const blockingKey: Mutant = {
   summary: 'a key that fails stops its partition',
   edits: [
     {
-      in: 'streams/processor/key-queues',
-      find: 'this.#held.size >= HELD_KEYS_MAX',
-      put: '[...this.#held.values()].some(({ failure }) => failure !== undefined)',
+      in: 'streams/processor/partition/key-queues',
+      find: 'this.#blocked.size >= BLOCKED_KEYS_MAX',
+      put: '[...this.#blocked.values()].some(({ failure }) => failure !== undefined)',
     },
   ],
 }
