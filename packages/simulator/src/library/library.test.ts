@@ -33,6 +33,18 @@ t.test('a seed runs the library, or keeps the plan of the swarm', async (t) => {
   )
 })
 
+t.test('the first hundred seeds bring late retries to the topics that are trimmed', async (t) => {
+  const aims = seeds.flatMap((seed) => {
+    const { faults, cluster } = drawSearchPlan(seed)
+    const first = faults.find(({ kind }) => kind === 'U10')
+    if (first === undefined || !('calls' in first.target)) return []
+    t.ok(cluster.brokers >= 3 && first.params['leader'] === 'late-follower', `seed ${seed}`)
+    return first.target.calls.topic?.replace(/^.*\W/, '')
+  })
+  t.ok(aims.filter((topic) => topic === 'inbox').length >= 3)
+  t.ok(aims.includes('repartition'))
+})
+
 t.test('a search can be limited to workloads and faults', async (t) => {
   for (const seed of seeds.slice(0, 10)) {
     const { workloads, faults } = drawSearchPlan(seed, {

@@ -1,4 +1,4 @@
-// Commits of entities without a transaction are found if they are not fenced.
+// Commits of entities without a transaction are found if they are not fenced, and so are calls that are stored twice.
 import { LONG } from '@actorlog/assert/long-tests'
 import type { Scenario } from '@actorlog/chaos/scenario'
 import t from 'tap'
@@ -36,10 +36,27 @@ function lateWrites(properties: Record<string, number> = {}): Scenario {
   }
 }
 
+/** A call is stored, the inbox is trimmed, and the retry meets a leader that was down meanwhile. */
+const lateRetry: Scenario = {
+  time: '12s',
+  cluster: { ...bank().cluster, brokers: 3 },
+  workloads: [{ kind: 'entities', params: { rate: 4 } }],
+  faults: [
+    {
+      at: '1s',
+      for: '11s',
+      kind: 'late-retry',
+      target: { calls: { api: 'Produce', topic: 'entity.W1.inbox' } },
+      params: { ms: 9000, leader: 'late-follower', writes: 'without-transaction' },
+    },
+  ],
+}
+
 const cases: Cases = {
   L22: ['V01', lateWrites()],
   L23: ['V01', { ...lateWrites(), time: '4s', faults: [] }],
   L24: ['V01', lateWrites(EXPIRY)],
+  L25: ['C89', lateRetry],
 }
 
 for (const [mutant, its] of Object.entries(cases))

@@ -63,6 +63,7 @@ import { blockingKey } from './planted/l21-blocking-key.ts'
 import { unfencedAppend } from './planted/l22-unfenced-append.ts'
 import { reusedEpoch } from './planted/l23-reused-epoch.ts'
 import { forgottenFence } from './planted/l24-forgotten-fence.ts'
+import { earlyTrim } from './planted/l25-early-trim.ts'
 import { unchangedLeader } from './planted/q01-unchanged-leader.ts'
 import { lateDivergence } from './planted/q02-late-divergence.ts'
 import { lonelyController } from './planted/q07-lonely-controller.ts'
@@ -131,6 +132,7 @@ export const mutants: readonly Mutant[] = [
   unfencedAppend,
   reusedEpoch,
   forgottenFence,
+  earlyTrim,
   earlyAnswer,
   noTruncation,
   noComparison,

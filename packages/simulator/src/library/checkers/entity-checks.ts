@@ -53,7 +53,7 @@ function isExplainedByCopies(
   return checker === entityCalls && applied > 0 && applied <= carrying(order, inbox).length
 }
 
-/** The excuse, if the inbox has a call twice because a broker had forgotten its producer, as for C80. */
+/** The excuse, if the inbox has a call twice after its producer was forgotten, as a clock's jump can cause. */
 function expiredProducer(
   { order, calls }: OrderHistory,
   { inbox, expiryMs, faultSpans }: EntityEvidence,

@@ -63,7 +63,7 @@ export interface EntityEvidence {
   readonly calls: readonly Call[]
   readonly audit: Audit
   readonly inbox: readonly StoredRecord[]
-  /** After this time without a write, brokers forget a producer. */
+  /** After this time without a write, both the brokers and the entities forget a producer. */
   readonly expiryMs: number
   readonly outputs: readonly StoredRecord[]
   readonly deadLetters: readonly StoredRecord[]

@@ -62,6 +62,8 @@ const ATTEMPTS_MAX = 3
 const DOWN_MS_MAX = 5_000
 const TIMER_MS = { min: 50, max: 3_000 }
 const SLEEP_MS_MAX = 400
+/** A partition recognizes a retry for this long, whatever the brokers have forgotten. */
+const REMEMBERS_MS = 3_600_000
 const LOOK_MS = 500
 /** Only a wrong clock sets a timer so far ahead; the run does not wait for it. */
 const FAR_MS = 5_000
@@ -244,7 +246,7 @@ class Banking implements RunningLibraryWorkload {
       calls: this.#calls,
       audit,
       inbox: recordsOf(`entity.${this.#stage.id}.inbox`),
-      expiryMs: expiryMsOf(this.#stage),
+      expiryMs: Math.max(REMEMBERS_MS, expiryMsOf(this.#stage)),
       outputs: recordsOf(`${this.#stage.id}-output`),
       deadLetters: recordsOf(`entity.${this.#stage.id}.dead-letters`),
       reported: this.#hadEnded ? undefined : this.#reported,
