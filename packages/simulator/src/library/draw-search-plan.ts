@@ -6,6 +6,7 @@ import type { Catalogue } from '@actorlog/chaos/scenario'
 import { RandomKey } from '@actorlog/runtime'
 import { isCorruption } from '../checkers/index.ts'
 import { chosenKinds, type DrawOptions, drawPlan, wholeCatalogue } from '../swarm/index.ts'
+import { drawLateRetries, steadyMsOf } from './late-retries.ts'
 import type { AimedFault } from './library-workload.ts'
 import { libraryKind, libraryKinds } from './workloads/index.ts'
 
@@ -22,6 +23,8 @@ const KAFKA_3_RATE = 0.4
 const AIMED_RATE = 0.6
 const AIMED_GAP_MS = 20_000
 const AIMED_MS = { min: 2_000, max: 20_000 }
+/** With fewer, no replica can be down while the others trim. */
+const LATE_FOLLOWER_BROKERS = 3
 
 const RETENTION = { 'log.initial.task.delay.ms': '0', 'log.retention.check.interval.ms': '1000' }
 /** Brokers expire producers when they check retention. These times are shorter than the silences of a workload. */
@@ -61,16 +64,27 @@ export function drawSearchPlan(seed: string, options: Omit<DrawOptions, 'catalog
     ({ id }) => options.faults !== undefined || !isCorruption({ kind: id }),
   )
   const catalogue = { faults, workloads: libraryKinds }
-  const plan = drawPlan(seed, { ...options, catalogue })
   const chosen = chosenKinds(catalogue, options.faults).filter(
     ({ budget }) => options.budgets?.includes(budget) ?? true,
   )
-  const aimed = drawAimed(key.child('faults'), plan)
-    .filter(({ kind }) => chosen.some(({ id }) => id === kind))
-    .map((fault, at) => ({ id: `F${plan.faults.length + at + 1}`, ...fault }))
+  const isChosen = ({ kind }: Pick<PlannedFault, 'kind'>): boolean =>
+    chosen.some(({ id }) => id === kind)
+  const drawWith = (given: DrawOptions): Plan => {
+    const drawn = drawPlan(seed, { ...given, catalogue })
+    return { ...drawn, cluster: drawCluster(key.child('cluster'), drawn) }
+  }
+  const usual = drawWith(options)
+  const retries = drawLateRetries(key.child('retries'), usual).filter(isChosen)
+  const isTooSmall = retries.length > 0 && usual.cluster.brokers < LATE_FOLLOWER_BROKERS
+  const plan = isTooSmall
+    ? drawWith({ ...options, brokers: options.brokers ?? LATE_FOLLOWER_BROKERS })
+    : usual
+  const fromMs = steadyMsOf({ ...plan, faults: retries })
+  const aimed = [...drawAimed(key.child('faults'), plan, fromMs).filter(isChosen), ...retries].map(
+    (fault, at) => ({ id: `F${plan.faults.length + at + 1}`, ...fault }),
+  )
   return {
     ...plan,
-    cluster: drawCluster(key.child('cluster'), plan),
     faults: [...plan.faults, ...aimed],
     healing: { ...plan.healing, mode: 'all' },
   }
@@ -89,14 +103,18 @@ function drawCluster(key: RandomKey, { cluster, workloads }: Plan): ClusterPlan 
   return { ...cluster, properties, ...(isKafka3 ? { features: KAFKA_3 } : {}) }
 }
 
-function drawAimed(key: RandomKey, { workloads, troubleMs }: Plan): Omit<PlannedFault, 'id'>[] {
+function drawAimed(
+  key: RandomKey,
+  { workloads, troubleMs }: Plan,
+  fromMs: number,
+): Omit<PlannedFault, 'id'>[] {
   const own = workloads.flatMap(({ id, kind }) => libraryKind(kind)?.aimedFaults(id) ?? [])
   return [ANY_LOST_ANSWER, ...own].flatMap((fault, at) => {
     const random = key.child('fault', at).stream()
     if (random.next() >= AIMED_RATE) return []
     const lasts = wholeCatalogue.faults.find(({ id }) => id === fault.kind)?.lasts
     return Array.from({ length: Math.ceil(troubleMs / AIMED_GAP_MS) }, () => {
-      const when = { atMs: Math.floor(troubleMs * random.next()) }
+      const when = { atMs: Math.floor(fromMs + (troubleMs - fromMs) * random.next()) }
       const forMs = AIMED_MS.min + random.below(AIMED_MS.max - AIMED_MS.min)
       return { ...fault, when, ...(lasts === 'once' ? {} : { forMs }) }
     })

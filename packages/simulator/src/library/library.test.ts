@@ -33,6 +33,18 @@ t.test('a seed runs the library, or keeps the plan of the swarm', async (t) => {
   )
 })
 
+t.test('the first hundred seeds bring late retries to the topics that are trimmed', async (t) => {
+  const aims = seeds.flatMap((seed) => {
+    const { faults, cluster } = drawSearchPlan(seed)
+    const first = faults.find(({ kind }) => kind === 'U10')
+    if (first === undefined || !('calls' in first.target)) return []
+    t.ok(cluster.brokers >= 3 && first.params['leader'] === 'late-follower', `seed ${seed}`)
+    return first.target.calls.topic?.replace(/^.*\W/, '')
+  })
+  t.ok(aims.filter((topic) => topic === 'inbox').length >= 3)
+  t.ok(aims.includes('repartition'))
+})
+
 t.test('a search can be limited to workloads and faults', async (t) => {
   for (const seed of seeds.slice(0, 10)) {
     const { workloads, faults } = drawSearchPlan(seed, {
@@ -114,6 +126,25 @@ t.test('a recovery that outlasts the transactional id is not repeated for ever',
   const network = { ...plan.cluster.network, delayMsMin: 100, delayMsMax: 150 }
   const { findings } = await simulate({ ...plan, cluster: { ...plan.cluster, network } })
   t.same(findings, [])
+})
+
+t.test("a chain's outgrown state is refused, whatever size the brokers allow", async (t) => {
+  const properties = {
+    'offsets.topic.num.partitions': 1,
+    'transaction.state.log.num.partitions': 1,
+    'group.initial.rebalance.delay.ms': 0,
+    'message.max.bytes': 2 ** 31 - 1,
+  }
+  const params = { rate: 2, chain: 'dead-letters', quota: 'tight', deploys: 'versions' }
+  // The third operation of this seed makes a state of 2 MB.
+  const plan = compileScenario(
+    { cluster: { brokers: 1, properties }, workloads: [{ kind: 'processor', params }] },
+    { seed: '16', timeMs: 2_000, catalogue: simCatalogue },
+  )
+  const lines: string[] = []
+  const { findings } = await simulate(plan, { told: ({ what }) => lines.push(what) })
+  t.same(findings, [])
+  t.match(lines.join('\n'), /chain-first\/outgrows\d fails .*max\.message\.bytes/)
 })
 
 t.test('the events of a bank do not depend on the stacks of its errors', LONG, async (t) => {
