@@ -1,4 +1,4 @@
-// The topics and the state directory of entities and processors that 8132132b wrote open whole, and are continued.
+// The topics and the state directory of entities and processors that earlier releases wrote open whole, and are continued.
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -16,9 +16,6 @@ import { definitionsOf, eventsAt, KEYED, KEYS, VALUES } from './entity-definitio
 
 t.setTimeout(300_000)
 
-const ARCHIVE = fileURLToPath(
-  new URL('../../releases/0.2.0-8132132b/entities.tar.gz', import.meta.url),
-)
 const WAIT_MS = 60_000
 const { list, note, processors } = definitionsOf({ entity, processor, codec, topic }, false)
 
@@ -93,9 +90,12 @@ async function checkProcessors(t: Test, system: System, client: Client): Promise
   await eventually('the state of a key is continued', isCounted, WAIT_MS)
 }
 
-async function checkRelease(t: Test, hasStateDir: boolean): Promise<void> {
+async function checkRelease(t: Test, release: string, hasStateDir: boolean): Promise<void> {
+  const archive = fileURLToPath(
+    new URL(`../../releases/${release}/entities.tar.gz`, import.meta.url),
+  )
   const parent = temporaryFolder(t)
-  execFileSync('tar', ['-xzf', ARCHIVE, '-C', parent])
+  execFileSync('tar', ['-xzf', archive, '-C', parent])
   await using cluster = await Cluster.start({
     port: 'auto',
     storage: 'durable',
@@ -115,8 +115,9 @@ async function checkRelease(t: Test, hasStateDir: boolean): Promise<void> {
   t.same(reported, [], 'nothing has failed, and no state was read anew')
 }
 
-t.test('the entities and processors of 8132132b, with their state directory', WITH_LMDB, (t) =>
-  checkRelease(t, true),
-)
-
-t.test('the same from their topics alone', LONG, (t) => checkRelease(t, false))
+for (const release of ['0.2.0-8132132b', '0.3.0']) {
+  t.test(`the entities and processors of ${release}, with their state directory`, WITH_LMDB, (t) =>
+    checkRelease(t, release, true),
+  )
+  t.test('the same from their topics alone', LONG, (t) => checkRelease(t, release, false))
+}
