@@ -202,6 +202,7 @@ export class OutgoingBatch {
     this.sequence = sequence
     this.isOutOfSequence = false
     this.laterWritten = 0
+    this.isUnrecognizable = false
     const header = RecordBatch.readHeader(bytes, 0)
     RecordBatch.writeHeader(bytes, 0, bytes.length, {
       ...header,

@@ -164,8 +164,11 @@ export class PartitionQueue {
     if (batch.sequence < 0) return
     for (const batches of [this.#inFlight, this.#queued]) {
       for (const other of batches) {
-        if (other.sequence < 0 || !isBefore(other.sequence, batch.sequence)) break
-        other.laterWritten += 1
+        if (other.sequence < 0) break
+        if (isBefore(other.sequence, batch.sequence)) other.laterWritten += 1
+        // A broker that had forgotten the producer now expects a batch that is done, and knows none behind it.
+        else if (batch.laterWritten > 0) other.isUnrecognizable = true
+        else break
       }
     }
   }

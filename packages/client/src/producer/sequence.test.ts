@@ -1,9 +1,14 @@
 // What the sequence numbers of an idempotent producer prove.
 import { errorCodes } from '@actorlog/protocol'
+import { BatchBuilder } from '@actorlog/records'
 import t from 'tap'
 import { clientWorld, outcomes } from '../testing/client-world.ts'
 import { answerers } from '../testing/memory-answers.ts'
 import { numbered } from '../testing/reading.ts'
+import { rawTopic } from '../topic.ts'
+import { outgoingOf } from './given-record.ts'
+import type { OutgoingBatch } from './outgoing-batch.ts'
+import { PartitionQueue } from './partition-queue.ts'
 
 t.test(
   'a batch that the old leader wrote but never acknowledged is not written twice',
@@ -45,4 +50,36 @@ t.test('a broker that rejects every sequence number gets few retries', async (t)
   const { length } = cluster.requests('Produce')
   t.ok(length < 20, `${length} requests`)
   await end()
+})
+
+t.test('a batch behind a gap that a repeated batch has left is not numbered anew', async (t) => {
+  const queue = new PartitionQueue('orders', 0, {
+    idempotent: true,
+    isAcknowledged: true,
+    batchBytes: 1000,
+    grownBytes: 1000,
+    inFlight: 5,
+    lingerMs: 0,
+    codec: 'none',
+    acquireBuilder: () => new BatchBuilder(),
+    releaseBuilder() {},
+  })
+  const take = () => queue.take(0, { producerId: 1, producerEpoch: 0 }, true) as OutgoingBatch
+  const send = () => {
+    const delivery = { delivered() {}, failed() {} }
+    queue.append(outgoingOf(rawTopic('orders'), { value: 'a' }, delivery, 0, 0, 0))
+    return take()
+  }
+  queue.written(send(), 0)
+  const [first, second, third] = [send(), send(), send()]
+  queue.written(second, 0)
+  for (const batch of [first, third]) {
+    batch.mayBeWritten = true
+    queue.retry(batch, 0)
+  }
+  // A leader that has forgotten the producer takes the first again, and then expects the second.
+  queue.written(take(), 0)
+  queue.outOfSequence(take())
+  queue.retry(third, 0)
+  t.equal(queue.beginEpoch({ producerId: 1, producerEpoch: 1 })[0], third, 'its outcome is unknown')
 })

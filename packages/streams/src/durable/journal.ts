@@ -151,7 +151,7 @@ export class LogJournal implements Journal {
       checkFinished(apply(structuredClone(state), decodeEntry(encoded, topic.value)), name)
     try {
       // The event as recovery will see it.
-      apply(state, decodeEntry(encoded, topic.value))
+      checkFinished(apply(state, decodeEntry(encoded, topic.value)), name)
     } catch (cause) {
       this.#failedApply = { cause }
       throw cause
@@ -360,7 +360,9 @@ async function isReplaced(opened: OpenedJournal, error: unknown): Promise<boolea
 
 /** An async `apply` that awaits nothing has finished when it returns. Only `inspect` tells that at once. */
 function checkFinished(result: unknown, name: string): void {
-  if (!/^Promise {\s*<(pending|rejected)>/.test(inspect(result))) return
+  if (!(result instanceof Promise)) return
+  const shown = inspect(result, { colors: false, depth: 0, customInspect: false })
+  if (!/^Promise {\s*<(pending|rejected)>/.test(shown)) return
   // The error below stands for its outcome.
   Promise.resolve(result).catch(() => {})
   throw invalid(

@@ -31,6 +31,9 @@ export interface AskLog {
 const OTHERS = '*'
 const NAME_LENGTH = 11
 
+/** Shared by the attempts, as an answer may come when the next one has begun. */
+const sizes = new WeakMap<AskLog['sent'], number>()
+
 /** `parts` tell the ask from all others of its message. */
 export function askName(...parts: readonly (string | number)[]): string {
   return createHash('sha256').update(parts.join('\0')).digest('base64url').slice(0, NAME_LENGTH)
@@ -41,12 +44,17 @@ export class SentAsks {
   readonly #sent: AskLog['sent']
   /** As the earlier attempts have left it. */
   readonly #others: SentAsk | undefined
-  #roomBytes: number
+  readonly #bytesMax: number
 
   constructor(sent: AskLog['sent'], bytesMax: number) {
     this.#sent = sent
     this.#others = sent[OTHERS]
-    this.#roomBytes = bytesMax - Buffer.byteLength(JSON.stringify(sent))
+    this.#bytesMax = bytesMax
+    sizes.set(sent, Buffer.byteLength(JSON.stringify(sent)))
+  }
+
+  get bytes(): number {
+    return sizes.get(this.#sent) ?? 0
   }
 
   get(name: string): SentAsk | undefined {
@@ -62,9 +70,9 @@ export class SentAsks {
 
   /** Returns false, and changes nothing, if there is no room. Undefined deletes the entry. */
   set(name: string, ask: SentAsk | undefined): boolean {
-    const roomBytes = this.#roomBytes + bytesOf(this.#sent[name]) - bytesOf(ask)
-    if (roomBytes < Math.min(0, this.#roomBytes)) return false
-    this.#roomBytes = roomBytes
+    const bytes = this.bytes - bytesOf(this.#sent[name]) + bytesOf(ask)
+    if (bytes > Math.max(this.#bytesMax, this.bytes)) return false
+    sizes.set(this.#sent, bytes)
     if (ask === undefined) delete this.#sent[name]
     else this.#sent[name] = ask
     return true

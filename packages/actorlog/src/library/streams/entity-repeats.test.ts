@@ -100,3 +100,52 @@ t.test('attempts that outlast the keys, with reads that are answered anew', asyn
     }
   })()
 })
+
+t.test(
+  'an outer ask whose arguments vary, a key that is used again, an ask that never left',
+  async (t) => {
+    let isDown = true
+    const payment = entity('payment', {
+      partitions: 1,
+      on: {
+        async charge(_, _attempt: number) {
+          await this.entity(wallet, this.id).ask.debit(30)
+          throw new Error('the mail server is down')
+        },
+      },
+    })
+    const order = entity('order', {
+      partitions: 1,
+      on: {
+        async charge() {
+          await this.entity(payment, this.id).ask.charge(this.attempt)
+        },
+        async pay() {
+          const debited = this.entity(wallet, this.id).ask.debit(30)
+          if (this.id !== 'unsent') await debited
+          if (isDown) throw new Error('the mail server is down')
+          await debited
+        },
+      },
+    })
+    await withSystem({ run: [wallet, payment, order] }, async ({ system, cluster, advance }) => {
+      const balances = () =>
+        Promise.all(
+          ['varying', 'keyed', 'unsent'].map((id) => system.entity(wallet, id).ask.balance()),
+        )
+      const keyed = system.entity(order, 'keyed').with({ idempotencyKey: 'key' })
+      await system.entity(order, 'varying').tell.charge()
+      await system.entity(order, 'unsent').tell.pay()
+      for (let count = 0; count < 2; count++) {
+        await keyed.tell.pay()
+        await advance('1m')
+      }
+      t.strictSame(await balances(), [70, 70, 100])
+      await advance('3d')
+      isDown = false
+      await settleEntityFailures(cluster, 'order', 'retry', {})
+      await advance('1m')
+      t.strictSame(await balances(), [70, 70, 70])
+    })()
+  },
+)

@@ -188,3 +188,30 @@ for (const attempts of [1, 2])
       })()
     },
   )
+
+t.test('each pair of a join has its own attempts', async (t) => {
+  const failures: Record<string, number> = { book: 2, lamp: 2 }
+  const paid = processor('paid', {
+    input: ['orders', 'payments'],
+    window: { within: '10m' },
+    retry: { attempts: 3 },
+    join({ value }) {
+      const left = failures[`${value}`] ?? 0
+      failures[`${value}`] = left - 1
+      if (left > 0) throw new Error('for now')
+      this.send('results', { value })
+    },
+  })
+  const options = { run: [paid], topics: topics('orders', 'payments', 'results') }
+  await withSystem(options, async ({ cluster, advance, records }) => {
+    const producer = cluster.producer()
+    for (const value of ['book', 'lamp']) await producer.send('orders', { key: 'ada', value })
+    await advance('1s')
+    await producer.send('payments', { key: 'ada', value: 'cash' })
+    await advance('1m')
+    t.strictSame(
+      (await records('results')).map(({ value }) => value),
+      ['book', 'lamp'],
+    )
+  })()
+})

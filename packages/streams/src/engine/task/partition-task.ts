@@ -125,9 +125,14 @@ export class PartitionTask implements Task, Work {
       try {
         this.#perform(effect)
       } catch (error) {
-        this.fail(error)
+        if (this.#machine.state !== 'ended') this.fail(error)
+        else warn(`${this.#subject} has committed its work, but then failed: ${messageOf(error)}`)
       }
     }
+  }
+
+  get #subject(): string {
+    return `Partition ${this.partition} of ${this.program.owner}`
   }
 
   get hasChanges(): boolean {
@@ -237,8 +242,7 @@ export class PartitionTask implements Task, Work {
         const cause = effect.failure
           ? `It has failed: ${messageOf(effect.failure.error)}`
           : "Raise 'stopTimeout', or the timeout of close()."
-        const subject = `Partition ${this.partition} of ${this.program.owner}`
-        return warn(`${subject} has stopped before ${LEFT[effect.left]}. ${cause}`)
+        return warn(`${this.#subject} has stopped before ${LEFT[effect.left]}. ${cause}`)
       }
       case 'finish':
         return this.#finish?.(effect.failure)

@@ -4,7 +4,7 @@ import { invalid } from '@actorlog/runtime/actors'
 import type { TraceHeaders } from '../../cluster/tracing.ts'
 import type { Task } from '../../engine/program/program.ts'
 import type { Destinations } from '../../handlers/destinations.ts'
-import { type AskLog, askName, SentAsks } from '../../messages/ask-log.ts'
+import { type AskLog, askName, type SentAsk, SentAsks } from '../../messages/ask-log.ts'
 import { type AskNumber, AskNumbers, isNumberRefusal } from '../../messages/ask-numbers.ts'
 import { type Invocation, labelOf } from '../../messages/envelopes.ts'
 import { CHAIN_MAX, VALUE_BYTES_MAX } from '../../messages/limits.ts'
@@ -56,6 +56,8 @@ export class HandlerAsks {
   readonly #attempt: number
   readonly #numbers: AskNumbers
   readonly #sent: SentAsks
+  /** The asks that have not left yet, with what the log had for them before. */
+  readonly #unsent = new Map<string, SentAsk | undefined>()
 
   constructor(host: AskHost, asker: Asker, of: { mailbox: Mailbox; invocation: Invocation }) {
     const { mail } = asker
@@ -74,6 +76,12 @@ export class HandlerAsks {
     return this.#numbers.mismatch
   }
 
+  /** The attempt has failed, so the asks that have not left never will. */
+  abandon(): void {
+    for (const [name, before] of this.#unsent) this.#sent.set(name, before)
+    this.#unsent.clear()
+  }
+
   async ask(target: Target, message: string, args: unknown[]): Promise<unknown> {
     const [chain, attempt] = [this.#chain, this.#attempt]
     if (chain.length > CHAIN_MAX) throw invalid(`Asks within asks go at most ${CHAIN_MAX} deep.`)
@@ -85,18 +93,25 @@ export class HandlerAsks {
     }
     const encoded = encodeValue(args)
     const hashes = [hashOf(utf8Of(`${label} ${message}`)), fingerprint] as const
-    const askAs = ({ number, isGuess }: AskNumber, given: unknown[]): Promise<unknown> => {
-      const idempotencyKey = `${this.#log.scope}/${hashOf(utf8Of(message))}/${number}`
-      const invocation = { message, args: given, chain, idempotencyKey, attempt }
-      const name = askName(label, idempotencyKey)
-      return this.#ask(target, isGuess ? { ...invocation, isGuess } : invocation, name)
+    const keyOf = ({ number }: AskNumber): string =>
+      `${this.#log.scope}/${hashOf(utf8Of(message))}/${number}`
+    const nameOf = (number: AskNumber): string => askName(label, keyOf(number))
+    const askAs = (number: AskNumber, given: unknown[]): Promise<unknown> => {
+      const invocation = { message, args: given, chain, idempotencyKey: keyOf(number), attempt }
+      const isGuess = number.isGuess || undefined
+      return this.#ask(target, isGuess ? { ...invocation, isGuess } : invocation, nameOf(number))
     }
     const first = this.#numbers.numberOf(...hashes)
     try {
       return await askAs(first, args)
     } catch (error) {
       if (!isNumberRefusal(error) || this.#asker.status !== 'running') throw error
-      return askAs(this.#numbers.replace(...hashes, first), decodeValue(encoded))
+      const next = this.#numbers.replace(...hashes, first)
+      // It stands for the refused ask, whose handler may have made asks before it failed.
+      const { askLog } = this.#sent.get(nameOf(first)) ?? {}
+      if (askLog !== undefined && this.#sent.set(nameOf(first), undefined))
+        this.#sent.set(nameOf(next), { askLog })
+      return askAs(next, decodeValue(encoded))
     }
   }
 
@@ -105,26 +120,39 @@ export class HandlerAsks {
     const { mail, causedAt, trace } = this.#asker
     // A read is answered anew each time.
     const sent = target.kind.reads.includes(invocation.message) ? undefined : this.#sent
-    const { answer, sentAt, askLog } = sent?.get(name) ?? {}
+    const before = sent?.get(name)
+    const { answer, sentAt, askLog } = before ?? {}
     if (answer !== undefined) return decodeOutcome(answer)
     Object.assign(invocation, { causedAt }, sentAt && { sentAt }, askLog && { askLog })
     const request = Caller.of(task.thread).encode(target, invocation, true, trace)
-    sent?.sending(name, task.client.doors.clock.timestamp())
-    mailboxes.changed(mail)
-    const outcome = `${await this.#send(request)}`
-    const result = decodeOutcome(outcome)
-    // A later attempt may have sent the ask again.
-    if (this.#asker.status === 'running') {
-      const itsLog = isFailure(outcome) ? (askLogIn(outcome) ?? askLog) : undefined
-      if (!isFailure(outcome)) sent?.set(name, { answer: outcome })
-      else if (Object(result).outcome !== 'unknown') sent?.set(name, itsLog && { askLog: itsLog })
-      mailboxes.changed(mail)
+    // Once the attempt has failed, a later one may have sent the ask again. Only an answer holds for that too.
+    const log = (ask: SentAsk | undefined): void => {
+      if (ask?.answer !== undefined || this.#asker.status === 'running') sent?.set(name, ask)
+      mailboxes.changed(mail, this.#sent.bytes)
     }
-    if (isFailure(outcome)) throw result
-    return result
+    sent?.sending(name, task.client.doors.clock.timestamp())
+    // Two asks with one key of the user's share an entry, and the other may have left.
+    if (sent !== undefined && target.idempotencyKey === undefined) this.#unsent.set(name, before)
+    mailboxes.changed(mail, this.#sent.bytes)
+    let outcome: string
+    try {
+      outcome = `${await this.#send(request, name)}`
+    } catch (error) {
+      if (Object(error).outcome === 'not-written' && target.idempotencyKey === undefined)
+        log(before)
+      throw error
+    }
+    const result = decodeOutcome(outcome)
+    if (!isFailure(outcome)) {
+      log({ answer: outcome })
+      return result
+    }
+    const itsLog = askLogIn(outcome) ?? askLog
+    if (Object(result).outcome !== 'unknown') log(itsLog && { askLog: itsLog })
+    throw result
   }
 
-  async #send(request: Request): Promise<unknown> {
+  async #send(request: Request, name: string): Promise<unknown> {
     const { task, destinations, kind, openAsks } = this.#host
     const { target, name: reply } = request
     await destinations.prepareKind(target.kind)
@@ -134,6 +162,7 @@ export class HandlerAsks {
     )
     // Nobody waits for the answer of a handler that has failed.
     if (this.#asker.status === 'failed') return new Promise(() => {})
+    this.#unsent.delete(name)
     const partition = destinations.partitionOf(target.kind.name, target.id)
     const ask = { kind: target.kind.name, id: target.id, partition, reply }
     // One that has returned without awaiting the ask keeps nobody waiting.

@@ -130,7 +130,9 @@ export class HandlerCall implements Sender, TimerHost, Asker {
 
   end(status: 'succeeded' | 'failed'): void {
     this.status = status
-    if (status === 'failed') this.#aborter?.abort()
+    if (status !== 'failed') return
+    this.#asks?.abandon()
+    this.#aborter?.abort()
   }
 
   /** Undefined if the effects can be applied now. Throws if they must not be. */

@@ -33,6 +33,8 @@ export interface Mail {
   isSkipped?: boolean | undefined
   /** The following are not stored. */
   storedIn?: 'parked' | 'spilled' | undefined
+  /** About the size of `askLog`. */
+  logBytes?: number | undefined
   /** The `reply` of an ask that a handler waits for. */
   awaitedAs?: string | undefined
   /** When this owner made its first attempt at it. */
@@ -63,6 +65,7 @@ export function decodeMail(value: string, sequence: number): Mail {
     time,
     trace: trace ?? undefined,
     askLog: askLog && { ...askLog, made: asks },
+    logBytes: askLog && value.length - envelope.length,
     awaitedAs: chain && reply,
   }
 }

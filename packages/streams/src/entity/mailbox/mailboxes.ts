@@ -223,8 +223,15 @@ export class Mailboxes {
   }
 
   /** The message is stored again with the next commit, unless it is done. */
-  changed(mail: Mail): void {
-    if (this.#byName.get(nameOf(mail))?.first === mail) this.#willPark(mail)
+  changed(mail: Mail, logBytes: number = mail.logBytes ?? 0): void {
+    const mailbox = this.#byName.get(nameOf(mail))
+    if (mailbox?.first !== mail) return
+    const grownBytes = logBytes - (mail.logBytes ?? 0)
+    mail.logBytes = logBytes
+    if (mail.storedIn !== 'spilled') this.#bytes += grownBytes
+    if (mailbox.status !== 'active') this.#inactive.bytes += grownBytes
+    if (this.#toPark.has(mail)) this.#toParkBytes += grownBytes
+    this.#willPark(mail)
   }
 
   /** Removes a message, if it still waits behind another. */
@@ -313,7 +320,7 @@ export class Mailboxes {
   #setStatus(mailbox: Mailbox, status: Mailbox['status']): void {
     const change = Number(status !== 'active') - Number(mailbox.status !== 'active')
     this.#inactive.count += change
-    this.#inactive.bytes += change * mailbox.first.envelope.length
+    this.#inactive.bytes += change * bytesOf(mailbox.first)
     mailbox.status = status
   }
 
@@ -384,7 +391,7 @@ export class Mailboxes {
     if (mail.causedAt !== undefined) mailbox.fromHandlers += change
     if (mail.storedIn === 'spilled') return
     this.#count += change
-    this.#bytes += change * mail.envelope.length
+    this.#bytes += change * bytesOf(mail)
   }
 
   #forget(mailbox: Mailbox, mail: Mail): void {
@@ -395,8 +402,12 @@ export class Mailboxes {
   }
 }
 
-function parkedBytes({ id, envelope }: Mail): number {
-  return id.length + envelope.length + PARKED_OVERHEAD_BYTES
+function bytesOf({ envelope, logBytes = 0 }: Mail): number {
+  return envelope.length + logBytes
+}
+
+function parkedBytes(mail: Mail): number {
+  return mail.id.length + bytesOf(mail) + PARKED_OVERHEAD_BYTES
 }
 
 /** No id has a NUL. */

@@ -168,7 +168,7 @@ export class Admission {
     const isRunning = mailboxes.of(id)?.key === keyed.key
     const outcome = errorOutcome(
       isRunning ? new ActorError(error.code, error.message, { outcome: 'unknown' }) : error,
-      idempotency.askLogOf(keyed),
+      idempotency.askLogOf(keyed, now),
     )
     if (!isRunning) idempotency.remember(keyed, outcome, now, sequence)
     outcomes.reply(invocation, outcome)

@@ -54,7 +54,7 @@ export class Attempts {
     const { mailbox, invocation, keyed } = attempt
     const call = new HandlerCall(host, attempt, now)
     if (invocation.isGuess === true && keyed !== undefined)
-      return results.finish(call, errorOutcome(numberRefusal()))
+      return results.finish(call, errorOutcome(numberRefusal(), call.mail.askLog))
     let loaded: LoadedState | undefined
     let ending: Ending
     try {

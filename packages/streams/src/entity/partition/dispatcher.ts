@@ -97,7 +97,7 @@ export class Dispatcher {
       return void mailboxes.finish(mailbox)
     }
     // The asker may have missed the last failure, and an earlier release leaves the log in the message.
-    for (const log of [invocation.askLog, keyed?.attempt && idempotency.askLogOf(keyed)])
+    for (const log of [invocation.askLog, keyed && idempotency.askLogOf(keyed, mail.time)])
       if (log && log.attempts > (mail.askLog?.attempts ?? 0)) mail.askLog = log
     if (handler === undefined || (mail.isRead && !mail.isRepeat && !handler.isReadOnly)) {
       const what = handler === undefined ? 'handler' : 'read-only handler'

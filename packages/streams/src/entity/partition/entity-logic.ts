@@ -70,7 +70,7 @@ function assemble(task: Task, settings: EntitySettings) {
   const host = { task, kind, destinations, sequences, openAsks, mailboxes, graceMs }
   const guard = new CrashGuard(task, mailboxes, progress.crashes)
   const running = new RunningCalls(task, mailboxes)
-  const outcomes = new Outcomes(task, kind.name, origin, progress.deadLetters ?? 0)
+  const outcomes = new Outcomes(task, kind.name, origin, idempotency, progress.deadLetters ?? 0)
   const ends = { task, mailboxes, timers, dueTimers, guard, outcomes }
   const results = new Results({ ...ends, kind, states, idempotency }, progress.handled ?? 0)
   const failures = new Failures({ ...ends, settings, spilled, holds })

@@ -4,11 +4,12 @@ import type { Reply, Task } from '../../engine/program/program.ts'
 import { deadLetterHeaders, reportDeadLetter } from '../../handlers/dead-letters.ts'
 import { type Invocation, labelOf } from '../../messages/envelopes.ts'
 import { ID_BYTES_MAX, VALUE_BYTES_MAX } from '../../messages/limits.ts'
-import { errorOutcome } from '../../messages/outcomes.ts'
+import { errorOutcome, summaryOf } from '../../messages/outcomes.ts'
 import { namesOf } from '../../messages/topics.ts'
 import { recordPartOf } from '../../state/byte-strings.ts'
 import { encodeValue } from '../../state/values.ts'
 import { type Mail, passedAskLog } from '../mailbox/mail.ts'
+import { type Idempotency, keyedCallOf } from '../store/idempotency.ts'
 
 /** Adds them to the next commit. */
 export class Outcomes {
@@ -16,8 +17,16 @@ export class Outcomes {
   readonly #task: Task
   readonly #kind: string
   readonly #origin: string
+  readonly #idempotency: Pick<Idempotency, 'rememberDeadLetter'>
 
-  constructor(task: Task, kind: string, origin: string, deadLetters: number) {
+  constructor(
+    task: Task,
+    kind: string,
+    origin: string,
+    idempotency: Pick<Idempotency, 'rememberDeadLetter'>,
+    deadLetters: number,
+  ) {
+    this.#idempotency = idempotency
     this.deadLetters = deadLetters
     this.#task = task
     this.#kind = kind
@@ -50,6 +59,12 @@ export class Outcomes {
     const failed = { name, id, handler, attempts: mail.attempts, error }
     // In the value, so that it comes back however the dead letter is sent again.
     const askLog = invocation && passedAskLog(mail, this.#origin)
+    const keyed = invocation && askLog && keyedCallOf(id, invocation)
+    if (keyed !== undefined) {
+      const failure = errorOutcome(new ActorError('ACTOR_FAILED', summaryOf(error)), askLog)
+      const now = this.#task.client.doors.clock.timestamp()
+      this.#idempotency.rememberDeadLetter(keyed, failure, now, mail.sequence)
+    }
     const value = askLog
       ? encodeValue({ ...invocation, askLog })
       : mail.envelope.slice(0, VALUE_BYTES_MAX + 1000)

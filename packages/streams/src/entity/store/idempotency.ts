@@ -88,9 +88,16 @@ export class Idempotency {
   }
 
   /** For a call that repeats one whose handler has failed: the asks that it had made. */
-  askLogOf({ key }: KeyedCall): AskLog | undefined {
-    const outcome = this.#get(key)?.outcome
-    return outcome !== undefined && isFailure(outcome) ? askLogIn(outcome) : undefined
+  askLogOf({ key, fingerprint, attempt }: KeyedCall, now: number): AskLog | undefined {
+    const known = this.#get(attempt === undefined ? deadLetterKey(key) : key)
+    if (known === undefined || !isFailure(known.outcome)) return undefined
+    const isSame = known.expiresAt > now && known.canonical === fingerprint.canonical
+    return attempt !== undefined || isSame ? askLogIn(known.outcome) : undefined
+  }
+
+  /** A tell has become a dead letter, so its key can be used again; but not to repeat the asks in `failure`. */
+  rememberDeadLetter(call: KeyedCall, failure: string, now: number, serial: number): void {
+    this.remember({ ...call, key: deadLetterKey(call.key) }, failure, now, serial)
   }
 
   remember(call: KeyedCall, outcome: string, now: number, serial: number): void {
@@ -132,4 +139,9 @@ export class Idempotency {
     const [legacy, attempt, expiresAt, serial, canonical] = JSON.parse(value.slice(0, end))
     return { legacy, canonical, attempt, expiresAt, serial, outcome: value.slice(end) }
   }
+}
+
+/** No idempotency key has a NUL. */
+function deadLetterKey(key: string): string {
+  return `${key}\0`
 }

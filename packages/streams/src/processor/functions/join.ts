@@ -46,9 +46,10 @@ export function joinRecord(
   records.push({ record: plainRecord(raw), isMatched: partners.length > 0 })
   state.put(slot, { records })
   partners.sort((a, b) => a.time - b.time)
+  const skipped = skippedPairs && new Set(skippedPairs)
   return inTurn(context, partners, (partner) => {
     context.pair = placeOfRecord(partner.record)
-    if (skippedPairs?.includes(context.pair)) return undefined
+    if (skipped?.has(context.pair)) return undefined
     return withDecoded(keyed, context, partner.record, key, (other) => {
       const own = partner === partners[0] ? record : copy()
       context.time = Math.max(time, partner.time)

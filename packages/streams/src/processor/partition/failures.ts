@@ -23,6 +23,8 @@ export interface Failure {
   readonly error: unknown
   /** In a join: the place of the other record, if it has failed with just that one. */
   readonly pair: string | undefined
+  /** The attempts that have failed so far, for each such pair. */
+  readonly byPair: Map<string | undefined, number>
   /** It is not tried again. */
   readonly isFinal: boolean
 }

@@ -245,10 +245,12 @@ export class KeyQueues {
     if (before === undefined && 'raw' in step) this.#records.add(step)
     this.settle()
     const place = placeOf(step)
-    const attempts = blocked.failure?.place === place ? blocked.failure.attempts + 1 : 1
+    const byPair = blocked.failure?.place === place ? blocked.failure.byPair : new Map()
+    const attempts: number = (byPair.get(pair) ?? 0) + 1
+    byPair.set(pair, attempts)
     const isHeld = holdReasonOf(error) !== undefined
     const decided = (retries: boolean): true => {
-      blocked.failure = { place, attempts, error, pair, isFinal: !retries }
+      blocked.failure = { place, attempts, error, pair, byPair, isFinal: !retries }
       if (retries) this.pauses.begin(step.queue, retry, attempts, this.#now())
       else this.pauses.end(step.queue)
       // Ever more seldom: the attempts 1, 2, 4, 8 and so on.
