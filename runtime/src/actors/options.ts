@@ -79,6 +79,7 @@ export function checkInteger(value: number, option: string, min: number, max?: n
 
 /** Throws if an option is not among the known ones, so that a misspelled one is not ignored. */
 export function checkKeys(options: object, known: readonly string[], owner: string): void {
+  if (options instanceof Promise) throw invalid(`${owner} was given a promise. Await it first.`)
   const unknown = Object.keys(options).find((key) => !known.includes(key))
   if (unknown !== undefined)
     throw invalid(`${owner} has no option '${unknown}'. It has: ${known.join(', ')}.`)

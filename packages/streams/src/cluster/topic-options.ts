@@ -34,7 +34,7 @@ export function checkTopicOptions(
   if (options.replicas !== undefined) checkInteger(options.replicas, 'replicas', 1, REPLICAS_MAX)
   for (const key of ['config', ...roles] as const) {
     const { [key]: config = {} } = options
-    if (!isObject(config) || !Object.values(config).every(isSetting))
+    if (!isObject(config) || config instanceof Promise || !Object.values(config).every(isSetting))
       throw invalid(`'${key}' in ${what} takes settings, such as { 'min.insync.replicas': 2 }.`)
     const stray = Object.keys(config).find((name) => !name.includes('.') && name !== 'preallocate')
     if (stray !== undefined)

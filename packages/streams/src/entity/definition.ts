@@ -110,7 +110,7 @@ export function entity<State extends object, On extends Handlers<never>>(
       `The name of an entity has 1 to 200 of the characters a-z A-Z 0-9 . _ -, unlike '${name}'.`,
     )
   const owner = `The entity '${name}'`
-  if (typeof options?.on !== 'object' || options.on === null)
+  if (typeof options?.on !== 'object' || options.on === null || options.on instanceof Promise)
     throw invalid(`${owner} needs 'on', an object of handlers.`)
   checkKeys(options, KEYS, owner)
   const { module, state = () => ({}), partitions = PARTITIONS } = options

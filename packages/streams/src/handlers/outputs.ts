@@ -51,6 +51,8 @@ export class Outputs {
     const name = typeof topic === 'string' ? topic : topic?.name
     if (typeof name !== 'string' || typeof record !== 'object' || record === null)
       throw invalid('send() takes a topic and a record: this.send(topic, { key, value }).')
+    if (record instanceof Promise || record.headers instanceof Promise)
+      throw invalid('send() was given a promise as its record or headers. Await it first.')
     const encoded = (
       part: 'key' | 'value',
       value: unknown = record[part] ?? null,

@@ -103,7 +103,10 @@ export function earliestAfter(dueAt: number, busyMs: number): number {
   return dueAt + Math.max(1, busyMs)
 }
 
-/** The intervals that a repeating timer leaves out: those that its own handler has taken, as it could never catch up. */
+/**
+ * The intervals that a repeating timer leaves out: those that its own handler has taken, as it could never catch
+ * up.
+ */
 export function skippedMs(intervalMs: number, busyMs: number): number {
   return Math.floor(busyMs / intervalMs) * intervalMs
 }

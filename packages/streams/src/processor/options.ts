@@ -225,7 +225,8 @@ interface OtherOptions<
   readonly idleTimeout?: Duration
   /**
    * A jump of event time to further than this ahead of the clock closes no window. The default is 1 h,
-   * except for tumbling windows of one input without `keyBy` and `tables`. Those have none, and take every time at once.
+   * except for tumbling windows of one input without `keyBy` and `tables`. Those have none, and take
+   * every time at once.
    */
   readonly maxClockSkew?: Duration
 }

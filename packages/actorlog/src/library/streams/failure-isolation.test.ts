@@ -1,4 +1,5 @@
-// A failure or a wait stays with its entity or key, keeps its cause, and takes no share of `concurrency`. In virtual time.
+// A failure or a wait stays with its entity or key, keeps its cause, and takes no share of `concurrency`.
+// In virtual time.
 import { setTimeout as sleep } from 'node:timers/promises'
 import { listEntityFailures, settleEntityFailures } from '@actorlog/streams'
 import t from 'tap'

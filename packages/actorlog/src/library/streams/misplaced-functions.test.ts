@@ -56,3 +56,22 @@ t.test("an 'apply' that awaits persists nothing", async (t) => {
   await t.rejects(ask.add(5), /Remove its 'async'/)
   t.equal(await ask.add(1), 2)
 })
+
+t.test('a promise is no object of options, and no record', async (t) => {
+  const promise = Promise.resolve({ attempts: 1 }) as never
+  t.throws(() => entity('e', { on: {}, retry: promise }), /given a promise/)
+  t.throws(() => entity('e', { on: promise }), /needs 'on'/)
+  const sender = entity('sender', {
+    partitions: 1,
+    on: {
+      send() {
+        this.send('out', promise)
+      },
+    },
+  })
+  await using cluster = await Cluster.start()
+  await using system = await System.start({ workers: 0, cluster })
+  await system.run(sender)
+  t.throws(() => system.entity(sender, 'a').with(promise), /given a promise/)
+  await t.rejects(system.entity(sender, 'a').ask.send(), /given a promise/)
+})

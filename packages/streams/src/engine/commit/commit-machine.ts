@@ -1,8 +1,7 @@
 // When a task steps, commits and ends. Pure: events in, effects out. `internals/engine.md` explains each state.
 //
-//   running ──stop──▶ draining ──nothing runs──▶ drained ──end──▶ ending ──nothing runs──▶ closing ──▶ lastCommit ──▶ ended
-//      │                 └──────────────────────────┴───────────────┴────time is up──────────▲                          ▲
-//      └── from any state: a failure ──▶ failing, or a kill ──▶ killed ──── no step and no commit is under way ────────┘
+//   running ──▶ draining ──▶ drained ──▶ ending ──▶ closing ──▶ lastCommit ──▶ ended
+//   any of them ──▶ failing or killed ──▶ ended
 //
 // A commit begins as soon as there is something to commit and none is under way. So a lone record waits for nothing,
 // and under load all that is done during one commit shares the next.

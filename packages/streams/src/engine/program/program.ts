@@ -117,7 +117,10 @@ export interface Input {
   /** The next record, if it has been fetched. An input that is not taken from is not fetched further. */
   peek(): RawRecord | undefined
   take(): RawRecord | undefined
-  /** The batch of the next record, if an idempotent producer has written it to a trimmed input outside a transaction. */
+  /**
+   * The batch of the next record, if an idempotent producer has written it to a trimmed input outside a
+   * transaction.
+   */
   readonly producerBatch: ProducerBatch | undefined
   /** Whether all records before this offset are taken. If not, the task is woken when that may have changed. */
   hasReached(offset: bigint): boolean

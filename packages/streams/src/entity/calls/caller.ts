@@ -253,7 +253,7 @@ export class Caller implements Sender {
       return
     }
     const hint = isSent
-      ? `It may still be handled. Does a process run '${kind.name}'?`
+      ? `It may still be handled. Does a process run '${kind.name}'? If so, the entity may be busy or blocked.`
       : 'It was not sent, as the cluster has not answered.'
     const text = `${describe(request)} got no answer within ${timeoutMs} ms. ${hint}`
     this.#take(request.name)?.reject(

@@ -156,7 +156,8 @@ export class HandlerAsks {
     const { task, destinations, kind, openAsks } = this.#host
     const { target, name: reply } = request
     await destinations.prepareKind(target.kind)
-    // The state that it has seen, its place in the mailbox and its log must not be lost once another entity acts on them.
+    // The state that it has seen, its place in the mailbox and its log must not be lost once another
+    // entity acts on them.
     await new Promise<void>((resolve) =>
       task.afterCommit((outcome) => outcome === 'committed' && resolve()),
     )

@@ -41,7 +41,7 @@ export function followProbe(
 
 /** `cycle` has the entities that would wait for each other. */
 export function deadlockError(cycle: readonly string[]): ActorError {
-  const text = `The ask is refused, as these entities would wait for each other: ${cycle.join(' → ')}. Use a tell.`
+  const text = `The ask is refused, as these entities would wait for each other: ${cycle.join(' → ')}.`
   return new ActorError('ACTOR_DEADLOCK', text, { outcome: 'not-written' })
 }
 

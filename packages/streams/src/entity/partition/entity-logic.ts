@@ -1,7 +1,7 @@
 // The entities of one partition. This file puts the parts together, gives each its turn, and stores their figures.
 //
-//   inbox, timers ──▶ intake ──▶ admission ──▶ mailbox ──▶ dispatcher ──▶ attempts ──▶ results: state, tells, records,
-//                                                 ▲            │             │         timers and the reply, all at once
+//   inbox, timers ──▶ intake ──▶ admission ──▶ mailbox ──▶ dispatcher ──▶ attempts ──▶ results
+//                                                 ▲            │             │
 //                                                 └──────── failures ◀───────┘──▶ dead letter
 
 import { randomId } from '../../cluster/thread-client.ts'

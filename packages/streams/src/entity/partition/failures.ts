@@ -59,7 +59,8 @@ export class Failures {
 
   /**
    * For an error before the handler is called: it is held if other code would not have it, and otherwise given up.
-   * `isOfMessage`: the cause is the message, which is given up after `waitForHandler`. A state is waited for without end.
+   * `isOfMessage`: the cause is the message, which is given up after `waitForHandler`. A state is waited
+   * for without end.
    */
   holdOrGiveUp(mailbox: Mailbox, name: string, cause: unknown, isOfMessage: boolean): void {
     const { task, settings, holds } = this.#parts

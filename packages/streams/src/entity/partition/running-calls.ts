@@ -1,5 +1,6 @@
 // The async attempts of one partition, from their first `await` until their outcome is applied, and when a stop has
-// waited for them. An asker may be in another partition of the same stop, so a partition that has drained still answers.
+// waited for them. An asker may be in another partition of the same stop, so a partition that has drained
+// still answers.
 import type { Task } from '../../engine/program/program.ts'
 import type { HandlerCall } from '../handler/handler-call.ts'
 import type { Mailboxes } from '../mailbox/mailboxes.ts'

@@ -55,7 +55,9 @@ export class States {
     const initial = (): object => {
       const state = create()
       if (typeof state === 'object' && state !== null && !('then' in state)) return state
-      throw invalid(`'state' of ${owner} must return an object, such as { balance: 0 }.`)
+      throw invalid(
+        `'state' of ${owner} must return an object, such as { balance: 0 }, and cannot be async.`,
+      )
     }
     const state = initial()
     checkStorable(state, owner)

@@ -60,7 +60,10 @@ export function joinRecord(
   })
 }
 
-/** No partner in order can come for the records of this slot any more. Passes the first that has none to `unmatched`. */
+/**
+ * No partner in order can come for the records of this slot any more. Passes the first that has none to
+ * `unmatched`.
+ */
 export function closeJoined(
   keyed: KeyedSteps,
   context: StepContext,

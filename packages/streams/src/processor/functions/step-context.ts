@@ -175,7 +175,7 @@ export class StepContext extends TimerContext implements Cause {
     if (timers !== undefined && this.step !== undefined && this.step.kind !== 'keyBy')
       return [timers, this.step.key]
     throw invalid(
-      "Timers need handlers in 'on', and are set while 'process' or such a handler runs.",
+      "Timers need a processor with handlers in 'on' and without 'window', and are set while 'process' or such a handler runs.",
     )
   }
 

@@ -1,7 +1,8 @@
 // Runs the steps of a partition so that a failure stays with its key.
 //
 // A state is changed in place, and serialized only when many steps are settled together. So after a failure its key is
-// rolled back to the store, with all that it has sent since, and its records since then are blocked. A blocked key settles
+// rolled back to the store, with all that it has sent since, and its records since then are blocked. A
+// blocked key settles
 // after each step, which finds the step that fails, and repeats only that one from then on.
 import { warn } from '../../cluster/thread-client.ts'
 import { holdReasonOf } from '../../handlers/holds.ts'

@@ -74,6 +74,8 @@ export class TableReader {
   /** Decodes anew each time, so that the caller may change the value. */
   get(key: unknown, time: number): unknown {
     const { topic } = this.settings
+    if (key instanceof Promise)
+      throw invalid('get() was given a promise as its key. Await it first.')
     const bytes = key === null || key === undefined ? null : topic.key.encode(key)
     const value = bytes === null ? undefined : this.#versions.get(latin1(bytes), time)
     if (value !== undefined) return topic.value.decode(bytesOf(value))
