@@ -9,12 +9,14 @@ COPY --from=build /checkout/actorlog-*.tgz /tmp/
 RUN npm install --global /tmp/actorlog-*.tgz \
   && npm cache clean --force \
   && rm /tmp/actorlog-*.tgz \
+  && actorlog generate kafka-scripts /usr/bin /opt/kafka/bin /opt/bitnami/kafka/bin \
   && install -d -o node -g node /var/lib/actorlog /var/lib/kafka/data
+COPY packages/actorlog/docker/actorlog-entrypoint /usr/local/bin/
 # The user `node`. Kubernetes can check runAsNonRoot only against a number.
 USER 1000:1000
 ENV ACTORLOG_HOME=/var/lib/actorlog
 VOLUME /var/lib/actorlog
 EXPOSE 9092-9094 9080
 HEALTHCHECK --interval=5s --timeout=10s --start-period=5m CMD ["actorlog", "wait", "ready", "--timeout", "5s"]
-ENTRYPOINT ["actorlog"]
+ENTRYPOINT ["sh", "/usr/local/bin/actorlog-entrypoint"]
 CMD ["start", "--host", "0.0.0.0", "--console-host", "0.0.0.0"]

@@ -2,7 +2,9 @@
 
 import { tlsClientSockets } from '@actorlog/node-ports'
 import type { Address } from '@actorlog/ports'
+import type { Api } from '@actorlog/protocol'
 import type { Admin } from './admin/admin.ts'
+import { callsFor } from './admin/calls.ts'
 import { KafkaAdmin } from './admin/kafka-admin.ts'
 import {
   type Bootstrap,
@@ -101,6 +103,11 @@ export class Client implements AsyncDisposable {
   /** The client's clock, timers and randomness, for code that builds on it and must run in a simulation too. */
   get doors(): ClientDoors {
     return this.#cluster.doors
+  }
+
+  /** Sends a request for which `admin` has no method, to any broker. @internal */
+  request<Q, QI, R, RI>(api: Api<Q, QI, R, RI>, request: QI): Promise<R> {
+    return callsFor(this.#cluster, {}).any(api, () => request)
   }
 
   /** Reports an event of code that builds on the client, like the client's own: to `onEvent`, or as a warning. */

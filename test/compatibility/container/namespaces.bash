@@ -4,14 +4,18 @@ root=$1 folder=$2 bin=${3:-$2/bin} compose=${4:-$1/examples/compose/compose.yaml
 docker=$root/packages/actorlog/docker
 mkdir "$folder/bin"
 ln -s "$root/packages/actorlog/bin/actorlog.js" "$folder/bin/actorlog"
-export PATH=$bin:$PATH ACTORLOG_HOME=$folder/volume
+export PATH=$bin:$PATH:$folder/image/usr/bin ACTORLOG_HOME=$folder/volume
+# The Dockerfile's line for Kafka's scripts, below a folder of our own.
+read -ra scripts < <(grep -o 'actorlog generate [^\]*' "$docker/Dockerfile" | sed "s| /| $folder/image/|g")
+"${scripts[@]}"
 ip link set lo up
 ip address add 10.9.0.2/32 dev lo
 printf '127.0.0.1 localhost\n10.9.0.2 kafka\n' >"$folder/hosts"
 mount --bind "$folder/hosts" /etc/hosts
 
-words_of() { sed -n "s/^$1[^[]*//p" "$docker/Dockerfile" | tr -d '[]",'; }
+words_of() { sed -n "s/^$1[^[]*//p" "$docker/Dockerfile" | tr -d '[]",' | sed "s|/usr/local/bin|$docker|"; }
 read -ra entry <<<"$(words_of ENTRYPOINT) $(words_of CMD)"
+read -ra entrypoint <<<"$(words_of ENTRYPOINT)"
 read -ra health <<<"$(words_of HEALTHCHECK)"
 mapfile -t variables < <(sed -n 's/^ *\(KAFKA_[A-Z_]*\): /\1=/p' "$compose")
 compose_words() { sed -n "s/^ *$1[^[]*//p" "$compose" | tr -d '[]",'; }
@@ -42,6 +46,10 @@ say 'the container becomes healthy' up "${variables[@]}" "${entry[@]}"
 say 'the command is PID 1' is_first
 say "the Compose file's health check passes" inside "${compose_health[@]}"
 say 'its service app finds the topic' "${app[@]}"
+say "a health check with Kafka's script passes" inside "$folder/image/opt/bitnami/kafka/bin/kafka-broker-api-versions.sh" \
+  --bootstrap-server localhost:9092
+say "a service seeds with Kafka's scripts, in a shell" "${entrypoint[@]}" bash -c \
+  'kafka-topics --bootstrap-server kafka:19092 --create --topic seeded | grep -x "Created topic seeded."'
 say 'another service writes' timeout 30 kcat -b kafka:19092 -P -t orders <<<kept
 say 'a program on the host reads' has_record localhost:9092
 say "/ready answers at the service's name" status_is 200 /ready

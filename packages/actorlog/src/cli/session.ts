@@ -92,6 +92,8 @@ type Connect = (options: NonNullable<Parameters<typeof Client.connect>[1]>) => P
 interface SessionOptions {
   /** How long to try Kafka's default port if no cluster is known. */
   readonly guessMs?: number
+  /** How long to try the addresses that are known. */
+  readonly connectMs?: number
   /** The command watches the cutoff itself, and gets a moment to finish its requests. */
   readonly endsItself?: boolean
 }
@@ -104,12 +106,12 @@ export async function withClient<T>(
   io: Io,
   globals: Globals,
   use: (client: Client, cutoff: Cutoff, run: RunFile | undefined, connect: Connect) => Promise<T>,
-  { guessMs = GUESS_MS, endsItself = false }: SessionOptions = {},
+  { guessMs = GUESS_MS, connectMs = CONNECT_MS, endsItself = false }: SessionOptions = {},
 ): Promise<T> {
   const { Client, ActorlogError } = await import('@actorlog/client')
   const settings = await settingsFor(io, globals)
   const { bootstrap } = settings
-  const timeout = Math.min(globals.timeoutMs, bootstrap === undefined ? guessMs : CONNECT_MS)
+  const timeout = Math.min(globals.timeoutMs, bootstrap === undefined ? guessMs : connectMs)
   return await withCutoff(io, globals.limitMs, async (cutoff) => {
     const options = {
       clientId: 'actorlog-cli',

@@ -132,6 +132,8 @@ export interface ConfigDescription {
   readonly sensitive: boolean
   /** Why an actorlog broker ignores the setting. It is absent if the setting has an effect. */
   readonly withoutEffect?: string
+  /** With the option `synonyms`: the settings that give it a value, the strongest first. @internal */
+  readonly synonyms?: readonly Pick<ConfigDescription, 'name' | 'value' | 'source'>[]
 }
 
 /** The owner of some settings. For a broker `name` is its id, or empty for the defaults of all brokers. */
@@ -411,6 +413,11 @@ export interface Admin extends SecurityAdmin, TransactionAdmin {
   describeCluster(options?: CallOptions): Promise<ClusterDescription>
   /** Returns the settings of a topic, a broker or a group, and where each value comes from. */
   describeConfigs(resource: ConfigResource, options?: CallOptions): Promise<ConfigDescription[]>
+  /** @internal */
+  describeConfigs(
+    resource: ConfigResource,
+    options: CallOptions & { readonly synonyms: boolean },
+  ): Promise<ConfigDescription[]>
   /**
    * Changes settings of a topic, a broker or a group. It applies all changes or none; the error INVALID_CONFIG says
    * what is wrong.

@@ -29,6 +29,7 @@ export async function describeConfigs(
   calls: Calls,
   resource: ConfigResource,
   names: readonly string[] | null = null,
+  includeSynonyms = false,
 ): Promise<ConfigDescription[]> {
   const request = () => ({
     resources: [
@@ -39,6 +40,7 @@ export async function describeConfigs(
       },
     ],
     includeDocumentation: true,
+    includeSynonyms,
   })
   const broker = brokerOf(resource)
   const answer =
@@ -49,18 +51,25 @@ export async function describeConfigs(
   if (result === undefined) return []
   expectNone(result.errorCode, askedOf(resource), result.errorMessage)
   return result.configs.map(
-    ({ name, value, configSource, readOnly, isSensitive, documentation }) => {
+    ({ name, value, configSource, readOnly, isSensitive, documentation, synonyms }) => {
       const withoutEffect = ignoredNoteOf(documentation)
       return {
         name,
         value,
-        source: configSources[configSource] ?? 'UNKNOWN',
+        source: sourceName(configSource),
         readOnly,
         sensitive: isSensitive,
         ...(withoutEffect === undefined ? {} : { withoutEffect }),
+        ...(includeSynonyms && {
+          synonyms: synonyms.map((it) => ({ ...it, source: sourceName(it.source) })),
+        }),
       }
     },
   )
+}
+
+function sourceName(source: number): string {
+  return configSources[source] ?? 'UNKNOWN'
 }
 
 /** Changes settings of one resource, all or none; other settings are unaffected. */

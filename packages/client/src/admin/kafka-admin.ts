@@ -144,9 +144,10 @@ export class KafkaAdmin extends KafkaSecurityAdmin implements Admin {
 
   async describeConfigs(
     resource: ConfigResource,
-    options: CallOptions = {},
+    options: CallOptions & { readonly synonyms?: boolean } = {},
   ): Promise<ConfigDescription[]> {
-    return await describeConfigs(this.#calls(options), resource)
+    const calls = this.#calls(options, { synonyms: true })
+    return await describeConfigs(calls, resource, null, options.synonyms)
   }
 
   async alterConfigs(

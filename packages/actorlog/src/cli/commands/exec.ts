@@ -2,6 +2,7 @@
 
 import { finished } from 'node:stream/promises'
 import { ProcessGroup } from '@actorlog/live-chaos/chaos-run/process-group'
+import { isEnabled, type LogLine } from '@actorlog/telemetry'
 import type { Command } from 'commander'
 import { usageError } from '../../library/command-error.ts'
 import { exitCodes } from '../../library/exit-codes.ts'
@@ -11,6 +12,8 @@ import { plural } from '../../library/output/plural.ts'
 import { printable } from '../../library/output/printable.ts'
 import { warner, warnLoudly } from '../../library/output/warning.ts'
 import { command } from '../globals.ts'
+import { temporaryScripts } from '../kafka-scripts/script-files.ts'
+import { plainLogText } from '../output/log-text.ts'
 import { variableNames, withEnvFlag } from '../start/address-variables.ts'
 import { type FlagDefaults, withClusterFlags } from '../start/cluster-flags.ts'
 import { httpOptions } from '../start/console-flags.ts'
@@ -31,6 +34,7 @@ export function execCommand(io: Io, exit: (code: number) => void): Command {
   return withClusterFlags(exec, DEFAULTS)
     .option('--console-port <port>', 'serve the web console, on this port or auto')
     .option('--no-console', 'serve only the HTTP API on that port')
+    .option('--broker-warnings', "print the brokers' warnings and errors on stderr")
     .option('--no-color', 'disable colors')
     .option('-q, --quiet', 'print nothing but the output of the command')
     .action(async (words: string[], flags: Record<string, unknown>) => {
@@ -71,7 +75,11 @@ async function execute(
   })
   await expectFreePorts(options, 'exec')
   warnLoudly(io, { json: false }, options.warnings)
-  await using cluster = await startInProcess({ ...options, http })
+  const onLog = (line: LogLine): void => {
+    if (flags['brokerWarnings'] === true && isEnabled(line.level, 'warn'))
+      io.stderr.write(plainLogText(line))
+  }
+  await using cluster = await startInProcess({ ...options, http }, onLog)
   if (io.interrupted.aborted) return exitCodes.interrupted
   const { bootstrapServers } = cluster
   const place = options.folder === undefined ? 'memory' : printable(options.folder)
@@ -89,7 +97,8 @@ async function execute(
   const isForeground = io.stdin.isTTY === true
   // The name would win over the addresses, and send a `topic delete` of the command to another cluster.
   const { ACTORLOG_NAME: _, ...inherited } = io.env
-  const env = { ...inherited, ...cluster.env, ...addresses }
+  using scripts = temporaryScripts(inherited, warn)
+  const env = { ...inherited, ...scripts.env, ...cluster.env, ...addresses }
   const running = await ProcessGroup.start(words, { env, stdio: 'inherit', isForeground })
   // A terminal sends Ctrl-C to the command too, which may use it for something else than ending.
   const stop = (): void => void running.stop(STOP_GRACE_MS)

@@ -1,7 +1,8 @@
-// `actorlog generate`: files for Prometheus and Grafana. They are JSON, which Prometheus reads as YAML.
+// `actorlog generate`: files for other programs. Those for Prometheus are JSON, which it reads as YAML.
 
 import type { Command } from 'commander'
 import type { Io } from '../../library/io.ts'
+import { warner } from '../../library/output/warning.ts'
 import {
   alertRules,
   grafanaDashboard,
@@ -9,6 +10,7 @@ import {
 } from '../../server/metrics/monitoring-files.ts'
 import { expectControl } from '../control/find-control.ts'
 import { command, globalsOf, withGlobals } from '../globals.ts'
+import { writeScripts } from '../kafka-scripts/script-files.ts'
 import { completionCommand } from './completion.ts'
 
 export function generateCommand(io: Io): Command {
@@ -22,11 +24,22 @@ export function generateCommand(io: Io): Command {
     const { control } = await expectControl(io, globalsOf(options))
     print(scrapeConfiguration(`127.0.0.1:${control.port}`))
   })
-  const generate = command('generate', 'print a file: prometheus, alerts, grafana, completion')
+  const generate = command(
+    'generate',
+    'make files: prometheus, alerts, grafana, completion, kafka-scripts',
+  )
   return generate
     .action(() => generate.help())
     .addCommand(prometheus)
     .addCommand(command('alerts', "Prometheus' alert rules").action(() => print(alertRules())))
     .addCommand(command('grafana', 'a dashboard').action(() => print(grafanaDashboard())))
     .addCommand(completionCommand(io))
+    .addCommand(
+      command('kafka-scripts', "write kafka-topics.sh and Kafka's other scripts into folders")
+        .argument('<folder...>')
+        .action((folders: string[]) => {
+          const warn = warner(io, { json: false, quiet: false })
+          for (const folder of folders) writeScripts(folder, warn)
+        }),
+    )
 }

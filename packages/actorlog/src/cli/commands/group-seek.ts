@@ -99,7 +99,10 @@ export function groupSeekCommand(io: Io): Command {
 }
 
 /** Undefined: the topics in which the group has committed offsets. */
-function chosenBy({ topics, topic, partitions }: Options, goal: Goal): Chosen | undefined {
+export function chosenBy(
+  { topics, topic, partitions }: Pick<Options, 'topics' | 'topic' | 'partitions'>,
+  goal: Goal,
+): Chosen | undefined {
   const words = [...(topics?.split(',') ?? []), ...topic]
   const chosen = new Map<string, number[] | undefined>()
   const add = (name: string, numbers: readonly number[] | undefined): void => {
@@ -125,7 +128,7 @@ function numbersIn(list: string | undefined): number[] | undefined {
 }
 
 /** The chosen partitions, or those with committed offsets; `only` limits every topic. */
-async function placesOf(
+export async function placesOf(
   admin: Admin,
   group: string,
   {
@@ -173,7 +176,7 @@ function unlessMissing(error: { readonly code?: string }): GroupDescription[] {
 }
 
 /** Clamps each target to the start and end of its log. */
-async function seeksOf(
+export async function seeksOf(
   admin: Admin,
   places: readonly Place[],
   goal: Goal,

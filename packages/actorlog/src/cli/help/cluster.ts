@@ -39,6 +39,7 @@ export const clusterHelp: HelpSection = {
       ],
       notes: [
         'The cluster uses memory and free ports, unless the options say otherwise. The exit code is that of the command, or 127 if the command is not found.',
+        "The command finds `kafka-topics.sh` and five more of Kafka's scripts on its path. `actorlog kafka-topics --help` lists the flags of one.",
       ],
     },
     stop: { examples: ['actorlog stop', 'actorlog stop --name demo'] },
@@ -79,6 +80,12 @@ export const clusterHelp: HelpSection = {
     'generate prometheus': { examples: ['actorlog generate prometheus > prometheus.yml'] },
     'generate alerts': { examples: ['actorlog generate alerts > alerts.yml'] },
     'generate grafana': { examples: ['actorlog generate grafana > dashboard.json'] },
+    'generate kafka-scripts': {
+      examples: ['actorlog generate kafka-scripts ./bin'],
+      notes: [
+        'They are the scripts that `exec` puts on the path, and they run this installation of actorlog. A file that exists is kept.',
+      ],
+    },
     'generate completion': {
       examples: ['source <(actorlog generate completion zsh)'],
       notes: completionNotes,

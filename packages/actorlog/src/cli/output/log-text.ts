@@ -13,6 +13,11 @@ export function logText(line: LogLine, io: Io, globals: Globals): string {
   if (!isEnabled(line.level, least)) return ''
   if (globals.json || io.stderr.isTTY !== true)
     return `${printableJson(formatLogLine(line, 'json'))}\n`
+  return plainLogText(line)
+}
+
+/** One line for people, with its line end. */
+export function plainLogText(line: LogLine): string {
   // Convert to local time, like all other times on the screen.
   const offsetMs = new Date(line.timestamp).getTimezoneOffset() * minuteMs
   return `${printable(formatLogLine({ ...line, timestamp: line.timestamp - offsetMs }, 'text'))}\n`

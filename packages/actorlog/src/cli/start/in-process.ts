@@ -2,6 +2,7 @@
 
 import { readFileSync } from 'node:fs'
 import { type ClusterOptions as BrokerOptions, syncProperties } from '@actorlog/broker'
+import type { LogLine } from '@actorlog/telemetry'
 import { Cluster } from '../../library/cluster/cluster.ts'
 import type { SecuredOptions } from '../../library/cluster/listener-options.ts'
 import { createAtStart } from './provision.ts'
@@ -9,6 +10,7 @@ import type { HttpOptions, StartOptions } from './start-options.ts'
 
 export function startInProcess(
   options: StartOptions & { readonly http: HttpOptions },
+  onLog?: (line: LogLine) => void,
 ): Promise<Cluster> {
   const { brokers, threadsPerBroker = 1, racks, folder, http, schemaRegistryPorts } = options
   return Cluster.start(
@@ -27,6 +29,7 @@ export function startInProcess(
       secure: (plain) => asForStart(plain, options),
       schemas: options.provision?.schemas,
       httpHost: http.host,
+      onLog,
       prepare: (admin) => createAtStart(admin, options),
     },
   )

@@ -23,6 +23,7 @@ import {
   callOptionNames,
   refuseUnknownOptions,
 } from '@actorlog/client'
+import type { LogLine } from '@actorlog/telemetry'
 import { type ClientVariables, clientVariables } from '../listeners/client-variables.ts'
 import { ownConnection } from '../listeners/own-client.ts'
 import type { OwnRegistry } from '../schemas/own-registry.ts'
@@ -61,6 +62,8 @@ interface CommandOptions extends Pick<LocalClusterOptions, 'wrapSockets'> {
   readonly httpHost?: string | undefined
   /** All brokers know what it has created when the start resolves. It runs again after each reset. */
   readonly prepare?: (admin: Admin) => Promise<void>
+  /** Gets the brokers' log lines from the moment that they serve. */
+  readonly onLog?: ((line: LogLine) => void) | undefined
   /** They are registered when the start resolves. */
   readonly schemas?: readonly ProvidedSchema[] | undefined
 }
@@ -122,6 +125,7 @@ export class Cluster extends ConnectedCluster {
     try {
       options.signal?.throwIfAborted()
       const { brokers } = started
+      if (command?.onLog !== undefined) brokers.onLog(command.onLog)
       if (options.storage === 'durable') {
         warnOfSettings(unenforcedWarnings(await brokers.statuses(), brokers.listeners))
         warnOfSettings(nodeIdWarnings(started.startOptions.properties, brokers.brokers))

@@ -7,12 +7,14 @@ import { clusterRoutes } from './cluster.ts'
 import { consoleRoutes } from './console.ts'
 import { faultRoutes } from './faults.ts'
 import { monitoringRoutes } from './monitoring.ts'
+import { topicRoutes } from './topics.ts'
 
 export const routes: readonly Route[] = [
   // The cluster as a whole.
   ...clusterRoutes,
   ...monitoringRoutes,
   ...brokerRoutes,
+  ...topicRoutes,
   ...actorRoutes,
   ...faultRoutes,
   ...consoleRoutes,

@@ -1,0 +1,36 @@
+// `kafka-broker-api-versions`: the API versions of each broker. Compose files use it as a health check.
+
+import type { ApiVersionRange } from '@actorlog/client'
+import { API_KEYS, type ApiKey } from '@actorlog/protocol'
+import { connected, print, type Script } from './script.ts'
+
+/** Unlike the other tools, Kafka's does not wait for a broker that is not there. */
+const CONNECT_MS = 5_000
+
+export const brokerApiVersions: Script = {
+  flags: { switches: [], valued: [] },
+  run: (call) =>
+    connected(
+      call,
+      async ({ admin }) => {
+        for (const { id, host, port, rack } of (await admin.describeCluster()).brokers) {
+          const ranges = await admin.apiVersions(id)
+          const lines = API_KEYS.flatMap((api) => {
+            const range = ranges.find(({ apiKey }) => apiKey === api.key)
+            const isShown =
+              range !== undefined || (api.listeners.includes('broker') && api.advertised)
+            return isShown ? [`\t${api.name}(${api.key}): ${versionsOf(api, range)}`] : []
+          })
+          const broker = `${host}:${port} (id: ${id} rack: ${rack} isFenced: false)`
+          print(call, `${broker} -> (`, lines.join(',\n'), ')')
+        }
+      },
+      { connectMs: CONNECT_MS },
+    ),
+}
+
+function versionsOf({ versions }: ApiKey, range: ApiVersionRange | undefined): string {
+  if (range === undefined) return 'UNSUPPORTED'
+  const { minVersion: min, maxVersion: max } = range
+  return `${min === max ? min : `${min} to ${max}`} [usable: ${Math.min(max, versions[1])}]`
+}

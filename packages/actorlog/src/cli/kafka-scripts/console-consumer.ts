@@ -1,0 +1,194 @@
+// `kafka-console-consumer`: prints records until --max-messages, --timeout-ms or a signal.
+
+import { ActorlogError, type Client, type ConsumerOptions } from '@actorlog/client'
+import { startTimer } from '@actorlog/node-ports'
+import { errorCodes } from '@actorlog/protocol'
+import { metadataApi } from '@actorlog/protocol/client/03-metadata'
+import { usageError } from '../../library/command-error.ts'
+import { written } from '../../library/io.ts'
+import { exactTimestamp, type RawConsumedRecord } from '../../library/records/record-line.ts'
+import { readClientProperties } from '../connection/properties-file.ts'
+import type { Cutoff } from '../cutoff.ts'
+import type { Flags } from './flags.ts'
+import {
+  type Call,
+  connected,
+  formatProperties,
+  namePattern,
+  printDeprecations,
+  type Script,
+} from './script.ts'
+
+const FOREVER_MS = 2 ** 31 - 1
+const TOPIC_POLL_MS = 100
+const RENAMED = {
+  'consumer-property': 'command-property',
+  'consumer.config': 'command-config',
+  property: 'formatter-property',
+}
+/** The client properties that decide what is read, which the other commands take only as flags. */
+const READING = ['group.id', 'group.protocol', 'auto.offset.reset', 'enable.auto.commit']
+
+/** What to read, and how to print it. */
+interface Job {
+  readonly options: ConsumerOptions<string | RegExp>
+  readonly limit: number
+  readonly idleMs: number
+  readonly format: (record: RawConsumedRecord) => Uint8Array
+}
+
+export const consoleConsumer: Script = {
+  flags: {
+    switches: ['from-beginning'],
+    valued: [
+      ...['topic', 'include', 'whitelist', 'group', 'partition', 'offset', 'isolation-level'],
+      ...['max-messages', 'timeout-ms', 'command-property', 'formatter-property'],
+      ...Object.keys(RENAMED),
+    ],
+    refused: ['formatter'],
+  },
+  async run(call) {
+    const { flags, io, warn } = call
+    const file = flags.one('command-config', 'consumer.config')
+    const properties = new Map([
+      ...(file === undefined ? [] : readClientProperties(file, warn)),
+      ...flags.pairs('command-property', 'consumer-property'),
+    ])
+    const isolation = flags.one('isolation-level')
+    if (isolation !== undefined) properties.set('isolation.level', isolation)
+    const unlessNegative = (it = -1): number | undefined => (it < 0 ? undefined : it)
+    const job = {
+      options: optionsOf(flags, properties),
+      limit: unlessNegative(flags.number('max-messages', -1)) ?? Number.POSITIVE_INFINITY,
+      idleMs: unlessNegative(flags.number('timeout-ms', -1)) ?? FOREVER_MS,
+      format: formatter(call),
+    }
+    for (const name of READING) properties.delete(name)
+    printDeprecations(call, 'Option', RENAMED)
+    const printed = { count: 0 }
+    try {
+      const connection = { file: '', properties, connectMs: job.idleMs, endsItself: true }
+      await connected(
+        call,
+        (client, cutoff) => read(call, client, cutoff, job, printed),
+        connection,
+      )
+    } catch (error) {
+      // Kafka's tool ends with 0 at any error of its consumer.
+      if (!(error instanceof ActorlogError) || error.code === 'INVALID_ARGUMENT') throw error
+      warn(`${error.message} (${error.code})`)
+    }
+    io.stderr.write(`Processed a total of ${printed.count} messages\n`)
+  },
+}
+
+function optionsOf(flags: Flags, properties: ReadonlyMap<string, string>): Job['options'] {
+  const topic = flags.one('topic')
+  const include = flags.one('include', 'whitelist')
+  if ((topic === undefined) === (include === undefined))
+    throw usageError('exactly one of --topic, --include is required')
+  const topics = topic ?? namePattern(include ?? '')
+  const group = flags.one('group') ?? properties.get('group.id')
+  if (group !== (properties.get('group.id') ?? group))
+    throw usageError('--group and the property group.id differ')
+  const reset = properties.get('auto.offset.reset')
+  const fromBeginning = flags.has('from-beginning')
+  const from = fromBeginning || reset === 'earliest' ? 'earliest' : 'latest'
+  if ((reset ?? from) !== from)
+    throw usageError(`auto.offset.reset=${reset} cannot be used here, only ${from}`)
+  const partition = flags.number('partition', 0)
+  const offset = flags.one('offset')?.toLowerCase()
+  if (offset !== undefined && (partition === undefined || fromBeginning))
+    throw usageError('--offset needs --partition, and replaces --from-beginning')
+  if (partition !== undefined) {
+    if ((group ?? include) !== undefined)
+      throw usageError('--partition cannot be used with --group or --include')
+    return { topics, partitions: [partition], from: offset === undefined ? from : startOf(offset) }
+  }
+  if (group === undefined) return { topics, from }
+  const groupProtocol = /^consumer$/i.test(properties.get('group.protocol') ?? '')
+    ? 'consumer'
+    : 'classic'
+  const commit = properties.get('enable.auto.commit') === 'false' ? 'manual' : 'auto'
+  return { topics, from, group, groupProtocol, commit }
+}
+
+function startOf(offset: string): 'earliest' | 'latest' | bigint {
+  if (offset === 'earliest' || offset === 'latest') return offset
+  if (/^\d{1,15}$/.test(offset)) return BigInt(offset)
+  throw usageError(`--offset must be earliest, latest or a number, not '${offset}'`)
+}
+
+async function read(
+  { io, warn }: Call,
+  client: Client,
+  cutoff: Cutoff,
+  { options, limit, idleMs, format }: Job,
+  printed: { count: number },
+): Promise<void> {
+  if (limit === 0) return
+  const stop = new AbortController()
+  cutoff.onReached(() => stop.abort())
+  const watchIdle = (): (() => void) =>
+    startTimer(idleMs, () => {
+      warn(`no record within ${idleMs} ms (TimeoutException)`)
+      stop.abort()
+    })
+  let cancelIdle = watchIdle()
+  try {
+    const { topics } = options
+    while (typeof topics === 'string' && (await isMissing(client, topics))) {
+      if (stop.signal.aborted) return
+      await cutoff.pause(TOPIC_POLL_MS)
+    }
+    if (stop.signal.aborted) return
+    await using consumer = client.consumer({ ...options, signal: stop.signal })
+    for await (const record of consumer) {
+      // This record is not printed, but asking for it has marked the previous one as done.
+      if (printed.count === limit) break
+      cancelIdle()
+      await written(io.stdout, format(record))
+      printed.count += 1
+      if (printed.count === limit) setImmediate(() => stop.abort())
+      else cancelIdle = watchIdle()
+    }
+  } finally {
+    cancelIdle()
+  }
+}
+
+/** Asks as Java's consumer does, so that the brokers create the topic if their settings allow it. */
+async function isMissing(client: Client, name: string): Promise<boolean> {
+  const request = { topics: [{ name }], allowAutoTopicCreation: true }
+  const errorCode = (await client.request(metadataApi, request)).topics[0]?.errorCode
+  const { UNKNOWN_TOPIC_OR_PARTITION, LEADER_NOT_AVAILABLE } = errorCodes
+  return errorCode === UNKNOWN_TOPIC_OR_PARTITION || errorCode === LEADER_NOT_AVAILABLE
+}
+
+function formatter(call: Call): Job['format'] {
+  const { text, isOn } = formatProperties(call, 'formatter-property', [
+    ...['timestamp', 'partition', 'offset', 'headers', 'key', 'value'].map((it) => `print.${it}`),
+    ...['key.separator', 'line.separator', 'headers.separator', 'null.literal'],
+  ])
+  type Part = string | Uint8Array | null
+  const bytesOf = (part: Part): Buffer => Buffer.from(part ?? text('null.literal') ?? 'null')
+  const joined = (parts: readonly Part[], separator: string): Buffer =>
+    Buffer.concat(parts.flatMap((part, at) => (at === 0 ? [part] : [separator, part])).map(bytesOf))
+  const fields: Readonly<Record<string, (record: RawConsumedRecord) => Part>> = {
+    timestamp: (it) => `${it.timestampType ?? 'CreateTime'}:${exactTimestamp(it)}`,
+    partition: (it) => `Partition:${it.partition}`,
+    offset: (it) => `Offset:${it.offset}`,
+    headers: ({ headers }) => {
+      const pairs = [...headers].map((pair) => joined(pair, ':'))
+      return pairs.length === 0 ? 'NO_HEADERS' : joined(pairs, text('headers.separator') ?? ',')
+    },
+    key: (it) => it.key,
+    value: (it) => it.value,
+  }
+  const shown = Object.entries(fields).filter(([name]) => isOn(`print.${name}`, name === 'value'))
+  const end = shown.length === 0 ? '' : (text('line.separator') ?? '\n')
+  return (record) => {
+    const parts = shown.map(([, field]) => field(record))
+    return joined([joined(parts, text('key.separator') ?? '\t'), end], '')
+  }
+}

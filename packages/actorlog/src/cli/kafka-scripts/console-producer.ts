@@ -1,0 +1,120 @@
+// `kafka-console-producer`: sends each line of stdin as a record.
+
+import { usageError } from '../../library/command-error.ts'
+import type { RecordToSend } from '../../library/records/record-line.ts'
+import { splitLines } from '../input/split.ts'
+import {
+  type Call,
+  connected,
+  formatProperties,
+  messageOf,
+  printDeprecations,
+  type Script,
+} from './script.ts'
+
+/** Reading waits for the acknowledgements at this many records, or bytes. */
+const UNACKNOWLEDGED_MAX = 10_000
+const UNACKNOWLEDGED_BYTES_MAX = 8 * 1024 * 1024
+
+/** The flags that stand for one client property each. */
+const PROPERTY_FLAGS = {
+  'request-required-acks': 'acks',
+  'request-timeout-ms': 'request.timeout.ms',
+  'batch-size': 'batch.size',
+  timeout: 'linger.ms',
+}
+const RENAMED = {
+  'producer-property': 'command-property',
+  'producer.config': 'command-config',
+  property: 'reader-property',
+}
+
+export const consoleProducer: Script = {
+  flags: {
+    switches: ['sync'],
+    valued: [
+      ...['topic', 'broker-list', 'command-property', 'reader-property'],
+      ...Object.keys({ ...PROPERTY_FLAGS, ...RENAMED }),
+    ],
+    optional: ['compression-codec'],
+  },
+  async run(call) {
+    const { flags, io, warn } = call
+    const topic = flags.required('topic')
+    const recordOf = lineReader(call)
+    printDeprecations(call, 'Warning:', RENAMED)
+    const properties = flags.pairs('command-property', 'producer-property')
+    for (const [flag, name] of Object.entries(PROPERTY_FLAGS)) {
+      const value = flags.one(flag)
+      if (value !== undefined) properties.set(name, value)
+    }
+    if (flags.has('compression-codec'))
+      properties.set('compression.type', flags.one('compression-codec') ?? 'gzip')
+    const file = flags.one('command-config', 'producer.config')
+    await connected(
+      call,
+      async (client, cutoff) => {
+        const producer = client.producer()
+        cutoff.onReached(() => io.stdin.destroy())
+        const pending: Promise<unknown>[] = []
+        let bytes = 0
+        let number = 0
+        try {
+          for await (const line of splitLines(io.stdin.map((chunk) => Buffer.from(chunk)))) {
+            number += 1
+            const failed = `line ${number} was not acknowledged by ${topic}`
+            const sent = producer.send(topic, recordOf(line.toString(), number))
+            // Only with --sync does Kafka's tool end at a record that fails.
+            if (flags.has('sync')) await sent
+            else pending.push(sent.catch((error) => warn(`${failed}: ${messageOf(error)}`)))
+            bytes += line.length
+            if (pending.length < UNACKNOWLEDGED_MAX && bytes < UNACKNOWLEDGED_BYTES_MAX) continue
+            await Promise.all(pending.splice(0))
+            bytes = 0
+          }
+        } catch (error) {
+          if (!cutoff.isReached) throw error
+        } finally {
+          await Promise.all(pending)
+        }
+      },
+      { file, properties, endsItself: true },
+    )
+  },
+}
+
+/** A line is `headers, delimiter, key, separator, value`, of which only the value is there by default. */
+function lineReader(call: Call): (line: string, number: number) => RecordToSend {
+  const { text, isOn } = formatProperties(call, 'reader-property', [
+    ...['parse.key', 'key.separator', 'null.marker', 'ignore.error'],
+    ...['parse.headers', 'headers.delimiter', 'headers.separator', 'headers.key.separator'],
+  ])
+  const bytesOf = (part: string | undefined): Buffer | null =>
+    part === undefined || part === text('null.marker') ? null : Buffer.from(part)
+  return (line, number) => {
+    /** What comes before the separator, and after it. */
+    const cut = (whole: string, separator: string, what: string): [string | undefined, string] => {
+      const at = whole.indexOf(separator)
+      if (at >= 0) return [whole.slice(0, at), whole.slice(at + separator.length)]
+      if (isOn('ignore.error')) return [undefined, whole]
+      throw usageError(`No ${what} found on line number ${number}: '${line}'`)
+    }
+    const [headers, rest] = isOn('parse.headers')
+      ? cut(line, text('headers.delimiter') ?? '\t', 'headers delimiter')
+      : [undefined, line]
+    const [key, value] = isOn('parse.key')
+      ? cut(rest, text('key.separator') ?? '\t', 'key separator')
+      : [undefined, rest]
+    const pairs = bytesOf(headers)
+      ? headers?.split(new RegExp(text('headers.separator') ?? ','))
+      : []
+    return {
+      key: bytesOf(key),
+      value: bytesOf(value),
+      headers: (pairs ?? []).map((pair) => {
+        const [name, its] = cut(pair, text('headers.key.separator') ?? ':', 'header key separator')
+        return name === undefined ? [pair, null] : [name, bytesOf(its)]
+      }),
+    }
+  }
+}

@@ -1,0 +1,65 @@
+// `actorlog kafka-topics …` and the like: runs one of Kafka's scripts, and ends with the exit code that it would have.
+
+import { usageError } from '../../library/command-error.ts'
+import { type Io, stylesFor } from '../../library/io.ts'
+import { warner } from '../../library/output/warning.ts'
+import { version } from '../../version.ts'
+import { errorText } from '../output/error-report.ts'
+import { type FlagNames, Flags } from './flags.ts'
+import { type Call, messageOf, print } from './script.ts'
+import { scriptTable } from './script-table.ts'
+
+/** The release whose tools these scripts are compared with. */
+const KAFKA_VERSION = '4.3.1'
+
+/** Every failure has the exit code 1, and a signal that of a JVM which it has ended. */
+export async function runScript(file: string, words: readonly string[], io: Io): Promise<number> {
+  const name = file.replace(/\.sh$/, '')
+  const script = await scriptTable.get(name)?.()
+  if (script === undefined) {
+    const known = [...scriptTable.keys()].join(', ')
+    throw usageError(`unknown command '${file}': of Kafka's scripts, actorlog has ${known}`)
+  }
+  const names = {
+    ...script.flags,
+    switches: [...script.flags.switches, 'help', 'version'],
+    valued: ['bootstrap-server', 'command-config', ...script.flags.valued],
+  }
+  let signalCode = 130
+  const terminated = (): void => {
+    signalCode = 143
+  }
+  process.once('SIGTERM', terminated)
+  const warn = warner(io, { json: false, quiet: false })
+  let call: Call | undefined
+  try {
+    call = { io, warn, flags: new Flags(name, names, words, warn) }
+    // Kafka's tools fail after printing their help.
+    if (words.length === 0 || call.flags.has('help')) {
+      io.stderr.write(helpOf(name, names))
+      return 1
+    }
+    const code = call.flags.has('version')
+      ? print(call, `${KAFKA_VERSION} (actorlog ${version})`)
+      : await script.run(call)
+    if (io.interrupted.aborted) return signalCode
+    return typeof code === 'number' ? code : 0
+  } catch (error) {
+    const isUsage = error instanceof Error && 'code' in error && error.code === 'USAGE'
+    if (call && script.failureText && !isUsage) print(call, script.failureText(messageOf(error)))
+    io.stderr.write(errorText(error, stylesFor(io.stderr, io.env), false))
+    return io.interrupted.aborted ? signalCode : 1
+  } finally {
+    process.off('SIGTERM', terminated)
+  }
+}
+
+function helpOf(name: string, { switches, valued, optional = [] }: FlagNames): string {
+  const flags = [
+    ...switches,
+    ...valued.map((flag) => `${flag} VALUE`),
+    ...optional.map((flag) => `${flag} [VALUE]`),
+  ]
+  const lines = flags.sort().map((flag) => `  --${flag}\n`)
+  return `actorlog's ${name} takes these flags of Apache Kafka's tool:\n${lines.join('')}`
+}

@@ -1,0 +1,128 @@
+// What Kafka's scripts have in common: how they connect, and how they print.
+
+import { lookup } from 'node:dns/promises'
+import { ActorlogError, type Client } from '@actorlog/client'
+import { usageError } from '../../library/command-error.ts'
+import type { Io } from '../../library/io.ts'
+import { printableLines } from '../../library/output/printable.ts'
+import type { Warn } from '../../library/output/warning.ts'
+import type { Cutoff } from '../cutoff.ts'
+import { globalsOf } from '../globals.ts'
+import { withClient } from '../session.ts'
+import type { FlagNames, Flags } from './flags.ts'
+
+/** Kafka's `default.api.timeout.ms`. Compose files rely on it to wait for a broker that is still starting. */
+export const API_TIMEOUT_MS = 60_000
+
+/** One run of a script. */
+export interface Call {
+  readonly io: Io
+  readonly flags: Flags
+  readonly warn: Warn
+}
+
+/** One of Kafka's scripts. */
+export interface Script {
+  /** Besides `--bootstrap-server`, `--command-config`, `--help` and `--version`. */
+  readonly flags: FlagNames
+  /** What the script would print on stdout for a failure. */
+  readonly failureText?: (message: string) => string
+  /** Resolves to the exit code, or to nothing for 0. */
+  run(call: Call): Promise<unknown>
+}
+
+interface Connection {
+  readonly file?: string | undefined
+  readonly properties?: ReadonlyMap<string, string>
+  readonly connectMs?: number | undefined
+  readonly endsItself?: boolean
+}
+
+/** Runs `use` with a client of the cluster that `--bootstrap-server` names. */
+export async function connected<T>(
+  { io, flags }: Call,
+  use: (client: Client, cutoff: Cutoff) => Promise<T>,
+  { file, properties, connectMs = API_TIMEOUT_MS, endsItself = false }: Connection = {},
+): Promise<T> {
+  const servers = flags.required('bootstrap-server', 'broker-list')
+  // Java's client ignores a listener's name before the address.
+  const brokers = servers.replace(/(^|,)\s*[\w.-]+:\/\//g, '$1')
+  await expectResolvable(brokers)
+  const globals = globalsOf({
+    brokers,
+    commandConfig: file ?? flags.one('command-config'),
+    commandProperty: [...(properties ?? [])].map((pair) => pair.join('=')),
+  })
+  return await withClient(io, { ...globals, timeoutMs: connectMs }, use, { connectMs, endsItself })
+}
+
+/** Kafka's tools wait for a broker, but not for its name. */
+async function expectResolvable(brokers: string): Promise<void> {
+  const hosts = brokers.split(',').map((it) => it.trim().replace(/^\[|\]?(:\d*)?$/g, ''))
+  await Promise.any(hosts.filter(Boolean).map((host) => lookup(host))).catch(() => {
+    throw usageError(`no host of --bootstrap-server ${brokers} is known`)
+  })
+}
+
+/** Writes lines to stdout. A terminal does not get the control characters of names and settings. */
+export function print({ io }: Call, ...lines: readonly string[]): void {
+  const text = lines.map((line) => `${line}\n`).join('')
+  io.stdout.write(io.stdout.isTTY ? text.split('\t').map(printableLines).join('\t') : text)
+}
+
+/** Kafka's tools print these notices on stdout. `renamed` has the new name of each old flag. */
+export function printDeprecations(
+  call: Call,
+  prefix: string,
+  renamed: Readonly<Record<string, string>>,
+): void {
+  const notice = 'is deprecated and will be removed in a future version'
+  for (const [old, name] of Object.entries(renamed)) {
+    if (call.flags.has(old)) print(call, `${prefix} --${old} ${notice}. Use --${name} instead.`)
+  }
+}
+
+/** The `--property` values of the console tools. Any but the known ones is refused. */
+export function formatProperties(
+  { flags }: Call,
+  flag: string,
+  known: readonly string[],
+): { text(name: string): string | undefined; isOn(name: string, byDefault?: boolean): boolean } {
+  const given = flags.pairs(flag, 'property')
+  const unknown = [...given.keys()].find((name) => !known.includes(name))
+  if (unknown !== undefined)
+    throw usageError(`the property ${unknown} is not supported; these are: ${known.join(', ')}`)
+  return {
+    text: (name) => given.get(name),
+    isOn: (name, byDefault = false) =>
+      (given.get(name) ?? `${byDefault}`).trim().toLowerCase() === 'true',
+  }
+}
+
+/** The text of an error as the broker has sent it, without the subject that our client puts first. */
+export function messageOf(error: unknown): string {
+  if (!(error instanceof ActorlogError)) return error instanceof Error ? error.message : `${error}`
+  const subject = `${error.topic}: `
+  return error.message.startsWith(subject) ? error.message.slice(subject.length) : error.message
+}
+
+/** Matches whole names, as `--topic` and `--include` do. */
+export function namePattern(typed: string): RegExp {
+  const source = typed.trim().replaceAll(',', '|').replaceAll(' ', '')
+  try {
+    return new RegExp(`^(?:${source.replace(/^["']+|["']+$/g, '')})$`)
+  } catch {
+    throw usageError(`${typed} is an invalid regex.`)
+  }
+}
+
+/** The order of a Java HashMap that has grown to hold the items, in which Kafka's tools print some lists. */
+export function inHashOrder<T>(items: readonly T[], keyOf: (item: T) => string, buckets = 16): T[] {
+  if (items.length > buckets * 0.75) return inHashOrder(items, keyOf, buckets * 2)
+  const bucketOf = (item: T): number => {
+    let hash = 0
+    for (const unit of keyOf(item).split('')) hash = (Math.imul(hash, 31) + unit.charCodeAt(0)) | 0
+    return (hash ^ (hash >>> 16)) & (buckets - 1)
+  }
+  return items.toSorted((a, b) => bucketOf(a) - bucketOf(b))
+}

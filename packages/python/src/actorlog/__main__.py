@@ -1,0 +1,3 @@
+from actorlog.command import main
+
+main()

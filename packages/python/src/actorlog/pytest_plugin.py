@@ -1,0 +1,61 @@
+"""The fixtures `kafka` and `kafka_cluster`, and the marker `kafka_topic`. Under xdist each worker has its own cluster."""
+
+from collections.abc import Generator, Iterator
+
+import pytest
+
+from actorlog.cluster import Cluster
+
+_RUNNING = pytest.StashKey[Cluster]()
+_WARNINGS = pytest.StashKey[str]()
+
+
+def pytest_addoption(parser: pytest.Parser) -> None:
+    parser.addini("actorlog_args", "flags of `actorlog exec` for the cluster, such as --brokers 1", type="args")
+
+
+def pytest_configure(config: pytest.Config) -> None:
+    config.addinivalue_line(
+        "markers", "kafka_topic(name, partitions=None, replicas=None, config=None): create this topic before the test"
+    )
+
+
+@pytest.fixture(scope="session")
+def kafka_cluster(pytestconfig: pytest.Config) -> Iterator[Cluster]:
+    """The session's Kafka cluster, with whatever earlier tests have left in it."""
+    with Cluster("--schema-registry", *pytestconfig.getini("actorlog_args"), cwd=pytestconfig.rootpath) as cluster:
+        pytestconfig.stash[_RUNNING] = cluster
+        yield cluster
+        del pytestconfig.stash[_RUNNING]
+
+
+@pytest.fixture
+def kafka(kafka_cluster: Cluster, request: pytest.FixtureRequest) -> Cluster:
+    """The session's Kafka cluster, emptied, with the topics of the test's `kafka_topic` markers."""
+    kafka_cluster.reset()
+    created = set()
+    # The closest marker comes first, so a test's own wins over that of its class or module.
+    for marker in request.node.iter_markers("kafka_topic"):
+        name = marker.args[0] if marker.args else marker.kwargs.get("name")
+        if name not in created:
+            kafka_cluster.create_topic(*marker.args, **marker.kwargs)
+            created.add(name)
+    return kafka_cluster
+
+
+@pytest.fixture(autouse=True)
+def _kafka_topics(request: pytest.FixtureRequest) -> None:
+    """A marker counts even if its test does not ask for `kafka`."""
+    if request.node.get_closest_marker("kafka_topic"):
+        request.getfixturevalue("kafka")
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, pytest.TestReport, pytest.TestReport]:
+    report = yield
+    cluster = item.config.stash.get(_RUNNING, None)
+    warnings = item.stash.get(_WARNINGS, "") + (cluster.read_log() if cluster else "")
+    item.stash[_WARNINGS] = "" if report.when == "teardown" else warnings
+    if report.failed and warnings:
+        report.sections.append(("Captured actorlog warnings", warnings))
+    return report

@@ -1,0 +1,155 @@
+"""The installed wheel: its fixtures in this session, and whole sessions and commands in other processes."""
+
+import json
+import os
+import select
+import shutil
+import signal
+import socket
+import subprocess
+import sys
+from urllib.request import ProxyHandler, Request, build_opener
+
+import pytest
+from confluent_kafka import Producer
+from confluent_kafka.admin import AdminClient, ConfigResource
+
+from actorlog import ActorlogError, Cluster
+
+ONE_BROKER = ["-o", "actorlog_args=--brokers 1"]
+
+
+def partitions(cluster):
+    topics = AdminClient({"bootstrap.servers": cluster.bootstrap_servers}).list_topics(timeout=60).topics
+    return {name: len(it.partitions) for name, it in topics.items() if not name.startswith("_")}
+
+
+def send(cluster, **settings):
+    reports = []
+    producer = Producer({"bootstrap.servers": cluster.bootstrap_servers, **settings})
+    producer.produce("orders", b"paid" * 1000, on_delivery=lambda error, _: reports.append(error))
+    producer.flush(60)
+    return reports
+
+
+def registry(cluster, path, body=None):
+    data = body and json.dumps(body).encode()
+    request = Request(cluster.schema_registry_url + path, data, {"Content-Type": "application/json"})
+    with build_opener(ProxyHandler({})).open(request) as response:
+        return json.load(response)
+
+
+def test_there_is_no_node():
+    assert shutil.which("node") is None
+
+
+@pytest.mark.parametrize("name", ["first", "second"])
+def test_topics_and_schemas_are_gone_in_the_next_test(kafka, name):
+    assert (partitions(kafka), registry(kafka, "/subjects")) == ({}, [])
+    kafka.create_topic(name, 2)
+    registry(kafka, f"/subjects/{name}/versions", {"schema": '"string"'})
+    assert (partitions(kafka), registry(kafka, "/subjects")) == ({name: 2}, [name])
+
+
+@pytest.mark.kafka_topic("orders", 2)
+@pytest.mark.kafka_topic("invoices", 3)
+class TestMarkers:
+    @pytest.mark.kafka_topic(name="orders", partitions=5, config={"retention.ms": 60000})
+    def test_the_closest_wins(self, kafka):
+        assert partitions(kafka) == {"orders": 5, "invoices": 3}
+        admin = AdminClient({"bootstrap.servers": kafka.bootstrap_servers})
+        [settings] = admin.describe_configs([ConfigResource("topic", "orders")]).values()
+        assert settings.result()["retention.ms"].value == "60000"
+
+    def test_they_count_without_the_fixture(self, kafka_cluster):
+        assert partitions(kafka_cluster) == {"orders": 2, "invoices": 3}
+
+
+@pytest.mark.kafka_topic("orders")
+def test_native_codecs_are_in_the_wheel(kafka):
+    for codec in ["gzip", "snappy", "lz4", "zstd"]:
+        assert send(kafka, **{"compression.type": codec}) == [None]
+
+
+def test_a_fault_ends_with_its_block_even_at_an_error(kafka):
+    def states():
+        return [it["state"] for it in kafka.request("GET", "/v1/status")["brokers"]]
+
+    with pytest.raises(ZeroDivisionError), kafka.fault("kill", "broker-2") as fault:
+        assert (fault.target, fault.fired, states()) == ("broker-2", 1, ["running", "killed", "running"])
+        raise ZeroDivisionError
+    assert states() == ["running"] * 3
+
+
+@pytest.mark.kafka_topic("orders")
+def test_a_fault_takes_parameters(kafka):
+    with kafka.fault("respond", {"calls": {"api": "Produce"}}, error="MESSAGE_TOO_LARGE"):
+        assert [it.name() for it in send(kafka)] == ["MSG_SIZE_TOO_LARGE"]
+    assert send(kafka) == [None]
+
+
+def test_refusals_name_their_cause(kafka):
+    with pytest.raises(ActorlogError, match="kil"), kafka.fault("kil"):
+        pass
+    with pytest.raises(ActorlogError) as refused:
+        kafka.create_topic("orders", replicas=4)
+    assert refused.value.code == "INVALID_REPLICATION_FACTOR"
+    with pytest.raises(ActorlogError, match="(?s)did not start.*--nope"):
+        Cluster("--nope")
+
+
+def test_xdist_workers_have_their_own_clusters_and_a_failure_shows_its_warnings(pytester):
+    pytester.makepyfile("""
+        import socket
+
+        def test_fails(kafka, worker_id):
+            open(worker_id, "w").write(kafka.bootstrap_servers)
+            host, port = kafka.bootstrap_servers.split(":")
+            with socket.create_connection((host, int(port))) as connection:
+                connection.sendall(bytes.fromhex("0000000a 7000 0000 00000001 0000"))
+                assert connection.recv(1) == b""
+            kafka.request("GET", "/v1/status")
+            assert False
+    """)
+    result = pytester.runpytest_subprocess("-n", "2", "--dist", "each", *ONE_BROKER)
+    result.assert_outcomes(failed=2)
+    result.stdout.fnmatch_lines(["*Captured actorlog warnings*", "*28672*"] * 2)
+    assert (pytester.path / "gw0").read_text() != (pytester.path / "gw1").read_text()
+
+
+def test_the_cluster_ends_when_pytest_is_killed(pytester):
+    pytester.makepyfile("""
+        import signal
+
+        def test_waits(kafka):
+            print("servers", kafka.bootstrap_servers, flush=True)
+            signal.pause()
+    """)
+    with subprocess.Popen(["pytest", "-qs", *ONE_BROKER], stdout=subprocess.PIPE, text=True) as session:
+        try:
+            host, port = session.stdout.readline().split()[1].split(":")
+            connection = socket.create_connection((host, int(port)))
+        finally:
+            session.kill()
+    with connection:
+        # The broker sends nothing, so the socket becomes readable only by being closed.
+        assert select.select([connection], [], [], 60)[0] == [connection]
+
+
+def test_the_command_passes_on_exit_codes_and_has_the_scripts():
+    script = "kafka-topics.sh --bootstrap-server $KAFKA_BROKERS --list; exit 42"
+    command = ["actorlog", "exec", "--brokers", "1", "--topic", "orders", "--", "/bin/sh", "-c", script]
+    result = subprocess.run(command, stdout=subprocess.PIPE, text=True)
+    assert (result.returncode, result.stdout) == (42, "orders\n")
+    assert subprocess.run([sys.executable, "-m", "actorlog", "nope"]).returncode == 2
+
+
+@pytest.mark.parametrize("number", [signal.SIGINT, signal.SIGTERM])
+def test_a_signal_stops_a_durable_cluster_cleanly(number, tmp_path):
+    command = ["actorlog", "start", "--brokers", "1", "--port", "auto", "--json"]
+    with subprocess.Popen(command, stdout=subprocess.PIPE, env={**os.environ, "ACTORLOG_HOME": tmp_path}) as cluster:
+        events = (json.loads(line)["event"] for line in cluster.stdout)
+        assert "ready" in events
+        cluster.send_signal(number)
+        assert "stopped" in events
+    assert cluster.returncode == 0
