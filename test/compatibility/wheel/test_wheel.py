@@ -83,7 +83,7 @@ def test_a_fault_ends_with_its_block_even_at_an_error(kafka):
 
 @pytest.mark.kafka_topic("orders")
 def test_a_fault_takes_parameters(kafka):
-    with kafka.fault("respond", {"calls": {"api": "Produce"}}, error="MESSAGE_TOO_LARGE"):
+    with kafka.fault("refusal", {"calls": {"api": "Produce"}}, error="MESSAGE_TOO_LARGE"):
         assert [it.name() for it in send(kafka)] == ["MSG_SIZE_TOO_LARGE"]
     assert send(kafka) == [None]
 

@@ -120,6 +120,7 @@ class Cluster:
 
     def request(self, method: str, path: str, body: Mapping[str, Any] | None = None) -> Any:
         """Calls a route of the HTTP API, and returns its JSON."""
+        __tracebackhide__ = True
         headers = {"Authorization": f"Bearer {self.env['ACTORLOG_TOKEN']}", "Content-Type": "application/json"}
         address = urlsplit(self.env["ACTORLOG_URL"]).netloc
         try:

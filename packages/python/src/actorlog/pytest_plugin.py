@@ -32,7 +32,10 @@ def kafka_cluster(pytestconfig: pytest.Config) -> Iterator[Cluster]:
 @pytest.fixture
 def kafka(kafka_cluster: Cluster, request: pytest.FixtureRequest) -> Cluster:
     """The session's Kafka cluster, emptied, with the topics of the test's `kafka_topic` markers."""
+    request.node.stash[_WARNINGS] = kafka_cluster.read_log()
     kafka_cluster.reset()
+    # What the deletions have caused, such as the registry's fetch of a topic that is gone, would mislead.
+    kafka_cluster.read_log()
     created = set()
     # The closest marker comes first, so a test's own wins over that of its class or module.
     for marker in request.node.iter_markers("kafka_topic"):

@@ -156,7 +156,7 @@ async function describeQuotas(
     const who = Object.entries({ 'user-principal': entity.user, 'client-id': entity.clientId })
       .filter(([, name]) => name !== undefined)
       .map(([kind, name]) => (name === null ? `the default ${kind}` : `${kind} '${name}'`))
-    const limits = inHashOrder(Object.entries(values), ([key]) => key)
+    const limits = inHashOrder(Object.entries(values), ([key]) => key, 1)
     const shown = limits.map(([key, value]) => `${key}=${javaDouble(value)}`)
     print(call, `Quota configs for ${who.join(', ')} are ${shown.join(', ')}`)
   }

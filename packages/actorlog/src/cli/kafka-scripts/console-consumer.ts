@@ -45,7 +45,6 @@ export const consoleConsumer: Script = {
       ...['max-messages', 'timeout-ms', 'command-property', 'formatter-property'],
       ...Object.keys(RENAMED),
     ],
-    refused: ['formatter'],
   },
   async run(call) {
     const { flags, io, warn } = call

@@ -1,5 +1,4 @@
-// Reads a command line as Kafka's tools do: one dash or two, a value after `=` or a space, and any unique prefix of a
-// name.
+// Reads a command line as Kafka's tools do: one dash or two, and a value after `=` or a space.
 
 import { usageError } from '../../library/command-error.ts'
 import type { Warn } from '../../library/output/warning.ts'
@@ -11,8 +10,6 @@ export interface FlagNames {
   readonly valued: readonly string[]
   /** Their value may be left out. */
   readonly optional?: readonly string[]
-  /** Flags of Kafka that we lack, and that would otherwise pass for a prefix of one of ours. */
-  readonly refused?: readonly string[]
 }
 
 /** The flags that were given. */
@@ -21,21 +18,19 @@ export class Flags {
   readonly given: { readonly name: string; readonly value: string | undefined }[] = []
 
   constructor(script: string, names: FlagNames, words: readonly string[], warn: Warn) {
-    const { switches, valued, optional = [], refused = [] } = names
+    const { switches, valued, optional = [] } = names
     const known = [...switches, ...valued, ...optional]
     const left = [...words]
     for (let word = left.shift(); word !== undefined; word = left.shift()) {
-      const [, typed, inline] = /^--?([^=-][^=]*)(?:=(.*))?$/s.exec(word) ?? []
-      if (typed === undefined) {
+      const [, name, inline] = /^--?([^=-][^=]*)(?:=(.*))?$/s.exec(word) ?? []
+      if (name === undefined) {
         warn(`'${word}' belongs to no flag, and is ignored`)
         continue
       }
-      const meant = known.includes(typed) ? [typed] : known.filter((it) => it.startsWith(typed))
-      const [name] = meant
-      if (name === undefined || meant.length > 1 || refused.includes(typed)) {
-        const instead = typed === 'zookeeper' ? ': use --bootstrap-server HOST:PORT' : ''
+      if (!known.includes(name)) {
+        const instead = name === 'zookeeper' ? ': use --bootstrap-server HOST:PORT' : ''
         throw usageError(
-          `actorlog's ${script} does not support --${typed}${instead}`,
+          `actorlog's ${script} does not support --${name}${instead}`,
           `${script} --help`,
         )
       }

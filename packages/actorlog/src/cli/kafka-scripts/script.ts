@@ -116,7 +116,7 @@ export function namePattern(typed: string): RegExp {
   }
 }
 
-/** The order of a Java HashMap that has grown to hold the items, in which Kafka's tools print some lists. */
+/** The order of a Java HashMap that began with `buckets` and has grown, in which Kafka's tools print some lists. */
 export function inHashOrder<T>(items: readonly T[], keyOf: (item: T) => string, buckets = 16): T[] {
   if (items.length > buckets * 0.75) return inHashOrder(items, keyOf, buckets * 2)
   const bucketOf = (item: T): number => {

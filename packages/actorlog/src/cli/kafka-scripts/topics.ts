@@ -101,7 +101,7 @@ const describe: Action = async (call, client) => {
   const filters = Object.entries(FILTERS).filter(([flag]) => call.flags.has(flag))
   const onlyOverrides = call.flags.has('topics-with-overrides')
   const described = await admin.describeTopics(await existing(call, client), { offsets: false })
-  for (const { name, id, partitions } of inHashOrder(described, (it) => it.name)) {
+  for (const { name, id, partitions } of inHashOrder(described, (it) => it.name, 1)) {
     const settings = await admin.describeConfigs({ type: 'topic', name })
     const overrides = overridesOf(settings)
     if (filters.length === 0 && (overrides !== '' || !onlyOverrides)) {

@@ -1,0 +1,109 @@
+// What the transcript in test/compatibility/kafka-scripts cannot show: the path, refusals, and a cluster with faults.
+import { execFileSync } from 'node:child_process'
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import t from 'tap'
+import { Cluster } from '../../library/cluster/cluster.ts'
+import { runCommand } from '../testing/command-in-process.ts'
+import { CommandHome } from '../testing/command-line.ts'
+import { temporaryScripts } from './script-files.ts'
+
+const WITH_SH = { skip: process.platform === 'win32' && 'Windows has no sh' }
+
+function kafkasOwn(folder: string): string {
+  mkdirSync(folder)
+  writeFileSync(join(folder, 'kafka-topics.sh'), '#!/bin/sh\necho "own $1"\n', { mode: 0o755 })
+  return folder
+}
+
+t.test('a flag that we lack is refused by name, before anything is sent', async (t) => {
+  for (const [line, message] of [
+    ['kafka-topics.sh --list --zookeeper zk:2181', 'support --zookeeper: use --bootstrap-server'],
+    ['kafka-topics --describe --topic-id=x', 'support --topic-id'],
+    ['kafka-topics --list --json', 'support --json'],
+    ['kafka-topics --alter --topic a --config a=b', '--config cannot be used with --alter'],
+    ['kafka-topics --delete', '--topic is required'],
+    ['kafka-topics --list', '--bootstrap-server is required'],
+    ['kafka-topics --create --topic', '--topic needs a value'],
+    ['kafka-console-consumer --topic a --formatter x', 'support --formatter'],
+    ['kafka-console-consumer --topic a --property key.deserializer=x', 'key.deserializer is not'],
+    ['kafka-console-producer --topic a --line-reader x', 'support --line-reader'],
+    ['kafka-consumer-groups --describe --verbose', 'support --verbose'],
+    ['kafka-configs --describe --entity-type ips', '--entity-type ips is not supported'],
+    ['kafka-broker-api-versions --list', 'support --list'],
+  ] as const) {
+    const { code, stdout, stderr } = await runCommand(...line.split(' '))
+    t.same([code, stdout, stderr.includes(message)], [1, '', true], `${line}: ${stderr}`)
+  }
+  t.match(await runCommand('kafka-acls.sh'), { code: 2, stderr: /actorlog has kafka-topics, / })
+})
+
+t.test("exec has the scripts, behind Kafka's own, and removes them", WITH_SH, async (t) => {
+  const home = new CommandHome()
+  t.teardown(() => home.end())
+  const own = kafkasOwn(join(home.folder, "kafka's bin"))
+  const script = `
+    PATH=\${PATH##*:}
+    echo "$PATH"
+    kafka-topics.sh --bootstrap-server "$KAFKA_BROKERS" --list
+    PATH=$1:$PATH kafka-topics.sh before
+    PATH=$PATH:$1 kafka-topics.sh 'after it'
+    PATH=$PATH:$PATH kafka-topics --bootstrap-server "$KAFKA_BROKERS" --list`
+  const words = ['exec', '-n', '1', '--topic', 'orders', '--', 'sh', '-c', script, 'sh', own]
+  const [folder = '', ...lines] = (await home.run(...words)).stdout.split('\n')
+  t.same(lines, ['orders', 'own before', 'own after it', 'orders', ''])
+  t.match(folder, /actorlog-scripts-/)
+  t.notOk(existsSync(folder))
+})
+
+t.test('generate keeps a script that exists', WITH_SH, async (t) => {
+  const own = kafkasOwn(join(t.testdir(), 'bin'))
+  const said = await runCommand('generate', 'kafka-scripts', own)
+  t.match(said, { code: 0, stderr: /kafka-topics.sh exists, and is kept/ })
+  t.match(readFileSync(join(own, 'kafka-topics.sh'), 'utf8'), 'echo "own')
+  t.match(String(execFileSync(join(own, 'kafka-configs.sh'), ['--version'])), /^4\.3\.1 /)
+})
+
+t.test('without a temporary folder, the path stays as it is', WITH_SH, async (t) => {
+  const before = process.env['TMPDIR']
+  process.env['TMPDIR'] = join(t.testdir(), 'missing')
+  const warnings: string[] = []
+  using scripts = temporaryScripts({ PATH: '/bin' }, (text) => warnings.push(text))
+  if (before === undefined) delete process.env['TMPDIR']
+  else process.env['TMPDIR'] = before
+  t.same(scripts.env, {})
+  t.match(warnings, [/not on the path: ENOENT/])
+})
+
+t.test('a topic from the HTTP API is described with the broker that it has lost', async (t) => {
+  await using cluster = await Cluster.start({ brokers: 3, port: 'auto', http: true })
+  const create = (body: object) =>
+    fetch(`${cluster.http.url}/v1/topics`, {
+      method: 'POST',
+      headers: { authorization: `Bearer ${cluster.http.token}` },
+      body: JSON.stringify(body),
+    })
+  const orders = { name: 'orders', partitions: 1, replicas: 3 }
+  t.match(await (await create(orders)).json(), orders)
+  const again = await create(orders)
+  t.match([again.status, await again.json()], [400, { code: 'TOPIC_ALREADY_EXISTS' }])
+  await cluster.admin.createTopics({ name: 'alone', assignment: [[3]] })
+  const described = async (flag: string) =>
+    (
+      await runCommand(
+        'kafka-topics',
+        `--bootstrap-server=${cluster.bootstrapServers}`,
+        '--describe',
+        flag,
+      )
+    ).stdout
+  await cluster.until.healthy()
+  t.equal(await described('--unavailable-partitions'), '')
+  await cluster.chaos.kill(3)
+  let text = ''
+  while (text === '') text = await described('--unavailable-partitions')
+  t.match(
+    text,
+    /^\tTopic: alone\tPartition: 0\tLeader: none\tReplicas: 3\tIsr: \tElr: 3\t[^\n]*\n$/,
+  )
+})
