@@ -7,8 +7,8 @@ export const lostDeadLetter: Mutant = {
   summary: 'an entity drops its dead letters',
   edits: [
     {
-      in: 'streams/entity/outcomes',
-      find: 'task.send(this.#names.deadLetters,',
+      in: 'streams/entity/partition/outcomes',
+      find: 'this.#task.send(namesOf(name).deadLetters,',
       put: 'void (',
     },
   ],

@@ -1,0 +1,189 @@
+// Writes the commits of one task. A small one that has no output but replies needs no transaction:
+//
+//   append        one batch to the changelog (see `stored-replies.ts`) ──▶ the replies
+//   transaction   the changelog, the outputs and the group's offsets
+//
+// After any failure of an append, a transaction writes the same again, which changes nothing if the batch was stored.
+
+import {
+  appenderOf,
+  type Client,
+  type Producer,
+  type RawRecord as RawOutput,
+  type TopicPartition,
+  type TransactionOffset,
+} from '@actorlog/client'
+import { exponentialBackoffMs } from '@actorlog/ports'
+import { invalid } from '@actorlog/runtime/actors'
+import { unlessDeleted } from '../../cluster/deleted-topics.ts'
+import { sleep } from '../../cluster/thread-client.ts'
+import type { TopicIdentity } from '../../cluster/topics.ts'
+import { type Transacted, transact } from '../../cluster/transactions.ts'
+import type { Program, Reply, Task } from '../program/program.ts'
+import type { Change } from '../store/partition-store.ts'
+import type { Progress } from '../store/read-changelog.ts'
+import { remembersProducers } from './producer-expiry.ts'
+import { noteRefusal } from './refusals.ts'
+import { bytesOfRecord, storedReplies } from './stored-replies.ts'
+import { changelogRecords, write } from './write-records.ts'
+
+/** Beyond this a transaction costs little beside its records. */
+const APPEND_BYTES_MAX = 128 * 1024
+/** A reply of this size is taken to fit any topic. */
+const SMALL_REPLY_BYTES = 4096
+const REPLY_TIMEOUT_MS = 2000
+/** How often, and each time for how long, the changelog is asked for the marker of the last transaction. */
+const MARKER_LOOKS = 8
+const MARKER_TIMEOUT_MS = 1000
+
+/** What takes effect together. */
+export interface Commit {
+  readonly changes: readonly Change[]
+  readonly progress: Progress
+  /** By topic. */
+  readonly outputs: ReadonlyMap<string, readonly RawOutput[]>
+  /** They are among the outputs too. */
+  readonly replies: readonly Reply[]
+  /** Undefined if the group gets them later. */
+  readonly offsets: readonly TransactionOffset[] | undefined
+  readonly sizeBytes: number
+}
+
+/** What a writer uses of its task. */
+export interface CommitHost extends Pick<Task, 'client' | 'partition'> {
+  readonly program: Program
+  readonly changelog: TopicIdentity
+}
+
+/** All partitions share one, and so its requests. The client closes it. */
+const replyProducers = new WeakMap<Client, Producer>()
+
+/** One commit at a time. */
+export class CommitWriter {
+  /** That of the last progress in the changelog. */
+  progressOffset: bigint
+  /** Whether that progress holds replies, which a next owner would send again. */
+  hasStoredReplies = false
+  readonly #host: CommitHost
+  readonly #producer: Producer
+  /** An append cannot be taken back if its reply is refused, so a larger one is first tried in a transaction. */
+  #replyBytesMax = SMALL_REPLY_BYTES
+  #wasAppended = false
+
+  constructor(host: CommitHost, producer: Producer, progressOffset: bigint) {
+    this.progressOffset = progressOffset
+    this.#host = host
+    this.#producer = producer
+    // So that the answer is there for the second commit.
+    if (host.program.replies !== undefined) remembersProducers(host.client)
+  }
+
+  /** Never rejects. */
+  async write(commit: Commit): Promise<Transacted<bigint>> {
+    const { replies } = commit
+    const replyBytes = replies.reduce((most, it) => Math.max(most, bytesOfRecord(it.record)), 0)
+    const fits =
+      commit.offsets === undefined &&
+      commit.outputs.size === Math.min(1, replies.length) &&
+      commit.sizeBytes <= APPEND_BYTES_MAX &&
+      replyBytes <= this.#replyBytesMax
+    const appended = fits ? await this.#append(commit) : undefined
+    const isAppended = appended?.outcome === 'committed'
+    const written =
+      isAppended || appended?.outcome === 'not-written' ? appended : await this.#transact(commit)
+    if (written.outcome !== 'committed')
+      return appended === undefined ? written : { ...written, outcome: 'unknown' }
+    this.progressOffset = written.result
+    this.hasStoredReplies = isAppended && replies.length > 0
+    this.#wasAppended = isAppended
+    this.#replyBytesMax = Math.max(this.#replyBytesMax, replyBytes)
+    return written
+  }
+
+  /** Undefined if nothing was tried. */
+  async #append(commit: Commit): Promise<Transacted<bigint> | undefined> {
+    const { client, program, partition, changelog } = this.#host
+    const appender = appenderOf(this.#producer)
+    if (appender === undefined || program.replies === undefined || !remembersProducers(client))
+      return undefined
+    // Before any pause, as the next steps change what a request depends on.
+    const stored = storedReplies(commit.replies, client.doors.clock.timestamp())
+    const place = { topic: changelog.name, partition }
+    if (stored === undefined || !(this.#wasAppended || (await this.#hasMarker(place))))
+      return undefined
+    const records = changelogRecords(partition, commit.changes, { ...commit.progress, ...stored })
+    const replies = commit.outputs.get(program.replies)
+    try {
+      const result = await appender.append(place, changelog.id, records)
+      if (!this.#follows(result, records)) return { outcome: 'not-written', error: this.#lost() }
+      if (replies !== undefined) await replyProducerOf(client).sendBatch(program.replies, replies)
+      return { outcome: 'committed', result }
+    } catch (error) {
+      return { outcome: 'unknown', error }
+    }
+  }
+
+  /** A commit is acknowledged before its markers are written. Until then Kafka refuses an append, and logs an error. */
+  async #hasMarker(place: TopicPartition): Promise<boolean> {
+    const { admin, doors } = this.#host.client
+    const options = { isolation: 'read_committed', timeout: MARKER_TIMEOUT_MS } as const
+    for (let looks = 0; looks < MARKER_LOOKS; looks++) {
+      // The transaction that is made instead reports what is wrong with the cluster.
+      const [stable] = await admin.listOffsets([place], 'latest', options).catch(() => [])
+      if (stable?.offset === undefined) break
+      if (stable.offset > this.progressOffset) return true
+      await sleep(doors, exponentialBackoffMs(1, looks))
+    }
+    return false
+  }
+
+  async #transact({
+    changes,
+    progress,
+    outputs,
+    offsets = [],
+  }: Commit): Promise<Transacted<bigint>> {
+    const { client, program, partition, changelog } = this.#host
+    const records = changelogRecords(partition, changes, progress)
+    const topics = () => [changelog, ...[...outputs.keys()].map((name) => ({ name }))]
+    const written = await transact(this.#producer, async (transaction) => {
+      const writes = Promise.all([
+        write(transaction, program.changelog, records),
+        transaction.sendOffsets({ group: program.name, offsets }),
+        ...[...outputs].map(([topic, its]) => write(transaction, topic, its)),
+      ])
+      const [offset] = await unlessDeleted(client, topics, program.owner, writes)
+      // A retried send may be acknowledged without its offset.
+      if (offset < 0n) return this.progressOffset
+      if (this.#follows(offset, records)) return offset
+      throw this.#lost()
+    })
+    if (written.outcome !== 'committed') {
+      noteRefusal(client, written.error, (topic) =>
+        topic === program.changelog ? records : (outputs.get(topic) ?? []),
+      )
+    }
+    return written
+  }
+
+  /** A new topic of that name begins at 0. */
+  #follows(lastOffset: bigint, records: readonly RawOutput[]): boolean {
+    return lastOffset - BigInt(records.length) >= this.progressOffset
+  }
+
+  #lost(): Error {
+    const { changelog, owner } = this.#host.program
+    return invalid(`'${changelog}' was deleted, or has lost records, while ${owner} ran.`)
+  }
+}
+
+function replyProducerOf(client: Client): Producer {
+  const producer =
+    replyProducers.get(client) ??
+    client.producer({
+      deliveryTimeout: REPLY_TIMEOUT_MS,
+      allowAutoTopicCreation: false,
+    })
+  replyProducers.set(client, producer)
+  return producer
+}

@@ -1,0 +1,328 @@
+// Runs a program on one partition: tells `CommitMachine` what happens, and performs what it decides. Outputs, changes
+// of state and the inputs' offsets go into one commit; the offsets that count are those in the changelog, as a group's
+// can expire or be moved without the state.
+import type { Client, Producer, RawRecord as RawOutput } from '@actorlog/client'
+import { codeOf, messageOf, type Thread } from '@actorlog/runtime/actors'
+import { sleep, warn } from '../../cluster/thread-client.ts'
+import type { TopicIdentity } from '../../cluster/topics.ts'
+import { RECORD_OVERHEAD_BYTES, TransactionSize } from '../../cluster/transaction-size.ts'
+import type { Transacted } from '../../cluster/transactions.ts'
+import type { CommitEffect, CommitEvent, Failure, Offsets, Work } from '../commit/commit-events.ts'
+import { CommitMachine } from '../commit/commit-machine.ts'
+import { type Commit, CommitWriter } from '../commit/commit-writer.ts'
+import { NextCommit } from '../commit/next-commit.ts'
+import { recoverReplies } from '../commit/stored-replies.ts'
+import { checkOtherPartitions, trim } from '../input/program-topics.ts'
+import { TaskInput } from '../input/task-input.ts'
+import type { Logic, Program, Reply, Task } from '../program/program.ts'
+import type { Disk, PartitionStore } from '../store/partition-store.ts'
+import { type Progress, progressByInput } from '../store/read-changelog.ts'
+import type { Restored } from '../store/restore.ts'
+
+/** A partition that has been taken over. */
+export interface OpenedPartition extends Restored {
+  readonly client: Client
+  readonly thread: Thread
+  readonly program: Program
+  readonly partition: number
+  /** The number in use, if the program has fixed it. */
+  readonly partitions: number | undefined
+  readonly changelog: TopicIdentity
+  readonly producer: Producer
+  readonly disk: Disk | undefined
+  readonly renewsId: boolean
+  readonly signal: AbortSignal
+  onDrained(): void
+}
+
+/** The event loop runs after this much work. The count is for virtual time, in which work takes none. */
+const SLICE_MS = 10
+const SLICE_STEPS = 2000
+const STEPS_PER_CLOCK_READ = 8
+/** No step is made while so many wait for the next transaction, or as much as its size allows. */
+const PENDING_RECORDS_MAX = 20_000
+const WOKEN: CommitEvent = { type: 'woken' }
+const NOT_STARTED: Logic = { step: () => false, flush: () => ({}), drain() {}, isDrained: true }
+const LEFT = {
+  running: 'its running handlers had finished, so its next owner runs them again',
+  uncommitted: 'its last commit was confirmed, so its next owner may run some handlers again',
+}
+
+/** The `Task` of its logic, and the `Work` of its machine. */
+export class PartitionTask implements Task, Work {
+  readonly client: Client
+  readonly thread: Thread
+  readonly program: Program
+  readonly partition: number
+  readonly partitions: number | undefined
+  readonly signal: AbortSignal
+  readonly inputs: TaskInput[] = []
+  readonly changelog: TopicIdentity
+  readonly store: PartitionStore
+  readonly progress: Progress | undefined
+  unanswered: readonly string[] = []
+  readonly #opened: OpenedPartition
+  readonly #machine: CommitMachine
+  readonly #writer: CommitWriter
+  readonly #size: TransactionSize
+  #logic = NOT_STARTED
+  #finish: ((failure: Failure | undefined) => void) | undefined
+  #next = new NextCommit()
+  /** The one that is under way, or has ended last. */
+  #written = new NextCommit()
+  #alarm: { readonly at: number; readonly cancel: () => void } | undefined
+
+  constructor(opened: OpenedPartition) {
+    const { thread, program, partition, signal } = opened
+    this.client = opened.client
+    this.thread = thread
+    this.program = program
+    this.partition = partition
+    this.partitions = opened.partitions
+    this.signal = signal
+    this.changelog = opened.changelog
+    this.store = opened.store
+    this.progress = opened.progress
+    this.#opened = opened
+    this.#machine = new CommitMachine({ ...program, renewsId: opened.renewsId })
+    this.#writer = new CommitWriter(this, opened.producer, opened.offset)
+    const id = `${program.name}/${partition}`
+    this.#size = TransactionSize.of(thread, id, program.transactionTimeoutMs)
+    // A fixed number of partitions is stored at once.
+    this.#next.isRequested = opened.partitions !== undefined && opened.progress === undefined
+    signal.addEventListener('abort', () => {
+      this.#alarm?.cancel()
+      this.dispatch({ type: 'killed', error: signal.reason })
+    })
+  }
+
+  async open(): Promise<void> {
+    const { program, progress } = this
+    this.#save()
+    this.unanswered = await recoverReplies(this, program, progress ?? {})
+    for (const [name, stored] of progressByInput(program, progress)) {
+      const input = await TaskInput.open(this, name, stored)
+      this.inputs.push(input)
+      if (this.partitions === undefined && stored.offset === undefined)
+        await checkOtherPartitions(this.client, program, this.changelog, input.topic)
+    }
+    this.#logic = await program.start(this)
+  }
+
+  /** Resolves when it was stopped. */
+  run(): Promise<void> {
+    const { replies, requests } = this.progress ?? {}
+    const stored = [...progressByInput(this.program, this.progress).values()]
+    const owesOffsets = (replies ?? requests) !== undefined || stored.some((it) => it.aheadOfGroup)
+    return new Promise((resolve, reject) => {
+      this.#finish = (failure) => (failure === undefined ? resolve() : reject(failure.error))
+      this.dispatch({ type: 'started', owesOffsets })
+    })
+  }
+
+  dispatch(event: CommitEvent): void {
+    for (const effect of this.#machine.decide(event, this, this.client.doors.clock.now())) {
+      try {
+        this.#perform(effect)
+      } catch (error) {
+        this.fail(error)
+      }
+    }
+  }
+
+  get hasChanges(): boolean {
+    return this.#next.isRequested || this.#next.count + this.store.changedKeys > 0
+  }
+
+  get isFull(): boolean {
+    return this.#next.count + this.store.changedKeys >= PENDING_RECORDS_MAX || this.roomBytes <= 0
+  }
+
+  get offsets(): Offsets {
+    return this.inputs.map(({ offset }) => offset)
+  }
+
+  get hasBacklog(): boolean {
+    return this.inputs.some((input) => input.peek() !== undefined)
+  }
+
+  get isRunning(): boolean {
+    return !this.#logic.isDrained
+  }
+
+  get isWaiting(): boolean {
+    return this.#logic.isWaiting === true
+  }
+
+  get mustSave(): boolean {
+    return this.store.mustSave
+  }
+
+  get roomBytes(): number {
+    return this.#size.limitBytes - this.#pendingBytes
+  }
+
+  get #pendingBytes(): number {
+    const { changedKeys, changedBytes } = this.store
+    const { count, bytes } = this.#next
+    return bytes + changedBytes + (count + changedKeys) * RECORD_OVERHEAD_BYTES
+  }
+
+  send(topic: string, record: RawOutput): void {
+    this.#next.send(topic, record)
+  }
+
+  reply(record: Reply['record'], request?: Reply['request']): void {
+    this.#next.send(this.program.replies ?? '', record)
+    this.#next.replies.push({ record, request })
+  }
+
+  withdraw(withdrawn: ReadonlySet<RawOutput>): void {
+    this.#next.withdraw(withdrawn)
+  }
+
+  afterCommit(done: Parameters<Task['afterCommit']>[0]): void {
+    this.#next.waiting.push(done)
+    this.requestCommit()
+  }
+
+  requestCommit(): void {
+    if (this.#next.isRequested) return
+    this.#next.isRequested = true
+    this.wake()
+  }
+
+  wake(afterMs = 0): void {
+    if (afterMs <= 0) return this.dispatch(WOKEN)
+    const { doors } = this.client
+    const at = doors.clock.now() + afterMs
+    if (this.signal.aborted || (this.#alarm !== undefined && this.#alarm.at <= at)) return
+    this.#alarm?.cancel()
+    const cancel = doors.timer(afterMs, () => {
+      this.#alarm = undefined
+      this.wake()
+    })
+    this.#alarm = { at, cancel }
+  }
+
+  fail(error: unknown): void {
+    this.dispatch({ type: 'failed', error })
+  }
+
+  #perform(effect: CommitEffect): void {
+    switch (effect.type) {
+      case 'step':
+        return void this.#step(effect.yields)
+      case 'write':
+        return void this.#write(effect.withOffsets)
+      case 'reply':
+        for (const done of this.#written.waiting.splice(0)) done(effect.outcome)
+        return
+      case 'save':
+        return this.#save()
+      case 'trim': {
+        const topic = this.inputs[effect.input]?.topic
+        if (topic === undefined || !this.program.trimmed?.includes(topic.name)) return
+        return void trim(this.client, topic, this.partition, effect.before, this.signal)
+      }
+      case 'wake':
+        return this.wake(effect.afterMs)
+      case 'drain':
+        return this.#logic.drain()
+      case 'end':
+        return this.#logic.end?.()
+      case 'drained':
+        return this.#opened.onDrained()
+      case 'warn': {
+        const cause = effect.failure
+          ? `It has failed: ${messageOf(effect.failure.error)}`
+          : "Raise 'stopTimeout', or the timeout of close()."
+        const subject = `Partition ${this.partition} of ${this.program.owner}`
+        return warn(`${subject} has stopped before ${LEFT[effect.left]}. ${cause}`)
+      }
+      case 'finish':
+        return this.#finish?.(effect.failure)
+    }
+  }
+
+  async #step(yields: boolean): Promise<void> {
+    const { doors } = this.client
+    // Never within the call that has woken the task, which may be half way through a handler's effects.
+    await (yields ? sleep(doors, 0) : undefined)
+    const beganAt = doors.clock.now()
+    let hasMore = true
+    this.#size.age(beganAt)
+    try {
+      for (let steps = 1; steps <= SLICE_STEPS && this.#machine.mayStep && !this.isFull; steps++) {
+        const stepped = this.#logic.step()
+        const isAsync = typeof stepped !== 'boolean'
+        hasMore = isAsync ? await stepped : stepped
+        if (!hasMore) break
+        this.#next.isRequested = true
+        const readsClock =
+          isAsync || steps < STEPS_PER_CLOCK_READ || steps % STEPS_PER_CLOCK_READ === 0
+        if (readsClock && doors.clock.now() >= beganAt + SLICE_MS) break
+      }
+    } catch (error) {
+      this.fail(error)
+    }
+    this.dispatch({ type: 'stepped', hasMore, tookMs: doors.clock.now() - beganAt })
+  }
+
+  async #write(withOffsets: boolean): Promise<void> {
+    const { clock } = this.client.doors
+    const beganAt = clock.now()
+    let written: Transacted<bigint>
+    try {
+      const commit = this.#takeCommit(withOffsets)
+      written = await this.#writer.write(commit)
+      const now = clock.now()
+      this.#size.ended(commit.sizeBytes, now - beganAt, written.outcome === 'committed', now)
+      if (written.outcome === 'committed') this.store.committed(commit.changes)
+    } catch (error) {
+      written = { outcome: 'not-written', error }
+    }
+    if (written.outcome === 'committed')
+      this.dispatch({ type: 'committed', hasStoredReplies: this.#writer.hasStoredReplies })
+    else {
+      const isFenced = codeOf(written.error) === 'PRODUCER_FENCED'
+      this.dispatch({ type: 'refused', ...written, isFenced })
+    }
+  }
+
+  /** Without a pause, in which an async handler could end and add half of its effects. */
+  #takeCommit(withOffsets: boolean): Commit {
+    const { store, inputs, partition } = this
+    const fields = this.#logic.flush()
+    this.#opened.disk?.checkOwner()
+    const sizeBytes = this.#pendingBytes
+    const changes = store.takeChanges()
+    if (withOffsets) for (const input of inputs) input.aheadOfGroup = 0
+    const [first, ...others] = inputs
+    const progress: Progress = {
+      ...first?.progress,
+      ...fields,
+      others:
+        others.length === 0
+          ? undefined
+          : Object.fromEntries(others.map((input) => [input.topic.name, input.progress])),
+      slots: store.totals.count,
+      checksum: store.totals.checksum,
+      partitions: this.partitions,
+    }
+    const metadata = this.#logic.offsetMetadata ?? ''
+    const offsets = withOffsets
+      ? inputs.flatMap(({ topic, offset }) =>
+          offset === undefined ? [] : { topic: topic.name, partition, offset, metadata },
+        )
+      : undefined
+    const { outputs, replies } = this.#next
+    this.#written = this.#next
+    this.#next = new NextCommit()
+    return { changes, progress, outputs, replies, offsets, sizeBytes }
+  }
+
+  #save(): void {
+    if (this.store.hasUnsaved) this.store.save(this.changelog.id, this.#writer.progressOffset)
+  }
+}

@@ -1,0 +1,137 @@
+// Calls the handler of a message, waits for it, and decides whether one that has thrown gets another attempt.
+import {
+  ActorError,
+  codeOf,
+  inEmptyContext,
+  isThenable,
+  traceHandler,
+} from '@actorlog/runtime/actors'
+import { inTrace } from '../../cluster/tracing.ts'
+import { holdReasonOf } from '../../handlers/holds.ts'
+import { isRetried } from '../../handlers/retry.ts'
+import { numberRefusal } from '../../messages/ask-numbers.ts'
+import { errorOutcome, summaryOf } from '../../messages/outcomes.ts'
+import { HandlerContext } from '../handler/context.ts'
+import { type Attempt, HandlerCall, type HandlerHost } from '../handler/handler-call.ts'
+import type { Mailboxes } from '../mailbox/mailboxes.ts'
+import type { SpillBudget } from '../mailbox/spill-budget.ts'
+import type { LoadedState, States } from '../store/states.ts'
+import type { CrashGuard } from './crash-guard.ts'
+import type { Failures } from './failures.ts'
+import type { Results } from './results.ts'
+import type { RunningCalls } from './running-calls.ts'
+
+/** What attempts use. */
+export interface AttemptsParts {
+  readonly host: HandlerHost
+  readonly mailboxes: Pick<Mailboxes, 'countAttempt' | 'isFull'>
+  readonly budget: SpillBudget
+  readonly states: Pick<States, 'find' | 'prepare'>
+  readonly guard: CrashGuard
+  readonly running: RunningCalls
+  readonly results: Results
+  readonly failures: Failures
+}
+
+/** What an attempt has come to: the function that applies it. */
+type Ending = (() => void) | Promise<() => void>
+
+/** It is stored beside a message of any size. */
+const ERROR_LENGTH_MAX = 300
+
+/** The attempts of one partition. */
+export class Attempts {
+  failed: number
+  readonly #parts: AttemptsParts
+
+  constructor(parts: AttemptsParts, failed: number) {
+    this.failed = failed
+    this.#parts = parts
+  }
+
+  begin(attempt: Attempt, now: number): void {
+    const { host, states, guard, running, results, failures } = this.#parts
+    const { mailbox, invocation, keyed } = attempt
+    const call = new HandlerCall(host, attempt, now)
+    if (invocation.isGuess === true && keyed !== undefined)
+      return results.finish(call, errorOutcome(numberRefusal()))
+    let loaded: LoadedState | undefined
+    let ending: Ending
+    try {
+      loaded = states.find(call.mail.id)
+      const refusal = guard.refusal(mailbox, host.kind.name, invocation.message)
+      if (refusal !== undefined) return failures.giveUp(mailbox, refusal, false)
+      if (!guard.admits(mailbox, invocation.chain !== undefined)) return
+      mailbox.key = keyed?.key
+      ending = this.#run(call, loaded)
+    } catch (error) {
+      if (loaded === undefined && holdReasonOf(error) !== undefined)
+        return failures.holdOrGiveUp(mailbox, invocation.message, error, false)
+      ending = this.#threw(call, loaded, error)
+    }
+    if (typeof ending === 'function') ending()
+    else void running.add(call, ending)
+  }
+
+  #run(call: HandlerCall, loaded: LoadedState): Ending {
+    const { host, states, results } = this.#parts
+    const { thread } = host.task
+    const { invocation, handler } = call.attempt
+    const { id, trace, envelope } = call.mail
+    const { message, args } = invocation
+    const context = new HandlerContext(call)
+    const origin = { name: host.kind.name, id, handler: message, input: envelope }
+    const result = inEmptyContext(() =>
+      traceHandler(thread, origin, () => {
+        states.prepare(loaded, message, handler.isReadOnly)
+        return inTrace(trace, () => handler.handle.call(context, loaded.state, ...args))
+      }),
+    )
+    const returned = (value: unknown): Ending => {
+      loaded.watch?.stop()
+      call.end('succeeded')
+      const succeeded = (): (() => void) => results.succeeded(call, loaded, value)
+      return call.prepare()?.then(succeeded) ?? succeeded()
+    }
+    if (isThenable(result)) call.startClock()
+    const ending = isThenable(result)
+      ? thread.inTime(message, result).then(returned)
+      : returned(result)
+    if (typeof ending === 'function') return ending
+    return ending.catch((error: unknown) => this.#threw(call, loaded, error))
+  }
+
+  #threw(call: HandlerCall, loaded: LoadedState | undefined, error: unknown): Ending {
+    const { host, mailboxes, budget, guard, results, failures } = this.#parts
+    const { task, kind } = host
+    const { mailbox, invocation, handler } = call.attempt
+    const { mail, hasMismatch } = call
+    call.end('failed')
+    if (task.signal.aborted) return () => {}
+    if (isAskDeadline(error) && mailboxes.isFull && budget.isSpent)
+      return () => task.fail(budget.error(kind.name, task.partition))
+    const attempts = mail.attempts + 1
+    const failed = { name: kind.name, id: mail.id, handler: invocation.message, attempts, error }
+    const ended = (retries: boolean) => (): void => {
+      this.failed++
+      guard.ended(mail.sequence)
+      const isLast = !retries || mail.isSkipped === true
+      if (isLast && invocation.reply !== undefined) return results.failed(call, loaded, error)
+      mail.error = summaryOf(error).slice(0, ERROR_LENGTH_MAX)
+      mailboxes.countAttempt(mailbox)
+      if (isLast) failures.giveUp(mailbox, error, false)
+      else failures.pause(mailbox, handler.retry)
+    }
+    // An ask is attempted again only if its own asks were mixed up.
+    if (hasMismatch || invocation.reply !== undefined)
+      return ended(hasMismatch && attempts < handler.retry.attempts)
+    const retries = isRetried(task.thread, handler.retry, failed)
+    return typeof retries === 'boolean' ? ended(retries) : retries.then(ended)
+  }
+}
+
+/** Also that of an ask within the ask. */
+function isAskDeadline(error: unknown): boolean {
+  if (codeOf(error) === 'ACTOR_ASK_DEADLINE') return true
+  return error instanceof ActorError && error.code === 'ACTOR_FAILED' && isAskDeadline(error.cause)
+}

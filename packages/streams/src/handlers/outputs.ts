@@ -1,0 +1,117 @@
+// The records and tells of one attempt. They go to the task only if it succeeds, and their topics would take them.
+import {
+  type AnyTopic,
+  checkedRecord,
+  copyForEncoding,
+  type ProducerRecord,
+  type RawRecord as RawOutput,
+  withoutPrefixHeaders,
+} from '@actorlog/client'
+import { invalid } from '@actorlog/runtime/actors'
+import { type TraceHeaders, withTrace } from '../cluster/tracing.ts'
+import { checkNotRefused, hasRefusals } from '../engine/commit/refusals.ts'
+import type { Task } from '../engine/program/program.ts'
+import { inboxRecordOf, type Told } from '../messages/tells.ts'
+import type { Destinations } from './destinations.ts'
+
+/** Everything is encoded at once: a value may be a state that changes before the commit. */
+export class Outputs {
+  /** Each with its topic's name, and the topic as it was given. */
+  readonly records: [topic: string, record: RawOutput, given: AnyTopic | string][] = []
+  readonly #tells: Told[] = []
+  /** Complete the records whose codecs were not ready. */
+  readonly #deferred: (() => Promise<void>)[] = []
+  readonly #task: Pick<Task, 'client' | 'signal'>
+  readonly #destinations: Destinations
+
+  constructor(task: Pick<Task, 'client' | 'signal'>, destinations: Destinations) {
+    this.#task = task
+    this.#destinations = destinations
+  }
+
+  get hasTells(): boolean {
+    return this.#tells.length > 0
+  }
+
+  tell(told: Told): void {
+    const { client } = this.#task
+    if (hasRefusals(client)) {
+      const [inbox, record] = inboxRecordOf(told, 0)
+      checkNotRefused(client, inbox, checkedRecord(inbox, record).sizeBytes)
+    }
+    this.#tells.push(told)
+  }
+
+  add(
+    topic: AnyTopic | string,
+    record: ProducerRecord<unknown, unknown>,
+    defaultTimestamp?: number,
+    trace?: TraceHeaders,
+  ): void {
+    const name = typeof topic === 'string' ? topic : topic?.name
+    if (typeof name !== 'string' || typeof record !== 'object' || record === null)
+      throw invalid('send() takes a topic and a record: this.send(topic, { key, value }).')
+    const encoded = (
+      part: 'key' | 'value',
+      value: unknown = record[part] ?? null,
+    ): string | Uint8Array | null => {
+      const codec = typeof topic === 'string' ? undefined : topic[part]
+      if (codec?.prepareEncode?.(this.#task.signal) !== undefined) {
+        const copy = copyForEncoding(value)
+        this.#deferred.push(async () => {
+          await codec.prepareEncode?.(this.#task.signal)
+          output[part] = encoded(part, copy)
+        })
+        return null
+      }
+      const bytes = typeof topic === 'string' ? value : topic[part].encode(value)
+      if (bytes === null || typeof bytes === 'string') return bytes
+      if (ArrayBuffer.isView(bytes))
+        return new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.byteLength).slice()
+      throw invalid(
+        `A ${part} for '${name}' must be text or bytes. For other values, pass a topic with a codec.`,
+      )
+    }
+    const timestamp = record.timestamp ?? defaultTimestamp
+    // Field by field, since a copy with further fields is several times slower.
+    const output: { -readonly [Field in keyof RawOutput]: RawOutput[Field] } = {
+      key: encoded('key'),
+      value: encoded('value'),
+    }
+    for (const field in record)
+      if (field !== 'key' && field !== 'value')
+        Reflect.set(output, field, Reflect.get(record, field))
+    if (timestamp !== undefined) output.timestamp = timestamp
+    if (output.headers && typeof topic !== 'string')
+      output.headers = withoutPrefixHeaders(topic, output.headers)
+    if (trace !== undefined) output.headers = withTrace(output.headers, trace)
+    this.records.push([name, output, topic])
+  }
+
+  /** Undefined if all is encoded, and the topics are known. */
+  prepare(): Promise<unknown> | undefined {
+    let waits = this.#deferred.length === 0 ? undefined : new Set([this.#encodeDeferred()])
+    for (const [, , topic] of this.records) {
+      const lookup = this.#destinations.prepareTopic(topic)
+      if (lookup !== undefined) waits = (waits ?? new Set()).add(lookup)
+    }
+    for (const { target } of this.#tells) {
+      const lookup = this.#destinations.prepareKind(target.kind)
+      if (lookup !== undefined) waits = (waits ?? new Set()).add(lookup)
+    }
+    return waits && Promise.all(waits)
+  }
+
+  /** After `prepare`: removes the tells, and returns the arguments of `Task.send` for each. */
+  takeTells(): [topic: string, record: RawOutput][] {
+    return this.#tells.splice(0).map((told) => {
+      const { kind, id } = told.target
+      return inboxRecordOf(told, this.#destinations.partitionOf(kind.name, id))
+    })
+  }
+
+  async #encodeDeferred(): Promise<void> {
+    for (const encode of this.#deferred) await encode()
+    this.#deferred.length = 0
+  }
+}
