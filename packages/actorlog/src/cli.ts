@@ -18,12 +18,13 @@ const io: Io = {
 const words = process.argv.slice(2)
 const [commandWord] = commandFirst(words)
 
-// A reader that closes the pipe (`| head -1`) ends the program silently. Only `produce` continues, because its records
-// matter more than its output; 'drain' releases whatever waits for the reader.
+// A reader that closes the pipe (`| head -1`) ends the program silently. Only `produce` and the scripts that change
+// something continue, because that matters more than their output; 'drain' releases whatever waits for the reader.
+const outlivesReader = /^(produce$|kafka-(?!console-consumer))/.test(commandWord ?? '')
 for (const stream of [process.stdout, process.stderr]) {
   stream.on('error', (error: NodeJS.ErrnoException) => {
     if (error.code !== 'EPIPE') throw error
-    if (commandWord !== 'produce') process.exit(0)
+    if (!outlivesReader) process.exit(0)
     stream.emit('drain')
   })
 }

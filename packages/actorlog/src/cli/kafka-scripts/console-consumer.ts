@@ -7,14 +7,15 @@ import { metadataApi } from '@actorlog/protocol/client/03-metadata'
 import { usageError } from '../../library/command-error.ts'
 import { written } from '../../library/io.ts'
 import { exactTimestamp, type RawConsumedRecord } from '../../library/records/record-line.ts'
-import { readClientProperties } from '../connection/properties-file.ts'
+import { Properties } from '../connection/properties.ts'
 import type { Cutoff } from '../cutoff.ts'
 import type { Flags } from './flags.ts'
 import {
   type Call,
   connected,
+  consoleProperties,
   formatProperties,
-  namePattern,
+  patternOf,
   printDeprecations,
   type Script,
 } from './script.ts'
@@ -48,11 +49,7 @@ export const consoleConsumer: Script = {
   },
   async run(call) {
     const { flags, io, warn } = call
-    const file = flags.one('command-config', 'consumer.config')
-    const properties = new Map([
-      ...(file === undefined ? [] : readClientProperties(file, warn)),
-      ...flags.pairs('command-property', 'consumer-property'),
-    ])
+    const properties = consoleProperties(call, 'consumer')
     const isolation = flags.one('isolation-level')
     if (isolation !== undefined) properties.set('isolation.level', isolation)
     const unlessNegative = (it = -1): number | undefined => (it < 0 ? undefined : it)
@@ -66,7 +63,7 @@ export const consoleConsumer: Script = {
     printDeprecations(call, 'Option', RENAMED)
     const printed = { count: 0 }
     try {
-      const connection = { file: '', properties, connectMs: job.idleMs, endsItself: true }
+      const connection = { properties, connectMs: job.idleMs, endsItself: true }
       await connected(
         call,
         (client, cutoff) => read(call, client, cutoff, job, printed),
@@ -86,7 +83,7 @@ function optionsOf(flags: Flags, properties: ReadonlyMap<string, string>): Job['
   const include = flags.one('include', 'whitelist')
   if ((topic === undefined) === (include === undefined))
     throw usageError('exactly one of --topic, --include is required')
-  const topics = topic ?? namePattern(include ?? '')
+  const topics = topic ?? patternOf(include ?? '', `^(?:${include})$`)
   const group = flags.one('group') ?? properties.get('group.id')
   if (group !== (properties.get('group.id') ?? group))
     throw usageError('--group and the property group.id differ')
@@ -102,13 +99,15 @@ function optionsOf(flags: Flags, properties: ReadonlyMap<string, string>): Job['
   if (partition !== undefined) {
     if ((group ?? include) !== undefined)
       throw usageError('--partition cannot be used with --group or --include')
-    return { topics, partitions: [partition], from: offset === undefined ? from : startOf(offset) }
+    // Kafka's tool seeks, so auto.offset.reset does not count here.
+    const start = startOf(offset ?? (fromBeginning ? 'earliest' : 'latest'))
+    return { topics, partitions: [partition], from: start }
   }
   if (group === undefined) return { topics, from }
-  const groupProtocol = /^consumer$/i.test(properties.get('group.protocol') ?? '')
-    ? 'consumer'
-    : 'classic'
-  const commit = properties.get('enable.auto.commit') === 'false' ? 'manual' : 'auto'
+  const chosen = new Properties([...properties])
+  const protocols = { classic: 'classic', consumer: 'consumer' } as const
+  const groupProtocol = chosen.choice(protocols, 'group.protocol') ?? 'classic'
+  const commit = chosen.flag('enable.auto.commit') === false ? 'manual' : 'auto'
   return { topics, from, group, groupProtocol, commit }
 }
 

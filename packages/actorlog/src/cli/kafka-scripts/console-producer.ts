@@ -6,8 +6,10 @@ import { splitLines } from '../input/split.ts'
 import {
   type Call,
   connected,
+  consoleProperties,
   formatProperties,
   messageOf,
+  patternOf,
   printDeprecations,
   type Script,
 } from './script.ts'
@@ -43,14 +45,13 @@ export const consoleProducer: Script = {
     const topic = flags.required('topic')
     const recordOf = lineReader(call)
     printDeprecations(call, 'Warning:', RENAMED)
-    const properties = flags.pairs('command-property', 'producer-property')
+    const properties = consoleProperties(call, 'producer')
     for (const [flag, name] of Object.entries(PROPERTY_FLAGS)) {
       const value = flags.one(flag)
       if (value !== undefined) properties.set(name, value)
     }
     if (flags.has('compression-codec'))
       properties.set('compression.type', flags.one('compression-codec') ?? 'gzip')
-    const file = flags.one('command-config', 'producer.config')
     await connected(
       call,
       async (client, cutoff) => {
@@ -78,7 +79,7 @@ export const consoleProducer: Script = {
           await Promise.all(pending)
         }
       },
-      { file, properties, endsItself: true },
+      { properties, endsItself: true },
     )
   },
 }
@@ -91,6 +92,15 @@ function lineReader(call: Call): (line: string, number: number) => RecordToSend 
   ])
   const bytesOf = (part: string | undefined): Buffer | null =>
     part === undefined || part === text('null.marker') ? null : Buffer.from(part)
+  const delimiter = text('headers.delimiter') ?? '\t'
+  const betweenHeaders = text('headers.separator') ?? ','
+  const inHeader = text('headers.key.separator') ?? ':'
+  const afterKey = text('key.separator') ?? '\t'
+  if (new Set([delimiter, betweenHeaders, inHeader]).size < 3)
+    throw usageError('headers.delimiter, headers.separator and headers.key.separator must differ')
+  if ([delimiter, betweenHeaders, inHeader, afterKey].some((it) => it === text('null.marker')))
+    throw usageError('null.marker must differ from the separators')
+  const headersPattern = patternOf(betweenHeaders)
   return (line, number) => {
     /** What comes before the separator, and after it. */
     const cut = (whole: string, separator: string, what: string): [string | undefined, string] => {
@@ -100,19 +110,21 @@ function lineReader(call: Call): (line: string, number: number) => RecordToSend 
       throw usageError(`No ${what} found on line number ${number}: '${line}'`)
     }
     const [headers, rest] = isOn('parse.headers')
-      ? cut(line, text('headers.delimiter') ?? '\t', 'headers delimiter')
+      ? cut(line, delimiter, 'headers delimiter')
       : [undefined, line]
     const [key, value] = isOn('parse.key')
-      ? cut(rest, text('key.separator') ?? '\t', 'key separator')
+      ? cut(rest, afterKey, 'key separator')
       : [undefined, rest]
-    const pairs = bytesOf(headers)
-      ? headers?.split(new RegExp(text('headers.separator') ?? ','))
-      : []
+    const pairs = (bytesOf(headers) && headers?.split(headersPattern)) ?? []
+    // Java's split leaves out the empty strings at the end.
+    while (headers !== '' && pairs.at(-1) === '') pairs.pop()
     return {
       key: bytesOf(key),
       value: bytesOf(value),
-      headers: (pairs ?? []).map((pair) => {
-        const [name, its] = cut(pair, text('headers.key.separator') ?? ':', 'header key separator')
+      headers: pairs.map((pair) => {
+        const [name, its] = cut(pair, inHeader, 'header key separator')
+        if (name !== undefined && name === text('null.marker'))
+          throw usageError(`a header's key on line number ${number} is the null marker`)
         return name === undefined ? [pair, null] : [name, bytesOf(its)]
       }),
     }

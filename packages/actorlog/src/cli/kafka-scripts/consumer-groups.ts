@@ -32,6 +32,10 @@ const EXCEPTIONS: Readonly<Record<string, string>> = {
   GROUP_ID_NOT_FOUND: 'GroupIdNotFoundException: The group id does not exist.',
   NON_EMPTY_GROUP: 'GroupNotEmptyException: The group is not empty.',
 }
+const STATES = [
+  ...['Stable', 'Empty', 'Dead'],
+  ...['PreparingRebalance', 'CompletingRebalance', 'Assigning', 'Reconciling'],
+]
 const ERRORS_PACKAGE = 'org.apache.kafka.common.errors'
 
 export const consumerGroups: Script = {
@@ -47,6 +51,10 @@ export const consumerGroups: Script = {
       throw usageError(`--${action} takes one of --group, --all-groups`)
     if (['state', 'members', 'offsets'].filter((name) => flags.has(name)).length > 1)
       throw usageError('--describe takes at most one of --state, --members, --offsets')
+    if (action === 'describe' && flags.one('state'))
+      throw usageError('--state takes no value with --describe')
+    if (statesOf(call).includes(undefined))
+      throw usageError(`--state takes a list of ${STATES.join(', ')}`)
     const actions = { list, describe, 'reset-offsets': resetOffsets, delete: remove }
     const connectMs = flags.number('timeout', 0) ?? API_TIMEOUT_MS / 2
     try {
@@ -75,11 +83,17 @@ async function named({ flags }: Call, admin: Admin): Promise<string[]> {
   return [...new Set(names)].sort()
 }
 
+/** The states that `--state` lists; undefined for a word that is none. */
+function statesOf({ flags }: Call): (string | undefined)[] {
+  const words = flags.one('state')?.toLowerCase().split(',').filter(Boolean) ?? []
+  return words.map((word) => STATES.find((state) => state.toLowerCase() === word.trim()))
+}
+
 const list: Action = async (call, admin) => {
   const groups = await listed(admin)
   if (!call.flags.has('state')) return print(call, ...groups.map(({ group }) => group))
-  const states = call.flags.one('state')?.toLowerCase().split(/ *, */)
-  const shown = groups.filter(({ state }) => states?.includes(state.toLowerCase()) ?? true)
+  const states = statesOf(call)
+  const shown = groups.filter(({ state }) => states.length === 0 || states.includes(state))
   const width = Math.max(15, ...shown.map(({ group }) => group.length)) + 10
   const rows = shown.map(({ group, state }) => [group, state])
   print(

@@ -34,6 +34,9 @@ export class Flags {
           `${script} --help`,
         )
       }
+      // `--execute=false` must not execute.
+      if (inline !== undefined && switches.includes(name))
+        throw usageError(`--${name} takes no value`)
       const takesNext =
         valued.includes(name) || (optional.includes(name) && !left[0]?.startsWith('-'))
       const value = inline ?? (takesNext ? left.shift() : undefined)

@@ -1,10 +1,13 @@
 // What the transcript in test/compatibility/kafka-scripts cannot show: the path, refusals, and a cluster with faults.
-import { execFileSync } from 'node:child_process'
+import { execFileSync, spawn } from 'node:child_process'
+import { once } from 'node:events'
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { Readable } from 'node:stream'
+import { fileURLToPath } from 'node:url'
 import t from 'tap'
 import { Cluster } from '../../library/cluster/cluster.ts'
-import { runCommand } from '../testing/command-in-process.ts'
+import { runAttended, runCommand } from '../testing/command-in-process.ts'
 import { CommandHome } from '../testing/command-line.ts'
 import { temporaryScripts } from './script-files.ts'
 
@@ -22,6 +25,15 @@ t.test('a flag that we lack is refused by name, before anything is sent', async 
     ['kafka-topics --describe --topic-id=x', 'support --topic-id'],
     ['kafka-topics --list --json', 'support --json'],
     ['kafka-topics --alter --topic a --config a=b', '--config cannot be used with --alter'],
+    ['kafka-topics --describe --if-exists', '--topic is required'],
+    ['kafka-topics --describe --topics-with-overrides --unavailable-partitions', 'cannot be used'],
+    ['kafka-consumer-groups --reset-offsets --execute=false', '--execute takes no value'],
+    ['kafka-consumer-groups --list --state Stable,Idle', '--state takes a list of Stable, '],
+    ['kafka-consumer-groups --describe --group a --state Stable', '--state takes no value'],
+    ['kafka-console-producer --topic a --property headers.separator=(', '( is an invalid regex'],
+    ['kafka-console-producer --topic a --property headers.separator=:', 'must differ'],
+    ['kafka-console-producer --topic a --property null.marker=,', 'must differ'],
+    ['kafka-console-consumer --topic a --group a --command-property group.protocol=x', 'protocol'],
     ['kafka-topics --delete', '--topic is required'],
     ['kafka-topics --list', '--bootstrap-server is required'],
     ['kafka-topics --create --topic', '--topic needs a value'],
@@ -97,6 +109,7 @@ t.test('a topic from the HTTP API is described with the broker that it has lost'
         flag,
       )
     ).stdout
+  await cluster.admin.createTopics({ name: 'moving', assignment: [[1]] })
   await cluster.until.healthy()
   t.equal(await described('--unavailable-partitions'), '')
   await cluster.chaos.kill(3)
@@ -106,4 +119,53 @@ t.test('a topic from the HTTP API is described with the broker that it has lost'
     text,
     /^\tTopic: alone\tPartition: 0\tLeader: none\tReplicas: 3\tIsr: \tElr: 3\t[^\n]*\n$/,
   )
+  await cluster.admin.reassignPartitions([{ topic: 'moving', partition: 0, replicas: [1, 3] }])
+  while (!text.includes('Replicas: 1,3')) text = await described('--topic=moving')
+  t.match(text, /ReplicationFactor: 1\t.*\tIsr: 1\tAdding Replicas: 3\tRemoving Replicas: \tElr/s)
+  t.notMatch(await described('--under-replicated-partitions'), 'moving')
+})
+
+t.test("the console tools read their flags as Kafka's do", async (t) => {
+  await using cluster = await Cluster.start({ brokers: 1, port: 'auto' })
+  await cluster.admin.createTopics({ name: 'log', partitions: 1 })
+  const server = `--bootstrap-server=${cluster.bootstrapServers}`
+  const consumed = async (flags: string) =>
+    (await runCommand('kafka-console-consumer', server, ...flags.split(' '))).stdout
+
+  const input = { stdin: Readable.from(['a:1,\tone\n']), interrupted: new AbortController().signal }
+  const produce = ['kafka-console-producer', server, '--topic=log']
+  t.match(await runAttended(input, [...produce, '--property=parse.headers=true']), { code: 0 })
+  const first = '--from-beginning --max-messages=1'
+  t.equal(
+    await consumed(`--include=lo{1,2}g ${first} --formatter-property=print.headers=true`),
+    'a:1\tone\n',
+    'a separator may end the headers, and a comma in --include belongs to the regex',
+  )
+  const earliest = '--command-property=auto.offset.reset=earliest'
+  t.equal(await consumed(`--topic=log --partition=0 ${earliest} --timeout-ms=1000`), '')
+
+  const manual = `--topic=log ${first} --group=g --command-property=enable.auto.commit=False`
+  t.same([await consumed(manual), await consumed(manual)], ['one\n', 'one\n'])
+
+  const stop = new AbortController()
+  const member = runAttended({ ...input, interrupted: stop.signal }, [
+    'kafka-console-consumer',
+    server,
+    '--topic=log',
+    '--group=live',
+  ])
+  await cluster.until.stable('live')
+  t.match(await cluster.admin.describeGroups(['live']), [
+    { members: [{ clientId: 'console-consumer' }] },
+  ])
+  stop.abort()
+  await member
+
+  // --property prints a notice, which nobody reads here.
+  const program = fileURLToPath(new URL('../../cli.js', import.meta.url))
+  const unread = spawn(process.execPath, [program, ...produce, '--property=parse.key=false'])
+  unread.stdout.destroy()
+  unread.stdin.end('two\n')
+  t.same(await once(unread, 'exit'), [0, null])
+  t.match(await cluster.admin.describeTopics(['log']), [{ partitions: [{ highWatermark: 2n }] }])
 })

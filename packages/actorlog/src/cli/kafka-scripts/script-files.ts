@@ -2,7 +2,7 @@
 
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { delimiter, join } from 'node:path'
+import { delimiter, join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type { Io } from '../../library/io.ts'
 import type { Warn } from '../../library/output/warning.ts'
@@ -36,7 +36,7 @@ export function temporaryScripts(env: Io['env'], warn: Warn): Disposable & { env
   }
   process.on('exit', remove)
   try {
-    folder = mkdtempSync(join(tmpdir(), 'actorlog-scripts-'))
+    folder = mkdtempSync(resolve(tmpdir(), 'actorlog-scripts-'))
     writeScripts(folder, warn)
   } catch (error) {
     warn(`Kafka's scripts are not on the path: ${error instanceof Error ? error.message : error}`)

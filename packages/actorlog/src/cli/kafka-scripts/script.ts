@@ -6,6 +6,7 @@ import { usageError } from '../../library/command-error.ts'
 import type { Io } from '../../library/io.ts'
 import { printableLines } from '../../library/output/printable.ts'
 import type { Warn } from '../../library/output/warning.ts'
+import { readClientProperties } from '../connection/properties-file.ts'
 import type { Cutoff } from '../cutoff.ts'
 import { globalsOf } from '../globals.ts'
 import { withClient } from '../session.ts'
@@ -32,7 +33,7 @@ export interface Script {
 }
 
 interface Connection {
-  readonly file?: string | undefined
+  /** All client properties; by default those of `--command-config`. */
   readonly properties?: ReadonlyMap<string, string>
   readonly connectMs?: number | undefined
   readonly endsItself?: boolean
@@ -42,7 +43,7 @@ interface Connection {
 export async function connected<T>(
   { io, flags }: Call,
   use: (client: Client, cutoff: Cutoff) => Promise<T>,
-  { file, properties, connectMs = API_TIMEOUT_MS, endsItself = false }: Connection = {},
+  { properties, connectMs = API_TIMEOUT_MS, endsItself = false }: Connection = {},
 ): Promise<T> {
   const servers = flags.required('bootstrap-server', 'broker-list')
   // Java's client ignores a listener's name before the address.
@@ -50,10 +51,23 @@ export async function connected<T>(
   await expectResolvable(brokers)
   const globals = globalsOf({
     brokers,
-    commandConfig: file ?? flags.one('command-config'),
+    commandConfig: properties === undefined ? flags.one('command-config') : undefined,
     commandProperty: [...(properties ?? [])].map((pair) => pair.join('=')),
   })
   return await withClient(io, { ...globals, timeoutMs: connectMs }, use, { connectMs, endsItself })
+}
+
+/** The client properties of a console tool: its default client id, then its file, then its flags. */
+export function consoleProperties(
+  { flags, warn }: Call,
+  tool: 'producer' | 'consumer',
+): Map<string, string> {
+  const file = flags.one('command-config', `${tool}.config`)
+  return new Map([
+    ['client.id', `console-${tool}`],
+    ...(file === undefined ? [] : readClientProperties(file, warn)),
+    ...flags.pairs('command-property', `${tool}-property`),
+  ])
 }
 
 /** Kafka's tools wait for a broker, but not for its name. */
@@ -106,11 +120,10 @@ export function messageOf(error: unknown): string {
   return error.message.startsWith(subject) ? error.message.slice(subject.length) : error.message
 }
 
-/** Matches whole names, as `--topic` and `--include` do. */
-export function namePattern(typed: string): RegExp {
-  const source = typed.trim().replaceAll(',', '|').replaceAll(' ', '')
+/** A regular expression that the user has typed; `source` is what it stands for. */
+export function patternOf(typed: string, source: string = typed): RegExp {
   try {
-    return new RegExp(`^(?:${source.replace(/^["']+|["']+$/g, '')})$`)
+    return new RegExp(source)
   } catch {
     throw usageError(`${typed} is an invalid regex.`)
   }

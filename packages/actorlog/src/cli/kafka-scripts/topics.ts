@@ -1,13 +1,18 @@
 // `kafka-topics`: --create, --list, --describe, --alter and --delete.
 
-import { ActorlogError, type Client, type ConfigDescription } from '@actorlog/client'
+import {
+  ActorlogError,
+  type Client,
+  type ConfigDescription,
+  type PartitionReassignment,
+} from '@actorlog/client'
 import {
   type DescribeTopicPartitionsResponse,
   describeTopicPartitionsApi,
 } from '@actorlog/protocol/client/75-describe-topic-partitions'
 import { CommandError, usageError } from '../../library/command-error.ts'
 import type { Flags } from './flags.ts'
-import { type Call, connected, inHashOrder, namePattern, print, type Script } from './script.ts'
+import { type Call, connected, inHashOrder, patternOf, print, type Script } from './script.ts'
 
 type Action = (call: Call, client: Client) => Promise<void>
 type EligibleLeaders = DescribeTopicPartitionsResponse['topics'][number]['partitions'][number]
@@ -46,6 +51,10 @@ export const topics: Script = {
     const action = flags.action(ACTIONS)
     if (action !== 'list' && action !== 'describe') flags.required('topic')
     if (action === 'alter') flags.required('partitions')
+    if (flags.has('if-exists')) flags.required('topic')
+    const filter = Object.keys(FILTERS).find((name) => flags.has(name))
+    if (filter !== undefined && flags.has('topics-with-overrides'))
+      throw usageError(`--${filter} cannot be used with --topics-with-overrides`)
     const actions = { create, list, describe, alter, delete: remove }
     await connected(call, (client) => actions[action](call, client))
   },
@@ -101,28 +110,54 @@ const describe: Action = async (call, client) => {
   const filters = Object.entries(FILTERS).filter(([flag]) => call.flags.has(flag))
   const onlyOverrides = call.flags.has('topics-with-overrides')
   const described = await admin.describeTopics(await existing(call, client), { offsets: false })
+  const moves = await reassignments(client)
   for (const { name, id, partitions } of inHashOrder(described, (it) => it.name, 1)) {
+    const moveOf = (partition: number): PartitionReassignment | undefined =>
+      moves.find((it) => it.topic === name && it.partition === partition)
+    // A replica that is being added does not count yet.
+    const factors = partitions.map(
+      ({ partition, replicas }) =>
+        replicas.filter((id) => !moveOf(partition)?.addingReplicas.includes(id)).length,
+    )
     const settings = await admin.describeConfigs({ type: 'topic', name })
     const overrides = overridesOf(settings)
     if (filters.length === 0 && (overrides !== '' || !onlyOverrides)) {
-      const size = `PartitionCount: ${partitions.length}\tReplicationFactor: ${partitions[0]?.replicas.length}`
+      const size = `PartitionCount: ${partitions.length}\tReplicationFactor: ${factors[0]}`
       print(call, `Topic: ${name}\tTopicId: ${id}\t${size}\tConfigs: ${overrides}`)
     }
     if (onlyOverrides) continue
     const minIsr = Number(settings.find((it) => it.name === 'min.insync.replicas')?.value)
     const eligible = await eligibleLeaders(client, name)
     for (const { partition, leader, replicas, isr } of partitions) {
-      const health = { hasLeader: leader >= 0, replicas: replicas.length, isr: isr.length, minIsr }
+      const health = {
+        hasLeader: leader >= 0,
+        replicas: factors[partition] ?? 0,
+        isr: isr.length,
+        minIsr,
+      }
       if (filters.length > 0 && !filters.some(([, applies]) => applies(health))) continue
       const its = eligible.get(partition)
+      const move = moveOf(partition)
       const fields = [
         `Topic: ${name}\tPartition: ${partition}\tLeader: ${leader < 0 ? 'none' : leader}`,
         `Replicas: ${replicas}\tIsr: ${isr}`,
+        ...(move
+          ? [`Adding Replicas: ${move.addingReplicas}\tRemoving Replicas: ${move.removingReplicas}`]
+          : []),
         `Elr: ${its?.eligibleLeaderReplicas ?? 'N/A'}\tLastKnownElr: ${its?.lastKnownElr ?? 'N/A'}`,
       ]
       print(call, `\t${fields.join('\t')}`)
     }
   }
+}
+
+/** None for a user who may describe topics but not the cluster, as in Kafka's tool. */
+async function reassignments({ admin }: Client): Promise<PartitionReassignment[]> {
+  return await admin.listReassignments().catch((error: unknown) => {
+    const code = error instanceof ActorlogError ? error.code : undefined
+    if (code === 'CLUSTER_AUTHORIZATION_FAILED' || code === 'UNSUPPORTED_VERSION') return []
+    throw error
+  })
 }
 
 function overridesOf(settings: readonly ConfigDescription[]): string {
@@ -155,7 +190,9 @@ async function eligibleLeaders(
 }
 
 async function matching({ flags }: Call, { admin }: Client): Promise<string[]> {
-  const pattern = namePattern(flags.one('topic') ?? '.*')
+  const typed = flags.one('topic') ?? '.*'
+  const source = typed.trim().replaceAll(',', '|').replaceAll(' ', '')
+  const pattern = patternOf(typed, `^(?:${source.replace(/^["']+|["']+$/g, '')})$`)
   const all = await admin.listTopics({ internal: !flags.has('exclude-internal') })
   return all.map(({ name }) => name).filter((name) => pattern.test(name))
 }
