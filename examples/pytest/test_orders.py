@@ -22,5 +22,6 @@ def test_each_test_starts_with_an_empty_topic(kafka):
 
 @pytest.mark.kafka_topic("orders", partitions=1, replicas=3)
 def test_an_order_is_placed_while_a_broker_is_down(kafka):
-    with kafka.fault("kill", "leader of orders-0"):
+    with kafka.fault("kill", "leader of orders-0") as fault:
         assert place_order(kafka.bootstrap_servers, "cart-3", 5) == 0
+        assert fault.fired == 1

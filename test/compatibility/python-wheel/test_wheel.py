@@ -88,6 +88,13 @@ def test_a_fault_takes_parameters(kafka):
     assert send(kafka) == [None]
 
 
+def test_a_fault_that_a_reset_has_healed_ends_quietly(kafka):
+    with kafka.fault("refusal", {"calls": {"api": "Produce"}}, error="MESSAGE_TOO_LARGE"):
+        kafka.reset()
+        kafka.create_topic("orders")
+        assert send(kafka) == [None]
+
+
 def test_refusals_name_their_cause(kafka):
     with pytest.raises(ActorlogError, match="kil"), kafka.fault("kil"):
         pass
@@ -96,6 +103,19 @@ def test_refusals_name_their_cause(kafka):
     assert refused.value.code == "INVALID_REPLICATION_FACTOR"
     with pytest.raises(ActorlogError, match="(?s)did not start.*--nope"):
         Cluster("--nope")
+
+
+def test_a_route_without_json_gives_its_text(kafka_cluster):
+    assert "# TYPE " in kafka_cluster.request("GET", "/metrics")
+
+
+def test_the_topics_of_the_flags_survive_a_reset_and_the_scripts_reach_the_cluster():
+    with Cluster("--brokers", "1", "--topic", "orders:2") as cluster:
+        create = ["kafka-topics", "--bootstrap-server", cluster.bootstrap_servers, "--create", "--topic", "seeded"]
+        subprocess.run([sys.executable, "-m", "actorlog", *create], check=True)
+        assert partitions(cluster) == {"orders": 2, "seeded": 1}
+        cluster.reset()
+        assert partitions(cluster) == {"orders": 2}
 
 
 def test_xdist_workers_have_their_own_clusters_and_a_failure_shows_its_warnings(pytester):

@@ -119,7 +119,7 @@ class Cluster:
             self.request("DELETE", f"/v1/faults/{made['id']}")
 
     def request(self, method: str, path: str, body: Mapping[str, Any] | None = None) -> Any:
-        """Calls a route of the HTTP API, and returns its JSON."""
+        """Calls a route of the HTTP API, and returns its JSON, or its text if it has no JSON."""
         __tracebackhide__ = True
         headers = {"Authorization": f"Bearer {self.env['ACTORLOG_TOKEN']}", "Content-Type": "application/json"}
         address = urlsplit(self.env["ACTORLOG_URL"]).netloc
@@ -127,12 +127,16 @@ class Cluster:
             with closing(HTTPConnection(address, timeout=_REQUEST_SECONDS)) as connection:
                 connection.request(method, path, None if body is None else json.dumps(body), headers)
                 response = connection.getresponse()
-                result = json.load(response)
+                text = response.read().decode(errors="replace")
         except (OSError, HTTPException) as error:
             status = self._process.poll()
             why = str(error) if status is None else f"the cluster has ended with status {status}"
             raise ActorlogError(f"no response to {method} {path}: {why}") from error
+        is_json = response.headers.get_content_type() == "application/json"
+        result = json.loads(text) if is_json else text
         if response.status >= 400:
+            if not isinstance(result, dict):
+                raise ActorlogError(f"{method} {path} has status {response.status}: {text}")
             raise ActorlogError("; ".join(filter(None, [result["error"], result.get("hint")])), result.get("code"))
         return result
 

@@ -1,6 +1,7 @@
 """The fixtures `kafka` and `kafka_cluster`, and the marker `kafka_topic`. Under xdist each worker has its own cluster."""
 
 from collections.abc import Generator, Iterator
+from typing import Any
 
 import pytest
 
@@ -53,12 +54,15 @@ def _kafka_topics(request: pytest.FixtureRequest) -> None:
         request.getfixturevalue("kafka")
 
 
-@pytest.hookimpl(wrapper=True)
-def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, pytest.TestReport, pytest.TestReport]:
-    report = yield
+# `wrapper=True` would stop every pytest run in an environment with pluggy before 1.2, which pytest 7 allows.
+@pytest.hookimpl(hookwrapper=True)
+def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, Any, None]:
+    outcome = yield
+    if outcome.excinfo is not None:
+        return
+    report: pytest.TestReport = outcome.get_result()
     cluster = item.config.stash.get(_RUNNING, None)
     warnings = item.stash.get(_WARNINGS, "") + (cluster.read_log() if cluster else "")
     item.stash[_WARNINGS] = "" if report.when == "teardown" else warnings
     if report.failed and warnings:
         report.sections.append(("Captured actorlog warnings", warnings))
-    return report
