@@ -1,6 +1,6 @@
 // `kafka-broker-api-versions`: the API versions of each broker. Compose files use it as a health check.
 
-import type { ApiVersionRange } from '@actorlog/client'
+import { ActorlogError, type ApiVersionRange } from '@actorlog/client'
 import { API_KEYS, type ApiKey } from '@actorlog/protocol'
 import { connected, print, type Script } from './script.ts'
 
@@ -14,14 +14,21 @@ export const brokerApiVersions: Script = {
       call,
       async ({ admin }) => {
         for (const { id, host, port, rack } of (await admin.describeCluster()).brokers) {
-          const ranges = await admin.apiVersions(id)
+          const broker = `${host}:${port} (id: ${id} rack: ${rack} isFenced: false)`
+          const ranges = await admin
+            .apiVersions(id, { timeout: CONNECT_MS })
+            .catch((error: unknown) => {
+              if (!(error instanceof ActorlogError && error.retriable)) throw error
+              // One broker's health check must not fail because another is down.
+              print(call, `${broker} -> ERROR: ${error.message}`)
+            })
+          if (ranges === undefined) continue
           const lines = API_KEYS.flatMap((api) => {
             const range = ranges.find(({ apiKey }) => apiKey === api.key)
             const isShown =
               range !== undefined || (api.listeners.includes('broker') && api.advertised)
             return isShown ? [`\t${api.name}(${api.key}): ${versionsOf(api, range)}`] : []
           })
-          const broker = `${host}:${port} (id: ${id} rack: ${rack} isFenced: false)`
           print(call, `${broker} -> (`, lines.join(',\n'), ')')
         }
       },

@@ -169,3 +169,17 @@ t.test("the console tools read their flags as Kafka's do", async (t) => {
   t.same(await once(unread, 'exit'), [0, null])
   t.match(await cluster.admin.describeTopics(['log']), [{ partitions: [{ highWatermark: 2n }] }])
 })
+
+t.test('a broker that does not respond gets a line among the API versions', async (t) => {
+  await using cluster = await Cluster.start({ brokers: 3, port: 'auto' })
+  await cluster.until.healthy()
+  await cluster.chaos.inject({
+    kind: 'partition',
+    target: { links: { from: 'broker-2', to: 'clients' } },
+  })
+  const server = `--bootstrap-server=${cluster.bootstrapServers.split(',')[0]}`
+  const { code, stdout } = await runCommand('kafka-broker-api-versions', server)
+  t.equal(code, 0)
+  t.match(stdout, '(id: 2 rack: null isFenced: false) -> ERROR: ')
+  t.equal(stdout.match(/ -> \($/gm)?.length, 2)
+})
