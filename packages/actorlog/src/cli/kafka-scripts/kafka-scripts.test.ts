@@ -1,0 +1,185 @@
+// What the transcript in test/compatibility/kafka-scripts cannot show: the path, refusals, and a cluster with faults.
+import { execFileSync, spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { Readable } from 'node:stream'
+import { fileURLToPath } from 'node:url'
+import t from 'tap'
+import { Cluster } from '../../library/cluster/cluster.ts'
+import { runAttended, runCommand } from '../testing/command-in-process.ts'
+import { CommandHome } from '../testing/command-line.ts'
+import { temporaryScripts } from './script-files.ts'
+
+const WITH_SH = { skip: process.platform === 'win32' && 'Windows has no sh' }
+
+function kafkasOwn(folder: string): string {
+  mkdirSync(folder)
+  writeFileSync(join(folder, 'kafka-topics.sh'), '#!/bin/sh\necho "own $1"\n', { mode: 0o755 })
+  return folder
+}
+
+t.test('a flag that we lack is refused by name, before anything is sent', async (t) => {
+  for (const [line, message] of [
+    ['kafka-topics.sh --list --zookeeper zk:2181', 'support --zookeeper: use --bootstrap-server'],
+    ['kafka-topics --describe --topic-id=x', 'support --topic-id'],
+    ['kafka-topics --list --json', 'support --json'],
+    ['kafka-topics --alter --topic a --config a=b', '--config cannot be used with --alter'],
+    ['kafka-topics --describe --if-exists', '--topic is required'],
+    ['kafka-topics --describe --topics-with-overrides --unavailable-partitions', 'cannot be used'],
+    ['kafka-consumer-groups --reset-offsets --execute=false', '--execute takes no value'],
+    ['kafka-consumer-groups --list --state Stable,Idle', '--state takes a list of Stable, '],
+    ['kafka-consumer-groups --describe --group a --state Stable', '--state takes no value'],
+    ['kafka-console-producer --topic a --property headers.separator=(', '( is an invalid regex'],
+    ['kafka-console-producer --topic a --property headers.separator=:', 'must differ'],
+    ['kafka-console-producer --topic a --property null.marker=,', 'must differ'],
+    ['kafka-console-consumer --topic a --group a --command-property group.protocol=x', 'protocol'],
+    ['kafka-topics --delete', '--topic is required'],
+    ['kafka-topics --list', '--bootstrap-server is required'],
+    ['kafka-topics --create --topic', '--topic needs a value'],
+    ['kafka-console-consumer --topic a --formatter x', 'support --formatter'],
+    ['kafka-console-consumer --topic a --property key.deserializer=x', 'key.deserializer is not'],
+    ['kafka-console-producer --topic a --line-reader x', 'support --line-reader'],
+    ['kafka-consumer-groups --describe --verbose', 'support --verbose'],
+    ['kafka-configs --describe --entity-type ips', '--entity-type ips is not supported'],
+    ['kafka-broker-api-versions --list', 'support --list'],
+  ] as const) {
+    const { code, stdout, stderr } = await runCommand(...line.split(' '))
+    t.same([code, stdout, stderr.includes(message)], [1, '', true], `${line}: ${stderr}`)
+  }
+  t.match(await runCommand('kafka-acls.sh'), { code: 2, stderr: /actorlog has kafka-topics, / })
+})
+
+t.test("exec has the scripts, behind Kafka's own, and removes them", WITH_SH, async (t) => {
+  const home = new CommandHome()
+  t.teardown(() => home.end())
+  const own = kafkasOwn(join(home.folder, "kafka's bin"))
+  const script = `
+    PATH=\${PATH##*:}
+    echo "$PATH"
+    kafka-topics.sh --bootstrap-server "$KAFKA_BROKERS" --list
+    PATH=$1:$PATH kafka-topics.sh before
+    PATH=$PATH:$1 kafka-topics.sh 'after it'
+    PATH=$PATH:$PATH kafka-topics --bootstrap-server "$KAFKA_BROKERS" --list`
+  const words = ['exec', '-n', '1', '--topic', 'orders', '--', 'sh', '-c', script, 'sh', own]
+  const [folder = '', ...lines] = (await home.run(...words)).stdout.split('\n')
+  t.same(lines, ['orders', 'own before', 'own after it', 'orders', ''])
+  t.match(folder, /actorlog-scripts-/)
+  t.notOk(existsSync(folder))
+})
+
+t.test('generate keeps a script that exists', WITH_SH, async (t) => {
+  const own = kafkasOwn(join(t.testdir(), 'bin'))
+  const said = await runCommand('generate', 'kafka-scripts', own)
+  t.match(said, { code: 0, stderr: /kafka-topics.sh exists, and is kept/ })
+  t.match(readFileSync(join(own, 'kafka-topics.sh'), 'utf8'), 'echo "own')
+  t.match(String(execFileSync(join(own, 'kafka-configs.sh'), ['--version'])), /^4\.3\.1 /)
+})
+
+t.test('without a temporary folder, the path stays as it is', WITH_SH, async (t) => {
+  const before = process.env['TMPDIR']
+  process.env['TMPDIR'] = join(t.testdir(), 'missing')
+  const warnings: string[] = []
+  using scripts = temporaryScripts({ PATH: '/bin' }, (text) => warnings.push(text))
+  if (before === undefined) delete process.env['TMPDIR']
+  else process.env['TMPDIR'] = before
+  t.same(scripts.env, {})
+  t.match(warnings, [/not on the path: ENOENT/])
+})
+
+t.test('a topic from the HTTP API is described with the broker that it has lost', async (t) => {
+  await using cluster = await Cluster.start({ brokers: 3, port: 'auto', http: true })
+  const create = (body: object) =>
+    fetch(`${cluster.http.url}/v1/topics`, {
+      method: 'POST',
+      headers: { authorization: `Bearer ${cluster.http.token}` },
+      body: JSON.stringify(body),
+    })
+  const orders = { name: 'orders', partitions: 1, replicas: 3 }
+  t.match(await (await create(orders)).json(), orders)
+  const again = await create(orders)
+  t.match([again.status, await again.json()], [400, { code: 'TOPIC_ALREADY_EXISTS' }])
+  await cluster.admin.createTopics({ name: 'alone', assignment: [[3]] })
+  const described = async (flag: string) =>
+    (
+      await runCommand(
+        'kafka-topics',
+        `--bootstrap-server=${cluster.bootstrapServers}`,
+        '--describe',
+        flag,
+      )
+    ).stdout
+  await cluster.admin.createTopics({ name: 'moving', assignment: [[1]] })
+  await cluster.until.healthy()
+  t.equal(await described('--unavailable-partitions'), '')
+  await cluster.chaos.kill(3)
+  let text = ''
+  while (text === '') text = await described('--unavailable-partitions')
+  t.match(
+    text,
+    /^\tTopic: alone\tPartition: 0\tLeader: none\tReplicas: 3\tIsr: \tElr: 3\t[^\n]*\n$/,
+  )
+  await cluster.admin.reassignPartitions([{ topic: 'moving', partition: 0, replicas: [1, 3] }])
+  while (!text.includes('Replicas: 1,3')) text = await described('--topic=moving')
+  t.match(text, /ReplicationFactor: 1\t.*\tIsr: 1\tAdding Replicas: 3\tRemoving Replicas: \tElr/s)
+  t.notMatch(await described('--under-replicated-partitions'), 'moving')
+})
+
+t.test("the console tools read their flags as Kafka's do", async (t) => {
+  await using cluster = await Cluster.start({ brokers: 1, port: 'auto' })
+  await cluster.admin.createTopics({ name: 'log', partitions: 1 })
+  const server = `--bootstrap-server=${cluster.bootstrapServers}`
+  const consumed = async (flags: string) =>
+    (await runCommand('kafka-console-consumer', server, ...flags.split(' '))).stdout
+
+  const input = { stdin: Readable.from(['a:1,\tone\n']), interrupted: new AbortController().signal }
+  const produce = ['kafka-console-producer', server, '--topic=log']
+  t.match(await runAttended(input, [...produce, '--property=parse.headers=true']), { code: 0 })
+  const first = '--from-beginning --max-messages=1'
+  t.equal(
+    await consumed(`--include=lo{1,2}g ${first} --formatter-property=print.headers=true`),
+    'a:1\tone\n',
+    'a separator may end the headers, and a comma in --include belongs to the regex',
+  )
+  const earliest = '--command-property=auto.offset.reset=earliest'
+  t.equal(await consumed(`--topic=log --partition=0 ${earliest} --timeout-ms=1000`), '')
+
+  const manual = `--topic=log ${first} --group=g --command-property=enable.auto.commit=False`
+  t.same([await consumed(manual), await consumed(manual)], ['one\n', 'one\n'])
+
+  const stop = new AbortController()
+  const member = runAttended({ ...input, interrupted: stop.signal }, [
+    'kafka-console-consumer',
+    server,
+    '--topic=log',
+    '--group=live',
+  ])
+  await cluster.until.stable('live')
+  t.match(await cluster.admin.describeGroups(['live']), [
+    { members: [{ clientId: 'console-consumer' }] },
+  ])
+  stop.abort()
+  await member
+
+  // --property prints a notice, which nobody reads here.
+  const program = fileURLToPath(new URL('../../cli.js', import.meta.url))
+  const unread = spawn(process.execPath, [program, ...produce, '--property=parse.key=false'])
+  unread.stdout.destroy()
+  unread.stdin.end('two\n')
+  t.same(await once(unread, 'exit'), [0, null])
+  t.match(await cluster.admin.describeTopics(['log']), [{ partitions: [{ highWatermark: 2n }] }])
+})
+
+t.test('a broker that does not respond gets a line among the API versions', async (t) => {
+  await using cluster = await Cluster.start({ brokers: 3, port: 'auto' })
+  await cluster.until.healthy()
+  await cluster.chaos.inject({
+    kind: 'partition',
+    target: { links: { from: 'broker-2', to: 'clients' } },
+  })
+  const server = `--bootstrap-server=${cluster.bootstrapServers.split(',')[0]}`
+  const { code, stdout } = await runCommand('kafka-broker-api-versions', server)
+  t.equal(code, 0)
+  t.match(stdout, '(id: 2 rack: null isFenced: false) -> ERROR: ')
+  t.equal(stdout.match(/ -> \($/gm)?.length, 2)
+})
