@@ -75,7 +75,7 @@ def test_a_fault_ends_with_its_block_even_at_an_error(kafka):
     def states():
         return [it["state"] for it in kafka.request("GET", "/v1/status")["brokers"]]
 
-    with pytest.raises(ZeroDivisionError), kafka.fault("kill", "broker-2") as fault:
+    with pytest.raises(ZeroDivisionError), kafka.fault("kill", 2) as fault:
         assert (fault.target, fault.fired, states()) == ("broker-2", 1, ["running", "killed", "running"])
         raise ZeroDivisionError
     assert states() == ["running"] * 3
@@ -111,11 +111,24 @@ def test_a_route_without_json_gives_its_text(kafka_cluster):
 
 def test_the_topics_of_the_flags_survive_a_reset_and_the_scripts_reach_the_cluster():
     with Cluster("--brokers", "1", "--topic", "orders:2") as cluster:
-        create = ["kafka-topics", "--bootstrap-server", cluster.bootstrap_servers, "--create", "--topic", "seeded"]
-        subprocess.run([sys.executable, "-m", "actorlog", *create], check=True)
+        cluster.run("/bin/sh", "-c", "kafka-topics.sh --bootstrap-server $KAFKA_BROKERS --create --topic seeded")
         assert partitions(cluster) == {"orders": 2, "seeded": 1}
         cluster.reset()
         assert partitions(cluster) == {"orders": 2}
+
+
+def test_a_second_cluster_and_a_topic_that_is_named_twice_are_reported(pytester, monkeypatch):
+    monkeypatch.setenv("ACTORLOG_URL", "set by exec")
+    pytester.makepyfile("""
+        import pytest
+
+        @pytest.mark.kafka_topic("orders", 5)
+        def test_it():
+            pass
+    """)
+    result = pytester.runpytest_subprocess("-o", "actorlog_args=--brokers 1 --topic orders")
+    result.assert_outcomes(errors=1)
+    result.stdout.fnmatch_lines(["E *exists already, from --topic*", "*PytestWarning: *second cluster*"])
 
 
 def test_xdist_workers_have_their_own_clusters_and_a_failure_shows_its_warnings(pytester):

@@ -109,14 +109,25 @@ class Cluster:
 
     @contextmanager
     def fault(
-        self, kind: str, target: str | Mapping[str, Any] | None = None, *, times: int | None = None, **params: Any
+        self, kind: str, target: int | str | Mapping[str, Any] | None = None, *, times: int | None = None, **params: Any
     ) -> Iterator[Fault]:
         """Injects a fault for a `with` block, and heals it afterwards. `actorlog chaos faults` lists the kinds."""
+        target = f"broker-{target}" if isinstance(target, int) else target
         made = self.request("POST", "/v1/faults", _given(kind=kind, target=target, times=times, params=params))
         try:
             yield Fault(made["id"], made.get("target"), self)
         finally:
             self.request("DELETE", f"/v1/faults/{made['id']}")
+
+    def run(self, *command: str, check: bool = True, **options: Any) -> subprocess.CompletedProcess[Any]:
+        """Runs a command as `actorlog exec` does, with `env` and Kafka's scripts. The options are `subprocess.run`'s."""
+        env = {**options.pop("env", os.environ), **self.env}
+        # The name would win over the addresses.
+        env.pop("ACTORLOG_NAME", None)
+        with tempfile.TemporaryDirectory(prefix="actorlog-scripts-") as folder:
+            subprocess.run(command_line("generate", "kafka-scripts", folder), check=True)
+            env["PATH"] = env.get("PATH", os.defpath) + os.pathsep + folder
+            return subprocess.run(command, env=env, check=check, **options)
 
     def request(self, method: str, path: str, body: Mapping[str, Any] | None = None) -> Any:
         """Calls a route of the HTTP API, and returns its JSON, or its text if it has no JSON."""
@@ -137,7 +148,8 @@ class Cluster:
         if response.status >= 400:
             if not isinstance(result, dict):
                 raise ActorlogError(f"{method} {path} has status {response.status}: {text}")
-            raise ActorlogError("; ".join(filter(None, [result["error"], result.get("hint")])), result.get("code"))
+            message = f"{result['error'].rstrip('.')}; {result['hint']}" if result.get("hint") else result["error"]
+            raise ActorlogError(message, result.get("code"))
         return result
 
     def read_log(self) -> str:

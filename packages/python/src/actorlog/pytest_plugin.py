@@ -1,11 +1,13 @@
 """The fixtures `kafka` and `kafka_cluster`, and the marker `kafka_topic`. Under xdist each worker has its own cluster."""
 
+import os
 from collections.abc import Generator, Iterator
 from typing import Any
+from warnings import warn
 
 import pytest
 
-from actorlog.cluster import Cluster
+from actorlog.cluster import ActorlogError, Cluster
 
 _RUNNING = pytest.StashKey[Cluster]()
 _WARNINGS = pytest.StashKey[str]()
@@ -24,6 +26,9 @@ def pytest_configure(config: pytest.Config) -> None:
 @pytest.fixture(scope="session")
 def kafka_cluster(pytestconfig: pytest.Config) -> Iterator[Cluster]:
     """The session's Kafka cluster, with whatever earlier tests have left in it."""
+    if "ACTORLOG_URL" in os.environ:
+        message = "the fixture starts a second cluster beside that of KAFKA_BROKERS; run pytest without `actorlog exec`"
+        warn(pytest.PytestWarning(message), stacklevel=1)
     with Cluster("--schema-registry", *pytestconfig.getini("actorlog_args"), cwd=pytestconfig.rootpath) as cluster:
         pytestconfig.stash[_RUNNING] = cluster
         yield cluster
@@ -41,9 +46,16 @@ def kafka(kafka_cluster: Cluster, request: pytest.FixtureRequest) -> Cluster:
     # The closest marker comes first, so a test's own wins over that of its class or module.
     for marker in request.node.iter_markers("kafka_topic"):
         name = marker.args[0] if marker.args else marker.kwargs.get("name")
-        if name not in created:
+        if name in created:
+            continue
+        try:
             kafka_cluster.create_topic(*marker.args, **marker.kwargs)
-            created.add(name)
+        except ActorlogError as error:
+            if error.code != "TOPIC_ALREADY_EXISTS":
+                raise
+            causes = "--topic in actorlog_args, the configuration file, or an earlier test's client that is still open"
+            raise ActorlogError(f"kafka_topic({name!r}): the topic exists already, from {causes}", error.code) from None
+        created.add(name)
     return kafka_cluster
 
 
