@@ -1,4 +1,5 @@
-// The topics and the state directory of entities and processors that earlier releases wrote open whole, and are continued.
+// The topics and state directories of entities and processors that earlier releases wrote open whole, and are
+// continued.
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
