@@ -9,7 +9,7 @@ const cases: Cases = {
   L05: ['C88', bank({ aborts: true })],
   L07: ['C89', bank({ aborts: true })],
   L08: ['C90', bank({ aborts: true })],
-  L10: ['C92', bank({ aborts: true })],
+  L10: ['C92', bank({ aborts: true, onlyTransactions: true })],
 }
 
 for (const [mutant, its] of Object.entries(cases))

@@ -12,14 +12,18 @@ export type Cases = Record<string, [checker: string, Scenario]>
 export function bank({
   aborts = false,
   concurrency = 4,
+  onlyTransactions = false,
 }: {
   aborts?: boolean
   concurrency?: number
+  /** Every commit is a transaction, so the one that is aborted is likely to hold a reply. */
+  onlyTransactions?: boolean
 } = {}): Scenario {
   const properties = {
     'offsets.topic.num.partitions': 1,
     'transaction.state.log.num.partitions': 1,
     'group.initial.rebalance.delay.ms': 0,
+    ...(onlyTransactions && { 'transactional.id.expiration.ms': 3_000_000 }),
   }
   const faults: Scenario['faults'] = [
     // A lost request would also hold up what a planted bug sends behind it.
@@ -36,7 +40,9 @@ export function bank({
   return {
     time: '6s',
     cluster: { brokers: 1, properties },
-    workloads: [{ kind: 'entities', params: { rate: 10, isAsync: true, concurrency } }],
+    workloads: [
+      { kind: 'entities', params: { rate: 10, isAsync: !onlyTransactions, concurrency } },
+    ],
     faults: aborts ? faults : [],
   }
 }
