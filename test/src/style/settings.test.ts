@@ -7,8 +7,9 @@ t.test('every broker setting is read by somebody, or known to have no effect', a
   const code = workspaces()
     .filter(({ folder }) => !['packages/config', 'test', 'bench'].includes(folder))
     .flatMap(codeOf)
-    // Client properties in connection/ share some names with the settings of brokers.
-    .filter(({ path }) => !/\.test\.ts$|\/testing\/|actorlog\/src\/cli\/connection\//.test(path))
+    .filter(({ path }) => !/\.test\.ts$|\/testing\//.test(path))
+    // Client properties share some names with the settings of brokers.
+    .filter(({ path }) => !/src\/cli\/(connection\/|kafka-scripts\/console-producer)/.test(path))
     // These turn variables into settings and flags, and give no broker anything to do.
     .filter(({ path }) => !/actorlog\/src\/cli\/start\/(image\/|gathered-settings)/.test(path))
   // The default and the limits of a group's setting are read with its field of GroupConfig.
