@@ -302,5 +302,7 @@ export interface EntityView {
     readonly args: string
     readonly dueAt: number
     readonly intervalMs: number | undefined
+    /** How it repeats, in words. */
+    readonly schedule: string | undefined
   }[]
 }

@@ -8,6 +8,7 @@ export { PROGRESS } from './engine/store/read-changelog.ts'
 export { type EntityOptions, entity } from './entity/definition.ts'
 export type { EntityContext } from './entity/handler/context.ts'
 export type { EntityFigures } from './entity/store/records.ts'
+export { deleteEntity } from './entity/tools/asking.ts'
 export {
   type EntityFailures,
   type FailureChoice,
@@ -15,6 +16,7 @@ export {
   type SettledFailures,
   settleEntityFailures,
 } from './entity/tools/failures.ts'
+export { type EntityIdOptions, type EntityIdPage, listEntityIds } from './entity/tools/ids.ts'
 export {
   describeEntityKind,
   type EntityDescription,
@@ -25,7 +27,7 @@ export {
   listEntityKinds,
   readEntity,
 } from './entity/tools/reading.ts'
-export type { EntityTimer, EntityTimers } from './handlers/timers.ts'
+export type { EntityTimer, EntityTimers, TimerSchedule } from './handlers/timers.ts'
 export type { EntityCallOptions, EntityDefinition, EntityRef } from './messages/ref.ts'
 export { type ProcessorDefinition, processor } from './processor/definition.ts'
 export type {

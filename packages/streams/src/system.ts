@@ -16,6 +16,7 @@ import {
 import {
   accessOf,
   type ClusterConnection,
+  clientOf,
   connectMainThread,
   doorsOfThread,
 } from './cluster/thread-client.ts'
@@ -23,7 +24,9 @@ import { Member, type RunningProcessor } from './engine/group/member.ts'
 import type { RunnableDefinition } from './engine/group/partition-actor.ts'
 import { loadLmdb } from './engine/store/disk.ts'
 import { Caller } from './entity/calls/caller.ts'
+import { type EntityIdOptions, type EntityIdPage, listEntityIds } from './entity/tools/ids.ts'
 import { type EntityDefinition, type EntityRef, refOf } from './messages/ref.ts'
+import { prepareKind } from './messages/topics.ts'
 import type { ProcessorDefinition } from './processor/definition.ts'
 import { type ProcessorReader, StateReader } from './processor/reading/state-reader.ts'
 
@@ -127,6 +130,22 @@ export class System extends ActorSystem {
     this.checkOpen()
     this.#caller ??= Caller.of(this.thread)
     return refOf(this.#caller, definition, id)
+  }
+
+  /**
+   * A page of the ids that have a committed state, timer or waiting message. No process needs to run the kind. Each
+   * call reads the kind's whole changelog.
+   */
+  async entityIds(
+    definition: EntityDefinition,
+    options: EntityIdOptions = {},
+  ): Promise<EntityIdPage> {
+    this.checkOpen()
+    if (definition?.entity === undefined)
+      throw invalid('entityIds() takes a definition, as entity() returns it.')
+    const client = await clientOf(this.thread)
+    await prepareKind(client, definition.entity)
+    return await listEntityIds(client, definition.name, options)
   }
 
   /**

@@ -74,6 +74,23 @@ t.test('kinds, owners, timers and states are shown, and text stays text', async 
   })
 })
 
+t.test('ids are listed in pages, and an entity is deleted', async (t) => {
+  for (const id of ['eu-1', 'eu-2', 'eu-3']) await system.entity(cart, id).ask.add('tea', 1)
+  const all = await run('entity', 'ids', 'cart')
+  t.match(all, { code: 0, stdout: /^a\S*\[2J.*b\nada\neu-1\neu-2\neu-3\n$/, stderr: /^$/ })
+  t.notOk(all.stdout.includes('\u001b'))
+  const page = ['entity', 'ids', 'cart', '--prefix', 'eu-', '--limit', '2']
+  t.match(await run(...page), { stdout: /^eu-1\neu-2\n$/, stderr: /there are more/ })
+  t.same((await run(...page, '--after', 'eu-2', '--json')).json(), [{ kind: 'cart', id: 'eu-3' }])
+  t.match(await run('entity', 'ids', 'carts'), { code: 9, stderr: /no kind of entity/ })
+  t.match(await run('entity', 'delete', 'cart', 'eu-1'), { code: 2, stderr: /needs --yes/ })
+  t.match(await run('entity', 'delete', 'cart', 'eu-9', '-y'), { code: 9 })
+  for (const id of ['eu-1', 'eu-2', 'eu-3'])
+    t.match(await run('entity', 'delete', 'cart', id, '-y'), { stdout: `deleted cart/${id}\n` })
+  t.same(await (await get('/v1/console/entity-ids?kind=cart')).json(), { ids: [ODD, 'ada'] })
+  t.equal((await get('/v1/console/entity?kind=cart&id=')).status, 400)
+})
+
 t.test('without a process the state stays readable, and the backlog grows', async (t) => {
   await system.close()
   await using caller = await System.start({ workers: 0, cluster })
@@ -86,7 +103,10 @@ t.test('without a process the state stays readable, and the backlog grows', asyn
       .reduce((sum, line) => sum + Number(line.split(' ').at(-1)), 0)
   t.same(
     ['partition_owned', 'states', 'backlog', 'timers', 'handled_total'].map(sumOf),
-    [0, 2, 3, 2, 2],
+    [0, 2, 3, 2, 8],
   )
   t.ok(lines.includes('actorlog_scrape_complete 1'))
+  t.same((await run('entity', 'delete', 'cart', 'ada', '-y', '--json')).json(), [
+    { kind: 'cart', id: 'ada', action: 'delete', done: false },
+  ])
 })

@@ -1,31 +1,14 @@
-// Entities: their kinds, the owner, backlog and timers of each partition, and the state of one entity.
+// Entities: their kinds, and the owner, backlog and timers of each partition.
 
-import type {
-  EntityFiguresView,
-  EntityKindSummary,
-  EntityKindView,
-  EntityView,
-  Page,
-} from '@actorlog/console'
+import type { EntityFiguresView, EntityKindSummary, EntityKindView, Page } from '@actorlog/console'
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { withQuery } from '../api.ts'
-import { useCommand } from '../cluster.ts'
 import { count, link, plural, time } from '../format.ts'
-import {
-  Badge,
-  Card,
-  Command,
-  Empty,
-  Field,
-  Heading,
-  Loaded,
-  Pager,
-  Stats,
-  Table,
-} from '../parts.tsx'
+import { Badge, Card, Empty, Heading, Loaded, Pager, Stats, Table } from '../parts.tsx'
 import { usePolled } from '../polling.ts'
 import { Failures } from './entity-failures.tsx'
+import { Lookup } from './entity-lookup.tsx'
 
 const FIGURES = ['#Entities', '#Backlog', '#Waiting', '#Timers', 'Next timer', '#Dead letters']
 
@@ -131,63 +114,5 @@ function Kind({ kind }: { kind: string }): VNode {
         )}
       </Loaded>
     </>
-  )
-}
-
-/** Reads only on request, since that scans a partition of the changelog. */
-function Lookup({ kind }: { kind: string }): VNode {
-  const [typed, setTyped] = useState('')
-  const [asked, setAsked] = useState<{ id: string; nth: number }>()
-  const command = useCommand()
-  const submit = (event: Event): void => {
-    event.preventDefault()
-    setAsked({ id: typed, nth: (asked?.nth ?? 0) + 1 })
-  }
-  return (
-    <Card title="One entity">
-      <form class="action" onSubmit={submit}>
-        <div class="row">
-          <Field label="Id" value={typed} onValue={setTyped} required />
-          <button type="submit">Read</button>
-        </div>
-        {asked && <Command text={command('entity get', [kind, asked.id])} />}
-      </form>
-      {asked && <Entity key={asked.nth} kind={kind} id={asked.id} />}
-    </Card>
-  )
-}
-
-function Entity({ kind, id }: { kind: string; id: string }): VNode {
-  const entity = usePolled<EntityView>(withQuery('/v1/console/entity', { kind, id }), Infinity)
-  return (
-    <Loaded of={entity}>
-      {({ state, timers, timerCount, partition, waiting }) => (
-        <>
-          {state === undefined ? (
-            <Empty title="No state">No message has changed it yet, or it has deleted itself.</Empty>
-          ) : (
-            <pre class="state">{state}</pre>
-          )}
-          {timerCount > 0 && (
-            <Table columns={['Timer', 'Due', '#Every (ms)', 'Message']}>
-              {timers.map((it) => (
-                <tr key={it.name}>
-                  <td class="text">{it.name}</td>
-                  <td>{time(it.dueAt)}</td>
-                  <td class="number">{count(it.intervalMs)}</td>
-                  <td class="text">{`${it.message}(${it.args})`}</td>
-                </tr>
-              ))}
-            </Table>
-          )}
-          <div class="footer">
-            <span>
-              Partition {partition} · {plural(timerCount, 'timer')} ·{' '}
-              {plural(waiting, 'waiting message')}
-            </span>
-          </div>
-        </>
-      )}
-    </Loaded>
   )
 }

@@ -21,17 +21,32 @@ type ArgumentsOf<Handler> = Handler extends (state: never, ...args: infer Args) 
 /** Handlers of which nothing is known. */
 export type AnyHandlers = Record<string, (state: never, ...args: unknown[]) => unknown>
 
+/** When an entity's timer repeats. It has either an `interval` or a `cron` expression. */
+export interface TimerSchedule {
+  /** The time between two ticks. */
+  readonly interval?: Duration
+  /** Minute, hour, day of the month, month and day of the week, as in `'30 9 * * MON-FRI'`. Seconds may come first. */
+  readonly cron?: string
+  /** The time zone of `cron`, such as `'Europe/Berlin'`. Default `'UTC'`. */
+  readonly timeZone?: string | undefined
+  /** A timer that is late fires once, and goes on with its first tick after the present. Default false. */
+  readonly skipMissed?: boolean | undefined
+}
+
 /** Sets timers. They are stored with the commit, and survive every restart. `On` is the type of the handlers. */
-export interface EntityTimers<On = AnyHandlers> {
+export interface EntityTimers<On = AnyHandlers, Interval = Duration> {
   /** Sends this entity a message after a delay, which counts from `this.now`. */
   after<Name extends keyof On & string>(
     delay: Duration,
     message: Name,
     ...args: ArgumentsOf<On[Name]>
   ): EntityTimer
-  /** Like `after`, repeatedly. Intervals that were missed are made up for, unless the handler itself took them. */
+  /**
+   * Like `after`, repeatedly. Intervals that were missed are made up for, unless the handler itself took them. An
+   * entity can also pass a `TimerSchedule`, for a cron expression or to skip missed ticks.
+   */
   every<Name extends keyof On & string>(
-    interval: Duration,
+    interval: Interval,
     message: Name,
     ...args: ArgumentsOf<On[Name]>
   ): EntityTimer
@@ -51,11 +66,16 @@ export interface TimerRequest {
 export interface TimerHost {
   /** Returns the timer's name. */
   setTimer(request: TimerRequest): string
+  /** Only entities have schedules. */
+  setSchedule?(
+    schedule: TimerSchedule,
+    request: Omit<TimerRequest, 'delayMs' | 'intervalMs'>,
+  ): string
   cancelTimer(name: string): void
 }
 
 /** The part of `this` that sets timers. */
-export class TimerContext implements EntityTimers {
+export class TimerContext implements EntityTimers<AnyHandlers, Duration | TimerSchedule> {
   readonly #host: TimerHost
 
   constructor(host: TimerHost) {
@@ -63,36 +83,54 @@ export class TimerContext implements EntityTimers {
   }
 
   after(delay: Duration, message: string, ...args: unknown[]): EntityTimer {
-    return this.#set(undefined, delay, false, message, args)
+    return this.#after(undefined, delay, message, args)
   }
 
-  every(interval: Duration, message: string, ...args: unknown[]): EntityTimer {
-    return this.#set(undefined, interval, true, message, args)
+  every(interval: Duration | TimerSchedule, message: string, ...args: unknown[]): EntityTimer {
+    return this.#every(undefined, interval, message, args)
   }
 
-  timer(name: string): EntityTimer & EntityTimers {
+  timer(name: string): EntityTimer & EntityTimers<AnyHandlers, Duration | TimerSchedule> {
     checkName(name, 'The name of a timer', NAME_BYTES_MAX)
     return {
       name,
-      after: (delay, message, ...args) => this.#set(name, delay, false, message, args),
-      every: (interval, message, ...args) => this.#set(name, interval, true, message, args),
+      after: (delay, message, ...args) => this.#after(name, delay, message, args),
+      every: (interval, message, ...args) => this.#every(name, interval, message, args),
       cancel: () => this.#host.cancelTimer(name),
     }
   }
 
-  #set(
-    given: string | undefined,
-    delay: Duration,
-    repeats: boolean,
+  #after(name: string | undefined, delay: Duration, message: string, args: unknown[]): EntityTimer {
+    const delayMs = Math.ceil(delayOf(delay, 'delay'))
+    return this.#timerOf(this.#host.setTimer({ name, delayMs, intervalMs: null, message, args }))
+  }
+
+  #every(
+    name: string | undefined,
+    interval: Duration | TimerSchedule,
     message: string,
     args: unknown[],
   ): EntityTimer {
-    const delayMs = Math.ceil(repeats ? millisOf(delay, 'interval') : delayOf(delay, 'delay'))
-    if (repeats && delayMs === 0) throw invalid("The 'interval' of a timer is at least 1 ms.")
-    const intervalMs = repeats ? delayMs : null
-    const name = this.#host.setTimer({ name: given, delayMs, intervalMs, message, args })
+    const host = this.#host
+    if (typeof interval !== 'object' || interval === null) {
+      const intervalMs = intervalOf(interval)
+      return this.#timerOf(host.setTimer({ name, delayMs: intervalMs, intervalMs, message, args }))
+    }
+    if (host.setSchedule === undefined)
+      throw invalid("Only an entity's timer takes a schedule. Pass an interval such as '10s'.")
+    return this.#timerOf(host.setSchedule(interval, { name, message, args }))
+  }
+
+  #timerOf(name: string): EntityTimer {
     return { name, cancel: () => this.#host.cancelTimer(name) }
   }
+}
+
+/** In whole milliseconds. Throws for what is no interval. */
+export function intervalOf(interval: Duration): number {
+  const intervalMs = Math.ceil(millisOf(interval, 'interval'))
+  if (intervalMs === 0) throw invalid("The 'interval' of a timer is at least 1 ms.")
+  return intervalMs
 }
 
 /**

@@ -54,6 +54,9 @@ export interface EntityPlace {
   readonly partition: number
 }
 
+/** The message that deletes an entity. A release without it holds the entity, as for any handler that it lacks. */
+export const DELETION = 'actorlog.delete'
+
 /** Of a reply's key and an idempotency key together, so that the latter fits into a key of the store on disk. */
 const NAMES_LENGTH_MAX = 400
 const NO_LABELS: readonly string[] = []

@@ -2,7 +2,7 @@
 import type { Duration } from '@actorlog/client'
 import { type Asks, checkKeys, invalid, millisOf, type Tells } from '@actorlog/runtime/actors'
 import type { RunnableDefinition } from '../engine/group/partition-actor.ts'
-import { labelOf } from './envelopes.ts'
+import { DELETION, labelOf } from './envelopes.ts'
 import { checkName, ID_BYTES_MAX, NAME_BYTES_MAX } from './limits.ts'
 import type { Kind } from './topics.ts'
 
@@ -29,6 +29,11 @@ export interface EntityRef<Messages> {
   readonly tell: Tells<Messages>
   /** Resolves with the handler's result once that is committed. If the handler throws, it rejects with ACTOR_FAILED. */
   readonly ask: Asks<Messages>
+  /**
+   * Deletes the state and the timers, after the entity's earlier messages. Those that are held or would be retried are
+   * given up. It resolves once that is committed. In a handler it is a tell.
+   */
+  delete(): Promise<void>
   /** The same entity, with options for each call. */
   with(options: EntityCallOptions): EntityRef<Messages>
 }
@@ -52,6 +57,8 @@ export interface Target {
 
 /** Sends the messages of refs. */
 export interface Sender {
+  /** Its tells are part of a handler's commit. */
+  readonly isInCommit?: boolean
   tell(target: Target, message: string, args: unknown[]): Promise<void>
   ask(target: Target, message: string, args: unknown[]): Promise<unknown>
 }
@@ -101,6 +108,12 @@ class TargetRef implements EntityRef<object> {
     return this.#ask
   }
 
+  delete(): Promise<void> {
+    const sender = this.#sender
+    if (sender.isInCommit) return sender.tell(this.#target, DELETION, [])
+    return sender.ask(this.#target, DELETION, []).then(() => {})
+  }
+
   with(options: EntityCallOptions): TargetRef {
     if (typeof options !== 'object' || options === null)
       throw invalid('with() takes an object: { idempotencyKey, timeout, signal }.')
@@ -122,7 +135,7 @@ class TargetRef implements EntityRef<object> {
     return labelOf(this.name, this.id)
   }
 
-  #methods(how: keyof Sender): Methods {
+  #methods(how: 'tell' | 'ask'): Methods {
     const methods: Methods = {}
     for (const message of this.#target.kind.messages)
       methods[message] = (...args) => this.#sender[how](this.#target, message, args)

@@ -1,9 +1,26 @@
-// The error of the `entity` commands for a kind that does not exist.
+// The errors of the `entity` commands for a kind or an entity that does not exist.
 
-import type { Client } from '@actorlog/client'
-import { listEntityKinds } from '@actorlog/streams'
+import type { CallOptions, Client } from '@actorlog/client'
+import { type EntityDescription, listEntityKinds, readEntity } from '@actorlog/streams'
 import { CommandError } from '../../library/command-error.ts'
 import { exitCodes } from '../../library/exit-codes.ts'
+import { isKnown } from '../../library/output/entity-values.ts'
+
+/** Throws if nothing is stored for it. */
+export async function knownEntity(
+  client: Client,
+  kind: string,
+  id: string,
+  call: CallOptions,
+): Promise<EntityDescription> {
+  const entity = await ofKnownKind(client, kind, readEntity(client, kind, id, call))
+  if (isKnown(entity)) return entity
+  throw new CommandError(`the entity ${kind}/${id} has no state and no timer`, {
+    code: 'UNKNOWN_ENTITY',
+    exitCode: exitCodes.notFound,
+    why: ['no message has changed it yet, or it was deleted'],
+  })
+}
 
 /** Names the kind, and not one of its topics, if that does not exist. */
 export async function ofKnownKind<Result>(

@@ -5,17 +5,14 @@ import {
   type EntityDescription,
   type EntityKindDescription,
   listEntityKinds,
-  readEntity,
 } from '@actorlog/streams'
 import type { Command } from 'commander'
-import { CommandError } from '../../library/command-error.ts'
-import { exitCodes } from '../../library/exit-codes.ts'
 import type { Io } from '../../library/io.ts'
 import {
   callText,
-  isKnown,
   ownersOf,
   plainOf,
+  scheduleText,
   timeText,
   valueText,
 } from '../../library/output/entity-values.ts'
@@ -25,7 +22,8 @@ import { command, type Globals, globalsOf, withGlobals } from '../globals.ts'
 import { table } from '../output/table.ts'
 import { withClient } from '../session.ts'
 import { deadLettersCommand, settleCommand } from './entity-failures.ts'
-import { ofKnownKind } from './entity-kind.ts'
+import { deleteCommand, idsCommand } from './entity-ids.ts'
+import { knownEntity, ofKnownKind } from './entity-kind.ts'
 
 type Options = Record<string, unknown>
 type Figures = Omit<EntityKindDescription, 'name' | 'partitions'>
@@ -34,7 +32,10 @@ const FIGURES = ['ENTITIES', 'BACKLOG', 'WAITING', 'TIMERS', 'NEXT-TIMER', 'DEAD
 
 export function entityCommand(io: Io): Command {
   const entity = withGlobals(
-    command('entity', "the entities of 'actorlog/actors': list, get, dead-letters, retry, skip"),
+    command(
+      'entity',
+      "the entities of 'actorlog/actors': list, ids, get, delete, dead-letters, retry, skip",
+    ),
   )
   entity.action((options: Options) => list(io, globalsOf(options), undefined))
   const listing = withGlobals(command('list', 'list the kinds, or the partitions of one'))
@@ -50,7 +51,9 @@ export function entityCommand(io: Io): Command {
     )
   return entity
     .addCommand(listing)
+    .addCommand(idsCommand(io))
     .addCommand(getting)
+    .addCommand(deleteCommand(io))
     .addCommand(deadLettersCommand(io))
     .addCommand(settleCommand(io, 'retry'))
     .addCommand(settleCommand(io, 'skip'))
@@ -94,14 +97,8 @@ function cellsOf(it: Figures): (string | number)[] {
 
 async function get(io: Io, globals: Globals, kind: string, id: string): Promise<void> {
   const entity = await withClient(io, globals, (client) =>
-    ofKnownKind(client, kind, readEntity(client, kind, id, { timeout: globals.timeoutMs })),
+    knownEntity(client, kind, id, { timeout: globals.timeoutMs }),
   )
-  if (!isKnown(entity))
-    throw new CommandError(`the entity ${kind}/${id} has no state and no timer`, {
-      code: 'UNKNOWN_ENTITY',
-      exitCode: exitCodes.notFound,
-      why: ['no message has changed it yet, or it has deleted itself'],
-    })
   io.stdout.write(globals.json ? jsonLine(plainOf(entity)) : entityText(entity, io.stdout.columns))
 }
 
@@ -111,7 +108,7 @@ function entityText(entity: EntityDescription, columns: number | undefined): str
   const rows = timers.map((timer) => [
     timer.name,
     timeText(timer.dueAt),
-    timer.intervalMs === undefined ? '-' : `${timer.intervalMs} ms`,
+    scheduleText(timer) ?? '-',
     callText(timer),
   ])
   return [

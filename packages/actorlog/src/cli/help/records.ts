@@ -150,10 +150,25 @@ export const entitiesHelp: HelpSection = {
       examples: ['actorlog entity list', 'actorlog entity list order  # its partitions'],
       notes: ['Each kind is shown with its owners, backlog, timers and dead letters.'],
     },
+    'entity ids': {
+      examples: [
+        'actorlog entity ids order',
+        'actorlog entity ids order --prefix eu- --limit 100 --after eu-0417  # the next page',
+      ],
+      notes: [
+        'It lists the entities that have a state, a timer or a waiting message. Each page reads the whole changelog topic, so no process needs to run the kind.',
+      ],
+    },
     'entity get': {
       examples: ['actorlog entity get order o-17'],
       notes: [
         'The state is read from the changelog topic, so no process needs to run the kind. The exit code is 9 if the entity has no state. With `--json`, a Map is a list of pairs, a Set is a list, and bytes are `{"base64":"…"}`.',
+      ],
+    },
+    'entity delete': {
+      examples: ['actorlog entity delete order o-17'],
+      notes: [
+        "The entity's earlier messages are handled first. Those that are held or would be retried become dead letters. If no process has deleted it within 3 s, the command says that the deletion is waiting, and `done` is false with `--json`. The exit code is 9 if nothing is stored for the id.",
       ],
     },
     'entity dead-letters': {

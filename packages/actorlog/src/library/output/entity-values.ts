@@ -1,7 +1,11 @@
 // Entities as the command line and the console show them. A state may hold what JSON has no form for.
 
 import { inspect } from 'node:util'
-import type { EntityDescription, EntityKindDescription } from '@actorlog/streams'
+import type {
+  EntityDescription,
+  EntityKindDescription,
+  EntityTimerDescription,
+} from '@actorlog/streams'
 
 /** Whether anything is stored for it. */
 export function isKnown({ state, timers, waiting }: EntityDescription): boolean {
@@ -47,6 +51,14 @@ export function callText(
   if (args === undefined) return message || '-'
   const text = `${message}(${args.map((it) => valueText(it, { isOneLine: true })).join(', ')})`
   return text.length > lengthMax ? `${text.slice(0, lengthMax)}…` : text
+}
+
+/** How a timer repeats; undefined if it does not. */
+export function scheduleText(timer: Omit<EntityTimerDescription, 'args'>): string | undefined {
+  const { intervalMs, cron, timeZone, skipMissed } = timer
+  if (intervalMs === undefined && cron === undefined) return undefined
+  const ticks = cron === undefined ? `${intervalMs} ms` : `${cron} (${timeZone})`
+  return skipMissed ? `${ticks}, skips missed` : ticks
 }
 
 /** A time in ms since 1970, in ISO 8601. */

@@ -1,16 +1,18 @@
 // `this` in the handlers of an entity: the part of a call that the user's code sees.
-import type { AnyTopic, ProducerRecord, RawRecord, Topic } from '@actorlog/client'
+import type { AnyTopic, Duration, ProducerRecord, RawRecord, Topic } from '@actorlog/client'
 import {
   type AnyHandlers,
   type EntityTimer,
   type EntityTimers,
   TimerContext,
+  type TimerSchedule,
 } from '../../handlers/timers.ts'
 import { type EntityDefinition, type EntityRef, refOf } from '../../messages/ref.ts'
 import type { HandlerCall } from './handler-call.ts'
 
 /** `this` in the handlers of an entity. All that it does, except for asks, takes effect with the handler's commit. */
-export interface EntityContext<On = AnyHandlers> extends EntityTimers<On> {
+export interface EntityContext<On = AnyHandlers>
+  extends EntityTimers<On, Duration | TimerSchedule> {
   /** The id of this entity. */
   readonly id: string
   /** When the message was stored or the timer was due, in ms since 1970. It runs on while the handler awaits. */
@@ -25,7 +27,7 @@ export interface EntityContext<On = AnyHandlers> extends EntityTimers<On> {
   send<K, V>(topic: Topic<K, V, unknown, unknown>, record: ProducerRecord<K, V>): void
   send(topic: string, record: RawRecord): void
   /** This entity's timer of that name. Setting it replaces the one that was set before. */
-  timer(name: string): EntityTimer & EntityTimers<On>
+  timer(name: string): EntityTimer & EntityTimers<On, Duration | TimerSchedule>
   /** Deletes the state, and cancels the timers that were set so far. The next message finds a new state. */
   delete(): void
 }

@@ -9,7 +9,12 @@ import {
 import { ActorError, invalid } from '@actorlog/runtime/actors'
 import { activeTrace, type TraceHeaders } from '../../cluster/tracing.ts'
 import { Outputs } from '../../handlers/outputs.ts'
-import { earliestAfter, type TimerHost, type TimerRequest } from '../../handlers/timers.ts'
+import {
+  earliestAfter,
+  type TimerHost,
+  type TimerRequest,
+  type TimerSchedule,
+} from '../../handlers/timers.ts'
 import { type Invocation, labelOf } from '../../messages/envelopes.ts'
 import { checkSize, EFFECT_BYTES_MAX, EFFECTS_MAX } from '../../messages/limits.ts'
 import type { Sender, Target } from '../../messages/ref.ts'
@@ -19,7 +24,8 @@ import type { Mail } from '../mailbox/mail.ts'
 import type { Mailbox } from '../mailbox/mailboxes.ts'
 import type { Handler } from '../settings.ts'
 import type { KeyedCall } from '../store/idempotency.ts'
-import type { Firing, StoredTimer } from '../store/records.ts'
+import { type Firing, isRepeating, type StoredTimer } from '../store/records.ts'
+import { firstDelayMs, type Repetition, repetitionOf } from '../store/ticks.ts'
 import { type Asker, type AskHost, HandlerAsks } from './asks.ts'
 
 /** What the calls of one partition share. */
@@ -45,6 +51,7 @@ const LATE_MS = 250
 
 /** One attempt of a handler, and what it has done so far. */
 export class HandlerCall implements Sender, TimerHost, Asker {
+  readonly isInCommit = true
   readonly attempt: Attempt
   readonly mail: Mail
   /** By name; null cancels. They follow a deletion. */
@@ -175,7 +182,17 @@ export class HandlerCall implements Sender, TimerHost, Asker {
     return this.#asks.ask(target, message, args)
   }
 
-  setTimer({ name: given, delayMs, intervalMs, message, args }: TimerRequest): string {
+  setSchedule(
+    schedule: TimerSchedule,
+    request: Omit<TimerRequest, 'delayMs' | 'intervalMs'>,
+  ): string {
+    const repetition = repetitionOf(schedule)
+    const { now } = this
+    return this.setTimer({ ...request, ...repetition, delayMs: firstDelayMs(repetition, now) }, now)
+  }
+
+  setTimer(request: TimerRequest & Repetition, now: number = this.now): string {
+    const { name: given, delayMs, message, args, ...repetition } = request
     const { kind } = this.#host
     if (!kind.messages.includes(message))
       throw invalid(`The entity '${kind.name}' has no handler '${message}'.`)
@@ -184,12 +201,12 @@ export class HandlerCall implements Sender, TimerHost, Asker {
     const encoded = encodeValue({
       message,
       args,
-      dueAt: Math.ceil(Math.max(this.now + delayMs, earliest)),
+      dueAt: Math.ceil(Math.max(now + delayMs, earliest)),
       delayMs,
-      intervalMs,
+      ...repetition,
       serial,
       // A trace would otherwise never end.
-      trace: intervalMs === null ? (this.trace ?? null) : null,
+      trace: isRepeating(repetition) ? null : (this.trace ?? null),
     } satisfies StoredTimer)
     checkSize(encoded.length, `The message '${message}'`)
     this.#change(encoded.length)

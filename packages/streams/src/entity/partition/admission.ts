@@ -6,6 +6,7 @@ import type { Task } from '../../engine/program/program.ts'
 import { holdReasonOf } from '../../handlers/holds.ts'
 import {
   type Command,
+  DELETION,
   type Deadlock,
   decodeEnvelope,
   type Invocation,
@@ -139,8 +140,9 @@ export class Admission {
       return false
     }
     const outcome = keyed && idempotency.recall(keyed, time)
+    const isFull = mailbox.count >= MAILBOX_MAX && invocation.message !== DELETION
     // The refusal of a handler's ask would make its tell a dead letter.
-    if (outcome === undefined && chain === undefined && mailbox.count >= MAILBOX_MAX) {
+    if (outcome === undefined && chain === undefined && isFull) {
       const text = `${mailbox.count} messages wait for ${label}.`
       this.#refuse(
         mail,

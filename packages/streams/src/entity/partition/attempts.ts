@@ -10,6 +10,7 @@ import { inTrace } from '../../cluster/tracing.ts'
 import { holdReasonOf } from '../../handlers/holds.ts'
 import { isRetried } from '../../handlers/retry.ts'
 import { numberRefusal } from '../../messages/ask-numbers.ts'
+import { DELETION } from '../../messages/envelopes.ts'
 import { errorOutcome, summaryOf } from '../../messages/outcomes.ts'
 import { HandlerContext } from '../handler/context.ts'
 import { type Attempt, HandlerCall, type HandlerHost } from '../handler/handler-call.ts'
@@ -26,7 +27,7 @@ export interface AttemptsParts {
   readonly host: HandlerHost
   readonly mailboxes: Pick<Mailboxes, 'countAttempt' | 'isFull'>
   readonly budget: SpillBudget
-  readonly states: Pick<States, 'find' | 'prepare'>
+  readonly states: Pick<States, 'find' | 'findUnread' | 'prepare'>
   readonly guard: CrashGuard
   readonly running: RunningCalls
   readonly results: Results
@@ -58,7 +59,8 @@ export class Attempts {
     let loaded: LoadedState | undefined
     let ending: Ending
     try {
-      loaded = states.find(call.mail.id)
+      const { id } = call.mail
+      loaded = invocation.message === DELETION ? states.findUnread(id) : states.find(id)
       const refusal = guard.refusal(mailbox, host.kind.name, invocation.message)
       if (refusal !== undefined) return failures.giveUp(mailbox, refusal, false)
       if (!guard.admits(mailbox, invocation.chain !== undefined)) return

@@ -2,7 +2,7 @@
 // has to wait or was cancelled, a call whose outcome is known, or one that needs other code.
 import { invalid } from '@actorlog/runtime/actors'
 import { holdError } from '../../handlers/holds.ts'
-import type { Invocation } from '../../messages/envelopes.ts'
+import { DELETION, type Invocation } from '../../messages/envelopes.ts'
 import { decodeOutcome, isFailure } from '../../messages/outcomes.ts'
 import { decodeValue } from '../../state/values.ts'
 import type { Attempt } from '../handler/handler-call.ts'
@@ -15,6 +15,7 @@ import type { States } from '../store/states.ts'
 import type { Timers } from '../store/timers.ts'
 import type { TimeOrder } from '../time/time-order.ts'
 import type { TimerGrace } from '../time/timer-grace.ts'
+import { DELETION_HANDLER, type Deletions } from './deletions.ts'
 import type { Failures } from './failures.ts'
 import type { Outcomes } from './outcomes.ts'
 
@@ -29,6 +30,7 @@ export interface DispatcherParts {
   readonly idempotency: Idempotency
   readonly outcomes: Outcomes
   readonly failures: Failures
+  readonly deletions: Pick<Deletions, 'reached'>
 }
 
 /** One for each partition. */
@@ -79,7 +81,8 @@ export class Dispatcher {
     const { settings, states, idempotency, outcomes, mailboxes, failures } = this.#parts
     const mail = mailbox.first
     const { message } = invocation
-    const handler = settings.handlers.get(message)
+    const handler = message === DELETION ? DELETION_HANDLER : settings.handlers.get(message)
+    if (message === DELETION) this.#parts.deletions.reached(mail)
     mail.time ??= now
     let keyed: KeyedCall | undefined
     try {

@@ -8,6 +8,7 @@ import { randomId } from '../../cluster/thread-client.ts'
 import type { Logic, Task } from '../../engine/program/program.ts'
 import { Destinations } from '../../handlers/destinations.ts'
 import { wakeAt } from '../../handlers/timers.ts'
+import { DELETION } from '../../messages/envelopes.ts'
 import { Holds } from '../mailbox/holds.ts'
 import { parkRequest } from '../mailbox/mail.ts'
 import { Mailboxes } from '../mailbox/mailboxes.ts'
@@ -28,6 +29,7 @@ import { Admission, type AdmissionListener } from './admission.ts'
 import { Attempts } from './attempts.ts'
 import { Backpressure } from './backpressure.ts'
 import { CrashGuard } from './crash-guard.ts'
+import { Deletions } from './deletions.ts'
 import { Dispatcher } from './dispatcher.ts'
 import { Failures } from './failures.ts'
 import { Intake } from './intake.ts'
@@ -73,20 +75,22 @@ function assemble(task: Task, settings: EntitySettings) {
   const outcomes = new Outcomes(task, kind.name, origin, idempotency, progress.deadLetters ?? 0)
   const ends = { task, mailboxes, timers, dueTimers, guard, outcomes }
   const results = new Results({ ...ends, kind, states, idempotency }, progress.handled ?? 0)
-  const failures = new Failures({ ...ends, settings, spilled, holds })
+  const deletions = new Deletions(store)
+  const failures = new Failures({ ...ends, settings, spilled, holds, deletions })
   const attempts = new Attempts(
     { host, mailboxes, budget, states, guard, running, results, failures },
     progress.failed ?? 0,
   )
 
   const messages = { settings, mailboxes, grace, states, idempotency, outcomes }
-  const dispatcher = new Dispatcher({ ...messages, timers, order, failures })
+  const dispatcher = new Dispatcher({ ...messages, timers, order, failures, deletions })
   const backpressure = new Backpressure({ task, kind, mailboxes, budget, grace, openAsks })
   const listener: AdmissionListener = {
     command: (id, command) => failures.obey(id, command),
     added(mail, invocation) {
       dispatcher.decoded = { mail, invocation }
       if (invocation.chain !== undefined) backpressure.foundAsk()
+      if (invocation.message === DELETION) failures.unblock(mail)
     },
   }
   const admission = new Admission({ ...messages, task, sequences, holds, listener })

@@ -10,13 +10,15 @@ import { ID_BYTES_MAX } from '../../messages/limits.ts'
 import { summaryOf } from '../../messages/outcomes.ts'
 import { decodeValue, encodeValue } from '../../state/values.ts'
 import type { Holds } from '../mailbox/holds.ts'
+import type { Mail } from '../mailbox/mail.ts'
 import type { Mailbox, Mailboxes } from '../mailbox/mailboxes.ts'
 import type { SpilledMail } from '../mailbox/spilled-mail.ts'
 import type { EntitySettings } from '../settings.ts'
-import type { Firing } from '../store/records.ts'
+import { decodeTimer, type Firing } from '../store/records.ts'
 import type { Timers } from '../store/timers.ts'
 import type { DueTimers } from '../time/due-timers.ts'
 import type { CrashGuard } from './crash-guard.ts'
+import type { Deletions } from './deletions.ts'
 import type { Outcomes } from './outcomes.ts'
 
 /** What failures use. */
@@ -30,6 +32,7 @@ export interface FailuresParts {
   readonly dueTimers: Pick<DueTimers, 'finish'>
   readonly guard: Pick<CrashGuard, 'ended'>
   readonly outcomes: Outcomes
+  readonly deletions: Deletions
 }
 
 /** For the mailboxes of one partition, while they are neither ready nor running. */
@@ -45,6 +48,8 @@ export class Failures {
 
   /** After a failed attempt, which is counted. */
   pause(mailbox: Mailbox, retry: Retry): void {
+    if (this.#parts.deletions.isBehind(mailbox.first))
+      return this.giveUp(mailbox, deletedError(mailbox.first.error), false)
     this.#parts.mailboxes.suspend(mailbox)
     this.pauses.begin(mailbox, retry, mailbox.first.attempts, this.#now())
   }
@@ -70,6 +75,8 @@ export class Failures {
     const reason = holdReasonOf(cause)
     if (reason === undefined || mail.isSkipped === true)
       return this.giveUp(mailbox, cause, isOfMessage)
+    if (this.#parts.deletions.isBehind(mail))
+      return this.giveUp(mailbox, deletedError(summaryOf(cause)), true)
     const now = this.#now()
     const since = mail.heldSince ?? this.#heldSince.get(mailbox) ?? now
     const until = isOfMessage
@@ -98,19 +105,32 @@ export class Failures {
     const mail = mailbox.first
     guard.ended(mail.sequence)
     // Decoded anew, as the handler may have changed the arguments that it got.
-    const envelope = decodedOrUndefined(mail.envelope)
+    const envelope = decodedOrUndefined(mail.envelope, decodeValue<Invocation | Firing | undefined>)
     if (envelope === undefined || 'message' in envelope) outcomes.giveUp(mail, envelope, error)
     else {
       const stored = timers.storedOf(mail.id, envelope.timer)
-      const timer = decodedOrUndefined(stored)
+      const timer = decodedOrUndefined(stored, decodeTimer)
       // As a tell that can be sent again.
-      const told =
-        timer && 'message' in timer ? { message: timer.message, args: timer.args } : undefined
+      const told = timer && { message: timer.message, args: timer.args }
       outcomes.giveUp({ ...mail, envelope: told ? encodeValue(told) : stored }, told, error)
       const busyMs = this.#now() - (mail.begunAt ?? this.#now())
       dueTimers.finish(mailbox, envelope, endsTimer || told === undefined ? undefined : busyMs)
     }
     mailboxes.finish(mailbox)
+  }
+
+  /** A deletion has been added to the entity's messages. The one that blocks it, if any, is given up. */
+  unblock(deletion: Mail): void {
+    const { holds, mailboxes, deletions } = this.#parts
+    const mailbox = mailboxes.of(deletion.id)
+    if (mailbox?.first === deletion) return
+    deletions.add(deletion)
+    const hold = holds.of(deletion.id)
+    if (hold !== undefined) holds.release(hold)
+    else if (mailbox !== undefined && this.pauses.has(mailbox)) {
+      this.pauses.remove(mailbox)
+      this.giveUp(mailbox, deletedError(mailbox.first.error), false)
+    }
   }
 
   /** Does nothing unless that message is what the entity waits with, so a command can be sent twice. */
@@ -150,9 +170,16 @@ function skippedError(cause = ''): ActorError {
   return new ActorError('ACTOR_FAILED', `The message was skipped. ${cause}`.trim())
 }
 
-function decodedOrUndefined(envelope: string): Invocation | Firing | undefined {
+function deletedError(cause = ''): ActorError {
+  return new ActorError('ACTOR_FAILED', `The entity was deleted. ${cause}`.trim())
+}
+
+function decodedOrUndefined<Decoded>(
+  value: string,
+  decode: (value: string) => Decoded,
+): Decoded | undefined {
   try {
-    return decodeValue<Invocation | Firing | undefined>(envelope)
+    return decode(value)
   } catch {
     // Its bytes are the dead letter.
     return undefined

@@ -7,12 +7,11 @@ import { labelOf } from '../../messages/envelopes.ts'
 import { checkSize } from '../../messages/limits.ts'
 import { resultOutcome } from '../../messages/outcomes.ts'
 import { type Kind, namesOf } from '../../messages/topics.ts'
-import { encodeValue } from '../../state/values.ts'
 import { type HandlerCall, lostReplyError } from '../handler/handler-call.ts'
 import { hasAsked, requestOf } from '../mailbox/mail.ts'
 import type { Mailboxes } from '../mailbox/mailboxes.ts'
 import type { Idempotency } from '../store/idempotency.ts'
-import { timerKey } from '../store/records.ts'
+import { encodeTimer, timerKey } from '../store/records.ts'
 import type { LoadedState, States } from '../store/states.ts'
 import type { Timers } from '../store/timers.ts'
 import type { DueTimers } from '../time/due-timers.ts'
@@ -117,7 +116,7 @@ export class Results {
     if (invocation.reply !== undefined)
       check(replies, Buffer.byteLength(invocation.reply) + outcome.length)
     for (const [name, timer] of call.timers ?? []) {
-      const value = timer === null ? '' : encodeValue(call.withGrace(timer))
+      const value = timer === null ? '' : encodeTimer(call.withGrace(timer))
       check(changelog, timerKey(call.mail.id, name).length + value.length)
     }
   }

@@ -5,6 +5,7 @@
 //   q:<id>NUL<sequence>         such a message that is spilled: the mailboxes had no room for it
 //   w:<sequence><0>             the key of the first of these, for an entity that is not busy
 //   h:<id>                      a Hold: the entity's messages are all spilled, and wait for other code
+//   d:<id>                      the place of a deletion that waits behind other messages
 //   u:<until><sequence>         the key of a hold that ends
 //   e:<id>NUL<due><sequence>    marks a timer's message that goes ahead of those with later times
 //   n:<id>NUL<name>             a StoredTimer
@@ -19,7 +20,7 @@ import type { HoldReason } from '../../handlers/holds.ts'
 import type { AskLog } from '../../messages/ask-log.ts'
 import type { MadeAsk } from '../../messages/ask-numbers.ts'
 import { textIn, utf8Of } from '../../state/byte-strings.ts'
-import { decodeValue } from '../../state/values.ts'
+import { decodeValue, encodeValue } from '../../state/values.ts'
 
 /** A timer that is due. Only in a parked message. */
 export interface Firing {
@@ -58,12 +59,20 @@ export interface Parked {
   readonly isSkipped?: boolean | undefined
 }
 
+/** The times of a cron expression. */
+export interface CronTimes {
+  readonly expression: string
+  readonly timeZone: string
+}
+
 /** A timer, from when it is set until its message is done. */
 export interface StoredTimer {
   readonly message: string
   readonly args: readonly unknown[]
   readonly dueAt: number
   readonly intervalMs: number | null
+  readonly cron?: CronTimes
+  readonly skipMissed?: true
   readonly delayMs?: number
   /** A late handler has set it and told others, whose answers it waits for until then (`timer-grace.ts`). */
   readonly notBefore?: number
@@ -131,6 +140,8 @@ export const EXPIRY = 'x:'
 export const PRODUCER = 'p:'
 
 const DIGITS = 14
+/** A release without cron would end such a timer after one tick. It lacks a handler of this name, and holds it. */
+const CRON_MARK = ' (a cron timer, which needs a newer actorlog)'
 
 export function stateKey(id: string): string {
   return `s:${utf8Of(id)}`
@@ -138,6 +149,10 @@ export function stateKey(id: string): string {
 
 export function holdKey(id: string): string {
   return HELD + utf8Of(id)
+}
+
+export function deletionKey(id: string): string {
+  return `d:${utf8Of(id)}`
 }
 
 export function timerKey(id: string, name: string): string {
@@ -157,6 +172,30 @@ export function namesIn(key: string): [id: string, name: string] {
   const text = textIn(key.slice(2))
   const at = text.indexOf('\0')
   return [text.slice(0, at), text.slice(at + 1)]
+}
+
+/** The entity whose state, timer or waiting message the entry is; undefined for any other entry. */
+export function entityIn(key: string, value: string): string | undefined {
+  if (key.startsWith('s:')) return textIn(key.slice(2))
+  if (key.startsWith('n:') || key.startsWith('q:')) return namesIn(key)[0]
+  return key.startsWith(PARKED) ? decodeParked(value)[0].id : undefined
+}
+
+export function isRepeating({
+  intervalMs,
+  cron,
+}: Pick<StoredTimer, 'intervalMs' | 'cron'>): boolean {
+  return intervalMs !== null || cron !== undefined
+}
+
+export function encodeTimer(timer: StoredTimer): string {
+  return encodeValue(timer.cron ? { ...timer, message: timer.message + CRON_MARK } : timer)
+}
+
+/** Undefined for an empty value. */
+export function decodeTimer(value: string): StoredTimer | undefined {
+  const timer = decodeValue<StoredTimer | undefined>(value)
+  return timer?.cron ? { ...timer, message: timer.message.slice(0, -CRON_MARK.length) } : timer
 }
 
 export function idempotencyKeyOf(id: string, key: string): string {

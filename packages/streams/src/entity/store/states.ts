@@ -86,6 +86,14 @@ export class States {
     }
   }
 
+  /** For a deletion. The state is neither decoded nor, as it counts as current, migrated. */
+  findUnread(id: string): LoadedState {
+    const key = stateKey(id)
+    const found = this.#store.get(key)
+    const stored = found && { value: found.value, headers: this.#headers }
+    return { id, key, stored, state: undefined, watch: undefined, given: undefined }
+  }
+
   /** False if the entity would have to wait for other code. */
   isUsable(id: string): boolean {
     try {

@@ -2,10 +2,18 @@
 // cancelled or replaced while that message waits.
 import type { TraceHeaders } from '../../cluster/tracing.ts'
 import type { Store } from '../../engine/program/program.ts'
-import { skippedMs } from '../../handlers/timers.ts'
-import { decodeValue, encodeValue } from '../../state/values.ts'
-import { DUE, type Firing, namesIn, type StoredTimer, timerKey } from './records.ts'
+import { holdError } from '../../handlers/holds.ts'
+import {
+  DUE,
+  decodeTimer,
+  encodeTimer,
+  type Firing,
+  namesIn,
+  type StoredTimer,
+  timerKey,
+} from './records.ts'
 import { Schedule } from './schedule.ts'
+import { checkCron, nextTick } from './ticks.ts'
 
 const FIRINGS_MAX = 256
 
@@ -35,8 +43,15 @@ export class Timers {
 
   /** The timer, unless it was cancelled or replaced since it fired. Throws if it cannot be decoded. */
   current(id: string, { timer: name, serial }: Firing): StoredTimer | undefined {
-    const timer = decodeValue<StoredTimer | undefined>(this.storedOf(id, name))
-    return timer?.serial === serial ? timer : undefined
+    const timer = decodeTimer(this.storedOf(id, name))
+    if (timer?.serial !== serial) return undefined
+    try {
+      if (timer.cron !== undefined) checkCron(timer.cron)
+    } catch (error) {
+      // The process that has set it knew the time zone.
+      throw holdError('encoding', error)
+    }
+    return timer
   }
 
   /** Its encoded form; empty if there is none. */
@@ -47,7 +62,7 @@ export class Timers {
   set(id: string, name: string, timer: StoredTimer): void {
     const key = timerKey(id, name)
     this.#remove(key)
-    this.#store.put(key, { value: encodeValue(timer) })
+    this.#store.put(key, { value: encodeTimer(timer) })
     this.#schedule.add(timer.dueAt, timer.serial, key)
     this.count++
   }
@@ -70,20 +85,19 @@ export class Timers {
     })
   }
 
-  /** The message of a timer is done, after `busyMs`: it ends, or is set for its next interval. */
-  finish(id: string, firing: Firing, busyMs: number): void {
+  /** The message of a timer is done, after `busyMs`: it ends, or is set for its next tick. */
+  finish(id: string, firing: Firing, busyMs: number, now: number): void {
     const timer = this.current(id, firing)
     if (timer === undefined) return
-    const { dueAt, intervalMs } = timer
-    if (intervalMs === null) return this.cancel(id, firing.timer)
-    const nextAt = dueAt + intervalMs + skippedMs(intervalMs, Math.max(0, busyMs))
-    this.set(id, firing.timer, { ...timer, dueAt: nextAt })
+    const dueAt = nextTick(timer, busyMs, now)
+    if (dueAt === undefined) this.cancel(id, firing.timer)
+    else this.set(id, firing.timer, { ...timer, dueAt })
   }
 
   /** Undefined also if it cannot be decoded, which is its entity's trouble when it is due. */
   #get(key: string): StoredTimer | undefined {
     try {
-      return decodeValue<StoredTimer | undefined>(this.#store.get(key)?.value ?? '')
+      return decodeTimer(this.#store.get(key)?.value ?? '')
     } catch {
       return undefined
     }

@@ -53,10 +53,10 @@ export class DueTimers {
 
   /** The first message, which is of this timer, is about to be done. Without `busyMs`, it does not repeat. */
   finish(mailbox: Mailbox, firing: Firing, busyMs: number | undefined): void {
-    const { timers, order } = this.#parts
+    const { clock, timers, order } = this.#parts
     const { id } = mailbox.first
     if (busyMs === undefined) timers.cancel(id, firing.timer)
-    else timers.finish(id, firing, busyMs)
+    else timers.finish(id, firing, busyMs, clock.timestamp())
     order.forgetTimer(mailbox.first)
     this.takeOverdue(mailbox)
   }

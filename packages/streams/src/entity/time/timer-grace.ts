@@ -2,7 +2,7 @@
 // expire after every downtime before the entity whose answer it waits for has had its turn.
 import type { Task } from '../../engine/program/program.ts'
 import type { Mailbox, Mailboxes } from '../mailbox/mailboxes.ts'
-import type { StoredTimer } from '../store/records.ts'
+import { isRepeating, type StoredTimer } from '../store/records.ts'
 
 /** Entities whose wait ends together. */
 interface Group {
@@ -47,8 +47,7 @@ export class TimerGrace {
 
   /** Returns whether the timer, which is first in the mailbox, has to wait. The mailbox is ready again afterwards. */
   delays(mailbox: Mailbox, timer: StoredTimer): boolean {
-    if (this.#graceMs === 0 || timer.intervalMs !== null || this.#waited.has(mailbox.first))
-      return false
+    if (this.#graceMs === 0 || isRepeating(timer) || this.#waited.has(mailbox.first)) return false
     const { dueAt, delayMs = DELAY_MS_MIN, notBefore } = timer
     const ofStart = dueAt < this.#startedAt && delayMs >= DELAY_MS_MIN ? this.#ofStart : undefined
     const group =

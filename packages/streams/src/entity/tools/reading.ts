@@ -15,12 +15,12 @@ import { decodeValue } from '../../state/values.ts'
 import { storedShape } from '../../state/versions.ts'
 import {
   decodeParked,
+  decodeTimer,
   type EntityFigures,
   type EntityProgress,
   type Hold,
   holdKey,
   PARKED,
-  type StoredTimer,
   spilledPrefix,
   stateKey,
   timerKey,
@@ -50,13 +50,16 @@ export interface EntityKindDescription extends EntityTotals {
   readonly partitions: readonly EntityPartitionDescription[]
 }
 
-/** A timer; one that repeats has an interval. */
+/** A timer; one that repeats has an interval, or a cron expression with a time zone. */
 export interface EntityTimerDescription {
   readonly name: string
   readonly message: string
   readonly args: readonly unknown[]
   readonly dueAt: number
   readonly intervalMs: number | undefined
+  readonly cron: string | undefined
+  readonly timeZone: string | undefined
+  readonly skipMissed: boolean
 }
 
 /** What is stored of one entity. */
@@ -163,14 +166,19 @@ export function readEntity(
     await readChangelog(client, { topic: namesOf(name).changelog, partition }, 0n, each, signal)
     const timers = [...own]
       .filter(([key]) => key.startsWith(ofTimers))
-      .map(([key, { value }]): EntityTimerDescription => {
-        const { message, args, dueAt, intervalMs } = decodeValue<StoredTimer>(value)
+      .flatMap(([key, { value }]): EntityTimerDescription | [] => {
+        const timer = decodeTimer(value)
+        if (timer === undefined) return []
+        const { message, args, dueAt, intervalMs, cron, skipMissed = false } = timer
         return {
           name: textIn(key.slice(ofTimers.length)),
           message,
           args,
           dueAt,
           intervalMs: intervalMs ?? undefined,
+          cron: cron?.expression,
+          timeZone: cron?.timeZone,
+          skipMissed,
         }
       })
     const [stored, hold] = [own.get(ofState), own.get(ofHold)]

@@ -7,9 +7,14 @@ import type {
   EntityView,
   Page,
 } from '@actorlog/console'
-import type { EntityKindDescription } from '@actorlog/streams'
+import type { EntityIdPage, EntityKindDescription } from '@actorlog/streams'
 import * as v from 'valibot'
-import { callText, ownersOf, valueText } from '../../../library/output/entity-values.ts'
+import {
+  callText,
+  ownersOf,
+  scheduleText,
+  valueText,
+} from '../../../library/output/entity-values.ts'
 import { pageOf } from '../../console/paging.ts'
 import { HttpError } from '../http-error.ts'
 import { type ClientContext, type Route, route } from '../route.ts'
@@ -17,6 +22,7 @@ import { offsetText, pageNumber, withConsoleClient } from './console-route.ts'
 
 const KINDS_PER_PAGE = 25
 const FAILURES_PER_PAGE = 25
+const IDS_PER_PAGE = 50
 const TIMERS_MAX = 100
 const STATE_LENGTH_MAX = 100_000
 const ARGUMENTS_LENGTH_MAX = 200
@@ -67,9 +73,38 @@ export const consoleEntityRoutes: readonly Route<ClientContext>[] = [
           timerCount: timers.length,
           timers: timers.slice(0, TIMERS_MAX).map(({ args, ...timer }) => {
             const texts = args.map((it) => valueText(it, { isOneLine: true }))
-            return { ...timer, args: cut(texts.join(', '), ARGUMENTS_LENGTH_MAX) }
+            const schedule = scheduleText(timer)
+            return { ...timer, schedule, args: cut(texts.join(', '), ARGUMENTS_LENGTH_MAX) }
           }),
         }
+      }),
+  }),
+  route({
+    method: 'GET',
+    path: '/v1/console/entity-ids',
+    summary: 'Console: a page of the ids of a kind',
+    query: v.object({
+      kind: v.string(),
+      prefix: v.optional(v.string()),
+      after: v.optional(v.string()),
+    }),
+    handle: (request) =>
+      withConsoleClient(request, async (client, call): Promise<EntityIdPage> => {
+        const { listEntityIds } = await import('@actorlog/streams')
+        const { kind, prefix, after } = request.query
+        return await listEntityIds(client, kind, { ...call, prefix, after, limit: IDS_PER_PAGE })
+      }),
+  }),
+  route({
+    method: 'POST',
+    path: '/v1/console/entity/delete',
+    summary: 'Console: delete an entity',
+    body: v.strictObject({ kind: v.string(), id: v.string() }),
+    handle: (request) =>
+      withConsoleClient(request, async (client, call) => {
+        const { deleteEntity } = await import('@actorlog/streams')
+        const { isAnswered } = await deleteEntity(client, request.body.kind, request.body.id, call)
+        return { done: isAnswered }
       }),
   }),
   route({

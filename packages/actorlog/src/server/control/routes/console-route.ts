@@ -64,6 +64,9 @@ export async function withConsoleClient<Result>(
 
 /** Gives an error of the cluster its status; any other stays as it is. */
 export function refusalOf(error: unknown): unknown {
+  // What the tools of entities and workflows say to an id or a value that is not valid.
+  if (error instanceof Error && 'code' in error && error.code === 'ACTOR_INVALID_ARGUMENT')
+    return new HttpError(400, error.code, error.message)
   if (!(error instanceof ActorlogError)) return error
   const { code, message, hint, retriable } = error
   if (code.startsWith('UNKNOWN_') || code.endsWith('_NOT_FOUND'))

@@ -1,0 +1,62 @@
+// `actorlog entity ids` and `delete`: finding the entities of a kind, and removing one.
+
+import { deleteEntity, listEntityIds } from '@actorlog/streams'
+import type { Command } from 'commander'
+import type { Io } from '../../library/io.ts'
+import { jsonLine } from '../../library/output/json.ts'
+import { printable } from '../../library/output/printable.ts'
+import { warner } from '../../library/output/warning.ts'
+import { command, globalsOf, wholeNumber, withGlobals } from '../globals.ts'
+import { confirmed } from '../output/confirmed.ts'
+import { withClient } from '../session.ts'
+import { knownEntity, ofKnownKind } from './entity-kind.ts'
+
+interface IdOptions {
+  readonly after?: string
+  readonly prefix?: string
+  readonly limit?: string
+}
+
+export function idsCommand(io: Io): Command {
+  return withGlobals(command('ids', 'list the ids of a kind, in order'))
+    .argument('<entity-kind>')
+    .option('--prefix <text>', 'only the ids that begin with this text')
+    .option('--after <id>', 'only the ids after this one, for the next page')
+    .option('--limit <count>', 'the most ids that are shown; default: 1000')
+    .action(async (kind: string, { after, prefix, ...own }: IdOptions, its: Command) => {
+      const globals = globalsOf(its.optsWithGlobals())
+      const limit = wholeNumber(own.limit, '--limit', { min: 1, max: 1_000_000 })
+      const options = { after, prefix, limit, timeout: globals.timeoutMs }
+      const { ids, next } = await withClient(io, globals, (client) =>
+        ofKnownKind(client, kind, listEntityIds(client, kind, options)),
+      )
+      io.stdout.write(
+        ids.map((id) => (globals.json ? jsonLine({ kind, id }) : `${printable(id)}\n`)).join(''),
+      )
+      if (next !== undefined)
+        warner(io, globals)('there are more: pass the last id to --after, or raise --limit')
+    })
+}
+
+export function deleteCommand(io: Io): Command {
+  return withGlobals(
+    command('delete', "delete an entity's state and timers, even if it is blocked"),
+  )
+    .argument('<entity-kind>')
+    .argument('<id>')
+    .option('-y, --yes', 'skip the confirmation')
+    .action(async (kind: string, id: string, own: { readonly yes?: boolean }, its: Command) => {
+      const globals = globalsOf(its.optsWithGlobals())
+      if (!(await confirmed(io, own.yes === true, `delete the entity ${kind}/${id}`))) return
+      const call = { timeout: globals.timeoutMs }
+      const { isAnswered } = await withClient(io, globals, async (client) => {
+        await knownEntity(client, kind, id, call)
+        return await deleteEntity(client, kind, id, call)
+      })
+      const text = isAnswered
+        ? `deleted ${kind}/${id}`
+        : `${kind}/${id} will be deleted once a process has handled its earlier messages`
+      if (globals.json) io.stdout.write(jsonLine({ kind, id, action: 'delete', done: isAnswered }))
+      else if (!globals.quiet) io.stdout.write(`${printable(text)}\n`)
+    })
+}

@@ -1,0 +1,173 @@
+// The ids of a kind, and one entity to read or delete. Both are read only on request, since that scans the changelog.
+
+import type { EntityView } from '@actorlog/console'
+import type { VNode } from 'preact'
+import { useState } from 'preact/hooks'
+import { ActionDialog, Opener } from '../actions.tsx'
+import { request, withQuery } from '../api.ts'
+import { useCommand } from '../cluster.ts'
+import { plural, time } from '../format.ts'
+import { Card, Command, Empty, Field, Loaded, Table } from '../parts.tsx'
+import { usePolled } from '../polling.ts'
+
+export function Lookup({ kind }: { kind: string }): VNode {
+  const [typed, setTyped] = useState('')
+  const [asked, setAsked] = useState<{ id: string; nth: number }>()
+  const [listed, setListed] = useState<{ prefix: string; nth: number }>()
+  const [waitingId, setWaitingId] = useState<string>()
+  const command = useCommand()
+  const read = (id: string): void => {
+    setAsked({ id, nth: (asked?.nth ?? 0) + 1 })
+    setWaitingId(undefined)
+  }
+  const submit = (event: Event): void => {
+    event.preventDefault()
+    read(typed)
+  }
+  const remove = async (id: string): Promise<void> => {
+    const { done } = await request<{ done: boolean }>('POST', '/v1/console/entity/delete', {
+      kind,
+      id,
+    })
+    setWaitingId(done ? undefined : id)
+  }
+  const list = (): void => setListed({ prefix: typed, nth: (listed?.nth ?? 0) + 1 })
+  return (
+    <Card title="Find an entity">
+      <form class="action" onSubmit={submit}>
+        <div class="row">
+          <Field
+            label="Id"
+            value={typed}
+            onValue={setTyped}
+            placeholder="or its beginning, to list"
+            required
+          />
+          <button type="submit">Read</button>
+          <button type="button" onClick={list}>
+            List ids
+          </button>
+        </div>
+      </form>
+      {listed && (
+        <Ids key={`ids ${listed.nth}`} kind={kind} prefix={listed.prefix} onChoose={read} />
+      )}
+      {asked && (
+        <div class="action">
+          <Command text={command('entity get', [kind, asked.id])} />
+        </div>
+      )}
+      {waitingId !== undefined && (
+        <p class="notice" role="status">
+          <bdi>{waitingId}</bdi> will be deleted once a process has handled its earlier messages.
+        </p>
+      )}
+      {asked && <Entity key={asked.nth} kind={kind} id={asked.id} onDelete={remove} />}
+    </Card>
+  )
+}
+
+function Ids(props: { kind: string; prefix: string; onChoose: (id: string) => void }): VNode {
+  const { kind, prefix } = props
+  // The `after` of each page up to the one that is shown.
+  const [afters, setAfters] = useState([''])
+  const path = withQuery('/v1/console/entity-ids', { kind, prefix, after: afters.at(-1) ?? '' })
+  const page = usePolled<{ ids: string[]; next?: string }>(path, Infinity)
+  return (
+    <Loaded of={page}>
+      {({ ids, next }) => (
+        <>
+          {ids.length === 0 && <Empty title="No ids">Nothing is stored for such an id.</Empty>}
+          <div class="ids">
+            {ids.map((id) => (
+              <button key={id} type="button" onClick={() => props.onChoose(id)}>
+                <bdi>{id}</bdi>
+              </button>
+            ))}
+          </div>
+          <div class="footer">
+            <span>
+              Page {afters.length} · {plural(ids.length, 'id')}
+            </span>
+            <button
+              type="button"
+              disabled={afters.length === 1}
+              onClick={() => setAfters(afters.slice(0, -1))}
+            >
+              Previous ids
+            </button>
+            <button
+              type="button"
+              disabled={next === undefined}
+              onClick={() => setAfters([...afters, next ?? ''])}
+            >
+              Next ids
+            </button>
+          </div>
+        </>
+      )}
+    </Loaded>
+  )
+}
+
+function Entity(props: {
+  kind: string
+  id: string
+  onDelete: (id: string) => Promise<void>
+}): VNode {
+  const { kind, id } = props
+  const command = useCommand()
+  const entity = usePolled<EntityView>(withQuery('/v1/console/entity', { kind, id }), Infinity)
+  return (
+    <Loaded of={entity}>
+      {({ state, timers, timerCount, partition, waiting }) => (
+        <>
+          {state === undefined ? (
+            <Empty title="No state">No message has changed it yet, or it was deleted.</Empty>
+          ) : (
+            <pre class="state">{state}</pre>
+          )}
+          {timerCount > 0 && (
+            <Table columns={['Timer', 'Due', 'Every', 'Message']}>
+              {timers.map((it) => (
+                <tr key={it.name}>
+                  <td class="text">{it.name}</td>
+                  <td>{time(it.dueAt)}</td>
+                  <td class="text">{it.schedule ?? '–'}</td>
+                  <td class="text">{`${it.message}(${it.args})`}</td>
+                </tr>
+              ))}
+            </Table>
+          )}
+          <div class="footer">
+            <span>
+              Partition {partition} · {plural(timerCount, 'timer')} ·{' '}
+              {plural(waiting, 'waiting message')}
+            </span>
+            {(state !== undefined || timerCount + waiting > 0) && (
+              <Opener
+                label="Delete"
+                class="danger"
+                dialog={(onClose) => (
+                  <ActionDialog
+                    title={`Delete ${kind}/${id}`}
+                    label="Delete"
+                    isDangerous
+                    command={command('entity delete', [kind, id])}
+                    run={() => props.onDelete(id)}
+                    onClose={onClose}
+                  >
+                    <p>
+                      Its state and timers are deleted for good, after its earlier messages. Those
+                      that are held or would be retried become dead letters.
+                    </p>
+                  </ActionDialog>
+                )}
+              />
+            )}
+          </div>
+        </>
+      )}
+    </Loaded>
+  )
+}

@@ -1,0 +1,79 @@
+// A message from a tool, which has a client but neither a system nor the kind's code.
+import type { CallOptions, Client } from '@actorlog/client'
+import { plainTopic } from '../../cluster/plain-bytes.ts'
+import { randomId } from '../../cluster/thread-client.ts'
+import { DELETION, type Invocation } from '../../messages/envelopes.ts'
+import { checkName, checkSize, ID_BYTES_MAX } from '../../messages/limits.ts'
+import { decodeOutcome, isFailure } from '../../messages/outcomes.ts'
+import { namesOf, partitionOf } from '../../messages/topics.ts'
+import { latin1, recordPartOf } from '../../state/byte-strings.ts'
+import { encodeValue } from '../../state/values.ts'
+import { partitionCount, withinLimits } from './reading.ts'
+
+/** Without an answer, the message is stored, and is handled once a process gets to it. */
+export type ToolAnswer =
+  | { readonly isAnswered: true; readonly result: unknown }
+  | { readonly isAnswered: false }
+
+/** `waitMs` is how long the answer is waited for, once the message is stored. */
+export interface ToolAskOptions extends CallOptions {
+  readonly waitMs?: number
+}
+
+const REPLY_LENGTH = 24
+const WAIT_MS = 3000
+
+/** Deletes an entity, as `delete` of its ref does. */
+export function deleteEntity(
+  client: Client,
+  kind: string,
+  id: string,
+  options: ToolAskOptions = {},
+): Promise<ToolAnswer> {
+  return askEntity(client, kind, id, { message: DELETION, args: [] }, options)
+}
+
+/** Rejects with the handler's error. */
+export async function askEntity(
+  client: Client,
+  kind: string,
+  id: string,
+  invocation: Invocation,
+  { waitMs = WAIT_MS, ...options }: ToolAskOptions = {},
+): Promise<ToolAnswer> {
+  const { inbox, replies: topic } = namesOf(kind)
+  const reply = randomId(client.doors.random, REPLY_LENGTH)
+  const { partition, from } = await withinLimits(client, options, async (signal) => {
+    checkName(id, 'The id of an entity', ID_BYTES_MAX)
+    const envelope = encodeValue({ ...invocation, reply })
+    checkSize(envelope.length, 'The message')
+    const partition = partitionOf(id, await partitionCount(client, kind))
+    const [end] = await client.admin.listOffsets([{ topic, partition }], 'latest', { signal })
+    await using producer = client.producer({ allowAutoTopicCreation: false })
+    await producer.send(inbox, { partition, key: id, value: recordPartOf(envelope) }, { signal })
+    return { partition, from: end?.offset ?? 0n }
+  })
+  const waited = new AbortController()
+  const cancelTimer = client.doors.timer(waitMs, () => waited.abort())
+  const consumer = client.consumer({
+    topics: plainTopic(topic),
+    partitions: [partition],
+    from,
+    isolation: 'read_committed',
+    signal: waited.signal,
+  })
+  try {
+    for await (const { key, value } of consumer) {
+      if (key === null || value === null || latin1(key) !== reply) continue
+      const result = decodeOutcome(latin1(value))
+      if (isFailure(latin1(value))) throw result
+      return { isAnswered: true, result }
+    }
+  } catch (error) {
+    if (!waited.signal.aborted) throw error
+  } finally {
+    cancelTimer()
+    await consumer.close()
+  }
+  return { isAnswered: false }
+}

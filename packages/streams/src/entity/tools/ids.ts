@@ -1,0 +1,57 @@
+// The ids of a kind for which anything is committed, in pages.
+import type { CallOptions, Client } from '@actorlog/client'
+import { checkInteger, checkKeys, invalid } from '@actorlog/runtime/actors'
+import type { Stored } from '../../engine/program/program.ts'
+import { readChangelog } from '../../engine/store/read-changelog.ts'
+import { namesOf } from '../../messages/topics.ts'
+import { entityIn } from '../store/records.ts'
+import { partitionCount, withinLimits } from './reading.ts'
+
+/** Which ids of a kind are listed. */
+export interface EntityIdOptions extends CallOptions {
+  /** Only the ids that sort after this one. Pass the `next` of the previous page. */
+  readonly after?: string | undefined
+  /** Only the ids that begin with this text. */
+  readonly prefix?: string | undefined
+  /** The most ids of the page, up to 1,000,000. Default 1,000. */
+  readonly limit?: number | undefined
+}
+
+/** A page of the ids of a kind. */
+export interface EntityIdPage {
+  /** In the order of JavaScript's `sort()`. */
+  readonly ids: string[]
+  /** The `after` for the next page; undefined on the last one. */
+  readonly next: string | undefined
+}
+
+const LIMIT = 1000
+const LIMIT_MAX = 1_000_000
+
+/** Reads the whole changelog for each page. It keeps the ids of one partition at a time. */
+export function listEntityIds(
+  client: Client,
+  kind: string,
+  options: EntityIdOptions = {},
+): Promise<EntityIdPage> {
+  return withinLimits(client, options, async (signal) => {
+    checkKeys(options, ['after', 'prefix', 'limit', 'timeout', 'signal'], 'A list of ids')
+    const { after = '', prefix = '', limit = LIMIT } = options
+    checkInteger(limit, 'limit', 1, LIMIT_MAX)
+    if (typeof after !== 'string' || typeof prefix !== 'string')
+      throw invalid("'after' and 'prefix' take strings.")
+    const partitions = await partitionCount(client, kind)
+    let first: string[] = []
+    for (let partition = 0; partition < partitions; partition++) {
+      const idsByKey = new Map<string, string>()
+      const each = (key: string, stored: Stored | null): void => {
+        const id = stored === null ? undefined : entityIn(key, stored.value)
+        if (id === undefined) idsByKey.delete(key)
+        else if (id > after && id.startsWith(prefix)) idsByKey.set(key, id)
+      }
+      await readChangelog(client, { topic: namesOf(kind).changelog, partition }, 0n, each, signal)
+      first = [...first, ...new Set(idsByKey.values())].sort().slice(0, limit + 1)
+    }
+    return { ids: first.slice(0, limit), next: first.length > limit ? first[limit - 1] : undefined }
+  })
+}
