@@ -36,6 +36,8 @@ export type ActorErrorCode =
   | 'ACTOR_HANDLER_TIMEOUT'
   /** An ask from an entity's handler would have waited for itself. */
   | 'ACTOR_DEADLOCK'
+  /** The run of a workflow was cancelled. */
+  | 'ACTOR_CANCELLED'
 
 /** What became of a message's changes: they are not in the journal and never will be, or they may have taken effect. */
 export type ActorOutcome = 'not-written' | 'unknown'

@@ -40,3 +40,22 @@ export type { ProcessorReader } from './processor/reading/state-reader.ts'
 export type { TimeWindow } from './processor/records/windows.ts'
 export type { Table } from './processor/tables/table-reader.ts'
 export { System, type SystemOptions } from './system.ts'
+export type {
+  WorkflowContext,
+  WorkflowDefinition,
+  WorkflowStepContext,
+  WorkflowStepOptions,
+} from './workflow/context.ts'
+export type { WorkflowRun, WorkflowStatus, WorkflowStep } from './workflow/descriptions.ts'
+export { kindOfWorkflow, workflowOfKind } from './workflow/kind.ts'
+export type { WorkflowRef } from './workflow/ref.ts'
+export {
+  cancelWorkflowRun,
+  listWorkflowRuns,
+  listWorkflows,
+  readWorkflowRun,
+  retryWorkflowRun,
+  signalWorkflowRun,
+  type WorkflowRunDescription,
+  type WorkflowRuns,
+} from './workflow/tools.ts'

@@ -26,6 +26,8 @@ import { Caller } from './entity/calls/caller.ts'
 import { type EntityDefinition, type EntityRef, refOf } from './messages/ref.ts'
 import type { ProcessorDefinition } from './processor/definition.ts'
 import { type ProcessorReader, StateReader } from './processor/reading/state-reader.ts'
+import type { WorkflowDefinition } from './workflow/context.ts'
+import { type WorkflowRef, workflowRefOf } from './workflow/ref.ts'
 
 /** How long `close` waits for open calls to entities. Nobody may be there to answer them. */
 const DRAIN_MS = 2000
@@ -127,6 +129,16 @@ export class System extends ActorSystem {
     this.checkOpen()
     this.#caller ??= Caller.of(this.thread)
     return refOf(this.#caller, definition, id)
+  }
+
+  /** The run of a workflow with this id, whether it was started or not. This system need not run the workflow. */
+  workflow<Input, Result, Signals>(
+    definition: WorkflowDefinition<Input, Result, Signals>,
+    id: string,
+  ): WorkflowRef<Input, Result, Signals> {
+    this.checkOpen()
+    this.#caller ??= Caller.of(this.thread)
+    return workflowRefOf(this.thread, this.#caller, definition, id)
   }
 
   /**

@@ -229,6 +229,7 @@ export const KAFKA_ERRORS: Explanations = {
 /** What to do about the codes of `ActorError`; their meaning is in the comments of `ActorErrorCode`. */
 export const ACTOR_ACTIONS: Readonly<Record<string, string>> = {
   ACTOR_ASK_DEADLINE: 'Raise the timeout. Check `outcome` before you ask again.',
+  ACTOR_CANCELLED: 'Undo what the run has done in a `catch`, and throw the error on.',
   ACTOR_DEAD: 'Spawn it again. `system.watch` reports why an actor fails.',
   ACTOR_DEADLOCK: 'Use `tell` for one of the calls.',
   ACTOR_FAILED: 'Read `cause`.',

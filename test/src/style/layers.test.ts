@@ -166,7 +166,7 @@ t.test('in streams, no import runs sideways or up', async (t) => {
     'entity/partition/ processor/time/',
     'entity/definition processor/functions/',
     'processor/partition/ processor/reading/ processor/options',
-    'processor/definition',
+    'processor/definition workflow/',
     'system.ts',
     'index.ts',
   ].map((line) => line.split(' '))

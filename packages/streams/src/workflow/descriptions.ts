@@ -1,0 +1,126 @@
+// Runs and their steps as callers and tools see them. Pure.
+import { codeOf, unpackThrown } from '@actorlog/runtime/actors'
+import type { Hold } from '../entity/store/records.ts'
+import { summaryOf } from '../messages/outcomes.ts'
+import type { Entry, RunState, WorkflowAttemptError, WorkflowStepType } from './records.ts'
+
+/**
+ * A run is 'running' while it has a step to finish, and 'waiting' while it only sleeps, or waits for a signal or a
+ * child. It is 'held' while the code does not fit it. An id that was never started, or was deleted, is 'notStarted'.
+ */
+export type WorkflowStatus =
+  | 'notStarted'
+  | 'running'
+  | 'waiting'
+  | 'held'
+  | 'completed'
+  | 'failed'
+  | 'cancelled'
+
+/** One run of a workflow. Times are in ms since 1970. */
+export interface WorkflowRun {
+  /** The name of the workflow. */
+  readonly workflow: string
+  /** The id that the run was started with. */
+  readonly id: string
+  /** How far it has come. */
+  readonly status: WorkflowStatus
+  /** The workflow's `version` when the run started. */
+  readonly version: number
+  /** When a process took its start. */
+  readonly startedAt: number | undefined
+  /** When it completed, failed or was cancelled. */
+  readonly endedAt: number | undefined
+  /** Why it has failed, or is held. */
+  readonly error: string | undefined
+  /** It was told to cancel, and has not ended yet. */
+  readonly isCancelling: boolean
+  /** The number of entries in its journal: steps, sleeps, receives and children. */
+  readonly stepCount: number
+  /** The first ten of those that have not ended. */
+  readonly waitingFor: readonly { readonly type: WorkflowStepType; readonly name: string }[]
+  /** The signals that it has not received, oldest first. */
+  readonly signals: readonly { readonly name: string; readonly at: number }[]
+}
+
+/** A step, sleep, receive or child of a run. Times are in ms since 1970. */
+export interface WorkflowStep {
+  readonly type: WorkflowStepType
+  readonly name: string
+  /** Counts the calls with this type and name from 1. */
+  readonly count: number
+  /** 'retrying': in a pause between attempts. 'abandoned': the run has ended without it, as with a race's loser. */
+  readonly status:
+    | 'running'
+    | 'retrying'
+    | 'waiting'
+    | 'completed'
+    | 'timedOut'
+    | 'failed'
+    | 'cancelled'
+    | 'abandoned'
+  readonly startedAt: number
+  readonly endedAt: number | undefined
+  /** When its sleep, timeout or pause ends. */
+  readonly dueAt: number | undefined
+  /** The attempts at a step that have ended; one that a crash has interrupted is not among them. */
+  readonly attempts: number
+  /** The last five that have failed. */
+  readonly errors: readonly WorkflowAttemptError[]
+  /** What the function has got: a value, or an error. */
+  readonly result: unknown
+  readonly error: string | undefined
+  readonly child: { readonly workflow: string; readonly id: string } | undefined
+}
+
+export function describeRun(
+  workflow: string,
+  id: string,
+  state: RunState,
+  hold: Hold | undefined,
+): WorkflowRun {
+  return {
+    workflow,
+    id,
+    status: hold === undefined ? state.status : 'held',
+    version: state.version,
+    startedAt: state.startedAt ?? undefined,
+    endedAt: state.endedAt ?? undefined,
+    error: hold?.error ?? state.error ?? undefined,
+    isCancelling: state.cancellation !== 'none' && state.endedAt === null,
+    stepCount: state.entries,
+    waitingFor: state.open,
+    signals: state.signals.map(({ name, at }) => ({ name, at })),
+  }
+}
+
+export function describeStep(entry: Entry, run: RunState): WorkflowStep {
+  const { type, name, count, startedAt, dueAt, attempts = 0, errors = [], child, end } = entry
+  const outcome = end?.outcome ?? {}
+  return {
+    type,
+    name,
+    count,
+    status: statusOf(entry, run),
+    startedAt,
+    endedAt: end?.at ?? run.endedAt ?? undefined,
+    dueAt,
+    attempts,
+    errors,
+    result: 'error' in outcome ? undefined : outcome.value,
+    error: 'error' in outcome ? summaryOf(unpackThrown(outcome.error)) : undefined,
+    child: child && { workflow: child.workflow, id: child.id },
+  }
+}
+
+function statusOf({ type, dueAt, end }: Entry, run: RunState): WorkflowStep['status'] {
+  if (end === undefined) {
+    if (run.endedAt !== null) return 'abandoned'
+    if (type !== 'step') return 'waiting'
+    return dueAt === undefined ? 'running' : 'retrying'
+  }
+  if ('error' in end.outcome)
+    return codeOf(unpackThrown(end.outcome.error)) === 'ACTOR_CANCELLED' ? 'cancelled' : 'failed'
+  // A receive that gets its signal loses its `dueAt`.
+  return type === 'receive' && dueAt !== undefined ? 'timedOut' : 'completed'
+}

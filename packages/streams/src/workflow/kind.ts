@@ -1,0 +1,58 @@
+// A workflow is a kind of entity, and each of its runs an entity with these messages. Pure.
+import type { TopicOptions } from '../cluster/topic-options.ts'
+import type { Kind } from '../messages/topics.ts'
+import type { Outcome, Parent } from './records.ts'
+
+/** An attempt at a step, when it has ended. */
+export interface EndedAttempt {
+  readonly token: string
+  readonly number: number
+  readonly startedAt: number
+  readonly outcome: Outcome
+  /** Until the next attempt; null if there is none. */
+  readonly pauseMs: number | null
+}
+
+/** The messages that change a run, with their arguments. They are stored in inboxes and timers. */
+export interface RunMessages {
+  /** `token` is random. */
+  start: [token: string, input: Outcome, parent: Parent | null]
+  signal: [name: string, value: Outcome]
+  cancel: [parent: Parent | null]
+  retry: []
+  childEnded: [token: string, number: number, outcome: Outcome]
+  /** The following come from the run's own partition. */
+  attempted: [attempt: EndedAttempt]
+  due: [number: number]
+  resume: []
+  expire: []
+}
+
+const PREFIX = 'workflow.'
+const READS = ['status', 'result']
+const CHANGES: readonly (keyof RunMessages)[] = [
+  'start',
+  'signal',
+  'cancel',
+  'retry',
+  'childEnded',
+  'attempted',
+  'due',
+  'resume',
+  'expire',
+]
+
+/** The name of the workflow's kind of entity, which the commands for entities take. */
+export function kindOfWorkflow(workflow: string): string {
+  return PREFIX + workflow
+}
+
+/** Undefined for any other kind. */
+export function workflowOfKind(kind: string): string | undefined {
+  return kind.startsWith(PREFIX) ? kind.slice(PREFIX.length) : undefined
+}
+
+export function kindOf(workflow: string, partitions: number, topics: TopicOptions = {}): Kind {
+  const messages = [...CHANGES, ...READS]
+  return { name: kindOfWorkflow(workflow), partitions, messages, reads: READS, topics }
+}

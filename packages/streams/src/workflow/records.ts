@@ -1,0 +1,186 @@
+// What a workflow adds to the changelog of its kind (`entity/store/records.ts`). Values are encoded by
+// `state/values.ts`. Pure.
+//
+//   s:<id>                  a RunState: the state of the run's entity, whose version is FORMAT_VERSION
+//   j:<id>NULi              its input, as an Outcome
+//   j:<id>NULe<number>      an Entry of its journal
+//   j:<id>NULa<number>      the log of that step's asks, until the step has succeeded
+//   j:<id>NULs<serial>      a signal that was not received yet, as an Outcome
+//   j:<id>NULr              the Outcome of the run
+//   j:<id>NULw              the callers that wait for it, as Waiter[]
+//   r:<id>                  the run has a step to attempt, so a new owner must replay it
+import { packThrown, type Thrown, unpackThrown } from '@actorlog/runtime/actors'
+import { numberedKey } from '../entity/store/records.ts'
+import { summaryOf } from '../messages/outcomes.ts'
+import { utf8Of } from '../state/byte-strings.ts'
+import { encodeValue } from '../state/values.ts'
+import { RESULT_BYTES_MAX } from './limits.ts'
+
+/** A release holds the runs that are stored in a later format than its own. */
+export const FORMAT_VERSION = 1
+export const RUNNABLE = 'r:'
+
+/** A value, or what was thrown. */
+export type Outcome = { readonly value?: unknown } | { readonly error: Thrown }
+
+/** What the function of a workflow can wait for. */
+export type WorkflowStepType = 'step' | 'sleep' | 'receive' | 'child'
+
+/** An attempt at a step that has failed. */
+export interface WorkflowAttemptError {
+  /** Counted from 1. */
+  readonly attempt: number
+  /** When it began and failed, in ms since 1970. */
+  readonly startedAt: number
+  readonly endedAt: number
+  readonly error: string
+}
+
+/** A run of any workflow. `partitions` is for topics that do not exist yet. */
+export interface RunAddress {
+  readonly workflow: string
+  readonly id: string
+  readonly partitions: number
+}
+
+/** The entry of another run that waits for this one. */
+export interface Parent extends RunAddress {
+  readonly token: string
+  readonly number: number
+}
+
+/** A step, sleep, receive or child. It is written when the function calls it, and again when it changes. */
+export interface Entry {
+  /** Counts the entries of the run from 1. */
+  readonly number: number
+  /** A replay matches it by these three. `count` counts the calls with this type and name from 1. */
+  readonly type: WorkflowStepType
+  readonly name: string
+  readonly count: number
+  /** How many outcomes the function had got when it made the call. */
+  readonly after: number
+  readonly startedAt: number
+  /** When its sleep, timeout or pause between attempts ends. */
+  dueAt?: number
+  /** The attempts that have ended, and those of them before a person's `retry` of the failed run. */
+  attempts?: number
+  attemptsBefore?: number
+  /** The last few. */
+  errors?: WorkflowAttemptError[]
+  /** For the guard against a step that ends its process. */
+  sequence?: number
+  child?: RunAddress
+  /** The child was told to cancel, or has ended since. */
+  cancellation?: 'sent' | 'done'
+  /** Once it has ended. `position` counts the outcomes in the order in which the function has got them, from 1. */
+  end?: { readonly position: number; readonly at: number; readonly outcome: Outcome }
+}
+
+/** A signal whose value is stored under `serial`. */
+export interface BufferedSignal {
+  readonly name: string
+  readonly at: number
+  readonly serial: number
+}
+
+/** An ask for the result, whose caller has asked again or left by `until`. */
+export interface Waiter {
+  readonly reply: string
+  readonly until: number
+}
+
+/** All of a run that is small. */
+export interface RunState {
+  status: 'notStarted' | 'running' | 'waiting' | 'completed' | 'failed' | 'cancelled'
+  /** From its start message. It tells the run from an earlier one with its id. */
+  token: string
+  /** The user's `version` at its start. */
+  version: number
+  startedAt: number | null
+  endedAt: number | null
+  error: string | null
+  /** The numbers of entries, of those that have ended, and of all signals so far. */
+  entries: number
+  outcomes: number
+  serial: number
+  /** Of the input, the outcomes and the buffered signals. */
+  bytes: number
+  /** 'warned': half of a limit is used. 'full': the function has got the error. */
+  size: 'small' | 'warned' | 'full'
+  /** 'requested' until the function has got the error. */
+  cancellation: 'none' | 'requested' | 'thrown'
+  /** The first few entries that have not ended. */
+  open: { readonly type: WorkflowStepType; readonly name: string }[]
+  signals: BufferedSignal[]
+  parents: Parent[]
+}
+
+export function newRunState(): RunState {
+  return {
+    status: 'notStarted',
+    token: '',
+    version: 1,
+    startedAt: null,
+    endedAt: null,
+    error: null,
+    entries: 0,
+    outcomes: 0,
+    serial: 0,
+    bytes: 0,
+    size: 'small',
+    cancellation: 'none',
+    open: [],
+    signals: [],
+    parents: [],
+  }
+}
+
+/** The keys of one run. */
+export class RunKeys {
+  readonly prefix: string
+  readonly input: string
+  readonly entries: string
+  readonly result: string
+  readonly waiters: string
+  readonly runnable: string
+
+  constructor(id: string) {
+    const bytes = utf8Of(id)
+    this.prefix = `j:${bytes}\0`
+    this.input = `${this.prefix}i`
+    this.entries = `${this.prefix}e`
+    this.result = `${this.prefix}r`
+    this.waiters = `${this.prefix}w`
+    this.runnable = RUNNABLE + bytes
+  }
+
+  entry(number: number): string {
+    return numberedKey(this.entries, number)
+  }
+
+  askLog(number: number): string {
+    return numberedKey(`${this.prefix}a`, number)
+  }
+
+  signal(serial: number): string {
+    return numberedKey(`${this.prefix}s`, serial)
+  }
+}
+
+export function valueOutcome(value: unknown): Outcome {
+  // Without the field, it stays JSON.
+  return value === undefined ? {} : { value }
+}
+
+/** An error that is too large keeps only the beginning of its message. */
+export function thrownOutcome(thrown: unknown): Outcome {
+  const outcome = { error: packThrown(thrown) }
+  if (encodeValue(outcome).length <= RESULT_BYTES_MAX) return outcome
+  return { error: packThrown(new Error(summaryOf(thrown))) }
+}
+
+/** Returns the value, or throws the error. */
+export function unwrap(outcome: Outcome): unknown {
+  if ('error' in outcome) throw unpackThrown(outcome.error)
+  return outcome.value
+}

@@ -1,0 +1,202 @@
+// What is committed of workflows, and a person's decisions about a run. For tools: it needs neither the workflow's code
+// nor a process that runs it. An unknown workflow rejects with UNKNOWN_TOPIC_OR_PARTITION.
+import type { CallOptions, Client } from '@actorlog/client'
+import { invalid } from '@actorlog/runtime/actors'
+import type { Stored } from '../engine/program/program.ts'
+import { readChangelog } from '../engine/store/read-changelog.ts'
+import { HELD, type Hold, holdKey, stateKey } from '../entity/store/records.ts'
+import { settleEntityFailures } from '../entity/tools/failures.ts'
+import { listEntityKinds, partitionCount, withinLimits } from '../entity/tools/reading.ts'
+import { checkName, ID_BYTES_MAX } from '../messages/limits.ts'
+import { namesOf, partitionOf } from '../messages/topics.ts'
+import { recordPartOf, textIn } from '../state/byte-strings.ts'
+import { decodeValue, encodeValue } from '../state/values.ts'
+import { storedShape } from '../state/versions.ts'
+import {
+  describeRun,
+  describeStep,
+  type WorkflowRun,
+  type WorkflowStatus,
+  type WorkflowStep,
+} from './descriptions.ts'
+import { kindOfWorkflow, type RunMessages, workflowOfKind } from './kind.ts'
+import { type Entry, FORMAT_VERSION, newRunState, RunKeys, type RunState } from './records.ts'
+import { signalMessage } from './ref.ts'
+
+/** A run with its journal. */
+export interface WorkflowRunDescription extends WorkflowRun {
+  readonly input: unknown
+  /** Only if it has completed. */
+  readonly result: unknown
+  /** In the order in which they began. */
+  readonly steps: readonly WorkflowStep[]
+}
+
+/** A page of runs. */
+export interface WorkflowRuns {
+  /** The latest start first. */
+  readonly runs: readonly WorkflowRun[]
+  /** The number of those with the wanted status, also beyond the page. */
+  readonly total: number
+  /** Of all runs. */
+  readonly counts: Readonly<Partial<Record<WorkflowStatus, number>>>
+}
+
+const STATE = stateKey('')
+
+/** The names of the workflows that have topics, in order. */
+export async function listWorkflows(client: Client, options: CallOptions = {}): Promise<string[]> {
+  return (await listEntityKinds(client, options)).flatMap((kind) => workflowOfKind(kind) ?? [])
+}
+
+/** Reads the whole changelog. `from` and `limit` cut the list. */
+export function listWorkflowRuns(
+  client: Client,
+  workflow: string,
+  options: CallOptions & {
+    readonly status?: WorkflowStatus | undefined
+    readonly from?: number
+    readonly limit: number
+  },
+): Promise<WorkflowRuns> {
+  const { status, from = 0, limit } = options
+  return withinLimits(client, options, async (signal) => {
+    const counts: Partial<Record<WorkflowStatus, number>> = {}
+    let runs: WorkflowRun[] = []
+    let total = 0
+    const isWanted = (key: string): boolean => key.startsWith(STATE) || key.startsWith(HELD)
+    const partitions = await partitionCount(client, kindOfWorkflow(workflow))
+    for (let partition = 0; partition < partitions; partition++) {
+      const found = await readKeys(client, workflow, partition, isWanted, signal)
+      for (const id of new Set([...found.keys()].map((key) => textIn(key.slice(STATE.length))))) {
+        const run = runIn(found, workflow, id)
+        counts[run.status] = (counts[run.status] ?? 0) + 1
+        if (run.status !== (status ?? run.status)) continue
+        runs.push(run)
+        total++
+      }
+      runs.sort((a, b) => (b.startedAt ?? 0) - (a.startedAt ?? 0) || (a.id < b.id ? -1 : 1))
+      runs = runs.slice(0, from + limit)
+    }
+    return { runs: runs.slice(from), total, counts }
+  })
+}
+
+/** Reads the run's partition of the changelog. An id of which nothing is stored is 'notStarted'. */
+export function readWorkflowRun(
+  client: Client,
+  workflow: string,
+  id: string,
+  options: CallOptions = {},
+): Promise<WorkflowRunDescription> {
+  return withinLimits(client, options, async (signal) => {
+    const partition = await partitionOfRun(client, workflow, id)
+    const [keys, own] = [new RunKeys(id), [stateKey(id), holdKey(id)]]
+    const isWanted = (key: string): boolean => key.startsWith(keys.prefix) || own.includes(key)
+    const found = await readKeys(client, workflow, partition, isWanted, signal)
+    const state = stateIn(found, workflow, id)
+    const valueAt = (key: string): unknown =>
+      decodeValue<{ value?: unknown } | undefined>(found.get(key)?.value ?? '')?.value
+    const steps = [...found]
+      .filter(([key]) => key.startsWith(keys.entries))
+      .map(([, { value }]) => decodeValue<Entry>(value))
+      .sort((a, b) => a.number - b.number)
+      .map((entry) => describeStep(entry, state))
+    const run = runIn(found, workflow, id)
+    return { ...run, input: valueAt(keys.input), result: valueAt(keys.result), steps }
+  })
+}
+
+/** As `signal` of a run's ref. It does not look whether the run exists or has ended. */
+export async function signalWorkflowRun(
+  client: Client,
+  workflow: string,
+  id: string,
+  signal: { readonly name: string; readonly value: unknown },
+  options: CallOptions = {},
+): Promise<void> {
+  await tell(client, workflow, id, 'signal', signalMessage(signal.name, signal.value), options)
+}
+
+/** As `cancel` of a run's ref. It does not look whether the run exists or has ended. */
+export function cancelWorkflowRun(
+  client: Client,
+  workflow: string,
+  id: string,
+  options: CallOptions = {},
+): Promise<void> {
+  return tell(client, workflow, id, 'cancel', [null], options)
+}
+
+/**
+ * Has a held run replayed now, and the steps that pause between attempts attempted now. A failed run is replayed, and
+ * if its last outcome was a step's error, that step gets its attempts again. Does nothing to any other run.
+ */
+export async function retryWorkflowRun(
+  client: Client,
+  workflow: string,
+  id: string,
+  options: CallOptions = {},
+): Promise<void> {
+  checkName(id, 'The id of a run', ID_BYTES_MAX)
+  const kind = kindOfWorkflow(workflow)
+  const choice = { id, blocked: true } as const
+  const { blocked } = await settleEntityFailures(client, kind, 'retry', choice, options)
+  if (blocked === 0) await tell(client, workflow, id, 'retry', [], options)
+}
+
+function tell<Message extends keyof RunMessages>(
+  client: Client,
+  workflow: string,
+  id: string,
+  message: Message,
+  args: RunMessages[Message],
+  options: CallOptions,
+): Promise<void> {
+  return withinLimits(client, options, async (signal) => {
+    const partition = await partitionOfRun(client, workflow, id)
+    const record = { partition, key: id, value: recordPartOf(encodeValue({ message, args })) }
+    await using producer = client.producer()
+    await producer.sendAll(namesOf(kindOfWorkflow(workflow)).inbox, [record], { signal })
+  })
+}
+
+async function partitionOfRun(client: Client, workflow: string, id: string): Promise<number> {
+  checkName(id, 'The id of a run', ID_BYTES_MAX)
+  return partitionOf(id, await partitionCount(client, kindOfWorkflow(workflow)))
+}
+
+async function readKeys(
+  client: Client,
+  workflow: string,
+  partition: number,
+  isWanted: (key: string) => boolean,
+  signal: AbortSignal,
+): Promise<Map<string, Stored>> {
+  const found = new Map<string, Stored>()
+  const each = (key: string, stored: Stored | null): void => {
+    if (stored === null) found.delete(key)
+    else if (isWanted(key)) found.set(key, stored)
+  }
+  const topic = namesOf(kindOfWorkflow(workflow)).changelog
+  await readChangelog(client, { topic, partition }, 0n, each, signal)
+  return found
+}
+
+function stateIn(found: ReadonlyMap<string, Stored>, workflow: string, id: string): RunState {
+  const stored = found.get(stateKey(id))
+  if (stored === undefined) return newRunState()
+  const { version, fields } = storedShape(stored.headers)
+  if (fields?.includes('token') !== true)
+    throw invalid(`'${kindOfWorkflow(workflow)}' is a kind of entity, and no workflow.`)
+  if (version > FORMAT_VERSION)
+    throw invalid(
+      `${workflow}/${id} was stored by a newer release of actorlog. Use that to read it.`,
+    )
+  return decodeValue(stored.value)
+}
+
+function runIn(found: ReadonlyMap<string, Stored>, workflow: string, id: string): WorkflowRun {
+  const hold = decodeValue<Hold | undefined>(found.get(holdKey(id))?.value ?? '')
+  return describeRun(workflow, id, stateIn(found, workflow, id), hold)
+}
