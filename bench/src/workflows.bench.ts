@@ -1,0 +1,185 @@
+// Workflows beside DBOS and Temporal: each run adds 1 in five steps, one after the other, and its result is checked.
+// Each side is one server that syncs to the disk before it answers, and one Node.js process that runs and calls the
+// workflow. Temporal's steps are activities, on its development server, which does not show its speed in production.
+// Then a new process of ours takes runs into a sleep of 30 days, and is left idle; its memory is all that is resident.
+//
+//   node bench/dist/workflows.bench.js [--open 1,100] [--seconds 3] [--rounds 3] [--sleeping 100000]
+//                                      [--idle-seconds 15]
+import { type ChildProcess, fork } from 'node:child_process'
+import { once } from 'node:events'
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { setTimeout as pause } from 'node:timers/promises'
+import { parseArgs } from 'node:util'
+import { bench, type Figure } from './bench.ts'
+import { install } from './npm-cache.ts'
+import { peakResidentMib, residentMib } from './processes.ts'
+import { StartedCluster } from './started-cluster.ts'
+import { type Server, startPostgres, startTemporal } from './workflow-servers.ts'
+
+/** With `sleepers`, so many runs are taken into their sleep. Otherwise runs are begun for `ms`. */
+interface Order {
+  readonly open: number
+  readonly ms?: number
+  readonly sleepers?: number
+}
+
+const PEERS = {
+  DBOS: { packages: ['@dbos-inc/dbos-sdk@5.3.0'], needs: 'PostgreSQL', start: startPostgres },
+  Temporal: {
+    packages: ['client', 'worker', 'workflow'].map((it) => `@temporalio/${it}@1.28.0`),
+    needs: 'the program temporal',
+    start: startTemporal,
+  },
+}
+const TIMES_DBOS: Readonly<Record<number, number>> = { 1: 1.5, 100: 10 }
+const SLEEPING_MIB_MAX = 400e6 / 2 ** 20
+
+const { values } = parseArgs({
+  options: {
+    gate: { type: 'boolean' },
+    'idle-seconds': { type: 'string', default: '15' },
+    open: { type: 'string', default: '1,100' },
+    rounds: { type: 'string', default: '3' },
+    seconds: { type: 'string', default: '3' },
+    sleeping: { type: 'string', default: '100000' },
+  },
+})
+const levels = values.open.split(',').map(Number)
+
+/** The process of one side. */
+class Side implements AsyncDisposable {
+  readonly name: string
+  readonly pid: number
+  readonly #child: ChildProcess
+  readonly #exited: Promise<unknown>
+
+  static async start(name: string, address: string, installed = ''): Promise<Side> {
+    const program = new URL('../clients/workflow-side.mjs', import.meta.url)
+    const side = new Side(
+      name,
+      fork(program, [name, address, installed], { stdio: [0, 2, 2, 'ipc'] }),
+    )
+    await side.#answer()
+    return side
+  }
+
+  private constructor(name: string, child: ChildProcess) {
+    this.name = name
+    this.pid = child.pid ?? Number.NaN
+    this.#child = child
+    this.#exited = once(child, 'exit')
+  }
+
+  /** In runs a second. */
+  async rate(order: Order): Promise<number> {
+    this.#child.send(order)
+    const { runs, seconds } = await this.#answer()
+    return runs / seconds
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#child.kill('SIGKILL')
+    await this.#exited
+  }
+
+  async #answer(): Promise<{ runs: number; seconds: number }> {
+    const answer = await Promise.race([once(this.#child, 'message'), this.#exited.then(() => {})])
+    if (answer === undefined) throw new Error(`the process of ${this.name} has ended`)
+    return answer[0]
+  }
+}
+
+async function startPeer(
+  name: keyof typeof PEERS,
+  home: string,
+): Promise<(AsyncDisposable & { side: Side }) | undefined> {
+  const { packages, needs, start } = PEERS[name]
+  const installed = install(packages, ['--ignore-scripts'])
+  const server: Server | undefined = installed === undefined ? undefined : await start(home)
+  if (server === undefined) {
+    const why = installed ? `it needs ${needs}` : `npm cannot install ${packages.join(' ')}`
+    process.stderr.write(`skipped ${name}: ${why}\n`)
+    return undefined
+  }
+  const side = await Side.start(name, server.address, installed).catch(async (error: unknown) => {
+    await server[Symbol.asyncDispose]()
+    throw error
+  })
+  return {
+    side,
+    async [Symbol.asyncDispose]() {
+      await side[Symbol.asyncDispose]()
+      await server[Symbol.asyncDispose]()
+    },
+  }
+}
+
+async function compare(home: string, broker: StartedCluster): Promise<void> {
+  await using ours = await Side.start('ours', broker.bootstrapServers)
+  await using dbos = await startPeer('DBOS', home)
+  await using temporal = await startPeer('Temporal', home)
+  const ms = Number(values.seconds) * 1000
+  const figures: Record<string, Figure> = {}
+  const ratios: Record<string, readonly [string, string]> = {}
+  for (const open of levels) {
+    for (const side of [ours, dbos?.side ?? [], temporal?.side ?? []].flat())
+      figures[`${side.name}, ${open} open`] = {
+        unit: 'runs/s',
+        round: () => side.rate({ open, ms }),
+      }
+    for (const peer of Object.keys(PEERS))
+      ratios[`ours to ${peer}, ${open} open`] = [`ours, ${open} open`, `${peer}, ${open} open`]
+  }
+  await bench({
+    name: 'workflows',
+    figures,
+    ratios,
+    warmUpRounds: 1,
+    rounds: Number(values.rounds),
+    gates: (results) =>
+      levels.flatMap((open) => {
+        const [own, other] = [results[`ours, ${open} open`], results[`DBOS, ${open} open`]]
+        const atLeast = TIMES_DBOS[open]
+        if (own === undefined || other === undefined || atLeast === undefined) return []
+        return [{ name: `${open} open, against DBOS`, value: own.median / other.median, atLeast }]
+      }),
+    details: { packages: Object.values(PEERS).flatMap(({ packages }) => packages) },
+  })
+}
+
+async function sleep(broker: StartedCluster, sleepers: number): Promise<void> {
+  await using ours = await Side.start('sleepers', broker.bootstrapServers)
+  const rate = await ours.rate({ open: 1000, sleepers })
+  await pause(Number(values['idle-seconds']) * 1000)
+  await bench({
+    name: `${sleepers} sleeping runs`,
+    figures: {
+      starting: { unit: 'runs/s', round: () => rate },
+      'peak memory': { unit: 'MiB', round: () => peakResidentMib(ours.pid) },
+      'idle memory': { unit: 'MiB', round: () => residentMib(ours.pid) },
+    },
+    warmUpRounds: 0,
+    rounds: 1,
+    gates: (results) => [
+      {
+        name: '400 MB, against idle memory',
+        value: SLEEPING_MIB_MAX / results['idle memory'].median,
+        atLeast: 1,
+      },
+    ],
+  })
+}
+
+const home = mkdtempSync(join(tmpdir(), 'actorlog-bench-'))
+process.on('exit', () => rmSync(home, { recursive: true, force: true, maxRetries: 5 }))
+for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(130))
+const flags = ['--brokers', '1', '--fsync', 'group', '--dir', join(home, 'data')]
+const broker = await StartedCluster.start(home, flags)
+try {
+  if (Number(values.rounds) > 0) await compare(home, broker)
+  if (Number(values.sleeping) > 0) await sleep(broker, Number(values.sleeping))
+} finally {
+  await broker.stop()
+}
