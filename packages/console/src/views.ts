@@ -306,3 +306,81 @@ export interface EntityView {
     readonly schedule: string | undefined
   }[]
 }
+
+export type WorkflowRunStatus =
+  | 'running'
+  | 'waiting'
+  | 'held'
+  | 'completed'
+  | 'failed'
+  | 'cancelled'
+  | 'notStarted'
+
+/** A workflow, with the numbers of its runs. */
+export interface WorkflowSummary {
+  readonly name: string
+  readonly counts: Readonly<Partial<Record<WorkflowRunStatus, number>>>
+}
+
+/** A run in a list. */
+export interface WorkflowRunSummary {
+  readonly id: string
+  readonly status: WorkflowRunStatus
+  readonly isCancelling: boolean
+  readonly startedAt: number | undefined
+  readonly endedAt: number | undefined
+  readonly stepCount: number
+  readonly error: string | undefined
+  /** In words; empty once it has ended. */
+  readonly waitingFor: string
+}
+
+/** The runs with one status, or all. `counts` is always of all. */
+export interface WorkflowRunsView {
+  readonly counts: WorkflowSummary['counts']
+  readonly runs: Page<WorkflowRunSummary>
+}
+
+/** A step, sleep, receive or child of a run. */
+export interface WorkflowStepView {
+  readonly type: string
+  readonly name: string
+  readonly status:
+    | 'running'
+    | 'retrying'
+    | 'waiting'
+    | 'completed'
+    | 'timedOut'
+    | 'failed'
+    | 'cancelled'
+    | 'abandoned'
+  readonly startedAt: number
+  readonly endedAt: number | undefined
+  readonly dueAt: number | undefined
+  readonly attempts: number
+  /** The last attempts that have failed. */
+  readonly errors: readonly {
+    readonly attempt: number
+    readonly startedAt: number
+    readonly endedAt: number
+    readonly error: string
+  }[]
+  readonly result: string | undefined
+  readonly error: string | undefined
+  readonly child: { readonly workflow: string; readonly id: string } | undefined
+}
+
+/** One run; its values are text, and long ones are cut off. */
+export interface WorkflowRunView extends WorkflowRunSummary {
+  readonly version: number
+  readonly input: string
+  readonly result: string | undefined
+  /** The names of those that it has not received, and of those that it waits for. */
+  readonly signals: readonly string[]
+  readonly awaitedSignals: readonly string[]
+  /** Those that would have an effect. */
+  readonly actions: readonly ('signal' | 'cancel' | 'retry')[]
+  readonly steps: Page<WorkflowStepView>
+  /** By the server's clock. */
+  readonly now: number
+}

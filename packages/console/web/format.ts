@@ -26,6 +26,13 @@ export function time(timestamp: Offset): string {
   return `${date.toLocaleDateString('sv')} ${clock}`
 }
 
+/** In the largest unit of which it has two. */
+export function duration(ms: number): string {
+  const units = { d: 86_400_000, h: 3_600_000, min: 60_000, s: 1000 }
+  const [unit, size] = Object.entries(units).find(([, size]) => ms >= 2 * size) ?? []
+  return size === undefined ? `${count(Math.max(0, ms))} ms` : `${(ms / size).toFixed(1)} ${unit}`
+}
+
 export function link(page: string, name?: string): string {
   return name === undefined ? `#/${page}` : `#/${page}/${encodeURIComponent(name)}`
 }

@@ -15,6 +15,7 @@ import { RecordsPage } from './pages/records.tsx'
 import { SchemasPage } from './pages/schemas.tsx'
 import { TimelinePage } from './pages/timeline.tsx'
 import { TopicsPage } from './pages/topics.tsx'
+import { WorkflowsPage } from './pages/workflows.tsx'
 import { Badge, Empty, Loaded } from './parts.tsx'
 import { refreshAll, usePolled } from './polling.ts'
 import './style.css'
@@ -28,6 +29,7 @@ const pages: readonly (readonly [string, (props: { name?: string }) => VNode])[]
   ['Timeline', TimelinePage],
   ['Schemas', SchemasPage],
   ['Entities', EntitiesPage],
+  ['Workflows', WorkflowsPage],
 ]
 
 /** These show what only the process of a cluster knows. */

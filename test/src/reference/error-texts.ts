@@ -152,6 +152,12 @@ export const COMMAND_ERRORS: Explanations = {
   TIMEOUT: ['`chaos run` reached its `--timeout` before a verdict.', 'Raise `--timeout`.'],
   UNKNOWN_ENTITY: ['The entity has no state and no timer.', 'Check its id.'],
   UNKNOWN_ENTITY_KIND: ['The cluster has no such kind of entity.', 'See `actorlog entity list`.'],
+  UNKNOWN_WORKFLOW: ['The cluster has no such workflow.', 'See `actorlog workflow list`.'],
+  UNKNOWN_WORKFLOW_RUN: [
+    'No process has taken the start of this run, or it was deleted.',
+    'Check its id, and that a process runs the workflow.',
+  ],
+  WRONG_RUN_STATUS: ['The run has ended, or has nothing to retry.', 'See `actorlog workflow get`.'],
   UNREACHABLE: [
     'The local cluster does not answer.',
     'Run `actorlog status` or `actorlog doctor`.',

@@ -10,6 +10,7 @@ export const helpScreen: string = `
   schemas    schema list|get|create|check|delete|serve
   groups     group list|describe|seek|delete|offset-delete
   entities   entity list|ids|get|delete|dead-letters|retry|skip
+  workflows  workflow list|get|signal|cancel|retry
   cluster    broker list|add|drain|remove  partition  quorum  config  feature
   security   acl  user  quota
   measure    bench produce|consume|e2e  generate prometheus|alerts|grafana

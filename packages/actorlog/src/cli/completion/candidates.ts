@@ -1,5 +1,5 @@
 // The words that may come next on a command line. They are read from the commands' own definitions, and the names of
-// topics, groups and kinds of entities from the cluster.
+// topics, groups, kinds of entities and workflows from the cluster.
 
 import type { Command, Option } from 'commander'
 import type { Io } from '../../library/io.ts'
@@ -67,7 +67,7 @@ async function namesOf(
   kind: string,
   given: Readonly<Record<string, string>>,
 ): Promise<string[]> {
-  if (!['topic', 'group', 'broker', 'entity-kind'].includes(kind)) return []
+  if (!['topic', 'group', 'broker', 'entity-kind', 'workflow'].includes(kind)) return []
   const globals = globalsOf({
     name: io.env['ACTORLOG_NAME'],
     ...given,
@@ -81,6 +81,8 @@ async function namesOf(
       const { admin } = client
       if (kind === 'entity-kind')
         return await (await import('@actorlog/streams')).listEntityKinds(client)
+      if (kind === 'workflow')
+        return await (await import('@actorlog/streams')).listWorkflows(client)
       if (kind === 'topic') return (await admin.listTopics()).map(({ name }) => name)
       if (kind === 'group') return (await admin.listGroups()).map(({ group }) => group)
       return (await admin.describeCluster()).brokers.map(({ id }) => String(id))

@@ -6,7 +6,7 @@ import { brokersHelp, inspectionHelp, securityHelp } from './administration.ts'
 import { chaosHelp } from './chaos.ts'
 import { clusterHelp } from './cluster.ts'
 import type { HelpSection, HelpText } from './help-text.ts'
-import { entitiesHelp, recordsHelp, schemasHelp, topicsHelp } from './records.ts'
+import { entitiesHelp, recordsHelp, schemasHelp, topicsHelp, workflowsHelp } from './records.ts'
 
 const COLUMNS = 80
 /** The help of a command with subcommands shows an example of this many of them. */
@@ -19,6 +19,7 @@ export const helpSections: readonly HelpSection[] = [
   topicsHelp,
   schemasHelp,
   entitiesHelp,
+  workflowsHelp,
   chaosHelp,
   brokersHelp,
   securityHelp,

@@ -182,3 +182,45 @@ export const entitiesHelp: HelpSection = {
     'entity skip': settling('skip'),
   },
 }
+
+const OF_DECISION =
+  'The command returns once the cluster has stored the message. The exit code is 9 if there is no such run, and 4 if the run'
+
+export const workflowsHelp: HelpSection = {
+  title: 'Workflows',
+  commands: {
+    'workflow list': {
+      examples: [
+        'actorlog workflow list  # the numbers of runs, by status',
+        'actorlog workflow list order --status failed',
+      ],
+      notes: [
+        'The runs are read from the whole changelog topic, so no process needs to run the workflow. `actorlog entity list` shows its owners and backlog, as those of the kind `workflow.NAME`.',
+      ],
+    },
+    'workflow get': {
+      examples: ['actorlog workflow get order o-17'],
+      notes: [
+        'Each step is shown with its last five failed attempts. Long results of steps are cut off, except with `--json`. The exit code is 9 if there is no such run.',
+      ],
+    },
+    'workflow signal': {
+      examples: [
+        'actorlog workflow signal order o-17 review true',
+        `actorlog workflow signal order o-17 address '{"city":"Oslo"}'`,
+      ],
+      notes: ['The value is JSON, and `undefined` if it is left out.', `${OF_DECISION} has ended.`],
+    },
+    'workflow cancel': {
+      examples: ['actorlog workflow cancel order o-17'],
+      notes: [`${OF_DECISION} has ended.`],
+    },
+    'workflow retry': {
+      examples: ['actorlog workflow retry order o-17'],
+      notes: [
+        'A held run is replayed, and a step that waits for its next attempt is attempted now. A failed run is replayed, and if its last outcome was the error of a step, that step gets its attempts again.',
+        `${OF_DECISION} has nothing to retry.`,
+      ],
+    },
+  },
+}

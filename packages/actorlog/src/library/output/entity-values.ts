@@ -61,6 +61,10 @@ export function scheduleText(timer: Omit<EntityTimerDescription, 'args'>): strin
   return skipMissed ? `${ticks}, skips missed` : ticks
 }
 
+export function cutOff(text: string, lengthMax: number): string {
+  return text.length > lengthMax ? `${text.slice(0, lengthMax)}… (cut off)` : text
+}
+
 /** A time in ms since 1970, in ISO 8601. */
 export function timeText(timestamp: number): string {
   // Beyond the year 275,760 there is no text for a date.

@@ -11,6 +11,7 @@ import type { EntityIdPage, EntityKindDescription } from '@actorlog/streams'
 import * as v from 'valibot'
 import {
   callText,
+  cutOff,
   ownersOf,
   scheduleText,
   valueText,
@@ -69,12 +70,12 @@ export const consoleEntityRoutes: readonly Route<ClientContext>[] = [
         const { state, timers, ...entity } = await readEntity(client, kind, id, call)
         return {
           ...entity,
-          state: state === undefined ? undefined : cut(valueText(state), STATE_LENGTH_MAX),
+          state: state === undefined ? undefined : cutOff(valueText(state), STATE_LENGTH_MAX),
           timerCount: timers.length,
           timers: timers.slice(0, TIMERS_MAX).map(({ args, ...timer }) => {
             const texts = args.map((it) => valueText(it, { isOneLine: true }))
             const schedule = scheduleText(timer)
-            return { ...timer, schedule, args: cut(texts.join(', '), ARGUMENTS_LENGTH_MAX) }
+            return { ...timer, schedule, args: cutOff(texts.join(', '), ARGUMENTS_LENGTH_MAX) }
           }),
         }
       }),
@@ -174,8 +175,4 @@ function settleRoute(verb: 'retry' | 'skip'): Route<ClientContext> {
 function summaryOf(kind: EntityKindDescription): EntityKindSummary {
   const unowned = kind.partitions.filter(({ owner }) => owner === undefined).length
   return { ...kind, partitions: kind.partitions.length, owners: ownersOf(kind), unowned }
-}
-
-function cut(text: string, lengthMax: number): string {
-  return text.length > lengthMax ? `${text.slice(0, lengthMax)}… (cut off)` : text
 }

@@ -10,6 +10,7 @@ import { consoleRecordRoutes } from './console-records.ts'
 import { consoleOf, refusalOf, withConsoleClient } from './console-route.ts'
 import { consoleSchemaRoutes } from './console-schemas.ts'
 import { consoleTopicRoutes } from './console-topics.ts'
+import { consoleWorkflowRoutes } from './console-workflows.ts'
 
 /** A simulation of more would take minutes. */
 const SCENARIO = { topicsMax: 5, partitionsMax: 12 } as const
@@ -62,6 +63,7 @@ export const consoleClientRoutes: readonly Route<ClientContext>[] = [
   ...consoleSchemaRoutes,
   ...consoleGroupRoutes,
   ...consoleEntityRoutes,
+  ...consoleWorkflowRoutes,
 ]
 
 export const consoleRoutes: readonly Route[] = [

@@ -1,0 +1,211 @@
+// `actorlog workflow`: the workflows on any cluster, their runs, and a person's decisions about one.
+
+import type { Client } from '@actorlog/client'
+import {
+  cancelWorkflowRun,
+  listWorkflowRuns,
+  listWorkflows,
+  readWorkflowRun,
+  retryWorkflowRun,
+  signalWorkflowRun,
+  type WorkflowRunDescription,
+  type WorkflowStatus,
+} from '@actorlog/streams'
+import { type Command, Option } from 'commander'
+import { CommandError, usageError } from '../../library/command-error.ts'
+import { exitCodes } from '../../library/exit-codes.ts'
+import type { Io } from '../../library/io.ts'
+import { plainOf } from '../../library/output/entity-values.ts'
+import { jsonLine } from '../../library/output/json.ts'
+import { printable } from '../../library/output/printable.ts'
+import { warner } from '../../library/output/warning.ts'
+import { RUN_STATUSES, type RunAction, runRefusal } from '../../library/output/workflow-values.ts'
+import { command, type Globals, globalsOf, wholeNumber, withGlobals } from '../globals.ts'
+import { runsTable, runText, workflowsTable } from '../output/workflow-runs.ts'
+import { withClient } from '../session.ts'
+
+interface ListOptions {
+  readonly status?: WorkflowStatus
+  readonly limit?: string
+}
+
+interface Decision {
+  readonly action: RunAction
+  readonly workflow: string
+  readonly id: string
+  /** What happens, for the line that is printed. */
+  readonly effect: string
+  send(client: Client, call: { readonly timeout: number }): Promise<void>
+}
+
+const LIMIT = 100
+
+export function workflowCommand(io: Io): Command {
+  const root = withGlobals(
+    command('workflow', "the workflows of 'actorlog/actors': list, get, signal, cancel, retry"),
+  )
+  root.action((options: Record<string, unknown>) => listAll(io, globalsOf(options)))
+  const globals = (its: Command): Globals => globalsOf(its.optsWithGlobals())
+  const ofRun = (name: string, summary: string): Command =>
+    withGlobals(command(name, summary)).argument('<workflow>').argument('<id>')
+  const listing = withGlobals(command('list', 'list the workflows, or the runs of one'))
+    .argument('[workflow]')
+    .addOption(
+      new Option('--status <status>', 'only the runs with this status').choices(RUN_STATUSES),
+    )
+    .option('--limit <count>', `the most runs that are shown, the latest first; default: ${LIMIT}`)
+    .action((workflow: string | undefined, own: ListOptions, its: Command) => {
+      if (workflow !== undefined) return listRuns(io, globals(its), workflow, own)
+      if (own.status === undefined && own.limit === undefined) return listAll(io, globals(its))
+      throw usageError('--status and --limit need the name of a workflow', 'actorlog workflow list')
+    })
+  const getting = ofRun('get', 'show a run with its steps, attempts and errors').action(
+    async (workflow: string, id: string, _own: object, its: Command) => {
+      const all = globals(its)
+      const run = await withClient(io, all, (client) => knownRun(client, all, workflow, id))
+      io.stdout.write(all.json ? jsonLine(plainOf(run)) : runText(run))
+    },
+  )
+  const signalling = ofRun('signal', 'send a signal to a run')
+    .argument('<signal>')
+    .argument('[json]')
+    .action(
+      (
+        workflow: string,
+        id: string,
+        name: string,
+        json: string | undefined,
+        _own: object,
+        its: Command,
+      ) => {
+        const value = signalValue(json)
+        return decide(io, globals(its), {
+          action: 'signal',
+          workflow,
+          id,
+          effect: `get the signal '${name}'`,
+          send: (client, call) => signalWorkflowRun(client, workflow, id, { name, value }, call),
+        })
+      },
+    )
+  const cancelling = ofRun('cancel', 'cancel a run, which may then compensate').action(
+    (workflow: string, id: string, _own: object, its: Command) =>
+      decide(io, globals(its), {
+        action: 'cancel',
+        workflow,
+        id,
+        effect: 'be cancelled',
+        send: (client, call) => cancelWorkflowRun(client, workflow, id, call),
+      }),
+  )
+  const retrying = ofRun(
+    'retry',
+    'try a failed or held run, or a step in its pause, again now',
+  ).action((workflow: string, id: string, _own: object, its: Command) =>
+    decide(io, globals(its), {
+      action: 'retry',
+      workflow,
+      id,
+      effect: 'be tried again',
+      send: (client, call) => retryWorkflowRun(client, workflow, id, call),
+    }),
+  )
+  for (const each of [listing, getting, signalling, cancelling, retrying]) root.addCommand(each)
+  return root
+}
+
+async function listAll(io: Io, globals: Globals): Promise<void> {
+  const call = { timeout: globals.timeoutMs }
+  const workflows = await withClient(io, globals, async (client) => {
+    const found = []
+    for (const name of await listWorkflows(client, call)) {
+      const { counts } = await listWorkflowRuns(client, name, { ...call, limit: 0 })
+      found.push({
+        name,
+        counts: Object.fromEntries(RUN_STATUSES.map((it) => [it, counts[it] ?? 0])),
+      })
+    }
+    return found
+  })
+  io.stdout.write(globals.json ? workflows.map(jsonLine).join('') : workflowsTable(workflows))
+}
+
+async function listRuns(
+  io: Io,
+  globals: Globals,
+  workflow: string,
+  own: ListOptions,
+): Promise<void> {
+  const limit = wholeNumber(own.limit, '--limit', { min: 1 }) ?? LIMIT
+  const options = { status: own.status, limit, timeout: globals.timeoutMs }
+  const { runs, total } = await withClient(io, globals, (client) =>
+    ofKnownWorkflow(client, workflow, listWorkflowRuns(client, workflow, options)),
+  )
+  io.stdout.write(globals.json ? runs.map(jsonLine).join('') : runsTable(runs))
+  if (total > runs.length)
+    warner(io, globals)(`${total - runs.length} more are not shown: raise --limit`)
+}
+
+async function decide(io: Io, globals: Globals, decision: Decision): Promise<void> {
+  const { action, workflow, id, effect } = decision
+  await withClient(io, globals, async (client) => {
+    await knownRun(client, globals, workflow, id, action)
+    await decision.send(client, { timeout: globals.timeoutMs })
+  })
+  const text = `${workflow}/${id} will ${effect} as soon as a process runs ${workflow}`
+  if (globals.json) io.stdout.write(jsonLine({ workflow, id, action }))
+  else if (!globals.quiet) io.stdout.write(`${printable(text)}\n`)
+}
+
+/** Throws if there is no such run, or the action would do nothing to it. */
+async function knownRun(
+  client: Client,
+  { timeoutMs }: Globals,
+  workflow: string,
+  id: string,
+  action?: RunAction,
+): Promise<WorkflowRunDescription> {
+  const read = readWorkflowRun(client, workflow, id, { timeout: timeoutMs })
+  const run = await ofKnownWorkflow(client, workflow, read)
+  const refusal = runRefusal(run, action)
+  if (refusal === undefined) return run
+  const { code, message } = refusal
+  if (code === 'WRONG_RUN_STATUS')
+    throw new CommandError(message, { code, exitCode: exitCodes.foundWanting })
+  throw new CommandError(message, {
+    code,
+    exitCode: exitCodes.notFound,
+    why: [
+      "no process has taken its start yet, or it has ended longer ago than the workflow's 'keep'",
+    ],
+    tries: [`actorlog workflow list ${workflow}`],
+  })
+}
+
+/** Names the workflow, and not one of its topics, if that does not exist. */
+async function ofKnownWorkflow<Result>(
+  client: Client,
+  workflow: string,
+  read: Promise<Result>,
+): Promise<Result> {
+  try {
+    return await read
+  } catch (cause) {
+    // If the cluster cannot list the workflows either, the first error says why.
+    if ((await listWorkflows(client).catch(() => [workflow])).includes(workflow)) throw cause
+    throw new CommandError(`there is no workflow '${workflow}'`, {
+      code: 'UNKNOWN_WORKFLOW',
+      exitCode: exitCodes.notFound,
+      tries: ['actorlog workflow list'],
+      cause,
+    })
+  }
+}
+
+function signalValue(json: string | undefined): unknown {
+  try {
+    return json === undefined ? undefined : JSON.parse(json)
+  } catch {
+    throw usageError(`the value of a signal must be JSON, such as true, 17 or '"some text"'`)
+  }
+}

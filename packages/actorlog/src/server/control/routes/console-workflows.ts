@@ -1,0 +1,184 @@
+// The console's routes for workflows. Like those for entities, they load their package at the first request.
+
+import type { CallOptions, Client } from '@actorlog/client'
+import type {
+  Page,
+  WorkflowRunSummary,
+  WorkflowRunsView,
+  WorkflowRunView,
+  WorkflowStepView,
+  WorkflowSummary,
+} from '@actorlog/console'
+import type { WorkflowRun, WorkflowRunDescription, WorkflowStep } from '@actorlog/streams'
+import * as v from 'valibot'
+import { cutOff, valueText } from '../../../library/output/entity-values.ts'
+import {
+  RUN_STATUSES,
+  type RunAction,
+  runRefusal,
+  stepName,
+  waitingText,
+} from '../../../library/output/workflow-values.ts'
+import { pageOf } from '../../console/paging.ts'
+import { HttpError } from '../http-error.ts'
+import { type ClientContext, type Route, route } from '../route.ts'
+import { pageNumber, withConsoleClient } from './console-route.ts'
+
+const WORKFLOWS_PER_PAGE = 25
+const RUNS_PER_PAGE = 50
+const STEPS_PER_PAGE = 100
+const VALUE_LENGTH_MAX = 100_000
+const STEP_RESULT_LENGTH_MAX = 200
+const ACTIONS: readonly RunAction[] = ['signal', 'cancel', 'retry']
+
+const ofRun = { workflow: v.string(), id: v.string() }
+
+export const consoleWorkflowRoutes: readonly Route<ClientContext>[] = [
+  route({
+    method: 'GET',
+    path: '/v1/console/workflows',
+    summary: 'Console: a page of the workflows, with the numbers of their runs',
+    query: v.object({ page: pageNumber }),
+    handle: (request) =>
+      withConsoleClient(request, async (client, call): Promise<Page<WorkflowSummary>> => {
+        const { listWorkflowRuns, listWorkflows } = await import('@actorlog/streams')
+        const shown = pageOf(
+          await listWorkflows(client, call),
+          request.query.page,
+          WORKFLOWS_PER_PAGE,
+        )
+        const items: WorkflowSummary[] = []
+        for (const name of shown.items) {
+          const { counts } = await listWorkflowRuns(client, name, { ...call, limit: 0 })
+          items.push({ name, counts })
+        }
+        return { ...shown, items }
+      }),
+  }),
+  route({
+    method: 'GET',
+    path: '/v1/console/workflow-runs',
+    summary: 'Console: a page of the runs of a workflow',
+    query: v.object({
+      workflow: v.string(),
+      status: v.optional(v.picklist(RUN_STATUSES)),
+      page: pageNumber,
+    }),
+    handle: (request) =>
+      withConsoleClient(request, async (client, call): Promise<WorkflowRunsView> => {
+        const { listWorkflowRuns } = await import('@actorlog/streams')
+        const { workflow, status, page } = request.query
+        const limit = RUNS_PER_PAGE
+        const read = (at: number) =>
+          listWorkflowRuns(client, workflow, { ...call, status, from: at * limit, limit })
+        let found = await read(page)
+        // The runs of the last page may have another status by now.
+        if (found.total > 0 && found.runs.length === 0)
+          found = await read(Math.ceil(found.total / limit) - 1)
+        const { runs, total, counts } = found
+        return { counts, runs: { items: runs.map(summaryOf), total, pageSize: limit } }
+      }),
+  }),
+  route({
+    method: 'GET',
+    path: '/v1/console/workflow-run',
+    summary: 'Console: a run of a workflow, and a page of its steps',
+    query: v.object({ ...ofRun, page: pageNumber }),
+    handle: (request) =>
+      withConsoleClient(request, async (client, call): Promise<WorkflowRunView> => {
+        const run = await knownRun(client, call, request.query)
+        const steps = pageOf(run.steps, request.query.page, STEPS_PER_PAGE)
+        return {
+          ...summaryOf(run),
+          version: run.version,
+          input: cutOff(valueText(run.input), VALUE_LENGTH_MAX),
+          result:
+            run.status === 'completed'
+              ? cutOff(valueText(run.result), VALUE_LENGTH_MAX)
+              : undefined,
+          signals: run.signals.map(({ name }) => name),
+          awaitedSignals: run.waitingFor.flatMap(({ type, name }) =>
+            type === 'receive' ? name : [],
+          ),
+          actions: ACTIONS.filter((action) => runRefusal(run, action) === undefined),
+          steps: { ...steps, items: steps.items.map(stepOf) },
+          now: client.doors.clock.timestamp(),
+        }
+      }),
+  }),
+  route({
+    method: 'POST',
+    path: '/v1/console/workflow-run/signal',
+    summary: 'Console: send a signal to a run',
+    body: v.strictObject({ ...ofRun, name: v.string(), value: v.optional(v.unknown()) }),
+    handle: (request) =>
+      withConsoleClient(request, async (client, call) => {
+        const { signalWorkflowRun } = await import('@actorlog/streams')
+        const { workflow, id, name, value } = request.body
+        await knownRun(client, call, request.body, 'signal')
+        await signalWorkflowRun(client, workflow, id, { name, value }, call)
+        return { workflow, id, action: 'signal' }
+      }),
+  }),
+  decisionRoute('cancel'),
+  decisionRoute('retry'),
+]
+
+function decisionRoute(action: 'cancel' | 'retry'): Route<ClientContext> {
+  return route({
+    method: 'POST',
+    path: `/v1/console/workflow-run/${action}`,
+    summary: `Console: ${action} a run`,
+    body: v.strictObject(ofRun),
+    handle: (request) =>
+      withConsoleClient(request, async (client, call) => {
+        const { cancelWorkflowRun, retryWorkflowRun } = await import('@actorlog/streams')
+        const { workflow, id } = request.body
+        await knownRun(client, call, request.body, action)
+        await (action === 'cancel' ? cancelWorkflowRun : retryWorkflowRun)(
+          client,
+          workflow,
+          id,
+          call,
+        )
+        return { workflow, id, action }
+      }),
+  })
+}
+
+/** Throws if there is no such run, or the action would do nothing to it. */
+async function knownRun(
+  client: Client,
+  call: CallOptions,
+  { workflow, id }: { readonly workflow: string; readonly id: string },
+  action?: RunAction,
+): Promise<WorkflowRunDescription> {
+  const { readWorkflowRun } = await import('@actorlog/streams')
+  const run = await readWorkflowRun(client, workflow, id, call)
+  const refusal = runRefusal(run, action)
+  if (refusal === undefined) return run
+  throw new HttpError(
+    refusal.code === 'WRONG_RUN_STATUS' ? 409 : 404,
+    refusal.code,
+    refusal.message,
+  )
+}
+
+function summaryOf(run: WorkflowRun): WorkflowRunSummary {
+  const { id, status, isCancelling, startedAt, endedAt, stepCount, error } = run
+  return {
+    id,
+    status,
+    isCancelling,
+    startedAt,
+    endedAt,
+    stepCount,
+    error,
+    waitingFor: waitingText(run),
+  }
+}
+
+function stepOf(step: WorkflowStep): WorkflowStepView {
+  const text = step.result === undefined ? undefined : valueText(step.result, { isOneLine: true })
+  return { ...step, name: stepName(step), result: text && cutOff(text, STEP_RESULT_LENGTH_MAX) }
+}

@@ -1,0 +1,149 @@
+// Workflows, and their runs by status.
+
+import type { Page, WorkflowRunStatus, WorkflowRunsView, WorkflowSummary } from '@actorlog/console'
+import type { VNode } from 'preact'
+import { useState } from 'preact/hooks'
+import { withQuery } from '../api.ts'
+import { count, link, time } from '../format.ts'
+import { Card, Empty, Field, Heading, Loaded, Pager, Table } from '../parts.tsx'
+import { usePolled } from '../polling.ts'
+import { Run } from './workflow-run.tsx'
+import { STATUSES, StatusBadge } from './workflow-status.tsx'
+
+const SHOWN = ['running', 'waiting', 'held', 'completed', 'failed', 'cancelled'] as const
+/** Each answer reads a whole changelog. */
+const POLL_MS = 5000
+
+/** `name` is that of a workflow, which has no slash, or `workflow/id`. */
+export function WorkflowsPage({ name }: { name?: string }): VNode {
+  if (name === undefined) return <WorkflowList />
+  const [workflow = '', ...id] = name.split('/')
+  return id.length === 0 ? (
+    <Runs workflow={workflow} />
+  ) : (
+    <Run workflow={workflow} id={id.join('/')} />
+  )
+}
+
+function WorkflowList(): VNode {
+  const [page, setPage] = useState(0)
+  const view = usePolled<Page<WorkflowSummary>>(
+    withQuery('/v1/console/workflows', { page }),
+    POLL_MS,
+  )
+  return (
+    <>
+      <Heading title="Workflows" />
+      <Card>
+        <Loaded of={view}>
+          {(shown) =>
+            shown.total === 0 ? (
+              <Empty title="No workflows yet">
+                One appears when a program runs a workflow() of actorlog/actors on this cluster.
+              </Empty>
+            ) : (
+              <>
+                <Table columns={['Workflow', ...SHOWN.map((it) => `#${STATUSES[it][0]}`)]}>
+                  {shown.items.map(({ name, counts }) => (
+                    <tr key={name}>
+                      <td class="text">
+                        <a href={link('workflows', name)}>{name}</a>
+                      </td>
+                      {SHOWN.map((it) => (
+                        <td key={it} class={`number ${counts[it] ? STATUSES[it][1] : 'muted'}`}>
+                          {count(counts[it] ?? 0)}
+                        </td>
+                      ))}
+                    </tr>
+                  ))}
+                </Table>
+                <Pager of={shown} page={page} onPage={setPage} />
+              </>
+            )
+          }
+        </Loaded>
+      </Card>
+    </>
+  )
+}
+
+function Runs({ workflow }: { workflow: string }): VNode {
+  const [{ status, page }, setChoice] = useState<{
+    status?: WorkflowRunStatus | undefined
+    page: number
+  }>({ page: 0 })
+  const path = withQuery('/v1/console/workflow-runs', { workflow, page, ...(status && { status }) })
+  const view = usePolled<WorkflowRunsView>(path, POLL_MS)
+  const counts = view.data?.counts
+  const choices = (
+    <div class="segments">
+      {[undefined, ...SHOWN].map((it) => (
+        <button
+          key={it ?? 'all'}
+          type="button"
+          aria-pressed={it === status}
+          onClick={() => setChoice({ status: it, page: 0 })}
+        >
+          {it === undefined ? 'All' : `${STATUSES[it][0]} ${count(counts && (counts[it] ?? 0))}`}
+        </button>
+      ))}
+    </div>
+  )
+  return (
+    <>
+      <Heading title={<bdi>{workflow}</bdi>}>
+        <a href={link('entities', `workflow.${workflow}`)}>Owners and backlog</a>
+      </Heading>
+      <Card title="Runs" tools={choices}>
+        <Loaded of={view}>
+          {({ runs }) =>
+            runs.total === 0 ? (
+              <Empty title="No such runs">
+                A run is listed once a process has taken its start.
+              </Empty>
+            ) : (
+              <>
+                <Table columns={['Id', 'Status', 'Started', 'Ended', '#Steps', 'Detail']}>
+                  {runs.items.map((it) => (
+                    <tr key={it.id}>
+                      <td class="text">
+                        <a href={link('workflows', `${workflow}/${it.id}`)}>{it.id}</a>
+                      </td>
+                      <td>
+                        <StatusBadge of={it} />
+                      </td>
+                      <td>{it.startedAt === undefined ? '–' : time(it.startedAt)}</td>
+                      <td>{it.endedAt === undefined ? '–' : time(it.endedAt)}</td>
+                      <td class="number">{count(it.stepCount)}</td>
+                      <td class="text">{it.error ?? it.waitingFor}</td>
+                    </tr>
+                  ))}
+                </Table>
+                <Pager of={runs} page={page} onPage={(to) => setChoice({ status, page: to })} />
+              </>
+            )
+          }
+        </Loaded>
+      </Card>
+      <Lookup workflow={workflow} />
+    </>
+  )
+}
+
+function Lookup({ workflow }: { workflow: string }): VNode {
+  const [id, setId] = useState('')
+  const submit = (event: Event): void => {
+    event.preventDefault()
+    location.hash = link('workflows', `${workflow}/${id}`)
+  }
+  return (
+    <Card title="Find a run">
+      <form class="action" onSubmit={submit}>
+        <div class="row">
+          <Field label="Id" value={id} onValue={setId} required />
+          <button type="submit">Open</button>
+        </div>
+      </form>
+    </Card>
+  )
+}
