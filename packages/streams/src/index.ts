@@ -46,8 +46,10 @@ export type {
   WorkflowStepContext,
   WorkflowStepOptions,
 } from './workflow/context.ts'
+export { type WorkflowOptions, workflow } from './workflow/definition.ts'
 export type { WorkflowRun, WorkflowStatus, WorkflowStep } from './workflow/descriptions.ts'
 export { kindOfWorkflow, workflowOfKind } from './workflow/kind.ts'
+export { isEndedEntry } from './workflow/records.ts'
 export type { WorkflowRef } from './workflow/ref.ts'
 export {
   cancelWorkflowRun,

@@ -1,6 +1,6 @@
 // What entities and processors have yet to do, by what they have committed.
 import { ActorlogError, type Client } from '@actorlog/client'
-import { PROGRESS } from '@actorlog/streams'
+import { isEndedEntry, PROGRESS } from '@actorlog/streams'
 import { type CommittedLog, isVisible } from '../library/logs/committed-log.ts'
 import type { Runnable } from './system-test.ts'
 
@@ -78,5 +78,31 @@ export async function backlogOfProcessors(
   } catch (error) {
     if (!(error instanceof ActorlogError)) throw error
     return [error.message]
+  }
+}
+
+/** Watches the changelogs of workflows for the outcomes of their steps and waits. */
+export class CommittedOutcomes {
+  readonly #topics: readonly string[]
+  readonly #logs: Logs
+  /** The number of records that were looked at. */
+  readonly #seen = new Map<CommittedLog, number>()
+
+  constructor(run: readonly Runnable[], logs: Logs) {
+    this.#topics = run.flatMap((each) => ('workflow' in each ? each.program.changelog : []))
+    this.#logs = logs
+  }
+
+  /** Since the last call. */
+  hasNew(): boolean {
+    let hasNew = false
+    for (const log of this.#topics.flatMap(this.#logs)) {
+      const unseen = log.records.slice(this.#seen.get(log) ?? 0)
+      const open = unseen.findIndex(({ status }) => status === 'open')
+      const settled = open === -1 ? unseen : unseen.slice(0, open)
+      this.#seen.set(log, (this.#seen.get(log) ?? 0) + settled.length)
+      hasNew ||= settled.some((it) => isVisible(it) && isEndedEntry(it.key, it.value))
+    }
+    return hasNew
   }
 }

@@ -11,6 +11,7 @@ const KEYS = [
   'run',
   'topics',
   'faults',
+  'crashBetweenSteps',
   'seeds',
   'seed',
   'now',
@@ -41,6 +42,8 @@ async function runSeeds(options: SystemTestOptions, body: SystemTest): Promise<v
   const kinds = kindsOf(options)
   const { first, count } = seedsOf(options)
   const hasFaults = kinds.length > 0
+  const { crashBetweenSteps = false } = options
+  if (typeof crashBetweenSteps !== 'boolean') throw invalid("'crashBetweenSteps' takes true or false.")
   const settings: RunSettings = {
     run: [options.run ?? []].flat(),
     topics: [options.topics ?? []].flat(),
@@ -48,13 +51,16 @@ async function runSeeds(options: SystemTestOptions, body: SystemTest): Promise<v
     brokers: whole(options.brokers ?? (hasFaults ? 3 : 1), "'brokers'", 1, NODES_MAX),
     seed: hasFaults ? 0 : first,
     faults: [],
+    crashesBetweenSteps: crashBetweenSteps,
     now: options.now === undefined ? undefined : timeOf(options.now),
     askTimeoutMs: timeoutOf(options, 'askTimeout'),
     handlerTimeoutMs: timeoutOf(options, 'handlerTimeout'),
     stateDir: options.stateDir === undefined ? undefined : directoryOf(options.stateDir),
   }
   if (!settings.run.every((each) => each?.program !== undefined))
-    throw invalid("'run' takes definitions, as entity() and processor() return them.")
+    throw invalid("'run' takes definitions, as entity(), workflow() and processor() return them.")
+  if (crashBetweenSteps && !settings.run.some((each) => 'workflow' in each))
+    throw invalid("'crashBetweenSteps' needs a workflow in 'run'.")
   const calm = await TestRun.run(settings, body)
   if (calm.failure !== undefined) throw calm.failure.error
   if (!hasFaults) return

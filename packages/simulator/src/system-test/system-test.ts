@@ -9,10 +9,10 @@ import type {
   ValueOf,
 } from '@actorlog/client'
 import type { ActorEvent } from '@actorlog/runtime/actors'
-import type { EntityDefinition, ProcessorDefinition, System } from '@actorlog/streams'
+import type { EntityDefinition, ProcessorDefinition, System, WorkflowDefinition } from '@actorlog/streams'
 
-/** An entity or a processor. */
-export type Runnable = EntityDefinition | ProcessorDefinition
+/** An entity, a workflow or a processor. */
+export type Runnable = EntityDefinition | WorkflowDefinition | ProcessorDefinition
 
 /** A kind of fault that a test can meet. */
 export type TestFault =
@@ -25,12 +25,14 @@ export type TestFault =
 
 /** Options of `withSystem`. */
 export interface SystemTestOptions {
-  /** The entities and processors that each process runs. */
+  /** The entities, workflows and processors that each process runs. */
   readonly run?: readonly Runnable[]
   /** They exist before anything runs. */
   readonly topics?: readonly (AnyTopic | NewTopic | string)[]
   /** Runs the test once without faults, and then for each seed with faults of all kinds, or of these. */
   readonly faults?: boolean | readonly TestFault[]
+  /** Kills the processes whenever a workflow has committed an outcome, so that each step follows a replay. */
+  readonly crashBetweenSteps?: boolean
   /** The number of runs with faults. Default 5; `ACTORLOG_SEEDS` replaces it. */
   readonly seeds?: number
   /** The first seed. Default 1; `ACTORLOG_SEED` replaces it, and runs only that one. */
@@ -63,7 +65,10 @@ export interface TestSystem {
   records(topic: string): Promise<ConsumedRecord<string | null, string | null>[]>
   records<T extends AnyTopic>(topic: T): Promise<ConsumedRecord<KeyOf<T>, ValueOf<T>>[]>
   /** Kills the processes that run the definitions, and waits until new ones have taken over. */
-  restart(): Promise<void>
+  restart(options?: {
+    /** The time that passes while no process runs. */
+    readonly downFor?: Duration
+  }): Promise<void>
 }
 
 /** The body of a test. */

@@ -5,7 +5,7 @@ import { type PlannedFault, pick } from '@actorlog/chaos/plan'
 import { compileScenario } from '@actorlog/chaos/scenario'
 import { ActorlogError, type Client } from '@actorlog/client'
 import { apiKeyOf } from '@actorlog/protocol'
-import type { ActorEvent } from '@actorlog/runtime/actors'
+import { type ActorEvent, messageOf } from '@actorlog/runtime/actors'
 import { System } from '@actorlog/streams'
 import { unexpectedError } from '../library/checkers/c87-own-errors.ts'
 import { LogRecorder } from '../library/logs/log-recorder.ts'
@@ -16,7 +16,7 @@ import { passFor } from '../run/time.ts'
 import { SimWorld } from '../world/sim-world.ts'
 import { WRITE } from './draw-faults.ts'
 import { GuardedTurns, resumedOutside } from './guarded-turns.ts'
-import { type Logs, showsProgress } from './progress.ts'
+import { CommittedOutcomes, type Logs, showsProgress } from './progress.ts'
 import { SkippingClock } from './skipping-clock.ts'
 import type { SystemTest, SystemTestOptions } from './system-test.ts'
 import { type RunState, testSystemOf } from './test-system.ts'
@@ -52,6 +52,7 @@ export interface RunSettings
   readonly faults: readonly PlannedFault[]
   /** When the wall clocks begin, in ms since 1970. */
   readonly now?: number | undefined
+  readonly crashesBetweenSteps?: boolean
   readonly askTimeoutMs?: number | undefined
   readonly handlerTimeoutMs?: number | undefined
   readonly stateDir?: string | undefined
@@ -81,6 +82,7 @@ export class TestRun implements RunState {
   readonly #turns: GuardedTurns
   readonly #stage: ProcessStage
   readonly #faults: string[] = []
+  readonly #outcomes: CommittedOutcomes | undefined
   #hosts: readonly Service<System>[] = []
   /** The client of the test's own process, which is the first. */
   #own: number | undefined
@@ -113,6 +115,7 @@ export class TestRun implements RunState {
     this.clock = new SkippingClock(world)
     const recorder = new LogRecorder(world, (topic) => showsProgress(settings.run, topic))
     this.logs = (topic) => recorder.of(topic)
+    if (settings.crashesBetweenSteps) this.#outcomes = new CommittedOutcomes(settings.run, this.logs)
     for (const broker of world.cluster.brokers) this.#showSkips(`broker-${broker}`)
     this.#stage = this.#openStage()
     this.#scheduleFaults()
@@ -145,9 +148,10 @@ export class TestRun implements RunState {
     this.#steppedAtMs = this.#world.nowMs
   }
 
-  restart(): void {
+  restart(downMs: number): void {
     this.clock.hold(RECOVERY_MS)
     for (const host of this.#hosts) host.restart()
+    if (downMs > 0) this.clock.skip(downMs)
   }
 
   restarted(): void {
@@ -166,6 +170,11 @@ export class TestRun implements RunState {
       system.advance(atMs + STEP_MS)
       still = system.nowMs > atMs ? 0 : still + 1
       if (still > STILL_MAX) this.#fail(new Error(`virtual time stands still at ${atMs} ms`))
+      // Before the turn in which the process would learn of its commit.
+      if (this.#outcomes?.hasNew() === true) {
+        this.restart(0)
+        this.stepped()
+      }
       await this.#turns.drain().catch((error: unknown) => this.#fail(error))
       if (system.nowMs > this.#steppedAtMs + this.#waitMsMax) this.#fail(this.#neverEnds())
     }
@@ -207,7 +216,7 @@ export class TestRun implements RunState {
   }
 
   async #startSystem(cluster: Client, stateDir?: string): Promise<System> {
-    const hasFaults = this.#settings.faults.length > 0
+    const hasFaults = this.#settings.faults.length > 0 || this.#outcomes !== undefined
     const { askTimeoutMs = hasFaults ? FAULTY_ASK_MS : undefined, handlerTimeoutMs } =
       this.#settings
     const system = await System.start({
@@ -317,6 +326,8 @@ export class TestRun implements RunState {
 
   #neverEnds(): ActorlogError {
     const message = `the test has waited for ${Math.round(this.#waitMsMax / 60_000)} minutes of virtual time: it awaits something that does not happen, or something in the real world`
-    return new ActorlogError('TIMED_OUT', message, { hint: 'let long times pass with advance()' })
+    const last = this.events.findLast((event) => event.type === 'actorFailed')
+    const why = last ? `; the last failure was: ${messageOf(last.error)}` : ''
+    return new ActorlogError('TIMED_OUT', message + why, { hint: 'let long times pass with advance()' })
   }
 }

@@ -9,7 +9,7 @@ import {
   type KeyOf,
   type ValueOf,
 } from '@actorlog/client'
-import { type ActorEvent, invalid, messageOf } from '@actorlog/runtime/actors'
+import { type ActorEvent, checkKeys, invalid, messageOf } from '@actorlog/runtime/actors'
 import { type RawRecord, readUpTo, type System } from '@actorlog/streams'
 import { backlogOfProcessors, type Logs, type Progress, progressOf } from './progress.ts'
 import type { SkippingClock } from './skipping-clock.ts'
@@ -41,7 +41,7 @@ export interface RunState {
   readonly busyMsMax: number
   /** The test has got further. */
   stepped(): void
-  restart(): void
+  restart(downMs: number): void
   /** The new processes have taken over. */
   restarted(): void
 }
@@ -82,8 +82,13 @@ export function testSystemOf(parts: Parts): TestSystem {
       await untilHandled()
       return await readAll(client, topic)
     },
-    async restart() {
-      state.restart()
+    async restart(options = {}) {
+      if (typeof options !== 'object') throw invalid("restart() takes an object: { downFor: '1h' }.")
+      checkKeys(options, ['downFor'], 'restart()')
+      const downMs = durationMs(options.downFor ?? 0)
+      // Or what was sent just before would begin only afterwards.
+      if (downMs > 0) await untilIdle(parts)
+      state.restart(downMs)
       await untilIdle(parts)
       state.restarted()
       await untilHandled()

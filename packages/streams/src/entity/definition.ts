@@ -20,7 +20,7 @@ import type { EntityDefinition } from '../messages/ref.ts'
 import { checkKind, namesOf } from '../messages/topics.ts'
 import { type VersionOptions, versioningOf } from '../state/versions.ts'
 import type { EntityContext } from './handler/context.ts'
-import { EntityLogic } from './partition/entity-logic.ts'
+import { EntityLogic, type Extend } from './partition/entity-logic.ts'
 import { type EntityHandlerOptions, type EntitySettings, handlersOf } from './settings.ts'
 
 /**
@@ -77,8 +77,8 @@ const KEYS = [
 ]
 const TOPICS = ['inbox', 'changelog', 'replies', 'deadLetters'] as const
 // The name is part of its topics' names.
-const NAME = /^[a-zA-Z0-9._-]{1,200}$/
-const PARTITIONS = 8
+export const NAME: RegExp = /^[a-zA-Z0-9._-]{1,200}$/
+export const PARTITIONS = 8
 const PARTITIONS_MAX = 1000
 const CONCURRENCY = 5000
 const OFFSET_INTERVAL_MS = 1000
@@ -109,7 +109,17 @@ export function entity<State extends object, On extends Handlers<never>>(
     throw invalid(
       `The name of an entity has 1 to 200 of the characters a-z A-Z 0-9 . _ -, unlike '${name}'.`,
     )
-  const owner = `The entity '${name}'`
+  return defineKind(name, options, `entity '${name}'`)
+}
+
+/** `label` follows 'the' in errors. */
+export function defineKind<State extends object, On extends Handlers<never>>(
+  name: string,
+  options: EntityOptions<State, On>,
+  label: string,
+  extend?: Extend,
+): EntityDefinition<MessagesOf<On>> {
+  const owner = `The ${label}`
   if (typeof options?.on !== 'object' || options.on === null || options.on instanceof Promise)
     throw invalid(`${owner} needs 'on', an object of handlers.`)
   checkKeys(options, KEYS, owner)
@@ -137,7 +147,7 @@ export function entity<State extends object, On extends Handlers<never>>(
   const { group, inbox, changelog, replies } = namesOf(name)
   const definition = partitionActor(name, module, {
     name: group,
-    owner: `the entity '${name}'`,
+    owner: `the ${label}`,
     inputs: [inbox],
     trimmed: [inbox],
     changelog,
@@ -146,7 +156,7 @@ export function entity<State extends object, On extends Handlers<never>>(
     ...program,
     hasState: true,
     prepare: (client) => checkKind(client, kind),
-    start: (task) => new EntityLogic(task, settings),
+    start: (task) => new EntityLogic(task, settings, extend),
   })
   return { ...definition, entity: kind }
 }

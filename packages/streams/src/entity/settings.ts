@@ -38,7 +38,7 @@ interface GivenHandlers {
   readonly handlers?: Readonly<Record<string, EntityHandlerOptions | undefined>>
 }
 
-const RETRY: Retry = { attempts: 3, backoffMs: 100, isRetried: () => true }
+export const RETRY: Retry = { attempts: 3, backoffMs: 100, isRetried: () => true }
 
 /** Throws for options that are not valid. `owner` begins a sentence. */
 export function handlersOf(given: GivenHandlers, owner: string): Map<string, Handler> {

@@ -3,8 +3,11 @@
 import { invalid, messageOf } from '@actorlog/runtime/actors'
 import { isFromNewerCode } from '../state/deserialize-value.ts'
 
-/** This code lacks the handler, cannot use the state's version, or cannot decode the message or the state. */
-export type HoldReason = 'handler' | 'version' | 'encoding'
+/**
+ * This code lacks the handler, cannot use the state's version, cannot decode the message or the state, or does not fit
+ * the journal of a workflow's run.
+ */
+export type HoldReason = 'handler' | 'version' | 'encoding' | 'journal'
 
 const reasons = new WeakMap<object, HoldReason>()
 

@@ -6,6 +6,12 @@ import type { Retry } from './retry.ts'
 
 const BACKOFF_MS_MAX = 30_000
 
+/** The pause after the `attempts`-th failed attempt. */
+export function pauseMsOf({ backoffMs }: Retry, attempts: number): number {
+  const maxMs = Math.max(backoffMs, BACKOFF_MS_MAX)
+  return Math.max(1, exponentialBackoffMs(backoffMs, attempts - 1, maxMs))
+}
+
 /** `now` is always by the wall clock. */
 export class RetryPauses<Key> {
   /** By a clock that never goes back: the wall clock, and all that it was set back by. */
@@ -27,10 +33,8 @@ export class RetryPauses<Key> {
   }
 
   /** After the `attempts`-th failed attempt. */
-  begin(key: Key, { backoffMs }: Retry, attempts: number, now: number): void {
-    const maxMs = Math.max(backoffMs, BACKOFF_MS_MAX)
-    const pauseMs = exponentialBackoffMs(backoffMs, attempts - 1, maxMs)
-    this.#ends.set(key, this.#time(now) + Math.max(1, pauseMs))
+  begin(key: Key, retry: Retry, attempts: number, now: number): void {
+    this.#ends.set(key, this.#time(now) + pauseMsOf(retry, attempts))
   }
 
   /** Makes the key due at once. */

@@ -30,7 +30,7 @@ export interface RunMessages {
 
 const PREFIX = 'workflow.'
 const READS = ['status', 'result']
-const CHANGES: readonly (keyof RunMessages)[] = [
+export const CHANGES: readonly (keyof RunMessages)[] = [
   'start',
   'signal',
   'cancel',

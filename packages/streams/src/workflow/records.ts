@@ -184,3 +184,8 @@ export function unwrap(outcome: Outcome): unknown {
   if ('error' in outcome) throw unpackThrown(outcome.error)
   return outcome.value
 }
+
+/** Whether a record of the changelog is an entry that has ended. Its value may be text that has lost some bytes. */
+export function isEndedEntry(key: string, value: string): boolean {
+  return key.startsWith('j:') && key.includes('\0e') && value.includes('position')
+}

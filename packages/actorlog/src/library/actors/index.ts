@@ -45,4 +45,13 @@ export {
   type TimeWindow,
   type ToldEntity,
   type WindowState,
+  type WorkflowContext,
+  type WorkflowDefinition,
+  type WorkflowOptions,
+  type WorkflowRef,
+  type WorkflowRun,
+  type WorkflowStatus,
+  type WorkflowStepContext,
+  type WorkflowStepOptions,
+  workflow,
 } from '@actorlog/streams'

@@ -50,7 +50,7 @@ const SENT_BYTES_MORE = 64_000
 export class HandlerAsks {
   readonly #host: AskHost
   readonly #asker: Asker
-  readonly #mailbox: Mailbox
+  readonly #mailbox: Pick<Mailbox, 'openAsks'>
   readonly #chain: readonly string[]
   readonly #log: AskLog
   readonly #attempt: number
@@ -59,7 +59,7 @@ export class HandlerAsks {
   /** The asks that have not left yet, with what the log had for them before. */
   readonly #unsent = new Map<string, SentAsk | undefined>()
 
-  constructor(host: AskHost, asker: Asker, of: { mailbox: Mailbox; invocation: Invocation }) {
+  constructor(host: AskHost, asker: Asker, of: { mailbox: Pick<Mailbox, 'openAsks'>; invocation: Pick<Invocation, 'chain'> }) {
     const { mail } = asker
     const spareBytes = Math.max(0, VALUE_BYTES_MAX - mail.envelope.length)
     this.#host = host

@@ -41,6 +41,11 @@ export class HandlerContext extends TimerContext implements EntityContext {
     this.#call = call
   }
 
+  /** For the handlers of a kind with an extension. */
+  static callOf(context: HandlerContext): HandlerCall {
+    return context.#call
+  }
+
   get now(): number {
     return this.#call.now
   }

@@ -21,10 +21,12 @@ import type { Handler } from '../settings.ts'
 import type { KeyedCall } from '../store/idempotency.ts'
 import type { Firing, StoredTimer } from '../store/records.ts'
 import { type Asker, type AskHost, HandlerAsks } from './asks.ts'
+import type { Extension } from './extension.ts'
 
 /** What the calls of one partition share. */
 export interface HandlerHost extends AskHost {
   readonly graceMs: number
+  readonly extension?: Extension | undefined
 }
 
 /** What is to be handled. */
@@ -50,6 +52,10 @@ export class HandlerCall implements Sender, TimerHost, Asker {
   /** By name; null cancels. They follow a deletion. */
   timers: Map<string, StoredTimer | null> | undefined
   isDeleted = false
+  /** An extension's own effects, which are applied with the others. */
+  applied: (() => void) | undefined
+  /** An extension sends the reply later. */
+  isReplyDeferred = false
   status: Asker['status'] = 'running'
   readonly #host: HandlerHost
   /** By the wall clock. */
@@ -66,6 +72,10 @@ export class HandlerCall implements Sender, TimerHost, Asker {
     this.mail = attempt.mailbox.first
     this.#host = host
     this.#beganAt = now
+  }
+
+  get extension(): Extension | undefined {
+    return this.#host.extension
   }
 
   /** Whether it has asked, told, sent, deleted or touched a timer. */

@@ -108,6 +108,11 @@ export class Attempts {
     const { mail, hasMismatch } = call
     call.end('failed')
     if (task.signal.aborted) return () => {}
+    if (holdReasonOf(error) === 'journal')
+      return () => {
+        guard.ended(mail.sequence)
+        failures.holdOrGiveUp(mailbox, invocation.message, error, false)
+      }
     if (isAskDeadline(error) && mailboxes.isFull && budget.isSpent)
       return () => task.fail(budget.error(kind.name, task.partition))
     const attempts = mail.attempts + 1

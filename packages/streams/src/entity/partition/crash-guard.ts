@@ -9,6 +9,7 @@ import { ActorError, type Thread } from '@actorlog/runtime/actors'
 import { systemIdOf } from '../../cluster/thread-client.ts'
 import type { Task } from '../../engine/program/program.ts'
 import { labelOf } from '../../messages/envelopes.ts'
+import type { Guarded, GuardedQueue } from '../handler/extension.ts'
 import type { Mailbox, Mailboxes } from '../mailbox/mailboxes.ts'
 import type { Crashes } from '../store/records.ts'
 
@@ -81,7 +82,7 @@ export class CrashGuard {
   }
 
   /** The error of a message that must not be handled again. */
-  refusal({ first }: Mailbox, kind: string, handler: string): ActorError | undefined {
+  refusal({ first }: Guarded, kind: string, handler: string): ActorError | undefined {
     if (this.#suspects.size === 0 || (this.#suspects.get(first.sequence) ?? 0) < CRASHES_MAX)
       return undefined
     const text = `'${handler}' of ${labelOf(kind, first.id)} is not called again, as its process has ended ${CRASHES_MAX} times while it ran.`
@@ -90,24 +91,29 @@ export class CrashGuard {
 
   /** Whether the first message's handler may be called now. If not, the mailbox is made ready when it may. */
   admits(mailbox: Mailbox, isAwaited: boolean): boolean {
+    return this.admitsFrom(this.#mailboxes, mailbox, isAwaited)
+  }
+
+  /** Likewise for work that waits elsewhere. */
+  admitsFrom<Work extends Guarded>(queue: GuardedQueue<Work>, work: Work, isAwaited = false): boolean {
     if (this.#phase === 'cleared' && this.#suspects.size === 0) return true
-    const { sequence } = mailbox.first
+    const { sequence } = work.first
     if (this.#phase === 'idle') {
       this.#phase = 'starting'
       this.#startedAt = this.#task.client.doors.clock.now()
-      return this.#commitFirst(mailbox)
+      return this.#commitFirst(queue, work)
     }
     const isStarting = this.#phase === 'starting'
     const isSuspect = this.#suspects.has(sequence)
-    if (isSuspect && !isAwaited && this.#inTurn !== sequence && !this.#takeTurn(mailbox))
+    if (isSuspect && !isAwaited && this.#inTurn !== sequence && !this.#takeTurn(queue, work))
       return false
     const limit = isStarting ? HANDLERS_PER_COMMIT[this.#startsBefore] : Number.POSITIVE_INFINITY
     const isNoted = isSuspect || (limit === undefined && this.#noted.size < NOTED_MAX)
     if (isNoted && !this.#noted.has(sequence)) {
       this.#noted.add(sequence)
-      return this.#commitFirst(mailbox)
+      return this.#commitFirst(queue, work)
     }
-    if (limit !== undefined && ++this.#handlers > limit) return this.#commitFirst(mailbox)
+    if (limit !== undefined && ++this.#handlers > limit) return this.#commitFirst(queue, work)
     if (isStarting) this.#early.add(sequence)
     return true
   }
@@ -147,27 +153,27 @@ export class CrashGuard {
     if (hadStored) this.#task.requestCommit()
   }
 
-  #commitFirst(mailbox: Mailbox): false {
+  #commitFirst<Work extends Guarded>(queue: GuardedQueue<Work>, work: Work): false {
     this.isBlocked = true
     this.#handlers = 0
     this.#commits++
-    this.#mailboxes.putBack(mailbox)
+    queue.putBack(work)
     this.#task.afterCommit((outcome) => {
       this.isBlocked = outcome !== 'committed'
     })
     return false
   }
 
-  #takeTurn(mailbox: Mailbox): boolean {
+  #takeTurn<Work extends Guarded>(queue: GuardedQueue<Work>, work: Work): boolean {
     const turn = this.#turn
     if (turn.holder === undefined) {
       turn.holder = this
-      this.#inTurn = mailbox.first.sequence
+      this.#inTurn = work.first.sequence
       return true
     }
-    this.#mailboxes.suspend(mailbox)
+    queue.suspend(work)
     turn.waiting.push(() => {
-      this.#mailboxes.resume(mailbox)
+      queue.resume(work)
       this.#task.wake()
     })
     return false

@@ -8,6 +8,8 @@ import { randomId } from '../../cluster/thread-client.ts'
 import type { Logic, Task } from '../../engine/program/program.ts'
 import { Destinations } from '../../handlers/destinations.ts'
 import { wakeAt } from '../../handlers/timers.ts'
+import { encodeValue } from '../../state/values.ts'
+import type { Extension, ExtensionHost } from '../handler/extension.ts'
 import { Holds } from '../mailbox/holds.ts'
 import { parkRequest } from '../mailbox/mail.ts'
 import { Mailboxes } from '../mailbox/mailboxes.ts'
@@ -38,9 +40,13 @@ import { RunningCalls } from './running-calls.ts'
 /** Entities with long queues are always ready, and must not keep the messages of the others out. */
 const ATTEMPTS_IN_A_ROW_MAX = 64
 const ORIGIN_LENGTH = 16
+const NO_FIGURES = { waiting: 0, hasWork: false, nextAt: Number.POSITIVE_INFINITY }
+
+/** Creates the extension of one partition. */
+export type Extend = (host: ExtensionHost) => Extension
 
 /** Restores the parts from the store and the last progress. Each is given those that it uses. */
-function assemble(task: Task, settings: EntitySettings) {
+function assemble(task: Task, settings: EntitySettings, extend: Extend | undefined) {
   const progress: Partial<EntityProgress> = task.progress ?? {}
   const { kind, versioning, graceMs } = settings
   const { client, store, signal } = task
@@ -67,8 +73,19 @@ function assemble(task: Task, settings: EntitySettings) {
 
   const destinations = new Destinations(client, signal, kind.name, inbox?.partitions)
   const openAsks = { all: 0, ofOwnKind: 0 }
-  const host = { task, kind, destinations, sequences, openAsks, mailboxes, graceMs }
+  const shared = { task, kind, destinations, sequences, openAsks }
   const guard = new CrashGuard(task, mailboxes, progress.crashes)
+  const extension = extend?.({
+    ...shared,
+    guard,
+    isBusy: (id) => mailboxes.has(id),
+    holdOf: (id) => holds.of(id),
+    deliver(id, message, args, trace) {
+      const mail = { id, sequence: sequences.next(), envelope: encodeValue({ message, args }) }
+      holds.deliver({ ...mail, trace, time: order.time, attempts: 0 }, false)
+    },
+  })
+  const host = { ...shared, mailboxes, graceMs, extension }
   const running = new RunningCalls(task, mailboxes)
   const outcomes = new Outcomes(task, kind.name, origin, idempotency, progress.deadLetters ?? 0)
   const ends = { task, mailboxes, timers, dueTimers, guard, outcomes }
@@ -97,19 +114,21 @@ function assemble(task: Task, settings: EntitySettings) {
     const { pauses } = failures
     mailboxes.park()
     takenBatches.flush()
-    const hasWork = mailboxes.size > pauses.count || (mailboxes.canBegin && spilled.hasQueued)
+    const outside = extension?.figures ?? NO_FIGURES
+    const waiting = mailboxes.count + outside.waiting
+    const hasWork = outside.hasWork || mailboxes.size > pauses.count || (mailboxes.canBegin && spilled.hasQueued)
     return {
       entities: states.count,
       timers: timers.count,
-      waiting: mailboxes.count,
+      waiting,
       held: holds.count,
       handled: results.handled,
       failed: attempts.failed,
       deadLetters: outcomes.deadLetters,
-      nextTimerAt: finiteOrNull(timers.nextAt),
+      nextTimerAt: finiteOrNull(Math.min(timers.nextAt, outside.nextAt)),
       nextRetryAt: finiteOrNull(Math.min(pauses.nextAt, holds.nextAt)),
       isRetrying: mailboxes.isRetrying || undefined,
-      isPaused: mailboxes.count > 0 && !hasWork,
+      isPaused: waiting > 0 && !hasWork,
       spilled: spilled.count,
       spilledBytes: spilled.bytes,
       sequence: sequences.last,
@@ -121,7 +140,7 @@ function assemble(task: Task, settings: EntitySettings) {
     }
   }
   const waits = { failures, holds, grace, backpressure }
-  return { mailboxes, guard, running, dispatcher, attempts, intake, waits, flush }
+  return { mailboxes, guard, running, dispatcher, attempts, intake, waits, flush, extension }
 }
 
 /** Handles messages as their entities become free. */
@@ -130,17 +149,18 @@ export class EntityLogic implements Logic {
   readonly #parts: ReturnType<typeof assemble>
   #attemptsInARow = 0
 
-  constructor(task: Task, settings: EntitySettings) {
+  constructor(task: Task, settings: EntitySettings, extend?: Extend) {
     this.#task = task
-    this.#parts = assemble(task, settings)
+    this.#parts = assemble(task, settings, extend)
   }
 
   get isWaiting(): boolean {
-    return this.#parts.mailboxes.size > 0
+    const { mailboxes, extension } = this.#parts
+    return mailboxes.size > 0 || extension?.isDrained === false
   }
 
   get isDrained(): boolean {
-    return this.#parts.running.isDrained
+    return this.#parts.running.isDrained && this.#parts.extension?.isDrained !== false
   }
 
   drain(): void {
@@ -154,7 +174,19 @@ export class EntityLogic implements Logic {
     this.#parts.running.phase = 'ending'
   }
 
-  step(): boolean {
+  step(): boolean | Promise<boolean> {
+    const { extension, running, guard } = this.#parts
+    if (extension === undefined) return this.#step()
+    const hasExtended = !guard.isBlocked && extension.step(running.phase !== 'running')
+    const hasStepped = this.#step()
+    return extension.settling?.then(() => true) ?? (hasExtended || hasStepped)
+  }
+
+  flush(): EntityProgress {
+    return this.#parts.flush()
+  }
+
+  #step(): boolean {
     const { mailboxes, guard, running, dispatcher, attempts } = this.#parts
     if (running.applyNext()) {
       this.#parkIfLarge()
@@ -171,10 +203,6 @@ export class EntityLogic implements Logic {
     this.#attemptsInARow = 0
     const hasWorked = this.#takeNext() || ready !== undefined
     return guard.step(!hasWorked) || hasWorked
-  }
-
-  flush(): EntityProgress {
-    return this.#parts.flush()
   }
 
   /** Returns whether it has done anything. If not, the task is woken when there may be more. */

@@ -71,6 +71,8 @@ export class Results {
       }
       for (const [inbox, record] of outputs?.tells ?? []) task.send(inbox, record)
       for (const [topic, record] of outputs?.records ?? []) task.send(topic, record)
+      call.applied?.()
+      if (call.isDeleted) call.extension?.deleted(id)
       if (!isRepeat) this.handled++
       this.finish(call, outcome, hasChanged ? undefined : loaded)
     }
@@ -94,6 +96,7 @@ export class Results {
       idempotency.remember(keyed, outcome, task.client.doors.clock.timestamp(), mail.sequence)
     if (firing !== undefined) dueTimers.finish(mailbox, firing, call.elapsedMs)
     else if (call.timers !== undefined) dueTimers.takeOverdue(mailbox)
+    if (call.isReplyDeferred) return mailboxes.finish(mailbox)
     if (seen === undefined || keyed !== undefined) outcomes.reply(invocation, outcome)
     else {
       const { key, stored } = seen

@@ -1,0 +1,141 @@
+// `workflow()`: a kind of entity whose handlers are ours, and whose work is the user's function.
+import type { Duration } from '@actorlog/client'
+import {
+  checkInteger,
+  checkKeys,
+  checkNoGenerator,
+  codeOf,
+  invalid,
+  millisOf,
+} from '@actorlog/runtime/actors'
+import { PROGRAM_OPTIONS, type ProgramOptions } from '../engine/program/program-options.ts'
+import { defineKind, NAME, PARTITIONS } from '../entity/definition.ts'
+import { HandlerContext } from '../entity/handler/context.ts'
+import type { HandlerCall } from '../entity/handler/handler-call.ts'
+import { RETRY } from '../entity/settings.ts'
+import { type EntityRetryOptions, retryOf } from '../handlers/retry.ts'
+import { WAITING_MAX } from '../messages/limits.ts'
+import type { AnySignals, WorkflowContext, WorkflowDefinition } from './context.ts'
+import { CHANGES, kindOfWorkflow } from './kind.ts'
+import { FORMAT_VERSION, newRunState, type RunState } from './records.ts'
+import { Runs } from './runs.ts'
+import type { WorkflowSettings } from './settings.ts'
+
+/** The parts of a workflow. */
+export interface WorkflowOptions<Input, Result, Signals = AnySignals>
+  extends ProgramOptions<'inbox' | 'changelog' | 'replies' | 'deadLetters'> {
+  /** The file that exports the definition, as `import.meta.url` or `__filename`. Worker threads import it. */
+  readonly module?: string | URL
+  /** It is replayed after a wait or a crash, so all that has an effect or can differ belongs in `this.step`. */
+  run(this: WorkflowContext<Signals>, input: Input): Result
+  /** How a step that throws is tried again. Default: 3 attempts, with a pause of 100 ms that doubles up to 30 s. */
+  readonly retry?: EntityRetryOptions
+  /** The limit on each attempt at a step. Default 5 min. */
+  readonly stepTimeout?: Duration
+  /** How long after its end a run is deleted, which frees its id. `Infinity` keeps it. Default 7 days. */
+  readonly keep?: Duration
+  /** New runs keep it as `this.version`. Code with a lower version holds them. Default 1. */
+  readonly version?: number
+  /** The most threads that can share the workflow. It counts only when the topics are created. Default 8. */
+  readonly partitions?: number
+  /** The most steps of one partition that run at once. Default 1,000. */
+  readonly concurrency?: number
+}
+
+const OWN_KEYS = ['run', 'retry', 'stepTimeout', 'keep', 'version', 'concurrency']
+const KEYS = ['module', ...OWN_KEYS, 'partitions', ...PROGRAM_OPTIONS]
+const CONCURRENCY = 1000
+
+/**
+ * Defines a workflow: an async function that survives crashes. A process that calls `system.run` runs it.
+ *
+ * @example
+ * ```ts
+ * const welcome = workflow('welcome', {
+ *   async run(address: string) {
+ *     await this.sleep('pause', '10ms')
+ *     return await this.step('mail', ({ key }) => `sent ${key} to ${address}`)
+ *   },
+ * })
+ * await using system = await System.start({ cluster })
+ * await system.run(welcome)
+ * const run = system.workflow(welcome, 'user-1')
+ * await run.start('ada@example.com')
+ * console.log(await run.result())
+ * ```
+ */
+export function workflow<Input = void, Result = unknown, Signals = AnySignals>(
+  name: string,
+  options: WorkflowOptions<Input, Result, Signals>,
+): WorkflowDefinition<Input, Awaited<Result>, Signals>
+export function workflow(
+  name: string,
+  options: WorkflowOptions<unknown, unknown>,
+): WorkflowDefinition {
+  if (typeof name !== 'string' || !NAME.test(name))
+    throw invalid(
+      `The name of a workflow has 1 to 200 of the characters a-z A-Z 0-9 . _ -, unlike '${name}'.`,
+    )
+  const owner = `The workflow '${name}'`
+  if (typeof options?.run !== 'function') throw invalid(`${owner} needs 'run', an async function.`)
+  checkKeys(options, KEYS, owner)
+  const { run, retry, stepTimeout = '5m', keep = '7d', version = 1, ...others } = options
+  const { concurrency = CONCURRENCY, ...ofKind } = others
+  checkNoGenerator(run, `${owner} has a 'run' that`)
+  checkInteger(version, 'version', 1)
+  checkInteger(concurrency, 'concurrency', 1, WAITING_MAX)
+  const settings: WorkflowSettings = {
+    name,
+    run,
+    version,
+    retry: retryOf(retry, RETRY),
+    stepTimeoutMs: millisOf(stepTimeout, 'stepTimeout'),
+    keepMs: keep === Number.POSITIVE_INFINITY ? keep : millisOf(keep, 'keep'),
+    concurrency,
+    partitions: options.partitions ?? PARTITIONS,
+  }
+  const definition = defineKind(
+    kindOfWorkflow(name),
+    { ...ofKind, ...KIND },
+    `workflow '${name}'`,
+    (host) => new Runs(host, settings),
+  )
+  return { ...definition, workflow: name }
+}
+
+function handlerOf(
+  handle: (runs: Runs, call: HandlerCall, state: RunState, args: unknown[]) => unknown,
+): (state: RunState, ...args: unknown[]) => unknown {
+  return function (this: HandlerContext, state, ...args) {
+    const call = HandlerContext.callOf(this)
+    if (!(call.extension instanceof Runs)) throw invalid('That is no partition of a workflow.')
+    return handle(call.extension, call, state, args)
+  }
+}
+
+/** The same for every workflow. */
+const KIND = {
+  state: newRunState,
+  version: FORMAT_VERSION,
+  on: {
+    ...Object.fromEntries(
+      CHANGES.map((message) => [
+        message,
+        handlerOf((runs, call, state, args) =>
+          runs.handle(call, state, (turn) => Reflect.apply(turn[message], turn, args)),
+        ),
+      ]),
+    ),
+    status: handlerOf((runs, call, state) => runs.status(call, state)),
+    result: handlerOf((runs, call, state, [ms]) => runs.result(call, state, Number(ms))),
+  },
+  handlers: { status: { readOnly: true }, result: { readOnly: true } },
+  // No handler waits, so none must queue behind others.
+  concurrency: WAITING_MAX,
+  grace: 0,
+  // An outcome that is given up would leave its run waiting. What may pass is the lookup of a child's topics.
+  retry: {
+    attempts: Number.POSITIVE_INFINITY,
+    if: (error: unknown) => codeOf(error) !== 'ACTOR_OVERLOADED' && !(error instanceof TypeError),
+  },
+}

@@ -1,0 +1,249 @@
+// The runs of one partition. For each message it has a `Turn` decide, and performs that with the handler's commit.
+import { ActorError, invalid } from '@actorlog/runtime/actors'
+import { warn } from '../cluster/thread-client.ts'
+import type { Extension, ExtensionFigures, ExtensionHost } from '../entity/handler/extension.ts'
+import type { HandlerCall } from '../entity/handler/handler-call.ts'
+import { holdError, holdReasonOf } from '../handlers/holds.ts'
+import { labelOf } from '../messages/envelopes.ts'
+import { resultOutcome } from '../messages/outcomes.ts'
+import { recordPartOf, textIn } from '../state/byte-strings.ts'
+import { decodeValue, encodeValue } from '../state/values.ts'
+import { describeRun, type WorkflowRun } from './descriptions.ts'
+import { afterMicrotasks } from './execution.ts'
+import { JOURNAL_BYTES_MAX, WAITERS_MAX } from './limits.ts'
+import {
+  type Outcome,
+  RUNNABLE,
+  RunKeys,
+  type RunState,
+  thrownOutcome,
+  type Waiter,
+} from './records.ts'
+import type { LiveRun } from './replay.ts'
+import type { WorkflowSettings } from './settings.ts'
+import { StepQueue } from './step-queue.ts'
+import { EXPIRY, Turn } from './turn.ts'
+
+/** So many waiting runs keep their functions, which spares a loop of short waits its replays. */
+const IDLE_MAX = 64
+
+/** The extension of a workflow's partition. */
+export class Runs implements Extension {
+  settling: Promise<unknown> | undefined
+  readonly #host: ExtensionHost
+  readonly #settings: WorkflowSettings
+  readonly #steps: StepQueue
+  /** Each function is as far as the store. Those of waiting runs are also in `#idle`, oldest first, with their bytes. */
+  readonly #live = new Map<string, LiveRun>()
+  readonly #idle = new Map<string, number>()
+  #idleBytes = 0
+  /** The runs whose functions have gone on by themselves, which a message must bring to their hold. */
+  readonly #strayed: string[] = []
+  /** Where the search for runs with steps that are not queued goes on, and whether it must begin again then. */
+  #search: { from: string; isRepeated: boolean } | undefined = { from: RUNNABLE, isRepeated: false }
+
+  constructor(host: ExtensionHost, settings: WorkflowSettings) {
+    this.#host = host
+    this.#settings = settings
+    this.#steps = new StepQueue(host, settings.concurrency)
+  }
+
+  get figures(): ExtensionFigures {
+    const { waiting, hasWork, nextAt } = this.#steps.figures
+    const isSearching = this.#search !== undefined && this.#steps.hasRoom
+    return { waiting: waiting + Number(isSearching), hasWork: hasWork || isSearching, nextAt }
+  }
+
+  get isDrained(): boolean {
+    return this.#steps.isDrained
+  }
+
+  step(isStopping: boolean): boolean {
+    const strayed = this.#strayed.shift()
+    if (strayed !== undefined) this.#host.deliver(strayed, 'resume', [])
+    const hasFound = !isStopping && this.#searchNext()
+    return this.#steps.step(isStopping) || hasFound || strayed !== undefined
+  }
+
+  deleted(id: string): void {
+    const { store } = this.#host.task
+    const keys = new RunKeys(id)
+    this.#answerWaiters(keys, thrownOutcome(this.#notStartedError(id)))
+    for (const [key] of store.range(keys.prefix, Number.POSITIVE_INFINITY)) store.delete(key)
+    store.delete(keys.runnable)
+    this.#takeLive(id)
+    this.#steps.set(id, [], () => this.#abortError(id, 'was deleted'))
+  }
+
+  /** The handler of each message that changes a run. */
+  handle(call: HandlerCall, state: RunState, decide: (turn: Turn) => unknown): Promise<void> {
+    const handled = this.#handle(call, state, decide)
+    const settled = async (): Promise<void> => {
+      await afterMicrotasks()
+      this.settling = undefined
+    }
+    this.settling = handled.then(settled, settled)
+    return handled
+  }
+
+  status({ mail: { id } }: HandlerCall, state: RunState): WorkflowRun {
+    return describeRun(this.#settings.name, id, state, this.#host.holdOf(id))
+  }
+
+  /** Undefined if the reply is deferred. The caller asks again after `timeoutMs`. */
+  result(call: HandlerCall, state: RunState, timeoutMs: number): Outcome | undefined {
+    const { store, client } = this.#host.task
+    const { id, isRead } = call.mail
+    const { reply = '' } = call.attempt.invocation
+    const keys = new RunKeys(id)
+    if (state.endedAt !== null) return decodeValue(store.get(keys.result)?.value ?? '')
+    // A read may have passed the start.
+    if (state.status === 'notStarted' && !(isRead === true && this.#host.isBusy(id)))
+      return thrownOutcome(this.#notStartedError(id))
+    const now = client.doors.clock.timestamp()
+    const waiters = this.#waitersOf(keys).filter(({ until }) => until > now)
+    if (waiters.length >= WAITERS_MAX) {
+      const text = `${WAITERS_MAX} callers wait for the result of ${this.#labelOf(id)} already.`
+      return thrownOutcome(new ActorError('ACTOR_OVERLOADED', text, { outcome: 'not-written' }))
+    }
+    waiters.push({ reply, until: now + timeoutMs })
+    call.applied = () => {
+      call.isReplyDeferred = true
+      store.put(keys.waiters, { value: encodeValue(waiters) })
+    }
+    return undefined
+  }
+
+  async #handle(call: HandlerCall, state: RunState, decide: (turn: Turn) => unknown): Promise<void> {
+    const { task, sequences } = this.#host
+    const { id } = call.mail
+    const turn = new Turn({
+      settings: this.#settings,
+      id,
+      state,
+      store: task.store,
+      // It comes back only if the turn is applied, as it is ahead of the store until then.
+      live: this.#takeLive(id),
+      now: Math.floor(task.client.doors.clock.timestamp()),
+      isAttempting: this.#steps.isRunning(id),
+      nextSequence: () => sequences.next(),
+    })
+    try {
+      await decide(turn)
+    } catch (error) {
+      if (holdReasonOf(error) === undefined) throw error
+      this.#steps.set(id, [], () => this.#abortError(id, 'is held'))
+      throw holdError('journal', error)
+    }
+    const isEmpty = state.status === 'notStarted' && state.serial === 0 && state.cancellation === 'none'
+    if (turn.isExpired || isEmpty) call.delete()
+    for (const [number, dueAt] of turn.timers) {
+      const name = `${number}`
+      if (dueAt === null || dueAt === Number.POSITIVE_INFINITY) call.cancelTimer(name)
+      else {
+        const sent = number === EXPIRY ? { message: 'expire', args: [] } : { message: 'due', args: [number] }
+        call.setTimer({ name, delayMs: Math.max(0, dueAt - call.now), intervalMs: null, ...sent })
+      }
+    }
+    for (const { kind, id: to, message, args } of turn.tells)
+      void call.tell({ kind, id: to }, message, args)
+    call.applied = () => this.#apply(call, state, turn)
+  }
+
+  #apply(call: HandlerCall, state: RunState, turn: Turn): void {
+    const { task } = this.#host
+    const { store } = task
+    const { id } = call.mail
+    const { keys, live, result, runnable } = turn
+    for (const [key, value] of turn.writes) {
+      if (value === null) store.delete(key)
+      else store.put(key, { value })
+    }
+    for (const warning of turn.warnings) task.afterCommit(() => warn(warning))
+    if (result !== undefined) this.#answerWaiters(keys, result)
+    // Such a turn has not looked at the run's steps.
+    if (live === undefined && result === undefined) return
+    // A cancellation waits for the running steps, which end with their process.
+    const isCancelling = state.cancellation === 'requested' && result === undefined
+    if (runnable.length === 0 && !isCancelling) store.delete(keys.runnable)
+    else if (store.get(keys.runnable) === undefined) store.put(keys.runnable, { value: '-' })
+    const hasRoom = this.#steps.hasRoom || this.#steps.has(id) || call.attempt.invocation.message === 'resume'
+    if (runnable.length > 0 && !hasRoom) {
+      this.#search = { from: this.#search?.from ?? RUNNABLE, isRepeated: true }
+      return
+    }
+    const { token } = state
+    const trace = call.mail.trace
+    const steps = runnable.flatMap(({ entry, call: work }) =>
+      work.type === 'step' ? { id, token, entry, work, trace } : [],
+    )
+    this.#steps.set(id, steps, () => this.#abortError(id, result ? 'has ended' : 'was cancelled'))
+    if (live !== undefined) this.#keepLive(id, live, steps.length > 0 ? undefined : state.bytes)
+  }
+
+  /** After a take-over, and after the queue was full. */
+  #searchNext(): boolean {
+    const search = this.#search
+    if (search === undefined || !this.#steps.hasRoom) return false
+    const { task, holdOf, deliver } = this.#host
+    const key = task.store.range(RUNNABLE, 1, search.from)[0]?.[0]
+    if (key === undefined) {
+      this.#search = search.isRepeated ? { from: RUNNABLE, isRepeated: false } : undefined
+      return true
+    }
+    search.from = `${key}\0`
+    const id = textIn(key.slice(RUNNABLE.length))
+    if (!this.#steps.has(id) && holdOf(id) === undefined) deliver(id, 'resume', [])
+    return true
+  }
+
+  #takeLive(id: string): LiveRun | undefined {
+    const live = this.#live.get(id)
+    this.#live.delete(id)
+    this.#idleBytes -= this.#idle.get(id) ?? 0
+    this.#idle.delete(id)
+    return live
+  }
+
+  /** A function is suspended by dropping it, since a throw would run its compensation. */
+  #keepLive(id: string, live: LiveRun, idleBytes: number | undefined): void {
+    this.#live.set(id, live)
+    live.execution.onStrayed = () => {
+      if (this.#live.get(id) !== live) return
+      this.#strayed.push(id)
+      this.#host.task.wake()
+    }
+    if (idleBytes === undefined) return
+    this.#idle.set(id, idleBytes)
+    this.#idleBytes += idleBytes
+    for (const oldest of this.#idle.keys()) {
+      if (this.#idle.size <= IDLE_MAX && this.#idleBytes <= JOURNAL_BYTES_MAX) return
+      this.#takeLive(oldest)
+    }
+  }
+
+  #waitersOf({ waiters }: RunKeys): Waiter[] {
+    return decodeValue(this.#host.task.store.get(waiters)?.value ?? '[]')
+  }
+
+  #answerWaiters(keys: RunKeys, result: Outcome): void {
+    const { task } = this.#host
+    const waiters = this.#waitersOf(keys)
+    if (waiters.length === 0) return
+    const value = recordPartOf(resultOutcome(result))
+    for (const { reply } of waiters) task.reply({ partition: task.partition, key: reply, value })
+    task.store.delete(keys.waiters)
+  }
+
+  #labelOf(id: string): string {
+    return labelOf(this.#settings.name, id)
+  }
+
+  #abortError(id: string, what: string): ActorError {
+    return new ActorError('ACTOR_CANCELLED', `${this.#labelOf(id)} ${what}.`)
+  }
+
+  #notStartedError(id: string): Error {
+    return invalid(`${this.#labelOf(id)} was not started, or has been deleted since. See 'keep'.`)
+  }
+}

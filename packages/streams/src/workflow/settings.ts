@@ -1,0 +1,16 @@
+// The options of a workflow as its partitions use them.
+import type { Retry } from '../handlers/retry.ts'
+import type { WorkflowContext } from './context.ts'
+
+/** What the partitions of one workflow share. */
+export interface WorkflowSettings {
+  readonly name: string
+  /** A method rather than a function, so that functions of any types fit. */
+  run(this: WorkflowContext, input: unknown): unknown
+  readonly version: number
+  readonly retry: Retry
+  readonly stepTimeoutMs: number
+  readonly keepMs: number
+  readonly concurrency: number
+  readonly partitions: number
+}

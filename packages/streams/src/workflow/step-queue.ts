@@ -1,0 +1,210 @@
+// The steps of one partition, outside its mailboxes: a run takes signals and answers while they run.
+//
+//   queued ──a share is free──▶ committing ──▶ ready ──▶ running ──▶ ended ──▶ a message to its run
+//
+// A step begins only when all that has led to it is committed, so a crash repeats only steps that have not finished.
+import { ActorError } from '@actorlog/runtime/actors'
+import type { ExtensionFigures, ExtensionHost, GuardedQueue } from '../entity/handler/extension.ts'
+import { Queue } from '../entity/mailbox/queue.ts'
+import { DueKeys } from '../handlers/due-keys.ts'
+import { wakeAt } from '../handlers/timers.ts'
+import type { RunMessages } from './kind.ts'
+import { thrownOutcome } from './records.ts'
+import { type AttemptEnd, type RunnableStep, StepAttempt } from './step-attempt.ts'
+
+/** For so long after a commit has begun, its owner is taken to have the partition still. */
+const OWNED_MS = 1000
+/** Steps that run for longer are no backlog, and a test's clock does not wait for them. */
+const SLOW_MS = 1000
+/** Beyond this, runs wait in the store. */
+const QUEUED_MAX = 5000
+
+/** Attempts by run and entry. */
+export class StepQueue implements GuardedQueue<StepAttempt> {
+  readonly #host: ExtensionHost
+  readonly #concurrency: number
+  readonly #byRun = new Map<string, Map<number, StepAttempt>>()
+  /** Both may also have some that were aborted since. */
+  readonly #queued = new Queue<StepAttempt>()
+  readonly #ready = new Queue<StepAttempt>()
+  /** With the function that interrupts each. */
+  readonly #running = new Map<StepAttempt, (error: unknown) => void>()
+  readonly #deadlines = new DueKeys<StepAttempt>()
+  readonly #ended = new Queue<[StepAttempt, AttemptEnd]>()
+  /** Those beyond the queue. */
+  #shares = 0
+  /** By the monotonic clock: when the last commit for a step began, and when a step last began or asked. */
+  #ownedAt = Number.NEGATIVE_INFINITY
+  #activeAt: number | undefined
+
+  constructor(host: ExtensionHost, concurrency: number) {
+    this.#host = host
+    this.#concurrency = concurrency
+    const { signal } = host.task
+    signal.addEventListener('abort', () => {
+      for (const id of this.#byRun.keys()) this.set(id, [], () => signal.reason)
+    })
+  }
+
+  get hasRoom(): boolean {
+    return this.#queued.length < QUEUED_MAX
+  }
+
+  get isDrained(): boolean {
+    return this.#running.size + this.#ended.length === 0
+  }
+
+  get figures(): ExtensionFigures {
+    const hasWork = this.#shares > this.#running.size || this.#activeAt !== undefined
+    return { waiting: this.#shares + this.#queued.length, hasWork, nextAt: this.#deadlines.nextAt }
+  }
+
+  /** Whether the run has an attempt, at whatever stage. */
+  has(id: string): boolean {
+    return this.#byRun.has(id)
+  }
+
+  isRunning(id: string): boolean {
+    for (const attempt of this.#byRun.get(id)?.values() ?? [])
+      if (this.#running.has(attempt)) return true
+    return false
+  }
+
+  /** Has these steps of a run attempted, and aborts its others. One that is running keeps its place until it ends. */
+  set(id: string, steps: readonly RunnableStep[], reason: () => unknown): void {
+    const attempts = this.#byRun.get(id) ?? new Map<number, StepAttempt>()
+    const wanted = new Map(steps.map((step) => [step.entry.number, step]))
+    for (const [number, attempt] of attempts) {
+      if (attempt.isAborted || wanted.has(number)) continue
+      attempt.isAborted = true
+      if (attempt.startedAt === undefined) attempts.delete(number)
+      else attempt.signal(reason())
+    }
+    for (const [number, step] of wanted) {
+      if (attempts.has(number)) continue
+      const attempt = new StepAttempt(this.#host, step, () => this.#noteActivity())
+      attempts.set(number, attempt)
+      this.#queued.push(attempt)
+    }
+    if (attempts.size === 0) this.#byRun.delete(id)
+    else this.#byRun.set(id, attempts)
+  }
+
+  /** Returns whether it has done anything. */
+  step(isStopping: boolean): boolean {
+    const ended = this.#ended.shift()
+    if (ended !== undefined) this.#report(...ended)
+    const hasBegun = !isStopping && this.#beginNext()
+    return this.#watchClocks() || hasBegun || ended !== undefined
+  }
+
+  putBack(attempt: StepAttempt): void {
+    this.#ready.unshift(attempt)
+  }
+
+  suspend(): void {}
+
+  resume(attempt: StepAttempt): void {
+    this.#ready.push(attempt)
+  }
+
+  #beginNext(): boolean {
+    const { clock } = this.#host.task.client.doors
+    while (this.#shares < this.#concurrency) {
+      const attempt = this.#queued.shift()
+      if (attempt === undefined) break
+      if (attempt.isAborted) continue
+      this.#shares++
+      const { after, attempts } = attempt.step.entry
+      // The inbox has all that leads to a run's first steps. But a former owner must not begin what another finishes.
+      if (after === 0 && attempts === undefined && clock.now() < this.#ownedAt + OWNED_MS)
+        this.#ready.push(attempt)
+      else this.#commitFirst(attempt, true)
+    }
+    const ready = this.#ready.shift()
+    if (ready !== undefined) this.#begin(ready)
+    return ready !== undefined
+  }
+
+  /** `mayRepeat`: a commit that is confirmed late, as after a pause of the process, may be that of a former owner. */
+  #commitFirst(attempt: StepAttempt, mayRepeat: boolean): void {
+    const { task } = this.#host
+    const { clock } = task.client.doors
+    const at = clock.now()
+    task.afterCommit((outcome) => {
+      if (outcome !== 'committed') return
+      this.#ownedAt = at
+      if (mayRepeat && clock.now() >= at + OWNED_MS) this.#commitFirst(attempt, false)
+      else this.#ready.push(attempt)
+    })
+  }
+
+  #begin(attempt: StepAttempt): void {
+    const { task, guard, kind, isBusy } = this.#host
+    const { id, entry, work } = attempt.step
+    // A message that waits for the run may have the outcome of this very step, from the last owner.
+    if (attempt.isAborted || isBusy(id)) return this.#report(attempt, undefined)
+    const refusal = guard.refusal(attempt, kind.name, entry.name)
+    if (refusal !== undefined)
+      return this.#report(attempt, { outcome: thrownOutcome(refusal), pauseMs: null })
+    if (!guard.admitsFrom(this, attempt)) return
+    attempt.startedAt = task.client.doors.clock.timestamp()
+    this.#deadlines.set(attempt, attempt.startedAt + work.timeoutMs)
+    this.#noteActivity()
+    const interrupted = new Promise<never>((_, reject) => this.#running.set(attempt, reject))
+    // The function may have thrown at once.
+    interrupted.catch(() => {})
+    attempt.run(interrupted).then(
+      (end) => {
+        this.#deadlines.set(attempt, Number.POSITIVE_INFINITY)
+        this.#running.delete(attempt)
+        this.#ended.push([attempt, end])
+        task.wake()
+      },
+      (error: unknown) => task.fail(error),
+    )
+  }
+
+  /** Without an outcome that counts, the run only learns that the attempt is over. */
+  #report(attempt: StepAttempt, end: AttemptEnd | undefined): void {
+    const { task, guard, deliver } = this.#host
+    const { id, token, entry } = attempt.step
+    const { startedAt = task.client.doors.clock.timestamp(), isAborted } = attempt
+    const attempts = this.#byRun.get(id)
+    this.#shares--
+    guard.ended(attempt.mail.sequence)
+    if (this.#running.size === 0) this.#activeAt = undefined
+    if (attempts?.get(entry.number) !== attempt) return
+    attempts.delete(entry.number)
+    if (attempts.size === 0) this.#byRun.delete(id)
+    if (end === undefined || isAborted) return deliver(id, 'resume', [])
+    const args: RunMessages['attempted'] = [{ token, number: entry.number, startedAt, ...end }]
+    deliver(id, 'attempted', args, attempt.trace)
+  }
+
+  #noteActivity(): void {
+    this.#activeAt = this.#host.task.client.doors.clock.now()
+  }
+
+  /** Returns whether there is something new to commit. */
+  #watchClocks(): boolean {
+    if (this.#running.size === 0) return false
+    const { task } = this.#host
+    const { clock } = task.client.doors
+    const now = clock.timestamp()
+    while (this.#deadlines.nextAt <= now) {
+      const late = this.#deadlines.take()
+      if (late !== undefined) this.#running.get(late)?.(timeoutError(late.step))
+    }
+    wakeAt(task, this.#deadlines.nextAt, now)
+    if (this.#activeAt === undefined || clock.now() < this.#activeAt + SLOW_MS) return false
+    const isAsking = [...this.#running.keys()].some(({ openAsks }) => openAsks > 0)
+    this.#activeAt = isAsking ? clock.now() : undefined
+    return !isAsking
+  }
+}
+
+function timeoutError({ entry, work }: RunnableStep): ActorError {
+  const text = `The step '${entry.name}' did not settle within ${work.timeoutMs} ms. If it needs longer, raise its 'timeout'.`
+  return new ActorError('ACTOR_HANDLER_TIMEOUT', text, { outcome: 'unknown' })
+}
