@@ -86,6 +86,37 @@ t.test('a closing system finishes its handlers, also those that ask another kind
   t.equal(await (await second.spawn(ledger, 'a')).ask.add(), 2)
 })
 
+t.test('a partition that is still being taken over answers the handlers of a stop', async (t) => {
+  const begun = gate()
+  let charges = 0
+  const shelf = counter('shelf', { partitions: 1 })
+  const sale = entity('sale', {
+    partitions: 1,
+    on: {
+      pay(): Promise<number> {
+        charges++
+        begun.open()
+        return this.entity(shelf, 'a').ask.add()
+      },
+    },
+  })
+  const [first, second] = [await start(t), await start(t)]
+  await (await first.run(shelf)).close()
+  // No take-over reads past an open transaction.
+  await using writer = cluster.producer({ transactionalId: 'other' })
+  const open = await writer.transaction()
+  await open.send('entity.shelf.changelog', { key: 'other', value: 'other' })
+  await Promise.all([first.run(sale), first.run(shelf)])
+  const asked = second.entity(sale, 'a').ask.pay()
+  await begun.opened
+  const closed = first.close({ timeout: '20s' })
+  await admin.listTopics()
+  await open.abort()
+  await closed
+  t.same(warnings.splice(0), [])
+  t.same([await asked, charges], [1, 1])
+})
+
 t.test('a handler that outlasts the stop is reported, and runs again', async (t) => {
   const begun = gate()
   let runs = 0

@@ -62,12 +62,12 @@ export function partitionActor(
       },
       drain({ task, partition }, timeoutMs: number) {
         const thread = threadOf(this)
-        task.stop({ type: 'stop', timeoutMs })
+        task.stop(timeoutMs)
         void task.drained.then(() => thread.notify(MAIN, drainedService(program), partition))
       },
     },
     stop({ task, ended }) {
-      task.stop({ type: 'end' })
+      task.end()
       return ended
     },
   })

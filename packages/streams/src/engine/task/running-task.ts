@@ -1,10 +1,9 @@
 // A task from its take-over to its end, as its actor sees it.
-import type { Producer } from '@actorlog/client'
+import type { Client, Producer } from '@actorlog/client'
 import type { Thread } from '@actorlog/runtime/actors'
 import { takeOver } from '../../cluster/recovery.ts'
-import { clientOf } from '../../cluster/thread-client.ts'
+import { clientOf, doorsOfThread } from '../../cluster/thread-client.ts'
 import { discard } from '../../cluster/transactions.ts'
-import type { CommitEvent } from '../commit/commit-events.ts'
 import { checkPartitions } from '../input/program-topics.ts'
 import type { Program } from '../program/program.ts'
 import { openDisk } from '../store/disk.ts'
@@ -29,8 +28,11 @@ export class RunningTask {
   readonly ended: Promise<void>
   /** Resolves when it has nothing left to finish in a stop, or has ended. */
   readonly drained: Promise<void>
-  isStopping = false
   readonly #aborter = new AbortController()
+  readonly #clock: Client['doors']['clock']
+  readonly #onDrained: () => void
+  /** When the time of its stop is up. */
+  #stopsAt: number | undefined
   /** Undefined during the take-over. */
   #task: PartitionTask | undefined
 
@@ -39,17 +41,30 @@ export class RunningTask {
     this.drained = new Promise((resolve) => {
       onDrained = resolve
     })
+    this.#onDrained = onDrained
+    this.#clock = doorsOfThread(options.thread).clock
     options.killed.addEventListener('abort', () => this.#aborter.abort())
-    this.ended = this.#run(options, onDrained).finally(onDrained)
+    this.ended = this.#run(options).finally(onDrained)
   }
 
-  stop(event: Extract<CommitEvent, { type: 'stop' | 'end' }>): void {
-    this.isStopping = true
+  get isStopping(): boolean {
+    return this.#stopsAt !== undefined
+  }
+
+  /** A take-over has nothing to finish, but goes on: a running handler of another partition may ask this one. */
+  stop(timeoutMs: number): void {
+    this.#stopsAt ??= this.#clock.now() + timeoutMs
+    if (this.#task === undefined) this.#onDrained()
+    else this.#task.dispatch({ type: 'stop', timeoutMs })
+  }
+
+  end(): void {
+    this.#stopsAt ??= this.#clock.now()
     if (this.#task === undefined) this.#aborter.abort()
-    else this.#task.dispatch(event)
+    else this.#task.dispatch({ type: 'end' })
   }
 
-  async #run(options: TaskOptions, onDrained: () => void): Promise<void> {
+  async #run(options: TaskOptions): Promise<void> {
     const { thread, program, partition, renewsId } = options
     const { signal } = this.#aborter
     let producer: Producer | undefined
@@ -70,11 +85,13 @@ export class RunningTask {
       const restored = await restore(changelog, disk, program.owner)
       await checkPartitions(client, program, partitions, restored.progress)
       const opened = { client, producer, changelog: changelog.topic, disk, partitions, signal }
+      const onDrained = this.#onDrained
       const task = new PartitionTask({ ...options, ...restored, ...opened, onDrained })
       await task.open()
       signal.throwIfAborted()
       taken.recovered()
       this.#task = task
+      if (this.#stopsAt !== undefined) this.stop(this.#stopsAt - this.#clock.now())
       await task.run()
     } finally {
       this.#aborter.abort()
