@@ -217,6 +217,15 @@ t.test('V07: a reader sees records that were acknowledged long ago', async (t) =
     })
   t.equal(after(true).length, 1)
   t.same(after(false), [], 'a leader alone below the minimum ISR shows no new records')
+  const beside = (bytes: string, also = {}) =>
+    staleness.check({
+      ...blind,
+      plan: { ...plan, cluster: { ...plan.cluster, properties: { 'fetch.max.bytes': bytes } } },
+      operations: [...blind.operations, polled(2, 0, ['b'], { ...late, partition: 1, ...also })],
+    })
+  t.same(beside('1024'), [], 'another partition has filled the response')
+  t.equal(beside('2147483647').length, 1)
+  t.equal(beside('1024', { client: 3 }).length, 1)
 })
 
 t.test('V08: every request is answered', async (t) => {

@@ -1,4 +1,5 @@
 // V07: once the cluster is healthy, a poll finds what was acknowledged long before.
+import type { PollOperation } from '../history/operation.ts'
 import type { Checker, Evidence } from './checker.ts'
 import { isCompacted, isExcused, plannedTopic } from './excuses.ts'
 import { FINDINGS_MAX, type Finding } from './finding.ts'
@@ -7,6 +8,9 @@ import { ackedBy, hasOf } from './passed-over.ts'
 
 /** The longest time from a record's acknowledgement until the high watermark has passed it for all readers. */
 const VISIBLE_AFTER_US = 5_000_000
+
+/** No run writes so much between two fetches. */
+const AMPLE_FETCH_BYTES = 1_048_576
 
 /** No reader lags forever. */
 export const staleness: Checker = {
@@ -36,7 +40,7 @@ function blind(evidence: Evidence, ledger: PartitionLedger): Finding[] {
     if (send === undefined || fromOffset < poll.logStartOffset) return []
     const ageUs = calledAtUs - (send.endedAtUs as number)
     if (ageUs < VISIBLE_AFTER_US || ledger.final === undefined) return []
-    if (!has(fromOffset)) return []
+    if (!has(fromOffset) || isResponseFull(evidence, poll)) return []
     // Lost records belong to C03.
     if (ledger.at.get(fromOffset)?.value !== value || isExcused(evidence, ledger, fromOffset))
       return []
@@ -47,6 +51,19 @@ function blind(evidence: Evidence, ledger: PartitionLedger): Finding[] {
     const place = { topic, partition, offset: fromOffset }
     return [{ checker: 'V07', sentence, atUs: endedAtUs ?? 0, ...place, operations }]
   })
+}
+
+/** The brokers' `fetch.max.bytes` is for a whole response, and another partition of it may have used that up. */
+function isResponseFull({ plan, operations }: Evidence, poll: PollOperation): boolean {
+  if (Number(plan.cluster.properties['fetch.max.bytes'] ?? Infinity) >= AMPLE_FETCH_BYTES)
+    return false
+  return operations.some(
+    (other) =>
+      other.f === 'poll' &&
+      other.client === poll.client &&
+      other.endedAtUs === poll.endedAtUs &&
+      other.offsets.length > 0,
+  )
 }
 
 /** Below `min.insync.replicas` the high watermark cannot move, and a healed majority may be too few. */
