@@ -4,6 +4,8 @@ import { simCatalogue } from '../library/index.ts'
 import { SimulationPool } from '../pool/simulation-pool.ts'
 
 const SEEDS_MAX = 20
+/** For all files of a process, as a new thread spends most of a run on loading and compiling. An idle one ends with it. */
+const well = new SimulationPool({ workers: 1 })
 
 /** By planted bug. */
 export type Cases = Record<string, [checker: string, Scenario]>
@@ -54,7 +56,6 @@ export async function findingsWithout(
 ): Promise<readonly unknown[]> {
   const program = new URL('./mutant-thread.js', import.meta.url)
   await using ill = new SimulationPool({ workers: 1, program, programInput: mutant })
-  await using well = new SimulationPool({ workers: 1 })
   for (let seed = 1; seed <= SEEDS_MAX; seed++) {
     const options = { seed: String(seed), catalogue: simCatalogue }
     const plan = compileScenario({ time: '20s', ...scenario }, options)

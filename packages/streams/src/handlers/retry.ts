@@ -11,7 +11,10 @@ import {
 
 /** How a tell or timer whose handler throws is tried again. */
 export interface EntityRetryOptions {
-  /** The number of attempts in all, so 1 never retries and `Infinity` never gives up. The default is 3. */
+  /**
+   * The number of attempts in all, so 1 never retries and `Infinity` never gives up. The default is 3, but `Infinity`
+   * for a processor.
+   */
   readonly attempts?: number
   /** The first pause, which is doubled up to 30 s. Default 100 ms. */
   readonly backoff?: Duration
