@@ -63,7 +63,10 @@ export function drawSearchPlan(seed: string, options: Omit<DrawOptions, 'catalog
   const faults = wholeCatalogue.faults.filter(
     ({ id }) => options.faults !== undefined || !isCorruption({ kind: id }),
   )
-  const catalogue = { faults, workloads: libraryKinds }
+  const workloads = libraryKinds.filter(
+    ({ name, isOnlyByName }) => !isOnlyByName || options.workloads?.includes(name),
+  )
+  const catalogue = { faults, workloads }
   const chosen = chosenKinds(catalogue, options.faults).filter(
     ({ budget }) => options.budgets?.includes(budget) ?? true,
   )

@@ -87,6 +87,8 @@ export interface TrimmedTopic {
 /** A kind of workload that runs the library. `rate` is its operations per second. */
 export interface LibraryKind<Params extends JsonFields = JsonFields>
   extends WorkloadDescription<Params> {
+  /** A search draws it only if its name is given, so that the seeds of the default search keep their plans. */
+  readonly isOnlyByName?: boolean
   /** The internal topics whose loss takes away what it was promised. */
   readonly stateTopics: readonly string[]
   topics(id: string, params: Params): readonly Omit<TopicPlan, 'replicas'>[]

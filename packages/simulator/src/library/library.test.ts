@@ -22,7 +22,7 @@ t.test('a seed runs the library, or keeps the plan of the swarm', async (t) => {
   t.ok(others.length > own.length)
   t.same(
     new Set(own.flatMap(({ workloads }) => workloads.map(({ kind }) => kind))),
-    new Set(libraryKinds.map(({ name }) => name)),
+    new Set(libraryKinds.flatMap(({ name, isOnlyByName }) => (isOnlyByName ? [] : name))),
   )
   t.ok(own.some(({ cluster }) => cluster.features?.['transaction.version'] === 0))
   t.ok(own.some(({ cluster }) => 'producer.id.expiration.ms' in cluster.properties))

@@ -182,5 +182,9 @@ export class Library {
 }
 
 function isOf(workload: string, topic: string): boolean {
-  return topic.startsWith(`${workload}-`) || topic.startsWith(`entity.${workload}.`)
+  return (
+    topic.startsWith(`${workload}-`) ||
+    topic.startsWith(`entity.${workload}.`) ||
+    topic.startsWith(`entity.workflow.${workload}.`)
+  )
 }

@@ -66,7 +66,7 @@ export async function hunt(
   const elapsed = (): number => performance.now() - beganAt
   let seeds = 0
   let broken: Broken | undefined
-  for await (const { verdict } of runInOrder(ill, plansOf(options))) {
+  for await (const { verdict } of runInOrder(ill, plansOf(mutant, options))) {
     seeds++
     const checker = await guiltOf(verdict, control)
     if (checker !== undefined) broken = { verdict, checker }
@@ -85,8 +85,12 @@ interface Broken {
   readonly checker: string
 }
 
-function* plansOf({ firstSeed, seedsMax, timeMs }: HuntOptions): Generator<Plan> {
-  for (let at = 0; at < seedsMax; at++) yield drawSearchPlan(String(firstSeed + at), { timeMs })
+function* plansOf(
+  { workloads }: Mutant,
+  { firstSeed, seedsMax, timeMs }: HuntOptions,
+): Generator<Plan> {
+  const options = workloads === undefined ? { timeMs } : { timeMs, workloads }
+  for (let at = 0; at < seedsMax; at++) yield drawSearchPlan(String(firstSeed + at), options)
 }
 
 /** The first promise that only the mutant breaks under this plan. */

@@ -64,6 +64,7 @@ import { unfencedAppend } from './planted/l22-unfenced-append.ts'
 import { reusedEpoch } from './planted/l23-reused-epoch.ts'
 import { forgottenFence } from './planted/l24-forgotten-fence.ts'
 import { earlyTrim } from './planted/l25-early-trim.ts'
+import { replayOrder } from './planted/l26-replay-order.ts'
 import { unchangedLeader } from './planted/q01-unchanged-leader.ts'
 import { lateDivergence } from './planted/q02-late-divergence.ts'
 import { lonelyController } from './planted/q07-lonely-controller.ts'
@@ -133,6 +134,7 @@ export const mutants: readonly Mutant[] = [
   reusedEpoch,
   forgottenFence,
   earlyTrim,
+  replayOrder,
   earlyAnswer,
   noTruncation,
   noComparison,

@@ -20,6 +20,8 @@ export interface Mutant {
   readonly summary: string
   /** The issue in which it was a real bug. */
   readonly origin?: string
+  /** The workloads to search with, if the default search lacks the one that finds it. */
+  readonly workloads?: readonly string[]
   readonly edits: readonly Edit[]
 }
 

@@ -43,7 +43,8 @@ async function runSeeds(options: SystemTestOptions, body: SystemTest): Promise<v
   const { first, count } = seedsOf(options)
   const hasFaults = kinds.length > 0
   const { crashBetweenSteps = false } = options
-  if (typeof crashBetweenSteps !== 'boolean') throw invalid("'crashBetweenSteps' takes true or false.")
+  if (typeof crashBetweenSteps !== 'boolean')
+    throw invalid("'crashBetweenSteps' takes true or false.")
   const settings: RunSettings = {
     run: [options.run ?? []].flat(),
     topics: [options.topics ?? []].flat(),

@@ -9,10 +9,18 @@ import type {
   ValueOf,
 } from '@actorlog/client'
 import type { ActorEvent } from '@actorlog/runtime/actors'
-import type { EntityDefinition, ProcessorDefinition, System, WorkflowDefinition } from '@actorlog/streams'
+import type {
+  EntityDefinition,
+  ProcessorDefinition,
+  System,
+  WorkflowDefinition,
+} from '@actorlog/streams'
 
 /** An entity, a workflow or a processor. */
-export type Runnable = EntityDefinition | WorkflowDefinition | ProcessorDefinition
+export type Runnable =
+  | EntityDefinition
+  | WorkflowDefinition<unknown, unknown, unknown>
+  | ProcessorDefinition
 
 /** A kind of fault that a test can meet. */
 export type TestFault =

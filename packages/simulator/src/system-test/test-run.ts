@@ -115,7 +115,8 @@ export class TestRun implements RunState {
     this.clock = new SkippingClock(world)
     const recorder = new LogRecorder(world, (topic) => showsProgress(settings.run, topic))
     this.logs = (topic) => recorder.of(topic)
-    if (settings.crashesBetweenSteps) this.#outcomes = new CommittedOutcomes(settings.run, this.logs)
+    if (settings.crashesBetweenSteps)
+      this.#outcomes = new CommittedOutcomes(settings.run, this.logs)
     for (const broker of world.cluster.brokers) this.#showSkips(`broker-${broker}`)
     this.#stage = this.#openStage()
     this.#scheduleFaults()
@@ -328,6 +329,8 @@ export class TestRun implements RunState {
     const message = `the test has waited for ${Math.round(this.#waitMsMax / 60_000)} minutes of virtual time: it awaits something that does not happen, or something in the real world`
     const last = this.events.findLast((event) => event.type === 'actorFailed')
     const why = last ? `; the last failure was: ${messageOf(last.error)}` : ''
-    return new ActorlogError('TIMED_OUT', message + why, { hint: 'let long times pass with advance()' })
+    return new ActorlogError('TIMED_OUT', message + why, {
+      hint: 'let long times pass with advance()',
+    })
   }
 }

@@ -83,7 +83,8 @@ export function testSystemOf(parts: Parts): TestSystem {
       return await readAll(client, topic)
     },
     async restart(options = {}) {
-      if (typeof options !== 'object') throw invalid("restart() takes an object: { downFor: '1h' }.")
+      if (typeof options !== 'object')
+        throw invalid("restart() takes an object: { downFor: '1h' }.")
       checkKeys(options, ['downFor'], 'restart()')
       const downMs = durationMs(options.downFor ?? 0)
       // Or what was sent just before would begin only afterwards.

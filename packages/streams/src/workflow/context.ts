@@ -9,7 +9,7 @@ import type { Kind } from '../messages/topics.ts'
 export type AnySignals = Record<string, unknown>
 
 /** What `workflow` returns, and `system.run`, `system.workflow` and `this.child` take. */
-export interface WorkflowDefinition<Input = unknown, Result = unknown, Signals = unknown>
+export interface WorkflowDefinition<Input = unknown, Result = unknown, Signals = AnySignals>
   extends RunnableDefinition {
   /** The name of the workflow. */
   readonly workflow: string
@@ -84,7 +84,7 @@ export interface WorkflowContext<Signals = AnySignals> {
   /** Starts a run of a workflow, and resolves with its result. Without an `id`, it gets one that begins with ours. */
   child<Input, Result>(
     name: string,
-    definition: WorkflowDefinition<Input, Result>,
+    definition: WorkflowDefinition<Input, Result, unknown>,
     input: NoInfer<Input>,
     options?: { readonly id?: string },
   ): Promise<Result>

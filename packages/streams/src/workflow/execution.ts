@@ -1,6 +1,5 @@
 // One call of a workflow's function. It goes on only when it is given an outcome, and then as far as it can, so the
 // same outcomes in the same order lead it the same way. Nothing is stored or performed here.
-import { nextTick } from 'node:process'
 import { types } from 'node:util'
 import type { Duration } from '@actorlog/client'
 import { delayOf, invalid, millisOf } from '@actorlog/runtime/actors'
@@ -45,13 +44,20 @@ export type Call = Work & {
   settle(outcome: Outcome): void
 }
 
+/** Taken now, before a test's fake timers can replace it. */
+const { nextTick } = process
+
 /** Tells the calls of one run apart. No name has a NUL. */
 export function callId({ type, name, count }: Pick<Entry, 'type' | 'name' | 'count'>): string {
   return `${type}\0${name}\0${count}`
 }
 
 /** "the step 'charge'", for errors. */
-export function describeCall({ type, name, count }: Pick<Entry, 'type' | 'name' | 'count'>): string {
+export function describeCall({
+  type,
+  name,
+  count,
+}: Pick<Entry, 'type' | 'name' | 'count'>): string {
   return `the ${type} '${name}'${count > 1 ? ` (call ${count})` : ''}`
 }
 

@@ -1,6 +1,7 @@
 // The runs of one partition. For each message it has a `Turn` decide, and performs that with the handler's commit.
 import { ActorError, invalid } from '@actorlog/runtime/actors'
 import { warn } from '../cluster/thread-client.ts'
+import { checkNotRefused, hasRefusals } from '../engine/commit/refusals.ts'
 import type { Extension, ExtensionFigures, ExtensionHost } from '../entity/handler/extension.ts'
 import type { HandlerCall } from '../entity/handler/handler-call.ts'
 import { holdError, holdReasonOf } from '../handlers/holds.ts'
@@ -114,7 +115,11 @@ export class Runs implements Extension {
     return undefined
   }
 
-  async #handle(call: HandlerCall, state: RunState, decide: (turn: Turn) => unknown): Promise<void> {
+  async #handle(
+    call: HandlerCall,
+    state: RunState,
+    decide: (turn: Turn) => unknown,
+  ): Promise<void> {
     const { task, sequences } = this.#host
     const { id } = call.mail
     const turn = new Turn({
@@ -135,13 +140,19 @@ export class Runs implements Extension {
       this.#steps.set(id, [], () => this.#abortError(id, 'is held'))
       throw holdError('journal', error)
     }
-    const isEmpty = state.status === 'notStarted' && state.serial === 0 && state.cancellation === 'none'
+    // Or a lowered limit of the topic would fail the whole partition.
+    if (hasRefusals(task.client))
+      for (const [key, value] of turn.writes)
+        checkNotRefused(task.client, task.changelog.name, key.length + (value?.length ?? 0))
+    const isEmpty =
+      state.status === 'notStarted' && state.serial === 0 && state.cancellation === 'none'
     if (turn.isExpired || isEmpty) call.delete()
     for (const [number, dueAt] of turn.timers) {
       const name = `${number}`
       if (dueAt === null || dueAt === Number.POSITIVE_INFINITY) call.cancelTimer(name)
       else {
-        const sent = number === EXPIRY ? { message: 'expire', args: [] } : { message: 'due', args: [number] }
+        const sent =
+          number === EXPIRY ? { message: 'expire', args: [] } : { message: 'due', args: [number] }
         call.setTimer({ name, delayMs: Math.max(0, dueAt - call.now), intervalMs: null, ...sent })
       }
     }
@@ -167,7 +178,8 @@ export class Runs implements Extension {
     const isCancelling = state.cancellation === 'requested' && result === undefined
     if (runnable.length === 0 && !isCancelling) store.delete(keys.runnable)
     else if (store.get(keys.runnable) === undefined) store.put(keys.runnable, { value: '-' })
-    const hasRoom = this.#steps.hasRoom || this.#steps.has(id) || call.attempt.invocation.message === 'resume'
+    const hasRoom =
+      this.#steps.hasRoom || this.#steps.has(id) || call.attempt.invocation.message === 'resume'
     if (runnable.length > 0 && !hasRoom) {
       this.#search = { from: this.#search?.from ?? RUNNABLE, isRepeated: true }
       return

@@ -59,7 +59,10 @@ const KEY_LENGTH = 32
 
 /** The `key` of a step, and the token of a child. */
 export function keyOf(token: string, entry: Entry): string {
-  return createHash('sha256').update(`${token}\0${callId(entry)}`).digest('hex').slice(0, KEY_LENGTH)
+  return createHash('sha256')
+    .update(`${token}\0${callId(entry)}`)
+    .digest('hex')
+    .slice(0, KEY_LENGTH)
 }
 
 /** One message to one run. Its methods are the messages. */
@@ -213,7 +216,9 @@ export class Turn implements Messages {
     }
     const open = this.#open
     this.#state.status = open.some(({ entry }) => entry.type === 'step') ? 'running' : 'waiting'
-    this.#state.open = open.slice(0, OPEN_SHOWN).map(({ entry: { type, name } }) => ({ type, name }))
+    this.#state.open = open
+      .slice(0, OPEN_SHOWN)
+      .map(({ entry: { type, name } }) => ({ type, name }))
   }
 
   async #load(): Promise<LiveRun> {
@@ -221,7 +226,9 @@ export class Turn implements Messages {
     const { settings, id, store } = this.#input
     const { version, entries: count } = this.#state
     const stored = count === 0 ? [] : store.range(this.keys.entries, Number.POSITIVE_INFINITY)
-    const entries = stored.map(([key, { value }]) => decodeValue<Entry>(this.writes.get(key) ?? value))
+    const entries = stored.map(([key, { value }]) =>
+      decodeValue<Entry>(this.writes.get(key) ?? value),
+    )
     this.live = await replay(settings, { id, version, input: this.#read(this.keys.input), entries })
     return this.live
   }

@@ -115,7 +115,10 @@ t.test('the last error of a step reaches catch, in a replay too', async (t) => {
     await run.start()
     t.equal(await run.result(), 'Error: declined 3')
   })()
-  t.same(attempts, [1, 2, 3].map((attempt) => [attempts[0]?.[0], attempt]))
+  t.same(
+    attempts,
+    [1, 2, 3].map((attempt) => [attempts[0]?.[0], attempt]),
+  )
 })
 
 t.test('errors keep their data, and the first run sees what a replay sees', async (t) => {

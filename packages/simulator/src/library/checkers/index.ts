@@ -18,6 +18,7 @@ import { deadLetters } from './c94-dead-letters.ts'
 import { downtime } from './c95-downtime.ts'
 import { cleanStop } from './c96-clean-stop.ts'
 import { otherKeys } from './c97-other-keys.ts'
+import { workflowRuns } from './c98-workflow-runs.ts'
 
 /** Every checker, by id. */
 export const libraryCheckers: readonly LibraryChecker[] = [
@@ -39,4 +40,5 @@ export const libraryCheckers: readonly LibraryChecker[] = [
   downtime,
   cleanStop,
   otherKeys,
+  workflowRuns,
 ]

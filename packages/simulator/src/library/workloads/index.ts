@@ -7,6 +7,7 @@ import { processors } from './processor.ts'
 import { producer } from './producer.ts'
 import { shareConsumer } from './share-consumer.ts'
 import { transactionalProducer } from './transactional-producer.ts'
+import { workflows } from './workflows.ts'
 
 /** All kinds. */
 export const libraryKinds: readonly LibraryKind[] = [
@@ -17,6 +18,7 @@ export const libraryKinds: readonly LibraryKind[] = [
   durableActors,
   processors,
   entities,
+  workflows,
 ]
 
 /** The kind with this name; undefined for any other workload. */

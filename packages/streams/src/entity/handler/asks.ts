@@ -59,7 +59,11 @@ export class HandlerAsks {
   /** The asks that have not left yet, with what the log had for them before. */
   readonly #unsent = new Map<string, SentAsk | undefined>()
 
-  constructor(host: AskHost, asker: Asker, of: { mailbox: Pick<Mailbox, 'openAsks'>; invocation: Pick<Invocation, 'chain'> }) {
+  constructor(
+    host: AskHost,
+    asker: Asker,
+    of: { mailbox: Pick<Mailbox, 'openAsks'>; invocation: Pick<Invocation, 'chain'> },
+  ) {
     const { mail } = asker
     const spareBytes = Math.max(0, VALUE_BYTES_MAX - mail.envelope.length)
     this.#host = host

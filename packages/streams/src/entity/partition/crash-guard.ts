@@ -95,7 +95,11 @@ export class CrashGuard {
   }
 
   /** Likewise for work that waits elsewhere. */
-  admitsFrom<Work extends Guarded>(queue: GuardedQueue<Work>, work: Work, isAwaited = false): boolean {
+  admitsFrom<Work extends Guarded>(
+    queue: GuardedQueue<Work>,
+    work: Work,
+    isAwaited = false,
+  ): boolean {
     if (this.#phase === 'cleared' && this.#suspects.size === 0) return true
     const { sequence } = work.first
     if (this.#phase === 'idle') {

@@ -116,7 +116,8 @@ function assemble(task: Task, settings: EntitySettings, extend: Extend | undefin
     takenBatches.flush()
     const outside = extension?.figures ?? NO_FIGURES
     const waiting = mailboxes.count + outside.waiting
-    const hasWork = outside.hasWork || mailboxes.size > pauses.count || (mailboxes.canBegin && spilled.hasQueued)
+    const hasWork =
+      outside.hasWork || mailboxes.size > pauses.count || (mailboxes.canBegin && spilled.hasQueued)
     return {
       entities: states.count,
       timers: timers.count,

@@ -1,0 +1,198 @@
+// C98: a workflow's run comes to what its program gives without faults. The journals are read from the changelog.
+import type { LibraryChecker, Violation } from '../library-workload.ts'
+import { type CommittedLog, isVisible } from '../logs/committed-log.ts'
+import {
+  ATTEMPTS,
+  type Ending,
+  evaluate,
+  failureText,
+  type ModelCall,
+  NEVER,
+  type Program,
+  receivedText,
+  stepText,
+  type Timed,
+} from './workflow-model.ts'
+
+export const workflowRuns: LibraryChecker = {
+  id: 'C98',
+  name: 'workflow-runs',
+  promise: 'a run of a workflow ends as it would without faults, and repeats no finished step',
+}
+
+/** What callers have done to one run. */
+export interface StartedRun {
+  readonly id: string
+  readonly program: Program
+  isAcknowledged: boolean
+  isCancelled: boolean
+  /** By name. An early one was acknowledged before the start was sent. */
+  readonly signals: Map<string, { readonly value: string; isEarly: boolean }>
+  /** What `result()` has given. */
+  readonly results: Ending[]
+}
+
+/** A call of a step's function. */
+export interface StepCall {
+  readonly input: string
+  readonly key: string
+  readonly atUs: number
+  /** When its process began. */
+  readonly processAtUs: number
+}
+
+/** All that is known of one workload. */
+export interface WorkflowEvidence {
+  readonly runs: readonly StartedRun[]
+  /** By `<run> <step>`, like `asks`. */
+  readonly calls: ReadonlyMap<string, readonly StepCall[]>
+  /** How often the entity has applied the ask of each step. */
+  readonly asks: ReadonlyMap<string, number>
+  readonly stored: Stored
+  readonly atUs: number
+}
+
+/** The last value of each key of a changelog. */
+export type Stored = ReadonlyMap<string, { readonly value: string; readonly atUs: number }>
+
+interface StoredOutcome {
+  readonly value?: string
+  readonly error?: {
+    readonly name: string
+    readonly message: string
+  }
+}
+
+interface StoredEntry {
+  readonly name: string
+  readonly child?: { readonly id: string }
+  readonly end?: { readonly position: number; readonly outcome: StoredOutcome }
+  /** Of its record. */
+  readonly atUs: number
+}
+
+const CANCELLED = / was cancelled\.$/
+/** The error of a run names it. */
+const FAILED = /^\S+ has failed: /
+
+export function storedIn(logs: readonly CommittedLog[]): Stored {
+  const stored = new Map<string, { value: string; atUs: number }>()
+  for (const record of logs.flatMap(({ records }) => records).filter(isVisible)) {
+    if (record.value === '') stored.delete(record.key)
+    else stored.set(record.key, record)
+  }
+  return stored
+}
+
+export function checkWorkflows(evidence: WorkflowEvidence): readonly Violation[] {
+  const journals = new Map<string, Map<string, StoredEntry>>()
+  for (const [key, { value, atUs }] of evidence.stored) {
+    const [, id] = /^j:(.*)\0e/.exec(key) ?? []
+    if (id === undefined) continue
+    const entry: StoredEntry = { ...JSON.parse(value), atUs }
+    journals.set(id, (journals.get(id) ?? new Map()).set(entry.name, entry))
+  }
+  const judge = new Judge(evidence, journals)
+  for (const run of evidence.runs) judge.check(run)
+  return judge.violations
+}
+
+function endingOf({ value = '', error }: StoredOutcome): Ending {
+  return { text: error?.message ?? value, isError: error !== undefined }
+}
+
+class Judge {
+  readonly violations: Violation[] = []
+  readonly #evidence: WorkflowEvidence
+  readonly #journals: ReadonlyMap<string, ReadonlyMap<string, StoredEntry>>
+
+  constructor(
+    evidence: WorkflowEvidence,
+    journals: ReadonlyMap<string, ReadonlyMap<string, StoredEntry>>,
+  ) {
+    this.#evidence = evidence
+    this.#journals = journals
+  }
+
+  /** Returns its stored result. That it ends at all is a matter of V01. */
+  check(run: Omit<StartedRun, 'isAcknowledged'>): Ending | undefined {
+    const { id, program, results } = run
+    const unasked = new Map(this.#journals.get(id))
+    const calls: ModelCall[] = []
+    const model = evaluate(program, { position: 0, text: '', isError: false }, (call) => {
+      const entry = unasked.get(call.leaf.name)
+      unasked.delete(call.leaf.name)
+      if (entry === undefined) calls.push(call)
+      return entry === undefined ? NEVER : this.#outcomeOf(run, call, entry)
+    })
+    for (const name of unasked.keys()) this.#found(id, `has called ${name}, unlike the model`)
+    const stored = this.#evidence.stored.get(`j:${id}\0r`)?.value
+    if (stored === undefined) return undefined
+    for (const { leaf, position } of calls)
+      if (position < model.position) this.#found(id, `has ended without calling ${leaf.name}`)
+    const result = endingOf(JSON.parse(stored))
+    const thrown = (text: string): string => text.replace(FAILED, '')
+    const isSame = ({ text, isError }: Ending): boolean =>
+      isError === model.isError && (text === model.text || (isError && thrown(text) === model.text))
+    for (const ending of [result, ...results])
+      if (model.position === NEVER.position || !isSame(ending))
+        this.#found(id, `has ended with '${ending.text}', and the model with '${model.text}'`)
+    return result
+  }
+
+  #outcomeOf(run: Omit<StartedRun, 'isAcknowledged'>, call: ModelCall, entry: StoredEntry): Timed {
+    const { leaf, input } = call
+    const { end, child } = entry
+    let expected: Ending | undefined = { text: input, isError: false }
+    if (leaf.type === 'step') {
+      this.#checkCalls(run.id, call, entry)
+      const isError = leaf.failures >= ATTEMPTS
+      expected = { text: isError ? failureText(leaf.name) : stepText(leaf.name, input), isError }
+    } else if (leaf.type === 'child') {
+      const its = { program: leaf.program, isCancelled: true, signals: new Map(), results: [] }
+      expected = child && this.check({ ...its, id: child.id })
+    }
+    if (end === undefined) return NEVER
+    const { position, outcome } = end
+    let got = endingOf(outcome)
+    if (!got.isError && leaf.type === 'sleep') got = { text: input, isError: false }
+    if (!got.isError && leaf.type === 'receive') {
+      const { value, isEarly = false } = run.signals.get(leaf.name) ?? {}
+      got = { text: receivedText(outcome.value), isError: false }
+      const hasMissed = outcome.value === undefined && !isEarly
+      expected = { text: receivedText(hasMissed ? undefined : value), isError: false }
+    }
+    const isCancelled = got.isError && CANCELLED.test(got.text)
+    const isAllowed = isCancelled
+      ? run.isCancelled && (leaf.type !== 'step' || leaf.isCancellable)
+      : // Faults may use up the attempts of a step: its asks time out, or its process keeps ending.
+        leaf.type === 'step' && outcome.error?.name === 'ActorError'
+    if (!isAllowed && (got.text !== expected?.text || got.isError !== expected.isError))
+      this.#found(run.id, `got '${got.text}' from ${leaf.name}, and the model '${expected?.text}'`)
+    if (position <= call.position) this.#found(run.id, `ended ${leaf.name} before its call`)
+    return { ...got, position }
+  }
+
+  #checkCalls(id: string, { leaf, input }: ModelCall, { end, atUs }: StoredEntry): void {
+    const { name } = leaf
+    const calls = this.#evidence.calls.get(`${id} ${name}`) ?? []
+    const other = calls.find((call) => call.input !== input)
+    if (other) this.#found(id, `has called ${name} with '${other.input}', not with '${input}'`)
+    if (new Set(calls.map(({ key }) => key)).size > 1) this.#found(id, `has two keys for ${name}`)
+    for (const [at, call] of calls.entries()) {
+      if (end === undefined || call.atUs <= atUs) continue
+      const isOwner = call.processAtUs > atUs || call.processAtUs === calls[at - 1]?.processAtUs
+      const excuse = isOwner ? undefined : 'a step that a former owner began'
+      this.#found(id, `has called ${name} again after its outcome was committed`, excuse)
+    }
+    const asks = this.#evidence.asks.get(`${id} ${name}`) ?? 0
+    const hasAsked = leaf.type === 'step' && leaf.asks && end?.outcome.value !== undefined
+    if (asks > 1 || (hasAsked && asks === 0))
+      this.#found(id, `has had the ask of ${name} applied ${asks} times`)
+  }
+
+  #found(id: string, what: string, excuse?: string): void {
+    const { atUs } = this.#evidence
+    this.violations.push({ checker: workflowRuns, sentence: `the run ${id} ${what}`, atUs, excuse })
+  }
+}
