@@ -141,9 +141,12 @@ for (const [round, name] of faults.entries()) {
   const total = Math.ceil((count * (round + 1)) / faults.length)
   await until('each process has four partitions', isShared)
   // The earlier orders are at all stages when the fault comes, and the process that it hits is in a step.
-  while (orders.size < total - 4) await place()
+  while (orders.size < total - 6) await place()
   const release = mock.delay()
-  while (orders.size < total || !mock.delayed.some(({ pid }) => pid === members[at].pid)) await place()
+  while (orders.size < total) await place()
+  const isInStep = () => mock.delayed.some(({ pid }) => pid === members[at].pid)
+  // All of those may have gone to the other process.
+  while (!isInStep()) await eventually('it is in a step', isInStep, 5000).catch(place)
   await FAULTS[name](at, release, round)
   console.log(`${name}: ${open().length} of ${orders.size} orders are open after ${Math.round(process.uptime())} s`)
   if (round !== 1) continue
