@@ -12,7 +12,8 @@
 #   skipped WHY                    counts nothing, and is seen
 #   finish                         the last line `N passed, N failed`, and the exit status
 #
-# `.ci/run` sets $ACTORLOG_CI_SHARED to a folder with what it has prepared for all: the tarball, and class paths.
+# `.ci/run` sets $ACTORLOG_CI_SHARED to a folder with what it has prepared for all: the tarball, class paths,
+# and archives of Apache Kafka's classes.
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 folder=$(mktemp -d "${TMPDIR:-/tmp}/actorlog-compat.XXXXXX")
@@ -97,10 +98,20 @@ class_path() {
   local shared=${ACTORLOG_CI_SHARED:-}/$(basename "$(dirname "$1")").class-path
   if [[ -n ${ACTORLOG_CI_SHARED:-} && -s $shared ]]; then
     cp "$shared" "$folder/class-path"
+    use_class_archive "${shared%.class-path}.jsa"
     return
   fi
   mvn "${@:2}" -q -B -f "$1" dependency:build-classpath -DincludeScope=runtime \
     "-Dmdep.outputFile=$folder/class-path" >"$folder/mvn.out" 2>&1
+}
+# A script on the path, since the JVM announces on stderr the options that it takes from a variable.
+use_class_archive() {
+  [[ -s $1 ]] || return 0
+  real_java=${real_java:-$(command -v java)}
+  mkdir -p "$folder/java-bin"
+  printf '#!/bin/sh\nexec %q -XX:SharedArchiveFile=%q "-Xlog:cds*=off" "$@"\n' "$real_java" "$1" >"$folder/java-bin/java"
+  chmod +x "$folder/java-bin/java"
+  PATH=$folder/java-bin:$PATH
 }
 
 add_tarball() {

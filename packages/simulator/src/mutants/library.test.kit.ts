@@ -6,6 +6,8 @@ import { SimulationPool } from '../pool/simulation-pool.ts'
 const SEEDS_MAX = 20
 /** For all files of a process, as a new thread spends most of a run on loading and compiling. An idle one ends with it. */
 const well = new SimulationPool({ workers: 1 })
+/** Several bugs are found by the same plan. */
+const findingsByPlan = new Map<string, readonly unknown[]>()
 
 /** By planted bug. */
 export type Cases = Record<string, [checker: string, Scenario]>
@@ -60,8 +62,11 @@ export async function findingsWithout(
     const options = { seed: String(seed), catalogue: simCatalogue }
     const plan = compileScenario({ time: '20s', ...scenario }, options)
     const { findings } = (await ill.run(plan)).verdict
-    if (findings.some((finding) => finding.checker === checker))
-      return (await well.run(plan)).verdict.findings
+    if (!findings.some((finding) => finding.checker === checker)) continue
+    const key = JSON.stringify(plan)
+    const without = findingsByPlan.get(key) ?? (await well.run(plan)).verdict.findings
+    findingsByPlan.set(key, without)
+    return without
   }
   throw new Error(`${checker} has not found ${mutant} in ${SEEDS_MAX} seeds`)
 }
