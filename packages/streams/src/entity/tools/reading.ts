@@ -113,7 +113,9 @@ export function describeEntityKind(
       // The lag leaves markers out. What was committed after the figures were read still counts as backlog.
       const moved = (committed ?? taken) - taken
       const correction = moved < 0n ? -BigInt(figures.aheadOfGroup ?? 0) : moved
-      const backlog = lag === undefined ? end - taken : lag + correction
+      // A transaction can end in the changelog before it does in the group, whose lag is then too large.
+      const most = Number(end - taken)
+      const backlog = lag === undefined ? most : Math.min(most, Number(lag + correction))
       return {
         partition,
         owner: member && {
@@ -124,7 +126,7 @@ export function describeEntityKind(
         ...totalsOf([
           {
             ...figures,
-            backlog: Math.max(0, Number(backlog)),
+            backlog: Math.max(0, backlog),
             nextTimerAt: figures.nextTimerAt ?? undefined,
           },
         ]),
