@@ -1,18 +1,18 @@
 // The workflow of `workflows.tar.gz`. Each id takes a way of its own.
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { entity, WorkflowContext, WorkflowDefinition, workflow } from 'actorlog/actors'
+import type { EntityDefinition, entity, WorkflowContext, WorkflowDefinition, workflow } from 'actorlog/actors'
 
 interface Library {
   readonly entity: typeof entity
   readonly workflow: typeof workflow
 }
 
-export const VALUE = new Map([['at', new Date(1)]])
+export const VALUE: Map<string, Date> = new Map([['at', new Date(1)]])
 /** These timers are not due while the file is written, and overdue whenever the test runs. */
 const SOON = '2m'
 
 /** `calls` gets the steps that run. While `isWriting`, some of them fail or hang. */
-export function definitionsOf({ entity, workflow }: Library, isWriting: boolean, calls: string[]) {
+export function definitionsOf({ entity, workflow }: Library, isWriting: boolean, calls: string[]): { counter: EntityDefinition; flow: WorkflowDefinition<string> } {
   const counter = entity('counter', {
     partitions: 1,
     state: () => ({ count: 0 }),

@@ -5,11 +5,8 @@ import type { EntityRetryOptions } from '../handlers/retry.ts'
 import type { EntityDefinition, EntityRef } from '../messages/ref.ts'
 import type { Kind } from '../messages/topics.ts'
 
-/** Signals of any name, with values of any type. */
-export type AnySignals = Record<string, unknown>
-
 /** What `workflow` returns, and `system.run`, `system.workflow` and `this.child` take. */
-export interface WorkflowDefinition<Input = unknown, Result = unknown, Signals = AnySignals>
+export interface WorkflowDefinition<Input = unknown, Result = unknown, Signals = Record<string, unknown>>
   extends RunnableDefinition {
   /** The name of the workflow. */
   readonly workflow: string
@@ -66,7 +63,7 @@ export interface ReceiveOptions {
 }
 
 /** `this` in the function of a workflow, which may await nothing else. `Signals` has the value of each signal. */
-export interface WorkflowContext<Signals = AnySignals> {
+export interface WorkflowContext<Signals = Record<string, unknown>> {
   /** The id of this run. */
   readonly id: string
   /** The workflow's `version` when this run started. Newer code takes the old way for older runs by it. */

@@ -15,14 +15,14 @@ import type { HandlerCall } from '../entity/handler/handler-call.ts'
 import { RETRY } from '../entity/settings.ts'
 import { type EntityRetryOptions, retryOf } from '../handlers/retry.ts'
 import { WAITING_MAX } from '../messages/limits.ts'
-import type { AnySignals, WorkflowContext, WorkflowDefinition } from './context.ts'
+import type { WorkflowContext, WorkflowDefinition } from './context.ts'
 import { CHANGES, kindOfWorkflow } from './kind.ts'
 import { FORMAT_VERSION, newRunState, type RunState } from './records.ts'
 import { Runs } from './runs.ts'
 import type { WorkflowSettings } from './settings.ts'
 
 /** The parts of a workflow. */
-export interface WorkflowOptions<Input, Result, Signals = AnySignals>
+export interface WorkflowOptions<Input, Result, Signals = Record<string, unknown>>
   extends ProgramOptions<'inbox' | 'changelog' | 'replies' | 'deadLetters'> {
   /** The file that exports the definition, as `import.meta.url` or `__filename`. Worker threads import it. */
   readonly module?: string | URL
@@ -64,7 +64,7 @@ const CONCURRENCY = 1000
  * console.log(await run.result())
  * ```
  */
-export function workflow<Input = void, Result = unknown, Signals = AnySignals>(
+export function workflow<Input = void, Result = unknown, Signals = Record<string, unknown>>(
   name: string,
   options: WorkflowOptions<Input, Result, Signals>,
 ): WorkflowDefinition<Input, Awaited<Result>, Signals>

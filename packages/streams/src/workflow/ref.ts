@@ -3,7 +3,7 @@ import { codeOf, invalid, millisOf, type Thread } from '@actorlog/runtime/actors
 import { doorsOfThread, randomId } from '../cluster/thread-client.ts'
 import { checkName, ID_BYTES_MAX, NAME_BYTES_MAX } from '../messages/limits.ts'
 import { type EntityCallOptions, type EntityRef, refOf, type Sender } from '../messages/ref.ts'
-import type { AnySignals, WorkflowDefinition } from './context.ts'
+import type { WorkflowDefinition } from './context.ts'
 import type { WorkflowRun } from './descriptions.ts'
 import type { RunMessages } from './kind.ts'
 import { checkValue } from './limits.ts'
@@ -13,7 +13,7 @@ import { type Outcome, unwrap, valueOutcome } from './records.ts'
 type ValueArgument<Value> = undefined extends Value ? [value?: Value] : [value: Value]
 
 /** A run of a workflow, wherever it runs. `start`, `signal` and `cancel` resolve when the cluster has stored them. */
-export interface WorkflowRef<Input = unknown, Result = unknown, Signals = AnySignals> {
+export interface WorkflowRef<Input = unknown, Result = unknown, Signals = Record<string, unknown>> {
   /** The name of the workflow. */
   readonly name: string
   /** The id of the run. */

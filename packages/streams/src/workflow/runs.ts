@@ -59,11 +59,12 @@ export class Runs implements Extension {
     return this.#steps.isDrained
   }
 
-  step(isStopping: boolean): boolean {
+  step(isStopping: boolean): boolean | Promise<boolean> {
     const strayed = this.#strayed.shift()
     if (strayed !== undefined) this.#host.deliver(strayed, 'resume', [])
-    const hasFound = !isStopping && this.#searchNext()
-    return this.#steps.step(isStopping) || hasFound || strayed !== undefined
+    const hasFound = (!isStopping && this.#searchNext()) || strayed !== undefined
+    const stepped = this.#steps.step(isStopping)
+    return typeof stepped === 'boolean' ? stepped || hasFound : stepped
   }
 
   deleted(id: string): void {
@@ -73,7 +74,7 @@ export class Runs implements Extension {
     for (const [key] of store.range(keys.prefix, Number.POSITIVE_INFINITY)) store.delete(key)
     store.delete(keys.runnable)
     this.#takeLive(id)
-    this.#steps.set(id, [], () => this.#abortError(id, 'was deleted'))
+    this.#steps.abort(id, () => this.#abortError(id, 'was deleted'))
   }
 
   /** The handler of each message that changes a run. */
@@ -122,22 +123,23 @@ export class Runs implements Extension {
   ): Promise<void> {
     const { task, sequences } = this.#host
     const { id } = call.mail
+    // It comes back only if the turn is applied, as it is ahead of the store until then.
+    const live = this.#takeLive(id)
     const turn = new Turn({
       settings: this.#settings,
       id,
       state,
       store: task.store,
-      // It comes back only if the turn is applied, as it is ahead of the store until then.
-      live: this.#takeLive(id),
+      live,
       now: Math.floor(task.client.doors.clock.timestamp()),
-      isAttempting: this.#steps.isRunning(id),
+      isAttempting: () => this.#steps.isRunning(id),
       nextSequence: () => sequences.next(),
     })
     try {
       await decide(turn)
     } catch (error) {
       if (holdReasonOf(error) === undefined) throw error
-      this.#steps.set(id, [], () => this.#abortError(id, 'is held'))
+      this.#steps.abort(id, () => this.#abortError(id, 'is held'))
       throw holdError('journal', error)
     }
     // Or a lowered limit of the topic would fail the whole partition.
@@ -158,39 +160,45 @@ export class Runs implements Extension {
     }
     for (const { kind, id: to, message, args } of turn.tells)
       void call.tell({ kind, id: to }, message, args)
-    call.applied = () => this.#apply(call, state, turn)
+    call.applied = () => this.#apply(call, state, turn, live === undefined)
   }
 
-  #apply(call: HandlerCall, state: RunState, turn: Turn): void {
+  #apply(call: HandlerCall, state: RunState, turn: Turn, isReplayed: boolean): void {
     const { task } = this.#host
     const { store } = task
-    const { id } = call.mail
-    const { keys, live, result, runnable } = turn
+    const { id, trace } = call.mail
+    const { keys, live, result } = turn
     for (const [key, value] of turn.writes) {
       if (value === null) store.delete(key)
       else store.put(key, { value })
     }
     for (const warning of turn.warnings) task.afterCommit(() => warn(warning))
-    if (result !== undefined) this.#answerWaiters(keys, result)
-    // Such a turn has not looked at the run's steps.
-    if (live === undefined && result === undefined) return
+    if (result !== undefined) {
+      this.#answerWaiters(keys, result)
+      store.delete(keys.runnable)
+      this.#steps.abort(id, () => this.#abortError(id, 'has ended'))
+    }
+    if (live === undefined) return
+    const hasSteps = hasRunnableStep(turn, live)
     // A cancellation waits for the running steps, which end with their process.
-    const isCancelling = state.cancellation === 'requested' && result === undefined
-    if (runnable.length === 0 && !isCancelling) store.delete(keys.runnable)
+    const isCancelling = state.cancellation === 'requested'
+    if (!hasSteps && !isCancelling) store.delete(keys.runnable)
     else if (store.get(keys.runnable) === undefined) store.put(keys.runnable, { value: '-' })
-    const hasRoom =
-      this.#steps.hasRoom || this.#steps.has(id) || call.attempt.invocation.message === 'resume'
-    if (runnable.length > 0 && !hasRoom) {
+    const isResumed = call.attempt.invocation.message === 'resume'
+    if (hasSteps && !isResumed && !this.#steps.hasRoom && !this.#steps.has(id)) {
       this.#search = { from: this.#search?.from ?? RUNNABLE, isRepeated: true }
       return
     }
     const { token } = state
-    const trace = call.mail.trace
-    const steps = runnable.flatMap(({ entry, call: work }) =>
-      work.type === 'step' ? { id, token, entry, work, trace } : [],
-    )
-    this.#steps.set(id, steps, () => this.#abortError(id, result ? 'has ended' : 'was cancelled'))
-    if (live !== undefined) this.#keepLive(id, live, steps.length > 0 ? undefined : state.bytes)
+    const cancelled = (): ActorError => this.#abortError(id, 'was cancelled')
+    const others = isReplayed || isResumed || isCancelling ? live.open.keys() : []
+    for (const number of [...turn.changed, ...others]) {
+      const open = live.open.get(number)
+      const work = turn.workOf(open)
+      if (open && work) this.#steps.add({ id, token, entry: open.entry, work, trace })
+      else this.#steps.abort(id, cancelled, number)
+    }
+    this.#keepLive(id, live, hasSteps ? undefined : state.bytes)
   }
 
   /** After a take-over, and after the queue was full. */
@@ -258,4 +266,9 @@ export class Runs implements Extension {
   #notStartedError(id: string): Error {
     return invalid(`${this.#labelOf(id)} was not started, or has been deleted since. See 'keep'.`)
   }
+}
+
+function hasRunnableStep(turn: Turn, { open }: LiveRun): boolean {
+  for (const each of open.values()) if (turn.workOf(each) !== undefined) return true
+  return false
 }

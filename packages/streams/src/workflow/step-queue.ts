@@ -8,6 +8,7 @@ import type { ExtensionFigures, ExtensionHost, GuardedQueue } from '../entity/ha
 import { Queue } from '../entity/mailbox/queue.ts'
 import { DueKeys } from '../handlers/due-keys.ts'
 import { wakeAt } from '../handlers/timers.ts'
+import { afterMicrotasks } from './execution.ts'
 import type { RunMessages } from './kind.ts'
 import { thrownOutcome } from './records.ts'
 import { type AttemptEnd, type RunnableStep, StepAttempt } from './step-attempt.ts'
@@ -27,10 +28,12 @@ export class StepQueue implements GuardedQueue<StepAttempt> {
   /** Both may also have some that were aborted since. */
   readonly #queued = new Queue<StepAttempt>()
   readonly #ready = new Queue<StepAttempt>()
+  /** Those that are ready but for the messages of their run, by its id. */
+  readonly #behindMessages = new Map<string, StepAttempt[]>()
   /** With the function that interrupts each. */
   readonly #running = new Map<StepAttempt, (error: unknown) => void>()
   readonly #deadlines = new DueKeys<StepAttempt>()
-  readonly #ended = new Queue<[StepAttempt, AttemptEnd]>()
+  readonly #ended = new Queue<[StepAttempt, AttemptEnd | undefined]>()
   /** Those beyond the queue. */
   #shares = 0
   /** By the monotonic clock: when the last commit for a step began, and when a step last began or asked. */
@@ -42,7 +45,7 @@ export class StepQueue implements GuardedQueue<StepAttempt> {
     this.#concurrency = concurrency
     const { signal } = host.task
     signal.addEventListener('abort', () => {
-      for (const id of this.#byRun.keys()) this.set(id, [], () => signal.reason)
+      for (const id of this.#byRun.keys()) this.abort(id, () => signal.reason)
     })
   }
 
@@ -55,7 +58,8 @@ export class StepQueue implements GuardedQueue<StepAttempt> {
   }
 
   get figures(): ExtensionFigures {
-    const hasWork = this.#shares > this.#running.size || this.#activeAt !== undefined
+    const canBegin = this.#queued.length > 0 && this.#shares < this.#concurrency
+    const hasWork = canBegin || this.#shares > this.#running.size || this.#activeAt !== undefined
     return { waiting: this.#shares + this.#queued.length, hasWork, nextAt: this.#deadlines.nextAt }
   }
 
@@ -70,32 +74,40 @@ export class StepQueue implements GuardedQueue<StepAttempt> {
     return false
   }
 
-  /** Has these steps of a run attempted, and aborts its others. One that is running keeps its place until it ends. */
-  set(id: string, steps: readonly RunnableStep[], reason: () => unknown): void {
-    const attempts = this.#byRun.get(id) ?? new Map<number, StepAttempt>()
-    const wanted = new Map(steps.map((step) => [step.entry.number, step]))
-    for (const [number, attempt] of attempts) {
-      if (attempt.isAborted || wanted.has(number)) continue
-      attempt.isAborted = true
-      if (attempt.startedAt === undefined) attempts.delete(number)
-      else attempt.signal(reason())
-    }
-    for (const [number, step] of wanted) {
-      if (attempts.has(number)) continue
-      const attempt = new StepAttempt(this.#host, step, () => this.#noteActivity())
-      attempts.set(number, attempt)
-      this.#queued.push(attempt)
-    }
-    if (attempts.size === 0) this.#byRun.delete(id)
-    else this.#byRun.set(id, attempts)
+  /** Does nothing if the step has an attempt. */
+  add(step: RunnableStep): void {
+    const attempts = this.#byRun.get(step.id) ?? new Map<number, StepAttempt>()
+    if (attempts.has(step.entry.number)) return
+    const attempt = new StepAttempt(this.#host, step, () => this.#noteActivity())
+    this.#byRun.set(step.id, attempts.set(step.entry.number, attempt))
+    this.#queued.push(attempt)
   }
 
-  /** Returns whether it has done anything. */
-  step(isStopping: boolean): boolean {
+  /** The attempts of a run, or that of one entry. One that has begun keeps its place until it ends. */
+  abort(id: string, reason: () => unknown, number?: number): void {
+    const attempts = this.#byRun.get(id)
+    if (attempts === undefined) return
+    for (const attempt of number === undefined ? attempts.values() : [attempts.get(number)]) {
+      if (attempt === undefined || attempt.isAborted) continue
+      attempt.isAborted = true
+      if (attempt.startedAt === undefined) attempts.delete(attempt.step.entry.number)
+      else attempt.signal(reason())
+    }
+    if (attempts.size === 0) this.#byRun.delete(id)
+  }
+
+  /** Returns whether there is something to commit. To begin a step is not, or each would cost two commits. */
+  step(isStopping: boolean): boolean | Promise<boolean> {
+    const begun = isStopping ? undefined : this.#beginNext()
     const ended = this.#ended.shift()
     if (ended !== undefined) this.#report(...ended)
-    const hasBegun = !isStopping && this.#beginNext()
-    return this.#watchClocks() || hasBegun || ended !== undefined
+    if (this.#watchClocks() || ended !== undefined) return true
+    if (begun === undefined) return false
+    // If it ends at once, it shares the commit of its run's start.
+    return afterMicrotasks().then(() => {
+      if (this.#ready.length > 0) this.#host.task.wake()
+      return this.#ended.length > 0
+    })
   }
 
   putBack(attempt: StepAttempt): void {
@@ -108,8 +120,14 @@ export class StepQueue implements GuardedQueue<StepAttempt> {
     this.#ready.push(attempt)
   }
 
-  #beginNext(): boolean {
-    const { clock } = this.#host.task.client.doors
+  #beginNext(): StepAttempt | undefined {
+    const { task, isBusy } = this.#host
+    const { clock } = task.client.doors
+    for (const [id, attempts] of this.#behindMessages) {
+      if (isBusy(id) && this.has(id)) continue
+      this.#behindMessages.delete(id)
+      for (const attempt of attempts) this.#ready.push(attempt)
+    }
     while (this.#shares < this.#concurrency) {
       const attempt = this.#queued.shift()
       if (attempt === undefined) break
@@ -123,7 +141,7 @@ export class StepQueue implements GuardedQueue<StepAttempt> {
     }
     const ready = this.#ready.shift()
     if (ready !== undefined) this.#begin(ready)
-    return ready !== undefined
+    return ready
   }
 
   /** `mayRepeat`: a commit that is confirmed late, as after a pause of the process, may be that of a former owner. */
@@ -142,11 +160,16 @@ export class StepQueue implements GuardedQueue<StepAttempt> {
   #begin(attempt: StepAttempt): void {
     const { task, guard, kind, isBusy } = this.#host
     const { id, entry, work } = attempt.step
+    if (attempt.isAborted) return this.#ended.push([attempt, undefined])
     // A message that waits for the run may have the outcome of this very step, from the last owner.
-    if (attempt.isAborted || isBusy(id)) return this.#report(attempt, undefined)
+    if (isBusy(id)) {
+      const attempts = this.#behindMessages.get(id) ?? []
+      attempts.push(attempt)
+      return void this.#behindMessages.set(id, attempts)
+    }
     const refusal = guard.refusal(attempt, kind.name, entry.name)
     if (refusal !== undefined)
-      return this.#report(attempt, { outcome: thrownOutcome(refusal), pauseMs: null })
+      return this.#ended.push([attempt, { outcome: thrownOutcome(refusal), pauseMs: null }])
     if (!guard.admitsFrom(this, attempt)) return
     attempt.startedAt = task.client.doors.clock.timestamp()
     this.#deadlines.set(attempt, attempt.startedAt + work.timeoutMs)

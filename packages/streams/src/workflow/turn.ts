@@ -12,7 +12,7 @@ import { ID_BYTES_MAX } from '../messages/limits.ts'
 import { summaryOf } from '../messages/outcomes.ts'
 import type { Kind } from '../messages/topics.ts'
 import { decodeValue, encodeValue } from '../state/values.ts'
-import { type Call, callId } from './execution.ts'
+import { type Call, callId, type StepWork } from './execution.ts'
 import { type EndedAttempt, kindOf, type RunMessages } from './kind.ts'
 import { ENTRIES_MAX, JOURNAL_BYTES_MAX, PARENTS_MAX, RESERVE, SIGNALS_MAX } from './limits.ts'
 import {
@@ -45,7 +45,7 @@ export interface TurnInput {
   readonly live: LiveRun | undefined
   readonly now: number
   /** Whether an attempt at any of the run's steps is running. */
-  readonly isAttempting: boolean
+  isAttempting(): boolean
   nextSequence(): number
 }
 
@@ -72,6 +72,8 @@ export class Turn implements Messages {
   readonly timers: Map<number, number | null> = new Map()
   readonly tells: Tell[] = []
   readonly warnings: string[] = []
+  /** The numbers of the entries that it has written. */
+  readonly changed: Set<number> = new Set()
   readonly keys: RunKeys
   live: LiveRun | undefined
   /** Set if the run has ended in this turn. */
@@ -87,13 +89,10 @@ export class Turn implements Messages {
     this.#state = input.state
   }
 
-  /** The steps that are to be attempted now. */
-  get runnable(): OpenEntry[] {
-    const isCancelling = this.#state.cancellation === 'requested'
-    return this.#open.filter(
-      ({ entry, call }) =>
-        call.type === 'step' && entry.dueAt === undefined && !(isCancelling && call.isCancellable),
-    )
+  /** Undefined unless the entry is a step that is to be attempted now. */
+  workOf(open: OpenEntry | undefined): StepWork | undefined {
+    if (open?.call.type !== 'step' || open.entry.dueAt !== undefined) return undefined
+    return this.#awaitsCancellation(open) ? undefined : open.call
   }
 
   get #open(): OpenEntry[] {
@@ -214,11 +213,15 @@ export class Turn implements Messages {
         if (!(await this.#throwCancellation())) break
       } else if (!(await this.#receive())) break
     }
-    const open = this.#open
-    this.#state.status = open.some(({ entry }) => entry.type === 'step') ? 'running' : 'waiting'
-    this.#state.open = open
-      .slice(0, OPEN_SHOWN)
-      .map(({ entry: { type, name } }) => ({ type, name }))
+    // Without going through them all, as each of thousands of parallel steps has a turn.
+    const state = this.#state
+    state.status = 'waiting'
+    state.open = []
+    for (const { entry } of live.open.values()) {
+      if (entry.type === 'step') state.status = 'running'
+      if (state.open.length < OPEN_SHOWN) state.open.push({ type: entry.type, name: entry.name })
+      else if (state.status === 'running') break
+    }
   }
 
   async #load(): Promise<LiveRun> {
@@ -357,7 +360,7 @@ export class Turn implements Messages {
     for (const { entry } of all) this.#cancelChild(entry)
     const isBusy = (open: OpenEntry): boolean =>
       !this.#awaitsCancellation(open) || open.entry.cancellation === 'sent'
-    if (this.#input.isAttempting || all.some(isBusy)) return false
+    if (this.#input.isAttempting() || all.some(isBusy)) return false
     this.#state.cancellation = 'thrown'
     for (const open of all) await this.#settle(open, thrownOutcome(this.#cancelledError()))
     return true
@@ -437,6 +440,7 @@ export class Turn implements Messages {
   }
 
   #save(entry: Entry): void {
+    this.changed.add(entry.number)
     this.#write(this.keys.entry(entry.number), entry)
   }
 

@@ -44,8 +44,8 @@ export interface Extension {
   readonly isDrained: boolean
   /** Set while a handler is in promise callbacks that end at once, which the step waits for so that they share its commit. */
   readonly settling: Promise<unknown> | undefined
-  /** Does one piece of work, and returns whether there was any. In a stop it begins nothing. */
-  step(isStopping: boolean): boolean
+  /** Does one piece of work, and returns whether there is something to commit. In a stop it begins nothing. */
+  step(isStopping: boolean): boolean | Promise<boolean>
   /** The entity's state has been deleted. */
   deleted(id: string): void
 }

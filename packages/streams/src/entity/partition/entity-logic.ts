@@ -178,9 +178,12 @@ export class EntityLogic implements Logic {
   step(): boolean | Promise<boolean> {
     const { extension, running, guard } = this.#parts
     if (extension === undefined) return this.#step()
-    const hasExtended = !guard.isBlocked && extension.step(running.phase !== 'running')
-    const hasStepped = this.#step()
-    return extension.settling?.then(() => true) ?? (hasExtended || hasStepped)
+    const goOn = (hasExtended: boolean): boolean | Promise<boolean> => {
+      const hasStepped = this.#step()
+      return extension.settling?.then(() => true) ?? (hasExtended || hasStepped)
+    }
+    const extended = !guard.isBlocked && extension.step(running.phase !== 'running')
+    return typeof extended === 'boolean' ? goOn(extended) : extended.then(goOn)
   }
 
   flush(): EntityProgress {
