@@ -198,33 +198,29 @@ t.test('a deployment continues the runs that fit, and holds and names the others
   t.same(calls, ['early pack', 'late wrap'])
 })
 
+// `turn.test.ts` of the package `streams` has the limit on bytes, and a loop that ignores the error.
 t.test('a loop without an end is warned of, and then told the limit', async (t) => {
   const flow = workflow('flow', {
     ...ONE,
-    async run(isStubborn: boolean) {
-      const page = () => 'x'.repeat(800_000)
-      for (;;) {
-        try {
-          await (isStubborn
-            ? Promise.all(Array.from({ length: 250 }, () => this.sleep('poll', 0)))
-            : this.step('poll', page))
-        } catch (error) {
-          if (!isStubborn) return [await this.step('clean up', () => 'clean'), `${error}`]
+    async run() {
+      try {
+        for (;;) {
+          const others = Array.from({ length: 2600 }, () => this.receive('ready'))
+          await Promise.race([this.step('poll', () => false), ...others])
         }
+      } catch (error) {
+        return [await this.step('clean up', () => 'clean'), `${error}`]
       }
     },
   })
-  const limit = /is full\. A run may have 10000 steps.* 33554432 bytes .* use an entity/
   const warnings = await warningsOf(
     withSystem({ run: [flow] }, async ({ system }) => {
-      const [large, long] = [system.workflow(flow, 'large'), system.workflow(flow, 'long')]
-      await large.start(false)
-      t.match(await large.result(), ['clean', limit], 'it can still compensate')
-      await long.start(true)
-      t.match(await failureOf(long), { cause: { code: 'ACTOR_OVERLOADED', message: limit } })
+      const run = system.workflow(flow, 'a')
+      await run.start()
+      t.match(await run.result(), ['clean', /is full\. A run may have 10000 steps.* use an entity/])
     }),
   )
-  t.match(warnings, [/flow\/large is half full/, /flow\/long is half full/])
+  t.match(warnings, [/flow\/a is half full/])
 })
 
 t.test('a cancellation aborts running steps, and is thrown once they have ended', async (t) => {

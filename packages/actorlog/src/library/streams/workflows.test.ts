@@ -272,7 +272,7 @@ t.test('what cannot be stored or is misspelled gets a clear error', async (t) =>
       return ways[this.id]?.[0](this)
     },
   })
-  await withSystem({ run: [flow] }, async ({ system, advance, events }) => {
+  await withSystem({ run: [flow] }, async ({ system }) => {
     for (const [id, [, message]] of Object.entries(ways)) {
       await system.workflow(flow, id).start()
       t.match(await failureOf(system.workflow(flow, id)), { code: 'ACTOR_FAILED', message }, id)
@@ -280,11 +280,26 @@ t.test('what cannot be stored or is misspelled gets a clear error', async (t) =>
     const run = system.workflow(flow, 'other')
     await t.rejects(run.start(large), { code: 'ACTOR_NOT_ENCODABLE' })
     await t.rejects(run.signal(''), { code: 'ACTOR_INVALID_ARGUMENT' })
-    await Promise.all(Array.from({ length: 1001 }, () => run.signal('many')))
-    await advance(0)
-    t.match(events, [{ type: 'deadLetter', error: { message: /keeps 1000 signals/ } }])
   })()
   t.equal(calls, 1)
   t.throws(() => workflow('flow', Object({})), /needs 'run'/)
   t.throws(() => workflow('flow', Object({ run() {}, kept: 1 })), /no option 'kept'/)
+})
+
+t.test('a step that keeps ending its process is given up', async (t) => {
+  let calls = 0
+  const flow = workflow('flow', {
+    ...ONE,
+    run() {
+      return this.step('fatal', () => new Promise(() => calls++)).catch((error) => error.message)
+    },
+  })
+  await withSystem({ run: [flow] }, async ({ system, advance, restart }) => {
+    const run = system.workflow(flow, 'a')
+    await run.start()
+    await advance(0)
+    for (let left = 5; left > 0; left--) await restart()
+    t.match(await run.result(), /'fatal' of workflow.flow\/a is not called again/)
+  })()
+  t.equal(calls, 5)
 })

@@ -1,0 +1,68 @@
+// The limits of a journal, without a cluster.
+import t from 'tap'
+import { RETRY } from '../entity/settings.ts'
+import type { WorkflowContext } from './context.ts'
+import { newRunState, unwrap, valueOutcome } from './records.ts'
+import type { LiveRun } from './replay.ts'
+import { Turn, type TurnInput } from './turn.ts'
+
+type Run = (this: WorkflowContext) => unknown
+
+function inputOf(run: Run): TurnInput {
+  const options = { version: 1, retry: RETRY, stepTimeoutMs: 1, keepMs: 1 }
+  const settings = { ...options, name: 'flow', run, concurrency: 1, partitions: 1 }
+  const store = { get: () => undefined, range: () => [] }
+  const fixed = { id: 'a', now: 0, nextSequence: () => 0, isAttempting: () => false }
+  return { ...fixed, settings, store, state: newRunState(), live: undefined }
+}
+
+/** Runs the function to its end. Each step gives `value`. */
+async function endOf(run: Run, value: unknown) {
+  const input = inputOf(run)
+  const { state } = input
+  const warnings: string[] = []
+  for (let live: LiveRun | undefined; ; ) {
+    const turn: Turn = new Turn({ ...input, live })
+    const [number] = live?.open.keys() ?? []
+    const attempt = { token: 't', startedAt: 0, outcome: valueOutcome(value), pauseMs: null }
+    await (number === undefined ? turn.start('t', {}, null) : turn.attempted({ ...attempt, number }))
+    warnings.push(...turn.warnings)
+    if (turn.result !== undefined) return { state, warnings, result: turn.result }
+    live = turn.live
+  }
+}
+
+t.test('large results fill a journal, and the run can still compensate', async (t) => {
+  const { state, warnings, result } = await endOf(async function () {
+    try {
+      for (;;) await this.step('page', () => {})
+    } catch (error) {
+      await this.step('clean up', () => {})
+      return `${error}`
+    }
+  }, 'x'.repeat(800_000))
+  t.match(unwrap(result), /is full.* 33554432 bytes in all/)
+  t.same([state.entries, warnings.length], [44, 1])
+})
+
+t.test('a loop that ignores the error fails when the reserve is used', async (t) => {
+  const { state } = await endOf(async function () {
+    for (;;) await this.step('poll', () => {}).catch(() => {})
+  }, 0)
+  t.match(state, { status: 'failed', entries: 11_001, error: /^ACTOR_OVERLOADED: .* is full/ })
+})
+
+t.test('a signal beyond the limit is refused, unless the run waits for it', async (t) => {
+  const turnOf = (): Turn => {
+    const signals = Array.from({ length: 1000 }, (_, serial) => ({ name: 'many', at: 0, serial }))
+    const input = inputOf(function () {
+      return this.receive('awaited')
+    })
+    return new Turn({ ...input, state: { ...newRunState(), signals, serial: 1000 } })
+  }
+  const [refusing, taking] = [turnOf(), turnOf()]
+  for (const turn of [refusing, taking]) await turn.start('t', {}, null)
+  await t.rejects(refusing.signal('many', {}), { code: 'ACTOR_OVERLOADED' })
+  await taking.signal('awaited', { value: 1 })
+  t.same(taking.result, { value: 1 })
+})
