@@ -1,6 +1,12 @@
 // The workflow of `workflows.tar.gz`. Each id takes a way of its own.
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { EntityDefinition, entity, WorkflowContext, WorkflowDefinition, workflow } from 'actorlog/actors'
+import type {
+  EntityDefinition,
+  entity,
+  WorkflowContext,
+  WorkflowDefinition,
+  workflow,
+} from 'actorlog/actors'
 
 interface Library {
   readonly entity: typeof entity
@@ -12,7 +18,11 @@ export const VALUE: Map<string, Date> = new Map([['at', new Date(1)]])
 const SOON = '2m'
 
 /** `calls` gets the steps that run. While `isWriting`, some of them fail or hang. */
-export function definitionsOf({ entity, workflow }: Library, isWriting: boolean, calls: string[]): { counter: EntityDefinition; flow: WorkflowDefinition<string> } {
+export function definitionsOf(
+  { entity, workflow }: Library,
+  isWriting: boolean,
+  calls: string[],
+): { counter: EntityDefinition; flow: WorkflowDefinition<string> } {
   const counter = entity('counter', {
     partitions: 1,
     state: () => ({ count: 0 }),

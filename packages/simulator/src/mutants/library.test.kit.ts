@@ -4,7 +4,9 @@ import { simCatalogue } from '../library/index.ts'
 import { SimulationPool } from '../pool/simulation-pool.ts'
 
 const SEEDS_MAX = 20
-/** For all files of a process, as a new thread spends most of a run on loading and compiling. An idle one ends with it. */
+/**
+ * For all files of a process, as a new thread spends most of a run on loading and compiling. An idle one ends with it.
+ */
 const well = new SimulationPool({ workers: 1 })
 /** Several bugs are found by the same plan. */
 const findingsByPlan = new Map<string, readonly unknown[]>()

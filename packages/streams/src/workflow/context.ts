@@ -6,14 +6,17 @@ import type { EntityDefinition, EntityRef } from '../messages/ref.ts'
 import type { Kind } from '../messages/topics.ts'
 
 /** What `workflow` returns, and `system.run`, `system.workflow` and `this.child` take. */
-export interface WorkflowDefinition<Input = unknown, Result = unknown, Signals = Record<string, unknown>>
-  extends RunnableDefinition {
+export interface WorkflowDefinition<
+  Input = unknown,
+  Result = unknown,
+  Signals = Record<string, unknown>,
+> extends RunnableDefinition {
   /** The name of the workflow. */
   readonly workflow: string
   /** The kind of entity that its runs are. @internal */
   readonly entity: Kind
   /** Carries the types for the compiler, and is never set. */
-  readonly runTypes?: { readonly input: Input; readonly result: Result; readonly signals: Signals }
+  readonly runTypes?: readonly [Input, Result, Signals]
 }
 
 /** The argument of a step's function. */
@@ -83,6 +86,9 @@ export interface WorkflowContext<Signals = Record<string, unknown>> {
     name: string,
     definition: WorkflowDefinition<Input, Result, unknown>,
     input: NoInfer<Input>,
-    options?: { readonly id?: string },
+    options?: {
+      /** The id of its run. If that exists, its result is awaited and `input` is not used. */
+      readonly id?: string
+    },
   ): Promise<Result>
 }

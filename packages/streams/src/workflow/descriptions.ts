@@ -38,9 +38,19 @@ export interface WorkflowRun {
   /** The number of entries in its journal: steps, sleeps, receives and children. */
   readonly stepCount: number
   /** The first ten of those that have not ended. */
-  readonly waitingFor: readonly { readonly type: WorkflowStepType; readonly name: string }[]
+  readonly waitingFor: readonly {
+    /** 'step', 'sleep', 'receive' or 'child'. */
+    readonly type: WorkflowStepType
+    /** The name that the function has given it. */
+    readonly name: string
+  }[]
   /** The signals that it has not received, oldest first. */
-  readonly signals: readonly { readonly name: string; readonly at: number }[]
+  readonly signals: readonly {
+    /** The name of the signal. */
+    readonly name: string
+    /** When the run took it. */
+    readonly at: number
+  }[]
 }
 
 /** A step, sleep, receive or child of a run. Times are in ms since 1970. */

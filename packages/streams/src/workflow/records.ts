@@ -47,6 +47,8 @@ export interface RunAddress {
 export interface Parent extends RunAddress {
   readonly token: string
   readonly number: number
+  /** That of its id, so that a deletion can tell it without a lookup. */
+  readonly partition: number
 }
 
 /** A step, sleep, receive or child. It is written when the function calls it, and again when it changes. */

@@ -4,16 +4,20 @@ import { warn } from '../cluster/thread-client.ts'
 import { checkNotRefused, hasRefusals } from '../engine/commit/refusals.ts'
 import type { Extension, ExtensionFigures, ExtensionHost } from '../entity/handler/extension.ts'
 import type { HandlerCall } from '../entity/handler/handler-call.ts'
+import { stateKey } from '../entity/store/records.ts'
 import { holdError, holdReasonOf } from '../handlers/holds.ts'
 import { labelOf } from '../messages/envelopes.ts'
 import { resultOutcome } from '../messages/outcomes.ts'
+import { inboxRecordOf } from '../messages/tells.ts'
 import { recordPartOf, textIn } from '../state/byte-strings.ts'
 import { decodeValue, encodeValue } from '../state/values.ts'
 import { describeRun, type WorkflowRun } from './descriptions.ts'
 import { afterMicrotasks } from './execution.ts'
+import { kindOf, type RunMessages } from './kind.ts'
 import { JOURNAL_BYTES_MAX, WAITERS_MAX } from './limits.ts'
 import {
   type Outcome,
+  type Parent,
   RUNNABLE,
   RunKeys,
   type RunState,
@@ -34,7 +38,7 @@ export class Runs implements Extension {
   readonly #host: ExtensionHost
   readonly #settings: WorkflowSettings
   readonly #steps: StepQueue
-  /** Each function is as far as the store. Those of waiting runs are also in `#idle`, oldest first, with their bytes. */
+  /** Each function is as far as the store. `#idle` has the waiting runs, oldest first, with their bytes. */
   readonly #live = new Map<string, LiveRun>()
   readonly #idle = new Map<string, number>()
   #idleBytes = 0
@@ -70,7 +74,12 @@ export class Runs implements Extension {
   deleted(id: string): void {
     const { store } = this.#host.task
     const keys = new RunKeys(id)
-    this.#answerWaiters(keys, thrownOutcome(this.#notStartedError(id)))
+    const parents = parentsIn(store.get(stateKey(id))?.value)
+    if (parents.length > 0 || store.get(keys.waiters) !== undefined) {
+      const outcome = thrownOutcome(this.#notStartedError(id))
+      this.#answerWaiters(keys, outcome)
+      for (const parent of parents) this.#answerParent(parent, outcome)
+    }
     for (const [key] of store.range(keys.prefix, Number.POSITIVE_INFINITY)) store.delete(key)
     store.delete(keys.runnable)
     this.#takeLive(id)
@@ -130,6 +139,7 @@ export class Runs implements Extension {
       id,
       state,
       store: task.store,
+      partition: task.partition,
       live,
       now: Math.floor(task.client.doors.clock.timestamp()),
       isAttempting: () => this.#steps.isRunning(id),
@@ -255,6 +265,16 @@ export class Runs implements Extension {
     task.store.delete(keys.waiters)
   }
 
+  #answerParent(
+    { workflow, partitions, id, partition, token, number }: Parent,
+    outcome: Outcome,
+  ): void {
+    const args: RunMessages['childEnded'] = [token, number, outcome]
+    const target = { kind: kindOf(workflow, partitions), id }
+    const envelope = encodeValue({ message: 'childEnded', args })
+    this.#host.task.send(...inboxRecordOf({ target, envelope, trace: undefined }, partition))
+  }
+
   #labelOf(id: string): string {
     return labelOf(this.#settings.name, id)
   }
@@ -271,4 +291,13 @@ export class Runs implements Extension {
 function hasRunnableStep(turn: Turn, { open }: LiveRun): boolean {
   for (const each of open.values()) if (turn.workOf(each) !== undefined) return true
   return false
+}
+
+function parentsIn(state = '{}'): readonly Parent[] {
+  try {
+    return decodeValue<Partial<RunState>>(state).parents ?? []
+  } catch {
+    // A state that cannot be read must still be deleted.
+    return []
+  }
 }

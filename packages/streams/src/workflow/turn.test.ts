@@ -12,7 +12,7 @@ function inputOf(run: Run): TurnInput {
   const options = { version: 1, retry: RETRY, stepTimeoutMs: 1, keepMs: 1 }
   const settings = { ...options, name: 'flow', run, concurrency: 1, partitions: 1 }
   const store = { get: () => undefined, range: () => [] }
-  const fixed = { id: 'a', now: 0, nextSequence: () => 0, isAttempting: () => false }
+  const fixed = { id: 'a', now: 0, partition: 0, nextSequence: () => 0, isAttempting: () => false }
   return { ...fixed, settings, store, state: newRunState(), live: undefined }
 }
 
@@ -25,7 +25,9 @@ async function endOf(run: Run, value: unknown) {
     const turn: Turn = new Turn({ ...input, live })
     const [number] = live?.open.keys() ?? []
     const attempt = { token: 't', startedAt: 0, outcome: valueOutcome(value), pauseMs: null }
-    await (number === undefined ? turn.start('t', {}, null) : turn.attempted({ ...attempt, number }))
+    await (number === undefined
+      ? turn.start('t', {}, null)
+      : turn.attempted({ ...attempt, number }))
     warnings.push(...turn.warnings)
     if (turn.result !== undefined) return { state, warnings, result: turn.result }
     live = turn.live

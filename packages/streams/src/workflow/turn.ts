@@ -44,6 +44,7 @@ export interface TurnInput {
   /** Undefined if the function has to be replayed. */
   readonly live: LiveRun | undefined
   readonly now: number
+  readonly partition: number
   /** Whether an attempt at any of the run's steps is running. */
   isAttempting(): boolean
   nextSequence(): number
@@ -298,9 +299,9 @@ export class Turn implements Messages {
   }
 
   #asParent({ number }: Entry): Parent {
-    const { settings, id } = this.#input
+    const { settings, id, partition } = this.#input
     const { name: workflow, partitions } = settings
-    return { workflow, id, partitions, token: this.#state.token, number }
+    return { workflow, id, partitions, partition, token: this.#state.token, number }
   }
 
   #addParent(parent: Parent): void {

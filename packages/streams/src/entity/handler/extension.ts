@@ -42,10 +42,10 @@ export interface Extension {
   readonly figures: ExtensionFigures
   /** Nothing runs that a stop must wait for. */
   readonly isDrained: boolean
-  /** Set while a handler is in promise callbacks that end at once, which the step waits for so that they share its commit. */
+  /** Set while a handler awaits only promise callbacks. The step waits for it, so that both share a commit. */
   readonly settling: Promise<unknown> | undefined
   /** Does one piece of work, and returns whether there is something to commit. In a stop it begins nothing. */
   step(isStopping: boolean): boolean | Promise<boolean>
-  /** The entity's state has been deleted. */
+  /** The entity's state is about to be deleted. */
   deleted(id: string): void
 }

@@ -63,6 +63,7 @@ export class Results {
     if (hasRefusals(task.client))
       this.#checkOwnRecords(call, changed ? states.bytesOf(loaded, changed) : 0, outcome)
     return () => {
+      if (call.isDeleted) call.extension?.deleted(id)
       if (state !== undefined) states.save(loaded, state)
       if (call.isDeleted) timers.cancelAll(id)
       for (const [name, timer] of call.timers ?? []) {
@@ -72,7 +73,6 @@ export class Results {
       for (const [inbox, record] of outputs?.tells ?? []) task.send(inbox, record)
       for (const [topic, record] of outputs?.records ?? []) task.send(topic, record)
       call.applied?.()
-      if (call.isDeleted) call.extension?.deleted(id)
       if (!isRepeat) this.handled++
       this.finish(call, outcome, hasChanged ? undefined : loaded)
     }
