@@ -1,8 +1,9 @@
 // What one small request costs three brokers on disk: a write, a transaction, an entity call, and an idle second.
-// Counts hardly move with the machine's noise, so tune by them. CPU time is taken in other rounds, in turn with the
-// floor.
+// And what one record costs a processor. Counts hardly move with the machine's noise, so tune by them. CPU time is
+// taken in other rounds, in turn with the floor.
 //
-//   node bench/dist/small.bench.js [--only writes,idle,entities] [--rounds 5] [--beside CHECKOUT]
+//   node bench/dist/small.bench.js [--only writes,idle,entities,processors] [--rounds 5] [--beside CHECKOUT]
+//     [--loads by-key,by-new-key,map,lookup,join] [--records 1000000]
 //
 // `--beside` names another built checkout, whose loads then alternate with this one's.
 import { mkdtempSync, rmSync } from 'node:fs'
@@ -14,6 +15,7 @@ import { parseArgs } from 'node:util'
 import { AllocationMeter } from './allocation-meter.ts'
 import { bench, type Counts, type Figure } from './bench.ts'
 import { atExit, cpuSeconds, treeOf, wakeUps } from './processes.ts'
+import { LOADS, loadsIn } from './processor-loads.ts'
 import {
   entityLoads,
   floorLoad,
@@ -23,6 +25,7 @@ import {
   type SmallLoads,
   writeLoads,
 } from './small-loads.ts'
+import { measureProcessors } from './small-processors.ts'
 import { StartedCluster } from './started-cluster.ts'
 import { StoredBatches } from './stored-batches.ts'
 import { canCountSystemCalls, countSystemCalls } from './system-calls.ts'
@@ -34,21 +37,26 @@ const GROUPS = [
   { name: 'idle', open: idleLoads, roundMs: 4000 },
   { name: 'entities', open: entityLoads, roundMs: 2000 },
 ]
+const NAMES = [...GROUPS.map(({ name }) => name), 'processors']
 
 const { values } = parseArgs({
   options: {
     beside: { type: 'string' },
-    only: { type: 'string', default: GROUPS.map(({ name }) => name).join() },
+    loads: { type: 'string', default: LOADS.join() },
+    only: { type: 'string', default: NAMES.join() },
+    records: { type: 'string', default: '1000000' },
     rounds: { type: 'string', default: '5' },
   },
 })
-const groups = values.only.split(',').map((wanted) => {
-  const group = GROUPS.find(({ name }) => name === wanted)
-  if (group === undefined) throw new Error(`--only takes writes, idle and entities, not ${wanted}`)
-  return group
-})
+const wanted = values.only.split(',')
+const unknown = wanted.find((name) => !NAMES.includes(name))
+if (unknown !== undefined) throw new Error(`--only takes ${NAMES.join(', ')}, not ${unknown}`)
+const groups = GROUPS.filter(({ name }) => wanted.includes(name))
+const loads = loadsIn(values.loads)
+const beside = values.beside === undefined ? undefined : resolve(values.beside)
 const hasPerf = canCountSystemCalls()
-if (!hasPerf) stderr.write("skipped system calls: they need `perf`, and the kernel's tracepoints\n")
+if (!hasPerf && groups.length > 0)
+  stderr.write("skipped system calls: they need `perf`, and the kernel's tracepoints\n")
 const home = mkdtempSync(join(tmpdir(), 'actorlog-bench-'))
 atExit(() => rmSync(home, { recursive: true, force: true }))
 using allocations = await AllocationMeter.listen(join(home, 'allocations'))
@@ -146,14 +154,20 @@ async function measure(name: string, sides: readonly SmallLoads[], ms: number): 
   })
 }
 
-const sides = [await startSide(fileURLToPath(new URL('../..', import.meta.url)))]
+const own = await startSide(fileURLToPath(new URL('../..', import.meta.url)))
+const sides = [own]
 try {
-  if (values.beside !== undefined) sides.push(await startSide(resolve(values.beside)))
+  if (beside !== undefined && groups.length > 0) sides.push(await startSide(beside))
   for (const { name, open, roundMs } of groups) {
     const opened = await Promise.all(sides.map(open))
     await measure(name, opened, roundMs).finally(() =>
       Promise.all(opened.map((each) => each[Symbol.asyncDispose]())),
     )
+  }
+  if (wanted.includes('processors')) {
+    const [records, rounds] = [Number(values.records), Number(values.rounds)]
+    const servers = own.cluster.bootstrapServers
+    await measureProcessors({ servers, beside, allocations, loads, records, rounds })
   }
 } finally {
   await Promise.all(sides.map(({ cluster }) => cluster.stop()))

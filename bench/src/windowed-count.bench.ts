@@ -1,223 +1,139 @@
-// A count by key and minute, exactly once, of a backlog: a processor beside Kafka Streams, on the same broker, the same
-// topic and one thread each, with the state in memory. Each round is a new application, timed from when its group is
-// stable until the committed results account for every record, so that no wait for members counts. Kafka Streams sends
-// the counts that have changed with each commit; the processor sends each window when it closes. Every window's
-// count is checked. CPU time is that of the application's process, which for ours also reads the results.
+// Backlogs, exactly once: a processor beside Kafka Streams, on the same broker, the same topics and one thread each,
+// with the state in memory. The loads are a count by key and minute, the same by a new key, a map, a lookup in a table
+// and a join. Each side is one process, and repeats each load until its rate is level. `backlog.ts` says what is timed.
 //
-//   node bench/dist/windowed-count.bench.js [--records 2000000] [--rounds 3] [--warm-up 3] [--against HOST:PORT]
+//   node bench/dist/windowed-count.bench.js [--loads by-key,by-new-key,map,lookup,join] [--records 1000000]
+//     [--rounds 3] [--warm-up 600] [--threads 2] [--no-kafka-streams] [--against HOST:PORT]
+//
+// --warm-up is the most seconds for one load on one side. --threads adds our processor on so many worker threads.
 import { spawn } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
-import { setTimeout as pause } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
-import { Cluster, codec, topic } from 'actorlog'
-import { processor, System } from 'actorlog/actors'
 import { ApacheKafka, classPathOf } from './apache-kafka.ts'
+import { Backlog } from './backlog.ts'
 import { bench, type Figure } from './bench.ts'
 import { atExit, cpuSeconds } from './processes.ts'
+import { type Application, LOADS, type Load, loadsIn } from './processor-loads.ts'
+import { ProcessorProcess } from './processor-process.ts'
 import { StartedCluster } from './started-cluster.ts'
+import { warmUp } from './warm-up.ts'
 
-const PARTITIONS = 4
-const KEYS = 1000
-/** All within Kafka Streams' grace. */
-const SPAN_MS = 50 * 60_000
-const WINDOW_MS = 60_000
-const END_MS = 5 * 60_000
-const ROUND_MS_MAX = 600_000
-const PADDING = 'x'.repeat(90)
 const JAVA = fileURLToPath(new URL('../streams/WindowedCount.java', import.meta.url))
 const POM = fileURLToPath(
   new URL('../../test/compatibility/streams-connect/pom.xml', import.meta.url),
 )
+/** As in `load`: the seconds for which the rate of a side's first load, and of a later one, must be level. */
+const FIRST_LEVEL = 8
+const LATER_LEVEL = 2
 
-/** Starts a count, and resolves with how to end it. */
-type Start = (name: string, output: string, hasNewKey: boolean) => Promise<() => Promise<unknown>>
-
-/** One of the two that count. */
 interface Side {
-  readonly start: Start
-  /** So far. */
-  cpuSeconds(): number
+  readonly name: string
+  readonly application: Application
+  readonly threads: number
 }
 
 const { values } = parseArgs({
   options: {
     against: { type: 'string' },
     gate: { type: 'boolean' },
-    records: { type: 'string', default: '2000000' },
+    loads: { type: 'string', default: LOADS.join() },
+    'no-kafka-streams': { type: 'boolean' },
+    records: { type: 'string', default: '1000000' },
     rounds: { type: 'string', default: '3' },
-    'warm-up': { type: 'string', default: '3' },
+    threads: { type: 'string', default: '1' },
+    'warm-up': { type: 'string', default: '600' },
   },
 })
-const records = Number(values.records)
-const prefix = `count-bench-${Date.now()}`
-const text = { key: codec.string, value: codec.string }
-const input = topic(`${prefix}-input`, { ...text, partitions: PARTITIONS })
-
+const loads = loadsIn(values.loads)
+const threads = Number(values.threads)
 const home = mkdtempSync(join(tmpdir(), 'actorlog-bench-'))
 atExit(() => rmSync(home, { recursive: true, force: true, maxRetries: 10 }))
-const flags = ['--brokers', '1', '--dir', join(home, 'data')]
-const started = values.against === undefined ? await StartedCluster.start(home, flags) : undefined
-const servers = values.against ?? started?.bootstrapServers ?? ''
-const cluster = await Cluster.connect(servers)
 
-/** The count of each window, by the key of its result. Old keys begin with k, and new ones with n. */
-const expected = new Map<string, number>()
-
-async function writeInput(): Promise<void> {
-  const first = Date.now() - SPAN_MS - END_MS
-  function* all() {
-    for (let at = 0; at < records; at++) {
-      const timestamp = first + Math.floor((at * SPAN_MS) / records)
-      const [key, newKey] = [`k${at % KEYS}`, `n${(at * 7) % KEYS}`]
-      for (const each of [key, newKey]) {
-        const window = `${each}@${timestamp - (timestamp % WINDOW_MS)}`
-        expected.set(window, (expected.get(window) ?? 0) + 1)
-      }
-      yield { key, value: `${newKey} ${PADDING}`, timestamp }
-    }
-    // They close the last windows, and are not counted.
-    for (let partition = 0; partition < PARTITIONS; partition++)
-      yield { key: 'end', value: 'end ', partition, timestamp: first + SPAN_MS + END_MS }
-  }
-  await cluster.admin.createTopics([input])
-  await using producer = cluster.producer()
-  await producer.sendAll(input, all())
-}
-
-const startOurs: Start = async (name, output, hasNewKey) => {
-  const system = await System.start({ workers: 0, cluster })
-  const count = processor(name, {
-    input,
-    ...(hasNewKey && {
-      keyBy: ({ value }: { value: string }) => value.slice(0, value.indexOf(' ')),
-    }),
-    window: { size: WINDOW_MS },
-    state: () => ({ n: 0 }),
-    process: (state) => state.n++,
-    closed({ n }, { key, start }) {
-      this.send(output, { key: `${key}@${start}`, value: `${n}` })
-    },
-  })
-  await system.run(count)
-  return () => system.close()
-}
-
-function ownCpuSeconds(): number {
-  const { user, system } = process.cpuUsage()
-  return (user + system) / 1e6
-}
-
-/** One JVM for all rounds, so that it is warm. It ends with this process. */
-async function kafkaStreams(): Promise<Side & { end(): void }> {
+/** One JVM for all runs. It ends with this process. */
+async function kafkaStreams(servers: string): Promise<Application & Disposable> {
   const options = ['-Xmx1G', '-Dorg.slf4j.simpleLogger.defaultLogLevel=error']
-  const words = [...options, '-cp', await classPathOf(POM, home), JAVA, servers, home, '1']
+  const words = [...options, '-cp', await classPathOf(POM, home), JAVA, servers, home]
   const java = spawn('java', words, { stdio: ['pipe', 'pipe', 'inherit'] })
   const answers = createInterface({ input: java.stdout })[Symbol.asyncIterator]()
   const tell = async (line: string): Promise<void> => {
     java.stdin.write(`${line}\n`)
     if ((await answers.next()).done === true) throw new Error('Kafka Streams has ended')
   }
-  const start: Start = async (name, output, hasNewKey) => {
-    await tell(`${name} ${input.name} ${output} ${hasNewKey}`)
-    return () => tell('')
-  }
-  return { start, cpuSeconds: () => cpuSeconds(Number(java.pid)), end: () => java.kill() }
-}
-
-/** Resolves with the time at which the group has its partitions. */
-async function assignedAt(group: string): Promise<number> {
-  for (;;) {
-    const groups = await cluster.admin.listGroups()
-    if (groups.some((it) => it.group === group && it.state === 'Stable')) return performance.now()
-    await pause(5)
+  return {
+    pid: java.pid ?? Number.NaN,
+    start: (job) => tell([job.load, job.name, job.inputs, job.output, job.threads].join(' ')),
+    stop: () => tell(''),
+    [Symbol.dispose]: () => void java.kill(),
   }
 }
 
-let round = 0
-
-async function timeCount(
-  side: Side,
-  hasNewKey: boolean,
-): Promise<{ seconds: number; cpu: number }> {
-  const name = `${prefix}-${round++}`
-  const output = topic(`${name}-output`, { ...text, partitions: 1 })
-  await cluster.admin.createTopics([output])
-  const cpuBefore = side.cpuSeconds()
-  const [stop, begun] = await Promise.all([
-    side.start(name, output.name, hasNewKey),
-    assignedAt(name),
-  ])
-  const signal = AbortSignal.timeout(ROUND_MS_MAX)
-  const options = { topics: output, from: 'earliest', isolation: 'read_committed', signal } as const
-  const counts = new Map<string, number>()
-  let counted = 0
-  const consumer = cluster.consumer(options)
-  for await (const batch of consumer.batches()) {
-    for (const { key, value } of batch.records) {
-      if (key.startsWith('end@')) continue
-      counted += Number(value) - (counts.get(key) ?? 0)
-      counts.set(key, Number(value))
-    }
-    if (counted >= records) break
+/** Warms the side up. `brokerPid` is undefined for a cluster that was not started here. */
+async function figuresOf(
+  backlog: Backlog,
+  { name, application, threads }: Side,
+  load: Load,
+  brokerPid: number | undefined,
+): Promise<Record<string, Figure>> {
+  const brokerCpu = (): number => (brokerPid === undefined ? Number.NaN : cpuSeconds(brokerPid))
+  const micros = { own: Number.NaN, broker: Number.NaN }
+  const run = async (): Promise<{ rate: number; seconds: number }> => {
+    const before = brokerCpu()
+    const taken = await backlog.run(application, load, { threads })
+    micros.own = (1e6 * taken.cpuSeconds) / backlog.records
+    micros.broker = (1e6 * (brokerCpu() - before)) / backlog.records
+    return { rate: backlog.records / taken.seconds, seconds: taken.seconds }
   }
-  const seconds = (performance.now() - begun) / 1000
-  const cpu = side.cpuSeconds() - cpuBefore
-  await Promise.all([stop(), consumer.close()])
-  if (counted !== records) throw new Error(`${name} has counted ${counted} of ${records} records`)
-  for (const [window, n] of counts) {
-    if (!window.startsWith(hasNewKey ? 'n' : 'k') || n !== expected.get(window))
-      throw new Error(`${name} has counted ${n} for ${window}, not ${expected.get(window)}`)
+  const label = `${name} ${load}`
+  const level = load === loads[0] ? FIRST_LEVEL : LATER_LEVEL
+  const { isLevel } = await warmUp(label, run, { level, most: Number(values['warm-up']) })
+  return {
+    [label]: { unit: 'records/s', isLevel, round: async () => (await run()).rate },
+    [`${label}, CPU`]: { unit: 'µs a record', isLevel, round: () => micros.own },
+    [`${label}, broker's CPU`]: { unit: 'µs a record', round: () => micros.broker },
   }
-  const own = (await cluster.admin.listTopics()).filter((it) => it.name.startsWith(`${name}-`))
-  await cluster.admin.deleteTopics(own.map((it) => it.name))
-  return { seconds, cpu }
 }
 
-const missing = ApacheKafka.missing()
-if (missing !== undefined) process.stderr.write(`skipped Kafka Streams: ${missing}\n`)
-const theirs = missing === undefined ? await kafkaStreams() : undefined
-try {
-  await writeInput()
+async function compare(servers: string, brokerPid: number | undefined): Promise<void> {
+  const missing = values['no-kafka-streams'] ? 'as asked' : ApacheKafka.missing()
+  if (missing !== undefined) process.stderr.write(`skipped Kafka Streams: ${missing}\n`)
+  using theirs = missing === undefined ? await kafkaStreams(servers) : undefined
+  using ours = await ProcessorProcess.start(servers)
+  await using backlog = await Backlog.write(servers, Number(values.records), loads)
+  const sides: Side[] = [{ name: 'ours', application: ours, threads: 1 }]
+  if (theirs !== undefined) sides.push({ name: 'theirs', application: theirs, threads: 1 })
+  if (threads > 1) sides.push({ name: `${threads} threads`, application: ours, threads })
   const figures: Record<string, Figure> = {}
-  const kinds = { 'by key': false, 'by a new key': true }
-  const sides = { ours: { start: startOurs, cpuSeconds: ownCpuSeconds }, theirs }
   const ratios: Record<string, readonly [string, string]> = {}
-  for (const [kind, hasNewKey] of Object.entries(kinds)) {
-    for (const [name, side] of Object.entries(sides)) {
-      if (side === undefined) continue
-      let cpu = Number.NaN
-      const round = async (): Promise<number> => {
-        const taken = await timeCount(side, hasNewKey)
-        cpu = taken.cpu
-        return records / taken.seconds
-      }
-      figures[`${name} ${kind}`] = { unit: 'records/s', round }
-      figures[`${name} ${kind}, CPU`] = { unit: 'µs a record', round: () => (cpu / records) * 1e6 }
-    }
-    for (const it of [kind, `${kind}, CPU`]) ratios[it] = [`ours ${it}`, `theirs ${it}`]
+  for (const load of loads) {
+    for (const side of sides) Object.assign(figures, await figuresOf(backlog, side, load, brokerPid))
+    for (const it of [load, `${load}, CPU`]) ratios[it] = [`ours ${it}`, `theirs ${it}`]
+    ratios[`${load}, ${threads} threads to one`] = [`${threads} threads ${load}`, `ours ${load}`]
   }
   await bench({
     name: 'windowed-count',
     figures,
     ratios,
-    warmUpRounds: Number(values['warm-up']),
+    warmUpRounds: 0,
     rounds: Number(values.rounds),
     gates: (results) =>
-      Object.keys(kinds).flatMap((kind) => {
-        const [ours, other] = [results[`ours ${kind}`], results[`theirs ${kind}`]]
-        if (ours === undefined || other === undefined) return []
-        const name = `a windowed count ${kind}, against Kafka Streams`
-        return [{ name, value: ours.median / other.median, atLeast: 1 }]
+      loads.flatMap((load) => {
+        const [own, other] = [results[`ours ${load}`], results[`theirs ${load}`]]
+        if (own === undefined || other === undefined) return []
+        const name = `${load}, against Kafka Streams`
+        return [{ name, value: own.median / other.median, atLeast: 1 }]
       }),
-    details: { records },
+    details: { records: backlog.records },
   })
-  await cluster.admin.deleteTopics([input.name])
+}
+
+const flags = ['--brokers', '1', '--dir', join(home, 'data')]
+const started = values.against === undefined ? await StartedCluster.start(home, flags) : undefined
+try {
+  await compare(values.against ?? started?.bootstrapServers ?? '', started?.pid)
 } finally {
-  theirs?.end()
-  await cluster.close()
   await started?.stop()
 }

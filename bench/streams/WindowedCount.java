@@ -1,29 +1,50 @@
-// java WindowedCount.java BOOTSTRAP FOLDER THREADS: the other side of windowed-count.bench.ts. A line
-// `name input output hasNewKey` on its standard input starts an application, an empty one ends it; it answers `done`.
+// java WindowedCount.java BOOTSTRAP FOLDER: the other side of windowed-count.bench.ts. A line
+// `load name inputs output threads` on its standard input starts an application, an empty one ends it; it answers `done`.
 import java.io.*;
 import java.time.Duration;
 import java.util.*;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.streams.*;
 import org.apache.kafka.streams.kstream.*;
-import org.apache.kafka.streams.state.Stores;
+import org.apache.kafka.streams.state.*;
 
+// All stores are in memory, as a processor's state is. That is faster than RocksDB.
 public class WindowedCount {
   static final Duration SIZE = Duration.ofMinutes(1);
   /** With a new key, less would drop a backlog's records as late. */
   static final Duration GRACE = Duration.ofHours(1);
+  static final Duration WITHIN = Duration.ofSeconds(10);
 
-  static Topology topology(String input, String output, boolean hasNewKey) {
-    var builder = new StreamsBuilder();
-    KStream<String, String> records = builder.stream(input);
-    // In memory, as the processor's state is. It is faster than RocksDB.
+  static KStream<String, String> count(KGroupedStream<String, String> grouped) {
     var store = Stores.inMemoryWindowStore("counts", SIZE.plus(GRACE), SIZE, false);
-    (hasNewKey ? records.groupBy((key, value) -> value.substring(0, value.indexOf(' '))) : records.groupByKey())
+    return grouped
         .windowedBy(TimeWindows.ofSizeAndGrace(SIZE, GRACE))
         .count(Materialized.as(store))
         .toStream()
-        .map((window, count) -> KeyValue.pair(window.key() + "@" + window.window().start(), count.toString()))
-        .to(output);
+        .map((window, count) -> KeyValue.pair(window.key() + "@" + window.window().start(), count.toString()));
+  }
+
+  static WindowBytesStoreSupplier joinStore(String name) {
+    return Stores.inMemoryWindowStore(name, WITHIN.multipliedBy(2), WITHIN.multipliedBy(2), true);
+  }
+
+  static Topology topology(String load, String inputs, String output) {
+    var builder = new StreamsBuilder();
+    KStream<String, String> records = builder.stream(inputs + (load.equals("join") ? "-left" : "-input"));
+    KStream<String, String> results = switch (load) {
+      case "by-key" -> count(records.groupByKey());
+      case "by-new-key" -> count(records.groupBy((key, value) -> value.substring(0, value.indexOf(' '))));
+      case "map" -> records.mapValues(value -> value.toUpperCase(Locale.ROOT));
+      case "lookup" -> {
+        GlobalKTable<String, String> names =
+            builder.globalTable(inputs + "-table", Materialized.as(Stores.inMemoryKeyValueStore("names")));
+        yield records.join(names, (key, value) -> key, (value, name) -> value + " " + name);
+      }
+      case "join" -> records.join(builder.<String, String>stream(inputs + "-right"), (left, right) -> left + " " + right,
+          JoinWindows.ofTimeDifferenceWithNoGrace(WITHIN), StreamJoined.with(joinStore("left"), joinStore("right")));
+      default -> throw new IllegalArgumentException(load);
+    };
+    results.to(output);
     return builder.build();
   }
 
@@ -36,10 +57,10 @@ public class WindowedCount {
       if (line.isEmpty()) continue;
       var words = line.split(" ");
       var settings = new Properties();
-      settings.putAll(Map.of("bootstrap.servers", args[0], "application.id", words[0], "state.dir", args[1],
-          "processing.guarantee", "exactly_once_v2", "num.stream.threads", args[2],
+      settings.putAll(Map.of("bootstrap.servers", args[0], "application.id", words[1], "state.dir", args[1],
+          "processing.guarantee", "exactly_once_v2", "num.stream.threads", words[4],
           "default.key.serde", Serdes.StringSerde.class, "default.value.serde", Serdes.StringSerde.class));
-      streams = new KafkaStreams(topology(words[1], words[2], Boolean.parseBoolean(words[3])), settings);
+      streams = new KafkaStreams(topology(words[0], words[2], words[3]), settings);
       streams.start();
     }
   }

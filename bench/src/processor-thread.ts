@@ -1,0 +1,65 @@
+// The processor of one job. A worker thread must find it among the exports, so the job is in this module's URL.
+import type { System } from 'actorlog/actors'
+import { JOIN_MS, type Job, WINDOW_MS } from './processor-loads.ts'
+
+const query = new URL(import.meta.url).searchParams
+const { load, name, inputs, output }: Job = JSON.parse(query.get('job') ?? '')
+const library = query.get('library')
+const { codec, topic }: typeof import('actorlog') = await import(`${library}/index.js`)
+const { processor }: typeof import('actorlog/actors') = await import(
+  `${library}/library/actors/index.js`
+)
+
+const text = (name: string) => topic(name, { key: codec.string, value: codec.string })
+const [input, results] = [text(`${inputs}-input`), text(output)]
+// Compaction would remove records of the changelog before they are counted.
+const topics = { changelog: { 'min.compaction.lag.ms': 3_600_000 } }
+const common = { module: import.meta.url, topics }
+
+const count = (hasNewKey: boolean) =>
+  processor(name, {
+    ...common,
+    input,
+    ...(hasNewKey && {
+      keyBy: ({ value }: { value: string }) => value.slice(0, value.indexOf(' ')),
+    }),
+    window: { size: WINDOW_MS },
+    state: () => ({ n: 0 }),
+    process: (state) => state.n++,
+    closed({ n }, { key, start }) {
+      this.send(results, { key: `${key}@${start}`, value: `${n}` })
+    },
+  })
+
+const definitions = {
+  'by-key': () => count(false),
+  'by-new-key': () => count(true),
+  map: () =>
+    processor(name, {
+      ...common,
+      input,
+      process(_, { key, value }) {
+        this.send(results, { key, value: value.toUpperCase() })
+      },
+    }),
+  lookup: () =>
+    processor(name, {
+      ...common,
+      input,
+      tables: { names: text(`${inputs}-table`) },
+      process(_, { key, value }) {
+        this.send(results, { key, value: `${value} ${this.tables.names.get(key)}` })
+      },
+    }),
+  join: () =>
+    processor(name, {
+      ...common,
+      input: [text(`${inputs}-left`), text(`${inputs}-right`)],
+      window: { within: JOIN_MS },
+      join({ key, value }, right) {
+        this.send(results, { key, value: `${value} ${right.value}` })
+      },
+    }),
+}
+
+export const definition: Parameters<System['run']>[0] = definitions[load]()
