@@ -53,22 +53,26 @@ interface Codecs {
 const toText = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
 const toBytes = new TextEncoder()
 
-/** On the `encode` function of a built-in codec: its variant for `encodeBorrowed`. */
-const borrowing = Symbol('borrowing')
+/** On the `encode` function of a built-in codec: its variant for `encodeToText`. */
+const textual = Symbol('textual')
+type Written = string | Uint8Array | null
 type Encode<In> = ((value: In) => Uint8Array | null) & {
-  readonly [borrowing]?: (value: In) => Uint8Array | null
+  readonly [textual]?: (value: In) => Written
 }
 
-function encoding<In>(written: (value: In) => string | Uint8Array | null): Encode<In> {
+function encoding<In>(written: (value: In) => Written): Encode<In> {
   const encode = (value: In): Uint8Array | null => {
     const result = written(value)
     return typeof result === 'string' ? toBytes.encode(result) : result
   }
-  const borrowed = (value: In): Uint8Array | null => {
-    const result = written(value)
-    return typeof result === 'string' ? Buffer.from(result) : result
-  }
-  return Object.assign(encode, { [borrowing]: borrowed })
+  return Object.assign(encode, { [textual]: written })
+}
+
+/** As `of.encode`, but a built-in codec gives the text whose UTF-8 the bytes would be. */
+export function encodeToText<In>(of: Codec<In, unknown>, value: In): Written {
+  const encode: Encode<In> = of.encode
+  const written = encode[textual]
+  return written === undefined ? of.encode(value) : written(value)
 }
 
 /**
@@ -77,9 +81,10 @@ function encoding<In>(written: (value: In) => string | Uint8Array | null): Encod
  */
 export function encodeBorrowed<In>(of: Codec<In, unknown>, value: In): Uint8Array | null {
   const encode: Encode<In> = of.encode
-  const borrowed = encode[borrowing]
-  if (borrowed === undefined) return of.encode(value)
-  return borrowed(value)
+  const written = encode[textual]
+  if (written === undefined) return of.encode(value)
+  const result = written(value)
+  return typeof result === 'string' ? Buffer.from(result) : result
 }
 
 /** What a codec decodes of a record's key or value. */
@@ -133,7 +138,7 @@ export const codec: Codecs = {
   nullable: <In, Out>(inner: Codec<In, Out>): Codec<In | null, Out | null> => ({
     name: `nullable ${inner.name}`,
     encode: Object.assign((value: In | null) => (value === null ? null : inner.encode(value)), {
-      [borrowing]: (value: In | null) => (value === null ? null : encodeBorrowed(inner, value)),
+      [textual]: (value: In | null) => (value === null ? null : encodeToText(inner, value)),
     }),
     decode: (bytes) => (bytes === null ? null : inner.decode(bytes)),
     ...(inner.prepareEncode && {

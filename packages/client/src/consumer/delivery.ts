@@ -13,6 +13,7 @@ import type { ConsumedBatch, ConsumedRecord } from './consumer.ts'
 import type { FetchedChunk } from './fetched-chunk.ts'
 import type { PartitionFlow } from './partition-flow.ts'
 import { noteProducerBatches } from './producer-batches.ts'
+import { hasRecordReader, noteRecordReader, RecordReader, transferred } from './record-reader.ts'
 
 type AnyRecord = ConsumedRecord<unknown, unknown>
 type AnyBatch = ConsumedBatch<unknown, unknown>
@@ -180,8 +181,12 @@ export class Delivery {
     for (;;) {
       const queued = this.#head()
       if (queued === undefined) return undefined
-      const { topic, partition, end } = queued.chunk
-      const records = this.#readAll(queued)
+      const { chunk, typed } = queued
+      const { topic, partition, end } = chunk
+      const reader = hasRecordReader(typed)
+        ? new RecordReader(chunk, (at) => recordAt(typed, at))
+        : undefined
+      const records = this.#readUpTo(queued, reader ? 1 : Number.POSITIVE_INFINITY)
       const first = records[0]
       if (first === undefined) {
         if (queued.lookup !== undefined) return undefined
@@ -189,10 +194,12 @@ export class Delivery {
         continue
       }
       const isWhole = queued.round === queued.flow.round && queued.lookup === undefined
-      const to = isWhole ? queued.chunk.nextOffset : Number(records.at(-1)?.offset) + 1
+      const to =
+        reader?.endOffset ?? (isWhole ? chunk.nextOffset : Number(records.at(-1)?.offset) + 1)
       this.#hand(queued, Number(first.offset), to, now)
       const batch = { topic, partition, records, lag: BigInt(Math.max(0, end - to)) }
-      noteProducerBatches(queued.typed, batch, queued.chunk.bytes)
+      noteProducerBatches(typed, batch, chunk.bytes)
+      if (reader !== undefined) noteRecordReader(batch, reader)
       if (queued.lookup === undefined) this.#drop(queued)
       return batch
     }
@@ -254,12 +261,12 @@ export class Delivery {
     this.#released(queued.chunk)
   }
 
-  /** All records of the chunk, or those before an unreadable one; the next call throws for that one. */
-  #readAll(queued: Queued): AnyRecord[] {
+  /** So many records of the chunk, or those before an unreadable one; the next call throws for that one. */
+  #readUpTo(queued: Queued, count: number): AnyRecord[] {
     const records: AnyRecord[] = []
     try {
       for (let next = this.#read(queued); next !== undefined; next = this.#read(queued)) {
-        records.push(next)
+        if (records.push(next) === count) break
       }
     } catch (error) {
       if (records.length === 0) throw error
@@ -320,12 +327,8 @@ function readAhead(queued: Queued): Ahead {
 
 /** The record at `offset` has lost its bytes, so it is fetched again for the next loop. */
 function detached(flow: PartitionFlow, offset: number): ActorlogError {
-  const { topic, partition } = flow
   flow.rewind(offset)
-  const message = `${topic}-${partition} near offset ${offset}: the record's memory was transferred`
-  const hint = 'records share an ArrayBuffer: transfer a copy, such as value.slice()'
-  const errno = errorCodes.CORRUPT_MESSAGE
-  return new ActorlogError('CORRUPT_MESSAGE', message, { errno, topic, partition, hint })
+  return transferred(flow, offset)
 }
 
 /** Whether the codec is `codec.bytes` or `codec.raw`, as far as reading goes. */

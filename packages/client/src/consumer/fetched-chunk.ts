@@ -50,6 +50,7 @@ export class FetchedChunk {
   #at = 0
   #batchEnd = 0
   #isInBatch = false
+  #checksCrc = true
   /** The memory of the cursor's bytes, unless they are a subclass, whose views are of that subclass too. */
   #memory: ArrayBufferLike | undefined
   #memoryStart = 0
@@ -133,6 +134,17 @@ export class FetchedChunk {
     }
   }
 
+  /**
+   * Reads from an offset again, with the records of aborted transactions. The application may have changed a value in
+   * place since, so the checksums are not compared.
+   */
+  again(from: number): FetchedChunk {
+    const { topic, partition, bytes, end } = this
+    const chunk = new FetchedChunk({ topic, partition, bytes, from, end, aborted: null })
+    chunk.#checksCrc = false
+    return chunk
+  }
+
   /** Moves to the next record to deliver. Throws CORRUPT_MESSAGE. */
   next(): boolean {
     for (;;) {
@@ -205,7 +217,7 @@ export class FetchedChunk {
 
   #open(at: number): void {
     const bytes = this.#bytes
-    if (!RecordBatch.crcMatches(bytes, at)) this.#corrupt('checksum mismatch')
+    if (this.#checksCrc && !RecordBatch.crcMatches(bytes, at)) this.#corrupt('checksum mismatch')
     if (!this.#cursor.open(bytes, at)) this.#undecodable()
     const records = this.#cursor.bytes
     this.#memory = records.constructor === Uint8Array ? records.buffer : undefined

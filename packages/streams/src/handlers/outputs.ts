@@ -3,6 +3,7 @@ import {
   type AnyTopic,
   checkedRecord,
   copyForEncoding,
+  encodeToText,
   type ProducerRecord,
   type RawRecord as RawOutput,
   withoutPrefixHeaders,
@@ -13,6 +14,8 @@ import { checkNotRefused, hasRefusals } from '../engine/commit/refusals.ts'
 import type { Task } from '../engine/program/program.ts'
 import { inboxRecordOf, type Told } from '../messages/tells.ts'
 import type { Destinations } from './destinations.ts'
+
+type Output = { -readonly [Field in keyof RawOutput]: RawOutput[Field] }
 
 /** Everything is encoded at once: a value may be a state that changes before the commit. */
 export class Outputs {
@@ -53,33 +56,11 @@ export class Outputs {
       throw invalid('send() takes a topic and a record: this.send(topic, { key, value }).')
     if (record instanceof Promise || record.headers instanceof Promise)
       throw invalid('send() was given a promise as its record or headers. Await it first.')
-    const encoded = (
-      part: 'key' | 'value',
-      value: unknown = record[part] ?? null,
-    ): string | Uint8Array | null => {
-      const codec = typeof topic === 'string' ? undefined : topic[part]
-      if (codec?.prepareEncode?.(this.#task.signal) !== undefined) {
-        const copy = copyForEncoding(value)
-        this.#deferred.push(async () => {
-          await codec.prepareEncode?.(this.#task.signal)
-          output[part] = encoded(part, copy)
-        })
-        return null
-      }
-      const bytes = typeof topic === 'string' ? value : topic[part].encode(value)
-      if (bytes === null || typeof bytes === 'string') return bytes
-      if (ArrayBuffer.isView(bytes))
-        return new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.byteLength).slice()
-      throw invalid(
-        `A ${part} for '${name}' must be text or bytes. For other values, pass a topic with a codec.`,
-      )
-    }
     const timestamp = record.timestamp ?? defaultTimestamp
     // Field by field, since a copy with further fields is several times slower.
-    const output: { -readonly [Field in keyof RawOutput]: RawOutput[Field] } = {
-      key: encoded('key'),
-      value: encoded('value'),
-    }
+    const output: Output = { key: null, value: null }
+    this.#encode(output, topic, 'key', record.key ?? null)
+    this.#encode(output, topic, 'value', record.value ?? null)
     for (const field in record)
       if (field !== 'key' && field !== 'value')
         Reflect.set(output, field, Reflect.get(record, field))
@@ -109,6 +90,28 @@ export class Outputs {
     return this.#tells.splice(0).map((told) => {
       const { kind, id } = told.target
       return inboxRecordOf(told, this.#destinations.partitionOf(kind.name, id))
+    })
+  }
+
+  #encode(output: Output, topic: AnyTopic | string, part: 'key' | 'value', value: unknown): void {
+    const codec = typeof topic === 'string' ? undefined : topic[part]
+    if (codec?.prepareEncode?.(this.#task.signal) !== undefined)
+      return this.#defer(output, topic, part, copyForEncoding(value))
+    const bytes = typeof topic === 'string' ? value : encodeToText(topic[part], value)
+    if (bytes === null || typeof bytes === 'string') output[part] = bytes
+    else if (ArrayBuffer.isView(bytes))
+      output[part] = new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.byteLength).slice()
+    else {
+      throw invalid(
+        `A ${part} for '${typeof topic === 'string' ? topic : topic.name}' must be text or bytes. For other values, pass a topic with a codec.`,
+      )
+    }
+  }
+
+  #defer(output: Output, topic: AnyTopic | string, part: 'key' | 'value', copy: unknown): void {
+    this.#deferred.push(async () => {
+      if (typeof topic !== 'string') await topic[part].prepareEncode?.(this.#task.signal)
+      this.#encode(output, topic, part, copy)
     })
   }
 

@@ -1,18 +1,22 @@
 // One partition of an input: its fetched records, and the position that the next commit stores.
+import { assert } from '@actorlog/assert'
 import {
   ActorlogError,
   type Consumer,
   type ProducerBatch,
   producerBatchesOf,
+  type RecordReader,
   readUpTo,
+  recordReaderOf,
   withProducerBatches,
+  withRecordReader,
 } from '@actorlog/client'
 import { invalid } from '@actorlog/runtime/actors'
 import { groupOffsetsOf } from '../../cluster/group-offsets.ts'
 import { plainTopic, type RawRecord } from '../../cluster/plain-bytes.ts'
 import { warn } from '../../cluster/thread-client.ts'
 import { describeTopic, type TopicIdentity } from '../../cluster/topics.ts'
-import type { Input, Program, Task } from '../program/program.ts'
+import type { FetchedPlace, Input, Program, Task } from '../program/program.ts'
 import type { InputProgress, StoredInput } from '../store/read-changelog.ts'
 import { InputEnd } from './input-end.ts'
 import { inputPosition, isProcessed, partitionsChanged } from './input-position.ts'
@@ -38,14 +42,17 @@ export class TaskInput implements Input {
   readonly #batches: AsyncIterator<{ readonly records: readonly RawRecord[] }>
   readonly #stored: StoredInput
   #leaderEpoch: number | undefined
-  #records: readonly RawRecord[] = []
-  #next = 0
+  #next: RawRecord | undefined
+  /** Of the fetch that has the next record. */
+  #reader: RecordReader | undefined
+  /** Set if that fetch begins before the position, with what was taken until then. */
+  #taken: Parameters<typeof isProcessed>[1] | undefined
   /** Those of the records, the last first. */
   #producerBatches: ProducerBatch[] = []
   /** The consumer's position behind the fetched records; undefined until it is known. */
   #position: bigint | undefined
-  /** The offset after the last record that was fetched. */
-  #fetchedTo: bigint | undefined
+  /** The offset after the last batch that was fetched. */
+  #fetchedTo: number | undefined
   #isFetching = false
   #batchCount = 0
   /** The wait for the consumer to move on without a batch. */
@@ -115,7 +122,7 @@ export class TaskInput implements Input {
     this.#end = new InputEnd(host, this)
     this.#leaderEpoch = stored.leaderEpoch
     const isLossless = host.program.lossless?.includes(topic.name) === true
-    const plain = plainTopic(topic.name)
+    const plain = withRecordReader(plainTopic(topic.name))
     this.#consumer = host.client.consumer({
       topics: host.program.trimmed?.includes(topic.name) ? withProducerBatches(plain) : plain,
       partitions: [host.partition],
@@ -148,17 +155,32 @@ export class TaskInput implements Input {
     return undefined
   }
 
+  get place(): FetchedPlace {
+    const fetch = this.#reader
+    assert(fetch !== undefined, 'only a record that is fetched has a place')
+    return { fetch, offset: fetch.offset }
+  }
+
   peek(): RawRecord | undefined {
-    return this.#records[this.#next]
+    return this.#next
   }
 
   take(): RawRecord | undefined {
-    const record = this.#records[this.#next]
+    const record = this.#next
     if (record === undefined) return undefined
     this.#leaderEpoch = record.leaderEpoch
-    this.offset = record.offset + 1n
     this.aheadOfGroup++
-    if (++this.#next < this.#records.length) return record
+    try {
+      this.#next = this.#unprocessed(this.#reader?.next())
+    } catch (error) {
+      this.#next = undefined
+      this.offset = this.#position = record.offset + 1n
+      // Not at once, so that the steps so far are committed.
+      this.#host.client.doors.timer(0, () => this.#host.fail(error))
+      return record
+    }
+    this.offset = record.offset + 1n
+    if (this.#next !== undefined) return record
     // Includes the transaction markers behind the last record, so that the group's lag can reach 0.
     this.offset = this.#position ?? this.offset
     void this.#fetch()
@@ -213,26 +235,33 @@ export class TaskInput implements Input {
     this.#position = this.#consumer.position({ topic: this.topic.name, partition })
   }
 
+  /** This record, or the first after it that was not processed before. */
+  #unprocessed(first: RawRecord | undefined): RawRecord | undefined {
+    let record = first
+    while (record && this.#taken && isProcessed(record, this.#taken)) record = this.#reader?.next()
+    return record
+  }
+
   async #fetch(): Promise<void> {
-    this.#records = []
-    this.#next = 0
+    this.#reader = undefined
     try {
-      while (this.#records.length === 0) {
+      while (this.#next === undefined) {
         this.#isFetching = true
         const { done, value } = await this.#batches.next()
         this.#isFetching = false
         this.#batchCount++
         if (done === true) throw new ActorlogError('CLOSED', 'the client is closed')
-        const { records } = value
-        const first = records[0]?.offset ?? 0n
+        const [record] = value.records
+        const first = record?.offset ?? 0n
         // A fixed number of partitions needs no watching, and a new topic shows by its offsets.
         const follows = this.#fetchedTo !== undefined && first >= this.#fetchedTo
         if (this.#host.partitions === undefined || !follows) await this.#checkTopic()
-        this.#fetchedTo = (records.at(-1)?.offset ?? first) + 1n
-        this.#notePosition()
-        const taken = { offset: this.offset, input: this.#storedNow() }
+        this.#reader = recordReaderOf(value)
+        this.#fetchedTo = this.#reader.endOffset
         const repeats = first < (this.offset ?? 0n)
-        this.#records = repeats ? records.filter((record) => !isProcessed(record, taken)) : records
+        this.#taken = repeats ? { offset: this.offset, input: this.#storedNow() } : undefined
+        this.#next = this.#unprocessed(record)
+        this.#notePosition()
         this.#producerBatches = producerBatchesOf(value).toReversed()
         this.#host.wake()
       }

@@ -117,6 +117,8 @@ export interface Input {
   /** The next record, if it has been fetched. An input that is not taken from is not fetched further. */
   peek(): RawRecord | undefined
   take(): RawRecord | undefined
+  /** Where the next record can be read again, for a logic that may need it later but keeps no object for it. */
+  readonly place: FetchedPlace
   /**
    * The batch of the next record, if an idempotent producer has written it to a trimmed input outside a
    * transaction.
@@ -131,6 +133,13 @@ export interface Input {
    * woken when that may have changed. It can need records that were stored later, and the end of open transactions.
    */
   hasReachedTime(timestamp: number): boolean
+}
+
+/** A record in the bytes of its fetch. */
+export interface FetchedPlace {
+  /** Takes ascending offsets. */
+  readonly fetch: { recordsAt(offsets: readonly number[]): RawRecord[] }
+  readonly offset: number
 }
 
 /** A record of the changelog. Keys and values are byte strings (`byte-strings.ts`): a character per byte. */

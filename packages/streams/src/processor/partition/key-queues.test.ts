@@ -1,6 +1,7 @@
 // Whatever fails for a while, and wherever the task is restarted, each key gets the results of a run without failures.
 import { codec, RecordHeaders } from '@actorlog/client'
 import t from 'tap'
+import type { RawRecord } from '../../cluster/plain-bytes.ts'
 import { PartitionStore } from '../../engine/store/partition-store.ts'
 import { processor } from '../definition.ts'
 import { Attempts } from '../functions/attempts.ts'
@@ -91,6 +92,8 @@ async function run(window: object, seed: number, faults: number) {
   }
   let queues = start(Number.NEGATIVE_INFINITY)
   let watermark = 0
+  const fetched: RawRecord[] = []
+  const fetch = { recordsAt: (at: readonly number[]) => at.flatMap((it) => fetched[it] ?? []) }
   for (let at = 0; at < RECORDS; at++) {
     const [key, time] = [`k${below(3)}`, 2 * at - below(4) * below(8)]
     watermark = Math.max(watermark, time)
@@ -109,7 +112,10 @@ async function run(window: object, seed: number, faults: number) {
     }
     const raw = { ...place, ...bytes, timestamp: new Date(time) }
     const times = { time, lookupTime: time, closedUpTo: queues.closedUpTo, at: 0 }
-    await queues.handle({ kind: 'record', queue: key, key, raw, ...times, decoded: undefined })
+    await queues.handle(
+      { kind: 'record', queue: key, key, raw, ...times, decoded: undefined },
+      { fetch, offset: fetched.push(raw) - 1 },
+    )
     if (chance(15) > 0) continue
     queues.settle()
     if (faults > 0 && chance(2) === 0) queues = start(queues.closedUpTo)

@@ -5,11 +5,13 @@
 // blocked key settles
 // after each step, which finds the step that fails, and repeats only that one from then on.
 import { warn } from '../../cluster/thread-client.ts'
+import type { FetchedPlace } from '../../engine/program/program.ts'
 import { holdReasonOf } from '../../handlers/holds.ts'
 import { isRetried } from '../../handlers/retry.ts'
 import { RetryPauses } from '../../handlers/retry-pauses.ts'
 import type { Attempts } from '../functions/attempts.ts'
 import type { KeyedSteps } from '../functions/keyed-steps.ts'
+import { carriedRecord } from '../records/repartition-record.ts'
 import {
   inputQueue,
   ownQueue,
@@ -22,6 +24,7 @@ import { limitOf, timeOf } from '../records/windows.ts'
 import { BlockedRecords } from '../store/blocked-records.ts'
 import type { RecordClock } from '../time/record-clock.ts'
 import { type Failure, failedAttemptOf, giveUp, reportFailure } from './failures.ts'
+import { UnsettledRecords } from './unsettled-records.ts'
 
 /** As `Logic.step`. */
 export type Stepped = boolean | Promise<boolean>
@@ -72,9 +75,7 @@ export class KeyQueues {
   readonly #blocked = new Map<Queue, Blocked>()
   /** Those whose first record comes after a timer that may not fire yet. */
   readonly #behindTimer = new Set<Queue>()
-  /** The records that have changed a state since the last `settle`. */
-  #unsettled: RecordStep[] = []
-  #unsettledBytes = 0
+  readonly #unsettled: UnsettledRecords
   #successes = 0
   #blockedTimes: { readonly all: number; readonly beforeKeyBy: number } | undefined
   #hasWarned = false
@@ -83,6 +84,8 @@ export class KeyQueues {
     this.closedUpTo = closedUpTo
     this.#host = host
     this.#keyed = host.keyed
+    const hasKeyBy = host.keyed.settings.repartition !== undefined
+    this.#unsettled = new UnsettledRecords(hasKeyBy ? carriedRecord : (it) => it)
     this.#records = new BlockedRecords(host.keyed.host.task.store, host.keyed.state.headers)
     this.#records.restore((step) => this.#block(step))
   }
@@ -111,11 +114,11 @@ export class KeyQueues {
   }
 
   /** Runs a record that was taken from its input, or queues it behind the others of its key. */
-  handle(step: RecordStep): Stepped {
+  handle(step: RecordStep, place: FetchedPlace): Stepped {
     const { timers } = this.#keyed.host
     const isBlocked = this.#blocked.size > 0 && this.#blocked.has(step.queue)
     if (!isBlocked && !(step.kind === 'record' && timers && timers.due.dueAt(step.key) <= step.at))
-      return this.#run(step, undefined)
+      return this.#run(step, undefined, place)
     // Otherwise a failure would roll back steps that are in no queue.
     if (!isBlocked) this.settle()
     this.#block(step)
@@ -169,12 +172,12 @@ export class KeyQueues {
   /** Only between steps. */
   settleIfLarge(): boolean {
     const { state, host } = this.#keyed
-    if (state.changedCount === 0 && this.#unsettled.length === 0) return false
+    if (state.changedCount === 0 && this.#unsettled.count === 0) return false
     const isLarge =
       state.changedCount >= CHANGED_MAX ||
       state.changedBytes >= host.task.roomBytes ||
-      this.#unsettledBytes >= UNSETTLED_BYTES_MAX ||
-      this.#unsettled.length >= UNSETTLED_MAX
+      this.#unsettled.sizeBytes >= UNSETTLED_BYTES_MAX ||
+      this.#unsettled.count >= UNSETTLED_MAX
     if (isLarge) this.settle()
     return isLarge
   }
@@ -185,12 +188,12 @@ export class KeyQueues {
     const errors = state.flush()
     if (errors.size > 0) this.#rollBack(new Set(errors.keys()))
     host.effects.settle()
-    this.#unsettled = []
-    this.#unsettledBytes = 0
+    this.#unsettled.clear()
     return errors
   }
 
-  #run(step: Step, blocked: Blocked | undefined): Stepped {
+  /** `place` is that of a record that comes from its input. */
+  #run(step: Step, blocked: Blocked | undefined, place?: FetchedPlace): Stepped {
     const failure = blocked?.failure
     const attempt =
       failure !== undefined && failure.place === placeOf(step) ? failure.attempts + 1 : 1
@@ -200,9 +203,9 @@ export class KeyQueues {
     } catch (error) {
       return this.#failed(step, blocked, error)
     }
-    if (running === undefined) return this.#succeeded(step, blocked)
+    if (running === undefined) return this.#succeeded(step, blocked, place)
     return running.then(
-      () => this.#succeeded(step, blocked),
+      () => this.#succeeded(step, blocked, place),
       (error: unknown) => this.#failed(step, blocked, error),
     )
   }
@@ -215,7 +218,7 @@ export class KeyQueues {
     return true
   }
 
-  #succeeded(step: Step, blocked: Blocked | undefined): Stepped {
+  #succeeded(step: Step, blocked: Blocked | undefined, place?: FetchedPlace): Stepped {
     this.hasJustFailed = false
     if (blocked !== undefined) {
       const errors = this.settle()
@@ -225,9 +228,8 @@ export class KeyQueues {
       return true
     }
     this.#successes++
-    if (step.kind !== 'record' || !this.#keyed.settings.isStateful) return true
-    this.#unsettled.push(step)
-    this.#unsettledBytes += step.raw.value?.length ?? 0
+    if (step.kind === 'record' && place !== undefined && this.#keyed.settings.isStateful)
+      this.#unsettled.add(step, place)
     return true
   }
 
@@ -271,12 +273,10 @@ export class KeyQueues {
   #rollBack(queues: ReadonlySet<Queue>): void {
     this.#keyed.host.effects.rollBack(queues)
     for (const queue of queues) this.#blockedOf(queue)
-    for (const step of this.#unsettled) {
-      if (!queues.has(step.queue)) continue
+    for (const step of this.#unsettled.takeOf(queues)) {
       this.#block(step)
       this.#records.add(step)
     }
-    this.#unsettled = this.#unsettled.filter(({ queue }) => !queues.has(queue))
     this.#keyed.host.task.wake()
   }
 

@@ -2,13 +2,11 @@
 //
 //   inputs ──▶ earliest record ──▶ keyBy ──▶ <name>-repartition ──▶ watermark ──▶ closed, timers, process
 //                     └───────────────── without keyBy ────────────────▲
-import { bytesToDecode } from '@actorlog/client'
 import { ActorError, messageOf } from '@actorlog/runtime/actors'
 import type { RawRecord } from '../../cluster/plain-bytes.ts'
 import { partitionsOf } from '../../cluster/topics.ts'
 import type { Input, Logic, Task } from '../../engine/program/program.ts'
 import { wakeAt } from '../../handlers/timers.ts'
-import { latin1 } from '../../state/byte-strings.ts'
 import { Attempts } from '../functions/attempts.ts'
 import { KeyedSteps } from '../functions/keyed-steps.ts'
 import { StepEffects } from '../functions/step-effects.ts'
@@ -280,7 +278,7 @@ export class ProcessorLogic implements Logic {
   }
 
   #handleHead(source: Source, head: Head, now: number): Stepped {
-    const { raw, record, time } = head
+    const { raw, place, key, record, time } = head
     const { input, streamTime } = source
     const { clockSkewMs } = this.#settings
     const latest = now + clockSkewMs
@@ -303,8 +301,6 @@ export class ProcessorLogic implements Logic {
       if (before !== false) return before
     }
     source.take(head, latest)
-    const keyBytes = bytesToDecode(source.topic.key, raw.key, raw)
-    const key = keyBytes && latin1(keyBytes)
     const queue = kind === 'record' ? key : inputQueue(key)
     const { closedUpTo } = this.#queues
     return this.#queues.handle({
@@ -317,19 +313,20 @@ export class ProcessorLogic implements Logic {
       closedUpTo,
       at,
       decoded: record,
-    })
+    }, place)
   }
 
   #stepKeyed(keyed: Input): Stepped {
     const carrier = keyed.peek()
     if (carrier === undefined) return false
+    const { place } = keyed
     let carried: ReturnType<typeof decodeRepartitioned>
     try {
       carried = decodeRepartitioned(carrier.value, carrier.headers)
     } catch {
       // As its topic is no input, the step takes it for invalid.
       keyed.take()
-      return this.#queues.handle(this.#foreignStep(carrier))
+      return this.#queues.handle(this.#foreignStep(carrier), place)
     }
     if (!('raw' in carried)) {
       const name = sourceName(carried.topic, carried.partition)
@@ -360,7 +357,7 @@ export class ProcessorLogic implements Logic {
       closedUpTo,
       at,
       decoded: undefined,
-    })
+    }, place)
   }
 
   #foreignStep(raw: RawRecord): RecordStep {

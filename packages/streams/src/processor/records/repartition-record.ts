@@ -6,6 +6,7 @@
 //   a record    float64 event time, float64 timestamp, int32 leader epoch, string new key, bytes key, bytes value
 //
 // All is in the value, and the headers are the input record's. Without a key, a compacted topic refuses them.
+import { assert } from '@actorlog/assert'
 import { bytesSize, Reader, shortLivedBytes, stringSize, Writer } from '@actorlog/bytes'
 import type { RecordHeaders } from '@actorlog/client'
 import type { RawRecord } from '../../cluster/plain-bytes.ts'
@@ -101,6 +102,13 @@ export function decodeRepartitioned(
   const value = reader.nullableBytesView()
   const raw = { topic, partition, offset, timestamp, key, value, headers, leaderEpoch }
   return { raw, key: newKey, time, streamTime }
+}
+
+/** The input's record in one that has been decoded as such before. */
+export function carriedRecord({ value, headers }: RawRecord): RawRecord {
+  const carried = decodeRepartitioned(value, headers)
+  assert('raw' in carried, 'a step is made for a record, not for a report')
+  return carried.raw
 }
 
 function begin(

@@ -1,9 +1,10 @@
 // A task's own partition of each input: its next record, decoded, and its stream time.
-import type { AnyTopic } from '@actorlog/client'
+import { type AnyTopic, bytesToDecode, codec } from '@actorlog/client'
 import type { RawRecord } from '../../cluster/plain-bytes.ts'
 import { warn } from '../../cluster/thread-client.ts'
 import { describeTopic, partitionsOf } from '../../cluster/topics.ts'
-import type { Input, Task } from '../../engine/program/program.ts'
+import type { FetchedPlace, Input, Task } from '../../engine/program/program.ts'
+import { latin1 } from '../../state/byte-strings.ts'
 import { type DecodedRecord, decoded, eventTimeOf } from '../records/decoding.ts'
 import { type Origin, OriginReader } from '../records/origin.ts'
 import type { ProcessorSettings } from '../settings.ts'
@@ -16,6 +17,9 @@ import { sourceName } from './watermark.ts'
 /** The next record of a source. One without `record` is invalid; its time puts it before all others. */
 export interface Head {
   readonly raw: RawRecord
+  readonly place: FetchedPlace
+  /** A character per byte. */
+  readonly key: string | null
   readonly record: DecodedRecord | undefined
   readonly time: number
   readonly origin: Origin | undefined
@@ -91,12 +95,7 @@ export class Source {
   decode(raw: RawRecord): void {
     try {
       const record = decoded(this.topic, raw)
-      this.head = {
-        raw,
-        record,
-        time: this.#timeOf(record),
-        origin: this.#origins.read(raw.headers),
-      }
+      this.#setHead(raw, this.#keyOf(raw, record.key), record, this.#timeOf(record))
     } catch {
       this.leaveEncoded(raw)
     }
@@ -104,7 +103,7 @@ export class Source {
 
   /** The record's step decodes it, and so fails with the error, or finds that it has passed. */
   leaveEncoded(raw: RawRecord): void {
-    this.head = { raw, record: undefined, time: NEVER, origin: this.#origins.read(raw.headers) }
+    this.#setHead(raw, this.#keyOf(raw, undefined), undefined, NEVER)
   }
 
   /** The stream time has seen the head. Doing so again changes nothing. */
@@ -154,6 +153,18 @@ export class Source {
     warn(
       `${raw.topic}-${raw.partition} has the event time ${new Date(time).toISOString()} at offset ${raw.offset}. That is more than ${effect}.`,
     )
+  }
+
+  #setHead(raw: RawRecord, key: Head['key'], record: Head['record'], time: number): void {
+    const origin = this.#origins.read(raw.headers)
+    this.head = { raw, place: this.input.place, key, record, time, origin }
+  }
+
+  #keyOf(raw: RawRecord, decodedKey: unknown): string | null {
+    const bytes = bytesToDecode(this.topic.key, raw.key, raw)
+    // Text with as many characters as bytes is ASCII.
+    const isText = this.topic.key === codec.string && typeof decodedKey === 'string'
+    return isText && decodedKey.length === bytes?.length ? decodedKey : bytes && latin1(bytes)
   }
 
   #timeOf(record: DecodedRecord): number {
