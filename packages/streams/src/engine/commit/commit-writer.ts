@@ -1,6 +1,6 @@
 // Writes the commits of one task. A small one that has no output but replies needs no transaction:
 //
-//   append        one batch to the changelog (see `stored-replies.ts`) ──▶ the replies
+//   append        one batch to the changelog (see `stored-replies.ts`) ──▶ the replies (see `local-replies.ts`)
 //   transaction   the changelog, the outputs and the group's offsets
 //
 // After any failure of an append, a transaction writes the same again, which changes nothing if the batch was stored.
@@ -22,6 +22,7 @@ import { type Transacted, transact } from '../../cluster/transactions.ts'
 import type { Program, Reply, Task } from '../program/program.ts'
 import type { Change } from '../store/partition-store.ts'
 import type { Progress } from '../store/read-changelog.ts'
+import { LocalReplies } from './local-replies.ts'
 import { remembersProducers } from './producer-expiry.ts'
 import { noteRefusal } from './refusals.ts'
 import { bytesOfRecord, storedReplies } from './stored-replies.ts'
@@ -66,6 +67,7 @@ export class CommitWriter {
   hasStoredReplies = false
   readonly #host: CommitHost
   readonly #producer: Producer
+  readonly #local: LocalReplies
   /** An append cannot be taken back if its reply is refused, so a larger one is first tried in a transaction. */
   #replyBytesMax = SMALL_REPLY_BYTES
   #wasAppended = false
@@ -74,6 +76,7 @@ export class CommitWriter {
     this.progressOffset = progressOffset
     this.#host = host
     this.#producer = producer
+    this.#local = new LocalReplies(host.client, host.program.replies ?? '')
     // So that the answer is there for the second commit.
     if (host.program.replies !== undefined) remembersProducers(host.client)
   }
@@ -93,6 +96,7 @@ export class CommitWriter {
       isAppended || appended?.outcome === 'not-written' ? appended : await this.#transact(commit)
     if (written.outcome !== 'committed')
       return appended === undefined ? written : { ...written, outcome: 'unknown' }
+    if (!isAppended) this.#local.sent(replies)
     this.progressOffset = written.result
     this.hasStoredReplies = isAppended && replies.length > 0
     this.#wasAppended = isAppended
@@ -112,11 +116,11 @@ export class CommitWriter {
     if (stored === undefined || !(this.#wasAppended || (await this.#hasMarker(place))))
       return undefined
     const records = changelogRecords(partition, commit.changes, { ...commit.progress, ...stored })
-    const replies = commit.outputs.get(program.replies)
     try {
       const result = await appender.append(place, changelog.id, records)
       if (!this.#follows(result, records)) return { outcome: 'not-written', error: this.#lost() }
-      if (replies !== undefined) await replyProducerOf(client).sendBatch(program.replies, replies)
+      const replies = this.#local.deliver(commit.replies)
+      if (replies.length > 0) await replyProducerOf(client).sendBatch(program.replies, replies)
       return { outcome: 'committed', result }
     } catch (error) {
       return { outcome: 'unknown', error }

@@ -14,6 +14,7 @@ import { plainTopic } from '../../cluster/plain-bytes.ts'
 import { clientOf, doorsOfThread, randomId } from '../../cluster/thread-client.ts'
 import { activeTrace, type TraceHeaders } from '../../cluster/tracing.ts'
 import { discard } from '../../cluster/transactions.ts'
+import { receiveReplies } from '../../engine/commit/local-replies.ts'
 import { type Invocation, labelOf } from '../../messages/envelopes.ts'
 import { OPEN_CALL_BYTES_MAX, OPEN_CALLS_MAX } from '../../messages/limits.ts'
 import { decodeOutcome, isFailure } from '../../messages/outcomes.ts'
@@ -328,14 +329,19 @@ export class Caller implements Sender {
     route.open = { producer: client.producer({ allowAutoTopicCreation: false }), asks, partitions }
     for (const call of route.queued.splice(0))
       if (this.#calls.has(call.request.name)) this.#write(route, call)
+    const replied = (name: string, outcome: string | Uint8Array, partition: number): void => {
+      if (!asks.isEmpty) asks.replied(partition, serialOf(name), this.#doors.clock.now())
+      const call = this.#take(name)
+      if (call !== undefined) settle(call, typeof outcome === 'string' ? outcome : latin1(outcome))
+    }
+    receiveReplies(client, topic, {
+      awaits: (name) => this.#calls.has(name),
+      receive: ({ key, value, partition = 0 }) => replied(key, value ?? '', partition),
+    })
     for await (const { records } of consumer.batches()) {
-      const at = this.#doors.clock.now()
       for (const { key, value, partition } of records) {
         const name = key === null ? '' : latin1(key)
-        if (value === null || !name.startsWith(this.#id)) continue
-        if (!asks.isEmpty) asks.replied(partition, serialOf(name), at)
-        const call = this.#take(name)
-        if (call !== undefined) settle(call, latin1(value))
+        if (value !== null && name.startsWith(this.#id)) replied(name, value, partition)
       }
     }
     throw new Error(`'${topic}' was created again, or the client is closed`)

@@ -12,7 +12,7 @@ import {
   slotOf,
   type TimeWindow,
   timeOf,
-  windowsAt,
+  WindowFinder,
 } from '../records/windows.ts'
 import type { ProcessorSettings } from '../settings.ts'
 import type { KeyedState } from '../store/keyed-state.ts'
@@ -32,6 +32,7 @@ export class KeyedSteps {
   readonly settings: ProcessorSettings
   readonly state: KeyedState
   readonly host: ContextHost
+  readonly #windows = new WindowFinder()
 
   constructor(settings: ProcessorSettings, state: KeyedState, host: ContextHost) {
     this.settings = settings
@@ -56,7 +57,7 @@ export class KeyedSteps {
       if (steps.join !== undefined) return joinRecord(this, context, handled, windowing)
       return this.#inSession(context, record, slotOf(windowing, key, window), merged)
     }
-    const windows = windowsAt(windowing, time)
+    const windows = this.#windows.at(windowing, time)
     if ((windows[0]?.end ?? 0) > closedUpTo) return this.#inWindows(context, handled, windows, 0)
     const missed = windows.filter(({ end }) => end <= closedUpTo)
     return context.next(this.#late(context, handled, missed), () =>
@@ -124,9 +125,12 @@ export class KeyedSteps {
     })
   }
 
-  #inWindows(context: StepContext, handled: Handled, windows: TimeWindow[], from: number): unknown {
+  #inWindows(context: StepContext, handled: Handled, windows: readonly TimeWindow[], from: number): unknown {
+    const { key } = handled.step
     for (let at = from; at < windows.length; at++) {
-      const slot = slotOf(this.settings.windowing, handled.step.key, windows[at])
+      const window = windows[at]
+      const open = window && this.state.windows?.slotIn(key, window)
+      const slot = open ?? slotOf(this.settings.windowing, key, window)
       const result = this.#process(context, at === 0 ? handled.record : handled.copy(), slot)
       if (isThenable(result))
         return context.next(result, () => this.#inWindows(context, handled, windows, at + 1))

@@ -52,6 +52,21 @@ export function windowsAt({ sizeMs, advanceMs }: FixedWindowing, time: number): 
   return windows
 }
 
+/** As `windowsAt`, with the same list for as long as the times stay in the same windows. */
+export class WindowFinder {
+  #windows: readonly TimeWindow[] = []
+
+  at(windowing: FixedWindowing, time: number): readonly TimeWindow[] {
+    const windows = this.#windows
+    const { end = Number.NaN } = windows[0] ?? {}
+    const { start = Number.NaN } = windows[windows.length - 1] ?? {}
+    const { advanceMs } = windowing
+    if (!(time < end && time >= end - advanceMs && time >= start && time < start + advanceMs))
+      this.#windows = windowsAt(windowing, time)
+    return this.#windows
+  }
+}
+
 /** The first time after those that can belong to the window. It closes `graceMs` later. */
 export function limitOf(windowing: Windowing, { end }: TimeWindow): number {
   return 'gapMs' in windowing ? end + windowing.gapMs + 1 : end

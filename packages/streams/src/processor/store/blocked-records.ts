@@ -1,4 +1,5 @@
 // The records that were taken from an input and wait for their key. They are in the store, so they move with it.
+import { shortLivedBytes } from '@actorlog/bytes'
 import { RecordHeaders } from '@actorlog/client'
 import type { RawRecord } from '../../cluster/plain-bytes.ts'
 import type { Store } from '../../engine/program/program.ts'
@@ -35,9 +36,15 @@ const DIGITS = 14
 
 /** Copies the bytes, which are part of a whole fetch. */
 export function plainRecord(raw: RawRecord): PlainRecord {
-  const copy = (bytes: Uint8Array | null): Uint8Array | null => bytes && Uint8Array.from(bytes)
   const headers = [...raw.headers].map(([name, value]) => [name, copy(value)] as const)
   return { ...raw, key: copy(raw.key), value: copy(raw.value), headers }
+}
+
+function copy(bytes: Uint8Array | null): Uint8Array | null {
+  if (bytes === null) return null
+  const own = shortLivedBytes(bytes.length)
+  own.set(bytes)
+  return own
 }
 
 /** Reverses `plainRecord`. */

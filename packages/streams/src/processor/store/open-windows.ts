@@ -12,7 +12,8 @@ const NONE: readonly Slot[] = []
 /** An index of slots; their states are elsewhere. */
 export class OpenWindows {
   readonly #windowing: Windowing
-  readonly #byLimit = new Map<number, Map<string, Slot>>()
+  /** Then by `#nameOf`. */
+  readonly #byLimit = new Map<number, Map<string | null, Slot>>()
   /** Ascending, from `#first` on. A limit whose slots were removed stays until its time. */
   readonly #limits: number[] = []
   #first = 0
@@ -43,9 +44,14 @@ export class OpenWindows {
       slots = new Map()
       this.#byLimit.set(limit, slots)
       this.#insert(limit)
-    } else if (slots.has(slot.id)) return
-    slots.set(slot.id, slot)
+    } else if (slots.has(this.#nameOf(slot))) return
+    slots.set(this.#nameOf(slot), slot)
     this.#addSession(slot)
+  }
+
+  /** The slot of a key in a tumbling or hopping window, if it is in the index. That spares making its id again. */
+  slotIn(key: string | null, { end }: TimeWindow): Slot | undefined {
+    return this.#byLimit.get(end)?.get(key)
   }
 
   /** Keeps a slot that has closed until its key is ready for that. */
@@ -71,11 +77,12 @@ export class OpenWindows {
     return this.#sessions.get(key) ?? NONE
   }
 
-  remove({ id, key, window }: Slot): void {
+  remove(slot: Slot): void {
+    const { id, key, window } = slot
     if (window === undefined) return
     const limit = limitOf(this.#windowing, window)
     const slots = this.#byLimit.get(limit)
-    if (slots?.delete(id) && slots.size === 0) this.#byLimit.delete(limit)
+    if (slots?.delete(this.#nameOf(slot)) && slots.size === 0) this.#byLimit.delete(limit)
     const overdue = this.#overdue.get(key)
     if (overdue?.delete(id) && overdue.size === 0) this.#overdue.delete(key)
     const others = this.#sessions.get(key)?.filter((each) => each.id !== id)
@@ -115,6 +122,11 @@ export class OpenWindows {
       end = Math.max(end, window.end)
     }
     return { window: { start, end }, merged }
+  }
+
+  /** Of tumbling or hopping windows, a key has only one with each limit. */
+  #nameOf({ id, key }: Slot): string | null {
+    return 'gapMs' in this.#windowing ? id : key
   }
 
   #addSession(slot: Slot): void {
