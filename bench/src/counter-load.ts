@@ -15,10 +15,11 @@ export interface Counter {
   add(by: number): number
 }
 
-/** For a system without workers, which need not import it. */
-export function counterEntity(name: string, partitions?: number): EntityDefinition<Counter> {
+/** Only a system with workers needs `module`. */
+export function counterEntity(name: string, partitions?: number, module?: string): EntityDefinition<Counter> {
   return entity(name, {
     ...(partitions !== undefined && { partitions }),
+    ...(module !== undefined && { module }),
     state: () => ({ count: 0 }),
     on: { add: (state, by: number) => (state.count += by) },
   })

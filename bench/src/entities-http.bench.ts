@@ -76,7 +76,7 @@ async function compare(home: string, broker: StartedCluster): Promise<void> {
 }
 
 const home = mkdtempSync(join(tmpdir(), 'actorlog-bench-'))
-const flags = ['--brokers', '1', '--fsync', 'group', '--dir', join(home, 'data')]
+const flags = ['--brokers', '1', '--quiet', '--fsync', 'group', '--dir', join(home, 'data')]
 const broker = await StartedCluster.start(home, flags)
 try {
   await compare(home, broker)

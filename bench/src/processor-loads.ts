@@ -14,7 +14,8 @@ export interface Job {
   /** Begins the names of the inputs: `-input` and `-table`, or for the join `-left` and `-right`. */
   readonly inputs: string
   readonly output: string
-  readonly threads: number
+  /** Those of a processor's system; with 0 it runs on the main thread. Kafka Streams always has one thread. */
+  readonly workers: number
 }
 
 /** A process that runs one job at a time. */

@@ -65,7 +65,8 @@ using floor = await floorLoad(home)
 async function startSide(checkout: string): Promise<Side> {
   const own = mkdtempSync(join(home, 'side-'))
   const program = join(checkout, 'packages/actorlog/dist/cli.js')
-  const cluster = await StartedCluster.start(own, ['--dir', join(own, 'data')], program)
+  // Entities and processors look for their topics before they create them, of which the brokers would warn.
+  const cluster = await StartedCluster.start(own, ['--quiet', '--dir', join(own, 'data')], program)
   return { checkout, cluster, batches: new StoredBatches(join(own, 'data')) }
 }
 

@@ -3,9 +3,9 @@
 // and a join. Each side is one process, and repeats each load until its rate is level. `backlog.ts` says what is timed.
 //
 //   node bench/dist/windowed-count.bench.js [--loads by-key,by-new-key,map,lookup,join] [--records 1000000]
-//     [--rounds 3] [--warm-up 600] [--threads 2] [--no-kafka-streams] [--against HOST:PORT]
+//     [--rounds 3] [--warm-up 600] [--against HOST:PORT]
 //
-// --warm-up is the most seconds for one load on one side. --threads adds our processor on so many worker threads.
+// --warm-up is the most seconds for one load on one side.
 import { spawn } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -33,7 +33,6 @@ const LATER_LEVEL = 2
 interface Side {
   readonly name: string
   readonly application: Application
-  readonly threads: number
 }
 
 const { values } = parseArgs({
@@ -41,15 +40,12 @@ const { values } = parseArgs({
     against: { type: 'string' },
     gate: { type: 'boolean' },
     loads: { type: 'string', default: LOADS.join() },
-    'no-kafka-streams': { type: 'boolean' },
     records: { type: 'string', default: '1000000' },
     rounds: { type: 'string', default: '3' },
-    threads: { type: 'string', default: '1' },
     'warm-up': { type: 'string', default: '600' },
   },
 })
 const loads = loadsIn(values.loads)
-const threads = Number(values.threads)
 const home = mkdtempSync(join(tmpdir(), 'actorlog-bench-'))
 atExit(() => rmSync(home, { recursive: true, force: true, maxRetries: 10 }))
 
@@ -65,7 +61,7 @@ async function kafkaStreams(servers: string): Promise<Application & Disposable> 
   }
   return {
     pid: java.pid ?? Number.NaN,
-    start: (job) => tell([job.load, job.name, job.inputs, job.output, job.threads].join(' ')),
+    start: (job) => tell([job.load, job.name, job.inputs, job.output].join(' ')),
     stop: () => tell(''),
     [Symbol.dispose]: () => void java.kill(),
   }
@@ -74,7 +70,7 @@ async function kafkaStreams(servers: string): Promise<Application & Disposable> 
 /** Warms the side up. `brokerPid` is undefined for a cluster that was not started here. */
 async function figuresOf(
   backlog: Backlog,
-  { name, application, threads }: Side,
+  { name, application }: Side,
   load: Load,
   brokerPid: number | undefined,
 ): Promise<Record<string, Figure>> {
@@ -82,7 +78,7 @@ async function figuresOf(
   const micros = { own: Number.NaN, broker: Number.NaN }
   const run = async (): Promise<{ rate: number; seconds: number }> => {
     const before = brokerCpu()
-    const taken = await backlog.run(application, load, { threads })
+    const taken = await backlog.run(application, load)
     micros.own = (1e6 * taken.cpuSeconds) / backlog.records
     micros.broker = (1e6 * (brokerCpu() - before)) / backlog.records
     return { rate: backlog.records / taken.seconds, seconds: taken.seconds }
@@ -98,20 +94,18 @@ async function figuresOf(
 }
 
 async function compare(servers: string, brokerPid: number | undefined): Promise<void> {
-  const missing = values['no-kafka-streams'] ? 'as asked' : ApacheKafka.missing()
+  const missing = ApacheKafka.missing()
   if (missing !== undefined) process.stderr.write(`skipped Kafka Streams: ${missing}\n`)
   using theirs = missing === undefined ? await kafkaStreams(servers) : undefined
   using ours = await ProcessorProcess.start(servers)
   await using backlog = await Backlog.write(servers, Number(values.records), loads)
-  const sides: Side[] = [{ name: 'ours', application: ours, threads: 1 }]
-  if (theirs !== undefined) sides.push({ name: 'theirs', application: theirs, threads: 1 })
-  if (threads > 1) sides.push({ name: `${threads} threads`, application: ours, threads })
+  const sides: Side[] = [{ name: 'ours', application: ours }]
+  if (theirs !== undefined) sides.push({ name: 'theirs', application: theirs })
   const figures: Record<string, Figure> = {}
   const ratios: Record<string, readonly [string, string]> = {}
   for (const load of loads) {
     for (const side of sides) Object.assign(figures, await figuresOf(backlog, side, load, brokerPid))
     for (const it of [load, `${load}, CPU`]) ratios[it] = [`ours ${it}`, `theirs ${it}`]
-    ratios[`${load}, ${threads} threads to one`] = [`${threads} threads ${load}`, `ours ${load}`]
   }
   await bench({
     name: 'windowed-count',
@@ -130,7 +124,8 @@ async function compare(servers: string, brokerPid: number | undefined): Promise<
   })
 }
 
-const flags = ['--brokers', '1', '--dir', join(home, 'data')]
+// Each application looks for its topics before it creates them, of which the broker would warn.
+const flags = ['--brokers', '1', '--quiet', '--dir', join(home, 'data')]
 const started = values.against === undefined ? await StartedCluster.start(home, flags) : undefined
 try {
   await compare(values.against ?? started?.bootstrapServers ?? '', started?.pid)

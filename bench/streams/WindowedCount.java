@@ -1,5 +1,5 @@
 // java WindowedCount.java BOOTSTRAP FOLDER: the other side of windowed-count.bench.ts. A line
-// `load name inputs output threads` on its standard input starts an application, an empty one ends it; it answers `done`.
+// `load name inputs output` on its standard input starts an application, an empty one ends it; it answers `done`.
 import java.io.*;
 import java.time.Duration;
 import java.util.*;
@@ -58,7 +58,7 @@ public class WindowedCount {
       var words = line.split(" ");
       var settings = new Properties();
       settings.putAll(Map.of("bootstrap.servers", args[0], "application.id", words[1], "state.dir", args[1],
-          "processing.guarantee", "exactly_once_v2", "num.stream.threads", words[4],
+          "processing.guarantee", "exactly_once_v2", "num.stream.threads", "1",
           "default.key.serde", Serdes.StringSerde.class, "default.value.serde", Serdes.StringSerde.class));
       streams = new KafkaStreams(topology(words[0], words[2], words[3]), settings);
       streams.start();

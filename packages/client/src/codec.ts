@@ -103,8 +103,9 @@ export function withoutPrefixHeaders(
   { key, value }: Record<'key' | 'value', Pick<Codec<never, unknown>, 'prefixHeader'>>,
   headers: HeadersInput,
 ): HeadersInput {
+  if ((key.prefixHeader ?? value.prefixHeader) === undefined || typeof headers !== 'object')
+    return headers
   const names = [key.prefixHeader, value.prefixHeader].filter((it) => it !== undefined)
-  if (names.length === 0 || typeof headers !== 'object') return headers
   const pairs = Symbol.iterator in headers ? [...headers] : Object.entries(headers)
   // What is malformed stays, for the producer to refuse.
   return pairs.filter((pair) => !names.includes(pair?.[0]))

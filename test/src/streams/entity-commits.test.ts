@@ -176,7 +176,11 @@ t.test('the cost of a call', async (t) => {
   }
   await run(ask().publish())
   await warm(ask().add)
-  t.strictSame(await costOf(ask().add), { Produce: 3, replicatedWrites: 3 }, 'a change')
+  t.strictSame(
+    await costOf(ask().add),
+    { Produce: 2, replicatedWrites: 2 },
+    'a change, whose reply stays on the thread',
+  )
   const end = async () =>
     (await run(client.admin.listOffsets([{ topic: CHANGELOG, partition: 0 }], 'latest')))[0]?.offset
   const before = (await end()) ?? 0n
@@ -199,6 +203,33 @@ t.test('the cost of a call', async (t) => {
   )
 })
 
+t.test('a call from another process costs three writes', async (t) => {
+  const { run, pass, appends, process, owner, warm } = await stage(t, 1)
+  await owner()
+  const { ask } = await process()
+  await warm(ask().add)
+  appends.count = 0
+  t.equal(await run(ask().add()), 3)
+  await pass(20)
+  t.equal(appends.count, 3)
+})
+
+t.test('a reply on the thread waits for the acknowledgement of its append', async (t) => {
+  const { run, pass, owner, warm } = await stage(t, 1)
+  const { network, ask } = await owner()
+  await warm(ask().add)
+  network.holdsFrom = toChangelog
+  const answers: number[] = []
+  const asked = ask()
+    .add()
+    .then((count) => answers.push(count))
+  await pass(200)
+  t.strictSame([answers, network.held.length > 0], [[], true])
+  network.heal()
+  await run(asked)
+  t.strictSame([answers, await run(ask().add())], [[3], 4])
+})
+
 t.test('the cost of 50 calls at a time, on 8 partitions', async (t) => {
   const { run, appends, owner, warm } = await stage(t, 8)
   const { network, ask } = await owner()
@@ -207,9 +238,9 @@ t.test('the cost of 50 calls at a time, on 8 partitions', async (t) => {
   network.counts = {}
   appends.count = 0
   t.strictSame(await run(all()), Array(50).fill(3))
-  t.equal(appends.count, 3 * 8, 'three replicated writes for each partition')
+  t.equal(appends.count, 2 * 8, 'two replicated writes for each partition')
   t.strictSame(Object.keys(network.counts), ['Produce'])
-  t.ok((network.counts['Produce'] ?? 0) < 3 * 8, 'which share requests')
+  t.ok((network.counts['Produce'] ?? 0) < 2 * 8, 'which share requests')
 })
 
 for (const setting of ['producer.id.expiration.ms', 'transactional.id.expiration.ms']) {
@@ -297,8 +328,9 @@ t.test('a stop that fails to write only those offsets warns of no repeats', asyn
 })
 
 t.test('replies are idempotent, as a chaos run expects of an application', async (t) => {
-  const { run, client, owner, warm } = await stage(t, 1)
-  const { ask } = await owner()
+  const { run, client, process, owner, warm } = await stage(t, 1)
+  await owner()
+  const { ask } = await process()
   await warm(ask().add)
   await run(ask().add())
   const producers = await run(client.admin.describeProducers([{ topic: REPLIES, partition: 0 }]))

@@ -62,10 +62,7 @@ export class Destinations {
   /** Undefined if the topic is known. A missing one is created as its `topic()` value says. */
   prepareTopic(topic: AnyTopic | string): Promise<void> | undefined {
     const name = typeof topic === 'string' ? topic : topic.name
-    if (this.#topics.has(name)) return undefined
-    return this.#lookUp(`topic ${name}`, async () => {
-      this.#topics.set(name, await rulesOf(this.#client, topic))
-    })
+    return this.#topics.has(name) ? undefined : this.#lookUpTopic(name, topic)
   }
 
   isPrepared(topic: string): boolean {
@@ -79,23 +76,22 @@ export class Destinations {
 
   /** Throws if its topic, which must be prepared, would refuse the record. */
   check({ topic, record, sizeBytes }: SizedRecord): void {
-    const flaw = flawOf(
-      this.#topics.get(topic),
-      record,
-      sizeBytes,
-      this.#client.doors.clock.timestamp(),
-    )
+    const rules = this.#topics.get(topic)
+    const flaw = flawOf(rules, record, sizeBytes, this.#client.doors.clock)
     if (flaw === undefined) {
-      if (this.#topics.get(topic)?.isDescribed !== true)
+      if (rules?.isDescribed !== true)
         checkNotRefused(this.#client, topic, sizeBytes, record)
       return
     }
     // The topic may have been changed by the next attempt.
-    void this.#lookUp(`topic ${topic}`, async () => {
-      const given = this.#topics.get(topic)?.given ?? topic
-      this.#topics.set(topic, await rulesOf(this.#client, given))
-    })
+    void this.#lookUpTopic(topic, rules?.given ?? topic)
     throw invalid(`The topic '${topic}' would refuse the record: ${flaw}.`)
+  }
+
+  #lookUpTopic(name: string, topic: AnyTopic | string): Promise<void> {
+    return this.#lookUp(`topic ${name}`, async () => {
+      this.#topics.set(name, await rulesOf(this.#client, topic))
+    })
   }
 
   #lookUp(name: string, lookUp: () => Promise<void>): Promise<void> {
@@ -158,10 +154,11 @@ function flawOf(
   rules: TopicRules | undefined,
   record: RawOutput,
   sizeBytes: number,
-  now: number,
+  clock: Client['doors']['clock'],
 ): string | undefined {
   if (rules === undefined) return undefined
-  const aheadMs = Number(record.timestamp ?? now) - now
+  const { timestamp = null } = record
+  const aheadMs = timestamp === null ? 0 : Number(timestamp) - clock.timestamp()
   if ((record.partition ?? 0) >= rules.partitions) return `it has no partition ${record.partition}`
   if (sizeBytes + BATCH_HEADER_BYTES > rules.bytesMax)
     return `its max.message.bytes is ${rules.bytesMax}`

@@ -1,11 +1,13 @@
 // The records of a task's transaction.
-import type { RawRecord as RawOutput, Transaction } from '@actorlog/client'
+import type { BatchMetadata, RawRecord as RawOutput, Transaction } from '@actorlog/client'
 import { recordPartOf } from '../../state/byte-strings.ts'
 import type { Change } from '../store/partition-store.ts'
 import { PROGRESS, type Progress } from '../store/read-changelog.ts'
 
 /** `sendBatch` is faster than `sendAll`, but encodes all records at once. */
 const BATCH_RECORDS_MAX = 100_000
+/** `sendBatch` makes objects for all its records first. Those of so few do not outlive a garbage collection. */
+const SLICE_RECORDS = 500
 
 const headerPairs = new WeakMap<object, [string, Uint8Array][]>()
 
@@ -39,9 +41,11 @@ export async function write(
   topic: string,
   records: readonly RawOutput[],
 ): Promise<bigint> {
-  const last =
-    records.length <= BATCH_RECORDS_MAX
-      ? (await transaction.sendBatch(topic, records)).at(-1)
-      : (await transaction.sendAll(topic, records)).last
+  if (records.length > BATCH_RECORDS_MAX)
+    return (await transaction.sendAll(topic, records)).last?.offset ?? -1n
+  const slices: Promise<BatchMetadata>[] = []
+  for (let at = 0; at < records.length; at += SLICE_RECORDS)
+    slices.push(transaction.sendBatch(topic, records.slice(at, at + SLICE_RECORDS)))
+  const last = (await Promise.all(slices)).at(-1)?.at(-1)
   return last?.offset ?? -1n
 }

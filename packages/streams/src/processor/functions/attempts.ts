@@ -1,6 +1,6 @@
 // One attempt at a step: decodes its record, calls the user's functions, and hands over what they have sent.
 import { partitionOfKey } from '@actorlog/bytes'
-import { type AnyTopic, codec } from '@actorlog/client'
+import { codec } from '@actorlog/client'
 import { type HandlerOrigin, invalid, isThenable, traceHandler } from '@actorlog/runtime/actors'
 import { inTrace } from '../../cluster/tracing.ts'
 import { bytesOf } from '../../state/byte-strings.ts'
@@ -9,11 +9,11 @@ import {
   decoded,
   eventTimeOf,
   invalidRecord,
+  inputNamed,
   prepareDecode,
-  rekeyed,
 } from '../records/decoding.ts'
-import { encodeRecord, keyIn, keyText } from '../records/repartition-record.ts'
-import { handlerOf, keyShown, placeOf, type RecordStep, type Step } from '../records/steps.ts'
+import { keyText, RepartitionWriter } from '../records/repartition-record.ts'
+import { handlerOf, keyShown, placeOf, placeOfRecord, type RecordStep, type Step } from '../records/steps.ts'
 import type { ProcessorSettings } from '../settings.ts'
 import type { KeyedSteps } from './keyed-steps.ts'
 import { StepContext } from './step-context.ts'
@@ -59,6 +59,7 @@ export class Attempts {
   readonly #settings: ProcessorSettings
   readonly #keyed: KeyedSteps
   readonly #repartitioning: Repartitioning
+  readonly #writer = new RepartitionWriter()
   #context: StepContext
 
   constructor(keyed: KeyedSteps, repartitioning: Repartitioning) {
@@ -74,7 +75,8 @@ export class Attempts {
 
   /** The pair of a join that the attempt is at, if any. */
   get pair(): string | undefined {
-    return this.#context.pair
+    const { pair } = this.#context
+    return pair && placeOfRecord(pair)
   }
 
   /** Undefined if the step is done at once. If it throws or rejects, call `failed`. `number` counts from 1. */
@@ -82,9 +84,10 @@ export class Attempts {
     const { task, effects } = this.#keyed.host
     const context = this.#context
     context.begin(step, number)
-    const result = traceHandler(task.thread, new StepOrigin(this.#settings, step), () =>
-      inTrace(context.trace, () => this.#perform(context, step)),
-    )
+    const { trace } = context
+    const perform = (): unknown => this.#perform(context, step)
+    const origin = new StepOrigin(this.#settings, step)
+    const result = traceHandler(task.thread, origin, trace ? () => inTrace(trace, perform) : perform)
     const waiting = isThenable(result)
       ? task.thread
           .inTime(handlerOf(step, this.#settings.steps), result)
@@ -123,43 +126,35 @@ export class Attempts {
   #perform(context: StepContext, step: Step): unknown {
     if (step.kind === 'closed') return this.#keyed.close(context, step)
     if (step.kind === 'timer') return this.#keyed.fire(context, step)
-    const { inputs, owner } = this.#settings
     const { raw, decoded: record } = step
-    const topic =
-      inputs[0].name === raw.topic ? inputs[0] : inputs.find(({ name }) => name === raw.topic)
+    step.decoded = undefined
+    if (record !== undefined) return this.#handle(context, step, record)
+    const { inputs, owner } = this.#settings
+    const topic = inputNamed(inputs, raw.topic)
     if (topic === undefined)
       return this.#invalid(context, step, invalid(`it was not written by ${owner}`))
-    step.decoded = undefined
-    if (record !== undefined) return this.#handle(context, step, topic, record)
-    return context.next(prepareDecode(topic, raw, this.#keyed.host.task.signal), () => {
-      let again: DecodedRecord
-      try {
-        again = this.#decode(step, topic)
-        // It was invalid, and other code may know better.
-        if (!Number.isFinite(step.time) && this.#settings.usesTime)
-          context.time = eventTimeOf(this.#settings.steps.timestamp?.(again) ?? raw.timestamp)
-      } catch (error) {
-        return this.#invalid(context, step, error)
-      }
-      return this.#handle(context, step, topic, again)
-    })
+    return context.nextWith(prepareDecode(topic, raw, this.#keyed.host.task.signal), this.#decode, step)
   }
 
-  #decode({ kind, key, raw }: RecordStep, topic: AnyTopic): DecodedRecord {
-    const isRekeyed = kind === 'record' && key !== null && this.#settings.repartition !== undefined
-    return isRekeyed ? rekeyed(topic, raw, keyIn(key)) : decoded(topic, raw)
-  }
-
-  #handle(context: StepContext, step: RecordStep, topic: AnyTopic, record: DecodedRecord): unknown {
-    if (step.kind === 'keyBy') {
-      const key = this.#settings.steps.keyBy?.call(context, record)
-      return context.next(key, (it) => this.#repartition(context, step, it))
+  readonly #decode = (context: StepContext, step: RecordStep): unknown => {
+    let record: DecodedRecord
+    try {
+      record = this.#keyed.decode(step)
+      // It was invalid, and other code may know better.
+      if (!Number.isFinite(step.time) && this.#settings.usesTime)
+        context.time = eventTimeOf(this.#settings.steps.timestamp?.(record) ?? step.raw.timestamp)
+    } catch (error) {
+      return this.#invalid(context, step, error)
     }
-    const copy = (): DecodedRecord => this.#decode(step, topic)
-    return this.#keyed.handle(context, { step, record, time: context.time, copy })
+    return this.#handle(context, step, record)
   }
 
-  #repartition(context: StepContext, step: RecordStep, given: unknown): unknown {
+  #handle(context: StepContext, step: RecordStep, record: DecodedRecord): unknown {
+    if (step.kind === 'record') return this.#keyed.handle(context, { step, record, time: context.time })
+    return context.nextWith(this.#settings.steps.keyBy?.call(context, record), this.#repartition, step)
+  }
+
+  readonly #repartition = (context: StepContext, step: RecordStep, given: unknown): unknown => {
     let key: string
     try {
       key = keyText(given)
@@ -170,7 +165,7 @@ export class Attempts {
     const { partitions } = this.#repartitioning
     const partition = partitionOfKey(bytesOf(key), partitions)
     const streamTime = this.#repartitioning.streamTime(raw.topic)
-    const value = encodeRecord({ raw, key, time: context.time, streamTime })
+    const value = this.#writer.encode({ raw, key, time: context.time, streamTime })
     return this.#keyed.host.effects.sendOwn(
       this.#settings.repartition ?? '',
       partition,

@@ -5,8 +5,7 @@
 
 import { isThenable } from '@actorlog/runtime/actors'
 import type { RawRecord } from '../../cluster/plain-bytes.ts'
-import { type DecodedRecord, decoded, prepareDecode, rekeyed } from '../records/decoding.ts'
-import { keyIn } from '../records/repartition-record.ts'
+import { type DecodedRecord, inputNamed, prepareDecode } from '../records/decoding.ts'
 import { placeOfRecord } from '../records/steps.ts'
 import { type SessionWindowing, type Slot, slotOf } from '../records/windows.ts'
 import { type PlainRecord, plainRecord, rawRecord } from '../store/blocked-records.ts'
@@ -21,9 +20,10 @@ interface Kept {
 export function joinRecord(
   keyed: KeyedSteps,
   context: StepContext,
-  { step: { key, raw, skippedPairs }, record, time, copy }: Handled,
+  { step, record, time }: Handled,
   windowing: SessionWindowing,
 ): unknown {
+  const { key, raw, skippedPairs } = step
   const { state, settings } = keyed
   const { steps, inputs } = settings
   // Records without a key have nothing in common.
@@ -42,20 +42,22 @@ export function joinRecord(
   }
   const end = steps.unmatched === undefined ? time + windowing.gapMs : time
   const slot = slotOf(windowing, key, { start: time, end })
-  const { records = [] } = state.find<Kept>(slot) ?? {}
-  records.push({ record: plainRecord(raw), isMatched: partners.length > 0 })
-  state.put(slot, { records })
+  const own = { record: plainRecord(raw), isMatched: partners.length > 0 }
+  const kept = state.find<Kept>(slot)
+  kept?.records.push(own)
+  state.put(slot, kept ?? { records: [own] })
+  if (partners.length === 0) return undefined
   partners.sort((a, b) => a.time - b.time)
   const skipped = skippedPairs && new Set(skippedPairs)
   return inTurn(context, partners, (partner) => {
-    context.pair = placeOfRecord(partner.record)
-    if (skipped?.has(context.pair)) return undefined
+    context.pair = partner.record
+    if (skipped?.has(placeOfRecord(partner.record))) return undefined
     return withDecoded(keyed, context, partner.record, key, (other) => {
-      const own = partner === partners[0] ? record : copy()
+      const given = partner === partners[0] ? record : keyed.decode(step)
       context.time = Math.max(time, partner.time)
       context.timestamp = Math.max(raw.timestamp.getTime(), other.timestamp.getTime())
       const isLeft = raw.topic === inputs[0].name
-      return steps.join?.call(context, isLeft ? own : other, isLeft ? other : own)
+      return steps.join?.call(context, isLeft ? given : other, isLeft ? other : given)
     })
   })
 }
@@ -111,18 +113,17 @@ export function extendFirst(
 }
 
 function withDecoded(
-  { settings, host }: KeyedSteps,
+  keyed: KeyedSteps,
   context: StepContext,
   plain: PlainRecord,
   key: string,
   next: (record: DecodedRecord) => unknown,
 ): unknown {
-  const topic = settings.inputs.find(({ name }) => name === plain.topic) ?? settings.inputs[0]
+  const { settings, host } = keyed
+  const topic = inputNamed(settings.inputs, plain.topic) ?? settings.inputs[0]
   const raw = rawRecord(plain)
   return context.next(prepareDecode(topic, raw, host.task.signal), () =>
-    next(
-      settings.repartition === undefined ? decoded(topic, raw) : rekeyed(topic, raw, keyIn(key)),
-    ),
+    next(keyed.decode({ kind: 'record', key, raw })),
   )
 }
 

@@ -3,7 +3,7 @@ import { invalid, isThenable } from '@actorlog/runtime/actors'
 import { holdError } from '../../handlers/holds.ts'
 import { bytesOf } from '../../state/byte-strings.ts'
 import { isPlainObject } from '../../state/storable.ts'
-import type { DecodedRecord } from '../records/decoding.ts'
+import { type DecodedRecord, decoded, inputNamed, rekeyed } from '../records/decoding.ts'
 import { keyIn } from '../records/repartition-record.ts'
 import type { CloseStep, RecordStep, TimerStep } from '../records/steps.ts'
 import {
@@ -19,12 +19,11 @@ import type { KeyedState } from '../store/keyed-state.ts'
 import { closeJoined, firstUnmatched, joinRecord } from './join.ts'
 import type { ContextHost, StepContext } from './step-context.ts'
 
-/** A record that is decoded. `copy` decodes it again, since the state of each window may keep it. */
+/** A record that is decoded. */
 export interface Handled {
   readonly step: RecordStep
   readonly record: DecodedRecord
   readonly time: number
-  readonly copy: () => DecodedRecord
 }
 
 /** The part of a task that has state. What its methods return is awaited if it is a promise. */
@@ -38,6 +37,14 @@ export class KeyedSteps {
     this.settings = settings
     this.state = state
     this.host = host
+  }
+
+  /** Each call of a function gets a record of its own, since a state may keep it. The codecs must be prepared. */
+  decode({ kind, key, raw }: Pick<RecordStep, 'kind' | 'key' | 'raw'>): DecodedRecord {
+    const { inputs, repartition } = this.settings
+    const topic = inputNamed(inputs, raw.topic) ?? inputs[0]
+    const isRekeyed = kind === 'record' && key !== null && repartition !== undefined
+    return isRekeyed ? rekeyed(topic, raw, keyIn(key)) : decoded(topic, raw)
   }
 
   handle(context: StepContext, handled: Handled): unknown {
@@ -131,7 +138,7 @@ export class KeyedSteps {
       const window = windows[at]
       const open = window && this.state.windows?.slotIn(key, window)
       const slot = open ?? slotOf(this.settings.windowing, key, window)
-      const result = this.#process(context, at === 0 ? handled.record : handled.copy(), slot)
+      const result = this.#process(context, at === 0 ? handled.record : this.decode(handled.step), slot)
       if (isThenable(result))
         return context.next(result, () => this.#inWindows(context, handled, windows, at + 1))
     }
@@ -162,11 +169,10 @@ export class KeyedSteps {
     context.window = slot.window
     context.isDeleted = false
     const result = steps.process?.call(context, steps.state && this.state.touch(slot), record)
-    if (!isThenable(result)) return this.#processed(context, slot)
-    return context.next(result, () => this.#processed(context, slot))
+    return context.nextWith(result, this.#processed, slot)
   }
 
-  #processed(context: StepContext, slot: Slot): void {
+  readonly #processed = (context: StepContext, slot: Slot): void => {
     if (context.isDeleted && this.settings.isStateful) this.state.delete(slot)
     this.host.timers?.used(slot.key, context.isDeleted ? undefined : context.now)
   }

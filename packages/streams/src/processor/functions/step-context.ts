@@ -23,6 +23,8 @@ export interface ContextHost {
   readonly timers: KeyTimers | undefined
 }
 
+type Next<Given> = (context: StepContext, given: Given, value: unknown) => unknown
+
 /** The default of a topic's message.timestamp.after.max.ms. */
 const AHEAD_MS_MAX = 3_600_000
 const DONE = Promise.resolve()
@@ -37,8 +39,8 @@ export class StepContext extends TimerContext implements Cause {
   /** The step that is running. */
   step: Step | undefined
   raw: RawRecord | undefined
-  /** In a join: the place of the record that the step's own is being joined with. */
-  pair: string | undefined
+  /** In a join: the record that the step's own is being joined with. */
+  pair: Pick<RawRecord, 'topic' | 'partition' | 'offset'> | undefined
   isClosing = false
   time: number = Number.NaN
   /** The time at which tables are looked up. */
@@ -118,6 +120,15 @@ export class StepContext extends TimerContext implements Cause {
     return Promise.resolve(value).then((result) => (this.hasFailed ? undefined : next(result)))
   }
 
+  /** As `next`, for what every record passes: it needs no closure. */
+  nextWith<Given>(
+    value: unknown,
+    next: Next<Given>,
+    given: Given,
+  ): unknown {
+    return isThenable(value) ? this.#later(value, next, given) : next(this, given, value)
+  }
+
   send(topic: AnyTopic | string, record: ProducerRecord<unknown, unknown>): void {
     this.#check()
     const { timestamp } = this
@@ -152,6 +163,10 @@ export class StepContext extends TimerContext implements Cause {
     this.isDeleted = true
     if (this.step !== undefined && this.step.kind !== 'keyBy')
       this.#host.timers?.cancelAll(this.step.key)
+  }
+
+  #later<Given>(value: unknown, next: Next<Given>, given: Given): unknown {
+    return this.next(value, (result) => next(this, given, result))
   }
 
   #setTimer(request: TimerRequest): string {

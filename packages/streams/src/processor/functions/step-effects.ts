@@ -10,7 +10,7 @@ import {
 import type { RawRecord } from '../../cluster/plain-bytes.ts'
 import type { TraceHeaders } from '../../cluster/tracing.ts'
 import type { Task } from '../../engine/program/program.ts'
-import { Destinations } from '../../handlers/destinations.ts'
+import { Destinations, type SizedRecord } from '../../handlers/destinations.ts'
 import { Outputs } from '../../handlers/outputs.ts'
 import type { Told } from '../../messages/tells.ts'
 import { hashOf } from '../../state/byte-strings.ts'
@@ -56,7 +56,7 @@ export class StepEffects {
   readonly #origins = new OriginReader()
   /** Of the step that is running. */
   #outputs: Outputs
-  #own: [topic: string, record: RawOutput][] = []
+  #own: SizedRecord | undefined
   #late: RawRecord | undefined
   /** Since the last `settle`; the records and their queues side by side. */
   #sent: RawOutput[] = []
@@ -99,8 +99,9 @@ export class StepEffects {
     const record = headers.size === 0 ? { partition, value } : { partition, value, headers }
     let sizeBytes = OVERHEAD_BYTES + value.length
     for (const [name, bytes] of headers) sizeBytes += HEADER_BYTES + sizeOf(name) + sizeOf(bytes)
-    this.destinations.check({ topic, record, sizeBytes })
-    this.#own.push([topic, record])
+    const sized = { topic, record, sizeBytes }
+    this.destinations.check(sized)
+    this.#own = sized
   }
 
   drop(late: RawRecord): void {
@@ -116,24 +117,24 @@ export class StepEffects {
   apply(queue: Queue, cause: Cause): void {
     const { records } = this.#outputs
     if (records.length > 0) {
-      const checked = records.map(([topic, record]) => this.#checked(topic, record, cause))
-      for (const [at, record] of checked.entries())
-        this.#hand(queue, records[at]?.[0] ?? '', record)
-      records.length = 0
+      for (const each of records) each[1] = this.#checked(each[0], each[1], cause)
+      for (const each of records) this.#hand(queue, each[0], each[1])
+      // A length of 0 would free the array's memory for each record.
+      while (records.pop() !== undefined);
       this.hasSent = true
     }
     if (this.#late !== undefined) this.#dropped.push([queue, this.#late])
     this.#late = undefined
-    if (!this.#outputs.hasTells && this.#own.length === 0) return
-    for (const [inbox, record] of this.#outputs.takeTells()) this.#hand(queue, inbox, record)
-    for (const [topic, record] of this.#own) this.#task.send(topic, record)
-    this.#own = []
+    if (this.#outputs.hasTells)
+      for (const [inbox, record] of this.#outputs.takeTells()) this.#hand(queue, inbox, record)
+    if (this.#own !== undefined) this.#task.send(this.#own.topic, this.#own.record)
+    this.#own = undefined
   }
 
   /** The step has failed. */
   discard(): void {
     this.#outputs = new Outputs(this.#task, this.destinations)
-    this.#own = []
+    this.#own = undefined
     this.#late = undefined
   }
 

@@ -1,7 +1,7 @@
 // Windows, stream time, the watermark and the order of inputs, each against a model that keeps every record.
 import fc from 'fast-check'
 import t from 'tap'
-import { limitOf, parseSlot, type Slot, slotOf, windowsAt } from '../records/windows.ts'
+import { limitOf, parseSlot, type Slot, slotOf, WindowFinder, windowsAt } from '../records/windows.ts'
 import { OpenWindows } from '../store/open-windows.ts'
 import { chooseInput } from '../time/input-choice.ts'
 import { JUMP_MS, StreamTime } from '../time/stream-time.ts'
@@ -26,6 +26,17 @@ t.test('a time is in every aligned window that contains it, also before 1970', a
     return (
       `${windows.map((it) => [it.start, it.end])}` === `${starts.map((it) => [it, it + sizeMs])}`
     )
+  })
+  t.doesNotThrow(() => fc.assert(property, SEEDED))
+})
+
+t.test('the windows that are kept from one time to the next are those of each', async (t) => {
+  const times = fc.array(int(-20, 20))
+  const property = fc.property(int(1, 12), int(0, 12), times, (advanceMs, more, times) => {
+    const windowing = { sizeMs: advanceMs + more, advanceMs, graceMs: 0 }
+    const finder = new WindowFinder()
+    const found = times.map((time) => finder.at(windowing, time))
+    return JSON.stringify(found) === JSON.stringify(times.map((it) => windowsAt(windowing, it)))
   })
   t.doesNotThrow(() => fc.assert(property, SEEDED))
 })

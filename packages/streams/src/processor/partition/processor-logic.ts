@@ -12,7 +12,7 @@ import { KeyedSteps } from '../functions/keyed-steps.ts'
 import { StepEffects } from '../functions/step-effects.ts'
 import { prepareDecode } from '../records/decoding.ts'
 import { encodeFrontier, OriginReader } from '../records/origin.ts'
-import { decodeRepartitioned } from '../records/repartition-record.ts'
+import { RepartitionReader } from '../records/repartition-record.ts'
 import { inputQueue, ownQueue, type RecordStep } from '../records/steps.ts'
 import type { ProcessorSettings } from '../settings.ts'
 import { KeyTimers } from '../store/key-timers.ts'
@@ -31,8 +31,8 @@ import { KeyQueues, type Stepped } from './key-queues.ts'
 
 const NEVER = Number.NEGATIVE_INFINITY
 const LATER = Number.POSITIVE_INFINITY
-/** While records wait, the processors before this one are looked at after so many steps. */
-const STEPS_PER_LOOK = 32
+/** While records wait, the clock, idle sources and the processors before this one are looked at once in such a run. */
+const RUN_STEPS = 32
 /** At most so much of a changelog's record is not its key, value and headers. */
 const OVERHEAD_BYTES = 48
 
@@ -58,7 +58,10 @@ export class ProcessorLogic implements Logic {
   readonly #queues: KeyQueues
   readonly #reports: SourceReports
   readonly #origins = new OriginReader()
-  #stepCount = 0
+  readonly #repartitioned = new RepartitionReader()
+  /** The steps that are left of the run, and the wall clock as it was last read. */
+  #runSteps = 0
+  #now = NEVER
   #isKeyedTurn = false
   #isDraining = false
 
@@ -123,22 +126,16 @@ export class ProcessorLogic implements Logic {
     if (this.#effects.isPending) return this.#attempts.complete().then(() => true)
     if (this.#isDraining) return false
     const queues = this.#queues
-    if (queues.settleIfLarge() || this.#idleCheck.step()) return true
-    if (++this.#stepCount % STEPS_PER_LOOK === 0 && this.#followUpstream()) return true
-    if (this.#timers?.adopt(this.#task.client.doors.clock.timestamp())) {
-      // Otherwise the failure of a key would take its expiry back.
-      queues.settle()
-      return true
-    }
-    if (!this.#readAhead.coversTime(this.#watermark.time)) return false
-    let stepped = queues.closeNext(this.#watermark.time) || queues.fireNext()
-    // A key that fails slowly must not take every turn.
-    const isRetryFirst = !queues.hasJustFailed
-    if (isRetryFirst) stepped ||= queues.retryNext()
-    if (!queues.isFull) stepped ||= this.#stepInputs()
-    if (!isRetryFirst) stepped ||= queues.retryNext()
-    stepped ||= this.#followUpstream()
+    if (queues.settleIfLarge()) return true
+    const isInRun = this.#runSteps > 0
+    if (!isInRun && this.#beginRun()) return true
+    const isCovered = this.#readAhead.coversTime(this.#watermark.time)
+    const stepped = isCovered && this.#stepQueues()
+    // Whatever waits ends the run.
+    this.#runSteps = stepped === true ? this.#runSteps - 1 : 0
     if (stepped !== false) return stepped
+    if (isInRun) return this.step()
+    if (!isCovered) return false
     if (this.#keyed !== undefined && this.#reports.unreported.length > 0) this.#task.requestCommit()
     this.#idleCheck.schedule()
     const now = this.#task.client.doors.clock.timestamp()
@@ -186,6 +183,30 @@ export class ProcessorLogic implements Logic {
       nextTimerAt: this.#timers?.due.nextAt ?? null,
       nextRetryAt: queues.pauses.nextAt,
     }
+  }
+
+  /** Returns whether that was a step of its own. */
+  #beginRun(): boolean {
+    this.#now = this.#task.client.doors.clock.timestamp()
+    if (this.#idleCheck.step()) return true
+    if (this.#timers?.adopt(this.#now)) {
+      // Otherwise the failure of a key would take its expiry back.
+      this.#queues.settle()
+      return true
+    }
+    this.#runSteps = RUN_STEPS
+    return this.#followUpstream()
+  }
+
+  #stepQueues(): Stepped {
+    const queues = this.#queues
+    let stepped = queues.closeNext(this.#watermark.time) || queues.fireNext()
+    // A key that fails slowly must not take every turn.
+    const isRetryFirst = !queues.hasJustFailed
+    if (isRetryFirst) stepped ||= queues.retryNext()
+    if (!queues.isFull) stepped ||= this.#stepInputs()
+    if (!isRetryFirst) stepped ||= queues.retryNext()
+    return stepped || this.#followUpstream()
   }
 
   /** For the processors that read our outputs. */
@@ -262,9 +283,12 @@ export class ProcessorLogic implements Logic {
           .then(() => true)
       source.decode(raw)
     }
-    const now = this.#task.client.doors.clock.timestamp()
-    const source = this.#nextSource(now + this.#settings.clockSkewMs)
-    return source?.head !== undefined && this.#handleHead(source, source.head, now)
+    // A time before the last reading of the clock is as believable by that as by a new one.
+    for (const { head, streamTime } of this.#sources)
+      if ((head?.time ?? NEVER) > this.#now || streamTime.jump !== undefined)
+        this.#now = this.#task.client.doors.clock.timestamp()
+    const source = this.#nextSource(this.#now + this.#settings.clockSkewMs)
+    return source?.head !== undefined && this.#handleHead(source, source.head, this.#now)
   }
 
   #nextSource(latest: number): Source | undefined {
@@ -320,9 +344,9 @@ export class ProcessorLogic implements Logic {
     const carrier = keyed.peek()
     if (carrier === undefined) return false
     const { place } = keyed
-    let carried: ReturnType<typeof decodeRepartitioned>
+    let carried: ReturnType<RepartitionReader['decode']>
     try {
-      carried = decodeRepartitioned(carrier.value, carrier.headers)
+      carried = this.#repartitioned.decode(carrier)
     } catch {
       // As its topic is no input, the step takes it for invalid.
       keyed.take()

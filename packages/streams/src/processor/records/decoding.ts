@@ -7,6 +7,11 @@ export type DecodedRecord = ConsumedRecord<unknown, unknown>
 
 const DATE_MS_MAX = 8.64e15
 
+export function inputNamed(inputs: readonly AnyTopic[], name: string): AnyTopic | undefined {
+  for (const topic of inputs) if (topic.name === name) return topic
+  return undefined
+}
+
 /** What the codecs must look up first. A failure says nothing about the record, so it is not given to `invalid`. */
 export function prepareDecode(
   { key, value }: AnyTopic,

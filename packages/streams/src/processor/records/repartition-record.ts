@@ -8,7 +8,7 @@
 // All is in the value, and the headers are the input record's. Without a key, a compacted topic refuses them.
 import { assert } from '@actorlog/assert'
 import { bytesSize, Reader, shortLivedBytes, stringSize, Writer } from '@actorlog/bytes'
-import type { RecordHeaders } from '@actorlog/client'
+import type { TopicPartition } from '@actorlog/client'
 import type { RawRecord } from '../../cluster/plain-bytes.ts'
 
 /** What `keyBy` may return. */
@@ -34,9 +34,15 @@ export interface Repartitioned {
   readonly streamTime: number
 }
 
+/** The first three fields, which the records of a source share. */
+interface Prefix extends TopicPartition {
+  readonly kind: number
+  readonly bytes: Uint8Array
+}
+
 const REPORT = 1
 const RECORD = 2
-const COMMON_BYTES = 1 + 4 + 8 + 8
+const COMMON_BYTES = 8 + 8
 const RECORD_BYTES = 8 + 8 + 4
 const KEY_LENGTH_MAX = 1000
 /** Needs no escape in JSON. */
@@ -61,66 +67,88 @@ export function keyIn(text: string): RepartitionKey {
 }
 
 export function encodeReport(report: SourceReport): Uint8Array {
-  const writer = begin(REPORT, report, report.streamTime, 1)
+  const writer = begin(prefixOf(REPORT, report), report.offset, report.streamTime, 1)
   writer.int8(Number(report.isWaiting))
   return writer.bytes
 }
 
-export function encodeRecord({ raw, key, time, streamTime }: Repartitioned): Uint8Array {
-  const size = RECORD_BYTES + stringSize(key) + bytesSize(raw.key) + bytesSize(raw.value)
-  const writer = begin(RECORD, raw, streamTime, size)
-  writer.float64(time)
-  writer.float64(raw.timestamp.getTime())
-  writer.int32(raw.leaderEpoch)
-  writer.string(key)
-  writer.nullableBytes(raw.key)
-  writer.nullableBytes(raw.value)
-  return writer.bytes
+/** Encodes records. What they share with the one before is not encoded again. */
+export class RepartitionWriter {
+  #last: Prefix | undefined
+
+  encode({ raw, key, time, streamTime }: Repartitioned): Uint8Array {
+    if (this.#last?.topic !== raw.topic || this.#last.partition !== raw.partition)
+      this.#last = prefixOf(RECORD, raw)
+    const size = RECORD_BYTES + stringSize(key) + bytesSize(raw.key) + bytesSize(raw.value)
+    const writer = begin(this.#last, raw.offset, streamTime, size)
+    writer.float64(time)
+    writer.float64(raw.timestamp.getTime())
+    writer.int32(raw.leaderEpoch)
+    writer.string(key)
+    writer.nullableBytes(raw.key)
+    writer.nullableBytes(raw.value)
+    return writer.bytes
+  }
 }
 
-/** Throws for bytes that no processor has written. */
-export function decodeRepartitioned(
-  bytes: Uint8Array | null,
-  headers: RecordHeaders,
-): SourceReport | Repartitioned {
-  const reader = new Reader(bytes ?? new Uint8Array())
-  const kind = reader.int8()
-  if (kind !== REPORT && kind !== RECORD) reader.fail('it was not written by the processor')
-  const topic = reader.string()
-  const partition = reader.int32()
-  const offset = BigInt(reader.int64())
-  const streamTime = reader.float64()
-  if (kind === REPORT) {
-    const isWaiting = (bytes?.length ?? 0) > COMMON_BYTES + stringSize(topic) && reader.int8() === 1
-    return { topic, partition, offset, streamTime, isWaiting }
+/** Decodes both kinds. What they share with the one before is not decoded again. */
+export class RepartitionReader {
+  #last: Prefix | undefined
+
+  /** Throws for bytes that no processor has written. */
+  decode({ value, headers }: RawRecord): SourceReport | Repartitioned {
+    const bytes = value ?? new Uint8Array()
+    if (this.#last === undefined || !startsWith(bytes, this.#last.bytes)) this.#last = prefixIn(bytes)
+    const { kind, topic, partition } = this.#last
+    const reader = new Reader(bytes, this.#last.bytes.length)
+    const offset = BigInt(reader.int64())
+    const streamTime = reader.float64()
+    if (kind === REPORT) {
+      const isWaiting = reader.remaining > 0 && reader.int8() === 1
+      return { topic, partition, offset, streamTime, isWaiting }
+    }
+    const time = reader.float64()
+    const timestamp = new Date(reader.float64())
+    const leaderEpoch = reader.int32()
+    const newKey = reader.string()
+    const key = reader.nullableBytesView()
+    const raw = { topic, partition, offset, timestamp, key, value: reader.nullableBytesView(), headers, leaderEpoch }
+    return { raw, key: newKey, time, streamTime }
   }
-  const time = reader.float64()
-  const timestamp = new Date(reader.float64())
-  const leaderEpoch = reader.int32()
-  const newKey = reader.string()
-  const key = reader.nullableBytesView()
-  const value = reader.nullableBytesView()
-  const raw = { topic, partition, offset, timestamp, key, value, headers, leaderEpoch }
-  return { raw, key: newKey, time, streamTime }
 }
 
 /** The input's record in one that has been decoded as such before. */
-export function carriedRecord({ value, headers }: RawRecord): RawRecord {
-  const carried = decodeRepartitioned(value, headers)
+export function carriedRecord(carrier: RawRecord): RawRecord {
+  const carried = new RepartitionReader().decode(carrier)
   assert('raw' in carried, 'a step is made for a record, not for a report')
   return carried.raw
 }
 
-function begin(
-  kind: number,
-  { topic, partition, offset }: Pick<SourceReport, 'topic' | 'partition' | 'offset'>,
-  streamTime: number,
-  moreBytes: number,
-): Writer {
-  const writer = new Writer(shortLivedBytes(COMMON_BYTES + stringSize(topic) + moreBytes))
+function prefixOf(kind: number, { topic, partition }: TopicPartition): Prefix {
+  const writer = new Writer(new Uint8Array(1 + stringSize(topic) + 4))
   writer.int8(kind)
   writer.string(topic)
   writer.int32(partition)
+  return { kind, topic, partition, bytes: writer.bytes }
+}
+
+function prefixIn(bytes: Uint8Array): Prefix {
+  const reader = new Reader(bytes)
+  const kind = reader.int8()
+  if (kind !== REPORT && kind !== RECORD) reader.fail('it was not written by the processor')
+  const [topic, partition] = [reader.string(), reader.int32()]
+  return { kind, topic, partition, bytes: Uint8Array.from(bytes.subarray(0, reader.position)) }
+}
+
+function startsWith(bytes: Uint8Array, prefix: Uint8Array): boolean {
+  for (let at = prefix.length - 1; at >= 0; at--) if (bytes[at] !== prefix[at]) return false
+  return true
+}
+
+function begin(prefix: Prefix, offset: bigint, streamTime: number, moreBytes: number): Writer {
+  const bytes = shortLivedBytes(prefix.bytes.length + COMMON_BYTES + moreBytes)
+  bytes.set(prefix.bytes)
+  const writer = new Writer(bytes, prefix.bytes.length)
   writer.int64(Number(offset))
   writer.float64(streamTime)
   return writer

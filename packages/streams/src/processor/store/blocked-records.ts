@@ -36,7 +36,8 @@ const DIGITS = 14
 
 /** Copies the bytes, which are part of a whole fetch. */
 export function plainRecord(raw: RawRecord): PlainRecord {
-  const headers = [...raw.headers].map(([name, value]) => [name, copy(value)] as const)
+  const headers: PlainRecord['headers'] = []
+  for (const [name, value] of raw.headers) headers.push([name, copy(value)])
   return { ...raw, key: copy(raw.key), value: copy(raw.value), headers }
 }
 

@@ -120,7 +120,8 @@ export class KeyedState {
   }
 
   delete(slot: Slot): void {
-    this.#changed.set(slot.id, { slot, state: undefined })
+    if (this.#store.get(slot.id) === undefined) this.#changed.delete(slot.id)
+    else this.#changed.set(slot.id, { slot, state: undefined })
     this.windows?.remove(slot)
   }
 

@@ -6,11 +6,12 @@ import {
   type Client,
   type ConsumedBatch,
   type Consumer,
+  encodeToText,
 } from '@actorlog/client'
 import { codeOf, invalid, messageOf } from '@actorlog/runtime/actors'
 import { warn } from '../../cluster/thread-client.ts'
 import { describeTopic, partitionsOf, type TopicIdentity } from '../../cluster/topics.ts'
-import { bytesOf, latin1 } from '../../state/byte-strings.ts'
+import { bytesOf, latin1, utf8Of } from '../../state/byte-strings.ts'
 import { decoded, eventTimeOf, prepareDecode } from '../records/decoding.ts'
 import type { TableSettings } from '../settings.ts'
 import { TableVersions } from './table-versions.ts'
@@ -76,8 +77,9 @@ export class TableReader {
     const { topic } = this.settings
     if (key instanceof Promise)
       throw invalid('get() was given a promise as its key. Await it first.')
-    const bytes = key === null || key === undefined ? null : topic.key.encode(key)
-    const value = bytes === null ? undefined : this.#versions.get(latin1(bytes), time)
+    const encoded = key === null || key === undefined ? null : encodeToText(topic.key, key)
+    const stored = typeof encoded === 'string' ? utf8Of(encoded) : encoded && latin1(encoded)
+    const value = stored === null ? undefined : this.#versions.get(stored, time)
     if (value !== undefined) return topic.value.decode(bytesOf(value))
     if (time < this.#earliest && Number.isFinite(this.#earliest))
       this.#warn(

@@ -16,9 +16,14 @@ interface Source extends SourceProgress {
   checked: SourceProgress | undefined
 }
 
+/** Most records have the source of the one before, and a new string would have to be hashed again. */
+let last = { topic: '', partition: 0, name: '/0' }
+
 /** The name of a source. No topic's name has a slash. */
 export function sourceName(topic: string, partition: number): string {
-  return `${topic}/${partition}`
+  if (topic !== last.topic || partition !== last.partition)
+    last = { topic, partition, name: `${topic}/${partition}` }
+  return last.name
 }
 
 /** The watermark of one task. It never goes back. */
