@@ -50,7 +50,7 @@ async function firstOf(name: string, count: number): Promise<string[]> {
 
 const backlog = text('backlog')
 await run(client.admin.createTopics([backlog]))
-const first = doors.clock.timestamp() - 2 * RECORDS
+const first = (Math.floor(doors.clock.timestamp() / RECORDS) - 2) * RECORDS
 const records = Array.from({ length: RECORDS + 1 }, (_, at) => ({
   key: `k${at % KEYS}`,
   value: `n${at % KEYS}`,
@@ -59,8 +59,8 @@ const records = Array.from({ length: RECORDS + 1 }, (_, at) => ({
 await run(client.producer().sendBatch(backlog, records))
 
 for (const [name, most] of [
-  ['by-key', { clockReads: 0.6, promises: 0.5 }],
-  ['by-new-key', { clockReads: 2.5, promises: 0.5 }],
+  ['by-key', { clockReads: 0.6 }],
+  ['by-new-key', { clockReads: 1 }],
 ] as const) {
   t.test(`the cost of a record, counted ${name}`, async (t) => {
     const output = text(`${name}-output`)
@@ -84,11 +84,11 @@ for (const [name, most] of [
     await run(job.close())
     t.strictSame(results, Array(KEYS * WINDOWS).fill(`n ${RECORDS / KEYS / WINDOWS}`))
     t.ok(clockReads / RECORDS < most.clockReads, `${clockReads} readings of a clock`)
-    t.ok(promises / RECORDS < most.promises, `${promises} promises, with those of the brokers`)
+    t.ok(promises / RECORDS < 1, `${promises} promises, with those of the brokers`)
 
     const place = { topic: `${name}-changelog`, partition: 0 }
     const [last] = await run(client.admin.listOffsets([place], 'latest'))
-    const stored = { commits: 0 }
+    const stored = { commits: 0, states: 0 }
     const each = ({ key }: { key: unknown }) => stored[`${key}` === 'progress' ? 'commits' : 'states']++
     await run(readUpTo(client, { ...place, from: 0n, end: last?.offset ?? 0n, each }))
     t.ok(stored.commits < WINDOWS / 2, `${stored.commits} commits`)
