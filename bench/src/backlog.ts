@@ -74,13 +74,15 @@ export class Backlog implements AsyncDisposable {
     const before = cpuSeconds(application.pid)
     const job = { load, name, inputs: this.#prefix, output: output.name, workers }
     const [started, begun] = [application.start(job), await this.#assignedAt(name)]
-    const check = load === 'by-key' || load === 'by-new-key' ? this.#windows(load) : this.#each(load)
+    const check =
+      load === 'by-key' || load === 'by-new-key' ? this.#windows(load) : this.#each(load)
     const signal = AbortSignal.timeout(RUN_MS_MAX)
     const from = { topics: output, from: 'earliest', isolation: 'read_committed', signal } as const
     let isDone = false
     const consumer = this.cluster.consumer(from)
     for await (const { records } of consumer.batches()) {
-      for (const { key, value } of records) if (!key.startsWith('end')) isDone = check.add(key, value)
+      for (const { key, value } of records)
+        if (!key.startsWith('end')) isDone = check.add(key, value)
       if (isDone) break
     }
     const seconds = (performance.now() - begun) / 1000

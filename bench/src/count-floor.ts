@@ -7,7 +7,10 @@ const COMMIT_MS = 100
 const text = { key: codec.string, value: codec.string, partitions: PARTITIONS }
 
 /** Resolves when it has committed the last record of each partition. */
-export async function countByHand(cluster: ConnectedCluster, { name, inputs, output }: Job): Promise<void> {
+export async function countByHand(
+  cluster: ConnectedCluster,
+  { name, inputs, output }: Job,
+): Promise<void> {
   const changelog = topic(`${name}-changelog`, text)
   await cluster.admin.createTopics([changelog])
   await using producer = cluster.producer({ transactionalId: name })

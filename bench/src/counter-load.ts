@@ -16,7 +16,11 @@ export interface Counter {
 }
 
 /** Only a system with workers needs `module`. */
-export function counterEntity(name: string, partitions?: number, module?: string): EntityDefinition<Counter> {
+export function counterEntity(
+  name: string,
+  partitions?: number,
+  module?: string,
+): EntityDefinition<Counter> {
   return entity(name, {
     ...(partitions !== undefined && { partitions }),
     ...(module !== undefined && { module }),

@@ -104,7 +104,8 @@ async function compare(servers: string, brokerPid: number | undefined): Promise<
   const figures: Record<string, Figure> = {}
   const ratios: Record<string, readonly [string, string]> = {}
   for (const load of loads) {
-    for (const side of sides) Object.assign(figures, await figuresOf(backlog, side, load, brokerPid))
+    for (const side of sides)
+      Object.assign(figures, await figuresOf(backlog, side, load, brokerPid))
     for (const it of [load, `${load}, CPU`]) ratios[it] = [`ours ${it}`, `theirs ${it}`]
   }
   await bench({

@@ -52,7 +52,14 @@ export type {
 } from './admin/transaction-admin.ts'
 export { Client } from './client.ts'
 export type { Bootstrap, ClientOptions } from './client-options.ts'
-export { bytesToDecode, type Codec, codec, copyForEncoding, encodeToText, withoutPrefixHeaders } from './codec.ts'
+export {
+  bytesToDecode,
+  type Codec,
+  codec,
+  copyForEncoding,
+  encodeToText,
+  withoutPrefixHeaders,
+} from './codec.ts'
 export type {
   ConsumedBatch,
   ConsumedRecord,
@@ -67,8 +74,8 @@ export {
   producerBatchesOf,
   withProducerBatches,
 } from './consumer/producer-batches.ts'
-export { type RecordReader, recordReaderOf, withRecordReader } from './consumer/record-reader.ts'
 export { batchesUpTo, type ReadOptions, readUpTo } from './consumer/read-up-to.ts'
+export { type RecordReader, recordReaderOf, withRecordReader } from './consumer/record-reader.ts'
 export type {
   HandlerContext,
   RecordHandler,

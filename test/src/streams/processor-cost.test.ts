@@ -36,7 +36,8 @@ t.teardown(async () => {
   await cluster.close({ now: true })
 })
 
-const text = (name: string) => topic(name, { key: codec.string, value: codec.string, partitions: 1 })
+const text = (name: string) =>
+  topic(name, { key: codec.string, value: codec.string, partitions: 1 })
 
 async function firstOf(name: string, count: number): Promise<string[]> {
   const found: string[] = []
@@ -89,7 +90,8 @@ for (const [name, most] of [
     const place = { topic: `${name}-changelog`, partition: 0 }
     const [last] = await run(client.admin.listOffsets([place], 'latest'))
     const stored = { commits: 0, states: 0 }
-    const each = ({ key }: { key: unknown }) => stored[`${key}` === 'progress' ? 'commits' : 'states']++
+    const each = ({ key }: { key: unknown }) =>
+      stored[`${key}` === 'progress' ? 'commits' : 'states']++
     await run(readUpTo(client, { ...place, from: 0n, end: last?.offset ?? 0n, each }))
     t.ok(stored.commits < WINDOWS / 2, `${stored.commits} commits`)
     t.ok(
@@ -104,7 +106,10 @@ for (const name of ['same-key', 'new-key']) {
     const input = topic(name, { key: codec.string, value: codec.bytes, partitions: 1 })
     const output = text(`${name}-output`)
     await run(client.admin.createTopics([input, output]))
-    const producer = client.producer({ transactionalId: name, compression: name === 'new-key' ? 'lz4' : 'none' })
+    const producer = client.producer({
+      transactionalId: name,
+      compression: name === 'new-key' ? 'lz4' : 'none',
+    })
     for (const letters of ['ab', 'XY', 'cd', 'Z', 'e!f']) {
       const transaction = await run(producer.transaction())
       const both = [...letters].flatMap((it) =>
@@ -131,7 +136,10 @@ for (const name of ['same-key', 'new-key']) {
       },
     })
     const job = await run(actors.run(spell))
-    t.strictSame(await run(firstOf(output.name, 2)).then((it) => it.sort()), ['fails abcde!f', 'other abcde!f'])
+    t.strictSame(await run(firstOf(output.name, 2)).then((it) => it.sort()), [
+      'fails abcde!f',
+      'other abcde!f',
+    ])
     t.match(calls.join(''), /^abcde!(ab)?cde!f$/, 'those since the last commit ran again')
     await run(job.close())
   })

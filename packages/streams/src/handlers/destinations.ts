@@ -79,8 +79,7 @@ export class Destinations {
     const rules = this.#topics.get(topic)
     const flaw = flawOf(rules, record, sizeBytes, this.#client.doors.clock)
     if (flaw === undefined) {
-      if (rules?.isDescribed !== true)
-        checkNotRefused(this.#client, topic, sizeBytes, record)
+      if (rules?.isDescribed !== true) checkNotRefused(this.#client, topic, sizeBytes, record)
       return
     }
     // The topic may have been changed by the next attempt.

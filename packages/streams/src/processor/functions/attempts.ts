@@ -8,12 +8,19 @@ import {
   type DecodedRecord,
   decoded,
   eventTimeOf,
-  invalidRecord,
   inputNamed,
+  invalidRecord,
   prepareDecode,
 } from '../records/decoding.ts'
 import { keyText, RepartitionWriter } from '../records/repartition-record.ts'
-import { handlerOf, keyShown, placeOf, placeOfRecord, type RecordStep, type Step } from '../records/steps.ts'
+import {
+  handlerOf,
+  keyShown,
+  placeOf,
+  placeOfRecord,
+  type RecordStep,
+  type Step,
+} from '../records/steps.ts'
 import type { ProcessorSettings } from '../settings.ts'
 import type { KeyedSteps } from './keyed-steps.ts'
 import { StepContext } from './step-context.ts'
@@ -87,7 +94,11 @@ export class Attempts {
     const { trace } = context
     const perform = (): unknown => this.#perform(context, step)
     const origin = new StepOrigin(this.#settings, step)
-    const result = traceHandler(task.thread, origin, trace ? () => inTrace(trace, perform) : perform)
+    const result = traceHandler(
+      task.thread,
+      origin,
+      trace ? () => inTrace(trace, perform) : perform,
+    )
     const waiting = isThenable(result)
       ? task.thread
           .inTime(handlerOf(step, this.#settings.steps), result)
@@ -133,7 +144,11 @@ export class Attempts {
     const topic = inputNamed(inputs, raw.topic)
     if (topic === undefined)
       return this.#invalid(context, step, invalid(`it was not written by ${owner}`))
-    return context.nextWith(prepareDecode(topic, raw, this.#keyed.host.task.signal), this.#decode, step)
+    return context.nextWith(
+      prepareDecode(topic, raw, this.#keyed.host.task.signal),
+      this.#decode,
+      step,
+    )
   }
 
   readonly #decode = (context: StepContext, step: RecordStep): unknown => {
@@ -150,8 +165,13 @@ export class Attempts {
   }
 
   #handle(context: StepContext, step: RecordStep, record: DecodedRecord): unknown {
-    if (step.kind === 'record') return this.#keyed.handle(context, { step, record, time: context.time })
-    return context.nextWith(this.#settings.steps.keyBy?.call(context, record), this.#repartition, step)
+    if (step.kind === 'record')
+      return this.#keyed.handle(context, { step, record, time: context.time })
+    return context.nextWith(
+      this.#settings.steps.keyBy?.call(context, record),
+      this.#repartition,
+      step,
+    )
   }
 
   readonly #repartition = (context: StepContext, step: RecordStep, given: unknown): unknown => {

@@ -132,13 +132,22 @@ export class KeyedSteps {
     })
   }
 
-  #inWindows(context: StepContext, handled: Handled, windows: readonly TimeWindow[], from: number): unknown {
+  #inWindows(
+    context: StepContext,
+    handled: Handled,
+    windows: readonly TimeWindow[],
+    from: number,
+  ): unknown {
     const { key } = handled.step
     for (let at = from; at < windows.length; at++) {
       const window = windows[at]
       const open = window && this.state.windows?.slotIn(key, window)
       const slot = open ?? slotOf(this.settings.windowing, key, window)
-      const result = this.#process(context, at === 0 ? handled.record : this.decode(handled.step), slot)
+      const result = this.#process(
+        context,
+        at === 0 ? handled.record : this.decode(handled.step),
+        slot,
+      )
       if (isThenable(result))
         return context.next(result, () => this.#inWindows(context, handled, windows, at + 1))
     }

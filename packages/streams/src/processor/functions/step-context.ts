@@ -121,11 +121,7 @@ export class StepContext extends TimerContext implements Cause {
   }
 
   /** As `next`, for what every record passes: it needs no closure. */
-  nextWith<Given>(
-    value: unknown,
-    next: Next<Given>,
-    given: Given,
-  ): unknown {
+  nextWith<Given>(value: unknown, next: Next<Given>, given: Given): unknown {
     return isThenable(value) ? this.#later(value, next, given) : next(this, given, value)
   }
 

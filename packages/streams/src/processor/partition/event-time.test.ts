@@ -1,7 +1,14 @@
 // Windows, stream time, the watermark and the order of inputs, each against a model that keeps every record.
 import fc from 'fast-check'
 import t from 'tap'
-import { limitOf, parseSlot, type Slot, slotOf, WindowFinder, windowsAt } from '../records/windows.ts'
+import {
+  limitOf,
+  parseSlot,
+  type Slot,
+  slotOf,
+  WindowFinder,
+  windowsAt,
+} from '../records/windows.ts'
 import { OpenWindows } from '../store/open-windows.ts'
 import { chooseInput } from '../time/input-choice.ts'
 import { JUMP_MS, StreamTime } from '../time/stream-time.ts'

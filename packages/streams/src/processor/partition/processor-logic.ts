@@ -327,17 +327,20 @@ export class ProcessorLogic implements Logic {
     source.take(head, latest)
     const queue = kind === 'record' ? key : inputQueue(key)
     const { closedUpTo } = this.#queues
-    return this.#queues.handle({
-      kind,
-      queue,
-      key,
-      raw,
-      time,
-      lookupTime,
-      closedUpTo,
-      at,
-      decoded: record,
-    }, place)
+    return this.#queues.handle(
+      {
+        kind,
+        queue,
+        key,
+        raw,
+        time,
+        lookupTime,
+        closedUpTo,
+        at,
+        decoded: record,
+      },
+      place,
+    )
   }
 
   #stepKeyed(keyed: Input): Stepped {
@@ -371,17 +374,20 @@ export class ProcessorLogic implements Logic {
     keyed.take()
     const { closedUpTo } = queues
     const kind = 'record'
-    return queues.handle({
-      kind,
-      queue: key,
-      key,
-      raw,
-      time,
-      lookupTime,
-      closedUpTo,
-      at,
-      decoded: undefined,
-    }, place)
+    return queues.handle(
+      {
+        kind,
+        queue: key,
+        key,
+        raw,
+        time,
+        lookupTime,
+        closedUpTo,
+        at,
+        decoded: undefined,
+      },
+      place,
+    )
   }
 
   #foreignStep(raw: RawRecord): RecordStep {

@@ -79,6 +79,16 @@ export class UnsettledRecords {
       NUMBERS * index,
     )
     const [key, raw] = [this.#keys[index] ?? null, this.#inputRecordOf(fetched)]
-    return { kind: 'record', queue: key, key, raw, time, lookupTime, closedUpTo, at, decoded: undefined }
+    return {
+      kind: 'record',
+      queue: key,
+      key,
+      raw,
+      time,
+      lookupTime,
+      closedUpTo,
+      at,
+      decoded: undefined,
+    }
   }
 }

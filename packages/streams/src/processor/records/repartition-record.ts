@@ -98,7 +98,8 @@ export class RepartitionReader {
   /** Throws for bytes that no processor has written. */
   decode({ value, headers }: RawRecord): SourceReport | Repartitioned {
     const bytes = value ?? new Uint8Array()
-    if (this.#last === undefined || !startsWith(bytes, this.#last.bytes)) this.#last = prefixIn(bytes)
+    if (this.#last === undefined || !startsWith(bytes, this.#last.bytes))
+      this.#last = prefixIn(bytes)
     const { kind, topic, partition } = this.#last
     const reader = new Reader(bytes, this.#last.bytes.length)
     const offset = BigInt(reader.int64())
@@ -112,7 +113,16 @@ export class RepartitionReader {
     const leaderEpoch = reader.int32()
     const newKey = reader.string()
     const key = reader.nullableBytesView()
-    const raw = { topic, partition, offset, timestamp, key, value: reader.nullableBytesView(), headers, leaderEpoch }
+    const raw = {
+      topic,
+      partition,
+      offset,
+      timestamp,
+      key,
+      value: reader.nullableBytesView(),
+      headers,
+      leaderEpoch,
+    }
     return { raw, key: newKey, time, streamTime }
   }
 }
