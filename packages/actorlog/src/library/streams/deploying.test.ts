@@ -194,8 +194,10 @@ for (const role of ['replies', 'inbox', 'changelog']) {
       const system = await start(t)
       const kind = counter(`deleted-${role}`)
       const name = `entity.deleted-${role}.${role}`
+      // A caller on the thread of the partitions may get its replies without their topic.
+      const caller = role === 'replies' ? await start(t) : system
       const round = () =>
-        Promise.all(['a', 'b', 'c', 'd'].map((id) => system.entity(kind, id).ask.add()))
+        Promise.all(['a', 'b', 'c', 'd'].map((id) => caller.entity(kind, id).ask.add()))
       await system.run(kind)
       await round()
       const before = await setting(name, 'segment.bytes')

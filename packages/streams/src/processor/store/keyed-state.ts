@@ -48,6 +48,8 @@ export class KeyedState {
   readonly #store: Store
   readonly #shape: CurrentShape
   readonly #checkSize: (sizeBytes: number) => void
+  /** Its states hold only records, and nothing of the user's. */
+  readonly #isJoin: boolean
   /** By id. */
   #changed = new Map<string, Change>()
   /** Those of the previous `flush`, which are likely to be used again. */
@@ -65,6 +67,7 @@ export class KeyedState {
     this.windows = windowing && new OpenWindows(windowing)
     this.#store = store
     this.#shape = shape
+    this.#isJoin = windowing !== undefined && 'isJoin' in windowing
     const headerBytes = Buffer.byteLength(JSON.stringify(this.headers))
     this.#checkSize = (sizeBytes) => checkSize(sizeBytes + headerBytes)
     if (windowing === undefined) return
@@ -144,7 +147,7 @@ export class KeyedState {
     for (const [id, { slot, state }] of this.#changed) {
       if (state === undefined) continue
       try {
-        checkStorable(state, this.#shape.owner)
+        if (!this.#isJoin) checkStorable(state, this.#shape.owner)
         const value = latin1(serializeValue(state))
         this.#checkSize(id.length + value.length)
         values.set(id, value)
