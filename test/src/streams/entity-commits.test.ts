@@ -175,7 +175,7 @@ t.test('the cost of a call', async (t) => {
     return { ...network.counts, replicatedWrites: appends.count }
   }
   await run(ask().publish())
-  await warm(ask().add)
+  await warm(ask().read)
   t.strictSame(
     await costOf(ask().add),
     { Produce: 2, replicatedWrites: 2 },
