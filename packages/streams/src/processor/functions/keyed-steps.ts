@@ -3,7 +3,7 @@ import { invalid, isThenable } from '@actorlog/runtime/actors'
 import { holdError } from '../../handlers/holds.ts'
 import { bytesOf } from '../../state/byte-strings.ts'
 import { isPlainObject } from '../../state/storable.ts'
-import type { DecodedRecord } from '../records/decoding.ts'
+import { type DecodedRecord, decoded, inputNamed, rekeyed } from '../records/decoding.ts'
 import { keyIn } from '../records/repartition-record.ts'
 import type { CloseStep, RecordStep, TimerStep } from '../records/steps.ts'
 import {
@@ -12,19 +12,18 @@ import {
   slotOf,
   type TimeWindow,
   timeOf,
-  windowsAt,
+  WindowFinder,
 } from '../records/windows.ts'
 import type { ProcessorSettings } from '../settings.ts'
 import type { KeyedState } from '../store/keyed-state.ts'
 import { closeJoined, firstUnmatched, joinRecord } from './join.ts'
 import type { ContextHost, StepContext } from './step-context.ts'
 
-/** A record that is decoded. `copy` decodes it again, since the state of each window may keep it. */
+/** A record that is decoded. */
 export interface Handled {
   readonly step: RecordStep
   readonly record: DecodedRecord
   readonly time: number
-  readonly copy: () => DecodedRecord
 }
 
 /** The part of a task that has state. What its methods return is awaited if it is a promise. */
@@ -32,11 +31,20 @@ export class KeyedSteps {
   readonly settings: ProcessorSettings
   readonly state: KeyedState
   readonly host: ContextHost
+  readonly #windows = new WindowFinder()
 
   constructor(settings: ProcessorSettings, state: KeyedState, host: ContextHost) {
     this.settings = settings
     this.state = state
     this.host = host
+  }
+
+  /** Each call of a function gets a record of its own, since a state may keep it. The codecs must be prepared. */
+  decode({ kind, key, raw }: Pick<RecordStep, 'kind' | 'key' | 'raw'>): DecodedRecord {
+    const { inputs, repartition } = this.settings
+    const topic = inputNamed(inputs, raw.topic) ?? inputs[0]
+    const isRekeyed = kind === 'record' && key !== null && repartition !== undefined
+    return isRekeyed ? rekeyed(topic, raw, keyIn(key)) : decoded(topic, raw)
   }
 
   handle(context: StepContext, handled: Handled): unknown {
@@ -56,7 +64,7 @@ export class KeyedSteps {
       if (steps.join !== undefined) return joinRecord(this, context, handled, windowing)
       return this.#inSession(context, record, slotOf(windowing, key, window), merged)
     }
-    const windows = windowsAt(windowing, time)
+    const windows = this.#windows.at(windowing, time)
     if ((windows[0]?.end ?? 0) > closedUpTo) return this.#inWindows(context, handled, windows, 0)
     const missed = windows.filter(({ end }) => end <= closedUpTo)
     return context.next(this.#late(context, handled, missed), () =>
@@ -124,10 +132,22 @@ export class KeyedSteps {
     })
   }
 
-  #inWindows(context: StepContext, handled: Handled, windows: TimeWindow[], from: number): unknown {
+  #inWindows(
+    context: StepContext,
+    handled: Handled,
+    windows: readonly TimeWindow[],
+    from: number,
+  ): unknown {
+    const { key } = handled.step
     for (let at = from; at < windows.length; at++) {
-      const slot = slotOf(this.settings.windowing, handled.step.key, windows[at])
-      const result = this.#process(context, at === 0 ? handled.record : handled.copy(), slot)
+      const window = windows[at]
+      const open = window && this.state.windows?.slotIn(key, window)
+      const slot = open ?? slotOf(this.settings.windowing, key, window)
+      const result = this.#process(
+        context,
+        at === 0 ? handled.record : this.decode(handled.step),
+        slot,
+      )
       if (isThenable(result))
         return context.next(result, () => this.#inWindows(context, handled, windows, at + 1))
     }
@@ -158,11 +178,10 @@ export class KeyedSteps {
     context.window = slot.window
     context.isDeleted = false
     const result = steps.process?.call(context, steps.state && this.state.touch(slot), record)
-    if (!isThenable(result)) return this.#processed(context, slot)
-    return context.next(result, () => this.#processed(context, slot))
+    return context.nextWith(result, this.#processed, slot)
   }
 
-  #processed(context: StepContext, slot: Slot): void {
+  readonly #processed = (context: StepContext, slot: Slot): void => {
     if (context.isDeleted && this.settings.isStateful) this.state.delete(slot)
     this.host.timers?.used(slot.key, context.isDeleted ? undefined : context.now)
   }
