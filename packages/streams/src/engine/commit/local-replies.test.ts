@@ -20,13 +20,14 @@ function stage(...keys: string[]) {
 }
 
 t.test('the topic gets the replies to others, and those without a copy', async (t) => {
-  const { received, deliver } = stage('change', 'read')
+  const { received, deliver } = stage('change', 'read', 'later')
   const left = deliver(
     replyTo('change'),
     replyTo('other'),
     replyTo('read', () => 'request'),
+    replyTo('later'),
   )
-  t.strictSame({ received, left }, { received: ['change', 'read'], left: ['other', 'read'] })
+  t.strictSame({ received, left }, { received: ['change'], left: ['other', 'read', 'later'] })
 })
 
 t.test('replies follow one through the topic until the caller has read it', async (t) => {

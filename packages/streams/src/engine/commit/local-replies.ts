@@ -30,15 +30,17 @@ export class LocalReplies {
 
   /**
    * After an append has been acknowledged. Returns the replies that the topic must get. One without a copy in the
-   * changelog always does: a next owner would otherwise run its handler again.
+   * changelog goes only there: a next owner that finds none runs its handler again, so the caller must not have it.
    */
   deliver(replies: readonly Reply[]): RawOutput[] {
     const receiver = receivers.get(this.#client)?.get(this.#topic)
-    const isNext = receiver !== undefined && !this.#unread.some((key) => receiver.awaits(key))
+    if (receiver === undefined) return replies.map(({ record }) => record)
+    let isNext = !this.#unread.some((key) => receiver.awaits(key))
     const left = replies.filter(({ record, request }) => {
-      if (!isNext || !receiver.awaits(record.key)) return true
-      receiver.receive(record)
-      return request !== undefined
+      if (!receiver.awaits(record.key)) return true
+      isNext &&= request === undefined
+      if (isNext) receiver.receive(record)
+      return !isNext
     })
     this.sent(left)
     return left.map(({ record }) => record)
