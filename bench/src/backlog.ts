@@ -136,7 +136,9 @@ export class Backlog implements AsyncDisposable {
     let counted = 0
     return {
       add: (key, value) => {
-        counted += Number(value) - (counts.get(key) ?? 0)
+        const added = Number(value) - (counts.get(key) ?? 0)
+        if (added <= 0) throw new Error(`${load} has repeated the count of ${key}`)
+        counted += added
         counts.set(key, Number(value))
         return counted >= this.records
       },

@@ -15,10 +15,10 @@ public class WindowedCount {
   static final Duration GRACE = Duration.ofHours(1);
   static final Duration WITHIN = Duration.ofSeconds(10);
 
-  static KStream<String, String> count(KGroupedStream<String, String> grouped) {
-    var store = Stores.inMemoryWindowStore("counts", SIZE.plus(GRACE), SIZE, false);
+  static KStream<String, String> count(KGroupedStream<String, String> grouped, Duration grace) {
+    var store = Stores.inMemoryWindowStore("counts", SIZE.plus(grace), SIZE, false);
     return grouped
-        .windowedBy(TimeWindows.ofSizeAndGrace(SIZE, GRACE))
+        .windowedBy(TimeWindows.ofSizeAndGrace(SIZE, grace))
         .count(Materialized.as(store))
         .toStream()
         .map((window, count) -> KeyValue.pair(window.key() + "@" + window.window().start(), count.toString()));
@@ -32,8 +32,8 @@ public class WindowedCount {
     var builder = new StreamsBuilder();
     KStream<String, String> records = builder.stream(inputs + (load.equals("join") ? "-left" : "-input"));
     KStream<String, String> results = switch (load) {
-      case "by-key" -> count(records.groupByKey());
-      case "by-new-key" -> count(records.groupBy((key, value) -> value.substring(0, value.indexOf(' '))));
+      case "by-key" -> count(records.groupByKey(), Duration.ZERO);
+      case "by-new-key" -> count(records.groupBy((key, value) -> value.substring(0, value.indexOf(' '))), GRACE);
       case "map" -> records.mapValues(value -> value.toUpperCase(Locale.ROOT));
       case "lookup" -> {
         GlobalKTable<String, String> names =
