@@ -144,3 +144,23 @@ for (const name of ['same-key', 'new-key']) {
     await run(job.close())
   })
 }
+
+t.test("a key's window is its own object", async (t) => {
+  const [input, output] = [text('windows'), text('windows-output')]
+  await run(client.admin.createTopics([input, output]))
+  const sent = [...'abbcb'].map((key) => ({ key, value: '', timestamp: first }))
+  await run(client.producer().sendBatch(input, sent))
+  const count = processor('own-windows', {
+    input,
+    window: { size: '1m' },
+    state: (): { window?: { n?: number } } => ({}),
+    process(state, { key }) {
+      state.window ??= this.window as object
+      state.window.n = (state.window.n ?? 0) + 1
+      this.send(output, { key: `${key}`, value: `${state.window.n}` })
+    },
+  })
+  const job = await run(actors.run(count))
+  t.strictSame(await run(firstOf(output.name, 5)), ['a 1', 'b 1', 'b 2', 'c 1', 'b 3'])
+  await run(job.close())
+})

@@ -41,7 +41,7 @@ export class FetchedChunk {
   /** Whether the broker set the timestamp of this record. */
   isLogAppendTime = false
   readonly #bytes: Uint8Array
-  readonly #from: number
+  #from: number
   readonly #aborted: readonly AbortedTransaction[]
   readonly #filters: boolean
   readonly #abortedNow = new Set<number>()
@@ -143,6 +143,11 @@ export class FetchedChunk {
     const chunk = new FetchedChunk({ topic, partition, bytes, from, end, aborted: null })
     chunk.#checksCrc = false
     return chunk
+  }
+
+  /** Delivers nothing before this offset, and opens no batch that ends before it. */
+  skipTo(offset: number): void {
+    this.#from = offset
   }
 
   /** Moves to the next record to deliver. Throws CORRUPT_MESSAGE. */

@@ -46,7 +46,8 @@ export class RecordReader {
   recordsAt(offsets: readonly number[]): RawRecord[] {
     const chunk = this.#chunk.again(offsets[0] ?? this.endOffset)
     return offsets.map((offset) => {
-      while (chunk.next()) if (chunk.offset === offset) return this.#recordAt(chunk)
+      chunk.skipTo(offset)
+      if (chunk.next() && chunk.offset === offset) return this.#recordAt(chunk)
       throw transferred(chunk, offset)
     })
   }

@@ -32,6 +32,10 @@ export class NextCommit {
 
   #count({ key, value }: RawOutput, change: 1 | -1): void {
     this.count += change
-    this.bytes += change * ((key?.length ?? 0) + (value?.length ?? 0))
+    this.bytes += change * (sizeOf(key) + sizeOf(value))
   }
+}
+
+function sizeOf(part: RawOutput['key']): number {
+  return typeof part === 'string' ? Buffer.byteLength(part) : (part?.length ?? 0)
 }

@@ -66,7 +66,7 @@ export class KeyedSteps {
     }
     const windows = this.#windows.at(windowing, time)
     if ((windows[0]?.end ?? 0) > closedUpTo) return this.#inWindows(context, handled, windows, 0)
-    const missed = windows.filter(({ end }) => end <= closedUpTo)
+    const missed = windows.filter(({ end }) => end <= closedUpTo).map((window) => ({ ...window }))
     return context.next(this.#late(context, handled, missed), () =>
       this.#inWindows(context, handled, windows, missed.length),
     )
@@ -142,7 +142,8 @@ export class KeyedSteps {
     for (let at = from; at < windows.length; at++) {
       const window = windows[at]
       const open = window && this.state.windows?.slotIn(key, window)
-      const slot = open ?? slotOf(this.settings.windowing, key, window)
+      // The user's functions get the window, and all keys share those of the finder.
+      const slot = open ?? slotOf(this.settings.windowing, key, window && { ...window })
       const result = this.#process(
         context,
         at === 0 ? handled.record : this.decode(handled.step),

@@ -1,5 +1,4 @@
 // The records that were taken from an input and wait for their key. They are in the store, so they move with it.
-import { shortLivedBytes } from '@actorlog/bytes'
 import { RecordHeaders } from '@actorlog/client'
 import type { RawRecord } from '../../cluster/plain-bytes.ts'
 import type { Store } from '../../engine/program/program.ts'
@@ -42,10 +41,7 @@ export function plainRecord(raw: RawRecord): PlainRecord {
 }
 
 function copy(bytes: Uint8Array | null): Uint8Array | null {
-  if (bytes === null) return null
-  const own = shortLivedBytes(bytes.length)
-  own.set(bytes)
-  return own
+  return bytes && new Uint8Array(bytes)
 }
 
 /** Reverses `plainRecord`. */
