@@ -164,3 +164,24 @@ t.test("a key's window is its own object", async (t) => {
   t.strictSame(await run(firstOf(output.name, 5)), ['a 1', 'b 1', 'b 2', 'c 1', 'b 3'])
   await run(job.close())
 })
+
+t.test("a function's `this` never acts on the next key", async (t) => {
+  const [input, output] = [text('kept'), text('kept-output')]
+  await run(client.admin.createTopics([input, output]))
+  const sent = ['ada', 'bob', 'bob'].map((key) => ({ key, value: '' }))
+  await run(client.producer().sendBatch(input, sent))
+  const contexts: { key: unknown; delete(): void }[] = []
+  const count = processor('kept', {
+    input,
+    state: () => ({ n: 0 }),
+    process(state) {
+      const [ada] = contexts
+      contexts.push(this)
+      if (ada !== undefined) t.throws(() => ada.delete(), /has returned/)
+      this.send(output, { key: `${(ada ?? this).key}`, value: `${++state.n}` })
+    },
+  })
+  const job = await run(actors.run(count))
+  t.strictSame(await run(firstOf(output.name, 3)), ['ada 1', 'ada 1', 'ada 2'])
+  await run(job.close())
+})

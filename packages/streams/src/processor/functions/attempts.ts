@@ -89,7 +89,8 @@ export class Attempts {
   /** Undefined if the step is done at once. If it throws or rejects, call `failed`. `number` counts from 1. */
   attempt(step: Step, number: number): Promise<void> | undefined {
     const { task, effects } = this.#keyed.host
-    const context = this.#context
+    const context = new StepContext(this.#keyed.host, this.#context)
+    this.#context = context
     context.begin(step, number)
     const { trace } = context
     const perform = (): unknown => this.#perform(context, step)
@@ -109,10 +110,9 @@ export class Attempts {
 
   /** The attempt has no effects, whatever its function goes on to do. */
   failed(): void {
-    const { timestamp, lookupTime } = this.#context
     this.#keyed.host.effects.discard()
     this.#context.hasFailed = true
-    this.#context = Object.assign(new StepContext(this.#keyed.host), { timestamp, lookupTime })
+    this.#context = new StepContext(this.#keyed.host, this.#context)
   }
 
   /** Hands over what a function has sent after it returned. */

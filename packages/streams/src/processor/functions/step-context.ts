@@ -23,20 +23,20 @@ export interface ContextHost {
   readonly timers: KeyTimers | undefined
 }
 
+type Tables = Readonly<Record<string, Table<unknown, unknown>>>
 type Next<Given> = (context: StepContext, given: Given, value: unknown) => unknown
 
 /** The default of a topic's message.timestamp.after.max.ms. */
 const AHEAD_MS_MAX = 3_600_000
 const DONE = Promise.resolve()
 
-/** The steps set its fields before each call. It is replaced when a step fails, whose function may still run. */
+/** One for each attempt, since work that a function has not awaited must not act on the next key. */
 export class StepContext extends TimerContext implements Cause {
   readonly partition: number
-  readonly tables: Readonly<Record<string, Table<unknown, unknown>>>
   key: unknown
   window: TimeWindow | undefined
   attempt = 1
-  /** The step that is running. */
+  /** Undefined once it has succeeded. */
   step: Step | undefined
   raw: RawRecord | undefined
   /** In a join: the record that the step's own is being joined with. */
@@ -53,19 +53,27 @@ export class StepContext extends TimerContext implements Cause {
   hasFailed = false
   readonly #host: ContextHost
   #now: number | undefined
+  #tables: Tables | undefined
   /** When the running timer began, by the wall clock. */
   #beganAt = 0
 
-  constructor(host: ContextHost) {
+  /** A step without a record has the times of the attempt before. */
+  constructor(host: ContextHost, before?: StepContext) {
     super({ setTimer: (it) => this.#setTimer(it), cancelTimer: (it) => this.#cancelTimer(it) })
     this.partition = host.task.partition
     this.#host = host
-    this.tables = Object.fromEntries(
-      host.tables.map((table) => [
-        table.settings.name,
-        { get: (key: unknown) => table.get(key, this.lookupTime) },
-      ]),
-    )
+    if (before === undefined) return
+    this.timestamp = before.timestamp
+    this.lookupTime = before.lookupTime
+  }
+
+  get tables(): Tables {
+    if (this.#tables !== undefined) return this.#tables
+    const tables: Record<string, Table<unknown, unknown>> = {}
+    for (const table of this.#host.tables)
+      tables[table.settings.name] = { get: (key) => table.get(key, this.lookupTime) }
+    this.#tables = tables
+    return tables
   }
 
   get now(): number {
@@ -84,18 +92,11 @@ export class StepContext extends TimerContext implements Cause {
     return Math.max(0, Math.floor(this.#host.task.client.doors.clock.timestamp() - this.#beganAt))
   }
 
-  /** The next calls are for this step. */
   begin(step: Step, attempt: number): void {
     this.step = step
     this.attempt = attempt
-    this.key = undefined
-    this.window = undefined
-    this.pair = undefined
     this.isClosing = step.kind === 'closed'
-    this.#now = undefined
     // A result does not belong to the record that happens to close its window.
-    this.raw = undefined
-    this.trace = undefined
     if (step.kind === 'closed') return
     this.time = this.timestamp = step.at
     if (step.kind === 'timer') {
@@ -156,9 +157,10 @@ export class StepContext extends TimerContext implements Cause {
 
   delete(): void {
     this.#check()
+    if (this.step === undefined)
+      throw invalid('The function has returned, so it can delete nothing. Await what it starts.')
     this.isDeleted = true
-    if (this.step !== undefined && this.step.kind !== 'keyBy')
-      this.#host.timers?.cancelAll(this.step.key)
+    if (this.step.kind !== 'keyBy') this.#host.timers?.cancelAll(this.step.key)
   }
 
   #later<Given>(value: unknown, next: Next<Given>, given: Given): unknown {
