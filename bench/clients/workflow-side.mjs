@@ -73,8 +73,9 @@ const SIDES = {
     const workflowsPath = join(installed, 'workflows.js')
     writeFileSync(
       workflowsPath,
-      `const { add } = require('@temporalio/workflow').proxyActivities({ startToCloseTimeout: '5m' })
-      exports.adding = async (sum) => {
+      `import { proxyActivities } from '@temporalio/workflow'
+      const { add } = proxyActivities({ startToCloseTimeout: '5m' })
+      export const adding = async (sum) => {
         for (let step = 0; step < ${STEPS}; step++) sum = await add(sum)
         return sum
       }`,
@@ -102,7 +103,7 @@ const { run, sleep } = await SIDES[side]()
 // The runs that are open when the time is up are waited for, and count with their time.
 process.on('message', async ({ open, ms, sleepers }) => {
   const begun = performance.now()
-  let runs = 0
+  let [runs, before] = [0, 0]
   const loop = async () => {
     while (sleepers === undefined ? performance.now() - begun < ms : runs < sleepers) {
       runs++
@@ -110,7 +111,13 @@ process.on('message', async ({ open, ms, sleepers }) => {
       else if ((await run(randomUUID())) !== STEPS) throw new Error(`${side} has a wrong result`)
     }
   }
+  // Temporal tries a broken workflow again without end.
+  const stuck = setInterval(() => {
+    if (runs === before) throw new Error(`${side} has made no progress for a minute`)
+    before = runs
+  }, 60_000)
   await Promise.all(Array.from({ length: open }, loop))
+  clearInterval(stuck)
   process.send({ runs, seconds: (performance.now() - begun) / 1000 })
 })
 process.send({})
