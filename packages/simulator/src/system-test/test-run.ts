@@ -222,7 +222,9 @@ export class TestRun implements RunState {
       this.#settings
     const system = await System.start({
       workers: 0,
-      cluster,
+      cluster: {
+        connection: { ...cluster.connection, isKilledByTest: this.#outcomes !== undefined },
+      },
       stateDir,
       ...(askTimeoutMs === undefined ? {} : { askTimeout: askTimeoutMs }),
       ...(handlerTimeoutMs === undefined ? {} : { handlerTimeout: handlerTimeoutMs }),

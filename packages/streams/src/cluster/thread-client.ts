@@ -21,6 +21,8 @@ export interface ClusterConnection {
   readonly bootstrap: Bootstrap
   /** The options of the client. */
   readonly options: ClientOptions
+  /** A test kills these processes at will, so no handler is suspected of it. @internal */
+  readonly isKilledByTest?: boolean | undefined
 }
 
 /** A connection as plain data. */
@@ -45,7 +47,7 @@ const clients = new WeakMap<Thread, ThreadClient>()
 
 /** What the threads of a system need to connect. */
 export function accessOf(
-  { bootstrap, options }: ClusterConnection,
+  { bootstrap, options, isKilledByTest }: ClusterConnection,
   hasWorkers: boolean,
   stateDir: string | undefined,
 ): ClusterAccess {
@@ -58,7 +60,14 @@ export function accessOf(
     throw new ActorError('ACTOR_INVALID_ARGUMENT', text, { cause })
   }
   const systemId = randomId(doorsOf(options).random, ID_LENGTH)
-  return { bootstrap, options: plain, isRelayed: doors?.sockets !== undefined, systemId, stateDir }
+  return {
+    bootstrap,
+    options: plain,
+    isRelayed: doors?.sockets !== undefined,
+    systemId,
+    stateDir,
+    isKilledByTest,
+  }
 }
 
 /** Gives the main thread a client with the connection's own doors, and has it serve the clients of the others. */
@@ -80,6 +89,10 @@ export async function clientOf(thread: Thread): Promise<Client> {
 
 export function systemIdOf(thread: Thread): string {
   return accessIn(thread).systemId
+}
+
+export function isKilledByTest(thread: Thread): boolean {
+  return accessIn(thread).isKilledByTest === true
 }
 
 export function stateDirOf(thread: Thread): string | undefined {

@@ -303,3 +303,20 @@ t.test('a step that keeps ending its process is given up', async (t) => {
   })()
   t.equal(calls, 5)
 })
+
+t.test('the crashes of `crashBetweenSteps` are not blamed on a step', async (t) => {
+  const places = [0, 1, 2, 3, 4, 5, 6, 7]
+  let replays = 0
+  const flow = workflow('flow', {
+    ...ONE,
+    run() {
+      replays++
+      return Promise.all(places.map((at) => this.step(`${at}`, () => sleep(50 * (at + 1), at))))
+    },
+  })
+  await withSystem({ run: [flow], crashBetweenSteps: true }, async ({ system }) => {
+    await system.workflow(flow, 'a').start()
+    t.same(await system.workflow(flow, 'a').result(), places)
+  })()
+  t.ok(replays > 5, 'it has crashed often')
+})

@@ -6,7 +6,7 @@
 //   after 2, each handler is noted in a commit before it runs; those that were running at a crash are suspects
 //   suspects run one at a time, and one that was running at 3 crashes fails
 import { ActorError, type Thread } from '@actorlog/runtime/actors'
-import { systemIdOf } from '../../cluster/thread-client.ts'
+import { isKilledByTest, systemIdOf } from '../../cluster/thread-client.ts'
 import type { Task } from '../../engine/program/program.ts'
 import { labelOf } from '../../messages/envelopes.ts'
 import type { Guarded, GuardedQueue } from '../handler/extension.ts'
@@ -53,7 +53,7 @@ export class CrashGuard {
   constructor(task: Task, mailboxes: Mailboxes, stored: Crashes | undefined) {
     const { thread, signal } = task
     // In the same process, the task has only started again.
-    const crashed = Number(stored?.system !== systemIdOf(thread))
+    const crashed = Number(stored?.system !== systemIdOf(thread) && !isKilledByTest(thread))
     this.#task = task
     this.#found = stored
     this.#mailboxes = mailboxes
