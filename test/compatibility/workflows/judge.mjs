@@ -32,7 +32,10 @@ export function judge(orders, allCalls) {
     }
     const done = new Set(calls.filter(({ isDone }) => isDone).map(({ action }) => action))
     const isShipped = outcome.startsWith('ship ')
-    if (done.has('ship') !== isShipped || ['refund', 'release'].some((it) => done.has(it) === isShipped))
+    if (
+      done.has('ship') !== isShipped ||
+      ['refund', 'release'].some((it) => done.has(it) === isShipped)
+    )
       wrong.compensations.push(`${id} gave ${outcome} after ${[...done]}`)
   }
   return wrong
@@ -40,5 +43,7 @@ export function judge(orders, allCalls) {
 
 /** The calls that have succeeded, and were made again all the same. */
 export function madeAgain(calls) {
-  return calls.filter(({ key, isDone }, at) => isDone && calls.findLastIndex((it) => it.key === key) > at)
+  return calls.filter(
+    ({ key, isDone }, at) => isDone && calls.findLastIndex((it) => it.key === key) > at,
+  )
 }

@@ -7,7 +7,8 @@ const { order } = await import(file)
 const cluster = await Cluster.connect(bootstrap, { onEvent: () => {} })
 const system = await System.start({ workers: Number(workers), cluster })
 system.watch((event) => {
-  if (event.type === 'deadLetter') console.log(`FAILED a dead letter of ${event.id}: ${event.error}`)
+  if (event.type === 'deadLetter')
+    console.log(`FAILED a dead letter of ${event.id}: ${event.error}`)
 })
 process.on('disconnect', () => process.exit(1))
 process.on('SIGTERM', async () => {

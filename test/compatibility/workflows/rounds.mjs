@@ -25,7 +25,10 @@ const plans = Object.keys(PLANS).filter((plan) => plan !== 'declined' || kills >
 // The second version adds a step, as the manual advises.
 const second = readFileSync(here('order.js'), 'utf8')
   .replace('retry: {', 'version: 2, retry: {')
-  .replace('try {', "try { if (this.version >= 2) await this.step('check', ({ key }) => shop.check(cart, key));")
+  .replace(
+    'try {',
+    "try { if (this.version >= 2) await this.step('check', ({ key }) => shop.check(cart, key));",
+  )
 assert.match(second, /version: 2.*shop\.check/s)
 writeFileSync(here('order-2.js'), second)
 
@@ -148,11 +151,16 @@ for (const [round, name] of faults.entries()) {
   // All of those may have gone to the other process.
   while (!isInStep()) await eventually('it is in a step', isInStep, 5000).catch(place)
   await FAULTS[name](at, release, round)
-  console.log(`${name}: ${open().length} of ${orders.size} orders are open after ${Math.round(process.uptime())} s`)
+  console.log(
+    `${name}: ${open().length} of ${orders.size} orders are open after ${Math.round(process.uptime())} s`,
+  )
   if (round !== 1) continue
   const isSlow = ({ plan }) => plan === 'declined'
   await until('the orders of the deployment have ended', () => open().every(isSlow))
-  report('a rolling deployment repeats no step at all', madeAgain(mock.calls).map((it) => `${it.action} of ${it.id}`))
+  report(
+    'a rolling deployment repeats no step at all',
+    madeAgain(mock.calls).map((it) => `${it.action} of ${it.id}`),
+  )
 }
 await until('all orders have ended', () => open().length === 0)
 
@@ -178,5 +186,8 @@ const planted = judge(ended, [
   { ...first, sentAt: Date.now() + 1 },
   { ...first, key: 'of a second run' },
 ])
-report('each check fails on planted mistakes', Object.keys(CHECKS).filter((check) => planted[check].length === 0))
+report(
+  'each check fails on planted mistakes',
+  Object.keys(CHECKS).filter((check) => planted[check].length === 0),
+)
 process.exit()
