@@ -4,8 +4,10 @@ import { randomUUID } from 'node:crypto'
 import { writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
+import { setTimeout } from 'node:timers/promises'
 
 const STEPS = 5
+const LAST_RUNS_MS_MAX = 30_000
 const [side, address, installed = ''] = process.argv.slice(2)
 const load = (name) => createRequire(join(installed, 'package.json'))(name)
 const add = async (sum) => sum + 1
@@ -100,24 +102,22 @@ const SIDES = {
 process.on('disconnect', () => process.kill(process.pid, 'SIGKILL'))
 const { run, sleep } = await SIDES[side]()
 
-// The runs that are open when the time is up are waited for, and count with their time.
+// The runs that are open when the time is up are waited for, and count with their time. That wait has a limit, since
+// Temporal's server can stall on a busy machine.
 process.on('message', async ({ open, ms, sleepers }) => {
   const begun = performance.now()
-  let [runs, before] = [0, 0]
+  let [started, runs] = [0, 0]
   const loop = async () => {
-    while (sleepers === undefined ? performance.now() - begun < ms : runs < sleepers) {
-      runs++
+    while (sleepers === undefined ? performance.now() - begun < ms : started < sleepers) {
+      started++
       if (sleepers !== undefined) await sleep(randomUUID())
       else if ((await run(randomUUID())) !== STEPS) throw new Error(`${side} has a wrong result`)
+      runs++
     }
   }
-  // Temporal tries a broken workflow again without end.
-  const stuck = setInterval(() => {
-    if (runs === before) throw new Error(`${side} has made no progress for a minute`)
-    before = runs
-  }, 60_000)
-  await Promise.all(Array.from({ length: open }, loop))
-  clearInterval(stuck)
+  const loops = Promise.all(Array.from({ length: open }, loop))
+  await (sleepers === undefined ? Promise.race([loops, setTimeout(ms + LAST_RUNS_MS_MAX)]) : loops)
+  if (runs < started) console.error(`${side} has left ${started - runs} runs unfinished`)
   process.send({ runs, seconds: (performance.now() - begun) / 1000 })
 })
 process.send({})

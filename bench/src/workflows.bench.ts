@@ -116,28 +116,29 @@ async function startPeer(
   }
 }
 
-async function compare(home: string, broker: StartedCluster): Promise<void> {
-  await using ours = await Side.start('ours', broker.bootstrapServers)
-  await using dbos = await startPeer('DBOS', home)
-  await using temporal = await startPeer('Temporal', home)
+/** One peer at a time, so that neither works in the other's rounds. */
+async function compare(home: string, ours: Side, name: keyof typeof PEERS): Promise<void> {
+  await using peer = await startPeer(name, home)
+  const sides = peer === undefined ? [ours] : [ours, peer.side]
   const ms = Number(values.seconds) * 1000
   const figures: Record<string, Figure> = {}
   const ratios: Record<string, readonly [string, string]> = {}
   for (const open of levels) {
-    for (const side of [ours, dbos?.side ?? [], temporal?.side ?? []].flat())
-      figures[`${side.name}, ${open} open`] = {
-        unit: 'runs/s',
-        round: () => side.rate({ open, ms }),
-      }
-    for (const peer of Object.keys(PEERS))
-      ratios[`ours to ${peer}, ${open} open`] = [`ours, ${open} open`, `${peer}, ${open} open`]
+    for (const side of sides) {
+      const round = (): Promise<number> => side.rate({ open, ms })
+      figures[`${side.name}, ${open} open`] = { unit: 'runs/s', round }
+    }
+    ratios[`${open} open`] = [`ours, ${open} open`, `${name}, ${open} open`]
   }
+  // Temporal takes many seconds to finish 100 runs, so it gets one round, and a warm-up with fewer.
+  const isSlow = name === 'Temporal'
+  if (isSlow) await peer?.side.rate({ open: 5, ms })
   await bench({
-    name: 'workflows',
+    name: `workflows beside ${name}`,
     figures,
     ratios,
-    warmUpRounds: 1,
-    rounds: Number(values.rounds),
+    warmUpRounds: isSlow ? 0 : 1,
+    rounds: isSlow ? 1 : Number(values.rounds),
     gates: (results) =>
       levels.flatMap((open) => {
         const [own, other] = [results[`ours, ${open} open`], results[`DBOS, ${open} open`]]
@@ -145,7 +146,7 @@ async function compare(home: string, broker: StartedCluster): Promise<void> {
         if (own === undefined || other === undefined || atLeast === undefined) return []
         return [{ name: `${open} open, against DBOS`, value: own.median / other.median, atLeast }]
       }),
-    details: { packages: Object.values(PEERS).flatMap(({ packages }) => packages) },
+    details: { packages: PEERS[name].packages },
   })
 }
 
@@ -178,7 +179,10 @@ for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exi
 const flags = ['--brokers', '1', '--fsync', 'group', '--dir', join(home, 'data')]
 const broker = await StartedCluster.start(home, flags)
 try {
-  if (Number(values.rounds) > 0) await compare(home, broker)
+  if (Number(values.rounds) > 0) {
+    await using ours = await Side.start('ours', broker.bootstrapServers)
+    for (const name of ['DBOS', 'Temporal'] as const) await compare(home, ours, name)
+  }
   if (Number(values.sleeping) > 0) await sleep(broker, Number(values.sleeping))
 } finally {
   await broker.stop()
