@@ -23,9 +23,13 @@ const SIDES = {
         return sum
       },
     })
+    const onStep = new Map()
     const sleeping = workflow('sleeping', {
       async run(sum) {
-        await this.step('add', () => add(sum))
+        await this.step('add', () => {
+          onStep.get(this.id)?.()
+          return add(sum)
+        })
         await this.sleep('month', '30d')
       },
     })
@@ -37,8 +41,10 @@ const SIDES = {
         return (await Promise.all([run.start(0), run.result()]))[1]
       },
       async sleep(id) {
-        const run = system.workflow(sleeping, id)
-        await run.start(0)
+        const run = system.workflow(sleeping, id).with({ timeout: '5m' })
+        // Asking for the status all along would be most of the work.
+        await Promise.all([new Promise((resolve) => onStep.set(id, resolve)), run.start(0)])
+        onStep.delete(id)
         while ((await run.status()).status !== 'waiting');
       },
     }
@@ -108,7 +114,7 @@ process.on('message', async ({ open, ms, sleepers }) => {
   const begun = performance.now()
   let [started, runs] = [0, 0]
   const loop = async () => {
-    while (sleepers === undefined ? performance.now() - begun < ms : started < sleepers) {
+    while (performance.now() - begun < ms && started !== sleepers) {
       started++
       if (sleepers !== undefined) await sleep(randomUUID())
       else if ((await run(randomUUID())) !== STEPS) throw new Error(`${side} has a wrong result`)

@@ -4,7 +4,7 @@
 // Then a new process of ours takes runs into a sleep of 30 days, and is left idle; its memory is all that is resident.
 //
 //   node bench/dist/workflows.bench.js [--open 1,100] [--seconds 3] [--rounds 3] [--sleeping 100000]
-//                                      [--idle-seconds 15]
+//                                      [--starting-seconds 600] [--idle-seconds 15]
 import { type ChildProcess, fork } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtempSync, rmSync } from 'node:fs'
@@ -18,10 +18,10 @@ import { peakResidentMib, residentMib } from './processes.ts'
 import { StartedCluster } from './started-cluster.ts'
 import { type Server, startPostgres, startTemporal } from './workflow-servers.ts'
 
-/** With `sleepers`, so many runs are taken into their sleep. Otherwise runs are begun for `ms`. */
+/** Runs are begun for `ms`. With `sleepers`, at most so many are, and they are taken into their sleep. */
 interface Order {
   readonly open: number
-  readonly ms?: number
+  readonly ms: number
   readonly sleepers?: number
 }
 
@@ -44,6 +44,7 @@ const { values } = parseArgs({
     rounds: { type: 'string', default: '3' },
     seconds: { type: 'string', default: '3' },
     sleeping: { type: 'string', default: '100000' },
+    'starting-seconds': { type: 'string', default: '600' },
   },
 })
 const levels = values.open.split(',').map(Number)
@@ -74,9 +75,13 @@ class Side implements AsyncDisposable {
 
   /** In runs a second. */
   async rate(order: Order): Promise<number> {
-    this.#child.send(order)
-    const { runs, seconds } = await this.#answer()
+    const { runs, seconds } = await this.load(order)
     return runs / seconds
+  }
+
+  load(order: Order): Promise<{ runs: number; seconds: number }> {
+    this.#child.send(order)
+    return this.#answer()
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -152,18 +157,20 @@ async function compare(home: string, ours: Side, name: keyof typeof PEERS): Prom
 
 async function sleep(broker: StartedCluster, sleepers: number): Promise<void> {
   await using ours = await Side.start('sleepers', broker.bootstrapServers)
-  const rate = await ours.rate({ open: 1000, sleepers })
+  const ms = Number(values['starting-seconds']) * 1000
+  const { runs, seconds } = await ours.load({ open: 1000, ms, sleepers })
   await pause(Number(values['idle-seconds']) * 1000)
   await bench({
-    name: `${sleepers} sleeping runs`,
+    name: `${runs} of ${sleepers} sleeping runs`,
     figures: {
-      starting: { unit: 'runs/s', round: () => rate },
+      starting: { unit: 'runs/s', round: () => runs / seconds },
       'peak memory': { unit: 'MiB', round: () => peakResidentMib(ours.pid) },
       'idle memory': { unit: 'MiB', round: () => residentMib(ours.pid) },
     },
     warmUpRounds: 0,
     rounds: 1,
     gates: (results) => [
+      { name: 'runs that were started in time', value: runs, atLeast: sleepers },
       {
         name: '400 MB, against idle memory',
         value: SLEEPING_MIB_MAX / results['idle memory'].median,
