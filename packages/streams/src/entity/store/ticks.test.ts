@@ -1,3 +1,4 @@
+// The ticks of schedules: across the changes of the clocks, after a downtime, and for bad input.
 import t from 'tap'
 import type { TimerSchedule } from '../../handlers/timers.ts'
 import { decodeValue } from '../../state/values.ts'
