@@ -4,8 +4,10 @@ import { randomUUID } from 'node:crypto'
 import { writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
+import { setTimeout } from 'node:timers/promises'
 
 const STEPS = 5
+const LAST_RUNS_MS_MAX = 30_000
 const [side, address, installed = ''] = process.argv.slice(2)
 const load = (name) => createRequire(join(installed, 'package.json'))(name)
 const add = async (sum) => sum + 1
@@ -21,9 +23,13 @@ const SIDES = {
         return sum
       },
     })
+    const onStep = new Map()
     const sleeping = workflow('sleeping', {
       async run(sum) {
-        await this.step('add', () => add(sum))
+        await this.step('add', () => {
+          onStep.get(this.id)?.()
+          return add(sum)
+        })
         await this.sleep('month', '30d')
       },
     })
@@ -35,8 +41,10 @@ const SIDES = {
         return (await Promise.all([run.start(0), run.result()]))[1]
       },
       async sleep(id) {
-        const run = system.workflow(sleeping, id)
-        await run.start(0)
+        const run = system.workflow(sleeping, id).with({ timeout: '5m' })
+        // Asking for the status all along would be most of the work.
+        await Promise.all([new Promise((resolve) => onStep.set(id, resolve)), run.start(0)])
+        onStep.delete(id)
         while ((await run.status()).status !== 'waiting');
       },
     }
@@ -73,8 +81,9 @@ const SIDES = {
     const workflowsPath = join(installed, 'workflows.js')
     writeFileSync(
       workflowsPath,
-      `const { add } = require('@temporalio/workflow').proxyActivities({ startToCloseTimeout: '5m' })
-      exports.adding = async (sum) => {
+      `import { proxyActivities } from '@temporalio/workflow'
+      const { add } = proxyActivities({ startToCloseTimeout: '5m' })
+      export const adding = async (sum) => {
         for (let step = 0; step < ${STEPS}; step++) sum = await add(sum)
         return sum
       }`,
@@ -99,18 +108,22 @@ const SIDES = {
 process.on('disconnect', () => process.kill(process.pid, 'SIGKILL'))
 const { run, sleep } = await SIDES[side]()
 
-// The runs that are open when the time is up are waited for, and count with their time.
+// The runs that are open when the time is up are waited for, and count with their time. That wait has a limit, since
+// Temporal's server can stall on a busy machine.
 process.on('message', async ({ open, ms, sleepers }) => {
   const begun = performance.now()
-  let runs = 0
+  let [started, runs] = [0, 0]
   const loop = async () => {
-    while (sleepers === undefined ? performance.now() - begun < ms : runs < sleepers) {
-      runs++
+    while (performance.now() - begun < ms && started !== sleepers) {
+      started++
       if (sleepers !== undefined) await sleep(randomUUID())
       else if ((await run(randomUUID())) !== STEPS) throw new Error(`${side} has a wrong result`)
+      runs++
     }
   }
-  await Promise.all(Array.from({ length: open }, loop))
+  const loops = Promise.all(Array.from({ length: open }, loop))
+  await (sleepers === undefined ? Promise.race([loops, setTimeout(ms + LAST_RUNS_MS_MAX)]) : loops)
+  if (runs < started) console.error(`${side} has left ${started - runs} runs unfinished`)
   process.send({ runs, seconds: (performance.now() - begun) / 1000 })
 })
 process.send({})

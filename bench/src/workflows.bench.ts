@@ -4,7 +4,7 @@
 // Then a new process of ours takes runs into a sleep of 30 days, and is left idle; its memory is all that is resident.
 //
 //   node bench/dist/workflows.bench.js [--open 1,100] [--seconds 3] [--rounds 3] [--sleeping 100000]
-//                                      [--idle-seconds 15]
+//                                      [--starting-seconds 600] [--idle-seconds 15]
 import { type ChildProcess, fork } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtempSync, rmSync } from 'node:fs'
@@ -18,10 +18,10 @@ import { peakResidentMib, residentMib } from './processes.ts'
 import { StartedCluster } from './started-cluster.ts'
 import { type Server, startPostgres, startTemporal } from './workflow-servers.ts'
 
-/** With `sleepers`, so many runs are taken into their sleep. Otherwise runs are begun for `ms`. */
+/** Runs are begun for `ms`. With `sleepers`, at most so many are, and they are taken into their sleep. */
 interface Order {
   readonly open: number
-  readonly ms?: number
+  readonly ms: number
   readonly sleepers?: number
 }
 
@@ -44,6 +44,7 @@ const { values } = parseArgs({
     rounds: { type: 'string', default: '3' },
     seconds: { type: 'string', default: '3' },
     sleeping: { type: 'string', default: '100000' },
+    'starting-seconds': { type: 'string', default: '600' },
   },
 })
 const levels = values.open.split(',').map(Number)
@@ -74,9 +75,13 @@ class Side implements AsyncDisposable {
 
   /** In runs a second. */
   async rate(order: Order): Promise<number> {
-    this.#child.send(order)
-    const { runs, seconds } = await this.#answer()
+    const { runs, seconds } = await this.load(order)
     return runs / seconds
+  }
+
+  load(order: Order): Promise<{ runs: number; seconds: number }> {
+    this.#child.send(order)
+    return this.#answer()
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -116,28 +121,29 @@ async function startPeer(
   }
 }
 
-async function compare(home: string, broker: StartedCluster): Promise<void> {
-  await using ours = await Side.start('ours', broker.bootstrapServers)
-  await using dbos = await startPeer('DBOS', home)
-  await using temporal = await startPeer('Temporal', home)
+/** One peer at a time, so that neither works in the other's rounds. */
+async function compare(home: string, ours: Side, name: keyof typeof PEERS): Promise<void> {
+  await using peer = await startPeer(name, home)
+  const sides = peer === undefined ? [ours] : [ours, peer.side]
   const ms = Number(values.seconds) * 1000
   const figures: Record<string, Figure> = {}
   const ratios: Record<string, readonly [string, string]> = {}
   for (const open of levels) {
-    for (const side of [ours, dbos?.side ?? [], temporal?.side ?? []].flat())
-      figures[`${side.name}, ${open} open`] = {
-        unit: 'runs/s',
-        round: () => side.rate({ open, ms }),
-      }
-    for (const peer of Object.keys(PEERS))
-      ratios[`ours to ${peer}, ${open} open`] = [`ours, ${open} open`, `${peer}, ${open} open`]
+    for (const side of sides) {
+      const round = (): Promise<number> => side.rate({ open, ms })
+      figures[`${side.name}, ${open} open`] = { unit: 'runs/s', round }
+    }
+    ratios[`${open} open`] = [`ours, ${open} open`, `${name}, ${open} open`]
   }
+  // Temporal takes many seconds to finish 100 runs, so it gets one round, and a warm-up with fewer.
+  const isSlow = name === 'Temporal'
+  if (isSlow) await peer?.side.rate({ open: 5, ms })
   await bench({
-    name: 'workflows',
+    name: `workflows beside ${name}`,
     figures,
     ratios,
-    warmUpRounds: 1,
-    rounds: Number(values.rounds),
+    warmUpRounds: isSlow ? 0 : 1,
+    rounds: isSlow ? 1 : Number(values.rounds),
     gates: (results) =>
       levels.flatMap((open) => {
         const [own, other] = [results[`ours, ${open} open`], results[`DBOS, ${open} open`]]
@@ -145,24 +151,26 @@ async function compare(home: string, broker: StartedCluster): Promise<void> {
         if (own === undefined || other === undefined || atLeast === undefined) return []
         return [{ name: `${open} open, against DBOS`, value: own.median / other.median, atLeast }]
       }),
-    details: { packages: Object.values(PEERS).flatMap(({ packages }) => packages) },
+    details: { packages: PEERS[name].packages },
   })
 }
 
 async function sleep(broker: StartedCluster, sleepers: number): Promise<void> {
   await using ours = await Side.start('sleepers', broker.bootstrapServers)
-  const rate = await ours.rate({ open: 1000, sleepers })
+  const ms = Number(values['starting-seconds']) * 1000
+  const { runs, seconds } = await ours.load({ open: 1000, ms, sleepers })
   await pause(Number(values['idle-seconds']) * 1000)
   await bench({
-    name: `${sleepers} sleeping runs`,
+    name: `${runs} of ${sleepers} sleeping runs`,
     figures: {
-      starting: { unit: 'runs/s', round: () => rate },
+      starting: { unit: 'runs/s', round: () => runs / seconds },
       'peak memory': { unit: 'MiB', round: () => peakResidentMib(ours.pid) },
       'idle memory': { unit: 'MiB', round: () => residentMib(ours.pid) },
     },
     warmUpRounds: 0,
     rounds: 1,
     gates: (results) => [
+      { name: 'runs that were started in time', value: runs, atLeast: sleepers },
       {
         name: '400 MB, against idle memory',
         value: SLEEPING_MIB_MAX / results['idle memory'].median,
@@ -178,7 +186,10 @@ for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exi
 const flags = ['--brokers', '1', '--fsync', 'group', '--dir', join(home, 'data')]
 const broker = await StartedCluster.start(home, flags)
 try {
-  if (Number(values.rounds) > 0) await compare(home, broker)
+  if (Number(values.rounds) > 0) {
+    await using ours = await Side.start('ours', broker.bootstrapServers)
+    for (const name of ['DBOS', 'Temporal'] as const) await compare(home, ours, name)
+  }
   if (Number(values.sleeping) > 0) await sleep(broker, Number(values.sleeping))
 } finally {
   await broker.stop()
