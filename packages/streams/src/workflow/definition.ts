@@ -4,7 +4,6 @@ import {
   checkInteger,
   checkKeys,
   checkNoGenerator,
-  codeOf,
   invalid,
   millisOf,
 } from '@actorlog/runtime/actors'
@@ -18,7 +17,7 @@ import { WAITING_MAX } from '../messages/limits.ts'
 import type { WorkflowContext, WorkflowDefinition } from './context.ts'
 import { CHANGES, kindOfWorkflow } from './kind.ts'
 import { FORMAT_VERSION, newRunState, type RunState } from './records.ts'
-import { Runs } from './runs.ts'
+import { isPermanent, Runs } from './runs.ts'
 import type { WorkflowSettings } from './settings.ts'
 
 /** The parts of a workflow. */
@@ -136,6 +135,6 @@ const KIND = {
   // An outcome that is given up would leave its run waiting. What may pass is the lookup of a child's topics.
   retry: {
     attempts: Number.POSITIVE_INFINITY,
-    if: (error: unknown) => codeOf(error) !== 'ACTOR_OVERLOADED' && !(error instanceof TypeError),
+    if: (error: unknown) => !isPermanent(error),
   },
 }

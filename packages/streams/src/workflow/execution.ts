@@ -35,6 +35,7 @@ type Work =
       readonly definition: WorkflowDefinition
       readonly id: string | undefined
       readonly input: Outcome
+      readonly inputBytes: number
     }
 
 /** What the function has called, and has no outcome of yet. */
@@ -179,8 +180,9 @@ export class Execution {
           throw invalid('A run cannot be its own child.')
         checkValue(given, `The input of the child '${name}'`)
         // A copy, as the function may go on to change it.
-        const input = decodeValue<Outcome>(encodeValue(valueOutcome(given)))
-        return this.#call(name, { type: 'child', definition, id: options.id, input })
+        const encoded = encodeValue(valueOutcome(given))
+        const [input, inputBytes] = [decodeValue<Outcome>(encoded), encoded.length]
+        return this.#call(name, { type: 'child', definition, id: options.id, input, inputBytes })
       },
     }
   }

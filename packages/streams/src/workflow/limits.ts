@@ -12,7 +12,8 @@ export const RESERVE = 0.1
 /** Of one run: signals that were not received, callers that wait for its result, and parents. */
 export const SIGNALS_MAX = 1000
 export const WAITERS_MAX = 1000
-export const PARENTS_MAX = 100
+/** One handler sends the result to them all. */
+export const PARENTS_MAX = 50
 
 /** Throws unless the value can be stored. `what` begins a sentence. */
 export function checkValue(value: unknown, what: string): void {

@@ -105,7 +105,7 @@ export interface RunState {
   entries: number
   outcomes: number
   serial: number
-  /** Of the input, the outcomes and the buffered signals. */
+  /** Of the input, the inputs of children, the outcomes and the buffered signals. */
   bytes: number
   /** 'warned': half of a limit is used. 'full': the function has got the error. */
   size: 'small' | 'warned' | 'full'

@@ -1,5 +1,5 @@
 // The runs of one partition. For each message it has a `Turn` decide, and performs that with the handler's commit.
-import { ActorError, invalid } from '@actorlog/runtime/actors'
+import { ActorError, codeOf, invalid } from '@actorlog/runtime/actors'
 import { warn } from '../cluster/thread-client.ts'
 import { checkNotRefused, hasRefusals } from '../engine/commit/refusals.ts'
 import type { Extension, ExtensionFigures, ExtensionHost } from '../entity/handler/extension.ts'
@@ -88,7 +88,14 @@ export class Runs implements Extension {
 
   /** The handler of each message that changes a run. */
   handle(call: HandlerCall, state: RunState, decide: (turn: Turn) => unknown): Promise<void> {
-    const handled = this.#handle(call, state, decide)
+    const handled = this.#handle(call, state, decide).catch((error: unknown) => {
+      // A signal becomes a dead letter. Without any other message, a finished step could run again.
+      const mustStay = isPermanent(error) && call.attempt.invocation.message !== 'signal'
+      if (!mustStay && holdReasonOf(error) === undefined) throw error
+      const { id } = call.mail
+      this.#steps.abort(id, () => this.#abortError(id, 'is held'))
+      throw holdError('journal', error)
+    })
     const settled = async (): Promise<void> => {
       await afterMicrotasks()
       this.settling = undefined
@@ -145,13 +152,7 @@ export class Runs implements Extension {
       isAttempting: () => this.#steps.isRunning(id),
       nextSequence: () => sequences.next(),
     })
-    try {
-      await decide(turn)
-    } catch (error) {
-      if (holdReasonOf(error) === undefined) throw error
-      this.#steps.abort(id, () => this.#abortError(id, 'is held'))
-      throw holdError('journal', error)
-    }
+    await decide(turn)
     // Or a lowered limit of the topic would fail the whole partition.
     if (hasRefusals(task.client))
       for (const [key, value] of turn.writes)
@@ -286,6 +287,11 @@ export class Runs implements Extension {
   #notStartedError(id: string): Error {
     return invalid(`${this.#labelOf(id)} was not started, or has been deleted since. See 'keep'.`)
   }
+}
+
+/** Whether another attempt at the message would fail in the same way. */
+export function isPermanent(error: unknown): boolean {
+  return codeOf(error) === 'ACTOR_OVERLOADED' || error instanceof TypeError
 }
 
 function hasRunnableStep(turn: Turn, { open }: LiveRun): boolean {

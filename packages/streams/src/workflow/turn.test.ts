@@ -1,7 +1,8 @@
-// The limits of a journal, without a cluster.
+// The decisions about a run, without a cluster.
 import t from 'tap'
 import { RETRY } from '../entity/settings.ts'
 import type { WorkflowContext } from './context.ts'
+import { workflow } from './definition.ts'
 import { newRunState, unwrap, valueOutcome } from './records.ts'
 import type { LiveRun } from './replay.ts'
 import { Turn, type TurnInput } from './turn.ts'
@@ -33,6 +34,38 @@ async function endOf(run: Run, value: unknown) {
     live = turn.live
   }
 }
+
+const child = workflow('child', { run() {} })
+
+/** A run with a store. `send` has one message handled, after a replay. */
+function storedRun(run: Run) {
+  const input = inputOf(run)
+  const stored = new Map<string, { value: string }>()
+  const range = (prefix: string) => [...stored].filter(([key]) => key.startsWith(prefix))
+  const store = { get: (key: string) => stored.get(key), range }
+  const send = async (message: (turn: Turn) => unknown): Promise<Turn> => {
+    const turn = new Turn({ ...input, store })
+    await message(turn)
+    for (const [key, value] of turn.writes) {
+      if (value === null) stored.delete(key)
+      else stored.set(key, { value })
+    }
+    return turn
+  }
+  const start = () => send((turn) => turn.start('t', {}, null))
+  const finish = (number: number, outcome = {}) =>
+    send((turn) => turn.attempted({ token: 't', number, startedAt: 0, outcome, pauseMs: null }))
+  return { state: input.state, send, start, finish }
+}
+
+t.test('children whose inputs do not fit the journal are not started', async (t) => {
+  const run = storedRun(function () {
+    const input = 'x'.repeat(800_000)
+    return Promise.all(Array.from({ length: 42 }, () => this.child('part', child, input)))
+  })
+  t.equal((await run.start()).tells.length, 0)
+  t.match(run.state, { status: 'failed', error: /is full/ })
+})
 
 t.test('large results fill a journal, and the run can still compensate', async (t) => {
   const { state, warnings, result } = await endOf(async function () {

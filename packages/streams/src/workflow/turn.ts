@@ -247,7 +247,7 @@ export class Turn implements Messages {
   #addEntries({ execution, open }: LiveRun): OpenEntry | undefined {
     const state = this.#state
     const calls = [...execution.calls.values()]
-    const isBeyond = state.size !== 'full' && this.#share(calls.length) > 1
+    const isBeyond = state.size !== 'full' && this.#share(calls) > 1
     for (const call of calls) {
       const { type, name, count } = call
       const [number, after, startedAt] = [++state.entries, state.outcomes, this.#input.now]
@@ -259,6 +259,7 @@ export class Turn implements Messages {
         this.#save(added.entry)
         return added
       }
+      state.bytes += bytesOf(call)
       this.#begin(added)
       if (this.#share() > 1 + RESERVE) break
     }
@@ -269,10 +270,10 @@ export class Turn implements Messages {
     return undefined
   }
 
-  /** Of the journal's limits, with so many entries more. */
-  #share(more = 0): number {
-    const { entries, bytes } = this.#state
-    return Math.max((entries + more) / ENTRIES_MAX, bytes / JOURNAL_BYTES_MAX)
+  /** Of the journal's limits, with these calls added. */
+  #share(calls: readonly Call[] = []): number {
+    const bytes = calls.reduce((sum, call) => sum + bytesOf(call), this.#state.bytes)
+    return Math.max((this.#state.entries + calls.length) / ENTRIES_MAX, bytes / JOURNAL_BYTES_MAX)
   }
 
   #begin(open: OpenEntry): void {
@@ -462,6 +463,11 @@ export class Turn implements Messages {
   #fullError(): ActorError {
     return new ActorError('ACTOR_OVERLOADED', `The journal of ${this.#label} is full. ${LIMITS}`)
   }
+}
+
+/** A child's input counts, which keeps the messages of a turn within what one handler may send. */
+function bytesOf(call: Call): number {
+  return call.type === 'child' ? call.inputBytes : 0
 }
 
 const LIMITS = `A run may have ${ENTRIES_MAX} steps, sleeps, receives and children, with ${JOURNAL_BYTES_MAX} bytes in all. Divide the work among children, or use an entity for work without an end.`

@@ -1,0 +1,24 @@
+// Workflows at their limits, after a downtime, and with children that others share. In virtual time.
+import { setTimeout as sleep } from 'node:timers/promises'
+import t from 'tap'
+import { workflow } from '../actors/index.ts'
+import { withSystem } from '../test/index.ts'
+import { ONE } from './fixtures/workflows.ts'
+
+t.setTimeout(300_000)
+
+const hour = workflow('hour', {
+  ...ONE,
+  run() {
+    return this.sleep('pause', '1h').then(() => 'slept')
+  },
+})
+
+t.test('an outcome that cannot be handled holds its run', async (t) => {
+  await withSystem({ run: [hour] }, async ({ system }) => {
+    await system.workflow(hour, 'a').start()
+    await system.entity(hour, 'a').tell.attempted()
+    await sleep(1000)
+    t.equal((await system.workflow(hour, 'a').status()).status, 'held')
+  })()
+})
