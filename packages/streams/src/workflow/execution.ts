@@ -105,6 +105,19 @@ export class Execution {
     return call
   }
 
+  /** Takes that call and all later ones, as one call whose outcome they all get. */
+  takeFrom(id: string): Call | undefined {
+    const first = this.calls.get(id)
+    if (first === undefined) return undefined
+    const all = [...this.calls.values()]
+    const taken = all.slice(all.indexOf(first))
+    for (const call of taken) this.calls.delete(callId(call))
+    const settle = (outcome: Outcome): void => {
+      for (const call of taken) call.settle(outcome)
+    }
+    return { ...first, settle }
+  }
+
   /** The outcome becomes the function's own, which it may change. */
   deliver(call: Call, outcome: Outcome): Promise<void> {
     return this.#advance(() => call.settle(outcome))

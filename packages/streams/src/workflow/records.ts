@@ -62,6 +62,8 @@ export interface Entry {
   /** How many outcomes the function had got when it made the call. */
   readonly after: number
   readonly startedAt: number
+  /** It stands for all calls that were made with it, which did not fit the journal. */
+  readonly isRefused?: true
   /** When its sleep, timeout or pause between attempts ends. */
   dueAt?: number
   /** The attempts that have ended, and those of them before a person's `retry` of the failed run. */
@@ -109,6 +111,8 @@ export interface RunState {
   bytes: number
   /** 'warned': half of a limit is used. 'full': the function has got the error. */
   size: 'small' | 'warned' | 'full'
+  /** The number of entries at that error. */
+  fullAt?: number
   /** 'requested' until the function has got the error. */
   cancellation: 'none' | 'requested' | 'thrown'
   /** The first few entries that have not ended. */

@@ -37,7 +37,7 @@ export async function replay(settings: WorkflowSettings, stored: StoredRun): Pro
   }
   const execution = new Execution(settings)
   const callOf = (entry: Entry): Call => {
-    const call = execution.take(callId(entry))
+    const call = entry.isRefused ? execution.takeFrom(callId(entry)) : execution.take(callId(entry))
     if (call === undefined) throw mismatchError(execution, entry)
     return call
   }

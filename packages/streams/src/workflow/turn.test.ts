@@ -101,3 +101,25 @@ t.test('a signal beyond the limit is refused, unless the run waits for it', asyn
   await taking.signal('awaited', { value: 1 })
   t.same(taking.result, { value: 1 })
 })
+
+function refunding(length: number): Run {
+  return function () {
+    const steps = Array.from({ length }, () => this.step('part', () => {}))
+    return Promise.all(steps).catch(async (error) => [
+      await this.step('refund', () => {}),
+      error.code,
+    ])
+  }
+}
+
+t.test('parallel calls beyond the limit are refused as one, in a replay too', async (t) => {
+  const run = storedRun(refunding(12_000))
+  await run.start()
+  t.same(run.state.open, [{ type: 'step', name: 'refund' }])
+  t.same((await run.finish(2, { value: 'back' })).result, { value: ['back', 'ACTOR_OVERLOADED'] })
+})
+
+t.test('parallel results beyond the limit leave the reserve to the compensation', async (t) => {
+  const { state, result } = await endOf(refunding(45), 'x'.repeat(850_000))
+  t.same([state.status, state.entries, unwrap(result)[1]], ['completed', 46, 'ACTOR_OVERLOADED'])
+})

@@ -12,7 +12,7 @@ import { ID_BYTES_MAX } from '../messages/limits.ts'
 import { summaryOf } from '../messages/outcomes.ts'
 import type { Kind } from '../messages/topics.ts'
 import { decodeValue, encodeValue } from '../state/values.ts'
-import { type Call, callId, type StepWork } from './execution.ts'
+import { type Call, callId, describeCall, type StepWork } from './execution.ts'
 import { type EndedAttempt, kindOf, type RunMessages } from './kind.ts'
 import { ENTRIES_MAX, JOURNAL_BYTES_MAX, PARENTS_MAX, RESERVE, SIGNALS_MAX } from './limits.ts'
 import {
@@ -57,6 +57,8 @@ export const EXPIRY = 0
 const OPEN_SHOWN = 10
 const ERRORS_KEPT = 5
 const KEY_LENGTH = 32
+/** A full journal still takes such results: one for each entry fits its reserve. */
+const SMALL_RESULT_BYTES = 100
 
 /** The `key` of a step, and the token of a child. */
 export function keyOf(token: string, entry: Entry): string {
@@ -243,7 +245,7 @@ export class Turn implements Messages {
     return (await this.#load()).open.get(number)
   }
 
-  /** For the function's new calls. Returns the first one that is beyond a limit. */
+  /** For the function's new calls. If they would pass a limit, it returns one entry that stands for them all. */
   #addEntries({ execution, open }: LiveRun): OpenEntry | undefined {
     const state = this.#state
     const calls = [...execution.calls.values()]
@@ -252,13 +254,13 @@ export class Turn implements Messages {
       const { type, name, count } = call
       const [number, after, startedAt] = [++state.entries, state.outcomes, this.#input.now]
       const added = { entry: { number, type, name, count, after, startedAt }, call }
+      if (isBeyond) {
+        this.#markFull()
+        const all = execution.takeFrom(callId(call)) ?? call
+        return { entry: { ...added.entry, isRefused: true }, call: all }
+      }
       execution.take(callId(call))
       open.set(number, added)
-      if (isBeyond) {
-        state.size = 'full'
-        this.#save(added.entry)
-        return added
-      }
       state.bytes += bytesOf(call)
       this.#begin(added)
       if (this.#share() > 1 + RESERVE) break
@@ -268,6 +270,11 @@ export class Turn implements Messages {
       this.warnings.push(`The journal of ${this.#label} is half full. ${LIMITS}`)
     }
     return undefined
+  }
+
+  #markFull(): void {
+    this.#state.size = 'full'
+    this.#state.fullAt ??= this.#state.entries
   }
 
   /** Of the journal's limits, with these calls added. */
@@ -374,12 +381,20 @@ export class Turn implements Messages {
     this.#save(Object.assign(entry, { cancellation: 'sent' }))
   }
 
-  async #settle({ entry, call }: OpenEntry, outcome: Outcome): Promise<void> {
+  async #settle({ entry, call }: OpenEntry, given: Outcome): Promise<void> {
     const state = this.#state
-    const encoded = encodeValue(outcome)
+    let outcome = given
+    let encoded = encodeValue(outcome)
+    const isResult = (entry.type === 'step' || entry.type === 'child') && entry.isRefused !== true
+    // The reserve is for the calls that follow the error, not for those that were open by then.
+    const isLate = state.bytes > JOURNAL_BYTES_MAX && entry.number <= (state.fullAt ?? entry.number)
+    if (isResult && isLate && encoded.length > SMALL_RESULT_BYTES) {
+      this.#markFull()
+      outcome = thrownOutcome(this.#fullError(`, so ${describeCall(entry)} has lost its outcome`))
+      encoded = encodeValue(outcome)
+    } else state.bytes += encoded.length
     if (entry.dueAt !== undefined) this.timers.set(entry.number, null)
     entry.end = { position: ++state.outcomes, at: this.#input.now, outcome }
-    state.bytes += encoded.length
     this.#save(entry)
     this.live?.open.delete(entry.number)
     // Decoded, so that the function gets now what it gets in a replay.
@@ -416,7 +431,7 @@ export class Turn implements Messages {
     const stored = this.#input.store.range(this.keys.entries, Number.POSITIVE_INFINITY)
     const entries = stored.map(([, { value }]) => decodeValue<Entry>(value))
     const last = entries.find(({ end }) => end?.position === state.outcomes)
-    const isLast = entries.every(({ after }) => after < state.outcomes)
+    const isLast = last?.isRefused !== true && entries.every(({ after }) => after < state.outcomes)
     if (isLast && last?.type === 'step' && last.end !== undefined && 'error' in last.end.outcome) {
       const { end: _, ...entry } = last
       this.#save({ ...entry, attemptsBefore: entry.attempts ?? 0 })
@@ -460,8 +475,9 @@ export class Turn implements Messages {
     return new ActorError('ACTOR_CANCELLED', `${this.#label} was cancelled.`)
   }
 
-  #fullError(): ActorError {
-    return new ActorError('ACTOR_OVERLOADED', `The journal of ${this.#label} is full. ${LIMITS}`)
+  #fullError(effect = ''): ActorError {
+    const text = `The journal of ${this.#label} is full${effect}. ${LIMITS}`
+    return new ActorError('ACTOR_OVERLOADED', text)
   }
 }
 
