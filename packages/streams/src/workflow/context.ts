@@ -48,6 +48,11 @@ export interface WorkflowStepOptions {
 export interface ReceiveAny {
   <Value = unknown>(name: string): Promise<Value>
   <Value = unknown>(name: string, options: ReceiveOptions): Promise<Value | undefined>
+  <Value = unknown>(names: readonly string[]): Promise<{ name: string; value: Value }>
+  <Value = unknown>(
+    names: readonly string[],
+    options: ReceiveOptions,
+  ): Promise<{ name: string; value: Value } | undefined>
 }
 
 /** `this.receive` where the signals have types. */
@@ -57,6 +62,13 @@ export interface ReceiveTyped<Signals> {
     name: Name,
     options: ReceiveOptions,
   ): Promise<Signals[Name] | undefined>
+  <Name extends keyof Signals & string>(
+    names: readonly Name[],
+  ): Promise<{ [Each in Name]: { name: Each; value: Signals[Each] } }[Name]>
+  <Name extends keyof Signals & string>(
+    names: readonly Name[],
+    options: ReceiveOptions,
+  ): Promise<{ [Each in Name]: { name: Each; value: Signals[Each] } }[Name] | undefined>
 }
 
 /** Options of `this.receive`. */
@@ -79,7 +91,7 @@ export interface WorkflowContext<Signals = Record<string, unknown>> {
   ): Promise<Awaited<Result>>
   /** Waits for a time, or until a date. */
   sleep(name: string, duration: Duration | Date): Promise<void>
-  /** Takes the oldest signal of this name, and waits for one if there is none. */
+  /** Takes the oldest signal of this name, or waits for one. With a list of names, it gives `{ name, value }`. */
   readonly receive: string extends keyof Signals ? ReceiveAny : ReceiveTyped<Signals>
   /** Starts a run of a workflow, and resolves with its result. Without an `id`, it gets one that begins with ours. */
   child<Input, Result>(

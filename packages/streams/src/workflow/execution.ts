@@ -29,7 +29,12 @@ export interface StepWork {
 
 type Work =
   | StepWork
-  | { readonly type: 'sleep' | 'receive'; readonly dueAt: ((now: number) => number) | undefined }
+  | {
+      readonly type: 'sleep' | 'receive'
+      readonly dueAt: ((now: number) => number) | undefined
+      /** Of a receive that was given a list. */
+      readonly names?: readonly string[]
+    }
   | {
       readonly type: 'child'
       readonly definition: WorkflowDefinition
@@ -174,11 +179,15 @@ export class Execution {
           throw invalid("sleep() takes a name and a duration: this.sleep('pause', '1h').")
         return this.#call(name, { type: 'sleep', dueAt: dueAtOf(duration, 'duration') })
       },
-      receive: (name: string, options: ReceiveOptions = {}) => {
+      receive: (name: string | readonly string[], options: ReceiveOptions = {}) => {
         checkObject(options, ['timeout'], 'The last argument of receive()')
         const { timeout } = options
         const dueAt = timeout === undefined ? undefined : dueAtOf(timeout, 'timeout')
-        return this.#call(name, { type: 'receive', dueAt })
+        if (typeof name === 'string') return this.#call(name, { type: 'receive', dueAt })
+        if (!Array.isArray(name) || name.length === 0)
+          throw invalid('receive() takes the name of a signal, or a list of at least one.')
+        for (const each of name) checkName(each, 'The name of a signal', NAME_BYTES_MAX)
+        return this.#call(name.join('|'), { type: 'receive', dueAt, names: [...name] })
       },
       child: (
         name: string,

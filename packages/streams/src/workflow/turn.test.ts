@@ -123,3 +123,22 @@ t.test('parallel results beyond the limit leave the reserve to the compensation'
   const { state, result } = await endOf(refunding(45), 'x'.repeat(850_000))
   t.same([state.status, state.entries, unwrap(result)[1]], ['completed', 46, 'ACTOR_OVERLOADED'])
 })
+
+t.test('a receive with a list takes one signal, and none while a step runs', async (t) => {
+  const run = storedRun(async function () {
+    const got: unknown[] = []
+    while (got.length < 3) {
+      got.push(await this.receive(['item', 'done']))
+      if (got.length === 1) await this.step('handle', () => {})
+    }
+    return got
+  })
+  await run.start()
+  t.same(
+    run.state.open.map(({ name }) => name),
+    ['item', 'done'],
+  )
+  const signals = ['item', 'done', 'item'].map((name, value) => ({ name, value }))
+  for (const { name, value } of signals) await run.send((turn) => turn.signal(name, { value }))
+  t.same((await run.finish(2)).result, { value: signals })
+})

@@ -130,7 +130,7 @@ export class Turn implements Messages {
     // Only one that would have to wait, so that a run can always get what it waits for.
     if (state.signals.length > SIGNALS_MAX || isLarge) {
       const open = this.#isActive ? [...(await this.#load()).open.values()] : []
-      if (!open.some(({ entry }) => entry.type === 'receive' && entry.name === name)) {
+      if (!open.some(({ call }) => signalsOf(call).includes(name))) {
         const text = `${this.#label} has no room for the signal '${name}'. A run keeps ${SIGNALS_MAX} signals that it has not received, and ${JOURNAL_BYTES_MAX} bytes in all.`
         throw new ActorError('ACTOR_OVERLOADED', text, { outcome: 'not-written' })
       }
@@ -220,10 +220,12 @@ export class Turn implements Messages {
     const state = this.#state
     state.status = 'waiting'
     state.open = []
-    for (const { entry } of live.open.values()) {
-      if (entry.type === 'step') state.status = 'running'
-      if (state.open.length < OPEN_SHOWN) state.open.push({ type: entry.type, name: entry.name })
-      else if (state.status === 'running') break
+    for (const { call } of live.open.values()) {
+      const { type } = call
+      if (type === 'step') state.status = 'running'
+      for (const name of type === 'receive' ? signalsOf(call) : [call.name])
+        if (state.open.length < OPEN_SHOWN) state.open.push({ type, name })
+      if (state.open.length === OPEN_SHOWN && state.status === 'running') break
     }
   }
 
@@ -341,9 +343,8 @@ export class Turn implements Messages {
     if (state.signals.length === 0) return false
     const receives = new Map<string, OpenEntry>()
     for (const open of this.#open) {
-      const { type, name, after } = open.entry
-      if (type === 'receive' && after > (receives.get(name)?.entry.after ?? -1))
-        receives.set(name, open)
+      for (const name of signalsOf(open.call))
+        if (open.entry.after > (receives.get(name)?.entry.after ?? -1)) receives.set(name, open)
     }
     const signal = state.signals.find(({ name }) => receives.has(name))
     const open = signal && receives.get(signal.name)
@@ -354,7 +355,8 @@ export class Turn implements Messages {
     state.bytes -= encodeValue(value).length
     this.writes.set(key, null)
     this.#setDue(open.entry, undefined)
-    await this.#settle(open, value)
+    const isList = 'names' in open.call
+    await this.#settle(open, isList ? { value: { name: signal.name, ...value } } : value)
     return true
   }
 
@@ -479,6 +481,11 @@ export class Turn implements Messages {
     const text = `The journal of ${this.#label} is full${effect}. ${LIMITS}`
     return new ActorError('ACTOR_OVERLOADED', text)
   }
+}
+
+/** The names of the signals that the call waits for. */
+function signalsOf(call: Call): readonly string[] {
+  return call.type === 'receive' ? (call.names ?? [call.name]) : []
 }
 
 /** A child's input counts, which keeps the messages of a turn within what one handler may send. */
