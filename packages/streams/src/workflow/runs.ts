@@ -119,15 +119,17 @@ export class Runs implements Extension {
     if (state.status === 'notStarted' && !(isRead === true && this.#host.isBusy(id)))
       return thrownOutcome(this.#notStartedError(id))
     const now = client.doors.clock.timestamp()
-    const waiters = this.#waitersOf(keys).filter(({ until }) => until > now)
-    if (waiters.length >= WAITERS_MAX) {
+    // From the ask's own time: after a downtime, most asks are of callers that have asked again since.
+    const until = (call.mail.time ?? now) + timeoutMs
+    const waiters = this.#waitersOf(keys).filter((waiter) => waiter.until > now)
+    if (until > now && waiters.length >= WAITERS_MAX) {
       const text = `${WAITERS_MAX} callers wait for the result of ${this.#labelOf(id)} already.`
       return thrownOutcome(new ActorError('ACTOR_OVERLOADED', text, { outcome: 'not-written' }))
     }
-    waiters.push({ reply, until: now + timeoutMs })
     call.applied = () => {
       call.isReplyDeferred = true
-      store.put(keys.waiters, { value: encodeValue(waiters) })
+      if (until > now)
+        store.put(keys.waiters, { value: encodeValue([...waiters, { reply, until }]) })
     }
     return undefined
   }

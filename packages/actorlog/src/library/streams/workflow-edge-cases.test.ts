@@ -22,3 +22,22 @@ t.test('an outcome that cannot be handled holds its run', async (t) => {
     t.equal((await system.workflow(hour, 'a').status()).status, 'held')
   })()
 })
+
+t.test('callers wait for the result through a downtime', async (t) => {
+  const flow = workflow('flow', {
+    ...ONE,
+    run() {
+      return this.receive('go')
+    },
+  })
+  await withSystem({}, async ({ system }) => {
+    const run = system.workflow(flow, 'a')
+    await run.start()
+    const results = Promise.all(Array.from({ length: 200 }, () => run.result().catch(String)))
+    await sleep(200_000)
+    await system.run(flow)
+    await sleep(5000)
+    await run.signal('go', 'done')
+    t.same([...new Set(await results)], ['done'])
+  })()
+})
