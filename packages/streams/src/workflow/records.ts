@@ -49,6 +49,8 @@ export interface Parent extends RunAddress {
   readonly number: number
   /** That of its id, so that a deletion can tell it without a lookup. */
   readonly partition: number
+  /** Its message has started this run, so it may cancel it. */
+  readonly isStarter?: boolean
 }
 
 /** A step, sleep, receive or child. It is written when the function calls it, and again when it changes. */

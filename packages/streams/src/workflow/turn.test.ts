@@ -142,3 +142,31 @@ t.test('a receive with a list takes one signal, and none while a step runs', asy
   for (const { name, value } of signals) await run.send((turn) => turn.signal(name, { value }))
   t.same((await run.finish(2)).result, { value: signals })
 })
+
+t.test('a parent cancels only a run that it has started and awaits alone', async (t) => {
+  const [a, b] = ['a', 'b'].map((id) => ({
+    workflow: 'parent',
+    id,
+    token: id,
+    number: 1,
+    partitions: 1,
+    partition: 0,
+  }))
+  for (const [starters, status, left] of [
+    [[a], 'cancelled', []],
+    [[null, a], 'waiting', []],
+    [[a, b], 'waiting', ['b']],
+    [[b, a], 'waiting', ['b']],
+  ]) {
+    const run = storedRun(function () {
+      return this.receive('go')
+    })
+    for (const parent of starters) await run.send((turn) => turn.start('t', {}, parent))
+    const { tells } = await run.send((turn) => turn.cancel(a))
+    t.same(
+      tells.map(({ id, message }) => [id, message]),
+      [['a', 'childEnded']],
+    )
+    t.same([run.state.status, run.state.parents.map(({ id }) => id)], [status, left])
+  }
+})

@@ -112,7 +112,7 @@ export class Turn implements Messages {
 
   async start(token: string, input: Outcome, parent: Parent | null): Promise<void> {
     const state = this.#state
-    if (parent !== null) this.#addParent(parent)
+    if (parent !== null) this.#addParent({ ...parent, isStarter: state.status === 'notStarted' })
     if (state.status !== 'notStarted') return
     const { settings, now } = this.#input
     Object.assign(state, { status: 'running', token, version: settings.version, startedAt: now })
@@ -141,9 +141,17 @@ export class Turn implements Messages {
 
   async cancel(parent: Parent | null): Promise<void> {
     const state = this.#state
-    if (state.status === 'notStarted' && parent !== null)
-      return this.#answer(parent, thrownOutcome(this.#cancelledError()))
-    if (state.endedAt !== null || state.cancellation !== 'none') return
+    if (state.endedAt !== null) return
+    if (parent !== null) {
+      const others = state.parents.filter(
+        ({ token, number }) => token !== parent.token || number !== parent.number,
+      )
+      if (others.length > 0 || state.parents[0]?.isStarter !== true) {
+        state.parents = others
+        return this.#answer(parent, thrownOutcome(this.#cancelledError()))
+      }
+    }
+    if (state.cancellation !== 'none') return
     state.cancellation = 'requested'
     if (state.status === 'notStarted') this.#expireLater()
     await this.resume()
