@@ -24,7 +24,7 @@ import {
   thrownOutcome,
   type Waiter,
 } from './records.ts'
-import type { LiveRun } from './replay.ts'
+import { checkReplayable, type LiveRun } from './replay.ts'
 import type { WorkflowSettings } from './settings.ts'
 import { StepQueue } from './step-queue.ts'
 import { EXPIRY, Turn } from './turn.ts'
@@ -44,6 +44,8 @@ export class Runs implements Extension {
   #idleBytes = 0
   /** The runs whose functions have gone on by themselves, which a message must bring to their hold. */
   readonly #strayed: string[] = []
+  /** Those functions, until that message. One that was dropped counts too, as a replay would not show its fault. */
+  readonly #strayedLive = new Map<string, { token: string; live: LiveRun }>()
   /** Where the search for runs with steps that are not queued goes on, and whether it must begin again then. */
   #search: { from: string; isRepeated: boolean } | undefined = { from: RUNNABLE, isRepeated: false }
 
@@ -143,6 +145,9 @@ export class Runs implements Extension {
     const { id } = call.mail
     // It comes back only if the turn is applied, as it is ahead of the store until then.
     const live = this.#takeLive(id)
+    const strayed = this.#strayedLive.get(id)
+    this.#strayedLive.delete(id)
+    if (strayed?.token === state.token && state.endedAt === null) checkReplayable(strayed.live)
     const turn = new Turn({
       settings: this.#settings,
       id,
@@ -211,7 +216,7 @@ export class Runs implements Extension {
       if (open && work) this.#steps.add({ id, token, entry: open.entry, work, trace })
       else this.#steps.abort(id, cancelled, number)
     }
-    this.#keepLive(id, live, hasSteps ? undefined : state.bytes)
+    this.#keepLive(id, token, live, hasSteps ? undefined : state.bytes)
   }
 
   /** After a take-over, and after the queue was full. */
@@ -239,10 +244,11 @@ export class Runs implements Extension {
   }
 
   /** A function is suspended by dropping it, since a throw would run its compensation. */
-  #keepLive(id: string, live: LiveRun, idleBytes: number | undefined): void {
+  #keepLive(id: string, token: string, live: LiveRun, idleBytes: number | undefined): void {
     this.#live.set(id, live)
     live.execution.onStrayed = () => {
-      if (this.#live.get(id) !== live) return
+      if (this.#host.holdOf(id) !== undefined) return
+      this.#strayedLive.set(id, { token, live })
       this.#strayed.push(id)
       this.#host.task.wake()
     }

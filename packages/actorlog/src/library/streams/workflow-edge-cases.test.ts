@@ -41,3 +41,23 @@ t.test('callers wait for the result through a downtime', async (t) => {
     t.same([...new Set(await results)], ['done'])
   })()
 })
+
+t.test(
+  'a function that awaits a plain timer is held, also when it is no longer kept',
+  async (t) => {
+    const flow = workflow('flow', {
+      ...ONE,
+      async run() {
+        await Promise.race([this.receive('never'), this.sleep('limit', '1s')])
+        await sleep(500)
+      },
+    })
+    await withSystem({ run: [flow] }, async ({ system, advance }) => {
+      const runs = Array.from({ length: 80 }, (_, id) => system.workflow(flow, `${id}`))
+      await Promise.all(runs.map((run) => run.start()))
+      await advance('5s')
+      const all = await Promise.all(runs.map((run) => run.status()))
+      t.same([...new Set(all.map(({ status }) => status))], ['held'])
+    })()
+  },
+)
