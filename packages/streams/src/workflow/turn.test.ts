@@ -3,7 +3,7 @@ import t from 'tap'
 import { RETRY } from '../entity/settings.ts'
 import type { WorkflowContext } from './context.ts'
 import { workflow } from './definition.ts'
-import { newRunState, unwrap, valueOutcome } from './records.ts'
+import { newRunState, thrownOutcome, unwrap, valueOutcome } from './records.ts'
 import type { LiveRun } from './replay.ts'
 import { Turn, type TurnInput } from './turn.ts'
 
@@ -168,5 +168,20 @@ t.test('a parent cancels only a run that it has started and awaits alone', async
       [['a', 'childEnded']],
     )
     t.same([run.state.status, run.state.parents.map(({ id }) => id)], [status, left])
+  }
+})
+
+t.test('a retry starts no child again, and says so if the run needs it', async (t) => {
+  for (const isNeeded of [true, false]) {
+    const run = storedRun(function () {
+      const [part, pay] = [this.child('part', child), this.step('pay', () => {})]
+      return isNeeded ? Promise.all([part, pay]) : pay
+    })
+    await run.start()
+    await run.finish(2, thrownOutcome(new Error('down')))
+    t.same((await run.send((turn) => turn.retry())).tells, [])
+    if (isNeeded)
+      t.match(run.state, { status: 'failed', error: /gave up the child 'part'.*new id/ })
+    else t.same((await run.finish(2, { value: 'paid' })).result, { value: 'paid' })
   }
 })

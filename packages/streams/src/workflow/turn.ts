@@ -161,9 +161,17 @@ export class Turn implements Messages {
     const hasFailed = this.#state.status === 'failed'
     if (hasFailed) this.#reopen()
     if (!this.#isActive) return
-    for (const open of (await this.#load()).open.values()) {
-      if (open.entry.type === 'step') this.#setDue(open.entry, undefined)
-      else if (hasFailed) this.#begin(open)
+    const { execution } = await this.#load()
+    for (const open of this.#open) {
+      const { entry } = open
+      if (entry.type === 'step') this.#setDue(entry, undefined)
+      else if (!hasFailed || execution.end !== undefined) continue
+      else if (entry.child === undefined || this.#awaitsCancellation(open)) this.#begin(open)
+      else {
+        // To start it again could repeat its finished steps.
+        const text = `When ${this.#label} failed, it gave up ${describeCall(entry)}, which a retry cannot bring back. Start a new id instead.`
+        await this.#settle(open, thrownOutcome(new ActorError('ACTOR_CANCELLED', text)))
+      }
     }
     await this.resume()
   }
@@ -447,8 +455,6 @@ export class Turn implements Messages {
       this.#save({ ...entry, attemptsBefore: entry.attempts ?? 0 })
       state.outcomes--
     }
-    for (const { cancellation, ...entry } of entries)
-      if (cancellation !== undefined && entry.end === undefined) this.#save(entry)
     Object.assign(state, { status: 'running', endedAt: null, error: null })
     this.writes.set(this.keys.result, null)
     this.timers.set(EXPIRY, null)
