@@ -185,3 +185,12 @@ t.test('a retry starts no child again, and says so if the run needs it', async (
     else t.same((await run.finish(2, { value: 'paid' })).result, { value: 'paid' })
   }
 })
+
+t.test('a cancellation before the start lets no step begin', async (t) => {
+  const run = storedRun(function () {
+    return this.step('ship', () => {}, { cancellable: false })
+  })
+  await run.send((turn) => turn.cancel(null))
+  await run.start()
+  t.equal(run.state.status, 'cancelled')
+})

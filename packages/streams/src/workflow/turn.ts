@@ -82,6 +82,8 @@ export class Turn implements Messages {
   /** Set if the run has ended in this turn. */
   result: Outcome | undefined
   isExpired = false
+  /** The cancellation has come before the start, so no step may begin. */
+  #isCancelledAtStart = false
   readonly #input: TurnInput
   readonly #state: RunState
 
@@ -117,6 +119,7 @@ export class Turn implements Messages {
     const { settings, now } = this.#input
     Object.assign(state, { status: 'running', token, version: settings.version, startedAt: now })
     state.bytes += this.#write(this.keys.input, input).length
+    this.#isCancelledAtStart = state.cancellation === 'requested'
     this.timers.set(EXPIRY, null)
     await this.resume()
   }
@@ -378,7 +381,8 @@ export class Turn implements Messages {
 
   /** Such an entry gets no other outcome. */
   #awaitsCancellation({ call }: OpenEntry): boolean {
-    return this.#state.cancellation === 'requested' && (call.type !== 'step' || call.isCancellable)
+    if (this.#state.cancellation !== 'requested') return false
+    return call.type !== 'step' || call.isCancellable || this.#isCancelledAtStart
   }
 
   /** Only once nothing runs any more, so that no compensation overtakes what it undoes. Returns whether it has. */
