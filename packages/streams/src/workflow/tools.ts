@@ -45,8 +45,38 @@ export interface WorkflowRuns {
 const STATE = stateKey('')
 
 /** The names of the workflows that have topics, in order. */
-export async function listWorkflows(client: Client, options: CallOptions = {}): Promise<string[]> {
-  return (await listEntityKinds(client, options)).flatMap((kind) => workflowOfKind(kind) ?? [])
+export function listWorkflows(client: Client, options: CallOptions = {}): Promise<string[]> {
+  return withinLimits(client, options, async (signal) => {
+    const names: string[] = []
+    for (const kind of await listEntityKinds(client, { signal })) {
+      const name = workflowOfKind(kind)
+      if (name !== undefined && (await isWorkflow(client, kind, signal))) names.push(name)
+    }
+    return names
+  })
+}
+
+/** An ordinary kind of entity may have such a name too. Its first state tells, so the reading ends there. */
+async function isWorkflow(client: Client, kind: string, signal: AbortSignal): Promise<boolean> {
+  let first: Stored | undefined
+  const each = (key: string, stored: Stored | null): void => {
+    if (stored === null || !key.startsWith(STATE)) return
+    first = stored
+    throw new Error('The first state is found.')
+  }
+  const topic = namesOf(kind).changelog
+  const partitions = await partitionCount(client, kind)
+  try {
+    for (let partition = 0; partition < partitions; partition++)
+      await readChangelog(client, { topic, partition }, 0n, each, signal)
+  } catch (error) {
+    if (first === undefined) throw error
+  }
+  return first === undefined || isRunState(first)
+}
+
+function isRunState({ headers }: Stored): boolean {
+  return storedShape(headers).fields?.includes('token') === true
 }
 
 /** Reads the whole changelog. `from` and `limit` cut the list. */
@@ -186,10 +216,9 @@ async function readKeys(
 function stateIn(found: ReadonlyMap<string, Stored>, workflow: string, id: string): RunState {
   const stored = found.get(stateKey(id))
   if (stored === undefined) return newRunState()
-  const { version, fields } = storedShape(stored.headers)
-  if (fields?.includes('token') !== true)
+  if (!isRunState(stored))
     throw invalid(`'${kindOfWorkflow(workflow)}' is a kind of entity, and no workflow.`)
-  if (version > FORMAT_VERSION)
+  if (storedShape(stored.headers).version > FORMAT_VERSION)
     throw invalid(
       `${workflow}/${id} was stored by a newer release of actorlog. Use that to read it.`,
     )

@@ -1,7 +1,8 @@
-// Workflows at their limits, after a downtime, and with children that others share. In virtual time.
+// Workflows that are held, wait through a downtime, or share their prefix with an entity. In virtual time.
 import { setTimeout as sleep } from 'node:timers/promises'
+import { listWorkflows } from '@actorlog/streams'
 import t from 'tap'
-import { workflow } from '../actors/index.ts'
+import { entity, workflow } from '../actors/index.ts'
 import { withSystem } from '../test/index.ts'
 import { ONE } from './fixtures/workflows.ts'
 
@@ -61,3 +62,17 @@ t.test(
     })()
   },
 )
+
+t.test("an entity with a workflow's prefix is not listed as one", async (t) => {
+  const other = entity('workflow.other', {
+    ...ONE,
+    state: () => ({ count: 0 }),
+    on: { add: (state) => ++state.count },
+  })
+  await withSystem({ run: [hour, other] }, async ({ system, cluster, advance }) => {
+    await system.entity(other, 'a').ask.add()
+    await system.workflow(hour, 'a').start()
+    await advance('1s')
+    t.same(await listWorkflows(cluster), ['hour'])
+  })()
+})
