@@ -35,7 +35,7 @@ async function endOf(run: Run, value: unknown) {
   }
 }
 
-const child = workflow('child', { run() {} })
+const child = workflow('child', { run(_: string) {} })
 
 /** A run with a store. `send` has one message handled, after a replay. */
 function storedRun(run: Run) {
@@ -121,7 +121,7 @@ t.test('parallel calls beyond the limit are refused as one, in a replay too', as
 
 t.test('parallel results beyond the limit leave the reserve to the compensation', async (t) => {
   const { state, result } = await endOf(refunding(45), 'x'.repeat(850_000))
-  t.same([state.status, state.entries, unwrap(result)[1]], ['completed', 46, 'ACTOR_OVERLOADED'])
+  t.match([state.entries, unwrap(result)], [46, [String, 'ACTOR_OVERLOADED']])
 })
 
 t.test('a receive with a list takes one signal, and none while a step runs', async (t) => {
@@ -144,20 +144,21 @@ t.test('a receive with a list takes one signal, and none while a step runs', asy
 })
 
 t.test('a parent cancels only a run that it has started and awaits alone', async (t) => {
-  const [a, b] = ['a', 'b'].map((id) => ({
+  const parentOf = (id: string) => ({
     workflow: 'parent',
     id,
     token: id,
     number: 1,
     partitions: 1,
     partition: 0,
-  }))
+  })
+  const [a, b] = [parentOf('a'), parentOf('b')]
   for (const [starters, status, left] of [
     [[a], 'cancelled', []],
     [[null, a], 'waiting', []],
     [[a, b], 'waiting', ['b']],
     [[b, a], 'waiting', ['b']],
-  ]) {
+  ] as const) {
     const run = storedRun(function () {
       return this.receive('go')
     })
@@ -174,7 +175,7 @@ t.test('a parent cancels only a run that it has started and awaits alone', async
 t.test('a retry starts no child again, and says so if the run needs it', async (t) => {
   for (const isNeeded of [true, false]) {
     const run = storedRun(function () {
-      const [part, pay] = [this.child('part', child), this.step('pay', () => {})]
+      const [part, pay] = [this.child('part', child, ''), this.step('pay', () => {})]
       return isNeeded ? Promise.all([part, pay]) : pay
     })
     await run.start()

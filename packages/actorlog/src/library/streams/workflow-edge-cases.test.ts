@@ -18,6 +18,7 @@ const hour = workflow('hour', {
 t.test('an outcome that cannot be handled holds its run', async (t) => {
   await withSystem({ run: [hour] }, async ({ system }) => {
     await system.workflow(hour, 'a').start()
+    // @ts-expect-error: only its own partition sends this message, and with an argument.
     await system.entity(hour, 'a').tell.attempted()
     await sleep(1000)
     t.equal((await system.workflow(hour, 'a').status()).status, 'held')
@@ -74,5 +75,21 @@ t.test("an entity with a workflow's prefix is not listed as one", async (t) => {
     await system.workflow(hour, 'a').start()
     await advance('1s')
     t.same(await listWorkflows(cluster), ['hour'])
+  })()
+})
+
+t.test('the parent of a deleted child gets an error', async (t) => {
+  const flow = workflow('flow', {
+    ...ONE,
+    run() {
+      return this.child('part', hour, undefined, { id: 'k' })
+    },
+  })
+  await withSystem({ run: [flow, hour] }, async ({ system, advance }) => {
+    const run = system.workflow(flow, 'a')
+    await run.start()
+    await advance('1s')
+    await system.entity(hour, 'k').delete()
+    await t.rejects(run.result(), /hour\/k was not started, or has been deleted/)
   })()
 })
