@@ -115,7 +115,7 @@ class Judge {
   }
 
   /** Returns its stored result. That it ends at all is a matter of V01. */
-  check(run: Omit<StartedRun, 'isAcknowledged'>): Ending | undefined {
+  check(run: StartedRun): Ending | undefined {
     const { id, program, results } = run
     const unasked = new Map(this.#journals.get(id))
     const calls: ModelCall[] = []
@@ -140,7 +140,7 @@ class Judge {
     return result
   }
 
-  #outcomeOf(run: Omit<StartedRun, 'isAcknowledged'>, call: ModelCall, entry: StoredEntry): Timed {
+  #outcomeOf(run: StartedRun, call: ModelCall, entry: StoredEntry): Timed {
     const { leaf, input } = call
     const { end, child } = entry
     let expected: Ending | undefined = { text: input, isError: false }
@@ -150,7 +150,7 @@ class Judge {
       expected = { text: isError ? failureText(leaf.name) : stepText(leaf.name, input), isError }
     } else if (leaf.type === 'child') {
       const its = { program: leaf.program, isCancelled: true, signals: new Map(), results: [] }
-      expected = child && this.check({ ...its, id: child.id })
+      expected = child && this.check({ ...its, id: child.id, isAcknowledged: true })
     }
     if (end === undefined) return NEVER
     const { position, outcome } = end
@@ -163,8 +163,10 @@ class Judge {
       expected = { text: receivedText(hasMissed ? undefined : value), isError: false }
     }
     const isCancelled = got.isError && CANCELLED.test(got.text)
+    // A start whose outcome is unknown may be stored after the cancellation.
+    const mayPrecedeStart = !run.isAcknowledged && call.position === 0
     const isAllowed = isCancelled
-      ? run.isCancelled && (leaf.type !== 'step' || leaf.isCancellable)
+      ? run.isCancelled && (leaf.type !== 'step' || leaf.isCancellable || mayPrecedeStart)
       : // Faults may use up the attempts of a step: its asks time out, or its process keeps ending.
         leaf.type === 'step' && outcome.error?.name === 'ActorError'
     if (!isAllowed && (got.text !== expected?.text || got.isError !== expected.isError))
