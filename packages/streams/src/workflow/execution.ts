@@ -6,6 +6,7 @@ import { delayOf, invalid, millisOf } from '@actorlog/runtime/actors'
 import { checkObject, type Retry, retryOf } from '../handlers/retry.ts'
 import { checkName, ID_BYTES_MAX, NAME_BYTES_MAX } from '../messages/limits.ts'
 import { decodeValue, encodeValue } from '../state/values.ts'
+import { CallPromise } from './call-promise.ts'
 import type {
   ReceiveOptions,
   WorkflowContext,
@@ -48,6 +49,8 @@ export type Call = Work & {
   readonly name: string
   readonly count: number
   settle(outcome: Outcome): void
+  /** Whether it has lost a race, and nothing else waits for it. */
+  hasLost(): boolean
 }
 
 /** Taken now, before a test's fake timers can replace it. */
@@ -150,11 +153,11 @@ export class Execution {
     }
     const count = (this.#counts.get(`${type}\0${name}`) ?? 0) + 1
     this.#counts.set(`${type}\0${name}`, count)
-    const promise = new Promise<Outcome>((settle) => {
-      this.calls.set(callId({ type, name, count }), { ...work, name, count, settle })
-    }).then(unwrap)
-    // The function may await it only after something else, and the journal shows the error in any case.
-    promise.catch(() => {})
+    const promise: CallPromise = new CallPromise((resolve) => {
+      const settle = (outcome: Outcome): void => resolve(Promise.resolve(outcome).then(unwrap))
+      const hasLost = (): boolean => promise.hasLost
+      this.calls.set(callId({ type, name, count }), { ...work, name, count, settle, hasLost })
+    })
     return promise
   }
 

@@ -195,3 +195,48 @@ t.test('a cancellation before the start lets no step begin', async (t) => {
   await run.start()
   t.equal(run.state.status, 'cancelled')
 })
+
+t.test('a receive takes no signal while it has lost a race', async (t) => {
+  type Way = (run: WorkflowContext, loser: Promise<unknown>) => unknown
+  const ways: Way[] = [
+    (run) => run.receive('done'),
+    (run) => Promise.race([run.receive('item'), run.receive('done')]),
+    (run, loser) => Promise.race([run.receive('item'), loser]),
+    async (_, loser) => await loser,
+    (_, loser) => loser,
+  ]
+  for (const way of ways) {
+    const run = storedRun(async function () {
+      const loser = this.receive('done')
+      await Promise.race([this.receive('item'), loser])
+      await this.step('handle', () => {})
+      return way(this, loser)
+    })
+    await run.start()
+    for (const name of ['item', 'done'])
+      await run.send((turn) => turn.signal(name, { value: name }))
+    t.same(
+      run.state.signals.map(({ name }) => name),
+      ['done'],
+    )
+    t.same((await run.finish(3)).result, { value: 'done' })
+  }
+})
+
+t.test('a receive that anything else waits for takes its signal', async (t) => {
+  const ways: ((loser: Promise<unknown>) => Promise<unknown>)[] = [
+    async (loser) => await loser,
+    (loser) => loser.then((value) => value),
+    (loser) => Promise.all([loser]).then(([value]) => value),
+  ]
+  for (const way of ways) {
+    const run = storedRun(function () {
+      const loser = this.receive('done')
+      const waiting = way(loser)
+      return Promise.race([this.receive('item'), loser]).then(() => waiting)
+    })
+    await run.start()
+    await run.send((turn) => turn.signal('item', {}))
+    t.same((await run.send((turn) => turn.signal('done', { value: 1 }))).result, { value: 1 })
+  }
+})

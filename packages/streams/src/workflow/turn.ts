@@ -503,7 +503,7 @@ export class Turn implements Messages {
 
 /** The names of the signals that the call waits for. */
 function signalsOf(call: Call): readonly string[] {
-  return call.type === 'receive' ? (call.names ?? [call.name]) : []
+  return call.type === 'receive' && !call.hasLost() ? (call.names ?? [call.name]) : []
 }
 
 /** A child's input counts, which keeps the messages of a turn within what one handler may send. */
