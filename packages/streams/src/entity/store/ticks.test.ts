@@ -1,3 +1,4 @@
+// When the ticks of a schedule are due.
 import t from 'tap'
 import type { TimerSchedule } from '../../handlers/timers.ts'
 import { decodeValue } from '../../state/values.ts'

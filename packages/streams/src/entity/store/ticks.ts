@@ -80,7 +80,8 @@ function parse({ expression, timeZone }: CronTimes): Parsed {
     throw invalid(`The time zone '${timeZone}' is unknown. Use a name such as 'Europe/Berlin'.`)
   }
   try {
-    // By Croner's own rule, '30 2,14 * * *' would lose a tick when the clocks go forward, and gain one when they go back.
+    // By Croner's own rule, '30 2,14 * * *' would lose a tick when the clocks go forward, and gain one when they
+    // go back.
     const rules = { mode: '5-or-6-parts', fixedTimeRule: 'no-wildcard' } as const
     const cron = new Cron(expression, { timezone: timeZone, ...rules })
     const made = { cron, after: Number.POSITIVE_INFINITY, next: undefined }
