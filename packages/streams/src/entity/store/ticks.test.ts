@@ -1,4 +1,4 @@
-// When the ticks of a schedule are due.
+// The ticks of schedules: across the changes of the clocks, after a downtime, and for bad input.
 import t from 'tap'
 import type { TimerSchedule } from '../../handlers/timers.ts'
 import { decodeValue } from '../../state/values.ts'
