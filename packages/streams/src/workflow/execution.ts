@@ -6,6 +6,7 @@ import { delayOf, invalid, millisOf } from '@actorlog/runtime/actors'
 import { checkObject, type Retry, retryOf } from '../handlers/retry.ts'
 import { checkName, ID_BYTES_MAX, NAME_BYTES_MAX } from '../messages/limits.ts'
 import { decodeValue, encodeValue } from '../state/values.ts'
+import { CallPromise } from './call-promise.ts'
 import type {
   ReceiveOptions,
   WorkflowContext,
@@ -29,12 +30,18 @@ export interface StepWork {
 
 type Work =
   | StepWork
-  | { readonly type: 'sleep' | 'receive'; readonly dueAt: ((now: number) => number) | undefined }
+  | {
+      readonly type: 'sleep' | 'receive'
+      readonly dueAt: ((now: number) => number) | undefined
+      /** Of a receive that was given a list. */
+      readonly names?: readonly string[]
+    }
   | {
       readonly type: 'child'
       readonly definition: WorkflowDefinition
       readonly id: string | undefined
       readonly input: Outcome
+      readonly inputBytes: number
     }
 
 /** What the function has called, and has no outcome of yet. */
@@ -42,6 +49,8 @@ export type Call = Work & {
   readonly name: string
   readonly count: number
   settle(outcome: Outcome): void
+  /** Whether it has lost a race, and nothing else waits for it. */
+  hasLost(): boolean
 }
 
 /** Taken now, before a test's fake timers can replace it. */
@@ -104,6 +113,19 @@ export class Execution {
     return call
   }
 
+  /** Takes that call and all later ones, as one call whose outcome they all get. */
+  takeFrom(id: string): Call | undefined {
+    const first = this.calls.get(id)
+    if (first === undefined) return undefined
+    const all = [...this.calls.values()]
+    const taken = all.slice(all.indexOf(first))
+    for (const call of taken) this.calls.delete(callId(call))
+    const settle = (outcome: Outcome): void => {
+      for (const call of taken) call.settle(outcome)
+    }
+    return { ...first, settle }
+  }
+
   /** The outcome becomes the function's own, which it may change. */
   deliver(call: Call, outcome: Outcome): Promise<void> {
     return this.#advance(() => call.settle(outcome))
@@ -131,11 +153,11 @@ export class Execution {
     }
     const count = (this.#counts.get(`${type}\0${name}`) ?? 0) + 1
     this.#counts.set(`${type}\0${name}`, count)
-    const promise = new Promise<Outcome>((settle) => {
-      this.calls.set(callId({ type, name, count }), { ...work, name, count, settle })
-    }).then(unwrap)
-    // The function may await it only after something else, and the journal shows the error in any case.
-    promise.catch(() => {})
+    const promise: CallPromise = new CallPromise((resolve) => {
+      const settle = (outcome: Outcome): void => resolve(Promise.resolve(outcome).then(unwrap))
+      const hasLost = (): boolean => promise.hasLost
+      this.calls.set(callId({ type, name, count }), { ...work, name, count, settle, hasLost })
+    })
     return promise
   }
 
@@ -160,11 +182,15 @@ export class Execution {
           throw invalid("sleep() takes a name and a duration: this.sleep('pause', '1h').")
         return this.#call(name, { type: 'sleep', dueAt: dueAtOf(duration, 'duration') })
       },
-      receive: (name: string, options: ReceiveOptions = {}) => {
+      receive: (name: string | readonly string[], options: ReceiveOptions = {}) => {
         checkObject(options, ['timeout'], 'The last argument of receive()')
         const { timeout } = options
         const dueAt = timeout === undefined ? undefined : dueAtOf(timeout, 'timeout')
-        return this.#call(name, { type: 'receive', dueAt })
+        if (typeof name === 'string') return this.#call(name, { type: 'receive', dueAt })
+        if (!Array.isArray(name) || name.length === 0)
+          throw invalid('receive() takes the name of a signal, or a list of at least one.')
+        for (const each of name) checkName(each, 'The name of a signal', NAME_BYTES_MAX)
+        return this.#call(name.join('|'), { type: 'receive', dueAt, names: [...name] })
       },
       child: (
         name: string,
@@ -179,8 +205,9 @@ export class Execution {
           throw invalid('A run cannot be its own child.')
         checkValue(given, `The input of the child '${name}'`)
         // A copy, as the function may go on to change it.
-        const input = decodeValue<Outcome>(encodeValue(valueOutcome(given)))
-        return this.#call(name, { type: 'child', definition, id: options.id, input })
+        const encoded = encodeValue(valueOutcome(given))
+        const [input, inputBytes] = [decodeValue<Outcome>(encoded), encoded.length]
+        return this.#call(name, { type: 'child', definition, id: options.id, input, inputBytes })
       },
     }
   }

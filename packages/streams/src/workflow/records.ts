@@ -49,6 +49,8 @@ export interface Parent extends RunAddress {
   readonly number: number
   /** That of its id, so that a deletion can tell it without a lookup. */
   readonly partition: number
+  /** Its message has started this run, so it may cancel it. */
+  readonly isStarter?: boolean
 }
 
 /** A step, sleep, receive or child. It is written when the function calls it, and again when it changes. */
@@ -62,6 +64,8 @@ export interface Entry {
   /** How many outcomes the function had got when it made the call. */
   readonly after: number
   readonly startedAt: number
+  /** It stands for all calls that were made with it, which did not fit the journal. */
+  readonly isRefused?: true
   /** When its sleep, timeout or pause between attempts ends. */
   dueAt?: number
   /** The attempts that have ended, and those of them before a person's `retry` of the failed run. */
@@ -105,10 +109,12 @@ export interface RunState {
   entries: number
   outcomes: number
   serial: number
-  /** Of the input, the outcomes and the buffered signals. */
+  /** Of the input, the inputs of children, the outcomes and the buffered signals. */
   bytes: number
   /** 'warned': half of a limit is used. 'full': the function has got the error. */
   size: 'small' | 'warned' | 'full'
+  /** The number of entries at that error. */
+  fullAt?: number
   /** 'requested' until the function has got the error. */
   cancellation: 'none' | 'requested' | 'thrown'
   /** The first few entries that have not ended. */

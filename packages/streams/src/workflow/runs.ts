@@ -1,5 +1,5 @@
 // The runs of one partition. For each message it has a `Turn` decide, and performs that with the handler's commit.
-import { ActorError, invalid } from '@actorlog/runtime/actors'
+import { ActorError, codeOf, invalid } from '@actorlog/runtime/actors'
 import { warn } from '../cluster/thread-client.ts'
 import { checkNotRefused, hasRefusals } from '../engine/commit/refusals.ts'
 import type { Extension, ExtensionFigures, ExtensionHost } from '../entity/handler/extension.ts'
@@ -24,7 +24,7 @@ import {
   thrownOutcome,
   type Waiter,
 } from './records.ts'
-import type { LiveRun } from './replay.ts'
+import { checkReplayable, type LiveRun } from './replay.ts'
 import type { WorkflowSettings } from './settings.ts'
 import { StepQueue } from './step-queue.ts'
 import { EXPIRY, Turn } from './turn.ts'
@@ -44,6 +44,8 @@ export class Runs implements Extension {
   #idleBytes = 0
   /** The runs whose functions have gone on by themselves, which a message must bring to their hold. */
   readonly #strayed: string[] = []
+  /** Those functions, until that message. One that was dropped counts too, as a replay would not show its fault. */
+  readonly #strayedLive = new Map<string, { token: string; live: LiveRun }>()
   /** Where the search for runs with steps that are not queued goes on, and whether it must begin again then. */
   #search: { from: string; isRepeated: boolean } | undefined = { from: RUNNABLE, isRepeated: false }
 
@@ -88,7 +90,14 @@ export class Runs implements Extension {
 
   /** The handler of each message that changes a run. */
   handle(call: HandlerCall, state: RunState, decide: (turn: Turn) => unknown): Promise<void> {
-    const handled = this.#handle(call, state, decide)
+    const handled = this.#handle(call, state, decide).catch((error: unknown) => {
+      // A signal becomes a dead letter. Without any other message, a finished step could run again.
+      const mustStay = isPermanent(error) && call.attempt.invocation.message !== 'signal'
+      if (!mustStay && holdReasonOf(error) === undefined) throw error
+      const { id } = call.mail
+      this.#steps.abort(id, () => this.#abortError(id, 'is held'))
+      throw holdError('journal', error)
+    })
     const settled = async (): Promise<void> => {
       await afterMicrotasks()
       this.settling = undefined
@@ -112,15 +121,17 @@ export class Runs implements Extension {
     if (state.status === 'notStarted' && !(isRead === true && this.#host.isBusy(id)))
       return thrownOutcome(this.#notStartedError(id))
     const now = client.doors.clock.timestamp()
-    const waiters = this.#waitersOf(keys).filter(({ until }) => until > now)
-    if (waiters.length >= WAITERS_MAX) {
+    // From the ask's own time: after a downtime, most asks are of callers that have asked again since.
+    const until = (call.mail.time ?? now) + timeoutMs
+    const waiters = this.#waitersOf(keys).filter((waiter) => waiter.until > now)
+    if (until > now && waiters.length >= WAITERS_MAX) {
       const text = `${WAITERS_MAX} callers wait for the result of ${this.#labelOf(id)} already.`
       return thrownOutcome(new ActorError('ACTOR_OVERLOADED', text, { outcome: 'not-written' }))
     }
-    waiters.push({ reply, until: now + timeoutMs })
     call.applied = () => {
       call.isReplyDeferred = true
-      store.put(keys.waiters, { value: encodeValue(waiters) })
+      if (until > now)
+        store.put(keys.waiters, { value: encodeValue([...waiters, { reply, until }]) })
     }
     return undefined
   }
@@ -134,6 +145,9 @@ export class Runs implements Extension {
     const { id } = call.mail
     // It comes back only if the turn is applied, as it is ahead of the store until then.
     const live = this.#takeLive(id)
+    const strayed = this.#strayedLive.get(id)
+    this.#strayedLive.delete(id)
+    if (strayed?.token === state.token && state.endedAt === null) checkReplayable(strayed.live)
     const turn = new Turn({
       settings: this.#settings,
       id,
@@ -145,13 +159,7 @@ export class Runs implements Extension {
       isAttempting: () => this.#steps.isRunning(id),
       nextSequence: () => sequences.next(),
     })
-    try {
-      await decide(turn)
-    } catch (error) {
-      if (holdReasonOf(error) === undefined) throw error
-      this.#steps.abort(id, () => this.#abortError(id, 'is held'))
-      throw holdError('journal', error)
-    }
+    await decide(turn)
     // Or a lowered limit of the topic would fail the whole partition.
     if (hasRefusals(task.client))
       for (const [key, value] of turn.writes)
@@ -208,7 +216,7 @@ export class Runs implements Extension {
       if (open && work) this.#steps.add({ id, token, entry: open.entry, work, trace })
       else this.#steps.abort(id, cancelled, number)
     }
-    this.#keepLive(id, live, hasSteps ? undefined : state.bytes)
+    this.#keepLive(id, token, live, hasSteps ? undefined : state.bytes)
   }
 
   /** After a take-over, and after the queue was full. */
@@ -236,10 +244,11 @@ export class Runs implements Extension {
   }
 
   /** A function is suspended by dropping it, since a throw would run its compensation. */
-  #keepLive(id: string, live: LiveRun, idleBytes: number | undefined): void {
+  #keepLive(id: string, token: string, live: LiveRun, idleBytes: number | undefined): void {
     this.#live.set(id, live)
     live.execution.onStrayed = () => {
-      if (this.#live.get(id) !== live) return
+      if (this.#host.holdOf(id) !== undefined) return
+      this.#strayedLive.set(id, { token, live })
       this.#strayed.push(id)
       this.#host.task.wake()
     }
@@ -286,6 +295,11 @@ export class Runs implements Extension {
   #notStartedError(id: string): Error {
     return invalid(`${this.#labelOf(id)} was not started, or has been deleted since. See 'keep'.`)
   }
+}
+
+/** Whether another attempt at the message would fail in the same way. */
+export function isPermanent(error: unknown): boolean {
+  return codeOf(error) === 'ACTOR_OVERLOADED' || error instanceof TypeError
 }
 
 function hasRunnableStep(turn: Turn, { open }: LiveRun): boolean {

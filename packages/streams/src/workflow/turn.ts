@@ -12,7 +12,7 @@ import { ID_BYTES_MAX } from '../messages/limits.ts'
 import { summaryOf } from '../messages/outcomes.ts'
 import type { Kind } from '../messages/topics.ts'
 import { decodeValue, encodeValue } from '../state/values.ts'
-import { type Call, callId, type StepWork } from './execution.ts'
+import { type Call, callId, describeCall, type StepWork } from './execution.ts'
 import { type EndedAttempt, kindOf, type RunMessages } from './kind.ts'
 import { ENTRIES_MAX, JOURNAL_BYTES_MAX, PARENTS_MAX, RESERVE, SIGNALS_MAX } from './limits.ts'
 import {
@@ -57,6 +57,8 @@ export const EXPIRY = 0
 const OPEN_SHOWN = 10
 const ERRORS_KEPT = 5
 const KEY_LENGTH = 32
+/** A full journal still takes such results: one for each entry fits its reserve. */
+const SMALL_RESULT_BYTES = 100
 
 /** The `key` of a step, and the token of a child. */
 export function keyOf(token: string, entry: Entry): string {
@@ -80,6 +82,8 @@ export class Turn implements Messages {
   /** Set if the run has ended in this turn. */
   result: Outcome | undefined
   isExpired = false
+  /** The cancellation has come before the start, so no step may begin. */
+  #isCancelledAtStart = false
   readonly #input: TurnInput
   readonly #state: RunState
 
@@ -110,11 +114,12 @@ export class Turn implements Messages {
 
   async start(token: string, input: Outcome, parent: Parent | null): Promise<void> {
     const state = this.#state
-    if (parent !== null) this.#addParent(parent)
+    if (parent !== null) this.#addParent({ ...parent, isStarter: state.status === 'notStarted' })
     if (state.status !== 'notStarted') return
     const { settings, now } = this.#input
     Object.assign(state, { status: 'running', token, version: settings.version, startedAt: now })
     state.bytes += this.#write(this.keys.input, input).length
+    this.#isCancelledAtStart = state.cancellation === 'requested'
     this.timers.set(EXPIRY, null)
     await this.resume()
   }
@@ -128,7 +133,7 @@ export class Turn implements Messages {
     // Only one that would have to wait, so that a run can always get what it waits for.
     if (state.signals.length > SIGNALS_MAX || isLarge) {
       const open = this.#isActive ? [...(await this.#load()).open.values()] : []
-      if (!open.some(({ entry }) => entry.type === 'receive' && entry.name === name)) {
+      if (!open.some(({ call }) => signalsOf(call).includes(name))) {
         const text = `${this.#label} has no room for the signal '${name}'. A run keeps ${SIGNALS_MAX} signals that it has not received, and ${JOURNAL_BYTES_MAX} bytes in all.`
         throw new ActorError('ACTOR_OVERLOADED', text, { outcome: 'not-written' })
       }
@@ -139,9 +144,17 @@ export class Turn implements Messages {
 
   async cancel(parent: Parent | null): Promise<void> {
     const state = this.#state
-    if (state.status === 'notStarted' && parent !== null)
-      return this.#answer(parent, thrownOutcome(this.#cancelledError()))
-    if (state.endedAt !== null || state.cancellation !== 'none') return
+    if (state.endedAt !== null) return
+    if (parent !== null) {
+      const others = state.parents.filter(
+        ({ token, number }) => token !== parent.token || number !== parent.number,
+      )
+      if (others.length > 0 || state.parents[0]?.isStarter !== true) {
+        state.parents = others
+        return this.#answer(parent, thrownOutcome(this.#cancelledError()))
+      }
+    }
+    if (state.cancellation !== 'none') return
     state.cancellation = 'requested'
     if (state.status === 'notStarted') this.#expireLater()
     await this.resume()
@@ -151,9 +164,17 @@ export class Turn implements Messages {
     const hasFailed = this.#state.status === 'failed'
     if (hasFailed) this.#reopen()
     if (!this.#isActive) return
-    for (const open of (await this.#load()).open.values()) {
-      if (open.entry.type === 'step') this.#setDue(open.entry, undefined)
-      else if (hasFailed) this.#begin(open)
+    const { execution } = await this.#load()
+    for (const open of this.#open) {
+      const { entry } = open
+      if (entry.type === 'step') this.#setDue(entry, undefined)
+      else if (!hasFailed || execution.end !== undefined) continue
+      else if (entry.child === undefined || this.#awaitsCancellation(open)) this.#begin(open)
+      else {
+        // To start it again could repeat its finished steps.
+        const text = `When ${this.#label} failed, it gave up ${describeCall(entry)}, which a retry cannot bring back. Start a new id instead.`
+        await this.#settle(open, thrownOutcome(new ActorError('ACTOR_CANCELLED', text)))
+      }
     }
     await this.resume()
   }
@@ -218,10 +239,12 @@ export class Turn implements Messages {
     const state = this.#state
     state.status = 'waiting'
     state.open = []
-    for (const { entry } of live.open.values()) {
-      if (entry.type === 'step') state.status = 'running'
-      if (state.open.length < OPEN_SHOWN) state.open.push({ type: entry.type, name: entry.name })
-      else if (state.status === 'running') break
+    for (const { call } of live.open.values()) {
+      const { type } = call
+      if (type === 'step') state.status = 'running'
+      for (const name of type === 'receive' ? signalsOf(call) : [call.name])
+        if (state.open.length < OPEN_SHOWN) state.open.push({ type, name })
+      if (state.open.length === OPEN_SHOWN && state.status === 'running') break
     }
   }
 
@@ -243,22 +266,23 @@ export class Turn implements Messages {
     return (await this.#load()).open.get(number)
   }
 
-  /** For the function's new calls. Returns the first one that is beyond a limit. */
+  /** For the function's new calls. If they would pass a limit, it returns one entry that stands for them all. */
   #addEntries({ execution, open }: LiveRun): OpenEntry | undefined {
     const state = this.#state
     const calls = [...execution.calls.values()]
-    const isBeyond = state.size !== 'full' && this.#share(calls.length) > 1
+    const isBeyond = state.size !== 'full' && this.#share(calls) > 1
     for (const call of calls) {
       const { type, name, count } = call
       const [number, after, startedAt] = [++state.entries, state.outcomes, this.#input.now]
       const added = { entry: { number, type, name, count, after, startedAt }, call }
+      if (isBeyond) {
+        this.#markFull()
+        const all = execution.takeFrom(callId(call)) ?? call
+        return { entry: { ...added.entry, isRefused: true }, call: all }
+      }
       execution.take(callId(call))
       open.set(number, added)
-      if (isBeyond) {
-        state.size = 'full'
-        this.#save(added.entry)
-        return added
-      }
+      state.bytes += bytesOf(call)
       this.#begin(added)
       if (this.#share() > 1 + RESERVE) break
     }
@@ -269,10 +293,15 @@ export class Turn implements Messages {
     return undefined
   }
 
-  /** Of the journal's limits, with so many entries more. */
-  #share(more = 0): number {
-    const { entries, bytes } = this.#state
-    return Math.max((entries + more) / ENTRIES_MAX, bytes / JOURNAL_BYTES_MAX)
+  #markFull(): void {
+    this.#state.size = 'full'
+    this.#state.fullAt ??= this.#state.entries
+  }
+
+  /** Of the journal's limits, with these calls added. */
+  #share(calls: readonly Call[] = []): number {
+    const bytes = calls.reduce((sum, call) => sum + bytesOf(call), this.#state.bytes)
+    return Math.max((this.#state.entries + calls.length) / ENTRIES_MAX, bytes / JOURNAL_BYTES_MAX)
   }
 
   #begin(open: OpenEntry): void {
@@ -333,9 +362,8 @@ export class Turn implements Messages {
     if (state.signals.length === 0) return false
     const receives = new Map<string, OpenEntry>()
     for (const open of this.#open) {
-      const { type, name, after } = open.entry
-      if (type === 'receive' && after > (receives.get(name)?.entry.after ?? -1))
-        receives.set(name, open)
+      for (const name of signalsOf(open.call))
+        if (open.entry.after > (receives.get(name)?.entry.after ?? -1)) receives.set(name, open)
     }
     const signal = state.signals.find(({ name }) => receives.has(name))
     const open = signal && receives.get(signal.name)
@@ -346,13 +374,15 @@ export class Turn implements Messages {
     state.bytes -= encodeValue(value).length
     this.writes.set(key, null)
     this.#setDue(open.entry, undefined)
-    await this.#settle(open, value)
+    const isList = 'names' in open.call
+    await this.#settle(open, isList ? { value: { name: signal.name, ...value } } : value)
     return true
   }
 
   /** Such an entry gets no other outcome. */
   #awaitsCancellation({ call }: OpenEntry): boolean {
-    return this.#state.cancellation === 'requested' && (call.type !== 'step' || call.isCancellable)
+    if (this.#state.cancellation !== 'requested') return false
+    return call.type !== 'step' || call.isCancellable || this.#isCancelledAtStart
   }
 
   /** Only once nothing runs any more, so that no compensation overtakes what it undoes. Returns whether it has. */
@@ -373,12 +403,20 @@ export class Turn implements Messages {
     this.#save(Object.assign(entry, { cancellation: 'sent' }))
   }
 
-  async #settle({ entry, call }: OpenEntry, outcome: Outcome): Promise<void> {
+  async #settle({ entry, call }: OpenEntry, given: Outcome): Promise<void> {
     const state = this.#state
-    const encoded = encodeValue(outcome)
+    let outcome = given
+    let encoded = encodeValue(outcome)
+    const isResult = (entry.type === 'step' || entry.type === 'child') && entry.isRefused !== true
+    // The reserve is for the calls that follow the error, not for those that were open by then.
+    const isLate = state.bytes > JOURNAL_BYTES_MAX && entry.number <= (state.fullAt ?? entry.number)
+    if (isResult && isLate && encoded.length > SMALL_RESULT_BYTES) {
+      this.#markFull()
+      outcome = thrownOutcome(this.#fullError(`, so ${describeCall(entry)} has lost its outcome`))
+      encoded = encodeValue(outcome)
+    } else state.bytes += encoded.length
     if (entry.dueAt !== undefined) this.timers.set(entry.number, null)
     entry.end = { position: ++state.outcomes, at: this.#input.now, outcome }
-    state.bytes += encoded.length
     this.#save(entry)
     this.live?.open.delete(entry.number)
     // Decoded, so that the function gets now what it gets in a replay.
@@ -415,14 +453,12 @@ export class Turn implements Messages {
     const stored = this.#input.store.range(this.keys.entries, Number.POSITIVE_INFINITY)
     const entries = stored.map(([, { value }]) => decodeValue<Entry>(value))
     const last = entries.find(({ end }) => end?.position === state.outcomes)
-    const isLast = entries.every(({ after }) => after < state.outcomes)
+    const isLast = last?.isRefused !== true && entries.every(({ after }) => after < state.outcomes)
     if (isLast && last?.type === 'step' && last.end !== undefined && 'error' in last.end.outcome) {
       const { end: _, ...entry } = last
       this.#save({ ...entry, attemptsBefore: entry.attempts ?? 0 })
       state.outcomes--
     }
-    for (const { cancellation, ...entry } of entries)
-      if (cancellation !== undefined && entry.end === undefined) this.#save(entry)
     Object.assign(state, { status: 'running', endedAt: null, error: null })
     this.writes.set(this.keys.result, null)
     this.timers.set(EXPIRY, null)
@@ -459,9 +495,20 @@ export class Turn implements Messages {
     return new ActorError('ACTOR_CANCELLED', `${this.#label} was cancelled.`)
   }
 
-  #fullError(): ActorError {
-    return new ActorError('ACTOR_OVERLOADED', `The journal of ${this.#label} is full. ${LIMITS}`)
+  #fullError(effect = ''): ActorError {
+    const text = `The journal of ${this.#label} is full${effect}. ${LIMITS}`
+    return new ActorError('ACTOR_OVERLOADED', text)
   }
+}
+
+/** The names of the signals that the call waits for. */
+function signalsOf(call: Call): readonly string[] {
+  return call.type === 'receive' && !call.hasLost() ? (call.names ?? [call.name]) : []
+}
+
+/** A child's input counts, which keeps the messages of a turn within what one handler may send. */
+function bytesOf(call: Call): number {
+  return call.type === 'child' ? call.inputBytes : 0
 }
 
 const LIMITS = `A run may have ${ENTRIES_MAX} steps, sleeps, receives and children, with ${JOURNAL_BYTES_MAX} bytes in all. Divide the work among children, or use an entity for work without an end.`
