@@ -48,7 +48,26 @@ export function packThrown(
     const stack = typeof thrown.stack === 'string' ? thrown.stack : undefined
     return { name: String(thrown.name), message: messageOf(thrown), stack, fields }
   } catch {
-    return { value: inspect(thrown) }
+    return { value: (outer.length > 0 && packMembers(thrown, refs)) || inspect(thrown) }
+  }
+}
+
+/** A field such as an HTTP client's `response` keeps its `status`, though other members have functions in them. */
+function packMembers(field: unknown, refs: RefTable | undefined): Packed | undefined {
+  const cloneable = (member: unknown): unknown => {
+    try {
+      pack(member, refs)
+      return member
+    } catch {
+      return inspect(member, { depth: 0 })
+    }
+  }
+  try {
+    if (Object.getPrototypeOf(field) !== Object.prototype) return undefined
+    const members = Object.entries(field ?? {}).map(([key, member]) => [key, cloneable(member)])
+    return pack(Object.fromEntries(members), refs)
+  } catch {
+    return undefined
   }
 }
 

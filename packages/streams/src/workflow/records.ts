@@ -9,7 +9,7 @@
 //   j:<id>NULr              the Outcome of the run
 //   j:<id>NULw              the callers that wait for it, as Waiter[]
 //   r:<id>                  the run has a step to attempt, so a new owner must replay it
-import { packThrown, type Thrown, unpackThrown } from '@actorlog/runtime/actors'
+import { messageOf, packThrown, type Thrown, unpackThrown } from '@actorlog/runtime/actors'
 import { numberedKey } from '../entity/store/records.ts'
 import { summaryOf } from '../messages/outcomes.ts'
 import { utf8Of } from '../state/byte-strings.ts'
@@ -180,11 +180,19 @@ export function valueOutcome(value: unknown): Outcome {
   return value === undefined ? {} : { value }
 }
 
-/** An error that is too large keeps only the beginning of its message. */
+const SMALL_FIELD_BYTES = 1000
+const SMALL_FIELDS_MAX = 100
+
+/** An error that is too large keeps its name, the beginning of its message, and its small fields. */
 export function thrownOutcome(thrown: unknown): Outcome {
   const outcome = { error: packThrown(thrown) }
   if (encodeValue(outcome).length <= RESULT_BYTES_MAX) return outcome
-  return { error: packThrown(new Error(summaryOf(thrown))) }
+  const { error } = outcome
+  const message = summaryOf(messageOf(thrown))
+  if (!('fields' in error)) return { error: packThrown(new Error(message)) }
+  const isSmall = (part: unknown): boolean => encodeValue(part).length <= SMALL_FIELD_BYTES
+  const fields = error.fields.filter(isSmall).slice(0, SMALL_FIELDS_MAX)
+  return { error: { name: summaryOf(error.name), message, stack: undefined, fields } }
 }
 
 /** Returns the value, or throws the error. */

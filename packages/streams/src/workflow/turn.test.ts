@@ -240,3 +240,17 @@ t.test('a receive that anything else waits for takes its signal', async (t) => {
     t.same((await run.send((turn) => turn.signal('done', { value: 1 }))).result, { value: 1 })
   }
 })
+
+t.test('an error keeps what a catch is likely to test', async (t) => {
+  const caught = (fields: object) => {
+    try {
+      unwrap(thrownOutcome(Object.assign(new Error('no'), { name: 'Declined' }, fields)))
+    } catch (error) {
+      return error as Error & { response?: { status: number }; status?: number; body?: string }
+    }
+    throw new Error('nothing was thrown')
+  }
+  t.equal(caught({ response: { status: 402, config: { transform() {} } } }).response?.status, 402)
+  const { name, message, status, body } = caught({ status: 402, body: 'x'.repeat(2_000_000) })
+  t.strictSame([name, message, status, body], ['Declined', 'no', 402, undefined])
+})
