@@ -152,7 +152,7 @@ async function decide(io: Io, globals: Globals, decision: Decision): Promise<voi
     await knownRun(client, globals, workflow, id, action)
     await decision.send(client, { timeout: globals.timeoutMs })
   })
-  const text = `${workflow}/${id} will ${effect} as soon as a process runs ${workflow}`
+  const text = `${workflow}/${id} will ${effect}; follow it with 'workflow get'`
   if (globals.json) io.stdout.write(jsonLine({ workflow, id, action }))
   else if (!globals.quiet) io.stdout.write(`${printable(text)}\n`)
 }
