@@ -220,6 +220,29 @@ t.test('an idle processor finds an added partition', LONG, async (t) => {
   t.same(partitions, [0, 1])
 })
 
+t.test('all new keys go on when the input comes back with fewer partitions', LONG, async (t) => {
+  const keys = [...'abcdefgh']
+  const seen = new Set<unknown>()
+  const rekey = processor('narrowed', {
+    input: 'narrowed',
+    keyBy: ({ value }) => `${value}`,
+    process: (_, { key }) => void seen.add(key),
+  })
+  await cluster.admin.createTopics({ name: 'narrowed', partitions: 2 })
+  await using system = await System.start({ workers: 0, cluster })
+  system.watch(() => {})
+  await system.run(rekey)
+  await cluster.admin.deleteTopics(['narrowed'])
+  await cluster.admin.createTopics({ name: 'narrowed', partitions: 1 })
+  await using writer = cluster.producer()
+  await writer.sendAll(
+    'narrowed',
+    keys.map((value) => ({ value, partition: 0 })),
+  )
+  await until(() => seen.size === keys.length)
+  t.same([...seen].sort(), keys)
+})
+
 t.test('a changelog that has lost states is refused', async (t) => {
   await fill('keys', 1, 'a')
   await run(counting('lossy', 'keys'), 1)

@@ -112,12 +112,12 @@ export class Member implements RunningProcessor {
     while (!this.#closed.signal.aborted) {
       try {
         const division = await prepareTopics(client, this.#program)
-        const hasGrown = await this.#join(client, division, () => {
+        const hasChanged = await this.#join(client, division, () => {
           hasStarted = true
           started()
         })
         // Otherwise the loop has ended by `close`, or because the system has closed the client.
-        if (!hasGrown) return
+        if (!hasChanged) return
       } catch (error) {
         if (!hasStarted) throw error
         if (codeOf(error) === 'CLOSED' || codeOf(error) === 'ACTOR_SYSTEM_CLOSED') return
@@ -135,7 +135,7 @@ export class Member implements RunningProcessor {
     }
   }
 
-  /** Resolves with whether it has left because one of several inputs has got more partitions. */
+  /** Resolves with whether it has left because one of several inputs has another number of partitions. */
   async #join(client: Client, division: Division, assigned: () => void): Promise<boolean> {
     const { name, sessionTimeoutMs } = this.#program
     let cancel: (() => void) | undefined
@@ -169,9 +169,9 @@ export class Member implements RunningProcessor {
         ),
     })
     consumer.pause()
-    let hasGrown = false
+    let hasChanged = false
     const stopWatching = this.#watchInputs(client, division, () => {
-      hasGrown = true
+      hasChanged = true
       // As below.
       consumer.close().catch(() => {})
     })
@@ -184,18 +184,21 @@ export class Member implements RunningProcessor {
       await consumer.close().catch(() => {})
       await this.#actors.stop(this.partitions, this.stopTimeoutMs)
     }
-    return hasGrown
+    return hasChanged
   }
 
-  /** The group sees only the topic that it divides, but a task also reads its partition of the others. */
-  #watchInputs(client: Client, { inputs }: Division, grown: () => void): () => void {
+  /**
+   * The group sees only the topic that it divides, but a task also reads its partition of the others. That must be the
+   * one with the most partitions, also after it was created again with fewer.
+   */
+  #watchInputs(client: Client, { inputs }: Division, changed: () => void): () => void {
     if (inputs.length === 1) return () => {}
     let isWatching = true
     const look = async (): Promise<void> => {
       // The tasks report an input that cannot be reached, and the next look asks again.
       const now = await describeInputs(client, this.#program).catch(() => inputs)
       if (!isWatching) return
-      if (now.some(({ partitions }, at) => partitions > (inputs[at]?.partitions ?? 0))) grown()
+      if (now.some(({ partitions }, at) => partitions !== inputs[at]?.partitions)) changed()
       else cancel = client.doors.timer(DISCOVERY_MS, () => void look())
     }
     let cancel = client.doors.timer(DISCOVERY_MS, () => void look())
