@@ -211,7 +211,10 @@ class Processing implements RunningLibraryWorkload {
     this.#chain?.operate(ordinal)
     this.#deployment.operate(ordinal, isCalm)
     if (isCalm) return
-    this.#changes.operate(ordinal)
+    const { change, state, keyBy } = this.#params
+    // Before its first commit, a processor cannot know that the keys of its input have moved.
+    const movesKeys = change === 'add-partitions' && state !== 'none' && keyBy === 'none'
+    if (!movesKeys || this.#outputs().length > 0) this.#changes.operate(ordinal)
     const random = this.#stage.random(`op/${ordinal}`)
     const { members, isActive } = this.#deployment
     if (random.next() < RATES.close && !isActive)
