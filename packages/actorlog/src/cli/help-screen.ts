@@ -9,8 +9,7 @@ export const helpScreen: string = `
   topics     topic create|list|describe|alter|config|trim|delete
   schemas    schema list|get|create|check|delete|serve
   groups     group list|describe|seek|delete|offset-delete
-  entities   entity list|ids|get|delete|dead-letters|retry|skip
-  workflows  workflow list|get|signal|cancel|retry
+  entities   entity list|ids|get|delete|dead-letters|retry|skip  workflow
   cluster    broker list|add|drain|remove  partition  quorum  config  feature
   security   acl  user  quota
   measure    bench produce|consume|e2e  generate prometheus|alerts|grafana
