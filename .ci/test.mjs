@@ -5,6 +5,7 @@
 //   npm test -- --full          with long searches in full, as .ci/run does
 //   npm test -- --isolate       each file in a process of its own
 //   npm test -- --processes 2   at most that many processes at once
+//   npm test -- --except raft   not the files whose path contains the word
 //   npm test -- records raft    the files whose path contains one of the words
 import { spawn } from 'node:child_process'
 import { existsSync } from 'node:fs'
@@ -29,6 +30,7 @@ const RESULT = '# result '
 const { values: flags, positionals: words } = parseArgs({
   options: {
     full: { type: 'boolean' },
+    except: { type: 'string' },
     isolate: { type: 'boolean' },
     processes: { type: 'string' },
   },
@@ -40,6 +42,7 @@ const files = workspaceFolders()
   .flatMap((folder) => [...filesUnder(`${folder}/src`)])
   .filter((path) => path.endsWith('.test.ts') && !path.includes('/fixtures/'))
   .filter((path) => words.length === 0 || words.some((word) => path.includes(word)))
+  .filter((path) => flags.except === undefined || !path.includes(flags.except))
   .map((path) => path.replace('/src/', '/dist/').replace(/\.ts$/, '.js'))
   .filter((path) => existsSync(join(ROOT, path)))
 const queue = flags.isolate ? files.map((file) => [file]) : groupsOf(files)
