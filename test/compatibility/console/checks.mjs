@@ -123,7 +123,7 @@ await check(
   async () => {
     await page.getByRole('link', { name: 'View records' }).click()
     await button('Produce').click()
-    await dialog.getByLabel('Key').fill("it's $HOME")
+    await dialog.getByLabel('Key', { exact: true }).fill("it's $HOME")
     await dialog.getByLabel('Value', { exact: true }).fill(markup)
     const command = await dialog.locator('code').textContent()
     await submit('Send')
