@@ -1,6 +1,7 @@
 // What a task has sent since its last commit began, and who waits for the next one.
 import type { RawRecord as RawOutput } from '@actorlog/client'
 import type { Reply, Task } from '../program/program.ts'
+import { bytesOfRecord } from './stored-replies.ts'
 
 /** Replaced by a new one when a commit takes it. */
 export class NextCommit {
@@ -30,12 +31,8 @@ export class NextCommit {
     for (const record of withdrawn) this.#count(record, -1)
   }
 
-  #count({ key, value }: RawOutput, change: 1 | -1): void {
+  #count(record: RawOutput, change: 1 | -1): void {
     this.count += change
-    this.bytes += change * (sizeOf(key) + sizeOf(value))
+    this.bytes += change * bytesOfRecord(record)
   }
-}
-
-function sizeOf(part: RawOutput['key']): number {
-  return typeof part === 'string' ? Buffer.byteLength(part) : (part?.length ?? 0)
 }
