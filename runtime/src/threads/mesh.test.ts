@@ -1,9 +1,11 @@
 // Two or three ends of a mesh on one thread: lanes, outboxes, bytes by copy and by descriptor, dead threads.
+import { existsSync } from 'node:fs'
 import { createStateWord, Sleeper } from 'sharedarraybuffer-ringbuffer'
 import t from 'tap'
 import { Arena } from '../arena/arena.ts'
 import { ForeignArena } from '../arena/foreign-arena.ts'
 import { InMemory, Loans } from './codec-memory.ts'
+import { cpuWaitOf, ownTaskId } from './cpu-wait.ts'
 import { ARRIVALS_PER_TURN_MAX, type Arrivals, type Link } from './link.ts'
 import { FaultyLink, type LinkFaults } from './link-faults.ts'
 import { Mesh } from './mesh.ts'
@@ -265,7 +267,7 @@ t.test('faults fire as asked, and tell how often', async (t) => {
 
 t.test('a thread that shows no sign of life is stuck, unless it said that it blocks', async (t) => {
   const words = createStateWord()
-  const [vitals, watch] = [new Vitals(words), new Watch(words, 2000)]
+  const [vitals, watch] = [new Vitals(words), new Watch(words, 2000, () => undefined)]
   const looks = (from: number, to: number): boolean => {
     let isStuck = false
     for (let now = from; now <= to; now += 250) isStuck = watch.isStuck(now)
@@ -280,4 +282,20 @@ t.test('a thread that shows no sign of life is stuck, unless it said that it blo
   t.notOk(looks(20_250, 22_000))
   t.ok(looks(22_250, 22_500))
   t.notOk(watch.isStuck(90_000), 'the whole process stood still')
+})
+
+t.test('the time in which a thread waits for a CPU does not count as stuck', async (t) => {
+  const words = createStateWord()
+  new Vitals(words).beat()
+  let now = 0
+  const watch = new Watch(words, 2000, () => 70_000 + now * 0.75)
+  while (!watch.isStuck(now)) now += 250
+  t.equal(now, 7500, 'the first 250 ms in full, and then a quarter of the time')
+})
+
+t.test("a thread's wait for a CPU is read", { skip: !existsSync('/proc/self/schedstat') }, (t) => {
+  t.equal(ownTaskId(), process.pid)
+  t.ok(Number(cpuWaitOf(process.pid)) >= 0)
+  t.equal(cpuWaitOf(0), undefined)
+  t.end()
 })

@@ -1,9 +1,11 @@
 // Heartbeats that a worker writes to shared memory and the supervisor reads. They need no messages, so a thread that
 // hangs is detected too. Only the worker writes.
 import type { Millis } from '@actorlog/ports'
+import { cpuWaitOf, ownTaskId } from './cpu-wait.ts'
 
 const BEATS = 0
 const BLOCKING = 1
+const TASK_ID = 2
 
 /** The worker's side. */
 export class Vitals {
@@ -11,6 +13,7 @@ export class Vitals {
 
   constructor(words: Int32Array) {
     this.#words = words
+    Atomics.store(words, TASK_ID, ownTaskId())
   }
 
   /** Called for every turn and message, and from a timer while the thread is idle. */
@@ -34,13 +37,17 @@ export class Vitals {
 export class Watch {
   readonly #words: Int32Array
   readonly #timeoutMs: Millis
+  readonly #cpuWaitOf: typeof cpuWaitOf
   #heartbeats = -1
   #heartbeatAt: Millis = 0
   #checkedAt: Millis = 0
+  /** The worker's wait for a CPU, when it was first found without a heartbeat. */
+  #cpuWaitBefore: Millis | undefined
 
-  constructor(words: Int32Array, timeoutMs: Millis) {
+  constructor(words: Int32Array, timeoutMs: Millis, cpuWait: typeof cpuWaitOf = cpuWaitOf) {
     this.#words = words
     this.#timeoutMs = timeoutMs
+    this.#cpuWaitOf = cpuWait
   }
 
   /** True if the worker has given no heartbeat for the timeout. Call it at least four times per timeout. */
@@ -53,7 +60,13 @@ export class Watch {
     if (beats !== this.#heartbeats || isBlocking || wasAway) {
       this.#heartbeats = beats
       this.#heartbeatAt = now
+      this.#cpuWaitBefore = undefined
+      return false
     }
-    return now - this.#heartbeatAt > this.#timeoutMs
+    // On an overloaded machine, a second of work can take ten, which is not the worker's fault.
+    const cpuWait = this.#cpuWaitOf(Atomics.load(this.#words, TASK_ID))
+    this.#cpuWaitBefore ??= cpuWait
+    const waitedMs = cpuWait === undefined ? 0 : cpuWait - (this.#cpuWaitBefore ?? cpuWait)
+    return now - this.#heartbeatAt - waitedMs > this.#timeoutMs
   }
 }

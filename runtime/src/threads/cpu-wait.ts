@@ -1,0 +1,23 @@
+// How long a thread has waited for a CPU. Only Linux tells; elsewhere no thread is known to have waited.
+import { readFileSync, readlinkSync } from 'node:fs'
+import { basename } from 'node:path'
+import type { Millis } from '@actorlog/ports'
+
+/** The operating system's id of the calling thread, or 0 if it is unknown. */
+export function ownTaskId(): number {
+  try {
+    return Number(basename(readlinkSync('/proc/thread-self')))
+  } catch {
+    return 0
+  }
+}
+
+/** The time for which that thread of this process was ready to run but did not, since it began. */
+export function cpuWaitOf(taskId: number): Millis | undefined {
+  try {
+    const [, waitedNs] = readFileSync(`/proc/self/task/${taskId}/schedstat`, 'utf8').split(' ')
+    return waitedNs === undefined ? undefined : Number(waitedNs) / 1e6
+  } catch {
+    return undefined
+  }
+}
