@@ -2,13 +2,14 @@
 // starts a process with a loader hook for each file; it is used where the hook is needed: `npm run coverage`.
 //
 //   npm test                    all tests, with long searches in their short form
-//   npm test -- --full          with long searches in full, as .ci/run does
+//   npm test -- --full          with long searches in full
+//   npm test -- --long 600      only the files with long searches, in full; none is begun after 600 s
 //   npm test -- --isolate       each file in a process of its own
 //   npm test -- --processes 2   at most that many processes at once
 //   npm test -- --except raft   not the files whose path contains the word
 //   npm test -- records raft    the files whose path contains one of the words
 import { spawn } from 'node:child_process'
-import { existsSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { env, execPath, exit, stdout } from 'node:process'
@@ -30,6 +31,7 @@ const RESULT = '# result '
 const { values: flags, positionals: words } = parseArgs({
   options: {
     full: { type: 'boolean' },
+    long: { type: 'string' },
     except: { type: 'string' },
     isolate: { type: 'boolean' },
     processes: { type: 'string' },
@@ -43,14 +45,19 @@ const files = workspaceFolders()
   .filter((path) => path.endsWith('.test.ts') && !path.includes('/fixtures/'))
   .filter((path) => words.length === 0 || words.some((word) => path.includes(word)))
   .filter((path) => flags.except === undefined || !path.includes(flags.except))
+  .filter((path) => flags.long === undefined || hasLongSearch(path))
   .map((path) => path.replace('/src/', '/dist/').replace(/\.ts$/, '.js'))
   .filter((path) => existsSync(join(ROOT, path)))
-const queue = flags.isolate ? files.map((file) => [file]) : groupsOf(files)
+const isIsolated = flags.isolate || flags.long !== undefined
+const queue = isIsolated ? files.map((file) => [file]) : groupsOf(files)
+// These test the simulator, not the product, so they are the first to be left out.
+if (flags.long !== undefined) queue.sort((a, b) => isOfPlantedBugs(a) - isOfPlantedBugs(b))
 // No test connects to a public host, and reading extra CA certificates takes every process 50 ms.
 const { NODE_EXTRA_CA_CERTS: _, ...testEnv } = env
 testEnv.TAP_TIMEOUT = `${TIMEOUT_MS / 1000}`
-if (flags.full) testEnv.FULL_TESTS = '1'
+if (flags.full || flags.long !== undefined) testEnv.FULL_TESTS = '1'
 const startedMs = Date.now()
+const lastStartMs = startedMs + 1000 * Number(flags.long ?? Infinity)
 const sum = { pass: 0, fail: 0, skip: 0, todo: 0, long: 0, cpuMs: 0 }
 
 await Promise.all(Array.from({ length: Math.max(1, Number(flags.processes) || PROCESSES) }, work))
@@ -59,7 +66,8 @@ const aside = [
   sum.todo && `${sum.todo} to do`,
 ].filter(Boolean)
 const took = `${seconds(Date.now() - startedMs)} (${seconds(sum.cpuMs)} of CPU)`
-stdout.write(`${[`${files.length} files in ${took}`, ...aside].join(', ')}\n`)
+for (const [file] of queue) stdout.write(`not begun for lack of time: ${file.replace('/dist/', '/src/')}\n`)
+stdout.write(`${[`${files.length - queue.length} files in ${took}`, ...aside].join(', ')}\n`)
 if (testEnv.FULL_TESTS !== '1') {
   stdout.write(`long searches ran in short form, ${sum.long} not at all: npm test -- --full\n`)
 }
@@ -67,9 +75,17 @@ stdout.write(`${sum.pass} passed, ${sum.fail} failed\n`)
 exit(sum.fail === 0 && files.length > 0 ? 0 : 1)
 
 async function work() {
-  for (let group = queue.shift(); group !== undefined; group = queue.shift()) {
-    while (group.length > 0) group = await runGroup(group)
+  while (queue.length > 0 && Date.now() <= lastStartMs) {
+    for (let group = queue.shift(); group.length > 0; ) group = await runGroup(group)
   }
+}
+
+function hasLongSearch(path) {
+  return readFileSync(join(ROOT, path), 'utf8').includes('assert/long-tests')
+}
+
+function isOfPlantedBugs([file]) {
+  return file.includes('/mutants/')
 }
 
 /** Runs files in one process, which ends at the first that fails; resolves to those that it did not reach. */
