@@ -365,6 +365,7 @@ export async function startParts(
   options: SystemOptions,
   data: unknown,
   seed?: string,
+  inheritsPreloads = false,
 ): Promise<SystemParts> {
   const { workers: count = Math.min(availableParallelism(), DEFAULT_WORKERS_MAX) } = options
   if (isActorThread()) {
@@ -388,7 +389,7 @@ export async function startParts(
   const workers =
     count === 0
       ? await startInline(endpoint, seed)
-      : await WorkerThreads.start(endpoint, { count, blockedTimeoutMs, actorsOf })
+      : await WorkerThreads.start(endpoint, { count, blockedTimeoutMs, actorsOf, inheritsPreloads })
   return { endpoint, workers, directory }
 }
 

@@ -54,6 +54,8 @@ export async function startInline(endpoint: Endpoint, seed: string | undefined):
 export interface WorkerThreadsOptions {
   readonly count: number
   readonly blockedTimeoutMs: Millis
+  /** The threads run the modules of the process's `--import` and `--require` too. */
+  readonly inheritsPreloads: boolean
   /** The actors that a restarted thread starts with. */
   readonly actorsOf: (worker: number) => readonly SpawnOrder[]
 }
@@ -72,7 +74,7 @@ export class WorkerThreads implements Workers {
   readonly #unwatch: () => void
 
   static async start(endpoint: Endpoint, options: WorkerThreadsOptions): Promise<WorkerThreads> {
-    const { execArgv, tsx } = inheritedOptions()
+    const { execArgv, tsx } = inheritedOptions(options.inheritsPreloads)
     const system = await ThreadSystem.start({
       kinds: THREAD_MODULE,
       outlines: kinds,
