@@ -25,6 +25,13 @@ export interface ClientOptions extends CallOptions {
    * become process warnings, at most one a minute of each type.
    */
   readonly onEvent?: ((event: ClientEvent) => void) | undefined
+  /** False for actorlog's own clients, which make no spans or metrics. @internal */
+  readonly isTraced?: boolean
+}
+
+/** The ids of spans are random, so a simulation, which brings its own random numbers, has none. */
+export function isTraced(options: ClientOptions): boolean {
+  return options.isTraced ?? options.doors?.random === undefined
 }
 
 export const clientOptionNames: OptionNames<ClientOptions> = {
@@ -35,6 +42,7 @@ export const clientOptionNames: OptionNames<ClientOptions> = {
   tls: true,
   sasl: true,
   onEvent: true,
+  isTraced: true,
 }
 
 export const tlsOptionNames: OptionNames<TlsOptions> = {

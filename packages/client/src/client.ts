@@ -10,6 +10,7 @@ import {
   type Bootstrap,
   type ClientOptions,
   clientOptionNames,
+  isTraced,
   tlsOptionNames,
 } from './client-options.ts'
 import type { Consumer, ConsumerOptions } from './consumer/consumer.ts'
@@ -81,6 +82,7 @@ export class Client implements AsyncDisposable {
       doors: { ...nodeDoors(), ...options.doors, ...tlsSockets(options) },
       sasl: options.sasl ? checkedSasl(options.sasl) : undefined,
       onEvent: options.onEvent,
+      isTraced: isTraced(options),
       clientId: options.clientId ?? defaultClientId,
       requestTimeoutMs: wireMs(options.requestTimeout ?? defaultRequestTimeoutMs),
     })

@@ -51,7 +51,7 @@ export type {
   TransactionListing,
 } from './admin/transaction-admin.ts'
 export { Client } from './client.ts'
-export type { Bootstrap, ClientOptions } from './client-options.ts'
+export { type Bootstrap, type ClientOptions, isTraced } from './client-options.ts'
 export {
   bytesToDecode,
   type Codec,
@@ -111,6 +111,10 @@ export type {
   ShareConsumerOptions,
 } from './share/share-consumer.ts'
 export type { StandardSchemaV1 } from './standard-schema.ts'
+export { GAUGE_TIMEOUT_MS, type PartitionGauges } from './telemetry/metrics.ts'
+export type { Operation, OperationStart } from './telemetry/operation.ts'
+export { addGaugeSource, openTelemetry, type Telemetry } from './telemetry/telemetry.ts'
+export { type TraceHeaders, traceIn, withTrace } from './telemetry/trace-headers.ts'
 export {
   type AnyTopic,
   type KeyOf,

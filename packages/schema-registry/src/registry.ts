@@ -39,6 +39,7 @@ export class Registry {
   async store(): Promise<SchemaStore> {
     const { bootstrapServers, client: options } = this.#kafka
     this.#connected ??= Client.connect(bootstrapServers, {
+      isTraced: false,
       clientId: 'actorlog-schema-registry',
       // Leaves a change time to reach another broker, if one has fallen silent.
       requestTimeout: '10s',

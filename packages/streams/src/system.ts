@@ -2,7 +2,7 @@
 import { accessSync, constants, mkdirSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import type { Duration } from '@actorlog/client'
+import { type Duration, openTelemetry } from '@actorlog/client'
 import {
   System as ActorSystem,
   type SystemOptions as ActorSystemOptions,
@@ -79,8 +79,10 @@ export class System extends ActorSystem {
     // Or the system would take partitions that it cannot run.
     if (stateDir !== undefined) loadLmdb()
     const access = connection && accessOf(connection, options.workers !== 0, stateDir)
+    // Each thread needs an SDK of its own, and `node --import` is the usual way to start one.
+    const inheritsPreloads = access?.isTraced === true && openTelemetry()?.hasSdk === true
     // The id comes from the connection's random numbers, so a simulation decides the back-offs too.
-    const system = new System(await startParts(options, access, access?.systemId))
+    const system = new System(await startParts(options, access, access?.systemId, inheritsPreloads))
     if (connection !== undefined) connectMainThread(system.thread, connection)
     return system
   }

@@ -115,6 +115,7 @@ export async function withClient<T>(
   return await withCutoff(io, globals.limitMs, async (cutoff) => {
     const options = {
       clientId: 'actorlog-cli',
+      isTraced: false,
       timeout,
       signal: io.interrupted,
       doors: { warn: clientWarner(io, globals) },
@@ -140,6 +141,7 @@ export async function withClient<T>(
     try {
       const result = await use(client, cutoff, settings.run, async (own) => {
         const other = await Client.connect(bootstrap ?? standardAddress, {
+          isTraced: false,
           ...own,
           ...settings.client,
         })

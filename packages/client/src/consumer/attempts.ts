@@ -4,6 +4,8 @@
 import { exponentialBackoffMs, type Millis } from '@actorlog/ports'
 import type { ClientDoors } from '../doors.ts'
 import { onAbort } from '../on-abort.ts'
+import { recordStart } from '../telemetry/traced-loop.ts'
+import type { Cluster } from '../wire/cluster.ts'
 import type { DeadLetters } from './dead-letters.ts'
 import type { TakenRecord } from './delivery.ts'
 import type { RecordHandler, RunSettings } from './run-options.ts'
@@ -16,6 +18,8 @@ export interface Handling {
   readonly settings: RunSettings
   readonly deadLetters: DeadLetters | undefined
   readonly doors: ClientDoors
+  readonly cluster: Pick<Cluster, 'telemetry'>
+  readonly group: string | undefined
 }
 
 /** The attempts at one record. */
@@ -35,14 +39,20 @@ export class Attempts {
 
   /** Resolves to whether the record is done; rejects if it has failed for good and no dead-letter topic took it. */
   async run(taken: TakenRecord): Promise<boolean> {
-    const { handler, settings, doors } = this.#handling
+    const { handler, settings, doors, cluster, group } = this.#handling
     this.busySince = doors.clock.now()
     if (taken.decoded === undefined) return await this.#giveUp(taken, taken.error, 0)
     for (let attempt = 1; ; attempt += 1) {
+      const operation = cluster.telemetry?.begin({ ...recordStart(taken.decoded, group), attempt })
+      const context = { signal: this.#lost, attempt }
       try {
-        await handler(taken.decoded, { signal: this.#lost, attempt })
+        await (operation === undefined
+          ? handler(taken.decoded, context)
+          : operation.run(handler.bind(undefined, taken.decoded, context)))
+        operation?.end()
         return true
       } catch (error) {
+        operation?.fail(error)
         if (this.#lost.aborted) return false
         if (attempt >= settings.attempts) return await this.#giveUp(taken, error, attempt)
       }

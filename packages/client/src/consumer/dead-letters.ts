@@ -4,6 +4,8 @@ import { inspect } from 'node:util'
 import { KafkaAdmin } from '../admin/kafka-admin.ts'
 import { ActorlogError } from '../errors.ts'
 import { KafkaProducer } from '../producer/kafka-producer.ts'
+import { RecordHeaders } from '../record-headers.ts'
+import { traceIn } from '../telemetry/trace-headers.ts'
 import type { AnyTopic } from '../topic.ts'
 import type { Cluster } from '../wire/cluster.ts'
 import type { StoredRecord } from './delivery.ts'
@@ -64,7 +66,17 @@ export class DeadLetters {
         .map((header) => [header.key, header.value] as const),
       ...Object.entries(origin).map(([name, each]) => [prefix + name, String(each)] as const),
     ]
-    await this.#producer.send(this.#topic.name, { key, value, headers })
+    const send = (): Promise<unknown> =>
+      this.#producer.send(this.#topic.name, { key, value, headers })
+    const { telemetry } = this.#cluster
+    const trace =
+      telemetry && traceIn(new RecordHeaders(record.headers.map((it) => [it.key, it.value])))
+    await (telemetry?.within(trace, send) ?? send())
+    telemetry?.count('deadLetters', {
+      'messaging.consumer.group.name': this.#group,
+      'messaging.destination.partition.id': `${partition}`,
+      'messaging.destination.name': topic,
+    })
   }
 
   /** Fails what is unsent: those records are not done. */

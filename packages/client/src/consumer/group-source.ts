@@ -291,9 +291,16 @@ export class GroupSource implements Source {
     )
     const { committer } = this.#membership
     if (committer.memberId === '') throw notAMember(this.#group)
+    const operation = this.#cluster.telemetry?.begin({
+      type: 'settle',
+      name: 'commit',
+      group: this.#group,
+    })
     try {
       await this.#offsets.commit(offsets, committer, deadline)
+      operation?.end()
     } catch (error) {
+      operation?.fail(error)
       const mayBeStored = error instanceof ActorlogError && error.outcome === 'unknown'
       // Otherwise a seek back to the earlier commit would leave nothing to commit.
       if (mayBeStored) for (const flow of flows) flow.committedOffset = -1

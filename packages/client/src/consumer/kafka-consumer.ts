@@ -6,6 +6,8 @@ import type { CallOptions } from '../duration.ts'
 import { ActorlogError } from '../errors.ts'
 import { onAbort } from '../on-abort.ts'
 import { withOutcome } from '../outcome.ts'
+import { addGaugeSource } from '../telemetry/telemetry.ts'
+import { batchStart, recordStart, TracedLoop } from '../telemetry/traced-loop.ts'
 import type { TransactionOffsets } from '../transactions/transaction.ts'
 import { callOptionNames, warnOfUnknownOptions } from '../unknown-options.ts'
 import type { Cluster } from '../wire/cluster.ts'
@@ -25,6 +27,7 @@ import { Delivery } from './delivery.ts'
 import type { FetchedChunk } from './fetched-chunk.ts'
 import { Fetcher } from './fetcher.ts'
 import { GroupSource } from './group-source.ts'
+import { lagGauges } from './lag-gauges.ts'
 import { reportLostPosition } from './lost-positions.ts'
 import type { PartitionFlow } from './partition-flow.ts'
 import { PositionWaits } from './position-waits.ts'
@@ -77,6 +80,7 @@ export class KafkaConsumer implements Consumer<unknown, unknown> {
   #idle: (() => void) | undefined
   #closing: Promise<void> | undefined
   #isClosed = false
+  #removeGauges: (() => void) | undefined
   readonly #unlisten: () => void
   readonly #closed: () => void
 
@@ -149,12 +153,16 @@ export class KafkaConsumer implements Consumer<unknown, unknown> {
   }
 
   [Symbol.asyncIterator](): AsyncIterator<AnyRecord> {
-    return this.#iterator((now) => this.#delivery.nextRecord(now))
+    const records = this.#iterator((now) => this.#delivery.nextRecord(now))
+    return new TracedLoop(records, this.#cluster, (it) => recordStart(it, this.#group))
   }
 
   batches(): AsyncIterable<AnyBatch> {
     return {
-      [Symbol.asyncIterator]: () => this.#iterator((now) => this.#delivery.nextBatch(now)),
+      [Symbol.asyncIterator]: () => {
+        const batches = this.#iterator((now) => this.#delivery.nextBatch(now))
+        return new TracedLoop(batches, this.#cluster, (it) => batchStart(it.records, this.#group))
+      },
     }
   }
 
@@ -169,7 +177,14 @@ export class KafkaConsumer implements Consumer<unknown, unknown> {
     this.#beginReading()
     let isOpen = deadLetters === undefined
     const run = new Run(
-      { handler, settings, deadLetters, doors: this.#cluster.doors },
+      {
+        handler,
+        settings,
+        deadLetters,
+        doors: this.#cluster.doors,
+        cluster: this.#cluster,
+        group: this.#group,
+      },
       {
         mayDeliver: () => isOpen && this.#isGateOpen && !this.#isPaused,
         take: (accepts) => this.#delivery.take(accepts),
@@ -400,6 +415,12 @@ export class KafkaConsumer implements Consumer<unknown, unknown> {
   #start(): void {
     if (this.#isStarted || this.#closing !== undefined) return
     this.#isStarted = true
+    if (this.#cluster.isTraced) {
+      const { isolation } = this.#settings.fetch
+      this.#removeGauges = addGaugeSource(() =>
+        lagGauges(this.#cluster, this.#assigned.flows, this.#group, isolation),
+      )
+    }
     if (!this.#subscription.hasPatterns) {
       const { partitionCheckMs } = this.#settings
       if (partitionCheckMs !== undefined) this.#subscription.watchPartitions(partitionCheckMs)
@@ -477,6 +498,7 @@ export class KafkaConsumer implements Consumer<unknown, unknown> {
 
   async #close(): Promise<void> {
     this.#unlisten()
+    this.#removeGauges?.()
     this.#subscription.stop()
     this.#isGateOpen = false
     this.#run?.close()

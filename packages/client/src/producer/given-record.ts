@@ -8,6 +8,7 @@ import { BatchBuilder, type RecordHeader } from '@actorlog/records'
 import { type Codec, copyForEncoding, encodeBorrowed, withoutPrefixHeaders } from '../codec.ts'
 import { ActorlogError, detailOf } from '../errors.ts'
 import type { HeadersInput } from '../record-headers.ts'
+import { type TraceHeaders, withTrace } from '../telemetry/trace-headers.ts'
 import { type AnyTopic, rawTopic } from '../topic.ts'
 import { meantName, warnOfUnknownOptions } from '../unknown-options.ts'
 import type { Delivery, OutgoingRecord } from './outgoing-batch.ts'
@@ -35,11 +36,13 @@ export function outgoingOf(
   index: number,
   sentAt: Millis,
   defaultTimestamp: number,
+  trace?: TraceHeaders,
 ): OutgoingRecord {
   expectRecord(given)
   const key = encoded(topic, 'key', given.key)
   const value = encoded(topic, 'value', given.value)
-  const headers = headersOf(topic, given.headers && withoutPrefixHeaders(topic, given.headers))
+  const own = given.headers && withoutPrefixHeaders(topic, given.headers)
+  const headers = headersOf(topic, trace === undefined ? own : withTrace(own, trace))
   const partition = partitionOf(given.partition)
   const timestamp = timestampOf(given.timestamp) ?? defaultTimestamp
   const sizeBytes = BatchBuilder.recordSizeBound(

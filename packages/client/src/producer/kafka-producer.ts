@@ -7,6 +7,8 @@ import { Deadline } from '../deadline.ts'
 import { type CallOptions, durationMs } from '../duration.ts'
 import { ActorlogError } from '../errors.ts'
 import { withOutcome } from '../outcome.ts'
+import type { OperationStart } from '../telemetry/operation.ts'
+import type { TraceHeaders } from '../telemetry/trace-headers.ts'
 import type { AnyTopic } from '../topic.ts'
 import { callOptionNames, warnOfUnknownOptions } from '../unknown-options.ts'
 import type { Cluster } from '../wire/cluster.ts'
@@ -56,6 +58,7 @@ interface SendAllCall {
   readonly options: CallOptions
   readonly tally: Tally
   readonly checkOpen: (() => void) | undefined
+  readonly trace: TraceHeaders | undefined
 }
 
 /** A producer over a cluster. */
@@ -124,15 +127,30 @@ export class KafkaProducer implements Producer {
     options?: CallOptions,
   ): Promise<RecordMetadata> {
     warnOfUnknownOptions('send', options, callOptionNames)
-    if (options?.signal === undefined && options?.timeout === undefined) {
-      return this.#send(topic, record)
-    }
-    return this.#within(options, () => this.#send(topic, record))
+    const operation = this.#cluster.telemetry?.begin({ ...sendStart(topic), key: record?.key })
+    const sent =
+      options?.signal === undefined && options?.timeout === undefined
+        ? this.#send(topic, record, operation?.trace)
+        : this.#sendWithin(options, topic, record, operation?.trace)
+    return operation?.until(sent, (metadata) => metadata) ?? sent
   }
 
-  #send(topic: AnyTopic | string, record: AnyRecord): Promise<RecordMetadata> {
+  #sendWithin(
+    options: CallOptions,
+    topic: AnyTopic | string,
+    record: AnyRecord,
+    trace?: TraceHeaders,
+  ): Promise<RecordMetadata> {
+    return this.#within(options, () => this.#send(topic, record, trace))
+  }
+
+  #send(
+    topic: AnyTopic | string,
+    record: AnyRecord,
+    trace?: TraceHeaders,
+  ): Promise<RecordMetadata> {
     return new Promise((resolve, reject) => {
-      this.#append(topic, record, new SendDelivery(resolve, reject), 0)
+      this.#append(topic, record, new SendDelivery(resolve, reject), 0, trace)
     })
   }
 
@@ -156,13 +174,21 @@ export class KafkaProducer implements Producer {
     options?: CallOptions,
   ): Promise<BatchMetadata> {
     warnOfUnknownOptions('sendBatch', options, callOptionNames)
-    if (options?.signal === undefined && options?.timeout === undefined) {
-      return this.#sendBatch(topic, records)
-    }
-    return this.#within(options, () => this.#sendBatch(topic, records))
+    const count = Array.isArray(records) ? records.length : 0
+    const operation = this.#cluster.telemetry?.begin({ ...sendStart(topic), count })
+    const trace = operation?.trace
+    const sent =
+      options?.signal === undefined && options?.timeout === undefined
+        ? this.#sendBatch(topic, records, trace)
+        : this.#within(options, () => this.#sendBatch(topic, records, trace))
+    return operation?.until(sent) ?? sent
   }
 
-  #sendBatch(topic: AnyTopic | string, records: readonly AnyRecord[]): Promise<BatchMetadata> {
+  #sendBatch(
+    topic: AnyTopic | string,
+    records: readonly AnyRecord[],
+    trace?: TraceHeaders,
+  ): Promise<BatchMetadata> {
     return new Promise((resolve, reject) => {
       const lane = this.#openLane(topic)
       expectArray(records, waitingMax)
@@ -180,8 +206,9 @@ export class KafkaProducer implements Producer {
       try {
         for (; index < count; index++) {
           const given = records[index]
-          if (lookup) deferred.push(deferredOf(typed, given, delivery, index, now, timestamp))
-          else outgoing[index] = outgoingOf(typed, given, delivery, index, now, timestamp)
+          if (lookup)
+            deferred.push(deferredOf(typed, given, delivery, index, now, timestamp, trace))
+          else outgoing[index] = outgoingOf(typed, given, delivery, index, now, timestamp, trace)
         }
       } catch (error) {
         throw invalidAt(index, error)
@@ -202,18 +229,21 @@ export class KafkaProducer implements Producer {
   ): Promise<{ count: number; last: RecordMetadata | undefined }> {
     warnOfUnknownOptions('sendAll', options, callOptionNames)
     const tally = new Tally()
+    const operation = this.#cluster.telemetry?.begin(sendStart(topic))
     try {
-      await this.#sendAll(topic, records, { options, tally, checkOpen })
+      await this.#sendAll(topic, records, { options, tally, checkOpen, trace: operation?.trace })
     } catch (error) {
+      operation?.fail(error, { count: tally.begun })
       throw withOutcome(error, tally.outcome)
     }
+    operation?.end({ count: tally.begun })
     return { count: tally.begun, last: tally.last }
   }
 
   async #sendAll(
     topic: AnyTopic | string,
     records: Iterable<AnyRecord> | AsyncIterable<AnyRecord>,
-    { options, tally, checkOpen }: SendAllCall,
+    { options, tally, checkOpen, trace }: SendAllCall,
   ): Promise<void> {
     expectTopic(topic)
     expectRecords(records)
@@ -225,7 +255,7 @@ export class KafkaProducer implements Producer {
       // The caller has already seen the timeout and may send the rest again.
       if (isLimited) deadline.check()
       if (tally.error !== undefined) return false
-      this.#append(topic, record, tally, tally.begun)
+      this.#append(topic, record, tally, tally.begun, trace)
       tally.begun += 1
       return true
     }
@@ -324,17 +354,31 @@ export class KafkaProducer implements Producer {
     return this.#lastLane
   }
 
-  #append(topic: AnyTopic | string, given: AnyRecord, delivery: Delivery, index: number): void {
+  #append(
+    topic: AnyTopic | string,
+    given: AnyRecord,
+    delivery: Delivery,
+    index: number,
+    trace: TraceHeaders | undefined,
+  ): void {
     const lane = this.#openLane(topic)
     const typed = typeof topic === 'string' ? lane.raw : topic
     const { clock } = this.#cluster.doors
     const lookup = this.#lookups.of(typed)
     if (lookup) {
-      const record = deferredOf(typed, given, delivery, index, clock.now(), clock.timestamp())
+      const record = deferredOf(
+        typed,
+        given,
+        delivery,
+        index,
+        clock.now(),
+        clock.timestamp(),
+        trace,
+      )
       this.#defer(lane, lookup, [record])
       return
     }
-    const record = outgoingOf(typed, given, delivery, index, clock.now(), clock.timestamp())
+    const record = outgoingOf(typed, given, delivery, index, clock.now(), clock.timestamp(), trace)
     this.#admit(lane, lane.view, record)
   }
 
@@ -502,6 +546,10 @@ export class KafkaProducer implements Producer {
       this.#lastLane = undefined
     }
   }
+}
+
+function sendStart(topic: AnyTopic | string): OperationStart {
+  return { type: 'send', name: 'send', topic: typeof topic === 'string' ? topic : topic?.name }
 }
 
 function isThenable(given: unknown): given is PromiseLike<AnyRecord> {

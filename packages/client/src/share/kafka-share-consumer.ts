@@ -8,6 +8,7 @@ import type { CallOptions } from '../duration.ts'
 import { ActorlogError } from '../errors.ts'
 import { onAbort } from '../on-abort.ts'
 import { withOutcome } from '../outcome.ts'
+import { batchStart, recordStart, TracedLoop } from '../telemetry/traced-loop.ts'
 import { type AnyTopic, rawTopic } from '../topic.ts'
 import { callOptionNames, warnOfUnknownOptions } from '../unknown-options.ts'
 import type { Cluster } from '../wire/cluster.ts'
@@ -122,12 +123,19 @@ export class KafkaShareConsumer implements ShareConsumer<unknown, unknown> {
   }
 
   [Symbol.asyncIterator](): AsyncIterator<AnyAcquired> {
-    return this.#iterator(1, (records) => records[0] as AnyAcquired)
+    const items = this.#iterator(1, (records) => records[0] as AnyAcquired)
+    return new TracedLoop(items, this.#cluster, (record) => ({
+      ...recordStart(record, this.#options.group),
+      attempt: record.deliveryCount,
+    }))
   }
 
   batches(): AsyncIterable<readonly AnyAcquired[]> {
     return {
-      [Symbol.asyncIterator]: () => this.#iterator(Number.POSITIVE_INFINITY, (records) => records),
+      [Symbol.asyncIterator]: () => {
+        const batches = this.#iterator(Number.POSITIVE_INFINITY, (records) => records)
+        return new TracedLoop(batches, this.#cluster, (it) => batchStart(it, this.#options.group))
+      },
     }
   }
 

@@ -133,9 +133,12 @@ export class KafkaTransaction implements Transaction {
   }
 
   async commit(options: CallOptions = {}): Promise<void> {
+    const operation = this.#cluster.telemetry?.begin({ type: 'settle', name: 'commit' })
     try {
       await this.#commit(this.#deadline(options))
+      operation?.end()
     } catch (error) {
+      operation?.fail(error)
       throw withOutcome(error, this.outcome)
     }
   }

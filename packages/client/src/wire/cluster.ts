@@ -14,6 +14,7 @@ import { ActorlogError } from '../errors.ts'
 import { EventReporter } from '../event-reporter.ts'
 import type { ClientEvent } from '../events.ts'
 import { retrying } from '../retry.ts'
+import { openTelemetry, type Telemetry } from '../telemetry/telemetry.ts'
 import { BrokerLink, type LinkOptions } from './broker-link.ts'
 import { ClusterView, type LeaderHint, type TopicView } from './cluster-view.ts'
 import { firstAnswer, staggerMs } from './first-answer.ts'
@@ -80,6 +81,7 @@ interface MetadataAnswer {
 
 interface ClusterOptions extends LinkOptions {
   readonly onEvent?: ((event: ClientEvent) => void) | undefined
+  readonly isTraced?: boolean
 }
 
 /** A client's access to one cluster. */
@@ -87,6 +89,7 @@ export class Cluster {
   readonly view: ClusterView = new ClusterView()
   readonly doors: ClientDoors
   readonly events: EventReporter
+  readonly isTraced: boolean
   readonly #bootstrap: readonly Address[]
   readonly #options: LinkOptions
   readonly #links = new Map<string, BrokerLink>()
@@ -112,6 +115,12 @@ export class Cluster {
     this.#options = options
     this.doors = options.doors
     this.events = new EventReporter(options.doors, options.onEvent)
+    this.isTraced = options.isTraced === true
+  }
+
+  /** Undefined if nothing is to be traced or measured. */
+  get telemetry(): Telemetry | undefined {
+    return this.isTraced ? openTelemetry() : undefined
   }
 
   get closeSignal(): AbortSignal {

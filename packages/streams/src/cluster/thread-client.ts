@@ -9,11 +9,15 @@ import {
   type ClientOptions,
   type ErrorDetail,
   EventReporter,
+  isTraced,
   nodeDoors,
+  openTelemetry,
+  type Telemetry,
 } from '@actorlog/client'
 import { ActorError, invalid, type Thread } from '@actorlog/runtime/actors'
 import { customRandom, urlAlphabet } from 'nanoid'
 import { MAIN, RelayedSockets, serveSockets } from './socket-relay.ts'
+import { flushTelemetry, watchWorkerSdks } from './tracing.ts'
 
 /** The arguments with which a cluster's own client has connected. */
 export interface ClusterConnection {
@@ -32,6 +36,7 @@ interface ClusterAccess extends ClusterConnection {
   /** Tells this system from all others. */
   readonly systemId: string
   readonly stateDir: string | undefined
+  readonly isTraced: boolean
 }
 
 /** An ActorlogError as plain data. */
@@ -67,6 +72,7 @@ export function accessOf(
     systemId,
     stateDir,
     isKilledByTest,
+    isTraced: isTraced(options),
   }
 }
 
@@ -77,6 +83,7 @@ export function connectMainThread(main: Thread, { options }: ClusterConnection):
     const error = fields && new ActorlogError(fields.code, fields.message, fields)
     events.emit(error !== undefined && 'error' in event ? { ...event, error } : event)
   })
+  watchWorkerSdks(main, warn)
   const { doors = {} } = options
   if (doors.sockets !== undefined) serveSockets(main, doors.sockets)
   clients.set(main, new ThreadClient(main, { doors, onEvent: (event) => events.emit(event) }))
@@ -93,6 +100,16 @@ export function systemIdOf(thread: Thread): string {
 
 export function isKilledByTest(thread: Thread): boolean {
   return accessIn(thread).isKilledByTest === true
+}
+
+export function isThreadTraced(thread: Thread): boolean {
+  return accessIn(thread).isTraced
+}
+
+/** Undefined without OpenTelemetry. A simulation makes no spans, but its handlers get their callers' contexts. */
+export function telemetryOf(thread: Thread): Telemetry | undefined {
+  const telemetry = openTelemetry()
+  return telemetry === undefined || isThreadTraced(thread) ? telemetry : telemetry.contextOnly
 }
 
 export function stateDirOf(thread: Thread): string | undefined {
@@ -142,7 +159,9 @@ function workerClient(thread: Thread): ThreadClient {
     if (!('error' in event)) return thread.notify(MAIN, 'client.event', event)
     thread.notify(MAIN, 'client.event', { ...event, error: undefined }, event.error.toJSON())
   }
-  return new ThreadClient(thread, { doors, onEvent })
+  const client = new ThreadClient(thread, { doors, onEvent })
+  thread.onClose(() => flushTelemetry(client.doors))
+  return client
 }
 
 class ThreadClient {
@@ -155,7 +174,8 @@ class ThreadClient {
     const { bootstrap, options } = accessIn(thread)
     const { signal } = this.#closed
     this.doors = doorsOf(own)
-    this.#connect = () => Client.connect(bootstrap, { ...options, ...own, signal })
+    // Its records are the engine's own. Calls and handlers make their spans themselves.
+    this.#connect = () => Client.connect(bootstrap, { ...options, ...own, signal, isTraced: false })
     thread.onClose(async () => {
       this.#closed.abort()
       await (await this.#client)?.close({ timeout: CLOSE_TIMEOUT })

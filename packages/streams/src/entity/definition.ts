@@ -118,6 +118,7 @@ export function defineKind<State extends object, On extends Handlers<never>>(
   options: EntityOptions<State, On>,
   label: string,
   extend?: Extend,
+  untraced: readonly string[] = [],
 ): EntityDefinition<MessagesOf<On>> {
   const owner = `The ${label}`
   if (typeof options?.on !== 'object' || options.on === null || options.on instanceof Promise)
@@ -133,7 +134,7 @@ export function defineKind<State extends object, On extends Handlers<never>>(
   const program = programSettings(options, owner, TOPICS)
   const messages = [...handlers.keys()]
   const reads = messages.filter((message) => handlers.get(message)?.isReadOnly)
-  const kind = { name, partitions, messages, reads, topics: program.topics }
+  const kind = { name, partitions, messages, reads, untraced, topics: program.topics }
   const settings: EntitySettings = {
     kind,
     handlers,

@@ -12,10 +12,14 @@ export function deadLetterHeaders({ handler, attempts, error }: FailedAttempt): 
 }
 
 export function reportDeadLetter(
-  task: Pick<Task, 'afterCommit' | 'thread'>,
+  task: Pick<Task, 'afterCommit' | 'thread' | 'telemetry' | 'program' | 'partition'>,
   { name, id, handler: message, error }: FailedAttempt,
 ): void {
-  task.afterCommit(() =>
-    task.thread.report({ type: 'deadLetter', name, id, message, reason: 'failed', error }),
-  )
+  task.afterCommit(() => {
+    task.telemetry?.count('deadLetters', {
+      'messaging.consumer.group.name': task.program.name,
+      'messaging.destination.partition.id': `${task.partition}`,
+    })
+    task.thread.report({ type: 'deadLetter', name, id, message, reason: 'failed', error })
+  })
 }

@@ -6,12 +6,14 @@ import {
   encodeToText,
   type ProducerRecord,
   type RawRecord as RawOutput,
+  type TraceHeaders,
   withoutPrefixHeaders,
+  withTrace,
 } from '@actorlog/client'
 import { invalid } from '@actorlog/runtime/actors'
-import { type TraceHeaders, withTrace } from '../cluster/tracing.ts'
 import { checkNotRefused, hasRefusals } from '../engine/commit/refusals.ts'
 import type { Task } from '../engine/program/program.ts'
+import { callStart } from '../messages/operations.ts'
 import { inboxRecordOf, type Told } from '../messages/tells.ts'
 import type { Destinations } from './destinations.ts'
 
@@ -24,10 +26,10 @@ export class Outputs {
   readonly #tells: Told[] = []
   /** Complete the records whose codecs were not ready. */
   readonly #deferred: (() => Promise<void>)[] = []
-  readonly #task: Pick<Task, 'client' | 'signal'>
+  readonly #task: Pick<Task, 'client' | 'signal' | 'telemetry'>
   readonly #destinations: Destinations
 
-  constructor(task: Pick<Task, 'client' | 'signal'>, destinations: Destinations) {
+  constructor(task: Pick<Task, 'client' | 'signal' | 'telemetry'>, destinations: Destinations) {
     this.#task = task
     this.#destinations = destinations
   }
@@ -36,8 +38,13 @@ export class Outputs {
     return this.#tells.length > 0
   }
 
-  tell(told: Told): void {
-    const { client } = this.#task
+  tell(given: Told, message: string): void {
+    const { client, telemetry } = this.#task
+    const operation = telemetry?.begin(
+      callStart('create', 'tell', given.target, message, given.trace),
+    )
+    operation?.end()
+    const told = operation ? { ...given, trace: operation.trace ?? given.trace } : given
     if (hasRefusals(client)) {
       const [inbox, record] = inboxRecordOf(told, 0)
       checkNotRefused(client, inbox, checkedRecord(inbox, record).sizeBytes)
@@ -49,7 +56,7 @@ export class Outputs {
     topic: AnyTopic | string,
     record: ProducerRecord<unknown, unknown>,
     defaultTimestamp?: number,
-    trace?: TraceHeaders,
+    parent?: TraceHeaders,
   ): void {
     const name = typeof topic === 'string' ? topic : topic?.name
     if (typeof name !== 'string' || typeof record !== 'object' || record === null)
@@ -67,6 +74,15 @@ export class Outputs {
     if (timestamp !== undefined) output.timestamp = timestamp
     if (output.headers && typeof topic !== 'string')
       output.headers = withoutPrefixHeaders(topic, output.headers)
+    const operation = this.#task.telemetry?.begin({
+      type: 'create',
+      name: 'send',
+      topic: name,
+      key: record.key,
+      trace: parent,
+    })
+    operation?.end()
+    const trace = operation?.trace ?? parent
     if (trace !== undefined) output.headers = withTrace(output.headers, trace)
     this.records.push([name, output, topic])
   }

@@ -14,6 +14,8 @@ export interface Kind {
   readonly messages: readonly string[]
   /** Those whose handlers are read-only. */
   readonly reads: readonly string[]
+  /** Those that no code of the user's sends or handles one by one. They make no span. */
+  readonly untraced?: readonly string[]
   /** For topics that do not exist yet, whichever process creates them. */
   readonly topics?: TopicOptions
 }

@@ -98,6 +98,8 @@ export function workflow(
     { ...ofKind, ...KIND },
     `workflow '${name}'`,
     (host) => new Runs(host, settings),
+    // A caller asks for the result again after each timeout, which is no error.
+    ['attempted', 'resume', 'expire', 'result'],
   )
   return { ...definition, workflow: name }
 }

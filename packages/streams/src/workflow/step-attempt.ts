@@ -1,6 +1,6 @@
 // One attempt at a step: the call of its function, with its key, its signal and its asks.
 import { inEmptyContext, invalid, traceHandler } from '@actorlog/runtime/actors'
-import { inTrace, type TraceHeaders } from '../cluster/tracing.ts'
+import type { TraceHeaders } from '../cluster/tracing.ts'
 import { type Asker, HandlerAsks } from '../entity/handler/asks.ts'
 import type { ExtensionHost } from '../entity/handler/extension.ts'
 import type { Mail } from '../entity/mailbox/mail.ts'
@@ -80,16 +80,30 @@ export class StepAttempt implements Sender, Asker {
       entity: (definition, its) => refOf(this, definition, its),
     }
     const origin = { name: kind.name, id, handler: entry.name, input: context.key }
+    const operation = task.telemetry?.begin({
+      type: 'process',
+      name: 'step',
+      template: kind.name,
+      group: task.program.name,
+      partition: task.partition,
+      step: entry.name,
+      key: id,
+      attempt: context.attempt,
+      trace: this.trace,
+    })
     let result: unknown
     try {
-      const call = (): unknown => inTrace(this.trace, () => work.work.call(undefined, context))
+      const perform = (): unknown => work.work.call(undefined, context)
+      const call = operation ? (): unknown => operation.run(perform) : perform
       const returned = inEmptyContext(() => traceHandler(task.thread, origin, call))
       result = await Promise.race([returned, interrupted])
       // Even if the step has caught it.
       if (this.#asks?.mismatch !== undefined) throw this.#asks.mismatch
     } catch (error) {
+      operation?.fail(error)
       return this.#failed(error)
     }
+    operation?.end()
     this.status = 'succeeded'
     try {
       checkValue(result, `The result of the step '${entry.name}'`)

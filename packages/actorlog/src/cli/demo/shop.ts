@@ -22,7 +22,12 @@ export async function runShop(bootstrapServers: string, signal: AbortSignal): Pr
         try {
           // The demo's failed commits and offset resets are no news to whoever causes them.
           const onEvent = (): void => {}
-          const client = await Client.connect(bootstrapServers, { clientId, signal, onEvent })
+          const client = await Client.connect(bootstrapServers, {
+            clientId,
+            signal,
+            onEvent,
+            isTraced: false,
+          })
           await part(client, signal).finally(() => client.close({ timeout: RETRY_MS }))
         } catch {
           await setTimeout(RETRY_MS, undefined, { signal }).catch(() => {})

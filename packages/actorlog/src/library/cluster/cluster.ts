@@ -130,7 +130,11 @@ export class Cluster extends ConnectedCluster {
         warnOfSettings(unenforcedWarnings(await brokers.statuses(), brokers.listeners))
         warnOfSettings(nodeIdWarnings(started.startOptions.properties, brokers.brokers))
       }
-      const client = await connectTo(started, { onEvent: options.onEvent, ...command?.client })
+      const client = await connectTo(started, {
+        onEvent: options.onEvent,
+        isTraced: command === undefined,
+        ...command?.client,
+      })
       const call = options.signal === undefined ? {} : { signal: options.signal }
       const prepared = async (): Promise<StoredDefaults> => {
         if (command?.prepare !== undefined) {

@@ -73,6 +73,7 @@ export class ConsoleSession {
     const own = options.ownClient && ownConnection(options.ownClient, cluster.listeners)
     const addresses = cluster.brokers.map(({ host, port }) => ({ host, port }))
     return await Client.connect(own?.[0] ?? addresses, {
+      isTraced: false,
       ...own?.[1],
       ...common,
       requestTimeout: REQUEST_TIMEOUT_MS,

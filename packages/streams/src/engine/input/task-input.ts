@@ -3,6 +3,7 @@ import { assert } from '@actorlog/assert'
 import {
   ActorlogError,
   type Consumer,
+  GAUGE_TIMEOUT_MS,
   type ProducerBatch,
   producerBatchesOf,
   type RecordReader,
@@ -159,6 +160,18 @@ export class TaskInput implements Input {
     const fetch = this.#reader
     assert(fetch !== undefined, 'only a record that is fetched has a place')
     return { fetch, offset: fetch.offset }
+  }
+
+  /** The offsets that are not taken yet. Undefined if the position or the end is unknown. */
+  async lag(): Promise<number | undefined> {
+    const { client, partition } = this.#host
+    if (partition >= this.topic.partitions) return undefined
+    const place = { topic: this.topic.name, partition }
+    const options = { isolation: 'read_committed', timeout: GAUGE_TIMEOUT_MS } as const
+    const [end] = await client.admin.listOffsets([place], 'latest', options).catch(() => [])
+    const position = this.peek()?.offset ?? this.#consumer.position(place)
+    if (end?.offset === undefined || position === undefined) return undefined
+    return Math.max(0, Number(end.offset - position))
   }
 
   peek(): RawRecord | undefined {

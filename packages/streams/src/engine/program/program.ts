@@ -3,7 +3,7 @@
 //   inputs ──▶ Logic.step ──▶ store, outputs ──▶ Logic.flush ──▶ one commit ──▶ afterCommit
 //
 // Steps go on while a transaction commits. After any failure a new task starts from what is committed.
-import type { Client, ProducerBatch, RawRecord as RawOutput } from '@actorlog/client'
+import type { Client, ProducerBatch, RawRecord as RawOutput, Telemetry } from '@actorlog/client'
 import type { Thread } from '@actorlog/runtime/actors'
 import type { RawRecord } from '../../cluster/plain-bytes.ts'
 import type { TopicIdentity } from '../../cluster/topics.ts'
@@ -50,6 +50,8 @@ export interface Logic {
   flush(): object
   /** Whether work is under way outside the steps, which the task's successor would have to begin again. */
   readonly isWaiting?: boolean
+  /** For metrics: the keys that wait for other code, and those that wait for another attempt. */
+  readonly blockedKeys?: { readonly held: number; readonly retrying: number }
   /** Read after `flush`, and committed with each offset of the group. */
   readonly offsetMetadata?: string | undefined
   /**
@@ -70,6 +72,9 @@ export interface Logic {
 export interface Task {
   readonly client: Client
   readonly thread: Thread
+  readonly program: Pick<Program, 'name'>
+  /** Undefined without OpenTelemetry. */
+  readonly telemetry: Telemetry | undefined
   readonly partition: number
   /** Aborted when the task ends. */
   readonly signal: AbortSignal

@@ -1,10 +1,18 @@
 // Runs a program on one partition: tells `CommitMachine` what happens, and performs what it decides. Outputs, changes
 // of state and the inputs' offsets go into one commit; the offsets that count are those in the changelog, as a group's
 // can expire or be moved without the state.
-import type { Client, Producer, RawRecord as RawOutput } from '@actorlog/client'
+import {
+  addGaugeSource,
+  type Client,
+  type PartitionGauges,
+  type Producer,
+  type RawRecord as RawOutput,
+  type Telemetry,
+} from '@actorlog/client'
 import { codeOf, messageOf, type Thread } from '@actorlog/runtime/actors'
-import { sleep, warn } from '../../cluster/thread-client.ts'
+import { isThreadTraced, sleep, telemetryOf, warn } from '../../cluster/thread-client.ts'
 import type { TopicIdentity } from '../../cluster/topics.ts'
+import { reportMissingSdk } from '../../cluster/tracing.ts'
 import { RECORD_OVERHEAD_BYTES, TransactionSize } from '../../cluster/transaction-size.ts'
 import type { Transacted } from '../../cluster/transactions.ts'
 import type { CommitEffect, CommitEvent, Failure, Offsets, Work } from '../commit/commit-events.ts'
@@ -107,6 +115,29 @@ export class PartitionTask implements Task, Work {
         await checkOtherPartitions(this.client, program, this.changelog, input.topic)
     }
     this.#logic = await program.start(this)
+    if (!isThreadTraced(this.thread) || this.signal.aborted) return
+    reportMissingSdk(this.thread)
+    this.signal.addEventListener(
+      'abort',
+      addGaugeSource(() => this.#gauges()),
+    )
+  }
+
+  get telemetry(): Telemetry | undefined {
+    return telemetryOf(this.thread)
+  }
+
+  async #gauges(): Promise<PartitionGauges[]> {
+    const place = { group: this.program.name, partition: this.partition }
+    const lags = this.inputs.map(async (input) => ({
+      ...place,
+      topic: input.topic.name,
+      values: { lag: await input.lag() },
+    }))
+    return [
+      ...(await Promise.all(lags)),
+      { ...place, topic: undefined, values: this.#logic.blockedKeys ?? {} },
+    ]
   }
 
   /** Resolves when it was stopped. */
@@ -276,6 +307,12 @@ export class PartitionTask implements Task, Work {
   async #write(withOffsets: boolean): Promise<void> {
     const { clock } = this.client.doors
     const beganAt = clock.now()
+    const operation = this.telemetry?.begin({
+      type: 'settle',
+      name: 'commit',
+      group: this.program.name,
+      partition: this.partition,
+    })
     let written: Transacted<bigint>
     try {
       const commit = this.#takeCommit(withOffsets)
@@ -286,6 +323,8 @@ export class PartitionTask implements Task, Work {
     } catch (error) {
       written = { outcome: 'not-written', error }
     }
+    if (written.outcome === 'committed') operation?.end()
+    else operation?.fail(written.error)
     if (written.outcome === 'committed')
       this.dispatch({ type: 'committed', hasStoredReplies: this.#writer.hasStoredReplies })
     else {

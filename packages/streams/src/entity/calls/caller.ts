@@ -11,12 +11,13 @@ import {
 } from '@actorlog/runtime/actors'
 import { groupOffsetsOf } from '../../cluster/group-offsets.ts'
 import { plainTopic } from '../../cluster/plain-bytes.ts'
-import { clientOf, doorsOfThread, randomId } from '../../cluster/thread-client.ts'
-import { activeTrace, type TraceHeaders } from '../../cluster/tracing.ts'
+import { clientOf, doorsOfThread, randomId, telemetryOf } from '../../cluster/thread-client.ts'
+import type { TraceHeaders } from '../../cluster/tracing.ts'
 import { discard } from '../../cluster/transactions.ts'
 import { receiveReplies } from '../../engine/commit/local-replies.ts'
 import { type Invocation, labelOf } from '../../messages/envelopes.ts'
 import { OPEN_CALL_BYTES_MAX, OPEN_CALLS_MAX } from '../../messages/limits.ts'
+import { callStart } from '../../messages/operations.ts'
 import { decodeOutcome, isFailure } from '../../messages/outcomes.ts'
 import type { Sender, Target } from '../../messages/ref.ts'
 import { envelopeOf } from '../../messages/tells.ts'
@@ -177,9 +178,15 @@ export class Caller implements Sender {
   }
 
   #call(target: Target, message: string, args: unknown[], isAsk: boolean): Promise<unknown> {
+    const telemetry = telemetryOf(this.#thread)
+    const operation = target.kind.untraced?.includes(message)
+      ? undefined
+      : telemetry?.begin(callStart('send', isAsk ? 'ask' : 'tell', target, message))
     try {
-      return this.send(this.encode(target, { message, args }, isAsk, activeTrace()))
+      const sent = this.send(this.encode(target, { message, args }, isAsk, operation?.trace))
+      return operation?.until(sent) ?? sent
     } catch (error) {
+      operation?.fail(error)
       return Promise.reject(error)
     }
   }

@@ -8,6 +8,7 @@ import { type AskLog, askName, type SentAsk, SentAsks } from '../../messages/ask
 import { type AskNumber, AskNumbers, isNumberRefusal } from '../../messages/ask-numbers.ts'
 import { type Invocation, labelOf } from '../../messages/envelopes.ts'
 import { CHAIN_MAX, VALUE_BYTES_MAX } from '../../messages/limits.ts'
+import { callStart } from '../../messages/operations.ts'
 import { askLogIn, decodeOutcome, isFailure } from '../../messages/outcomes.ts'
 import type { Target } from '../../messages/ref.ts'
 import type { Kind } from '../../messages/topics.ts'
@@ -128,7 +129,16 @@ export class HandlerAsks {
     const { answer, sentAt, askLog } = before ?? {}
     if (answer !== undefined) return decodeOutcome(answer)
     Object.assign(invocation, { causedAt }, sentAt && { sentAt }, askLog && { askLog })
-    const request = Caller.of(task.thread).encode(target, invocation, true, trace)
+    const operation = task.telemetry?.begin(
+      callStart('send', 'ask', target, invocation.message, trace),
+    )
+    let request: Request
+    try {
+      request = Caller.of(task.thread).encode(target, invocation, true, operation?.trace ?? trace)
+    } catch (error) {
+      operation?.fail(error)
+      throw error
+    }
     // Once the attempt has failed, a later one may have sent the ask again. Only an answer holds for that too.
     const log = (ask: SentAsk | undefined): void => {
       if (ask?.answer !== undefined || this.#asker.status === 'running') sent?.set(name, ask)
@@ -142,15 +152,18 @@ export class HandlerAsks {
     try {
       outcome = `${await this.#send(request, name)}`
     } catch (error) {
+      operation?.fail(error)
       if (Object(error).outcome === 'not-written' && target.idempotencyKey === undefined)
         log(before)
       throw error
     }
     const result = decodeOutcome(outcome)
     if (!isFailure(outcome)) {
+      operation?.end()
       log({ answer: outcome })
       return result
     }
+    operation?.fail(result)
     const itsLog = askLogIn(outcome) ?? askLog
     if (Object(result).outcome !== 'unknown') log(itsLog && { askLog: itsLog })
     throw result

@@ -3,11 +3,12 @@
 import {
   type AnyTopic,
   checkedRecord,
+  type Operation,
   type ProducerRecord,
   type RawRecord as RawOutput,
 } from '@actorlog/client'
 import { ActorError, invalid } from '@actorlog/runtime/actors'
-import { activeTrace, type TraceHeaders } from '../../cluster/tracing.ts'
+import type { TraceHeaders } from '../../cluster/tracing.ts'
 import { Outputs } from '../../handlers/outputs.ts'
 import {
   earliestAfter,
@@ -64,6 +65,8 @@ export class HandlerCall implements Sender, TimerHost, Asker {
   /** An extension sends the reply later. */
   isReplyDeferred = false
   status: Asker['status'] = 'running'
+  /** From the call of the handler on, if it is traced. */
+  operation: Operation | undefined
   readonly #host: HandlerHost
   /** By the wall clock. */
   readonly #beganAt: number
@@ -115,7 +118,7 @@ export class HandlerCall implements Sender, TimerHost, Asker {
   }
 
   get trace(): TraceHeaders | undefined {
-    return activeTrace() ?? this.mail.trace
+    return this.#host.task.telemetry?.activeTrace ?? this.mail.trace
   }
 
   /** The handler has returned a promise. */
@@ -181,7 +184,7 @@ export class HandlerCall implements Sender, TimerHost, Asker {
     const envelope = envelopeOf(target, { message, args, causedAt: this.causedAt })
     this.#change(envelope.length)
     this.#outputs ??= new Outputs(this.#host.task, this.#host.destinations)
-    this.#outputs.tell({ target, envelope, trace: this.trace })
+    this.#outputs.tell({ target, envelope, trace: this.trace }, message)
     return DONE
   }
 

@@ -1,4 +1,5 @@
 // Calls the handler of a message, waits for it, and decides whether one that has thrown gets another attempt.
+import type { OperationStart } from '@actorlog/client'
 import {
   ActorError,
   codeOf,
@@ -6,12 +7,12 @@ import {
   isThenable,
   traceHandler,
 } from '@actorlog/runtime/actors'
-import { inTrace } from '../../cluster/tracing.ts'
 import { holdReasonOf } from '../../handlers/holds.ts'
 import { isRetried } from '../../handlers/retry.ts'
 import { numberRefusal } from '../../messages/ask-numbers.ts'
 import { DELETION } from '../../messages/envelopes.ts'
 import { errorOutcome, summaryOf } from '../../messages/outcomes.ts'
+import { namesOf } from '../../messages/topics.ts'
 import { HandlerContext } from '../handler/context.ts'
 import { type Attempt, HandlerCall, type HandlerHost } from '../handler/handler-call.ts'
 import type { Mailboxes } from '../mailbox/mailboxes.ts'
@@ -77,22 +78,30 @@ export class Attempts {
 
   #run(call: HandlerCall, loaded: LoadedState): Ending {
     const { host, states, results } = this.#parts
-    const { thread } = host.task
+    const { thread, telemetry } = host.task
     const { invocation, handler } = call.attempt
-    const { id, trace, envelope } = call.mail
+    const { id, envelope } = call.mail
     const { message, args } = invocation
     const context = new HandlerContext(call)
     const origin = { name: host.kind.name, id, handler: message, input: envelope }
+    if (telemetry !== undefined && host.kind.untraced?.includes(message) !== true)
+      call.operation = telemetry.begin(this.#startOf(call))
     const result = inEmptyContext(() =>
       traceHandler(thread, origin, () => {
         states.prepare(loaded, message, handler.isReadOnly)
-        return inTrace(trace, () => handler.handle.call(context, loaded.state, ...args))
+        const handle = (): unknown => handler.handle.call(context, loaded.state, ...args)
+        if (call.operation !== undefined) return call.operation.run(handle)
+        return telemetry === undefined ? handle() : telemetry.within(call.mail.trace, handle)
       }),
     )
     const returned = (value: unknown): Ending => {
       loaded.watch?.stop()
       call.end('succeeded')
-      const succeeded = (): (() => void) => results.succeeded(call, loaded, value)
+      const succeeded = (): (() => void) => {
+        const apply = results.succeeded(call, loaded, value)
+        call.operation?.end()
+        return apply
+      }
       return call.prepare()?.then(succeeded) ?? succeeded()
     }
     if (isThenable(result)) call.startClock()
@@ -103,12 +112,30 @@ export class Attempts {
     return ending.catch((error: unknown) => this.#threw(call, loaded, error))
   }
 
+  #startOf({ attempt, mail }: HandlerCall): OperationStart {
+    const { kind, task } = this.#parts.host
+    const { message } = attempt.invocation
+    return {
+      type: 'process',
+      name: attempt.firing === undefined ? 'process' : 'timer',
+      topic: namesOf(kind.name).inbox,
+      template: `${kind.name}.${message}`,
+      group: task.program.name,
+      partition: task.partition,
+      handler: message,
+      key: mail.id,
+      attempt: mail.attempts + 1,
+      trace: mail.trace,
+    }
+  }
+
   #threw(call: HandlerCall, loaded: LoadedState | undefined, error: unknown): Ending {
     const { host, mailboxes, budget, guard, results, failures } = this.#parts
     const { task, kind } = host
     const { mailbox, invocation, handler } = call.attempt
     const { mail, hasMismatch } = call
     call.end('failed')
+    call.operation?.fail(error)
     if (task.signal.aborted) return () => {}
     if (holdReasonOf(error) === 'journal')
       return () => {

@@ -168,6 +168,11 @@ export class EntityLogic implements Logic {
     return this.#parts.running.isDrained && this.#parts.extension?.isDrained !== false
   }
 
+  get blockedKeys(): { readonly held: number; readonly retrying: number } {
+    const { holds, failures } = this.#parts.waits
+    return { held: holds.count, retrying: failures.pauses.count }
+  }
+
   drain(): void {
     const { running, mailboxes, guard } = this.#parts
     running.phase = 'draining'

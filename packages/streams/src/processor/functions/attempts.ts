@@ -1,8 +1,7 @@
 // One attempt at a step: decodes its record, calls the user's functions, and hands over what they have sent.
 import { partitionOfKey } from '@actorlog/bytes'
-import { codec } from '@actorlog/client'
+import { codec, type Operation, type OperationStart, type TraceHeaders } from '@actorlog/client'
 import { type HandlerOrigin, invalid, isThenable, traceHandler } from '@actorlog/runtime/actors'
-import { inTrace } from '../../cluster/tracing.ts'
 import { bytesOf } from '../../state/byte-strings.ts'
 import {
   type DecodedRecord,
@@ -68,6 +67,8 @@ export class Attempts {
   readonly #repartitioning: Repartitioning
   readonly #writer = new RepartitionWriter()
   #context: StepContext
+  /** Of the last attempt. */
+  #operation: Operation | undefined
 
   constructor(keyed: KeyedSteps, repartitioning: Repartitioning) {
     this.#settings = keyed.settings
@@ -92,13 +93,14 @@ export class Attempts {
     const context = new StepContext(this.#keyed.host, this.#context)
     this.#context = context
     context.begin(step, number)
-    const { trace } = context
+    const operation = task.telemetry?.begin(this.#startOf(step, number, context.trace))
+    this.#operation = operation
     const perform = (): unknown => this.#perform(context, step)
     const origin = new StepOrigin(this.#settings, step)
     const result = traceHandler(
       task.thread,
       origin,
-      trace ? () => inTrace(trace, perform) : perform,
+      operation ? operation.run.bind(operation, perform) : perform,
     )
     const waiting = isThenable(result)
       ? task.thread
@@ -109,7 +111,8 @@ export class Attempts {
   }
 
   /** The attempt has no effects, whatever its function goes on to do. */
-  failed(): void {
+  failed(error: unknown): void {
+    this.#operation?.fail(error)
     this.#keyed.host.effects.discard()
     this.#context.hasFailed = true
     this.#context = new StepContext(this.#keyed.host, this.#context)
@@ -131,7 +134,22 @@ export class Attempts {
   #end({ queue }: Step): undefined {
     this.#keyed.host.effects.apply(queue, this.#context)
     this.#context.step = undefined
+    this.#operation?.end()
     return undefined
+  }
+
+  #startOf(step: Step, attempt: number, trace: TraceHeaders | undefined): OperationStart {
+    const { program, partition } = this.#keyed.host.task
+    const { name, steps, repartition } = this.#settings
+    const handler = handlerOf(step, steps)
+    const key = step.key === null ? undefined : keyShown(step, repartition !== undefined)
+    const start = { type: 'process', group: program.name, handler, key, attempt, trace } as const
+    if (step.kind === 'timer' || step.kind === 'closed') {
+      const template = `${name}.${handler}`
+      return { ...start, name: step.kind === 'timer' ? 'timer' : 'process', template, partition }
+    }
+    const { topic, offset } = step.raw
+    return { ...start, name: 'process', topic, partition: step.raw.partition, offset }
   }
 
   #perform(context: StepContext, step: Step): unknown {

@@ -2,7 +2,7 @@
 import type { AnyTopic, ProducerRecord } from '@actorlog/client'
 import { invalid, isThenable } from '@actorlog/runtime/actors'
 import type { RawRecord } from '../../cluster/plain-bytes.ts'
-import { activeTrace, type TraceHeaders, traceIn } from '../../cluster/tracing.ts'
+import { type TraceHeaders, traceIn } from '../../cluster/tracing.ts'
 import type { Task } from '../../engine/program/program.ts'
 import { TimerContext, type TimerRequest } from '../../handlers/timers.ts'
 import { refOf, type Sender } from '../../messages/ref.ts'
@@ -142,7 +142,7 @@ export class StepContext extends TimerContext implements Cause {
       tell: (target, message, args) => {
         this.#check()
         const envelope = envelopeOf(target, { message, args, causedAt: this.now })
-        this.#host.effects.tell({ target, envelope, trace: this.#trace() })
+        this.#host.effects.tell({ target, envelope, trace: this.#trace() }, message)
         if (this.step === undefined) this.#host.task.wake()
         return DONE
       },
@@ -193,7 +193,7 @@ export class StepContext extends TimerContext implements Cause {
   }
 
   #trace(): TraceHeaders | undefined {
-    return activeTrace() ?? this.trace
+    return this.#host.task.telemetry?.activeTrace ?? this.trace
   }
 
   #check(): void {

@@ -90,8 +90,8 @@ export class StepEffects {
     this.#outputs.add(topic, record, timestamp, trace)
   }
 
-  tell(told: Told): void {
-    this.#outputs.tell(told)
+  tell(told: Told, message: string): void {
+    this.#outputs.tell(told, message)
   }
 
   /** For the repartition topic. Throws if the record is too large, as one can be that its input had compressed. */

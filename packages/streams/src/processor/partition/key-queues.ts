@@ -102,6 +102,13 @@ export class KeyQueues {
     return this.#blockedTimes
   }
 
+  /** As in `Logic`. */
+  get blockedKeys(): { readonly held: number; readonly retrying: number } {
+    const failures = [...this.#blocked.values()].flatMap(({ failure }) => failure ?? [])
+    const held = failures.filter(({ error }) => holdReasonOf(error) !== undefined).length
+    return { held, retrying: failures.length - held }
+  }
+
   /** Whether the partition must take no further record. */
   get isFull(): boolean {
     if (this.#blocked.size === 0) return false
@@ -236,10 +243,10 @@ export class KeyQueues {
   #failed(step: Step, before: Blocked | undefined, error: unknown, mayGiveUp = true): Stepped {
     const { settings, state, host } = this.#keyed
     const { retry } = settings
+    const { pair } = this.#host.attempts
+    this.#host.attempts.failed(error)
     host.task.signal.throwIfAborted()
     this.hasJustFailed = true
-    const { pair } = this.#host.attempts
-    this.#host.attempts.failed()
     if (settings.isStateful && step.kind !== 'keyBy') {
       state.rollBack(new Set([step.queue]))
       this.#rollBack(new Set([step.queue]))

@@ -148,6 +148,10 @@ export class ProcessorLogic implements Logic {
     return !this.#attempts.isRunning && !this.#effects.isPending
   }
 
+  get blockedKeys(): KeyQueues['blockedKeys'] {
+    return this.#queues.blockedKeys
+  }
+
   drain(): void {
     this.#isDraining = true
   }

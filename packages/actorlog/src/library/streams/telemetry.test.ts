@@ -1,0 +1,265 @@
+// Spans and metrics, of the client and of entities, processors and workflows. The SDK starts after the cluster.
+import { readFileSync } from 'node:fs'
+import { context, propagation, trace } from '@opentelemetry/api'
+import t from 'tap'
+import { Client } from '../../index.ts'
+import { entity, processor, workflow } from '../actors/index.ts'
+import { lateSdk } from './fixtures/late-sdk.ts'
+import { Processing, until } from './fixtures/processing.ts'
+import { RecordingSdk } from './fixtures/recording-sdk.ts'
+
+const processing = await Processing.start()
+const { cluster, producer } = processing
+const sdk = new RecordingSdk()
+const spanCount = (count: number) => until(() => sdk.spans.length >= count)
+const sum = (name: string, group: string) =>
+  sdk.points(name, group).reduce((all, { value }) => all + value, 0)
+/** A collection gives a broker 2 s, which a slow machine may miss. */
+async function gaugesWithLag(group: string) {
+  let gauges: Record<string, number> = {}
+  await until(async () => {
+    gauges = await sdk.gauges(group)
+    return Number(gauges['actorlog.consumer.lag/0']) >= 0
+  })
+  return gauges
+}
+t.teardown(() => cluster.close())
+t.beforeEach(() => void sdk.takeSpans())
+
+t.test(
+  'the body of a loop runs in the span of its record, and what follows does not',
+  async (t) => {
+    const orders = await processing.topic('orders')
+    await producer.send(orders, { key: 'a', value: 1, headers: { own: 'kept' } })
+    await using consumer = cluster.consumer({ topics: orders, from: 'earliest' })
+    for await (const { headers } of consumer) {
+      t.equal(headers.get('own'), 'kept')
+      await Promise.resolve()
+      await producer.sendBatch('inside', [{ value: '1' }, { value: '2' }])
+      break
+    }
+    await producer.sendAll('after', [{ value: '1' }])
+    await t.rejects(producer.send('after', [] as never), { code: 'INVALID_ARGUMENT' })
+    t.match(sdk.spans[0]?.attributes, {
+      'messaging.system': 'kafka',
+      'messaging.destination.name': 'orders',
+      'messaging.destination.partition.id': '0',
+      'messaging.kafka.offset': 0,
+      'messaging.kafka.message.key': 'a',
+    })
+    const sender = sdk.spans[1]?.id
+    t.same(sdk.takeSpans(), [
+      'process orders > send inside',
+      'send after',
+      'send after (INVALID_ARGUMENT)',
+      'send orders',
+      'send orders > process orders',
+    ])
+    await using batches = cluster.consumer({ topics: 'inside', from: 'earliest' })
+    for await (const _ of batches.batches()) break
+    t.same(
+      sdk.spans.map(({ name, links }) => [name, links]),
+      [['process inside', [sender]]],
+    )
+  },
+)
+
+t.test('a run counts retries, dead letters and commits, without keys', async (t) => {
+  const jobs = await processing.topic('jobs')
+  await producer.send(jobs, { key: 'secret', value: 1 })
+  await using consumer = cluster.consumer({ topics: jobs, group: 'workers' })
+  const stop = new AbortController()
+  const options = { retry: { attempts: 2, backoff: 1 }, deadLetter: 'dead', signal: stop.signal }
+  const running = consumer.run(() => Promise.reject(new RangeError('no')), options)
+  await until(() => sum('actorlog.dead_letters', 'workers') === 1)
+  stop.abort()
+  await running
+  t.same(sdk.takeSpans(), [
+    'send jobs',
+    'send jobs > process jobs (RangeError)',
+    'send jobs > process jobs (RangeError)',
+    'send jobs > send dead',
+  ])
+  t.equal(sum('actorlog.retries', 'workers'), 1)
+  t.equal(sum('messaging.client.consumed.messages', 'workers'), 1)
+  t.same(sdk.points('messaging.process.duration', 'workers')[1]?.attributes, {
+    'messaging.system': 'kafka',
+    'messaging.operation.name': 'process',
+    'messaging.operation.type': 'process',
+    'messaging.destination.name': 'jobs',
+    'messaging.destination.partition.id': '0',
+    'messaging.consumer.group.name': 'workers',
+    'error.type': 'RangeError',
+  })
+  t.match(sdk.points('messaging.client.operation.duration', 'workers'), [
+    { attributes: { 'messaging.operation.name': 'commit' } },
+  ])
+})
+
+t.test('an ask, a tell and a timer make one trace, and the engine adds nothing', async (t) => {
+  const cart = entity('cart', {
+    partitions: 1,
+    on: {
+      async pay() {
+        await this.entity(cart, 'b').ask.check()
+        this.entity(cart, 'b').tell.wait()
+      },
+      check() {},
+      wait() {
+        this.after(1, 'end')
+      },
+      end() {
+        this.send('ended', { value: 'v' })
+      },
+    },
+  })
+  await using system = await processing.system()
+  await system.run(cart)
+  await system.entity(cart, 'a').ask.pay()
+  await spanCount(8)
+  await system.close()
+  t.same(sdk.takeSpans(), [
+    'ask cart.check > process cart.check',
+    'ask cart.pay',
+    'ask cart.pay > process cart.pay',
+    'process cart.pay > ask cart.check',
+    'process cart.pay > tell cart.wait',
+    'process cart.wait > timer cart.end',
+    'tell cart.wait > process cart.wait',
+    'timer cart.end > send ended',
+  ])
+})
+
+t.test('each attempt at a step makes a span, and a replay makes none', async (t) => {
+  let calls = 0
+  const order = workflow('order', {
+    partitions: 1,
+    retry: { backoff: 1 },
+    async run() {
+      calls++
+      await this.step('charge', ({ attempt }) => (attempt === 1 ? Promise.reject('no') : 1))
+      await this.receive('packed')
+      await this.step('ship', () => 2)
+    },
+  })
+  const first = await processing.system()
+  await first.run(order)
+  await first.workflow(order, 'o-1').start()
+  await spanCount(5)
+  await first.close()
+  t.same(
+    sdk.takeSpans(),
+    [
+      'tell workflow.order.start > step workflow.order.charge (_OTHER)',
+      'tell workflow.order.start',
+      'tell workflow.order.start > process workflow.order.start',
+      'tell workflow.order.start > step workflow.order.charge',
+      'tell workflow.order.start > timer workflow.order.due',
+    ].sort(),
+  )
+  await using second = await processing.system()
+  await second.run(order)
+  await second.workflow(order, 'o-1').signal('packed')
+  await second.workflow(order, 'o-1').result()
+  t.equal(calls, 2, 'the function was replayed')
+  t.same(sdk.takeSpans(), [
+    'tell workflow.order.signal',
+    'tell workflow.order.signal > process workflow.order.signal',
+    'tell workflow.order.signal > step workflow.order.ship',
+  ])
+  t.equal(sum('actorlog.retries', 'entity.workflow.order'), 1)
+})
+
+t.test('a processor reports its records, its failing keys and its commits', async (t) => {
+  const clicks = await processing.topic('clicks')
+  const copy = processor('copy', {
+    input: clicks,
+    retry: { backoff: '1h' },
+    process(_, { key }) {
+      if (key === 'bad') throw new TypeError('no')
+      this.send('copies', { value: key })
+    },
+  })
+  await producer.sendBatch(
+    clicks,
+    ['bad', 'good'].map((key) => ({ key, value: 1 })),
+  )
+  await using system = await processing.system()
+  await system.run(copy)
+  await until(() => sdk.points('messaging.client.operation.duration', 'copy').length > 0)
+  await spanCount(4)
+  t.same(sdk.takeSpans(), [
+    'process clicks > send copies',
+    'send clicks',
+    'send clicks > process clicks',
+    'send clicks > process clicks (TypeError)',
+  ])
+  t.same(await gaugesWithLag('copy'), {
+    'actorlog.consumer.lag/0': 0,
+    'actorlog.keys.held/0': 0,
+    'actorlog.keys.retrying/0': 1,
+  })
+})
+
+t.test('entities report held ids and dead letters', async (t) => {
+  const fail = () => Promise.reject(new Error('no'))
+  const old = entity('desk', { partitions: 1, retry: { attempts: 1 }, on: { fail } })
+  const next = entity('desk', { partitions: 1, on: { fail, added() {} } })
+  await using system = await processing.system()
+  await system.run(old)
+  await system.entity(next, 'a').tell.added()
+  await system.entity(next, 'b').tell.fail()
+  await until(() => sum('actorlog.dead_letters', 'entity.desk') === 1)
+  t.match(await sdk.gauges('entity.desk'), { 'actorlog.keys.held/0': 1 })
+})
+
+t.test(
+  'a simulation makes no span, as its ids would be random, but passes contexts on',
+  async (t) => {
+    const { bootstrap, options } = cluster.connection
+    await using real = await Client.connect(bootstrap, options)
+    await using client = await Client.connect(bootstrap, { doors: real.doors })
+    await client.producer().send('orders', { value: '1' })
+    const active = () => trace.getSpanContext(context.active())?.spanId
+    const echo = entity('echo', { partitions: 1, on: { active } })
+    await using system = await processing.system({ cluster: client })
+    await system.run(echo)
+    const caller = propagation.extract(context.active(), { traceparent: 'caller' })
+    t.equal(await context.with(caller, () => system.entity(echo, 'a').ask.active()), 'caller')
+    t.same(sdk.takeSpans(), [])
+  },
+)
+
+t.test(
+  'a worker without an SDK is warned of, and one with an SDK exports at its end',
+  async (t) => {
+    const warnings = t.capture(process, 'emitWarning')
+    await using system = await processing.system({ workers: 1 })
+    await system.run(lateSdk)
+    const file = `${t.testdir()}/exported`
+    await system.entity(lateSdk, 'a').ask.startSdk(file)
+    await system.entity(lateSdk, 'a').ask.work()
+    await system.close()
+    t.equal(readFileSync(file, 'utf8'), 'process late.work')
+    t.equal(warnings().filter(({ args }) => `${args[0]}`.includes('main thread only')).length, 1)
+  },
+)
+
+t.test('lag grows while a consumer is paused, and is -1 once it is unknown', async (t) => {
+  const events = await processing.topic('events')
+  await producer.send(events, { key: 'a', value: 1 })
+  const consumer = cluster.consumer({ topics: events, group: 'late', commit: 'manual' })
+  const running = consumer.run(() => {})
+  await until(async () => (await sdk.gauges('late'))['actorlog.consumer.lag/0'] === 0)
+  consumer.pause()
+  await producer.sendBatch(
+    events,
+    [1, 2, 3].map((value) => ({ key: 'a', value })),
+  )
+  t.same(await gaugesWithLag('late'), { 'actorlog.consumer.lag/0': 3 })
+  await cluster.chaos.kill(1)
+  t.same(await sdk.gauges('late'), { 'actorlog.consumer.lag/0': -1 })
+  await cluster.chaos.restart(1)
+  await consumer.close()
+  await running
+})

@@ -1,0 +1,179 @@
+// One send, call or handled record: its span and its metrics, by OpenTelemetry's conventions for messaging.
+
+import { nodeClock } from '@actorlog/node-ports'
+import type { Api, Attributes, Context, Span, Tracer } from './api.ts'
+import type { Metrics } from './metrics.ts'
+import { type TraceHeaders, traceOf } from './trace-headers.ts'
+
+/** What is known when an operation begins. */
+export interface OperationStart {
+  /** 'create' is for a record that a later commit writes. 'settle' is a commit, and has no span. */
+  readonly type: 'send' | 'create' | 'process' | 'settle'
+  /** The first word of the span's name. */
+  readonly name: 'send' | 'ask' | 'tell' | 'process' | 'timer' | 'step' | 'commit'
+  readonly topic?: string | undefined
+  /** Stands for the topic in the span's name, as `account.deposit` does. */
+  readonly template?: string | undefined
+  readonly group?: string | undefined
+  readonly partition?: number | undefined
+  readonly handler?: string | undefined
+  /** The parent. For a send, only if no span is active. */
+  readonly trace?: TraceHeaders | undefined
+  /** Counts from 1. */
+  readonly attempt?: number | undefined
+  /** The following are not bounded, and so in no metric. */
+  readonly step?: string | undefined
+  readonly key?: unknown
+  readonly offset?: bigint | number | undefined
+  /** Only for a batch: its number of records, and their contexts. */
+  readonly count?: number | undefined
+  readonly links?: readonly TraceHeaders[] | undefined
+}
+
+/** What is known only at its end. */
+export type OperationEnd = Pick<OperationStart, 'partition' | 'offset' | 'count'>
+
+/** What the operations of a thread share. */
+export interface OperationHost {
+  readonly api: Api
+  readonly tracer: Tracer | undefined
+  readonly metrics: Metrics | undefined
+}
+
+const SPAN_KINDS = { send: 3, create: 3, process: 4 }
+const STATUS_ERROR = 2
+const KEY_LENGTH_MAX = 256
+const NOT_TEXT = /[\p{Cc}\uFFFD]/u
+const ERROR_TYPE = /^[A-Z][A-Za-z_]{0,63}$/
+
+/** It begins when it is made. Only its first end counts. */
+export class Operation {
+  /** With its span. */
+  readonly context: Context
+  readonly #host: OperationHost
+  readonly #start: OperationStart
+  readonly #span: Span | undefined
+  /** Those that metrics have too. */
+  readonly #attributes: Attributes
+  readonly #beganAt = nodeClock.now()
+  #isEnded = false
+
+  constructor(host: OperationHost, start: OperationStart) {
+    const { api, tracer, metrics } = host
+    const { type, name, topic, template, step, attempt = 1 } = start
+    this.#host = host
+    this.#start = start
+    this.#attributes = {
+      'messaging.system': 'kafka',
+      'messaging.operation.name': name,
+      'messaging.operation.type': type,
+      'messaging.destination.name': topic,
+      'messaging.destination.template': template,
+      'messaging.consumer.group.name': start.group,
+      'messaging.destination.partition.id': start.partition?.toString(),
+      'actorlog.handler': start.handler,
+    }
+    this.context = parentOf(api, start)
+    if (attempt > 1) metrics?.add('retries', 1, this.#attributes)
+    else if (name === 'process' && topic !== undefined)
+      metrics?.add('consumed', start.count ?? 1, this.#attributes)
+    if (type === 'settle' || tracer === undefined) return
+    const attributes = {
+      ...this.#attributes,
+      ...placeOf(start),
+      'messaging.kafka.message.key': keyText(start.key),
+      'actorlog.step': step,
+      'actorlog.attempt': start.attempt,
+    }
+    const links = (start.links ?? []).flatMap((trace) => {
+      const context = api.trace.getSpanContext(api.propagation.extract(api.ROOT_CONTEXT, trace))
+      return context === undefined ? [] : { context }
+    })
+    const destination = `${template ?? topic ?? ''}${step === undefined ? '' : `.${step}`}`
+    const options = { kind: SPAN_KINDS[type], attributes, links }
+    this.#span = tracer.startSpan(`${name} ${destination}`.trimEnd(), options, this.context)
+    this.context = api.trace.setSpan(this.context, this.#span)
+  }
+
+  /** The headers that make its span the parent. */
+  get trace(): TraceHeaders | undefined {
+    return injected(this.#host.api, this.context)
+  }
+
+  /** Calls `work` with its span as the active one. */
+  run<Result>(work: () => Result): Result {
+    return this.#host.api.context.with(this.context, work)
+  }
+
+  /** Ends it when the promise settles. Use the returned one, so that a rejection is still the caller's to handle. */
+  until<Result>(work: Promise<Result>, endOf?: (result: Result) => OperationEnd): Promise<Result> {
+    return work.then(
+      (result) => {
+        this.end(endOf?.(result))
+        return result
+      },
+      (error: unknown) => {
+        this.fail(error)
+        throw error
+      },
+    )
+  }
+
+  end(end: OperationEnd = {}): void {
+    this.#end(end, undefined)
+  }
+
+  fail(error: unknown, end: OperationEnd = {}): void {
+    if (this.#isEnded) return
+    const { code, name, message } = Object(error)
+    const type = [code, name].find((it) => typeof it === 'string' && ERROR_TYPE.test(it))
+    const text = [message, error].find((it) => typeof it === 'string')
+    this.#span?.setStatus({ code: STATUS_ERROR, message: text ?? '' })
+    this.#end(end, type ?? '_OTHER')
+  }
+
+  #end(end: OperationEnd, errorType: string | undefined): void {
+    if (this.#isEnded) return
+    this.#isEnded = true
+    this.#span?.setAttributes({ ...placeOf(end), 'error.type': errorType })
+    this.#span?.end()
+    const { metrics } = this.#host
+    const { type, count = 1 } = this.#start
+    if (metrics === undefined || type === 'create') return
+    const attributes = { ...this.#attributes, 'error.type': errorType }
+    const seconds = (nodeClock.now() - this.#beganAt) / 1000
+    metrics.record(type === 'process' ? 'process' : 'operation', seconds, attributes)
+    if (type === 'send') metrics.add('sent', end.count ?? count, attributes)
+  }
+}
+
+export function injected(api: Api, context: Context): TraceHeaders | undefined {
+  const carrier: Record<string, string> = {}
+  api.propagation.inject(context, carrier)
+  return traceOf((name) => carrier[name])
+}
+
+/** A record belongs to the trace of its sender, not to that in which its consumer happened to start. */
+function parentOf(api: Api, { type, trace }: OperationStart): Context {
+  const active = type === 'process' ? api.ROOT_CONTEXT : api.context.active()
+  if (trace === undefined || api.trace.getSpanContext(active) !== undefined) return active
+  return api.propagation.extract(active, trace)
+}
+
+function placeOf({ partition, offset, count }: OperationEnd): Attributes {
+  return {
+    'messaging.destination.partition.id': partition?.toString(),
+    // A broker may acknowledge a record without its offset.
+    'messaging.kafka.offset': offset === undefined || offset < 0 ? undefined : Number(offset),
+    'messaging.batch.message_count': count,
+  }
+}
+
+/** Undefined unless the key is short text. */
+function keyText(key: unknown): string | undefined {
+  if (typeof key === 'number' || typeof key === 'bigint') return `${key}`
+  const isBytes = key instanceof Uint8Array && key.length <= KEY_LENGTH_MAX
+  const text = isBytes ? Buffer.from(key).toString() : key
+  const isShort = typeof text === 'string' && text.length <= KEY_LENGTH_MAX
+  return isShort && !NOT_TEXT.test(text) ? text : undefined
+}
