@@ -1,6 +1,9 @@
 // The preloads that workers get on request.
+import { once } from 'node:events'
+import { join } from 'node:path'
 import t from 'tap'
 import { inheritedOptions } from './node-options.ts'
+import { startParts } from './system.ts'
 
 t.test('preloads come from the command line and from NODE_OPTIONS, without tsx', async (t) => {
   t.intercept(process, 'execArgv', { value: ['--import', 'tsx', '-r', 'a', '--import=./b.mjs'] })
@@ -12,4 +15,14 @@ t.test('preloads come from the command line and from NODE_OPTIONS, without tsx',
     '--require=a',
     '--import=./b.mjs',
   ])
+})
+
+t.test('workers start without a preload that only the main thread can run', async (t) => {
+  const folder = t.testdir({ 'main-only.cjs': 'process.chdir(".")' })
+  t.intercept(process, 'execArgv', { value: ['-r', join(folder, 'main-only.cjs')] })
+  const warned = once(process, 'warning')
+  const { workers } = await startParts({ workers: 1 }, undefined, undefined, true)
+  t.teardown(() => workers.close(false))
+  t.same(workers.indexes, [1])
+  t.match((await warned)[0].message, /run without the modules of --import.*chdir/s)
 })

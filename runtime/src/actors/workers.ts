@@ -74,6 +74,22 @@ export class WorkerThreads implements Workers {
   readonly #unwatch: () => void
 
   static async start(endpoint: Endpoint, options: WorkerThreadsOptions): Promise<WorkerThreads> {
+    try {
+      return await WorkerThreads.#start(endpoint, options)
+    } catch (error) {
+      if (!options.inheritsPreloads) throw error
+      // A preload may do what only the main thread can, such as `process.chdir`.
+      const workers = await WorkerThreads.#start(endpoint, { ...options, inheritsPreloads: false })
+      const cause = error instanceof Error ? error.message : String(error)
+      process.emitWarning(
+        `The worker threads run without the modules of --import and --require, as they could not start with them: ${cause}`,
+        'ActorWarning',
+      )
+      return workers
+    }
+  }
+
+  static async #start(endpoint: Endpoint, options: WorkerThreadsOptions): Promise<WorkerThreads> {
     const { execArgv, tsx } = inheritedOptions(options.inheritsPreloads)
     const system = await ThreadSystem.start({
       kinds: THREAD_MODULE,

@@ -127,6 +127,7 @@ export class KafkaShareConsumer implements ShareConsumer<unknown, unknown> {
     return new TracedLoop(items, this.#cluster, (record) => ({
       ...recordStart(record, this.#options.group),
       attempt: record.deliveryCount,
+      isDelivery: true,
     }))
   }
 

@@ -21,6 +21,8 @@ export interface OperationStart {
   readonly trace?: TraceHeaders | undefined
   /** Counts from 1. */
   readonly attempt?: number | undefined
+  /** A later attempt is a new delivery by the broker, as in a share group. */
+  readonly isDelivery?: boolean | undefined
   /** The following are not bounded, and so in no metric. */
   readonly step?: string | undefined
   readonly key?: unknown
@@ -75,7 +77,7 @@ export class Operation {
     }
     this.context = parentOf(api, start)
     if (attempt > 1) metrics?.add('retries', 1, this.#attributes)
-    else if (name === 'process' && topic !== undefined)
+    if (name === 'process' && topic !== undefined && (attempt === 1 || start.isDelivery === true))
       metrics?.add('consumed', start.count ?? 1, this.#attributes)
     if (type === 'settle' || tracer === undefined) return
     const attributes = {
