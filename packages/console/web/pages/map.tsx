@@ -250,7 +250,7 @@ function ActiveFaults({ faults }: { faults: readonly Fault[] }): VNode {
       {faults.length > 1 && (
         <Action
           label="Heal all"
-          command={command('chaos heal', [], ['--all'])}
+          command={command('chaos heal', [])}
           run={() => request('DELETE', '/v1/faults')}
         />
       )}

@@ -23,15 +23,12 @@ export interface FaultRecord extends Fault {
   target: string
   /** Counts one more action. */
   acted(place: string): void
-  /** A plain `heal` leaves it; only its id, `--all` or a restart ends it. */
-  outlastsHeal: boolean
 }
 
 /** What a short form adds to its fault. */
 export interface ShortForm {
   /** The kind under which it is listed. */
   readonly name: 'kill' | 'pause' | 'cut' | 'partition'
-  readonly outlastsHeal?: boolean
 }
 
 const known = new WeakMap<Cluster, Faults>()
@@ -81,8 +78,8 @@ export class Faults {
   }
 
   /** Heals all at once, since one broker may need another in order to start; also waits for those already healing. */
-  async healAll(isMeant: (fault: FaultRecord) => boolean = () => true): Promise<void> {
-    const meant = this.list().filter(isMeant).reverse()
+  async healAll(): Promise<void> {
+    const meant = this.list().reverse()
     const outcomes = await Promise.allSettled([...this.#healing, ...meant.map((it) => it.heal())])
     for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason
   }
@@ -116,7 +113,6 @@ export class Faults {
         fault.fired++
         if (places.length < PLACES_MAX && !places.includes(place)) places.push(place)
       },
-      outlastsHeal: false,
       heal,
       [Symbol.asyncDispose]: heal,
     }

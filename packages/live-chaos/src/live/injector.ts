@@ -108,7 +108,6 @@ export class Injector {
       report('healed', `healed; fired: ${fault.fired}`)
     })
     fault.target = aim.words
-    fault.outlastsHeal = form?.outlastsHeal === true
     const holds: Removal[] = []
     const heal = (): void => {
       fault.heal().catch((error: unknown) => this.#report(fault, 'failed', String(error)))

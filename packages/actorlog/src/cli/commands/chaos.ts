@@ -26,7 +26,7 @@ const summaries: Readonly<Record<ChaosVerb, string>> = {
   resume: 'resume a paused broker',
   restart: 'restart a broker, killed or running',
   cut: 'drop all messages between two brokers, or a broker and `clients`',
-  heal: 'end one fault, or all; a broker that `kill` took down needs --all',
+  heal: 'end one fault, or all of them; killed brokers start again',
 }
 
 export function chaosCommand(io: Io, exit: (code: number) => void): Command {
@@ -50,7 +50,9 @@ function verbCommand(io: Io, verb: ChaosVerb): Command {
   if (count >= 1) made.argument('<broker>')
   if (count >= 2) made.argument('[other]', 'another broker, or `clients`; also written 1:clients')
   if (verb === 'heal')
-    made.argument('[id]', 'as `chaos list` shows it').option('--all', 'restart killed brokers too')
+    made
+      .argument('[id]', 'as `chaos list` shows it')
+      .option('--all', 'end all faults, as without an id, and list them')
   if (verb in timedKinds) made.option('--for <duration>', 'heal it after this time')
   return made.action(async () => {
     const options: Record<string, unknown> = made.opts()

@@ -22,7 +22,7 @@ export const chaosHelp: HelpSection = {
     'chaos resume': { examples: ['actorlog chaos resume 2'] },
     'chaos restart': { examples: ['actorlog chaos restart 2'] },
     'chaos cut': { examples: ['actorlog chaos cut 1 3', 'actorlog chaos cut 1 clients --for 10s'] },
-    'chaos heal': { examples: ['actorlog chaos heal --all'] },
+    'chaos heal': { examples: ['actorlog chaos heal'] },
     'chaos delay': { examples: ['actorlog chaos delay 1 clients 200ms --for 30s'] },
     'chaos drop': { examples: ['actorlog chaos drop 1 2 10%'] },
     'chaos throttle': { examples: ['actorlog chaos throttle 1 clients 1mb/s'] },

@@ -73,7 +73,7 @@ t.test('a fault of several brokers keeps those that were not brought back', asyn
   t.same(await states(), ['running', 'paused', 'running'])
 })
 
-t.test('a plain heal leaves a killed broker down, whatever had stopped it before', async (t) => {
+t.test('a plain heal starts a killed broker, whatever had stopped it before', async (t) => {
   await at2('pause')
   await at2('kill', { for: '1h' })
   t.same(listed(), ['kill broker-2'])
@@ -82,9 +82,7 @@ t.test('a plain heal leaves a killed broker down, whatever had stopped it before
   await verb('cut', 1, 3)
   t.same(listed(), ['kill broker-2', 'cut broker-1 <> broker-3'])
   await verb('heal')
-  t.same([listed(), (await states())[1]], [['kill broker-2'], 'killed'])
-  await chaos.healAll()
-  t.same(await states(), ['running', 'running', 'running'])
+  t.same([listed(), await states()], [[], ['running', 'running', 'running']])
 })
 
 t.test('healing a disk fault does not start a broker that a plain kill took down', async (t) => {
@@ -93,9 +91,9 @@ t.test('healing a disk fault does not start a broker that a plain kill took down
     () => chaos.disk(2).full(),
   ]
   for (const arm of ways) {
-    await arm()
+    const fault = await arm()
     await verb('kill', 2)
-    await verb('heal')
+    await fault.heal()
     t.same([listed(), (await states())[1]], [['kill broker-2'], 'killed'], String(arm))
     await verb('restart', 2)
   }

@@ -64,7 +64,7 @@ async function carryOut(cluster: Cluster, verb: ChaosVerb, a: number, b: number)
   const faults = faultsOf(cluster)
   switch (verb) {
     case 'kill':
-      await faults.inject(brokerFault(verb, a), { name: verb, outlastsHeal: true })
+      await faults.inject(brokerFault(verb, a), { name: verb })
       return
     case 'pause': {
       const state = [...cluster.brokers, ...cluster.controllers].find(({ id }) => id === a)?.state
@@ -85,7 +85,7 @@ async function carryOut(cluster: Cluster, verb: ChaosVerb, a: number, b: number)
       return await cluster.restart(a)
     case 'heal':
       await cluster.heal()
-      return await faults.healAll((fault) => !fault.outlastsHeal)
+      return await faults.healAll()
     default:
       return verb satisfies never
   }
