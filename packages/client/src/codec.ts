@@ -2,7 +2,7 @@
 // schemas that transform; the bytes on the wire always encode the input value.
 
 import { Buffer } from 'node:buffer'
-import { readUtf8 } from '@actorlog/bytes'
+import { parseJsonExactly, readUtf8, stringifyBigints } from '@actorlog/bytes'
 import { ActorlogError } from './errors.ts'
 import { type AnyHeaders, type HeadersInput, lastHeader } from './record-headers.ts'
 import type { SchemaIssue, SchemaResult, StandardSchemaV1 } from './standard-schema.ts'
@@ -43,7 +43,10 @@ interface Codecs {
   readonly string: Codec<string>
   /** The codec of a topic named by a plain string: text or bytes in, bytes out. */
   readonly raw: Codec<string | Uint8Array | null, Uint8Array | null>
-  /** JSON, validated in both directions if a Standard Schema is given. */
+  /**
+   * JSON, validated in both directions if a Standard Schema is given. A bigint is written with all its digits, and an
+   * integer whose digits a number would change is read as a bigint.
+   */
   json<S extends StandardSchemaV1>(schema: S): Codec<InputOf<S>, OutputOf<S>>
   json<T = unknown>(): Codec<T>
   /** Passes null through, for records without a key and for tombstones. */
@@ -162,27 +165,56 @@ function jsonCodec(schema: StandardSchemaV1 | undefined): Codec<never, never> {
     name: schema === undefined ? 'json' : `json (${schema['~standard'].vendor})`,
     encode: encoding((value) => {
       if (schema !== undefined) checked(schema, value)
-      const written: string | undefined = JSON.stringify(value)
+      const written = encodedJson(value, schema)
       if (written === undefined) throw refused(`cannot encode ${kind(value)} as JSON`)
       if (written.includes('{}')) JSON.stringify(value, refusePromise)
       return written
     }),
-    decode: (bytes) => {
-      const value = parsed(text(bytes))
-      return (schema === undefined ? value : checked(schema, value)) as never
-    },
+    decode: (bytes) => decodedJson(text(bytes), schema) as never,
   }
 }
 
 /** JSON would make an empty object of it. */
 function refusePromise(key: string, value: unknown): unknown {
-  if (!(value instanceof Promise)) return value
+  if (!(value instanceof Promise)) return typeof value === 'bigint' ? null : value
   throw refused(`cannot encode ${key === '' ? 'a promise' : `the promise in '${key}'`}: await it`)
 }
 
-function parsed(written: string): unknown {
+function encodedJson(value: unknown, schema: StandardSchemaV1 | undefined): string | undefined {
   try {
-    return JSON.parse(written)
+    return JSON.stringify(value)
+  } catch (error) {
+    if (!/BigInt/.test(String(error))) throw error
+  }
+  const written = stringifyBigints(value)
+  try {
+    if (schema !== undefined) decodedJson(written, schema)
+  } catch (cause) {
+    const advice = 'a small bigint is read as a number, so the schema must accept both'
+    throw refused(`the value could not be read back: ${advice}`, cause)
+  }
+  return written
+}
+
+function decodedJson(written: string, schema: StandardSchemaV1 | undefined): unknown {
+  const value = parsed(written)
+  if (schema === undefined) return value
+  try {
+    return checked(schema, value)
+  } catch (error) {
+    // A schema of bigints must also get the few large integers that a number can stand for.
+    if (!/\d{16}/.test(written)) throw error
+    try {
+      return checked(schema, parsed(written, BigInt))
+    } catch {
+      throw error
+    }
+  }
+}
+
+function parsed(written: string, convert?: (digits: string) => unknown): unknown {
+  try {
+    return parseJsonExactly(written, convert)
   } catch (cause) {
     throw refused('the bytes are not JSON', cause)
   }

@@ -70,6 +70,22 @@ t.test('values survive a round trip through a codec', (t) => {
   t.end()
 })
 
+t.test('the JSON codec keeps every digit of an integer, or refuses it', (t) => {
+  const bytes = (text: string) => Buffer.from(text)
+  const text = '{"id":1234567890123456789,"ns":1700000000000000000,"none":{}}'
+  const value = { id: 1234567890123456789n, ns: 1.7e18, none: {} }
+  t.strictSame(codec.json().decode(bytes(text)), value)
+  t.equal(Buffer.from(codec.json().encode(value) ?? []).toString(), text)
+  const only = (type: string) =>
+    codec.json(
+      schemaOf((it) => (typeof it === type ? { value: it } : { issues: [{ message: type }] })),
+    )
+  t.equal(only('bigint').decode(bytes('1700000000000000000')), 1700000000000000000n)
+  t.throws(() => only('bigint').encode(5n), { message: /could not be read back/ })
+  t.throws(() => only('number').decode(bytes('1234567890123456789')), { code: 'INVALID_RECORD' })
+  t.end()
+})
+
 t.test('codecs reject invalid values with a reason', (t) => {
   const refused = (call: () => unknown, message: string | RegExp) =>
     t.throws(call, { code: 'INVALID_RECORD', message })

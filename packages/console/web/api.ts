@@ -26,15 +26,16 @@ export function withQuery(path: string, query: Record<string, string | number | 
   return `${path}?${new URLSearchParams(pairs)}`
 }
 
+/** A `body` that is a string is JSON already. */
 export async function request<Result>(
   method: string,
   path: string,
-  body?: object,
+  body?: object | string,
 ): Promise<Result> {
   const response = await fetch(path, {
     method,
     headers: { authorization: `Bearer ${localStorage.getItem('token')}` },
-    body: body === undefined ? null : JSON.stringify(body),
+    body: typeof body === 'object' ? JSON.stringify(body) : (body ?? null),
     signal: AbortSignal.timeout(TIMEOUT_MS),
   }).catch(() => {
     throw new ApiError(0, 'The cluster does not respond.')

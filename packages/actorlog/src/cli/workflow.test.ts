@@ -90,8 +90,8 @@ t.test('a run is signalled, cancelled, retried and deleted', async (t) => {
   t.match(await run('signal', 'order', 'o-1', 'review', 'yes'), { code: 2, stderr: /must be JSON/ })
   t.match(await run('signal', 'order', 'o-9', 'review'), { code: 9 })
   t.match(await run('retry', 'order', 'o-1'), { code: 4, stderr: /nothing to retry/ })
-  t.match(await run('signal', 'order', 'o-1', 'review', '{"by":"ada"}'), { code: 0 })
-  t.same(await runOf('o-1').result(), { by: 'ada' })
+  t.match(await run('signal', 'order', 'o-1', 'review', '{"by":9007199254740993}'), { code: 0 })
+  t.strictSame(await runOf('o-1').result(), { by: 9007199254740993n })
   t.match(await run('cancel', 'order', 'o-1'), { code: 4, stderr: /has ended/ })
   t.equal((await http('workflow-run/cancel', { workflow: 'order', id: 'o-1' })).status, 409)
 
@@ -116,4 +116,20 @@ t.test('a run is signalled, cancelled, retried and deleted', async (t) => {
   t.match((await run('list', '--json')).json(), [
     { counts: { waiting: 0, completed: 2, cancelled: 1 } },
   ])
+})
+
+t.test('the HTTP API keeps the digits of a 64-bit integer', async (t) => {
+  const post = (path: string, body: string) =>
+    fetch(`${cluster.http.url}/v1/${path}`, {
+      method: 'POST',
+      headers: { authorization: `Bearer ${cluster.http.token}` },
+      body,
+    })
+  await runOf('o-4').start('tea')
+  const signal = '{"workflow":"order","id":"o-4","name":"review","value":9007199254740993}'
+  t.equal((await post('console/workflow-run/signal', signal)).status, 200)
+  t.equal(await runOf('o-4').result(), 9007199254740993n)
+  await post('topics', '{"name":"kept","config":{"retention.ms":9223372036854775807}}')
+  const settings = await cluster.admin.describeConfigs({ type: 'topic', name: 'kept' })
+  t.equal(settings.find(({ name }) => name === 'retention.ms')?.value, '9223372036854775807')
 })

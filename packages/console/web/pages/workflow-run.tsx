@@ -228,12 +228,11 @@ function SignalDialog(
       label="Send signal"
       command={command('workflow signal', [workflow, id, name, ...(json === '' ? [] : [json])])}
       run={async () =>
-        await request('POST', '/v1/console/workflow-run/signal', {
-          workflow,
-          id,
-          name,
-          value: parsed(json),
-        })
+        await request(
+          'POST',
+          '/v1/console/workflow-run/signal',
+          withValue({ workflow, id, name }, json),
+        )
       }
       onClose={props.onClose}
     >
@@ -243,9 +242,12 @@ function SignalDialog(
   )
 }
 
-function parsed(json: string): unknown {
+/** The value is sent as it was typed: parsing and printing it again would round large numbers. */
+function withValue(fields: object, json: string): object | string {
+  if (json === '') return fields
   try {
-    return json === '' ? undefined : JSON.parse(json)
+    JSON.parse(json)
+    return `${JSON.stringify(fields).slice(0, -1)},"value":${json}}`
   } catch {
     throw new ApiError(400, 'The value is not JSON.', 'text goes between double quotes')
   }

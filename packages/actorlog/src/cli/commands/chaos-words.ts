@@ -1,5 +1,6 @@
 // Reads the arguments of `actorlog chaos`: links, shares, rates, targets and parameters.
 
+import { isRoundedInteger } from '@actorlog/bytes'
 import type { AnyFaultKind } from '@actorlog/chaos/faults'
 import type { FaultSpec } from '@actorlog/live-chaos/live/fault'
 import type { LinkEnd } from '@actorlog/live-chaos/live/short-forms'
@@ -48,7 +49,8 @@ export function paramsOf(pairs: readonly string[]): Record<string, string | numb
       )
     if (value === 'true' || value === 'false') return [name, value === 'true']
     if (value.endsWith('%')) return [name, shareOf(value)]
-    return [name, Number.isFinite(Number(value)) ? Number(value) : value]
+    const isNumber = Number.isFinite(Number(value)) && !isRoundedInteger(value)
+    return [name, isNumber ? Number(value) : value]
   })
   return Object.fromEntries(entries)
 }

@@ -1,5 +1,6 @@
 // `actorlog workflow`: the workflows on any cluster, their runs, and a person's decisions about one.
 
+import { parseJsonExactly } from '@actorlog/bytes'
 import type { Client } from '@actorlog/client'
 import {
   cancelWorkflowRun,
@@ -204,7 +205,7 @@ async function ofKnownWorkflow<Result>(
 
 function signalValue(json: string | undefined): unknown {
   try {
-    return json === undefined ? undefined : JSON.parse(json)
+    return json === undefined ? undefined : parseJsonExactly(json)
   } catch {
     throw usageError(`the value of a signal must be JSON, such as true, 17 or '"some text"'`)
   }

@@ -1,5 +1,6 @@
 // Selects records by their key, value or headers: `consume --filter-key 'cart-*' --where 'value.total > 9'`.
 
+import { parseJsonExactly } from '@actorlog/bytes'
 import {
   type Decoded,
   type DecodedParts,
@@ -10,6 +11,7 @@ import {
 import { usageError } from '../command-error.ts'
 import type { Warn } from '../output/warning.ts'
 import type { RawConsumedRecord } from './record-line.ts'
+import { compileWhere, WHERE_EXAMPLE, WHERE_NAMES } from './where-expression.ts'
 
 /** A record must meet all that are given. */
 export type FilterOptions = {
@@ -107,17 +109,8 @@ function headerFilter(word: string): RecordFilter {
     [...headers].some(([name, value]) => matchesGlob(names, name) && matchesBytes(values, value))
 }
 
-/** The expression is the user's own code, from their own command line; records are only its arguments. */
 function expressionFilter(expression: string, warn: Warn, unparsed: Unparsed): RecordFilter {
-  const names = ['key', 'value', 'headers', 'topic', 'partition', 'offset', 'timestamp']
-  const example = "actorlog consume orders --where 'value.total > 9'"
-  let evaluate: (...values: readonly unknown[]) => unknown
-  try {
-    const compiled = new Function(...names, `'use strict'; return (${expression}\n)`)
-    evaluate = (...values) => compiled(...values)
-  } catch (error) {
-    throw usageError(`--where is not a JavaScript expression: ${String(error)}`, example)
-  }
+  const evaluate = compileWhere(expression, warn)
   let hasWarned = false
   const readsValue = expression.includes('value')
   return (record, { key: ownKey, value: ownValue } = {}) => {
@@ -127,10 +120,10 @@ function expressionFilter(expression: string, warn: Warn, unparsed: Unparsed): R
     const value = ownValue && 'value' in ownValue ? ownValue.value : parsed(record.value, notJson)
     const texts = Object.fromEntries([...headers].map(([name, bytes]) => [name, textOf(bytes)]))
     try {
-      return Boolean(evaluate(key, value, texts, topic, partition, Number(offset), timestamp))
+      return Boolean(evaluate([key, value, texts, topic, partition, Number(offset), timestamp]))
     } catch (error) {
       if (error instanceof ReferenceError) {
-        throw usageError(`--where: ${error.message}; it may use ${names.join(', ')}`, example)
+        throw usageError(`--where: ${error.message}; it may use ${WHERE_NAMES}`, WHERE_EXAMPLE)
       }
       if (!hasWarned) {
         warn(
@@ -150,7 +143,7 @@ function textOf(bytes: Uint8Array | null): string | null {
 function parsed(bytes: Uint8Array | null, notJson: () => void): unknown {
   const text = textOf(bytes)
   try {
-    return text === null ? null : JSON.parse(text)
+    return text === null ? null : parseJsonExactly(text, BigInt)
   } catch {
     notJson()
     return text

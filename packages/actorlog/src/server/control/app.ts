@@ -3,6 +3,7 @@
 
 import { timingSafeEqual } from 'node:crypto'
 import type { RequestListener } from 'node:http'
+import { isRoundedInteger, parseJsonExactly } from '@actorlog/bytes'
 import { getRequestListener, type HttpBindings } from '@hono/node-server'
 import { type Context, Hono } from 'hono'
 import { jsonLine } from '../../library/output/json.ts'
@@ -72,13 +73,13 @@ function notAllowed(hint: string): HttpError {
 
 async function respond<Reach>(
   c: Context<Environment>,
-  { handle, method, query, body, bodyBytesMax = defaultBodyBytesMax }: Route<Reach>,
+  { handle, method, query, body, bodyBytesMax = defaultBodyBytesMax, hasBigints }: Route<Reach>,
   context: Reach,
 ): Promise<Response> {
   const { incoming, outgoing } = c.env
   const ended = new AbortController()
   outgoing.once('close', () => ended.abort())
-  const given = method === 'GET' ? undefined : await jsonBody(incoming, bodyBytesMax)
+  const given = method === 'GET' ? undefined : await jsonBody(incoming, bodyBytesMax, hasBigints)
   if (given !== undefined) {
     // What a route ignored might have been its limit: `DELETE /v1/faults?id=f1`, `?dryRun=true`.
     const [field] = [
@@ -100,7 +101,11 @@ async function respond<Reach>(
   return result instanceof Response ? result : json(result, 200)
 }
 
-async function jsonBody(incoming: HttpBindings['incoming'], bytesMax: number): Promise<object> {
+async function jsonBody(
+  incoming: HttpBindings['incoming'],
+  bytesMax: number,
+  hasBigints = false,
+): Promise<object> {
   const chunks: Buffer[] = []
   let bytes = 0
   for await (const chunk of incoming.iterator({ destroyOnReturn: false })) {
@@ -113,7 +118,8 @@ async function jsonBody(incoming: HttpBindings['incoming'], bytesMax: number): P
   }
   let body: unknown
   try {
-    body = bytes === 0 ? {} : JSON.parse(Buffer.concat(chunks).toString())
+    const text = Buffer.concat(chunks).toString()
+    body = bytes === 0 ? {} : parseJsonExactly(text, hasBigints ? undefined : numberOrDigits)
   } catch {
     // Reported below, like any other invalid body.
   }
@@ -122,6 +128,11 @@ async function jsonBody(incoming: HttpBindings['incoming'], bytesMax: number): P
   if (isDeeperThan(body, bodyDepthMax))
     throw invalid(`the request is nested more than ${bodyDepthMax} levels deep`)
   return body
+}
+
+/** Responses too have such an integer as a string. */
+function numberOrDigits(digits: string): number | string {
+  return isRoundedInteger(digits) ? digits : Number(digits)
 }
 
 function isDeeperThan(value: unknown, levels: number): boolean {

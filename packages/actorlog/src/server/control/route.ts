@@ -54,6 +54,8 @@ export interface RouteDefinition<Query, Body, Context> {
   readonly body?: v.GenericSchema<unknown, Body>
   /** Left out: 16 KiB. */
   readonly bodyBytesMax?: number
+  /** An integer of the body that a number would round arrives as a bigint, instead of as a string of its digits. */
+  readonly hasBigints?: true
   /** For the OpenAPI document only. */
   readonly response?: v.GenericSchema
   /** The media type, if `handle` returns a Response that is not JSON. */

@@ -111,6 +111,7 @@ export const consoleWorkflowRoutes: readonly Route<ClientContext>[] = [
     path: '/v1/console/workflow-run/signal',
     summary: 'Console: send a signal to a run',
     body: v.strictObject({ ...ofRun, name: v.string(), value: v.optional(v.unknown()) }),
+    hasBigints: true,
     handle: (request) =>
       withConsoleClient(request, async (client, call) => {
         const { signalWorkflowRun } = await import('@actorlog/streams')
