@@ -2,12 +2,15 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
-import { type AddressInfo, createServer } from 'node:net'
+import { type AddressInfo, connect, createServer, Server } from 'node:net'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
+import { PassThrough } from 'node:stream'
 import { fileURLToPath } from 'node:url'
 import t from 'tap'
 import { Cluster } from '../library/cluster/cluster.ts'
+import { main } from './main.ts'
+import { isFree } from './start/ports.ts'
 import { CommandHome, WITH_SIGNALS } from './testing/command-line.ts'
 
 const cli = fileURLToPath(new URL('../cli.js', import.meta.url))
@@ -61,6 +64,56 @@ t.test(
     })
   },
 )
+
+t.test('the check for a free port does not listen on it', async (t) => {
+  const { server, port } = await listening()
+  for (const host of ['127.0.0.1', 'localhost']) t.equal(await isFree(host, port), false, host)
+  await once(server.close(), 'close')
+  const calls = t.capture(Server.prototype, 'listen', Server.prototype.listen)
+  t.equal(await isFree('127.0.0.1', port), true)
+  t.match(calls(), { length: 1, 0: { args: [{ port: 0 }] } })
+})
+
+async function fixtureInProcess(...flags: string[]) {
+  const [stdin, stdout, stderr] = [new PassThrough(), new PassThrough(), new PassThrough()]
+  const io = { stdin, stdout, stderr, env: {}, interrupted: new AbortController().signal }
+  const ended = main(['exec', '--fixture', '-n', '1', ...flags], io)
+  const [line] = await once(createInterface(stdout), 'line')
+  return {
+    variables: JSON.parse(line),
+    async lineWith(text: string) {
+      const signal = AbortSignal.timeout(60_000)
+      for await (const said of createInterface({ input: stderr, signal }))
+        if (said.includes(text)) return said
+      return undefined
+    },
+    async [Symbol.asyncDispose]() {
+      stdin.end()
+      await ended
+    },
+  }
+}
+
+t.test("exec shows the brokers' warnings", async (t) => {
+  await using exec = await fixtureInProcess()
+  const [host, port] = exec.variables.KAFKA_BROKERS.split(':')
+  const offsetFetchV0 = '00000014000900000000000100036f6c6400016700000000'
+  connect(port, host)
+    .on('error', () => {})
+    .resume()
+    .write(Buffer.from(offsetFetchV0, 'hex'))
+  t.match(await exec.lineWith('supported'), /version 0 is not supported/)
+})
+
+t.test("exec -v shows the cluster's events", async (t) => {
+  await using exec = await fixtureInProcess('-v')
+  await fetch(`${exec.variables.ACTORLOG_URL}/v1/chaos`, {
+    method: 'POST',
+    headers: { authorization: `Bearer ${exec.variables.ACTORLOG_TOKEN}` },
+    body: JSON.stringify({ verb: 'kill', brokers: [1] }),
+  })
+  t.match(await exec.lineWith('killed'), /broker 1 killed/)
+})
 
 async function startFixture(...flags: string[]) {
   const words = [cli, 'exec', '--fixture', '-n', '1', ...flags]

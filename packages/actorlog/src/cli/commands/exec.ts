@@ -4,19 +4,22 @@ import { finished } from 'node:stream/promises'
 import { ProcessGroup } from '@actorlog/live-chaos/chaos-run/process-group'
 import { isEnabled, type LogLine } from '@actorlog/telemetry'
 import type { Command } from 'commander'
+import type { Cluster } from '../../library/cluster/cluster.ts'
 import { usageError } from '../../library/command-error.ts'
 import { exitCodes } from '../../library/exit-codes.ts'
 import { type Io, stylesFor } from '../../library/io.ts'
 import { jsonLine } from '../../library/output/json.ts'
 import { plural } from '../../library/output/plural.ts'
 import { printable } from '../../library/output/printable.ts'
-import { warner, warnLoudly } from '../../library/output/warning.ts'
+import { type Warn, warner, warnLoudly } from '../../library/output/warning.ts'
 import { command } from '../globals.ts'
 import { temporaryScripts } from '../kafka-scripts/script-files.ts'
 import { plainLogText } from '../output/log-text.ts'
 import { variableNames, withEnvFlag } from '../start/address-variables.ts'
+import { changedBrokersText, disabledFeaturesText, eventLine } from '../start/banner.ts'
 import { type FlagDefaults, withClusterFlags } from '../start/cluster-flags.ts'
 import { httpOptions } from '../start/console-flags.ts'
+import type { StartOptions } from '../start/start-options.ts'
 
 /** For a command that was asked to stop. */
 const STOP_GRACE_MS = 10_000
@@ -34,7 +37,8 @@ export function execCommand(io: Io, exit: (code: number) => void): Command {
   return withClusterFlags(exec, DEFAULTS)
     .option('--console-port <port>', 'serve the web console, on this port or auto')
     .option('--no-console', 'serve only the HTTP API on that port')
-    .option('--broker-warnings', "print the brokers' warnings and errors on stderr")
+    .option('--broker-warnings', "print the brokers' warnings and errors even with -q")
+    .option('-v, --verbose', "also print the brokers' other log lines, and the cluster's events")
     .option('--no-color', 'disable colors')
     .option('-q, --quiet', 'print nothing but the output of the command')
     .action(async (words: string[], flags: Record<string, unknown>) => {
@@ -75,12 +79,16 @@ async function execute(
   })
   await expectFreePorts(options, 'exec')
   warnLoudly(io, { json: false }, options.warnings)
+  const isVerbose = flags['verbose'] === true && !quiet
+  const showsLog = !quiet || flags['brokerWarnings'] === true
   const onLog = (line: LogLine): void => {
-    if (flags['brokerWarnings'] === true && isEnabled(line.level, 'warn'))
+    if (showsLog && isEnabled(line.level, isVerbose ? 'info' : 'warn'))
       io.stderr.write(plainLogText(line))
   }
   await using cluster = await startInProcess({ ...options, http }, onLog)
   if (io.interrupted.aborted) return exitCodes.interrupted
+  if (isVerbose) void showEvents(io, cluster)
+  if (options.folder !== undefined) await warnOfData(cluster, options, warn)
   const { bootstrapServers } = cluster
   const place = options.folder === undefined ? 'memory' : printable(options.folder)
   const variables = ['KAFKA_BROKERS', ...names].join('=')
@@ -109,6 +117,21 @@ async function execute(
   process.off('SIGTERM', stop)
   say(`stopped, exit ${code}`)
   return code
+}
+
+/** Ends with the cluster. */
+async function showEvents(io: Io, cluster: Cluster): Promise<void> {
+  const styles = stylesFor(io.stderr, io.env)
+  for await (const event of cluster.events())
+    io.stderr.write(eventLine({ ...event, timestamp: event.timestamp.getTime() }, styles))
+}
+
+/** What `start` says of a data directory from an earlier run. */
+async function warnOfData(cluster: Cluster, options: StartOptions, warn: Warn): Promise<void> {
+  const { brokers, disabledFeatures } = await cluster.summary()
+  if (brokers.length !== options.brokers) warn(changedBrokersText(options.brokers, brokers))
+  if (disabledFeatures.length > 0)
+    warn(disabledFeaturesText(disabledFeatures, 'actorlog feature upgrade'))
 }
 
 /** The pipe also closes when its owner is killed, and through Windows' `actorlog.cmd`, which passes on no signal. */

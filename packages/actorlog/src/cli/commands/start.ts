@@ -12,7 +12,14 @@ import { findRunning, readRunFile } from '../control/run-file.ts'
 import { Cutoff } from '../cutoff.ts'
 import { command, type Globals, globalsOf, withGlobals } from '../globals.ts'
 import { logText } from '../output/log-text.ts'
-import { banner, eventJson, eventLine, readyJson } from '../start/banner.ts'
+import {
+  banner,
+  changedBrokersText,
+  disabledFeaturesText,
+  eventJson,
+  eventLine,
+  readyJson,
+} from '../start/banner.ts'
 import { type FlagDefaults, withClusterFlags } from '../start/cluster-flags.ts'
 import { consolePortOption, httpOptions } from '../start/console-flags.ts'
 import { DETACHED_FLAG, detach, receivedOptions, reportStart } from '../start/detach.ts'
@@ -160,20 +167,12 @@ function showReady(
   const styles = stylesFor(io.stdout, io.env)
   // Scripts go on at the ready line, so the warnings are written before it.
   warnLoudly(io, globals, ready.warnings)
-  if (ready.brokersAsked !== undefined && !globals.quiet) {
-    const ids = ready.brokers.map(({ id }) => id).join(', ')
-    io.stderr.write(
-      `brokers were added or removed since --brokers ${ready.brokersAsked}: the cluster has ${ids}\n`,
-    )
-  }
+  if (ready.brokersAsked !== undefined && !globals.quiet)
+    io.stderr.write(`${changedBrokersText(ready.brokersAsked, ready.brokers)}\n`)
   const { disabledFeatures = [] } = ready
-  if (disabledFeatures.length > 0) {
-    const advice = `run: actorlog feature upgrade --name ${ready.name}`
-    warner(
-      io,
-      globals,
-    )(`this data directory has not enabled ${disabledFeatures.join(', ')}; ${advice}`)
-  }
+  const upgrade = `actorlog feature upgrade --name ${ready.name}`
+  if (disabledFeatures.length > 0)
+    warner(io, globals)(disabledFeaturesText(disabledFeatures, upgrade))
   io.stdout.write(
     globals.json ? readyJson(ready, pid) : banner(ready, styles, signsFor(io.env), keys),
   )

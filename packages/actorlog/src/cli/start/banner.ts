@@ -99,3 +99,15 @@ function clockTime(timestamp: number): string {
   const ms = String(at.getMilliseconds()).padStart(3, '0')
   return `${two(at.getHours())}:${two(at.getMinutes())}:${two(at.getSeconds())}.${ms}`
 }
+
+export function changedBrokersText(
+  asked: number,
+  brokers: readonly { readonly id: number }[],
+): string {
+  const ids = brokers.map(({ id }) => id).join(', ')
+  return `brokers were added or removed since --brokers ${asked}: the cluster has ${ids}`
+}
+
+export function disabledFeaturesText(features: readonly string[], upgrade: string): string {
+  return `this data directory has not enabled ${features.join(', ')}; run: ${upgrade}`
+}

@@ -1,6 +1,7 @@
 // Checks before the start whether the ports are free, and who owns them if not.
 
-import { createServer } from 'node:net'
+import { once } from 'node:events'
+import { type AddressInfo, connect, createServer } from 'node:net'
 import { CommandError } from '../../library/command-error.ts'
 import { portsFrom } from '../../library/listeners/addresses.ts'
 import { ownCommand } from '../../library/own-command.ts'
@@ -9,6 +10,7 @@ import { portOwner } from './port-owner.ts'
 import type { StartOptions } from './start-options.ts'
 
 const probeMs = 1000
+const LOOPBACKS: Partial<Record<string, string>> = { '0.0.0.0': '127.0.0.1', '::': '::1' }
 
 /** Throws if one of the ports is taken; port 0 is always free. */
 export async function expectFreePorts(
@@ -34,16 +36,44 @@ export async function isFree(host: string, port: number): Promise<boolean> {
 }
 
 /** Also true if the machine has no such address. */
-function isFreeAt(host: string, port: number): Promise<boolean> {
-  return new Promise((resolve, reject) => {
-    const server = createServer()
-    server.once('error', (error: NodeJS.ErrnoException) => {
-      if (error.code === 'EADDRINUSE') resolve(false)
-      else if (host === '::1') resolve(true)
-      else reject(cannotListen(host, port, error.code))
-    })
-    server.listen({ host, port, exclusive: true }, () => server.close(() => resolve(true)))
+async function isFreeAt(host: string, port: number): Promise<boolean> {
+  try {
+    await bind(host, port)
+    return true
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException
+    if (code === 'EADDRINUSE') return false
+    if (host === '::1') return true
+    throw cannotListen(host, port, code)
+  }
+}
+
+/**
+ * Binds the port for a moment without listening on it: a client that waits for the broker would connect, and be
+ * dropped. Node does that only for the local end of a connection, so one is made to a server on another port.
+ */
+async function bind(host: string, localPort: number): Promise<void> {
+  const server = createServer((accepted) => accepted.on('error', () => {}).resume())
+  await once(server.listen({ host, port: 0, exclusive: true }), 'listening')
+  const { address, port } = server.address() as AddressInfo
+  // The system has chosen this very port, so it was free.
+  if (port === localPort) return void (await once(server.close(), 'close'))
+  const socket = connect({
+    host: LOOPBACKS[address] ?? address,
+    port,
+    localAddress: address,
+    localPort,
   })
+  try {
+    await once(socket, 'connect', { signal: AbortSignal.timeout(probeMs) })
+    // An orderly end would leave the port in TIME_WAIT.
+    await once(socket.resetAndDestroy(), 'close')
+  } catch (error) {
+    socket.destroy()
+    if ((error as NodeJS.ErrnoException).syscall === 'bind') throw error
+  } finally {
+    server.close()
+  }
 }
 
 /** The error for a port that the system refuses. */

@@ -233,6 +233,11 @@ export class Cluster extends ConnectedCluster {
     return this.#registry
   }
 
+  /** @internal */
+  summary(): ReturnType<Brokers['status']> {
+    return this.#started.brokers.status()
+  }
+
   /** The address of the schema registry; throws NO_PORT without the option `schemaRegistry`. */
   get schemaRegistryUrl(): string {
     if (this.#registry !== undefined) return this.#registry.connection.url
