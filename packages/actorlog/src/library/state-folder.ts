@@ -7,9 +7,11 @@ import { join, sep } from 'node:path'
 import { makePrivateFolder } from '@actorlog/node-ports'
 import { isDeviceName } from '@actorlog/ports'
 import { usageError } from './command-error.ts'
+import { lengthFault } from './input/length.ts'
 import type { Io } from './io.ts'
 
-const names = /^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$/
+const names = /^[A-Za-z0-9][A-Za-z0-9._-]*$/
+const NAME_LENGTH_MAX = 64
 
 /** The one folder for everything, if there is one. On Windows, a folder of an earlier release stays in use. */
 function homeFolder(env: Io['env']): string | undefined {
@@ -90,8 +92,11 @@ export function logFile(env: Io['env'], name: string): string {
 export function checkedName(name: string, of = 'cluster'): string {
   if (process.platform === 'win32' && isDeviceName(name))
     throw usageError(`invalid ${of} name '${name}': Windows reserves it for a device`)
-  if (names.test(name)) return name
-  throw usageError(`invalid ${of} name '${name}': use letters, digits, '.', '-' and '_'`)
+  const fault = lengthFault(name, NAME_LENGTH_MAX)
+  if (fault === undefined && names.test(name)) return name
+  throw usageError(
+    `invalid ${of} name '${name}': ${fault ?? "use letters, digits, '.', '-' and '_', and begin with a letter or a digit"}`,
+  )
 }
 
 /** The path with `~` for the home directory, except on Windows, where cmd.exe and Explorer do not know that sign. */

@@ -4,6 +4,7 @@
 import type { TopicPartition } from '@actorlog/client'
 import { closestName } from '@actorlog/config'
 import { usageError } from '../../library/command-error.ts'
+import { withoutJsonComments } from '../../library/input/json-comments.ts'
 import { readTextFile } from '../../library/input/text-file.ts'
 import type { Warn } from '../../library/output/warning.ts'
 
@@ -32,7 +33,7 @@ export function readPartitionFile(
 /** The value of a JSON text. */
 export function parsedJson(text: string, path: string): unknown {
   try {
-    return JSON.parse(text)
+    return JSON.parse(withoutJsonComments(text))
   } catch (error) {
     throw usageError(`${path} is not JSON: ${error instanceof Error ? error.message : error}`)
   }

@@ -1,10 +1,12 @@
 // Loads scenarios from files: YAML and JSON are parsed; JavaScript is imported and must export one as its default.
+
 import { existsSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { readScenario, type Scenario, type ScenarioWorkload } from '@actorlog/chaos/scenario'
 import { CommandError } from '../../library/command-error.ts'
 import { exitCodes } from '../../library/exit-codes.ts'
+import { withoutJsonComments } from '../../library/input/json-comments.ts'
 import { readTextFile } from '../../library/input/text-file.ts'
 import type { Warn } from '../../library/output/warning.ts'
 import type { Subject } from '../../library/sim/subject.ts'
@@ -13,7 +15,8 @@ import { feedValues } from './feed-file.ts'
 /** The subject defined in a file. */
 export async function readSubject(path: string, warn: Warn): Promise<Subject> {
   if (!/\.[cm]?[jt]s$/.test(path)) {
-    const scenario = readScenario(readText(path, warn), (message) => warn(`${path}: ${message}`))
+    const text = withoutJsonComments(readText(path, warn))
+    const scenario = readScenario(text, (message) => warn(`${path}: ${message}`))
     return withFeedValues(withModules(scenario, path), path, warn)
   }
   expectFile(path)

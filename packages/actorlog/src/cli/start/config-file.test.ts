@@ -127,3 +127,27 @@ t.test('text keeps its spelling, and a list gets the separator of its setting', 
     ['010', 'kafka-cluster'],
   )
 })
+
+t.test('comments in a JSON file are skipped, and slashes in its strings are kept', async (t) => {
+  const path = join(folder, 'commented.json')
+  const lines = [
+    "// It's for the tests",
+    '{',
+    '  // "brokers": 5,',
+    '  "brokers": 2, /* one',
+    '  more */ "properties": { "broker.rack": "a // b /* c */" }, // last',
+    '}',
+  ]
+  writeFileSync(path, lines.join('\r\n'))
+  const { flags, properties } = await readConfigFile(path, {}, t.fail)
+  t.strictSame([flags, properties], [{ brokers: '2' }, { 'broker.rack': 'a // b /* c */' }])
+})
+
+t.test('a name that is too long is refused with the limit', async (t) => {
+  const long = 'a'.repeat(250)
+  const start = (flags: object, env = {}) =>
+    startOptions(ioWith(env), { memory: true, config: false, ...flags })
+  await t.rejects(start({ name: 'a'.repeat(65) }), /has 65 characters, and may have 64/)
+  await t.rejects(start({ topic: [`${long}:3`] }), /has 250 characters, and may have 249/)
+  await t.rejects(start({}, { KAFKA_CREATE_TOPICS: `${long}:1:1` }), /may have 249/)
+})

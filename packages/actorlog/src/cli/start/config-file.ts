@@ -7,6 +7,7 @@ import type { Acl } from '@actorlog/client'
 import { BROKER_KEYS, closestName, settingText, TOPIC_KEYS } from '@actorlog/config'
 import * as v from 'valibot'
 import { usageError } from '../../library/command-error.ts'
+import { withoutJsonComments } from '../../library/input/json-comments.ts'
 import { readTextFile } from '../../library/input/text-file.ts'
 import type { Io } from '../../library/io.ts'
 import type { Warn } from '../../library/output/warning.ts'
@@ -109,7 +110,13 @@ const schema = object({
   properties: settings,
   topics: list(
     object({
-      name: v.pipe(text, v.regex(/^[\w.-]{1,249}$/, 'is not a valid topic name')),
+      name: v.pipe(
+        text,
+        v.regex(
+          /^[\w.-]{1,249}$/,
+          "is not a valid topic name: it may have up to 249 letters, digits, '.', '-' and '_'",
+        ),
+      ),
       partitions: v.optional(count(10_000)),
       replicas: v.optional(count(100)),
       config: settings,
@@ -292,7 +299,7 @@ async function contentOf(path: string, warn: Warn): Promise<unknown> {
   // JSON is YAML too, and this parser tells the line without quoting it.
   const { LineCounter, parseDocument, visit } = await import('yaml')
   const lineCounter = new LineCounter()
-  const document = parseDocument(source, {
+  const document = parseDocument(withoutJsonComments(source), {
     lineCounter,
     prettyErrors: false,
     merge: true,

@@ -3,6 +3,7 @@
 import { resolve } from 'node:path'
 import { areRacks, RACKS_FORM } from '../../library/cluster/racks.ts'
 import { usageError } from '../../library/command-error.ts'
+import { lengthFault, TOPIC_LENGTH_MAX } from '../../library/input/length.ts'
 import type { Io } from '../../library/io.ts'
 import type { Warn } from '../../library/output/warning.ts'
 import { checkedName, dataFolder, homesIn, isMadeByKafka } from '../../library/state-folder.ts'
@@ -231,7 +232,12 @@ function fsyncFor(typed: string): StartOptions['fsync'] {
 /** Parses `name:partitions:replicas`; the last two may be omitted. */
 function topicFor(word: string, brokers: number): StartTopic {
   const match = /^([A-Za-z0-9._-]{1,249})(?::(\d+))?(?::(\d+))?$/.exec(word)
-  if (match === null) throw usageError(`invalid topic '${word}': expected name:partitions:replicas`)
+  if (match === null) {
+    const fault =
+      lengthFault(word.replace(/:.*/s, ''), TOPIC_LENGTH_MAX) ??
+      "expected name:partitions:replicas, with a name of letters, digits, '.', '-' and '_'"
+    throw usageError(`invalid topic '${word}': ${fault}`)
+  }
   const partitions = wholeNumber(match[2] ?? '1', '--topic partitions', { min: 1, max: 10_000 })
   const replicas = wholeNumber(match[3] ?? String(Math.min(3, brokers)), '--topic replicas', {
     min: 1,

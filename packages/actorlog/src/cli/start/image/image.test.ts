@@ -336,3 +336,10 @@ t.test('the data is in KAFKA_LOG_DIRS only if that is asked for', async (t) => {
   await t.rejects(start({}, { useLogDirs: true }), { message: /needs KAFKA_LOG_DIRS/ })
   await t.rejects(start({}, { useLogDirs: true, dir: a }), { message: /cannot be combined/ })
 })
+
+t.test('the node id of a variable is applied, or the lowest of its voters', async (t) => {
+  const idOf = async (env: Record<string, string>) => (await start(env)).properties['node.id']
+  t.equal(await idOf({ KAFKA_NODE_ID: '7' }), '7')
+  const voters = { KAFKA_CONTROLLER_QUORUM_VOTERS: '6@a:9093,7@b:9093,8@c:9093' }
+  t.equal(await idOf({ KAFKA_NODE_ID: '7', ...voters }), '6')
+})

@@ -2,6 +2,7 @@
 
 import { TOPIC_KEYS } from '@actorlog/config'
 import { usageError } from '../../../library/command-error.ts'
+import { lengthFault, TOPIC_LENGTH_MAX } from '../../../library/input/length.ts'
 import type { Provision } from '../provision.ts'
 import type { Block } from './block.ts'
 
@@ -29,10 +30,12 @@ export function topicsToCreate(block: Block): Provision['topics'] {
       if (fault !== undefined) throw usageError(`${topics.name}: ${fault}`)
       return [key, value] as const
     })
+    const tooLong = lengthFault(word.replace(/:.*/s, ''), TOPIC_LENGTH_MAX)
+    if (tooLong !== undefined) throw usageError(`${topics.name}: ${tooLong}`)
     const [, name, partitions, replicas, policy] = FORM.exec(word) ?? []
     if (name === undefined || (policy && TOPIC_KEYS.fault('cleanup.policy', policy))) {
       throw usageError(
-        `${topics.name}: '${word.slice(0, 300)}' does not have the form name:partitions:replicas[:cleanup.policy]`,
+        `${topics.name}: '${word.slice(0, 300)}' does not have the form name:partitions:replicas[:cleanup.policy], with 1 to 10000 partitions and 1 to 99 replicas`,
       )
     }
     return {
