@@ -18,7 +18,7 @@ import { warner } from '../../library/output/warning.ts'
 import {
   compatibilityOf,
   type GivenSchema,
-  schemaTypeOf,
+  schemaIn,
   withVersions,
 } from '../../library/schemas/schema-file.ts'
 import { withCutoff } from '../cutoff.ts'
@@ -59,7 +59,7 @@ export function schemaCommand(io: Io, exit: (code: number) => void): Command {
   const withFile = (to: Command): Command =>
     to
       .argument('<subject>', 'such as orders-value')
-      .argument('<file>', 'an .avsc, .proto or .json file')
+      .argument('<file>', 'an .avsc, .proto or .json file, or the output of `schema get --json`')
       .option('--type <type>', 'avro, protobuf or json; default: by the name and text of the file')
       .option(
         '--reference <name=subject[:version]>',
@@ -243,10 +243,14 @@ async function schemaOf(
   { io, globals, flags, registry, call }: Session,
   file: string,
 ): Promise<NewSchema> {
-  const schema = await readTextOrStdin(file, io.stdin, warner(io, globals))
-  const schemaType = schemaTypeOf(file, schema, textOf(flags['type']))
+  const warn = warner(io, globals)
+  const text = await readTextOrStdin(file, io.stdin, warn)
   const references = [flags['reference']].flat().map(String).map(referenceOf)
-  return await withVersions(registry, { schemaType, schema, references }, call)
+  return await withVersions(
+    registry,
+    schemaIn(file, text, textOf(flags['type']), references, warn),
+    call,
+  )
 }
 
 function referenceOf(word: string): GivenSchema['references'][number] {

@@ -8,7 +8,7 @@ import { CommandError, usageError } from '../command-error.ts'
 import { exitCodeOf } from '../exit-code-of.ts'
 import { readTextFile } from '../input/text-file.ts'
 import type { Warn } from '../output/warning.ts'
-import { compatibilityOf, type GivenSchema, schemaTypeOf, withVersions } from './schema-file.ts'
+import { compatibilityOf, type GivenSchema, schemaIn, withVersions } from './schema-file.ts'
 
 /** A schema that a subject must have. */
 export interface ProvidedSchema extends GivenSchema {
@@ -30,14 +30,10 @@ export function readProvidedSchemas(
   return entries.map(({ subject, references, ...entry }, at) => {
     const file = resolve(dirname(configFile), entry.file)
     try {
-      const schema = readTextFile(file, warn)
-      const schemaType = schemaTypeOf(file, schema, entry.type)
       return {
         subject,
         file,
-        schemaType,
-        schema,
-        references,
+        ...schemaIn(file, readTextFile(file, warn), entry.type, references, warn),
         compatibility: compatibilityOf(entry.compatibility),
       }
     } catch (error) {
