@@ -50,7 +50,7 @@ t.test('lines end as in the console producer; a delimiter keeps exact bytes', as
   })
 })
 
-t.test('records survive both JSON forms unchanged', async (t) => {
+t.test('records survive all JSON forms unchanged', async (t) => {
   const from = await newTopic({ 'message.timestamp.after.max.ms': '9223372036854775807' })
   await using producer = cluster.producer()
   const binary = new Uint8Array([0xff, 0, 0x0d])
@@ -64,13 +64,27 @@ t.test('records survive both JSON forms unchanged', async (t) => {
     { key: '', value: null, timestamp: 8e15 },
     { key: null, value: '\ufeff\u009b\r\n' },
   ])
-  for (const form of ['-J', '--json']) {
+  for (const form of [['-J'], ['--json'], []]) {
     const to = await newTopic({ 'message.timestamp.after.max.ms': '9223372036854775807' })
-    const { stdout } = await run('consume', from, '-e', form)
+    const { stdout } = await run('consume', from, '-e', ...form)
     t.notMatch(stdout, '\u009b')
     t.match(await produce(to, stdout, '--ndjson'), { code: 0, stderr: /^$/ })
-    t.strictSame(await stored(to), await stored(from), form)
+    t.strictSame(await stored(to), await stored(from), form.join())
   }
+  const { stdout } = await run('consume', from, '-e', '--json')
+  t.match(await produce(await newTopic(), stdout), { code: 0, stderr: /--ndjson reads it/ })
+})
+
+t.test('records are reported in order, up to a bad line, which is named', async (t) => {
+  const lines = Array.from({ length: 2_500 }, (_, at) => `{"value":"${at}"}\n`).join('')
+  const input = `${lines}{\n  "value": "indented"\n}\nbad\n{"value":"late"}\n`
+  const { code, stderr, json } = await produce(await newTopic(), input, '--ndjson', '--json')
+  t.equal(code, 2)
+  t.match(stderr, /line 2504: not a JSON object.*2,?501 records written/s)
+  t.equal(
+    (json() as { offset: number }[]).map(({ offset }) => offset).join(),
+    Array.from({ length: 2_501 }, (_, at) => at).join(),
+  )
 })
 
 t.test("kcat's envelope is read with its raw bytes, and written with its fields", async (t) => {
@@ -102,7 +116,7 @@ t.test('a line that is no record is refused, and never becomes a tombstone', asy
     ['{"value":"\\ud800"}', /half a surrogate pair/],
     ['{"value":"\xe9"}', /line 1 is not UTF-8/],
     ['{"value":"v","headers":[null]}', /a header must be/],
-    ['{"value":"v","timestamp":1798223043699000000}', /timestamp must be an integer/],
+    ['{"value":"v","timestamp":1798223043699000000}', /timestamp looks like microseconds or nanoseconds/],
   ]
   for (const [line, stderr] of cases) {
     t.match(

@@ -7,6 +7,7 @@ import t from 'tap'
 import { jsonLine } from '../library/output/json.ts'
 import { fromJson, toJson } from '../library/records/bytes-text.ts'
 import { offsetRange } from '../library/records/offset-range.ts'
+import { recordFilter } from '../library/records/record-filter.ts'
 import {
   kcatFields,
   kcatLine,
@@ -102,6 +103,55 @@ t.test('a timestamp in nanoseconds is printed exactly', (t) => {
   t.end()
 })
 
+t.test('a timestamp of a line is read in the unit that was meant, or refused', (t) => {
+  const read = (fields: string) => {
+    const warnings: string[] = []
+    const { timestamp } = parseRecordLine(`{"value":"",${fields}}`, 1, (it) => warnings.push(it))
+    return [timestamp, ...warnings].join(' ')
+  }
+  t.equal(read('"timestamp":1795212345678'), '1795212345678')
+  t.equal(read('"timestamp":5'), '5')
+  t.equal(read('"timestamp":"2026-01-31T10:30:00+01:00"'), '1769851800000')
+  t.match(read('"timestamp":1795212345'), /^1795212345000 .*read as seconds/)
+  t.match(read('"ts":"1795212345.678"'), /^1795212345678 .*read as seconds/)
+  t.match(read('"timestamp":1795212345,"offset":0'), /^1795212345 .*retention may delete/)
+  for (const given of ['1795212345678000', '1795212345678000001'])
+    t.throws(() => read(`"timestamp":${given}`), /microseconds or nanoseconds.*14 digits/)
+  for (const given of ['"2026-01-31T09:30:00"', '"2026-02-30"', '-2', '1.5', 'true'])
+    t.throws(() => read(`"timestamp":${given}`), /a time with its zone/, given)
+  t.end()
+})
+
+t.test('--where tells a 64-bit id from its neighbours', (t) => {
+  const ids = ['1234567890123456788', '1234567890123456789', '1234567890123456790']
+  const records = ids.map((id) => record({ key: bytes(id), value: bytes(`{"id":${id}}`) }))
+  const selected = (where: string, warn: (message: string) => void = t.fail) => {
+    const filter = recordFilter({ where: where.replaceAll('ID', ids[1] ?? '') }, warn)
+    return records.flatMap((it, at) => (filter?.(it) ? at : []))
+  }
+  for (const where of [
+    'value.id == ID',
+    'value.id === ID',
+    'value.id === IDn',
+    'value.id == "ID"',
+    '[1, ID].includes(value.id)',
+    'key == ID',
+    'key === ID',
+    'key === "ID" && value.id === ID',
+    '/ID/.test(key)',
+  ])
+    t.same(selected(where), [1], where)
+  t.same(selected('value.id > ID'), [2])
+  t.same(selected('value.id !== ID'), [0, 2])
+  const warnings: string[] = []
+  t.same(
+    selected('value.id / 2 > 1', (it) => warnings.push(it)),
+    [0, 1, 2],
+  )
+  t.match(warnings[0], /rounds integers beyond 2\^53/)
+  t.end()
+})
+
 t.test('lines that are no record say why', (t) => {
   const refused = (line: string, message: RegExp) =>
     t.throws(() => parseRecordLine(line, 3), { exitCode: 2, message })
@@ -164,8 +214,8 @@ t.test('input: whatever the chunks, the records between the delimiters', async (
     const text = (each: Uint8Array | null) => (each === null ? null : Buffer.from(each).toString())
     const stream = Readable.from(chunks.map((chunk) => Buffer.from(chunk)))
     const whole = { delimiter: '\n', isNdjson: false, emptyIsNull: false, ...options }
-    for await (const { key, value } of inputRecords(stream, whole))
-      found.push([text(key), text(value)])
+    for await (const records of inputRecords(stream, whole))
+      for (const { key, value } of records) found.push([text(key), text(value)])
     return found
   }
   t.same(await read(['a\nb', 'c\n', '\nlast']), [

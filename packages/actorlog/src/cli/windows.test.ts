@@ -49,7 +49,7 @@ t.test("what cmd.exe's echo has written is sent with a warning", async (t) => {
   const warnings: string[] = []
   const options = { isNdjson: false, emptyIsNull: false, warn: (it: string) => warnings.push(it) }
   for (const line of ['\'{"id":1}\' \r\n', '{"id":1}\r\n'])
-    for await (const _ of inputRecords(Readable.from([line]), options));
+    for await (const records of inputRecords(Readable.from([line]), options)) Array.from(records)
   t.match(warnings, { length: 1, 0: /cmd\.exe/ })
 })
 

@@ -233,19 +233,23 @@ async function* resent(
   client: Client,
   place: RecordPlace,
   job: Job,
-  records: AsyncIterable<AddressedRecord>,
+  groups: Sending['records'],
   call: { readonly signal: AbortSignal; readonly timeout: number },
-): AsyncGenerator<AddressedRecord> {
+): Sending['records'] {
   const { key, partition, removedHeaders, encoders } = job
   const original = await recordAt(client, place, call)
   const absent = removedHeaders.find((name) => original.headers.getAll(name).length === 0)
   if (absent !== undefined) throw usageError(`the record has no header '${absent}' to remove`)
-  for await (const { topic, line, headers, ...given } of records) {
-    const value = job.input !== undefined || job.isTombstone ? given.value : undefined
-    const encoded = { key: Boolean(key && encoders?.key), value: Boolean(value && encoders?.value) }
-    const edits = { topic, partition, key, value, headers, removedHeaders, encoded }
-    yield { topic, line, ...editedRecord(original, edits) }
-  }
+  for await (const records of groups)
+    for (const { topic, line, headers, ...given } of records) {
+      const value = job.input !== undefined || job.isTombstone ? given.value : undefined
+      const encoded = {
+        key: Boolean(key && encoders?.key),
+        value: Boolean(value && encoders?.value),
+      }
+      const edits = { topic, partition, key, value, headers, removedHeaders, encoded }
+      yield [{ topic, line, ...editedRecord(original, edits) }]
+    }
 }
 
 function plainEncodersOf(options: Options, warn: Warn): Encoders | undefined {
@@ -301,7 +305,7 @@ function sendingOf(io: Io, globals: Globals, job: Job): Sending {
   const stream = file === undefined ? io.stdin : createReadStream(file).on('error', () => {})
   const records =
     input === undefined
-      ? [{ key: null, value: null, headers: [], line: 1 }]
+      ? [[{ key: null, value: null, headers: [], line: 1 }]]
       : inputRecords(chunksOf(stream, file ?? 'standard input'), input)
   return {
     records: addressed(records, job),
@@ -320,40 +324,45 @@ async function* chunksOf(stream: Readable, name: string): AsyncGenerator<Uint8Ar
 }
 
 async function* addressed(
-  records: AsyncIterable<InputRecord> | Iterable<InputRecord>,
+  groups: AsyncIterable<Iterable<InputRecord>> | Iterable<Iterable<InputRecord>>,
   job: Job,
-): AsyncGenerator<AddressedRecord> {
-  if (job.limit === 0) return
+): Sending['records'] {
   let count = 0
-  for await (const { partition: own, ...record } of records) {
-    const topic = job.topic ?? record.topic
-    if (topic === undefined) {
-      throw usageError(`line ${record.line} names no topic, and the command names none either`)
+  function* each(records: Iterable<InputRecord>): Generator<AddressedRecord> {
+    for (const { line, value, timestamp, key, headers, partition: own, topic: named } of records) {
+      const topic = job.topic ?? named
+      if (topic === undefined)
+        throw usageError(`line ${line} names no topic, and the command names none either`)
+      const partition = job.partition ?? own
+      yield {
+        topic,
+        line,
+        key: job.key ?? key,
+        value,
+        headers: job.headers.length === 0 ? headers : [...headers, ...job.headers],
+        timestamp,
+        partition: partition === -1 ? undefined : partition,
+      }
+      if (++count === job.limit) return
     }
-    const partition = job.partition ?? own ?? -1
-    yield {
-      ...record,
-      topic,
-      key: job.key ?? record.key,
-      headers: [...record.headers, ...job.headers],
-      ...(partition === -1 ? {} : { partition }),
-    }
-    count += 1
+  }
+  if (job.limit === 0) return
+  for await (const records of groups) {
+    yield each(records)
     // Do not wait for another record, which may never be typed.
     if (count === job.limit) return
   }
 }
 
-async function tell(io: Io, globals: Globals, placed: RecordMetadata): Promise<void> {
-  if (globals.quiet) return
-  const { topic, partition, offset } = placed
-  const timestamp = placed.timestamp.getTime()
-  await written(
-    io.stdout,
-    globals.json
+async function tell(io: Io, globals: Globals, placed: readonly RecordMetadata[]): Promise<void> {
+  if (globals.quiet || placed.length === 0) return
+  const lines = placed.map(({ topic, partition, offset, timestamp: time }) => {
+    const timestamp = time.getTime()
+    return globals.json
       ? jsonLine({ topic, partition, offset, timestamp })
-      : `Produced to partition ${partition} at offset ${offset} with timestamp ${timestamp}.\n`,
-  )
+      : `Produced to partition ${partition} at offset ${offset} with timestamp ${timestamp}.\n`
+  })
+  await written(io.stdout, lines.join(''))
 }
 
 /** `name:value` as in rpk, or `name=value` as in kcat; the first of the two signs ends the name. */

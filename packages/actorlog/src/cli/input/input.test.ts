@@ -29,9 +29,9 @@ function chunked(bytes: Buffer, size: number): AsyncIterable<Buffer> {
   )
 }
 
-async function all(pieces: AsyncIterable<Buffer>, encoding: BufferEncoding = 'utf8') {
+async function all(pieces: AsyncIterable<Buffer[]>, encoding: BufferEncoding = 'utf8') {
   const found: string[] = []
-  for await (const piece of pieces) found.push(piece.toString(encoding))
+  for await (const some of pieces) found.push(...some.map((it) => it.toString(encoding)))
   return found
 }
 

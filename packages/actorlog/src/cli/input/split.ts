@@ -1,14 +1,15 @@
-// Splits a stream of bytes into lines, or at a delimiter. Time is linear in the input, and memory holds one piece.
+// Splits a stream of bytes into lines, or at a delimiter. Time is linear in the input, and memory holds one chunk.
+// The pieces that end in a chunk come as one list, since a promise for each would cost more than all the rest.
 
 import { usageError } from '../../library/command-error.ts'
 
 /** A longer piece indicates a wrong delimiter. */
-const PIECE_BYTES_MAX = 64 * 1024 * 1024
+export const PIECE_BYTES_MAX: number = 64 * 1024 * 1024
 const LINE_FEED = 0x0a
 const CARRIAGE_RETURN = 0x0d
 
 /** The lines of a stream. As in Kafka's console producer, each of `\n`, `\r\n` and `\r` ends a line. */
-export function splitLines(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+export function splitLines(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer[]> {
   return splitAt(withLineFeeds(chunks), Buffer.of(LINE_FEED))
 }
 
@@ -17,7 +18,7 @@ export async function* splitAt(
   chunks: AsyncIterable<Buffer>,
   delimiter: Buffer,
   pieceBytesMax: number = PIECE_BYTES_MAX,
-): AsyncGenerator<Buffer> {
+): AsyncGenerator<Buffer[]> {
   let parts: Buffer[] = []
   let size = 0
   let number = 1
@@ -32,24 +33,31 @@ export async function* splitAt(
     }
     parts.push(part)
   }
+  // A single byte is found several times faster as a number.
+  const sought = delimiter.length === 1 ? delimiter.readUInt8() : delimiter
   for await (const chunk of chunks) {
+    const pieces: Buffer[] = []
     const bytes = tail.length === 0 ? chunk : Buffer.concat([tail, chunk])
     let from = 0
-    for (let at = bytes.indexOf(delimiter); at >= 0; at = bytes.indexOf(delimiter, from)) {
+    for (let at = bytes.indexOf(sought); at >= 0; at = bytes.indexOf(sought, from)) {
       const last = bytes.subarray(from, at)
-      keep(last)
-      yield parts.length === 1 ? last : Buffer.concat(parts)
-      parts = []
-      size = 0
+      if (size === 0 && last.length <= pieceBytesMax) pieces.push(last)
+      else {
+        keep(last)
+        pieces.push(Buffer.concat(parts))
+        parts = []
+        size = 0
+      }
       number += 1
       from = at + delimiter.length
     }
+    if (pieces.length > 0) yield pieces
     const searched = Math.max(from, bytes.length - delimiter.length + 1)
     if (searched > from) keep(bytes.subarray(from, searched))
     tail = bytes.subarray(searched)
   }
   keep(tail)
-  if (size > 0) yield Buffer.concat(parts)
+  if (size > 0) yield [Buffer.concat(parts)]
 }
 
 /** All of a stream as one piece. */

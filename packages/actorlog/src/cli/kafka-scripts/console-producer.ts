@@ -61,18 +61,19 @@ export const consoleProducer: Script = {
         let bytes = 0
         let number = 0
         try {
-          for await (const line of splitLines(io.stdin.map((chunk) => Buffer.from(chunk)))) {
-            number += 1
-            const failed = `line ${number} was not acknowledged by ${topic}`
-            const sent = producer.send(topic, recordOf(line.toString(), number))
-            // Only with --sync does Kafka's tool end at a record that fails.
-            if (flags.has('sync')) await sent
-            else pending.push(sent.catch((error) => warn(`${failed}: ${messageOf(error)}`)))
-            bytes += line.length
-            if (pending.length < UNACKNOWLEDGED_MAX && bytes < UNACKNOWLEDGED_BYTES_MAX) continue
-            await Promise.all(pending.splice(0))
-            bytes = 0
-          }
+          for await (const lines of splitLines(io.stdin.map((chunk) => Buffer.from(chunk))))
+            for (const line of lines) {
+              number += 1
+              const failed = `line ${number} was not acknowledged by ${topic}`
+              const sent = producer.send(topic, recordOf(line.toString(), number))
+              // Only with --sync does Kafka's tool end at a record that fails.
+              if (flags.has('sync')) await sent
+              else pending.push(sent.catch((error) => warn(`${failed}: ${messageOf(error)}`)))
+              bytes += line.length
+              if (pending.length < UNACKNOWLEDGED_MAX && bytes < UNACKNOWLEDGED_BYTES_MAX) continue
+              await Promise.all(pending.splice(0))
+              bytes = 0
+            }
         } catch (error) {
           if (!cutoff.isReached) throw error
         } finally {

@@ -1,19 +1,24 @@
 // Parses the input of `produce`: lines, or pieces between delimiters, each containing a value, a key and a value, or a
-// JSON object. Only the current record is kept in memory.
+// JSON object. Only the current chunk is kept in memory.
 
 import { isUtf8 } from 'node:buffer'
 import type { Encoder, Encoders } from '@actorlog/schema-registry/record-encoder'
 import { usageError } from '../../library/command-error.ts'
 import { asUtf8 } from '../../library/input/encoding.ts'
 import type { Warn } from '../../library/output/warning.ts'
-import { atLine, parseRecordBytes, type RecordToSend } from '../../library/records/record-line.ts'
+import { atLine, type LineRecord, parseRecordBytes } from '../../library/records/record-line.ts'
 import { splitAt, splitLines, unsplit } from '../input/split.ts'
+import { indentedObjects } from './indented-objects.ts'
 import { opensJson } from './open-json.ts'
 
 /** What cmd.exe makes of `echo 'text' | …`. */
 const ECHOED = /^'.*' $/s
 
+/** How `consume` and kcat begin a record in JSON. */
+const PRINTED = /^\{"topic":"[\w.-]+",("key":.*"offset":\d|"partition":\d+,"offset":\d+,"tstype")/
+
 const NOTHING = new Uint8Array(0)
+const NO_HEADERS: LineRecord['headers'] = []
 
 /** The input format. */
 export interface InputOptions {
@@ -35,15 +40,15 @@ export interface InputOptions {
 }
 
 /** A record, and its place in the input, counted from 1. */
-export interface InputRecord extends RecordToSend {
+export interface InputRecord extends LineRecord {
   readonly line: number
 }
 
-/** The records of a stream. */
+/** The records of a stream, in groups. A group is parsed as it is read, so the records before a bad line arrive. */
 export async function* inputRecords(
   stream: AsyncIterable<Uint8Array | string>,
   options: InputOptions,
-): AsyncGenerator<InputRecord> {
+): AsyncGenerator<Iterable<InputRecord>> {
   const { keySeparator, isNdjson, emptyIsNull, warn, encoders } = options
   const separator = keySeparator === undefined ? undefined : Buffer.from(keySeparator)
   const orNull = (bytes: Uint8Array | null): Uint8Array | null =>
@@ -55,11 +60,14 @@ export async function* inputRecords(
     if (!isUtf8(bytes)) throw usageError(`line ${line} is not UTF-8, so it is not JSON`)
     return atLine(line, () => by.encodeText(Buffer.from(bytes).toString()))
   }
-  for await (const piece of pieces(buffers(stream), options)) {
-    line += 1
+  const inspect = (piece: Buffer): void => {
     if (line === 1 && process.platform === 'win32' && ECHOED.test(piece.toString('latin1')))
       warn?.(
         "line 1 is sent with its quotes and a space, as cmd.exe's echo wrote it; use PowerShell",
+      )
+    if (line === 1 && !isNdjson && PRINTED.test(piece.toString('latin1')))
+      warn?.(
+        'line 1 looks like the output of consume, and is sent as text; --ndjson reads it as a record',
       )
     if (looksForJson && (opensJson(piece) || opensJson(valueIn(piece, separator)))) {
       looksForJson = false
@@ -67,26 +75,31 @@ export async function* inputRecords(
         `line ${line} begins a JSON document that does not end there, and each line is a record of its own; --whole sends all of the input as one record, and jq -c puts each document on one line`,
       )
     }
-    if (encoders?.value && !emptyIsNull && piece.toString().trim() === '') continue
-    const record = isNdjson
-      ? parseRecordBytes(piece, line, warn, encoders)
-      : plainRecord(piece, line, separator)
-    if (record === undefined) continue
-    yield {
-      ...record,
-      key: encoded(orNull(record.key), encoders?.key),
-      value: encoded(orNull(record.value), encoders?.value),
-      line,
+  }
+  function* recordsOf(group: readonly Buffer[]): Generator<InputRecord> {
+    for (const piece of group) {
+      line += 1
+      inspect(piece)
+      if (encoders?.value && !emptyIsNull && piece.toString().trim() === '') continue
+      const record = isNdjson
+        ? parseRecordBytes(piece, line, warn, encoders)
+        : plainRecord(piece, line, separator)
+      if (record === undefined) continue
+      const { headers, timestamp, partition, topic } = record
+      const key = encoded(orNull(record.key), encoders?.key)
+      const value = encoded(orNull(record.value), encoders?.value)
+      yield { key, value, headers, timestamp, partition, topic, line }
     }
   }
+  for await (const group of pieces(buffers(stream), options)) yield recordsOf(group)
 }
 
-function pieces(chunks: AsyncIterable<Buffer>, options: InputOptions): AsyncIterable<Buffer> {
+function pieces(chunks: AsyncIterable<Buffer>, options: InputOptions): AsyncIterable<Buffer[]> {
   if (options.isWhole) {
     const isText = options.isNdjson || options.encoders?.value !== undefined
     return whole(isText ? asUtf8(chunks, 'the input') : chunks, options.warn)
   }
-  if (options.isNdjson) return splitLines(asUtf8(chunks, 'the input'))
+  if (options.isNdjson) return indentedObjects(splitLines(asUtf8(chunks, 'the input')))
   if (options.delimiter !== undefined) return splitAt(chunks, Buffer.from(options.delimiter))
   return splitLines(asUtf8(chunks, 'the input', "-D '\\n'    keeps the exact bytes of each line"))
 }
@@ -94,19 +107,19 @@ function pieces(chunks: AsyncIterable<Buffer>, options: InputOptions): AsyncIter
 async function* whole(
   chunks: AsyncIterable<Buffer>,
   warn: Warn | undefined,
-): AsyncGenerator<Buffer> {
+): AsyncGenerator<Buffer[]> {
   const bytes = await unsplit(chunks)
   if (/^(\xef\xbb\xbf|\xff\xfe|\xfe\xff)/.test(bytes.toString('latin1', 0, 3)))
     warn?.(
       'the input begins with a byte order mark, and is sent with it; save text as UTF-8 without one',
     )
-  if (bytes.length > 0) yield bytes
+  if (bytes.length > 0) yield [bytes]
   else warn?.('the input is empty, so nothing is sent')
 }
 
 /** Empty if there is no key. */
 function valueIn(piece: Buffer, separator: Buffer | undefined): Uint8Array {
-  const at = separator === undefined ? -1 : piece.indexOf(separator)
+  const at = separator === undefined ? -1 : indexIn(piece, separator)
   return separator === undefined || at < 0 ? NOTHING : piece.subarray(at + separator.length)
 }
 
@@ -115,12 +128,21 @@ function plainRecord(
   piece: Buffer,
   line: number,
   separator: Buffer | undefined,
-): RecordToSend | undefined {
-  if (separator === undefined) return { key: null, value: piece, headers: [] }
-  const at = piece.indexOf(separator)
+): LineRecord | undefined {
+  if (separator === undefined) return { key: null, value: piece, headers: NO_HEADERS }
+  const at = indexIn(piece, separator)
   if (at < 0 && piece.toString().trim() === '') return undefined
   if (at < 0) throw usageError(`line ${line}: no '${separator}' between key and value`)
-  return { key: piece.subarray(0, at), value: piece.subarray(at + separator.length), headers: [] }
+  return {
+    key: piece.subarray(0, at),
+    value: piece.subarray(at + separator.length),
+    headers: NO_HEADERS,
+  }
+}
+
+/** A single byte is found several times faster as a number. */
+function indexIn(piece: Buffer, separator: Buffer): number {
+  return piece.indexOf(separator.length === 1 ? separator.readUInt8() : separator)
 }
 
 async function* buffers(stream: AsyncIterable<Uint8Array | string>): AsyncGenerator<Buffer> {

@@ -1,7 +1,7 @@
 // Sends the records of `produce` in order, and reports each acknowledgement as it arrives. Whatever ends it early, the
 // error says how many records were written.
 
-import { ActorlogError, type Producer, type RecordMetadata } from '@actorlog/client'
+import { ActorlogError, type Producer, type RawRecord, type RecordMetadata } from '@actorlog/client'
 import { plural } from '../../library/output/plural.ts'
 import type { Cutoff } from '../cutoff.ts'
 import { withReason } from '../output/error-report.ts'
@@ -18,13 +18,22 @@ export interface AddressedRecord extends InputRecord {
 
 /** The input and output of one run. */
 export interface Sending {
-  readonly records: AsyncIterable<AddressedRecord>
+  /** In groups, each of which is at hand without waiting. */
+  readonly records: AsyncIterable<Iterable<AddressedRecord>>
   /** Ends a pending read, which would notice neither a failure nor the cutoff. */
   readonly closeInput: () => void
   /** Whether Ctrl-C is an ordinary end just now: the input is a terminal or a pipe with nothing to read. */
   readonly isInputIdle: () => boolean
   /** Called in the order of the input. */
-  readonly acknowledged: (placed: RecordMetadata) => Promise<void>
+  readonly acknowledged: (placed: readonly RecordMetadata[]) => Promise<void>
+}
+
+/** A record that was sent, and is not reported yet. */
+interface Pending {
+  readonly line: number
+  readonly bytes: number
+  readonly settled: Promise<void>
+  outcome: RecordMetadata | { readonly error: unknown } | undefined
 }
 
 /** Resolves once every record of the input is acknowledged. */
@@ -33,10 +42,10 @@ export async function sendRecords(
   sending: Sending,
   cutoff: Cutoff,
 ): Promise<void> {
-  const pending: { readonly reported: Promise<void>; readonly bytes: number }[] = []
+  const pending: Pending[] = []
   const tally = { written: 0, refused: 0, unknown: 0 }
   let pendingBytes = 0
-  let reported: Promise<void> = Promise.resolve()
+  let reporting: Promise<void> | undefined
   let failure: { readonly error: unknown; readonly line?: number } | undefined
   let isReading = true
   let isRead = false
@@ -45,32 +54,52 @@ export async function sendRecords(
     wasIdle = isReading && sending.isInputIdle()
     sending.closeInput()
   })
-  const report = async (sent: Promise<RecordMetadata>, line: number): Promise<void> => {
-    try {
-      const placed = await sent
-      tally.written += 1
-      await sending.acknowledged(placed)
-    } catch (error) {
-      tally[mayBeWritten(error) ? 'unknown' : 'refused'] += 1
-      if (!(cutoff.isReached && mayBeWritten(error))) failure ??= { error, line }
-      sending.closeInput()
+  /** Reports the oldest record, and those after it that have an outcome too. */
+  const report = async (): Promise<void> => {
+    await pending[0]?.settled
+    const open = pending.findIndex(({ outcome }) => outcome === undefined)
+    const placed: RecordMetadata[] = []
+    for (const { outcome, line, bytes } of pending.splice(0, open < 0 ? pending.length : open)) {
+      pendingBytes -= bytes
+      if (outcome === undefined) continue
+      if ('error' in outcome) {
+        const { error } = outcome
+        tally[mayBeWritten(error) ? 'unknown' : 'refused'] += 1
+        if (!(cutoff.isReached && mayBeWritten(error))) failure ??= { error, line }
+        sending.closeInput()
+      } else placed.push(outcome)
     }
+    tally.written += placed.length
+    await sending.acknowledged(placed).catch((error: unknown) => {
+      failure ??= { error }
+      sending.closeInput()
+    })
+    reporting = pending.length > 0 ? report() : undefined
+  }
+  const send = (record: AddressedRecord): void => {
+    const { topic, line, key, value } = record
+    const bytes = (key?.length ?? 0) + (value?.length ?? 0)
+    const settled = producer.send(topic, sentForm(record)).then(
+      (placed) => {
+        sent.outcome = placed
+      },
+      (error: unknown) => {
+        sent.outcome = { error }
+      },
+    )
+    const sent: Pending = { line, bytes, settled, outcome: undefined }
+    pending.push(sent)
+    pendingBytes += bytes
+    reporting ??= report()
   }
   try {
-    for await (const { topic, line, ...record } of sending.records) {
-      if (cutoff.isReached || failure !== undefined) break
+    reading: for await (const records of sending.records) {
       isReading = false
-      const sent = producer.send(topic, record)
-      // A failure is reported when its turn comes.
-      sent.catch(() => {})
-      reported = reported.then(() => report(sent, line))
-      const bytes = (record.key?.length ?? 0) + (record.value?.length ?? 0)
-      pending.push({ reported, bytes })
-      pendingBytes += bytes
-      while (pending.length >= UNACKNOWLEDGED_MAX || pendingBytes > UNACKNOWLEDGED_BYTES_MAX) {
-        const oldest = pending.shift()
-        pendingBytes -= oldest?.bytes ?? 0
-        await oldest?.reported
+      for (const record of records) {
+        if (cutoff.isReached || failure !== undefined) break reading
+        send(record)
+        while (pending.length >= UNACKNOWLEDGED_MAX || pendingBytes > UNACKNOWLEDGED_BYTES_MAX)
+          await reporting
       }
       isReading = true
     }
@@ -79,7 +108,7 @@ export async function sendRecords(
     // Otherwise the error only tells that the input was closed.
     if (!cutoff.isReached) failure ??= { error }
   }
-  await reported
+  while (reporting !== undefined) await reporting
   const done = [
     `${plural(tally.written, 'record')} written`,
     ...(tally.refused > 0 ? [`${plural(tally.refused, 'record')} refused`] : []),
@@ -92,6 +121,14 @@ export async function sendRecords(
   const isComplete = isRead || (wasIdle && !cutoff.isTimedOut)
   if (isComplete && tally.unknown === 0) return
   throw cutoff.error(isComplete ? done : `${done}; the rest of the input was not sent`)
+}
+
+/** Spreading would take longer than the send. */
+function sentForm({ key, value, headers, timestamp, partition }: InputRecord): RawRecord {
+  const record: { -readonly [Name in keyof RawRecord]: RawRecord[Name] } = { key, value, headers }
+  if (timestamp !== undefined) record.timestamp = timestamp
+  if (partition !== undefined) record.partition = partition
+  return record
 }
 
 function mayBeWritten(error: unknown): boolean {

@@ -4,10 +4,10 @@ import {
   damaged,
   readHead,
   readRecords,
-  type SnapshotRecord,
   type SnapshotTail,
   type SnapshotTopic,
 } from './snapshot-file.ts'
+import type { SnapshotRecord } from './snapshot-line.ts'
 
 /** A topic of a snapshot, with what is known of its records. */
 export interface MeasuredTopic extends SnapshotTopic {
@@ -35,12 +35,14 @@ export async function readContents(path: string, signal?: AbortSignal): Promise<
   let next = await reading.next()
   for (; next.done !== true; next = await reading.next()) {
     signal?.throwIfAborted()
-    const { topic: name, partition, timestamp = Infinity } = next.value
-    const topic = topics.get(name)
-    if (topic === undefined) continue
-    topic.counts.set(partition, (topic.counts.get(partition) ?? 0) + 1)
-    topic.recordBytesMax = Math.max(topic.recordBytesMax, sizeBound(next.value))
-    topic.oldestTimestamp = Math.min(topic.oldestTimestamp, timestamp)
+    for (const record of next.value) {
+      const { topic: name, partition, timestamp = Infinity } = record
+      const topic = topics.get(name)
+      if (topic === undefined) continue
+      topic.counts.set(partition, (topic.counts.get(partition) ?? 0) + 1)
+      topic.recordBytesMax = Math.max(topic.recordBytesMax, sizeBound(record))
+      topic.oldestTimestamp = Math.min(topic.oldestTimestamp, timestamp)
+    }
   }
   const tail = next.value
   for (const { group, offsets } of [...tail.groups, ...tail.shareGroups]) {

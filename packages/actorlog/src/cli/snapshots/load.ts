@@ -14,7 +14,8 @@ import { runningBrokers } from '../../library/cluster/cordon.ts'
 import { partitionName } from '../../library/partitions/partition-name.ts'
 import { unlessDeleted } from '../../library/partitions/throttling.ts'
 import { type MeasuredTopic, type SnapshotContents, sizeBound } from './contents.ts'
-import { readRecords, type SnapshotRecord } from './snapshot-file.ts'
+import { readRecords } from './snapshot-file.ts'
+import type { SnapshotRecord } from './snapshot-line.ts'
 
 const MIB = 1024 * 1024
 /** The most records, and about the most bytes, that are held at a time. */
@@ -225,15 +226,17 @@ async function sendRecords(
     })
     size = { records: 0, bytes: 0 }
   }
-  for await (const record of readRecords(path)) {
+  for await (const records of readRecords(path)) {
     signal.throwIfAborted()
-    const lane = lanes.get(record.topic)
-    if (lane === undefined) continue
-    const bytes = sizeBound(record)
-    if (size.records >= CHUNK.records || size.bytes + bytes > CHUNK.bytes) await send()
-    lane.held.push(sentForm(record))
-    size.records += 1
-    size.bytes += bytes
+    for (const record of records) {
+      const lane = lanes.get(record.topic)
+      if (lane === undefined) continue
+      const bytes = sizeBound(record)
+      if (size.records >= CHUNK.records || size.bytes + bytes > CHUNK.bytes) await send()
+      lane.held.push(sentForm(record))
+      size.records += 1
+      size.bytes += bytes
+    }
   }
   for (const { topic, appended } of targets)
     if (appended !== undefined) lanes.get(topic.name)?.held.push(appended)
@@ -255,14 +258,16 @@ async function expectRecords(
   })
 }
 
-function sentForm({ partition, timestamp, key, value, headers }: SnapshotRecord): RawRecord {
-  const bytes = (text: string | null): Uint8Array | null =>
-    text === null ? null : Buffer.from(text, 'base64')
-  return {
-    partition,
-    ...(timestamp === undefined ? {} : { timestamp }),
-    key: bytes(key),
-    value: bytes(value),
-    headers: headers.map(([name, text]) => [name, bytes(text)] as const),
-  }
+function sentForm(record: SnapshotRecord): RawRecord {
+  const { partition, timestamp } = record
+  const key = bytesOf(record.key)
+  const value = bytesOf(record.value)
+  const headers = record.headers.map(([name, it]) => [name, bytesOf(it)] as const)
+  return timestamp === undefined
+    ? { partition, key, value, headers }
+    : { partition, key, value, headers, timestamp }
+}
+
+function bytesOf(base64: string | null): Uint8Array | null {
+  return base64 === null ? null : Buffer.from(base64, 'base64')
 }

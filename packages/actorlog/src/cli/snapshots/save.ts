@@ -18,11 +18,11 @@ import { watchPrograms } from './running-programs.ts'
 import { SavedOffsets } from './saved-offsets.ts'
 import {
   type SnapshotGroup,
-  type SnapshotRecord,
   type SnapshotTail,
   type SnapshotTopic,
   writeSnapshot,
 } from './snapshot-file.ts'
+import type { SnapshotRecord } from './snapshot-line.ts'
 
 /** A transaction's markers follow its commit within moments; this long they are waited for. */
 const MARKERS_MS = 2_000
@@ -221,15 +221,18 @@ function savedForm({
   value,
   headers,
 }: RawConsumedRecord): SnapshotRecord {
-  const base64 = (bytes: Uint8Array | null): string | null =>
-    bytes && Buffer.from(bytes).toString('base64')
+  const time = timestamp.getTime()
   return {
     topic,
     partition,
     // A record without a usable timestamp gets that of its restoration.
-    ...(timestamp.getTime() >= 0 ? { timestamp: timestamp.getTime() } : {}),
-    key: base64(key),
-    value: base64(value),
-    headers: [...headers].map(([name, bytes]) => [name, base64(bytes)]),
+    timestamp: time >= 0 ? time : undefined,
+    key: base64Of(key),
+    value: base64Of(value),
+    headers: [...headers].map(([name, bytes]) => [name, base64Of(bytes)]),
   }
+}
+
+function base64Of(bytes: Uint8Array | null): string | null {
+  return bytes && Buffer.from(bytes).toString('base64')
 }

@@ -21,12 +21,13 @@ export async function withHighestId(
 
 async function* schemasOf(path: string): AsyncGenerator<LoggedRecord> {
   const text = (base64: string | null): string => Buffer.from(base64 ?? '', 'base64').toString()
-  for await (const { topic, key, value, headers } of readRecords(path)) {
-    if (topic !== SCHEMAS_TOPIC) continue
-    yield {
-      key: text(key),
-      value: value === null ? null : text(value),
-      headers: Object.fromEntries(headers.map(([name, it]) => [name, text(it)])),
+  for await (const records of readRecords(path))
+    for (const { topic, key, value, headers } of records) {
+      if (topic !== SCHEMAS_TOPIC) continue
+      yield {
+        key: text(key),
+        value: value === null ? null : text(value),
+        headers: Object.fromEntries(headers.map(([name, it]) => [name, text(it)])),
+      }
     }
-  }
 }

@@ -10,12 +10,14 @@ import * as v from 'valibot'
 import { CommandError } from '../../library/command-error.ts'
 import { exitCodes } from '../../library/exit-codes.ts'
 import { splitAt } from '../input/split.ts'
+import { recordLine, type SnapshotRecord, usualRecord } from './snapshot-line.ts'
 
 const FORMAT = 'actorlog-snapshot'
 const VERSION = 1
 /** A record of 128 MiB, the most that a consumer decompresses, fits in base64; a line must fit in a string. */
 const LINE_BYTES_MAX = 400 * 1024 * 1024
-const WRITE_CHARACTERS = 1024 * 1024
+const WRITE_CHARACTERS = 256 * 1024
+const READ_BYTES = 128 * 1024
 
 const whole = v.pipe(v.number(), v.safeInteger(), v.minValue(0))
 const positive = v.pipe(whole, v.minValue(1))
@@ -69,16 +71,6 @@ export interface SnapshotHead {
   readonly topics: readonly SnapshotTopic[]
 }
 
-/** One record; keys and values are in base64. */
-export interface SnapshotRecord {
-  readonly topic: string
-  readonly partition: number
-  readonly timestamp?: number | undefined
-  readonly key: string | null
-  readonly value: string | null
-  readonly headers: readonly (readonly [string, string | null])[]
-}
-
 /** An offset counts the saved records of its partition that the group had read. */
 export interface SnapshotGroup {
   readonly group: string
@@ -112,7 +104,7 @@ export async function writeSnapshot(
     let lines = ''
     for await (const records of batches) {
       for (const record of records) {
-        lines += line(record)
+        lines += recordLine(record)
         if (lines.length < WRITE_CHARACTERS) continue
         yield lines
         lines = ''
@@ -133,7 +125,9 @@ export async function writeSnapshot(
 
 /** Reads only the first line. */
 export async function readHead(path: string): Promise<SnapshotHead> {
-  for await (const line of linesOf(path)) {
+  for await (const [first] of linesOf(path)) {
+    if (first === undefined) continue
+    const line = parsed(path, first)
     const { format, version } = checked(
       path,
       v.object({ format: v.unknown(), version: v.unknown() }),
@@ -149,24 +143,33 @@ export async function readHead(path: string): Promise<SnapshotHead> {
   throw damaged(path, 'it is not a snapshot')
 }
 
-/** Yields the records, and returns the last line. Throws if the file is not whole. */
-export async function* readRecords(path: string): AsyncGenerator<SnapshotRecord, SnapshotTail> {
+/** Yields the records in groups, and returns the last line. Throws if the file is not whole. */
+export async function* readRecords(path: string): AsyncGenerator<SnapshotRecord[], SnapshotTail> {
   const partitions = new Map((await readHead(path)).topics.map((it) => [it.name, it.partitions]))
   let count = -1
   let tail: SnapshotTail | undefined
-  for await (const line of linesOf(path)) {
-    if (tail !== undefined) throw damaged(path, 'more follows the line of the groups')
-    if (count < 0) count = 0
-    else if (typeof line.value === 'object' && line.value !== null && 'groups' in line.value)
-      tail = checked(path, tailSchema, line)
-    else {
-      const record = checked(path, recordSchema, line)
-      if (record.partition >= (partitions.get(record.topic) ?? 0)) {
-        throw damaged(path, `record ${count + 1} belongs to none of its partitions`)
+  const unusual = (line: Parsed): SnapshotRecord | undefined => {
+    if (typeof line.value !== 'object' || line.value === null || !('groups' in line.value))
+      return checked(path, recordSchema, line)
+    tail = checked(path, tailSchema, line)
+    return undefined
+  }
+  for await (const lines of linesOf(path)) {
+    const records: SnapshotRecord[] = []
+    for (const line of lines) {
+      if (tail !== undefined) throw damaged(path, 'more follows the line of the groups')
+      if (count < 0) {
+        count = 0
+        continue
       }
+      const record = usualRecord(line.text) ?? unusual(parsed(path, line))
+      if (record === undefined) continue
+      if (record.partition >= (partitions.get(record.topic) ?? 0))
+        throw damaged(path, `record ${count + 1} belongs to none of its partitions`)
       count += 1
-      yield record
+      records.push(record)
     }
+    yield records
   }
   if (tail?.records === count) return tail
   throw damaged(
@@ -179,24 +182,34 @@ export async function* readRecords(path: string): AsyncGenerator<SnapshotRecord,
 
 interface Line {
   readonly number: number
+  readonly text: string
+}
+
+interface Parsed {
+  readonly number: number
   readonly value: unknown
 }
 
-async function* linesOf(path: string): AsyncGenerator<Line> {
-  let number = 1
+async function* linesOf(path: string): AsyncGenerator<Line[]> {
+  let number = 0
   const file = createReadStream(path)
-  const text = file.on('error', (error) => text.destroy(error)).pipe(createGunzip())
+  const bytes = file
+    .on('error', (error) => bytes.destroy(error))
+    .pipe(createGunzip({ chunkSize: READ_BYTES }))
   try {
-    for await (const bytes of splitAt(text, Buffer.from('\n'), LINE_BYTES_MAX)) {
-      // An editor may have added a byte order mark, carriage returns or blank lines.
-      const line = bytes.toString().trim()
-      if (line !== '') yield { number, value: JSON.parse(line) }
-      number += 1
+    for await (const pieces of splitAt(bytes, Buffer.from('\n'), LINE_BYTES_MAX)) {
+      const lines: Line[] = []
+      for (const piece of pieces) {
+        number += 1
+        // An editor may have added a byte order mark, carriage returns or blank lines.
+        const text = piece.toString().trim()
+        if (text !== '') lines.push({ number, text })
+      }
+      yield lines
     }
   } catch (error) {
     const { syscall, message } = error as NodeJS.ErrnoException
     if (syscall !== undefined) throw error
-    if (error instanceof SyntaxError) throw damaged(path, `line ${number} is not JSON: ${message}`)
     throw damaged(
       path,
       message === 'incorrect header check' ? 'it is not compressed with gzip' : message,
@@ -206,7 +219,22 @@ async function* linesOf(path: string): AsyncGenerator<Line> {
   }
 }
 
-function checked<T>(path: string, schema: v.GenericSchema<unknown, T>, { number, value }: Line): T {
+function parsed(path: string, { number, text }: Line): Parsed {
+  try {
+    return { number, value: JSON.parse(text) }
+  } catch (error) {
+    throw damaged(
+      path,
+      `line ${number} is not JSON: ${error instanceof Error ? error.message : error}`,
+    )
+  }
+}
+
+function checked<T>(
+  path: string,
+  schema: v.GenericSchema<unknown, T>,
+  { number, value }: Parsed,
+): T {
   const result = v.safeParse(schema, value)
   if (result.success) return result.output
   throw damaged(

@@ -17,6 +17,7 @@ import { jsonLine } from '../output/json.ts'
 import { printableJson } from '../output/printable.ts'
 import type { Warn } from '../output/warning.ts'
 import { fromJson, toJson } from './bytes-text.ts'
+import { lineTimestamp } from './line-timestamp.ts'
 
 /** A record from a topic that is read as bytes. */
 export type RawConsumedRecord = ConsumedRecord<Uint8Array | null, Uint8Array | null>
@@ -29,6 +30,13 @@ export interface RecordToSend {
   readonly timestamp?: number
   readonly partition?: number
   readonly topic?: string
+}
+
+/** The same as a line of input gives it. All have the same fields, which makes a large file several times faster. */
+export interface LineRecord extends Pick<RecordToSend, 'key' | 'value' | 'headers'> {
+  readonly timestamp?: number | undefined
+  readonly partition?: number | undefined
+  readonly topic?: string | undefined
 }
 
 /** The timestamp as the producer wrote it, even if no Date can hold it. */
@@ -125,7 +133,7 @@ export function parseRecordBytes(
   number: number,
   warn?: Warn,
   encoders?: Encoders,
-): RecordToSend | undefined {
+): LineRecord | undefined {
   if (isUtf8(bytes)) {
     // `trim` also removes the byte order mark of a file that was appended to another.
     const line = bytes.toString().trim()
@@ -147,7 +155,7 @@ export function parseRecordLine(
   number: number,
   warn?: Warn,
   encoders?: Encoders,
-): RecordToSend {
+): LineRecord {
   const fault = faultAt(number)
   const fields = parsedObject(line, fault)
   const exact = encoders ? atLine(number, () => Object(parseJsonValue(line))) : fields
@@ -171,7 +179,7 @@ interface Parsing {
   readonly encoders?: Encoders | undefined
 }
 
-function recordOf(fields: Record<string, unknown>, parsing: Parsing): RecordToSend {
+function recordOf(fields: Record<string, unknown>, parsing: Parsing): LineRecord {
   const { fault } = parsing
   // What is encoded anew names its schema in its prefix, and readers would prefer such a header to that.
   const outdated = new Set<string>()
@@ -189,14 +197,14 @@ function recordOf(fields: Record<string, unknown>, parsing: Parsing): RecordToSe
     return encoder.encode(given, textIn(Object(schema), 'message', fault))
   }
   const partition = wholeIn(fields, 'partition', fault)
-  const timestamp = wholeIn(fields, 'timestamp' in fields ? 'timestamp' : 'ts', fault)
+  const timestamp = lineTimestamp(fields, fault, parsing.warn)
   const record = {
     key: bytes('key'),
     value: bytes('value', 'value' in fields ? 'value' : 'payload'),
     headers: parsedHeaders(fields['headers'], parsing).filter(([name]) => !outdated.has(name)),
-    ...optional('timestamp', timestamp),
-    ...optional('partition', partition),
-    ...optional('topic', textIn(fields, 'topic', fault)),
+    timestamp,
+    partition,
+    topic: textIn(fields, 'topic', fault),
   }
   checkFields(fields, parsing)
   return record
@@ -287,8 +295,4 @@ function textIn(fields: Record<string, unknown>, name: string, fault: Fault): st
   if (value === undefined) return undefined
   if (typeof value !== 'string') throw fault(`${name} must be a string`)
   return value
-}
-
-function optional<K extends string, V>(name: K, value: V | undefined): { [N in K]?: V } {
-  return (value === undefined ? {} : { [name]: value }) as { [N in K]?: V }
 }
