@@ -116,7 +116,10 @@ t.test('a line that is no record is refused, and never becomes a tombstone', asy
     ['{"value":"\\ud800"}', /half a surrogate pair/],
     ['{"value":"\xe9"}', /line 1 is not UTF-8/],
     ['{"value":"v","headers":[null]}', /a header must be/],
-    ['{"value":"v","timestamp":1798223043699000000}', /timestamp looks like microseconds or nanoseconds/],
+    [
+      '{"value":"v","timestamp":1798223043699000000}',
+      /timestamp looks like microseconds or nanoseconds/,
+    ],
   ]
   for (const [line, stderr] of cases) {
     t.match(

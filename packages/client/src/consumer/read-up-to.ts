@@ -4,6 +4,7 @@ import type { Client } from '../client.ts'
 import { ActorlogError } from '../errors.ts'
 import { placeOf } from './assigned.ts'
 import type { ConsumedBatch, ConsumedRecord, Consumer, TopicPartition } from './consumer.ts'
+import { recordListsOf } from './record-reader.ts'
 
 type Bytes = Uint8Array | null
 
@@ -56,12 +57,12 @@ export async function* batchesUpTo(
     for await (const batch of consumer.batches()) {
       const range = unread.get(placeOf(batch))
       if (range === undefined) continue
-      const records = batch.records.filter(
-        ({ offset }) => offset >= range.from && offset < range.end,
-      )
-      // The consumer goes back to the start when a broker calls its position out of range.
-      range.from = (records.at(-1)?.offset ?? range.from - 1n) + 1n
-      if (records.length > 0) yield { ...batch, records }
+      for (const list of recordListsOf(batch)) {
+        const records = list.filter(({ offset }) => offset >= range.from && offset < range.end)
+        // The consumer goes back to the start when a broker calls its position out of range.
+        range.from = (records.at(-1)?.offset ?? range.from - 1n) + 1n
+        if (records.length > 0) yield { ...batch, records }
+      }
       const reached = consumer.position(range) ?? range.position
       if (reached <= range.position) continue
       range.position = range.skip?.(reached) ?? reached

@@ -5,12 +5,14 @@ import { assert } from '@actorlog/assert'
 import { errorCodes } from '@actorlog/protocol'
 import { ActorlogError } from '../errors.ts'
 import type { AnyTopic, Topic } from '../topic.ts'
-import type { ConsumedRecord, TopicPartition } from './consumer.ts'
+import type { ConsumedBatch, ConsumedRecord, TopicPartition } from './consumer.ts'
 import type { FetchedChunk } from './fetched-chunk.ts'
 
 type Bytes = Uint8Array | null
 type RawRecord = ConsumedRecord<Bytes, Bytes>
 type RecordAt = (chunk: FetchedChunk) => ConsumedRecord<unknown, unknown>
+
+const LIST_RECORDS = 256
 
 const topics = new WeakSet<AnyTopic>()
 const readers = new WeakMap<object, RecordReader>()
@@ -72,6 +74,21 @@ export function recordReaderOf(consumed: object): RecordReader {
   const reader = readers.get(consumed)
   assert(reader !== undefined, 'the topic was given to withRecordReader')
   return reader
+}
+
+/** The records of any batch that a consumer has returned; in short lists if it has a reader. */
+export function* recordListsOf(
+  batch: ConsumedBatch<Bytes, Bytes>,
+): Generator<readonly RawRecord[]> {
+  const reader = readers.get(batch)
+  if (reader === undefined) return yield batch.records
+  let records = [...batch.records]
+  for (let next = reader.next(); next !== undefined; next = reader.next()) {
+    if (records.push(next) < LIST_RECORDS) continue
+    yield records
+    records = []
+  }
+  yield records
 }
 
 export function transferred({ topic, partition }: TopicPartition, offset: number): ActorlogError {

@@ -17,7 +17,6 @@ export function splitLines(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer
 export async function* splitAt(
   chunks: AsyncIterable<Buffer>,
   delimiter: Buffer,
-  pieceBytesMax: number = PIECE_BYTES_MAX,
 ): AsyncGenerator<Buffer[]> {
   let parts: Buffer[] = []
   let size = 0
@@ -26,9 +25,9 @@ export async function* splitAt(
   let tail: Buffer = Buffer.alloc(0)
   const keep = (part: Buffer): void => {
     size += part.length
-    if (size > pieceBytesMax) {
+    if (size > PIECE_BYTES_MAX) {
       throw usageError(
-        `line ${number}: no record ends within ${pieceBytesMax} bytes: is the delimiter right?`,
+        `line ${number}: no record ends within ${PIECE_BYTES_MAX} bytes: is the delimiter right?`,
       )
     }
     parts.push(part)
@@ -41,7 +40,7 @@ export async function* splitAt(
     let from = 0
     for (let at = bytes.indexOf(sought); at >= 0; at = bytes.indexOf(sought, from)) {
       const last = bytes.subarray(from, at)
-      if (size === 0 && last.length <= pieceBytesMax) pieces.push(last)
+      if (size === 0 && last.length <= PIECE_BYTES_MAX) pieces.push(last)
       else {
         keep(last)
         pieces.push(Buffer.concat(parts))

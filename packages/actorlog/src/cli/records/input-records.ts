@@ -17,7 +17,6 @@ const ECHOED = /^'.*' $/s
 /** How `consume` and kcat begin a record in JSON. */
 const PRINTED = /^\{"topic":"[\w.-]+",("key":.*"offset":\d|"partition":\d+,"offset":\d+,"tstype")/
 
-const NOTHING = new Uint8Array(0)
 const NO_HEADERS: LineRecord['headers'] = []
 
 /** The input format. */
@@ -69,7 +68,7 @@ export async function* inputRecords(
       warn?.(
         'line 1 looks like the output of consume, and is sent as text; --ndjson reads it as a record',
       )
-    if (looksForJson && (opensJson(piece) || opensJson(valueIn(piece, separator)))) {
+    if (looksForJson && (opensJson(piece) || opensJson(piece, valueStart(piece, separator)))) {
       looksForJson = false
       options.warnAlways?.(
         `line ${line} begins a JSON document that does not end there, and each line is a record of its own; --whole sends all of the input as one record, and jq -c puts each document on one line`,
@@ -117,10 +116,10 @@ async function* whole(
   else warn?.('the input is empty, so nothing is sent')
 }
 
-/** Empty if there is no key. */
-function valueIn(piece: Buffer, separator: Buffer | undefined): Uint8Array {
+/** The end of the piece if there is no key. */
+function valueStart(piece: Buffer, separator: Buffer | undefined): number {
   const at = separator === undefined ? -1 : indexIn(piece, separator)
-  return separator === undefined || at < 0 ? NOTHING : piece.subarray(at + separator.length)
+  return separator === undefined || at < 0 ? piece.length : at + separator.length
 }
 
 /** Undefined for a blank line where a key is expected. */

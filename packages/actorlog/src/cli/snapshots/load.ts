@@ -18,8 +18,8 @@ import { readRecords } from './snapshot-file.ts'
 import type { SnapshotRecord } from './snapshot-line.ts'
 
 const MIB = 1024 * 1024
-/** The most records, and about the most bytes, that are held at a time. */
-const CHUNK = { records: 10_000, bytes: 16 * MIB }
+/** The most records, and about the most bytes, that are sent at a time. As many are read meanwhile. */
+const CHUNK = { records: 4_000, bytes: 8 * MIB }
 /** Up to this size a record fits the producer's usual batches, and the smallest segment. */
 const USUAL_RECORD_BYTES = MIB / 4
 const FOREVER = '9223372036854775807'
@@ -208,7 +208,7 @@ async function sendRecords(
   await using large = client.producer({
     compression: 'gzip',
     requestBytes: largest + 2 * MIB,
-    bufferBytes: largest + 2 * CHUNK.bytes,
+    bufferBytes: largest + 4 * CHUNK.bytes,
   })
   const lanes = new Map(
     targets.map(
@@ -219,28 +219,39 @@ async function sendRecords(
     ),
   )
   let size = { records: 0, bytes: 0 }
+  let sending = Promise.resolve()
   const send = async (): Promise<void> => {
-    const filled = [...lanes.values()].filter(({ held }) => held.length > 0)
-    await eachConcurrently(filled, async ({ name, producer, held }) => {
-      await producer.sendAll(name, held.splice(0), { signal })
+    await sending
+    const filled = [...lanes.values()]
+      .filter(({ held }) => held.length > 0)
+      .map((lane) => ({ ...lane, held: lane.held.splice(0) }))
+    sending = eachConcurrently(filled, async ({ name, producer, held }) => {
+      await producer.sendAll(name, held, { signal })
     })
+    // A failure is thrown where it is awaited.
+    sending.catch(() => {})
     size = { records: 0, bytes: 0 }
   }
-  for await (const records of readRecords(path)) {
-    signal.throwIfAborted()
-    for (const record of records) {
-      const lane = lanes.get(record.topic)
-      if (lane === undefined) continue
-      const bytes = sizeBound(record)
-      if (size.records >= CHUNK.records || size.bytes + bytes > CHUNK.bytes) await send()
-      lane.held.push(sentForm(record))
-      size.records += 1
-      size.bytes += bytes
+  try {
+    for await (const records of readRecords(path)) {
+      signal.throwIfAborted()
+      for (const record of records) {
+        const lane = lanes.get(record.topic)
+        if (lane === undefined) continue
+        const bytes = sizeBound(record)
+        if (size.records >= CHUNK.records || size.bytes + bytes > CHUNK.bytes) await send()
+        lane.held.push(sentForm(record))
+        size.records += 1
+        size.bytes += bytes
+      }
     }
+    for (const { topic, appended } of targets)
+      if (appended !== undefined) lanes.get(topic.name)?.held.push(appended)
+    await send()
+  } finally {
+    // Whoever takes the restore back must not be overtaken by its records.
+    await sending
   }
-  for (const { topic, appended } of targets)
-    if (appended !== undefined) lanes.get(topic.name)?.held.push(appended)
-  await send()
 }
 
 /** Throws if a partition has fewer records than the snapshot; describes those that have more. */

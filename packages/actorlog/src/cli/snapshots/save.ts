@@ -5,9 +5,12 @@ import {
   type Admin,
   batchesUpTo,
   type Client,
+  type Codec,
   type GroupDescription,
   type TopicDescription,
   type TopicPartition,
+  topic as typedTopic,
+  withRecordReader,
 } from '@actorlog/client'
 import { plural, someOf } from '../../library/output/plural.ts'
 import { partitionName } from '../../library/partitions/partition-name.ts'
@@ -27,6 +30,12 @@ import type { SnapshotRecord } from './snapshot-line.ts'
 /** A transaction's markers follow its commit within moments; this long they are waited for. */
 const MARKERS_MS = 2_000
 const LOOK_MS = 50
+/** `codec.bytes` gives each array a `toString`, which takes longer than saving it. */
+const bareBytes: Codec<Uint8Array | null> = {
+  name: 'bytes',
+  encode: (it) => it,
+  decode: (it) => it,
+}
 
 /** What a snapshot holds. */
 export interface SnapshotCounts {
@@ -198,7 +207,9 @@ async function* committedBatches(
 ): ReturnType<typeof batchesUpTo> {
   if (places.length === 0) return
   const { signal } = cutoff
-  const topics = [...new Set(places.map(({ topic }) => topic))]
+  const topics = [...new Set(places.map(({ topic }) => topic))].map((name) =>
+    withRecordReader(typedTopic(name, { key: bareBytes, value: bareBytes })),
+  )
   const ranges = places.map((it) => ({ ...it, from: 0n, end: ends.get(partitionName(it)) ?? 0n }))
   try {
     const consumer = client.consumer({
@@ -229,10 +240,10 @@ function savedForm({
     timestamp: time >= 0 ? time : undefined,
     key: base64Of(key),
     value: base64Of(value),
-    headers: [...headers].map(([name, bytes]) => [name, base64Of(bytes)]),
+    headers: headers.size === 0 ? [] : [...headers].map(([name, bytes]) => [name, base64Of(bytes)]),
   }
 }
 
 function base64Of(bytes: Uint8Array | null): string | null {
-  return bytes && Buffer.from(bytes).toString('base64')
+  return bytes && Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('base64')
 }

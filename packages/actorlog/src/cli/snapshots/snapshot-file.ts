@@ -9,7 +9,6 @@ import { nodeFiles } from '@actorlog/node-ports'
 import * as v from 'valibot'
 import { CommandError } from '../../library/command-error.ts'
 import { exitCodes } from '../../library/exit-codes.ts'
-import { splitAt } from '../input/split.ts'
 import { recordLine, type SnapshotRecord, usualRecord } from './snapshot-line.ts'
 
 const FORMAT = 'actorlog-snapshot'
@@ -17,7 +16,7 @@ const VERSION = 1
 /** A record of 128 MiB, the most that a consumer decompresses, fits in base64; a line must fit in a string. */
 const LINE_BYTES_MAX = 400 * 1024 * 1024
 const WRITE_CHARACTERS = 256 * 1024
-const READ_BYTES = 128 * 1024
+const READ_BYTES = 64 * 1024
 
 const whole = v.pipe(v.number(), v.safeInteger(), v.minValue(0))
 const positive = v.pipe(whole, v.minValue(1))
@@ -192,21 +191,25 @@ interface Parsed {
 
 async function* linesOf(path: string): AsyncGenerator<Line[]> {
   let number = 0
+  let rest = ''
+  const numbered = (texts: readonly string[]): Line[] =>
+    // An editor may have added a byte order mark, carriage returns or blank lines.
+    texts.map((it) => ({ number: ++number, text: it.trim() })).filter(({ text }) => text !== '')
   const file = createReadStream(path)
   const bytes = file
     .on('error', (error) => bytes.destroy(error))
     .pipe(createGunzip({ chunkSize: READ_BYTES }))
   try {
-    for await (const pieces of splitAt(bytes, Buffer.from('\n'), LINE_BYTES_MAX)) {
-      const lines: Line[] = []
-      for (const piece of pieces) {
-        number += 1
-        // An editor may have added a byte order mark, carriage returns or blank lines.
-        const text = piece.toString().trim()
-        if (text !== '') lines.push({ number, text })
-      }
-      yield lines
+    // Decoding a chunk at once is faster than decoding each of its lines.
+    for await (const chunk of bytes.setEncoding('utf8')) {
+      const texts = String(chunk).split('\n')
+      texts[0] = rest + texts[0]
+      rest = texts.pop() ?? ''
+      yield numbered(texts)
+      if (rest.length > LINE_BYTES_MAX)
+        throw new Error(`line ${number + 1} does not end within ${LINE_BYTES_MAX} bytes`)
     }
+    yield numbered([rest])
   } catch (error) {
     const { syscall, message } = error as NodeJS.ErrnoException
     if (syscall !== undefined) throw error
