@@ -134,7 +134,8 @@ t.test('comments in a JSON file are skipped, and slashes in its strings are kept
     "// It's for the tests",
     '{',
     '  // "brokers": 5,',
-    '  "brokers": 2, /* one',
+    '  "brokers":// two',
+    '  2, /* one',
     '  more */ "properties": { "broker.rack": "a // b /* c */" }, // last',
     '}',
   ]

@@ -3,7 +3,7 @@
 const BEGINS_AS_JSON = /^(?:\s|\/\/.*\n|\/\*(?:[^*]|\*(?!\/))*\*\/)*[[{]/
 /** YAML's own quotes and comments are passed over, and so are the slashes of an address without quotes. */
 const TOKEN =
-  /"[^"\\\n]*(?:\\.[^"\\\n]*)*"?|'[^'\n]*'?|(?<!\S)#.*|(?<![:/])(\/\/.*|(?<![^\s,"[\]{}])\/\*[\s\S]*?(?:\*\/|$))/g
+  /"[^"\\\n]*(?:\\.[^"\\\n]*)*"?|'[^'\n]*'?|(?<!\S)#.*|(?<![^"]:|\/)(\/\/.*|(?<![^\s,"[\]{}])\/\*[\s\S]*?(?:\*\/|$))/g
 
 /** With spaces in place of the comments, so that lines keep their numbers. Text that is not JSON stays as it is. */
 export function withoutJsonComments(text: string): string {
