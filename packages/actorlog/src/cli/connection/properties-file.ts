@@ -3,6 +3,7 @@
 
 import { parseProperties } from '@actorlog/config'
 import { ConfigProviders, isProviderParameter } from '../../library/input/config-providers.ts'
+import { warnOfLiteral } from '../../library/input/literal-value.ts'
 import { readTextFile } from '../../library/input/text-file.ts'
 import type { Warn } from '../../library/output/warning.ts'
 
@@ -26,6 +27,7 @@ export function readClientProperties(path: string, warn: Warn): [string, string]
     ([name, value]) => [name.trim(), value.trim()] as const,
   )
   if (given.length === 0) warn(`${path}: it contains no settings`)
+  for (const [name, value] of given) warnOfLiteral(path, name, value, warn)
   const filled = new ConfigProviders(given, process.env, warn).resolveAll(given, path)
   return [...filled].filter(([name]) => name !== 'config.providers' && !isProviderParameter(name))
 }

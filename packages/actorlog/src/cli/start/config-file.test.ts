@@ -5,7 +5,9 @@ import fc from 'fast-check'
 import t from 'tap'
 import { CommandError } from '../../library/command-error.ts'
 import type { Io } from '../../library/io.ts'
+import { readClientProperties } from '../connection/properties-file.ts'
 import { readConfigFile } from './config-file.ts'
+import { readServerProperties } from './server-properties.ts'
 import { startOptions } from './start-flags.ts'
 
 const YAML = `brokers: 2
@@ -151,4 +153,17 @@ t.test('a name that is too long is refused with the limit', async (t) => {
   await t.rejects(start({ name: 'a'.repeat(65) }), /has 65 characters, and may have 64/)
   await t.rejects(start({ topic: [`${long}:3`] }), /has 250 characters, and may have 249/)
   await t.rejects(start({}, { KAFKA_CREATE_TOPICS: `${long}:1:1` }), /may have 249/)
+})
+
+t.test('quotes and a comment in the value of a property are kept, with a warning', async (t) => {
+  const path = join(folder, 'literal.properties')
+  writeFileSync(path, 'a.quoted="secret"\na.commented=x # east\na.plain=x#y "z"\n')
+  for (const read of [readServerProperties, readClientProperties]) {
+    const said: string[] = []
+    read(path, (it) => said.push(it.replace(`${path}: the value of `, '')))
+    t.strictSame(said, [
+      'a.quoted includes its quotes; write it without them',
+      'a.commented includes the # and what follows; a comment needs its own line',
+    ])
+  }
 })

@@ -12,6 +12,7 @@ import {
 } from '@actorlog/config'
 import { usageError } from '../../library/command-error.ts'
 import { isProviderParameter } from '../../library/input/config-providers.ts'
+import { warnOfLiteral } from '../../library/input/literal-value.ts'
 import { readTextFile } from '../../library/input/text-file.ts'
 import { plural } from '../../library/output/plural.ts'
 import type { Warn } from '../../library/output/warning.ts'
@@ -50,6 +51,7 @@ export function readServerProperties(path: string, warn: Warn): ServerProperties
     if (name === undefined) continue
     if ((settings.get(name) ?? value) !== value)
       warn(`${path}: ${name.slice(0, NAME_SHOWN_MAX)} is set more than once; the last value counts`)
+    warnOfLiteral(path, name, value, warn)
     settings.set(name, value)
   }
   if (settings.size + variables.size === 0) warn(`${path}: it contains no settings`)
