@@ -5,9 +5,12 @@ import {
   type Admin,
   batchesUpTo,
   type Client,
+  type Codec,
   type GroupDescription,
   type TopicDescription,
   type TopicPartition,
+  topic as typedTopic,
+  withRecordReader,
 } from '@actorlog/client'
 import { plural, someOf } from '../../library/output/plural.ts'
 import { partitionName } from '../../library/partitions/partition-name.ts'
@@ -18,15 +21,21 @@ import { watchPrograms } from './running-programs.ts'
 import { SavedOffsets } from './saved-offsets.ts'
 import {
   type SnapshotGroup,
-  type SnapshotRecord,
   type SnapshotTail,
   type SnapshotTopic,
   writeSnapshot,
 } from './snapshot-file.ts'
+import type { SnapshotRecord } from './snapshot-line.ts'
 
 /** A transaction's markers follow its commit within moments; this long they are waited for. */
 const MARKERS_MS = 2_000
 const LOOK_MS = 50
+/** `codec.bytes` gives each array a `toString`, which takes longer than saving it. */
+const bareBytes: Codec<Uint8Array | null> = {
+  name: 'bytes',
+  encode: (it) => it,
+  decode: (it) => it,
+}
 
 /** What a snapshot holds. */
 export interface SnapshotCounts {
@@ -198,7 +207,9 @@ async function* committedBatches(
 ): ReturnType<typeof batchesUpTo> {
   if (places.length === 0) return
   const { signal } = cutoff
-  const topics = [...new Set(places.map(({ topic }) => topic))]
+  const topics = [...new Set(places.map(({ topic }) => topic))].map((name) =>
+    withRecordReader(typedTopic(name, { key: bareBytes, value: bareBytes })),
+  )
   const ranges = places.map((it) => ({ ...it, from: 0n, end: ends.get(partitionName(it)) ?? 0n }))
   try {
     const consumer = client.consumer({
@@ -221,15 +232,18 @@ function savedForm({
   value,
   headers,
 }: RawConsumedRecord): SnapshotRecord {
-  const base64 = (bytes: Uint8Array | null): string | null =>
-    bytes && Buffer.from(bytes).toString('base64')
+  const time = timestamp.getTime()
   return {
     topic,
     partition,
     // A record without a usable timestamp gets that of its restoration.
-    ...(timestamp.getTime() >= 0 ? { timestamp: timestamp.getTime() } : {}),
-    key: base64(key),
-    value: base64(value),
-    headers: [...headers].map(([name, bytes]) => [name, base64(bytes)]),
+    timestamp: time >= 0 ? time : undefined,
+    key: base64Of(key),
+    value: base64Of(value),
+    headers: headers.size === 0 ? [] : [...headers].map(([name, bytes]) => [name, base64Of(bytes)]),
   }
+}
+
+function base64Of(bytes: Uint8Array | null): string | null {
+  return bytes && Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('base64')
 }
