@@ -66,7 +66,8 @@ const aside = [
   sum.todo && `${sum.todo} to do`,
 ].filter(Boolean)
 const took = `${seconds(Date.now() - startedMs)} (${seconds(sum.cpuMs)} of CPU)`
-for (const [file] of queue) stdout.write(`not begun for lack of time: ${file.replace('/dist/', '/src/')}\n`)
+for (const [file] of queue)
+  stdout.write(`not begun for lack of time: ${file.replace('/dist/', '/src/')}\n`)
 stdout.write(`${[`${files.length - queue.length} files in ${took}`, ...aside].join(', ')}\n`)
 if (testEnv.FULL_TESTS !== '1') {
   stdout.write(`long searches ran in short form, ${sum.long} not at all: npm test -- --full\n`)

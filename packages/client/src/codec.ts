@@ -2,7 +2,7 @@
 // schemas that transform; the bytes on the wire always encode the input value.
 
 import { Buffer } from 'node:buffer'
-import { parseJsonExactly, readUtf8, stringifyBigints } from '@actorlog/bytes'
+import { isRoundedInteger, parseJsonExactly, readUtf8, stringifyBigints } from '@actorlog/bytes'
 import { ActorlogError } from './errors.ts'
 import { type AnyHeaders, type HeadersInput, lastHeader } from './record-headers.ts'
 import type { SchemaIssue, SchemaResult, StandardSchemaV1 } from './standard-schema.ts'
@@ -197,18 +197,18 @@ function encodedJson(value: unknown, schema: StandardSchemaV1 | undefined): stri
 }
 
 function decodedJson(written: string, schema: StandardSchemaV1 | undefined): unknown {
-  const value = parsed(written)
-  if (schema === undefined) return value
+  if (schema === undefined) return parsed(written)
+  // Bigints first: a schema that turns a number into one would change the digits.
+  let hasPossibleNumber = false
+  const value = parsed(written, (digits) => {
+    hasPossibleNumber ||= !isRoundedInteger(digits)
+    return BigInt(digits)
+  })
   try {
     return checked(schema, value)
   } catch (error) {
-    // A schema of bigints must also get the few large integers that a number can stand for.
-    if (!/\d{16}/.test(written)) throw error
-    try {
-      return checked(schema, parsed(written, BigInt))
-    } catch {
-      throw error
-    }
+    if (!hasPossibleNumber) throw error
+    return checked(schema, parsed(written))
   }
 }
 

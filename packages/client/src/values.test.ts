@@ -81,6 +81,9 @@ t.test('the JSON codec keeps every digit of an integer, or refuses it', (t) => {
       schemaOf((it) => (typeof it === type ? { value: it } : { issues: [{ message: type }] })),
     )
   t.equal(only('bigint').decode(bytes('1700000000000000000')), 1700000000000000000n)
+  t.equal(only('number').decode(bytes('1700000000000000000')), 1.7e18)
+  const coercing = codec.json(schemaOf((it) => ({ value: BigInt(it as number) })))
+  t.equal(coercing.decode(bytes('1234567890123456800')), 1234567890123456800n)
   t.throws(() => only('bigint').encode(5n), { message: /could not be read back/ })
   t.throws(() => only('number').decode(bytes('1234567890123456789')), { code: 'INVALID_RECORD' })
   t.end()

@@ -115,6 +115,8 @@ t.test('a timestamp of a line is read in the unit that was meant, or refused', (
   t.match(read('"timestamp":1795212345'), /^1795212345000 .*read as seconds/)
   t.match(read('"ts":"1795212345.678"'), /^1795212345678 .*read as seconds/)
   t.match(read('"timestamp":1795212345,"offset":0'), /^1795212345 .*retention may delete/)
+  for (const given of ['20260131', '20260131093000'])
+    t.match(read(`"timestamp":${given}`), /looks like a date/)
   for (const given of ['1795212345678000', '1795212345678000001'])
     t.throws(() => read(`"timestamp":${given}`), /microseconds or nanoseconds.*14 digits/)
   for (const given of ['"2026-01-31T09:30:00"', '"2026-02-30"', '-2', '1.5', 'true'])
@@ -149,6 +151,19 @@ t.test('--where tells a 64-bit id from its neighbours', (t) => {
     [0, 1, 2],
   )
   t.match(warnings[0], /rounds integers beyond 2\^53/)
+  const value = bytes('{"used":1500000000000000000,"total":2000000000000000000,"n":4}')
+  for (const [where, isRounded] of [
+    ['value.used / 1000000000000000000 > 1.2', true],
+    ['value.used / value.total > 0.5', true],
+    ['value.total - value.total === 0', true],
+    ['value.total - value.used === 500000000000000000n', false],
+    ['value.total === 2e18 && value.n * 2 === 8', false],
+    ['value.n / 8 === 0.5', false],
+  ] as const) {
+    let hasWarned = false
+    t.ok(recordFilter({ where }, () => (hasWarned = true))?.(record({ value })), where)
+    t.equal(hasWarned, isRounded, where)
+  }
   t.end()
 })
 

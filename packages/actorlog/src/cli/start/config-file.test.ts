@@ -146,6 +146,18 @@ t.test('comments in a JSON file are skipped, and slashes in its strings are kept
   t.strictSame([flags, properties], [{ brokers: '2' }, { 'broker.rack': 'a // b /* c */' }])
 })
 
+t.test('a comment may touch a value, and two slashes in YAML are none', async (t) => {
+  const path = join(folder, 'touching.json')
+  for (const [text, rack] of [
+    ['{"properties":{"broker.rack":/* c */"x"}}', 'x'],
+    ['{properties:{"broker.rack": 1/* c */}}', '1'],
+    ['{\n properties: {\n broker.rack: ./x//y\n }\n}', './x//y'],
+  ] as const) {
+    writeFileSync(path, text)
+    t.strictSame((await readConfigFile(path, {}, t.fail)).properties, { 'broker.rack': rack })
+  }
+})
+
 t.test('a name that is too long is refused with the limit', async (t) => {
   const long = 'a'.repeat(250)
   const start = (flags: object, env = {}) =>

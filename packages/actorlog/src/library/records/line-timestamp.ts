@@ -7,6 +7,8 @@ import { timestampOf } from './offset-range.ts'
 const SECONDS = { min: 1e8, max: 1e10 }
 /** As microseconds this is 1973, and as milliseconds the year 5138. */
 const MILLISECONDS_MAX = 1e14
+/** As 20260131 or 20260131093000 is. As milliseconds, those are in 1970 and after 2600. */
+const DATE_DIGITS = /^20\d\d(0[1-9]|1[0-2])[0-3]\d(\d{6})?$/
 const WITH_ZONE = /^\d{4}-\d\d-\d\d([T ][\d:.]+(Z|[+-]\d\d:?\d\d))?$/
 
 /**
@@ -33,6 +35,8 @@ export function lineTimestamp(
       `a ${name} that looks like seconds is kept as milliseconds, a time in 1970; retention may delete its record`,
     )
   }
+  if (DATE_DIGITS.test(`${time}`) && !isCopy)
+    warn?.(`a ${name} that looks like a date is kept as milliseconds; write 2026-01-31T09:30:00Z`)
   if (time >= MILLISECONDS_MAX && !isCopy)
     throw fault(
       `${name} looks like microseconds or nanoseconds; it must be milliseconds since 1970, of at most 14 digits`,

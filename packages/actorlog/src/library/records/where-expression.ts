@@ -7,7 +7,11 @@ import type { Warn } from '../output/warning.ts'
 export const WHERE_NAMES = 'key, value, headers, topic, partition, offset, timestamp'
 export const WHERE_EXAMPLE = "actorlog consume orders --where 'value.total > 9'"
 
-const LONG_LITERAL = /(?<![\w$.])([1-9][\d_]{15,}|0x[\da-f_]{14,})n?(?![\w$.])/gi
+const LONG_LITERAL = /(?<![\w$.])([1-9][\d_]{15,}|0x[\da-f_]{14,}|\d+e(?:1\d|20))n?(?![\w$.])/gi
+const OPERATOR = /(?<=[\w$)\]]\s*)[-+*/%]/g
+const BIGINT_LITERAL = /(?<![\w$.])\d[\d_]*n\b/g
+const ROUNDS =
+  '--where rounds integers beyond 2^53 when it computes with them and numbers; to be exact, write bigints, as in value.id % 2n'
 
 /** The values of `WHERE_NAMES`, in that order. */
 type Evaluate = (values: readonly unknown[]) => unknown
@@ -19,33 +23,57 @@ export function compileWhere(expression: string, warn: Warn): Evaluate {
   const literals = new Set<string>()
   const quoted = new Set<string>()
   const source = expression.replace(LONG_LITERAL, (whole, digits: string, at: number) => {
-    const integer = BigInt(digits.replaceAll('_', ''))
-    // An @ is a syntax error, except in a string, a regular expression or a comment.
-    const marked = `${expression.slice(0, at)}@${expression.slice(at + 1)}`
+    const integer = integerOf(digits)
     if (integer <= Number.MAX_SAFE_INTEGER) return whole
-    if (!(compiled(marked) instanceof Error)) {
+    if (!isCodeAt(expression, at)) {
       quoted.add(digits)
       return whole
     }
     literals.add(`${integer}`).add(`-${integer}`)
-    return `${digits}n`
+    return `${integer}n`
   })
   const exact = compiled(source)
   if (exact instanceof Error) throw usageError(`--where: ${exact}`, WHERE_EXAMPLE)
   // Keys, headers and the 64-bit integers of a schema are strings. They stay so if the expression has that string too.
   const named = (it: unknown): unknown =>
     typeof it === 'string' && literals.has(it) && !quoted.has(it) ? BigInt(it) : it
+  const inCode = (pattern: RegExp): string[] =>
+    [...expression.matchAll(pattern)].filter((it) => isCodeAt(expression, it.index)).map(String)
+  const operators = inCode(OPERATOR)
+  // Bigints divide without a fraction, and a difference of two is never === a number. Neither throws.
+  const meansNumbers =
+    inCode(BIGINT_LITERAL).length === 0 &&
+    (literals.size === 0 ? operators.length > 0 : operators.includes('/'))
   return (values) => {
+    if (meansNumbers && !usesBigint(expression, values)) return asWritten(values)
     try {
-      return exact(literals.size === 0 ? values : values.map((it) => mapScalars(it, named)))
+      if (!meansNumbers)
+        return exact(literals.size === 0 ? values : values.map((it) => mapScalars(it, named)))
     } catch (error) {
       if (!(error instanceof TypeError && /BigInt/.test(error.message))) throw error
-      warn(
-        '--where rounds integers beyond 2^53 when it computes with them and numbers; to be exact, write bigints, as in value.id % 2n',
-      )
-      return asWritten(values.map((it) => mapScalars(it, rounded)))
     }
+    warn(ROUNDS)
+    return asWritten(values.map((it) => mapScalars(it, rounded)))
   }
+}
+
+function integerOf(literal: string): bigint {
+  const digits = literal.replaceAll('_', '')
+  const [, factor, exponent] = /^(\d+)e(\d+)$/i.exec(digits) ?? []
+  return factor && exponent ? BigInt(factor) * 10n ** BigInt(exponent) : BigInt(digits)
+}
+
+/** An @ is a syntax error, except in a string, a regular expression or a comment. */
+function isCodeAt(expression: string, at: number): boolean {
+  return compiled(`${expression.slice(0, at)}@${expression.slice(at)}`) instanceof Error
+}
+
+/** Whether there is a bigint in a field that the expression names. */
+function usesBigint(expression: string, value: unknown): boolean {
+  if (typeof value !== 'object' || value === null) return typeof value === 'bigint'
+  return Object.entries(value).some(
+    ([key, it]) => (Array.isArray(value) || expression.includes(key)) && usesBigint(expression, it),
+  )
 }
 
 function compiled(expression: string): Evaluate | Error {

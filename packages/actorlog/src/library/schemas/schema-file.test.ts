@@ -18,6 +18,7 @@ t.test('what a registry or `schema get --json` has printed gives the schema insi
 
 t.test('other JSON is refused, unless its type is named', async (t) => {
   t.throws(() => read({ id: 7, item: 'tea' }), /is not a schema: it has "id"/)
+  t.throws(() => read({ orderId: 1, lineItems: [] }), /is not a schema/)
   t.throws(() => read({ name: 'Order', fields: [] }), /not the "type": "record" of Avro/)
   t.equal(read({ id: 7 }, 'json').schemaType, 'JSON')
   for (const schema of [{}, { title: 'Any' }, { type: 'object', schema: 'own', 'x-own': 1 }])

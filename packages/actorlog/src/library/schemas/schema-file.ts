@@ -20,7 +20,7 @@ const BY_EXTENSION: Partial<Record<string, SchemaType>> = { '.avsc': 'AVRO', '.p
 
 /** Those of JSON Schema that say what a document is, or restrict its values. */
 const KEYWORD =
-  /^(\$\w+|type|enum|const|(all|any|one)Of|not|if|definitions|required|dependen\w+|properties|propertyNames|items|contains|\w+(Properties|Items)|(min|max)(imum|Length)|exclusiveM\w+|multipleOf|pattern|format)$/
+  /^(\$\w+|type|enum|const|(all|any|one)Of|not|if|definitions|required|dependen\w+|properties|propertyNames|items|contains|(additional|unevaluated|min|max)(Properties|Items)|patternProperties|(prefix|unique)Items|(min|max)(imum|Length)|exclusiveM\w+|multipleOf|pattern|format)$/
 const ANNOTATION = /^(title|description|default|examples)$/
 const envelope = v.object({
   schema: v.string(),
