@@ -16,17 +16,17 @@ export interface ClusterSummary {
     readonly host: string
     readonly port: number
     readonly state: BrokerState
-    /** The number of partitions it leads. */
-    readonly leads: number
-    readonly replicas: number
+    /** The number of partitions it leads. Like the other counts, it is null if no broker answers. */
+    readonly leads: number | null
+    readonly replicas: number | null
     /** Empty if the broker does not answer. */
     readonly counters: Counters
   }[]
-  readonly topics: number
-  readonly partitions: number
-  readonly underReplicated: number
-  /** Partitions without a leader. */
-  readonly offline: number
+  readonly topics: number | null
+  readonly partitions: number | null
+  readonly underReplicated: number | null
+  /** Partitions without a leader, or with one that is down and that no controller can replace. */
+  readonly offline: number | null
   /** Protection that the data directory asks for and does not get. */
   readonly warnings: readonly string[]
   /** The features that a new cluster has and this one does not. */
@@ -50,18 +50,22 @@ export async function summaryOf(
   )
   const brokers = cluster.brokers.map((broker) => {
     const own = statuses.find(({ brokerId }) => brokerId === broker.id)
-    const leads = newest?.leads[String(broker.id)] ?? 0
-    const replicas = own?.replicaCount ?? 0
+    const leads = newest ? (newest.leads[broker.id] ?? 0) : null
+    const replicas = own?.replicaCount ?? (newest ? (newest.assigned[broker.id] ?? 0) : null)
     return { ...broker, leads, replicas, counters: counters.get(broker.id) ?? {} }
   })
+  const isDown = ({ state }: { readonly state: BrokerState }): boolean =>
+    state !== 'running' && state !== 'starting'
+  const controllerId = newest?.controllerId ?? -1
+  const stranded = brokers.filter((it) => controllerId < 0 && isDown(it))
   return {
     clusterId: cluster.clusterId,
-    controllerId: newest?.controllerId ?? -1,
+    controllerId,
     brokers,
-    topics: newest?.topics ?? 0,
-    partitions: newest?.partitions ?? 0,
-    underReplicated: newest?.underReplicated ?? 0,
-    offline: newest?.offline ?? 0,
+    topics: newest?.topics ?? null,
+    partitions: newest?.partitions ?? null,
+    underReplicated: newest?.underReplicated ?? null,
+    offline: newest ? stranded.reduce((sum, it) => sum + (it.leads ?? 0), newest.offline) : null,
     warnings: unenforcedWarnings(statuses, cluster.listeners),
     failures: failures.list(Date.now()),
     disabledFeatures: newest?.disabledFeatures ?? [],

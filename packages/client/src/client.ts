@@ -77,14 +77,15 @@ export class Client implements AsyncDisposable {
    */
   static async connect(bootstrap: Bootstrap, options: ClientOptions = {}): Promise<Client> {
     warnOfUnknownOptions('connect', options, clientOptionNames)
+    const connectMs = Math.max(defaultConnectTimeoutMs, durationMs(options.requestTimeout ?? 0))
     const cluster = new Cluster(addressesOf(bootstrap), {
       doors: { ...nodeDoors(), ...options.doors, ...tlsSockets(options) },
       sasl: options.sasl ? checkedSasl(options.sasl) : undefined,
       onEvent: options.onEvent,
       clientId: options.clientId ?? defaultClientId,
       requestTimeoutMs: wireMs(options.requestTimeout ?? defaultRequestTimeoutMs),
+      connectMs: durationMs(options.timeout ?? connectMs),
     })
-    const connectMs = Math.max(defaultConnectTimeoutMs, durationMs(options.requestTimeout ?? 0))
     const deadline = new Deadline(cluster.doors, options, connectMs)
     try {
       await cluster.refreshWithin(deadline)

@@ -19,6 +19,7 @@ export type {
   LogStart,
   MemberDescription,
   NewTopic,
+  PartialOptions,
   PartitionDescription,
   PartitionReassignment,
   PartitionTarget,

@@ -3,6 +3,9 @@
 /** A bigint on the server; in JSON a number, or a string if a double cannot hold it. */
 export type Offset = bigint | number | string
 
+/** Null while a broker that it depends on is unavailable. */
+type Known = number | null
+
 /** Text if the bytes are UTF-8. */
 export type Bytes = string | { readonly base64: string } | null
 
@@ -23,8 +26,8 @@ export interface BrokerView {
   readonly host: string
   readonly port: number
   readonly state: string
-  readonly leads: number
-  readonly replicas: number
+  readonly leads: Known
+  readonly replicas: Known
   /** Appended to the partitions that it leads. */
   readonly recordsPerSecond: number
 }
@@ -37,10 +40,10 @@ export interface Overview {
   readonly externalFlags?: readonly string[]
   readonly controllerId: number
   readonly brokers: readonly BrokerView[]
-  readonly topics: number
-  readonly partitions: number
-  readonly underReplicated: number
-  readonly offline: number
+  readonly topics: Known
+  readonly partitions: Known
+  readonly underReplicated: Known
+  readonly offline: Known
   /** Records per second. */
   readonly throughput: readonly Sample[]
 }
@@ -189,7 +192,7 @@ export interface GroupView {
   readonly type: string
   readonly state: string
   readonly coordinator: number
-  readonly lag: Offset
+  readonly lag: Offset | null
   readonly memberCount: number
   /** The first of them. */
   readonly members: readonly {
@@ -239,21 +242,21 @@ export interface TimelineView {
 
 /** What a kind of entity, or one of its partitions, has committed. */
 export interface EntityFiguresView {
-  readonly entities: number
-  readonly backlog: number
-  readonly waiting: number
-  readonly timers: number
-  readonly nextTimerAt: number | undefined
-  readonly deadLetters: number
+  readonly entities: Known
+  readonly backlog: Known
+  readonly waiting: Known
+  readonly timers: Known
+  readonly nextTimerAt: Known | undefined
+  readonly deadLetters: Known
 }
 
 /** One line of the list of kinds. */
 export interface EntityKindSummary extends EntityFiguresView {
   readonly name: string
   readonly partitions: number
-  readonly owners: number
+  readonly owners: Known
   /** The partitions that no process runs. */
-  readonly unowned: number
+  readonly unowned: Known
 }
 
 /** A kind of entity with its partitions. */
@@ -262,7 +265,7 @@ export interface EntityKindView {
   readonly partitions: Page<
     EntityFiguresView & {
       readonly partition: number
-      readonly owner: { readonly memberId: string; readonly host: string } | undefined
+      readonly owner: { readonly memberId: string; readonly host: string } | undefined | null
     }
   >
 }
@@ -282,8 +285,8 @@ export interface EntityFailureView {
 
 /** What has failed in a kind, and nobody has dealt with. */
 export interface EntityFailuresView {
-  readonly deadLetters: number
-  readonly blocked: number
+  readonly deadLetters: Known
+  readonly blocked: Known
   /** Each page has its share of both, so `total` is the larger of the two numbers. */
   readonly failures: Page<EntityFailureView>
 }
@@ -319,7 +322,7 @@ export type WorkflowRunStatus =
 /** A workflow, with the numbers of its runs. */
 export interface WorkflowSummary {
   readonly name: string
-  readonly counts: Readonly<Partial<Record<WorkflowRunStatus, number>>>
+  readonly counts: Readonly<Partial<Record<WorkflowRunStatus, Known>>>
 }
 
 /** A run in a list. */

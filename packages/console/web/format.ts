@@ -3,8 +3,8 @@
 import type { Offset } from '@actorlog/console'
 import { ApiError } from './api.ts'
 
-export function count(value: Offset | undefined): string {
-  if (value === undefined) return '–'
+export function count(value: Offset | undefined | null): string {
+  if (value === undefined || value === null) return '–'
   return (typeof value === 'number' ? Math.round(value) : BigInt(value)).toLocaleString('en-US')
 }
 
@@ -13,7 +13,7 @@ export function atMost(value: Offset | undefined, isUpperBound = false): string 
   return `${isUpperBound ? '≤ ' : ''}${count(value)}`
 }
 
-export function plural(amount: number, noun: string): string {
+export function plural(amount: number | null, noun: string): string {
   return `${count(amount)} ${noun}${amount === 1 ? '' : 's'}`
 }
 

@@ -119,8 +119,8 @@ function addressesOf({ brokers: [first, ...others] }: Overview): string {
 
 function Health({ of }: { of: Overview }): VNode {
   if (of.controllerId < 0) return <Badge tone="bad">No controller</Badge>
-  if (of.offline > 0) return <Badge tone="bad">Partitions offline</Badge>
-  const isDegraded = of.underReplicated > 0 || of.brokers.some(({ state }) => state !== 'running')
+  if (of.offline) return <Badge tone="bad">Partitions offline</Badge>
+  const isDegraded = of.underReplicated !== 0 || of.brokers.some(({ state }) => state !== 'running')
   return isDegraded ? <Badge tone="warn">Degraded</Badge> : <Badge tone="good">Healthy</Badge>
 }
 

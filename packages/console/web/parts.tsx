@@ -77,11 +77,17 @@ export function Loaded<Data>(props: {
   children: (data: Data) => ComponentChildren
 }): VNode {
   const { data, error } = props.of
+  const unavailable = data instanceof Object && 'unavailable' in data && String(data.unavailable)
   // A lost connection is reported once, above the page.
   const isReported = error?.status === 0 && data !== undefined
   return (
     <>
       {error && !isReported && <Problem error={error} isStale={data !== undefined} />}
+      {unavailable && (
+        <p class="notice warn" role="status">
+          This is incomplete: {unavailable}.
+        </p>
+      )}
       {data !== undefined && props.children(data)}
       {data === undefined && !error && (
         <div class="empty loading" role="status">

@@ -189,6 +189,41 @@ await check('a pattern deletes the topics that were shown, and no others', async
   await row(/^latest-a /)
 })
 
+await check("Records opens on a user's topic", async () => {
+  const internal = ['_audit', 'a-changelog', 'entity.cart.inbox']
+  await kafka.admin.createTopics(internal.map((name) => ({ name, partitions: 1 })))
+  const names = (await kafka.admin.listTopics()).map(({ name }) => name)
+  await follow('Records')
+  const opened = await page.getByLabel('Topic', { exact: true }).inputValue()
+  assert.ok(names.includes(opened), opened)
+  assert.doesNotMatch(opened, /^_|^entity\.|-changelog$/)
+})
+
+await check("a topic's whole row is a link", async () => {
+  await kafka.admin.createTopics({ name: 'failed', partitions: 1 })
+  await follow('Topics')
+  const cell = page
+    .getByRole('row', { name: /^failed / })
+    .getByRole('cell')
+    .nth(2)
+  await cell.scrollIntoViewIfNeeded()
+  const { x, y } = await cell.boundingBox()
+  await page.mouse.click(x + 4, y + 4)
+  await page.waitForURL(/#\/topics\/failed$/)
+})
+
+await check('a dead letter is sent again to its origin', async () => {
+  const producer = kafka.producer()
+  await producer.send('failed', { value: 'late', headers: { 'dead-letter.topic': 'latest-a' } })
+  await producer.close()
+  await follow('View records')
+  await page.getByRole('button', { expanded: false }).click()
+  await click('Send again')
+  assert.equal(await dialog.getByLabel('To topic').inputValue(), 'latest-a')
+  await submit('Send')
+  assert.equal((await kafka.admin.countRecords(['latest-a']))[0].records, 1n)
+})
+
 await check('no script failed, and Ctrl-C ends the command', async () => {
   assert.deepEqual(problems, [])
   server.kill('SIGINT')

@@ -11,6 +11,7 @@ export class Cutoff {
   readonly #interrupted: AbortSignal
   readonly #limitMs: number | undefined
   readonly #cancelTimer: (() => void) | undefined
+  readonly #beganAt = performance.now()
   #isTimedOut = false
 
   /** Without `limitMs`, only Ctrl-C ends the command. */
@@ -37,6 +38,11 @@ export class Cutoff {
 
   get isTimedOut(): boolean {
     return this.#isTimedOut
+  }
+
+  /** Infinity without a limit. */
+  get remainingMs(): number {
+    return Math.max(0, Math.floor(this.#beganAt + (this.#limitMs ?? Infinity) - performance.now()))
   }
 
   /** Calls `listener` at the cutoff, or now if it has passed. */

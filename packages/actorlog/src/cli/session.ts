@@ -7,6 +7,7 @@ import { CommandError } from '../library/command-error.ts'
 import { exitCodes } from '../library/exit-codes.ts'
 import type { Io } from '../library/io.ts'
 import { propertiesInVariables } from '../library/listeners/client-variables.ts'
+import { mayBeOutage, outagesText } from '../library/output/unavailable.ts'
 import { warner } from '../library/output/warning.ts'
 import type { ClientSettings } from './connection/client-settings.ts'
 import { expectRunning, findRunning, type RunFile } from './control/run-file.ts'
@@ -18,6 +19,8 @@ const CONNECT_MS = 10_000
 const GUESS_MS = 1_000
 /** The time to receive acknowledgements, commit offsets and leave a group after the cutoff. */
 const FINISH_MS = 3_000
+/** The time to find out what is unavailable, when a command is about to time out or has done so. */
+const OUTAGES_MS = 1_000
 /** The environment variables that other tools use for the same purpose. */
 const variables = ['KAFKA_BOOTSTRAP_SERVERS', 'KAFKA_BROKERS', 'RPK_BROKERS', 'ACTORLOG_BROKERS']
 
@@ -137,6 +140,17 @@ export async function withClient<T>(
         client.close({ timeout: 0 }).catch(() => {})
       })
     })
+    // Ahead of the cutoff, so that the explanation takes no time after it.
+    let outages: Promise<string | undefined> | undefined
+    const aheadMs = Math.min(OUTAGES_MS, Math.floor(cutoff.remainingMs / 2))
+    const findOutages = (): Promise<string | undefined> => {
+      outages ??= outagesText(client.admin, Math.floor(aheadMs * 0.9))
+      return outages
+    }
+    const cancelSearch =
+      globals.limitMs === undefined
+        ? undefined
+        : startTimer(cutoff.remainingMs - aheadMs, findOutages)
     try {
       const result = await use(client, cutoff, settings.run, async (own) => {
         const other = await Client.connect(bootstrap ?? standardAddress, {
@@ -152,10 +166,14 @@ export async function withClient<T>(
       return result
     } catch (error) {
       const isCut = cutoff.isReached && error instanceof ActorlogError && error.code === 'CLOSED'
-      throw isCut
+      const failure = isCut
         ? cutoff.error('the last request has no response, and may still take effect')
         : error
+      const isOutage = cutoff.isTimedOut || (error instanceof ActorlogError && mayBeOutage(error))
+      const found = isOutage && (await (cutoff.isReached ? outages : findOutages()))
+      throw found ? (await import('./output/error-report.ts')).withCause(failure, found) : failure
     } finally {
+      cancelSearch?.()
       cancelClose()
       await client.close(cutoff.isReached ? { timeout: 0 } : {})
     }

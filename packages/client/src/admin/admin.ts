@@ -205,8 +205,17 @@ export interface GroupOffset extends TopicPartition {
   readonly isLagUpperBound?: true
 }
 
+/** Options of a call that asks several brokers. */
+export interface PartialOptions extends CallOptions {
+  /**
+   * Makes the call return what can be had, and is called for each partition, group or broker that is missing from it.
+   * The call then waits for a broker for half of its remaining time, and for 5 s at most.
+   */
+  readonly onUnavailable?: ((error: ActorlogError) => void) | undefined
+}
+
 /** Options of `describeGroups`. */
-export interface DescribeGroupsOptions extends CallOptions {
+export interface DescribeGroupsOptions extends PartialOptions {
   /** With 'offsets' the lag is the distance to the end, as in Kafka's tools; nothing is read. Default 'records'. */
   readonly lag?: 'records' | 'offsets'
   /** Lists every partition of a group's topics; where nothing is committed, all records are lag. */
@@ -239,8 +248,8 @@ export interface GroupDescription {
   readonly members: readonly MemberDescription[]
   /** The group's offset and lag in each partition. */
   readonly offsets: readonly GroupOffset[]
-  /** Total lag over the partitions where it is known. */
-  readonly lag: bigint
+  /** The total lag. It is undefined while that of a partition is unknown, as when it has no leader. */
+  readonly lag: bigint | undefined
 }
 
 /** A feature, which switches a protocol on for the whole cluster. */
@@ -399,7 +408,7 @@ export interface Admin extends SecurityAdmin, TransactionAdmin {
   /** Describes topics with their partitions. It fails with UNKNOWN_TOPIC_OR_PARTITION if one is missing. */
   describeTopics(
     names: readonly string[],
-    options?: CallOptions & {
+    options?: PartialOptions & {
       /** Whether to ask the leaders for the offsets of their logs. The default is true. */
       readonly offsets?: boolean
     },
@@ -408,7 +417,7 @@ export interface Admin extends SecurityAdmin, TransactionAdmin {
    * The records in topics, without transaction markers, aborted records, and those that were deleted or compacted
    * away. It reads up to about 16 MiB from each broker; an offset that it has not read counts as a record.
    */
-  countRecords(topics: readonly string[], options?: CallOptions): Promise<TopicRecordCount[]>
+  countRecords(topics: readonly string[], options?: PartialOptions): Promise<TopicRecordCount[]>
   /** Returns the id of the cluster, its brokers and its controller. */
   describeCluster(options?: CallOptions): Promise<ClusterDescription>
   /** Returns the settings of a topic, a broker or a group, and where each value comes from. */
@@ -430,9 +439,12 @@ export interface Admin extends SecurityAdmin, TransactionAdmin {
       readonly validateOnly?: boolean
     },
   ): Promise<void>
-  /** Lists the groups of the cluster. */
-  listGroups(options?: CallOptions): Promise<GroupListing[]>
-  /** Describes groups with their members, offsets and lag. It fails with GROUP_ID_NOT_FOUND if one is missing. */
+  /** Lists the groups of the cluster. Groups without a coordinator are left out; `onUnavailable` tells of that. */
+  listGroups(options?: PartialOptions): Promise<GroupListing[]>
+  /**
+   * Describes groups with their members, offsets and lag. It fails with GROUP_ID_NOT_FOUND if one is missing. A call
+   * for one group without `onError` waits for its coordinator, even with `onUnavailable`.
+   */
   describeGroups(
     groups: readonly string[],
     options?: DescribeGroupsOptions,
@@ -491,7 +503,7 @@ export interface Admin extends SecurityAdmin, TransactionAdmin {
           /** Asks for the offset from which this many last records follow. They are read to find it. */
           readonly last: number
         },
-    options?: CallOptions & {
+    options?: PartialOptions & {
       /** With 'read_committed', the log ends before its first open transaction. */
       readonly isolation?: 'read_committed' | 'read_uncommitted'
       /** First asks the replicas who leads, for up to 1.5 s, because a replaced leader would name an old end. */
@@ -519,6 +531,8 @@ export interface Admin extends SecurityAdmin, TransactionAdmin {
     partitions?: readonly TopicPartition[],
     options?: CallOptions,
   ): Promise<ElectedPartition[]>
+  /** The silent brokers, a missing controller, and the partitions without a leader in this client's topics. @internal */
+  findOutages(options?: CallOptions): Promise<ActorlogError[]>
   /** Returns the API versions that `broker` supports, or by default those of any broker. */
   apiVersions(broker?: number, options?: CallOptions): Promise<ApiVersionRange[]>
 }

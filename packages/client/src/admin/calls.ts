@@ -7,13 +7,14 @@ import { Deadline } from '../deadline.ts'
 import type { CallOptions } from '../duration.ts'
 import { ActorlogError } from '../errors.ts'
 import { groupBy } from '../group-by.ts'
-import { backoffMs, retrying } from '../retry.ts'
+import { backoffMs, isRetriable, retrying } from '../retry.ts'
 import { callOptionNames, warnOfUnknownOptions } from '../unknown-options.ts'
 import type { BrokerLink } from '../wire/broker-link.ts'
 import type { Cluster } from '../wire/cluster.ts'
 import type { RequestFor } from '../wire/connection.ts'
 import { Coordinators, movesCoordinator } from '../wire/coordinators.ts'
 import { expectNone, refused } from '../wire/refused.ts'
+import type { PartialOptions } from './admin.ts'
 import { refuseUnknownOptions } from './arguments.ts'
 
 const defaultTimeoutMs = 30_000
@@ -21,6 +22,9 @@ const defaultTimeoutMs = 30_000
 const findMs = 5000
 /** The longest pause after which a call notices that the client was closed. */
 const pauseMaxMs = 1000
+/** How long a call that may return a part waits for one broker, and for one that has just failed to respond. */
+const stepMsMax = 5000
+const unresponsiveMsMax = 250
 
 interface TopicResult {
   /** Null only where the request names a topic by id. */
@@ -59,9 +63,12 @@ export class Calls {
    * controller resigned before it knew. "It exists already" is then no refusal.
    */
   isRepeated = false
+  /** Set if the call returns what can be had. */
+  readonly onUnavailable: PartialOptions['onUnavailable']
   readonly #options: CallOptions
 
-  constructor(cluster: Cluster, options: CallOptions) {
+  constructor(cluster: Cluster, options: PartialOptions) {
+    this.onUnavailable = options.onUnavailable
     this.cluster = cluster
     this.#options = options
     this.coordinators = new Coordinators(cluster)
@@ -69,9 +76,35 @@ export class Calls {
   }
 
   /** The deadline of a step that must leave time for others: half of what remains. */
-  half(): Deadline {
-    const timeout = Math.ceil(this.deadline.remainingMs / 2)
+  half(msMax: number = Infinity): Deadline {
+    const timeout = Math.min(msMax, Math.ceil(this.deadline.remainingMs / 2))
     return new Deadline(this.cluster.doors, { ...this.#options, timeout }, timeout)
+  }
+
+  /** The deadline of a step without which a partial result is still possible. */
+  step(): Deadline {
+    return this.half(stepMsMax)
+  }
+
+  /** Such a step that needs one broker; resolves with the error if the broker is unavailable. */
+  async stepAt<T>(
+    broker: number,
+    work: (deadline: Deadline) => Promise<T>,
+  ): Promise<T | ActorlogError> {
+    const { view, unresponsive } = this.cluster
+    const address = view.broker(broker)
+    try {
+      const isDoubted = address !== undefined && unresponsive.has(address)
+      const result = await work(isDoubted ? this.half(unresponsiveMsMax) : this.step())
+      if (address !== undefined) unresponsive.delete(address)
+      return result
+    } catch (cause) {
+      if (!isRetriable(cause)) throw cause
+      if (cause.errno !== undefined) return cause
+      if (address !== undefined) unresponsive.add(address)
+      const message = `broker ${broker} does not respond`
+      return new ActorlogError('BROKER_UNREACHABLE', message, { retriable: true, cause })
+    }
   }
 
   /** Refreshes the cluster view, retrying while no broker is reachable. */

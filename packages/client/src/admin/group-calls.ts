@@ -10,25 +10,22 @@ import type { TopicPartition } from '../consumer/consumer.ts'
 import { GroupOffsets } from '../consumer/group-offsets.ts'
 import { ActorlogError } from '../errors.ts'
 import { groupBy } from '../group-by.ts'
-import { retrying } from '../retry.ts'
 import type { Cluster } from '../wire/cluster.ts'
 import { expectNone, refused } from '../wire/refused.ts'
 import type { GroupListing, GroupPosition } from './admin.ts'
 import type { Calls } from './calls.ts'
 import { askCoordinators } from './coordinator-calls.ts'
 import { memberships } from './group-descriptions.ts'
+import { fromCoordinators } from './partial-results.ts'
 import { alterShareGroupOffsets } from './share-group-calls.ts'
 
 const groupIdNotFound = errorCodes.GROUP_ID_NOT_FOUND
 
 /** The groups of all brokers, sorted by name. */
 export async function listGroups(calls: Calls): Promise<GroupListing[]> {
-  const { cluster, deadline } = calls
-  // If one broker fails, all are asked again: its groups may have moved to brokers that had already answered.
-  const answers = await retrying(deadline, cluster, async () => {
-    await cluster.refresh()
-    return await Promise.all(cluster.view.brokers.map(({ id }) => groupsOf(cluster, id)))
-  })
+  const answers = await fromCoordinators(calls, '__consumer_offsets', (id) =>
+    groupsOf(calls.cluster, id),
+  )
   const groups = new Map<string, GroupListing>()
   for (const answer of answers) {
     for (const { groupId, protocolType, groupState, groupType } of answer.groups) {

@@ -36,6 +36,8 @@ export interface StoredOffset extends TopicPartition {
   readonly metadata?: string | null
   /** Of a share group: the offsets from there to the end that are not finished, if the broker reports it. */
   readonly unfinished?: number | undefined
+  /** Of a share group: why its start offset could not be read. */
+  readonly failure?: ActorlogError | undefined
 }
 
 /** All that a group's coordinator knows. */
@@ -267,6 +269,7 @@ const startOffsets: Ask<StoredOffset[]> = async (link, groups) => {
         partition,
         offset: errorCode === NONE && startOffset >= 0 ? startOffset : undefined,
         unfinished: lag < 0 ? undefined : lag,
+        failure: errorCode === NONE ? undefined : refused(errorCode, { topic, partition }),
       })),
     ),
   )

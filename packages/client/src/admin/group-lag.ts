@@ -6,11 +6,12 @@ import type { Deadline } from '../deadline.ts'
 import { ActorlogError } from '../errors.ts'
 import { groupBy } from '../group-by.ts'
 import type { Cluster } from '../wire/cluster.ts'
-import { earliestTimestamp, latestTimestamp, leaderOffsets } from '../wire/leader-offsets.ts'
 import type { DescribeGroupsOptions, GroupDescription, GroupOffset } from './admin.ts'
 import type { Calls } from './calls.ts'
 import { askCoordinators } from './coordinator-calls.ts'
 import { type StoredGroup, type StoredOffset, storedGroups } from './group-descriptions.ts'
+import { logRanges } from './log-ranges.ts'
+import { about, fromLeaders } from './partial-results.ts'
 import { countRecords, RecordCount } from './record-counts.ts'
 import type { OffsetRun } from './record-spans.ts'
 import { finishedRuns } from './share-state.ts'
@@ -18,20 +19,34 @@ import { finishedRuns } from './share-state.ts'
 /** By partition; a deleted or leaderless one is left out. */
 type Logs = Map<string, RecordCount | ActorlogError>
 
+const silentCoordinator = new ActorlogError(
+  'BROKER_UNREACHABLE',
+  'the coordinator does not respond',
+)
+
 /** The groups in the order given. Each partition is looked at once, however many groups read it. */
 export async function describeGroups(
   calls: Calls,
   names: readonly string[],
   options: DescribeGroupsOptions,
 ): Promise<GroupDescription[]> {
-  const { cluster } = calls
+  const { cluster, onUnavailable } = calls
   const { onError, allPartitions = false, lag: unit = 'records' } = options
+  // Without its coordinator, nothing can be said of a single group.
+  const isPartial = onUnavailable !== undefined && (names.length > 1 || onError !== undefined)
   const fail = (group: string, error: ActorlogError): void => {
-    if (onError === undefined) throw error
-    onError(group, error)
+    if (isPartial && error.retriable)
+      onUnavailable(
+        about(`group ${group}`, error.errno === undefined ? silentCoordinator : error, { group }),
+      )
+    else if (onError === undefined) throw error
+    else onError(group, error)
   }
   // A silent broker must leave time for the groups of the others.
-  const step = (): Deadline => (onError === undefined ? calls.deadline : calls.half())
+  const step = (): Deadline => {
+    if (isPartial) return calls.step()
+    return onError === undefined ? calls.deadline : calls.half()
+  }
   const groups = new Map<string, StoredGroup>()
   const results = await askCoordinators(cluster, [...new Set(names)], step(), storedGroups)
   for (const [group, result] of results) {
@@ -49,7 +64,7 @@ export async function describeGroups(
     }),
   )
   const all = [...positions.values()].flat()
-  const logs = await logsOf(cluster, all, step())
+  const logs = await logsOf(calls, all, step())
   const counts = [...logs.values()].filter((log) => log instanceof RecordCount)
   const startOf = ({ offset }: StoredOffset) => offset ?? (allPartitions ? 0 : undefined)
   const finished = new Map<StoredOffset, readonly OffsetRun[]>()
@@ -75,16 +90,23 @@ export async function describeGroups(
     const found = groups.get(group)
     if (found === undefined) return []
     const offsets: GroupOffset[] = []
+    let isKnown = true
     for (const position of positions.get(group) ?? []) {
       const log = logs.get(placeOf(position))
       if (log instanceof ActorlogError) {
         fail(group, log)
         return []
       }
-      offsets.push(offsetOf(position, startOf(position), log, unit, finished.get(position)))
+      const { topic, partition, failure } = position
+      const exists = cluster.view.topic(topic)?.partitions[partition] !== undefined
+      const start = failure === undefined ? startOf(position) : undefined
+      if (exists && failure !== undefined && log !== undefined) onUnavailable?.(failure)
+      if (exists && (failure !== undefined || (log === undefined && start !== undefined)))
+        isKnown = false
+      offsets.push(offsetOf(position, start, log, unit, finished.get(position)))
     }
     const { stored: _, ...described } = found
-    const lag = offsets.reduce((sum, it) => sum + (it.lag ?? 0n), 0n)
+    const lag = isKnown ? offsets.reduce((sum, it) => sum + (it.lag ?? 0n), 0n) : undefined
     return { group, ...described, offsets, lag }
   })
 }
@@ -113,27 +135,24 @@ function partitionsOf(cluster: Cluster, some: readonly TopicPartition[]): TopicP
 
 /** Leader by leader, so that one that fails hides only its own partitions. */
 export async function logsOf(
-  cluster: Cluster,
+  calls: Calls,
   positions: readonly TopicPartition[],
   deadline: Deadline,
 ): Promise<Logs> {
+  const { cluster } = calls
   const logs: Logs = new Map()
   const partitions = [...new Map(positions.map((it) => [placeOf(it), it])).values()]
+  if (calls.onUnavailable !== undefined) {
+    const found = await fromLeaders(calls, partitions, (its, step) => logRanges(cluster, its, step))
+    return new Map(found.map((log) => [placeOf(log), log]))
+  }
   const byLeader = groupBy(partitions, ({ topic, partition }) => {
     return cluster.view.topic(topic)?.partitions[partition]?.leader ?? -1
   })
-  const query = { deadline, skipLeaderless: true }
   await Promise.all(
     [...byLeader.values()].map(async (its) => {
       try {
-        const [starts, ends] = await Promise.all([
-          leaderOffsets(cluster, its, { ...query, timestamp: earliestTimestamp }),
-          leaderOffsets(cluster, its, { ...query, timestamp: latestTimestamp }),
-        ])
-        const logStarts = new Map(starts.map((it) => [placeOf(it), it.offset]))
-        for (const end of ends) {
-          logs.set(placeOf(end), new RecordCount(end, logStarts.get(placeOf(end)) ?? 0, end.offset))
-        }
+        for (const log of await logRanges(cluster, its, deadline)) logs.set(placeOf(log), log)
       } catch (error) {
         if (!(error instanceof ActorlogError)) throw error
         for (const partition of its) logs.set(placeOf(partition), error)

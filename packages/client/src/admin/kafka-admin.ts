@@ -3,10 +3,9 @@
 import { apiKeyOf, errorCodes } from '@actorlog/protocol'
 import type { TopicPartition } from '../consumer/consumer.ts'
 import type { CallOptions } from '../duration.ts'
+import type { ActorlogError } from '../errors.ts'
 import type { AnyTopic } from '../topic.ts'
 import type { Cluster } from '../wire/cluster.ts'
-import { confirmLeaders } from '../wire/confirm-leaders.ts'
-import { earliestTimestamp, latestTimestamp, leaderOffsets } from '../wire/leader-offsets.ts'
 import { refused } from '../wire/refused.ts'
 import type {
   Admin,
@@ -26,6 +25,7 @@ import type {
   LogDirectory,
   LogStart,
   NewTopic,
+  PartialOptions,
   PartitionReassignment,
   PartitionTarget,
   QuorumDescription,
@@ -57,7 +57,8 @@ import {
 } from './group-calls.ts'
 import { describeGroups } from './group-lag.ts'
 import { KafkaSecurityAdmin } from './kafka-security-admin.ts'
-import { lastRecordOffsets } from './last-records.ts'
+import { listOffsets } from './offset-calls.ts'
+import { findOutages } from './outages.ts'
 import { listReassignments, reassignPartitions } from './partition-calls.ts'
 import { describeQuorum, electLeaders } from './quorum-calls.ts'
 import { deleteRecords } from './record-calls.ts'
@@ -121,9 +122,9 @@ export class KafkaAdmin extends KafkaSecurityAdmin implements Admin {
 
   async describeTopics(
     names: readonly string[],
-    options: CallOptions & { readonly offsets?: boolean } = {},
+    options: PartialOptions & { readonly offsets?: boolean } = {},
   ): Promise<TopicDescription[]> {
-    const calls = this.#calls(options, { offsets: true })
+    const calls = this.#calls(options, { offsets: true, onUnavailable: true })
     return await calls.deadline.race(() =>
       describeTopics(calls, listOf(names), options.offsets ?? true),
     )
@@ -131,9 +132,9 @@ export class KafkaAdmin extends KafkaSecurityAdmin implements Admin {
 
   async countRecords(
     topics: readonly string[],
-    options: CallOptions = {},
+    options: PartialOptions = {},
   ): Promise<TopicRecordCount[]> {
-    return await countTopics(this.#calls(options), listOf(topics))
+    return await countTopics(this.#calls(options, { onUnavailable: true }), listOf(topics))
   }
 
   async describeCluster(options: CallOptions = {}): Promise<ClusterDescription> {
@@ -164,15 +165,20 @@ export class KafkaAdmin extends KafkaSecurityAdmin implements Admin {
     )
   }
 
-  async listGroups(options: CallOptions = {}): Promise<GroupListing[]> {
-    return await listGroups(this.#calls(options))
+  async listGroups(options: PartialOptions = {}): Promise<GroupListing[]> {
+    return await listGroups(this.#calls(options, { onUnavailable: true }))
   }
 
   async describeGroups(
     groups: readonly string[],
     options: DescribeGroupsOptions = {},
   ): Promise<GroupDescription[]> {
-    const calls = this.#calls(options, { lag: true, allPartitions: true, onError: true })
+    const calls = this.#calls(options, {
+      lag: true,
+      allPartitions: true,
+      onError: true,
+      onUnavailable: true,
+    })
     if (!['records', 'offsets', undefined].includes(options.lag))
       throw invalid("describeGroups: lag is 'records' or 'offsets'", options.lag)
     return await describeGroups(calls, listOf(groups), options)
@@ -255,32 +261,12 @@ export class KafkaAdmin extends KafkaSecurityAdmin implements Admin {
     at: 'earliest' | 'latest' | Date | { readonly last: number },
     options: NonNullable<Parameters<Admin['listOffsets']>[2]> = {},
   ): Promise<ListedOffset[]> {
-    const calls = this.#calls(options, { isolation: true, confirmLeaders: true })
-    await calls.find(partitions)
-    if (options.confirmLeaders === true)
-      await calls.deadline.race(() => confirmLeaders(this.#cluster, partitions))
-    if (typeof at === 'object' && at !== null && 'last' in at) {
-      if (!(Number.isSafeInteger(at.last) && at.last >= 0))
-        throw invalid('listOffsets: last must be a number of records', at.last)
-      const { isolation = 'read_uncommitted' } = options
-      const found = await lastRecordOffsets(calls, partitions, at.last, isolation)
-      return found.map(({ topic, partition, offset }) => {
-        return { topic, partition, offset: BigInt(offset), timestamp: undefined, leaderEpoch: -1 }
-      })
-    }
-    const { deadline } = calls
-    const found = await leaderOffsets(this.#cluster, partitions, {
-      timestamp: timestampFor(at),
-      deadline,
-      ...(options.isolation === undefined ? {} : { isolation: options.isolation }),
-    })
-    return found.map(({ topic, partition, offset, timestamp, leaderEpoch }) => ({
-      topic,
-      partition,
-      offset: offset < 0 ? undefined : BigInt(offset),
-      timestamp: timestamp < 0 ? undefined : new Date(timestamp),
-      leaderEpoch,
-    }))
+    const ownNames = { isolation: true, confirmLeaders: true, onUnavailable: true } as const
+    return await listOffsets(this.#calls(options, ownNames), partitions, at, options)
+  }
+
+  async findOutages(options: CallOptions = {}): Promise<ActorlogError[]> {
+    return await findOutages(this.#calls(options))
   }
 
   async deleteRecords(
@@ -336,9 +322,14 @@ export class KafkaAdmin extends KafkaSecurityAdmin implements Admin {
   }
 
   async listTransactions(
-    options: CallOptions & TransactionFilter = {},
+    options: PartialOptions & TransactionFilter = {},
   ): Promise<TransactionListing[]> {
-    const calls = this.#calls(options, { states: true, olderThan: true, pattern: true })
+    const calls = this.#calls(options, {
+      states: true,
+      olderThan: true,
+      pattern: true,
+      onUnavailable: true,
+    })
     return await listTransactions(calls, options)
   }
 
@@ -398,13 +389,4 @@ export class KafkaAdmin extends KafkaSecurityAdmin implements Admin {
 /** One name given as a string would be taken for a list of its characters. */
 function listOf(names: readonly string[]): readonly string[] {
   return [names].flat()
-}
-
-function timestampFor(at: 'earliest' | 'latest' | Date): number {
-  if (at === 'earliest') return earliestTimestamp
-  if (at === 'latest') return latestTimestamp
-  const timestamp = at?.getTime?.()
-  // Kafka would take a time before 1970 for an end of the log.
-  if (Number.isFinite(timestamp)) return Math.max(0, timestamp)
-  throw invalid("listOffsets: expected 'earliest', 'latest', a Date or { last }", at)
 }

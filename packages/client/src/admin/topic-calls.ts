@@ -6,11 +6,11 @@ import { type MetadataResponse, metadataApi } from '@actorlog/protocol/client/03
 import { createTopicsApi } from '@actorlog/protocol/client/19-create-topics'
 import { deleteTopicsApi } from '@actorlog/protocol/client/20-delete-topics'
 import { createPartitionsApi } from '@actorlog/protocol/client/37-create-partitions'
+import { placeOf } from '../consumer/assigned.ts'
 import { ActorlogError } from '../errors.ts'
 import { type AnyTopic, topicFieldNames } from '../topic.ts'
 import { warnOfUnknownOptions } from '../unknown-options.ts'
 import { nameLengthMax } from '../wire/cluster.ts'
-import { earliestTimestamp, latestTimestamp, leaderOffsets } from '../wire/leader-offsets.ts'
 import { expectNone, refused } from '../wire/refused.ts'
 import type {
   CreatedTopic,
@@ -21,6 +21,8 @@ import type {
 } from './admin.ts'
 import type { Calls } from './calls.ts'
 import { warnOfIgnored } from './config-calls.ts'
+import { logRanges } from './log-ranges.ts'
+import { fromLeaders } from './partial-results.ts'
 
 /** The broker's share of the call's timeout; the rest is for the answer. */
 const brokerTimeoutMs = 30_000
@@ -208,7 +210,7 @@ export async function describeTopics(
   names: readonly string[],
   withOffsets: boolean,
 ): Promise<TopicDescription[]> {
-  const { cluster, deadline } = calls
+  const { cluster } = calls
   for (const name of names) cluster.use(name)
   await calls.refresh()
   const topics = names.map((topic) => {
@@ -219,26 +221,22 @@ export async function describeTopics(
   const partitions = topics.flatMap((topic) =>
     withOffsets ? topic.partitions.map((_, partition) => ({ topic: topic.name, partition })) : [],
   )
-  const query = { deadline, skipLeaderless: true }
-  const [starts, ends] = await Promise.all([
-    leaderOffsets(cluster, partitions, { ...query, timestamp: earliestTimestamp }),
-    leaderOffsets(cluster, partitions, { ...query, timestamp: latestTimestamp }),
-  ])
-  const offsetIn = (found: typeof starts, topic: string, partition: number): bigint | undefined => {
-    const it = found.find((each) => each.topic === topic && each.partition === partition)
-    return it === undefined ? undefined : BigInt(it.offset)
-  }
+  const found = await fromLeaders(calls, partitions, (its, deadline) =>
+    logRanges(cluster, its, deadline),
+  )
+  const logs = new Map(found.map((it) => [placeOf(it), it]))
   return topics.map(({ name, id, internal, partitions: its }) => ({
     name,
     id,
     internal,
-    partitions: its.map(
-      (view, partition): PartitionDescription => ({
+    partitions: its.map((view, partition): PartitionDescription => {
+      const log = logs.get(placeOf({ topic: name, partition }))
+      return {
         partition,
         ...view,
-        logStartOffset: offsetIn(starts, name, partition),
-        highWatermark: offsetIn(ends, name, partition),
-      }),
-    ),
+        logStartOffset: log && BigInt(log.logStart),
+        highWatermark: log && BigInt(log.end),
+      }
+    }),
   }))
 }

@@ -16,7 +16,7 @@ export async function countTopics(
   const places = topics.flatMap(({ name: topic, partitions }) =>
     partitions.map(({ partition }) => ({ topic, partition })),
   )
-  const logs = await logsOf(calls.cluster, places, calls.half())
+  const logs = await logsOf(calls, places, calls.half())
   const counts = [...logs.values()].filter((log) => log instanceof RecordCount)
   for (const count of counts) count.want(0)
   await countRecords(calls.cluster, counts, calls.half())

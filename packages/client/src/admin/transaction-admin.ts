@@ -2,6 +2,7 @@
 
 import type { TopicPartition } from '../consumer/consumer.ts'
 import type { CallOptions, Duration } from '../duration.ts'
+import type { PartialOptions } from './admin.ts'
 
 /** A transactional id. `state` is Kafka's name: Empty, Ongoing, PrepareCommit, CompleteAbort, … */
 export interface TransactionListing {
@@ -56,7 +57,7 @@ export interface ProducerDescription extends TopicPartition {
 /** Administers transactions. */
 export interface TransactionAdmin {
   /** Lists the transactional ids that match the filter, sorted by id. */
-  listTransactions(options?: CallOptions & TransactionFilter): Promise<TransactionListing[]>
+  listTransactions(options?: PartialOptions & TransactionFilter): Promise<TransactionListing[]>
   /**
    * Describes the current or last transaction of each id. It fails with TRANSACTIONAL_ID_NOT_FOUND if one is missing.
    */

@@ -16,6 +16,7 @@ import { Coordinators, movesCoordinator } from '../wire/coordinators.ts'
 import { askLeaders } from '../wire/leader-calls.ts'
 import { expectNone, refused } from '../wire/refused.ts'
 import type { Calls } from './calls.ts'
+import { fromCoordinators } from './partial-results.ts'
 import type {
   ProducerDescription,
   TransactionDescription,
@@ -25,14 +26,12 @@ import type {
 
 /** The transactional ids of all brokers. */
 export async function listTransactions(
-  { cluster, deadline }: Calls,
+  calls: Calls,
   filter: TransactionFilter,
 ): Promise<TransactionListing[]> {
-  // If one broker fails, all are asked again: its ids may have moved to brokers that had already answered.
-  const lists = await retrying(deadline, cluster, async () => {
-    await cluster.refresh()
-    return await Promise.all(cluster.view.brokers.map(({ id }) => listOf(cluster, id, filter)))
-  })
+  const lists = await fromCoordinators(calls, '__transaction_state', (id) =>
+    listOf(calls.cluster, id, filter),
+  )
   const byId = new Map(lists.flat().map((each) => [each.transactionalId, each]))
   return [...byId.values()].sort((a, b) => (a.transactionalId < b.transactionalId ? -1 : 1))
 }

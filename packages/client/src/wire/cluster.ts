@@ -18,6 +18,7 @@ import { BrokerLink, type LinkOptions } from './broker-link.ts'
 import { ClusterView, type LeaderHint, type TopicView } from './cluster-view.ts'
 import { firstAnswer, staggerMs } from './first-answer.ts'
 import { refused } from './refused.ts'
+import { UnresponsiveBrokers } from './unresponsive-brokers.ts'
 
 /**
  * Calls in different lanes do not block each other: a broker may hold a fetch for long, and a join for longer. Apart
@@ -80,6 +81,8 @@ interface MetadataAnswer {
 
 interface ClusterOptions extends LinkOptions {
   readonly onEvent?: ((event: ClientEvent) => void) | undefined
+  /** A client with little time turns sooner from a silent broker to the next. */
+  readonly connectMs?: number
 }
 
 /** A client's access to one cluster. */
@@ -87,8 +90,9 @@ export class Cluster {
   readonly view: ClusterView = new ClusterView()
   readonly doors: ClientDoors
   readonly events: EventReporter
+  readonly unresponsive: UnresponsiveBrokers
   readonly #bootstrap: readonly Address[]
-  readonly #options: LinkOptions
+  readonly #options: ClusterOptions
   readonly #links = new Map<string, BrokerLink>()
   readonly #interests = new Map<string, Interest>()
   readonly #listeners = new Set<() => void>()
@@ -111,6 +115,7 @@ export class Cluster {
     this.#bootstrap = bootstrap
     this.#options = options
     this.doors = options.doors
+    this.unresponsive = new UnresponsiveBrokers(options.doors.clock)
     this.events = new EventReporter(options.doors, options.onEvent)
   }
 
@@ -142,12 +147,15 @@ export class Cluster {
     return address === undefined ? undefined : this.#linkTo(address, `${broker}/${lane}`)
   }
 
-  /** A link to any broker, preferring those without recent failures, then open ones. */
+  /** A link to any broker, preferring those without recent failures, then open ones, then those that gave metadata. */
   anyLink(lane: Lane = 'main'): BrokerLink {
+    const failuresOf = (link: BrokerLink): number => link.failures + this.#failuresOf(link.address)
+    const rankOf = ({ isOpen, address }: BrokerLink): number =>
+      isOpen ? 2 : Number(this.#links.get(metadataKey(address))?.isOpen === true)
     const links = this.view.brokers
       .map(({ id }) => this.link(id, lane))
       .filter((link) => link !== undefined)
-      .sort((a, b) => a.failures - b.failures || Number(b.isOpen) - Number(a.isOpen))
+      .sort((a, b) => failuresOf(a) - failuresOf(b) || rankOf(b) - rankOf(a))
     return links[0] ?? this.#linkTo(this.#bootstrapAt(0), `bootstrap/${lane}`)
   }
 
@@ -191,6 +199,11 @@ export class Cluster {
     // An UNKNOWN_SERVER_ERROR may be transient.
     const mayPass = code === errorCodes.UNKNOWN_SERVER_ERROR ? { retriable: true } : {}
     return refused(code, { topic: name, ...mayPass })
+  }
+
+  /** The topics that refreshes include. */
+  get topicsInUse(): string[] {
+    return [...this.#interests.keys()]
   }
 
   /** Marks a topic as in use, so that refreshes include it. */
@@ -348,7 +361,8 @@ export class Cluster {
     inTurn.sort((a, b) => this.#failuresOf(a) - this.#failuresOf(b))
     const request = { topics: names.map((name) => ({ name })), allowAutoTopicCreation: create }
     const asks = [...inTurn, ...this.#bootstrap].map((address) => () => this.#ask(address, request))
-    return firstAnswer(this.doors, asks)
+    const afterMs = Math.min(staggerMs, (this.#options.connectMs ?? Infinity) / 6)
+    return firstAnswer(this.doors, asks, afterMs)
   }
 
   async #ask(address: Address, request: MetadataRequestInput): Promise<MetadataAnswer> {
@@ -374,7 +388,8 @@ export class Cluster {
 
   #failuresOf(address: Address): number {
     const link = this.#links.get(metadataKey(address))
-    return link === undefined ? 0 : link.failures + (this.#unanswered.get(link) ?? 0)
+    const own = link === undefined ? 0 : link.failures + (this.#unanswered.get(link) ?? 0)
+    return own + Number(this.unresponsive.has(address))
   }
 
   #linkTo(address: Address, key: string): BrokerLink {

@@ -14,6 +14,7 @@ export const staggerMs = 1500
 export function firstAnswer<T>(
   doors: Pick<ClientDoors, 'timer'>,
   asks: readonly (() => Promise<T>)[],
+  afterMs: number = staggerMs,
 ): Promise<T> {
   return new Promise((resolve, reject) => {
     const untried = [...asks]
@@ -46,7 +47,7 @@ export function firstAnswer<T>(
     }
     const next = (): void => {
       cancel()
-      cancel = doors.timer(staggerMs, next)
+      cancel = doors.timer(afterMs, next)
       const ask = untried.shift()
       if (ask !== undefined) start(ask, false)
       else for (const again of failed.splice(0)) start(again, true)

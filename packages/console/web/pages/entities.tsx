@@ -59,6 +59,7 @@ function KindList(): VNode {
 }
 
 function ownersText({ owners, unowned }: EntityKindSummary): string {
+  if (owners === null) return 'Unknown'
   if (owners === 0) return 'Not running'
   const running = plural(owners, 'owner')
   return unowned === 0 ? running : `${running}, ${plural(unowned, 'partition')} without`
@@ -71,7 +72,7 @@ function Figures({ of }: { of: EntityFiguresView }): VNode {
       <td class="number">{count(of.backlog)}</td>
       <td class="number">{count(of.waiting)}</td>
       <td class="number">{count(of.timers)}</td>
-      <td>{of.nextTimerAt === undefined ? '–' : time(of.nextTimerAt)}</td>
+      <td>{typeof of.nextTimerAt === 'number' ? time(of.nextTimerAt) : '–'}</td>
       <td class="number">{count(of.deadLetters)}</td>
     </>
   )
@@ -104,7 +105,11 @@ function Kind({ kind }: { kind: string }): VNode {
                     <td class="number">{it.partition}</td>
                     <Figures of={it} />
                     <td>{it.owner?.host ?? '–'}</td>
-                    <td class="text">{it.owner?.memberId ?? <Badge tone="warn">None</Badge>}</td>
+                    <td class="text">
+                      {it.owner?.memberId ?? (
+                        <Badge tone="warn">{it.owner === null ? 'Unknown' : 'None'}</Badge>
+                      )}
+                    </td>
                   </tr>
                 ))}
               </Table>

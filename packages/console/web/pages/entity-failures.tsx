@@ -28,7 +28,7 @@ export function Failures({ kind }: { kind: string }): VNode {
   const path = withQuery('/v1/console/entity-failures', { kind, page })
   const view = usePolled<EntityFailuresView>(path, 3000)
   const { deadLetters = 0, blocked = 0 } = view.data ?? {}
-  const tools = deadLetters + blocked > 0 && (
+  const tools = Boolean(deadLetters || blocked) && (
     <>
       <Decision kind={kind} verb="retry" />
       <Decision kind={kind} verb="skip" />
@@ -39,9 +39,11 @@ export function Failures({ kind }: { kind: string }): VNode {
       <Loaded of={view}>
         {({ failures }) =>
           failures.total === 0 ? (
-            <Empty title="Nothing to deal with">
-              No dead letter is left, and no entity is held.
-            </Empty>
+            deadLetters !== null && (
+              <Empty title="Nothing to deal with">
+                No dead letter is left, and no entity is held.
+              </Empty>
+            )
           ) : (
             <>
               <Table columns={['Id', 'Status', 'Since', '#Attempts', 'Message', 'Cause', '']}>

@@ -196,7 +196,7 @@ function Group({ group }: { group: string }): VNode {
                 ['Type', it.type],
                 ['Coordinator', `Broker ${it.coordinator}`],
                 ['Lag in records', count(it.lag)],
-                ['Lag in seconds', count(it.lagSeconds.at(-1)?.[1])],
+                ['Lag in seconds', count(it.lag === null ? null : it.lagSeconds.at(-1)?.[1])],
               ]}
             />
             <div class="halves">

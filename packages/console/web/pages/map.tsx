@@ -41,8 +41,8 @@ export function MapPage(): VNode {
           ],
           ['Topics', count(cluster.topics)],
           ['Partitions', count(cluster.partitions)],
-          ['Under-replicated', count(underReplicated), underReplicated > 0 ? 'warn' : 'plain'],
-          ['Offline', count(offline), offline > 0 ? 'bad' : 'plain'],
+          ['Under-replicated', count(underReplicated), underReplicated ? 'warn' : 'plain'],
+          ['Offline', count(offline), offline ? 'bad' : 'plain'],
           ['Records/s', count(brokers.reduce((sum, it) => sum + it.recordsPerSecond, 0))],
         ]}
       />
@@ -99,7 +99,7 @@ function Diagram(props: {
       props.onSelect(ids)
     },
   })
-  const leadsPerDot = Math.ceil(Math.max(1, ...brokers.map(({ leads }) => leads)) / DOTS_MAX)
+  const leadsPerDot = Math.ceil(Math.max(1, ...brokers.map(({ leads }) => leads ?? 0)) / DOTS_MAX)
   return (
     <svg class="map" viewBox={`0 0 ${WIDTH} ${HEIGHT}`} aria-label="Brokers and links">
       {nodes.flatMap((a, index) =>
@@ -140,7 +140,7 @@ function Diagram(props: {
           {...control([broker.id], `Broker ${broker.id}, ${broker.state}, leads ${broker.leads}`)}
         >
           <circle r={54} />
-          {Array.from({ length: Math.ceil(broker.leads / leadsPerDot) }, (_, at) => (
+          {Array.from({ length: Math.ceil((broker.leads ?? 0) / leadsPerDot) }, (_, at) => (
             <circle
               key={at}
               class="dot"

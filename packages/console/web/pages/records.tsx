@@ -1,6 +1,6 @@
 // Records: tail, seek, filter, produce and export.
 
-import type { DecodedView, Page, RecordPage, RecordView, TopicSummary } from '@actorlog/console'
+import type { DecodedView, Page, RecordPage, RecordView } from '@actorlog/console'
 import type { VNode } from 'preact'
 import { useMemo, useState } from 'preact/hooks'
 import { ActionDialog, Opener } from '../actions.tsx'
@@ -22,6 +22,9 @@ import { useLoaded, usePolled } from '../polling.ts'
 import { ChooseProto, protoFlags, storedProto } from './protobuf.tsx'
 import { Resend } from './resend.tsx'
 
+/** The topics of the schema registry, of other tools, and of entities, workflows and processors. */
+const INTERNAL =
+  /^_|^entity\..+\.(inbox|changelog|replies|dead-letters(-done)?)$|-(changelog|repartition)$/
 const TAIL_MAX = 100
 const CELL_CHARACTERS = 300
 const DETAIL_CHARACTERS = 60_000
@@ -38,12 +41,12 @@ const blank = {
 type Form = typeof blank & { topic: string }
 
 export function RecordsPage({ name }: { name?: string }): VNode {
-  const topics = usePolled<Page<TopicSummary>>(
-    '/v1/console/topics',
+  const topics = usePolled<string[]>(
+    '/v1/console/topic-names',
     name === undefined ? 3000 : Infinity,
   )
-  const names = topics.data?.items.map((it) => it.name) ?? []
-  const topic = name ?? names[0]
+  const names = topics.data ?? []
+  const topic = name ?? names.find((it) => !INTERNAL.test(it)) ?? names[0]
   if (topic !== undefined) return <Browser first={topic} names={names} />
   return (
     <>

@@ -11,6 +11,7 @@ import { Check, Field, useFields } from '../parts.tsx'
 import { protoFlags } from './protobuf.tsx'
 
 const HEADERS_MAX = 100
+const ORIGIN_HEADERS = ['dead-letter.topic', '__connect.errors.topic', 'kafka_dlt-original-topic']
 
 type Part = 'key' | 'value'
 
@@ -37,6 +38,12 @@ function editable(record: RecordView, part: Part): Editable {
     : { form: 'base64', text: bytes.base64 }
 }
 
+/** The topic that a dead letter comes from, by our header, Kafka Connect's or Spring's. */
+function originOf({ headers }: RecordView): string | undefined {
+  const named = headers.findLast(({ key }) => ORIGIN_HEADERS.includes(key))?.value
+  return typeof named === 'string' ? named : undefined
+}
+
 export function Resend(props: {
   record: RecordView
   proto: ProtoChoice | undefined
@@ -46,13 +53,14 @@ export function Resend(props: {
 }): VNode {
   const { record, proto } = props
   const parts = { key: editable(record, 'key'), value: editable(record, 'value') }
+  const topic = originOf(record) ?? record.topic
   const [form, field] = useFields({
-    topic: record.topic,
+    topic,
     partition: '',
     key: parts.key.text,
     value: parts.value.text,
-    keySubject: `${record.topic}-key`,
-    valueSubject: `${record.topic}-value`,
+    keySubject: `${topic}-key`,
+    valueSubject: `${topic}-value`,
     headers: '',
   })
   const [isTombstone, setTombstone] = useState(record.value === null)

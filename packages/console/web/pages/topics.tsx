@@ -105,7 +105,7 @@ function TopicList(): VNode {
                   ]}
                 >
                   {shown.items.map((it) => (
-                    <tr key={it.name}>
+                    <tr key={it.name} class="link">
                       <td class="text">
                         <a href={link('topics', it.name)}>{it.name}</a>
                       </td>

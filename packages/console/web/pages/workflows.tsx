@@ -51,7 +51,7 @@ function WorkflowList(): VNode {
                       </td>
                       {SHOWN.map((it) => (
                         <td key={it} class={`number ${counts[it] ? STATUSES[it][1] : 'muted'}`}>
-                          {count(counts[it] ?? 0)}
+                          {count(counts[it] === undefined ? 0 : counts[it])}
                         </td>
                       ))}
                     </tr>
@@ -84,7 +84,9 @@ function Runs({ workflow }: { workflow: string }): VNode {
           aria-pressed={it === status}
           onClick={() => setChoice({ status: it, page: 0 })}
         >
-          {it === undefined ? 'All' : `${STATUSES[it][0]} ${count(counts && (counts[it] ?? 0))}`}
+          {it === undefined
+            ? 'All'
+            : `${STATUSES[it][0]} ${count(counts && (counts[it] === undefined ? 0 : counts[it]))}`}
         </button>
       ))}
     </div>

@@ -1,10 +1,11 @@
 // What is committed of workflows, and a person's decisions about a run. For tools: it needs neither the workflow's code
 // nor a process that runs it. An unknown workflow rejects with UNKNOWN_TOPIC_OR_PARTITION.
-import type { CallOptions, Client } from '@actorlog/client'
+import type { CallOptions, Client, PartialOptions } from '@actorlog/client'
 import { invalid } from '@actorlog/runtime/actors'
 import type { Stored } from '../engine/program/program.ts'
 import { readChangelog } from '../engine/store/read-changelog.ts'
 import { HELD, type Hold, holdKey, stateKey } from '../entity/store/records.ts'
+import { availablePartitions, lookUpOptions } from '../entity/tools/availability.ts'
 import { settleEntityFailures } from '../entity/tools/failures.ts'
 import { listEntityKinds, partitionCount, withinLimits } from '../entity/tools/reading.ts'
 import { checkName, ID_BYTES_MAX } from '../messages/limits.ts'
@@ -45,19 +46,24 @@ export interface WorkflowRuns {
 const STATE = stateKey('')
 
 /** The names of the workflows that have topics, in order. */
-export function listWorkflows(client: Client, options: CallOptions = {}): Promise<string[]> {
+export function listWorkflows(client: Client, options: PartialOptions = {}): Promise<string[]> {
   return withinLimits(client, options, async (signal) => {
     const names: string[] = []
     for (const kind of await listEntityKinds(client, { signal })) {
       const name = workflowOfKind(kind)
-      if (name !== undefined && (await isWorkflow(client, kind, signal))) names.push(name)
+      if (name !== undefined && (await isWorkflow(client, kind, options, signal))) names.push(name)
     }
     return names
   })
 }
 
 /** An ordinary kind of entity may have such a name too. Its first state tells, so the reading ends there. */
-async function isWorkflow(client: Client, kind: string, signal: AbortSignal): Promise<boolean> {
+async function isWorkflow(
+  client: Client,
+  kind: string,
+  options: PartialOptions,
+  signal: AbortSignal,
+): Promise<boolean> {
   let first: Stored | undefined
   const each = (key: string, stored: Stored | null): void => {
     if (stored === null || !key.startsWith(STATE)) return
@@ -65,14 +71,25 @@ async function isWorkflow(client: Client, kind: string, signal: AbortSignal): Pr
     throw new Error('The first state is found.')
   }
   const topic = namesOf(kind).changelog
-  const partitions = await partitionCount(client, kind)
+  const partitions = await readablePartitions(client, kind, options, signal)
   try {
-    for (let partition = 0; partition < partitions; partition++)
+    for (const partition of partitions)
       await readChangelog(client, { topic, partition }, 0n, each, signal)
   } catch (error) {
     if (first === undefined) throw error
   }
   return first === undefined || isRunState(first)
+}
+
+async function readablePartitions(
+  client: Client,
+  kind: string,
+  options: PartialOptions,
+  signal: AbortSignal,
+): Promise<readonly number[]> {
+  const count = await partitionCount(client, kind)
+  const lookUp = lookUpOptions(options, signal)
+  return await availablePartitions(client, [namesOf(kind).changelog], count, lookUp)
 }
 
 function isRunState({ headers }: Stored): boolean {
@@ -83,7 +100,7 @@ function isRunState({ headers }: Stored): boolean {
 export function listWorkflowRuns(
   client: Client,
   workflow: string,
-  options: CallOptions & {
+  options: PartialOptions & {
     readonly status?: WorkflowStatus | undefined
     readonly from?: number
     readonly limit: number
@@ -95,8 +112,8 @@ export function listWorkflowRuns(
     let runs: WorkflowRun[] = []
     let total = 0
     const isWanted = (key: string): boolean => key.startsWith(STATE) || key.startsWith(HELD)
-    const partitions = await partitionCount(client, kindOfWorkflow(workflow))
-    for (let partition = 0; partition < partitions; partition++) {
+    const partitions = await readablePartitions(client, kindOfWorkflow(workflow), options, signal)
+    for (const partition of partitions) {
       const found = await readKeys(client, workflow, partition, isWanted, signal)
       for (const id of new Set([...found.keys()].map((key) => textIn(key.slice(STATE.length))))) {
         const run = runIn(found, workflow, id)

@@ -20,6 +20,7 @@ import {
   withGlobals,
 } from '../globals.ts'
 import { kafkaLine, Latencies, type Measured, measuredLine } from '../output/latencies.ts'
+import { refuse } from '../partial-answer.ts'
 import { compressionOf } from '../records/compression-word.ts'
 import { withClient } from '../session.ts'
 
@@ -126,7 +127,7 @@ async function benchProduce(
   topic: string,
   options: Options,
 ): Promise<Measured> {
-  await client.admin.describeTopics([topic])
+  await client.admin.describeTopics([topic], { offsets: false })
   const producer = client.producer(producerOptions(options))
   const value = randomBytes(sizeOf(options))
   // Kafka's tool spells "no limit" as -1.
@@ -169,7 +170,8 @@ async function benchConsume(
   topic: string,
   options: Options,
 ): Promise<Measured> {
-  const [described] = await client.admin.describeTopics([topic])
+  // A measurement of some of the partitions would pass for one of the topic.
+  const [described] = await client.admin.describeTopics([topic], { onUnavailable: refuse })
   const there = (described?.partitions ?? []).reduce(
     (sum, each) => sum + Number((each.highWatermark ?? 0n) - (each.logStartOffset ?? 0n)),
     0,

@@ -1,6 +1,12 @@
 // `actorlog broker`: the brokers of a cluster, and what each one leads and stores.
 
-import type { Admin, BrokerDescription, TopicDescription } from '@actorlog/client'
+import type {
+  Admin,
+  BrokerDescription,
+  ConfigDescription,
+  TopicDescription,
+} from '@actorlog/client'
+import { ActorlogError } from '@actorlog/client'
 import type { Command } from 'commander'
 import { CommandError } from '../../library/command-error.ts'
 import { exitCodes } from '../../library/exit-codes.ts'
@@ -8,12 +14,17 @@ import type { Io } from '../../library/io.ts'
 import { jsonLine } from '../../library/output/json.ts'
 import { plural } from '../../library/output/plural.ts'
 import { printable } from '../../library/output/printable.ts'
+import { mayBeOutage, type PartialAnswer } from '../../library/output/unavailable.ts'
+import { warner } from '../../library/output/warning.ts'
 import type { RunFile } from '../control/run-file.ts'
 import { command, type Globals, globalsOf, wholeNumber, withGlobals } from '../globals.ts'
 import { type Endpoint, endpointsOf } from '../listeners/endpoints.ts'
 import { table } from '../output/table.ts'
+import { withPartialAnswer } from '../partial-answer.ts'
 import { withClient } from '../session.ts'
 import { brokerChangeCommands } from './broker-changes.ts'
+
+const SETTINGS_MS = 5_000
 
 /** A broker with its share of partitions. */
 interface BrokerShare extends BrokerDescription {
@@ -45,7 +56,14 @@ export function brokerCommand(io: Io): Command {
 
 async function list(io: Io, globals: Globals): Promise<void> {
   await withClient(io, globals, async ({ admin }, _cutoff, run) => {
-    const { brokers } = await shares(admin, globals.timeoutMs, run)
+    const { brokers, topics } = await shares(admin, globals.timeoutMs, run)
+    const holders = new Set(
+      topics.flatMap((it) => it.partitions.flatMap(({ replicas }) => replicas)),
+    )
+    for (const id of holders) {
+      if (!brokers.some((it) => it.id === id))
+        warner(io, globals)(`broker ${id} has replicas, but is not running`)
+    }
     if (globals.json) {
       for (const broker of brokers) io.stdout.write(jsonLine(broker))
       return
@@ -65,13 +83,12 @@ async function list(io: Io, globals: Globals): Promise<void> {
 }
 
 async function describe(io: Io, globals: Globals, id: number): Promise<void> {
-  await withClient(io, globals, async ({ admin }, _cutoff, run) => {
+  await withPartialAnswer(io, globals, async ({ admin }, partial, run) => {
     const timeout = globals.timeoutMs
     const { brokers, topics } = await shares(admin, timeout, run)
     const broker = brokers.find((each) => each.id === id)
     if (broker === undefined) throw unknownBroker(id, brokers)
-    const settings = await admin.describeConfigs({ type: 'broker', name: String(id) }, { timeout })
-    const chosen = settings.filter(({ source }) => source !== 'DEFAULT_CONFIG')
+    const chosen = await settingsOf(admin, id, partial)
     const partitions = topics.flatMap(({ name: topic, partitions: its }) =>
       its
         .filter(({ replicas }) => replicas.includes(id))
@@ -91,10 +108,30 @@ async function describe(io: Io, globals: Globals, id: number): Promise<void> {
     ])
     const where = `${addressOf(broker)}${broker.rack === null ? '' : `  rack ${broker.rack}`}`
     const share = `leads ${broker.leads} of ${plural(broker.replicas, 'replica')}`
-    const lines = chosen.map(({ name, value }) => `  ${printable(`${name}=${value ?? ''}`)}\n`)
+    const lines = (chosen ?? []).map(
+      ({ name, value }) => `  ${printable(`${name}=${value ?? ''}`)}\n`,
+    )
     const its = table(['TOPIC', 'PARTITION', 'ROLE', 'IN-SYNC'], rows, io.stdout.columns)
     io.stdout.write(`broker ${id}  ${printable(where)}  ${share}\n${lines.join('')}\n${its}`)
   })
+}
+
+/** Those that are not defaults. Only the broker itself has them; null if it does not respond. */
+async function settingsOf(
+  admin: Admin,
+  id: number,
+  partial: PartialAnswer,
+): Promise<ConfigDescription[] | null> {
+  const { timeout, onUnavailable } = partial.values()
+  try {
+    const call = { timeout: Math.min(SETTINGS_MS, Math.ceil(timeout / 2)) }
+    const all = await admin.describeConfigs({ type: 'broker', name: String(id) }, call)
+    return all.filter(({ source }) => source !== 'DEFAULT_CONFIG')
+  } catch (error) {
+    if (!(error instanceof ActorlogError && mayBeOutage(error))) throw error
+    onUnavailable({ message: `settings: broker ${id} does not respond` })
+    return null
+  }
 }
 
 async function shares(

@@ -5,6 +5,8 @@ import type { DecodedParts } from '@actorlog/schema-registry/record-decoder'
 import { usageError } from '../../library/command-error.ts'
 import { type Io, written } from '../../library/io.ts'
 import { printable, shellWord } from '../../library/output/printable.ts'
+import { type PartialCall, Unavailable } from '../../library/output/unavailable.ts'
+import type { Warn } from '../../library/output/warning.ts'
 import { partitionName } from '../../library/partitions/partition-name.ts'
 import type { RawConsumedRecord } from '../../library/records/record-line.ts'
 import type { Cutoff } from '../cutoff.ts'
@@ -12,6 +14,7 @@ import type { RecordSelector } from './consume-decoding.ts'
 
 /** How often `--exit` asks whether the group has reached the end. */
 const lookEveryMs = 100
+const lookUpMs = 30_000
 const maxRecordsMax = 500
 
 /** The flags of `consume` that decide about share groups. */
@@ -95,11 +98,21 @@ export async function consumeShared(
     readonly leader: number
   }[],
   cutoff: Cutoff,
-): Promise<{ readonly count: number; readonly isComplete: boolean }> {
+  warn: Warn,
+): Promise<{
+  readonly count: number
+  readonly isComplete: boolean
+  readonly missing: string | undefined
+}> {
   const { admin } = client
   const { group, topics, limit } = job
-  await createGroup(admin, job, places)
-  const ends = job.exits ? await admin.listOffsets(places, 'latest') : undefined
+  const unavailable = new Unavailable()
+  const timeout = Math.min(lookUpMs, Math.ceil(cutoff.remainingMs / 2))
+  const call = { timeout, onUnavailable: unavailable.add }
+  const latest = await admin.listOffsets(places, 'latest', call)
+  if (unavailable.text !== undefined) warn(`not read until a leader responds: ${unavailable.text}`)
+  await createGroup(admin, job, places, call)
+  const ends = job.exits ? latest : undefined
   const stop = new AbortController()
   cutoff.onReached(() => stop.abort())
   let failure: ActorlogError | undefined
@@ -142,7 +155,7 @@ export async function consumeShared(
     await watching
     await consumer.close()
   }
-  return { count, isComplete }
+  return { count, isComplete, missing: job.exits ? unavailable.text : undefined }
 }
 
 /** A new group starts where other uses of `consume` do, at the start; Kafka's default for share groups is the end. */
@@ -150,9 +163,10 @@ async function createGroup(
   admin: Admin,
   { group, from }: ShareMode,
   places: readonly { readonly topic: string; readonly partition: number }[],
+  call: PartialCall,
 ): Promise<void> {
   try {
-    await admin.describeGroups([group], { lag: 'offsets' })
+    await admin.describeGroups([group], { lag: 'offsets', onUnavailable: () => {} })
     return
   } catch (error) {
     if (!(error instanceof ActorlogError && error.code === 'GROUP_ID_NOT_FOUND')) throw error
@@ -160,8 +174,12 @@ async function createGroup(
   const settings = await admin.describeConfigs({ type: 'group', name: group })
   const reset = settings.find(({ name }) => name === 'share.auto.offset.reset')
   if (from === undefined && reset?.source === 'DYNAMIC_GROUP_CONFIG') return
-  const found = await admin.listOffsets(places, from ?? 'earliest')
-  const offsets = found.map(({ topic, partition, offset = 0n }) => ({ topic, partition, offset }))
+  const found = await admin.listOffsets(places, from ?? 'earliest', call)
+  const known = new Map(found.map((it) => [partitionName(it), it.offset]))
+  // Where the start is unknown, 0 stands for it. The end is where a partition starts by default.
+  const offsets = (from === 'latest' ? found : places).map(({ topic, partition }) => {
+    return { topic, partition, offset: known.get(partitionName({ topic, partition })) ?? 0n }
+  })
   await admin.alterShareGroupOffsets(group, offsets).catch((error: ActorlogError) => {
     // Another member was faster.
     if (error.code !== 'NON_EMPTY_GROUP') throw error
@@ -181,7 +199,7 @@ async function hasReached(
 ): Promise<boolean> {
   // The group may not exist yet, and lasting errors end the consumer itself.
   const [described] = await admin
-    .describeGroups([group], { signal, lag: 'offsets' })
+    .describeGroups([group], { signal, lag: 'offsets', onUnavailable: () => {} })
     .catch(() => [])
   const offsets = new Map(described?.offsets.map((it) => [partitionName(it), it]))
   return ends.every((end) => {

@@ -1,6 +1,7 @@
 // `actorlog consume`: prints a topic's records, for people or for programs.
 
-import type { Client, Consumer, TopicPartition } from '@actorlog/client'
+import { setTimeout } from 'node:timers/promises'
+import { ActorlogError, type Client, type Consumer, type TopicPartition } from '@actorlog/client'
 import { type DecodedParts, decodedJson, withText } from '@actorlog/schema-registry/record-decoder'
 import { type Command, Option } from 'commander'
 import { CommandError, usageError } from '../../library/command-error.ts'
@@ -13,13 +14,7 @@ import { warner } from '../../library/output/warning.ts'
 import { noPartition } from '../../library/partitions/no-partition.ts'
 import { partitionName } from '../../library/partitions/partition-name.ts'
 import { type OffsetRange, offsetRanges } from '../../library/records/offset-range.ts'
-import {
-  endsOf,
-  isEmptyRange,
-  type Offsets,
-  startsOf,
-  watchEnds,
-} from '../../library/records/read-bounds.ts'
+import { isEmptyRange, watchEnds } from '../../library/records/read-bounds.ts'
 import {
   kcatLine,
   printDecoded,
@@ -28,6 +23,8 @@ import {
 } from '../../library/records/record-line.ts'
 import type { Cutoff } from '../cutoff.ts'
 import { command, type Globals, globalsOf, repeated, wholeNumber, withGlobals } from '../globals.ts'
+import { incomplete } from '../partial-answer.ts'
+import { PartitionBounds } from '../records/partition-bounds.ts'
 import { recordFormat } from '../records/record-format.ts'
 import { withProtoFlags } from '../schemas/proto-flags.ts'
 import { registryUrlOption } from '../schemas/registry-flags.ts'
@@ -55,6 +52,10 @@ type Options = DecodingFlags &
     readonly isolationLevel?: Isolation
   }
 type RawConsumer = Consumer<Uint8Array | null, Uint8Array | null>
+
+/** How long a command with an end waits for a missing leader. By then the controller has fenced a silent broker. */
+const LEADER_WAIT_MS = 10_000
+const LOOK_AGAIN_MS = 250
 
 export function consumeCommand(io: Io): Command {
   const made = withGlobals(command('consume', 'read records from topics'), { isEndless: true })
@@ -196,18 +197,19 @@ async function consume(io: Io, client: Client, job: Job, cutoff: Cutoff): Promis
   const { topics, range, group, partitions, limit, globals } = job
   if (limit === 0) return
   const places = await placesOf(client, job)
+  const warn = warner(io, globals)
   if (job.share !== undefined) {
-    const read = await consumeShared(io, client, { ...job, ...job.share }, places, cutoff)
+    const read = await consumeShared(io, client, { ...job, ...job.share }, places, cutoff, warn)
     return report(io, job, { ...read, hasEnd: job.exits }, cutoff)
   }
-  const starts =
-    range === undefined
-      ? undefined
-      : await startsOf(client.admin, places, range, job.isolation, warner(io, globals))
-  const ends = await endsOf(client.admin, places, range, job)
-  if (starts !== undefined && ends !== undefined && isEmptyRange(starts, ends)) return
+  const giveUpAt = performance.now() + LEADER_WAIT_MS
+  const bounds = new PartitionBounds(places, job)
+  const { starts, ends, hasEnd } = bounds
+  await bounds.lookUp(client.admin, cutoff, warn)
+  if (bounds.missing !== undefined) warn(`not read until a leader responds: ${bounds.missing}`)
+  else if (range !== undefined && hasEnd && isEmptyRange(starts, ends)) return
   const stop = new AbortController()
-  let isComplete = false
+  let [isComplete, isAssigned] = [false, false]
   const end = (): void => {
     isComplete = true
     stop.abort()
@@ -222,35 +224,66 @@ async function consume(io: Io, client: Client, job: Job, cutoff: Cutoff): Promis
     isolation: job.isolation,
     signal: stop.signal,
     onAssigned: (assigned) => {
-      for (const place of assigned) {
-        const start = starts?.get(partitionName(place))
-        if (start !== undefined) consumer.seek(place, start)
-      }
+      isAssigned = true
+      seek(assigned)
     },
   })
-  if (ends !== undefined) watchEnds(consumer, ends, end)
+  const sought = new Set<string>()
+  const seek = (assigned: readonly TopicPartition[]): void => {
+    for (const place of range === undefined ? [] : assigned) {
+      const name = partitionName(place)
+      if (!sought.has(name)) consumer.seek(place, starts.get(name) ?? 'latest')
+      if (starts.has(name)) sought.add(name)
+    }
+  }
+  const follow = async (): Promise<void> => {
+    while (bounds.missing !== undefined && !(hasEnd && performance.now() > giveUpAt)) {
+      await setTimeout(LOOK_AGAIN_MS, undefined, { signal: stop.signal })
+      await bounds.lookUp(client.admin, cutoff, warn, stop.signal).catch((error: unknown) => {
+        if (!(error instanceof ActorlogError && error.retriable)) throw error
+      })
+      seek(consumer.assignment())
+    }
+    if (hasEnd) watchEnds(consumer, ends, end)
+  }
+  let failure: unknown
+  const following = follow().catch((error: unknown) => {
+    if (!stop.signal.aborted) failure = error
+    stop.abort()
+  })
   const leaders = new Map(places.map((place) => [partitionName(place), place.leader]))
   let count = 0
   try {
-    count = await print(io, consumer, job, { ends, end, leaders, cutoff })
+    count = await print(io, consumer, job, { bounds, end, leaders, cutoff })
   } finally {
+    stop.abort()
+    await following
     await consumer.close()
   }
-  report(io, job, { count, isComplete, hasEnd: ends !== undefined }, cutoff)
+  if (failure !== undefined) throw failure
+  if (group !== undefined && !isAssigned && cutoff.isTimedOut)
+    warn(`group ${group} has assigned no partition: it is rebalancing, or has no coordinator`)
+  report(io, job, { count, isComplete, hasEnd, missing: bounds.missing }, cutoff)
 }
 
-/** Fails if the cutoff came before the limit or the end. */
+interface Progress {
+  readonly count: number
+  readonly isComplete: boolean
+  readonly hasEnd: boolean
+  /** The partitions that could not be read, and why. */
+  readonly missing: string | undefined
+}
+
+/** Fails if partitions were not read, or the cutoff came before the limit or the end. */
 function report(
   io: Io,
   { limit, globals }: Job,
-  {
-    count,
-    isComplete,
-    hasEnd,
-  }: { readonly count: number; readonly isComplete: boolean; readonly hasEnd: boolean },
+  { count, isComplete, hasEnd, missing }: Progress,
   cutoff: Cutoff,
 ): void {
-  if (isComplete || count === limit) return
+  if (count === limit) return
+  if (missing !== undefined && (isComplete || cutoff.isTimedOut)) throw incomplete(missing)
+  if (isComplete) return
   if (limit !== undefined) throw cutoff.error(`${counted(count)} of ${plural(limit, 'record')}`)
   if (hasEnd) throw cutoff.error(`${plural(count, 'record')} read, but not all`)
   // An endless command has no other way to end.
@@ -259,7 +292,7 @@ function report(
 
 interface Reading {
   readonly cutoff: Cutoff
-  readonly ends: Offsets | undefined
+  readonly bounds: PartitionBounds
   readonly end: () => void
   readonly leaders: ReadonlyMap<string, number>
 }
@@ -273,7 +306,9 @@ async function print(io: Io, consumer: RawConsumer, job: Job, reading: Reading):
   let count = 0
   for await (const record of consumer) {
     const name = partitionName(record)
-    const end = reading.ends?.get(name)
+    // Its partition is read from the right offset once that is known.
+    if (job.range !== undefined && !reading.bounds.starts.has(name)) continue
+    const end = reading.bounds.ends.get(name)
     const isBeyond = end !== undefined && record.offset >= end
     const isLate = until !== undefined && record.timestamp.getTime() >= until
     // This record is not printed, but asking for it has marked the previous one as done.

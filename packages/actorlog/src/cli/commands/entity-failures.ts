@@ -20,6 +20,7 @@ import { warner } from '../../library/output/warning.ts'
 import { command, type Globals, globalsOf, repeated, wholeNumber, withGlobals } from '../globals.ts'
 import { confirmed } from '../output/confirmed.ts'
 import { table } from '../output/table.ts'
+import { withPartialAnswer } from '../partial-answer.ts'
 import { withClient } from '../session.ts'
 import { ofKnownKind } from './entity-kind.ts'
 
@@ -82,11 +83,17 @@ async function list(
   only: string | undefined,
   options: { readonly id: string | undefined; readonly limit: number },
 ): Promise<void> {
-  const kinds = new Map<string, EntityFailures>()
-  await withClient(io, globals, async (client) => {
-    for (const kind of only === undefined ? await listEntityKinds(client) : [only])
-      kinds.set(kind, await ofKnownKind(client, kind, listEntityFailures(client, kind, options)))
+  await withPartialAnswer(io, globals, async (client, partial) => {
+    const kinds = new Map<string, EntityFailures>()
+    for (const kind of only === undefined ? await listEntityKinds(client) : [only]) {
+      const read = listEntityFailures(client, kind, { ...options, ...partial.items() })
+      kinds.set(kind, await ofKnownKind(client, kind, read))
+    }
+    print(io, globals, kinds)
   })
+}
+
+function print(io: Io, globals: Globals, kinds: ReadonlyMap<string, EntityFailures>): void {
   const rows = [...kinds].flatMap(([kind, { blocked, deadLetters }]) => [
     ...blocked.map((it) => ({ kind, ...it, at: it.since, offset: undefined, args: undefined })),
     ...deadLetters.map((it) => ({ kind, status: 'dead', ...it })),

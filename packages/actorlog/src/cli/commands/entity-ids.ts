@@ -8,6 +8,7 @@ import { printable } from '../../library/output/printable.ts'
 import { warner } from '../../library/output/warning.ts'
 import { command, globalsOf, wholeNumber, withGlobals } from '../globals.ts'
 import { confirmed } from '../output/confirmed.ts'
+import { withPartialAnswer } from '../partial-answer.ts'
 import { withClient } from '../session.ts'
 import { knownEntity, ofKnownKind } from './entity-kind.ts'
 
@@ -26,15 +27,15 @@ export function idsCommand(io: Io): Command {
     .action(async (kind: string, { after, prefix, ...own }: IdOptions, its: Command) => {
       const globals = globalsOf(its.optsWithGlobals())
       const limit = wholeNumber(own.limit, '--limit', { min: 1, max: 1_000_000 })
-      const options = { after, prefix, limit, timeout: globals.timeoutMs }
-      const { ids, next } = await withClient(io, globals, (client) =>
-        ofKnownKind(client, kind, listEntityIds(client, kind, options)),
-      )
-      io.stdout.write(
-        ids.map((id) => (globals.json ? jsonLine({ kind, id }) : `${printable(id)}\n`)).join(''),
-      )
-      if (next !== undefined)
-        warner(io, globals)('there are more: pass the last id to --after, or raise --limit')
+      await withPartialAnswer(io, globals, async (client, partial) => {
+        const read = listEntityIds(client, kind, { after, prefix, limit, ...partial.items() })
+        const { ids, next } = await ofKnownKind(client, kind, read)
+        io.stdout.write(
+          ids.map((id) => (globals.json ? jsonLine({ kind, id }) : `${printable(id)}\n`)).join(''),
+        )
+        if (next !== undefined)
+          warner(io, globals)('there are more: pass the last id to --after, or raise --limit')
+      })
     })
 }
 

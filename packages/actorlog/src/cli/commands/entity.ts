@@ -20,6 +20,7 @@ import { jsonLine } from '../../library/output/json.ts'
 import { printable, printableLines } from '../../library/output/printable.ts'
 import { command, type Globals, globalsOf, withGlobals } from '../globals.ts'
 import { table } from '../output/table.ts'
+import { withPartialAnswer } from '../partial-answer.ts'
 import { withClient } from '../session.ts'
 import { deadLettersCommand, settleCommand } from './entity-failures.ts'
 import { deleteCommand, idsCommand } from './entity-ids.ts'
@@ -60,23 +61,31 @@ export function entityCommand(io: Io): Command {
 }
 
 async function list(io: Io, globals: Globals, kind: string | undefined): Promise<void> {
-  const call = { timeout: globals.timeoutMs }
-  const kinds = await withClient(io, globals, async (client) => {
-    if (kind !== undefined)
-      return [await ofKnownKind(client, kind, describeEntityKind(client, kind, call))]
-    const names = await listEntityKinds(client, call)
-    return await Promise.all(names.map((name) => describeEntityKind(client, name, call)))
-  })
-  if (globals.json) io.stdout.write(kinds.map(jsonLine).join(''))
-  else io.stdout.write((kind === undefined ? kindTable : partitionTable)(kinds, io.stdout.columns))
-  if (!globals.json && !globals.quiet && kinds.some(({ deadLetters }) => deadLetters > 0))
-    io.stderr.write(
-      'DEAD-LETTERS includes those that were retried or skipped; `actorlog entity dead-letters` lists the rest\n',
+  await withPartialAnswer(io, globals, async (client, partial) => {
+    const names =
+      kind === undefined ? await listEntityKinds(client, { timeout: globals.timeoutMs }) : [kind]
+    const kinds = await Promise.all(
+      names.map((name) =>
+        ofKnownKind(client, name, describeEntityKind(client, name, partial.values())),
+      ),
     )
+    if (globals.json) io.stdout.write(kinds.map(jsonLine).join(''))
+    else
+      io.stdout.write((kind === undefined ? kindTable : partitionTable)(kinds, io.stdout.columns))
+    if (!globals.json && !globals.quiet && kinds.some(({ deadLetters }) => deadLetters))
+      io.stderr.write(
+        'DEAD-LETTERS includes those that were retried or skipped; `actorlog entity dead-letters` lists the rest\n',
+      )
+  })
 }
 
 function kindTable(kinds: readonly EntityKindDescription[], columns: number | undefined): string {
-  const rows = kinds.map((it) => [it.name, it.partitions.length, ownersOf(it), ...cellsOf(it)])
+  const rows = kinds.map((it) => [
+    it.name,
+    it.partitions.length,
+    ownersOf(it) ?? '-',
+    ...cellsOf(it),
+  ])
   return table(['KIND', 'PARTITIONS', 'OWNERS', ...FIGURES], rows, columns)
 }
 
@@ -91,8 +100,10 @@ function partitionTable(
 }
 
 function cellsOf(it: Figures): (string | number)[] {
-  const next = it.nextTimerAt === undefined ? '-' : timeText(it.nextTimerAt)
-  return [it.entities, it.backlog, it.waiting, it.timers, next, it.deadLetters]
+  const next = typeof it.nextTimerAt === 'number' ? timeText(it.nextTimerAt) : null
+  return [it.entities, it.backlog, it.waiting, it.timers, next, it.deadLetters].map(
+    (cell) => cell ?? '-',
+  )
 }
 
 async function get(io: Io, globals: Globals, kind: string, id: string): Promise<void> {

@@ -53,7 +53,11 @@ export function offsetDeleteCommand(io: Io, exit: Exit): Command {
       const what = `delete the offsets of ${group} for ${words.join(' ')}`
       if (!(await confirmed(io, options['yes'] === true, what))) return
       await withClient(io, globals, async ({ admin }) => {
-        const [described] = await admin.describeGroups([group], { timeout, lag: 'offsets' })
+        const [described] = await admin.describeGroups([group], {
+          timeout,
+          lag: 'offsets',
+          onUnavailable: () => {},
+        })
         if (described?.protocolType === 'share') {
           if (chosen.some(({ partitions }) => partitions !== undefined)) {
             throw usageError('the offsets of a share group can only be deleted for whole topics')

@@ -1,6 +1,6 @@
 // `actorlog group seek`: moves the committed offsets of a group. Without --execute, it only previews them.
 
-import type { Admin, GroupDescription, TopicPartition } from '@actorlog/client'
+import type { Admin, GroupDescription, PartialOptions, TopicPartition } from '@actorlog/client'
 import type { Command } from 'commander'
 import { CommandError, usageError } from '../../library/command-error.ts'
 import { exitCodes } from '../../library/exit-codes.ts'
@@ -12,9 +12,9 @@ import { noPartition } from '../../library/partitions/no-partition.ts'
 import { partitionName } from '../../library/partitions/partition-name.ts'
 import { command, type Globals, globalsOf, repeated, wholeNumber, withGlobals } from '../globals.ts'
 import { table } from '../output/table.ts'
+import { withPartialAnswer } from '../partial-answer.ts'
 import { offsetsCsv } from '../partitions/offsets-file.ts'
 import { type Goal, type GoalFlags, goalOf } from '../partitions/seek-goal.ts'
-import { withClient } from '../session.ts'
 
 type Options = GoalFlags & {
   readonly topics?: string
@@ -77,15 +77,17 @@ export function groupSeekCommand(io: Io): Command {
       )
       const chosen = chosenBy(options, goal)
       const timeout = globals.timeoutMs
-      await withClient(io, globals, async ({ admin }) => {
+      await withPartialAnswer(io, globals, async ({ admin }, partial) => {
         const places = await placesOf(
           admin,
           group,
           { chosen, only: numbersIn(options.partitions) },
           timeout,
         )
-        const seeks = await seeksOf(admin, places, goal, { timeout, warn })
         const isMeant = options.execute === true && options.dryRun !== true
+        // A group that is moved in only some partitions would be in a state that nobody has chosen.
+        const call = isMeant ? () => ({ timeout }) : partial.items
+        const seeks = await seeksOf(admin, places, goal, { call, warn })
         const offsets = seeks.map(({ topic, partition, to }) => ({ topic, partition, offset: to }))
         if (isMeant) await admin.alterGroupOffsets(group, offsets, { timeout })
         if (options.export) io.stdout.write(offsetsCsv(offsets))
@@ -165,7 +167,12 @@ async function describe(
   group: string,
   { mayBeNew, timeout }: { readonly mayBeNew: boolean; readonly timeout: number },
 ): Promise<GroupDescription | undefined> {
-  const found = admin.describeGroups([group], { timeout, lag: 'offsets' })
+  const found = admin.describeGroups([group], {
+    timeout,
+    lag: 'offsets',
+    // The ends of the logs are looked up later, and only where they matter.
+    onUnavailable: () => {},
+  })
   const known = mayBeNew ? found.catch(unlessMissing) : found
   return (await known)[0]
 }
@@ -180,16 +187,19 @@ export async function seeksOf(
   admin: Admin,
   places: readonly Place[],
   goal: Goal,
-  { timeout, warn }: { readonly timeout: number; readonly warn: Warn },
+  { call, warn }: { readonly call: () => PartialOptions; readonly warn: Warn },
 ): Promise<Seek[]> {
+  let available = places
   const offsetsAt = async (at: 'earliest' | 'latest' | Date) => {
-    const found = await admin.listOffsets(places, at, { timeout })
+    const found = await admin.listOffsets(available, at, call())
+    const names = new Set(found.map(partitionName))
+    available = available.filter((place) => names.has(partitionName(place)))
     return new Map(found.map((each) => [partitionName(each), each.offset]))
   }
   const starts = await offsetsAt('earliest')
   const ends = await offsetsAt('latest')
   const sought = goal.kind === 'place' ? await offsetsAt(goal.at) : listedIn(goal)
-  return places.map((place) => {
+  return available.map((place) => {
     const name = partitionName(place)
     const [start = 0n, end = 0n] = [starts.get(name), ends.get(name)]
     // Without one: no record is that recent, or nothing is committed.

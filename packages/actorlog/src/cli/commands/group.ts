@@ -1,18 +1,16 @@
 // `actorlog group`: the groups of a cluster, their members, and their lag.
 
-import type { GroupDescription, MemberDescription } from '@actorlog/client'
+import type { ActorlogError, GroupDescription, MemberDescription } from '@actorlog/client'
 import type { Command } from 'commander'
-import { exitCodes } from '../../library/exit-codes.ts'
 import { type Io, type Styles, stylesFor } from '../../library/io.ts'
 import { jsonLine } from '../../library/output/json.ts'
-import { plural, someOf } from '../../library/output/plural.ts'
+import { plural } from '../../library/output/plural.ts'
 import { printable } from '../../library/output/printable.ts'
-import { warner } from '../../library/output/warning.ts'
 import { partitionName } from '../../library/partitions/partition-name.ts'
 import { readersOf } from '../../library/topics/topic-readers.ts'
 import { command, type Globals, globalsOf, withGlobals } from '../globals.ts'
 import { countCell, table } from '../output/table.ts'
-import { withClient } from '../session.ts'
+import { withPartialAnswer } from '../partial-answer.ts'
 import { groupDeleteCommand, offsetDeleteCommand } from './group-delete.ts'
 import { groupSeekCommand } from './group-seek.ts'
 
@@ -27,16 +25,18 @@ export function groupCommand(io: Io, exit: (code: number) => void): Command {
     .option('-t, --topic <topic>', 'only those that read this topic, with their lag in it')
     .action(({ topic }: { topic?: string }, its: Command) => {
       const globals = globalsOf(its.optsWithGlobals())
-      return topic === undefined ? list(io, globals) : listReaders(io, exit, globals, topic)
+      return topic === undefined ? list(io, globals) : listReaders(io, globals, topic)
     })
   const describe = withGlobals(command('describe', 'show members, offsets and lag'))
     .argument('<group...>')
     .action(async (groups: string[], _own: Options, its: Command) => {
       const globals = globalsOf(its.optsWithGlobals())
-      await withClient(io, globals, async (client) => {
-        const timeout = globals.timeoutMs
-        for (const described of await client.admin.describeGroups(groups, { timeout })) {
-          if (globals.json) io.stdout.write(jsonLine(described))
+      await withPartialAnswer(io, globals, async ({ admin }, partial) => {
+        const [values, items] = [partial.values(), partial.items()]
+        const onUnavailable = (error: ActorlogError): void =>
+          (error.group === undefined ? values : items).onUnavailable(error)
+        for (const described of await admin.describeGroups(groups, { ...values, onUnavailable })) {
+          if (globals.json) io.stdout.write(jsonLine(withNulls(described)))
           else io.stdout.write(text(described, stylesFor(io.stdout, io.env), io.stdout.columns))
         }
       })
@@ -50,8 +50,8 @@ export function groupCommand(io: Io, exit: (code: number) => void): Command {
 }
 
 async function list(io: Io, globals: Globals): Promise<void> {
-  await withClient(io, globals, async (client) => {
-    const groups = await client.admin.listGroups({ timeout: globals.timeoutMs })
+  await withPartialAnswer(io, globals, async ({ admin }, partial) => {
+    const groups = await admin.listGroups(partial.items())
     if (globals.json) {
       for (const group of groups) io.stdout.write(jsonLine(group))
       return
@@ -66,20 +66,12 @@ async function list(io: Io, globals: Globals): Promise<void> {
   })
 }
 
-async function listReaders(
-  io: Io,
-  exit: (code: number) => void,
-  globals: Globals,
-  topic: string,
-): Promise<void> {
-  await withClient(io, globals, async ({ admin }) => {
-    const { readers, unknown } = await readersOf(admin, topic, { timeout: globals.timeoutMs })
-    if (unknown.length > 0) {
-      warner(io, globals)(`groups that could not be described may read it too: ${someOf(unknown)}`)
-      exit(exitCodes.partly)
-    }
+async function listReaders(io: Io, globals: Globals, topic: string): Promise<void> {
+  await withPartialAnswer(io, globals, async ({ admin }, partial) => {
+    const readers = await readersOf(admin, topic, partial)
     if (globals.json) {
-      for (const reader of readers) io.stdout.write(jsonLine(reader))
+      for (const reader of readers)
+        io.stdout.write(jsonLine({ ...reader, lag: reader.lag ?? null }))
       return
     }
     const rows = readers.map(({ group, state, type, members, lag, isLagUpperBound }) => [
@@ -88,6 +80,14 @@ async function listReaders(
     ])
     io.stdout.write(table(['GROUP', 'STATE', 'TYPE', 'MEMBERS', 'LAG'], rows, io.stdout.columns))
   })
+}
+
+/** The lag of a partition without a committed offset is not unknown: it has none. */
+function withNulls(group: GroupDescription): unknown {
+  const offsets = group.offsets.map((it) =>
+    it.logEndOffset === undefined ? { ...it, logEndOffset: null, lag: null } : it,
+  )
+  return { ...group, offsets, lag: group.lag ?? null }
 }
 
 function text(group: GroupDescription, styles: Styles, columns: number | undefined): string {
@@ -125,7 +125,7 @@ function text(group: GroupDescription, styles: Styles, columns: number | undefin
   const type = group.type === 'classic' ? '' : `${group.type} group  `
   const head = [
     `${styles.bold(printable(group.group))}  ${group.state}  ${type}${printable(group.protocol || 'no protocol')}`,
-    `coordinator ${group.coordinator}  ${plural(group.members.length, 'member')}  lag ${group.lag}`,
+    `coordinator ${group.coordinator}  ${plural(group.members.length, 'member')}  lag ${group.lag ?? 'unknown'}`,
   ].join('  ')
   return `${head}\n\n${table(heads, rows, columns)}`
 }

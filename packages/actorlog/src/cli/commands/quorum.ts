@@ -33,8 +33,9 @@ function text(quorum: QuorumDescription, columns: number | undefined): string {
   const row = (role: string) => (replica: QuorumReplica) => [
     replica.replicaId,
     replica.replicaId === quorum.leaderId ? 'leader' : role,
-    replica.logEndOffset,
-    end === undefined ? '-' : end - replica.logEndOffset,
+    // The leader has not heard from it since its election.
+    replica.logEndOffset < 0n ? '-' : replica.logEndOffset,
+    end === undefined || replica.logEndOffset < 0n ? '-' : end - replica.logEndOffset,
     replica.lastCaughtUpAt === undefined ? '-' : `${now - replica.lastCaughtUpAt.getTime()} ms`,
   ]
   const rows = [...quorum.voters.map(row('follower')), ...quorum.observers.map(row('observer'))]

@@ -5,11 +5,11 @@ import type { Command } from 'commander'
 import { exitCodes } from '../../library/exit-codes.ts'
 import { type Io, type Styles, stylesFor } from '../../library/io.ts'
 import { jsonLine } from '../../library/output/json.ts'
-import { plural } from '../../library/output/plural.ts'
 import { printable } from '../../library/output/printable.ts'
 import { warnLoudly } from '../../library/output/warning.ts'
 import { shortPath } from '../../library/state-folder.ts'
 import type { ClusterStatus } from '../control/cluster-status.ts'
+import { countsText } from '../control/cluster-status.ts'
 import { askStatus } from '../control/control-client.ts'
 import { expectControl, type FoundCluster } from '../control/find-control.ts'
 import { command, globalsOf, withGlobals } from '../globals.ts'
@@ -38,7 +38,7 @@ export function isHealthy(status: ClusterStatus): boolean {
 /** The health in one word. */
 export function healthOf(status: ClusterStatus): 'healthy' | 'under-replicated' | 'unhealthy' {
   if (!isHealthy(status)) return 'unhealthy'
-  return status.underReplicated > 0 ? 'under-replicated' : 'healthy'
+  return status.underReplicated !== 0 ? 'under-replicated' : 'healthy'
 }
 
 function asJson(file: FoundCluster, status: ClusterStatus): unknown {
@@ -62,13 +62,12 @@ function asText(file: FoundCluster, status: ClusterStatus, styles: Styles): stri
     broker.id === status.controllerId ? `${broker.id}*` : broker.id,
     `${broker.host}:${broker.port}`,
     stateWord(broker.state),
-    broker.leads,
-    broker.replicas,
+    broker.leads ?? '-',
+    broker.replicas ?? '-',
   ])
   return [
     `${styles.bold(file.name)}  ${paint[health](health)}${started}\n`,
-    `${plural(status.topics, 'topic')}, ${plural(status.partitions, 'partition')}, `,
-    `${status.underReplicated} under-replicated, ${status.offline} offline\n\n`,
+    `${countsText(status)}${status.controllerId < 0 ? ', no controller' : ''}\n\n`,
     table(['BROKER', 'ADDRESS', 'STATE', 'LEADS', 'REPLICAS'], rows),
     ...(status.failures ?? []).map(({ timestamp, message }) => {
       const seconds = Math.max(0, Math.round((Date.now() - timestamp) / 1000))

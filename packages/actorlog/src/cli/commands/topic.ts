@@ -12,10 +12,11 @@ import type { Io } from '../../library/io.ts'
 import { jsonLine } from '../../library/output/json.ts'
 import { plural } from '../../library/output/plural.ts'
 import { printable } from '../../library/output/printable.ts'
-import { warner } from '../../library/output/warning.ts'
+import type { PartialAnswer } from '../../library/output/unavailable.ts'
 import { command, type Globals, globalsOf, repeated, wholeNumber, withGlobals } from '../globals.ts'
 import { eachOf } from '../output/outcomes.ts'
 import { countCell, table } from '../output/table.ts'
+import { withPartialAnswer } from '../partial-answer.ts'
 import { withClient } from '../session.ts'
 import { settingsOf } from '../settings.ts'
 import { topicDeleteCommand } from './topic-delete.ts'
@@ -93,9 +94,10 @@ function describeCommand(io: Io): Command {
     .action(async (names: string[], _own: Options, its: Command) => {
       const options = its.optsWithGlobals()
       const globals = globalsOf(options)
-      await withClient(io, globals, async (client) => {
-        const topics = await client.admin.describeTopics(names, { timeout: globals.timeoutMs })
-        const counts = await countsOf(io, globals, client, options['counts'] === false ? [] : names)
+      await withPartialAnswer(io, globals, async (client, partial) => {
+        const isCounted = options['counts'] !== false
+        const topics = await client.admin.describeTopics(names, partial.values())
+        const counts = await countsOf(client, partial, isCounted ? names : [])
         for (const topic of topics) {
           const count = counts.get(topic.name)
           const partitions = topic.partitions.map((it) => ({
@@ -103,7 +105,7 @@ function describeCommand(io: Io): Command {
             ...count?.partitions[it.partition],
           }))
           const counted = { ...topic, ...totalOf(count), partitions }
-          if (globals.json) io.stdout.write(jsonLine(counted))
+          if (globals.json) io.stdout.write(jsonLine(withNulls(counted, isCounted)))
           else io.stdout.write(await described(client, counted, options['partitions'] === true, io))
         }
       })
@@ -112,13 +114,15 @@ function describeCommand(io: Io): Command {
 
 async function list(io: Io, globals: Globals, options: Options): Promise<void> {
   const internal = options['internal'] === true
-  await withClient(io, globals, async (client) => {
+  await withPartialAnswer(io, globals, async (client, partial) => {
     const listed = await client.admin.listTopics({ internal, timeout: globals.timeoutMs })
     const names = options['counts'] === false ? [] : listed.map(({ name }) => name)
-    const counts = await countsOf(io, globals, client, names)
+    const counts = await countsOf(client, partial, names)
     const topics = listed.map((it) => ({ ...it, ...totalOf(counts.get(it.name)) }))
     if (globals.json) {
-      for (const topic of topics) io.stdout.write(jsonLine(topic))
+      const unknown = names.length === 0 ? undefined : null
+      for (const topic of topics)
+        io.stdout.write(jsonLine({ ...topic, records: topic.records ?? unknown }))
       return
     }
     const rows = topics.map((it) => [it.name, it.partitions, it.replicas, recordsCell(it)])
@@ -128,18 +132,19 @@ async function list(io: Io, globals: Globals, options: Options): Promise<void> {
 
 /** By topic. A failure is only a warning, as the counts are an addition to what was asked for. */
 async function countsOf(
-  io: Io,
-  globals: Globals,
   { admin }: Client,
+  partial: PartialAnswer,
   names: readonly string[],
 ): Promise<Map<string, TopicRecordCount>> {
   if (names.length === 0) return new Map()
+  const call = partial.values()
   try {
-    const timeout = Math.min(COUNTING_MS, Math.ceil(globals.timeoutMs / 2))
-    return new Map((await admin.countRecords(names, { timeout })).map((it) => [it.topic, it]))
+    const timeout = Math.min(COUNTING_MS, Math.ceil(call.timeout * 0.75))
+    const counts = await admin.countRecords(names, { ...call, timeout })
+    return new Map(counts.map((it) => [it.topic, it]))
   } catch (error) {
     if (!(error instanceof ActorlogError) || error.code === 'CLOSED') throw error
-    warner(io, globals)(`the records were not counted: ${error.message}`)
+    call.onUnavailable({ message: `the records were not counted: ${error.message}` })
     return new Map()
   }
 }
@@ -159,6 +164,17 @@ type CountedTopic = Omit<TopicDescription, 'partitions'> &
   RecordTotal & {
     readonly partitions: readonly (TopicDescription['partitions'][number] & Partial<RecordTotal>)[]
   }
+
+function withNulls(topic: CountedTopic, isCounted: boolean): unknown {
+  const unknown = isCounted ? null : undefined
+  const partitions = topic.partitions.map((it) => ({
+    ...it,
+    logStartOffset: it.logStartOffset ?? null,
+    highWatermark: it.highWatermark ?? null,
+    records: it.records ?? unknown,
+  }))
+  return { ...topic, partitions, records: topic.records ?? unknown }
+}
 
 async function described(
   client: Client,

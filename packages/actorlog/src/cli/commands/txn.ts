@@ -17,6 +17,7 @@ import {
   withGlobals,
 } from '../globals.ts'
 import { table } from '../output/table.ts'
+import { withPartialAnswer } from '../partial-answer.ts'
 import { withClient } from '../session.ts'
 
 type Options = Record<string, unknown>
@@ -68,21 +69,21 @@ async function list(
   { state = [], match, ...own }: ListOptions,
 ): Promise<void> {
   const olderThan = milliseconds(own.olderThan, '--older-than')
-  const listed = await withClient(io, globals, ({ admin }) =>
-    admin.listTransactions({
-      timeout: globals.timeoutMs,
+  await withPartialAnswer(io, globals, async ({ admin }, partial) => {
+    const listed = await admin.listTransactions({
+      ...partial.items(),
       states: state,
       ...(olderThan === undefined ? {} : { olderThan }),
       ...(match === undefined ? {} : { pattern: match }),
-    }),
-  )
-  const rows = listed.map((it) => [it.transactionalId, it.state, it.producerId, it.coordinator])
-  const heads = ['TRANSACTIONAL-ID', 'STATE', 'PRODUCER-ID', 'COORDINATOR']
-  io.stdout.write(
-    globals.json
-      ? listed.map((it) => jsonLine(it)).join('')
-      : table(heads, rows, io.stdout.columns),
-  )
+    })
+    const rows = listed.map((it) => [it.transactionalId, it.state, it.producerId, it.coordinator])
+    const heads = ['TRANSACTIONAL-ID', 'STATE', 'PRODUCER-ID', 'COORDINATOR']
+    io.stdout.write(
+      globals.json
+        ? listed.map((it) => jsonLine(it)).join('')
+        : table(heads, rows, io.stdout.columns),
+    )
+  })
 }
 
 async function describe(io: Io, globals: Globals, ids: readonly string[]): Promise<void> {

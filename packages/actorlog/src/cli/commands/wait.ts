@@ -179,7 +179,7 @@ async function lookAt(
 ): Promise<string | undefined> {
   const listed = await client.admin.listTopics({ internal: true })
   if (!listed.some((each) => each.name === topic)) return `topic ${topic} does not exist`
-  const [described] = await client.admin.describeTopics([topic])
+  const [described] = await client.admin.describeTopics([topic], { offsets: false })
   const partitions = (described?.partitions ?? []).filter(
     (each) => only === undefined || each.partition === only,
   )

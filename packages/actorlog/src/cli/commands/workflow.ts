@@ -18,10 +18,12 @@ import type { Io } from '../../library/io.ts'
 import { plainOf } from '../../library/output/entity-values.ts'
 import { jsonLine } from '../../library/output/json.ts'
 import { printable } from '../../library/output/printable.ts'
+import { runsWithCounts } from '../../library/output/run-counts.ts'
 import { warner } from '../../library/output/warning.ts'
 import { RUN_STATUSES, type RunAction, runRefusal } from '../../library/output/workflow-values.ts'
 import { command, type Globals, globalsOf, wholeNumber, withGlobals } from '../globals.ts'
 import { runsTable, runText, workflowsTable } from '../output/workflow-runs.ts'
+import { withPartialAnswer } from '../partial-answer.ts'
 import { withClient } from '../session.ts'
 
 interface ListOptions {
@@ -115,19 +117,15 @@ export function workflowCommand(io: Io): Command {
 }
 
 async function listAll(io: Io, globals: Globals): Promise<void> {
-  const call = { timeout: globals.timeoutMs }
-  const workflows = await withClient(io, globals, async (client) => {
-    const found = []
-    for (const name of await listWorkflows(client, call)) {
-      const { counts } = await listWorkflowRuns(client, name, { ...call, limit: 0 })
-      found.push({
-        name,
-        counts: Object.fromEntries(RUN_STATUSES.map((it) => [it, counts[it] ?? 0])),
-      })
+  await withPartialAnswer(io, globals, async (client, partial) => {
+    const workflows = []
+    for (const name of await listWorkflows(client, partial.values())) {
+      const { counts } = await runsWithCounts(client, name, { ...partial.values(), limit: 0 })
+      const zeros = Object.fromEntries(RUN_STATUSES.map((it) => [it, 0]))
+      workflows.push({ name, counts: { ...zeros, ...counts } })
     }
-    return found
+    io.stdout.write(globals.json ? workflows.map(jsonLine).join('') : workflowsTable(workflows))
   })
-  io.stdout.write(globals.json ? workflows.map(jsonLine).join('') : workflowsTable(workflows))
 }
 
 async function listRuns(
@@ -137,13 +135,17 @@ async function listRuns(
   own: ListOptions,
 ): Promise<void> {
   const limit = wholeNumber(own.limit, '--limit', { min: 1 }) ?? LIMIT
-  const options = { status: own.status, limit, timeout: globals.timeoutMs }
-  const { runs, total } = await withClient(io, globals, (client) =>
-    ofKnownWorkflow(client, workflow, listWorkflowRuns(client, workflow, options)),
-  )
-  io.stdout.write(globals.json ? runs.map(jsonLine).join('') : runsTable(runs))
-  if (total > runs.length)
-    warner(io, globals)(`${total - runs.length} more are not shown: raise --limit`)
+  await withPartialAnswer(io, globals, async (client, partial) => {
+    const read = listWorkflowRuns(client, workflow, {
+      status: own.status,
+      limit,
+      ...partial.items(),
+    })
+    const { runs, total } = await ofKnownWorkflow(client, workflow, read)
+    io.stdout.write(globals.json ? runs.map(jsonLine).join('') : runsTable(runs))
+    if (total > runs.length)
+      warner(io, globals)(`${total - runs.length} more are not shown: raise --limit`)
+  })
 }
 
 async function decide(io: Io, globals: Globals, decision: Decision): Promise<void> {

@@ -70,16 +70,17 @@ export const consumerGroups: Script = {
   },
 }
 
-async function listed(admin: Admin): Promise<{ group: string; state: string }[]> {
-  const all = await admin.listGroups()
+async function listed({ warn }: Call, admin: Admin): Promise<{ group: string; state: string }[]> {
+  const all = await admin.listGroups({ onUnavailable: ({ message }) => warn(message) })
   const ofConsumers = all.filter(({ protocolType }) => /^(consumer)?$/.test(protocolType))
   return inHashOrder(ofConsumers, ({ group }) => group)
 }
 
-async function named({ flags }: Call, admin: Admin): Promise<string[]> {
+async function named(call: Call, admin: Admin): Promise<string[]> {
+  const { flags } = call
   const names = flags.has('group')
     ? flags.all('group')
-    : (await listed(admin)).map((it) => it.group)
+    : (await listed(call, admin)).map((it) => it.group)
   return [...new Set(names)].sort()
 }
 
@@ -90,7 +91,7 @@ function statesOf({ flags }: Call): (string | undefined)[] {
 }
 
 const list: Action = async (call, admin) => {
-  const groups = await listed(admin)
+  const groups = await listed(call, admin)
   if (!call.flags.has('state')) return print(call, ...groups.map(({ group }) => group))
   const states = statesOf(call)
   const shown = groups.filter(({ state }) => states.length === 0 || states.includes(state))
@@ -110,7 +111,9 @@ const list: Action = async (call, admin) => {
 
 const describe: Action = async (call, admin) => {
   const { flags, io } = call
-  for (const found of await admin.describeGroups(await named(call, admin), { lag: 'offsets' })) {
+  const onUnavailable = ({ message }: ActorlogError): void => call.warn(message)
+  const names = await named(call, admin)
+  for (const found of await admin.describeGroups(names, { lag: 'offsets', onUnavailable })) {
     const { group, state } = found
     if (state === 'Empty') io.stderr.write(`\nConsumer group '${group}' has no active members.\n`)
     else if (state !== 'Stable')
@@ -200,7 +203,10 @@ const resetOffsets: Action = async (call, admin) => {
     }
     if (chosen === undefined && !found?.offsets.length) continue
     const places = await placesOf(admin, group, { chosen, only: undefined }, API_TIMEOUT_MS)
-    const seeks = await seeksOf(admin, places, goal, { timeout: API_TIMEOUT_MS, warn })
+    const seeks = await seeksOf(admin, places, goal, {
+      call: () => ({ timeout: API_TIMEOUT_MS }),
+      warn,
+    })
     const offsets = seeks.map(({ topic, partition, to }) => ({ topic, partition, offset: to }))
     if (flags.has('execute')) await admin.alterGroupOffsets(group, offsets)
     rows.push(...offsets.map(({ topic, partition, offset }) => [group, topic, partition, offset]))

@@ -21,6 +21,14 @@ export function withReason(error: unknown, reason: string): unknown {
   return error
 }
 
+const unavailableAt = new WeakMap<object, string>()
+
+/** The same error, reported with what was unavailable in the cluster at that time. */
+export function withCause(error: unknown, unavailable: string): unknown {
+  if (error instanceof Error) unavailableAt.set(error, unavailable)
+  return error
+}
+
 /** A user's command that could not be started is reported like a failure of ours; other errors stay as they are. */
 export function reportable(error: unknown): unknown {
   return error instanceof NotStartedError ? new CommandError(error.message, error) : error
@@ -45,7 +53,9 @@ export function errorText(
   typed: Typed = {},
 ): string {
   const { what, why, tries } = partsOf(error, typed)
-  const reasons = [...why, ...addedTo(error)].map((line) => `  ${printable(line)}`)
+  const unavailable = error instanceof Error ? unavailableAt.get(error) : undefined
+  const causes = unavailable === undefined ? [] : [`unavailable: ${unavailable}`]
+  const reasons = [...why, ...addedTo(error), ...causes].map((line) => `  ${printable(line)}`)
   const lines = [`${styles.red('error:')} ${printable(what)}`, ...reasons]
   for (const [at, command] of tries.map(printable).entries()) {
     lines.push(at === 0 ? `  ${styles.dim('try:')}  ${command}` : `        ${command}`)
@@ -58,15 +68,23 @@ export function errorText(
 /** The error as JSON for a program. */
 export function errorJson(error: unknown, typed: Typed = {}): string {
   const [done] = addedTo(error)
+  const unavailable = error instanceof Error ? unavailableAt.get(error) : undefined
   if (error instanceof ActorlogError) {
     const hint = error.hint === undefined ? undefined : hintOf(error.hint, typed)
-    return jsonLine({ error: { ...error.toJSON(), hint, done } })
+    return jsonLine({ error: { ...error.toJSON(), hint, done, unavailable } })
   }
   const { what, why, tries } = partsOf(error, typed)
   const code = error instanceof CommandError ? error.code : 'INTERNAL'
   const hint = [...why, ...tries].join('; ')
   return jsonLine({
-    error: { code, message: what, ...(hint === '' ? {} : { hint }), retriable: false, done },
+    error: {
+      code,
+      message: what,
+      ...(hint === '' ? {} : { hint }),
+      retriable: false,
+      done,
+      unavailable,
+    },
   })
 }
 

@@ -11,11 +11,14 @@ const RESULT_LENGTH_MAX = 80
 export function workflowsTable(
   workflows: readonly {
     readonly name: string
-    readonly counts: Readonly<Record<string, number>>
+    readonly counts: Readonly<Record<string, number | null>>
   }[],
 ): string {
   const statuses = RUN_STATUSES.filter((it) => it !== 'notStarted')
-  const rows = workflows.map(({ name, counts }) => [name, ...statuses.map((it) => counts[it] ?? 0)])
+  const rows = workflows.map(({ name, counts }) => [
+    name,
+    ...statuses.map((it) => counts[it] ?? '-'),
+  ])
   return table(['WORKFLOW', ...statuses.map((it) => it.toUpperCase())], rows)
 }
 

@@ -13,6 +13,7 @@ import { exitCodes } from '../../library/exit-codes.ts'
 import { someOf } from '../../library/output/plural.ts'
 import { unlessDeleted } from '../../library/partitions/throttling.ts'
 import type { Cutoff } from '../cutoff.ts'
+import { refuse } from '../partial-answer.ts'
 import {
   type MeasuredTopic,
   readContents,
@@ -73,7 +74,7 @@ export async function planRestore(
     admin,
     await admin.describeTopics(emptiedNames, { offsets: false }),
   )
-  const groups = await admin.listGroups()
+  const groups = await admin.listGroups({ onUnavailable: refuse })
   const affected = groups.filter(({ group }) => !keepsOthers || savedGroups.has(group))
   const busy = affected.filter(({ state }) => !/^(Empty|Dead|)$/.test(state))
   if (busy.length > 0)

@@ -14,6 +14,7 @@ import { partitionName } from '../../library/partitions/partition-name.ts'
 import type { Offsets } from '../../library/records/read-bounds.ts'
 import type { RawConsumedRecord } from '../../library/records/record-line.ts'
 import type { Cutoff } from '../cutoff.ts'
+import { refuse } from '../partial-answer.ts'
 import { watchPrograms } from './running-programs.ts'
 import { SavedOffsets } from './saved-offsets.ts'
 import {
@@ -107,7 +108,7 @@ export async function saveSnapshot(
     [[...untimed], 'records without a valid timestamp will get the time of the restore'],
     [[...appendTimed], 'records keep their LogAppendTime, but will be marked as CreateTime'],
     [
-      namesOf((it) => it.type === 'share' && it.lag > 0n && keptNames.has(it.group)),
+      namesOf((it) => it.type === 'share' && it.lag !== 0n && keptNames.has(it.group)),
       'only start offsets of share groups are saved, so later records will be delivered again',
     ],
     [namesOf(({ group }) => !keptNames.has(group)), 'groups without offsets are not saved'],
@@ -140,7 +141,7 @@ export async function shapesOf(
 }
 
 async function groupsOf(admin: Admin): Promise<GroupDescription[]> {
-  const names = (await admin.listGroups()).map(({ group }) => group)
+  const names = (await admin.listGroups({ onUnavailable: refuse })).map(({ group }) => group)
   return await admin.describeGroups(names, {
     lag: 'offsets',
     timeout: '2m',

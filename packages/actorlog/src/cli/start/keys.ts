@@ -2,9 +2,9 @@
 
 import { createInterface } from 'node:readline'
 import { type Io, type Signs, type Styles, signsFor, stylesFor } from '../../library/io.ts'
-import { plural } from '../../library/output/plural.ts'
 import type { ChaosVerb } from '../../server/control/verbs.ts'
 import type { BrokerStatus, ClusterStatus } from '../control/cluster-status.ts'
+import { countsText } from '../control/cluster-status.ts'
 
 /** The actions of the keys. */
 export interface KeyActions {
@@ -67,7 +67,7 @@ export class Keys {
   async #askWhom(): Promise<void> {
     const { brokers } = await this.#actions.status()
     const alive = brokers.filter((broker) => broker.state === 'running')
-    const [most] = [...alive].sort((a, b) => b.leads - a.leads)
+    const [most] = [...alive].sort((a, b) => (b.leads ?? 0) - (a.leads ?? 0))
     if (most === undefined) {
       this.#io.stdout.write('  no broker is running; r + enter restarts them\n')
       return
@@ -100,10 +100,8 @@ export class Keys {
   #told(status: ClusterStatus): string {
     const lines = status.brokers.map(
       ({ id, host, port, state, leads }) =>
-        `  ${this.#styles.bold(String(id))}  ${host}:${port}  ${state}  leads ${leads}\n`,
+        `  ${this.#styles.bold(String(id))}  ${host}:${port}  ${state}  leads ${leads ?? '-'}\n`,
     )
-    const { topics, partitions, underReplicated, offline } = status
-    const last = `  ${plural(topics, 'topic')}, ${plural(partitions, 'partition')}, ${underReplicated} under-replicated, ${offline} offline\n\n`
-    return `\n${lines.join('')}${last}`
+    return `\n${lines.join('')}  ${countsText(status)}\n\n`
   }
 }

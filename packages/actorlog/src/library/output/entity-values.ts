@@ -13,7 +13,8 @@ export function isKnown({ state, timers, waiting }: EntityDescription): boolean 
 }
 
 /** The number of systems that run its partitions. */
-export function ownersOf({ partitions }: EntityKindDescription): number {
+export function ownersOf({ partitions }: EntityKindDescription): number | null {
+  if (partitions.some(({ owner }) => owner === null)) return null
   return new Set(partitions.flatMap(({ owner }) => owner?.memberId ?? [])).size
 }
 

@@ -1,6 +1,6 @@
 // Looks up the offsets at which `consume` starts and stops in each partition.
 
-import type { Admin, Consumer, TopicPartition } from '@actorlog/client'
+import type { Admin, Consumer, PartialOptions, TopicPartition } from '@actorlog/client'
 import type { Warn } from '../output/warning.ts'
 import { partitionName } from '../partitions/partition-name.ts'
 import type { OffsetRange } from './offset-range.ts'
@@ -12,54 +12,64 @@ const lookUpMsMax = 3_600_000
 /** Offsets by the name of their partition. */
 export type Offsets = ReadonlyMap<string, bigint>
 
-/** The first offsets to read. One outside the log becomes its nearest end, with a warning. */
+/** The first offsets to read, where available. One outside the log becomes its nearest end, with a warning. */
 export async function startsOf(
   admin: Admin,
   places: readonly TopicPartition[],
   { from }: OffsetRange,
   isolation: 'read_committed' | 'read_uncommitted',
   warn: Warn,
+  call: () => PartialOptions,
 ): Promise<Offsets> {
   if (from.kind === 'end' && from.minus > 0) {
     const last = Math.min(from.minus, Number.MAX_SAFE_INTEGER)
     const timeout = lookUpMs + Math.min(last * places.length, lookUpMsMax)
-    const found = await admin.listOffsets(places, { last }, { isolation, timeout })
+    const available = await admin.listOffsets(places, 'latest', call())
+    const found = await admin.listOffsets(available, { last }, { ...call(), isolation, timeout })
     return new Map(found.map((each) => [partitionName(each), each.offset ?? 0n]))
   }
   const [first, last] = await Promise.all([
-    admin.listOffsets(places, from.kind === 'time' ? new Date(from.timestamp) : 'earliest'),
-    admin.listOffsets(places, 'latest', { confirmLeaders: true }),
+    admin.listOffsets(places, from.kind === 'time' ? new Date(from.timestamp) : 'earliest', call()),
+    admin.listOffsets(places, 'latest', { ...call(), confirmLeaders: true }),
   ])
   const lasts = new Map(last.map((each) => [partitionName(each), each.offset ?? 0n]))
   return new Map(
-    first.map((each) => {
-      const name = partitionName(each)
-      const end = lasts.get(name) ?? 0n
-      const begin = each.offset ?? end
-      if (from.kind === 'time') return [name, begin]
-      if (from.kind === 'end') return [name, end]
-      const wanted = from.kind === 'start' ? begin + BigInt(from.plus) : from.offset
-      if (wanted < begin) {
-        warn(`${name}: offset ${wanted} was deleted; reading from the log's start, ${begin}`)
-      } else if (wanted > end) {
-        warn(`${name}: offset ${wanted} does not exist yet; reading from the log's end, ${end}`)
-      }
-      return [name, larger(begin, smaller(wanted, end))]
-    }),
+    first
+      .filter((each) => lasts.has(partitionName(each)))
+      .map((each) => {
+        const name = partitionName(each)
+        const end = lasts.get(name) ?? 0n
+        const begin = each.offset ?? end
+        if (from.kind === 'time') return [name, begin]
+        if (from.kind === 'end') return [name, end]
+        const wanted = from.kind === 'start' ? begin + BigInt(from.plus) : from.offset
+        if (wanted < begin) {
+          warn(`${name}: offset ${wanted} was deleted; reading from the log's start, ${begin}`)
+        } else if (wanted > end) {
+          warn(`${name}: offset ${wanted} does not exist yet; reading from the log's end, ${end}`)
+        }
+        return [name, larger(begin, smaller(wanted, end))]
+      }),
   )
 }
 
-/** The offsets at which to stop: the current ends, or earlier ones that the range names. Undefined: never. */
+/** Whether reading stops by itself. */
+export function hasEnd(range: OffsetRange | undefined, exits: boolean): boolean {
+  return exits || (range?.untilTimestamp ?? range?.untilOffset) !== undefined
+}
+
+/** The offsets at which to stop, where available: the current ends, or earlier ones that the range names. */
 export async function endsOf(
   admin: Admin,
   places: readonly TopicPartition[],
   range: OffsetRange | undefined,
-  options: { readonly exits: boolean; readonly isolation: 'read_committed' | 'read_uncommitted' },
-): Promise<Offsets | undefined> {
+  isolation: 'read_committed' | 'read_uncommitted',
+  call: () => PartialOptions,
+): Promise<Offsets> {
   const { untilTimestamp, untilOffset } = range ?? {}
-  if ((untilTimestamp ?? untilOffset) === undefined && !options.exits) return undefined
   const latest = await admin.listOffsets(places, 'latest', {
-    isolation: options.isolation,
+    ...call(),
+    isolation,
     confirmLeaders: true,
   })
   const ends = new Map(latest.map((each) => [partitionName(each), each.offset ?? 0n]))
@@ -67,10 +77,12 @@ export async function endsOf(
     const name = partitionName(place)
     if (offset !== undefined) ends.set(name, smaller(offset, ends.get(name) ?? offset))
   }
-  if (typeof untilOffset === 'bigint') for (const place of places) limit(place, untilOffset)
+  if (typeof untilOffset === 'bigint') for (const place of latest) limit(place, untilOffset)
   if (untilTimestamp !== undefined) {
-    const found = await admin.listOffsets(places, new Date(untilTimestamp))
+    const found = await admin.listOffsets(latest, new Date(untilTimestamp), call())
     for (const each of found) limit(each, each.offset)
+    const names = new Set(found.map(partitionName))
+    return new Map([...ends].filter(([name]) => names.has(name)))
   }
   return ends
 }

@@ -1,6 +1,7 @@
 // Finds the groups that read a topic: those with offsets in it, or with a member that is assigned a part of it.
 
-import type { Admin, CallOptions, GroupDescription } from '@actorlog/client'
+import type { Admin, DescribeGroupsOptions, GroupDescription } from '@actorlog/client'
+import type { PartialAnswer } from '../output/unavailable.ts'
 
 /** A group, with figures for that topic alone. */
 export interface TopicReader
@@ -11,25 +12,33 @@ export interface TopicReader
   readonly isLagUpperBound?: true
 }
 
-/** `unknown` has the groups that could not be described, each with the reason. */
+/** A group that cannot be described may read the topic too, and is reported as a missing item. */
 export async function readersOf(
   admin: Admin,
   topic: string,
-  call: CallOptions,
-): Promise<{ readers: TopicReader[]; unknown: string[] }> {
-  await admin.describeTopics([topic], { ...call, offsets: false })
-  const unknown: string[] = []
-  const onError = (group: string, { code }: { readonly code: string }): void => {
-    if (code !== 'GROUP_ID_NOT_FOUND') unknown.push(`${group} (${code})`)
+  partial: PartialAnswer,
+): Promise<TopicReader[]> {
+  await admin.describeTopics([topic], { ...partial.items(), offsets: false })
+  const options = (): DescribeGroupsOptions => {
+    const [values, items] = [partial.values(), partial.items()]
+    return {
+      ...values,
+      onUnavailable(error) {
+        if (error.group !== undefined) items.onUnavailable(error)
+        else if (error.topic === topic) values.onUnavailable(error)
+      },
+      onError(_group, error) {
+        if (error.code !== 'GROUP_ID_NOT_FOUND') items.onUnavailable(error)
+      },
+    }
   }
   const isOfTopic = (it: { readonly topic: string }): boolean => it.topic === topic
-  const all = (await admin.listGroups(call)).map(({ group }) => group)
+  const all = (await admin.listGroups(partial.items())).map(({ group }) => group)
   // Counting a lag reads records, so it is done only for the groups that remain.
-  const names = (await admin.describeGroups(all, { ...call, onError, lag: 'offsets' }))
+  const names = (await admin.describeGroups(all, { ...options(), lag: 'offsets' }))
     .filter(({ offsets }) => offsets.some(isOfTopic))
     .map(({ group }) => group)
-  const described = await admin.describeGroups(names, { ...call, onError })
-  const readers = described.map(
+  return (await admin.describeGroups(names, options())).map(
     ({ group, type, state, protocolType, members, offsets }): TopicReader => {
       const own = offsets.filter(isOfTopic)
       const isKnown = own.every(({ logEndOffset }) => logEndOffset !== undefined)
@@ -44,5 +53,4 @@ export async function readersOf(
       }
     },
   )
-  return { readers, unknown }
 }

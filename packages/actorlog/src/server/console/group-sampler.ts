@@ -44,14 +44,14 @@ export class GroupSampler {
   }
 
   async measure(client: Client, signal: AbortSignal): Promise<number> {
-    const call = { signal, timeout: TIMEOUT_MS }
+    const call = { signal, timeout: TIMEOUT_MS, onUnavailable: () => {} }
     const all = new Set((await client.admin.listGroups(call)).map(({ group }) => group))
     const viewed = this.#viewed.filter((group) => all.has(group))
     const chosen = [...new Set([...viewed, ...all])].slice(0, GROUPS_MAX)
     for (const group of this.#groups.keys()) if (!chosen.includes(group)) this.#groups.delete(group)
     const reportsNew = this.#hasMeasured && all.size <= GROUPS_MAX
     let partitions = 0
-    // A group that cannot be described has a gap in its history.
+    // A group that cannot be described, or whose lag is unknown, has a gap in its history.
     const groups = await client.admin.describeGroups(chosen, { ...call, onError: () => {} })
     await Promise.allSettled(
       groups.map(async (described) => {
@@ -61,6 +61,7 @@ export class GroupSampler {
         this.#groups.set(group, history)
         this.#noteRebalance(described, history, reportsNew)
         history.topics = [...new Set(described.offsets.map(({ topic }) => topic))]
+        if (described.lag === undefined) return
         const at = Date.now()
         history.records.add(at, Number(described.lag))
         const since = await waitingSince(client, described, history, signal)

@@ -11,6 +11,7 @@ import {
   RecordDecoder,
 } from '@actorlog/schema-registry/record-decoder'
 import { plural } from '../../library/output/plural.ts'
+import { Unavailable } from '../../library/output/unavailable.ts'
 import { noPartition } from '../../library/partitions/no-partition.ts'
 import { partitionName } from '../../library/partitions/partition-name.ts'
 import { toJson } from '../../library/records/bytes-text.ts'
@@ -66,12 +67,23 @@ export async function readRecords(
     (record) => void unparsed.add(record),
   )
   const isNewest = query.from === 'newest'
-  const { available, notes } = await availableRanges(client, query, call, signal)
+  const unavailable = new Unavailable()
+  const partial = { ...call, onUnavailable: unavailable.add }
+  const { available, notes } = await availableRanges(client, query, partial)
+  if (unavailable.text !== undefined) notes.push(`Records are missing from ${unavailable.text}.`)
   const filled = available.filter(({ start, end }) => start < end).length
   const span = BigInt(filter ? Math.ceil(SCANNED_MAX / Math.max(1, filled)) : RECORDS_MAX)
   // Markers and compaction leave offsets without a record, so a page may begin further back than its size.
   const longer = available.filter(({ start, end }) => isNewest && end - start > span)
-  const lastStarts = await availableOffsets(client.admin, longer, { last: Number(span) }, signal)
+  const lastStarts = await availableOffsets(
+    client.admin,
+    longer,
+    { last: Number(span) },
+    partial,
+  ).catch(
+    // The page then begins as far before the end as it is long.
+    () => new Map<string, bigint>(),
+  )
   const ranges = available.map(({ partition, start, end }) => {
     if (end - start <= span) return { partition, start, end }
     if (!isNewest) return { partition, start, end: start + span }
@@ -131,8 +143,7 @@ export async function readRecords(
 async function availableRanges(
   { admin }: Client,
   { topic, partition: only, from, cursor }: RecordQuery,
-  call: CallOptions,
-  signal: AbortSignal,
+  call: Parameters<typeof availableOffsets>[3],
 ): Promise<{ available: (Range & LedPartition)[]; notes: string[] }> {
   const all = (await admin.describeTopics([topic], { ...call, offsets: false })).flatMap(
     partitionsOf,
@@ -141,8 +152,8 @@ async function availableRanges(
   const chosen = only === undefined ? all.slice(0, PARTITIONS_MAX) : all.slice(only, only + 1)
   const at = typeof from === 'object' && 'timestamp' in from ? new Date(from.timestamp) : 'earliest'
   const [starts, ends] = await Promise.all([
-    availableOffsets(admin, chosen, at, signal),
-    availableOffsets(admin, chosen, 'latest', signal),
+    availableOffsets(admin, chosen, at, call),
+    availableOffsets(admin, chosen, 'latest', call),
   ])
   const available = chosen.flatMap((each) => {
     const name = partitionName(each)
@@ -156,8 +167,6 @@ async function availableRanges(
   const notes: string[] = []
   if (only === undefined && all.length > chosen.length)
     notes.push(`Only the first ${chosen.length} of ${all.length} partitions: choose one to see it.`)
-  if (available.length < chosen.length)
-    notes.push(`No leader responds for ${plural(chosen.length - available.length, 'partition')}.`)
   return { available, notes }
 }
 

@@ -54,7 +54,9 @@ export class ConsoleSession {
   }
 
   /** The shared client, and the options for the calls of one request. */
-  async use(signal: AbortSignal): Promise<{ client: Client; call: CallOptions }> {
+  async use(
+    signal: AbortSignal,
+  ): Promise<{ client: Client; call: CallOptions & { timeout: number } }> {
     return { client: await this.#shared(), call: { signal, timeout: CALL_TIMEOUT_MS } }
   }
 
@@ -138,7 +140,7 @@ export class ConsoleSession {
     next.value.then(
       ({ partitions }) => {
         next.until =
-          performance.now() + partitions / 4 + (isExternal(cluster) ? TOPICS_INTERVAL_MS : 0)
+          performance.now() + (partitions ?? 0) / 4 + (isExternal(cluster) ? TOPICS_INTERVAL_MS : 0)
       },
       () => {
         next.until = 0

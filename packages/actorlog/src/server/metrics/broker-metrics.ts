@@ -60,14 +60,14 @@ const quorumGauges = [
 ] as const
 
 export function addClusterMetrics(samples: Samples, { status, voters, isComplete }: Reading): void {
-  const controller = (name: string, help: string, value: number): void =>
+  const controller = (name: string, help: string, value: number | null): void =>
     samples.add(`kafka_controller_kafkacontroller_${name}`, help, {}, value)
   const running = status.brokers.filter(({ state }) => state === 'running')
   const cluster = { version, cluster_id: status.clusterId }
   samples.add('actorlog_info', 'The version and the cluster id.', cluster, 1)
   samples.add(
     'actorlog_scrape_complete',
-    '0 if topics or groups could not be read.',
+    '0 if topics, offsets, groups or entities could not be read.',
     {},
     isComplete,
   )
@@ -78,7 +78,7 @@ export function addClusterMetrics(samples: Samples, { status, voters, isComplete
   controller('globalpartitioncount', 'Partitions of all topics.', status.partitions)
   controller('globaltopiccount', 'Topics.', status.topics)
   for (const { id: broker, state, leads, replicas, counters } of status.brokers) {
-    const add = (name: string, help: string, value: number | boolean): void =>
+    const add = (name: string, help: string, value: number | boolean | null): void =>
       samples.add(name, help, { broker }, value)
     add('actorlog_broker_up', '1 if the broker is running.', state === 'running')
     add('kafka_server_replicamanager_leadercount', 'Partitions that the broker leads.', leads)

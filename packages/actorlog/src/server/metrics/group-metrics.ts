@@ -50,7 +50,10 @@ export function addGroupMetrics(samples: Samples, reading: Reading, clock: LagCl
       const help = 'For how long scrapes have seen the next record wait.'
       samples.add('kafka_consumergroup_group_lag_seconds', help, lagExporter, seconds)
     }
-    const known = offsets.filter(({ lag }) => lag !== undefined)
+    // A sum of some partitions would look like one of all.
+    const unknown = offsets.filter((it) => it.committed !== undefined && it.lag === undefined)
+    const partial = new Set(unknown.map(({ topic }) => topic))
+    const known = offsets.filter(({ topic, lag }) => lag !== undefined && !partial.has(topic))
     for (const [topic, sum] of sumsBy(
       known,
       (it) => it.topic,
@@ -61,7 +64,7 @@ export function addGroupMetrics(samples: Samples, reading: Reading, clock: LagCl
     }
   }
   // A count of some of the groups would look like one of all.
-  if (reading.isComplete) addCoordinatorMetrics(samples, reading)
+  if (reading.areAllGroups) addCoordinatorMetrics(samples, reading)
 }
 
 function addCoordinatorMetrics(samples: Samples, { brokers, groups }: Reading): void {

@@ -23,7 +23,8 @@ export interface Reading {
   readonly topics: readonly TopicReading[]
   readonly groups: readonly GroupDescription[]
   readonly entityKinds: readonly EntityKindDescription[]
-  /** Nothing is missing of the topics, groups and entities. */
+  readonly areAllGroups: boolean
+  /** Nothing is missing of the topics, offsets, groups and entities. */
   readonly isComplete: boolean
 }
 

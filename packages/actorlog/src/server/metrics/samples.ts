@@ -56,8 +56,8 @@ export class Samples {
   }
 
   /** Each set of labels may be added once. */
-  add(name: string, help: string, labels: Labels, value: Value): void {
-    if (value === undefined) return
+  add(name: string, help: string, labels: Labels, value: Value | null): void {
+    if (value === undefined || value === null) return
     const family =
       this.#families.get(name) ??
       this.#create(name, help, name.endsWith('_total') ? 'counter' : 'gauge')

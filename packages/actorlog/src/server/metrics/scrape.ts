@@ -18,7 +18,7 @@ import { addTopicMetrics } from './topic-metrics.ts'
 
 /** A paused broker must not hold up the scrape. */
 const call = { timeout: 2000 }
-/** Generous, as a paused broker has failed the listing already, and a busy machine should not lose groups. */
+/** A broker gets half of it. A busy machine should not lose groups. */
 const DESCRIBE_MS = 4000
 const DESCRIBE_MS_PER_GROUP = 10
 
@@ -87,7 +87,8 @@ export class Scraper {
     const [newest] = brokers.toSorted((a, b) => b.metadataOffset - a.metadataOffset)
     const known = newest && (await measures.topics(newest.brokerId))
     const topics = withLogs(known ?? [], brokers)
-    const isComplete = areAllGroups && areAllKinds && known !== undefined
+    const areAllLogs = topics.every(({ partitions, logs }) => partitions.every((_, at) => logs[at]))
+    const isComplete = areAllGroups && areAllKinds && areAllLogs && known !== undefined
     return {
       at: Date.now(),
       status,
@@ -97,16 +98,21 @@ export class Scraper {
       topics,
       groups,
       entityKinds,
+      areAllGroups,
       isComplete,
     }
   }
 
   async #groups(): Promise<{ groups: GroupDescription[]; areAllGroups: boolean }> {
-    const options = { ...call, signal: this.#closed.signal }
+    const options = { timeout: DESCRIBE_MS, signal: this.#closed.signal }
+    let areAllListed = true
+    const onUnavailable = (): void => {
+      areAllListed = false
+    }
     try {
       this.#client ??= await this.#connect()
       const { admin } = this.#client
-      const listed = await admin.listGroups(options)
+      const listed = await admin.listGroups({ ...options, onUnavailable })
       // One group without a coordinator, or deleted meanwhile, must not hide the others: `areAllGroups` tells of it.
       const groups = await admin.describeGroups(
         listed.map(({ group }) => group),
@@ -114,9 +120,10 @@ export class Scraper {
           ...options,
           timeout: DESCRIBE_MS + listed.length * DESCRIBE_MS_PER_GROUP,
           onError: () => {},
+          onUnavailable: () => {},
         },
       )
-      return { groups, areAllGroups: groups.length === listed.length }
+      return { groups, areAllGroups: areAllListed && groups.length === listed.length }
     } catch {
       // A broken cluster needs the other metrics most. The next scrape starts from the brokers of its time.
       await this.#client?.close()
@@ -131,9 +138,11 @@ export class Scraper {
     // As for groups, what cannot be read is left out, and `areAllKinds` tells of it.
     const names = client && (await listEntityKinds(client, options).catch(() => undefined))
     if (client === undefined || names === undefined) return { entityKinds: [], areAllKinds: false }
-    const all = await Promise.allSettled(names.map((it) => describeEntityKind(client, it, options)))
+    const partial = { ...options, timeout: 2 * DESCRIBE_MS, onUnavailable: () => {} }
+    const all = await Promise.allSettled(names.map((it) => describeEntityKind(client, it, partial)))
     const entityKinds = all.flatMap((it) => (it.status === 'fulfilled' ? it.value : []))
-    return { entityKinds, areAllKinds: entityKinds.length === names.length }
+    const known = entityKinds.filter(({ backlog }) => backlog !== null)
+    return { entityKinds, areAllKinds: known.length === names.length }
   }
 
   #connect(): Promise<Client> {

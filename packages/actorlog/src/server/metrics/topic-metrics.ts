@@ -65,6 +65,8 @@ export function addTopicMetrics(samples: Samples, { status, topics }: Reading): 
       if (inSync < needed) counts.belowMinimum++
     }
   }
+  // No broker has told of the topics.
+  if (status.topics === null) return
   for (const [broker, counts] of brokers) {
     for (const [field, name, help] of brokerGauges)
       samples.add(name, help, { broker }, counts[field])

@@ -107,6 +107,7 @@ export class BankProbe {
   async #ask({ client, system }: Caller, unanswered: Set<string>): Promise<void> {
     const watchBacklog = async (): Promise<void> => {
       const { backlog, waiting } = await describeEntityKind(client, this.#stage.id)
+      if (backlog === null || waiting === null) return
       // On a slow network, the messages that were there before the probe outlast any fixed time.
       if (backlog < this.#fewestUnread || backlog + waiting < this.#fewestLeft)
         this.progressAtUs = this.#stage.nowUs

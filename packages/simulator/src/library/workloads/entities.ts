@@ -341,6 +341,7 @@ class Banking implements RunningLibraryWorkload {
 
   async #isIdle(client: Client): Promise<boolean> {
     const { backlog, waiting, nextTimerAt } = await describeEntityKind(client, this.#stage.id)
+    if (backlog === null || waiting === null || nextTimerAt === null) return false
     const hasTimer =
       nextTimerAt !== undefined && nextTimerAt < client.doors.clock.timestamp() + FAR_MS
     const left = backlog + waiting

@@ -9,6 +9,7 @@ import { createHash } from 'node:crypto'
 import {
   ActorlogError,
   type Client,
+  type PartialOptions,
   type Producer,
   readUpTo,
   type Transaction,
@@ -68,6 +69,18 @@ const TRANSACTION_BYTES_MAX = 2 * 1024 * 1024
 /** Two calls at once fence each other, until one is done. */
 const FENCINGS_MAX = 8
 const FENCED_PAUSE_MS = 200
+
+/** Whether the leaders of the dead letters and of their marks respond. Without `onUnavailable` that is assumed. */
+export async function canReadDeadLetters(
+  { client, kind }: KindAccess,
+  lookUp: PartialOptions,
+): Promise<boolean> {
+  if (lookUp.onUnavailable === undefined) return true
+  const names = [namesOf(kind).deadLetters, doneTopicOf(kind)]
+  const topics = await Promise.all(names.map((name) => findTopic(client, name)))
+  const places = topics.flatMap((topic) => (topic === undefined ? [] : partitionsOf(topic)))
+  return (await client.admin.listOffsets(places, 'latest', lookUp)).length === places.length
+}
 
 /** The oldest first, from the `from`-th on; `total` counts all. */
 export async function openDeadLetters(

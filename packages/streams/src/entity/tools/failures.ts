@@ -1,5 +1,5 @@
 // The messages of a kind that have failed, and a person's decision to retry or skip them. For tools, like `reading.ts`.
-import type { CallOptions, Client } from '@actorlog/client'
+import type { CallOptions, Client, PartialOptions } from '@actorlog/client'
 import type { Stored } from '../../engine/program/program.ts'
 import { readChangelog, readProgress } from '../../engine/store/read-changelog.ts'
 import { type Command, encodeCommand, invocationIn } from '../../messages/envelopes.ts'
@@ -7,7 +7,9 @@ import { namesOf, partitionOf } from '../../messages/topics.ts'
 import { recordPartOf } from '../../state/byte-strings.ts'
 import { decodeValue } from '../../state/values.ts'
 import { decodeParked, HELD, type Hold, numberIn, PARKED } from '../store/records.ts'
+import { availablePartitions, lookUpOptions } from './availability.ts'
 import {
+  canReadDeadLetters,
   type DeadLetter,
   type DeadLetterChoice,
   type KindAccess,
@@ -59,7 +61,7 @@ export interface SettledFailures {
 export function listEntityFailures(
   client: Client,
   kind: string,
-  options: CallOptions & {
+  options: PartialOptions & {
     readonly id?: string | undefined
     readonly from?: number
     readonly limit: number
@@ -68,8 +70,11 @@ export function listEntityFailures(
   const { id, from = 0, limit } = options
   return withinLimits(client, options, async (signal) => {
     const access = { client, kind, signal, partitions: await partitionCount(client, kind) }
-    const blocked = await blockedMessages(access, id)
-    const { items, total } = await openDeadLetters(access, { id }, { from, limit })
+    const lookUp = lookUpOptions(options, signal)
+    const blocked = await blockedMessages(access, id, lookUp)
+    const { items, total } = (await canReadDeadLetters(access, lookUp))
+      ? await openDeadLetters(access, { id }, { from, limit })
+      : { items: [], total: 0 }
     return {
       blocked: blocked.slice(from, from + limit),
       deadLetters: items,
@@ -115,11 +120,13 @@ export function settleEntityFailures(
 async function blockedMessages(
   { client, kind, partitions, signal }: KindAccess,
   id: string | undefined,
+  lookUp: PartialOptions = {},
 ): Promise<BlockedMessage[]> {
   const found = new Map<string, BlockedMessage>()
-  for (let partition = 0; partition < partitions; partition++) {
-    if (id !== undefined && partition !== partitionOf(id, partitions)) continue
-    const place = { topic: namesOf(kind).changelog, partition }
+  const topic = namesOf(kind).changelog
+  const wanted = id === undefined ? partitions : [partitionOf(id, partitions)]
+  for (const partition of await availablePartitions(client, [topic], wanted, lookUp)) {
+    const place = { topic, partition }
     const progress = await readProgress(client, place, signal)
     const { waiting, held, isRetrying, nextRetryAt } = progress ?? {}
     // Mere backlog is no reason to read a whole partition. The first release with entities has no `nextRetryAt`.

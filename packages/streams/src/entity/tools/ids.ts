@@ -1,10 +1,11 @@
 // The ids of a kind for which anything is committed, in pages.
-import type { CallOptions, Client } from '@actorlog/client'
+import type { CallOptions, Client, PartialOptions } from '@actorlog/client'
 import { checkInteger, checkKeys, invalid } from '@actorlog/runtime/actors'
 import type { Stored } from '../../engine/program/program.ts'
 import { readChangelog } from '../../engine/store/read-changelog.ts'
 import { namesOf } from '../../messages/topics.ts'
 import { entityIn } from '../store/records.ts'
+import { availablePartitions, lookUpOptions } from './availability.ts'
 import { partitionCount, withinLimits } from './reading.ts'
 
 /** Which ids of a kind are listed. */
@@ -32,24 +33,30 @@ const LIMIT_MAX = 1_000_000
 export function listEntityIds(
   client: Client,
   kind: string,
-  options: EntityIdOptions = {},
+  options: EntityIdOptions & PartialOptions = {},
 ): Promise<EntityIdPage> {
   return withinLimits(client, options, async (signal) => {
-    checkKeys(options, ['after', 'prefix', 'limit', 'timeout', 'signal'], 'A list of ids')
+    checkKeys(
+      options,
+      ['after', 'prefix', 'limit', 'timeout', 'signal', 'onUnavailable'],
+      'A list of ids',
+    )
     const { after = '', prefix = '', limit = LIMIT } = options
     checkInteger(limit, 'limit', 1, LIMIT_MAX)
     if (typeof after !== 'string' || typeof prefix !== 'string')
       throw invalid("'after' and 'prefix' take strings.")
     const partitions = await partitionCount(client, kind)
     let first: string[] = []
-    for (let partition = 0; partition < partitions; partition++) {
+    const topic = namesOf(kind).changelog
+    const lookUp = lookUpOptions(options, signal)
+    for (const partition of await availablePartitions(client, [topic], partitions, lookUp)) {
       const idsByKey = new Map<string, string>()
       const each = (key: string, stored: Stored | null): void => {
         const id = stored === null ? undefined : entityIn(key, stored.value)
         if (id === undefined) idsByKey.delete(key)
         else if (id > after && id.startsWith(prefix)) idsByKey.set(key, id)
       }
-      await readChangelog(client, { topic: namesOf(kind).changelog, partition }, 0n, each, signal)
+      await readChangelog(client, { topic, partition }, 0n, each, signal)
       first = [...first, ...new Set(idsByKey.values())].sort().slice(0, limit + 1)
     }
     return { ids: first.slice(0, limit), next: first.length > limit ? first[limit - 1] : undefined }

@@ -1,4 +1,5 @@
 // What is committed of entities, for tools. It needs neither their code nor a process that runs them.
+import type { PartialOptions } from '@actorlog/client'
 import { type CallOptions, type Client, Deadline, type GroupDescription } from '@actorlog/client'
 import { codeOf } from '@actorlog/runtime/actors'
 import { describeTopic } from '../../cluster/topics.ts'
@@ -25,6 +26,7 @@ import {
   stateKey,
   timerKey,
 } from '../store/records.ts'
+import { availablePartitions, lookUpOptions } from './availability.ts'
 
 /** The figures of a partition, or of a kind. */
 export interface EntityTotals extends EntityFigures {
@@ -36,16 +38,21 @@ export interface EntityTotals extends EntityFigures {
   readonly nextTimerAt: number | undefined
 }
 
+/** Null where a figure is unknown, which needs `onUnavailable`. */
+type KnownTotals = { readonly [Name in keyof EntityTotals]: EntityTotals[Name] | null }
+
 /** A partition, and the member of the group that has it. */
-export interface EntityPartitionDescription extends EntityTotals {
+export interface EntityPartitionDescription extends KnownTotals {
   readonly partition: number
+  /** Null if the group's coordinator is unavailable. */
   readonly owner:
+    | null
     | { readonly memberId: string; readonly clientId: string; readonly host: string }
     | undefined
 }
 
 /** A kind, with the sums of its partitions. */
-export interface EntityKindDescription extends EntityTotals {
+export interface EntityKindDescription extends KnownTotals {
   readonly name: string
   readonly partitions: readonly EntityPartitionDescription[]
 }
@@ -90,20 +97,24 @@ export async function listEntityKinds(
 export function describeEntityKind(
   client: Client,
   name: string,
-  options: CallOptions = {},
+  options: PartialOptions = {},
 ): Promise<EntityKindDescription> {
   return withinLimits(client, options, async (signal) => {
     const { group, inbox, changelog: topic } = namesOf(name)
     const length = await partitionCount(client, name)
     const numbers = Array.from({ length }, (_, partition) => partition)
+    const lookUp = lookUpOptions(options, signal)
+    const readable = await availablePartitions(client, [topic], length, lookUp)
     const progresses = await Promise.all(
-      numbers.map((partition) => readProgress(client, { topic, partition }, signal)),
+      numbers.map((partition) =>
+        readable.includes(partition) ? readProgress(client, { topic, partition }, signal) : null,
+      ),
     )
-    const described = await describeGroup(client, group, signal)
+    const described = await describeGroup(client, group, lookUp)
     const ends = await client.admin.listOffsets(
       numbers.map((partition) => ({ topic: inbox, partition })),
       'latest',
-      { signal },
+      lookUp,
     )
     const partitions = numbers.map((partition): EntityPartitionDescription => {
       const isHere = (place: { topic: string; partition: number }): boolean =>
@@ -119,21 +130,21 @@ export function describeEntityKind(
       // A transaction can end in the changelog before it does in the group, whose lag is then too large.
       const most = Number(end - taken)
       const backlog = lag === undefined ? most : Math.min(most, Number(lag + correction))
-      return {
-        partition,
-        owner: member && {
-          memberId: member.memberId,
-          clientId: member.clientId,
-          host: member.clientHost,
-        },
-        ...totalsOf([
-          {
-            ...figures,
-            backlog: Math.max(0, backlog),
-            nextTimerAt: figures.nextTimerAt ?? undefined,
-          },
-        ]),
+      const owner = member && {
+        memberId: member.memberId,
+        clientId: member.clientId,
+        host: member.clientHost,
       }
+      const totals = totalsOf([
+        progresses[partition] === null
+          ? null
+          : {
+              ...figures,
+              backlog: described === null || !ends.some(isHere) ? null : Math.max(0, backlog),
+              nextTimerAt: figures.nextTimerAt ?? undefined,
+            },
+      ])
+      return { partition, owner: described === null ? null : owner, ...totals }
     })
     return { name, ...totalsOf(partitions), partitions }
   })
@@ -197,10 +208,14 @@ export function readEntity(
   })
 }
 
-function totalsOf(parts: readonly Partial<EntityTotals>[]): EntityTotals {
-  const sum = (name: keyof EntityTotals): number =>
-    parts.reduce((total, part) => total + (part[name] ?? 0), 0)
-  const times = parts.flatMap(({ nextTimerAt }) => nextTimerAt ?? [])
+/** A part that is null could not be read. */
+function totalsOf(parts: readonly (Partial<KnownTotals> | null)[]): KnownTotals {
+  const isUnknown = (name: keyof EntityTotals): boolean =>
+    parts.some((part) => part === null || part[name] === null)
+  const sum = (name: keyof EntityTotals): number | null =>
+    isUnknown(name) ? null : parts.reduce((total, part) => total + (part?.[name] ?? 0), 0)
+  const times = parts.flatMap((part) => part?.nextTimerAt ?? [])
+  const nextTimerAt = times.length === 0 ? undefined : Math.min(...times)
   return {
     backlog: sum('backlog'),
     entities: sum('entities'),
@@ -210,7 +225,7 @@ function totalsOf(parts: readonly Partial<EntityTotals>[]): EntityTotals {
     handled: sum('handled'),
     failed: sum('failed'),
     deadLetters: sum('deadLetters'),
-    nextTimerAt: times.length === 0 ? undefined : Math.min(...times),
+    nextTimerAt: isUnknown('nextTimerAt') ? null : nextTimerAt,
   }
 }
 
@@ -223,14 +238,19 @@ export async function partitionCount(client: Client, kind: string): Promise<numb
   return Math.min(...topics.map(({ partitions }) => partitions))
 }
 
-/** Undefined if no process has run the kind yet. */
+/** Undefined if no process has run the kind yet; null if its coordinator is unavailable. */
 async function describeGroup(
   client: Client,
   group: string,
-  signal: AbortSignal,
-): Promise<GroupDescription | undefined> {
+  options: PartialOptions,
+): Promise<GroupDescription | undefined | null> {
+  const rethrow = (_group: string, error: Error): void => {
+    throw error
+  }
+  const partly = options.onUnavailable && { onError: rethrow }
   try {
-    return (await client.admin.describeGroups([group], { allPartitions: true, signal }))[0]
+    const all = { ...options, ...partly, allPartitions: true }
+    return (await client.admin.describeGroups([group], all))[0] ?? null
   } catch (error) {
     if (codeOf(error) === 'GROUP_ID_NOT_FOUND') return undefined
     throw error

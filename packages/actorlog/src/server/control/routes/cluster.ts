@@ -4,13 +4,16 @@ import * as v from 'valibot'
 import { jsonLines, jsonLinesType } from '../json-lines.ts'
 import { type Route, route } from '../route.ts'
 
+/** Null if no broker responds. */
+const count = v.nullable(v.number())
+
 const broker = v.object({
   id: v.number(),
   host: v.string(),
   port: v.number(),
   state: v.picklist(['starting', 'running', 'paused', 'killed', 'stopped']),
-  leads: v.number(),
-  replicas: v.number(),
+  leads: count,
+  replicas: count,
   counters: v.record(v.string(), v.number()),
 })
 
@@ -23,10 +26,10 @@ export const clusterRoutes: readonly Route[] = [
       clusterId: v.string(),
       controllerId: v.number(),
       brokers: v.array(broker),
-      topics: v.number(),
-      partitions: v.number(),
-      underReplicated: v.number(),
-      offline: v.number(),
+      topics: count,
+      partitions: count,
+      underReplicated: count,
+      offline: count,
       failures: v.array(
         v.object({ broker: v.number(), timestamp: v.number(), message: v.string() }),
       ),

@@ -35,16 +35,21 @@ export const consoleEntityRoutes: readonly Route<ClientContext>[] = [
     summary: 'Console: a page of the kinds of entities',
     query: v.object({ page: pageNumber }),
     handle: (request) =>
-      withConsoleClient(request, async (client, call): Promise<Page<EntityKindSummary>> => {
-        const { describeEntityKind, listEntityKinds } = await import('@actorlog/streams')
-        const shown = pageOf(
-          await listEntityKinds(client, call),
-          request.query.page,
-          KINDS_PER_PAGE,
-        )
-        const kinds = shown.items.map((name) => describeEntityKind(client, name, call))
-        return { ...shown, items: (await Promise.all(kinds)).map(summaryOf) }
-      }),
+      withConsoleClient(
+        request,
+        async (client, call, partial): Promise<Page<EntityKindSummary>> => {
+          const { describeEntityKind, listEntityKinds } = await import('@actorlog/streams')
+          const shown = pageOf(
+            await listEntityKinds(client, call),
+            request.query.page,
+            KINDS_PER_PAGE,
+          )
+          const kinds = shown.items.map((name) =>
+            describeEntityKind(client, name, partial.values()),
+          )
+          return { ...shown, items: (await Promise.all(kinds)).map(summaryOf) }
+        },
+      ),
   }),
   route({
     method: 'GET',
@@ -52,9 +57,9 @@ export const consoleEntityRoutes: readonly Route<ClientContext>[] = [
     summary: 'Console: a kind of entity, and a page of its partitions',
     query: v.object({ kind: v.string(), page: pageNumber }),
     handle: (request) =>
-      withConsoleClient(request, async (client, call): Promise<EntityKindView> => {
+      withConsoleClient(request, async (client, _call, partial): Promise<EntityKindView> => {
         const { describeEntityKind } = await import('@actorlog/streams')
-        const kind = await describeEntityKind(client, request.query.kind, call)
+        const kind = await describeEntityKind(client, request.query.kind, partial.values())
         return { summary: summaryOf(kind), partitions: pageOf(kind.partitions, request.query.page) }
       }),
   }),
@@ -90,10 +95,15 @@ export const consoleEntityRoutes: readonly Route<ClientContext>[] = [
       after: v.optional(v.string()),
     }),
     handle: (request) =>
-      withConsoleClient(request, async (client, call): Promise<EntityIdPage> => {
+      withConsoleClient(request, async (client, _call, partial): Promise<EntityIdPage> => {
         const { listEntityIds } = await import('@actorlog/streams')
         const { kind, prefix, after } = request.query
-        return await listEntityIds(client, kind, { ...call, prefix, after, limit: IDS_PER_PAGE })
+        return await listEntityIds(client, kind, {
+          ...partial.items(),
+          prefix,
+          after,
+          limit: IDS_PER_PAGE,
+        })
       }),
   }),
   route({
@@ -114,12 +124,18 @@ export const consoleEntityRoutes: readonly Route<ClientContext>[] = [
     summary: "Console: a page of a kind's dead letters and blocked messages",
     query: v.object({ kind: v.string(), page: pageNumber }),
     handle: (request) =>
-      withConsoleClient(request, async (client, call): Promise<EntityFailuresView> => {
+      withConsoleClient(request, async (client, _call, partial): Promise<EntityFailuresView> => {
         const { listEntityFailures } = await import('@actorlog/streams')
         const { kind, page } = request.query
         const limit = FAILURES_PER_PAGE
+        const call = partial.items()
+        let isKnown = true
+        const onUnavailable = (error: Error): void => {
+          isKnown = false
+          call.onUnavailable(error)
+        }
         const read = (at: number) =>
-          listEntityFailures(client, kind, { ...call, from: at * limit, limit })
+          listEntityFailures(client, kind, { ...call, onUnavailable, from: at * limit, limit })
         let found = await read(page)
         const total = Math.max(found.blockedCount, found.deadLetterCount)
         // The last page may have been dealt with.
@@ -135,8 +151,8 @@ export const consoleEntityRoutes: readonly Route<ClientContext>[] = [
           })),
         ]
         return {
-          deadLetters: found.deadLetterCount,
-          blocked: found.blockedCount,
+          deadLetters: isKnown ? found.deadLetterCount : null,
+          blocked: isKnown ? found.blockedCount : null,
           failures: { items, total, pageSize: limit },
         }
       }),
@@ -173,6 +189,7 @@ function settleRoute(verb: 'retry' | 'skip'): Route<ClientContext> {
 }
 
 function summaryOf(kind: EntityKindDescription): EntityKindSummary {
-  const unowned = kind.partitions.filter(({ owner }) => owner === undefined).length
-  return { ...kind, partitions: kind.partitions.length, owners: ownersOf(kind), unowned }
+  const owners = ownersOf(kind)
+  const unowned = owners === null ? null : kind.partitions.filter(({ owner }) => !owner).length
+  return { ...kind, partitions: kind.partitions.length, owners, unowned }
 }

@@ -9,7 +9,7 @@ import type {
   TransactionView,
 } from '@actorlog/console'
 import * as v from 'valibot'
-import { someOf } from '../../../library/output/plural.ts'
+import { Unavailable } from '../../../library/output/unavailable.ts'
 import { partitionName } from '../../../library/partitions/partition-name.ts'
 import { larger, smaller } from '../../../library/records/read-bounds.ts'
 import { deleteGroup } from '../../../library/topics/deletions.ts'
@@ -30,13 +30,15 @@ export const consoleGroupRoutes: readonly Route<ClientContext>[] = [
     summary: 'Console: a page of the groups whose ids contain `search`',
     query: v.object({ search: v.optional(v.string(), ''), page: pageNumber }),
     handle: (request) =>
-      withConsoleClient(request, async ({ admin }, call): Promise<Page<GroupSummary>> => {
+      withConsoleClient(request, async ({ admin }, _call, partial): Promise<Page<GroupSummary>> => {
         const { search, page } = request.query
-        const all = (await admin.listGroups(call)).filter(({ group }) => group.includes(search))
+        const all = (await admin.listGroups(partial.items())).filter(({ group }) =>
+          group.includes(search),
+        )
         const shown = pageOf(all, page, GROUPS_PER_PAGE)
         const names = shown.items.map(({ group }) => group)
         // A group that cannot be described is shown without members and lag.
-        const options = { ...call, timeout: 3_000, onError: () => {} }
+        const options = { ...partial.values(), timeout: 3_000, onError: () => {} }
         const described = await admin.describeGroups(names, options).catch(() => [])
         const items = shown.items.map(({ group, type, state }) => {
           const it = described.find((each) => each.group === group)
@@ -51,14 +53,14 @@ export const consoleGroupRoutes: readonly Route<ClientContext>[] = [
     summary: "Console: a group's members, a page of its offsets, and its lag over time",
     query: v.object({ group: v.string(), page: pageNumber }),
     handle: (request) =>
-      withConsoleClient(request, async ({ admin }, call): Promise<GroupView> => {
+      withConsoleClient(request, async ({ admin }, _call, partial): Promise<GroupView> => {
         const { group, page } = request.query
-        const [described] = await admin.describeGroups([group], call)
+        const [described] = await admin.describeGroups([group], partial.values())
         if (described === undefined) throw new HttpError(404, 'UNKNOWN_GROUP', 'unknown group')
         const { type, state, coordinator, lag, members, offsets } = described
         const history = (await consoleOf(request).session()).groups.view(group)
         return {
-          ...{ type, state, coordinator, lag, memberCount: members.length },
+          ...{ type, state, coordinator, lag: lag ?? null, memberCount: members.length },
           members: members
             .slice(0, MEMBERS_MAX)
             .map((member) => ({ ...member, assignment: partitionsText(member.assignment) })),
@@ -85,10 +87,12 @@ export const consoleGroupRoutes: readonly Route<ClientContext>[] = [
     summary: 'Console: a page of the groups that read a topic, with their lag in it',
     query: v.object({ topic: topicName, page: pageNumber }),
     handle: (request) =>
-      withConsoleClient(request, async ({ admin }, call): Promise<TopicGroupsView> => {
-        const { readers, unknown } = await readersOf(admin, request.query.topic, call)
+      withConsoleClient(request, async ({ admin }, _call, partial): Promise<TopicGroupsView> => {
+        const unknown = new Unavailable()
+        const items = () => ({ ...partial.items(), onUnavailable: unknown.add })
+        const readers = await readersOf(admin, request.query.topic, { ...partial, items })
         const groups = pageOf(readers, request.query.page, GROUPS_PER_PAGE)
-        return { groups, unknown: someOf(unknown) }
+        return { groups, unknown: unknown.text ?? '' }
       }),
   }),
   route({
@@ -103,7 +107,11 @@ export const consoleGroupRoutes: readonly Route<ClientContext>[] = [
     handle: (request) =>
       withConsoleClient(request, async ({ admin }, call) => {
         const { group, topic, to } = request.body
-        const [described] = await admin.describeGroups([group], { ...call, lag: 'offsets' })
+        const [described] = await admin.describeGroups([group], {
+          ...call,
+          lag: 'offsets',
+          onUnavailable: () => {},
+        })
         if (described !== undefined && described.members.length > 0)
           throw new HttpError(409, 'NON_EMPTY_GROUP', 'the group has members', 'stop them first')
         const partitions = (described?.offsets ?? []).filter(
@@ -139,17 +147,23 @@ export const consoleGroupRoutes: readonly Route<ClientContext>[] = [
     summary: 'Console: a page of the open transactions',
     query: v.object({ page: pageNumber }),
     handle: (request) =>
-      withConsoleClient(request, async ({ admin }, call): Promise<Page<TransactionView>> => {
-        const states = ['Ongoing', 'PrepareCommit', 'PrepareAbort']
-        const shown = pageOf(await admin.listTransactions({ ...call, states }), request.query.page)
-        const ids = shown.items.map(({ transactionalId }) => transactionalId)
-        const items = (await admin.describeTransactions(ids, call)).map((each) => ({
-          ...each,
-          startedAt: each.startedAt?.getTime(),
-          partitions: partitionsText(each.partitions),
-        }))
-        return { ...shown, items }
-      }),
+      withConsoleClient(
+        request,
+        async ({ admin }, call, partial): Promise<Page<TransactionView>> => {
+          const states = ['Ongoing', 'PrepareCommit', 'PrepareAbort']
+          const shown = pageOf(
+            await admin.listTransactions({ ...partial.items(), states }),
+            request.query.page,
+          )
+          const ids = shown.items.map(({ transactionalId }) => transactionalId)
+          const items = (await admin.describeTransactions(ids, call)).map((each) => ({
+            ...each,
+            startedAt: each.startedAt?.getTime(),
+            partitions: partitionsText(each.partitions),
+          }))
+          return { ...shown, items }
+        },
+      ),
   }),
 ]
 

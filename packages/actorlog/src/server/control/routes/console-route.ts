@@ -2,9 +2,18 @@
 
 import { ActorlogError, type CallOptions, type Client } from '@actorlog/client'
 import * as v from 'valibot'
+import {
+  mayBeOutage,
+  outagesText,
+  type PartialAnswer,
+  type PartialCall,
+  Unavailable,
+} from '../../../library/output/unavailable.ts'
 import type { ConsoleContext } from '../../console/context.ts'
 import { HttpError } from '../http-error.ts'
 import type { ClientContext } from '../route.ts'
+
+const OUTAGES_MS = 1_000
 
 export const topicName: v.GenericSchema<string> = v.pipe(
   v.string(),
@@ -48,18 +57,36 @@ export function consoleOf(request: ClientContext): ConsoleContext {
   throw new HttpError(404, 'UNKNOWN_ROUTE', 'the console is off', hint)
 }
 
-/** Runs `work` with the console's client. What the cluster refuses is the request's error, not the server's. */
+/**
+ * Runs `work` with the console's client. What the cluster refuses is the request's error, not the server's. What calls
+ * with the options of `partial` could not get is named in the result's field `unavailable`.
+ */
 export async function withConsoleClient<Result>(
   request: ClientContext & { readonly signal: AbortSignal },
-  work: (client: Client, call: CallOptions) => Promise<Result>,
+  work: (client: Client, call: CallOptions, partial: PartialAnswer) => Promise<Result>,
 ): Promise<Result> {
   const session = await consoleOf(request).session()
-  try {
-    const { client, call } = await session.use(request.signal)
-    return await work(client, call)
-  } catch (error) {
+  const { client, call } = await session.use(request.signal).catch((error: unknown) => {
     throw refusalOf(error)
+  })
+  const unavailable = new Unavailable()
+  const options = (): PartialCall => ({ ...call, onUnavailable: unavailable.add })
+  try {
+    const result = await work(client, call, { values: options, items: options })
+    const { text } = unavailable
+    return text === undefined || Array.isArray(result) ? result : { ...result, unavailable: text }
+  } catch (error) {
+    throw await withOutages(error, client)
   }
+}
+
+/** As `refusalOf`; the hint of a failure that an outage may have caused says what is unavailable. */
+export async function withOutages(error: unknown, { admin }: Client): Promise<unknown> {
+  const isOutage = error instanceof ActorlogError && mayBeOutage(error)
+  const found = isOutage && (await outagesText(admin, OUTAGES_MS))
+  if (!found) return refusalOf(error)
+  const hint = [error.hint, `unavailable: ${found}`].filter(Boolean).join('; ')
+  return new HttpError(503, error.code, error.message, hint)
 }
 
 /** Gives an error of the cluster its status; any other stays as it is. */

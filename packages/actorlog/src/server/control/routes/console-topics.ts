@@ -64,14 +64,14 @@ export const consoleTopicRoutes: readonly Route<ClientContext>[] = [
     summary: "Console: a page of a topic's partitions",
     query: v.object({ topic, page: pageNumber }),
     handle: (request) =>
-      withConsoleClient(request, async ({ admin }, call): Promise<Page<PartitionView>> => {
-        const { query, signal } = request
+      withConsoleClient(request, async ({ admin }, call, partial): Promise<Page<PartitionView>> => {
+        const { query } = request
         const described = await admin.describeTopics([query.topic], { ...call, offsets: false })
         const shown = pageOf(described[0]?.partitions ?? [], query.page)
         const led = pageOf(described.flatMap(partitionsOf), query.page).items
         const [starts, ends] = await Promise.all([
-          availableOffsets(admin, led, 'earliest', signal),
-          availableOffsets(admin, led, 'latest', signal),
+          availableOffsets(admin, led, 'earliest', partial.values()),
+          availableOffsets(admin, led, 'latest', partial.values()),
         ])
         const items = shown.items.map((each) => {
           const name = partitionName({ topic: query.topic, partition: each.partition })
@@ -155,8 +155,8 @@ export const consoleTopicRoutes: readonly Route<ClientContext>[] = [
     handle: (request) =>
       withConsoleClient(
         request,
-        ({ admin }, call): Promise<TopicCountView[]> =>
-          admin.countRecords(request.body.topics, call),
+        ({ admin }, _call, partial): Promise<TopicCountView[]> =>
+          admin.countRecords(request.body.topics, partial.values()),
       ),
   }),
   route({

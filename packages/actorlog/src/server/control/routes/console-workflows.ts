@@ -40,16 +40,17 @@ export const consoleWorkflowRoutes: readonly Route<ClientContext>[] = [
     summary: 'Console: a page of the workflows, with the numbers of their runs',
     query: v.object({ page: pageNumber }),
     handle: (request) =>
-      withConsoleClient(request, async (client, call): Promise<Page<WorkflowSummary>> => {
-        const { listWorkflowRuns, listWorkflows } = await import('@actorlog/streams')
+      withConsoleClient(request, async (client, _call, partial): Promise<Page<WorkflowSummary>> => {
+        const { listWorkflows } = await import('@actorlog/streams')
+        const { runsWithCounts } = await import('../../../library/output/run-counts.ts')
         const shown = pageOf(
-          await listWorkflows(client, call),
+          await listWorkflows(client, partial.values()),
           request.query.page,
           WORKFLOWS_PER_PAGE,
         )
         const items: WorkflowSummary[] = []
         for (const name of shown.items) {
-          const { counts } = await listWorkflowRuns(client, name, { ...call, limit: 0 })
+          const { counts } = await runsWithCounts(client, name, { ...partial.values(), limit: 0 })
           items.push({ name, counts })
         }
         return { ...shown, items }
@@ -65,12 +66,12 @@ export const consoleWorkflowRoutes: readonly Route<ClientContext>[] = [
       page: pageNumber,
     }),
     handle: (request) =>
-      withConsoleClient(request, async (client, call): Promise<WorkflowRunsView> => {
-        const { listWorkflowRuns } = await import('@actorlog/streams')
+      withConsoleClient(request, async (client, _call, partial): Promise<WorkflowRunsView> => {
+        const { runsWithCounts } = await import('../../../library/output/run-counts.ts')
         const { workflow, status, page } = request.query
         const limit = RUNS_PER_PAGE
         const read = (at: number) =>
-          listWorkflowRuns(client, workflow, { ...call, status, from: at * limit, limit })
+          runsWithCounts(client, workflow, { ...partial.items(), status, from: at * limit, limit })
         let found = await read(page)
         // The runs of the last page may have another status by now.
         if (found.total > 0 && found.runs.length === 0)

@@ -5,7 +5,7 @@ import { Client } from '@actorlog/client'
 import * as v from 'valibot'
 import { ownConnection } from '../../../library/listeners/own-client.ts'
 import { type Route, route } from '../route.ts'
-import { int32, refusalOf, topicName } from './console-route.ts'
+import { int32, refusalOf, topicName, withOutages } from './console-route.ts'
 
 export const topicRoutes: readonly Route[] = [
   route({
@@ -25,13 +25,16 @@ export const topicRoutes: readonly Route[] = [
       replicas: v.number(),
     }),
     async handle({ cluster, ownClient = { listener: 'PLAINTEXT' }, body, signal }) {
+      const connecting = Client.connect(...ownConnection(ownClient, cluster.listeners))
+      await using client = await connecting.catch((error: unknown) => {
+        throw refusalOf(error)
+      })
       try {
-        await using client = await Client.connect(...ownConnection(ownClient, cluster.listeners))
         const [created] = await client.admin.createTopics(body, { signal })
         await awaitMetadata(cluster)
         return created
       } catch (error) {
-        throw refusalOf(error)
+        throw await withOutages(error, client)
       }
     },
   }),

@@ -1,0 +1,65 @@
+// Where `consume` starts and stops in each partition. A partition whose leader is unavailable is looked up again while
+// the others are read.
+
+import type { Admin, TopicPartition } from '@actorlog/client'
+import { Unavailable } from '../../library/output/unavailable.ts'
+import type { Warn } from '../../library/output/warning.ts'
+import { partitionName } from '../../library/partitions/partition-name.ts'
+import type { OffsetRange } from '../../library/records/offset-range.ts'
+import { endsOf, hasEnd, startsOf } from '../../library/records/read-bounds.ts'
+import type { Cutoff } from '../cutoff.ts'
+
+const LOOK_UP_MS = 30_000
+
+/** What decides the bounds. */
+interface Wanted {
+  /** Undefined in a group, which knows its starts. */
+  readonly range: OffsetRange | undefined
+  readonly exits: boolean
+  readonly isolation: 'read_committed' | 'read_uncommitted'
+}
+
+/** The bounds that are known so far. */
+export class PartitionBounds {
+  readonly starts: Map<string, bigint> = new Map()
+  readonly ends: Map<string, bigint> = new Map()
+  readonly hasEnd: boolean
+  readonly #wanted: Wanted
+  readonly #open: Map<string, TopicPartition>
+  #unavailable = new Unavailable()
+
+  constructor(places: readonly TopicPartition[], wanted: Wanted) {
+    this.#open = new Map(places.map((place) => [partitionName(place), place]))
+    this.#wanted = wanted
+    this.hasEnd = hasEnd(wanted.range, wanted.exits)
+  }
+
+  /** The partitions without bounds, and why; undefined if there are none. */
+  get missing(): string | undefined {
+    return this.#open.size === 0 ? undefined : (this.#unavailable.text ?? 'a topic was deleted')
+  }
+
+  /** Looks up the bounds that are missing. */
+  async lookUp(admin: Admin, cutoff: Cutoff, warn: Warn, signal?: AbortSignal): Promise<void> {
+    const { range, isolation } = this.#wanted
+    const unavailable = new Unavailable()
+    const call = () => ({
+      // The rest of the time is for reading.
+      timeout: Math.min(LOOK_UP_MS, Math.ceil(cutoff.remainingMs / 2) + 1),
+      onUnavailable: unavailable.add,
+      ...(signal && { signal }),
+    })
+    let places = [...this.#open.values()]
+    const starts = range && (await startsOf(admin, places, range, isolation, warn, call))
+    places = places.filter((place) => starts?.has(partitionName(place)) ?? true)
+    const needsEnds = this.hasEnd || starts === undefined
+    const ends = needsEnds ? await endsOf(admin, places, range, isolation, call) : undefined
+    for (const name of (ends ?? starts)?.keys() ?? []) {
+      const [start, end] = [starts?.get(name), ends?.get(name)]
+      this.#open.delete(name)
+      if (start !== undefined) this.starts.set(name, start)
+      if (end !== undefined && this.hasEnd) this.ends.set(name, end)
+    }
+    this.#unavailable = unavailable
+  }
+}

@@ -1,0 +1,62 @@
+// The admin call that looks up offsets.
+
+import type { TopicPartition } from '../consumer/consumer.ts'
+import { isRetriable } from '../retry.ts'
+import { confirmLeaders } from '../wire/confirm-leaders.ts'
+import { earliestTimestamp, latestTimestamp, leaderOffsets } from '../wire/leader-offsets.ts'
+import type { Admin, ListedOffset } from './admin.ts'
+import { invalid } from './arguments.ts'
+import type { Calls } from './calls.ts'
+import { lastRecordOffsets } from './last-records.ts'
+import { fromLeaders } from './partial-results.ts'
+
+/** An end of each log, the first record from a time on, or the first of the last records. */
+export async function listOffsets(
+  calls: Calls,
+  partitions: readonly TopicPartition[],
+  at: Parameters<Admin['listOffsets']>[1],
+  options: NonNullable<Parameters<Admin['listOffsets']>[2]>,
+): Promise<ListedOffset[]> {
+  const { cluster } = calls
+  const { isolation = 'read_uncommitted' } = options
+  const isPartial = calls.onUnavailable !== undefined
+  await calls.find(partitions)
+  if (options.confirmLeaders === true) {
+    await (isPartial ? calls.step() : calls.deadline)
+      .race(() => confirmLeaders(cluster, partitions))
+      .catch((error: unknown) => {
+        if (!(isPartial && isRetriable(error))) throw error
+      })
+  }
+  const lookUp = (timestamp: number) =>
+    fromLeaders(calls, partitions, (its, deadline) =>
+      leaderOffsets(cluster, its, { timestamp, deadline, isolation, skipLeaderless: isPartial }),
+    )
+  if (typeof at === 'object' && at !== null && 'last' in at) {
+    if (!(Number.isSafeInteger(at.last) && at.last >= 0))
+      throw invalid('listOffsets: last must be a number of records', at.last)
+    // Reading may take long, so a quick request tells which leaders respond.
+    const available = isPartial ? await lookUp(latestTimestamp) : partitions
+    const found = await lastRecordOffsets(calls, available, at.last, isolation)
+    return found.map(({ topic, partition, offset }) => {
+      return { topic, partition, offset: BigInt(offset), timestamp: undefined, leaderEpoch: -1 }
+    })
+  }
+  const found = await lookUp(timestampFor(at))
+  return found.map(({ topic, partition, offset, timestamp, leaderEpoch }) => ({
+    topic,
+    partition,
+    offset: offset < 0 ? undefined : BigInt(offset),
+    timestamp: timestamp < 0 ? undefined : new Date(timestamp),
+    leaderEpoch,
+  }))
+}
+
+function timestampFor(at: 'earliest' | 'latest' | Date): number {
+  if (at === 'earliest') return earliestTimestamp
+  if (at === 'latest') return latestTimestamp
+  const timestamp = at?.getTime?.()
+  // Kafka would take a time before 1970 for an end of the log.
+  if (Number.isFinite(timestamp)) return Math.max(0, timestamp)
+  throw invalid("listOffsets: expected 'earliest', 'latest', a Date or { last }", at)
+}

@@ -1,0 +1,64 @@
+// Finds out what is unavailable, to explain why a call has timed out.
+
+import { errorCodes } from '@actorlog/protocol'
+import { metadataApi } from '@actorlog/protocol/client/03-metadata'
+import { describeQuorumApi } from '@actorlog/protocol/client/55-describe-quorum'
+import { ActorlogError } from '../errors.ts'
+import { refused } from '../wire/refused.ts'
+import type { Calls } from './calls.ts'
+import { coordinatorTopics } from './partial-results.ts'
+
+const quorumRequest = {
+  topics: [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }],
+}
+const noController: readonly number[] = [
+  errorCodes.NOT_CONTROLLER,
+  errorCodes.NOT_LEADER_OR_FOLLOWER,
+  errorCodes.REQUEST_TIMED_OUT,
+]
+
+let lanes = 0
+
+/** Asks every broker once, on connections that no other request holds up. */
+export async function findOutages({ cluster, deadline }: Calls): Promise<ActorlogError[]> {
+  const lane = `outages-${++lanes}`
+  const names = new Set([...cluster.topicsInUse, ...Object.keys(coordinatorTopics)])
+  const request = { topics: [...names].map((name) => ({ name })), allowAutoTopicCreation: false }
+  const probes = cluster.view.brokers.map(async ({ id }) => {
+    const link = cluster.link(id, lane)
+    if (link === undefined) return { id }
+    const metadata = await deadline
+      .race(() => link.call(metadataApi, () => request))
+      .catch(() => undefined)
+    if (metadata === undefined) return { id }
+    const hasController = await deadline
+      .race(() => link.call(describeQuorumApi, () => quorumRequest))
+      .then(
+        (it) =>
+          !noController.includes(it.errorCode || (it.topics[0]?.partitions[0]?.errorCode ?? 0)),
+        // A cluster that does not know the request says nothing by that.
+        (error: unknown) => !(error instanceof ActorlogError && error.retriable),
+      )
+    return { id, metadata, hasController }
+  })
+  const results = await Promise.all(probes).finally(() => cluster.closeLane(lane))
+  const answered = results.filter(({ metadata }) => metadata !== undefined)
+  const [{ topics = [] } = {}] = answered.map(({ metadata }) => metadata)
+  const error = (code: string, message: string): ActorlogError =>
+    new ActorlogError(code, message, { retriable: true })
+  return [
+    ...topics.flatMap(({ name, partitions }) =>
+      partitions
+        .filter(({ leaderId }) => leaderId < 0)
+        .map(({ partitionIndex: partition }) =>
+          refused(errorCodes.LEADER_NOT_AVAILABLE, { topic: name ?? '', partition }),
+        ),
+    ),
+    ...results
+      .filter(({ metadata }) => metadata === undefined)
+      .map(({ id }) => error('BROKER_UNREACHABLE', `broker ${id} does not respond`)),
+    ...(answered.length > 0 && !answered.some(({ hasController }) => hasController)
+      ? [error('NOT_CONTROLLER', 'no controller responds')]
+      : []),
+  ]
+}
