@@ -56,7 +56,9 @@ export async function summaryOf(
   })
   const isDown = ({ state }: { readonly state: BrokerState }): boolean =>
     state !== 'running' && state !== 'starting'
-  const controllerId = newest?.controllerId ?? -1
+  // A voter that cannot win an election goes on naming the last leader.
+  const named = newest?.controllerId ?? -1
+  const controllerId = brokers.some((it) => it.id === named && isDown(it)) ? -1 : named
   const stranded = brokers.filter((it) => controllerId < 0 && isDown(it))
   return {
     clusterId: cluster.clusterId,

@@ -248,8 +248,10 @@ export interface GroupDescription {
   readonly members: readonly MemberDescription[]
   /** The group's offset and lag in each partition. */
   readonly offsets: readonly GroupOffset[]
-  /** The total lag. It is undefined while that of a partition is unknown, as when it has no leader. */
-  readonly lag: bigint | undefined
+  /** Total lag over the partitions where it is known. */
+  readonly lag: bigint
+  /** Set if the lag of a partition is unknown and so is missing from `lag`, as when it has no leader. */
+  readonly isLagPartial?: true
 }
 
 /** A feature, which switches a protocol on for the whole cluster. */

@@ -100,7 +100,7 @@ export class Calls {
       return result
     } catch (cause) {
       if (!isRetriable(cause)) throw cause
-      if (cause.errno !== undefined) return cause
+      if (!isSilence(cause)) return cause
       if (address !== undefined) unresponsive.add(address)
       const message = `broker ${broker} does not respond`
       return new ActorlogError('BROKER_UNREACHABLE', message, { retriable: true, cause })
@@ -237,4 +237,9 @@ export class Calls {
       return answer
     })
   }
+}
+
+/** Whether a retriable error says that no response came, and is not itself a broker's response. */
+export function isSilence({ errno, code }: ActorlogError): boolean {
+  return errno === undefined || code === 'REQUEST_TIMED_OUT' || code === 'NETWORK_EXCEPTION'
 }

@@ -48,11 +48,15 @@ export interface StoredGroup extends Membership {
 
 type Ask<Found> = (link: BrokerLink, groups: readonly string[]) => Promise<GroupResults<Found>>
 
-/** The members and offsets of groups of any type. */
+/**
+ * The members and offsets of groups of any type. The offsets of share groups wait for the leaders of their partitions;
+ * with `apart`, the other groups are reported before that, and the wait is on a connection of its own.
+ */
 export async function storedGroups(
   link: BrokerLink,
   groups: readonly string[],
   coordinator: number,
+  apart?: (others: GroupResults<StoredGroup>) => BrokerLink,
 ): Promise<GroupResults<StoredGroup>> {
   const results: GroupResults<StoredGroup> = new Map()
   const found = new Map<string, Membership>()
@@ -64,7 +68,7 @@ export async function storedGroups(
     const its = [...found].filter(([, { type }]) => (type === 'share') === (ask === startOffsets))
     if (its.length === 0) continue
     const offsets = await ask(
-      link,
+      ask === startOffsets && apart !== undefined ? apart(results) : link,
       its.map(([group]) => group),
     )
     for (const [group, membership] of its) {

@@ -7,8 +7,8 @@ import { ActorlogError } from '../errors.ts'
 import { groupBy } from '../group-by.ts'
 import type { Cluster } from '../wire/cluster.ts'
 import type { DescribeGroupsOptions, GroupDescription, GroupOffset } from './admin.ts'
-import type { Calls } from './calls.ts'
-import { askCoordinators } from './coordinator-calls.ts'
+import { type Calls, isSilence } from './calls.ts'
+import { askCoordinators, type CoordinatorAsk, type GroupResults } from './coordinator-calls.ts'
 import { type StoredGroup, type StoredOffset, storedGroups } from './group-descriptions.ts'
 import { logRanges } from './log-ranges.ts'
 import { about, fromLeaders } from './partial-results.ts'
@@ -37,7 +37,7 @@ export async function describeGroups(
   const fail = (group: string, error: ActorlogError): void => {
     if (isPartial && error.retriable)
       onUnavailable(
-        about(`group ${group}`, error.errno === undefined ? silentCoordinator : error, { group }),
+        about(`group ${group}`, isSilence(error) ? silentCoordinator : error, { group }),
       )
     else if (onError === undefined) throw error
     else onError(group, error)
@@ -48,8 +48,15 @@ export async function describeGroups(
     return onError === undefined ? calls.deadline : calls.half()
   }
   const groups = new Map<string, StoredGroup>()
-  const results = await askCoordinators(cluster, [...new Set(names)], step(), storedGroups)
-  for (const [group, result] of results) {
+  const early: GroupResults<StoredGroup> = new Map()
+  const askApart: CoordinatorAsk<StoredGroup> = (link, its, coordinator) =>
+    storedGroups(link, its, coordinator, (others) => {
+      for (const [group, it] of others) if (!(it instanceof ActorlogError)) early.set(group, it)
+      return cluster.link(coordinator, 'share-offsets') ?? link
+    })
+  const ask = onUnavailable === undefined ? storedGroups : askApart
+  const results = await askCoordinators(cluster, [...new Set(names)], step(), ask)
+  for (const [group, result] of new Map([...results, ...early])) {
     if (result instanceof ActorlogError) fail(group, result)
     else groups.set(group, result)
   }
@@ -106,8 +113,8 @@ export async function describeGroups(
       offsets.push(offsetOf(position, start, log, unit, finished.get(position)))
     }
     const { stored: _, ...described } = found
-    const lag = isKnown ? offsets.reduce((sum, it) => sum + (it.lag ?? 0n), 0n) : undefined
-    return { group, ...described, offsets, lag }
+    const lag = offsets.reduce((sum, it) => sum + (it.lag ?? 0n), 0n)
+    return { group, ...described, offsets, lag, ...(!isKnown && { isLagPartial: true }) }
   })
 }
 

@@ -64,6 +64,8 @@ export async function askLeaders<Asked extends TopicPartition, Found extends Top
     await options.deadline.race(() => Promise.all([...byLeader].map(askOne)))
     if (failure === undefined || failed.length === 0) return found
     if (!failure.retriable || options.deadline.isOver) throw failure
+    // Without a leader no request is sent, which would have failed.
+    cluster.closeSignal.throwIfAborted()
     cluster.refreshSoon()
     await options.deadline.wait(backoffMs(attempt, cluster.doors.random))
     left = failed
