@@ -184,7 +184,7 @@ export interface GroupSummary {
   readonly type: string
   readonly state: string
   readonly members: number | undefined
-  readonly lag: Offset | undefined
+  readonly lag: Offset | undefined | null
 }
 
 /** A group with its members, its offsets and the history of its lag. */

@@ -9,7 +9,7 @@ export function count(value: Offset | undefined | null): string {
 }
 
 /** A number that may be only an upper bound. */
-export function atMost(value: Offset | undefined, isUpperBound = false): string {
+export function atMost(value: Offset | undefined | null, isUpperBound = false): string {
   return `${isUpperBound ? '≤ ' : ''}${count(value)}`
 }
 

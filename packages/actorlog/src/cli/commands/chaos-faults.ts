@@ -196,9 +196,12 @@ function randomCommand(io: Io): Command {
       const random = RandomKey.ofSeed(text(options['seed']) ?? Date.now()).stream()
       while (performance.now() < endsAt && !io.interrupted.aborted) {
         const kind = RANDOM_KINDS[random.below(RANDOM_KINDS.length)] ?? 'kill'
-        await inject(io, { kind, seed: random.below(2 ** 31), for: everyMs / 2 }, options)
+        const leftMs = () => Math.max(1, Math.ceil(endsAt - performance.now()))
+        const lastsMs = Math.min(everyMs / 2, leftMs())
+        await inject(io, { kind, seed: random.below(2 ** 31), for: lastsMs }, options)
         // Ctrl-C ends the loop, and the last fault ends by itself.
-        await setTimeout(everyMs, undefined, { signal: io.interrupted }).catch(() => {})
+        const pauseMs = Math.min(everyMs, leftMs())
+        await setTimeout(pauseMs, undefined, { signal: io.interrupted }).catch(() => {})
       }
     })
 }

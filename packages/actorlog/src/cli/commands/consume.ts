@@ -232,8 +232,9 @@ async function consume(io: Io, client: Client, job: Job, cutoff: Cutoff): Promis
   const seek = (assigned: readonly TopicPartition[]): void => {
     for (const place of range === undefined ? [] : assigned) {
       const name = partitionName(place)
-      if (!sought.has(name)) consumer.seek(place, starts.get(name) ?? 'latest')
-      if (starts.has(name)) sought.add(name)
+      const start = bounds.isMissing(name) ? 'latest' : starts.get(name)
+      if (start !== undefined && !sought.has(name)) consumer.seek(place, start)
+      if (start !== 'latest') sought.add(name)
     }
   }
   const follow = async (): Promise<void> => {
@@ -307,7 +308,7 @@ async function print(io: Io, consumer: RawConsumer, job: Job, reading: Reading):
   for await (const record of consumer) {
     const name = partitionName(record)
     // Its partition is read from the right offset once that is known.
-    if (job.range !== undefined && !reading.bounds.starts.has(name)) continue
+    if (job.range !== undefined && reading.bounds.isMissing(name)) continue
     const end = reading.bounds.ends.get(name)
     const isBeyond = end !== undefined && record.offset >= end
     const isLate = until !== undefined && record.timestamp.getTime() >= until

@@ -70,24 +70,24 @@ async function listReaders(io: Io, globals: Globals, topic: string): Promise<voi
   await withPartialAnswer(io, globals, async ({ admin }, partial) => {
     const readers = await readersOf(admin, topic, partial)
     if (globals.json) {
-      for (const reader of readers)
-        io.stdout.write(jsonLine({ ...reader, lag: reader.lag ?? null }))
+      for (const reader of readers) io.stdout.write(jsonLine(reader))
       return
     }
     const rows = readers.map(({ group, state, type, members, lag, isLagUpperBound }) => [
       ...[group, state, type, members],
-      countCell(lag, isLagUpperBound),
+      countCell(lag ?? undefined, isLagUpperBound),
     ])
     io.stdout.write(table(['GROUP', 'STATE', 'TYPE', 'MEMBERS', 'LAG'], rows, io.stdout.columns))
   })
 }
 
 /** The lag of a partition without a committed offset is not unknown: it has none. */
-function withNulls(group: GroupDescription): unknown {
+function withNulls({ isLagPartial, ...group }: GroupDescription): unknown {
+  if (!isLagPartial) return group
   const offsets = group.offsets.map((it) =>
     it.logEndOffset === undefined ? { ...it, logEndOffset: null, lag: null } : it,
   )
-  return { ...group, offsets, lag: group.lag ?? null }
+  return { ...group, offsets, lag: null }
 }
 
 function text(group: GroupDescription, styles: Styles, columns: number | undefined): string {
@@ -125,7 +125,7 @@ function text(group: GroupDescription, styles: Styles, columns: number | undefin
   const type = group.type === 'classic' ? '' : `${group.type} group  `
   const head = [
     `${styles.bold(printable(group.group))}  ${group.state}  ${type}${printable(group.protocol || 'no protocol')}`,
-    `coordinator ${group.coordinator}  ${plural(group.members.length, 'member')}  lag ${group.lag ?? 'unknown'}`,
+    `coordinator ${group.coordinator}  ${plural(group.members.length, 'member')}  lag ${group.isLagPartial ? 'unknown' : group.lag}`,
   ].join('  ')
   return `${head}\n\n${table(heads, rows, columns)}`
 }

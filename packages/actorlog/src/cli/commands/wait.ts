@@ -1,6 +1,6 @@
 // `actorlog wait`: blocks until a condition holds, or reports what is missing.
 
-import type { Client, TopicDescription } from '@actorlog/client'
+import type { Client, PartialOptions, TopicDescription } from '@actorlog/client'
 import { type Command, Option } from 'commander'
 import { findGroup, groupLag } from '../../library/cluster/group-progress.ts'
 import { CommandError, usageError } from '../../library/command-error.ts'
@@ -15,6 +15,8 @@ import { withClient } from '../session.ts'
 import { healthOf } from './status.ts'
 
 const lookEveryMs = 50
+/** The time of a look that begins just before the timeout. */
+const lastLookMs = 3_000
 
 /** What is still missing; undefined once the condition holds. */
 type Look = () => Promise<string | undefined>
@@ -95,8 +97,8 @@ function lagCommand(io: Io): Command {
     .action(
       async (group: string, records: string | undefined, options: Record<string, unknown>) => {
         const wanted = wholeNumber(records, 'records', { min: 0 }) ?? 0
-        await untilCluster(io, globalsOf(options), async ({ admin }) => {
-          const lag = await groupLag(admin, group, {})
+        await untilCluster(io, globalsOf(options), async ({ admin }, call) => {
+          const lag = await groupLag(admin, group, call)
           if (lag === undefined) return `group ${group} has no offsets, or a partition no leader`
           return lag <= wanted ? undefined : `group ${group} has a lag of ${lag}`
         })
@@ -112,8 +114,8 @@ function groupCommand(io: Io): Command {
     .action(async (group: string, options: { members?: string; state?: string }) => {
       const count = wholeNumber(options.members, '--members', { min: 0 })
       const wanted = options.state ?? (count === 0 ? 'empty' : 'stable')
-      await untilCluster(io, globalsOf(options), async ({ admin }) => {
-        const found = await findGroup(admin, group, {})
+      await untilCluster(io, globalsOf(options), async ({ admin }, call) => {
+        const found = await findGroup(admin, group, call)
         if (found === undefined) return `group ${group} does not exist`
         const { state, members } = found
         const isMet = state.toLowerCase() === wanted && members.length === (count ?? members.length)
@@ -136,10 +138,13 @@ async function untilPartitions(
 async function untilCluster(
   io: Io,
   globals: Globals,
-  look: (client: Client) => ReturnType<Look>,
+  look: (client: Client, call: PartialOptions) => ReturnType<Look>,
 ): Promise<void> {
   const wait = (client: Client, cutoff: Cutoff): Promise<void> =>
-    until(globals, cutoff, () => look(client))
+    until(globals, cutoff, () =>
+      // A silent leader hides only its own offsets, and the error at the timeout names it.
+      look(client, { timeout: cutoff.remainingMs + lastLookMs, onUnavailable: () => {} }),
+    )
   await withClient(io, { ...globals, limitMs: globals.timeoutMs }, wait, {
     guessMs: globals.timeoutMs,
     endsItself: true,

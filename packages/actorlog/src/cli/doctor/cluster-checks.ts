@@ -11,12 +11,15 @@ const REACH_MS = 3000
 /** `run` is the file of a local cluster, which names all of its listeners. */
 export async function checkCluster(admin: Admin, run?: RunFile): Promise<Finding[]> {
   const { brokers, controllerId, clusterId } = await admin.describeCluster()
-  const reached =
+  // Brokers name one of themselves as the controller, even while the quorum has no leader.
+  const [outages, reached] = await Promise.all([
+    admin.findOutages({ timeout: REACH_MS }),
     run?.listeners === undefined
-      ? await checkBrokers(admin, brokers)
-      : await (await import('./listener-checks.ts')).checkListeners(run)
+      ? checkBrokers(admin, brokers)
+      : (await import('./listener-checks.ts')).checkListeners(run),
+  ])
   const cluster =
-    controllerId < 0
+    controllerId < 0 || outages.some(({ code }) => code === 'NOT_CONTROLLER')
       ? failed('cluster', `${clusterId} has no controller`, 'start a majority of its brokers')
       : ok('cluster', `${clusterId}, ${plural(brokers.length, 'broker')}`)
   return [cluster, ...reached, await checkPartitions(admin)]

@@ -14,6 +14,9 @@ import { CommandError, usageError } from '../../library/command-error.ts'
 import type { Flags } from './flags.ts'
 import { type Call, connected, inHashOrder, patternOf, print, type Script } from './script.ts'
 
+/** The rest of a description needs no controller. */
+const CONTROLLER_MS = 5_000
+
 type Action = (call: Call, client: Client) => Promise<void>
 type EligibleLeaders = DescribeTopicPartitionsResponse['topics'][number]['partitions'][number]
 
@@ -110,7 +113,7 @@ const describe: Action = async (call, client) => {
   const filters = Object.entries(FILTERS).filter(([flag]) => call.flags.has(flag))
   const onlyOverrides = call.flags.has('topics-with-overrides')
   const described = await admin.describeTopics(await existing(call, client), { offsets: false })
-  const moves = await reassignments(client)
+  const moves = await reassignments(call, client)
   for (const { name, id, partitions } of inHashOrder(described, (it) => it.name, 1)) {
     const moveOf = (partition: number): PartitionReassignment | undefined =>
       moves.find((it) => it.topic === name && it.partition === partition)
@@ -152,11 +155,13 @@ const describe: Action = async (call, client) => {
 }
 
 /** None for a user who may describe topics but not the cluster, as in Kafka's tool. */
-async function reassignments({ admin }: Client): Promise<PartitionReassignment[]> {
-  return await admin.listReassignments().catch((error: unknown) => {
+async function reassignments({ warn }: Call, { admin }: Client): Promise<PartitionReassignment[]> {
+  return await admin.listReassignments({ timeout: CONTROLLER_MS }).catch((error: unknown) => {
     const code = error instanceof ActorlogError ? error.code : undefined
     if (code === 'CLUSTER_AUTHORIZATION_FAILED' || code === 'UNSUPPORTED_VERSION') return []
-    throw error
+    if (!(error instanceof ActorlogError && error.retriable)) throw error
+    warn('replicas that are being added or removed are unknown: no controller responds')
+    return []
   })
 }
 

@@ -39,6 +39,11 @@ export class PartitionBounds {
     return this.#open.size === 0 ? undefined : (this.#unavailable.text ?? 'a topic was deleted')
   }
 
+  /** False also for a partition that was added after the start. */
+  isMissing(name: string): boolean {
+    return this.#open.has(name)
+  }
+
   /** Looks up the bounds that are missing. */
   async lookUp(admin: Admin, cutoff: Cutoff, warn: Warn, signal?: AbortSignal): Promise<void> {
     const { range, isolation } = this.#wanted

@@ -108,7 +108,7 @@ export async function saveSnapshot(
     [[...untimed], 'records without a valid timestamp will get the time of the restore'],
     [[...appendTimed], 'records keep their LogAppendTime, but will be marked as CreateTime'],
     [
-      namesOf((it) => it.type === 'share' && it.lag !== 0n && keptNames.has(it.group)),
+      namesOf((it) => it.type === 'share' && it.lag > 0n && keptNames.has(it.group)),
       'only start offsets of share groups are saved, so later records will be delivered again',
     ],
     [namesOf(({ group }) => !keptNames.has(group)), 'groups without offsets are not saved'],

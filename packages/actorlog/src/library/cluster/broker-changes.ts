@@ -57,7 +57,7 @@ export async function addBroker(
   const address = await owner.addBroker({ port, signal })
   onProgress({ step: 'starting', broker: address.id, moved: 0, total: 0 })
   const moves = movesOf(change, address.id)
-  const brokers = await moves.awaitBroker(address.id)
+  const brokers = await moves.awaitBroker(address.id, rebalance)
   return { ...address, moved: rebalance ? await moves.rebalance(brokers) : 0 }
 }
 

@@ -124,11 +124,16 @@ export class BrokerMoves {
 
   /**
    * The running brokers, once clients are told of this one, which may be a moment after it serves requests. Asking
-   * again could reach a broker that does not know it yet.
+   * again could reach a broker that does not know it yet. Their cordons need a response from each of them.
    */
-  async awaitBroker(id: number): Promise<readonly CordonedBroker[]> {
+  async awaitBroker(id: number, withCordons: boolean): Promise<readonly CordonedBroker[]> {
+    const listed = async (call: CallOptions): Promise<CordonedBroker[]> =>
+      (await this.#admin.describeCluster(call)).brokers.map((it) => ({
+        ...it,
+        isCordoned: undefined,
+      }))
     for (;;) {
-      const brokers = await this.#brokers()
+      const brokers = await (withCordons ? this.#brokers() : retriedRead(this.#call.signal, listed))
       if (brokers.some((it) => it.id === id)) return brokers
       await pause(LOOK_MS)
     }

@@ -3,9 +3,9 @@
 import {
   ActorlogError,
   type Admin,
-  type CallOptions,
   type DescribeGroupsOptions,
   type GroupDescription,
+  type PartialOptions,
 } from '@actorlog/client'
 
 /** A group's description, by default without reading records for its lag; undefined if it does not exist yet. */
@@ -29,7 +29,7 @@ export async function findGroup(
 export async function groupLag(
   admin: Admin,
   group: string,
-  call: CallOptions,
+  call: PartialOptions,
 ): Promise<bigint | undefined> {
   const found = await findGroup(admin, group, { ...call, lag: 'records', allPartitions: true })
   const lags = found?.offsets.map(({ lag }) => lag) ?? []

@@ -7,8 +7,8 @@ import type { PartialAnswer } from '../output/unavailable.ts'
 export interface TopicReader
   extends Pick<GroupDescription, 'group' | 'type' | 'state' | 'protocolType'> {
   readonly members: number
-  /** Undefined if nothing is committed, or a partition's end is not known. */
-  readonly lag: bigint | undefined
+  /** Undefined if nothing is committed; null if that of a partition is unknown. */
+  readonly lag: bigint | undefined | null
   readonly isLagUpperBound?: true
 }
 
@@ -39,16 +39,14 @@ export async function readersOf(
     .filter(({ offsets }) => offsets.some(isOfTopic))
     .map(({ group }) => group)
   return (await admin.describeGroups(names, options())).map(
-    ({ group, type, state, protocolType, members, offsets }): TopicReader => {
+    ({ group, type, state, protocolType, members, offsets, isLagPartial }): TopicReader => {
       const own = offsets.filter(isOfTopic)
-      const isKnown = own.every(({ logEndOffset }) => logEndOffset !== undefined)
+      const known = own.flatMap(({ lag }) => lag ?? [])
+      const sum = known.length === 0 ? undefined : known.reduce((a, b) => a + b)
       return {
         ...{ group, type, state, protocolType },
         members: members.filter(({ assignment }) => assignment.some(isOfTopic)).length,
-        lag:
-          isKnown && own.some(({ lag }) => lag !== undefined)
-            ? own.reduce((sum, { lag = 0n }) => sum + lag, 0n)
-            : undefined,
+        lag: isLagPartial && known.length < own.length ? null : sum,
         ...(own.some((it) => it.isLagUpperBound) && { isLagUpperBound: true }),
       }
     },

@@ -61,7 +61,7 @@ export class GroupSampler {
         this.#groups.set(group, history)
         this.#noteRebalance(described, history, reportsNew)
         history.topics = [...new Set(described.offsets.map(({ topic }) => topic))]
-        if (described.lag === undefined) return
+        if (described.isLagPartial) return
         const at = Date.now()
         history.records.add(at, Number(described.lag))
         const since = await waitingSince(client, described, history, signal)

@@ -15,7 +15,7 @@ export function addGroupMetrics(samples: Samples, reading: Reading, clock: LagCl
     if (log !== undefined) ends.set(partitionName(log), BigInt(log.highWatermark))
   }
   clock.record(ends, at)
-  for (const { group, members, offsets } of groups) {
+  for (const { group, members, offsets, isLagPartial } of groups) {
     samples.add(
       'kafka_consumergroup_members',
       'Members of the group.',
@@ -28,7 +28,8 @@ export function addGroupMetrics(samples: Samples, reading: Reading, clock: LagCl
       const name = partitionName(exporter)
       // A group without lag may still be before the end, which is then a marker.
       const next = lag === 0n ? ends.get(name) : committed
-      const seconds = next === undefined ? undefined : clock.secondsBehind(name, next, at)
+      const isKnown = next !== undefined && ends.has(name)
+      const seconds = isKnown ? clock.secondsBehind(name, next, at) : undefined
       samples.add(
         'kafka_consumergroup_current_offset',
         'The committed offset.',
@@ -51,7 +52,7 @@ export function addGroupMetrics(samples: Samples, reading: Reading, clock: LagCl
       samples.add('kafka_consumergroup_group_lag_seconds', help, lagExporter, seconds)
     }
     // A sum of some partitions would look like one of all.
-    const unknown = offsets.filter((it) => it.committed !== undefined && it.lag === undefined)
+    const unknown = offsets.filter(({ lag }) => isLagPartial && lag === undefined)
     const partial = new Set(unknown.map(({ topic }) => topic))
     const known = offsets.filter(({ topic, lag }) => lag !== undefined && !partial.has(topic))
     for (const [topic, sum] of sumsBy(

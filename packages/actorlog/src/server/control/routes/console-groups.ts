@@ -38,11 +38,17 @@ export const consoleGroupRoutes: readonly Route<ClientContext>[] = [
         const shown = pageOf(all, page, GROUPS_PER_PAGE)
         const names = shown.items.map(({ group }) => group)
         // A group that cannot be described is shown without members and lag.
-        const options = { ...partial.values(), timeout: 3_000, onError: () => {} }
+        const options = { ...partial.values(), timeout: 6_000, onError: () => {} }
         const described = await admin.describeGroups(names, options).catch(() => [])
         const items = shown.items.map(({ group, type, state }) => {
           const it = described.find((each) => each.group === group)
-          return { group, type, state, members: it?.members.length, lag: it?.lag }
+          return {
+            group,
+            type,
+            state,
+            members: it?.members.length,
+            lag: it?.isLagPartial ? null : it?.lag,
+          }
         })
         return { ...shown, items }
       }),
@@ -57,10 +63,11 @@ export const consoleGroupRoutes: readonly Route<ClientContext>[] = [
         const { group, page } = request.query
         const [described] = await admin.describeGroups([group], partial.values())
         if (described === undefined) throw new HttpError(404, 'UNKNOWN_GROUP', 'unknown group')
-        const { type, state, coordinator, lag, members, offsets } = described
+        const { type, state, coordinator, members, offsets } = described
+        const lag = described.isLagPartial ? null : described.lag
         const history = (await consoleOf(request).session()).groups.view(group)
         return {
-          ...{ type, state, coordinator, lag: lag ?? null, memberCount: members.length },
+          ...{ type, state, coordinator, lag, memberCount: members.length },
           members: members
             .slice(0, MEMBERS_MAX)
             .map((member) => ({ ...member, assignment: partitionsText(member.assignment) })),

@@ -80,6 +80,17 @@ export async function withConsoleClient<Result>(
   }
 }
 
+/** For a change that needs the controller. While it waits for one, it holds up the later requests of its connection. */
+export function withOwnClient<Result>(
+  request: ClientContext & { readonly signal: AbortSignal },
+  work: (client: Client, call: CallOptions) => Promise<Result>,
+): Promise<Result> {
+  return withConsoleClient(request, async (_shared, call) => {
+    const client = await (await consoleOf(request).session()).connect()
+    return await work(client, call).finally(() => client.close({ timeout: 0 }))
+  })
+}
+
 /** As `refusalOf`; the hint of a failure that an outage may have caused says what is unavailable. */
 export async function withOutages(error: unknown, { admin }: Client): Promise<unknown> {
   const isOutage = error instanceof ActorlogError && mayBeOutage(error)

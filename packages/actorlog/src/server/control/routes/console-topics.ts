@@ -21,6 +21,7 @@ import {
   pageNumber,
   topicName as topic,
   withConsoleClient,
+  withOwnClient,
 } from './console-route.ts'
 
 const settings = v.record(v.string(), v.string())
@@ -102,7 +103,7 @@ export const consoleTopicRoutes: readonly Route<ClientContext>[] = [
       config: v.optional(settings, {}),
     }),
     handle: (request) =>
-      withConsoleClient(request, ({ admin }, call) => admin.createTopics(request.body, call)),
+      withOwnClient(request, ({ admin }, call) => admin.createTopics(request.body, call)),
   }),
   route({
     method: 'PUT',
@@ -114,7 +115,7 @@ export const consoleTopicRoutes: readonly Route<ClientContext>[] = [
       config: v.optional(v.record(v.string(), v.nullable(v.string())), {}),
     }),
     handle: (request) =>
-      withConsoleClient(request, async ({ admin }, call) => {
+      withOwnClient(request, async ({ admin }, call) => {
         const { topic: name, partitions, config } = request.body
         const changes = Object.entries(config).map(
           ([name, value]): ConfigChange =>
@@ -131,7 +132,7 @@ export const consoleTopicRoutes: readonly Route<ClientContext>[] = [
     summary: 'Console: delete a topic',
     query: v.strictObject({ topic }),
     handle: (request) =>
-      withConsoleClient(request, async ({ admin }, call) => {
+      withOwnClient(request, async ({ admin }, call) => {
         await admin.deleteTopics([request.query.topic], call)
         return { done: true }
       }),
