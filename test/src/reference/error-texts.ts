@@ -120,6 +120,10 @@ export const COMMAND_ERRORS: Explanations = {
     'The condition of `wait` was not met in time.',
     'Read what is missing, or raise `--timeout`.',
   ],
+  INCOMPLETE: [
+    'The output lacks rows or records, because a broker or a partition is unavailable.',
+    'Start or resume the brokers that the message names, and run the command again.',
+  ],
   INTERRUPTED: ['Ctrl-C or SIGTERM ended the command.', 'Read what it had done, and run it again.'],
   INVALID_SCENARIO: [
     'The scenario has a wrong field.',

@@ -1,5 +1,5 @@
 // How a command answers while a part of the cluster is unavailable: it prints what can be had, and names the rest on
-// stderr. An unknown value is `-` or null, with a warning. Missing items cannot be marked, so they change the exit code.
+// stderr. An unknown value is `-` or null, with a warning. Missing items have no mark, so they change the exit code.
 
 import type { Client } from '@actorlog/client'
 import { CommandError } from '../library/command-error.ts'

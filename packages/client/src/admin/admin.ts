@@ -533,7 +533,7 @@ export interface Admin extends SecurityAdmin, TransactionAdmin {
     partitions?: readonly TopicPartition[],
     options?: CallOptions,
   ): Promise<ElectedPartition[]>
-  /** The silent brokers, a missing controller, and the partitions without a leader in this client's topics. @internal */
+  /** Silent brokers, a missing controller, and the partitions without a leader in this client's topics. @internal */
   findOutages(options?: CallOptions): Promise<ActorlogError[]>
   /** Returns the API versions that `broker` supports, or by default those of any broker. */
   apiVersions(broker?: number, options?: CallOptions): Promise<ApiVersionRange[]>
