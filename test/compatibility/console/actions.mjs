@@ -190,7 +190,7 @@ await check('a pattern deletes the topics that were shown, and no others', async
 })
 
 await check("Records opens on a user's topic", async () => {
-  const internal = ['_audit', 'a-changelog', 'entity.cart.inbox']
+  const internal = ['_audit', 'a-changelog', 'entity.basket.inbox']
   await kafka.admin.createTopics(internal.map((name) => ({ name, partitions: 1 })))
   const names = (await kafka.admin.listTopics()).map(({ name }) => name)
   await follow('Records')
