@@ -78,6 +78,7 @@ export class Client implements AsyncDisposable {
    */
   static async connect(bootstrap: Bootstrap, options: ClientOptions = {}): Promise<Client> {
     warnOfUnknownOptions('connect', options, clientOptionNames)
+    const connectMs = Math.max(defaultConnectTimeoutMs, durationMs(options.requestTimeout ?? 0))
     const cluster = new Cluster(addressesOf(bootstrap), {
       doors: { ...nodeDoors(), ...options.doors, ...tlsSockets(options) },
       sasl: options.sasl ? checkedSasl(options.sasl) : undefined,
@@ -85,8 +86,8 @@ export class Client implements AsyncDisposable {
       isTraced: isTraced(options),
       clientId: options.clientId ?? defaultClientId,
       requestTimeoutMs: wireMs(options.requestTimeout ?? defaultRequestTimeoutMs),
+      connectMs: durationMs(options.timeout ?? connectMs),
     })
-    const connectMs = Math.max(defaultConnectTimeoutMs, durationMs(options.requestTimeout ?? 0))
     const deadline = new Deadline(cluster.doors, options, connectMs)
     try {
       await cluster.refreshWithin(deadline)

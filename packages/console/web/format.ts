@@ -3,17 +3,17 @@
 import type { Offset } from '@actorlog/console'
 import { ApiError } from './api.ts'
 
-export function count(value: Offset | undefined): string {
-  if (value === undefined) return '–'
+export function count(value: Offset | undefined | null): string {
+  if (value === undefined || value === null) return '–'
   return (typeof value === 'number' ? Math.round(value) : BigInt(value)).toLocaleString('en-US')
 }
 
 /** A number that may be only an upper bound. */
-export function atMost(value: Offset | undefined, isUpperBound = false): string {
+export function atMost(value: Offset | undefined | null, isUpperBound = false): string {
   return `${isUpperBound ? '≤ ' : ''}${count(value)}`
 }
 
-export function plural(amount: number, noun: string): string {
+export function plural(amount: number | null, noun: string): string {
   return `${count(amount)} ${noun}${amount === 1 ? '' : 's'}`
 }
 

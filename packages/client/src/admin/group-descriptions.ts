@@ -36,6 +36,8 @@ export interface StoredOffset extends TopicPartition {
   readonly metadata?: string | null
   /** Of a share group: the offsets from there to the end that are not finished, if the broker reports it. */
   readonly unfinished?: number | undefined
+  /** Of a share group: why its start offset could not be read. */
+  readonly failure?: ActorlogError | undefined
 }
 
 /** All that a group's coordinator knows. */
@@ -46,11 +48,15 @@ export interface StoredGroup extends Membership {
 
 type Ask<Found> = (link: BrokerLink, groups: readonly string[]) => Promise<GroupResults<Found>>
 
-/** The members and offsets of groups of any type. */
+/**
+ * The members and offsets of groups of any type. The offsets of share groups wait for the leaders of their partitions;
+ * with `apart`, the other groups are reported before that, and the wait is on a connection of its own.
+ */
 export async function storedGroups(
   link: BrokerLink,
   groups: readonly string[],
   coordinator: number,
+  apart?: (others: GroupResults<StoredGroup>) => BrokerLink,
 ): Promise<GroupResults<StoredGroup>> {
   const results: GroupResults<StoredGroup> = new Map()
   const found = new Map<string, Membership>()
@@ -62,7 +68,7 @@ export async function storedGroups(
     const its = [...found].filter(([, { type }]) => (type === 'share') === (ask === startOffsets))
     if (its.length === 0) continue
     const offsets = await ask(
-      link,
+      ask === startOffsets && apart !== undefined ? apart(results) : link,
       its.map(([group]) => group),
     )
     for (const [group, membership] of its) {
@@ -267,6 +273,7 @@ const startOffsets: Ask<StoredOffset[]> = async (link, groups) => {
         partition,
         offset: errorCode === NONE && startOffset >= 0 ? startOffset : undefined,
         unfinished: lag < 0 ? undefined : lag,
+        failure: errorCode === NONE ? undefined : refused(errorCode, { topic, partition }),
       })),
     ),
   )

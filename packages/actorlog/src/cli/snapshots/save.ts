@@ -17,6 +17,7 @@ import { partitionName } from '../../library/partitions/partition-name.ts'
 import type { Offsets } from '../../library/records/read-bounds.ts'
 import type { RawConsumedRecord } from '../../library/records/record-line.ts'
 import type { Cutoff } from '../cutoff.ts'
+import { refuse } from '../partial-answer.ts'
 import { watchPrograms } from './running-programs.ts'
 import { SavedOffsets } from './saved-offsets.ts'
 import {
@@ -149,7 +150,7 @@ export async function shapesOf(
 }
 
 async function groupsOf(admin: Admin): Promise<GroupDescription[]> {
-  const names = (await admin.listGroups()).map(({ group }) => group)
+  const names = (await admin.listGroups({ onUnavailable: refuse })).map(({ group }) => group)
   return await admin.describeGroups(names, {
     lag: 'offsets',
     timeout: '2m',

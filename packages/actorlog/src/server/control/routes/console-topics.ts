@@ -21,6 +21,7 @@ import {
   pageNumber,
   topicName as topic,
   withConsoleClient,
+  withOwnClient,
 } from './console-route.ts'
 
 const settings = v.record(v.string(), v.string())
@@ -64,14 +65,14 @@ export const consoleTopicRoutes: readonly Route<ClientContext>[] = [
     summary: "Console: a page of a topic's partitions",
     query: v.object({ topic, page: pageNumber }),
     handle: (request) =>
-      withConsoleClient(request, async ({ admin }, call): Promise<Page<PartitionView>> => {
-        const { query, signal } = request
+      withConsoleClient(request, async ({ admin }, call, partial): Promise<Page<PartitionView>> => {
+        const { query } = request
         const described = await admin.describeTopics([query.topic], { ...call, offsets: false })
         const shown = pageOf(described[0]?.partitions ?? [], query.page)
         const led = pageOf(described.flatMap(partitionsOf), query.page).items
         const [starts, ends] = await Promise.all([
-          availableOffsets(admin, led, 'earliest', signal),
-          availableOffsets(admin, led, 'latest', signal),
+          availableOffsets(admin, led, 'earliest', partial.values()),
+          availableOffsets(admin, led, 'latest', partial.values()),
         ])
         const items = shown.items.map((each) => {
           const name = partitionName({ topic: query.topic, partition: each.partition })
@@ -102,7 +103,7 @@ export const consoleTopicRoutes: readonly Route<ClientContext>[] = [
       config: v.optional(settings, {}),
     }),
     handle: (request) =>
-      withConsoleClient(request, ({ admin }, call) => admin.createTopics(request.body, call)),
+      withOwnClient(request, ({ admin }, call) => admin.createTopics(request.body, call)),
   }),
   route({
     method: 'PUT',
@@ -114,7 +115,7 @@ export const consoleTopicRoutes: readonly Route<ClientContext>[] = [
       config: v.optional(v.record(v.string(), v.nullable(v.string())), {}),
     }),
     handle: (request) =>
-      withConsoleClient(request, async ({ admin }, call) => {
+      withOwnClient(request, async ({ admin }, call) => {
         const { topic: name, partitions, config } = request.body
         const changes = Object.entries(config).map(
           ([name, value]): ConfigChange =>
@@ -131,7 +132,7 @@ export const consoleTopicRoutes: readonly Route<ClientContext>[] = [
     summary: 'Console: delete a topic',
     query: v.strictObject({ topic }),
     handle: (request) =>
-      withConsoleClient(request, async ({ admin }, call) => {
+      withOwnClient(request, async ({ admin }, call) => {
         await admin.deleteTopics([request.query.topic], call)
         return { done: true }
       }),
@@ -155,8 +156,8 @@ export const consoleTopicRoutes: readonly Route<ClientContext>[] = [
     handle: (request) =>
       withConsoleClient(
         request,
-        ({ admin }, call): Promise<TopicCountView[]> =>
-          admin.countRecords(request.body.topics, call),
+        ({ admin }, _call, partial): Promise<TopicCountView[]> =>
+          admin.countRecords(request.body.topics, partial.values()),
       ),
   }),
   route({
