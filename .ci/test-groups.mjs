@@ -24,6 +24,9 @@ const SLOW = [
   /^packages\/storage\//,
 ]
 
+/** Files whose rows tell a silent broker from a slow one by the clock. They run last, with no other file beside them. */
+export const ALONE = /^packages\/actorlog\/dist\/cli\/outages\./
+
 /** Groups compiled test files, given as paths from the root. */
 export function groupsOf(files) {
   const groups = new Map(SLOW.map((pattern) => [pattern, []]))

@@ -16,7 +16,7 @@ import { env, execPath, exit, stdout } from 'node:process'
 import { createInterface } from 'node:readline'
 import { parseArgs } from 'node:util'
 import { filesUnder, ready } from './ready.mjs'
-import { groupsOf } from './test-groups.mjs'
+import { ALONE, groupsOf } from './test-groups.mjs'
 import { ROOT, workspaceFolders } from './workspaces.mjs'
 
 /** A test file that takes longer hangs. Tap would say so after 30 s, which a slow machine may need. */
@@ -49,7 +49,8 @@ const files = workspaceFolders()
   .map((path) => path.replace('/src/', '/dist/').replace(/\.ts$/, '.js'))
   .filter((path) => existsSync(join(ROOT, path)))
 const isIsolated = flags.isolate || flags.long !== undefined
-const queue = isIsolated ? files.map((file) => [file]) : groupsOf(files)
+const sideBySide = files.filter((file) => !ALONE.test(file))
+const queue = isIsolated ? sideBySide.map((file) => [file]) : groupsOf(sideBySide)
 // These test the simulator, not the product, so they are the first to be left out.
 if (flags.long !== undefined) queue.sort((a, b) => isOfPlantedBugs(a) - isOfPlantedBugs(b))
 // No test connects to a public host, and reading extra CA certificates takes every process 50 ms.
@@ -61,6 +62,8 @@ const lastStartMs = startedMs + 1000 * Number(flags.long ?? Infinity)
 const sum = { pass: 0, fail: 0, skip: 0, todo: 0, long: 0, cpuMs: 0 }
 
 await Promise.all(Array.from({ length: Math.max(1, Number(flags.processes) || PROCESSES) }, work))
+queue.push(...files.filter((file) => ALONE.test(file)).map((file) => [file]))
+await work()
 const aside = [
   sum.skip > sum.long && `${sum.skip - sum.long} skipped`,
   sum.todo && `${sum.todo} to do`,

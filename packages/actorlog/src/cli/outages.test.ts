@@ -1,8 +1,10 @@
 // Every command, route and metric against a cluster with a killed broker, a paused broker, an offline partition and no
 // controller. The rows are in fixtures/command-rows.ts and fixtures/route-rows.ts.
+import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { setTimeout } from 'node:timers/promises'
 import t from 'tap'
+import { Cluster } from '../index.ts'
 import { routes } from '../server/control/routes/index.ts'
 import { type BrokenCluster, brokenCluster, STATES, type State } from './fixtures/broken-cluster.ts'
 import { COMMAND_ROWS, WITHOUT_CLUSTER } from './fixtures/command-rows.ts'
@@ -10,7 +12,7 @@ import type { Expected, Row } from './fixtures/outage-rows.ts'
 import { NOT_CALLED, ROUTE_ROWS } from './fixtures/route-rows.ts'
 import { allCommands } from './help/command-tree.ts'
 import { scriptTable } from './kafka-scripts/script-table.ts'
-import { runAttended } from './testing/command-in-process.ts'
+import { runAttended, runCommand } from './testing/command-in-process.ts'
 
 t.setTimeout(600_000)
 
@@ -114,4 +116,23 @@ t.test('each gives what can be had, names what is missing, and keeps its timeout
     }),
   )
   t.same(problems, [])
+})
+
+t.test('nothing is saved or moved by start offsets that cannot be read', async (t) => {
+  const config = {
+    'share.coordinator.state.topic.num.partitions': 1,
+    'share.coordinator.state.topic.min.isr': 1,
+  }
+  await using cluster = await Cluster.start({ brokers: 3, port: 'auto', config })
+  const { admin, chaos } = cluster
+  await admin.createTopics([{ name: 'orders', assignment: [[1]] }])
+  await admin.alterShareGroupOffsets('jobs', [{ topic: 'orders', partition: 0, offset: 0n }])
+  await admin.reassignPartitions([{ topic: '__share_group_state', partition: 0, replicas: [2] }])
+  while ((await admin.listReassignments()).length > 0);
+  await chaos.kill(2)
+  const path = join(t.testdir(), 'saved.snapshot')
+  for (const line of [`snapshot save ${path}`, 'group seek jobs --to end --execute']) {
+    const said = await runCommand(...line.split(' '), '-b', cluster.bootstrapServers)
+    t.match(said, { code: 1, stderr: /share group jobs in orders-0 cannot be read/ }, line)
+  }
 })

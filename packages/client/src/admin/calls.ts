@@ -93,16 +93,20 @@ export class Calls {
   ): Promise<T | ActorlogError> {
     const { view, unresponsive } = this.cluster
     const address = view.broker(broker)
+    const isDoubted = address !== undefined && unresponsive.has(address)
+    const deadline = isDoubted ? this.half(unresponsiveMsMax) : this.step()
+    const allowedMs = Math.ceil(deadline.remainingMs)
     try {
-      const isDoubted = address !== undefined && unresponsive.has(address)
-      const result = await work(isDoubted ? this.half(unresponsiveMsMax) : this.step())
+      const result = await work(deadline)
       if (address !== undefined) unresponsive.delete(address)
       return result
     } catch (cause) {
       if (!isRetriable(cause)) throw cause
       if (!isSilence(cause)) return cause
       if (address !== undefined) unresponsive.add(address)
-      const message = `broker ${broker} does not respond`
+      // So short a silence says little about the broker.
+      const limit = allowedMs < unresponsiveMsMax / 2 ? ` within ${allowedMs} ms` : ''
+      const message = `broker ${broker} does not respond${limit}`
       return new ActorlogError('BROKER_UNREACHABLE', message, { retriable: true, cause })
     }
   }

@@ -283,10 +283,13 @@ function report(
   cutoff: Cutoff,
 ): void {
   if (count === limit) return
-  if (missing !== undefined && (isComplete || cutoff.isTimedOut)) throw incomplete(missing)
+  if (isComplete && missing !== undefined) throw incomplete(missing)
   if (isComplete) return
-  if (limit !== undefined) throw cutoff.error(`${counted(count)} of ${plural(limit, 'record')}`)
-  if (hasEnd) throw cutoff.error(`${plural(count, 'record')} read, but not all`)
+  const why = missing === undefined ? '' : `; not read: ${missing}`
+  if (limit !== undefined)
+    throw cutoff.error(`${counted(count)} of ${plural(limit, 'record')}${why}`)
+  if (hasEnd) throw cutoff.error(`${plural(count, 'record')} read, but not all${why}`)
+  if (missing !== undefined && cutoff.isTimedOut) throw incomplete(missing)
   // An endless command has no other way to end.
   if (!globals.quiet && !globals.json) io.stderr.write(`${plural(count, 'record')} read\n`)
 }

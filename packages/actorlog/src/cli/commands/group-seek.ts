@@ -12,7 +12,7 @@ import { noPartition } from '../../library/partitions/no-partition.ts'
 import { partitionName } from '../../library/partitions/partition-name.ts'
 import { command, type Globals, globalsOf, repeated, wholeNumber, withGlobals } from '../globals.ts'
 import { table } from '../output/table.ts'
-import { withPartialAnswer } from '../partial-answer.ts'
+import { expectStartOffsets, withPartialAnswer } from '../partial-answer.ts'
 import { offsetsCsv } from '../partitions/offsets-file.ts'
 import { type Goal, type GoalFlags, goalOf } from '../partitions/seek-goal.ts'
 
@@ -142,6 +142,7 @@ export async function placesOf(
   const names = chosen === undefined ? undefined : [...chosen.keys()]
   const known = await describe(admin, group, { mayBeNew: names !== undefined, timeout })
   if ((known?.members.length ?? 0) > 0) throw isRead(group)
+  if (known !== undefined) expectStartOffsets(known, names)
   const committed = (known?.offsets ?? []).filter((each) => each.committed !== undefined)
   const topics = names ?? [...new Set(committed.map(({ topic }) => topic))]
   const described = await admin.describeTopics(topics, { timeout, offsets: false })

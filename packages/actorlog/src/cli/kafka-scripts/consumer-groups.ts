@@ -5,6 +5,7 @@ import { ActorlogError, type Admin, type GroupDescription } from '@actorlog/clie
 import { usageError } from '../../library/command-error.ts'
 import { partitionName } from '../../library/partitions/partition-name.ts'
 import { chosenBy, placesOf, seeksOf } from '../commands/group-seek.ts'
+import { refuse } from '../partial-answer.ts'
 import { goalOf } from '../partitions/seek-goal.ts'
 import { API_TIMEOUT_MS, type Call, connected, inHashOrder, print, type Script } from './script.ts'
 
@@ -70,8 +71,11 @@ export const consumerGroups: Script = {
   },
 }
 
-async function listed({ warn }: Call, admin: Admin): Promise<{ group: string; state: string }[]> {
-  const all = await admin.listGroups({ onUnavailable: ({ message }) => warn(message) })
+async function listed(call: Call, admin: Admin): Promise<{ group: string; state: string }[]> {
+  // A change to all groups must not pass over some.
+  const isChange = call.flags.has('reset-offsets') || call.flags.has('delete')
+  const onUnavailable = isChange ? refuse : ({ message }: Error) => call.warn(message)
+  const all = await admin.listGroups({ onUnavailable })
   const ofConsumers = all.filter(({ protocolType }) => /^(consumer)?$/.test(protocolType))
   return inHashOrder(ofConsumers, ({ group }) => group)
 }

@@ -17,7 +17,7 @@ import { partitionName } from '../../library/partitions/partition-name.ts'
 import type { Offsets } from '../../library/records/read-bounds.ts'
 import type { RawConsumedRecord } from '../../library/records/record-line.ts'
 import type { Cutoff } from '../cutoff.ts'
-import { refuse } from '../partial-answer.ts'
+import { expectStartOffsets, refuse } from '../partial-answer.ts'
 import { watchPrograms } from './running-programs.ts'
 import { SavedOffsets } from './saved-offsets.ts'
 import {
@@ -73,6 +73,7 @@ export async function saveSnapshot(
   const whoHasRun = await watchPrograms(admin, places)
   // Before the ends are looked up, so that no offset is beyond the saved records.
   const groups = await groupsOf(admin)
+  for (const group of groups) expectStartOffsets(group, names)
   const { ends, omissions } = await stableEnds(admin, places, cutoff)
 
   const saved = new Map(places.map((place) => [partitionName(place), new SavedOffsets()]))

@@ -45,7 +45,13 @@ export class GroupSampler {
 
   async measure(client: Client, signal: AbortSignal): Promise<number> {
     const call = { signal, timeout: TIMEOUT_MS, onUnavailable: () => {} }
-    const all = new Set((await client.admin.listGroups(call)).map(({ group }) => group))
+    const all = new Set<string>()
+    // While a coordinator is silent, its groups keep their history.
+    const keepKnown = (): void => {
+      for (const group of this.#groups.keys()) all.add(group)
+    }
+    const listed = await client.admin.listGroups({ ...call, onUnavailable: keepKnown })
+    for (const { group } of listed) all.add(group)
     const viewed = this.#viewed.filter((group) => all.has(group))
     const chosen = [...new Set([...viewed, ...all])].slice(0, GROUPS_MAX)
     for (const group of this.#groups.keys()) if (!chosen.includes(group)) this.#groups.delete(group)
