@@ -4,6 +4,7 @@
 import { exponentialBackoffMs, type Millis } from '@actorlog/ports'
 import type { ClientDoors } from '../doors.ts'
 import { onAbort } from '../on-abort.ts'
+import { RecordHeaders } from '../record-headers.ts'
 import { recordStart } from '../telemetry/traced-loop.ts'
 import type { Cluster } from '../wire/cluster.ts'
 import type { DeadLetters } from './dead-letters.ts'
@@ -41,7 +42,11 @@ export class Attempts {
   async run(taken: TakenRecord): Promise<boolean> {
     const { handler, settings, doors, cluster, group } = this.#handling
     this.busySince = doors.clock.now()
-    if (taken.decoded === undefined) return await this.#giveUp(taken, taken.error, 0)
+    if (taken.decoded === undefined) {
+      const headers = new RecordHeaders(taken.raw.headers.map((it) => [it.key, it.value]))
+      cluster.telemetry?.begin(recordStart({ ...taken.raw, headers }, group)).fail(taken.error)
+      return await this.#giveUp(taken, taken.error, 0)
+    }
     for (let attempt = 1; ; attempt += 1) {
       const operation = cluster.telemetry?.begin({ ...recordStart(taken.decoded, group), attempt })
       const context = { signal: this.#lost, attempt }

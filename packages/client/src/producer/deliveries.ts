@@ -118,6 +118,7 @@ export class BatchDelivery implements Delivery {
 /** One delivery shared by all records of a `sendAll`: it only counts. */
 export class Tally implements Delivery {
   begun = 0
+  written = 0
   last: RecordMetadata | undefined
   error: ActorlogError | undefined
   #done = 0
@@ -132,6 +133,7 @@ export class Tally implements Delivery {
     timestamp: number,
   ): void {
     this.#done += count
+    this.written += count
     if (this.#done === this.begun || this.#wake !== undefined) {
       this.last = metadataOf(to, offsetAfter(offset, count - 1), timestamp)
     }

@@ -233,7 +233,7 @@ export class KafkaProducer implements Producer {
     try {
       await this.#sendAll(topic, records, { options, tally, checkOpen, trace: operation?.trace })
     } catch (error) {
-      operation?.fail(error, { count: tally.begun })
+      operation?.fail(error, { count: tally.begun, written: tally.written })
       throw withOutcome(error, tally.outcome)
     }
     operation?.end({ count: tally.begun })

@@ -9,6 +9,7 @@ export type Context = object
 export interface Span {
   setAttributes(attributes: Attributes): void
   setStatus(status: { readonly code: number; readonly message: string }): void
+  recordException(error: Error): void
   end(): void
 }
 

@@ -1,6 +1,7 @@
 // One send, call or handled record: its span and its metrics, by OpenTelemetry's conventions for messaging.
 
 import { nodeClock } from '@actorlog/node-ports'
+import { SendBatchError } from '../producer/send-batch-error.ts'
 import type { Api, Attributes, Context, Span, Tracer } from './api.ts'
 import type { Metrics } from './metrics.ts'
 import { type TraceHeaders, traceOf } from './trace-headers.ts'
@@ -33,7 +34,10 @@ export interface OperationStart {
 }
 
 /** What is known only at its end. */
-export type OperationEnd = Pick<OperationStart, 'partition' | 'offset' | 'count'>
+export interface OperationEnd extends Pick<OperationStart, 'partition' | 'offset' | 'count'> {
+  /** The records that were written although the send has failed. */
+  readonly written?: number
+}
 
 /** What the operations of a thread share. */
 export interface OperationHost {
@@ -47,6 +51,8 @@ const STATUS_ERROR = 2
 const KEY_LENGTH_MAX = 256
 const NOT_TEXT = /[\p{Cc}\uFFFD]/u
 const ERROR_TYPE = /^[A-Z][A-Za-z_]{0,63}$/
+
+let hasWarned = false
 
 /** It begins when it is made. Only its first end counts. */
 export class Operation {
@@ -128,10 +134,13 @@ export class Operation {
   fail(error: unknown, end: OperationEnd = {}): void {
     if (this.#isEnded) return
     const { code, name, message } = Object(error)
+    if (error instanceof Error) this.#span?.recordException(error)
     const type = [code, name].find((it) => typeof it === 'string' && ERROR_TYPE.test(it))
     const text = [message, error].find((it) => typeof it === 'string')
     this.#span?.setStatus({ code: STATUS_ERROR, message: text ?? '' })
-    this.#end(end, type ?? '_OTHER')
+    const results = error instanceof SendBatchError ? error.results : []
+    const written = results.filter((it) => !(it instanceof Error)).length
+    this.#end({ written, ...end }, type ?? '_OTHER')
   }
 
   #end(end: OperationEnd, errorType: string | undefined): void {
@@ -145,14 +154,29 @@ export class Operation {
     const attributes = { ...this.#attributes, 'error.type': errorType }
     const seconds = (nodeClock.now() - this.#beganAt) / 1000
     metrics.record(type === 'process' ? 'process' : 'operation', seconds, attributes)
-    if (type === 'send') metrics.add('sent', end.count ?? count, attributes)
+    if (type !== 'send') return
+    const { written = 0 } = end
+    if (written > 0) metrics.add('sent', written, this.#attributes)
+    metrics.add('sent', (end.count ?? count) - written, attributes)
   }
 }
 
 export function injected(api: Api, context: Context): TraceHeaders | undefined {
   const carrier: Record<string, string> = {}
   api.propagation.inject(context, carrier)
-  return traceOf((name) => carrier[name])
+  const trace = traceOf((name) => carrier[name])
+  if (
+    !hasWarned &&
+    !('traceparent' in carrier) &&
+    Object.keys(carrier).some((it) => it !== 'baggage')
+  ) {
+    hasWarned = true
+    process.emitWarning(
+      "actorlog passes a trace on only in the header 'traceparent'. Add 'tracecontext' to OTEL_PROPAGATORS, or W3CTraceContextPropagator to the SDK.",
+      { type: 'ActorlogWarning', code: 'ACTORLOG_NO_TRACEPARENT' },
+    )
+  }
+  return trace
 }
 
 /** A record belongs to the trace of its sender, not to that in which its consumer happened to start. */

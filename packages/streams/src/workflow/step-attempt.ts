@@ -43,6 +43,8 @@ export class StepAttempt implements Sender, Asker {
   readonly #onAsked: () => void
   #aborter: AbortController | undefined
   #asks: HandlerAsks | undefined
+  /** A step that is resumed after a take-over begins a trace, which the later steps continue. */
+  #ownTrace: TraceHeaders | undefined
 
   /** `onAsked` is called when one of its asks begins or ends. */
   constructor(host: ExtensionHost, step: RunnableStep, onAsked: () => void) {
@@ -59,7 +61,7 @@ export class StepAttempt implements Sender, Asker {
   }
 
   get trace(): TraceHeaders | undefined {
-    return this.mail.trace
+    return this.mail.trace ?? this.#ownTrace
   }
 
   get causedAt(): number {
@@ -91,6 +93,7 @@ export class StepAttempt implements Sender, Asker {
       attempt: context.attempt,
       trace: this.trace,
     })
+    if (this.mail.trace === undefined) this.#ownTrace = operation?.trace
     let result: unknown
     try {
       const perform = (): unknown => work.work.call(undefined, context)

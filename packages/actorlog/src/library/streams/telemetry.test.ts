@@ -96,6 +96,30 @@ t.test('a run counts retries, dead letters and commits, without keys', async (t)
   ])
 })
 
+t.test('of a batch, only the refused records count as failed', async (t) => {
+  await processing.topic('mixed')
+  const records = [{ value: '1' }, { value: '2' }, { value: 'x'.repeat(2 ** 21) }]
+  await t.rejects(producer.sendBatch('mixed', records))
+  const sent = sdk
+    .points('messaging.client.sent.messages', undefined)
+    .filter(({ attributes }) => attributes['messaging.destination.name'] === 'mixed')
+  t.same(
+    sent.map(({ value, attributes }) => [value, attributes['error.type']]),
+    [
+      [2, undefined],
+      [1, 'MESSAGE_TOO_LARGE'],
+    ],
+  )
+})
+
+t.test('a record that cannot be decoded has a failed span', async (t) => {
+  const broken = await processing.topic('broken')
+  await producer.send('broken', { key: 'a', value: '{x' })
+  await using consumer = cluster.consumer({ topics: broken, from: 'earliest' })
+  await t.rejects(consumer.run(() => {}))
+  t.same(sdk.takeSpans(), ['send broken', 'send broken > process broken (INVALID_RECORD)'])
+})
+
 t.test('an ask, a tell and a timer make one trace, and the engine adds nothing', async (t) => {
   const cart = entity('cart', {
     partitions: 1,
@@ -168,6 +192,26 @@ t.test('each attempt at a step makes a span, and a replay makes none', async (t)
     'tell workflow.order.signal > step workflow.order.ship',
   ])
   t.equal(sum('actorlog.retries', 'entity.workflow.order'), 1)
+})
+
+t.test('the steps after a take-over make one trace', async (t) => {
+  let attempts = 0
+  const moved = workflow('moved', {
+    partitions: 1,
+    async run() {
+      await this.step('first', () => (++attempts === 1 ? new Promise(() => {}) : 1))
+      await this.step('second', () => 2)
+    },
+  })
+  const first = await processing.system()
+  await first.run(moved)
+  await first.workflow(moved, 'm').start()
+  await until(() => attempts === 1)
+  await first.close({ timeout: 500 })
+  await using second = await processing.system()
+  await second.run(moved)
+  await second.workflow(moved, 'm').result()
+  t.ok(sdk.takeSpans().includes('step workflow.moved.first > step workflow.moved.second'))
 })
 
 t.test('a processor reports its records, its failing keys and its commits', async (t) => {
