@@ -165,8 +165,8 @@ export function wholeNumber(
   const value = Number(typed)
   const max = bounds.max ?? Number.MAX_SAFE_INTEGER
   if (/^-?\d+$/.test(typed) && value >= bounds.min && value <= max) return value
-  const range =
-    bounds.max === undefined ? `of at least ${bounds.min}` : `from ${bounds.min} to ${bounds.max}`
+  const showsMax = bounds.max !== undefined || value > max
+  const range = showsMax ? `from ${bounds.min} to ${max}` : `of at least ${bounds.min}`
   throw usageError(`${option} must be an integer ${range}, not '${typed}'`)
 }
 

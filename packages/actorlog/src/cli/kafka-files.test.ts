@@ -70,6 +70,18 @@ t.test("offsets are reset with Kafka's flags and CSV", async (t) => {
   t.equal(await csv('--topic', 't:0', '--to-earliest'), 't,0,3\n')
   t.equal(await csv('--topic', 't:0', '--by-duration', 'PT1H'), 't,0,3\n')
   t.equal(await csv('--topic', 't', '--to-datetime', '2999-01-01T00:00:00.000'), 't,0,10\nt,1,10\n')
+  for (const [flag, value, stderr] of [
+    ['--to-datetime', '1798500000000000', /microseconds or nanoseconds.*14 digits/],
+    ['--to', '1798500000000000000', /microseconds or nanoseconds/],
+    ['--to', '20261229', /looks like a date/],
+    ['--to-offset', '9007199254740993', /from 0 to 9007199254740991/],
+  ] as const)
+    t.match(await seek('--topic', 't', flag, value, '--execute'), { code: 2, stderr }, value)
+  t.equal(await csv('--topic', 't:0', '--to', '9999999999'), 't,0,10\n')
+  t.match(await run('consume', 't', '-e', '-o', '@1798500000000000'), {
+    code: 0,
+    stderr: /microseconds/,
+  })
   const several = file('"a,""g",t,0,5\nother,t,0,6\n')
   t.match(await seek('--from-file', several, '--execute'), { code: 0, stderr: /other than/ })
   t.equal(await csv('--to-current'), 't,0,5\n')

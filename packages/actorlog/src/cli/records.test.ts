@@ -6,7 +6,7 @@ import fc from 'fast-check'
 import t from 'tap'
 import { jsonLine } from '../library/output/json.ts'
 import { fromJson, toJson } from '../library/records/bytes-text.ts'
-import { offsetRange } from '../library/records/offset-range.ts'
+import { offsetRange, offsetRanges } from '../library/records/offset-range.ts'
 import { recordFilter } from '../library/records/record-filter.ts'
 import {
   kcatFields,
@@ -141,6 +141,9 @@ t.test('--where tells a 64-bit id from its neighbours', (t) => {
     'key === ID',
     'key === "ID" && value.id === ID',
     '/ID/.test(key)',
+    'value.id % 2 == 1',
+    'value?.id % 10 === 9 && key % 2 === 1 && "(key % 2".length === 8',
+    'JSON.stringify(value).includes("ID")',
   ])
     t.same(selected(where), [1], where)
   t.same(selected('value.id > ID'), [2])
@@ -159,11 +162,49 @@ t.test('--where tells a 64-bit id from its neighbours', (t) => {
     ['value.total - value.used === 500000000000000000n', false],
     ['value.total === 2e18 && value.n * 2 === 8', false],
     ['value.n / 8 === 0.5', false],
+    ['value.n % 3 === 1 && 2 * value.n % 3 === 2 && value.n % 2 ** 3 === 4', false],
   ] as const) {
     let hasWarned = false
     t.ok(recordFilter({ where }, () => (hasWarned = true))?.(record({ value })), where)
     t.equal(hasWarned, isRounded, where)
   }
+  t.end()
+})
+
+t.test('--where and -o warn of a time that they do not read as it was meant', (t) => {
+  const warnings = (work: (warn: (message: string) => void) => unknown) => {
+    const said: string[] = []
+    work((it) => said.push(it))
+    return said.join('\n')
+  }
+  for (const [where, expected] of [
+    ['timestamp > "2026-12-28T00:00Z"', /is a Date.*write timestamp > new Date\(/],
+    ["key && ('2026-12-28' <= timestamp)", /is a Date/],
+    ['timestamp > 1798600000', /1798600000 looks like seconds/],
+    ['timestamp.getTime() < 1_798_600_000_000_000', /microseconds/],
+    ['timestamp === 1798600000000', /write timestamp.getTime\(\)/],
+    ['timestamp > 1798600000000 && +timestamp !== 1798600000001', /^$/],
+    ['timestamp > 1798600000 * 1000 || Date.now() - timestamp < 2592000000', /^$/],
+    ['value.timestamp > "2026-12-28" || timestamp > new Date("2026-12-28")', /^$/],
+  ] as const)
+    t.match(
+      warnings((warn) => recordFilter({ where }, warn)),
+      expected,
+      where,
+    )
+  for (const [word, expected] of [
+    ['@1798500000000000', /microseconds or nanoseconds.*14 digits/],
+    ['@-1h:20261229', /20261229 looks like a date/],
+    ['s@1798500000', /looks like seconds/],
+    ['@1798500000:1798500000000', /^$/],
+    ['20261229', /^$/],
+  ] as const)
+    t.match(
+      warnings((warn) => offsetRanges([word], 0, warn)),
+      expected,
+      word,
+    )
+  t.throws(() => offsetRange('@1798500000000000000', 0), /nanoseconds/)
   t.end()
 })
 

@@ -132,4 +132,7 @@ t.test('the HTTP API keeps the digits of a 64-bit integer', async (t) => {
   await post('topics', '{"name":"kept","config":{"retention.ms":9223372036854775807}}')
   const settings = await cluster.admin.describeConfigs({ type: 'topic', name: 'kept' })
   t.equal(settings.find(({ name }) => name === 'retention.ms')?.value, '9223372036854775807')
+  const seek = await post('console/group/seek', '{"group":"g","to":{"timestamp":1798500000000000}}')
+  t.equal(seek.status, 400)
+  t.match(await seek.text(), /looks like microseconds/)
 })

@@ -181,7 +181,7 @@ function jobFor(io: Io, named: readonly string[], options: Options): Job {
     group,
     share,
     groupProtocol: options.groupProtocol ?? 'classic',
-    range: group === undefined ? offsetRanges(offset, Date.now()) : undefined,
+    range: group === undefined ? offsetRanges(offset, Date.now(), warner(io, globals)) : undefined,
     limit: wholeNumber(options.num ?? options.maxMessages ?? options.count, '-n', { min: 0 }),
     exits: options.exit === true,
     selector,

@@ -2,7 +2,7 @@
 
 import { usageError } from '../../library/command-error.ts'
 import type { Warn } from '../../library/output/warning.ts'
-import { logEndOf, timestampOf } from '../../library/records/offset-range.ts'
+import { logEndOf, misreadTime, timestampOf } from '../../library/records/offset-range.ts'
 import { milliseconds, wholeNumber } from '../globals.ts'
 import { type PartitionOffset, readOffsetsFile } from './offsets-file.ts'
 
@@ -76,6 +76,8 @@ export function goalOf(flags: GoalFlags, group: string, example: string, warn: W
   if (word === undefined) return { kind: 'place', at: toEarliest ? 'earliest' : 'latest' }
   const end = logEndOf(word)
   if (end !== undefined) return { kind: 'place', at: end }
+  const fault = misreadTime(word)
+  if (fault !== undefined) throw usageError(`invalid position: ${fault}`, example)
   const timestamp = timestampOf(word, Date.now())
   if (timestamp === undefined) {
     throw usageError(

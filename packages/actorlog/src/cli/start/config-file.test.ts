@@ -76,6 +76,16 @@ t.test('a flag comes before a variable, and that before the file', async (t) => 
   })
 })
 
+t.test('a module may give a long as a bigint, and is warned of a number beyond 2^53', async (t) => {
+  const path = join(folder, 'longs.mjs')
+  const config = `{ 'retention.ms': 9007199254740993, 'flush.ms': 9007199254740993n, 'segment.ms': 5 }`
+  writeFileSync(path, `export default { topics: [{ name: 'a', config: ${config} }] }`)
+  const said: string[] = []
+  const { provision } = await readConfigFile(path, {}, (it) => said.push(it))
+  t.match(provision, { topics: [{ config: { 'flush.ms': '9007199254740993' } }] })
+  t.match(said.join('\n'), /^.*: retention.ms is a number beyond 2\^53.*a string or a bigint$/)
+})
+
 t.test('a damaged file is read or refused, and its password is not quoted', async (t) => {
   const path = join(folder, 'damaged.yaml')
   const piece = fc.oneof(

@@ -72,7 +72,7 @@ const choice = <const Words extends readonly string[]>(words: Words) =>
   )
 const list = <Item extends v.GenericSchema>(item: Item) =>
   v.nullish(v.array(item, 'must be a list'), [])
-const scalar = v.union([v.string(), v.number(), v.boolean()])
+const scalar = v.union([v.string(), v.number(), v.bigint(), v.boolean()])
 const settings = v.nullish(
   v.pipe(
     v.custom((it) => !Array.isArray(it), 'must be a mapping'),
@@ -294,6 +294,11 @@ async function contentOf(path: string, warn: Warn): Promise<unknown> {
       throw usageError(`${path}: ${error instanceof Error ? error.message : String(error)}`)
     })
     if (module.default === undefined) throw usageError(`${path} has no default export`)
+    // Not refused, because a number such as 1e18 is exact.
+    for (const name of unsafeSettings(module.default, 0))
+      warn(
+        `${path}: ${name} is a number beyond 2^53, which may have lost digits; write a string or a bigint`,
+      )
     return module.default
   }
   // JSON is YAML too, and this parser tells the line without quoting it.
@@ -333,6 +338,15 @@ async function contentOf(path: string, warn: Warn): Promise<unknown> {
       `${path}: an alias is unknown, or used too often; put text that begins with * in quotes`,
     )
   }
+}
+
+function unsafeSettings(value: unknown, depth: number): string[] {
+  if (typeof value !== 'object' || value === null || depth > DEPTH_MAX) return []
+  return Object.entries(value).flatMap(([name, it]) => {
+    const isLong = (BROKER_KEYS.get(name) ?? TOPIC_KEYS.get(name))?.type === 'long'
+    const isUnsafe = Number.isInteger(it) && !Number.isSafeInteger(it)
+    return isLong && isUnsafe ? name : unsafeSettings(it, depth + 1)
+  })
 }
 
 /** `spelled` is the same document with its numbers and booleans as written: `007` is that where text is meant. */

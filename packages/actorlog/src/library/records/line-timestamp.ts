@@ -2,13 +2,10 @@
 
 import type { Warn } from '../output/warning.ts'
 import { timestampOf } from './offset-range.ts'
+import { DATE_DIGITS, MILLISECONDS_MAX } from './time-unit.ts'
 
 /** As seconds these are the years 1973 to 2286, and as milliseconds the first months of 1970. */
 const SECONDS = { min: 1e8, max: 1e10 }
-/** As microseconds this is 1973, and as milliseconds the year 5138. */
-const MILLISECONDS_MAX = 1e14
-/** As 20260131 or 20260131093000 is. As milliseconds, those are in 1970 and after 2600. */
-const DATE_DIGITS = /^20\d\d(0[1-9]|1[0-2])[0-3]\d(\d{6})?$/
 const WITH_ZONE = /^\d{4}-\d\d-\d\d([T ][\d:.]+(Z|[+-]\d\d:?\d\d))?$/
 
 /**

@@ -6,6 +6,8 @@
 
 import { durationMs } from '@actorlog/client/duration'
 import { usageError } from '../command-error.ts'
+import type { Warn } from '../output/warning.ts'
+import { wrongTimeUnit } from './time-unit.ts'
 
 /** Where to start, and the time or offset before which to stop. */
 export interface OffsetRange {
@@ -30,8 +32,10 @@ export function logEndOf(word: string): 'earliest' | 'latest' | undefined {
 }
 
 /** Combines repeated options, as in kcat's `-o s@1000 -o e@2000`; of two starts the last counts. */
-export function offsetRanges(words: readonly string[], now: number): OffsetRange {
+export function offsetRanges(words: readonly string[], now: number, warn?: Warn): OffsetRange {
   const ranges = words.map((word) => offsetRange(word, now))
+  // Not refused, because stored records can have such timestamps.
+  for (const fault of words.flatMap(wrongTimesIn)) warn?.(`-o: ${fault}`)
   const from = ranges.findLast((_, at) => !words[at]?.startsWith('e@'))?.from ?? START
   return Object.assign({}, ...ranges, { from })
 }
@@ -90,8 +94,18 @@ export function timestampOf(word: string, now: number): number | undefined {
   return new Date(day).toJSON()?.startsWith(day) ? Math.max(0, timestamp) : undefined
 }
 
+/** Why `timestampOf` would not read `word` as it was meant; undefined if it would. */
+export function misreadTime(word: string): string | undefined {
+  const fault = word.length === 10 ? undefined : wrongTimeUnit(word)
+  return fault && `${fault}, or an ISO time such as 2026-01-31T09:30:00Z`
+}
+
+function wrongTimesIn(typed: string): string[] {
+  const [, kcat, times = ''] = /^([se])?@(.*)$/.exec(typed) ?? []
+  return times.split(':').flatMap((it) => (kcat ? wrongTimeUnit(it) : misreadTime(it)) ?? [])
+}
+
 function refused(typed: string): Error {
-  return usageError(
-    `invalid offset '${typed}': expected start, end, 47, +2, -3, 2:5, @time or @from:to`,
-  )
+  const [cause = 'expected start, end, 47, +2, -3, 2:5, @time or @from:to'] = wrongTimesIn(typed)
+  return usageError(`invalid offset '${typed}': ${cause}`)
 }

@@ -1,8 +1,10 @@
 // The expression of `--where`, which compares integers beyond 2^53 exactly: in it and in records they are bigints.
 // It is the user's own code, from their own command line; records are only its arguments.
 
+import { stringifyBigints } from '@actorlog/bytes'
 import { usageError } from '../command-error.ts'
 import type { Warn } from '../output/warning.ts'
+import { wrongTimeUnit } from './time-unit.ts'
 
 export const WHERE_NAMES = 'key, value, headers, topic, partition, offset, timestamp'
 export const WHERE_EXAMPLE = "actorlog consume orders --where 'value.total > 9'"
@@ -11,15 +13,42 @@ const LONG_LITERAL = /(?<![\w$.])([1-9][\d_]{15,}|0x[\da-f_]{14,}|\d+e(?:1\d|20)
 const OPERATOR = /(?<=[\w$)\]]\s*)[-+*/%]/g
 const BIGINT_LITERAL = /(?<![\w$.])\d[\d_]*n\b/g
 const ROUNDS =
-  '--where rounds integers beyond 2^53 when it computes with them and numbers; to be exact, write bigints, as in value.id % 2n'
+  '--where rounds integers beyond 2^53 when it computes with them and numbers; to be exact, write bigints, as in value.id + 1n'
+/** A field and a whole divisor, with no operator beside them that binds as tightly. */
+const REMAINDER =
+  /(?<=(?:^|[(&|=<>?:,])\s*)((?:key|value|headers)(?:\??\.[\w$]+)*)\s*%\s*([1-9]\d{0,14})(?![\w.]|\s*\*\*)/g
+/** Two single terms that are compared, and are no part of a computation. */
+const TERM = String.raw`("[^"]*"|'[^']*'|\d[\d_.e]*|\+?timestamp(?:\.getTime\(\))?)`
+const COMPARISON = new RegExp(
+  String.raw`(?<=(?:^|[(&|])\s*)${TERM}\s*([<>]=?|[=!]==?)\s*${TERM}(?=\s*(?:$|[)&|?]))`,
+  'g',
+)
+const TIME_EXAMPLE = 'timestamp > new Date("2026-01-31T09:30:00Z")'
+
+/** The expression's `JSON`, which writes bigints too. */
+const EXACT_JSON = {
+  parse: JSON.parse,
+  stringify: (...given: Parameters<typeof JSON.stringify>): string => {
+    try {
+      return JSON.stringify(...given)
+    } catch (error) {
+      if (given.length > 1) throw error
+      return stringifyBigints(given[0])
+    }
+  },
+}
 
 /** The values of `WHERE_NAMES`, in that order. */
 type Evaluate = (values: readonly unknown[]) => unknown
 
-export function compileWhere(expression: string, warn: Warn): Evaluate {
+export function compileWhere(typed: string, warn: Warn): Evaluate {
+  const expression = typed.replace(REMAINDER, (whole, field, divisor, at: number) =>
+    isCodeAt(typed, at) ? `$remainder(${field}, ${divisor})` : whole,
+  )
   const asWritten = compiled(expression)
   if (asWritten instanceof Error)
     throw usageError(`--where is not a JavaScript expression: ${asWritten}`, WHERE_EXAMPLE)
+  warnOfTimes(expression, warn)
   const literals = new Set<string>()
   const quoted = new Set<string>()
   const source = expression.replace(LONG_LITERAL, (whole, digits: string, at: number) => {
@@ -57,6 +86,30 @@ export function compileWhere(expression: string, warn: Warn): Evaluate {
   }
 }
 
+/** JavaScript compares a Date with a text, or with a number in another unit, without an error. */
+function warnOfTimes(expression: string, warn: Warn): void {
+  for (const { 1: left = '', 2: operator = '', 3: right = '', index } of expression.matchAll(
+    COMPARISON,
+  )) {
+    const [time, literal] = /^\+?t/.test(left) ? [left, right] : [right, left]
+    if (!/^\+?t/.test(time) || /^\+?t/.test(literal) || !isCodeAt(expression, index)) continue
+    const number = Number(literal.replace(/["'_]/g, ''))
+    const fault = Number.isNaN(number)
+      ? `timestamp is a Date, which cannot be compared with the text ${literal}`
+      : wrongTimeUnit(`${Math.trunc(number)}`)
+    if (fault !== undefined) warn(`--where: ${fault}; write ${TIME_EXAMPLE}`)
+    else if (time === 'timestamp' && /^[=!]/.test(operator))
+      warn('--where: timestamp is a Date, which equals no number; write timestamp.getTime()')
+  }
+}
+
+/** As `%`, but exact for a 64-bit integer, be it a bigint or a string. */
+function remainder(value: unknown, divisor: number): number {
+  const isLong =
+    typeof value === 'bigint' || (typeof value === 'string' && /^-?\d{16,20}$/.test(value))
+  return isLong ? Number(BigInt(value) % BigInt(divisor)) : Number(value) % divisor
+}
+
 function integerOf(literal: string): bigint {
   const digits = literal.replaceAll('_', '')
   const [, factor, exponent] = /^(\d+)e(\d+)$/i.exec(digits) ?? []
@@ -78,8 +131,13 @@ function usesBigint(expression: string, value: unknown): boolean {
 
 function compiled(expression: string): Evaluate | Error {
   try {
-    const evaluate = new Function(WHERE_NAMES, `'use strict'; return (${expression}\n)`)
-    return (values) => evaluate(...values)
+    const evaluate = new Function(
+      'JSON',
+      '$remainder',
+      WHERE_NAMES,
+      `'use strict'; return (${expression}\n)`,
+    )
+    return (values) => evaluate(EXACT_JSON, remainder, ...values)
   } catch (error) {
     return error instanceof Error ? error : new Error(String(error))
   }

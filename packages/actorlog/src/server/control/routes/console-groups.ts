@@ -12,6 +12,7 @@ import * as v from 'valibot'
 import { Unavailable } from '../../../library/output/unavailable.ts'
 import { partitionName } from '../../../library/partitions/partition-name.ts'
 import { larger, smaller } from '../../../library/records/read-bounds.ts'
+import { wrongTimeUnit } from '../../../library/records/time-unit.ts'
 import { deleteGroup } from '../../../library/topics/deletions.ts'
 import { readersOf } from '../../../library/topics/topic-readers.ts'
 import { pageOf } from '../../console/paging.ts'
@@ -114,6 +115,9 @@ export const consoleGroupRoutes: readonly Route<ClientContext>[] = [
     handle: (request) =>
       withConsoleClient(request, async ({ admin }, call) => {
         const { group, topic, to } = request.body
+        const fault =
+          typeof to === 'object' && 'timestamp' in to && wrongTimeUnit(`${to.timestamp}`)
+        if (fault) throw new HttpError(400, 'INVALID_ARGUMENT', fault)
         const [described] = await admin.describeGroups([group], {
           ...call,
           lag: 'offsets',
