@@ -63,7 +63,8 @@ export async function summaryOf(
   return {
     clusterId: cluster.clusterId,
     controllerId,
-    brokers,
+    // Their partitions count as offline, although the metadata still names them as leaders.
+    brokers: brokers.map((it) => (newest && stranded.includes(it) ? { ...it, leads: 0 } : it)),
     topics: newest?.topics ?? null,
     partitions: newest?.partitions ?? null,
     underReplicated: newest?.underReplicated ?? null,

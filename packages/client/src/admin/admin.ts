@@ -534,7 +534,7 @@ export interface Admin extends SecurityAdmin, TransactionAdmin {
     options?: CallOptions,
   ): Promise<ElectedPartition[]>
   /** Silent brokers, a missing controller, and the partitions without a leader in this client's topics. @internal */
-  findOutages(options?: CallOptions): Promise<ActorlogError[]>
+  findOutages(options?: CallOptions): Promise<(ActorlogError & { readonly broker?: number })[]>
   /** Returns the API versions that `broker` supports, or by default those of any broker. */
   apiVersions(broker?: number, options?: CallOptions): Promise<ApiVersionRange[]>
 }

@@ -3,7 +3,6 @@
 import { apiKeyOf, errorCodes } from '@actorlog/protocol'
 import type { TopicPartition } from '../consumer/consumer.ts'
 import type { CallOptions } from '../duration.ts'
-import type { ActorlogError } from '../errors.ts'
 import type { AnyTopic } from '../topic.ts'
 import type { Cluster } from '../wire/cluster.ts'
 import { refused } from '../wire/refused.ts'
@@ -265,7 +264,7 @@ export class KafkaAdmin extends KafkaSecurityAdmin implements Admin {
     return await listOffsets(this.#calls(options, ownNames), partitions, at, options)
   }
 
-  async findOutages(options: CallOptions = {}): Promise<ActorlogError[]> {
+  async findOutages(options: CallOptions = {}): ReturnType<Admin['findOutages']> {
     return await findOutages(this.#calls(options))
   }
 

@@ -56,7 +56,9 @@ export async function findOutages({ cluster, deadline }: Calls): Promise<Actorlo
     ),
     ...results
       .filter(({ metadata }) => metadata === undefined)
-      .map(({ id }) => error('BROKER_UNREACHABLE', `broker ${id} does not respond`)),
+      .map(({ id }) =>
+        Object.assign(error('BROKER_UNREACHABLE', `broker ${id} does not respond`), { broker: id }),
+      ),
     ...(answered.length > 0 && !answered.some(({ hasController }) => hasController)
       ? [error('NOT_CONTROLLER', 'no controller responds')]
       : []),

@@ -15,13 +15,14 @@ import { jsonLine } from '../../library/output/json.ts'
 import { plural } from '../../library/output/plural.ts'
 import { printable } from '../../library/output/printable.ts'
 import { mayBeOutage, type PartialAnswer } from '../../library/output/unavailable.ts'
-import { warner } from '../../library/output/warning.ts'
+import { type Warn, warner } from '../../library/output/warning.ts'
 import type { RunFile } from '../control/run-file.ts'
 import { command, type Globals, globalsOf, wholeNumber, withGlobals } from '../globals.ts'
 import { type Endpoint, endpointsOf } from '../listeners/endpoints.ts'
 import { table } from '../output/table.ts'
 import { withPartialAnswer } from '../partial-answer.ts'
 import { withClient } from '../session.ts'
+import { livenessOf, warnIfStale, withoutUnfenced } from '../stale-metadata.ts'
 import { brokerChangeCommands } from './broker-changes.ts'
 
 const SETTINGS_MS = 5_000
@@ -55,8 +56,13 @@ export function brokerCommand(io: Io): Command {
 }
 
 async function list(io: Io, globals: Globals): Promise<void> {
-  await withClient(io, globals, async ({ admin }, _cutoff, run) => {
-    const { brokers, topics } = await shares(admin, globals.timeoutMs, run)
+  await withClient(io, globals, async ({ admin }, cutoff, run) => {
+    const { brokers, topics } = await shares(
+      admin,
+      Math.min(globals.timeoutMs, cutoff.remainingMs),
+      run,
+      warner(io, globals),
+    )
     const holders = new Set(
       topics.flatMap((it) => it.partitions.flatMap(({ replicas }) => replicas)),
     )
@@ -84,8 +90,8 @@ async function list(io: Io, globals: Globals): Promise<void> {
 
 async function describe(io: Io, globals: Globals, id: number): Promise<void> {
   await withPartialAnswer(io, globals, async ({ admin }, partial, run) => {
-    const timeout = globals.timeoutMs
-    const { brokers, topics } = await shares(admin, timeout, run)
+    const { timeout } = partial.values()
+    const { brokers, topics } = await shares(admin, timeout, run, warner(io, globals))
     const broker = brokers.find((each) => each.id === id)
     if (broker === undefined) throw unknownBroker(id, brokers)
     const chosen = await settingsOf(admin, id, partial)
@@ -138,11 +144,19 @@ async function shares(
   admin: Admin,
   timeout: number,
   run: RunFile | undefined,
+  warn: Warn,
 ): Promise<{ brokers: BrokerShare[]; topics: TopicDescription[] }> {
+  const endsAt = performance.now() + timeout
   const { brokers, controllerId } = await admin.describeCluster({ timeout })
   const names = (await admin.listTopics({ internal: true, timeout })).map(({ name }) => name)
-  const topics =
+  const described =
     names.length === 0 ? [] : await admin.describeTopics(names, { timeout, offsets: false })
+  const liveness = await livenessOf(admin, endsAt - performance.now())
+  warnIfStale(warn, liveness)
+  const topics = described.map((topic) => ({
+    ...topic,
+    partitions: topic.partitions.map((each) => withoutUnfenced(each, liveness)),
+  }))
   const partitions = topics.flatMap((topic) => topic.partitions)
   const endpoints = run === undefined ? [] : endpointsOf(run)
   const shared = brokers.map((broker) => {
@@ -155,7 +169,8 @@ async function shares(
       ...broker,
       // The command may have come to the admin listener, whose address is of no use to clients.
       ...(first && { host: first.host, port: first.port, listeners }),
-      controller: broker.id === controllerId,
+      // Brokers name one of themselves, even while the quorum has no leader.
+      controller: liveness.hasController && broker.id === controllerId,
       leads: kept.filter(({ leader }) => leader === broker.id).length,
       replicas: kept.length,
       behind: kept.filter(({ isr }) => !isr.includes(broker.id)).length,

@@ -12,6 +12,7 @@ import { sameCommand } from '../output/suggestion.ts'
 import { table } from '../output/table.ts'
 import { readPartitionFile } from '../partitions/partition-file.ts'
 import { withClient } from '../session.ts'
+import { livenessOf, warnIfStale, withoutUnfenced } from '../stale-metadata.ts'
 import { reassignCommand } from './partition-reassign.ts'
 
 type Options = Record<string, unknown>
@@ -41,13 +42,18 @@ async function list(
   options: Options,
 ): Promise<void> {
   const broker = wholeNumber(options['broker'] as string | undefined, '--broker', { min: 0 })
-  await withClient(io, globals, async ({ admin }) => {
-    const found = (await partitionsOf(admin, topics, globals.timeoutMs)).filter(
-      ({ leader, replicas, isr }) =>
-        (options['underReplicated'] !== true || isr.length < replicas.length) &&
-        (options['unavailable'] !== true || leader < 0) &&
-        (broker === undefined || replicas.includes(broker)),
-    )
+  await withClient(io, globals, async ({ admin }, cutoff) => {
+    const all = await partitionsOf(admin, topics, globals.timeoutMs)
+    const liveness = await livenessOf(admin, cutoff.remainingMs)
+    warnIfStale(warner(io, globals), liveness)
+    const found = all
+      .map((each) => withoutUnfenced(each, liveness))
+      .filter(
+        ({ leader, replicas, isr }) =>
+          (options['underReplicated'] !== true || isr.length < replicas.length) &&
+          (options['unavailable'] !== true || leader < 0) &&
+          (broker === undefined || replicas.includes(broker)),
+      )
     if (globals.json) {
       for (const each of found) io.stdout.write(jsonLine(each))
       return

@@ -8,7 +8,7 @@ import { jsonLine } from '../../library/output/json.ts'
 import { printable } from '../../library/output/printable.ts'
 import { warnLoudly } from '../../library/output/warning.ts'
 import { shortPath } from '../../library/state-folder.ts'
-import type { ClusterStatus } from '../control/cluster-status.ts'
+import type { BrokerStatus, ClusterStatus } from '../control/cluster-status.ts'
 import { countsText } from '../control/cluster-status.ts'
 import { askStatus } from '../control/control-client.ts'
 import { expectControl, type FoundCluster } from '../control/find-control.ts'
@@ -35,10 +35,17 @@ export function isHealthy(status: ClusterStatus): boolean {
   return status.offline === 0 && status.controllerId >= 0
 }
 
-/** The health in one word. */
-export function healthOf(status: ClusterStatus): 'healthy' | 'under-replicated' | 'unhealthy' {
+/** The health in one word. `degraded`: a broker is down, and no partition has lost a replica by that yet. */
+export function healthOf(
+  status: ClusterStatus,
+): 'healthy' | 'degraded' | 'under-replicated' | 'unhealthy' {
   if (!isHealthy(status)) return 'unhealthy'
-  return status.underReplicated !== 0 ? 'under-replicated' : 'healthy'
+  if (status.underReplicated !== 0) return 'under-replicated'
+  return status.brokers.some(isDown) ? 'degraded' : 'healthy'
+}
+
+export function isDown({ state }: BrokerStatus): boolean {
+  return state !== 'running' && state !== 'starting'
 }
 
 function asJson(file: FoundCluster, status: ClusterStatus): unknown {
@@ -52,6 +59,7 @@ function asJson(file: FoundCluster, status: ClusterStatus): unknown {
 function asText(file: FoundCluster, status: ClusterStatus, styles: Styles): string {
   const paint: Record<ReturnType<typeof healthOf>, Styles['green']> = {
     healthy: styles.green,
+    degraded: styles.yellow,
     'under-replicated': styles.yellow,
     unhealthy: styles.red,
   }

@@ -12,7 +12,8 @@ import { findControl } from '../control/find-control.ts'
 import { type Cutoff, withCutoff } from '../cutoff.ts'
 import { command, type Globals, globalsOf, wholeNumber, withGlobals } from '../globals.ts'
 import { withClient } from '../session.ts'
-import { healthOf } from './status.ts'
+import { livenessOf, withoutUnfenced } from '../stale-metadata.ts'
+import { healthOf, isDown } from './status.ts'
 
 const lookEveryMs = 50
 /** The time of a look that begins just before the timeout. */
@@ -132,13 +133,13 @@ async function untilPartitions(
   wanted: Wanted,
   missing: Missing,
 ): Promise<void> {
-  await untilCluster(io, globals, (client) => lookAt(client, wanted, missing))
+  await untilCluster(io, globals, (client, { timeout }) => lookAt(client, wanted, missing, timeout))
 }
 
 async function untilCluster(
   io: Io,
   globals: Globals,
-  look: (client: Client, call: PartialOptions) => ReturnType<Look>,
+  look: (client: Client, call: PartialOptions & { timeout: number }) => ReturnType<Look>,
 ): Promise<void> {
   const wait = (client: Client, cutoff: Cutoff): Promise<void> =>
     until(globals, cutoff, () =>
@@ -170,8 +171,12 @@ async function lookReady(io: Io, globals: Globals): Promise<string | undefined> 
   const file = await findControl(io, globals)
   if (file === undefined) return 'no cluster is running'
   try {
-    const health = healthOf(await askStatus(file, globals.timeoutMs, io.interrupted))
-    return health === 'healthy' ? undefined : `the cluster is ${health}`
+    const status = await askStatus(file, globals.timeoutMs, io.interrupted)
+    const health = healthOf(status)
+    if (health !== 'healthy' && health !== 'degraded') return `the cluster is ${health}`
+    // Clients do not miss a broker without replicas, such as a drained one.
+    const missed = status.brokers.find((it) => isDown(it) && it.replicas !== 0)
+    return missed && `broker ${missed.id} is ${missed.state}`
   } catch (error) {
     return error instanceof Error ? error.message : String(error)
   }
@@ -181,7 +186,9 @@ async function lookAt(
   client: Client,
   { topic, only }: Wanted,
   missing: Missing,
+  remainingMs: number,
 ): Promise<string | undefined> {
+  const endsAt = performance.now() + remainingMs
   const listed = await client.admin.listTopics({ internal: true })
   if (!listed.some((each) => each.name === topic)) return `topic ${topic} does not exist`
   const [described] = await client.admin.describeTopics([topic], { offsets: false })
@@ -192,6 +199,14 @@ async function lookAt(
   for (const each of partitions) {
     const what = missing(each)
     if (what !== undefined) return `${topic}-${each.partition} ${what}`
+  }
+  const liveness = await livenessOf(client.admin, endsAt - performance.now())
+  for (const each of partitions) {
+    const name = `${topic}-${each.partition}`
+    if (liveness.silent.includes(each.leader))
+      return `${name} is led by broker ${each.leader}, which does not respond`
+    const what = missing(withoutUnfenced(each, liveness))
+    if (what !== undefined) return `${name} ${what}, and no controller responds`
   }
   return undefined
 }

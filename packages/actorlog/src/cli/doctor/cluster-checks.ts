@@ -4,6 +4,7 @@
 import type { Admin, BrokerDescription } from '@actorlog/client'
 import { plural } from '../../library/output/plural.ts'
 import type { RunFile } from '../control/run-file.ts'
+import { type Liveness, livenessOf, withoutUnfenced } from '../stale-metadata.ts'
 import { type Finding, failed, ok, warning } from './finding.ts'
 
 const REACH_MS = 3000
@@ -12,17 +13,17 @@ const REACH_MS = 3000
 export async function checkCluster(admin: Admin, run?: RunFile): Promise<Finding[]> {
   const { brokers, controllerId, clusterId } = await admin.describeCluster()
   // Brokers name one of themselves as the controller, even while the quorum has no leader.
-  const [outages, reached] = await Promise.all([
-    admin.findOutages({ timeout: REACH_MS }),
+  const [liveness, reached] = await Promise.all([
+    livenessOf(admin, 2 * REACH_MS),
     run?.listeners === undefined
       ? checkBrokers(admin, brokers)
       : (await import('./listener-checks.ts')).checkListeners(run),
   ])
   const cluster =
-    controllerId < 0 || outages.some(({ code }) => code === 'NOT_CONTROLLER')
+    controllerId < 0 || !liveness.hasController
       ? failed('cluster', `${clusterId} has no controller`, 'start a majority of its brokers')
       : ok('cluster', `${clusterId}, ${plural(brokers.length, 'broker')}`)
-  return [cluster, ...reached, await checkPartitions(admin)]
+  return [cluster, ...reached, await checkPartitions(admin, liveness)]
 }
 
 function checkBrokers(admin: Admin, brokers: readonly BrokerDescription[]): Promise<Finding[]> {
@@ -41,9 +42,11 @@ function checkBrokers(admin: Admin, brokers: readonly BrokerDescription[]): Prom
   )
 }
 
-async function checkPartitions(admin: Admin): Promise<Finding> {
+async function checkPartitions(admin: Admin, liveness: Liveness): Promise<Finding> {
   const names = (await admin.listTopics({ internal: true })).map(({ name }) => name)
-  const all = (await admin.describeTopics(names, { offsets: false })).flatMap((it) => it.partitions)
+  const all = (await admin.describeTopics(names, { offsets: false }))
+    .flatMap((it) => it.partitions)
+    .map((it) => withoutUnfenced(it, liveness))
   const offline = all.filter(({ leader }) => leader < 0).length
   const behind = all.filter(({ isr, replicas }) => isr.length < replicas.length).length
   const fix = 'actorlog partition list'

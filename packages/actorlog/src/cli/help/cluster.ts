@@ -47,6 +47,7 @@ export const clusterHelp: HelpSection = {
       examples: ['actorlog status'],
       notes: [
         'The output also says why a broker is down, or was down within the last minute. The exit code is 4 if a partition has no leader or the cluster has no controller.',
+        'The health is then `unhealthy`. Otherwise it is `under-replicated` if a replica is out of sync, `degraded` if a broker is down or paused, or else `healthy`.',
       ],
     },
     wait: { examples: [], notes: ['The command waits for 30 s, or for the time of `--timeout`.'] },

@@ -101,6 +101,16 @@ export class ConsoleSession {
     }
   }
 
+  /** The brokers that are down while no controller can take their partitions from them. */
+  async unfencedBrokers(): Promise<number[]> {
+    if (isExternal(this.#context.cluster)) return []
+    const { brokers, controllerId } = await this.#recentStatus()
+    if (controllerId >= 0) return []
+    return brokers.flatMap(({ id, state }) =>
+      state === 'running' || state === 'starting' ? [] : id,
+    )
+  }
+
   async close(): Promise<void> {
     this.#closed.abort()
     const client = await this.#client?.catch(() => undefined)

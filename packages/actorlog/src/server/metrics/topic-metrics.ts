@@ -16,9 +16,14 @@ const brokerGauges = [
   ],
 ] as const
 
-export function addTopicMetrics(samples: Samples, { status, topics }: Reading): void {
+export function addTopicMetrics(samples: Samples, reading: Reading): void {
+  const { status, topics } = reading
+  // As in Kafka, a broker that is down reports nothing.
   const brokers = new Map(
-    status.brokers.map(({ id }) => [id, { offline: 0, behind: 0, atMinimum: 0, belowMinimum: 0 }]),
+    reading.brokers.map(({ brokerId }) => [
+      brokerId,
+      { offline: 0, behind: 0, atMinimum: 0, belowMinimum: 0 },
+    ]),
   )
   for (const { name: topic, partitions, minInsyncReplicas, logs } of topics) {
     samples.add('kafka_topic_partitions', 'Partitions of the topic.', { topic }, partitions.length)

@@ -39,7 +39,8 @@ export const consoleTopicRoutes: readonly Route<ClientContext>[] = [
     handle: (request) =>
       withConsoleClient(request, async ({ admin }, call): Promise<Page<TopicSummary>> => {
         const { search, internal, page } = request.query
-        const { traffic: rates } = await consoleOf(request).session()
+        const session = await consoleOf(request).session()
+        const unfenced = await session.unfencedBrokers()
         const all = await admin.listTopics({ ...call, internal: internal === 'true' })
         const shown = pageOf(
           all.filter(({ name }) => name.includes(search)),
@@ -53,8 +54,9 @@ export const consoleTopicRoutes: readonly Route<ClientContext>[] = [
           partitions: partitions.length,
           replicas: partitions[0]?.replicas.length ?? 0,
           underReplicated: partitions.filter((it) => it.isr.length < it.replicas.length).length,
-          offline: partitions.filter(({ leader }) => leader < 0).length,
-          recordsPerSecond: rates.rateOfTopic(name),
+          offline: partitions.filter(({ leader }) => leader < 0 || unfenced.includes(leader))
+            .length,
+          recordsPerSecond: session.traffic.rateOfTopic(name),
         }))
         return { ...shown, items }
       }),
@@ -74,9 +76,16 @@ export const consoleTopicRoutes: readonly Route<ClientContext>[] = [
           availableOffsets(admin, led, 'earliest', partial.values()),
           availableOffsets(admin, led, 'latest', partial.values()),
         ])
+        const unfenced = await (await consoleOf(request).session()).unfencedBrokers()
         const items = shown.items.map((each) => {
+          const leader = unfenced.includes(each.leader) ? -1 : each.leader
           const name = partitionName({ topic: query.topic, partition: each.partition })
-          return { ...each, logStartOffset: starts.get(name), highWatermark: ends.get(name) }
+          return {
+            ...each,
+            leader,
+            logStartOffset: starts.get(name),
+            highWatermark: ends.get(name),
+          }
         })
         return { ...shown, items }
       }),
