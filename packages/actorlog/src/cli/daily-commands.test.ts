@@ -183,10 +183,11 @@ t.test('doctor names a taken port, a bad folder, and a broker that does not answ
     port: 'auto',
     config: { 'broker.session.timeout.ms': 60_000 },
   })
-  const { controllerId } = await slow.admin.describeCluster()
-  await using _paused = await slow.chaos.pause(3)
-  t.not(controllerId, 3)
-  t.match(await statusOf('-b', slow.bootstrapServers), [4, 'broker 3'])
+  // Without the quorum's leader, doctor would also find no controller.
+  const { leaderId } = await slow.admin.describeQuorum()
+  const silent = leaderId === 3 ? 2 : 3
+  await using _paused = await slow.chaos.pause(silent)
+  t.match(await statusOf('-b', slow.bootstrapServers), [4, `broker ${silent}`])
 })
 
 t.test('purge deletes a stopped cluster only', async (t) => {
