@@ -25,13 +25,14 @@ function settingsOf(given: Readonly<Record<string, string>>): BrokerSettings {
 function broker(given: Readonly<Record<string, string>> = {}, image = IMAGE) {
   const sockets = new MemorySockets((run) => run())
   const view = { ...viewOf({ image }), settings: settingsOf(given) }
+  const logged: string[] = []
   const actor = new AcceptorActor({
     listeners: [
       { name: 'PLAINTEXT', protocol: 'PLAINTEXT', advertisedHost: 'localhost', ...ADDRESS },
     ],
     view,
     opened: () => {},
-    log: () => {},
+    log: ({ message }) => logged.push(message),
   })
   const kit = new ActorKit<AcceptorProtocol>(actor as never, { sockets })
   const connect = (): { isSentAway: boolean } => {
@@ -58,7 +59,7 @@ function broker(given: Readonly<Record<string, string>> = {}, image = IMAGE) {
   }
   /** Ends the connection of a client. */
   const leaves = (at: number): void => propsOf(kit.spawned[at]).ended()
-  return { kit, connect, report, change, leaves }
+  return { kit, connect, report, change, leaves, logged }
 }
 
 t.test('connections made during startup are served once the broker is ready', async (t) => {
@@ -120,13 +121,15 @@ t.test('lowering max.connections closes the connections idle for longest', async
 })
 
 t.test('max.connections.per.ip: further clients of an address are disconnected', async (t) => {
-  const { kit, connect } = broker({ 'max.connections.per.ip': '2' })
+  const { kit, connect, logged } = broker({ 'max.connections.per.ip': '2' })
   kit.tell({ type: 'serve' })
   t.same([connect(), connect(), connect()], [STAYS, STAYS, GOES])
+  t.match(logged, [/max.connections.per.ip allows 2 from this address, which has 2 open/])
   const own = { 'max.connections.per.ip': '0', 'max.connections.per.ip.overrides': 'localhost:1' }
   const other = broker(own)
   other.kit.tell({ type: 'serve' })
   t.same([other.connect(), other.connect()], [STAYS, GOES])
+  t.match(other.logged, [/max.connections.per.ip.overrides allows 1 /])
 })
 
 t.test(

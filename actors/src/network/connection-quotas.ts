@@ -46,9 +46,13 @@ export class ConnectionQuotas {
   refusalOf(host: string, now: number): string | undefined {
     const rate = this.#limit('max.connection.creation.rate')
     this.#isDueAt = Math.max(this.#isDueAt, now - BURST_MS) + 1_000 / rate
-    const limit = this.#overridden.get(addressOf(host)) ?? this.#limit('max.connections.per.ip')
+    const override = this.#overridden.get(addressOf(host))
+    const limit = override ?? this.#limit('max.connections.per.ip')
     const count = this.#ofHost.get(addressOf(host)) ?? 0
-    if (count >= limit) return `${count} connections are open`
+    if (count >= limit) {
+      const setting = `max.connections.per.ip${override === undefined ? '' : '.overrides'}`
+      return `connection refused: ${setting} allows ${limit} from this address, which has ${count} open`
+    }
     if (this.#isWithinRateOf(host, now)) return undefined
     return 'the address is over its quota connection_creation_rate'
   }

@@ -132,6 +132,12 @@ for (const [kind, bytes] of Object.entries(CUT)) {
   })
 }
 
+t.test('the warning about a TLS client on a plain port names TLS', async (t) => {
+  const { lines, connect } = broker()
+  connect().peer.sends(Uint8Array.of(0x16, 3, 1, 1))
+  t.match(lines, [{ event: 'malformed_frame', message: /a TLS handshake on a port without TLS/ }])
+})
+
 t.test('strings are limited to Kafka’s maximum, even in compact encoding', async (t) => {
   const { counted, connect } = broker()
   const { peer } = connect()

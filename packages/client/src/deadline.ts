@@ -90,7 +90,7 @@ export class Deadline {
   }
 
   #timedOut(cause?: unknown): ActorlogError {
-    return new ActorlogError('TIMED_OUT', `timed out after ${this.#timeoutMs} ms`, {
+    return new ActorlogError('TIMED_OUT', `timed out after ${Math.round(this.#timeoutMs)} ms`, {
       retriable: true,
       cause,
     })

@@ -26,6 +26,9 @@ export interface Frames {
   readonly wanted: number
 }
 
+/** The first two bytes that a TLS client sends: the type of the record, and the major version. */
+const TLS_HANDSHAKE = 0x1603
+
 /** Finds the whole frames; throws MalformedError for a size that is negative or too large. */
 export function splitFrames(source: FrameSource): Frames {
   const { bytes, start, end, frameBytesMax = FRAME_BYTES_MAX } = source
@@ -35,8 +38,9 @@ export function splitFrames(source: FrameSource): Frames {
     const size = int32At(bytes, at)
     if (size < 0) throw new MalformedError(`a frame of ${size} bytes`, at - start)
     if (size > frameBytesMax) {
+      const cause = size >>> 16 === TLS_HANDSHAKE ? 'a TLS handshake on a port without TLS: ' : ''
       throw new MalformedError(
-        `a frame of ${size} bytes where ${frameBytesMax} are allowed`,
+        `${cause}a frame of ${size} bytes where ${frameBytesMax} are allowed`,
         at - start,
       )
     }

@@ -5,6 +5,7 @@ import { Readable } from 'node:stream'
 import { setTimeout } from 'node:timers/promises'
 import t from 'tap'
 import { Cluster } from '../index.ts'
+import { groupLag } from '../library/cluster/group-progress.ts'
 import { routes } from '../server/control/routes/index.ts'
 import { type BrokenCluster, brokenCluster, STATES, type State } from './fixtures/broken-cluster.ts'
 import { COMMAND_ROWS, WITHOUT_CLUSTER } from './fixtures/command-rows.ts'
@@ -99,6 +100,8 @@ t.test('each gives what can be had, names what is missing, and keeps its timeout
   t.match(await offline?.cluster.admin.describeGroups(['readers']), [
     { lag: 16n, isLagPartial: true },
   ])
+  if (offline !== undefined)
+    t.equal(await groupLag(offline.cluster.admin, 'readers', {}), 'has an unknown lag in orders-1')
   const running: Promise<string[]>[] = []
   for (const row of rows) {
     for (const [state, broken] of clusters) {

@@ -29,10 +29,9 @@ interface Target extends ClientSettings {
   readonly run?: RunFile
 }
 
-/** Whether the environment or the client's properties may name brokers other than those of the running cluster. */
-export function mayNameOtherBrokers(io: Io, { client: { file, properties } }: Globals): boolean {
-  const isNamed = properties.some((it) => /^(bootstrap|metadata\.broker)/.test(it))
-  return isNamed || file !== undefined || variables.some((name) => io.env[name])
+/** Whether the client's properties may name brokers other than those of the running cluster. */
+export function mayNameOtherBrokers({ client: { file, properties } }: Globals): boolean {
+  return file !== undefined || properties.some((it) => /^(bootstrap|metadata\.broker)/.test(it))
 }
 
 /** The addresses that the environment names, as it does under `exec`. */
@@ -66,9 +65,7 @@ async function settingsFor(io: Io, globals: Globals): Promise<Target> {
     return { ...(await read(undefined)), bootstrap: globals.brokers }
   // An explicitly named cluster takes precedence over the environment.
   if (globals.name !== undefined) return await of(await expectRunning(io.env, globals.name))
-  const mayNameBrokers =
-    file !== undefined || properties.some((it) => /^(bootstrap|metadata\.broker)/.test(it))
-  const own = mayNameBrokers ? await read(undefined) : undefined
+  const own = mayNameOtherBrokers(globals) ? await read(undefined) : undefined
   if (own?.bootstrap !== undefined) return own
   const bootstrap = brokersInVariables(io.env)
   // Credentials in the environment go only to the addresses in it.
@@ -141,17 +138,7 @@ export async function withClient<T>(
         client.close({ timeout: 0 }).catch(() => {})
       })
     })
-    // Ahead of the cutoff, so that the explanation takes no time after it.
-    let outages: Promise<string | undefined> | undefined
-    const aheadMs = Math.min(OUTAGES_MS, Math.floor(cutoff.remainingMs / 2))
-    const findOutages = (): Promise<string | undefined> => {
-      outages ??= outagesText(client.admin, Math.floor(aheadMs * 0.9))
-      return outages
-    }
-    const cancelSearch =
-      globals.limitMs === undefined
-        ? undefined
-        : startTimer(cutoff.remainingMs - aheadMs, findOutages)
+    const outages = outageSearch(cutoff, (timeout) => outagesText(client.admin, timeout))
     try {
       const result = await use(client, cutoff, settings.run, async (own) => {
         const other = await Client.connect(bootstrap ?? standardAddress, {
@@ -172,14 +159,40 @@ export async function withClient<T>(
         ? cutoff.error('the last request has no response, and may still take effect')
         : error
       const isOutage = cutoff.isTimedOut || (error instanceof ActorlogError && mayBeOutage(error))
-      const found = isOutage && (await (cutoff.isReached ? outages : findOutages()))
-      throw found ? (await import('./output/error-report.ts')).withCause(failure, found) : failure
+      throw isOutage ? await outages.explain(failure) : failure
     } finally {
-      cancelSearch?.()
+      outages.cancel()
       cancelClose()
       await client.close(cutoff.isReached ? { timeout: 0 } : {})
     }
   })
+}
+
+interface OutageSearch {
+  /** The same error, reported with what is unavailable. */
+  explain(error: unknown): Promise<unknown>
+  cancel(): void
+}
+
+/** Calls `find` at most once: for an error, or ahead of the cutoff, so that the explanation takes no time after it. */
+export function outageSearch(
+  cutoff: Cutoff,
+  find: (timeoutMs: number) => Promise<string | undefined>,
+): OutageSearch {
+  let outages: Promise<string | undefined> | undefined
+  const aheadMs = Math.min(OUTAGES_MS, Math.floor(cutoff.remainingMs / 2))
+  const begin = (): void => {
+    outages ??= find(Math.floor(aheadMs * 0.9))
+  }
+  const beginsInMs = cutoff.remainingMs - aheadMs
+  return {
+    cancel: beginsInMs === Infinity ? () => {} : startTimer(beginsInMs, begin),
+    async explain(error) {
+      if (!cutoff.isReached) begin()
+      const found = await outages
+      return found ? (await import('./output/error-report.ts')).withCause(error, found) : error
+    },
+  }
 }
 
 /** Leaves out retries: a command that runs out of them fails. */

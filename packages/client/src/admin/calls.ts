@@ -104,8 +104,8 @@ export class Calls {
       if (!isRetriable(cause)) throw cause
       if (!isSilence(cause)) return cause
       if (address !== undefined) unresponsive.add(address)
-      // So short a silence says little about the broker.
-      const limit = allowedMs < unresponsiveMsMax / 2 ? ` within ${allowedMs} ms` : ''
+      // So short a silence says little about the broker, unless it was silent before.
+      const limit = !isDoubted && allowedMs < unresponsiveMsMax / 2 ? ` within ${allowedMs} ms` : ''
       const message = `broker ${broker} does not respond${limit}`
       return new ActorlogError('BROKER_UNREACHABLE', message, { retriable: true, cause })
     }

@@ -38,7 +38,9 @@ function quorumOf(answer: DescribeQuorumResponse) {
     const asked = { topic: '__cluster_metadata', partition: 0 }
     throw refused(errorCodes.UNKNOWN_TOPIC_OR_PARTITION, asked)
   }
-  expectNone(found.errorCode, {}, found.errorMessage)
+  const isLeaderless = found.errorCode === errorCodes.NOT_LEADER_OR_FOLLOWER
+  const message = isLeaderless ? 'the controller quorum has no leader' : found.errorMessage
+  expectNone(found.errorCode, {}, message)
   return found
 }
 

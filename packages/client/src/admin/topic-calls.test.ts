@@ -72,3 +72,24 @@ t.test('a client that closes does not wait for the quota of a topic', async (t) 
   t.ok(world.now < 3000)
   await end()
 })
+
+t.test('a silent leader is reported in the same words as the time runs out', async (t) => {
+  const { cluster, client, until, end } = await clientWorld()
+  cluster.createTopic('orders')
+  cluster.intercept = ({ api }) => (api === 'ListOffsets' ? 'silence' : undefined)
+  const messages: string[] = []
+  const onUnavailable = ({ message }: Error) => void messages.push(message)
+  const place = { topic: 'orders', partition: 0 }
+  for (const timeout of [1000, 100])
+    await until(client.admin.listOffsets([place], 'latest', { timeout, onUnavailable }))
+  t.same(messages, Array(2).fill('orders-0: broker 1 does not respond'))
+  await end()
+})
+
+t.test('an error rounds its timeout', async (t) => {
+  const { cluster, client, until, end } = await clientWorld()
+  cluster.intercept = () => 'silence'
+  const created = client.admin.createTopics({ name: 'a' }, { timeout: 1473.0755 })
+  await t.rejects(until(created), { message: /timed out after 1473 ms/ })
+  await end()
+})

@@ -55,7 +55,11 @@ export class Callbacks {
 
 /** The error for code of the application that has used up `maxPollInterval`. */
 export function overdueError(what: string, timeoutMs: number): ActorlogError {
-  return new ActorlogError('TIMED_OUT', `${what} did not finish within ${timeoutMs} ms`, {
-    hint: 'if it needs longer, raise maxPollInterval',
-  })
+  return new ActorlogError(
+    'TIMED_OUT',
+    `${what} did not finish within ${Math.round(timeoutMs)} ms`,
+    {
+      hint: 'if it needs longer, raise maxPollInterval',
+    },
+  )
 }

@@ -143,7 +143,7 @@ export class PositionWaits {
       flow === undefined
         ? 'no partition is assigned'
         : `${placeOf(flow)} is at offset ${flow.doneOffset ?? 'unknown'} of ${awaitedIn(flow, wait)}`
-    return new ActorlogError('TIMED_OUT', `timed out after ${timeoutMs} ms: ${where}`, {
+    return new ActorlogError('TIMED_OUT', `timed out after ${Math.round(timeoutMs)} ms: ${where}`, {
       retriable: true,
       hint: 'check that a loop reads the consumer, and look for an open transaction on the partition',
       ...(flow && { topic: flow.topic, partition: flow.partition }),

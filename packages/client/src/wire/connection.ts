@@ -300,7 +300,7 @@ export class Connection {
 
   #late({ name, timeoutMs }: Open): ActorlogError {
     const { host, port } = this.address
-    const message = `${host}:${port} did not respond to ${name} within ${timeoutMs} ms`
+    const message = `${host}:${port} did not respond to ${name} within ${Math.round(timeoutMs)} ms`
     return new ActorlogError('REQUEST_TIMED_OUT', message, { errno: 7, retriable: true })
   }
 }

@@ -77,7 +77,7 @@ export class Transport {
       text = await textOf(response)
     } catch (cause) {
       call.signal?.throwIfAborted()
-      const why = late.aborted ? `no answer within ${timeoutMs} ms` : reasonOf(cause)
+      const why = late.aborted ? `no answer within ${Math.round(timeoutMs)} ms` : reasonOf(cause)
       throw new ActorlogError(
         late.aborted ? 'TIMED_OUT' : 'SCHEMA_REGISTRY_UNREACHABLE',
         `schema registry ${this.url}: ${why}`,

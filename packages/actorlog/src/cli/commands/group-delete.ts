@@ -9,7 +9,7 @@ import { partitionName } from '../../library/partitions/partition-name.ts'
 import { deleteGroup } from '../../library/topics/deletions.ts'
 import { command, globalsOf, wholeNumber, withGlobals } from '../globals.ts'
 import { confirmed } from '../output/confirmed.ts'
-import { eachOf } from '../output/outcomes.ts'
+import { allOf, eachOf } from '../output/outcomes.ts'
 import { withClient } from '../session.ts'
 
 type Exit = (code: number) => void
@@ -30,7 +30,7 @@ export function groupDeleteCommand(io: Io, exit: Exit): Command {
       const what = `delete ${names.join(', ')} and all committed offsets`
       if (!(await confirmed(io, options['yes'] === true, what))) return
       await withClient(io, globals, ({ admin }) =>
-        eachOf(io, exit, globals, { head: 'group', names: [...new Set(names)] }, async (name) => {
+        allOf(io, exit, globals, { head: 'group', names: [...new Set(names)] }, async (name) => {
           await deleteGroup(admin, name, { timeout: globals.timeoutMs })
           return 'OK'
         }),

@@ -85,8 +85,9 @@ export function groupSeekCommand(io: Io): Command {
           timeout,
         )
         const isMeant = options.execute === true && options.dryRun !== true
+        const preview = places.every((it) => stays(it, goal)) ? partial.values : partial.items
         // A group that is moved in only some partitions would be in a state that nobody has chosen.
-        const call = isMeant ? () => ({ timeout }) : partial.items
+        const call = isMeant ? () => ({ timeout }) : preview
         const seeks = await seeksOf(admin, places, goal, { call, warn })
         const offsets = seeks.map(({ topic, partition, to }) => ({ topic, partition, offset: to }))
         if (isMeant) await admin.alterGroupOffsets(group, offsets, { timeout })
@@ -200,7 +201,9 @@ export async function seeksOf(
   const starts = await offsetsAt('earliest')
   const ends = await offsetsAt('latest')
   const sought = goal.kind === 'place' ? await offsetsAt(goal.at) : listedIn(goal)
-  return available.map((place) => {
+  const bounded = new Set(available)
+  return places.flatMap((place) => {
+    if (!bounded.has(place)) return stays(place, goal) ? { ...place, to: place.from } : []
     const name = partitionName(place)
     const [start = 0n, end = 0n] = [starts.get(name), ends.get(name)]
     // Without one: no record is that recent, or nothing is committed.
@@ -211,6 +214,11 @@ export async function seeksOf(
     if (to !== wanted) warn(`${name}: offset ${wanted} is outside the log; the nearest is ${to}`)
     return { ...place, to }
   })
+}
+
+/** Whether the new offset is the committed one, which is known without the partition's leader. */
+function stays(place: Place, goal: Goal): place is Place & { readonly from: bigint } {
+  return goal.kind === 'current' && place.from !== undefined
 }
 
 function listedIn(goal: Goal): Map<string, bigint> {

@@ -14,6 +14,7 @@ import { readTextOrStdin } from '../../library/input/text-file.ts'
 import type { Io } from '../../library/io.ts'
 import { jsonLine } from '../../library/output/json.ts'
 import { printable, printableLines } from '../../library/output/printable.ts'
+import { mayBeOutage, outagesText } from '../../library/output/unavailable.ts'
 import { warner } from '../../library/output/warning.ts'
 import {
   compatibilityOf,
@@ -21,12 +22,14 @@ import {
   schemaIn,
   withVersions,
 } from '../../library/schemas/schema-file.ts'
+import { runningClusters } from '../control/run-file.ts'
 import { withCutoff } from '../cutoff.ts'
 import { command, type Globals, globalsOf, repeated, wholeNumber, withGlobals } from '../globals.ts'
 import { confirmed } from '../output/confirmed.ts'
 import { table } from '../output/table.ts'
 import { findRegistry } from '../schemas/find-registry.ts'
 import { registryUrlOption } from '../schemas/registry-flags.ts'
+import { outageSearch, withClient } from '../session.ts'
 import { schemaServeCommand } from './schema-serve.ts'
 
 /** The requests of a listing that are sent at once. */
@@ -54,7 +57,7 @@ export function schemaCommand(io: Io, exit: (code: number) => void): Command {
       )
       .addOption(new Option('--tls-ca <file>', 'trust this authority').env('ACTORLOG_TLS_CA'))
       .action(function (this: Command) {
-        return withRegistry(io, this.opts(), (session) => run(session, ...this.args))
+        return withRegistry(io, name, this.opts(), (session) => run(session, ...this.args))
       })
   const withFile = (to: Command): Command =>
     to
@@ -115,6 +118,7 @@ export function schemaCommand(io: Io, exit: (code: number) => void): Command {
 
 async function withRegistry(
   io: Io,
+  verb: string,
   flags: Session['flags'],
   use: (session: Session) => Promise<void>,
 ): Promise<void> {
@@ -133,10 +137,32 @@ async function withRegistry(
   const registry = new SchemaRegistryClient(connection)
   await withCutoff(io, globals.limitMs, async (cutoff) => {
     const ended = new AbortController()
-    cutoff.onReached(() =>
-      ended.abort(cutoff.error('the last request has no response, and may still take effect')),
+    const effect = verb === 'create' || verb === 'delete' ? ', and may still take effect' : ''
+    cutoff.onReached(() => ended.abort(cutoff.error(`the last request has no response${effect}`)))
+    const outages = outageSearch(cutoff, (ms) =>
+      // The command's own error matters more than a failure to explain it.
+      outagesBehind(io, connection.url, ms).catch(() => undefined),
     )
-    await use({ io, globals, flags, registry, call: { signal: ended.signal } })
+    try {
+      await use({ io, globals, flags, registry, call: { signal: ended.signal } })
+    } catch (error) {
+      const isOutage = cutoff.isTimedOut || (error instanceof ActorlogError && mayBeOutage(error))
+      throw isOutage ? await outages.explain(error) : error
+    } finally {
+      outages.cancel()
+    }
+  })
+}
+
+/** What is unavailable in the local cluster that serves the registry at `url`, if one does. */
+async function outagesBehind(io: Io, url: string, timeoutMs: number): Promise<string | undefined> {
+  const run = (await runningClusters(io.env)).find((it) => it.schemaRegistry?.url === url)
+  if (run === undefined) return undefined
+  const globals = { ...globalsOf({ name: run.name, quiet: true }), timeoutMs }
+  return await withClient(io, globals, async ({ admin }) => {
+    // The search covers only the topics that the client has asked for.
+    admin.describeTopics(['_schemas'], { offsets: false }).catch(() => {})
+    return await outagesText(admin, timeoutMs)
   })
 }
 

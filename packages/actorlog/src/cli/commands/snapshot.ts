@@ -32,11 +32,10 @@ export function snapshotCommand(io: Io): Command {
     .action(async (name: string, options: Record<string, unknown>) => {
       const globals = globalsOf(options)
       const path = pathOf(io, name)
-      const counts = await withClient(
-        io,
-        globals,
-        (client, cutoff) => saveSnapshot(client, path, cutoff),
-        { endsItself: true },
+      const counts = await withClient(io, globals, (client, cutoff) =>
+        saveSnapshot(client, path, cutoff).catch((error: unknown) => {
+          throw cutoff.isReached ? cutoff.error('no snapshot was saved') : error
+        }),
       )
       warnLoudly(io, globals, [...counts.omissions, ...inconsistency(counts.running)])
       for (const change of counts.changes) warner(io, globals)(change)

@@ -99,7 +99,7 @@ function lagCommand(io: Io): Command {
         const wanted = wholeNumber(records, 'records', { min: 0 }) ?? 0
         await untilCluster(io, globalsOf(options), async ({ admin }, call) => {
           const lag = await groupLag(admin, group, call)
-          if (lag === undefined) return `group ${group} has no offsets, or a partition no leader`
+          if (typeof lag === 'string') return `group ${group} ${lag}`
           return lag <= wanted ? undefined : `group ${group} has a lag of ${lag}`
         })
       },

@@ -29,8 +29,7 @@ export async function eachOf(
       outcomes.push({ name, status: await act(name) })
     } catch (error) {
       if (names.length === 1) throw error
-      // Ctrl-C or --timeout has closed the client.
-      if (error instanceof ActorlogError && error.code === 'CLOSED') {
+      if (isCut(error)) {
         const rest = names.slice(outcomes.length).map((each, at) => {
           return { name: each, status: at === 0 ? 'UNKNOWN' : 'NOT ATTEMPTED' }
         })
@@ -41,6 +40,36 @@ export async function eachOf(
     }
   }
   printOutcomes(io, exit, globals, { head, outcomes })
+}
+
+/** As `eachOf`, but acts on all at once: for items on different brokers, of which one may be unavailable. */
+export async function allOf(
+  io: Io,
+  exit: (code: number) => void,
+  globals: Globals,
+  { head, names }: Named,
+  act: (name: string) => Promise<string>,
+): Promise<void> {
+  let cut: unknown
+  const outcomes = await Promise.all(
+    names.map(async (name): Promise<Outcome> => {
+      try {
+        return { name, status: await act(name) }
+      } catch (error) {
+        if (names.length === 1) throw error
+        if (!isCut(error)) return { name, error }
+        cut = error
+        return { name, status: 'UNKNOWN' }
+      }
+    }),
+  )
+  printOutcomes(io, exit, globals, { head, outcomes })
+  if (cut !== undefined) throw cut
+}
+
+/** Whether Ctrl-C or --timeout has closed the client. */
+function isCut(error: unknown): boolean {
+  return error instanceof ActorlogError && error.code === 'CLOSED'
 }
 
 /** The outcome for one item. */

@@ -6,9 +6,9 @@ import { readTextFile } from '../../library/input/text-file.ts'
 import type { Io } from '../../library/io.ts'
 import { propertiesInVariables } from '../../library/listeners/client-variables.ts'
 import { warner } from '../../library/output/warning.ts'
-import { expectRunning, findRunning } from '../control/run-file.ts'
+import { expectRunning, findRunning, type RunFile, runningClusters } from '../control/run-file.ts'
 import type { Globals } from '../globals.ts'
-import { mayNameOtherBrokers } from '../session.ts'
+import { brokersInVariables, mayNameOtherBrokers } from '../session.ts'
 
 /**
  * The registry at `url`; or else that of the cluster that `--name` names, of SCHEMA_REGISTRY_URL, or of the running
@@ -35,13 +35,20 @@ export async function findRegistry(
     return at(variable, { ...propertiesInVariables(io.env), ...typed })
   if (globals.brokers !== undefined) return undefined
   // The ids in another cluster's records mean other schemas.
-  if (globals.name === undefined && mayNameOtherBrokers(io, globals)) return undefined
+  if (globals.name === undefined && mayNameOtherBrokers(globals)) return undefined
   const run = await (globals.name === undefined
-    ? findRunning(io.env, undefined)
+    ? findUnnamed(io.env)
     : expectRunning(io.env, globals.name))
   const own = run?.schemaRegistry
   if (own === undefined || !globals.client.sasl) return own
   return { ...own, ...at(own.url, typed), token: undefined }
+}
+
+/** The running cluster; if the environment names brokers, as after `chaos env`, only the one that has them. */
+async function findUnnamed(env: Io['env']): Promise<RunFile | undefined> {
+  const brokers = brokersInVariables(env)
+  if (brokers === undefined) return await findRunning(env, undefined)
+  return (await runningClusters(env)).find((run) => run.bootstrapServers === brokers)
 }
 
 /** As `findRegistry`, for a command that needs one. */

@@ -1,7 +1,8 @@
 // The schema registry of a cluster, through HTTP and the commands: the API, its storage, and who may use it.
 import { generateKeyPairSync, randomBytes, sign } from 'node:crypto'
+import { once } from 'node:events'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { request } from 'node:http'
+import { createServer, request } from 'node:http'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { PassThrough } from 'node:stream'
@@ -11,6 +12,7 @@ import { listen, Registry } from '@actorlog/schema-registry'
 import { SchemaRegistryClient } from '@actorlog/schema-registry/client'
 import t from 'tap'
 import { Cluster } from '../../library/cluster/cluster.ts'
+import { writeRunFile } from '../control/run-file.ts'
 import { readContents } from '../snapshots/contents.ts'
 import { loadTopics } from '../snapshots/load.ts'
 import { runAttended, runCommand } from '../testing/command-in-process.ts'
@@ -415,4 +417,36 @@ t.test('an OAuth token is checked by the brokers', async (t) => {
   }
   t.equal(await until(Date.now() / 1000 + 3600).register('s', avro('')), 1)
   await t.rejects(until(2).subjects(), { code: 'SCHEMA_REGISTRY_UNAUTHORIZED' })
+})
+
+t.test('the registry is found after `chaos env`, and an outage is named', async (t) => {
+  await using broken = await Cluster.start({ brokers: 3, port: 'auto' })
+  await broken.admin.createTopics([{ name: '_schemas', assignment: [[2]] }])
+  await broken.chaos.kill(2)
+  // A real registry gives this answer after 30 s.
+  const failure = JSON.stringify({ error_code: 50001, message: '_schemas cannot be read' })
+  const registry = createServer((_, response) => response.writeHead(500).end(failure))
+  await once(registry.listen(0, '127.0.0.1'), 'listening')
+  t.teardown(() => void registry.close())
+  const { port } = Object(registry.address())
+  const [bootstrapServers = ''] = broken.bootstrapServers.split(',')
+  const home = { ACTORLOG_HOME: t.testdir() }
+  writeRunFile(home, {
+    ...{ name: 'default', pid: process.pid, version: '0', startedAt: 0, clusterId: '' },
+    ...{ brokers: [], bootstrapServers, control: { port, token: '' } },
+    schemaRegistry: { url: `http://127.0.0.1:${port}` },
+  })
+  const list = (KAFKA_BROKERS: string) =>
+    runAttended(
+      {
+        stdin: new PassThrough(),
+        interrupted: new AbortController().signal,
+        env: { ...home, KAFKA_BROKERS },
+      },
+      ['schema', 'list'],
+    )
+  t.match(await list(bootstrapServers), {
+    stderr: /cannot be read.*\n +unavailable: (_schemas-0|broker \d does not respond)/,
+  })
+  t.match(await list(`127.0.0.1:${port}`), { stderr: /no schema registry is known/ })
 })

@@ -7,6 +7,8 @@ import {
   type GroupDescription,
   type PartialOptions,
 } from '@actorlog/client'
+import { someOf } from '../output/plural.ts'
+import { partitionName } from '../partitions/partition-name.ts'
 
 /** A group's description, by default without reading records for its lag; undefined if it does not exist yet. */
 export async function findGroup(
@@ -23,15 +25,16 @@ export async function findGroup(
 }
 
 /**
- * The records in a group's topics that it has yet to process; undefined while that is unknown. Partitions without a
- * commit count too, or a group that has not begun would have none.
+ * The records in a group's topics that it has yet to process; while that is unknown, words that say why.
+ * Partitions without a commit count too, or a group that has not begun would have none.
  */
 export async function groupLag(
   admin: Admin,
   group: string,
   call: PartialOptions,
-): Promise<bigint | undefined> {
+): Promise<bigint | string> {
   const found = await findGroup(admin, group, { ...call, lag: 'records', allPartitions: true })
-  const lags = found?.offsets.map(({ lag }) => lag) ?? []
-  return lags.length === 0 || lags.includes(undefined) ? undefined : found?.lag
+  if (found === undefined || found.offsets.length === 0) return 'reads no topic'
+  const unknown = found.offsets.filter(({ lag }) => lag === undefined).map(partitionName)
+  return unknown.length === 0 ? found.lag : `has an unknown lag in ${someOf(unknown)}`
 }

@@ -144,9 +144,8 @@ export class AdminUntil implements Until {
     const fault = (): string => `group ${group} ${seen}`
     await this.#until(fault, options, async (call) => {
       const lag = await groupLag(this.#sources.admin, group, call)
-      if (lag === undefined) return undefined
-      seen = `has a lag of ${lag}, above ${records},`
-      return lag <= records ? true : undefined
+      seen = typeof lag === 'string' ? lag : `has a lag of ${lag}, above ${records},`
+      return typeof lag === 'bigint' && lag <= records ? true : undefined
     })
   }
 
