@@ -120,3 +120,18 @@ t.test('a response counts even if metadata briefly omits the broker that sends i
   t.same(cluster.log('orders').values(), ['a', 'b'])
   await end()
 })
+
+t.test('a quorum without a leader is called that', async (t) => {
+  const { cluster, client, until, end } = await clientWorld()
+  const state = { leaderId: -1, leaderEpoch: 0, highWatermark: 0, currentVoters: [], observers: [] }
+  const partitions = [{ partitionIndex: 0, errorCode: 6, ...state }]
+  const answer = {
+    errorCode: 0,
+    nodes: [],
+    topics: [{ topicName: '__cluster_metadata', partitions }],
+  }
+  cluster.intercept = ({ api }) => (api === 'DescribeQuorum' ? { answer } : undefined)
+  const message = 'the controller quorum has no leader'
+  await t.rejects(until(client.admin.describeQuorum({ timeout: '3s' })), { message })
+  await end()
+})
