@@ -13,6 +13,8 @@ const CLUSTER_RATE = 0.15
 const SETTING_RATE = 0.3
 /** With these, followers fetch without a pause, and only the network's delay bounds the events of a run. */
 const NEVER_WAITING = ['replica.fetch.min.bytes', 'replica.fetch.wait.max.ms']
+/** Nor do they wait if this is 0: as in Kafka, a leader waits for no more bytes than its response may have. */
+const RESPONSE_BYTES = 'replica.fetch.response.max.bytes'
 const PACED = { delayMsMin: 5, delayMsMax: 15 }
 /** Without a session each such fetch is a message to every partition, and slower brokers would do nothing else. */
 const PACED_MESSAGE_US_MAX = 100
@@ -53,7 +55,9 @@ export function drawLimits(random: Random, cluster: ClusterPlan): ClusterPlan {
   const drawn = Object.entries(SETTING_LIMITS).flatMap(([name, values]) =>
     random.next() < SETTING_RATE ? [[name, pick(values, random)] as const] : [],
   )
-  const neverWaits = drawn.some(([name]) => NEVER_WAITING.includes(name))
+  const neverWaits = drawn.some(
+    ([name, value]) => NEVER_WAITING.includes(name) || (name === RESPONSE_BYTES && value === '0'),
+  )
   const isTooSlow = neverWaits && (cluster.messageUs ?? 0) > PACED_MESSAGE_US_MAX
   return {
     ...cluster,
