@@ -4,11 +4,10 @@
 import { exponentialBackoffMs, type Millis } from '@actorlog/ports'
 import type { ClientDoors } from '../doors.ts'
 import { onAbort } from '../on-abort.ts'
-import { RecordHeaders } from '../record-headers.ts'
 import { recordStart } from '../telemetry/traced-loop.ts'
 import type { Cluster } from '../wire/cluster.ts'
 import type { DeadLetters } from './dead-letters.ts'
-import type { TakenRecord } from './delivery.ts'
+import { storedHeaders, type TakenRecord } from './delivery.ts'
 import type { RecordHandler, RunSettings } from './run-options.ts'
 
 const backoffMsMax = 30_000
@@ -43,9 +42,11 @@ export class Attempts {
     const { handler, settings, doors, cluster, group } = this.#handling
     this.busySince = doors.clock.now()
     if (taken.decoded === undefined) {
-      const headers = new RecordHeaders(taken.raw.headers.map((it) => [it.key, it.value]))
-      cluster.telemetry?.begin(recordStart({ ...taken.raw, headers }, group)).fail(taken.error)
-      return await this.#giveUp(taken, taken.error, 0)
+      const { raw, error } = taken
+      cluster.telemetry
+        ?.begin(recordStart({ ...raw, headers: storedHeaders(raw) }, group))
+        .fail(error)
+      return await this.#giveUp(taken, error, 0)
     }
     for (let attempt = 1; ; attempt += 1) {
       const operation = cluster.telemetry?.begin({ ...recordStart(taken.decoded, group), attempt })

@@ -4,11 +4,10 @@ import { inspect } from 'node:util'
 import { KafkaAdmin } from '../admin/kafka-admin.ts'
 import { ActorlogError } from '../errors.ts'
 import { KafkaProducer } from '../producer/kafka-producer.ts'
-import { RecordHeaders } from '../record-headers.ts'
 import { traceIn } from '../telemetry/trace-headers.ts'
 import type { AnyTopic } from '../topic.ts'
 import type { Cluster } from '../wire/cluster.ts'
-import type { StoredRecord } from './delivery.ts'
+import { type StoredRecord, storedHeaders } from './delivery.ts'
 import type { Subscription } from './subscription.ts'
 
 const prefix = 'dead-letter.'
@@ -69,8 +68,7 @@ export class DeadLetters {
     const send = (): Promise<unknown> =>
       this.#producer.send(this.#topic.name, { key, value, headers })
     const { telemetry } = this.#cluster
-    const trace =
-      telemetry && traceIn(new RecordHeaders(record.headers.map((it) => [it.key, it.value])))
+    const trace = telemetry && traceIn(storedHeaders(record))
     await (telemetry?.within(trace, send) ?? send())
     telemetry?.count('deadLetters', {
       'messaging.consumer.group.name': this.#group,

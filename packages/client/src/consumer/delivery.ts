@@ -74,6 +74,11 @@ export interface StoredRecord {
   readonly headers: readonly RecordHeader[]
 }
 
+/** Its headers as a handler would get them. */
+export function storedHeaders({ headers }: StoredRecord): RecordHeaders {
+  return new RecordHeaders(headers.map((it) => [it.key, it.value]))
+}
+
 /** A record for a run. If a codec refused it, `decoded` is undefined and `error` says why. */
 export interface TakenRecord {
   readonly raw: StoredRecord
