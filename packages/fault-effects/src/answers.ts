@@ -8,13 +8,15 @@ import type { Asked } from './request.ts'
 const NO_BYTES = new Uint8Array(0)
 const API_VERSIONS = 18
 const UNSUPPORTED_VERSION = 35
+/** FETCH_SESSION_ID_NOT_FOUND and INVALID_FETCH_SESSION_EPOCH are errors of a whole fetch. */
+const OF_SESSION = [70, 71]
 
 // biome-ignore lint/suspicious/noExplicitAny: requests of all APIs come through here, each with its own fields.
 type Fields = any
 
 /** Answers with an error per topic or partition, for the APIs that have one there. */
 const partial: Readonly<
-  Record<number, (request: Fields, errorCode: number) => object | undefined>
+  Record<number, (request: Fields, errorCode: number, version: number) => object | undefined>
 > = {
   0: (request, errorCode) => ({
     responses: request.topicData.map(({ name, topicId, partitionData }: Fields) => ({
@@ -28,18 +30,20 @@ const partial: Readonly<
     })),
   }),
   1: (request, errorCode) => ({
-    errorCode: request.topics.length === 0 ? errorCode : 0,
-    responses: request.topics.map(({ topic, topicId, partitions }: Fields) => ({
-      topic,
-      topicId,
-      partitions: partitions.map(({ partition }: Fields) => ({
-        partitionIndex: partition,
-        errorCode,
-        highWatermark: -1,
-        abortedTransactions: null,
-        records: NO_BYTES,
-      })),
-    })),
+    errorCode: request.topics.length === 0 || OF_SESSION.includes(errorCode) ? errorCode : 0,
+    responses: (OF_SESSION.includes(errorCode) ? [] : request.topics).map(
+      ({ topic, topicId, partitions }: Fields) => ({
+        topic,
+        topicId,
+        partitions: partitions.map(({ partition }: Fields) => ({
+          partitionIndex: partition,
+          errorCode,
+          highWatermark: -1,
+          abortedTransactions: null,
+          records: NO_BYTES,
+        })),
+      }),
+    ),
   }),
   2: (request, errorCode) => ({ topics: byPartition(request.topics, errorCode) }),
   3: (request, errorCode) => ({
@@ -52,9 +56,10 @@ const partial: Readonly<
     })),
   }),
   8: (request, errorCode) => ({ topics: byPartition(request.topics, errorCode) }),
-  9: ({ groups = [], topics }, errorCode) => {
+  9: ({ groups = [], topics }, errorCode, version) => {
     // Versions 0 and 1 only have partition errors. Without one, the group would appear to have no offsets.
-    if (groups.length === 0) return { errorCode, topics: withoutOffsets(topics ?? [], errorCode) }
+    if (version < 2) return { topics: withoutOffsets(topics ?? [], errorCode) }
+    if (groups.length === 0) return { errorCode, topics: [] }
     return { groups: groups.map(({ groupId }: Fields) => ({ groupId, errorCode, topics: [] })) }
   },
   10: ({ coordinatorKeys = [] }, errorCode) => {
@@ -68,6 +73,27 @@ const partial: Readonly<
       partitions: partitions.map(({ partition }: Fields) => ({ partition, errorCode })),
     })),
   }),
+  24: ({ v3AndBelowTopics = [] }, errorCode) => ({
+    errorCode,
+    resultsByTransaction: [],
+    resultsByTopicV3AndBelow: v3AndBelowTopics.map(({ name, partitions }: Fields) => ({
+      name,
+      resultsByPartition: partitions.map((partitionIndex: number) => ({
+        partitionIndex,
+        partitionErrorCode: errorCode,
+      })),
+    })),
+  }),
+  28: (request, errorCode) => ({ topics: byPartition(request.topics, errorCode) }),
+  68: withoutMember,
+  76: withoutMember,
+  88: withoutMember,
+}
+
+function withoutMember(_: Fields, errorCode: number): object {
+  const tasks = { status: [], activeTasks: null, standbyTasks: null, warmupTasks: null }
+  const member = { memberId: '', memberEpoch: 0, heartbeatIntervalMs: 0, assignment: null }
+  return { errorCode, errorMessage: null, ...member, ...tasks }
 }
 
 /** An answer with this error, as a frame in parts; undefined when the API has no place for it. */
@@ -79,7 +105,9 @@ export function refusalOf(asked: Asked, errorCode: number): readonly Uint8Array[
   const isOldest = asked.apiKey === API_VERSIONS && errorCode === UNSUPPORTED_VERSION
   const options = isOldest ? { ...asked, apiVersion: 0 } : asked
   try {
-    const response = partial[asked.apiKey]?.(request, errorCode) ?? emptyAnswer(request, errorCode)
+    const response =
+      partial[asked.apiKey]?.(request, errorCode, asked.apiVersion) ??
+      emptyAnswer(request, errorCode)
     return encodeResponse(api, options, response as never)
   } catch {
     return undefined
@@ -92,15 +120,25 @@ export function altered(
   frame: Uint8Array,
   change: (response: unknown) => unknown,
 ): readonly Uint8Array[] {
-  const api = apis.get(asked.apiKey)
-  if (api === undefined) return [frame]
-  const reader = new Reader(frame.subarray(FRAME_HEAD))
+  const [api, response] = [apis.get(asked.apiKey), responseIn(asked, frame)]
+  if (api === undefined || response === undefined) return [frame]
   try {
-    readResponseHeader(reader, api.responseHeaderVersion(asked.apiVersion))
-    const response = api.response.decode(reader, asked.apiVersion)
     return encodeResponse(api, asked, change(response) as never)
   } catch {
     return [frame]
+  }
+}
+
+/** The decoded response in a frame; undefined if it cannot be decoded. */
+export function responseIn(asked: Asked, frame: Uint8Array): unknown {
+  const api = apis.get(asked.apiKey)
+  if (api === undefined) return undefined
+  const reader = new Reader(frame.subarray(FRAME_HEAD))
+  try {
+    readResponseHeader(reader, api.responseHeaderVersion(asked.apiVersion))
+    return api.response.decode(reader, asked.apiVersion)
+  } catch {
+    return undefined
   }
 }
 
@@ -120,6 +158,7 @@ function emptyAnswer(request: Fields, errorCode: number): object {
     leader: '',
     memberId: request.memberId ?? '',
     members: [],
+    nodeEndpoints: [],
     nodeId: -1,
     port: -1,
     producerEpoch: -1,

@@ -288,7 +288,7 @@ export class CallSocket implements Socket, Receiver, SocketEvents {
       case 'disconnect': {
         const whole = joined(answer)
         const length = fate.when === 'amid' ? whole.length >> 1 : whole.length
-        socket.write([whole.subarray(0, length)])
+        if (fate.when !== 'instead') socket.write([whole.subarray(0, length)])
         return socket.end()
       }
       default:

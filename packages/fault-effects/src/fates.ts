@@ -9,7 +9,8 @@ export type CallFate =
   | { readonly type: 'silence'; readonly isExecuted: boolean }
   | { readonly type: 'twice'; readonly gapMs: number }
   | { readonly type: 'delay'; readonly requestMs: number; readonly responseMs: number }
-  | { readonly type: 'disconnect'; readonly when: 'before' | 'amid' | 'after' }
+  /** `instead`: it is executed, and the connection closes in the place of its response. */
+  | { readonly type: 'disconnect'; readonly when: 'before' | 'instead' | 'amid' | 'after' }
   /** Modifies the frame of the answer. */
   | { readonly type: 'reframe'; readonly change: (frame: Uint8Array) => Uint8Array }
 

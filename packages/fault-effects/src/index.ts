@@ -1,5 +1,5 @@
 // The fates that faults decide, and their effect on a connection, in the simulator and in a live broker alike.
-export { refusalOf } from './answers.ts'
+export { altered, refusalOf, responseIn } from './answers.ts'
 export { CallSocket } from './call-socket.ts'
 export type {
   AttemptFate,

@@ -26,7 +26,9 @@ export interface Asked {
 
 /** The request in a frame; undefined when there is none. */
 export function askedIn(frame: Uint8Array): Asked | undefined {
-  return frame.length < FRAME_HEAD + FRONT_BYTES ? undefined : new FramedRequest(frame)
+  if (frame.length < FRAME_HEAD + FRONT_BYTES) return undefined
+  // After version 0 of SaslHandshake, tokens are frames without a header: they have text where the version would be.
+  return frame[FRAME_HEAD + 2] === 0 ? new FramedRequest(frame) : undefined
 }
 
 class FramedRequest implements Asked {

@@ -38,7 +38,12 @@ export { reportHtml, reportJunit } from './report/report-markup.ts'
 export { findingLines, headlineOf, reportLines, scenarioLines } from './report/report-text.ts'
 export { withApplicationDefaults } from './run/application-defaults.ts'
 export type { CommandResults, LogSource, RunWorld } from './run/application-world.ts'
-export { batteryFeeds, standardBattery, withAbortedRecords } from './run/battery.ts'
+export {
+  BATTERY_PROPERTIES,
+  batteryFeeds,
+  standardBattery,
+  withAbortedRecords,
+} from './run/battery.ts'
 export { type Conducted, conduct } from './run/conduct.ts'
 export type { HttpPort, HttpRequest } from './run/http-requests.ts'
 export { livePlan } from './run/scenario-plan.ts'

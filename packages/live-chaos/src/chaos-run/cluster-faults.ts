@@ -31,6 +31,13 @@ export async function injectFault(
   return { heal: () => injected.heal().then(() => injected.fired) }
 }
 
+/** Moves the clocks of all brokers ahead, until the result is called. */
+export async function advanceClocks({ cluster }: RunContext, ms: number): Promise<() => unknown> {
+  const params = { ms, isBehind: false }
+  const fault = await cluster.chaos.inject({ kind: 'skew', target: { all: 'brokers' }, params })
+  return () => fault.heal()
+}
+
 /** Nobody has a role during an election, which an earlier fault or a busy machine may have caused. */
 export async function whenTargetExists<Injected>(
   inject: () => Promise<Injected>,

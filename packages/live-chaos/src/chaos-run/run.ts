@@ -4,6 +4,7 @@ import { setMaxListeners } from 'node:events'
 import {
   ApplicationHistory,
   type ApplicationReport,
+  BATTERY_PROPERTIES,
   conduct,
   eventText,
   fedCount,
@@ -19,7 +20,7 @@ import { faultKind } from '@actorlog/chaos/faults'
 import type { Plan } from '@actorlog/chaos/plan'
 import type { ApplicationRunner, ProcessExit } from '@actorlog/chaos/runner'
 import type { CompileOptions, Scenario, ScenarioWorkload } from '@actorlog/chaos/scenario'
-import { injectFault } from './cluster-faults.ts'
+import { advanceClocks, injectFault } from './cluster-faults.ts'
 import { commandWorld } from './command-world.ts'
 import { resetStores, runExpectCommands } from './expect-command.ts'
 import { httpClient } from './http-client.ts'
@@ -66,7 +67,7 @@ export interface RunOptions {
 export async function runApplication(options: RunOptions): Promise<ApplicationReport> {
   const scenario = options.scenario ?? {
     name: options.quick ? 'quick check' : 'standard battery',
-    cluster: { properties: { 'num.partitions': 2 } },
+    cluster: { properties: BATTERY_PROPERTIES },
     workloads: options.feeds ?? [],
   }
   const plan = livePlan(scenario, options.compile)
@@ -139,6 +140,7 @@ export async function runApplication(options: RunOptions): Promise<ApplicationRe
     },
     feedMaker: (feed) => schemas.feedMaker(feed, signal),
     inject: (fault, acted) => injectFault(context, plan.seed, fault, acted),
+    advanceClocks: (ms) => advanceClocks(context, ms),
     openLogs: (signal) => new LogReader({ ...context, signal }),
     heal: () => heal(context),
     runCommands: (evidence, isFinished) =>

@@ -195,6 +195,11 @@ export class Application {
         this.#started.push(program)
         return program
       },
+      advanceClocks: async (ms) => {
+        const ids = Array.from({ length: plan.cluster.brokers }, (_, at) => at + 1)
+        const bends = ids.map((id) => world.clocks.bend(`broker-${id}`, (now) => now + ms))
+        return () => bends.map((remove) => remove())
+      },
       keeps: (fault) => !this.#takes(fault),
       fired: (fault, where) => faults.acted(fault, where),
       onOccurrence: (listener) => {

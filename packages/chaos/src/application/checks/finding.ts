@@ -115,8 +115,17 @@ export interface HarnessResults {
   readonly skipsCommands?: boolean
   /** How often each moment for a crash or pause was tried. */
   readonly windows?: readonly { readonly name: string; readonly tried: number }[]
+  /** In a run with `request-errors`. */
+  readonly errors?: readonly ErrorsMet[]
   /** The user's file, as it was written. */
   readonly scenario?: Scenario | undefined
+}
+
+/** Of what Kafka can respond to the application's requests of one API: the errors that it has met, and the others. */
+export interface ErrorsMet {
+  readonly api: string
+  readonly met: readonly string[]
+  readonly unmet: readonly string[]
 }
 
 /** One fault of the scenario, over all its occurrences. */

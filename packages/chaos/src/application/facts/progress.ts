@@ -31,7 +31,8 @@ export function whyKilledAtEnd({ events }: ApplicationHistory): string | undefin
 
 /** When the faults were healed. */
 export function healedMs({ history, endMs }: ApplicationEvidence): number {
-  return history.events.findLast(({ type }) => type === 'healed')?.atMs ?? endMs
+  const healed = history.events.findLast((event) => event.type === 'healed')
+  return healed?.sinceMs ?? healed?.atMs ?? endMs
 }
 
 /**

@@ -99,6 +99,13 @@ export function reportHtml(report: ApplicationReport): string {
       report.windows.map(({ name, tried }) => [name, triedText(tried)]),
     ),
     section(
+      'Errors',
+      report.errors.flatMap(({ api, met, unmet }): Row[] => [
+        ...(met.length > 0 ? [[api, `met: ${met.join(', ')}`] as const] : []),
+        ...(unmet.length > 0 ? [[api, `not met: ${unmet.join(', ')}`, 'skipped'] as const] : []),
+      ]),
+    ),
+    section(
       'Timeline',
       timeline.map(({ atMs, text }) => [seconds(atMs), text, 'time']),
     ),

@@ -1,6 +1,6 @@
 // A report as lines of text. Users' text is not escaped here: each output does that in its own way.
 import type { Expectation } from '../../plan/application.ts'
-import type { ApplicationFinding, FaultOutcome } from '../checks/finding.ts'
+import type { ApplicationFinding, ErrorsMet, FaultOutcome } from '../checks/finding.ts'
 import { counted, seconds } from '../facts/story.ts'
 import { whereText } from '../facts/where.ts'
 import type { ApplicationReport } from './report.ts'
@@ -39,6 +39,12 @@ export function firedText({ fired, missed = 0, error, ineffective }: FaultOutcom
 /** `tried 3 times`. */
 export function triedText(tried: number): string {
   return tried === 0 ? 'never tried' : `tried ${counted(tried, 'time')}`
+}
+
+/** `met 7 of 9, not NOT_COORDINATOR, late response`. */
+export function metText({ met, unmet }: ErrorsMet): string {
+  if (unmet.length === 0) return `met all ${met.length}`
+  return `met ${met.length} of ${met.length + unmet.length}, not ${unmet.join(', ')}`
 }
 
 /** The sentence before the scenario file of an inconclusive run. */
@@ -119,6 +125,7 @@ export function reportLines(report: ApplicationReport): string[] {
     ...report.windows.map(
       ({ name, tried }) => `window    ${name.padEnd(width)}  ${triedText(tried)}`,
     ),
+    ...report.errors.map((each) => `errors    ${each.api.padEnd(width)}  ${metText(each)}`),
     ...subjectRows(report).map(([name, text]) => `${name.padEnd(8)}  ${text}`),
     `records   ${trafficLine(report)}`,
     '',

@@ -56,6 +56,8 @@ export interface ApplicationReport extends Judgement {
   readonly timeline: readonly Step[]
   /** How often each moment for a crash or pause was tried. */
   readonly windows: NonNullable<HarnessResults['windows']>
+  /** In a run with `request-errors`: for each API that was used, the errors that it met, and those that it did not. */
+  readonly errors: NonNullable<HarnessResults['errors']>
   /** When each fault acted. */
   readonly spans: readonly {
     readonly kind: string
@@ -109,6 +111,7 @@ export function reportOf(
       .filter(({ type }) => type !== 'leader')
       .map((event) => ({ atMs: event.atMs, text: eventText(event) })),
     windows: harness.windows ?? [],
+    errors: harness.errors ?? [],
     spans: disturbancesOf(history).map(({ event, ...span }) => ({
       ...span,
       text: eventText(event),

@@ -4,6 +4,8 @@
 import { type CompileOptions, compileScenario } from '../../scenario/compile-scenario.ts'
 import type { FaultWords, Scenario, ScenarioFault } from '../../scenario/scenario.ts'
 import { inputTopics, outputTopics } from '../facts/backlog.ts'
+import { nameOf } from './application-faults.ts'
+import { EXPIRY_PROPERTIES } from './expiry.ts'
 
 /** Failures are noticed sooner than with Kafka's defaults, so that a run of a minute has several elections. */
 const BROKER_DEFAULTS: Readonly<Record<string, string>> = {
@@ -26,6 +28,7 @@ const DEFAULTS: Readonly<Record<string, Pick<ScenarioFault, 'for'> & Pick<FaultW
     'transfer-leader': { params: { gapMs: 600, isOfGroups: false }, for: '4s' },
     deployment: { params: { graceMs: 30_000 } },
     'add-partitions': { params: { count: 1 } },
+    expiry: { params: { of: 'offsets' } },
     'cut-service': { for: '3s' },
     'slow-service': { params: { ms: 2_000 }, for: '5s' },
     'lose-service-response': { params: { skip: 2 }, for: '3s' },
@@ -44,7 +47,12 @@ export function withApplicationDefaults(scenario: Scenario, options: CompileOpti
   const unlisted = [...new Set([...inputTopics({ plan }), ...outputTopics(plan)])]
     .filter((name) => !plan.topics.some((topic) => topic.name === name))
     .map((name) => ({ name, partitions }))
-  const properties = { ...BROKER_DEFAULTS, ...scenario.cluster?.properties }
+  const expires = plan.faults.some((fault) => nameOf(fault) === 'expiry')
+  const properties = {
+    ...BROKER_DEFAULTS,
+    ...(expires && EXPIRY_PROPERTIES),
+    ...scenario.cluster?.properties,
+  }
   return {
     ...scenario,
     cluster: { ...scenario.cluster, properties },

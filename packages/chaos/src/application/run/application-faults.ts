@@ -1,5 +1,5 @@
 // The faults that act on the application: crashes and pauses inside its windows, deployments, rebalances, new
-// partitions, and those of its services.
+// partitions, errors of its requests, expiry, and those of its services.
 import { errorCodes, errorOf } from '@actorlog/protocol'
 import { createPartitionsApi } from '@actorlog/protocol/client/37-create-partitions'
 import { faultKind } from '../../faults/index.ts'
@@ -8,8 +8,10 @@ import type { PlannedFault } from '../../plan/plan.ts'
 import { seconds } from '../facts/story.ts'
 import type { Origin } from '../tap/events.ts'
 import { AIM_WAIT_MS } from './aim.ts'
+import { EXPIRY_DOWN_MS, expireOffsets, expireProducers, expireTransactions } from './expiry.ts'
 import { rebalance } from './group-members.ts'
 import { withClient } from './harness-client.ts'
+import { RequestErrors } from './request-errors.ts'
 import type { ApplicationRunner } from './runner.ts'
 import { serviceRule } from './services.ts'
 import type { Action } from './windows.ts'
@@ -63,6 +65,7 @@ export function aimOf({ when }: Pick<PlannedFault, 'when'>): Aim | undefined {
 
 /** Those of one run. */
 export class ApplicationFaults {
+  readonly errors: RequestErrors
   readonly #runner: ApplicationRunner
   readonly #closed = new AbortController()
   /** Deployments, faults of services, and crashes and pauses without `after` take turns: each needs work going on. */
@@ -71,6 +74,7 @@ export class ApplicationFaults {
 
   constructor(runner: ApplicationRunner) {
     this.#runner = runner
+    this.errors = new RequestErrors(runner.context, runner.recovery)
   }
 
   /** Aborts when no fault may begin any more. */
@@ -80,7 +84,7 @@ export class ApplicationFaults {
 
   /** Why this world cannot perform a fault; undefined if it can. */
   whyImpossible(fault: PlannedFault): string | undefined {
-    const signal = SIGNALS[nameOf(fault)]
+    const signal = fault.params['of'] === 'transactions' ? 'SIGSTOP' : SIGNALS[nameOf(fault)]
     return signal && this.#runner.context.world.missingSignals?.[signal]
   }
 
@@ -95,6 +99,8 @@ export class ApplicationFaults {
       )
     else if (name === 'add-partitions') await this.#addPartitions(fault, fired)
     else if (name === 'rebalance-storm') await this.#rebalances(fault, fired)
+    else if (name === 'request-errors') await this.#requestErrors(fault, fired)
+    else if (name === 'expiry') return await this.#inTurn(() => this.#expire(fault, fired))
     else await this.#disturbService(fault, fired)
     return true
   }
@@ -277,6 +283,39 @@ export class ApplicationFaults {
         fired(`group ${group}`)
       }
     } while (goesOn() && (await waits.sleep(gapMs, this.closed)))
+  }
+
+  /** Without `for` it goes on beside the later faults, since some requests are made only after those. */
+  async #requestErrors({ params, forMs }: PlannedFault, fired: Fired): Promise<void> {
+    if (this.closed.aborted) return
+    const { isDone, end } = this.errors.begin(params, fired)
+    if (forMs === undefined) return this.closed.addEventListener('abort', end)
+    await this.#runner.context.waits.until(isDone, forMs, this.closed)
+    end()
+  }
+
+  async #expire(fault: PlannedFault, fired: Fired): Promise<boolean> {
+    const runner = this.#runner
+    if (!(await this.#awaitWork())) return false
+    const { of } = fault.params
+    const params = { ms: EXPIRY_DOWN_MS, downMs: EXPIRY_DOWN_MS }
+    const inWindow = async (action: Action, aim: Aim): Promise<boolean> => {
+      const act = this.#actOf({ ...fault, params }, action, () => {})
+      const attempt = { action, aim, act, signal: this.closed, waitMs: AIM_WAIT_MS }
+      return (await runner.windows.open(attempt)) || act(undefined)
+    }
+    if (of === 'producers') await expireProducers(runner)
+    else if (of === 'transactions') {
+      if (!(await inWindow('pause', 'send'))) return false
+      await expireTransactions(runner)
+    } else {
+      if (!(await inWindow('crash', 'backlog'))) return false
+      // Offsets expire only in a group without members.
+      for (const each of runner.instances.running) runner.instances.crash(each, {}, EXPIRY_DOWN_MS)
+      await expireOffsets(runner)
+    }
+    fired(String(of))
+    return true
   }
 
   async #disturbService(fault: PlannedFault, fired: Fired): Promise<void> {

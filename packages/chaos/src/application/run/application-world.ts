@@ -64,6 +64,8 @@ export interface ApplicationWorld extends Pick<World, 'nowMs' | 'later' | 'rando
    * add SIGSTOP.
    */
   readonly missingSignals?: Readonly<Partial<Record<'SIGSTOP' | 'SIGTERM', string>>>
+  /** Moves the wall clocks of all brokers ahead, until the result is called. */
+  advanceClocks?(ms: number): Promise<() => unknown>
   /** A promise was resolved: virtual time must stand still until its callbacks have run. */
   wake?(): void
 }

@@ -59,6 +59,8 @@ class Run {
     const [world, runner] = [this.#world, this.#runner]
     const { instances, feeds, requests, policy, context } = runner
     await world.prepare?.(runner)
+    const hasErrors = this.#plan.faults.some((fault) => nameOf(fault) === 'request-errors')
+    if (hasErrors || (policy.choosesScenario && !policy.isQuick)) runner.faults.errors.intercept()
     await instances.start()
     requests.run(httpWorkloadsOf(this.#plan)).catch(world.failed)
     const isServing = !requests.isUsed || (await requests.awaitAccepted(world.startMs))
@@ -67,7 +69,8 @@ class Run {
     const schedule = new FaultSchedule(runner, this.#plan, world)
     await this.#disturb(schedule, isAtWork).finally(() => this.#watcher.close())
     const [unhealthy] = await Promise.all([world.heal(), instances.recover()])
-    if (isAtWork) context.note({ type: 'healed' })
+    const { stuckSinceMs: sinceMs } = schedule
+    if (isAtWork) context.note({ type: 'healed', ...(sinceMs !== undefined && { sinceMs }) })
     if (requests.isUsed) await this.#endRequests(isAtWork && !unhealthy)
     await context.waits.until(() => feeds.queued === 0, Math.max(FEED_MS, world.catchUpMs ?? 0))
     const source = world.openLogs(world.signal)
@@ -92,6 +95,7 @@ class Run {
       })),
       exit: instances.exit?.text,
       windows: runner.windows.tried,
+      errors: runner.faults.errors.report,
       findings: commands?.findings ?? [],
       scenario: policy.choosesScenario ? undefined : world.written?.scenario,
       inconclusive: [
@@ -236,8 +240,10 @@ class Run {
       if (plan.faults.every((fault) => nameOf(fault) !== 'add-partitions'))
         watcher.watch(plan).catch(world.failed)
       if (policy.choosesScenario) schedule.beginInTurn()
-      else schedule.begin()
-      await context.waits.until(isDecided, plan.troubleMs)
+      else {
+        schedule.begin()
+        await context.waits.until(isDecided, plan.troubleMs)
+      }
       await schedule.awaitOverdue(world.startMs, isDecided)
     }
     world.signal.throwIfAborted()
@@ -292,5 +298,7 @@ class Run {
 
 function entryName(fault: ScenarioFault): string {
   const kinds = 'kind' in fault ? fault.kind : fault.oneOf.map(({ kind }) => kind).join(' or ')
+  const part = 'kind' in fault && (fault.params?.['requests'] ?? fault.params?.['of'])
+  if (part) return `${kinds} of ${part}`
   return fault.after === undefined ? kinds : `${kinds} after ${fault.after}`
 }

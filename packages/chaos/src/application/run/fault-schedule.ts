@@ -7,13 +7,12 @@ import { unmetFaults } from '../facts/unmet-faults.ts'
 import type { Origin } from '../tap/events.ts'
 import { type Fired, isApplicationFault, nameOf } from './application-faults.ts'
 import { FaultTriggers, type Occurrence } from './fault-triggers.ts'
+import { REJOIN_MS } from './recovery.ts'
 import type { ApplicationRunner } from './runner.ts'
 import { search } from './search.ts'
 
 /** How long a fault that has its turn waits for an application that is starting. */
 const START_MS = 20_000
-/** After a fault, a group can wait a whole session for a member that is gone: 45 s by the default of most clients. */
-const REJOIN_MS = 50_000
 /** A fault that stops all traffic has met that of so long before it. */
 const IN_FLIGHT_MS = 500
 /** How far the time of a scenario is stretched for delayed faults: for each while the application works, and in all. */
@@ -66,6 +65,8 @@ export function entryOf(id: string): number {
 
 /** The faults of one run. */
 export class FaultSchedule {
+  /** When the last fault ended, if no further one was begun because the application was stuck. */
+  stuckSinceMs: number | undefined
   readonly #runner: ApplicationRunner
   readonly #plan: Plan
   readonly #world: FaultWorld
@@ -79,7 +80,7 @@ export class FaultSchedule {
   /** The entries that have met their purpose once. */
   readonly #effective = new Set<Tally>()
   #overdue = 0
-  /** Until when each fault waits for the traffic with which it is repeated. */
+  /** Until when each fault may wait for the application without any event. */
   readonly #repeats = new Set<{ readonly untilMs: number }>()
   #hasStayedSilent = false
   /** When every fault that has begun will have lasted as long as planned. */
@@ -116,22 +117,29 @@ export class FaultSchedule {
     })
   }
 
-  /** Instead of `begin`: each fault waits for the one before it, and for the application to be at work. */
+  /** Instead of `begin`: faults with the same time act together, when the application has got over the earlier ones. */
   beginInTurn(): void {
-    const { context, instances } = this.#runner
+    const { context, instances, recovery } = this.#runner
     const { faults, troubleMs } = this.#plan
     const { signal } = this.#closed
-    const timeOf = (fault: PlannedFault | undefined): number =>
-      fault !== undefined && 'atMs' in fault.when ? fault.when.atMs : troubleMs
+    const timeOf = ({ when }: PlannedFault): number => ('atMs' in when ? when.atMs : 0)
+    const times = [...new Set(faults.map(timeOf))]
     const run = async (): Promise<void> => {
-      for (const [at, fault] of faults.entries()) {
+      for (const [at, atMs] of times.entries()) {
         await context.waits.until(() => instances.isAtWork, START_MS, signal)
         if (signal.aborted) return
-        const gapMs = timeOf(faults[at + 1]) - timeOf(fault)
-        const gap = context.waits.sleep(gapMs, signal)
-        await Promise.all([this.#perform(fault), gapMs > 0 && this.#search([fault], gapMs), gap])
-        const isLast = faults.findLast((each) => nameOf(each) === nameOf(fault)) === fault
-        if (isLast && isApplicationFault(fault)) await this.#repeatIfUnmet(fault, gapMs)
+        const own = faults.filter((fault) => timeOf(fault) === atMs)
+        const gapMs = (times[at + 1] ?? troubleMs) - atMs
+        const acting = [...own.map((fault) => this.#perform(fault)), this.#search(own, gapMs)]
+        await this.#expecting(gapMs, Promise.all(acting))
+        const { atMs: endedMs } = recovery.disturbed()
+        if (!(await this.#expecting(Number.POSITIVE_INFINITY, recovery.complete(signal)))) {
+          if (!signal.aborted) this.stuckSinceMs = endedMs
+          return
+        }
+        for (const fault of own.filter(isApplicationFault))
+          if (faults.findLast((each) => nameOf(each) === nameOf(fault)) === fault)
+            await this.#repeatIfUnmet(fault, gapMs)
       }
     }
     this.#tasks.push(this.#whileOverdue(run()))
@@ -148,7 +156,8 @@ export class FaultSchedule {
     const isOver = (): boolean => isDecided() || !isOverdue()
     // Faults that take turns all wait for one that is late.
     const turns = this.#runner.policy.choosesScenario ? this.#plan.faults.length : 0
-    const endMs = world.nowMs + OVERDUE_MS.all + turns * OVERDUE_MS.each
+    const plannedMs = turns > 0 ? this.#plan.troubleMs + turns * OVERDUE_MS.each : 0
+    const endMs = world.nowMs + OVERDUE_MS.all + plannedMs
     while (!isOver() && world.nowMs < endMs) {
       const state = stateOf()
       const silenceMs = instances.isAtWork ? OVERDUE_MS.each : startMs
@@ -271,6 +280,12 @@ export class FaultSchedule {
     }
   }
 
+  async #expecting<Result>(ms: number, work: Promise<Result>): Promise<Result> {
+    const wait = { untilMs: this.#runner.context.world.nowMs + ms }
+    this.#repeats.add(wait)
+    return await work.finally(() => this.#repeats.delete(wait))
+  }
+
   get #repeatUntilMs(): number {
     return Math.max(0, ...[...this.#repeats].map(({ untilMs }) => untilMs))
   }
@@ -278,16 +293,14 @@ export class FaultSchedule {
   /** Resolves to whether the application has sent, fetched or committed again in time. */
   async #nextTraffic(): Promise<boolean> {
     const { context, feeds } = this.#runner
-    const { history, waits, world } = context
+    const { history, waits } = context
     // The feeds may be waiting for a commit.
     if (feeds.isBehind) feeds.burst('window')
     // An application that stayed silent for a whole session is stuck, and need not hold up each further fault.
     const mayRejoin = history.groups.size > 0 && !this.#hasStayedSilent
     const ms = mayRejoin ? REJOIN_MS : START_MS
-    const repeat = { untilMs: world.nowMs + ms }
-    if (mayRejoin) this.#repeats.add(repeat)
-    const aim = await waits.event<unknown>((done) => history.onAim(done), ms, this.#closed.signal)
-    this.#repeats.delete(repeat)
+    const traffic = waits.event<unknown>((done) => history.onAim(done), ms, this.#closed.signal)
+    const aim = await this.#expecting(mayRejoin ? ms : 0, traffic)
     this.#hasStayedSilent = aim === undefined
     return aim !== undefined
   }

@@ -3,6 +3,7 @@ import { partitionOfKey } from '@actorlog/bytes'
 import type { FeedParams } from '../../plan/application.ts'
 import { type FeedRecord, feedCount, feedRecords } from '../facts/feed.ts'
 import { partitionName, type TopicPartition } from '../tap/events.ts'
+import type { PartitionReads } from '../tap/reads.ts'
 import type { RunnerContext } from './context.ts'
 import { FeedWriter } from './feed-writer.ts'
 import { HarnessClient } from './harness-client.ts'
@@ -35,6 +36,14 @@ export interface FeedSource {
   readonly make?: ((n: number) => readonly MadeRecord[]) | undefined
 }
 
+/** A partition that has been fed, and that the application reads. */
+export interface FedPartition {
+  readonly reads: PartitionReads
+  /** Behind the last record that was fed, and behind the last that the application is known to have finished. */
+  readonly endOffset: number
+  readonly done: number
+}
+
 interface FeedState extends FeedSource {
   made: number
   /** The steps that bursts have added to those of its rate. */
@@ -55,6 +64,7 @@ export class Feeds {
   #unmade: string | undefined
   #holdsBack = false
   #isEnded = false
+  #pauses = 0
 
   constructor(context: RunnerContext) {
     this.#context = context
@@ -98,17 +108,20 @@ export class Feeds {
     return this.#lagsBy(LAG_SECONDS.usual)
   }
 
-  #lagsBy(seconds: number): boolean {
+  get partitions(): readonly FedPartition[] {
     const { history } = this.#context
     const commits = history.reads.some((each) => each.commits.length > 0)
-    let lag = 0
-    for (const { place, endOffset } of this.#writers.values()) {
+    return [...this.#writers.values()].flatMap(({ place, endOffset }) => {
       const reads = history.readsOf(place)
-      if (reads === undefined) continue
+      if (reads === undefined) return []
       // Real programs commit every 30 s or more, so their output counts too.
       const done = [this.unsent.outputEndOf(place), ...reads.committedOffsets().values()]
-      lag += endOffset - (commits ? Math.max(...done) : reads.next)
-    }
+      return { reads, endOffset, done: commits ? Math.max(...done) : reads.next }
+    })
+  }
+
+  #lagsBy(seconds: number): boolean {
+    const lag = this.partitions.reduce((sum, { endOffset, done }) => sum + endOffset - done, 0)
     const allowed = this.#states.map(({ feed }) => feed.rate * seconds + sizeOf(feed, 'window'))
     return lag > allowed.reduce((sum, each) => sum + each, 0)
   }
@@ -150,8 +163,14 @@ export class Feeds {
       if (!(await waits.sleep(tickMs))) return
       const isWaiting =
         atMs >= stretchedMs ? this.isBehind : isPaced && this.#lagsBy(LAG_SECONDS.paced)
-      if (isWaiting) this.#startMs += world.nowMs - atMs
+      if (isWaiting || this.#pauses > 0) this.#startMs += world.nowMs - atMs
     }
+  }
+
+  /** No record becomes due by its rate until the work is done. */
+  async without(work: () => Promise<void>): Promise<void> {
+    this.#pauses += 1
+    await work().finally(() => this.#pauses--)
   }
 
   /** Writes some records of each feed at once; returns how many. */

@@ -131,7 +131,8 @@ function subscriptionOf({ assignor = '', subscription }: GroupMember): Uint8Arra
   return encodeSubscription({ topics, userData }, 0)
 }
 
-function leave(client: HarnessClient, member: GroupMember): Promise<Response> {
+/** Removes a member from its group. */
+export function leave(client: HarnessClient, member: GroupMember): Promise<Response> {
   const { group: groupId, groupType, memberId, instanceId } = member
   const to = { of: 'group', key: groupId } as const
   const own = { groupId, memberId, memberEpoch: -1 }

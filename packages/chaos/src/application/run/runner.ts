@@ -10,6 +10,7 @@ import type { RunnerContext } from './context.ts'
 import { type FeedSource, Feeds } from './feeds.ts'
 import { HttpRequests } from './http-requests.ts'
 import { Instances, type Supervision } from './instances.ts'
+import { Recovery } from './recovery.ts'
 import { searchedFaults } from './search.ts'
 import { Services } from './services.ts'
 import { Waits } from './waits.ts'
@@ -44,6 +45,7 @@ export class ApplicationRunner {
   readonly feeds: Feeds
   readonly requests: HttpRequests
   readonly windows: Windows
+  readonly recovery: Recovery
   readonly services: Services = new Services()
   readonly policy: Policy
   /** Output is missing since a crash, and the running instance has not had its time to send it. */
@@ -60,6 +62,7 @@ export class ApplicationRunner {
     this.feeds = new Feeds(this.context)
     this.requests = new HttpRequests(this.context, this.instances)
     this.policy = options.policy
+    this.recovery = new Recovery(this.context, this.feeds)
     this.windows = new Windows(this)
     this.faults = new ApplicationFaults(this)
     this.instances.whileDown = async () => {

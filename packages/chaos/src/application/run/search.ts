@@ -54,7 +54,7 @@ export async function search(
     Math.min(leftMs(), untilOtherMs(faults, world.nowMs - startMs) - restartMs(fault) - MARGIN_MS) -
     Number(fault.params['ms'] ?? 0)
   const possible = (): readonly PlannedFault[] =>
-    instances.isAtWork && !feeds.isBehind && !runner.isRecovering
+    instances.isAtWork && !feeds.isBehind && !runner.isRecovering && runner.recovery.isComplete
       ? searched.filter((fault) => isUseful(fault) && roomMs(fault) > CALM_MS)
       : []
   const { closed } = runner.faults

@@ -155,7 +155,8 @@ type PlainRunEvent =
       readonly kind?: string
       readonly forMs?: number
     }
-  | { readonly type: 'healed' }
+  /** `sinceMs`: the last fault ended earlier, and the application was waited for since then. */
+  | { readonly type: 'healed'; readonly sinceMs?: number }
   | ({ readonly type: 'leader'; readonly leader: number; readonly epoch?: number } & TopicPartition)
 
 /** An event with its time in ms since the start of the run. */

@@ -1,7 +1,7 @@
 // Observes the connections between clients and brokers at the Sockets port. Brokers know nothing of it, so a cluster
 // without a tap pays nothing.
 import { MalformedError, Reader } from '@actorlog/bytes'
-import type { Peer, Sockets } from '@actorlog/ports'
+import type { Peer, Socket, Sockets } from '@actorlog/ports'
 import { readRequestHeader, readResponseHeader, responseHeaderVersion } from '@actorlog/protocol'
 import { apis } from '@actorlog/protocol/apis'
 import { produceApi } from '@actorlog/protocol/client/00-produce'
@@ -40,6 +40,8 @@ export class WireTap {
   isRunning: (instance: number | undefined) => boolean = () => false
   /** Holds Produce requests back. What it drops does not count as sent: no broker has seen it. */
   readonly sends: Gate = new Gate()
+  /** What stands between an observed connection and its broker. */
+  intercept: (socket: Socket) => Socket = (socket) => socket
   /** The application has ended: new connections are those of the user's checks. */
   isClosed = false
   readonly #emit: (event: WireEvent, origin: Origin) => void
@@ -80,7 +82,9 @@ export class WireTap {
           refused: (peer, reason) => events.refused?.(peer, reason),
           accepted: (socket) =>
             events.accepted(
-              this.isClosed ? socket : tapped(socket, this.connection(broker, socket.remote)),
+              this.isClosed
+                ? socket
+                : this.intercept(tapped(socket, this.connection(broker, socket.remote))),
             ),
         }),
     }

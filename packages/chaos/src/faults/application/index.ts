@@ -1,6 +1,7 @@
 // A: what only a run with the user's application has. The runner performs these (../../runner); a world alone has
 // nothing for them to act on, so they never fire there.
 import type { AnyFaultKind, ParamRange } from '../fault.ts'
+import { REQUEST_SETS, SURVIVABLE_ERRORS } from './survivable-errors.ts'
 
 const NAME: ParamRange = { type: 'choice', of: [], mild: '', isOpen: true }
 const OF_APPLICATION = {
@@ -14,6 +15,10 @@ const OF_SERVICE = {
   optionalParams: { service: NAME },
   lasts: { msMin: 1000, msMax: 5000 },
 } as const
+
+function choice(of: readonly string[]): ParamRange {
+  return { type: 'choice', of: [...new Set(of)], mild: of[0] ?? '' }
+}
 
 /** All kinds of the family. */
 export const applicationFaults: readonly AnyFaultKind[] = [
@@ -56,6 +61,33 @@ export const applicationFaults: readonly AnyFaultKind[] = [
     summary:
       'A service executes a call, and the connection is reset before its response; `skip` responses pass between two that are lost.',
     params: { skip: { type: 'number', min: 0, max: 4, mild: 4 } },
+  },
+  {
+    ...OF_APPLICATION,
+    id: 'A06',
+    name: 'request-errors',
+    summary:
+      "The application's requests get each error that Kafka can return to them and a client must survive, once; `requests`, `api` and `error` narrow that.",
+    params: {},
+    optionalParams: {
+      requests: choice(REQUEST_SETS),
+      api: choice(SURVIVABLE_ERRORS.map(({ api }) => api)),
+      error: choice(
+        SURVIVABLE_ERRORS.flatMap(({ outcomes }) =>
+          outcomes.flatMap(({ how, name }) => (how === 'real' ? [] : name)),
+        ),
+      ),
+    },
+    lasts: 'once',
+  },
+  {
+    ...OF_APPLICATION,
+    id: 'A07',
+    name: 'expiry',
+    summary:
+      'Time passes on the brokers, as `of` says: a day while the application is down (offsets), 8 days without input (producers), or an hour within a transaction (transactions).',
+    params: { of: choice(['offsets', 'producers', 'transactions']) },
+    lasts: 'once',
   },
 ]
 

@@ -1,0 +1,55 @@
+// The fault `expiry`: hours or days pass within a second. The brokers' clocks move and their own rules decide what
+// expires, so that only what the application has asked for, or what Kafka's defaults imply, can happen.
+import type { ApplicationRunner } from './runner.ts'
+
+const HOUR_MS = 3_600_000
+
+/** The brokers look for what has expired this often, instead of every 10 s to 1 h. */
+const CHECK_MS = 200
+/** The clocks are ahead for a few checks. */
+const PASSING_MS = 4 * CHECK_MS
+/** The application is down until its members have been removed, and the time has passed. */
+export const EXPIRY_DOWN_MS = 1_500
+/** For the application to finish what it has been fed. */
+const QUIET_MS = { since: 500, max: 3_000 }
+
+/** Broker properties for a run with this fault. The logs themselves must stay, since they are judged. */
+export const EXPIRY_PROPERTIES: Readonly<Record<string, string>> = {
+  'offsets.retention.check.interval.ms': String(CHECK_MS),
+  'producer.id.expiration.check.interval.ms': String(CHECK_MS),
+  'transaction.abort.timed.out.transaction.cleanup.interval.ms': String(CHECK_MS),
+  'transaction.remove.expired.transaction.cleanup.interval.ms': String(CHECK_MS),
+  'log.retention.ms': '-1',
+}
+
+/** For an application that has just crashed. Kafka keeps offsets for 7 days, unless their commits ask for less. */
+export async function expireOffsets(runner: ApplicationRunner): Promise<void> {
+  await runner.context.waits.sleep(EXPIRY_DOWN_MS - PASSING_MS - CHECK_MS)
+  await pass(runner, 24 * HOUR_MS, 'a day passes while the application is down')
+}
+
+/** Kafka forgets an idle producer after a day, and its transactional id after 7 days. */
+export async function expireProducers(runner: ApplicationRunner): Promise<void> {
+  const { history, waits, world } = runner.context
+  await runner.feeds.without(async () => {
+    const startMs = world.nowMs
+    const lastMs = (): number =>
+      Math.max(startMs, history.sends.all.at(-1)?.atMs ?? 0, history.transactionCommits.at(-1) ?? 0)
+    await waits.until(() => world.nowMs - lastMs() >= QUIET_MS.since, QUIET_MS.max)
+    await pass(runner, 8 * 24 * HOUR_MS, '8 days pass without input')
+  })
+}
+
+/** For an application that has just been paused in a transaction, which Kafka lets last 15 minutes at most. */
+export async function expireTransactions(runner: ApplicationRunner): Promise<void> {
+  await pass(runner, HOUR_MS, 'an hour passes while the application is paused in a transaction')
+}
+
+async function pass({ context }: ApplicationRunner, ms: number, text: string): Promise<void> {
+  const { world, waits, note } = context
+  if (world.advanceClocks === undefined) throw new Error('the clocks of these brokers cannot move')
+  const restore = await world.advanceClocks(ms)
+  note({ type: 'fault', kind: 'expiry', forMs: PASSING_MS, text: `expiry: ${text}` })
+  await waits.sleep(PASSING_MS)
+  await restore()
+}

@@ -1,0 +1,84 @@
+// Whether the application has got over a fault. A restart or a rebalance cures a consumer that an error has stopped,
+// so the next fault waits for this.
+import { partitionName } from '../tap/events.ts'
+import type { RunnerContext } from './context.ts'
+import type { FedPartition, Feeds } from './feeds.ts'
+
+/** After a fault, a group can wait a whole session for a member that is gone: 45 s by the default of most clients. */
+export const REJOIN_MS = 50_000
+/** A partition that has had no record for so long, or an application that has sent none, cannot show more. */
+const IDLE_MS = 1_500
+
+/** How far the application had come at some time. */
+export interface Mark {
+  readonly atMs: number
+  readonly done: ReadonlyMap<string, number>
+  readonly acknowledged: number
+}
+
+/** Follows one application. */
+export class Recovery {
+  readonly #context: RunnerContext
+  readonly #feeds: Feeds
+  #last: Mark | undefined
+
+  constructor(context: RunnerContext, feeds: Feeds) {
+    this.#context = context
+    this.#feeds = feeds
+  }
+
+  /** It has fetched from every fed partition since the last fault, and has finished further records of each. */
+  get isComplete(): boolean {
+    const mark = this.#last
+    if (mark === undefined) return true
+    const { partitions } = this.#feeds
+    if (partitions.length > 0) return partitions.every((each) => this.#goesOn(each, mark))
+    return this.#context.history.sends.counts.acknowledged > mark.acknowledged || this.#isIdle(mark)
+  }
+
+  /** A fault has acted, or has ended. */
+  disturbed(): Mark {
+    const { world, history } = this.#context
+    const done = new Map(this.#feeds.partitions.map((it) => [partitionName(it.reads), it.done]))
+    this.#last = { atMs: world.nowMs, done, acknowledged: history.sends.counts.acknowledged }
+    return this.#last
+  }
+
+  hasFetchedSince(mark: Mark): boolean {
+    return this.#feeds.partitions.every((each) => this.#fetches(each, mark))
+  }
+
+  /**
+   * Resolves to false if the application is stuck: a partition that it has not resumed has not advanced for a session
+   * of its group. One that is merely slow is waited for.
+   */
+  async complete(signal: AbortSignal): Promise<boolean> {
+    const { waits } = this.#context
+    for (;;) {
+      const before = new Map(this.#feeds.partitions.map(({ reads, done }) => [reads, done]))
+      if (await waits.until(() => this.isComplete, REJOIN_MS, signal)) return true
+      const mark = this.#last
+      const isStuck = (each: FedPartition): boolean =>
+        each.done === before.get(each.reads) && mark !== undefined && !this.#goesOn(each, mark)
+      if (signal.aborted || waits.isOver || this.#feeds.partitions.some(isStuck)) return false
+    }
+  }
+
+  #goesOn(partition: FedPartition, mark: Mark): boolean {
+    const { reads, done, endOffset } = partition
+    const hasFinished = done >= endOffset && this.#isIdle(mark)
+    const hasWorked = done > (mark.done.get(partitionName(reads)) ?? 0)
+    return this.#fetches(partition, mark) && (hasWorked || hasFinished)
+  }
+
+  /** A member that joins its group again may have gone on for a moment before it, and never afterwards. */
+  #fetches({ reads, endOffset }: FedPartition, mark: Mark): boolean {
+    const { history } = this.#context
+    const atMs = Math.max(mark.atMs, history.joins.at(-1) ?? 0)
+    return reads.lastNewAtMs > atMs || (reads.next >= endOffset && this.#isIdle({ atMs }))
+  }
+
+  #isIdle({ atMs }: Pick<Mark, 'atMs'>): boolean {
+    return this.#context.world.nowMs - atMs >= IDLE_MS
+  }
+}

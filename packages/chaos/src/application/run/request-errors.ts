@@ -1,0 +1,223 @@
+// The fault `request-errors`: gives the application's requests each error that a client must survive, once, and keeps
+// count of those that it has met.
+import { type Asked, altered, CallSocket, joined, responseIn } from '@actorlog/fault-effects'
+import { apiKeyOf, errorCodes, errorOf } from '@actorlog/protocol'
+import {
+  type ApiOutcomes,
+  type Outcome,
+  type RequestFields,
+  SURVIVABLE_ERRORS,
+} from '../../faults/application/survivable-errors.ts'
+import type { JsonFields } from '../../plan/json.ts'
+import type { CallFate } from '../../world/calls.ts'
+import type { ErrorsMet } from '../checks/finding.ts'
+import { HARNESS_CLIENT_ID } from '../tap/wire-tap.ts'
+import { AbandonedMembers } from './abandoned-members.ts'
+import type { RunnerContext } from './context.ts'
+import { errorCodesIn, withPartitionError } from './error-responses.ts'
+import type { Mark, Recovery } from './recovery.ts'
+
+/** Long enough for other requests to overtake it, and shorter than any timeout of a client. */
+const LATE_MS = 1_000
+/** The retry of a request has this time to get through, so that each error is tried alone. */
+const RETRY_MS = 400
+/** A request that is made only now and then gets several errors in a row; more would use up a client's retries. */
+const IN_A_ROW = 2
+/** Once these have succeeded, they may not be made again in the whole run. */
+const RARE = ['ListOffsets', 'OffsetForLeaderEpoch']
+/** What most clients need to get over an error of a commit. */
+const RECOVERY_MS = 1_500
+/** The coordinator must really forget the member, or the group would wait a session for it. */
+const FORGOTTEN = ['UNKNOWN_MEMBER_ID', 'ILLEGAL_GENERATION']
+
+/** What is known of one API that the application uses. */
+interface UsedApi {
+  readonly row: ApiOutcomes
+  /** The outcomes that Kafka could have given to one of its requests. */
+  readonly possible: Set<Outcome>
+  readonly met: Set<string>
+  /** The errors since its last success. */
+  inARow: number
+  /** Its last error. */
+  last?: Mark
+  /** Its last request, and the time since the one before. */
+  requestedAtMs: number
+  gapMs: number
+}
+
+/** One occurrence of the fault. */
+interface Sweep {
+  /** By API, what it has yet to inject. */
+  readonly left: ReadonlyMap<ApiOutcomes, Set<Outcome>>
+  fired(where: string): void
+}
+
+/** A fault that has begun. */
+export interface BegunErrors {
+  /** The requests that the application makes all the time have met all their errors. */
+  isDone(): boolean
+  end(): void
+}
+
+/** Stands between the tap of one application and the brokers. */
+export class RequestErrors {
+  readonly #context: RunnerContext
+  readonly #recovery: Recovery
+  readonly #used = new Map<ApiOutcomes, UsedApi>()
+  readonly #sweeps = new Set<Sweep>()
+  #abandoned: AbandonedMembers | undefined
+
+  constructor(context: RunnerContext, recovery: Recovery) {
+    this.#context = context
+    this.#recovery = recovery
+  }
+
+  /** For each API that the application has used, in the order of the table. */
+  get report(): readonly ErrorsMet[] {
+    return SURVIVABLE_ERRORS.flatMap((row) => {
+      const used = this.#used.get(row)
+      if (used === undefined) return []
+      const names = row.outcomes.flatMap((each) =>
+        used.possible.has(each) || used.met.has(each.name) ? each.name : [],
+      )
+      const isMet = (name: string): boolean => used.met.has(name)
+      return { api: row.api, met: names.filter(isMet), unmet: names.filter((it) => !isMet(it)) }
+    })
+  }
+
+  /** Must be called before the application connects. A run without the fault does not pay for it. */
+  intercept(): void {
+    const { history, world } = this.#context
+    history.tap.intercept = (socket) =>
+      new CallSocket({
+        socket,
+        fateOf: (asked) => this.fateOf(asked),
+        later: (ms, event) => void world.later(ms, event),
+      })
+  }
+
+  /** `params` may narrow it to one set of `requests`, one `api` and one `error`. */
+  begin(params: JsonFields, fired: Sweep['fired']): BegunErrors {
+    const isMeant = (name: string, value: string): boolean => (params[name] ?? value) === value
+    const rows = SURVIVABLE_ERRORS.filter(
+      ({ set, api }) => isMeant('requests', set) && isMeant('api', api),
+    )
+    const outcomesOf = ({ outcomes }: ApiOutcomes): Set<Outcome> =>
+      new Set(outcomes.filter(({ how, name }) => how !== 'real' && isMeant('error', name)))
+    const sweep = { left: new Map(rows.map((row) => [row, outcomesOf(row)])), fired }
+    this.#sweeps.add(sweep)
+    this.#abandoned ??= new AbandonedMembers(this.#context)
+    return {
+      isDone: () =>
+        rows.every(isSteady) && ![...this.#used.values()].some((it) => isLeft(sweep, it)),
+      end: () => this.#sweeps.delete(sweep),
+    }
+  }
+
+  /** What becomes of a request. */
+  fateOf(asked: Asked): CallFate | undefined {
+    const name = apiKeyOf(asked.apiKey)?.name
+    const row = SURVIVABLE_ERRORS.find(({ api }) => api === name)
+    if (row === undefined || !asked.isAnswered || asked.clientId?.() === HARNESS_CLIENT_ID)
+      return undefined
+    // It is undefined in a version that no broker serves.
+    const request = asked.body() as RequestFields | undefined
+    if (request === undefined) return undefined
+    const used = this.#requested(row)
+    if (row.api === 'JoinGroup' && request.memberId === '' && this.#sweeps.size > 0)
+      this.#abandoned?.replaced(request.groupId ?? '')
+    const outcomes = row.outcomes.filter((each) => each.applies(request, asked.apiVersion))
+    for (const each of outcomes) used.possible.add(each)
+    const [outcome, sweep] = this.#next(used, outcomes) ?? []
+    if (outcome === undefined || sweep === undefined || outcome.how === 'executed')
+      return { type: 'reframe', change: (frame) => this.#responded(used, outcomes, asked, frame) }
+    this.#injected(used, outcome, sweep)
+    if (outcome.how === 'lost') return { type: 'disconnect', when: 'instead' }
+    if (outcome.error === undefined)
+      // A send can be overtaken only before it is stored.
+      return row.api === 'Produce'
+        ? { type: 'delay', requestMs: LATE_MS, responseMs: 0 }
+        : { type: 'delay', requestMs: 0, responseMs: LATE_MS }
+    if (FORGOTTEN.includes(outcome.error)) this.#abandoned?.forgotten(request.memberId ?? '')
+    return { type: 'refuse', errorCode: errorCodes[outcome.error] }
+  }
+
+  #requested(row: ApiOutcomes): UsedApi {
+    const { nowMs } = this.#context.world
+    const first = { row, inARow: 0, requestedAtMs: nowMs, gapMs: 0 }
+    const used = this.#used.get(row) ?? { ...first, possible: new Set(), met: new Set() }
+    this.#used.set(row, used)
+    used.gapMs = nowMs - used.requestedAtMs
+    used.requestedAtMs = nowMs
+    return used
+  }
+
+  /** A fetch may wait for records, so an error that replaces a response is chosen when that leaves. */
+  #responded(
+    used: UsedApi,
+    outcomes: readonly Outcome[],
+    asked: Asked,
+    frame: Uint8Array,
+  ): Uint8Array {
+    const response = responseIn(asked, frame)
+    const codes = errorCodesIn(response)
+    for (const code of codes) used.met.add(errorOf(code).name)
+    if (codes.length > 0) return frame
+    const [outcome, sweep] = this.#next(used, outcomes) ?? []
+    const error = outcome?.how === 'executed' ? outcome.error : undefined
+    const failed = error && withPartitionError(response, errorCodes[error])
+    if (outcome === undefined || sweep === undefined || failed === undefined) {
+      used.inARow = 0
+      return frame
+    }
+    this.#injected(used, outcome, sweep)
+    return joined(altered(asked, frame, () => failed))
+  }
+
+  #next(used: UsedApi, outcomes: readonly Outcome[]): readonly [Outcome, Sweep] | undefined {
+    for (const sweep of this.#sweeps) {
+      const outcome = outcomes.find((each) => sweep.left.get(used.row)?.has(each))
+      if (outcome !== undefined) return this.#isDue(used) ? [outcome, sweep] : undefined
+    }
+    return undefined
+  }
+
+  #isDue(used: UsedApi): boolean {
+    const { row, inARow, last } = used
+    if (!isSteady(row)) return inARow < IN_A_ROW || RARE.includes(row.api)
+    // Many clients join their group again after any of these errors.
+    if (row.set === 'group')
+      return inARow === 0 && this.#recovery.isComplete && !this.#yieldsToHeartbeat(used)
+    if (last === undefined) return true
+    if (inARow > 0 || this.#context.world.nowMs - last.atMs < RETRY_MS) return false
+    return !row.api.endsWith('Fetch') || this.#recovery.hasFetchedSince(last)
+  }
+
+  #injected(used: UsedApi, outcome: Outcome, sweep: Sweep): void {
+    const { api } = used.row
+    sweep.left.get(used.row)?.delete(outcome)
+    used.met.add(outcome.name)
+    used.inARow += 1
+    used.last = this.#recovery.disturbed()
+    const forMs = outcome.how === 'late' ? LATE_MS : 0
+    const text = `request-errors: ${api} got ${outcome.how === 'late' ? 'a ' : ''}${outcome.name}`
+    this.#context.note({ type: 'fault', kind: 'request-errors', forMs, text })
+    sweep.fired(api)
+  }
+
+  /** An application that commits all the time would otherwise never have recovered when its heartbeat comes. */
+  #yieldsToHeartbeat({ row, gapMs }: UsedApi): boolean {
+    const beat = [...this.#used.values()].find((each) => each.row.api.endsWith('Heartbeat'))
+    if (beat === undefined || beat.row === row || gapMs >= beat.gapMs) return false
+    const isNear = beat.requestedAtMs + beat.gapMs - this.#context.world.nowMs < RECOVERY_MS
+    return isNear && [...this.#sweeps].some((sweep) => isLeft(sweep, beat))
+  }
+}
+
+function isLeft({ left }: Sweep, { row, possible }: UsedApi): boolean {
+  return [...possible].some((each) => left.get(row)?.has(each))
+}
+
+function isSteady({ set }: ApiOutcomes): boolean {
+  return set === 'records' || set === 'group'
+}
