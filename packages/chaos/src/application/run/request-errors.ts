@@ -185,11 +185,14 @@ export class RequestErrors {
   #isDue(used: UsedApi): boolean {
     const { row, inARow, last } = used
     if (!isSteady(row)) return inARow < IN_A_ROW || RARE.includes(row.api)
+    const sinceMs = this.#context.world.nowMs - (last?.atMs ?? Number.NEGATIVE_INFINITY)
+    // Commits and heartbeats are seconds apart, so a retry is used too: it shows that the client has not stopped.
+    if (row.set === 'group' && inARow > 0 && sinceMs < RECOVERY_MS) return inARow <= IN_A_ROW
     // Many clients join their group again after any of these errors.
     if (row.set === 'group')
       return inARow === 0 && this.#recovery.isComplete && !this.#yieldsToHeartbeat(used)
     if (last === undefined) return true
-    if (inARow > 0 || this.#context.world.nowMs - last.atMs < RETRY_MS) return false
+    if (inARow > 0 || sinceMs < RETRY_MS) return false
     return !row.api.endsWith('Fetch') || this.#recovery.hasFetchedSince(last)
   }
 

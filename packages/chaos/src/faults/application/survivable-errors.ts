@@ -81,7 +81,7 @@ const MEMBER_GONE = [
   refused('ILLEGAL_GENERATION', isOfMember),
 ]
 /** A coordinator that is loading says nothing of it in these two APIs. */
-const OF_MEMBER = [refused('REBALANCE_IN_PROGRESS'), ...COORDINATOR_GONE, ...MEMBER_GONE]
+const OF_MEMBER = [...COORDINATOR_GONE, refused('REBALANCE_IN_PROGRESS'), ...MEMBER_GONE]
 const TRANSACTION = [refused('CONCURRENT_TRANSACTIONS'), ...COORDINATOR]
 const MEMBERSHIP = [...COORDINATOR, refused('UNKNOWN_MEMBER_ID', hasEpoch)]
 const FENCED_MEMBERSHIP = [refused('FENCED_MEMBER_EPOCH', hasEpoch), ...MEMBERSHIP]
@@ -155,10 +155,10 @@ export const SURVIVABLE_ERRORS: readonly ApiOutcomes[] = [
   ]),
   row('OffsetCommit', 'group', [
     ...COORDINATOR,
-    refused('REBALANCE_IN_PROGRESS', isOfMember),
-    ...MEMBER_GONE,
     executed('REQUEST_TIMED_OUT'),
     refused('UNKNOWN_TOPIC_OR_PARTITION'),
+    refused('REBALANCE_IN_PROGRESS', isOfMember),
+    ...MEMBER_GONE,
   ]),
   row('Heartbeat', 'group', OF_MEMBER),
   row('ConsumerGroupHeartbeat', 'group', FENCED_MEMBERSHIP),

@@ -1,0 +1,6 @@
+name: timed-out-transaction
+time: 8s
+heal: { within: 15s }
+workloads: [{ kind: feed, params: { topic: orders, rate: 5 } }]
+faults: [{ at: 2s, kind: expiry, params: { of: transactions } }]
+expect: [{ from: orders, to: receipts, delivery: exactly-once }]
