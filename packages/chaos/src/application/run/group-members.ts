@@ -127,7 +127,8 @@ function join(
 function subscriptionOf({ assignor = '', subscription }: GroupMember): Uint8Array {
   if (subscription === undefined || COMMON_ASSIGNORS.test(assignor))
     return encodeSubscription({ topics: [] }, 0)
-  const { topics, userData } = decodeSubscription(subscription)
+  // The version is the assignor's own with some clients, and the fields of later versions are then missing.
+  const { topics, userData } = decodeSubscription(Uint8Array.from(subscription).fill(0, 0, 2))
   return encodeSubscription({ topics, userData }, 0)
 }
 
