@@ -41,7 +41,7 @@ function find(evidence: ApplicationEvidence): Found[] {
       (logs.of(reads)?.records ?? []).flatMap((record): Skipped[] => {
         const { offset } = record
         if (offset >= committed || reads.wasFetched(offset)) return []
-        if (reads.seeks.some(({ from, to }) => from <= offset && offset < to)) return []
+        if (reads.seeks.some((seek) => seek.from <= offset && offset < seek.offset)) return []
         if (reads.latestStarts.some((start) => start.instance <= 1 && offset < start.offset))
           return []
         const commit = reads.commits.find(

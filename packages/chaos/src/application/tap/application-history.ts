@@ -1,6 +1,7 @@
 // Records one run of an application: its traffic from the tap, and the events of the harness. Independent of whether
 // time is real or simulated.
 
+import { errorCodes } from '@actorlog/protocol'
 import { type Aim, ANYWHERE, type Expectation } from '../../plan/application.ts'
 import { Activity } from './activity.ts'
 import {
@@ -70,6 +71,8 @@ export class ApplicationHistory {
   readonly takeovers: Timed<{ readonly transactionalId: string; readonly from: number }>[] = []
   /** Topics that the application asked for, and that were not known to exist then. */
   readonly missingTopics: Set<string> = new Set()
+  /** Those of them that the harness has created, and when. */
+  readonly createdTopics: Map<string, number> = new Map()
   /** When the application began to join a group. */
   readonly joins: number[] = []
   /** Its last request to join has not been answered. */
@@ -174,6 +177,8 @@ export class ApplicationHistory {
     this.protocol.observe(event, moment.atMs)
     switch (event.type) {
       case 'replicas':
+      case 'answered':
+      case 'allTopicsListed':
       case 'readUncommitted':
         return
       case 'versionRefused':
@@ -197,8 +202,11 @@ export class ApplicationHistory {
         return this.sends.settle(event.request, event.results, moment.atMs)
       case 'fetch':
         this.lastFetchAtMs = moment.atMs
-        for (const each of event.positions)
-          this.#partition(each).requested(each.offset, this.#session, moment)
+        for (const each of event.positions) {
+          const answer = this.protocol.answers.get(partitionName(each))
+          this.protocol.answers.delete(partitionName(each))
+          this.#partition(each).requested(each.offset, this.#session, moment, answer)
+        }
         return
       case 'fetched':
         this.counts.fetched += event.to - event.from
@@ -277,29 +285,32 @@ export class ApplicationHistory {
   }
 
   #commit(event: Extract<WireEvent, { type: 'commit' }>, moment: Moment): void {
-    const { group, isTransactional } = event
+    const { group, isTransactional, isOfMember = false, retentionMs } = event
+    const fields = { ...moment, group, isTransactional, isOfMember, retentionMs }
     const commits = new Map<string, Commit>()
     for (const { offset, ...place } of event.offsets) {
-      const commit = this.#partition(place).commit({ ...moment, group, offset, isTransactional })
-      if (commit !== undefined && offset > 0) commits.set(partitionName(place), commit)
+      const commit = this.#partition(place).commit({ ...fields, offset })
+      if (commit !== undefined) commits.set(partitionName(place), commit)
     }
-    if (commits.size === 0) return
+    if (this.#pendingCommits.size >= ENTRIES_MAX) this.#pendingCommits.clear()
+    if (commits.size > 0) this.#pendingCommits.set(event.request, commits)
+    if (![...commits.values()].some(({ offset }) => offset > 0)) return
     if (!this.#letsCommitPass()) {
       for (const commit of commits.values()) commit.isRefused = true
       return
     }
     this.counts.commits += 1
-    if (this.#pendingCommits.size >= ENTRIES_MAX) this.#pendingCommits.clear()
-    this.#pendingCommits.set(event.request, commits)
     this.#reached('commit')
   }
 
   #committed({ request, refused }: Extract<WireEvent, { type: 'committed' }>): void {
-    for (const place of refused) {
-      const commit = this.#pendingCommits.get(request)?.get(partitionName(place))
-      if (commit !== undefined) commit.isRefused = true
+    const errors = new Map(refused.map((each) => [partitionName(each), each.errorCode]))
+    const pending = [...(this.#pendingCommits.get(request) ?? [])]
+    for (const [name, commit] of pending) {
+      commit.errorCode = errors.get(name) ?? errorCodes.NONE
+      commit.isRefused ||= errors.has(name)
     }
-    const commits = [...(this.#pendingCommits.get(request)?.values() ?? [])]
+    const commits = pending.flatMap(([, commit]) => (commit.offset > 0 ? commit : []))
     this.#pendingCommits.delete(request)
     for (const listener of [...this.#commitListeners]) listener(this.#origin, commits)
   }

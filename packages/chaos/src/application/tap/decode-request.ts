@@ -6,6 +6,7 @@ import { fetchApi } from '@actorlog/protocol/client/01-fetch'
 import { listOffsetsApi } from '@actorlog/protocol/client/02-list-offsets'
 import { metadataApi } from '@actorlog/protocol/client/03-metadata'
 import { offsetCommitApi } from '@actorlog/protocol/client/08-offset-commit'
+import { offsetFetchApi } from '@actorlog/protocol/client/09-offset-fetch'
 import { joinGroupApi } from '@actorlog/protocol/client/11-join-group'
 import { deleteTopicsApi } from '@actorlog/protocol/client/20-delete-topics'
 import { initProducerIdApi } from '@actorlog/protocol/client/22-init-producer-id'
@@ -21,7 +22,13 @@ import {
 import { streamsGroupHeartbeatApi } from '@actorlog/protocol/client/88-streams-group-heartbeat'
 import { decodeSubscribedTopics } from '@actorlog/protocol/consumer-protocol'
 import { forEachBatch, type LogRecord, RecordBatch, readRecords } from '@actorlog/records'
-import { type ProducedBatch, partitionName, type TopicPartition, type WireEvent } from './events.ts'
+import {
+  type Answer,
+  type ProducedBatch,
+  partitionName,
+  type TopicPartition,
+  type WireEvent,
+} from './events.ts'
 
 const LATEST = -1
 const READ_UNCOMMITTED = 0
@@ -60,9 +67,21 @@ function nameOf({ topicNames }: Exchange, name: string, id: string): string {
   return name === '' ? (topicNames.get(id) ?? id) : name
 }
 
-const metadata: RequestDecoder =
-  (_, { request, version, topicNames, emit }) =>
-  (body) => {
+function emitError(
+  { request, emit }: Exchange,
+  place: TopicPartition,
+  api: Answer['api'],
+  errorCode: number,
+): void {
+  if (errorCode !== errorCodes.NONE)
+    emit({ type: 'answered', request, answers: [{ ...place, api, errorCode, offset: -1 }] })
+}
+
+const metadata: RequestDecoder = (asked, { request, version, topicNames, emit }) => {
+  const { topics } = metadataApi.request.decode(asked, version)
+  if (topics === null || (version === 0 && topics.length === 0))
+    emit({ type: 'allTopicsListed', request })
+  return (body) => {
     const missing: string[] = []
     for (const { name, topicId, errorCode, partitions } of metadataApi.response.decode(
       body,
@@ -76,6 +95,7 @@ const metadata: RequestDecoder =
     }
     if (missing.length > 0) emit({ type: 'topicsMissing', request, topics: missing })
   }
+}
 
 const produce: RequestDecoder = (body, exchange) => {
   const { request, version, broker, connection, emit } = exchange
@@ -136,9 +156,10 @@ const fetchRecords: RequestDecoder = (body, exchange) => {
   emit({ type: 'fetch', request, positions })
   return (response) => {
     for (const each of fetchApi.response.decode(response, version).responses) {
-      for (const { partitionIndex: partition, records } of each.partitions) {
-        if (records === null) continue
+      for (const { partitionIndex: partition, errorCode, records } of each.partitions) {
         const place = { topic: nameOf(exchange, each.topic, each.topicId), partition }
+        emitError(exchange, place, 'Fetch', errorCode)
+        if (records === null) continue
         let [to, isTransactional] = [-1, false]
         forEachBatch(records, 0, records.length, (at) => {
           to = RecordBatch.nextOffset(records, at)
@@ -234,28 +255,29 @@ const streamsHeartbeat: RequestDecoder = (body, { request, version, emit }) => {
   }
 }
 
-const listOffsets: RequestDecoder = (body, { request, version, emit }) => {
+const listOffsets: RequestDecoder = (body, exchange) => {
+  const { request, version, emit } = exchange
   const { topics } = listOffsetsApi.request.decode(body, version)
-  if (!topics.every((each) => each.partitions.every(({ timestamp }) => timestamp === LATEST)))
-    return undefined
+  const isLatest = topics.every((each) => each.partitions.every((it) => it.timestamp === LATEST))
   return (response) => {
     const offsets = listOffsetsApi.response
       .decode(response, version)
       .topics.flatMap(({ name: topic, partitions }) =>
-        partitions.map(({ partitionIndex, offset }) => ({
-          topic,
-          partition: partitionIndex,
-          offset,
-        })),
+        partitions.map(({ partitionIndex: partition, offset, errorCode }) => {
+          emitError(exchange, { topic, partition }, 'ListOffsets', errorCode)
+          return { topic, partition, offset }
+        }),
       )
-    emit({ type: 'listedLatest', request, offsets })
+    if (isLatest) emit({ type: 'listedLatest', request, offsets })
   }
 }
 
 function commit(api: typeof offsetCommitApi | typeof txnOffsetCommitApi): RequestDecoder {
   return (body, exchange) => {
     const { request, version, emit } = exchange
-    const { groupId: group, topics } = api.request.decode(body, version)
+    const asked = api.request.decode(body, version)
+    const { groupId: group, topics } = asked
+    const retentionMs = 'retentionTimeMs' in asked ? asked.retentionTimeMs : -1
     const offsets = topics.flatMap(({ name, topicId, partitions }) =>
       partitions.map(({ partitionIndex, committedOffset }) => ({
         topic: nameOf(exchange, name, topicId),
@@ -263,7 +285,12 @@ function commit(api: typeof offsetCommitApi | typeof txnOffsetCommitApi): Reques
         offset: committedOffset,
       })),
     )
-    emit({ type: 'commit', request, group, isTransactional: api === txnOffsetCommitApi, offsets })
+    emit({
+      ...{ type: 'commit', request, group, offsets },
+      isTransactional: api === txnOffsetCommitApi,
+      isOfMember: asked.generationIdOrMemberEpoch >= 0,
+      ...(retentionMs !== -1 && { retentionMs }),
+    })
     return (response) => {
       const results = api.response.decode(response, version).topics.flatMap((each) =>
         each.partitions.map(({ partitionIndex: partition, errorCode }) => ({
@@ -280,6 +307,34 @@ function commit(api: typeof offsetCommitApi | typeof txnOffsetCommitApi): Reques
         refused,
         accepted: results.length - refused.length,
       })
+    }
+  }
+}
+
+const offsetFetch: RequestDecoder = (body, exchange) => {
+  const { request, version, emit } = exchange
+  const asked = offsetFetchApi.request.decode(body, version)
+  const idOf = (topic: object): string => ('topicId' in topic ? String(topic.topicId) : '')
+  return (response) => {
+    const told = offsetFetchApi.response.decode(response, version)
+    // Later versions have a list of groups, and leave the fields of the single group empty.
+    for (const [at, { errorCode, topics }] of [told, ...told.groups].entries()) {
+      // An error of the group comes without partitions.
+      for (const topic of [asked, ...asked.groups][at]?.topics ?? [])
+        for (const partition of topic.partitionIndexes) {
+          const place = { topic: nameOf(exchange, topic.name, idOf(topic)), partition }
+          emitError(exchange, place, 'OffsetFetch', errorCode)
+        }
+      const answers = (errorCode === errorCodes.NONE ? topics : []).flatMap((topic) =>
+        topic.partitions.map((each) => ({
+          topic: nameOf(exchange, topic.name, idOf(topic)),
+          partition: each.partitionIndex,
+          api: 'OffsetFetch' as const,
+          errorCode: each.errorCode,
+          offset: each.committedOffset,
+        })),
+      )
+      emit({ type: 'answered', request, answers })
     }
   }
 }
@@ -349,6 +404,7 @@ const DECODERS: ReadonlyMap<number, RequestDecoder> = new Map([
   [listOffsetsApi.key, listOffsets],
   [metadataApi.key, metadata],
   [offsetCommitApi.key, commit(offsetCommitApi)],
+  [offsetFetchApi.key, offsetFetch],
   [joinGroupApi.key, joinGroup],
   [deleteTopicsApi.key, deleteTopics],
   [initProducerIdApi.key, initProducerId],

@@ -38,6 +38,13 @@ export interface PartitionOffset extends TopicPartition {
   readonly offset: number
 }
 
+/** What a consumer was told about a partition: its committed offset (-1: none), or an error. */
+export interface Answer {
+  readonly api: 'OffsetFetch' | 'Fetch' | 'ListOffsets'
+  readonly errorCode: number
+  readonly offset: number
+}
+
 /** A member of a consumer group. */
 export interface GroupMember {
   readonly group: string
@@ -85,7 +92,13 @@ export type WireEvent = { readonly request: number } & (
       readonly group: string
       readonly isTransactional: boolean
       readonly offsets: readonly PartitionOffset[]
+      /** It names the generation or epoch of a member, by which the coordinator fences it. */
+      readonly isOfMember?: boolean
+      /** For how long the offsets are to be kept, instead of `offsets.retention.minutes`. */
+      readonly retentionMs?: number
     }
+  /** Of Fetch and ListOffsets, only the errors. */
+  | { readonly type: 'answered'; readonly answers: readonly (TopicPartition & Answer)[] }
   /** A share consumer has accepted or rejected the offsets from `from` up to, but without, `to`. */
   | {
       readonly type: 'acknowledge'
@@ -109,6 +122,7 @@ export type WireEvent = { readonly request: number } & (
   | { readonly type: 'transactionalId'; readonly transactionalId: string }
   | { readonly type: 'endTransaction'; readonly isCommit: boolean }
   | { readonly type: 'topicsMissing'; readonly topics: readonly string[] }
+  | { readonly type: 'allTopicsListed' }
   | { readonly type: 'topicsDeleted'; readonly topics: readonly string[] }
   | { readonly type: 'other' }
 )

@@ -1,5 +1,11 @@
 // What the requests of an application show about its client and its settings, whatever becomes of its records.
-import type { RefusedVersion, Timed, WireEvent } from './events.ts'
+import {
+  type Answer,
+  partitionName,
+  type RefusedVersion,
+  type Timed,
+  type WireEvent,
+} from './events.ts'
 
 /** For each kind of entry. */
 const ENTRIES_MAX = 1_000
@@ -27,11 +33,18 @@ export class ProtocolNotes {
   readonly uncommittedReads: Map<string, Timed<{ isTransactional: boolean }>> = new Map()
   /** The replicas of each topic, as the application was told. */
   readonly replicas: Map<string, number> = new Map()
+  /** By partition, what its consumer was told last; until it fetches from it. */
+  readonly answers: Map<string, Timed<Answer>> = new Map()
+  /** The application has asked for the list of all topics, so it need not name those that it uses. */
+  listsAllTopics = false
 
   observe(event: WireEvent, atMs: number): void {
     if (event.type === 'versionRefused')
       count(this.refusedVersions, `${event.api} ${event.version}`, { ...event, atMs })
     else if (event.type === 'replicas') put(this.replicas, event.topic, event.count)
+    else if (event.type === 'allTopicsListed') this.listsAllTopics = true
+    else if (event.type === 'answered')
+      for (const each of event.answers) put(this.answers, partitionName(each), { ...each, atMs })
     else if (event.type === 'readUncommitted') {
       const { topic, isTransactional } = event
       const known = this.uncommittedReads.get(topic)

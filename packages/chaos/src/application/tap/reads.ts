@@ -1,5 +1,6 @@
 // What an application has fetched from one partition, and what it has committed there, in bounded memory.
-import type { TopicPartition } from './events.ts'
+import { errorCodes } from '@actorlog/protocol'
+import type { Answer, Timed, TopicPartition } from './events.ts'
 
 /** The most fetches and commits of a partition that are kept for explanations. */
 const DETAILS_MAX = 10_000
@@ -29,9 +30,22 @@ export interface Commit extends Moment {
   readonly isTransactional: boolean
   /** The end of everything that had been fetched by then. */
   readonly fetchedEnd: number
+  readonly isOfMember: boolean
+  /** Undefined: it leaves that to the broker. */
+  readonly retentionMs: number | undefined
   isRefused: boolean
+  /** That of its response; undefined if none has left. */
+  errorCode?: number
   /** The consumer went on to fetch records before this offset for the first time, so this was no seek. */
   isAhead: boolean
+}
+
+/** A fetch request that does not go on where the consumer was. */
+export interface Jump extends Moment {
+  readonly from: number
+  readonly offset: number
+  /** What the consumer had been told since its last fetch. */
+  readonly answer: Timed<Answer> | undefined
 }
 
 /** Records that a member of a share group has accepted or rejected, which takes the place of a commit there. */
@@ -47,9 +61,13 @@ export class PartitionReads implements TopicPartition {
   readonly commits: Commit[] = []
   readonly acknowledgements: Acknowledgement[] = []
   /** Ranges that a consumer jumped over while it kept the partition: seeks. */
-  readonly seeks: OffsetRange[] = []
+  readonly seeks: Jump[] = []
   /** Where instances began to read after they had asked for the latest offset. */
-  readonly latestStarts: (Moment & { readonly offset: number })[] = []
+  readonly latestStarts: Jump[] = []
+  /** Where a consumer went back behind the stored commit, which is `from`. */
+  readonly rewinds: Jump[] = []
+  /** By instance, the lowest offset that it has asked for. */
+  readonly lowestPositions: Map<number, number> = new Map()
   /** The offset of the last fetch request. */
   position = -1
   /** Where the consumer goes on: behind the records of the last response. */
@@ -115,11 +133,18 @@ export class PartitionReads implements TopicPartition {
   }
 
   /** `session` changes whenever the application starts or joins a group, after which it may begin anywhere. */
-  requested(offset: number, session: number, moment: Moment): void {
+  requested(offset: number, session: number, moment: Moment, answer?: Timed<Answer>): void {
     const from = Math.max(this.position, this.fetchedEnd)
-    if (session === this.#session && offset > from) append(this.seeks, { from, to: offset })
+    const jump = { ...moment, from, offset, answer }
+    if (session === this.#session && offset > from) append(this.seeks, jump)
     if (session !== this.#session && offset === this.#latest && offset > from)
-      append(this.latestStarts, { ...moment, offset })
+      append(this.latestStarts, jump)
+    if (offset >= 0 && offset < this.position) {
+      const committed = this.commits.findLast(isStored)?.offset ?? 0
+      if (offset < committed) append(this.rewinds, { ...jump, from: committed })
+    }
+    const lowest = this.lowestPositions.get(moment.instance) ?? offset
+    this.lowestPositions.set(moment.instance, Math.min(lowest, offset))
     // A consumer that starts before an offset of a transaction shows that the transaction was aborted.
     if (session !== this.#session && offset >= 0) {
       for (const commit of this.commits)
@@ -151,6 +176,11 @@ export class PartitionReads implements TopicPartition {
     append(this.commits, commit)
     return commit
   }
+}
+
+/** Whether the coordinator has said that it stored the commit. That of a transaction may still be aborted. */
+export function isStored({ errorCode, isTransactional }: Commit): boolean {
+  return errorCode === errorCodes.NONE && !isTransactional
 }
 
 function append<Item>(list: Item[], item: Item): void {
