@@ -144,7 +144,7 @@ t.test('what is not a verdict on the cluster is reported as what it is', async (
   t.match(silent, { code: 6, stdout: /no traffic/ })
   const failing = "require('node:fs').writeSync(1, 'no \\x1b]database'); process.exit(3)"
   const failed = await home.run('chaos', 'run', '--', node, '-e', failing)
-  t.match(failed, { code: 4, stdout: /the application exited with code 3/ })
+  t.match(failed, { code: 6, stdout: /the application exited with code 3 before any fault/ })
   t.notMatch(failed.stdout, '\u001b')
   t.match(await home.run('chaos', 'run', scenario), { code: 2, stderr: /then --/ })
   const wrong = file('wrong.yaml', 'faults: [{ at: 1s, kind: bit-rot }]')

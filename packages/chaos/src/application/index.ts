@@ -18,6 +18,7 @@ export type {
 export { httpWorkloadsOf } from './facts/accepted.ts'
 export { backlogs, fedCount, inputTopics, judgedTopics, outputTopics } from './facts/backlog.ts'
 export type { ApplicationEvidence } from './facts/evidence.ts'
+export { FOR_NEW_TOPICS, firstFaultMs } from './facts/exposure.ts'
 export { weakSends } from './facts/fault-purpose.ts'
 export {
   type FeedRecord,

@@ -1,11 +1,12 @@
 // Instances of the application that ended with an error.
 
 import type { ApplicationEvidence } from '../facts/evidence.ts'
-import { disturbancesOf } from '../facts/exposure.ts'
-import { isMadeUp } from '../facts/feed.ts'
+import { firstFaultMs } from '../facts/exposure.ts'
+import { extrasOf, isMadeUp } from '../facts/feed.ts'
 import { finalExit, healedMs, lastProgressMs, openWork } from '../facts/progress.ts'
 import { eventText, lastFault, storyOf } from '../facts/story.ts'
 import { isRejected } from '../facts/stuck.ts'
+import type { ApplicationHistory } from '../tap/application-history.ts'
 import type { RunEvent, Step, Timed } from '../tap/events.ts'
 import { traceOf } from './explain-output.ts'
 import { type Check, type Found, type HarnessResults, named } from './finding.ts'
@@ -15,6 +16,8 @@ import { contentOf, SET_ASIDE } from './stuck-consumer.ts'
 const LOOP_MIN = 3
 /** One instance may have been fenced rightly, after it had lost its session. */
 const FENCED_MIN = 2
+/** Until a process that has found no topic has failed, and the next one knows of the new topic. */
+const NEW_TOPIC_MS = 2_000
 
 type Failure = Timed<RunEvent & { type: 'exited' }>
 
@@ -24,14 +27,28 @@ export const applicationFailed: Check = {
   isQuick: true,
   applies: () => true,
   find: (evidence, _, harness) => [...unprovoked(evidence, harness), ...provoked(evidence)],
+  // A supervisor makes up for failures under faults, not for these.
+  doubts: ({ history }) =>
+    failuresOf(history)
+      .filter((each) => each.atMs < firstFaultMs(history) && !lackedTopic(history, each))
+      .slice(0, 1)
+      .map((each) => ({ reason: `${eventText(each)} before any fault; -v shows its output` })),
 }
 
-/** A failure is only noted if a supervisor made up for it, or if the battery's own records may have caused it. */
+function failuresOf({ events }: ApplicationHistory): Failure[] {
+  return events.flatMap((event) => (event.type === 'exited' && event.isFailure ? [event] : []))
+}
+
+/** Topics are created only when the application has shown that it needs them. */
+function lackedTopic(history: ApplicationHistory, { atMs, restarts }: Failure): boolean {
+  const times = [...history.createdTopics.values()]
+  return restarts === true && times.some((createdMs) => atMs < createdMs + NEW_TOPIC_MS)
+}
+
+/** A failure is only noted if a supervisor made up for it, or if neither a fault nor the file's records caused it. */
 function unprovoked(evidence: ApplicationEvidence, { failureRemedy }: HarnessResults): Found[] {
   const { history, plan, policy } = evidence
-  const failures = history.events.flatMap((event) =>
-    event.type === 'exited' && event.isFailure ? [event] : [],
-  )
+  const failures = failuresOf(history)
   const fenced = checkFenced(evidence, failures)
   if (fenced.length > 0) return fenced
   const open = openWork(evidence)
@@ -40,15 +57,12 @@ function unprovoked(evidence: ApplicationEvidence, { failureRemedy }: HarnessRes
   const final = failures.find((each) => each.restarts === false || each === finalExit(history))
   const shown = final ?? (isLoop ? failures.at(-1) : failures[0])
   if (shown === undefined) return []
-  const firstFault = disturbancesOf(history).find(({ kind }) => kind !== 'exit')
-  const isBeforeFaults = shown.atMs < (firstFault?.fromMs ?? Number.POSITIVE_INFINITY)
-  // Without a file, topics are created only when the application has asked for them.
-  const isEarly = failures.every(({ atMs }) => atMs < (firstFault?.fromMs ?? 0))
-  if (policy.choosesScenario && final === undefined && isEarly && history.missingTopics.size > 0)
+  const isBeforeFaults = shown.atMs < firstFaultMs(history)
+  if (failures.every((each) => lackedTopic(history, each)))
     return [
       noteOf({
         ...shown,
-        text: `${eventText(shown)} while a topic that it asked for did not exist yet`,
+        text: `${eventText(shown)} while a topic that it needs did not exist yet`,
       }),
     ]
   // Without a fault, the record that it had in hand is the likeliest cause.
@@ -71,10 +85,18 @@ function unprovoked(evidence: ApplicationEvidence, { failureRemedy }: HarnessRes
     : suspected.some(({ topic }) => isRejected(evidence, topic))
       ? advice
       : final && !isBeforeFaults && failureRemedy
+  // A file tests the application with its records too, and with nothing else if it has no faults.
+  const isTested =
+    !policy.followsApplication ||
+    (!policy.choosesScenario &&
+      ((suspected.length > 0 && !isGuessed) ||
+        (work?.first !== undefined && extrasOf(plan, work.log).has(work.first)) ||
+        (plan.faults.length === 0 && history.sends.counts.sent + history.counts.fetched > 0)))
+  const isBlamed = isBeforeFaults ? isTested : !(isGuessed && policy.choosesScenario)
   const times = failures.length > 1 ? `, ${failures.length} times in all` : ''
   return [
     {
-      severity: (final || isLoop) && !(isGuessed && policy.choosesScenario) ? 'violation' : 'note',
+      severity: (final || isLoop) && isBlamed ? 'violation' : 'note',
       blame: 'application',
       summary: `${eventText(shown)}${suspected.length > 0 && isBeforeFaults ? ', before any fault' : ''}${times}`,
       count: 0,

@@ -5,7 +5,7 @@ import { httpWorkloadsOf } from '../facts/accepted.ts'
 import { backlogs, inputTopics, outputTopics } from '../facts/backlog.ts'
 import { type Comparison, compareAll } from '../facts/compare.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
-import { disturbancesOf } from '../facts/exposure.ts'
+import { disturbancesOf, firstFaultMs } from '../facts/exposure.ts'
 import { abortedRecords, feedsOf } from '../facts/feed.ts'
 import { finalTopics } from '../facts/infer.ts'
 import { finalExit, healedMs, openWork } from '../facts/progress.ts'
@@ -24,6 +24,9 @@ import { riskySends } from './weak-acks.ts'
 const DEAD_LETTER =
   /dlq|dlt|dead|error|invalid|reject|fail|poison|quarantine|parking|parked|bad|malformed/i
 
+const UNNAMED_TOPIC =
+  'the application lists all topics, and has sent nothing: if its output topic is missing, no request shows the name; create it with --topic NAME'
+
 /** Why a run whose commands did not count proves nothing. */
 export const COMMANDS_SKIPPED =
   'the commands of expect could not decide: the application did not finish its input'
@@ -41,14 +44,8 @@ export function doubtsOf(
   const ofChecks = CHECKS.flatMap((check) => check.doubts?.(evidence) ?? [])
   if (silence !== undefined)
     return [...ofChecks, silence, ...(securityProtocol ? [{ reason: secured }] : [])]
-  if (evidence.policy.isQuick) {
-    const exit = finalExit(evidence.history)
-    const failure = exit?.isFailure ? [eventText(exit)] : []
-    return [
-      ...ofChecks,
-      ...[...failure, ...(harness.inconclusive ?? [])].map((reason) => ({ reason })),
-    ]
-  }
+  if (evidence.policy.isQuick)
+    return [...ofChecks, ...(harness.inconclusive ?? []).map((reason) => ({ reason }))]
   const reasons = [
     ...(harness.inconclusive ?? []),
     ...unfired(evidence, harness),
@@ -118,7 +115,6 @@ function ofTraffic(evidence: ApplicationEvidence, notes: readonly ApplicationFin
   }
   return [
     ...unread(evidence),
-    ...failedWithoutFault(evidence),
     ...compareAll(evidence).flatMap((each) => [
       ...weaknesses(evidence, each),
       ...onlySetAside(evidence, each),
@@ -139,9 +135,10 @@ function ofTraffic(evidence: ApplicationEvidence, notes: readonly ApplicationFin
 export function hintsOf(evidence: ApplicationEvidence, doubts: readonly Doubt[]): string[] {
   const { history, plan, endMs } = evidence
   const line = history.lines.between(0, endMs).at(-1)
+  const unnamed = mayLackTopic(evidence) ? [UNNAMED_TOPIC] : []
   if (line !== undefined && [...inputTopics(evidence)].some((topic) => isRejected(evidence, topic)))
-    return [`the application's last line was: ${line.text}`]
-  if (!doubts.some(({ needs }) => needs === 'time')) return []
+    return [`the application's last line was: ${line.text}`, ...unnamed]
+  if (!doubts.some(({ needs }) => needs === 'time')) return unnamed
   const samples = samplesOf(evidence).filter(({ atMs }) => atMs >= healedMs(evidence))
   const [first, last] = [samples[0], samples.at(-1)]
   const rate = first && last ? (1_000 * (first.lag - last.lag)) / (last.atMs - first.atMs) : 0
@@ -150,14 +147,14 @@ export function hintsOf(evidence: ApplicationEvidence, doubts: readonly Doubt[])
     ? [
         `the application finished ${rate.toPrecision(2)} records a second, and is fed ${fed}; lower the rate of the feed`,
       ]
-    : []
+    : unnamed
 }
 
-/** A supervisor makes up for failures under faults. The battery's restarts are for the topics that it creates. */
-function failedWithoutFault({ history, policy }: ApplicationEvidence): Doubt[] {
-  const event = disturbancesOf(history)[0]?.event
-  if (policy.choosesScenario || event?.type !== 'exited' || event.restarts !== true) return []
-  return [{ reason: `${eventText(event)} before any fault; -v shows its output` }]
+/** Whether the application may have looked for its output topic in the list of all topics, and in vain. */
+export function mayLackTopic(evidence: ApplicationEvidence): boolean {
+  const { protocol, sends } = evidence.history
+  const known = [...outputTopics(evidence.plan), ...unusedTopics(evidence)]
+  return protocol.listsAllTopics && sends.counts.sent === 0 && known.length === 0
 }
 
 function unread(evidence: ApplicationEvidence): Doubt[] {
@@ -170,7 +167,7 @@ function unread(evidence: ApplicationEvidence): Doubt[] {
     return [{ reason: `the application never fetched from ${firstOf(ignored.map(partitionName))}` }]
   const waiting = counted(backlogs(evidence).flatMap(({ records }) => records).length, 'record')
   const isBehind = backlogs(evidence).length > 0
-  if (exit?.isFailure) return [{ reason: eventText(exit) }]
+  if (exit?.isFailure) return exit.atMs < firstFaultMs(history) ? [] : [{ reason: eventText(exit) }]
   if (exit)
     return isBehind && inputTopics(evidence).size > 0
       ? [{ reason: `${eventText(exit)} with ${waiting} unread` }]

@@ -39,6 +39,17 @@ export function disturbancesOf({ events }: ApplicationHistory): readonly Disturb
   })
 }
 
+/** Why the harness restarts an application that has no traffic yet. It is no fault. */
+export const FOR_NEW_TOPICS = 'so that it finds its new topics'
+
+/** When the first fault began; Infinity if none has. */
+export function firstFaultMs(history: ApplicationHistory): number {
+  const first = disturbancesOf(history).find(
+    ({ kind, event }) => kind !== 'exit' && !('text' in event && event.text === FOR_NEW_TOPICS),
+  )
+  return first?.fromMs ?? Number.POSITIVE_INFINITY
+}
+
 /** The faults that acted within a span of time. */
 export function within(all: readonly Disturbance[], fromMs: number, toMs: number): Disturbance[] {
   return all.filter(
