@@ -7,6 +7,7 @@ import {
   conduct,
   eventText,
   fedCount,
+  firstFaultMs,
   HARNESS_CLIENT_ID,
   inputStories,
   livePlan,
@@ -44,6 +45,8 @@ export interface RunOptions {
   readonly scenario: Scenario | undefined
   /** For the battery: they take the place of the default feeds of their topics. */
   readonly feeds?: readonly ScenarioWorkload[] | undefined
+  /** Created before the application starts. */
+  readonly topics?: readonly string[]
   readonly compile: CompileOptions
   readonly startTimeoutMs: number
   /** No faults: only what the requests show. */
@@ -64,11 +67,16 @@ export interface RunOptions {
 
 /** Runs and judges. However it ends, the application's processes and the cluster have ended too. */
 export async function runApplication(options: RunOptions): Promise<ApplicationReport> {
-  const scenario = options.scenario ?? {
+  const given: Scenario = options.scenario ?? {
     name: options.quick ? 'quick check' : 'standard battery',
     cluster: { properties: { 'num.partitions': 2 } },
     workloads: options.feeds ?? [],
   }
+  const added = (options.topics ?? []).filter(
+    (name) => !given.topics?.some((it) => it.name === name),
+  )
+  const topics = [...(given.topics ?? []), ...added.map((name) => ({ name, partitions: 2 }))]
+  const scenario = added.length === 0 ? given : { ...given, topics }
   const plan = livePlan(scenario, options.compile)
   const policy = policyOf(plan, options.scenario === undefined ? 'battery' : 'file', options.quick)
   let startMs = performance.now()
@@ -96,9 +104,10 @@ export async function runApplication(options: RunOptions): Promise<ApplicationRe
   const env = { ...options.env, ...cluster.env, ...Object.fromEntries([...addresses, ...direct]) }
   let proxied: Environment = {}
   const context = { cluster, history, schemas, env, signal, now, warn: options.warn }
-  const missingTopics = new MissingTopics(context)
+  const missingTopics = new MissingTopics(context, options.command)
   const restarts = ({ isFailure }: ProcessExit): boolean => {
-    if (policy.choosesScenario && missingTopics.isRecent) return true
+    const isEarlyFailure = isFailure && firstFaultMs(history) > now()
+    if ((policy.choosesScenario || isEarlyFailure) && missingTopics.isRecent) return true
     const hasWorked = history.sends.counts.sent + history.counts.fetched > 0
     const hasMetFault = history.events.some(({ type }) => type === 'fault')
     const isHealed = history.events.some(({ type }) => type === 'healed')
@@ -135,7 +144,8 @@ export async function runApplication(options: RunOptions): Promise<ApplicationRe
       proxied = await startProxies(runner, plan.services ?? [], signal)
       await resetStores(context, plan)
       startMs = performance.now()
-      if (policy.choosesScenario) void missingTopics.create(runner)
+      if (plan.cluster.properties['auto.create.topics.enable'] !== 'false')
+        void missingTopics.create(runner)
     },
     feedMaker: (feed) => schemas.feedMaker(feed, signal),
     inject: (fault, acted) => injectFault(context, plan.seed, fault, acted),

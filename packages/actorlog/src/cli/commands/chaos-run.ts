@@ -29,6 +29,7 @@ interface Flags {
   readonly seed?: string
   readonly time?: string
   readonly feed: readonly string[]
+  readonly topic: readonly string[]
   readonly restart?: boolean
   readonly quick?: boolean
   readonly port?: string
@@ -65,6 +66,7 @@ export function chaosRunCommand(io: Io, exit: (code: number) => void): Command {
       repeated,
       [],
     )
+    .option('--topic <name>', 'create a topic that no request names (repeatable)', repeated, [])
     .option(
       '--quick',
       'inject no faults, and report only the unsafe settings that the requests show',
@@ -140,6 +142,7 @@ async function run(
     return await runApplication({
       scenario,
       feeds,
+      topics: flags.topic,
       compile: {
         // So that the simulator's workloads are refused as such, not as unknown.
         catalogue: wholeCatalogue,
