@@ -1,6 +1,7 @@
 // Output that was made from a record of an aborted transaction.
 
 import { type Comparison, compareAll, outputAttempts } from '../facts/compare.ts'
+import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { counted, sendSteps, storyOf } from '../facts/story.ts'
 import { type Check, type Found, hasSent, named } from './finding.ts'
 
@@ -9,10 +10,10 @@ export const abortedDelivered: Check = {
   promise: 'aborted records have no output',
   applies: (evidence) =>
     compareAll(evidence).some(({ aborted }) => aborted.length > 0) ? hasSent(evidence) : undefined,
-  find: (evidence) => compareAll(evidence).flatMap(checkAborted),
+  find: (evidence) => compareAll(evidence).flatMap((each) => checkAborted(evidence, each)),
 }
 
-function checkAborted(comparison: Comparison): Found[] {
+function checkAborted({ history }: ApplicationEvidence, comparison: Comparison): Found[] {
   const { aborted, expectation } = comparison
   const delivered = aborted.filter(({ outputs }) => outputs.length > 0)
   const [match] = delivered
@@ -32,7 +33,9 @@ function checkAborted(comparison: Comparison): Found[] {
         steps,
         `its input was written to ${expectation.from} only in a transaction that was aborted`,
       ),
-      remedy: 'the consumer reads uncommitted records; set isolation.level=read_committed',
+      remedy: history.protocol.uncommittedReads.has(expectation.from ?? '')
+        ? 'the consumer reads uncommitted records; set isolation.level=read_committed'
+        : 'the consumer fetches with read_committed, but its client hands out aborted records; upgrade the client',
     },
   ]
 }

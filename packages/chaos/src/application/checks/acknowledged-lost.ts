@@ -85,8 +85,10 @@ function blameOf(send: Send, plan: Plan): Pick<ApplicationFinding, 'blame' | 're
   const settings = { ...plan.cluster.properties, ...topic?.config }
   if (settings['unclean.leader.election.enable'] === 'true')
     return { blame: 'scenario', remedy: 'set unclean.leader.election.enable=false' }
-  if ((topic?.replicas ?? plan.cluster.brokers) < 2 || settings['min.insync.replicas'] === '1')
+  if ((topic?.replicas ?? plan.cluster.brokers) < 2)
     return { blame: 'scenario', remedy: 'use 3 replicas and min.insync.replicas=2' }
+  if (settings['min.insync.replicas'] === '1')
+    return { blame: 'scenario', remedy: 'set min.insync.replicas=2' }
   const harmful = faultKinds.find(
     ({ id, budget }) => budget !== 'safe' && plan.faults.some(({ kind }) => kind === id),
   )

@@ -6,8 +6,11 @@ import { abortedDelivered } from './aborted-delivered.ts'
 import { acknowledgedLost } from './acknowledged-lost.ts'
 import { applicationFailed } from './application-failed.ts'
 import { commandFailed } from './command-failed.ts'
+import { commitRegressed } from './commit-regressed.ts'
 import { commitsRefused } from './commits-refused.ts'
 import { committedUnfetched } from './committed-unfetched.ts'
+import { committedUnhandled } from './committed-unhandled.ts'
+import { concurrentBatches } from './concurrent-batches.ts'
 import { consumerLivelocked } from './consumer-livelocked.ts'
 import { consumerStalled } from './consumer-stalled.ts'
 import { duplicatedByRetry } from './duplicated-by-retry.ts'
@@ -16,6 +19,9 @@ import { notIdempotent } from './not-idempotent.ts'
 import { outputDuplicated } from './output-duplicated.ts'
 import { outputMissing } from './output-missing.ts'
 import { outputReordered } from './output-reordered.ts'
+import { outputRepeated } from './output-repeated.ts'
+import { positionRewound } from './position-rewound.ts'
+import { positionSkipped } from './position-skipped.ts'
 import { readsUncommitted } from './reads-uncommitted.ts'
 import { reorderedByRetry } from './reordered-by-retry.ts'
 import { requestLost } from './request-lost.ts'
@@ -29,14 +35,20 @@ export const CHECKS: readonly Check[] = [
   acknowledgedLost,
   duplicatedByRetry,
   reorderedByRetry,
+  concurrentBatches,
   sendAbandoned,
   committedUnfetched,
+  commitRegressed,
+  positionSkipped,
+  positionRewound,
   consumerStalled,
   consumerLivelocked,
   outputMissing,
+  committedUnhandled,
   requestLost,
   abortedDelivered,
   outputDuplicated,
+  outputRepeated,
   outputReordered,
   commandFailed,
   sequenceReused,

@@ -1,5 +1,6 @@
 // Instances of the application that ended with an error.
 
+import { mayLackTopic } from '../facts/backlog.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { firstFaultMs } from '../facts/exposure.ts'
 import { extrasOf, isMadeUp } from '../facts/feed.ts'
@@ -102,7 +103,7 @@ function unprovoked(evidence: ApplicationEvidence, { failureRemedy }: HarnessRes
       count: 0,
       ...(inHand && { record: named(inHand) }),
       story: storyOf(steps, eventText(shown), shown.atMs),
-      ...(remedy && { remedy }),
+      ...(remedy && !(isBeforeFaults && mayLackTopic(evidence)) && { remedy }),
       ...(shown.output && { output: shown.output }),
     },
   ]

@@ -5,6 +5,7 @@ import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { disturbancesOf, within } from '../facts/exposure.ts'
 import { counted, firstOf, storyOf } from '../facts/story.ts'
 import { type Check, type Doubt, earliestOfEach, type Found } from './finding.ts'
+import { commitRemedy } from './remedies.ts'
 import { refusalText, versionRemedy } from './version-refused.ts'
 
 /** After one refusal a client may try another version, or join its group again. */
@@ -74,10 +75,12 @@ function refusedWithError({ history }: ApplicationEvidence): Found[] {
         summary: `no commit of group ${group} succeeded: ${counted(count, 'commit')} refused with ${name}`,
         count: 0,
         story: storyOf([{ atMs, text: `a commit was refused with ${name}` }], ENDING),
-        remedy:
-          errorCode === errorCodes.OFFSET_METADATA_TOO_LARGE
-            ? 'commit less metadata than offset.metadata.max.bytes'
-            : 'check the result of each commit; commit through the consumer that has joined the group, and poll within max.poll.interval.ms',
+        remedy: commitRemedy(
+          errorCode,
+          history.reads.some(({ commits }) =>
+            commits.some((it) => it.group === group && it.isOfMember),
+          ),
+        ),
       }
     },
   )

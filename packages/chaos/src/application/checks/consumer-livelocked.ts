@@ -1,5 +1,6 @@
 // A consumer that fetches the same records again and again.
 
+import { errorOf } from '@actorlog/protocol'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { healedMs, type OpenWork } from '../facts/progress.ts'
 import { counted, eventSteps, fetchStep, storyOf } from '../facts/story.ts'
@@ -34,7 +35,12 @@ function explainLoop(evidence: ApplicationEvidence, work: OpenWork): Found[] {
       fetchStep(log, offset, each, at === 0 ? 'fetched' : 'fetched again'),
     ),
     ...(refused
-      ? [{ atMs: refused.atMs, text: `the commit of offset ${refused.offset} was refused` }]
+      ? [
+          {
+            atMs: refused.atMs,
+            text: `the commit of offset ${refused.offset} was refused${refused.errorCode ? ` with ${errorOf(refused.errorCode).name}` : ''}`,
+          },
+        ]
       : []),
     ...eventSteps(history, ['healed'], 0, endMs),
   ]

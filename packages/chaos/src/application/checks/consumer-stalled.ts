@@ -7,6 +7,7 @@ import { counted, eventSteps, eventText, fetchStep, seconds, storyOf } from '../
 import { LOOK_MS, REPEATS_MIN, stuckWork } from '../facts/stuck.ts'
 import { partitionName } from '../tap/events.ts'
 import { type Check, earliestOfEach, type Found } from './finding.ts'
+import { answerText } from './remedies.ts'
 import { contentOf, hasFetchedAll, SET_ASIDE, stuckFields } from './stuck-consumer.ts'
 
 export const consumerStalled: Check = {
@@ -35,7 +36,12 @@ function explainStall(evidence: ApplicationEvidence, work: OpenWork): Found[] {
   const fetched = end === undefined ? last : undefined
   const atMs = fetched?.atMs ?? reads.lastRequestAtMs
   const acting = within(disturbancesOf(history), atMs, atMs + LOOK_MS).slice(-1)
+  const answer = history.protocol.answers.get(partitionName(log))
+  // With a fetch session, later requests need not name the partition.
+  const error =
+    answer?.errorCode && answer.atMs >= (reads.fetches.at(-1)?.atMs ?? 0) ? answer : undefined
   const steps = [
+    ...(error ? [{ atMs: error.atMs, text: answerText(error) }] : []),
     ...[...new Set([...acting, end ?? []].flat().map(({ event }) => event))].map((event) => ({
       atMs: event.atMs,
       text: eventText(event),
@@ -63,7 +69,9 @@ function explainStall(evidence: ApplicationEvidence, work: OpenWork): Found[] {
       remedy:
         fetched && (work.atMs < 0 || fetches.length >= REPEATS_MIN)
           ? SET_ASIDE
-          : 'if the consumer stops at an error, keep polling, or exit so that it is restarted; if it needs longer, raise heal.within',
+          : error && !fetched
+            ? `the consumer stopped after ${answerText(error)}; keep polling, upgrade the client, or exit so that it is restarted`
+            : 'if the consumer stops at an error, keep polling, or exit so that it is restarted; if it needs longer, raise heal.within',
     },
   ]
 }

@@ -2,12 +2,19 @@
 
 import { EXTRA_KINDS } from '../../plan/application.ts'
 import { httpWorkloadsOf } from '../facts/accepted.ts'
-import { backlogs, inputTopics, outputTopics } from '../facts/backlog.ts'
+import {
+  backlogs,
+  inputTopics,
+  mayLackTopic,
+  outputTopics,
+  unusedTopics,
+} from '../facts/backlog.ts'
 import { type Comparison, compareAll } from '../facts/compare.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { disturbancesOf, firstFaultMs } from '../facts/exposure.ts'
 import { abortedRecords, feedsOf } from '../facts/feed.ts'
 import { finalTopics } from '../facts/infer.ts'
+import { swapsOf } from '../facts/order.ts'
 import { finalExit, healedMs, openWork } from '../facts/progress.ts'
 import { samplesOf } from '../facts/samples.ts'
 import { counted, eventText, firstOf } from '../facts/story.ts'
@@ -17,7 +24,7 @@ import { partitionName } from '../tap/events.ts'
 import type { StoredRecord } from '../tap/final-logs.ts'
 import { CHECKS } from './all.ts'
 import { type ApplicationFinding, type Doubt, type HarnessResults, hasSent } from './finding.ts'
-import { checkOrder } from './output-reordered.ts'
+import { explainSwaps } from './output-reordered.ts'
 import { riskySends } from './weak-acks.ts'
 
 /** Without a file, only its name tells such a topic from the output. */
@@ -150,13 +157,6 @@ export function hintsOf(evidence: ApplicationEvidence, doubts: readonly Doubt[])
     : unnamed
 }
 
-/** Whether the application may have looked for its output topic in the list of all topics, and in vain. */
-export function mayLackTopic(evidence: ApplicationEvidence): boolean {
-  const { protocol, sends } = evidence.history
-  const known = [...outputTopics(evidence.plan), ...unusedTopics(evidence)]
-  return protocol.listsAllTopics && sends.counts.sent === 0 && known.length === 0
-}
-
 function unread(evidence: ApplicationEvidence): Doubt[] {
   const { history, logs } = evidence
   const exit = finalExit(history)
@@ -251,12 +251,6 @@ export function untracedTopics(
   }
 }
 
-/** The topics that the file lists, and that the application has neither read nor written. */
-export function unusedTopics({ plan, history }: ApplicationEvidence): readonly string[] {
-  const used = [...history.topics, ...inputTopics({ plan })]
-  return plan.topics.map(({ name }) => name).filter((name) => !used.includes(name))
-}
-
 /** Without `expect`, a file may be about a mere consumer or producer. The battery cannot know that. */
 function untraced(evidence: ApplicationEvidence): Doubt[] {
   const isChosen = evidence.policy.choosesScenario
@@ -289,9 +283,11 @@ function undecided(evidence: ApplicationEvidence, notes: readonly ApplicationFin
   const isShared = evidence.history.reads.some((each) => each.isShared)
   const reordered = isShared
     ? []
-    : compareAll(evidence).flatMap((each) => checkOrder(evidence, each))
+    : compareAll(evidence).flatMap((each) => explainSwaps(swapsOf(each)))
   return [
-    ...reordered.map(({ summary }) => `${summary}; say with ordered whether that is allowed`),
+    ...reordered.map(
+      ({ summary, remedy }) => `${summary} (${remedy}); say with ordered whether that is allowed`,
+    ),
     ...notes.flatMap(({ check, summary, remedy }) =>
       check === 'output-duplicated'
         ? `${summary}, though it is written in transactions${remedy === undefined ? '' : ` (${remedy})`}; say with delivery whether that is allowed`

@@ -20,6 +20,7 @@ import type { Acknowledgement, Commit, Fetched } from '../tap/reads.ts'
 import { isAcknowledged } from '../tap/sends.ts'
 import { COMMIT_POSITION, commitsAhead } from './committed-unfetched.ts'
 import { type ApplicationFinding, named } from './finding.ts'
+import { explainJump, sendRemedy } from './remedies.ts'
 
 /** Explaining a record searches the history, so only the first ones are explained. */
 export const EXPLAINED_MAX = 200
@@ -38,6 +39,7 @@ export type Cause =
   | 'committed-ahead'
   | 'latest'
   | 'ignores-commit'
+  | 'reset'
   | 'retry'
   | 'resent'
   | 'fed-twice'
@@ -47,7 +49,10 @@ export type Cause =
   | 'no-transaction'
   | 'unknown'
 
-export const REMEDIES: Readonly<Record<Cause, string>> = {
+/** The remedies of the other causes depend on the requests, if there is one. */
+export const REMEDIES: Readonly<
+  Partial<Record<Cause, string>> & Record<'retry' | 'commit-first', string>
+> = {
   'commit-first':
     'the offset is committed before the record is processed; commit only after the output is acknowledged',
   'acknowledge-first':
@@ -61,11 +66,6 @@ export const REMEDIES: Readonly<Record<Cause, string>> = {
   dropped:
     'if the application filters, say with where which records count; if its output takes longer, raise within',
   diverted: 'if that topic is a right place for it, add it to the list in to',
-  'never-fetched': '',
-  'send-error':
-    'the error of the send is ignored; wait for each send, and retry it or stop if it fails',
-  aborted:
-    'the offset moved on though the transaction did not commit; send the offsets to the transaction, and seek back after an abort',
   'committed-ahead': COMMIT_POSITION,
   latest:
     'without a committed offset the consumer starts at the end; set auto.offset.reset=earliest',
@@ -73,18 +73,15 @@ export const REMEDIES: Readonly<Record<Cause, string>> = {
     'the consumer starts at the end though its group has a committed offset; start from that offset',
   retry: 'the producer retries without idempotence; set enable.idempotence=true',
   resent:
-    'the application sends a record again after an error; leave retries to an idempotent producer',
+    'the application sends a record again after an error, which an idempotent producer takes for a new one; leave the retries to the producer',
   'fed-twice':
     'the input has the record twice, as after a retry of its producer; remember the ids that were processed',
-  'repeated-transaction':
-    'two transactions committed output for it; after an abort or a rebalance, resume from the committed offset, and pass the group metadata with the offsets',
   'offsets-outside':
     'the offsets are committed outside the transaction; use sendOffsetsToTransaction',
   'no-revoke-commit':
     'processed records are not committed when partitions are revoked; commit in the rebalance listener',
   'no-transaction':
     'output and offsets are not atomic; write both in one transaction, or expect at-least-once',
-  unknown: '',
 }
 
 /** The story of one record, and its cause. */
@@ -146,8 +143,8 @@ function explanation(
   located: Located | undefined,
   cause: Cause,
   story: readonly Step[],
+  remedy = REMEDIES[cause],
 ): Explanation {
-  const remedy = REMEDIES[cause]
   return { cause, story, ...(located && { record: named(located) }), ...(remedy && { remedy }) }
 }
 
@@ -196,8 +193,12 @@ export function explainMissing(
   const offset = input?.record.offset ?? 0
   const { fetches, commit, steps: traced } = traceOf(evidence, input, match.attempts)
   const steps = [...traced, ...(input && commit ? [commitStep(input, commit)] : [])]
-  const told = (cause: Cause, more: readonly Step[], ending: string): Explanation =>
-    explanation(input, cause, storyOf([...steps, ...more], ending))
+  const told = (
+    cause: Cause,
+    more: readonly Step[],
+    ending: string,
+    remedy?: string,
+  ): Explanation => explanation(input, cause, storyOf([...steps, ...more], ending), remedy)
   const fetched = fetches.at(-1)
   const attempts = outputAttempts(comparison, match)
   const last = attempts.at(-1)?.send
@@ -206,12 +207,24 @@ export function explainMissing(
     const start = reads?.latestStarts.find(
       (each) => each.offset > offset && each.atMs >= (fetched?.atMs ?? 0),
     )
-    if (start === undefined || (commit !== undefined && commit.atMs < start.atMs)) return undefined
+    if (
+      reads === undefined ||
+      start === undefined ||
+      (commit !== undefined && commit.atMs < start.atMs)
+    )
+      return undefined
     // The commit during which an instance was killed may not have been stored.
-    const earlier = reads?.commits.filter((each) => !each.isRefused && each.atMs < start.atMs) ?? []
+    const earlier = reads.commits.filter((each) => !each.isRefused && each.atMs < start.atMs)
     const text = `the consumer asked for the latest offset, and began at ${start.offset}`
-    const story = storyOf([...traced, ...more, { atMs: start.atMs, text }], ending)
-    return explanation(input, earlier.length > 1 ? 'ignores-commit' : 'latest', story)
+    const { steps, remedy } = explainJump(reads, start)
+    const story = storyOf([...traced, ...more, ...steps, { atMs: start.atMs, text }], ending)
+    const hasOffset = start.answer === undefined ? earlier.length > 1 : start.answer.offset >= 0
+    return explanation(
+      input,
+      remedy ? 'reset' : hasOffset ? 'ignores-commit' : 'latest',
+      story,
+      remedy,
+    )
   }
   if (reads?.wasFetched(offset) !== true && last === undefined) {
     const crash = eventSteps(history, ['crashed'], commit?.atMs ?? 0, endMs).slice(0, 1)
@@ -247,6 +260,7 @@ export function explainMissing(
         'aborted',
         end ? stepsOf([end]) : acting,
         `the transaction did not commit; ${never}`,
+        `the offset moved on though the transaction did not commit; ${reads?.commits.some((it) => it.isTransactional) ? '' : 'send the offsets to the transaction, and '}seek back after an abort`,
       )
     if (isAcknowledged(last)) return told('unknown', [], `no output for it is in ${to}`)
     const isInFlight =
@@ -256,7 +270,10 @@ export function explainMissing(
     // After a commit, not even an application that stops at the error gets the record again.
     const isEarly = commit !== undefined && commit.request < (attempts[0]?.send.request ?? 0)
     const ending = `the output was not sent again, and is not in ${to}`
-    return (isInFlight && cutShort) || told(isEarly ? early : 'send-error', acting, ending)
+    if (isInFlight && cutShort) return cutShort
+    if (isEarly) return told(early, acting, ending)
+    const own = attempts.filter(({ send }) => send.instance === last.instance)
+    return told('send-error', acting, ending, sendRemedy(evidence, own))
   }
   const unsent = `no output for it reached ${to}`
   const earlier = fetches.slice(0, -1).flatMap((each) => endOf(each) ?? [])[0]
@@ -305,11 +322,12 @@ export function explainDuplicated(
   const [fromMs, toMs] = [first?.atMs ?? 0, last?.atMs ?? 0]
   const places = match.outputs.map((each) => `${partitionName(each)} offset ${each.record.offset}`)
   const ending = `its output is committed ${places.length} times: ${firstOf(places)}`
-  const told = (cause: Cause, more: readonly Step[]): Explanation =>
+  const told = (cause: Cause, more: readonly Step[], remedy?: string): Explanation =>
     explanation(
       match.inputs.at(-1) ?? match.outputs[0],
       cause,
       storyOf([...steps, ...more], ending),
+      remedy,
     )
   if (first === undefined || last === undefined) return told('unknown', [])
   const ends = eventSteps(
@@ -339,8 +357,12 @@ export function explainDuplicated(
     const commits = history.reads.flatMap((each) =>
       each.topic === comparison.expectation.from ? each.commits : [],
     )
-    if (commits.some(({ isTransactional }) => isTransactional))
-      return told('repeated-transaction', ends)
+    const own = commits.filter(({ isTransactional }) => isTransactional)
+    const fence = own.every(({ isOfMember }) => isOfMember)
+      ? ''
+      : ', and pass the group metadata with the offsets'
+    const remedy = `two transactions committed output for it; after an abort or a rebalance, resume from the committed offset${fence}`
+    if (own.length > 0) return told('repeated-transaction', ends, remedy)
     if (commit !== undefined && 'from' in commit) return told('unknown', ends)
     return told('offsets-outside', [...(atMs === undefined ? [] : [{ atMs, text }]), ...ends])
   }

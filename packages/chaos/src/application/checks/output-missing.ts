@@ -1,7 +1,7 @@
 // Input records without output: which of them are lost, and which show only that the expectation does not fit.
 
 import type { DeliveryExpectation } from '../../plan/application.ts'
-import { CHANCE_MAX, certainlyMissing } from '../facts/certain-losses.ts'
+import { certainlyMissing } from '../facts/certain-losses.ts'
 import {
   attemptedTest,
   type Comparison,
@@ -11,7 +11,7 @@ import {
   type Match,
   outputAttempts,
 } from '../facts/compare.ts'
-import type { ApplicationEvidence } from '../facts/evidence.ts'
+import type { ApplicationEvidence, Located } from '../facts/evidence.ts'
 import { type Disturbance, disturbancesOf, endOfHolder, exposureOf } from '../facts/exposure.ts'
 import { isMadeUp } from '../facts/feed.ts'
 import { inferFrom } from '../facts/infer.ts'
@@ -25,8 +25,9 @@ import {
   workInHandMs,
 } from '../facts/progress.ts'
 import { reusedSequences } from '../facts/sequences.ts'
-import { counted, seconds } from '../facts/story.ts'
+import { counted, namesOf, seconds } from '../facts/story.ts'
 import { LOOK_MS } from '../facts/stuck.ts'
+import { CHANCE_MAX, unhandledRecords } from '../facts/unhandled.ts'
 import { separating, whereText } from '../facts/where.ts'
 import { isAcknowledged } from '../tap/sends.ts'
 import { byCause, type Cause, divertedTo, EXPLAINED_MAX, explainMissing } from './explain-output.ts'
@@ -37,6 +38,7 @@ import {
   type Found,
   isReported,
 } from './finding.ts'
+import { committedFailures } from './send-abandoned.ts'
 
 /** Output may still come from an application that has made progress within this share of its time. */
 export const IDLE_SHARE = 0.25
@@ -55,6 +57,7 @@ const EVIDENT: readonly Cause[] = [
   'committed-ahead',
   'latest',
   'ignores-commit',
+  'reset',
 ]
 /** With these they show it if the application has tried to send the output. */
 const EARLY: readonly Cause[] = ['commit-first', 'acknowledge-first']
@@ -67,6 +70,8 @@ const USE_ACKS =
 export interface MissingOutcome {
   readonly findings: readonly Found[]
   readonly doubts: readonly Doubt[]
+  /** Their time is over, and they may have been filtered. */
+  readonly undecided: readonly Match[]
   /** The expectation, corrected by what the run has shown. */
   readonly suggested: readonly DeliveryExpectation[]
 }
@@ -108,14 +113,25 @@ export function checkMissing(
       targets.includes(send.topic) ? comparison.matchesOf(record) : [],
     ),
   )
-  const missing = comparison.missing.filter((match) => !lost.has(match))
+  // Each record is reported once, by the check that knows the most about it.
+  if (isReported(known, 'send-abandoned', targets))
+    for (const { first } of committedFailures(evidence))
+      for (const match of comparison.matchesOf(first.record)) lost.add(match)
+  const isSkipped = (input: Located): boolean =>
+    isReported(known, 'position-skipped', [from]) &&
+    evidence.history.readsOf(input)?.wasFetched(input.record.offset) === false
+  const missing = comparison.missing.filter(
+    (match) => !lost.has(match) && !match.inputs.some(isSkipped),
+  )
   const isOverdue = overdueTest(evidence, expectation, known)
   const certain = certainlyMissing(evidence, comparison)
   const due = missing.filter((match) => certain.has(match) || isOverdue(match))
   const doubts: Doubt[] = []
+  const undecided: Match[] = []
   const outcome = (findings: readonly Found[], suggested = [expectation]): MissingOutcome => ({
     findings,
     doubts,
+    undecided,
     suggested,
   })
   const isFetched = ({ inputs }: Match): boolean =>
@@ -132,9 +148,10 @@ export function checkMissing(
     return outcome([], inferred.length > 0 ? inferred : [expectation])
   }
   if (due.length < missing.length) {
-    const open = counted(missing.length - due.length, 'record')
+    const isDue = new Set(due)
+    const open = missing.filter((match) => !isDue.has(match))
     doubts.push({
-      reason: `the application did not finish: the output for ${open} of ${from} may yet come`,
+      reason: `the application did not finish: the output for ${counted(open.length, 'record')} of ${from} may yet come (${inputNames(open)})`,
       needs: 'time',
     })
   }
@@ -146,7 +163,7 @@ export function checkMissing(
   const overdue = due.filter((match) => !killed || !isUnsent(match) || isFollowed(match))
   if (overdue.length < due.length)
     doubts.push({
-      reason: `not checked: whether a shutdown sends the output for the last ${counted(due.length - overdue.length, 'record')} of ${from}, since ${killed}`,
+      reason: `not checked: whether a shutdown sends the output for the last ${counted(due.length - overdue.length, 'record')} of ${from}, since ${killed} (${inputNames(due.filter((match) => !overdue.includes(match)))})`,
     })
   if (overdue.length === 0) return outcome([])
 
@@ -163,11 +180,14 @@ export function checkMissing(
     calmDropped.length === 0
       ? undefined
       : unfitness(evidence, comparison, { calm, calmDropped, routeOf })
-  if (unfit !== undefined) doubts.push({ reason: unfit.reason, needs: 'expect' })
 
   const isExcused = (match: Match): boolean =>
     unfit !== undefined && (dropped.has(match) || routeOf(match) !== undefined)
   const judged = overdue.filter((match) => !isExcused(match))
+  if (unfit !== undefined) {
+    undecided.push(...overdue.filter(isExcused))
+    doubts.push({ reason: `${unfit.reason} (missing: ${inputNames(undecided)})`, needs: 'expect' })
+  }
   const chance = (exposure.size / matches.length) ** dropped.size
   const isControlled =
     calmDropped.length === 0 &&
@@ -177,6 +197,7 @@ export function checkMissing(
       calm.length >= Math.max(CONTROL.many, exposure.size))
   const faultMs = disturbancesOf(evidence.history)[0]?.fromMs ?? Number.POSITIVE_INFINITY
   const isAttempted = attemptedTest(evidence, comparison)
+  const unhandled = unhandledRecords(evidence, comparison)
   const explained = judged.slice(0, EXPLAINED_MAX).map((match) => {
     const suspects = isBlamed || !dropped.has(match) ? (exposure.get(match) ?? []) : []
     const told = explainMissing(evidence, comparison, match, {
@@ -189,13 +210,19 @@ export function checkMissing(
     const isShown =
       EVIDENT.includes(told.cause) ||
       (EARLY.includes(told.cause) && isAttempted(match)) ||
-      (told.cause !== 'diverted' && dropped.has(match) && isControlled && isFollowed(match))
-    return { told, isLost: !evidence.policy.infersExpectations || (isAfterFault && isShown) }
+      (told.cause !== 'diverted' &&
+        !(told.cause.startsWith('dropped') && unhandled.has(match)) &&
+        dropped.has(match) &&
+        isControlled &&
+        isFollowed(match))
+    return { match, told, isLost: !evidence.policy.infersExpectations || (isAfterFault && isShown) }
   })
   const losses = explained.flatMap(({ told, isLost }) => (isLost ? [told] : []))
-  if (losses.length < explained.length)
+  const open = explained.flatMap(({ match, isLost }) => (isLost ? [] : [match]))
+  undecided.push(...open)
+  if (open.length > 0)
     doubts.push({
-      reason: `${counted(judged.length - losses.length, 'record')} of ${from} never reached ${to}, and the run does not show whether that is meant`,
+      reason: `${counted(judged.length - losses.length, 'record')} of ${from} never reached ${to}, and the run does not show whether that is meant (${inputNames(open)})`,
       needs: 'expect',
     })
   const sends = evidence.history.sends.all.filter(({ topic }) => targets.includes(topic))
@@ -213,11 +240,26 @@ export function checkMissing(
         cause === 'dropped'
           ? `; ${calmDropped.length === count ? 'they' : calmDropped.length} met no fault`
           : ''
-      const summary = `${counted(count, 'record')} of ${from} never reached ${to}${expects}${without}`
+      const own = explained.filter(({ told, isLost }) => isLost && told.cause === cause)
+      const names =
+        count > 1
+          ? ` (${inputNames(
+              own.map(({ match }) => match),
+              count,
+            )})`
+          : ''
+      const summary = `${counted(count, 'record')} of ${from} never reached ${to}${expects}${without}${names}`
       const remedy = isUnacknowledged && IN_FLIGHT.includes(cause) ? { remedy: USE_ACKS } : {}
       return { severity: 'violation', summary, count, ...rest, ...remedy }
     })
   return outcome(findings, [unfit?.suggested ?? expectation])
+}
+
+function inputNames(matches: readonly Match[], count?: number): string {
+  return namesOf(
+    matches.flatMap(({ inputs }) => inputs.slice(-1)),
+    count,
+  )
 }
 
 /** Whether the time for a record's output is over, and the application has nothing left from which to make it. */

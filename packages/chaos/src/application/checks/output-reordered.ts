@@ -1,10 +1,12 @@
 // Output that is in another order than its input.
 
-import { type Comparison, compareAll, deliveriesOf } from '../facts/compare.ts'
-import type { ApplicationEvidence } from '../facts/evidence.ts'
-import { counted, storyOf } from '../facts/story.ts'
+import { compareAll, deliveriesOf } from '../facts/compare.ts'
+import { type Delivered, producerSwaps, type Swap, swapsOf } from '../facts/order.ts'
+import { counted, sendSteps, storyOf } from '../facts/story.ts'
 import { partitionName } from '../tap/events.ts'
+import { isAcknowledged } from '../tap/sends.ts'
 import { type Check, type Found, hasSent, isReported, named } from './finding.ts'
+import { orderRemedy } from './remedies.ts'
 
 export const outputReordered: Check = {
   name: 'output-reordered',
@@ -14,57 +16,44 @@ export const outputReordered: Check = {
       ? hasSent(evidence)
       : undefined,
   find: (evidence, known) =>
-    compareAll(evidence)
-      .filter(
-        ({ expectation, targets }) =>
-          expectation.ordered && !isReported(known, 'reordered-by-retry', targets),
-      )
-      .flatMap((each) => checkOrder(evidence, each)),
+    compareAll(evidence).flatMap((each) => {
+      const isKnown = (check: string): boolean => isReported(known, check, each.targets)
+      if (isKnown('reordered-by-retry') || isKnown('concurrent-batches')) return []
+      return explainSwaps(each.expectation.ordered ? swapsOf(each) : producerSwaps(evidence, each))
+    }),
 }
 
-/** Kafka orders only within a partition. Redelivery repeats earlier records, so first copies are compared. */
-export function checkOrder(evidence: ApplicationEvidence, comparison: Comparison): Found[] {
-  const pairs = comparison.matches
-    .flatMap(({ inputs: [input], outputs }) =>
-      comparison.targets.flatMap((to) => {
-        const copies = outputs.filter(({ topic }) => topic === to)
-        const [output] = copies
-        // Of copies in several partitions, none is known to be the first.
-        const isFirst = copies.every(({ partition }) => partition === output?.partition)
-        return input && output && isFirst ? [{ input, output }] : []
-      }),
-    )
-    .sort((a, b) => a.input.record.offset - b.input.record.offset)
-  const latest = new Map<string, (typeof pairs)[number]>()
-  const swapped = pairs.flatMap((pair) => {
-    const key = comparison.expectation.ordered === 'key' ? pair.input.record.identities[0] : ''
-    const route = `${pair.input.partition} ${partitionName(pair.output)} ${key}`
-    const earlier = latest.get(route)
-    if (earlier !== undefined && earlier.output.record.offset > pair.output.record.offset)
-      return [{ earlier, later: pair }]
-    latest.set(route, pair)
-    return []
-  })
-  const [first] = swapped
+/** One violation for all of them. */
+export function explainSwaps(swaps: readonly Swap[]): Found[] {
+  const [first] = swaps
   if (first === undefined) return []
-  const steps = [first.later, first.earlier].map(({ input, output }) => {
-    const send = evidence.history.sends.all.find(
-      ({ topic, records }) =>
-        topic === output.topic && records.some(({ digest }) => digest === output.record.digest),
+  const { earlier, later, overlap } = first
+  const steps = [later, earlier].flatMap(({ input, output, attempts }: Delivered) => {
+    const name = `${input.record.label}, offset ${input.record.offset} of ${partitionName(input)},`
+    const stored = attempts.findIndex(
+      ({ send, index }) =>
+        (send.result?.baseOffset ?? -1) + index === output.record.offset && isAcknowledged(send),
     )
-    const text = `${input.record.label}, offset ${input.record.offset} of ${input.topic}-${input.partition}, was stored at offset ${output.record.offset} of ${output.topic}-${output.partition}`
-    return { atMs: send?.atMs ?? 0, text }
+    return attempts
+      .slice(0, stored < 0 ? undefined : stored + 1)
+      .flatMap(({ send, index }, at) =>
+        sendSteps(
+          send,
+          index,
+          at === 0 ? `${name} was sent` : `${input.record.label} was sent again`,
+        ),
+      )
   })
-  const { topic } = first.later.input
+  const ending = `it is at offset ${later.output.record.offset} of ${partitionName(later.output)}, ahead of the earlier ${earlier.input.record.label} at ${earlier.output.record.offset}`
   return [
     {
       severity: 'violation',
       blame: 'application',
-      summary: `${counted(swapped.length, 'record')} of ${topic} reached ${first.later.output.topic} before earlier ones`,
-      count: swapped.length,
-      record: named(first.later.input),
-      story: storyOf(steps, `it is ahead of the earlier ${first.earlier.input.record.label}`),
-      remedy: 'process the records of a partition one after another, with an idempotent producer',
+      summary: `${counted(swaps.length, 'record')} of ${later.input.topic} reached ${later.output.topic} before earlier ones`,
+      count: swaps.length,
+      record: named(later.input),
+      story: storyOf(steps, ending),
+      remedy: orderRemedy(overlap, later.attempts[0]?.send.isIdempotent === true),
     },
   ]
 }

@@ -2,13 +2,15 @@
 
 import { deliveriesOf } from '../facts/compare.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
+import { overlapOf } from '../facts/order.ts'
 import { ownCopies, plainRetries, type Retried, type SendAttempt } from '../facts/retries.ts'
 import { counted, storyOf } from '../facts/story.ts'
 import { partitionName } from '../tap/events.ts'
 import type { RecordSummary } from '../tap/record-summary.ts'
 import { isAcknowledged, type Send } from '../tap/sends.ts'
-import { REMEDIES, retryStory } from './explain-output.ts'
+import { retryStory } from './explain-output.ts'
 import { type Check, earliestOfEach, type Found, hasSent } from './finding.ts'
+import { orderRemedy } from './remedies.ts'
 
 type Overtaken = Retried & { readonly by: SendAttempt }
 
@@ -56,6 +58,7 @@ function wasSentBefore(sends: readonly Send[], until: Send, { digest }: RecordSu
 
 function explainOvertaken(evidence: ApplicationEvidence, retried: Overtaken, count: number): Found {
   const { by, first } = retried
+  const failed = retried.attempts.findLast(({ send }) => send.request < by.send.request) ?? first
   const stated = deliveriesOf(evidence, first.send.topic)
   const { story, ...rest } = retryStory(evidence, retried)
   const offset = (by.send.result?.baseOffset ?? 0) + by.index
@@ -73,6 +76,6 @@ function explainOvertaken(evidence: ApplicationEvidence, retried: Overtaken, cou
     count,
     ...rest,
     story: storyOf([...story, { atMs: by.atMs, text }], 'it is in the log behind the later record'),
-    remedy: `${REMEDIES.retry}, or allow only one request in flight`,
+    remedy: orderRemedy(overlapOf(failed.send, by.send) ?? 'retry', false),
   }
 }

@@ -2,28 +2,40 @@
 
 import { errorOf } from '@actorlog/protocol'
 import { compareAll, deliveriesOf } from '../facts/compare.ts'
-import type { ApplicationEvidence } from '../facts/evidence.ts'
+import { type ApplicationEvidence, type Located, onceForEach } from '../facts/evidence.ts'
+import { isGivenUp } from '../facts/progress.ts'
 import { type Retried, retriedRecords } from '../facts/retries.ts'
-import { counted, storyOf } from '../facts/story.ts'
+import { counted, namesOf, storyOf } from '../facts/story.ts'
 import { partitionName } from '../tap/events.ts'
 import { isAcknowledged } from '../tap/sends.ts'
 import { REMEDIES, retryStory } from './explain-output.ts'
 import { type Check, earliestOfEach, type Found, hasSent } from './finding.ts'
+import { sendRemedy } from './remedies.ts'
 
 /** A record that was not sent again within this time, while its instance ran, was given up. */
 const RETRY_MS_MAX = 10_000
+/** A producer that sends later records so long after a refusal is not waiting to retry. */
+const WENT_ON_MS = 6_000
 
 export const sendAbandoned: Check = {
   name: 'send-abandoned',
   promise: 'failed sends are repeated',
   applies: hasSent,
-  find: (evidence) =>
-    earliestOfEach(
-      retriedRecords(evidence).filter(
-        (each) => isAbandoned(evidence, each) && !isReplaced(evidence, each),
+  find: (evidence) => {
+    const lost = committedFailures(evidence)
+    const abandoned = retriedRecords(evidence).filter(
+      (each) => isAbandoned(evidence, each) && !isReplaced(evidence, each),
+    )
+    const all = lost.length > 0 ? lost : abandoned
+    return earliestOfEach(all, ({ first }) => first.send.topic).map(([first]) =>
+      explainAbandoned(
+        evidence,
+        first,
+        all.filter((it) => it.first.send.topic === first.first.send.topic),
+        lost.length > 0,
       ),
-      ({ first }) => first.send.topic,
-    ).map((each) => explainAbandoned(evidence, ...each)),
+    )
+  },
   // No record is lost where none was stored, but that is no pass.
   doubts: ({ history: { sends } }) => {
     const result = sends.all.findLast((send) => send.result !== undefined)?.result
@@ -77,20 +89,80 @@ function isReplaced(evidence: ApplicationEvidence, { first }: Retried): boolean 
   )
 }
 
-function explainAbandoned(evidence: ApplicationEvidence, retried: Retried, count: number): Found {
+/**
+ * The refused records that are lost for certain: their input is committed and has no output, and the process has long
+ * gone on with the partition. A file whose output may take longer says so with `within`.
+ */
+export const committedFailures: (evidence: ApplicationEvidence) => readonly Retried[] = onceForEach(
+  (evidence) => {
+    const { history, endMs } = evidence
+    const wentOnMs = new Map<string, number>()
+    for (const send of history.sends.all)
+      if (send.atMs <= endMs && send.result && !errorOf(send.result.errorCode).retriable)
+        wentOnMs.set(`${send.instance} ${partitionName(send)}`, send.atMs)
+    const isCommitted = (input: Located): boolean => {
+      const reads = history.readsOf(input)
+      return reads !== undefined && isGivenUp(evidence, reads, input.record.offset)
+    }
+    const failures = retriedRecords(evidence).filter(({ first, attempts }) => {
+      const { send } = attempts.at(-1) ?? first
+      return (
+        send.result !== undefined &&
+        compareAll(evidence).some(
+          ({ expectation, targets, missing, matchesOf }) =>
+            expectation.within === undefined &&
+            targets.includes(send.topic) &&
+            matchesOf(first.record).some(
+              (match) =>
+                match.outputs.length === 0 &&
+                // One that is in a retry topic is still on its way.
+                !match.attempts.some((each) => isAcknowledged(each.send)) &&
+                match.attempts.at(-1)?.send === send &&
+                match.inputs.every(isCommitted) &&
+                missing.includes(match),
+            ),
+        )
+      )
+    })
+    const goneMs = ({ first, attempts }: Retried): number => {
+      const { send } = attempts.at(-1) ?? first
+      return (
+        (wentOnMs.get(`${send.instance} ${partitionName(send)}`) ?? 0) - (send.result?.atMs ?? 0)
+      )
+    }
+    // Once that is shown of one, those that have followed it count too.
+    return failures.some((each) => goneMs(each) >= WENT_ON_MS)
+      ? failures.filter((each) => goneMs(each) >= 0)
+      : []
+  },
+)
+
+function explainAbandoned(
+  evidence: ApplicationEvidence,
+  retried: Retried,
+  all: readonly Retried[],
+  isLost: boolean,
+): Found {
   const { topic } = retried.first.send
   const { story, ...rest } = retryStory(evidence, retried)
+  const { result } = (retried.attempts.at(-1) ?? retried.first).send
   // The wire does not show whether the application told its own caller of the failure.
   const isStated = deliveriesOf(evidence, topic).some(
     ({ from, delivery }) => from === undefined && delivery !== 'at-most-once',
   )
+  const error = result === undefined ? '' : `, first after ${errorOf(result.errorCode).name}`
   return {
-    severity: isStated ? 'violation' : 'note',
-    summary: `${counted(count, 'record')} for ${topic} failed and never sent again`,
-    count,
+    severity: isLost || isStated ? 'violation' : 'note',
+    summary: `${counted(all.length, 'record')} for ${topic} failed and never sent again${error} (${namesOf(all.map(({ first }) => first))})`,
+    count: all.length,
     ...rest,
-    story: storyOf(story, 'it was never sent again, and is not in the log'),
-    remedy: REMEDIES[wasCommittedBefore(evidence, retried) ? 'commit-first' : 'send-error'],
+    story: storyOf(
+      story,
+      `it was never sent again, and is not in the log${isLost ? '; its input is committed' : ''}`,
+    ),
+    remedy: wasCommittedBefore(evidence, retried)
+      ? REMEDIES['commit-first']
+      : sendRemedy(evidence, retried.attempts),
   }
 }
 

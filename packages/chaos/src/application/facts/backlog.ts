@@ -30,6 +30,18 @@ export function outputTopics(plan: Pick<Plan, 'expect' | 'workloads'>): string[]
   return [...new Set(all.flatMap((each) => ('to' in each ? each.to : [])))]
 }
 
+/** The topics that the file lists, and that the application has neither read nor written. */
+export function unusedTopics({ plan, history }: ApplicationEvidence): readonly string[] {
+  const used = [...history.topics, ...inputTopics({ plan })]
+  return plan.topics.map(({ name }) => name).filter((name) => !used.includes(name))
+}
+
+/** Whether the application may have looked for its output topic in the list of all topics, and in vain. */
+export function mayLackTopic(evidence: ApplicationEvidence): boolean {
+  const { protocol, sends } = evidence.history
+  return protocol.listsAllTopics && sends.counts.sent === 0 && unusedTopics(evidence).length === 0
+}
+
 /** The number of ordinary records in the fed topics. */
 export function fedCount({ plan, logs }: Pick<ApplicationEvidence, 'plan' | 'logs'>): number {
   const topics = new Set(feedsOf(plan).map(({ topic }) => topic))

@@ -10,32 +10,46 @@ import {
   type Match,
   outputAttempts,
 } from './compare.ts'
-import type { ApplicationEvidence } from './evidence.ts'
+import type { ApplicationEvidence, Located } from './evidence.ts'
 import { type Disturbance, endOfHolder, exposureOf } from './exposure.ts'
 import { lostRecords } from './lost.ts'
 import { isGivenUp } from './progress.ts'
+import { CHANCE_MAX, chanceAtFaults, chanceInRuns } from './unhandled.ts'
 
 /** For the next instance to send what it finds in an outbox or in its state. */
 const RECOVERY_MS = 6_000
 /** Or this many times as long as any output has taken so far. */
 const SLOWDOWN = 2
-/** Without a stated expectation, a filter must be less likely than this to have hit only records that met a fault. */
-export const CHANCE_MAX = 0.01
 
 /**
  * The inputs without output that were committed by an instance which has ended since, and which later output of their
  * partition has passed. None if the scenario says how long output takes, or if records that met no fault lack it too.
+ * And those that a consumer has skipped at its start.
  */
 export function certainlyMissing(
   evidence: ApplicationEvidence,
   comparison: Comparison,
 ): ReadonlySet<Match> {
   const times = new Map<Disturbance['event'], number>()
-  return missingAfter(evidence, comparison, ({ event }) => {
+  const dropped = missingAfter(evidence, comparison, ({ event }) => {
     const ms = times.get(event) ?? longestWorkAfter(evidence, event)
     times.set(event, ms)
     return ms
   })
+  return new Set([...dropped, ...skippedAtStart(evidence, comparison)])
+}
+
+/** The inputs behind a consumer that started at the latest offset, and has committed since. */
+function skippedAtStart(evidence: ApplicationEvidence, { missing }: Comparison): Match[] {
+  const isSkipped = (input: Located): boolean => {
+    const [reads, { offset }] = [evidence.history.readsOf(input), input.record]
+    return (
+      reads?.latestStarts.some((start) => start.instance > 1 && start.offset > offset) === true &&
+      !reads.wasFetched(offset) &&
+      isGivenUp(evidence, reads, offset)
+    )
+  }
+  return missing.filter(({ inputs }) => inputs.length > 0 && inputs.every(isSkipped))
 }
 
 /** Whether a loss would be certain if the running instance were given its time to recover. */
@@ -110,7 +124,7 @@ function missingAfter(
     const end = endOfHolder(evidence, exposure.get(match) ?? [], match.inputs.at(-1))
     return end !== undefined && workedMs(end) >= waitMs
   })
-  const chance = (exposure.size / matches.length) ** certain.length
+  const chance = Math.min(chanceAtFaults(matches, passed, exposure), chanceInRuns(matches, passed))
   const mayBeFiltered = policy.infersExpectations && chance > CHANCE_MAX
   return new Set(mayBeFiltered ? certain.filter(attemptedTest(evidence, comparison)) : certain)
 }

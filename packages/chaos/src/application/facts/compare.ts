@@ -1,7 +1,7 @@
 // Pairs the input records of an expectation with their output, and with the attempts to send it.
 
 import { ANYWHERE, type DeliveryExpectation, type ExtraKind } from '../../plan/application.ts'
-import { partitionName } from '../tap/events.ts'
+import { partitionName, type TopicPartition } from '../tap/events.ts'
 import { fieldOf, idFinder } from '../tap/record-fields.ts'
 import { identityOfText, type RecordSummary } from '../tap/record-summary.ts'
 import { isAcknowledged, type Send } from '../tap/sends.ts'
@@ -184,6 +184,25 @@ export function followedTest({ matches }: Comparison): (match: Match) => boolean
     )
   return ({ inputs }) =>
     inputs.every((each) => each.record.offset < (last.get(partitionName(each)) ?? 0))
+}
+
+/** Whether an input between two offsets has its output twice, and the user has forbidden that. */
+export function duplicatesBetween(
+  evidence: ApplicationEvidence,
+  place: TopicPartition,
+  from: number,
+  to: number,
+): boolean {
+  const isBetween = (input: Located): boolean =>
+    partitionName(input) === partitionName(place) &&
+    from <= input.record.offset &&
+    input.record.offset < to
+  return (
+    !evidence.policy.infersExpectations &&
+    compareAll(evidence).some(({ duplicated }) =>
+      duplicated.some(({ inputs }) => inputs.some(isBetween)),
+    )
+  )
 }
 
 /** The expectations about topics; with `topic`, those that the user has stated for its output. */

@@ -3,12 +3,15 @@ import { errorOf } from '@actorlog/protocol'
 import type { ApplicationHistory } from '../tap/application-history.ts'
 import { partitionName, type RunEvent, type Step, type TopicPartition } from '../tap/events.ts'
 import type { Acknowledgement, Commit, Fetched } from '../tap/reads.ts'
+import type { RecordSummary } from '../tap/record-summary.ts'
 import { isAcknowledged, type Send } from '../tap/sends.ts'
 
 /** A longer story keeps its beginning and its end. */
 const STEPS_MAX = 14
 /** So many items keep a sentence on one line. */
 const ITEMS_MAX = 4
+/** Of missing records; two lines of a terminal. */
+const NAMES_MAX = 10
 
 /** `1 record`, `1,200 records`. */
 export function counted(count: number, noun: string): string {
@@ -18,6 +21,15 @@ export function counted(count: number, noun: string): string {
 /** The first few items of a list. */
 export function firstOf(items: readonly string[]): string {
   return [...items.slice(0, ITEMS_MAX), ...(items.length > ITEMS_MAX ? ['…'] : [])].join(', ')
+}
+
+/** `key "orders-3", key "orders-7" and 12 more`. */
+export function namesOf(
+  records: readonly { readonly record: RecordSummary }[],
+  count: number = records.length,
+): string {
+  const names = records.slice(0, NAMES_MAX).map(({ record }) => record.label)
+  return `${names.join(', ')}${count > names.length ? ` and ${count - names.length} more` : ''}`
 }
 
 /** `12.3 s`. */

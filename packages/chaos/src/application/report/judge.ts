@@ -1,4 +1,7 @@
 // The entry point of the checks: from the evidence of one run to its verdict.
+
+import type { Expectation } from '../../plan/application.ts'
+import { compileScenario, readScenario, ScenarioError } from '../../scenario/index.ts'
 import { findingsOf } from '../checks/all.ts'
 import { doubtsOf, hintsOf, uncheckedOf } from '../checks/doubts.ts'
 import type { ApplicationFinding, HarnessResults } from '../checks/finding.ts'
@@ -6,7 +9,10 @@ import { checkMissing } from '../checks/output-missing.ts'
 import { compareAll } from '../facts/compare.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { withInferredExpectations } from '../facts/infer.ts'
-import { suggestedScenario } from './suggested-scenario.ts'
+import { COMMAND, type Suggestions, suggestedScenario } from './suggested-scenario.ts'
+
+/** Begins a suggested file that does not decide the run as it is. */
+export const DRAFT_MARK = '# This file does not decide the run yet:'
 
 /** The result of the checks. */
 export interface Judgement {
@@ -17,7 +23,7 @@ export interface Judgement {
   readonly inconclusive: readonly string[]
   /** What a run that passed does not claim. */
   readonly unchecked: readonly string[]
-  /** For an inconclusive run: the text of a scenario file that would decide it. */
+  /** For an inconclusive run: the text of a scenario file that would decide it, or that says why it does not yet. */
   readonly scenario?: string
 }
 
@@ -41,15 +47,7 @@ export function judge(
   const findings = [...violations, ...notes]
   if (violations.length > 0)
     return { verdict: 'violated', findings, inconclusive: [], unchecked: [] }
-  const missing = (evidence.policy.isQuick ? [] : compareAll(evidence)).map((each) =>
-    checkMissing(evidence, each, all),
-  )
-  const doubts = doubtsOf(
-    evidence,
-    harness,
-    notes,
-    missing.flatMap((each) => each.doubts),
-  )
+  const { doubts, delivery } = doubted(evidence, harness, all, notes)
   const inconclusive = [...new Set(doubts.map(({ reason }) => reason))]
   if (inconclusive.length === 0) {
     const untried = (harness.windows ?? []).filter(({ tried }) => tried === 0).length
@@ -57,13 +55,65 @@ export function judge(
     const unchecked = [...(harness.unchecked ?? []), ...uncheckedOf(evidence), ...windows]
     return { verdict: 'passed', findings, inconclusive, unchecked }
   }
-  const delivery = missing.flatMap(({ suggested }) => suggested)
   const scenario = suggestedScenario(evidence, { doubts, delivery, written: harness.scenario })
   return {
     verdict: 'inconclusive',
     findings,
     inconclusive: [...inconclusive, ...hintsOf(evidence, doubts)],
     unchecked: [],
-    ...(scenario && { scenario }),
+    ...(scenario && { scenario: checked(evidence, harness, scenario) }),
   }
+}
+
+/** The doubts of a run without violations, and the expectations that fit it. */
+function doubted(
+  evidence: ApplicationEvidence,
+  harness: HarnessResults,
+  all: readonly ApplicationFinding[],
+  notes: readonly ApplicationFinding[],
+): Pick<Suggestions, 'doubts' | 'delivery'> {
+  const missing = (evidence.policy.isQuick ? [] : compareAll(evidence)).map((each) =>
+    checkMissing(evidence, each, all),
+  )
+  return {
+    doubts: doubtsOf(
+      evidence,
+      harness,
+      notes,
+      missing.flatMap((each) => each.doubts),
+    ),
+    delivery: missing.flatMap(({ suggested }) => suggested),
+  }
+}
+
+/** Judges the same run by the expectations of the file. If that does not decide it, the file says so. */
+function checked(evidence: ApplicationEvidence, harness: HarnessResults, scenario: string): string {
+  const draft = (reason: string): string =>
+    `${DRAFT_MARK} ${reason.replace(/\s+/g, ' ')}\n${scenario}`
+  let expect: readonly Expectation[]
+  try {
+    expect = compileScenario(readScenario(scenario)).expect ?? []
+  } catch (error) {
+    if (error instanceof ScenarioError) return draft(error.message)
+    throw error
+  }
+  if (expect.some((each) => 'command' in each && each.command === COMMAND))
+    return draft(`${COMMAND} has to be written`)
+  const policy = {
+    ...evidence.policy,
+    choosesScenario: false,
+    infersExpectations: expect.length === 0,
+  }
+  const again = withInferredExpectations({
+    ...evidence,
+    plan: { ...evidence.plan, expect },
+    policy,
+  })
+  const all = findingsOf(again, harness)
+  if (all.some(({ severity }) => severity === 'violation')) return scenario
+  // Only another run can show what more time, or other moments for the faults, settle.
+  const left = doubted(again, harness, all, all).doubts.find(
+    ({ needs = 'expect' }) => needs === 'expect',
+  )
+  return left === undefined ? scenario : draft(left.reason)
 }

@@ -8,16 +8,16 @@ import {
   HTTP_WORKLOAD,
 } from '../../plan/application.ts'
 import type { Scenario, ScenarioFault } from '../../scenario/scenario.ts'
-import { untracedTopics, unusedTopics } from '../checks/doubts.ts'
+import { untracedTopics } from '../checks/doubts.ts'
 import type { Doubt } from '../checks/finding.ts'
-import { checkOrder } from '../checks/output-reordered.ts'
 import { riskySends } from '../checks/weak-acks.ts'
 import { httpWorkloadsOf } from '../facts/accepted.ts'
-import { outputTopics } from '../facts/backlog.ts'
+import { mayLackTopic, outputTopics, unusedTopics } from '../facts/backlog.ts'
 import { compareAll } from '../facts/compare.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { feedsOf, hasOwnValues } from '../facts/feed.ts'
 import { isInternalTopic, mainOutput } from '../facts/infer.ts'
+import { swapsOf } from '../facts/order.ts'
 import { longestWithinMs } from '../facts/progress.ts'
 import { unmetFaults } from '../facts/unmet-faults.ts'
 
@@ -26,7 +26,7 @@ const VALUES_MAX = 20
 /** As long as a run waits by itself for an application that makes progress. */
 const WAIT_FACTOR = 3
 /** It does not exist, so the file is inconclusive until the user has written the check. */
-const COMMAND = './check-the-output'
+export const COMMAND = './check-the-output'
 
 /** What the checks have learned. */
 export interface Suggestions {
@@ -47,7 +47,8 @@ export function suggestedScenario(
   if (needs.size === 0) return undefined
   const feeds = feedsOf(plan)
   const expect = expectationsOf(evidence, suggestions.delivery)
-  const seen = [...new Set(logs.all.map(({ topic }) => topic))].filter(
+  const created = [...evidence.history.createdTopics.keys(), ...plan.topics.map(({ name }) => name)]
+  const seen = [...new Set([...logs.all.map(({ topic }) => topic), ...created])].filter(
     (topic) => !isInternalTopic(topic),
   )
   const listed = written?.topics ?? []
@@ -55,7 +56,7 @@ export function suggestedScenario(
     .filter((name) => !listed.some((each) => each.name === name))
     .map((name) => ({
       name,
-      partitions: logs.ofTopic(name).length,
+      partitions: logs.ofTopic(name).length || 1,
       ...(logs.ofTopic(name)[0]?.isCompacted && { config: { 'cleanup.policy': 'compact' } }),
     }))
   const requests = (written?.workloads ?? []).filter(({ kind }) => kind === HTTP_WORKLOAD)
@@ -82,6 +83,7 @@ export function suggestedScenario(
     { aliasDuplicateObjects: false },
   )
   const comments = {
+    topics: [mayLackTopic(evidence) && 'Add the topic that the application writes.'],
     workloads: [
       !feeds.every(hasOwnValues) &&
         'Write a value that the application accepts, with {{n}} in its id.',
@@ -91,7 +93,7 @@ export function suggestedScenario(
     ],
     expect: [
       evidence.policy.infersExpectations &&
-        compareAll(evidence).some((each) => checkOrder(evidence, each).length > 0) &&
+        compareAll(evidence).some((each) => swapsOf(each).length > 0) &&
         'The application changed the order. If it must not, write ordered: true, or ordered: key.',
       expect.some((each) => 'command' in each && each.command === COMMAND) &&
         `Write ${COMMAND}: it exits with 0 if the result is right. ACTORLOG_FED is the number of fed records.`,

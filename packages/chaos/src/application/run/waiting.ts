@@ -3,12 +3,17 @@
 import { abortedDelivered } from '../checks/aborted-delivered.ts'
 import { acknowledgedLost } from '../checks/acknowledged-lost.ts'
 import { findingsOf } from '../checks/all.ts'
+import { commitRegressed } from '../checks/commit-regressed.ts'
 import { refusedForVersion } from '../checks/commits-refused.ts'
+import { committedUnhandled } from '../checks/committed-unhandled.ts'
 import type { Check } from '../checks/finding.ts'
 import { outputDuplicated } from '../checks/output-duplicated.ts'
 import { outputMissing } from '../checks/output-missing.ts'
 import { outputReordered } from '../checks/output-reordered.ts'
+import { positionRewound } from '../checks/position-rewound.ts'
+import { positionSkipped } from '../checks/position-skipped.ts'
 import { suspectsLostRequest } from '../checks/request-lost.ts'
+import { committedFailures } from '../checks/send-abandoned.ts'
 import { sequenceReused } from '../checks/sequence-reused.ts'
 import { compareAccepted } from '../facts/accepted.ts'
 import { backlogs, inputTopics } from '../facts/backlog.ts'
@@ -18,6 +23,7 @@ import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { exposureOf } from '../facts/exposure.ts'
 import { feedsOf } from '../facts/feed.ts'
 import { withInferredExpectations } from '../facts/infer.ts'
+import { producerSwaps } from '../facts/order.ts'
 import {
   finalExit,
   healedMs,
@@ -47,8 +53,11 @@ export function hasFinding(evidence: ApplicationEvidence): boolean {
     violates(evidence, sequenceReused) ||
     (hasCertainlyLost(evidence) && violates(evidence, acknowledgedLost)) ||
     (isKnown && violates(evidence, abortedDelivered, outputDuplicated, outputReordered)) ||
+    violates(inferred, commitRegressed, positionSkipped, positionRewound) ||
+    committedFailures(inferred).length > 0 ||
+    compareAll(inferred).some((each) => producerSwaps(inferred, each).length > 0) ||
     (compareAll(inferred).some((each) => certainlyMissing(inferred, each).size > 0) &&
-      violates(inferred, outputMissing))
+      violates(inferred, outputMissing, committedUnhandled))
   )
 }
 

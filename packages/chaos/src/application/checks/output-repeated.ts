@@ -1,0 +1,84 @@
+// Far more repeats than crashes and retries call for. At-least-once allows them, so this is only a remark.
+
+import { type Comparison, compareAll, type Match, outputAttempts } from '../facts/compare.ts'
+import type { ApplicationEvidence } from '../facts/evidence.ts'
+import { counted } from '../facts/story.ts'
+import { isAcknowledged } from '../tap/sends.ts'
+import { type Check, type Found, named } from './finding.ts'
+
+/** One crash may repeat most of a short run. */
+const REPEATS_MIN = 100
+
+/** Why an output was written again. */
+const REMEDIES = {
+  uncommitted:
+    'records are fetched again because their offsets were not committed; commit more often, and before partitions are revoked',
+  committed:
+    'records are fetched again although their offsets were committed; resume from the committed offset',
+  resent:
+    'the same records are sent again without being fetched again; send again only those that have failed',
+}
+
+type Cause = keyof typeof REMEDIES
+
+export const outputRepeated: Check = {
+  name: 'output-repeated',
+  promise: 'faults repeat little of the output',
+  applies: () => undefined,
+  find: (evidence) =>
+    compareAll(evidence)
+      .filter(({ expectation }) => expectation.delivery === 'at-least-once')
+      .flatMap((each) => remark(evidence, each)),
+}
+
+/** A fault repeats the work in hand. When most of the output is repeats, far more than that is done again. */
+function remark(evidence: ApplicationEvidence, comparison: Comparison): Found[] {
+  const { matches, expectation, targets } = comparison
+  const repeats = matches.flatMap((match) => repeatsOf(evidence, comparison, match))
+  const outputs = matches.reduce((sum, match) => sum + match.outputs.length, 0)
+  const [input] = matches.toSorted((a, b) => b.outputs.length - a.outputs.length)[0]?.inputs ?? []
+  if (input === undefined || repeats.length < REPEATS_MIN || 2 * repeats.length <= outputs)
+    return []
+  const countOf = (cause: Cause): number => repeats.filter((each) => each === cause).length
+  const cause = [...new Set(repeats)].reduce((a, b) => (countOf(b) > countOf(a) ? b : a))
+  return [
+    {
+      severity: 'note',
+      blame: 'application',
+      summary: `${targets.join(' or ')} got ${counted(outputs, 'output')} for ${counted(matches.length, 'record')} of ${expectation.from}, far more than the faults explain`,
+      count: repeats.length,
+      record: named(input),
+      story: [],
+      remedy: REMEDIES[cause],
+    },
+  ]
+}
+
+/** An application may make several outputs of one input; those are no repeats. */
+function repeatsOf(
+  { history }: ApplicationEvidence,
+  comparison: Comparison,
+  match: Match,
+): Cause[] {
+  const [input, ...others] = match.inputs
+  const reads = input && history.readsOf(input)
+  if (input === undefined || reads === undefined || others.length > 0 || match.outputs.length < 2)
+    return []
+  const { offset } = input.record
+  const stored = outputAttempts(comparison, match).filter(({ send }) => isAcknowledged(send))
+  const firstMs = stored[0]?.send.atMs ?? 0
+  const again = reads.fetches.filter(
+    (it) => it.from <= offset && offset < it.to && it.atMs > firstMs,
+  )
+  const committedMs = reads.commitOf(offset)?.atMs ?? Number.POSITIVE_INFINITY
+  const digests = new Set<number | undefined>()
+  const causes = stored.flatMap(({ send, index }): Cause[] => {
+    const fetched = again.findLast(({ atMs }) => atMs <= send.atMs)
+    if (fetched !== undefined) return [fetched.atMs > committedMs ? 'committed' : 'uncommitted']
+    const digest = send.records[index]?.digest
+    if (digests.has(digest)) return ['resent']
+    digests.add(digest)
+    return []
+  })
+  return causes.slice(0, match.outputs.length - 1)
+}

@@ -1,0 +1,67 @@
+// A consumer that jumps over records after an error, while it keeps their partition.
+
+import { compareAll } from '../facts/compare.ts'
+import type { ApplicationEvidence } from '../facts/evidence.ts'
+import { isGivenUp } from '../facts/progress.ts'
+import { counted, namesOf, storyOf } from '../facts/story.ts'
+import { partitionName } from '../tap/events.ts'
+import { type Check, earliestOfEach, type Found, named } from './finding.ts'
+import { explainJump, isRetriable } from './remedies.ts'
+
+export const positionSkipped: Check = {
+  name: 'position-skipped',
+  promise: 'consumers skip no record',
+  applies: ({ history }) => history.reads.some(({ position }) => position > 0) || undefined,
+  find,
+}
+
+/** A jump without an error before it is a seek. If the consumer seeks too, one after an error is only noted. */
+function find(evidence: ApplicationEvidence): Found[] {
+  const { history, logs } = evidence
+  const allowsLoss = (topic: string): boolean =>
+    compareAll(evidence).some(
+      ({ expectation }) => expectation.from === topic && expectation.delivery === 'at-most-once',
+    )
+  const skipped = history.reads.flatMap((reads) =>
+    reads.seeks
+      .filter(({ answer }) => answer?.errorCode)
+      .flatMap((jump) =>
+        (logs.of(reads)?.records ?? [])
+          .filter(
+            ({ offset }) =>
+              jump.from <= offset && offset < jump.offset && !reads.wasFetched(offset),
+          )
+          .map((record) => ({
+            ...{ topic: reads.topic, partition: reads.partition, record },
+            atMs: jump.atMs,
+            reads,
+            jump,
+          })),
+      ),
+  )
+  return earliestOfEach(skipped, ({ topic }) => topic).map(([first, count]) => {
+    const { topic, reads, jump, record } = first
+    const own = skipped.filter((each) => each.topic === topic)
+    const isLost =
+      history.reads.every(
+        (each) => each.topic !== topic || each.seeks.every((it) => isRetriable(it.answer)),
+      ) &&
+      (isGivenUp(evidence, reads, record.offset) ||
+        (history.counts.commits === 0 && reads.wasFetched(jump.offset))) &&
+      !allowsLoss(topic)
+    const { steps, remedy = 'this is right if the application seeks on purpose' } = explainJump(
+      reads,
+      jump,
+    )
+    const text = `the consumer of ${partitionName(reads)} went from offset ${jump.from} to ${jump.offset}`
+    return {
+      severity: isLost ? 'violation' : 'note',
+      blame: 'application',
+      summary: `the consumer of ${topic} skipped ${counted(count, 'record')} (${namesOf(own)})`,
+      count,
+      record: named(first),
+      story: storyOf([...steps, { atMs: jump.atMs, text }], 'it was never fetched'),
+      remedy,
+    }
+  })
+}

@@ -1,0 +1,112 @@
+// The remedies that depend on what the requests show: they name that, and advise nothing that is done already.
+
+import { errorCodes, errorOf } from '@actorlog/protocol'
+import type { SentRecord } from '../facts/compare.ts'
+import type { ApplicationEvidence } from '../facts/evidence.ts'
+import type { Overlap } from '../facts/order.ts'
+import { retriedRecords } from '../facts/retries.ts'
+import { counted } from '../facts/story.ts'
+import type { Answer, Step, Timed } from '../tap/events.ts'
+import { type Commit, isStored, type Jump, type PartitionReads } from '../tap/reads.ts'
+
+/** `Fetch was answered with NOT_LEADER_OR_FOLLOWER`. */
+export function answerText({ api, errorCode, offset }: Answer): string {
+  if (errorCode !== errorCodes.NONE) return `${api} was answered with ${errorOf(errorCode).name}`
+  return `${api} returned ${offset < 0 ? 'no offset' : `offset ${offset}`}`
+}
+
+/** Whether a consumer had only to ask again. */
+export function isRetriable(answer: Timed<Answer> | undefined): answer is Timed<Answer> {
+  return (
+    answer !== undefined &&
+    answer.errorCode !== errorCodes.NONE &&
+    errorOf(answer.errorCode).retriable
+  )
+}
+
+/** For records that are stored out of order. Without an overlap, they were sent out of order. */
+export function orderRemedy(overlap: Overlap | undefined, isIdempotent: boolean): string {
+  if (overlap === undefined)
+    return 'the application sends them out of order; process the records of a partition one after another'
+  if (isIdempotent)
+    return 'the idempotent producer let a later batch pass one that had failed; upgrade the client, or wait for each send before the next'
+  if (overlap === 'pipelined')
+    return 'several requests are in flight without idempotence; set enable.idempotence=true, or max.in.flight.requests.per.connection=1'
+  const how =
+    overlap === 'retry'
+      ? 'while an earlier one waits for its retry'
+      : 'on several connections at once'
+  return `batches of a partition are sent without sequence numbers ${how}; upgrade the client, or wait for each send before the next`
+}
+
+/** For a record whose attempts, of one process, have all failed. */
+export function sendRemedy(evidence: ApplicationEvidence, attempts: readonly SentRecord[]): string {
+  const { result, topic } = attempts.at(-1)?.send ?? {}
+  const start = 'the error of the send is ignored'
+  const advice = 'send the record again, or stop before the commit'
+  if (result === undefined) return `${start}; no response came, so ${advice}`
+  const { name, retriable } = errorOf(result.errorCode)
+  if (!retriable) return `${start}; after ${name}, ${advice}`
+  if (attempts.length > 1)
+    return `${start}; ${name} is retriable, but the producer gave up after ${counted(attempts.length, 'attempt')}; raise retries or delivery.timeout.ms, or ${advice}`
+  const other = retriedRecords(evidence).find(({ first: { send }, attempts }) => {
+    const code = send.result?.errorCode ?? result.errorCode
+    return (
+      send.topic === topic &&
+      attempts.length > 1 &&
+      ![result.errorCode, errorCodes.NONE].includes(code)
+    )
+  })?.first.send.result
+  return other === undefined
+    ? `${start}; ${name} is retriable, but the producer did not retry; turn its retries on or upgrade the client, or ${advice}`
+    : `${start}; ${name} is retriable, but the producer does not retry it, as it does ${errorOf(other.errorCode).name}; upgrade the client, or ${advice}`
+}
+
+/** For a commit that the coordinator has refused. */
+export function commitRemedy(errorCode: number, isOfMember: boolean): string {
+  const { name, retriable } = errorOf(errorCode)
+  if (errorCode === errorCodes.OFFSET_METADATA_TOO_LARGE)
+    return 'commit less metadata than offset.metadata.max.bytes'
+  if (retriable) return `${name} is retriable; check the result of each commit, and repeat it`
+  return isOfMember
+    ? `after ${name} the member has lost its partitions; poll within max.poll.interval.ms and the session, or take fewer records at a time`
+    : 'the commits name no member of the group; commit through the consumer that has joined it'
+}
+
+/** The last stored commit before a jump, if OffsetFetch has returned none since. */
+export function expiredCommit(reads: PartitionReads, { answer }: Jump): Commit | undefined {
+  if (answer?.errorCode !== errorCodes.NONE || answer.offset >= 0) return undefined
+  const groups = new Set(reads.commits.map(({ group }) => group))
+  // Another group has none of its own.
+  return groups.size > 1
+    ? undefined
+    : reads.commits.findLast((each) => isStored(each) && each.atMs < answer.atMs)
+}
+
+/** Why a consumer has left its committed offset, as far as the requests show it. */
+export function explainJump(
+  reads: PartitionReads,
+  jump: Jump,
+): { readonly steps: readonly Step[]; readonly remedy?: string } {
+  const { answer } = jump
+  if (answer === undefined) return { steps: [] }
+  const step = { atMs: answer.atMs, text: answerText(answer) }
+  if (isRetriable(answer))
+    return {
+      steps: [step],
+      remedy: `${step.text}, which is retriable, and the consumer reset its position; ask again instead, or upgrade the client`,
+    }
+  const commit = expiredCommit(reads, jump)
+  if (commit?.retentionMs === undefined) return { steps: [step] }
+  const { atMs, group, offset, retentionMs } = commit
+  return {
+    steps: [
+      {
+        atMs,
+        text: `group ${group} committed offset ${offset}, with a retention of ${retentionMs} ms`,
+      },
+      { ...step, text: `${step.text}: the committed offset had expired` },
+    ],
+    remedy: `the committed offsets expire, because OffsetCommit asks for a retention of ${retentionMs} ms (retentionTimeMs); set a longer retention in the client, or upgrade to one that leaves it to the broker`,
+  }
+}

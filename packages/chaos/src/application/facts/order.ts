@@ -1,0 +1,110 @@
+// Output that is stored in another order than its input, and whether the application or its producer changed it.
+
+import { partitionName } from '../tap/events.ts'
+import { isAcknowledged, type Send } from '../tap/sends.ts'
+import { type Comparison, type Match, outputAttempts, type SentRecord } from './compare.ts'
+import type { ApplicationEvidence, Located } from './evidence.ts'
+import { firstFaultMs } from './exposure.ts'
+
+/** A request that arrives this soon after a response may have left the client before that arrived. */
+const CROSSING_MS = 50
+/** So many records in order show that the application keeps it. */
+const ORDERED_MIN = 20
+
+/**
+ * How a batch came to be sent before an earlier one of its partition was finished. `pipelined`: behind it, as
+ * `max.in.flight.requests.per.connection` allows. `connections`: beside it. `retry`: while it waited for its retry.
+ */
+export type Overlap = 'pipelined' | 'connections' | 'retry'
+
+/** An input record, the first copy of its output, and the attempts to send that. */
+export interface Delivered {
+  readonly input: Located
+  readonly output: Located
+  readonly attempts: readonly SentRecord[]
+}
+
+/** A record whose output is ahead of that of an earlier one. */
+export interface Swap {
+  readonly earlier: Delivered
+  readonly later: Delivered
+  /** Undefined if the application itself sent them in the wrong order. */
+  readonly overlap: Overlap | undefined
+}
+
+/** For two sends of one process to one partition; undefined if the first was finished. */
+export function overlapOf(first: Send, second: Send): Overlap | undefined {
+  const sinceMs = second.atMs - (first.result?.atMs ?? Number.POSITIVE_INFINITY)
+  if (sinceMs >= 0 && isAcknowledged(first)) return undefined
+  if (sinceMs >= CROSSING_MS) return 'retry'
+  return first.broker === second.broker && first.connection !== second.connection && sinceMs < 0
+    ? 'connections'
+    : 'pipelined'
+}
+
+/** Kafka orders only within a partition. Redelivery repeats earlier records, so first copies are compared. */
+export function swapsOf(comparison: Comparison): Swap[] {
+  const all = comparison.matches
+    .flatMap((match) => deliveredOf(comparison, match))
+    .sort((a, b) => a.input.record.offset - b.input.record.offset)
+  const latest = new Map<string, Delivered>()
+  return all.flatMap((later) => {
+    const key = comparison.expectation.ordered === 'key' ? later.input.record.identities[0] : ''
+    const route = `${later.input.partition} ${partitionName(later.output)} ${key}`
+    const earlier = latest.get(route)
+    if (earlier !== undefined && earlier.output.record.offset > later.output.record.offset)
+      return [{ earlier, later, overlap: overlapBetween(earlier, later) }]
+    latest.set(route, later)
+    return []
+  })
+}
+
+function deliveredOf(comparison: Comparison, match: Match): Delivered[] {
+  const [input] = match.inputs
+  return comparison.targets.flatMap((to) => {
+    const copies = match.outputs.filter(({ topic }) => topic === to)
+    const [output] = copies
+    // Of copies in several partitions, none is known to be the first.
+    const isFirst = copies.every(({ partition }) => partition === output?.partition)
+    const attempts = outputAttempts(comparison, match).filter(({ send }) => send.topic === to)
+    return input && output && isFirst ? [{ input, output, attempts }] : []
+  })
+}
+
+function overlapBetween(earlier: Delivered, later: Delivered): Overlap | undefined {
+  const instance = later.attempts.find(({ send }) => isAcknowledged(send))?.send.instance
+  const [first = [], [second] = []] = [earlier, later].map(({ attempts }) =>
+    attempts.flatMap(({ send }) =>
+      send.instance === instance && !send.isTransactional ? send : [],
+    ),
+  )
+  const before = second && first.findLast(({ request }) => request < second.request)
+  if (before) return overlapOf(before, second)
+  // On a connection of its own, the later one may arrive first.
+  const isBeside = second && first[0] && overlapOf(second, first[0]) === 'connections'
+  return isBeside ? 'connections' : undefined
+}
+
+/**
+ * The swaps that are violations although no file asks for order: the application has kept the order of its input, and
+ * its producer has changed it in a way that no setting of Kafka's allows. One that works on several records at a time
+ * shows that in the burst before the faults, or by the order on one connection.
+ */
+export function producerSwaps(evidence: ApplicationEvidence, comparison: Comparison): Swap[] {
+  const { history, policy } = evidence
+  const { matches } = comparison
+  if (!policy.infersExpectations || history.reads.some(({ isShared }) => isShared)) return []
+  if (matches.length < ORDERED_MIN || matches.some(({ inputs }) => inputs.length > 1)) return []
+  const swaps = swapsOf(comparison)
+  const faultMs = firstFaultMs(history)
+  const isOwn = ({ earlier, later, overlap }: Swap): boolean => {
+    const [first, second] = [earlier.attempts[0]?.send, later.attempts[0]?.send]
+    if ((second?.atMs ?? 0) < faultMs) return true
+    return overlap === undefined && first?.connection === second?.connection
+  }
+  if (swaps.some(isOwn)) return []
+  return swaps.filter(
+    ({ overlap, later }) =>
+      overlap !== undefined && (overlap !== 'pipelined' || later.attempts[0]?.send.isIdempotent),
+  )
+}
