@@ -9,7 +9,7 @@ import {
   firedText,
   headlineOf,
   recordLine,
-  SCENARIO_INTRODUCTION,
+  scenarioIntroduction,
   subjectRows,
   trafficLine,
   triedText,
@@ -82,7 +82,7 @@ export function reportHtml(report: ApplicationReport): string {
     ...report.unchecked.map((each) => `<p>Not checked: ${escaped(each)}</p>`),
     report.scenario === undefined
       ? ''
-      : `<p>${SCENARIO_INTRODUCTION}</p><pre>${escaped(report.scenario)}</pre>`,
+      : `<p>${scenarioIntroduction(report.scenario)}</p><pre>${escaped(report.scenario)}</pre>`,
     table([...subjectRows(report), ['records', trafficLine(report)], ['seed', report.seed]]),
     chartHtml(report),
     ...report.findings.map(findingHtml),

@@ -3,6 +3,7 @@ import type { Expectation } from '../../plan/application.ts'
 import type { ApplicationFinding, FaultOutcome } from '../checks/finding.ts'
 import { counted, seconds } from '../facts/story.ts'
 import { whereText } from '../facts/where.ts'
+import { DRAFT_MARK } from './judge.ts'
 import type { ApplicationReport } from './report.ts'
 
 const BLAME: Readonly<Record<ApplicationFinding['blame'], string>> = {
@@ -42,12 +43,17 @@ export function triedText(tried: number): string {
 }
 
 /** The sentence before the scenario file of an inconclusive run. */
-export const SCENARIO_INTRODUCTION =
-  'This scenario file would decide it; check it against what the application is meant to do:'
+export function scenarioIntroduction(scenario: string): string {
+  return scenario.startsWith(DRAFT_MARK)
+    ? 'This scenario file is a start; complete it:'
+    : 'This scenario file would decide it; check it against what the application is meant to do:'
+}
 
 /** What follows the reasons of an inconclusive run. The file begins at the margin, so that it can be copied. */
 export function scenarioLines(scenario: string | undefined): string[] {
-  return scenario === undefined ? [] : ['', SCENARIO_INTRODUCTION, '', ...scenario.split('\n')]
+  return scenario === undefined
+    ? []
+    : ['', scenarioIntroduction(scenario), '', ...scenario.split('\n')]
 }
 
 /** The totals of the traffic. */
