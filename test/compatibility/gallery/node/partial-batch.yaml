@@ -1,0 +1,7 @@
+name: partial-batch
+time: 10s
+search: false
+heal: { within: 10s }
+topics: [{ name: orders }, { name: invoices }]
+workloads: [{ kind: feed, params: { topic: orders } }]
+faults: [{ at: 2s, kind: pause-client, params: { ms: 4s } }]
