@@ -2,6 +2,7 @@
 import { encodeRequest, encodeResponse, errorCodes } from '@actorlog/protocol'
 import { produceApi } from '@actorlog/protocol/client/00-produce'
 import { metadataApi } from '@actorlog/protocol/client/03-metadata'
+import { offsetFetchApi } from '@actorlog/protocol/client/09-offset-fetch'
 import { joinGroupApi } from '@actorlog/protocol/client/11-join-group'
 import { consumerGroupHeartbeatApi } from '@actorlog/protocol/client/68-consumer-group-heartbeat'
 import { shareFetchApi } from '@actorlog/protocol/client/78-share-fetch'
@@ -929,4 +930,244 @@ t.test('the wait for a lost record grows with late output, not with a backlog', 
     return hasFinding({ ...evidence, endMs: evidence.endMs - 53_000 })
   }
   t.same([true, false].map(isCertain), [true, false])
+})
+
+/** A relay without `expect` that has handled its first 30 records in order before a fault. */
+function relay(scenario: Scenario = {}, retentionMs?: number) {
+  const it = run({ workloads: [{ kind: 'feed', params: { topic: 'in' } }], ...scenario })
+  const keysUpTo = (count: number) => Array.from({ length: count }, (_, at) => `in-${at + 1}`)
+  const outputs: string[] = []
+  let request = 10_000
+  const own = {
+    ...it,
+    outputs,
+    store(key: string, options = {}) {
+      it.send(key, outputs.push(key) - 1, options)
+    },
+    commit(offset: number, errorCode = 0) {
+      const fields = { request: ++request, group: 'g' }
+      const offsets = [{ ...input, offset }]
+      it.history.observe({
+        type: 'commit',
+        ...fields,
+        isTransactional: false,
+        offsets,
+        retentionMs,
+      })
+      const refused = errorCode === 0 ? [] : [{ ...input, errorCode }]
+      it.history.observe({ type: 'committed', ...fields, refused, accepted: 1 - refused.length })
+    },
+    handle(from: number, to: number) {
+      it.fetch(from, to)
+      for (const key of keysUpTo(to).slice(from)) own.store(key)
+      own.commit(to)
+    },
+    answer(api: 'Fetch' | 'OffsetFetch', errorCode: number, offset = -1) {
+      const answers = [{ ...input, api, errorCode, offset }]
+      it.history.observe({ type: 'answered', request: 0, answers })
+    },
+    wait(ms: number) {
+      for (let tick = 0; tick < ms / 10; tick++) it.history.observe({ type: 'other', request: 0 })
+    },
+    judged(count: number) {
+      const report = it.report(keysUpTo(count), outputs)
+      const found = report.findings.map((each) => `${each.severity} ${each.check}`)
+      const evidence = it.evidence(keysUpTo(count), outputs)
+      const isCertain = hasFinding({ ...evidence, endMs: evidence.endMs - 60_000 })
+      return { ...report, found, isCertain, remedy: report.findings[0]?.remedy }
+    },
+  }
+  own.handle(0, 30)
+  own.wait(1_000)
+  it.note({ type: 'fault', text: 'refusal' })
+  return own
+}
+
+t.test('a commit that goes back is a violation only where its process never was', async (t) => {
+  const judged = (act: (it: ReturnType<typeof relay>) => void) => {
+    const it = relay()
+    it.crash()
+    it.handle(30, 35)
+    act(it)
+    it.handle(35, 40)
+    return it.judged(40)
+  }
+  t.match(
+    judged((it) => it.commit(0)),
+    {
+      found: ['violation commit-regressed'],
+      isCertain: true,
+      remedy: /began at offset 30, and committed 0/,
+    },
+  )
+  t.same(judged((it) => it.commit(32)).found, ['note commit-regressed'], 'a late retry')
+  t.same(judged((it) => it.commit(0, errorCodes.ILLEGAL_GENERATION)).found, [], 'a zombie')
+  t.same(judged((it) => [it.commit(20), it.handle(20, 35)]).found, [], 'a seek')
+})
+
+t.test('a jump is a violation only after a retriable error', async (t) => {
+  const judged = (errorCode: number | undefined, offset: number) => {
+    const it = relay()
+    it.fetch(30)
+    if (errorCode !== undefined) it.answer('Fetch', errorCode)
+    it.handle(offset, 40)
+    return it.judged(40)
+  }
+  const { KAFKA_STORAGE_ERROR: storage, OFFSET_OUT_OF_RANGE: range } = errorCodes
+  const certain = { isCertain: true, remedy: /^Fetch was answered with KAFKA_STORAGE_ERROR/ }
+  t.match(judged(storage, 33), {
+    ...certain,
+    found: { length: 1, 0: 'violation position-skipped' },
+  })
+  t.match(judged(storage, 0), { ...certain, found: ['violation position-rewound'] })
+  t.same(judged(storage, 30).found, [])
+  for (const errorCode of [undefined, range]) {
+    t.match(judged(errorCode, 0), { verdict: 'passed', found: ['note position-rewound'] })
+    t.match(judged(errorCode, 33), { verdict: 'inconclusive', inconclusive: [/"in-31".*"in-33"/] })
+  }
+})
+
+t.test('a start at the end is explained by what OffsetFetch returned', async (t) => {
+  const judged = (retentionMs: number | undefined, errorCode: number, offset: number) => {
+    const it = relay({}, retentionMs)
+    it.crash()
+    it.answer('OffsetFetch', errorCode, offset)
+    it.history.observe({ type: 'listedLatest', request: 0, offsets: [{ ...input, offset: 35 }] })
+    it.commit(35)
+    it.handle(35, 40)
+    return it.judged(40)
+  }
+  t.match(judged(0, 0, -1), {
+    verdict: 'violated',
+    isCertain: true,
+    remedy: /expire.* retention of 0 ms/,
+  })
+  t.match(judged(undefined, 0, -1).remedy, /auto.offset.reset=earliest/)
+  t.match(judged(0, 0, 30).remedy, /though its group has a committed offset/)
+  t.match(judged(0, errorCodes.NOT_COORDINATOR, -1).remedy, /answered with NOT_COORDINATOR/)
+})
+
+t.test('the tap reads the answer to OffsetFetch in both of its forms', async (t) => {
+  for (const apiVersion of [5, 8]) {
+    const { history } = run()
+    const connection = history.tap.connection(1)
+    const told = (errorCode: number) => {
+      const header = { apiVersion, correlationId: 1, clientId: 'app' }
+      const formed = <Fields>(fields: Fields) => (apiVersion < 8 ? fields : { groups: [fields] })
+      const asked = formed({ groupId: 'g', topics: [{ name: 'in', partitionIndexes: [0] }] })
+      connection.request(Buffer.concat(encodeRequest(offsetFetchApi, header, asked)))
+      const partitions = [{ partitionIndex: 0, committedOffset: 7, metadata: '', errorCode: 0 }]
+      const topics = errorCode === 0 ? [{ name: 'in', partitions }] : []
+      const response = formed({ groupId: 'g', errorCode, topics })
+      connection.response(Buffer.concat(encodeResponse(offsetFetchApi, header, response)))
+      return history.protocol.answers.get('in-0')
+    }
+    t.match(
+      [told(0), told(16)],
+      [
+        { errorCode: 0, offset: 7 },
+        { errorCode: 16, offset: -1 },
+      ],
+    )
+  }
+})
+
+t.test('a refused send is lost once its input is committed and its producer goes on', async (t) => {
+  const judged = (ms: number, scenario: Scenario = {}, producerId = -1) => {
+    const it = relay(scenario)
+    it.fetch(30, 31)
+    it.send('in-31', 'refused', { producerId })
+    it.commit(31)
+    it.wait(ms)
+    it.handle(31, 32)
+    return it.judged(32)
+  }
+  t.match(judged(7_000), {
+    found: { length: 1, 0: 'violation send-abandoned' },
+    isCertain: true,
+    remedy: /NOT_ENOUGH_REPLICAS is retriable.*turn its retries on/,
+  })
+  t.notMatch(judged(7_000, {}, 1).remedy, /turn its retries on/)
+  t.notOk(judged(1_000).isCertain)
+  t.notOk(judged(7_000, { expect: [{ from: 'in', to: 'out', within: '50s' }] }).isCertain)
+})
+
+t.test('a batch that passes another is blamed on what let it pass', async (t) => {
+  const judged = (ms: number, options = {}, scenario: Scenario = {}) => {
+    const it = relay(scenario)
+    it.fetch(30, 32)
+    it.send('in-31', 'refused', options)
+    it.wait(ms)
+    it.store('in-32', options)
+    it.store('in-31', options)
+    it.commit(32)
+    return it.judged(32)
+  }
+  t.match(judged(100), {
+    found: { length: 1, 0: 'violation concurrent-batches' },
+    isCertain: true,
+    remedy: /while an earlier one waits for its retry/,
+  })
+  t.match(judged(0), { verdict: 'inconclusive', isCertain: false, remedy: /max.in.flight/ })
+  t.match(judged(0, { producerId: 1 }), {
+    found: ['violation output-reordered'],
+    remedy: /^the idempotent/,
+  })
+  t.equal(judged(100, {}, atLeastOnce).verdict, 'passed')
+  const workers = relay()
+  workers.fetch(30, 34)
+  workers.store('in-32')
+  workers.store('in-31')
+  workers.send('in-33', 'refused')
+  workers.wait(100)
+  workers.store('in-34')
+  workers.store('in-33')
+  workers.commit(34)
+  t.equal(workers.judged(34).verdict, 'inconclusive')
+})
+
+t.test('records in a row without a send are lost; scattered ones are named', async (t) => {
+  const judged = (dropped: number[]) => {
+    const it = relay()
+    it.wait(10_000)
+    it.fetch(30, 100)
+    for (let n = 31; n <= 100; n++) if (!dropped.includes(n)) it.store(`in-${n}`)
+    it.commit(100)
+    return it.judged(100)
+  }
+  t.match(judged([50, 51, 52, 53]), {
+    found: { length: 1, 0: 'violation committed-unhandled' },
+    findings: [{ count: 4, summary: /"in-50".*"in-53"/ }],
+  })
+  t.match(judged([41, 52, 77, 90]), { verdict: 'inconclusive', inconclusive: [/"in-41".*"in-90"/] })
+})
+
+t.test('output that is mostly repeats gets a remark', async (t) => {
+  const judged = (from: number) => {
+    const it = relay()
+    for (let start = 0; start < 5; start++) {
+      it.crash()
+      it.handle(from, 40)
+    }
+    return it.judged(40).findings.filter(({ check }) => check === 'output-repeated')
+  }
+  t.match(judged(0), [
+    { severity: 'note', summary: /230 outputs for 40 records/, remedy: /although/ },
+  ])
+  t.same(judged(30), [])
+})
+
+t.test('an exit before any fault is a violation only at the records of a file', async (t) => {
+  const verdict = (params: object, hasFetched: boolean) => {
+    const workloads = [{ kind: 'feed', params: { topic: 'in', ...params } }]
+    const it = run({ workloads, faults: [{ at: '5s', kind: 'kill' }] })
+    it.fetch(0, hasFetched ? 1 : 0)
+    it.note({ type: 'exited', isFailure: true, text: 'exited with code 1' })
+    return it.report(['a'], []).verdict
+  }
+  const own = { value: 'not json' }
+  t.same(
+    [verdict(own, false), verdict({}, true), verdict(own, true)],
+    ['inconclusive', 'inconclusive', 'violated'],
+  )
 })

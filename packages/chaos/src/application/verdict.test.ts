@@ -517,3 +517,21 @@ t.test('a quick run does not pass an application that has failed at made-up valu
   const policy = { ...evidence.policy, isQuick: true }
   t.match(judge({ ...evidence, policy }), { verdict: 'inconclusive', inconclusive: [/code 1/] })
 })
+
+t.test('a suggested file says so if it does not decide the run', async (t) => {
+  const lines = (work: (it: Work) => unknown) =>
+    reportLines(battery(correct(work), { time: '8s' })).join('\n')
+  t.match(
+    lines((it) => Number(it.fields['amount']) >= 500 && it.send('out')),
+    /would decide it.*\n\nname:/,
+  )
+  t.match(
+    lines(() => {}),
+    /is a start.*\n\n# This file does not decide the run yet: .* has to be written/,
+  )
+  const { scenario } = stated(
+    { ...toOut, time: '2s' },
+    correct(() => {}),
+  )
+  t.match(scenario, /^# This file does not decide the run yet: no record of in reached out/)
+})

@@ -210,7 +210,8 @@ export function explainMissing(
     if (
       reads === undefined ||
       start === undefined ||
-      (commit !== undefined && commit.atMs < start.atMs)
+      // A consumer may commit where it starts before it fetches there.
+      (commit !== undefined && commit.atMs < (start.answer ?? start).atMs)
     )
       return undefined
     // The commit during which an instance was killed may not have been stored.

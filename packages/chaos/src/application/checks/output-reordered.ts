@@ -17,7 +17,8 @@ export const outputReordered: Check = {
       : undefined,
   find: (evidence, known) =>
     compareAll(evidence).flatMap((each) => {
-      const isKnown = (check: string): boolean => isReported(known, check, each.targets)
+      const isKnown = (check: string): boolean =>
+        isReported(known, check, [...each.targets, each.expectation.from])
       if (isKnown('reordered-by-retry') || isKnown('concurrent-batches')) return []
       return explainSwaps(each.expectation.ordered ? swapsOf(each) : producerSwaps(evidence, each))
     }),

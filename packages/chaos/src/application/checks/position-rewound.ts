@@ -44,7 +44,7 @@ export const positionRewound: Check = {
   },
 }
 
-/** Whether it went to the start of the log, and has sent the output for the first record again. */
+/** Whether it went to the start of the log, which it otherwise does not, and has sent its first output again. */
 function isReprocessed(evidence: ApplicationEvidence, reads: PartitionReads, jump: Jump): boolean {
   const log = evidence.logs.of(reads)
   if (
@@ -52,6 +52,10 @@ function isReprocessed(evidence: ApplicationEvidence, reads: PartitionReads, jum
     reads.rewinds.some((it) => !explainJump(reads, it).remedy)
   )
     return false
+  const resumes = [...reads.lowestPositions].some(
+    ([instance, lowest]) => instance > 1 && lowest > 0,
+  )
+  if (jump.answer?.api !== 'Fetch' && !resumes) return false
   return compareAll(evidence).some((comparison) =>
     comparison.matches.some(
       (match) =>

@@ -41,7 +41,7 @@ export function orderRemedy(overlap: Overlap | undefined, isIdempotent: boolean)
 
 /** For a record whose attempts, of one process, have all failed. */
 export function sendRemedy(evidence: ApplicationEvidence, attempts: readonly SentRecord[]): string {
-  const { result, topic } = attempts.at(-1)?.send ?? {}
+  const { result, topic, isIdempotent } = attempts.at(-1)?.send ?? {}
   const start = 'the error of the send is ignored'
   const advice = 'send the record again, or stop before the commit'
   if (result === undefined) return `${start}; no response came, so ${advice}`
@@ -58,7 +58,7 @@ export function sendRemedy(evidence: ApplicationEvidence, attempts: readonly Sen
     )
   })?.first.send.result
   return other === undefined
-    ? `${start}; ${name} is retriable, but the producer did not retry; turn its retries on or upgrade the client, or ${advice}`
+    ? `${start}; ${name} is retriable, but the producer did not retry; ${isIdempotent ? '' : 'turn its retries on or '}upgrade the client, or ${advice}`
     : `${start}; ${name} is retriable, but the producer does not retry it, as it does ${errorOf(other.errorCode).name}; upgrade the client, or ${advice}`
 }
 

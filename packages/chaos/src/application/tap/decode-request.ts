@@ -255,20 +255,21 @@ const streamsHeartbeat: RequestDecoder = (body, { request, version, emit }) => {
   }
 }
 
-const listOffsets: RequestDecoder = (body, exchange) => {
-  const { request, version, emit } = exchange
+const listOffsets: RequestDecoder = (body, { request, version, emit }) => {
   const { topics } = listOffsetsApi.request.decode(body, version)
-  const isLatest = topics.every((each) => each.partitions.every((it) => it.timestamp === LATEST))
+  if (!topics.every((each) => each.partitions.every(({ timestamp }) => timestamp === LATEST)))
+    return undefined
   return (response) => {
     const offsets = listOffsetsApi.response
       .decode(response, version)
       .topics.flatMap(({ name: topic, partitions }) =>
-        partitions.map(({ partitionIndex: partition, offset, errorCode }) => {
-          emitError(exchange, { topic, partition }, 'ListOffsets', errorCode)
-          return { topic, partition, offset }
-        }),
+        partitions.map(({ partitionIndex, offset }) => ({
+          topic,
+          partition: partitionIndex,
+          offset,
+        })),
       )
-    if (isLatest) emit({ type: 'listedLatest', request, offsets })
+    emit({ type: 'listedLatest', request, offsets })
   }
 }
 

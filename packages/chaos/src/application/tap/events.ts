@@ -40,7 +40,7 @@ export interface PartitionOffset extends TopicPartition {
 
 /** What a consumer was told about a partition: its committed offset (-1: none), or an error. */
 export interface Answer {
-  readonly api: 'OffsetFetch' | 'Fetch' | 'ListOffsets'
+  readonly api: 'OffsetFetch' | 'Fetch'
   readonly errorCode: number
   readonly offset: number
 }
@@ -95,9 +95,9 @@ export type WireEvent = { readonly request: number } & (
       /** It names the generation or epoch of a member, by which the coordinator fences it. */
       readonly isOfMember?: boolean
       /** For how long the offsets are to be kept, instead of `offsets.retention.minutes`. */
-      readonly retentionMs?: number
+      readonly retentionMs?: number | undefined
     }
-  /** Of Fetch and ListOffsets, only the errors. */
+  /** Of Fetch, only the errors. */
   | { readonly type: 'answered'; readonly answers: readonly (TopicPartition & Answer)[] }
   /** A share consumer has accepted or rejected the offsets from `from` up to, but without, `to`. */
   | {
