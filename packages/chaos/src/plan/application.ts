@@ -87,6 +87,15 @@ export const AIMS = [
 
 export type Aim = (typeof AIMS)[number]
 
+/** One of the programs of a system. */
+export type ApplicationPlan = {
+  readonly name: string
+  /** A line for the shell, or a program and its arguments. */
+  readonly command: string | readonly string[]
+  readonly instances: number
+  readonly env?: { readonly [name: string]: string }
+}
+
 /** A database or another TCP service, which the application reaches through a proxy. */
 export type ServicePlan = {
   readonly name: string

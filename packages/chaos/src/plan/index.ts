@@ -2,6 +2,7 @@
 export {
   AIMS,
   type Aim,
+  type ApplicationPlan,
   type CommandExpectation,
   type DeliveryExpectation,
   type Expectation,

@@ -24,6 +24,10 @@ export type Ranges = Readonly<Record<string, ParamRange>>
 /** Ranges that span more than this factor are sampled logarithmically, as any order of magnitude may matter. */
 const LOGARITHMIC_FROM = 20
 
+/** Besides those of the family `application`, these faults may name the one that they act on. */
+const OF_APPLICATION = ['crash-client', 'pause-client', 'rebalance-storm']
+const NAME: ParamRange = { type: 'choice', of: [], mild: '', isOpen: true }
+
 /** A fault's kind by id or name. */
 export function faultKindAt(field: Field, { faults }: Catalogue): AnyFaultKind {
   const word = field.text()
@@ -67,9 +71,12 @@ export function paramsAt(
 /** The parameters of a fault, with those optional ones that are given. */
 export function faultParamsAt(
   field: Field,
-  { params, optionalParams = {} }: AnyFaultKind,
+  kind: AnyFaultKind,
   absent: (range: ParamRange) => Json,
 ): JsonFields {
+  const { params, family, name: kindName } = kind
+  const isOfApplication = family === 'application' || OF_APPLICATION.includes(kindName)
+  const optionalParams = { ...kind.optionalParams, ...(isOfApplication && { application: NAME }) }
   const given = Object.entries(optionalParams).filter(([name]) => field.has(name))
   return paramsAt(field, { ...params, ...Object.fromEntries(given) }, absent)
 }

@@ -112,7 +112,7 @@ function patternAt(field: Field): string {
   return text
 }
 
-function commandAt(field: Field): string | readonly string[] {
+export function commandAt(field: Field): string | readonly string[] {
   if (field.isText && field.text().trim() !== '') return field.text()
   if (!Array.isArray(field.value) || field.value.length === 0)
     throw field.wrong('a line for the shell, or a list of a program and its arguments')

@@ -22,7 +22,12 @@ import { Field } from './field.ts'
 import { aimAt, expectationsAt, expectDistinctFeeds, feedAt } from './parse-application.ts'
 import { clusterAt, topicsAt } from './parse-cluster.ts'
 import { httpAt } from './parse-http.ts'
-import { expectServices, RUNNER_FIELDS, runnerFieldsAt } from './parse-runner.ts'
+import {
+  expectApplications,
+  expectServices,
+  RUNNER_FIELDS,
+  runnerFieldsAt,
+} from './parse-runner.ts'
 import { parseTarget } from './parse-target.ts'
 import { ScenarioError } from './scenario-error.ts'
 
@@ -65,6 +70,7 @@ export function parsePlan(json: unknown, catalogue: Catalogue = faultCatalogue):
     ...runnerFieldsAt(field, catalogue),
   }
   expectServices(plan)
+  expectApplications(plan)
   expectDistinctFeeds(plan)
   expectDistinct(field.of('workloads'))
   expectDistinct(field.of('faults'))

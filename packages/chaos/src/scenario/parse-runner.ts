@@ -1,15 +1,18 @@
-// Parses how scenarios and plans have the user's application run: `instances`, `services` and `search`.
+// Parses how scenarios and plans have the user's application run: `applications`, `instances`, `services` and `search`.
 import { faultKind, isServiceFault } from '../faults/index.ts'
-import type { ServicePlan } from '../plan/application.ts'
+import type { ApplicationPlan, ServicePlan } from '../plan/application.ts'
 import type { Plan } from '../plan/plan.ts'
 import type { Catalogue } from './catalogue.ts'
-import type { Field } from './field.ts'
+import { Field } from './field.ts'
+import { commandAt } from './parse-application.ts'
 import { ScenarioError } from './scenario-error.ts'
 
-export const RUNNER_FIELDS = ['instances', 'services', 'search'] as const
+export const RUNNER_FIELDS = ['applications', 'instances', 'services', 'search'] as const
 
+const APPLICATIONS_MAX = 8
 const INSTANCES_MAX = 16
 const SERVICES_MAX = 16
+const VARIABLE = /^[A-Za-z_]\w*$/
 const PORT_MAX = 65_535
 /** A port alone, or `host:port` at the start, behind `//` or `@`. */
 const ADDRESS = /^(\d+)$|(?<=^|\/\/|@)(\[[\da-f:]+\]|[\w.-]+):(\d+)(?![^/?;]*@)(?=$|[/?;)])/i
@@ -20,10 +23,57 @@ export function runnerFieldsAt(
   catalogue: Catalogue,
 ): Pick<Plan, (typeof RUNNER_FIELDS)[number]> {
   const instances = field.of('instances')
+  const applications = field.of('applications')
+  if (!applications.isAbsent && !instances.isAbsent)
+    throw new ScenarioError(instances.path, 'belongs in an entry of applications: each has its own')
   return {
+    ...(applications.isAbsent ? {} : { applications: applicationsAt(applications, catalogue) }),
     ...(instances.isAbsent ? {} : { instances: instances.integer({ min: 1, max: INSTANCES_MAX }) }),
     ...(field.has('services') ? { services: servicesAt(field.of('services'), catalogue) } : {}),
     ...(field.has('search') ? { search: field.of('search').flag() } : {}),
+  }
+}
+
+function applicationsAt(field: Field, catalogue: Catalogue): readonly ApplicationPlan[] {
+  if (!catalogue.faults.some(isServiceFault))
+    throw new ScenarioError(field.path, 'are for `chaos run`: a simulation runs one application')
+  const entries = field.list()
+  if (entries.length === 0 || entries.length > APPLICATIONS_MAX)
+    throw field.wrong(`a list of 1 to ${APPLICATIONS_MAX}`)
+  const names = new Set<string>()
+  return entries.map((each) => {
+    const name = each.fields('name', 'command', 'instances', 'env').of('name').word()
+    if (!/^[\p{L}\p{M}\p{N}._-]{1,40}$/u.test(name))
+      throw each.of('name').wrong('up to 40 letters, digits, dots, dashes and underscores')
+    if (names.has(name)) throw each.of('name').wrong('a name that no other application has')
+    names.add(name)
+    const env = each
+      .of('env')
+      .entries()
+      .map(([variable, value]) => {
+        if (!VARIABLE.test(variable))
+          throw new ScenarioError(value.path, 'is not the name of a variable')
+        return [variable, value.value === '' ? '' : value.word()] as const
+      })
+    return {
+      name,
+      command: commandAt(each.of('command')),
+      instances: each.of('instances').integer({ min: 1, max: INSTANCES_MAX }, 1),
+      ...(env.length > 0 && { env: Object.fromEntries(env) }),
+    }
+  })
+}
+
+/** The application that a fault names must be listed. */
+export function expectApplications({ faults, applications }: Plan): void {
+  const names = (applications ?? []).map(({ name }) => name)
+  for (const { id, params } of faults) {
+    const { application } = params
+    if (application === undefined || names.includes(String(application))) continue
+    const path = `faults[${Number.parseInt(id.slice(1), 10) - 1}].params.application`
+    if (applications === undefined)
+      throw new ScenarioError(path, 'needs applications, the list that has this name')
+    throw new Field(application, path).wrong(`one of ${names.join(', ')}`)
   }
 }
 
@@ -36,7 +86,7 @@ function servicesAt(field: Field, catalogue: Catalogue): readonly ServicePlan[] 
     each.fields('name', 'address', 'env')
     const [name, env] = [each.of('name').text(), each.of('env').text()]
     const address = each.of('address').word()
-    if (!/^[A-Za-z_]\w*$/.test(env)) throw each.of('env').wrong('the name of a variable')
+    if (!VARIABLE.test(env)) throw each.of('env').wrong('the name of a variable')
     if (taken.has(`name ${name}`)) throw each.of('name').wrong('a name that no other service has')
     if (taken.has(`env ${env}`)) throw each.of('env').wrong('a variable that no other service has')
     taken.add(`name ${name}`).add(`env ${env}`)

@@ -35,6 +35,17 @@ export interface Scenario {
    * `ACTORLOG_INSTANCE`.
    */
   readonly instances?: number
+  /** The programs of a system, up to 8, which `chaos run` starts instead of a command after `--`. */
+  readonly applications?: readonly {
+    /** The name by which faults choose the application, and by which the report calls it. */
+    readonly name: string
+    /** A line for the shell, or a list of a program and its arguments. It runs in the current folder. */
+    readonly command: string | readonly string[]
+    /** How many processes of this application run at a time, up to 16. The default is 1. */
+    readonly instances?: number
+    /** Further variables for this application, such as `{ LOG_LEVEL: debug }`. */
+    readonly env?: Readonly<Record<string, string | number | boolean>>
+  }[]
   /** The databases and other TCP services that `chaos run` puts a proxy in front of. You start them before the run. */
   readonly services?: readonly {
     /** The name by which faults choose the service. */

@@ -10,7 +10,7 @@ import { RandomKey } from '@actorlog/runtime'
 import { ownerOfPort } from './connection-owner.ts'
 import { outputTail, readLines } from './output-tail.ts'
 import { ProcessGroup } from './process-group.ts'
-import { type Environment, processSystem } from './process-system.ts'
+import { type CommandLine, type Environment, processSystem } from './process-system.ts'
 import type { RunCluster } from './run-cluster.ts'
 
 const OWNERS_MAX = 10_000
@@ -19,9 +19,11 @@ const STOP_CODES = [0, 130, 137, 143]
 
 /** How the application is run. */
 export interface CommandOptions {
-  readonly command: readonly string[]
   /** Asked at each start. */
-  readonly env: (slot: number) => Environment
+  readonly startOf: (
+    slot: number,
+    application: string | undefined,
+  ) => { readonly command: CommandLine; readonly env: Environment }
   readonly seed: string
   /** Ms since the start of the run. */
   readonly now: () => number
@@ -71,23 +73,28 @@ export async function commandWorld(
       return { client: ++clients, doors, caller, onCrash: () => {} }
     },
     missingSignals,
-    launch: (slot, events) => launch(options, slot, events, cannotPause),
+    launch: (slot, events, application) => launch(options, slot, application, events, cannotPause),
   }
 }
 
 async function launch(
-  { command, env, copyOutput }: CommandOptions,
+  { startOf, copyOutput }: CommandOptions,
   slot: number,
+  application: string | undefined,
   events: ProcessEvents,
   cannotPause: (why: string) => void,
 ): Promise<ApplicationProcess> {
+  const { command, env } = startOf(slot, application)
   const group = await ProcessGroup.start(command, {
-    env: { ...env(slot), ACTORLOG_INSTANCE: String(slot + 1) },
+    env: { ...env, ACTORLOG_INSTANCE: String(slot + 1) },
     stdio: ['ignore', 'pipe', 'pipe'],
   })
   if (group.whyNoPause !== undefined) cannotPause(group.whyNoPause)
-  const tail = outputTail(group.child, copyOutput)
-  readLines(group.child, events.printed)
+  const tail = outputTail(group.child, application === undefined ? copyOutput : undefined)
+  readLines(group.child, (line) => {
+    events.printed(line)
+    if (application !== undefined) copyOutput?.(`${application} | ${line}\n`)
+  })
   const owners = new Map<number, number | undefined>()
   const ownerOf = ({ port }: Peer): number | undefined => {
     if (owners.size >= OWNERS_MAX) owners.clear()

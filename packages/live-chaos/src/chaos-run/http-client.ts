@@ -24,7 +24,8 @@ export async function httpClient(plan: Plan, signal: AbortSignal): Promise<HttpP
   let ports: readonly number[] = []
   for (const [at, workload] of plan.workloads.entries()) {
     for (const { url } of httpWorkloadsOf({ workloads: [workload] })) {
-      if (url.includes(PORT_PLACEHOLDER)) ports = await freePorts(plan.instances ?? 1)
+      if (url.includes(PORT_PLACEHOLDER))
+        ports = await freePorts(plan.applications?.[0]?.instances ?? plan.instances ?? 1)
       else if (await isListening(new URL(url)))
         throw new ScenarioError(
           `workloads[${at}].params.url`,

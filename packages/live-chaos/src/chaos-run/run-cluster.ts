@@ -13,6 +13,7 @@ export interface RunCluster
   /** The variables by which an application finds it. */
   readonly env: Environment
   readonly bootstrapServers: string
+  readonly listeners: readonly { readonly name: string; readonly bootstrapServers: string }[]
   /** The certificate that clients must trust, as PEM, if it uses TLS. */
   readonly ca: string | undefined
   readonly chaos: {
@@ -39,6 +40,8 @@ export interface RunClusterOptions extends Pick<LocalClusterOptions, 'wrapSocket
   readonly config: Readonly<Record<string, string>>
   /** The plan has faults of the schema registry. */
   readonly needsRegistry: boolean
+  /** The names of further listeners like the first, one for each of several applications. */
+  readonly listenerCopies: readonly string[]
   /** For the cluster's own client. */
   readonly client: ClientOptions
 }

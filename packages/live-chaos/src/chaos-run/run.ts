@@ -1,4 +1,4 @@
-// The world of a live run, for `conduct`: a cluster in this process, and the user's command.
+// The world of a live run, for `conduct`: a cluster in this process, and the user's commands.
 
 import { setMaxListeners } from 'node:events'
 import {
@@ -12,12 +12,13 @@ import {
   livePlan,
   policyOf,
   type RunWorld,
-  reportOf,
+  type Supervised,
+  systemReport,
   whyKilledAtEnd,
 } from '@actorlog/chaos/application'
 import { faultKind } from '@actorlog/chaos/faults'
 import type { Plan } from '@actorlog/chaos/plan'
-import type { ApplicationRunner, ProcessExit } from '@actorlog/chaos/runner'
+import type { ApplicationRunner } from '@actorlog/chaos/runner'
 import type { CompileOptions, Scenario, ScenarioWorkload } from '@actorlog/chaos/scenario'
 import { injectFault } from './cluster-faults.ts'
 import { commandWorld } from './command-world.ts'
@@ -26,6 +27,7 @@ import { httpClient } from './http-client.ts'
 import { LogReader } from './log-reader.ts'
 import { MissingTopics } from './missing-topics.ts'
 import type { Environment } from './process-system.ts'
+import { type Program, programsOf } from './programs.ts'
 import type { RunCluster, RunClusterOptions } from './run-cluster.ts'
 import { messageOf, type RunContext } from './run-context.ts'
 import { RunSchemas } from './run-schemas.ts'
@@ -48,6 +50,7 @@ export interface RunOptions {
   readonly startTimeoutMs: number
   /** No faults: only what the requests show. */
   readonly quick?: boolean
+  /** Empty if the scenario has `applications`. */
   readonly command: readonly string[]
   readonly env: Environment
   /** Further variables that get the brokers' address. */
@@ -76,15 +79,19 @@ export async function runApplication(options: RunOptions): Promise<ApplicationRe
   const over = new AbortController()
   const signal = AbortSignal.any([options.signal, over.signal])
   const schemas = new RunSchemas(options.warn, signal)
-  const history = new ApplicationHistory({ now, expect: plan.expect, decode: schemas.decode })
+  const newHistory = (): ApplicationHistory =>
+    new ApplicationHistory({ now, expect: plan.expect, decode: schemas.decode })
+  const programs = programsOf(plan, options.command, newHistory)
   await using cluster = await options.startCluster({
     brokers: plan.cluster.brokers,
     config: plan.cluster.properties,
     needsRegistry: plan.faults.some(({ kind }) => faultKind(kind)?.family === 'registry'),
     // The faults cause retries and offset resets, and the checkers judge their effects.
     client: { clientId: HARNESS_CLIENT_ID, onEvent: () => {} },
-    wrapSockets: (id, sockets) => history.tap.sockets(id, sockets),
+    listenerCopies: programs.flatMap(({ listener }) => listener ?? []),
+    wrapSockets: (id, sockets) => programs.reduce((inner, each) => each.tapped(id, inner), sockets),
   })
+  for (const each of programs) each.connect(cluster)
   if (cluster.ownRegistry !== undefined) cluster.ownRegistry.sparesOwner = true
   schemas.connection = cluster.ownRegistry?.connection
   setMaxListeners(0, signal)
@@ -94,87 +101,101 @@ export async function runApplication(options: RunOptions): Promise<ApplicationRe
     (name) => [name, cluster.bootstrapServers] as const,
   )
   const env = { ...options.env, ...cluster.env, ...Object.fromEntries([...addresses, ...direct]) }
-  let proxied: Environment = {}
-  const context = { cluster, history, schemas, env, signal, now, warn: options.warn }
-  const missingTopics = new MissingTopics(context)
-  const restarts = ({ isFailure }: ProcessExit): boolean => {
-    if (policy.choosesScenario && missingTopics.isRecent) return true
-    const hasWorked = history.sends.counts.sent + history.counts.fetched > 0
-    const hasMetFault = history.events.some(({ type }) => type === 'fault')
-    const isHealed = history.events.some(({ type }) => type === 'healed')
-    if (!hasWorked || (isHealed && !isFailure)) return false
-    return options.restart || (policy.choosesScenario && (!isFailure || hasMetFault))
-  }
+  const [first, ...others] = programs
+  const context = { cluster, history: first.history, schemas, env, signal, now, warn: options.warn }
+  // The topics between several applications are in no feed and no expectation.
+  const createsTopics = policy.choosesScenario || others.length > 0
+  const missing = programs.map(({ history }) => new MissingTopics({ ...context, history }))
+  const supervised = ({ name, slots, history }: Program, at: number): Supervised => ({
+    ...{ name, slots, history, isReplicated: slots > 1 },
+    restarts: ({ isFailure }) => {
+      if (createsTopics && missing[at]?.isRecent) return true
+      const hasWorked = history.sends.counts.sent + history.counts.fetched > 0
+      const hasMetFault = history.events.some(({ type }) => type === 'fault')
+      const isHealed = history.events.some(({ type }) => type === 'healed')
+      if (!hasWorked || (isHealed && !isFailure)) return false
+      return options.restart || (policy.choosesScenario && (!isFailure || hasMetFault))
+    },
+  })
   const http = await httpClient(plan, signal)
+  const proxied = new Map<string | undefined, Environment>()
   const processes = await commandWorld(cluster, {
     ...options,
-    env: (slot) => {
-      const port = http.portOf(slot)
-      return { ...env, ...proxied, ...(port !== undefined && { PORT: String(port) }) }
+    startOf: (slot, name) => {
+      const program = others.find((each) => each.name === name) ?? first
+      const port = program === first ? http.portOf(slot) : undefined
+      const own = { ...proxied.get(name), ...(port !== undefined && { PORT: String(port) }) }
+      return { command: program.command, env: { ...program.envOf(env), ...own } }
     },
     seed: plan.seed,
     now,
     signal,
   })
-  let started: ApplicationRunner | undefined
-  const slots = plan.instances ?? 1
+  let started: readonly ApplicationRunner[] = []
   const world: RunWorld = {
     ...processes,
     http,
     get nowMs() {
       return now()
     },
-    ...{ plan, history, signal, startMs: options.startTimeoutMs, catchUpMs: 0, lookMs: LOOK_MS },
+    ...{ plan, signal, startMs: options.startTimeoutMs, catchUpMs: 0, lookMs: LOOK_MS },
     written: { scenario, options: options.compile },
-    supervision: { slots, isReplicated: slots > 1, restarts },
-    prepare: async (runner) => {
-      started = runner
-      void recordElections(context)
+    applications: [supervised(first, 0), ...others.map((each, at) => supervised(each, at + 1))],
+    prepare: async (runners) => {
+      started = runners
+      void recordElections(cluster, programs)
       // Loaded now, so that the first fault is not late.
       await Promise.all([createTopics(context, plan), import('../live/injector.ts')])
-      proxied = await startProxies(runner, plan.services ?? [], signal)
+      for (const runner of runners)
+        proxied.set(runner.name, await startProxies(runner, plan.services ?? [], signal))
       await resetStores(context, plan)
       startMs = performance.now()
-      if (policy.choosesScenario) void missingTopics.create(runner)
+      if (createsTopics)
+        for (const [at, runner] of runners.entries()) void missing[at]?.create(runner)
     },
     feedMaker: (feed) => schemas.feedMaker(feed, signal),
-    inject: (fault, acted) => injectFault(context, plan.seed, fault, acted),
+    inject: (fault, acted) => {
+      const history = started[0]?.applications.sender ?? first.history
+      return injectFault({ ...context, history }, plan.seed, fault, acted)
+    },
     openLogs: (signal) => new LogReader({ ...context, signal }),
     heal: () => heal(context),
     runCommands: (evidence, isFinished) =>
       runExpectCommands(
         context,
         plan,
-        fedCount(evidence),
+        fedCount({ plan, logs: evidence.logs }),
         (by, ids) => inputStories(evidence, by, ids),
         isFinished,
-        whyKilledAtEnd(history),
+        whyKilledAtEnd(evidence.history),
       ),
     told: (event) => options.progress(now(), eventText(event)),
     noticed: (text) => options.progress(now(), text),
     failed: (error) => options.warn(`a part of the run has stopped: ${messageOf(error)}`),
   }
   try {
-    const { evidence, harness } = await conduct(world, policy)
-    const inconclusive = [...(harness.inconclusive ?? []), ...schemas.inconclusive]
-    return reportOf(evidence, {
-      ...harness,
-      inconclusive,
-      failureRemedy: FAILURE_REMEDY,
-      securityProtocol: cluster.env['KAFKA_SECURITY_PROTOCOL'],
-    })
+    const judged = (await conduct(world, policy)).map(({ harness, ...each }) => ({
+      ...each,
+      harness: {
+        ...harness,
+        inconclusive: [...(harness.inconclusive ?? []), ...schemas.inconclusive],
+        failureRemedy: FAILURE_REMEDY,
+        securityProtocol: cluster.env['KAFKA_SECURITY_PROTOCOL'],
+      },
+    }))
+    return systemReport(plan, judged)
   } finally {
     over.abort()
-    await started?.stop()
+    await Promise.all(started.map((runner) => runner.stop()))
   }
 }
 
-async function recordElections({ cluster, history }: RunContext): Promise<void> {
+async function recordElections(cluster: RunCluster, programs: readonly Program[]): Promise<void> {
   for await (const { type, detail } of cluster.events()) {
     const { topic, partition, to, leaderEpoch } = detail
     if (type !== 'election' || typeof topic !== 'string') continue
     const numbers = { partition: Number(partition), leader: Number(to), epoch: Number(leaderEpoch) }
-    history.note({ type: 'leader', topic, ...numbers })
+    for (const { history } of programs) history.note({ type: 'leader', topic, ...numbers })
   }
 }
 

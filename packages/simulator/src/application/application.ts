@@ -5,13 +5,13 @@ import {
   type ApplicationEvidence,
   type ApplicationFinding,
   ApplicationHistory,
-  type Conducted,
   conduct,
   fedCount,
   feedsOf,
   hasFinished,
   headlineOf,
   inputStories,
+  type Judged,
   judge,
   judgedTopics,
   policyOf,
@@ -66,8 +66,8 @@ export class Application {
   /** Of each partition: every broker reports the same election. */
   readonly #epochs = new Map<string, number>()
   readonly #closed = new AbortController()
-  #conducting: Promise<Conducted> | undefined
-  #conducted: Conducted | undefined
+  #conducting: Promise<readonly Judged[]> | undefined
+  #conducted: Judged | undefined
   #isSettled = false
   #failures = 0
 
@@ -107,7 +107,7 @@ export class Application {
           this.#plan.healing.withinMs,
           ...(this.#plan.expect ?? []).map(({ within = 0 }) => within),
         )
-    if (this.#conducting) this.#conducted = await passFor(system, untilMs, this.#conducting)
+    if (this.#conducting) this.#conducted = (await passFor(system, untilMs, this.#conducting))?.[0]
   }
 
   close(): void {
@@ -170,19 +170,22 @@ export class Application {
       get nowMs() {
         return world.nowMs
       },
-      ...{ plan, history, signal: this.#closed.signal, startMs: FEED_WAIT_MS, lookMs: LOOK_MS },
+      ...{ plan, signal: this.#closed.signal, startMs: FEED_WAIT_MS, lookMs: LOOK_MS },
       catchUpMs: isTold ? Math.max(CATCH_UP_MS_MIN, plan.healing.withinMs) : undefined,
-      supervision: {
-        slots: programs.length,
-        isReplicated: programs.length > 1 && programs.length === plan.instances,
-        // A script that fails under faults is started again, as by a service manager.
-        restarts: ({ isFailure }, slot) =>
-          isFailure &&
-          isScript(programs[slot]) &&
-          faults.spans.length > 0 &&
-          ++this.#failures <= RESTARTS_MAX,
-        failed: this.#failed,
-      },
+      applications: [
+        {
+          history,
+          slots: programs.length,
+          isReplicated: programs.length > 1 && programs.length === plan.instances,
+          // A script that fails under faults is started again, as by a service manager.
+          restarts: ({ isFailure }, slot) =>
+            isFailure &&
+            isScript(programs[slot]) &&
+            faults.spans.length > 0 &&
+            ++this.#failures <= RESTARTS_MAX,
+          failed: this.#failed,
+        },
+      ],
       later: (ms, due) => world.later(ms, due),
       random: (key) => world.random(key),
       wake: () => world.system.interrupt(),

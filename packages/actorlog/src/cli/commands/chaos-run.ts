@@ -52,10 +52,10 @@ export function chaosRunCommand(io: Io, exit: (code: number) => void): Command {
     'run',
     'check an application under faults; exit 0 passed, 4 violated, 6 inconclusive',
   )
-    .usage('[options] [file] -- command...')
+    .usage('[options] [file] [-- command...]')
     .argument(
       '[words...]',
-      'a scenario file, or none for the standard battery; then -- and the command',
+      'a scenario file, or none for the standard battery; then -- and the command, unless the file lists applications',
     )
     .option('--seed <seed>', 'for what the scenario leaves to chance')
     .option('--time <duration>', "how long faults begin, instead of the scenario's time")
@@ -91,17 +91,45 @@ export function chaosRunCommand(io: Io, exit: (code: number) => void): Command {
     .action(async (words: string[], flags: Flags, self: Command) => {
       const count = wordsAfterDashes(self)
       const [file, ...more] = words.slice(0, words.length - count)
-      if (count === 0 || more.length > 0) {
-        throw usageError(
-          'chaos run takes at most one file, then -- and the command of the application',
-          'actorlog chaos run -- node app.js',
-          'actorlog chaos run billing.yaml -- node app.js',
-        )
-      }
-      const report = await run(io, file, words.slice(-count), flags)
+      if (more.length > 0 || (count === 0 && file === undefined)) throw commandMissing()
+      const report = await run(io, file, words.slice(words.length - count), flags)
       await print(io, report, flags)
       exit(EXIT_CODES[report.verdict])
     })
+}
+
+function commandMissing(): Error {
+  return usageError(
+    'chaos run takes at most one file, then -- and the command of the application',
+    'actorlog chaos run -- node app.js',
+    'actorlog chaos run billing.yaml -- node app.js',
+  )
+}
+
+/** The commands come either from the file or from the command line. */
+function expectCommands(
+  file: string | undefined,
+  { applications }: Scenario,
+  words: readonly string[],
+  flags: Flags,
+): void {
+  if (applications === undefined) {
+    if (words.length === 0) throw commandMissing()
+    return
+  }
+  const alone = `actorlog chaos run ${shellWord(file ?? '')}`
+  if (words.length > 0)
+    throw usageError(`${file} lists its applications, so no command may follow --`, alone)
+  if (
+    flags.port !== undefined &&
+    flags.port !== 'auto' &&
+    Array.isArray(applications) &&
+    applications.length > 1
+  )
+    throw usageError(
+      '--port is for one application: several are told apart by their ports, which each finds in KAFKA_BROKERS',
+      alone,
+    )
 }
 
 /** Commander drops `--` from the arguments; only the raw ones of the top command still show it. */
@@ -136,6 +164,7 @@ async function run(
     const { feedsOfOption, withFeeds } = await import('../sim/feed-option.ts')
     const feeds = feedsOfOption(flags.feed, warn)
     const scenario = file === undefined ? undefined : withFeeds(await scenarioOf(file, warn), feeds)
+    expectCommands(file, scenario ?? {}, words, flags)
     const schemas = await schemasOf(io, flags, warn)
     return await runApplication({
       scenario,

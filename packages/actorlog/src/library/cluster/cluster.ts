@@ -43,6 +43,7 @@ import {
 import { ConnectedCluster } from './connected-cluster.ts'
 import { type ClusterEvent, type EventOptions, EventStreams } from './event-stream.ts'
 import { type HttpAccess, type HttpServer, serveHttp, servesHttp } from './http.ts'
+import { withListenerCopies } from './listener-copies.ts'
 import { type SecuredOptions, withListeners } from './listener-options.ts'
 import { nodeIdWarnings } from './node-id-warning.ts'
 import { resetCluster, type StoredDefaults, storedDefaults } from './reset.ts'
@@ -58,6 +59,8 @@ interface CommandOptions extends Pick<LocalClusterOptions, 'wrapSockets'> {
   readonly client?: ClientOptions
   /** Adds listeners that the command has resolved itself. */
   readonly secure?: (plain: BrokerOptions) => SecuredOptions
+  /** The names of further listeners like the first. */
+  readonly listenerCopies?: readonly string[]
   /** An address on which HTTP is served besides loopback. */
   readonly httpHost?: string | undefined
   /** All brokers know what it has created when the start resolves. It runs again after each reset. */
@@ -389,9 +392,10 @@ function connectTo(
 
 async function startBrokers(options: ClusterOptions, command?: CommandOptions): Promise<Started> {
   const plain = brokerOptions(options)
-  const { brokerOptions: startOptions, ...secured } =
+  const { brokerOptions: resolved, ...secured } =
     command?.secure?.(plain) ?? (await withListeners(plain, options))
-  const security = { ...secured, startOptions, firstListener: startOptions.listeners?.[0] }
+  const startOptions = withListenerCopies(resolved, command?.listenerCopies)
+  const security = { ...secured, startOptions, firstListener: resolved.listeners?.[0] }
   const isReachable =
     startOptions.listeners !== undefined ||
     options.port !== undefined ||

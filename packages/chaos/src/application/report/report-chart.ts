@@ -4,6 +4,7 @@ import type { Sample } from '../facts/samples.ts'
 import { seconds } from '../facts/story.ts'
 import { escaped } from './junit.ts'
 import type { ApplicationReport } from './report.ts'
+import { summaryOf } from './report-text.ts'
 
 const [WIDTH, LEFT, RIGHT] = [960, 150, 20]
 const [ROW, PLOT, GAP] = [20, 80, 20]
@@ -28,10 +29,11 @@ export function chartHtml({ samples, spans, findings, durationMs }: ApplicationR
     `<text x="0" y="${y}" class="${style}">${escaped(text.slice(0, LABEL_MAX))}</text>`
   const marks = [
     ...spans.map((each) => ({ ...each, style: 'fault' })),
-    ...findings.flatMap(({ severity, story, summary }) => {
+    ...findings.flatMap((finding) => {
+      const { severity, story } = finding
       const [fromMs, toMs] = [story[0]?.atMs, story.at(-1)?.atMs ?? 0]
       return severity === 'violation' && fromMs !== undefined
-        ? [{ kind: 'violations', text: summary, fromMs, toMs, style: 'finding' }]
+        ? [{ kind: 'violations', text: summaryOf(finding), fromMs, toMs, style: 'finding' }]
         : []
     }),
   ]

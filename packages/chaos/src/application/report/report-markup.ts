@@ -11,6 +11,7 @@ import {
   recordLine,
   SCENARIO_INTRODUCTION,
   subjectRows,
+  summaryOf,
   trafficLine,
   triedText,
   verdictLine,
@@ -35,7 +36,7 @@ export function reportJunit(report: ApplicationReport): string {
       .map((each) => [headlineOf(each), ...findingLines(each)].join('\n'))
       .join('\n\n')
     if (status === 'noted') return { name, outcome: { element: 'system-out', text } }
-    const message = findings[0]?.summary ?? ''
+    const message = findings[0] === undefined ? '' : summaryOf(findings[0])
     return { name, outcome: { element: 'failure', type: check, message, text } }
   })
   return junitXml(report.name, report.durationMs, [...cases, conclusiveCase(report.inconclusive)])
@@ -65,7 +66,7 @@ function findingHtml(finding: ApplicationFinding): string {
     remedy === undefined ? '' : `<p><strong>Remedy:</strong> ${escaped(remedy)}</p>`,
     printed.length === 0
       ? ''
-      : `<details open><summary>The application's output around it</summary><pre>${escaped(printed.map(({ atMs, text }) => `${(atMs / 1000).toFixed(3).padStart(8)} s  ${text}`).join('\n'))}</pre></details>`,
+      : `<details open><summary>${finding.application === undefined ? "The application's output" : `The output of ${escaped(finding.application)}`} around it</summary><pre>${escaped(printed.map(({ atMs, text }) => `${(atMs / 1000).toFixed(3).padStart(8)} s  ${text}`).join('\n'))}</pre></details>`,
     '</section>',
   ].join('\n')
 }

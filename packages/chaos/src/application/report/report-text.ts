@@ -5,6 +5,9 @@ import { counted, seconds } from '../facts/story.ts'
 import { whereText } from '../facts/where.ts'
 import type { ApplicationReport } from './report.ts'
 
+/** The `where` that one application takes over from another lists ids. */
+const WHERE_MAX = 80
+
 const BLAME: Readonly<Record<ApplicationFinding['blame'], string>> = {
   application: "the application's fault",
   scenario: "allowed by the scenario's settings, not the application's fault",
@@ -12,8 +15,18 @@ const BLAME: Readonly<Record<ApplicationFinding['blame'], string>> = {
 }
 
 /** The first line of a finding. */
-export function headlineOf({ severity, summary, blame }: ApplicationFinding): string {
-  return severity === 'note' ? `note: ${summary}` : `${summary}: ${BLAME[blame]}`
+export function headlineOf(finding: ApplicationFinding): string {
+  const { severity, blame, application } = finding
+  if (severity === 'note') return `note: ${summaryOf(finding)}`
+  const isNamed = blame === 'application' && application !== undefined
+  return isNamed
+    ? `${finding.summary}: the fault of ${application}`
+    : `${summaryOf(finding)}: ${BLAME[blame]}`
+}
+
+/** The summary, after the name of its application if there are several. */
+export function summaryOf({ application, summary }: ApplicationFinding): string {
+  return application === undefined ? summary : `${application}: ${summary}`
 }
 
 /** The record, its story and the remedy. */
@@ -51,7 +64,7 @@ export function scenarioLines(scenario: string | undefined): string[] {
 }
 
 /** The totals of the traffic. */
-export function trafficLine({ traffic }: ApplicationReport): string {
+export function trafficLine({ traffic }: Pick<ApplicationReport, 'traffic'>): string {
   const { sent, acknowledged, fetched, commits, forgotten } = traffic
   const limit =
     forgotten > 0 ? `; ${forgotten} sent records were beyond the limit, and not checked` : ''
@@ -64,11 +77,19 @@ export function subjectRows({
   groups,
   expect,
   requests,
+  applications = [],
 }: ApplicationReport): (readonly [name: string, text: string])[] {
   const rows: (readonly [string, string])[] = [
     ['topics', topics.join(', ')],
     ['groups', groups.join(', ')],
     ...expect.map((each) => ['expect', expectationText(each)] as const),
+    ...applications.flatMap(({ name, reads, writes, expect, traffic }) =>
+      [
+        `reads ${reads.join(', ') || 'nothing'}; writes ${writes.join(', ') || 'nothing'}`,
+        ...expect.map((each) => `expect ${expectationText(each, WHERE_MAX)}`),
+        trafficLine({ traffic }),
+      ].map((text) => [name, text] as const),
+    ),
     [
       'requests',
       Object.entries(requests ?? {})
@@ -79,12 +100,14 @@ export function subjectRows({
   return rows.filter(([, text]) => text !== '')
 }
 
-function expectationText(expectation: Expectation): string {
+function expectationText(expectation: Expectation, whereMax = Number.POSITIVE_INFINITY): string {
   if ('command' in expectation) return [expectation.command].flat().join(' ')
   const { from = 'what is sent', to, by, as, where, delivery, ordered } = expectation
+  const condition = whereText(where ?? {})
+  const shown = condition.length > whereMax ? `${condition.slice(0, whereMax)}…` : condition
   return [
     `${from} to ${[to].flat().join(' or ')} by ${by}${as === undefined ? '' : ` as ${[as].flat().join(' or ')}`}`,
-    ...(where === undefined ? [] : [`where ${whereText(where)}`]),
+    ...(where === undefined ? [] : [`where ${shown}`]),
     delivery,
     ...(ordered ? [ordered === 'key' ? 'ordered for each key' : 'ordered'] : []),
   ].join(', ')

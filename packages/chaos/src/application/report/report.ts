@@ -65,6 +65,15 @@ export interface ApplicationReport extends Judgement {
   }[]
   /** Throughput and lag over the run. */
   readonly samples: readonly Sample[]
+  /** Of a scenario with `applications`; the other fields are about all of them. */
+  readonly applications?: readonly ApplicationOutcome[]
+}
+
+/** One of several applications. Its `expect` is its own part of the scenario's, or derived from its traffic. */
+export interface ApplicationOutcome
+  extends Pick<ApplicationReport, 'name' | 'expect' | 'traffic' | 'checks'> {
+  readonly reads: readonly string[]
+  readonly writes: readonly string[]
 }
 
 /** Judges a run, and gathers its report. */

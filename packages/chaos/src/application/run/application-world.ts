@@ -55,8 +55,8 @@ export interface ApplicationProcess {
 export interface ApplicationWorld extends Pick<World, 'nowMs' | 'later' | 'random'> {
   /** A client whose requests are not taken for the application's. */
   openClient(): ClientParts
-  /** Starts the process of a slot, counted from 0. */
-  launch(slot: number, events: ProcessEvents): Promise<ApplicationProcess>
+  /** Starts the process of a slot, counted from 0; of several applications, that of the one named. */
+  launch(slot: number, events: ProcessEvents, application?: string): Promise<ApplicationProcess>
   /** For `http` workloads, which a simulation does not have. */
   readonly http?: HttpPort
   /**
@@ -78,14 +78,19 @@ export interface LogSource {
 /** What the commands of `expect` have found, and why some could not say. */
 export type CommandResults = Required<Pick<HarnessResults, 'findings' | 'inconclusive'>>
 
+/** One application, and how its processes are supervised. */
+export interface Supervised extends Supervision {
+  readonly history: ApplicationHistory
+}
+
 /** Everything that `conduct` needs. `live-chaos` and `simulator` each have one. */
 export interface RunWorld extends ApplicationWorld, FaultWorld {
   /** The plan that the cluster was started for; the battery's has no faults yet. */
   readonly plan: Plan
   /** The scenario as it was written, and the flags that change it. */
   readonly written?: { readonly scenario: Scenario; readonly options: CompileOptions }
-  readonly history: ApplicationHistory
-  readonly supervision: Supervision
+  /** In the order of the plan's `applications`; without those there is one, which has no name. */
+  readonly applications: readonly [Supervised, ...Supervised[]]
   /** Aborts when the run is interrupted or over. */
   readonly signal: AbortSignal
   /** How long the application may take to connect. */
@@ -94,8 +99,8 @@ export interface RunWorld extends ApplicationWorld, FaultWorld {
   readonly catchUpMs: number | undefined
   /** The time between two reads of the logs. */
   readonly lookMs: number
-  /** Called before the application is started. */
-  prepare?(runner: ApplicationRunner): Promise<void>
+  /** Called before the applications are started. */
+  prepare?(runners: readonly ApplicationRunner[]): Promise<void>
   /** Encodes the records of a feed. */
   feedMaker?(feed: FeedParams): Promise<NonNullable<FeedSource['make']>>
   openLogs(signal: AbortSignal): LogSource

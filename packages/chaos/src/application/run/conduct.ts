@@ -1,15 +1,16 @@
-// One run of an application, in any world: start, run without faults, inject, heal, wait until it has caught up.
+// One run of the applications, in any world: start, run without faults, inject, heal, wait until they have caught up.
 
 import type { Plan } from '../../plan/plan.ts'
 import type { Scenario, ScenarioFault } from '../../scenario/scenario.ts'
-import type { HarnessResults } from '../checks/finding.ts'
 import { httpWorkloadsOf } from '../facts/accepted.ts'
-import { judgedTopics } from '../facts/backlog.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { feedsOf } from '../facts/feed.ts'
 import type { Policy } from '../facts/policy.ts'
+import { hasCommands, type Stages, stopOrder } from '../facts/stages.ts'
+import type { Judged } from '../report/system-report.ts'
 import { nameOf } from './application-faults.ts'
 import type { RunWorld } from './application-world.ts'
+import { Applications } from './applications.ts'
 import { batteryFeeds, standardBattery, withAbortedRecords } from './battery.ts'
 import { FaultSchedule } from './fault-schedule.ts'
 import { ApplicationRunner } from './runner.ts'
@@ -28,19 +29,15 @@ const FEED_MS = 60_000
 /** A command of `expect` is a process, and may query a database. */
 const COMMANDS_EVERY_MS = 3_000
 
-/** What there is to judge. */
-export interface Conducted {
-  readonly evidence: ApplicationEvidence
-  readonly harness: HarnessResults
-}
-
-/** Resolves when the application has been stopped. */
-export function conduct(world: RunWorld, policy: Policy): Promise<Conducted> {
+/** Resolves when the applications have been stopped. */
+export function conduct(world: RunWorld, policy: Policy): Promise<readonly Judged[]> {
   return new Run(world, policy).toTheEnd()
 }
 
 class Run {
   readonly #world: RunWorld
+  readonly #applications: Applications
+  /** The first application, which gets the HTTP requests. The battery and a simulation have no other. */
   readonly #runner: ApplicationRunner
   readonly #watcher: Watcher
   #plan: Plan
@@ -48,118 +45,126 @@ class Run {
 
   constructor(world: RunWorld, policy: Policy) {
     this.#world = world
-    const { history, signal, supervision, told } = world
-    this.#runner = new ApplicationRunner(world, { ...supervision, history, signal, policy, told })
+    const { signal, told } = world
+    const [first, ...others] = world.applications
+    const applications = new Applications(told)
+    const shared = { applications, signal, policy, told }
+    this.#applications = applications
+    this.#runner = new ApplicationRunner(world, { ...first, ...shared })
+    for (const each of others) new ApplicationRunner(world, { ...each, ...shared })
     this.#watcher = new Watcher(world, this.#runner)
     this.#plan = world.plan
     this.#scenario = world.written?.scenario ?? {}
   }
 
-  async toTheEnd(): Promise<Conducted> {
-    const [world, runner] = [this.#world, this.#runner]
-    const { instances, feeds, requests, policy, context } = runner
-    await world.prepare?.(runner)
-    await instances.start()
+  async toTheEnd(): Promise<readonly Judged[]> {
+    const [world, runner, applications] = [this.#world, this.#runner, this.#applications]
+    const { requests, policy, context } = runner
+    const { runners } = applications
+    await world.prepare?.(runners)
+    await applications.start()
     requests.run(httpWorkloadsOf(this.#plan)).catch(world.failed)
     const isServing = !requests.isUsed || (await requests.awaitAccepted(world.startMs))
     if (policy.isQuick) return await this.#observe(isServing)
     const isAtWork = isServing && (await this.#begin())
     const schedule = new FaultSchedule(runner, this.#plan, world)
     await this.#disturb(schedule, isAtWork).finally(() => this.#watcher.close())
-    const [unhealthy] = await Promise.all([world.heal(), instances.recover()])
-    if (isAtWork) context.note({ type: 'healed' })
+    const [unhealthy] = await Promise.all([
+      world.heal(),
+      ...runners.map(({ instances }) => instances.recover()),
+    ])
+    if (isAtWork) applications.note({ type: 'healed' })
     if (requests.isUsed) await this.#endRequests(isAtWork && !unhealthy)
-    await context.waits.until(() => feeds.queued === 0, Math.max(FEED_MS, world.catchUpMs ?? 0))
+    await context.waits.until(() => applications.isFed, Math.max(FEED_MS, world.catchUpMs ?? 0))
     const source = world.openLogs(world.signal)
-    const look = async (isFinal: boolean, atMs?: number): Promise<ApplicationEvidence> => {
-      const [plan, { history }] = [this.#plan, world]
-      const logs = await source.read(unhealthy ? [] : judgedTopics(plan, history), isFinal)
+    const waitedMs = new Map<ApplicationRunner, number>()
+    const look = async (isFinal: boolean): Promise<Stages> => {
+      const logs = await source.read(unhealthy ? [] : applications.topicsOf(this.#plan), isFinal)
       world.signal.throwIfAborted()
-      return { plan, history, logs, endMs: atMs ?? world.nowMs, policy }
+      return applications.stagesOf(this.#plan, logs, (each) => waitedMs.get(each) ?? world.nowMs)
     }
-    if (isAtWork && !unhealthy) await this.#awaitCatchUp(() => look(false))
-    const waitedMs = world.nowMs
-    await runner.stop()
-    const evidence = await look(true, waitedMs)
-    const hasWorked = isAtWork && instances.exit?.isFailure !== true
-    const isFinished = hasWorked && hasFinished(evidence)
-    const commands = hasWorked ? await world.runCommands?.(evidence, isFinished) : undefined
+    // An application has all its input only when those before it have stopped: they may send until their last moment.
+    for (const group of stopOrder(runners, ({ context }) => context.history)) {
+      if (waitedMs.size > 0) await context.waits.sleep(SETTLE_MS)
+      if (isAtWork && !unhealthy) await this.#awaitCatchUp(group, () => look(false))
+      for (const each of group) waitedMs.set(each, world.nowMs)
+      await Promise.all(group.map((each) => each.stop()))
+    }
+    const { stages, unrouted } = await look(true)
+    const hasWorked = isAtWork && applications.exit?.isFailure !== true
+    const isFinished = hasWorked && stages.every(hasFinished)
+    const checked = stages.findLast(hasCommands)
+    const commands =
+      hasWorked && checked ? await world.runCommands?.(checked, isFinished) : undefined
     world.signal.throwIfAborted()
     const harness = {
       faults: (this.#scenario.faults ?? []).map((fault, at) => ({
         name: entryName(fault),
         ...schedule.tallyOf(at),
       })),
-      exit: instances.exit?.text,
-      windows: runner.windows.tried,
-      findings: commands?.findings ?? [],
+      exit: applications.exit?.text,
       scenario: policy.choosesScenario ? undefined : world.written?.scenario,
       inconclusive: [
         ...(unhealthy ? [unhealthy] : []),
-        ...feeds.problems,
+        ...runners.flatMap(({ feeds }) => feeds.problems),
         ...requests.problems,
         ...(commands?.inconclusive ?? []),
+        ...(isAtWork ? unrouted : []),
       ],
       unchecked: schedule.unchecked,
-      skipsCommands:
-        !isFinished &&
-        world.runCommands !== undefined &&
-        (this.#plan.expect ?? []).some((each) => 'command' in each),
+      skipsCommands: !isFinished && world.runCommands !== undefined && checked !== undefined,
     }
-    return { evidence, harness }
+    return stages.map((evidence, at) => ({
+      application: runners[at]?.name,
+      evidence,
+      harness: {
+        ...harness,
+        windows: runners[at]?.windows.tried ?? [],
+        findings: (evidence === checked && commands?.findings) || [],
+      },
+    }))
   }
 
-  /** Without faults: feeds the application until its requests have shown its settings. */
-  async #observe(isServing: boolean): Promise<Conducted> {
-    const [world, runner] = [this.#world, this.#runner]
-    const {
-      instances,
-      feeds,
-      policy,
-      context: { history, waits },
-    } = runner
-    const hasEnded = (): boolean => instances.exit !== undefined
-    if (
-      isServing &&
-      (await runner.awaitTraffic(
-        feedsOf(this.#plan).map(({ topic }) => topic),
-        world.startMs,
-      ))
-    ) {
-      if (policy.choosesScenario) {
+  /** Without faults: feeds the applications until their requests have shown their settings. */
+  async #observe(isServing: boolean): Promise<readonly Judged[]> {
+    const [world, runner, applications] = [this.#world, this.#runner, this.#applications]
+    const { history, waits } = runner.context
+    const { runners } = applications
+    const hasEnded = (): boolean => applications.exit !== undefined
+    const topics = feedsOf(this.#plan).map(({ topic }) => topic)
+    if (isServing && (await applications.awaitTraffic(topics, world.startMs))) {
+      if (runner.policy.choosesScenario) {
         await waits.until(hasEnded, SETTLE_MS)
         const workloads = batteryFeeds(history, this.#scenario.workloads ?? [])
         this.#plan = livePlan({ ...this.#scenario, workloads }, world.written?.options ?? {})
       }
       await this.#prepareWorkloads({ ...this.#plan, faults: [] })
       // Many records at once show what only concurrent sends do.
-      feeds.burst('window')
-      feeds.run().catch(world.failed)
-      const hasCommitted = (): boolean =>
-        history.groups.size === 0 || history.protocol.committedGroups.size > 0
+      runner.feeds.burst('window')
+      for (const { feeds } of runners) feeds.run().catch(world.failed)
+      const hasShown = ({ context: { history } }: ApplicationRunner): boolean =>
+        history.sends.counts.sent > 0 &&
+        (history.groups.size === 0 || history.protocol.committedGroups.size > 0)
       await waits.until(hasEnded, OUTPUT_MS)
-      await waits.until(
-        () => hasEnded() || (history.sends.counts.sent > 0 && hasCommitted()),
-        COMMIT_MS - OUTPUT_MS,
-      )
+      await waits.until(() => hasEnded() || runners.every(hasShown), COMMIT_MS - OUTPUT_MS)
     }
-    feeds.end()
+    for (const { feeds } of runners) feeds.end()
     await runner.requests.end()
-    await waits.until(() => feeds.queued === 0, COMMIT_MS)
+    await waits.until(() => applications.isFed, COMMIT_MS)
     const [plan, endMs] = [this.#plan, world.nowMs]
-    await runner.stop()
-    const logs = await world.openLogs(world.signal).read(judgedTopics(plan, history), true)
-    return {
-      evidence: { plan, history, logs, endMs, policy },
-      harness: { inconclusive: feeds.problems },
-    }
+    await Promise.all(runners.map((each) => each.stop()))
+    const logs = await world.openLogs(world.signal).read(applications.topicsOf(plan), true)
+    const harness = { inconclusive: runners.flatMap(({ feeds }) => feeds.problems) }
+    const { stages } = applications.stagesOf(plan, logs, () => endMs)
+    return stages.map((evidence, at) => ({ application: runners[at]?.name, evidence, harness }))
   }
 
   /** Up to the first fault. False if the application never connected, or has ended. */
   async #begin(): Promise<boolean> {
     const [runner, plan] = [this.#runner, this.#plan]
     const topics = feedsOf(plan).map(({ topic }) => topic)
-    const traffic = (): Promise<boolean> => runner.awaitTraffic(topics, this.#world.startMs)
+    const traffic = (): Promise<boolean> =>
+      this.#applications.awaitTraffic(topics, this.#world.startMs)
     if (!runner.policy.followsApplication) {
       // Faults keep their times. The workloads wait, so that a consumer which starts at the end misses nothing.
       const feed = async (): Promise<void> => {
@@ -212,17 +217,20 @@ class Run {
       feed,
       make: await this.#world.feedMaker?.(feed),
     }))
-    this.#runner.prepareFeeds(await Promise.all(sources), plan.faults)
+    this.#applications.prepareFeeds(await Promise.all(sources), plan.faults)
   }
 
   /** Resolves when the workloads and the faults have ended. */
   async #disturb(schedule: FaultSchedule, isAtWork: boolean): Promise<void> {
     const [world, plan, watcher] = [this.#world, this.#plan, this.#watcher]
-    const { instances, feeds, faults, policy, context } = this.#runner
+    const { faults, policy, context } = this.#runner
+    const applications = this.#applications
     const haveAllFired = (): boolean =>
       (this.#scenario.faults ?? []).every((_, at) => schedule.tallyOf(at).fired > 0)
     const isDecided = (): boolean =>
-      instances.exit !== undefined || watcher.hasFinding || (watcher.suspectsLoss && haveAllFired())
+      applications.exit !== undefined ||
+      watcher.hasFinding ||
+      (watcher.suspectsLoss && haveAllFired())
     const endMs = world.nowMs + (isAtWork ? plan.troubleMs : 0)
     world.signal.throwIfAborted()
     if (!policy.followsApplication) {
@@ -231,7 +239,8 @@ class Run {
       schedule.begin()
       await context.waits.sleep(plan.troubleMs)
     } else if (isAtWork && !isDecided()) {
-      feeds.run(policy.choosesScenario, plan.troubleMs).catch(world.failed)
+      for (const { feeds } of applications.runners)
+        feeds.run(policy.choosesScenario, plan.troubleMs).catch(world.failed)
       // The watcher would miss the records of new partitions.
       if (plan.faults.every((fault) => nameOf(fault) !== 'add-partitions'))
         watcher.watch(plan).catch(world.failed)
@@ -241,9 +250,9 @@ class Run {
       await schedule.awaitOverdue(world.startMs, isDecided)
     }
     world.signal.throwIfAborted()
-    feeds.end()
+    for (const { feeds } of applications.runners) feeds.end()
     // What an application lost just before it finished shows only when the fault has had its effect.
-    await schedule.end(instances.exit?.isFailure === false ? endMs - world.nowMs : 0)
+    await schedule.end(applications.exit?.isFailure === false ? endMs - world.nowMs : 0)
   }
 
   /** The requests go on until the application has shown that it serves again. */
@@ -254,33 +263,43 @@ class Run {
     await requests.end()
   }
 
-  async #awaitCatchUp(look: () => Promise<ApplicationEvidence>): Promise<void> {
+  async #awaitCatchUp(
+    group: readonly ApplicationRunner[],
+    look: () => Promise<Stages>,
+  ): Promise<void> {
     const { catchUpMs, lookMs, nowMs: sinceMs } = this.#world
-    const { instances, context } = this.#runner
+    const { runners } = this.#applications
     if (catchUpMs === undefined) return
-    do {
-      await instances.recover()
-      const evidence = await look()
+    const isDone = (evidence: ApplicationEvidence, at: number): boolean => {
       const { endMs } = evidence
-      if (instances.exit !== undefined || instances.slots === 0) return
+      const instances = group.find((each) => each === runners[at])?.instances
+      if (instances === undefined || instances.exit !== undefined) return true
       const isLate =
         endMs >= waitEndMs(evidence) && (endMs >= sinceMs + catchUpMs || hasFinished(evidence))
-      if (isLate || (!instances.isRestarting && hasCaughtUp(evidence)))
-        return await this.#awaitCommands(evidence)
-    } while (await context.waits.sleep(lookMs))
+      return isLate || (!instances.isRestarting && hasCaughtUp(evidence))
+    }
+    do {
+      await Promise.all(group.map(({ instances }) => instances.recover()))
+      const { stages } = await look()
+      if (this.#applications.exit !== undefined || this.#runner.instances.slots === 0) return
+      if (!stages.every(isDone)) continue
+      const at = stages.findLastIndex(hasCommands)
+      const isChecked = group.some((each) => each === runners[at]) && !stages.some(hasFinding)
+      return isChecked && stages[at] ? await this.#awaitCommands(stages[at]) : undefined
+    } while (await this.#runner.context.waits.sleep(lookMs))
   }
 
   /** No request shows when an outside store is written, so its checks are tried while the application still runs. */
   async #awaitCommands(evidence: ApplicationEvidence): Promise<void> {
-    const [world, { instances, context }] = [this.#world, this.#runner]
+    const [world, { context }] = [this.#world, this.#runner]
     const endMs = commandsWaitEndMs(evidence)
-    if (endMs === undefined || hasFinding(evidence) || !hasFinished(evidence)) return
+    if (endMs === undefined || !hasFinished(evidence)) return
     if (world.runCommands === undefined)
       return void (await context.waits.sleep(endMs - world.nowMs))
     let [said, changedMs] = ['', 0]
     do {
       const { findings } = await world.runCommands(evidence, true)
-      if (findings.length === 0 || instances.exit !== undefined) return
+      if (findings.length === 0 || this.#applications.exit !== undefined) return
       if (said !== '' && said !== JSON.stringify(findings)) changedMs = world.nowMs
       said = JSON.stringify(findings)
     } while (
@@ -292,5 +311,7 @@ class Run {
 
 function entryName(fault: ScenarioFault): string {
   const kinds = 'kind' in fault ? fault.kind : fault.oneOf.map(({ kind }) => kind).join(' or ')
-  return fault.after === undefined ? kinds : `${kinds} after ${fault.after}`
+  const application = 'kind' in fault ? fault.params?.['application'] : undefined
+  const name = application === undefined ? kinds : `${kinds} of ${application}`
+  return fault.after === undefined ? name : `${name} after ${fault.after}`
 }

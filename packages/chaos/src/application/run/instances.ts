@@ -6,7 +6,7 @@ import type { Removal } from '../../world/hook.ts'
 import { seconds } from '../facts/story.ts'
 import type { Origin, RunEvent } from '../tap/events.ts'
 import { aimClause } from './aim.ts'
-import type { ApplicationProcess, ProcessExit } from './application-world.ts'
+import type { ApplicationProcess, ProcessEvents, ProcessExit } from './application-world.ts'
 import type { RunnerContext } from './context.ts'
 import { expire } from './group-members.ts'
 
@@ -30,6 +30,8 @@ export interface Instance {
 
 /** How the processes are supervised. */
 export interface Supervision {
+  /** That of an entry of `applications`. */
+  readonly name?: string | undefined
   readonly slots: number
   /** The slots run the same program, so events say which one they are about. */
   readonly isReplicated?: boolean
@@ -197,7 +199,9 @@ export class Instances {
     this.#running.clear()
     const { history, world } = this.#context
     const killed = world.missingSignals?.SIGTERM
-    if (running.length > 0) history.note({ type: 'stopped', ...(killed && { killed }) })
+    const subject = this.#supervision.name
+    if (running.length > 0)
+      history.note({ type: 'stopped', ...(killed && { killed }), ...(subject && { subject }) })
     if (!killed) for (const { number } of running) this.#asked.add(number)
     await Promise.all(running.map(({ process }) => process.stop(graceMs)))
   }
@@ -209,9 +213,9 @@ export class Instances {
 
   #note(slot: number, event: RunEvent): void {
     // As in the variable ACTORLOG_INSTANCE, which stays the same over restarts.
-    this.#context.note(
-      this.#supervision.isReplicated ? { ...event, subject: `instance ${slot + 1}` } : event,
-    )
+    const { isReplicated, name } = this.#supervision
+    const subject = isReplicated ? `instance ${slot + 1}${name ? ` of ${name}` : ''}` : name
+    this.#context.note(subject === undefined ? event : { ...event, subject })
   }
 
   #provoked({ text, output }: ProcessExit, when: string): void {
@@ -228,7 +232,7 @@ export class Instances {
     const number = ++this.#starts
     this.#lastStarts[slot] = number
     const own = (): Instance | undefined => this.running.find((each) => each.number === number)
-    const process = await this.#context.world.launch(slot, {
+    const events: ProcessEvents = {
       exited: (exit) => {
         if (this.#asked.delete(number) && exit.isCrash) this.#provoked(exit, 'after SIGTERM')
         this.#exited(own(), exit)
@@ -238,7 +242,8 @@ export class Instances {
         const instance = own()
         if (instance !== undefined) this.crash(instance, {}, downMs)
       },
-    })
+    }
+    const process = await this.#context.world.launch(slot, events, this.#supervision.name)
     this.#running.add({
       number,
       slot,
@@ -265,7 +270,7 @@ export class Instances {
   }
 
   #restart({ number, slot }: Instance, ended: Promise<unknown> | undefined, downMs: number): void {
-    const { history, waits, note } = this.#context
+    const { history, waits } = this.#context
     const isStopped = (): boolean => this.#isStopped || waits.isOver
     const restart = async (): Promise<void> => {
       await ended
@@ -281,7 +286,7 @@ export class Instances {
       .catch((error: unknown) => {
         const text = `could not be started again: ${error instanceof Error ? error.message : error}`
         this.exit = { isFailure: true, text, output: [] }
-        note({ type: 'exited', ...this.exit })
+        this.#note(slot, { type: 'exited', ...this.exit })
       })
       .finally(() => this.#restarts.delete(restarting))
     this.#restarts.add(restarting)

@@ -6,12 +6,14 @@ import type { ApplicationHistory } from '../tap/application-history.ts'
 import type { RunEvent } from '../tap/events.ts'
 import { ApplicationFaults, actionOf } from './application-faults.ts'
 import type { ApplicationWorld } from './application-world.ts'
+import { Applications } from './applications.ts'
 import type { RunnerContext } from './context.ts'
-import { type FeedSource, Feeds } from './feeds.ts'
+import type { FeedSource } from './feeds.ts'
 import { HttpRequests } from './http-requests.ts'
 import { Instances, type Supervision } from './instances.ts'
 import { searchedFaults } from './search.ts'
 import { Services } from './services.ts'
+import { SharedFeeds } from './shared-feeds.ts'
 import { Waits } from './waits.ts'
 import { Windows } from './windows.ts'
 
@@ -32,16 +34,21 @@ export interface RunnerOptions extends Supervision {
   /** Aborts when the run is interrupted or over. */
   readonly signal: AbortSignal
   readonly policy: Policy
+  /** The others of its run, which it joins; absent: it is alone. */
+  readonly applications?: Applications
   /** Shows an event. */
   readonly told?: ((event: RunEvent) => void) | undefined
 }
 
 /** One application in one run. */
 export class ApplicationRunner {
+  readonly name: string | undefined
+  /** All of the run, with this one. */
+  readonly applications: Applications
   readonly context: RunnerContext
   readonly instances: Instances
   readonly faults: ApplicationFaults
-  readonly feeds: Feeds
+  readonly feeds: SharedFeeds
   readonly requests: HttpRequests
   readonly windows: Windows
   readonly services: Services = new Services()
@@ -50,14 +57,19 @@ export class ApplicationRunner {
   isRecovering = false
 
   constructor(world: ApplicationWorld, options: RunnerOptions) {
-    const { history, signal, told } = options
-    const note = (event: RunEvent): void => {
+    const { name, history, signal, told } = options
+    this.name = name
+    this.applications = options.applications ?? new Applications(told)
+    this.applications.runners.push(this)
+    const note = (given: RunEvent): void => {
+      const isNamed = name !== undefined && given.type === 'fault'
+      const event = isNamed ? { ...given, text: `${name}: ${given.text}` } : given
       history.note(event)
       told?.(event)
     }
     this.context = { world, history, waits: new Waits(world, signal), note }
     this.instances = new Instances(this.context, options)
-    this.feeds = new Feeds(this.context)
+    this.feeds = new SharedFeeds(this.context, this.applications)
     this.requests = new HttpRequests(this.context, this.instances)
     this.policy = options.policy
     this.windows = new Windows(this)
@@ -109,8 +121,9 @@ export class ApplicationRunner {
     const { history, waits, world } = this.context
     const stop = (): Promise<void> => this.instances.stop(STOP_GRACE_MS)
     // An application that makes its own records is still sending, so this stop is one more deployment.
-    const isSending =
-      this.feeds.topics.length === 0 && !this.requests.isUsed && this.instances.running.length > 0
+    const hasInput =
+      this.feeds.topics.length > 0 || this.requests.isUsed || this.feeds.hasInputOfOthers
+    const isSending = !hasInput && this.instances.running.length > 0
     const hadFaults = history.events.some(({ type }) =>
       ['fault', 'crashed', 'paused', 'terminated'].includes(type),
     )

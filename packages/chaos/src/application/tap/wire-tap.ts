@@ -69,20 +69,31 @@ export class WireTap {
     this.#current.isCut = true
   }
 
-  /** The same sockets for a broker, with every accepted connection observed. */
-  sockets(broker: number, sockets: Sockets): Sockets {
+  /** The same sockets for a broker, with the connections observed that they accept at the application's ports. */
+  sockets(
+    broker: number,
+    sockets: Sockets,
+    isOwn: (port: number) => boolean = () => true,
+  ): Sockets {
     return {
       connect: (to, events) => sockets.connect(to, events),
-      listen: (at, events) =>
-        sockets.listen(at, {
-          listening: (address) => events.listening(address),
+      listen: (at, events) => {
+        let { port } = at
+        return sockets.listen(at, {
+          listening: (address) => {
+            port = address.port
+            events.listening(address)
+          },
           failed: (code) => events.failed(code),
           refused: (peer, reason) => events.refused?.(peer, reason),
           accepted: (socket) =>
             events.accepted(
-              this.isClosed ? socket : tapped(socket, this.connection(broker, socket.remote)),
+              this.isClosed || !isOwn(port)
+                ? socket
+                : tapped(socket, this.connection(broker, socket.remote)),
             ),
-        }),
+        })
+      },
     }
   }
 
