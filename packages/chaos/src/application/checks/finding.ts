@@ -32,6 +32,8 @@ export type Found = Omit<ApplicationFinding, 'check'>
 /** Something that went wrong, told through the first record that it happened to. */
 export interface ApplicationFinding {
   readonly check: CheckName
+  /** The entry of `applications` that it is about. */
+  readonly application?: string
   /** A `note` is allowed by the scenario, or may be intended; it does not fail the run. */
   readonly severity: 'violation' | 'note'
   /** Whose fault it is. `scenario`: its settings or faults allow this. */

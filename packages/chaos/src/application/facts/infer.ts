@@ -60,10 +60,14 @@ export function finalTopics({ history }: ApplicationEvidence): readonly string[]
   return [...written].filter((topic) => !read.has(topic) && !isInternalTopic(topic))
 }
 
-/** One expectation for each topic that gets every id; or one for all topics, if they share the ids among them. */
+/**
+ * One expectation for each topic that gets every id; or one for all topics, if they share the ids among them. `known`
+ * is the field with the ids, which may then repeat.
+ */
 export function inferFrom(
   evidence: ApplicationEvidence,
   from: string,
+  known?: string,
 ): readonly DeliveryExpectation[] {
   const { logs, plan } = evidence
   const all = logs.ofTopic(from).flatMap((log) => {
@@ -85,9 +89,9 @@ export function inferFrom(
       .ofTopic(to)
       .flatMap(({ records }) => records.slice(0, 4 * SAMPLE_MAX).flatMap(({ text }) => text ?? [])),
   }))
-  const candidates = [...new Set([...paths, 'value'])].flatMap((by) => {
+  const candidates = [...new Set(known ? [known] : [...paths, 'value'])].flatMap((by) => {
     const ids = new Set(inputs.flatMap((text) => fieldOf(text, by) ?? []))
-    if (ids.size < DISTINCT_SHARE * inputs.length) return []
+    if (!known && ids.size < DISTINCT_SHARE * inputs.length) return []
     const routes = outputs.flatMap(({ to, texts }) => routeOf(by, ids, to, texts) ?? [])
     const covered = new Set(routes.flatMap((each) => [...each.ids])).size
     return covered === 0 ? [] : [{ by, routes, size: ids.size, share: covered / ids.size }]

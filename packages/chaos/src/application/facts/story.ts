@@ -69,8 +69,8 @@ export function eventText(event: RunEvent): string {
       return `${subject} was started`
     case 'stopped':
       return event.killed === undefined
-        ? 'the application was asked to stop'
-        : `the application was killed, since ${event.killed}`
+        ? `${subject} was asked to stop`
+        : `${subject} was killed, since ${event.killed}`
     case 'baseline':
       return 'the run without faults began'
     case 'faults':

@@ -8,7 +8,6 @@ import type { Origin } from '../tap/events.ts'
 import { type Fired, isApplicationFault, nameOf } from './application-faults.ts'
 import { FaultTriggers, type Occurrence } from './fault-triggers.ts'
 import type { ApplicationRunner } from './runner.ts'
-import { search } from './search.ts'
 
 /** How long a fault that has its turn waits for an application that is starting. */
 const START_MS = 20_000
@@ -57,7 +56,7 @@ export interface FaultWorld {
 }
 
 /** Whose request, or which broker, has made a fault due. */
-type Cause = Origin & { readonly broker?: number | undefined }
+type Cause = Origin & { readonly broker?: number | undefined; readonly runner?: ApplicationRunner }
 
 /** The position in the scenario's `faults` that a planned fault, such as `F2.3`, comes from. */
 export function entryOf(id: string): number {
@@ -102,15 +101,18 @@ export class FaultSchedule {
 
   /** Begins each fault when it is due. */
   begin(): void {
-    const { world, history } = this.#runner.context
+    const { world } = this.#runner.context
     const due = (fault: PlannedFault, cause?: Cause): void => {
       if (!this.#closed.signal.aborted) this.#tasks.push(this.#perform(fault, cause))
     }
     this.#triggers.begin(world, due)
     this.#tasks.push(this.#whileOverdue(this.#search(this.#plan.faults, this.#plan.troubleMs)))
-    history.onAim((operation, origin) => {
-      for (const fault of this.#triggers.count({ operation, outcome: 'ok' })) due(fault, origin)
-    })
+    for (const runner of this.#runner.applications.runners)
+      runner.context.history.onAim((operation, origin) => {
+        for (const name of new Set([undefined, runner.name]))
+          for (const fault of this.#triggers.count({ operation, outcome: 'ok' }, name))
+            due(fault, { ...origin, runner })
+      })
     this.#world.onOccurrence?.((occurrence, broker) => {
       for (const fault of this.#triggers.count(occurrence)) due(fault, { broker })
     })
@@ -139,10 +141,10 @@ export class FaultSchedule {
 
   /** Waits for the faults that a slow application or machine has delayed. A start may take `startMs`. */
   async awaitOverdue(startMs: number, isDecided: () => boolean): Promise<void> {
-    const { context, instances } = this.#runner
-    const { world, history, waits } = context
+    const { context, applications } = this.#runner
+    const { world, waits } = context
     const stateOf = (): string =>
-      `${instances.isAtWork} ${history.events.length} ${this.#repeatUntilMs}`
+      `${applications.isAtWork} ${applications.eventCount} ${this.#repeatUntilMs}`
     const isOverdue = (): boolean =>
       this.#overdue > 0 || this.#triggers.isWaiting || world.nowMs < this.#lastEndMs
     const isOver = (): boolean => isDecided() || !isOverdue()
@@ -151,7 +153,7 @@ export class FaultSchedule {
     const endMs = world.nowMs + OVERDUE_MS.all + turns * OVERDUE_MS.each
     while (!isOver() && world.nowMs < endMs) {
       const state = stateOf()
-      const silenceMs = instances.isAtWork ? OVERDUE_MS.each : startMs
+      const silenceMs = applications.isAtWork ? OVERDUE_MS.each : startMs
       const ms = Math.min(
         endMs - world.nowMs,
         Math.max(silenceMs, this.#repeatUntilMs - world.nowMs),
@@ -178,7 +180,7 @@ export class FaultSchedule {
   /** Begins no more faults, gives the active ones at most `ms` to run their course, and heals them. */
   async end(ms: number): Promise<void> {
     this.#closed.abort()
-    this.#runner.faults.close()
+    for (const { faults } of this.#runner.applications.runners) faults.close()
     const cancel = this.#runner.context.world.later(Math.max(0, ms), () => this.#healed.abort())
     await Promise.all(this.#tasks)
     cancel()
@@ -186,8 +188,7 @@ export class FaultSchedule {
 
   async #search(faults: readonly PlannedFault[], ms: number): Promise<void> {
     if (!this.#runner.policy.searches) return
-    await search(
-      this.#runner,
+    await this.#runner.applications.search(
       faults.filter((fault) => this.#runner.faults.whyImpossible(fault) === undefined),
       ms,
       (fault) => this.#firedOf(fault),
@@ -209,7 +210,7 @@ export class FaultSchedule {
       if (!isApplicationFault(fault) || this.#world.keeps?.(fault))
         await this.#disturbCluster(fault, tally, cause?.broker)
       else if (
-        !(await this.#whileOverdue(this.#runner.faults.perform(fault, fired, cause))) &&
+        !(await this.#whileOverdue(this.#runner.applications.perform(fault, fired, cause))) &&
         !this.#leavesOut(fault)
       )
         tally.missed = (tally.missed ?? 0) + 1
@@ -231,21 +232,21 @@ export class FaultSchedule {
 
   /** One that met no traffic, as during a start, or missed its purpose is repeated at the next request. */
   async #disturbCluster(fault: PlannedFault, tally: Tally, broker?: number): Promise<void> {
-    const { context, policy } = this.#runner
-    const { history, world } = context
+    const { context, policy, applications } = this.#runner
+    const { world } = context
     const { when, forMs = Number.POSITIVE_INFINITY } = fault
     const attempt = async (): Promise<boolean> => {
       const { fired } = tally
       const atMs = await this.#injectAndHeal(fault, tally, broker)
-      const why = whyMissed(history, fault, atMs, world.nowMs)
+      const why = whyMissed(applications.sender, fault, atMs, world.nowMs)
       if (why === undefined) this.#effective.add(tally)
       if (why === undefined || this.#effective.has(tally)) delete tally.ineffective
       else tally.ineffective = why
-      const { fetched, sent } = history.activity.between(
+      const isMet = applications.hadTraffic(
         atMs - IN_FLIGHT_MS,
         Math.min(world.nowMs, atMs + forMs),
       )
-      return fetched + sent > 0 && tally.fired > fired && tally.ineffective === undefined
+      return isMet && tally.fired > fired && tally.ineffective === undefined
     }
     const isRepeatable =
       policy.searches &&
@@ -294,12 +295,12 @@ export class FaultSchedule {
 
   /** Resolves to when it began. */
   async #injectAndHeal(fault: PlannedFault, tally: Tally, broker?: number): Promise<number> {
-    const { world, waits, note } = this.#runner.context
+    const { world, waits } = this.#runner.context
     const { when, forMs } = fault
     const kind = nameOf(fault)
     const lasting = forMs === undefined ? '' : `, for ${seconds(forMs)}`
     const acted = (text: string): void =>
-      note({
+      this.#runner.applications.note({
         type: 'fault',
         kind,
         text: `${kind}: ${text}${lasting}`,

@@ -17,9 +17,10 @@ export class FaultTriggers {
     this.#faults = faults
     for (const fault of faults) {
       if ('atMs' in fault.when) continue
-      const waiting = this.#waiting.get(keyOf(fault.when)) ?? { count: 0, faults: [] }
+      const key = keyOf(fault.when, fault.params['application'])
+      const waiting = this.#waiting.get(key) ?? { count: 0, faults: [] }
       waiting.faults.push(fault)
-      this.#waiting.set(keyOf(fault.when), waiting)
+      this.#waiting.set(key, waiting)
     }
   }
 
@@ -34,19 +35,21 @@ export class FaultTriggers {
       if ('atMs' in fault.when) world.later(fault.when.atMs, () => due(fault))
   }
 
-  /** Counts an occurrence, and returns the faults that are due at it. */
-  count(occurrence: Occurrence): readonly PlannedFault[] {
-    const waiting = this.#waiting.get(keyOf(occurrence))
+  /** Counts an occurrence, and returns the faults that are due at it: those that name `application`, or else none. */
+  count(occurrence: Occurrence, application?: string): readonly PlannedFault[] {
+    const waiting = this.#waiting.get(keyOf(occurrence, application))
     if (waiting === undefined) return []
     const count = ++waiting.count
     if (waiting.faults.every(({ when }) => nthOf(when) <= count))
-      this.#waiting.delete(keyOf(occurrence))
+      this.#waiting.delete(keyOf(occurrence, application))
     return waiting.faults.filter(({ when }) => nthOf(when) === count)
   }
 }
 
-function keyOf(it: Occurrence): string {
-  return 'place' in it ? `place ${it.place}` : `operation ${it.operation} ${it.outcome}`
+function keyOf(it: Occurrence, application: unknown = ''): string {
+  return 'place' in it
+    ? `place ${it.place}`
+    : `operation ${it.operation} ${it.outcome} ${application}`
 }
 
 function nthOf(when: When): number {

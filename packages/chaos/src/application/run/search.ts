@@ -70,7 +70,9 @@ export async function search(
     closed.addEventListener('abort', giveUp)
     const downMs = Math.min(DOWN_MS_MAX, Number(fault.params['downMs'] ?? 0))
     const brief = { ...fault, params: { ...fault.params, downMs } }
-    await runner.faults.repeat(brief, action, firedOf(fault), late.signal)
+    const repeat = (): Promise<void> =>
+      runner.faults.repeat(brief, action, firedOf(fault), late.signal)
+    await runner.applications.inTurn(runner, repeat, late.signal)
     closed.removeEventListener('abort', giveUp)
     cancel()
   }

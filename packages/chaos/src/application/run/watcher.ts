@@ -3,7 +3,6 @@
 import type { Plan } from '../../plan/plan.ts'
 import { CHECKS, findingsOf } from '../checks/all.ts'
 import { applicationFailed } from '../checks/application-failed.ts'
-import { judgedTopics } from '../facts/backlog.ts'
 import { compareAll } from '../facts/compare.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { withInferredExpectations } from '../facts/infer.ts'
@@ -38,23 +37,24 @@ export class Watcher {
 
   /** Feeds a few records, and waits until the application has shown what it does with them. */
   async baseline(plan: Plan): Promise<void> {
-    const { feeds, instances, context } = this.#runner
+    const { feeds, applications, context } = this.#runner
     const { waits, world } = context
-    await waits.until(() => feeds.topics.every((it) => feeds.partitionCountOf(it) > 0), LOOK_MS)
+    const isKnown = ({ feeds }: ApplicationRunner): boolean =>
+      feeds.topics.every((it) => feeds.partitionCountOf(it) > 0)
+    await waits.until(() => applications.runners.every(isKnown), LOOK_MS)
     if (feeds.burst('baseline') === 0) return
-    context.note({ type: 'baseline' })
+    applications.note({ type: 'baseline' })
     const endMs = world.nowMs + BASELINE_MS.max
     while (
       world.nowMs < endMs &&
-      instances.exit === undefined &&
+      applications.exit === undefined &&
       (await waits.sleep(BASELINE_MS.look))
     ) {
-      const evidence = await this.#look(plan)
-      const state = evidence === undefined ? 'waiting' : baselineState(evidence)
-      this.hasFinding = state === 'failed'
-      if (state !== 'waiting') break
+      const states = (await this.#look(plan)).map(baselineState)
+      this.hasFinding = states.includes('failed')
+      if (this.hasFinding || (states.length > 0 && !states.includes('waiting'))) break
     }
-    if (!this.hasFinding) context.note({ type: 'faults' })
+    if (!this.hasFinding) applications.note({ type: 'faults' })
   }
 
   /** Runs until there is a finding, or until `close`. */
@@ -62,11 +62,12 @@ export class Watcher {
     const { waits, world } = this.#runner.context
     let gapMs = LOOK_MS
     while (!this.hasFinding && (await waits.sleep(gapMs, this.#closed.signal))) {
-      const evidence = await this.#look(plan)
+      const stages = await this.#look(plan)
       const startMs = world.nowMs
-      this.hasFinding = evidence !== undefined && hasFinding(evidence)
-      this.suspectsLoss = evidence !== undefined && suspectsLoss(evidence)
-      this.#runner.isRecovering = evidence !== undefined && isRecovering(evidence)
+      this.hasFinding = stages.some(hasFinding)
+      this.suspectsLoss = stages.some(suspectsLoss)
+      for (const [at, runner] of this.#runner.applications.runners.entries())
+        runner.isRecovering = stages[at] !== undefined && isRecovering(stages[at])
       gapMs = Math.max(LOOK_MS, (world.nowMs - startMs) / BUSY_SHARE)
     }
   }
@@ -76,30 +77,30 @@ export class Watcher {
     await this.#source.close?.()
   }
 
-  /** Undefined while a fault keeps the logs from being read. */
-  async #look(plan: Plan): Promise<ApplicationEvidence | undefined> {
-    const { context, policy } = this.#runner
-    const {
-      history,
-      world: { nowMs: endMs },
-    } = context
-    const logs = await this.#source.read(judgedTopics(plan, history), false).catch(() => undefined)
-    if (logs === undefined || this.#closed.signal.aborted) return undefined
-    const evidence = { plan, history, logs, endMs, policy }
-    this.#learn(evidence)
-    return evidence
+  /** One for each application; none while a fault keeps the logs from being read. */
+  async #look(plan: Plan): Promise<readonly ApplicationEvidence[]> {
+    const { applications } = this.#runner
+    const endMs = this.#world.nowMs
+    const logs = await this.#source.read(applications.topicsOf(plan), false).catch(() => undefined)
+    if (logs === undefined || this.#closed.signal.aborted) return []
+    const { stages } = applications.stagesOf(plan, logs, () => endMs)
+    for (const [at, runner] of applications.runners.entries())
+      if (stages[at] !== undefined) this.#learn(runner, stages[at])
+    return stages
   }
 
   /** Tells the feeds how far the output has come, and the user what the requests show. */
-  #learn(evidence: ApplicationEvidence): void {
+  #learn({ feeds, name }: ApplicationRunner, evidence: ApplicationEvidence): void {
     for (const { matches } of compareAll(withInferredExpectations(evidence)))
       for (const { inputs, outputs } of matches)
         for (const input of inputs.slice(0, outputs.length))
-          this.#runner.feeds.unsent.passed(input, input.record.offset)
+          feeds.unsent.passed(input, input.record.offset)
     const checks = CHECKS.filter((check) => check.isQuick && check !== applicationFailed)
     for (const { check, summary, remedy } of findingsOf(evidence, {}, checks)) {
-      if (!this.#shown.has(check)) this.#world.noticed?.(`${summary}; remedy: ${remedy}`)
-      this.#shown.add(check)
+      const about = name === undefined ? '' : `${name}: `
+      if (!this.#shown.has(about + check))
+        this.#world.noticed?.(`${about}${summary}; remedy: ${remedy}`)
+      this.#shown.add(about + check)
     }
   }
 }
