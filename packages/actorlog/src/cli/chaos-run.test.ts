@@ -147,6 +147,8 @@ t.test('what is not a verdict on the cluster is reported as what it is', async (
   t.match(failed, { code: 4, stdout: /the application exited with code 3/ })
   t.notMatch(failed.stdout, '\u001b')
   t.match(await home.run('chaos', 'run', scenario), { code: 2, stderr: /then --/ })
+  const system = file('system.yaml', 'applications: [{ name: a, command: a }]')
+  t.match(await home.run('chaos', 'run', system, '--', 'b'), { code: 2, stderr: /no command may/ })
   const wrong = file('wrong.yaml', 'faults: [{ at: 1s, kind: bit-rot }]')
   t.match(await home.run('chaos', 'run', wrong, '--', 'true'), {
     code: 2,

@@ -53,7 +53,7 @@ export class Field {
       if (known.includes(name)) continue
       throw new ScenarioError(
         this.of(name).path,
-        `is unknown; the known fields are ${known.join(', ')}`,
+        `is unknown; ${known.length === 0 ? 'there are no fields here' : `the known fields are ${known.join(', ')}`}`,
       )
     }
     return this

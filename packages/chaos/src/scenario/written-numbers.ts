@@ -1,11 +1,12 @@
-// Keeps the numbers of feeds and of `where` as a file has them. As JavaScript numbers, a 64-bit id would lose digits,
-// and 10.0 would become 10.
+// Keeps the numbers of feeds, of `where` and of applications as a file has them. As JavaScript numbers, a 64-bit id
+// would lose digits, and 10.0 would become 10.
 import { type Document, isAlias, isMap, isScalar, isSeq } from 'yaml'
 import { FEED_WORKLOAD, HTTP_WORKLOAD } from '../plan/application.ts'
 
 const JSON_NUMBER = /^-?(0|[1-9]\d*)(\.\d+)?([eE][-+]?\d+)?$/
 const NUMERIC_PLACEHOLDERS = ['n', 'random', 'timestamp']
 const TEMPLATE = /^\/workloads\/\*\/templates\/params\/(key|value|body|id|values\/\*|headers\/.+)$/
+const WORD = /^\/applications\/\*\/(command\/\*|env\/.+)$/
 const COMPARED = /^\/expect\/\*\/where\/(?!.*\/(min|max)$)/
 
 type Resolver = (node: unknown) => unknown
@@ -19,6 +20,7 @@ export function withWrittenNumbers(document: Document, data: unknown): unknown {
       if (isScalar(node)) return typeof value === 'number' ? node.source : value
       return value === null ? value : (placeholderOf(node) ?? jsonOf(node, resolved))
     }
+    if (isScalar(node) && typeof value === 'number' && WORD.test(path)) return node.source
     const isRounded = Number.isInteger(value) && !Number.isSafeInteger(value)
     if (isScalar(node) && isRounded && COMPARED.test(path)) return node.source
     if (isSeq(node) && Array.isArray(value))

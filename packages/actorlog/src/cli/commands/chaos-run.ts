@@ -19,6 +19,7 @@ import { portOption, withSecurityFlags } from '../start/cluster-flags.ts'
 import { configFilePath } from '../start/config-file-path.ts'
 
 const START_TIMEOUT_MS = 60_000
+const DATA_FILE = /\.(ya?ml|jsonc?)$/i
 const EXIT_CODES: Readonly<Record<ApplicationReport['verdict'], number>> = {
   passed: exitCodes.done,
   violated: exitCodes.foundWanting,
@@ -90,9 +91,11 @@ export function chaosRunCommand(io: Io, exit: (code: number) => void): Command {
     .option('-v, --verbose', "show the application's output")
     .action(async (words: string[], flags: Flags, self: Command) => {
       const count = wordsAfterDashes(self)
-      const [file, ...more] = words.slice(0, words.length - count)
-      if (more.length > 0 || (count === 0 && file === undefined)) throw commandMissing()
-      const report = await run(io, file, words.slice(words.length - count), flags)
+      const [file, ...more] = words.slice(0, words.length - (count ?? 0))
+      // A command whose `--` was forgotten must not be loaded as a scenario.
+      const lacksDashes = count === undefined && !DATA_FILE.test(file ?? '')
+      if (more.length > 0 || words.length === 0 || lacksDashes) throw commandMissing()
+      const report = await run(io, file, words.slice(file === undefined ? 0 : 1), flags)
       await print(io, report, flags)
       exit(EXIT_CODES[report.verdict])
     })
@@ -117,7 +120,7 @@ function expectCommands(
     if (words.length === 0) throw commandMissing()
     return
   }
-  const alone = `actorlog chaos run ${shellWord(file ?? '')}`
+  const alone = `actorlog chaos run ${shellWord(file ?? '')}${DATA_FILE.test(file ?? '') ? '' : ' --'}`
   if (words.length > 0)
     throw usageError(`${file} lists its applications, so no command may follow --`, alone)
   if (
@@ -133,9 +136,9 @@ function expectCommands(
 }
 
 /** Commander drops `--` from the arguments; only the raw ones of the top command still show it. */
-function wordsAfterDashes(self: Command): number {
+function wordsAfterDashes(self: Command): number | undefined {
   const raw: unknown = Reflect.get(self.parent ?? self, 'rawArgs')
-  return Array.isArray(raw) && raw.includes('--') ? raw.length - raw.indexOf('--') - 1 : 0
+  return Array.isArray(raw) && raw.includes('--') ? raw.length - raw.indexOf('--') - 1 : undefined
 }
 
 async function run(

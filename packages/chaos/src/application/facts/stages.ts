@@ -124,7 +124,7 @@ function requestsOf(
     )
 }
 
-/** No request shows who writes an outside store: it is taken to be those at the end, without output if there are any. */
+/** No request shows who writes an outside store: it is taken to be those without output, or else the last ones. */
 function checkedByCommands(stages: readonly Stage[]): readonly Stage[] {
   const sinks = stages.filter(({ reads, writes }) => reads.size > 0 && writes.length === 0)
   const last = stages.filter(

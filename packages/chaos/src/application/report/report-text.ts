@@ -26,7 +26,8 @@ export function headlineOf(finding: ApplicationFinding): string {
 
 /** The summary, after the name of its application if there are several. */
 export function summaryOf({ application, summary }: ApplicationFinding): string {
-  return application === undefined ? summary : `${application}: ${summary}`
+  const isPlain = application === undefined || summary.startsWith(`${application} `)
+  return isPlain ? summary : `${application}: ${summary}`
 }
 
 /** The record, its story and the remedy. */

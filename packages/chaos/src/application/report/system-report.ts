@@ -47,6 +47,13 @@ export function systemReport(plan: Plan, judged: readonly Judged[]): Application
   const samples = parts.map(({ evidence }) => samplesOf({ ...evidence, endMs: durationMs }))
   const total = (name: keyof ApplicationReport['traffic']): number =>
     reports.reduce((sum, { traffic }) => sum + traffic[name], 0)
+  // What went wrong around the applications also explains one that had no traffic.
+  const reasons = [
+    ...judged.flatMap(({ harness }) => harness.inconclusive ?? []),
+    ...linesOf(parts, ({ report }, at) =>
+      report.inconclusive.filter((it) => !judged[at]?.harness.inconclusive?.includes(it)),
+    ),
+  ]
   // A file that is suggested for one application would not fit the others.
   const { scenario: _, ...shared } = first.report
   return {
@@ -55,7 +62,7 @@ export function systemReport(plan: Plan, judged: readonly Judged[]): Application
     findings: ['violation', 'note'].flatMap((it) =>
       findings.filter((each) => each.severity === it),
     ),
-    inconclusive: verdict === 'inconclusive' ? linesOf(parts, (it) => it.report.inconclusive) : [],
+    inconclusive: verdict === 'inconclusive' ? [...new Set(reasons)] : [],
     unchecked:
       verdict === 'passed'
         ? linesOf(parts, (it) => [...undisturbed(it, parts), ...it.report.unchecked])
@@ -96,10 +103,13 @@ export function systemReport(plan: Plan, judged: readonly Judged[]): Application
 }
 
 /** Each line with the name of its application, unless all have it. */
-function linesOf(parts: readonly Part[], of: (part: Part) => readonly string[]): string[] {
-  const isShared = (line: string): boolean => parts.every((part) => of(part).includes(line))
-  const lines = parts.flatMap((part) =>
-    of(part).map((line) => (isShared(line) ? line : `${part.name}: ${line}`)),
+function linesOf(
+  parts: readonly Part[],
+  of: (part: Part, at: number) => readonly string[],
+): string[] {
+  const isShared = (line: string): boolean => parts.every((part, at) => of(part, at).includes(line))
+  const lines = parts.flatMap((part, at) =>
+    of(part, at).map((line) => (isShared(line) ? line : `${part.name}: ${line}`)),
   )
   return [...new Set(lines)]
 }
