@@ -6,6 +6,7 @@ import { ROOT } from './workspaces.mjs'
 /** What running an example leaves in its folder. */
 export const LEFT_BY_EXAMPLES = [
   'node_modules',
+  'lib',
   'package-lock.json',
   'target',
   '__pycache__',
