@@ -37,15 +37,16 @@ export { conclusiveCase, type JunitCase, junitXml } from './report/junit.ts'
 export { type ApplicationReport, type CheckOutcome, reportOf } from './report/report.ts'
 export { reportHtml, reportJunit } from './report/report-markup.ts'
 export { findingLines, headlineOf, reportLines, scenarioLines } from './report/report-text.ts'
+export { type Judged, systemReport } from './report/system-report.ts'
 export { withApplicationDefaults } from './run/application-defaults.ts'
-export type { CommandResults, LogSource, RunWorld } from './run/application-world.ts'
+export type { CommandResults, LogSource, RunWorld, Supervised } from './run/application-world.ts'
 export {
   BATTERY_PROPERTIES,
   batteryFeeds,
   standardBattery,
   withAbortedRecords,
 } from './run/battery.ts'
-export { type Conducted, conduct } from './run/conduct.ts'
+export { conduct } from './run/conduct.ts'
 export type { HttpPort, HttpRequest } from './run/http-requests.ts'
 export { livePlan } from './run/scenario-plan.ts'
 export {

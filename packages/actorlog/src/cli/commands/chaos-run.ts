@@ -19,6 +19,7 @@ import { portOption, withSecurityFlags } from '../start/cluster-flags.ts'
 import { configFilePath } from '../start/config-file-path.ts'
 
 const START_TIMEOUT_MS = 60_000
+const DATA_FILE = /\.(ya?ml|jsonc?)$/i
 const EXIT_CODES: Readonly<Record<ApplicationReport['verdict'], number>> = {
   passed: exitCodes.done,
   violated: exitCodes.foundWanting,
@@ -53,10 +54,10 @@ export function chaosRunCommand(io: Io, exit: (code: number) => void): Command {
     'run',
     'check an application under faults; exit 0 passed, 4 violated, 6 inconclusive',
   )
-    .usage('[options] [file] -- command...')
+    .usage('[options] [file] [-- command...]')
     .argument(
       '[words...]',
-      'a scenario file, or none for the standard battery; then -- and the command',
+      'a scenario file, or none for the standard battery; then -- and the command, unless the file lists applications',
     )
     .option('--seed <seed>', 'for what the scenario leaves to chance')
     .option('--time <duration>', "how long faults begin, instead of the scenario's time")
@@ -92,24 +93,54 @@ export function chaosRunCommand(io: Io, exit: (code: number) => void): Command {
     .option('-v, --verbose', "show the application's output")
     .action(async (words: string[], flags: Flags, self: Command) => {
       const count = wordsAfterDashes(self)
-      const [file, ...more] = words.slice(0, words.length - count)
-      if (count === 0 || more.length > 0) {
-        throw usageError(
-          'chaos run takes at most one file, then -- and the command of the application',
-          'actorlog chaos run -- node app.js',
-          'actorlog chaos run billing.yaml -- node app.js',
-        )
-      }
-      const report = await run(io, file, words.slice(-count), flags)
+      const [file, ...more] = words.slice(0, words.length - (count ?? 0))
+      // A command whose `--` was forgotten must not be loaded as a scenario.
+      const lacksDashes = count === undefined && !DATA_FILE.test(file ?? '')
+      if (more.length > 0 || words.length === 0 || lacksDashes) throw commandMissing()
+      const report = await run(io, file, words.slice(file === undefined ? 0 : 1), flags)
       await print(io, report, flags)
       exit(EXIT_CODES[report.verdict])
     })
 }
 
+function commandMissing(): Error {
+  return usageError(
+    'chaos run takes at most one file, then -- and the command of the application',
+    'actorlog chaos run -- node app.js',
+    'actorlog chaos run billing.yaml -- node app.js',
+  )
+}
+
+/** The commands come either from the file or from the command line. */
+function expectCommands(
+  file: string | undefined,
+  { applications }: Scenario,
+  words: readonly string[],
+  flags: Flags,
+): void {
+  if (applications === undefined) {
+    if (words.length === 0) throw commandMissing()
+    return
+  }
+  const alone = `actorlog chaos run ${shellWord(file ?? '')}${DATA_FILE.test(file ?? '') ? '' : ' --'}`
+  if (words.length > 0)
+    throw usageError(`${file} lists its applications, so no command may follow --`, alone)
+  if (
+    flags.port !== undefined &&
+    flags.port !== 'auto' &&
+    Array.isArray(applications) &&
+    applications.length > 1
+  )
+    throw usageError(
+      '--port is for one application: several are told apart by their ports, which each finds in KAFKA_BROKERS',
+      alone,
+    )
+}
+
 /** Commander drops `--` from the arguments; only the raw ones of the top command still show it. */
-function wordsAfterDashes(self: Command): number {
+function wordsAfterDashes(self: Command): number | undefined {
   const raw: unknown = Reflect.get(self.parent ?? self, 'rawArgs')
-  return Array.isArray(raw) && raw.includes('--') ? raw.length - raw.indexOf('--') - 1 : 0
+  return Array.isArray(raw) && raw.includes('--') ? raw.length - raw.indexOf('--') - 1 : undefined
 }
 
 async function run(
@@ -138,6 +169,7 @@ async function run(
     const { feedsOfOption, withFeeds } = await import('../sim/feed-option.ts')
     const feeds = feedsOfOption(flags.feed, warn)
     const scenario = file === undefined ? undefined : withFeeds(await scenarioOf(file, warn), feeds)
+    expectCommands(file, scenario ?? {}, words, flags)
     const schemas = await schemasOf(io, flags, warn)
     return await runApplication({
       scenario,

@@ -6,6 +6,9 @@ import { whereText } from '../facts/where.ts'
 import { DRAFT_MARK } from './judge.ts'
 import type { ApplicationReport } from './report.ts'
 
+/** The `where` that one application takes over from another lists ids. */
+const WHERE_MAX = 80
+
 const BLAME: Readonly<Record<ApplicationFinding['blame'], string>> = {
   application: "the application's fault",
   scenario: "allowed by the scenario's settings, not the application's fault",
@@ -13,8 +16,19 @@ const BLAME: Readonly<Record<ApplicationFinding['blame'], string>> = {
 }
 
 /** The first line of a finding. */
-export function headlineOf({ severity, summary, blame }: ApplicationFinding): string {
-  return severity === 'note' ? `note: ${summary}` : `${summary}: ${BLAME[blame]}`
+export function headlineOf(finding: ApplicationFinding): string {
+  const { severity, blame, application } = finding
+  if (severity === 'note') return `note: ${summaryOf(finding)}`
+  const isNamed = blame === 'application' && application !== undefined
+  return isNamed
+    ? `${finding.summary}: the fault of ${application}`
+    : `${summaryOf(finding)}: ${BLAME[blame]}`
+}
+
+/** The summary, after the name of its application if there are several. */
+export function summaryOf({ application, summary }: ApplicationFinding): string {
+  const isPlain = application === undefined || summary.startsWith(`${application} `)
+  return isPlain ? summary : `${application}: ${summary}`
 }
 
 /** The record, its story and the remedy. */
@@ -42,8 +56,13 @@ export function triedText(tried: number): string {
   return tried === 0 ? 'never tried' : `tried ${counted(tried, 'time')}`
 }
 
+/** `Produce`, or `billing: Produce`. */
+export function apiText({ application, api }: ErrorsMet): string {
+  return application === undefined ? api : `${application}: ${api}`
+}
+
 /** `met 7 of 9, not NOT_COORDINATOR, late response`. */
-export function metText({ met, unmet }: ErrorsMet): string {
+function metText({ met, unmet }: ErrorsMet): string {
   if (unmet.length === 0) return `met all ${met.length}`
   return `met ${met.length} of ${met.length + unmet.length}, not ${unmet.join(', ')}`
 }
@@ -63,7 +82,7 @@ export function scenarioLines(scenario: string | undefined): string[] {
 }
 
 /** The totals of the traffic. */
-export function trafficLine({ traffic }: ApplicationReport): string {
+export function trafficLine({ traffic }: Pick<ApplicationReport, 'traffic'>): string {
   const { sent, acknowledged, fetched, commits, forgotten } = traffic
   const limit =
     forgotten > 0 ? `; ${forgotten} sent records were beyond the limit, and not checked` : ''
@@ -76,11 +95,19 @@ export function subjectRows({
   groups,
   expect,
   requests,
+  applications = [],
 }: ApplicationReport): (readonly [name: string, text: string])[] {
   const rows: (readonly [string, string])[] = [
     ['topics', topics.join(', ')],
     ['groups', groups.join(', ')],
     ...expect.map((each) => ['expect', expectationText(each)] as const),
+    ...applications.flatMap(({ name, reads, writes, expect, traffic }) =>
+      [
+        `reads ${reads.join(', ') || 'nothing'}; writes ${writes.join(', ') || 'nothing'}`,
+        ...expect.map((each) => `expect ${expectationText(each, WHERE_MAX)}`),
+        trafficLine({ traffic }),
+      ].map((text) => [name, text] as const),
+    ),
     [
       'requests',
       Object.entries(requests ?? {})
@@ -91,12 +118,14 @@ export function subjectRows({
   return rows.filter(([, text]) => text !== '')
 }
 
-function expectationText(expectation: Expectation): string {
+function expectationText(expectation: Expectation, whereMax = Number.POSITIVE_INFINITY): string {
   if ('command' in expectation) return [expectation.command].flat().join(' ')
   const { from = 'what is sent', to, by, as, where, delivery, ordered } = expectation
+  const condition = whereText(where ?? {})
+  const shown = condition.length > whereMax ? `${condition.slice(0, whereMax)}…` : condition
   return [
     `${from} to ${[to].flat().join(' or ')} by ${by}${as === undefined ? '' : ` as ${[as].flat().join(' or ')}`}`,
-    ...(where === undefined ? [] : [`where ${whereText(where)}`]),
+    ...(where === undefined ? [] : [`where ${shown}`]),
     delivery,
     ...(ordered ? [ordered === 'key' ? 'ordered for each key' : 'ordered'] : []),
   ].join(', ')
@@ -131,7 +160,7 @@ export function reportLines(report: ApplicationReport): string[] {
     ...report.windows.map(
       ({ name, tried }) => `window    ${name.padEnd(width)}  ${triedText(tried)}`,
     ),
-    ...report.errors.map((each) => `errors    ${each.api.padEnd(width)}  ${metText(each)}`),
+    ...report.errors.map((each) => `errors    ${apiText(each).padEnd(width)}  ${metText(each)}`),
     ...subjectRows(report).map(([name, text]) => `${name.padEnd(8)}  ${text}`),
     `records   ${trafficLine(report)}`,
     '',
