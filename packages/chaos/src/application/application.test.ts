@@ -1006,8 +1006,8 @@ t.test('a commit that goes back is a violation only where its process never was'
 })
 
 t.test('a jump is a violation only after a retriable error', async (t) => {
-  const judged = (errorCode: number | undefined, offset: number) => {
-    const it = relay()
+  const judged = (errorCode: number | undefined, offset: number, scenario?: Scenario) => {
+    const it = relay(scenario)
     it.fetch(30)
     if (errorCode !== undefined) it.answer('Fetch', errorCode)
     it.handle(offset, 40)
@@ -1019,7 +1019,12 @@ t.test('a jump is a violation only after a retriable error', async (t) => {
     ...certain,
     found: { length: 1, 0: 'violation position-skipped' },
   })
-  t.match(judged(storage, 0), { ...certain, found: ['violation position-rewound'] })
+  t.match(judged(storage, 0), { verdict: 'passed', remedy: certain.remedy })
+  const once: Scenario = { expect: [{ from: 'in', to: 'out', delivery: 'exactly-once' }] }
+  t.match(judged(storage, 0, once), {
+    ...certain,
+    found: { length: 1, 0: 'violation position-rewound' },
+  })
   t.same(judged(storage, 30).found, [])
   for (const errorCode of [undefined, range]) {
     t.match(judged(errorCode, 0), { verdict: 'passed', found: ['note position-rewound'] })

@@ -1,3 +1,4 @@
+// The guesses for a topic that no request names.
 import t from 'tap'
 import { namedTopics } from './named-topics.ts'
 

@@ -8,3 +8,4 @@ faults:
     kind: refusal
     target: { calls: { api: Fetch, topic: orders } }
     params: { error: KAFKA_STORAGE_ERROR }
+expect: [{ from: orders, to: invoices, delivery: exactly-once }]

@@ -25,10 +25,17 @@ function checkDuplicated(
   const { expectation, targets, duplicated } = comparison
   const { from, delivery } = expectation
   const isInferred = evidence.policy.infersExpectations
+  const wentBack = known.some(
+    ({ check, severity }) =>
+      severity === 'violation' && (check === 'position-rewound' || check === 'commit-regressed'),
+  )
   const explained = duplicated
     .slice(0, EXPLAINED_MAX)
     .map((match) => explainDuplicated(evidence, comparison, match))
     .filter(({ cause }) => cause !== 'retry' || !isReported(known, 'duplicated-by-retry', targets))
+    .filter(
+      ({ cause }) => !wentBack || (cause !== 'no-transaction' && cause !== 'no-revoke-commit'),
+    )
   return byCause(explained, duplicated.length).map(({ cause, count, ...rest }): Found => {
     // Only an application that sends its offsets to the transaction has shown that it wants no duplicates.
     const isAllowed = isInferred && cause !== 'repeated-transaction'

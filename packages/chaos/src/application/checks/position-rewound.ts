@@ -1,7 +1,6 @@
 // A consumer that goes back behind the committed offset of its group.
 
-import { compareAll, outputAttempts } from '../facts/compare.ts'
-import type { ApplicationEvidence } from '../facts/evidence.ts'
+import { duplicatesBetween } from '../facts/compare.ts'
 import { counted, storyOf } from '../facts/story.ts'
 import { partitionName } from '../tap/events.ts'
 import type { Jump, PartitionReads } from '../tap/reads.ts'
@@ -18,16 +17,24 @@ export const positionRewound: Check = {
       .filter((reads) => reads.committedOffsets().size === 1)
       .flatMap((reads) =>
         reads.rewinds.map((jump) => {
-          const told = explainJump(reads, jump)
-          // An application may seek to a checkpoint of its own, or read everything at each start.
-          const isReset = told.remedy !== undefined && isReprocessed(evidence, reads, jump)
-          return { ...told, atMs: jump.atMs, reads, jump, isReset }
+          const { steps, remedy } = explainJump(reads, jump)
+          return {
+            atMs: jump.atMs,
+            reads,
+            jump,
+            steps,
+            remedy: mayBeMeant(reads, jump) ? undefined : remedy,
+          }
         }),
       )
-    const resets = rewinds.filter(({ isReset }) => isReset)
+    const resets = rewinds.filter(({ remedy }) => remedy !== undefined)
     return earliestOfEach(resets.length > 0 ? resets : rewinds, ({ reads }) => reads.topic).map(
-      ([{ reads, jump, steps, remedy, isReset }, count]) => ({
-        severity: isReset ? 'violation' : 'note',
+      ([{ reads, jump, steps, remedy }, count]) => ({
+        // It costs only repeated work, which at-least-once allows.
+        severity:
+          remedy && duplicatesBetween(evidence, reads, jump.offset, jump.from)
+            ? 'violation'
+            : 'note',
         blame: 'application',
         summary: `the consumer of ${reads.topic} went back behind its committed offset ${counted(count, 'time')}`,
         count: jump.from - jump.offset,
@@ -37,32 +44,14 @@ export const positionRewound: Check = {
           jump.atMs,
         ),
         remedy:
-          (isReset && remedy) ||
-          'resume from the committed offset, unless the application seeks on purpose',
+          remedy ?? 'resume from the committed offset, unless the application seeks on purpose',
       }),
     )
   },
 }
 
-/** Whether it went to the start of the log, which it otherwise does not, and has sent its first output again. */
-function isReprocessed(evidence: ApplicationEvidence, reads: PartitionReads, jump: Jump): boolean {
-  const log = evidence.logs.of(reads)
-  if (
-    jump.offset !== log?.startOffset ||
-    reads.rewinds.some((it) => !explainJump(reads, it).remedy)
-  )
-    return false
-  const resumes = [...reads.lowestPositions].some(
-    ([instance, lowest]) => instance > 1 && lowest > 0,
-  )
-  if (jump.answer?.api !== 'Fetch' && !resumes) return false
-  return compareAll(evidence).some((comparison) =>
-    comparison.matches.some(
-      (match) =>
-        match.outputs.length > 1 &&
-        match.inputs.every(({ record }) => record === log.records[0]) &&
-        match.inputs.length > 0 &&
-        outputAttempts(comparison, match).some(({ send }) => send.atMs >= jump.atMs),
-    ),
-  )
+/** An application may read everything at each start, whatever OffsetFetch returns. */
+function mayBeMeant({ lowestPositions }: PartitionReads, { answer }: Jump): boolean {
+  const resumes = [...lowestPositions].some(([instance, lowest]) => instance > 1 && lowest > 0)
+  return answer?.api !== 'Fetch' && !resumes
 }
