@@ -108,7 +108,7 @@ export function refusalOf(asked: Asked, errorCode: number): readonly Uint8Array[
     const response =
       partial[asked.apiKey]?.(request, errorCode, asked.apiVersion) ??
       emptyAnswer(request, errorCode)
-    return encodeResponse(api, options, response as never)
+    return encodeResponse(api, options, { throttleTimeMs: 0, ...response } as never)
   } catch {
     return undefined
   }
@@ -146,7 +146,7 @@ export function responseIn(asked: Asked, frame: Uint8Array): unknown {
 function emptyAnswer(request: Fields, errorCode: number): object {
   return {
     errorCode,
-    throttleTimeMs: 0,
+    acquisitionLockTimeoutMs: 0,
     apiKeys: [],
     assignment: NO_BYTES,
     brokers: [],

@@ -697,7 +697,7 @@ t.test(
     }
     t.same(
       [kinds(1)[0], kinds(-1)[0], kinds(1, 1)[0]],
-      ['isolate-leader', 'crash-client', 'crash-client'],
+      ['isolate-leader', 'request-errors', 'request-errors'],
     )
     t.same(
       [3, 1].map((count) => kinds(-1, count).filter((kind) => kind === 'transfer-leader').length),
@@ -716,7 +716,7 @@ t.test('the battery makes the main output fail, not the topic written last', asy
   it.history.observe({ type: 'produce', request: 99, broker: 1, connection: 1, acks: -1, batches })
   const targets = JSON.stringify(standardBattery(it.history).faults)
   t.match(targets, /"topic":"out"/)
-  t.match(targets, /"isolate-leader"[^}]*},"for":"8s","target":{"leaderOf":\["out"/)
+  t.match(targets, /"isolate-leader"[^}]*},"for":"6s","target":{"leaderOf":\["out"/)
   t.notMatch(targets, /status/)
 })
 

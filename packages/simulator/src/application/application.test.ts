@@ -9,7 +9,9 @@ t.setTimeout(600_000)
 function run(scenario: Scenario, script: string, ...args: string[]) {
   const module = new URL(`../hosted/fixtures/${script}.js`, import.meta.url).href
   const workloads = [...(scenario.workloads ?? []), { kind: 'program', params: { module, args } }]
-  const cluster = { properties: { 'offsets.topic.num.partitions': 1 } }
+  const cluster = {
+    properties: { 'offsets.topic.num.partitions': 1, ...scenario.cluster?.properties },
+  }
   return simulate(compileScenario({ ...scenario, cluster, workloads }))
 }
 
@@ -88,6 +90,24 @@ t.test('its twin survives crashes and pauses, in two identical runs', LONG, asyn
   t.same(application?.inconclusive, [])
   t.match(fired, [{ count: 1 }, { count: 1 }])
   t.equal((await run(scenario, 'billing')).hash, hash)
+})
+
+t.test('a script meets each error of its sends, and loses nothing', async (t) => {
+  const faults = [{ at: '1s', kind: 'request-errors', params: { api: 'Produce' } }] as const
+  const { findings, fired } = await run({ ...billing, time: '12s', faults }, 'billing')
+  t.same([findings, fired[0]?.count], [[], 8])
+})
+
+t.test('offsets that Kafka keeps for its usual time outlast a day', async (t) => {
+  const faults = [{ at: '4s', kind: 'expiry', params: { of: 'offsets' } }] as const
+  const properties = { 'offsets.retention.check.interval.ms': 200 }
+  const repeats = async (minutes: number) => {
+    const cluster = { properties: { ...properties, 'offsets.retention.minutes': minutes } }
+    const { application } = await run({ ...billing, time: '9s', cluster, faults }, 'billing')
+    return (application?.traffic.acknowledged ?? 0) - (application?.fed ?? 0)
+  }
+  t.equal(await repeats(7 * 24 * 60), 0)
+  t.ok((await repeats(60)) > 5, 'it begins anew if they are kept for an hour')
 })
 
 t.test('a script that throws is reported as that, with its output', async (t) => {

@@ -233,6 +233,10 @@ t.test('OffsetFetch is refused with an error in all versions', async (t) => {
   t.match(refused(2), { errorCode: 88 })
 })
 
+t.test('a SASL token without a header is no request', async (t) => {
+  t.equal(askedIn(Buffer.from('\0\0\0\x0b\0App\0secret')), undefined)
+})
+
 t.test('frames are reassembled from any chunks, and malformed ones passed on', async (t) => {
   const frames = new RequestFrames()
   const sent = Uint8Array.of(0, 0, 0, 2, 7, 8, 0, 0, 0, 1, 9, 255, 255, 255, 255, 1, 2)

@@ -247,6 +247,27 @@ t.test('a fault that met no traffic waits while a group waits for a lost member'
   )
 })
 
+t.test('in turn, no fault follows one that has left a partition stuck', async (t) => {
+  const outcome = async (goesOn: boolean) => {
+    const { runner, pass, send } = await started()
+    const reads = { ...input, lastNewAtMs: 0, next: 1 }
+    const partition = { reads, endOffset: 9, done: 1 }
+    Object.defineProperty(runner.feeds, 'partitions', { get: () => [{ ...partition }] })
+    const perform = t.capture(runner.faults, 'perform', async () => true)
+    const faults = [0, 0, 1_000].map((at) => ({ at, kind: 'deployment' }))
+    const schedule = new FaultSchedule(runner, compileScenario({ time: '2s', faults }), noCluster)
+    send()
+    schedule.beginInTurn()
+    await pass(10_000)
+    const together = perform().length
+    if (goesOn) Object.assign(partition, { done: 2, reads: { ...reads, lastNewAtMs: 10_000 } })
+    await pass(45_000)
+    return [together, perform().length, schedule.stuckSinceMs]
+  }
+  t.same(await outcome(true), [2, 1, undefined])
+  t.same(await outcome(false), [2, 0, 0])
+})
+
 t.test('in turn, a fault of the application that met no traffic is repeated', async (t) => {
   const acts = async (fault: { kind: string }, sendAtMs: number[]) => {
     const { runner, pass, send } = await started()

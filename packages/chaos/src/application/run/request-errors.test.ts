@@ -1,0 +1,149 @@
+// The errors that the application's requests get, and the responses that carry them.
+
+import { joined, refusalOf, responseIn } from '@actorlog/fault-effects'
+import { API_KEYS, encodeResponse, errorCodes } from '@actorlog/protocol'
+import { apis } from '@actorlog/protocol/apis'
+import t from 'tap'
+import { SURVIVABLE_ERRORS } from '../../faults/application/survivable-errors.ts'
+import { ApplicationHistory } from '../index.ts'
+import { errorCodesIn } from './error-responses.ts'
+import { RequestErrors } from './request-errors.ts'
+
+const partition = { index: 0, partition: 0, partitionIndex: 0, currentLeaderEpoch: 0 }
+const topicId = 'AQEBAQEBAQEBAQEBAQEBAQ'
+const topic = {
+  name: 'a',
+  topic: 'a',
+  topicId,
+  partitions: [partition],
+  partitionData: [partition],
+}
+const member = { groupId: 'g', memberId: 'm', memberEpoch: 1 }
+
+function askedOf(name: string, apiVersion: number, fields = {}) {
+  const body = {
+    ...member,
+    acks: -1,
+    topics: [{ ...topic, partitionIndexes: [0] }],
+    topicData: [topic],
+    v3AndBelowTopics: apiVersion > 3 ? [] : [{ name: 'a', partitions: [0] }],
+    ...(name === 'OffsetFetch' && apiVersion >= 8 && { groups: [member] }),
+    ...(name === 'FindCoordinator' && apiVersion >= 4 && { coordinatorKeys: ['g'] }),
+    ...fields,
+  }
+  const apiKey = API_KEYS.find((each) => each.name === name)?.key ?? -1
+  return { apiKey, apiVersion, correlationId: 1, isAnswered: true, body: () => body }
+}
+
+function started() {
+  const world = { nowMs: 0 }
+  const history = new ApplicationHistory({ now: () => world.nowMs })
+  const mark = () => ({ atMs: world.nowMs })
+  const recovery = { isComplete: true, hasFetchedSince: () => recovery.isComplete, disturbed: mark }
+  const context = { world, history, note: (event: never) => history.note(event) }
+  const errors = new RequestErrors(context as never, recovery as never)
+  /** What the client gets, a second after its last request, if the broker responds so. */
+  const send = (asked: ReturnType<typeof askedOf>, response: object, afterMs = 1_000) => {
+    world.nowMs += afterMs
+    const fate = errors.fateOf(asked)
+    if (fate?.type !== 'reframe') return fate?.type === 'refuse' ? fate.errorCode : fate?.type
+    const frame = joined(encodeResponse(apis.get(asked.apiKey) as never, asked, response as never))
+    return errorCodesIn(responseIn(asked, fate.change(frame)))[0] ?? 0
+  }
+  return { errors, recovery, send }
+}
+
+const stored = {
+  responses: [{ ...topic, partitionResponses: [{ index: 0, errorCode: 0, baseOffset: 5 }] }],
+}
+const fetched = (errorCode = 0) => ({
+  responses: [
+    {
+      ...topic,
+      partitions: [
+        {
+          partitionIndex: 0,
+          errorCode,
+          highWatermark: 1,
+          abortedTransactions: null,
+          records: null,
+        },
+      ],
+    },
+  ],
+})
+
+t.test('each refusal of the table has its error, in every version that clients use', async (t) => {
+  const wrong = SURVIVABLE_ERRORS.flatMap(({ api, outcomes }) => {
+    const [min, max] = apis.get(askedOf(api, 0).apiKey)?.versions ?? [0, 0]
+    const versions = Array.from({ length: max - min + 1 }, (_, at) => min + at)
+    return outcomes.flatMap(({ how, error = 'NONE' }) =>
+      versions.flatMap((version) => {
+        if (how !== 'refused') return []
+        const asked = askedOf(api, version)
+        const frame = joined(refusalOf(asked, errorCodes[error]) ?? [])
+        const isThere = errorCodesIn(responseIn(asked, frame)).includes(errorCodes[error])
+        const isPossible = !error.includes('FETCH_SESSION') || version >= 7
+        return isThere || !isPossible ? [] : `${api} v${version} ${error}`
+      }),
+    )
+  })
+  t.same(wrong, [])
+})
+
+t.test('a send gets each error that Kafka could give it, and its retry gets through', async (t) => {
+  const got = (version: number, acks: number) => {
+    const { errors, send } = started()
+    const { isDone } = errors.begin({ requests: 'records' }, () => {})
+    const all = Array.from({ length: 20 }, () =>
+      send(askedOf('Produce', version, { acks }), stored),
+    )
+    t.ok(isDone())
+    t.ok(all.every((each, at) => each === 0 || all[at + 1] === 0))
+    t.same(errors.report[0]?.unmet, [])
+    return all.filter((each) => each !== 0)
+  }
+  t.same(got(7, -1), [6, 56, 3, 19, 20, 7, 'disconnect', 'delay'])
+  t.same(got(3, 1), [6, 3, 'disconnect', 'delay'])
+})
+
+t.test('a fetch gets its next error only when every partition is read again', async (t) => {
+  const { errors, recovery, send } = started()
+  errors.begin({ api: 'Fetch' }, () => {})
+  const fetch = (response: object) => send(askedOf('Fetch', 11), response)
+  t.same(
+    [fetch({ responses: [] }), fetch(fetched())],
+    [0, 6],
+    'not in a response without partitions',
+  )
+  recovery.isComplete = false
+  t.same([fetch(fetched()), fetch(fetched())], [0, 0])
+  recovery.isComplete = true
+  t.equal(fetch(fetched()), 56)
+})
+
+t.test('a newer leader epoch is never made up, and counts when it is real', async (t) => {
+  const { errors, send } = started()
+  errors.begin({}, () => {})
+  const all = Array.from({ length: 20 }, () => send(askedOf('Fetch', 11), fetched()))
+  t.notOk(all.includes(errorCodes.FENCED_LEADER_EPOCH))
+  t.same(errors.report[0]?.unmet, ['FENCED_LEADER_EPOCH'])
+  send(askedOf('Fetch', 11), fetched(errorCodes.FENCED_LEADER_EPOCH))
+  t.same(errors.report[0]?.unmet, [])
+})
+
+t.test('an error of the group waits until the application has recovered', async (t) => {
+  const { errors, recovery, send } = started()
+  const { end } = errors.begin({ requests: 'group' }, () => {})
+  const beat = (afterMs: number) => send(askedOf('Heartbeat', 4), { errorCode: 0 }, afterMs)
+  recovery.isComplete = false
+  t.equal(beat(3_000), 0)
+  recovery.isComplete = true
+  t.equal(beat(3_000), errorCodes.NOT_COORDINATOR)
+  recovery.isComplete = false
+  t.same([beat(100), beat(3_000)], [errorCodes.COORDINATOR_NOT_AVAILABLE, 0], 'except for a retry')
+  recovery.isComplete = true
+  end()
+  t.equal(beat(3_000), 0)
+  t.match(errors.report, [{ api: 'Heartbeat', met: { length: 2 }, unmet: { length: 5 } }])
+})
