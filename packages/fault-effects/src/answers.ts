@@ -93,7 +93,8 @@ const partial: Readonly<
 function withoutMember(_: Fields, errorCode: number): object {
   const tasks = { status: [], activeTasks: null, standbyTasks: null, warmupTasks: null }
   const member = { memberId: '', memberEpoch: 0, heartbeatIntervalMs: 0, assignment: null }
-  return { errorCode, errorMessage: null, ...member, ...tasks }
+  const streams = { taskOffsetIntervalMs: 0, endpointInformationEpoch: 0 }
+  return { errorCode, errorMessage: null, ...member, ...streams, ...tasks }
 }
 
 /** An answer with this error, as a frame in parts; undefined when the API has no place for it. */

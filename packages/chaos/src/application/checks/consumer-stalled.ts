@@ -3,12 +3,23 @@
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { disturbancesOf, within } from '../facts/exposure.ts'
 import { healedMs, type OpenWork } from '../facts/progress.ts'
-import { counted, eventSteps, eventText, fetchStep, seconds, storyOf } from '../facts/story.ts'
+import {
+  counted,
+  eventSteps,
+  eventText,
+  fetchStep,
+  lastFault,
+  seconds,
+  storyOf,
+} from '../facts/story.ts'
 import { LOOK_MS, REPEATS_MIN, stuckWork } from '../facts/stuck.ts'
-import { partitionName } from '../tap/events.ts'
+import { partitionName, type Step } from '../tap/events.ts'
 import { type Check, earliestOfEach, type Found } from './finding.ts'
 import { answerText } from './remedies.ts'
 import { contentOf, hasFetchedAll, SET_ASIDE, stuckFields } from './stuck-consumer.ts'
+
+/** Longer than clients let a fetch wait. */
+const POLLING_MS = 10_000
 
 export const consumerStalled: Check = {
   name: 'consumer-stalled',
@@ -54,24 +65,44 @@ function explainStall(evidence: ApplicationEvidence, work: OpenWork): Found[] {
           fetches.length > 1 ? `fetched, the last of ${fetches.length} times,` : 'fetched',
         )
       : { atMs, text: `the last fetch from ${partitionName(log)}, at offset ${reads.position}` },
+    ...(error ? [] : culpritOf(evidence).filter((it) => it.atMs > atMs + LOOK_MS)),
     ...eventSteps(history, ['healed'], 0, endMs),
   ]
+  const calm = fetches.filter(
+    (it) => within(disturbancesOf(history), it.atMs, it.atMs).length === 0,
+  )
+  const isPoison = fetched !== undefined && (work.atMs < 0 || calm.length >= REPEATS_MIN)
+  const { result } = history.sends.all.at(-1) ?? {}
+  const failed = result?.errorCode
+    ? answerText({ api: 'Produce', errorCode: result.errorCode, offset: -1 })
+    : undefined
   const fields = stuckFields(evidence, work, record)
   const state = fetched
     ? `finished it; ${contentOf(evidence, work, record)}`
     : `fetched offset ${record.offset}${last === undefined ? '' : ' again'}`
-  const ending = `${seconds(endMs - healedMs(evidence))} later the process still runs, and has not ${state}`
+  const ending = `${seconds(endMs - healedMs(evidence))} after the last fault the process still runs, and has not ${state}`
   return [
     {
       ...fields,
       summary: `the consumer of ${log.topic} never resumed, with ${counted(fields.count, 'record')} waiting`,
       story: storyOf(steps, ending, endMs),
-      remedy:
-        fetched && (work.atMs < 0 || fetches.length >= REPEATS_MIN)
-          ? SET_ASIDE
-          : error && !fetched
-            ? `the consumer stopped after ${answerText(error)}; keep polling, upgrade the client, or exit so that it is restarted`
-            : 'if the consumer stops at an error, keep polling, or exit so that it is restarted; if it needs longer, raise heal.within',
+      remedy: isPoison ? SET_ASIDE : stallRemedy(evidence, error ? answerText(error) : failed),
     },
   ]
+}
+
+/** The battery begins no fault after one from which the application has not resumed, so that one is the cause. */
+function culpritOf({ history, endMs }: ApplicationEvidence): Step[] {
+  const isKnown = history.events.some((it) => it.type === 'healed' && it.sinceMs !== undefined)
+  return isKnown ? lastFault(history, endMs) : []
+}
+
+function stallRemedy(evidence: ApplicationEvidence, cause: string | undefined): string {
+  const { history, endMs } = evidence
+  // Whoever still fetches other partitions is polling.
+  const poll = endMs - history.lastFetchAtMs < POLLING_MS ? '' : 'keep polling, '
+  const after = cause ?? culpritOf(evidence)[0]?.text
+  return after === undefined
+    ? `if the consumer stops at an error, ${poll}${poll && 'or '}exit so that it is restarted; if it needs longer, raise heal.within`
+    : `the consumer stopped after "${after}"; if its client reports an error there, exit so that it is restarted, or else upgrade the client`
 }

@@ -98,7 +98,9 @@ export function eventText(event: RunEvent): string {
     case 'fault':
       return event.text
     case 'healed':
-      return 'all faults were healed'
+      return event.sinceMs === undefined
+        ? 'all faults were healed'
+        : 'the faults ended early, since the application has not resumed'
     case 'leader': {
       if (event.leader < 0) return `${partitionName(event)} lost its leader`
       const epoch = event.epoch === undefined ? '' : `, in epoch ${event.epoch}`

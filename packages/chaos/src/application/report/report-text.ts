@@ -61,10 +61,10 @@ export function apiText({ application, api }: ErrorsMet): string {
   return application === undefined ? api : `${application}: ${api}`
 }
 
-/** `met 7 of 9, not NOT_COORDINATOR, late response`. */
+/** `met 7 of 9; not met: NOT_COORDINATOR, late response`. */
 function metText({ met, unmet }: ErrorsMet): string {
   if (unmet.length === 0) return `met all ${met.length}`
-  return `met ${met.length} of ${met.length + unmet.length}, not ${unmet.join(', ')}`
+  return `met ${met.length} of ${met.length + unmet.length}; not met: ${unmet.join(', ')}`
 }
 
 /** The sentence before the scenario file of an inconclusive run. */

@@ -117,8 +117,14 @@ export function standardBattery(
   sweep('records', SECONDS.records)
   if (output !== undefined) {
     const target = { calls: { api: 'Produce', topic: output.topic } }
-    // Longer than the clients with a limited number of retries go on.
-    add(11, { kind: 'refusal', target, params: { error: 'NOT_ENOUGH_REPLICAS' }, for: '11s' })
+    // Longer than the clients with a limited number of retries go on. As when replicas really drop out, the first
+    // sends are stored before they fail, so that a client which gives up does not know what became of them.
+    const afterAppend = { error: 'NOT_ENOUGH_REPLICAS_AFTER_APPEND' }
+    add(
+      11,
+      { kind: 'refusal', target, params: { error: 'NOT_ENOUGH_REPLICAS' }, for: '11s' },
+      { kind: 'false-refusal', target, params: afterAppend, for: '500ms' },
+    )
     add(6, !hasWeakAcks && { ...isolate, ...leaderOf(output) })
   }
   // Producers and consumers each have their own code for a leader that moves while its broker stays.

@@ -17,8 +17,8 @@ import type { RunnerContext } from './context.ts'
 import { errorCodesIn, withPartitionError } from './error-responses.ts'
 import type { Mark, Recovery } from './recovery.ts'
 
-/** Long enough for other requests to overtake it, and shorter than any timeout of a client. */
-const LATE_MS = 1_000
+/** Longer than the usual timeout of a poll, and shorter than that of any request. */
+const LATE_MS = 1_200
 /** The retry of a request has this time to get through, so that each error is tried alone. */
 const RETRY_MS = 400
 /** A request that is made only now and then gets several errors in a row; more would use up a client's retries. */
