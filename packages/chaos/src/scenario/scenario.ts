@@ -230,7 +230,7 @@ export type ScenarioFault = ScenarioMoment &
 
 /** How the cluster is healed at the end. */
 export interface ScenarioHealing {
-  /** With `all`, the default, every broker is healed. With `core`, only a majority is. */
+  /** With `all`, the default, every broker is healed. With `core`, which only `sim` has, only a majority is. */
   readonly mode?: 'all' | 'core'
   /** How long the cluster and the application have to catch up after healing. The default is 60s. */
   readonly within?: Duration

@@ -56,7 +56,7 @@ function rangeText(range: KindInfo['params'][string]): string {
   if (range.isOptional) return 'optional'
   if (range.type === 'flag') return 'true or false'
   if (range.type === 'number') return `a number from ${range.min} to ${range.max}`
-  const choices = [...range.of, ...(range.also ?? [])].map((it) => `\`${it}\``)
+  const choices = [...new Set([...range.of, ...(range.also ?? [])])].map((it) => `\`${it}\``)
   return `one of ${choices.join(', ')}${range.isOpen ? ', or any other' : ''}`
 }
 

@@ -1,5 +1,6 @@
 // A consumer that never resumes.
 
+import { errorOf } from '@actorlog/protocol'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { disturbancesOf, within } from '../facts/exposure.ts'
 import { healedMs, type OpenWork } from '../facts/progress.ts'
@@ -74,7 +75,7 @@ function explainStall(evidence: ApplicationEvidence, work: OpenWork): Found[] {
   const isPoison = fetched !== undefined && (work.atMs < 0 || calm.length >= REPEATS_MIN)
   const { result } = history.sends.all.at(-1) ?? {}
   const failed = result?.errorCode
-    ? answerText({ api: 'Produce', errorCode: result.errorCode, offset: -1 })
+    ? `Produce was answered with ${errorOf(result.errorCode).name}`
     : undefined
   const fields = stuckFields(evidence, work, record)
   const state = fetched

@@ -10,9 +10,9 @@ import type { TopicPartition } from '../tap/events.ts'
 import { EXPIRY_PROPERTIES } from './expiry.ts'
 
 /** The sum of the moments, for an application that consumes in a group and produces. */
-const USUAL_TIME_MS = 90_000
+const USUAL_TIME_MS = 105_000
 /** `min`: one wait for a window. */
-const SECONDS = { min: 6, crashes: 18, records: 15, group: 20 }
+const SECONDS = { min: 6, crashes: 18, records: 30, group: 20 }
 /** Beside another input, these are written by the application when something fails, in a form of its own. */
 const RETRY_TOPICS = /(^|[._-])(retry|retries|dlq|dlt|dead(?!line))/i
 /** One a second, at the default rate. */
@@ -77,7 +77,8 @@ export function standardBattery(
   const [group] = history.groups
   const commits = group !== undefined || history.counts.commits > 0
   const hasWeakAcks = weakSends(history).length > 0
-  const extraSeconds = (timeMs - USUAL_TIME_MS) / 1_000
+  // For the crashes, and for each of the two sweeps.
+  const extraSeconds = (timeMs - USUAL_TIME_MS) / 1_000 / 3
   const moments: Moment[] = []
   const add = (
     seconds: number,
@@ -119,12 +120,8 @@ export function standardBattery(
     const target = { calls: { api: 'Produce', topic: output.topic } }
     // Longer than the clients with a limited number of retries go on. As when replicas really drop out, the first
     // sends are stored before they fail, so that a client which gives up does not know what became of them.
-    const afterAppend = { error: 'NOT_ENOUGH_REPLICAS_AFTER_APPEND' }
-    add(
-      11,
-      { kind: 'refusal', target, params: { error: 'NOT_ENOUGH_REPLICAS' }, for: '11s' },
-      { kind: 'false-refusal', target, params: afterAppend, for: '500ms' },
-    )
+    const params = { error: 'NOT_ENOUGH_REPLICAS', first: 'NOT_ENOUGH_REPLICAS_AFTER_APPEND' }
+    add(11, { kind: 'refusal', target, params, for: '11s' })
     add(6, !hasWeakAcks && { ...isolate, ...leaderOf(output) })
   }
   // Producers and consumers each have their own code for a leader that moves while its broker stays.

@@ -3,9 +3,11 @@
 import { type ErrorName, errorCodes } from '@actorlog/protocol'
 import type { FaultKind } from '../fault.ts'
 import { callRule } from './call-rule.ts'
+import { withEach } from './rewrite.ts'
 
 type RefusalParams = {
   readonly error: string
+  readonly first?: string
 }
 
 /** Answers with an error instead of executing the request. */
@@ -14,7 +16,8 @@ export const refusal: FaultKind<RefusalParams> = {
   name: 'refusal',
   family: 'protocol',
   budget: 'safe',
-  summary: 'The broker answers a request with `error`, without executing it.',
+  summary:
+    'The broker answers a request with `error`, without executing it. With `first`, each broker executes its first request, and answers it with that error.',
   aims: 'calls',
   params: {
     error: {
@@ -31,9 +34,22 @@ export const refusal: FaultKind<RefusalParams> = {
       mild: 'REQUEST_TIMED_OUT',
     },
   },
+  optionalParams: {
+    first: {
+      type: 'choice',
+      of: ['NOT_ENOUGH_REPLICAS_AFTER_APPEND', 'REQUEST_TIMED_OUT'],
+      mild: 'REQUEST_TIMED_OUT',
+    },
+  },
   lasts: { msMin: 200, msMax: 15000 },
   begin(world, fault) {
     const errorCode = errorCodes[fault.params.error as ErrorName]
-    return callRule(world, fault, () => ({ type: 'refuse', errorCode }))
+    const { first } = fault.params
+    const executed = new Set<number>()
+    return callRule(world, fault, ({ broker }) => {
+      if (first === undefined || executed.has(broker)) return { type: 'refuse', errorCode }
+      executed.add(broker)
+      return { type: 'alter', change: withEach('errorCode', errorCodes[first as ErrorName]) }
+    })
   },
 }
