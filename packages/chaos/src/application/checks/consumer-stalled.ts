@@ -69,7 +69,7 @@ function explainStall(evidence: ApplicationEvidence, work: OpenWork): Found[] {
       remedy:
         fetched && (work.atMs < 0 || fetches.length >= REPEATS_MIN)
           ? SET_ASIDE
-          : error && !fetched
+          : error
             ? `the consumer stopped after ${answerText(error)}; keep polling, upgrade the client, or exit so that it is restarted`
             : 'if the consumer stops at an error, keep polling, or exit so that it is restarted; if it needs longer, raise heal.within',
     },

@@ -111,8 +111,12 @@ function checked(evidence: ApplicationEvidence, harness: HarnessResults, scenari
   })
   const all = findingsOf(again, harness)
   if (all.some(({ severity }) => severity === 'violation')) return scenario
+  // The faults of the battery are not those of the file.
+  const ofFile = evidence.policy.choosesScenario
+    ? { ...harness, faults: [], unchecked: [] }
+    : harness
   // Only another run can show what more time, or other moments for the faults, settle.
-  const left = doubted(again, harness, all, all).doubts.find(
+  const left = doubted(again, ofFile, all, all).doubts.find(
     ({ needs = 'expect' }) => needs === 'expect',
   )
   return left === undefined ? scenario : draft(left.reason)
