@@ -134,11 +134,9 @@ export class FaultSchedule {
         const gapMs = (times[at + 1] ?? troubleMs) - atMs
         const acting = [...own.map((fault) => this.#perform(fault)), this.#search(own, gapMs)]
         await this.#expecting(gapMs, Promise.all(acting))
-        const { atMs: endedMs } = recovery.disturbed()
-        if (!(await this.#expecting(Number.POSITIVE_INFINITY, recovery.complete(signal)))) {
-          if (!signal.aborted) this.stuckSinceMs = endedMs
-          return
-        }
+        recovery.disturbed()
+        this.stuckSinceMs = await this.#expecting(Infinity, recovery.stuckSince(signal))
+        if (this.stuckSinceMs !== undefined || signal.aborted) return
         for (const fault of own.filter(isApplicationFault))
           if (faults.findLast((each) => nameOf(each) === nameOf(fault)) === fault)
             await this.#repeatIfUnmet(fault, gapMs)

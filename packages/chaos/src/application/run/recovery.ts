@@ -49,19 +49,26 @@ export class Recovery {
   }
 
   /**
-   * Resolves to false if the application is stuck: a partition that it has not resumed has not advanced for a session
-   * of its group. One that is merely slow is waited for.
+   * Waits until it is complete, and for as long as the application is merely slow. Resolves to the time of the last
+   * fault if it is stuck instead: a partition that it has not resumed has not advanced for a session since then.
    */
-  async complete(signal: AbortSignal): Promise<boolean> {
+  async stuckSince(signal: AbortSignal): Promise<number | undefined> {
     const { waits } = this.#context
-    for (;;) {
-      const before = new Map(this.#feeds.partitions.map(({ reads, done }) => [reads, done]))
-      if (await waits.until(() => this.isComplete, REJOIN_MS, signal)) return true
+    while (!this.isComplete && !signal.aborted && !waits.isOver) {
       const mark = this.#last
+      const before = new Map(this.#feeds.partitions.map(({ reads, done }) => [reads, done]))
+      // An error of a later request begins the time anew.
+      const isOver = await waits.until(
+        () => this.isComplete || this.#last !== mark,
+        REJOIN_MS,
+        signal,
+      )
+      if (isOver || mark === undefined || signal.aborted) continue
       const isStuck = (each: FedPartition): boolean =>
-        each.done === before.get(each.reads) && mark !== undefined && !this.#goesOn(each, mark)
-      if (signal.aborted || waits.isOver || this.#feeds.partitions.some(isStuck)) return false
+        each.done === before.get(each.reads) && !this.#goesOn(each, mark)
+      if (this.#feeds.partitions.some(isStuck)) return mark.atMs
     }
+    return undefined
   }
 
   #goesOn(partition: FedPartition, mark: Mark): boolean {

@@ -132,6 +132,27 @@ t.test('a newer leader epoch is never made up, and counts when it is real', asyn
   t.same(errors.report[0]?.unmet, [])
 })
 
+t.test('a client that waits long after each error gets fewer of them at a time', async (t) => {
+  const { errors, recovery, send } = started()
+  errors.begin({ requests: 'join' }, () => {})
+  recovery.isComplete = false
+  const isFailed = (api: string) =>
+    send(
+      askedOf(api, 3),
+      { errorCode: 0, throttleTimeMs: 0, assignment: new Uint8Array(0), topics: [] },
+      5_000,
+    ) !== 0
+  t.same(['SyncGroup', 'SyncGroup', 'SyncGroup', 'SyncGroup'].map(isFailed), [
+    true,
+    true,
+    false,
+    false,
+  ])
+  t.same(['OffsetFetch', 'OffsetFetch'].map(isFailed), [true, false])
+  recovery.isComplete = true
+  t.ok(isFailed('SyncGroup'))
+})
+
 t.test('an error of the group waits until the application has recovered', async (t) => {
   const { errors, recovery, send } = started()
   const { end } = errors.begin({ requests: 'group' }, () => {})

@@ -23,6 +23,8 @@ const LATE_MS = 1_200
 const RETRY_MS = 400
 /** A request that is made only now and then gets several errors in a row; more would use up a client's retries. */
 const IN_A_ROW = 2
+/** Some clients wait 5 s after each error. When they have not worked for so long, each further API gets only one. */
+const OUTAGE_MS = 8_000
 /** Once these have succeeded, they may not be made again in the whole run. */
 const RARE = ['ListOffsets', 'OffsetForLeaderEpoch']
 /** What most clients need to get over an error of a commit. */
@@ -66,6 +68,8 @@ export class RequestErrors {
   readonly #used = new Map<ApiOutcomes, UsedApi>()
   readonly #sweeps = new Set<Sweep>()
   #abandoned: AbandonedMembers | undefined
+  /** The first error from which the application has not recovered. */
+  #outageMs: number | undefined
 
   constructor(context: RunnerContext, recovery: Recovery) {
     this.#context = context
@@ -144,6 +148,7 @@ export class RequestErrors {
 
   #requested(row: ApiOutcomes): UsedApi {
     const { nowMs } = this.#context.world
+    if (this.#outageMs !== undefined && this.#recovery.isComplete) this.#outageMs = undefined
     const first = { row, inARow: 0, requestedAtMs: nowMs, gapMs: 0 }
     const used = this.#used.get(row) ?? { ...first, possible: new Set(), met: new Set() }
     this.#used.set(row, used)
@@ -184,8 +189,11 @@ export class RequestErrors {
 
   #isDue(used: UsedApi): boolean {
     const { row, inARow, last } = used
-    if (!isSteady(row)) return inARow < IN_A_ROW || RARE.includes(row.api)
-    const sinceMs = this.#context.world.nowMs - (last?.atMs ?? Number.NEGATIVE_INFINITY)
+    const { nowMs } = this.#context.world
+    const sinceMs = nowMs - (last?.atMs ?? Number.NEGATIVE_INFINITY)
+    const outageMs = nowMs - (this.#outageMs ?? nowMs)
+    if (RARE.includes(row.api)) return true
+    if (!isSteady(row)) return inARow < IN_A_ROW && (outageMs < OUTAGE_MS || sinceMs > outageMs)
     // Commits and heartbeats are seconds apart, so a retry is used too: it shows that the client has not stopped.
     if (row.set === 'group' && inARow > 0 && sinceMs < RECOVERY_MS) return inARow <= IN_A_ROW
     // Many clients join their group again after any of these errors.
@@ -202,6 +210,7 @@ export class RequestErrors {
     used.met.add(outcome.name)
     used.inARow += 1
     used.last = this.#recovery.disturbed()
+    this.#outageMs ??= used.last.atMs
     const forMs = outcome.how === 'late' ? LATE_MS : 0
     const text = `request-errors: ${api} got ${outcome.how === 'late' ? 'a ' : ''}${outcome.name}`
     this.#context.note({ type: 'fault', kind: 'request-errors', forMs, text })

@@ -268,6 +268,18 @@ t.test('in turn, no fault follows one that has left a partition stuck', async (t
   t.same(await outcome(false), [2, 0, 0])
 })
 
+t.test('the time in which a partition counts as stuck begins anew at each error', async (t) => {
+  const { runner, signal, pass } = await started()
+  const partitions = [{ reads: { ...input, lastNewAtMs: 0, next: 1 }, endOffset: 9, done: 1 }]
+  Object.defineProperty(runner.feeds, 'partitions', { value: partitions })
+  runner.recovery.disturbed()
+  const stuck = runner.recovery.stuckSince(signal)
+  await pass(30_000)
+  runner.recovery.disturbed()
+  await pass(51_000)
+  t.equal(await stuck, 30_000)
+})
+
 t.test('in turn, a fault of the application that met no traffic is repeated', async (t) => {
   const acts = async (fault: { kind: string }, sendAtMs: number[]) => {
     const { runner, pass, send } = await started()
