@@ -8,8 +8,8 @@ import type { Asked } from './request.ts'
 const NO_BYTES = new Uint8Array(0)
 const API_VERSIONS = 18
 const UNSUPPORTED_VERSION = 35
-/** FETCH_SESSION_ID_NOT_FOUND and INVALID_FETCH_SESSION_EPOCH are errors of a whole fetch. */
-const OF_SESSION = [70, 71]
+/** The errors of a fetch session are those of the whole request. */
+const OF_SESSION = [70, 71, 106]
 
 // biome-ignore lint/suspicious/noExplicitAny: requests of all APIs come through here, each with its own fields.
 type Fields = any

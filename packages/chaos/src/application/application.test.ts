@@ -1116,7 +1116,7 @@ t.test('a batch that passes another is blamed on what let it pass', async (t) =>
   t.match(judged(0), { verdict: 'inconclusive', isCertain: false, remedy: /max.in.flight/ })
   t.match(judged(0, { producerId: 1 }), {
     found: ['violation output-reordered'],
-    remedy: /^the idempotent/,
+    remedy: /^a later batch passed/,
   })
   t.equal(judged(100, {}, atLeastOnce).verdict, 'passed')
   const workers = relay()

@@ -79,7 +79,7 @@ export async function runApplication(options: RunOptions): Promise<ApplicationRe
   const added = (options.topics ?? []).filter(
     (name) => !given.topics?.some((it) => it.name === name),
   )
-  const topics = [...(given.topics ?? []), ...added.map((name) => ({ name, partitions: 2 }))]
+  const topics = [...(given.topics ?? []), ...added.map((name) => ({ name, partitions: 3 }))]
   const scenario = added.length === 0 ? given : { ...given, topics }
   const plan = livePlan(scenario, options.compile)
   const policy = policyOf(plan, options.scenario === undefined ? 'battery' : 'file', options.quick)

@@ -29,7 +29,7 @@ export function orderRemedy(overlap: Overlap | undefined, isIdempotent: boolean)
   if (overlap === undefined)
     return 'the application sends them out of order; process the records of a partition one after another'
   if (isIdempotent)
-    return 'the idempotent producer let a later batch pass one that had failed; upgrade the client, or wait for each send before the next'
+    return 'a later batch passed one that had failed; if the application sends that again itself, wait for each send before the next, or else upgrade the client'
   if (overlap === 'pipelined')
     return 'several requests are in flight without idempotence; set enable.idempotence=true, or max.in.flight.requests.per.connection=1'
   const how =
@@ -46,7 +46,8 @@ export function sendRemedy(evidence: ApplicationEvidence, attempts: readonly Sen
   const advice = 'send the record again, or stop before the commit'
   if (result === undefined) return `${start}; no response came, so ${advice}`
   const { name, retriable } = errorOf(result.errorCode)
-  if (!retriable) return `${start}; after ${name}, ${advice}`
+  if (!retriable)
+    return `${start}; ${name} is not retriable, so stop before the commit, or send the record to a dead-letter topic`
   if (attempts.length > 1)
     return `${start}; ${name} is retriable, but the producer gave up after ${counted(attempts.length, 'attempt')}; raise retries or delivery.timeout.ms, or ${advice}`
   const other = retriedRecords(evidence).find(({ first: { send }, attempts }) => {
@@ -68,6 +69,10 @@ export function commitRemedy(errorCode: number, isOfMember: boolean): string {
   if (errorCode === errorCodes.OFFSET_METADATA_TOO_LARGE)
     return 'commit less metadata than offset.metadata.max.bytes'
   if (retriable) return `${name} is retriable; check the result of each commit, and repeat it`
+  if (name === 'REBALANCE_IN_PROGRESS' || name === 'STALE_MEMBER_EPOCH')
+    return `after ${name}, poll, and then commit again`
+  if (name !== 'UNKNOWN_MEMBER_ID' && name !== 'ILLEGAL_GENERATION')
+    return `check the result of each commit; ${name} is not retriable`
   return isOfMember
     ? `after ${name} the member has lost its partitions; poll within max.poll.interval.ms and the session, or take fewer records at a time`
     : 'the commits name no member of the group; commit through the consumer that has joined it'

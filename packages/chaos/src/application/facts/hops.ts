@@ -1,11 +1,15 @@
 // Follows the id of a record from one application to the next, wherever each of them puts it.
 
 import { ANYWHERE, type DeliveryExpectation } from '../../plan/application.ts'
+import type { StoredRecord } from '../tap/final-logs.ts'
 import { fieldOf } from '../tap/record-fields.ts'
-import { type Comparison, compare } from './compare.ts'
+import { isAcknowledged } from '../tap/sends.ts'
+import { type Comparison, compare, type Match, outputAttempts } from './compare.ts'
 import type { ApplicationEvidence } from './evidence.ts'
+import { exposureOf } from './exposure.ts'
 import { feedsOf } from './feed.ts'
 import { inferFrom } from './infer.ts'
+import { counted } from './story.ts'
 
 /** One application, as its requests show it. */
 export interface Stage {
@@ -59,8 +63,11 @@ interface StatedHop extends Hop {
   readonly comparison: Comparison
 }
 
-/** The parts of an expectation with `from`, one for each application on the way to its `to`. */
-export function statedHops(stages: readonly Stage[], stated: DeliveryExpectation): Hop[] {
+/** The parts of an expectation with `from`, one for each application on the way to its `to`, and what they leave open. */
+export function statedHops(
+  stages: readonly Stage[],
+  stated: DeliveryExpectation,
+): { readonly hops: readonly Hop[]; readonly doubts: readonly string[] } {
   const { as, where, ...common } = stated
   const targets = [stated.to].flat()
   const hops: StatedHop[] = []
@@ -97,14 +104,59 @@ export function statedHops(stages: readonly Stage[], stated: DeliveryExpectation
       for (const topic of onward) if (!arrivals.has(topic)) arrivals.set(topic, hop)
     }
   }
-  return hops.map((hop) => {
+  const owed = hops.map((hop): Hop => {
     const isExcused = stated.delivery === 'exactly-once' && !answersForCopies(hop, hops)
-    const { stage, expectation } = hop
+    const expectation = withoutShared(hop, hops)
     return {
-      stage,
+      stage: hop.stage,
       expectation: isExcused ? { ...expectation, delivery: 'at-least-once' } : expectation,
     }
   })
+  const doubled = stated.delivery === 'at-least-once' ? 0 : countOnSeveralWays(hops, targets)
+  const doubt = `${counted(doubled, 'record')} of ${stated.from} reached ${targets.join(' or ')} through more than one application, though it expects ${stated.delivery}; write an entry of expect for each way`
+  return { hops: owed, doubts: doubled === 0 ? [] : [doubt] }
+}
+
+/** Readers of one topic may divide its records. One owes none that another has passed on, or is likelier to have lost. */
+function withoutShared(hop: StatedHop, all: readonly StatedHop[]): DeliveryExpectation {
+  const { expectation, comparison } = hop
+  const others = all.filter((each) => each !== hop && each.expectation.from === expectation.from)
+  if (others.length === 0 || comparison.missing.length === 0) return expectation
+  const claimsOf = ({ stage, comparison }: StatedHop): ReadonlyMap<StoredRecord, number> => {
+    const exposure = exposureOf(stage.evidence, comparison)
+    // The first that holds counts: it has output, a send was tried, it met a fault.
+    const claimOf = (match: Match): number =>
+      [true, exposure.has(match), match.attempts.length > 0, match.outputs.length > 0].lastIndexOf(
+        true,
+      )
+    return new Map(
+      comparison.matches.flatMap((it) => it.inputs.map(({ record }) => [record, claimOf(it)])),
+    )
+  }
+  const [own, theirs] = [claimsOf(hop), others.map(claimsOf)]
+  const ids = comparison.missing
+    .flatMap(({ inputs }) => inputs)
+    .filter(({ record }) => theirs.some((it) => (it.get(record) ?? 0) > (own.get(record) ?? 0)))
+    .flatMap(({ record }) => fieldOf(record.text, expectation.by) ?? [])
+  return without(expectation, ids)
+}
+
+/** The first inputs for which several applications have written to the targets. Each counts only its own copies. */
+function countOnSeveralWays(hops: readonly StatedHop[], targets: readonly string[]): number {
+  const originsOf = ({ before }: StatedHop, { inputs }: Match): readonly StoredRecord[] =>
+    inputs.flatMap(({ record }) =>
+      before ? before.comparison.matchesOf(record).flatMap((it) => originsOf(before, it)) : record,
+    )
+  const writers = new Map<StoredRecord, Set<Stage>>()
+  for (const hop of hops)
+    for (const match of hop.comparison.matches) {
+      const isWritten = outputAttempts(hop.comparison, match).some(
+        ({ send }) => targets.includes(send.topic) && isAcknowledged(send),
+      )
+      for (const origin of isWritten && match.outputs.length > 0 ? originsOf(hop, match) : [])
+        writers.set(origin, (writers.get(origin) ?? new Set()).add(hop.stage))
+    }
+  return [...writers.values()].filter(({ size }) => size > 1).length
 }
 
 /**
@@ -160,7 +212,7 @@ function withoutExcluded(
   expectation: DeliveryExpectation,
   before: Comparison | undefined,
 ): DeliveryExpectation {
-  const { from = '', by, where } = expectation
+  const { from = '', by } = expectation
   const ids = evidence.logs
     .ofTopic(from)
     .flatMap(({ records }) => records)
@@ -169,8 +221,18 @@ function withoutExcluded(
       const isExcluded = origins.length > 0 && origins.every(({ inputs }) => inputs.length === 0)
       return isExcluded ? (fieldOf(record.text, by) ?? []) : []
     })
+  return without(expectation, ids)
+}
+
+function without(expectation: DeliveryExpectation, ids: readonly string[]): DeliveryExpectation {
   if (ids.length === 0) return expectation
-  return { ...expectation, where: { ...where, [by]: { not: [...new Set(ids)] } } }
+  const { by, where } = expectation
+  const given = where?.[by] ?? {}
+  const condition =
+    typeof given === 'object' && !('length' in given)
+      ? { ...given, not: [...new Set([...[given.not ?? []].flat(), ...ids])] }
+      : [given].flat().filter((each) => !ids.includes(String(each)))
+  return { ...expectation, where: { ...where, [by]: condition } }
 }
 
 function oneOrAll(names: readonly string[]): string | readonly string[] {

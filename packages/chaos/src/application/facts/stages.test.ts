@@ -171,3 +171,43 @@ t.test('writers are stopped before their readers', async (t) => {
   const audit: Pass = ['audit', 'orders', () => []]
   t.same(run([whole], [audit, ...shop()]).order, [['intake'], ['pricing'], ['audit', 'billing']])
 })
+
+t.test('readers that divide a topic owe only their own records', async (t) => {
+  const part = (name: string, rest: number, to: string, lost = 0): Pass => [
+    name,
+    'orders',
+    (it) => {
+      if (it['n'] === lost) return 'crashes'
+      return Number(it['n']) % 2 === rest ? [[to, String(it['id']), it]] : []
+    },
+  ]
+  const last = (from: string): Pass => ['last', from, (it) => [['invoices', String(it['id']), it]]]
+  const expect = [{ from: 'orders', to: 'invoices' }]
+  const through = (lost: number) => [
+    part('odd', 1, 'x'),
+    part('even', 0, 'y', lost),
+    last('x'),
+    last('y'),
+  ]
+  t.same(run(expect, through(0)).outcome, ['passed'])
+  const direct = [part('odd', 1, 'invoices'), part('even', 0, 'invoices', 60)]
+  for (const passes of [through(60), direct])
+    t.same(run(expect, passes).outcome, ['violated', 'even output-missing 1'])
+})
+
+t.test('exactly-once does not pass if two applications each write the output', async (t) => {
+  const { report } = run(
+    [{ from: 'orders', to: 'invoices', delivery: 'exactly-once' }],
+    [
+      ['a', 'orders', (it) => [['x', 'k', { first: String(it['id']) }]]],
+      ['b', 'orders', (it) => [['y', 'k', { second: String(it['id']) }]]],
+      ['c', 'x', (it) => [['invoices', 'k', it]]],
+      ['d', 'y', (it) => [['invoices', 'k', it]]],
+    ],
+  )
+  t.not(report.verdict, 'passed')
+  t.match(
+    report.inconclusive.join(),
+    /110 records of orders reached invoices through more than one/,
+  )
+})

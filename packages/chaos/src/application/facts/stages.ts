@@ -52,8 +52,9 @@ export function stagesOf(wholes: readonly ApplicationEvidence[]): Stages {
   const stated = all.filter((each): each is DeliveryExpectation => 'to' in each)
   const routed = stated.filter(({ from }) => from !== undefined)
   const ordered = stopOrder(stages, ({ evidence }) => evidence.history).flat()
+  const ways = routed.map((each) => statedHops(stages, each))
   const hops: readonly Hop[] =
-    routed.length > 0 ? routed.flatMap((each) => statedHops(stages, each)) : inferredHops(ordered)
+    routed.length > 0 ? ways.flatMap(({ hops }) => hops) : inferredHops(ordered)
   const checked = checkedByCommands(stages)
   const evidenceOf = (stage: Stage, at: number): ApplicationEvidence => {
     const { plan, history, policy } = stage.evidence
@@ -77,7 +78,8 @@ export function stagesOf(wholes: readonly ApplicationEvidence[]): Stages {
       },
     }
   }
-  return { stages: stages.map(evidenceOf), unrouted: unroutedOf(whole, stages, stated) }
+  const unrouted = [...unroutedOf(whole, stages, stated), ...ways.flatMap(({ doubts }) => doubts)]
+  return { stages: stages.map(evidenceOf), unrouted }
 }
 
 function isTo({ to }: Pick<DeliveryExpectation, 'to'>, topic: string): boolean {

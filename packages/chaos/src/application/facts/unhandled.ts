@@ -4,6 +4,7 @@ import { partitionName } from '../tap/events.ts'
 import { type Comparison, followedTest, type Match } from './compare.ts'
 import type { ApplicationEvidence } from './evidence.ts'
 import { type Disturbance, exposureOf, firstFaultMs } from './exposure.ts'
+import { isMadeUp } from './feed.ts'
 
 /** Without a stated expectation, a filter must be less likely than this to have dropped just the missing records. */
 export const CHANCE_MAX = 0.01
@@ -18,7 +19,7 @@ export function unhandledRecords(
   evidence: ApplicationEvidence,
   comparison: Comparison,
 ): ReadonlySet<Match> {
-  const { history, policy } = evidence
+  const { history, plan, policy } = evidence
   const { matches, missing } = comparison
   if (!policy.infersExpectations || matches.length - missing.length < HANDLED_MIN) return new Set()
   const isFollowed = followedTest(comparison)
@@ -38,7 +39,8 @@ export function unhandledRecords(
       faultMs
   if (unhandled.length === 0 || unhandled.some(isEarly)) return new Set()
   const chance = Math.min(
-    chanceInRuns(matches, unhandled),
+    // The user's own values may be sorted, so that a filter drops them in runs.
+    isMadeUp(plan, comparison.expectation.from ?? '') ? chanceInRuns(matches, unhandled) : 1,
     chanceAtFaults(matches, unhandled, exposureOf(evidence, comparison)),
   )
   return new Set(chance <= CHANCE_MAX ? unhandled : [])

@@ -15,10 +15,11 @@ export class AbandonedMembers {
   readonly #single: ReadonlySet<string>
   readonly #removed = new Set<string>()
 
-  /** For an application whose members have all joined. */
-  constructor(context: RunnerContext) {
+  /** For an application whose members have all joined, and that has so many instances. */
+  constructor(context: RunnerContext, instances: number) {
     this.#context = context
-    const groups = [...context.history.members.values()].map(({ group }) => group)
+    const members = instances === 1 ? [...context.history.members.values()] : []
+    const groups = members.map(({ group }) => group)
     this.#single = new Set(groups.filter((it) => groups.indexOf(it) === groups.lastIndexOf(it)))
   }
 

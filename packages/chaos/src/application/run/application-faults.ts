@@ -70,11 +70,13 @@ export class ApplicationFaults {
   readonly #closed = new AbortController()
   /** Deployments, faults of services, and crashes and pauses without `after` take turns: each needs work going on. */
   #turn: Promise<unknown> = Promise.resolve()
+  /** Faults that have turned out not to apply, each with the cause. */
+  readonly #impossible = new Map<PlannedFault, string>()
   #acts = 0
 
   constructor(runner: ApplicationRunner) {
     this.#runner = runner
-    this.errors = new RequestErrors(runner.context, runner.recovery)
+    this.errors = new RequestErrors(runner.context, runner.recovery, runner.instances.slots)
   }
 
   /** Aborts when no fault may begin any more. */
@@ -85,7 +87,9 @@ export class ApplicationFaults {
   /** Why this world cannot perform a fault; undefined if it can. */
   whyImpossible(fault: PlannedFault): string | undefined {
     const signal = fault.params['of'] === 'transactions' ? 'SIGSTOP' : SIGNALS[nameOf(fault)]
-    return signal && this.#runner.context.world.missingSignals?.[signal]
+    return (
+      (signal && this.#runner.context.world.missingSignals?.[signal]) ?? this.#impossible.get(fault)
+    )
   }
 
   /** Performs a fault that is due, within the request of `origin` if one has triggered it; false if it was missed. */
@@ -304,8 +308,12 @@ export class ApplicationFaults {
       const attempt = { action, aim, act, signal: this.closed, waitMs: AIM_WAIT_MS }
       return (await runner.windows.open(attempt)) || act(undefined)
     }
-    if (of === 'producers') await expireProducers(runner)
-    else if (of === 'transactions') {
+    if (of === 'producers') {
+      if (!(await expireProducers(runner))) {
+        if (!this.closed.aborted) this.#impossible.set(fault, 'sends go on without input')
+        return false
+      }
+    } else if (of === 'transactions') {
       if (!(await inWindow('pause', 'send'))) return false
       await expireTransactions(runner)
     } else {

@@ -42,6 +42,8 @@ export interface FedPartition {
   /** Behind the last record that was fed, and behind the last that the application is known to have finished. */
   readonly endOffset: number
   readonly done: number
+  /** Output has been traced to one of its records. */
+  readonly hasOutput: boolean
 }
 
 interface FeedState extends FeedSource {
@@ -110,13 +112,22 @@ export class Feeds {
 
   get partitions(): readonly FedPartition[] {
     const { history } = this.#context
-    const commits = history.reads.some((each) => each.commits.length > 0)
+    // Another topic may be a table, which is read without commits.
+    const committed = new Set(
+      history.reads.flatMap((it) => (it.commits.length > 0 ? it.topic : [])),
+    )
     return [...this.#writers.values()].flatMap(({ place, endOffset }) => {
       const reads = history.readsOf(place)
       if (reads === undefined) return []
       // Real programs commit every 30 s or more, so their output counts too.
-      const done = [this.unsent.outputEndOf(place), ...reads.committedOffsets().values()]
-      return { reads, endOffset, done: commits ? Math.max(...done) : reads.next }
+      const outputEnd = this.unsent.outputEndOf(place)
+      const done = Math.max(outputEnd, ...reads.committedOffsets().values())
+      return {
+        reads,
+        endOffset,
+        done: committed.has(place.topic) ? done : reads.next,
+        hasOutput: outputEnd > 0,
+      }
     })
   }
 
@@ -167,10 +178,10 @@ export class Feeds {
     }
   }
 
-  /** No record becomes due by its rate until the work is done. */
-  async without(work: () => Promise<void>): Promise<void> {
+  /** No record becomes due by its rate until the result is called, once. */
+  pause(): () => void {
     this.#pauses += 1
-    await work().finally(() => this.#pauses--)
+    return () => this.#pauses--
   }
 
   /** Writes some records of each feed at once; returns how many. */

@@ -8,6 +8,8 @@ import type { FedPartition, Feeds } from './feeds.ts'
 export const REJOIN_MS = 50_000
 /** A partition that has had no record for so long, or an application that has sent none, cannot show more. */
 const IDLE_MS = 1_500
+/** Longer than the usual interval of automatic commits. */
+const COMMIT_MS = 6_000
 
 /** How far the application had come at some time. */
 export interface Mark {
@@ -72,10 +74,12 @@ export class Recovery {
   }
 
   #goesOn(partition: FedPartition, mark: Mark): boolean {
-    const { reads, done, endOffset } = partition
+    const { reads, done, endOffset, hasOutput } = partition
+    // Its work shows only in commits, which may be minutes apart.
+    const isHidden = !hasOutput && this.#context.world.nowMs - mark.atMs >= COMMIT_MS
     const hasFinished = done >= endOffset && this.#isIdle(mark)
     const hasWorked = done > (mark.done.get(partitionName(reads)) ?? 0)
-    return this.#fetches(partition, mark) && (hasWorked || hasFinished)
+    return this.#fetches(partition, mark) && (hasWorked || hasFinished || isHidden)
   }
 
   /** A member that joins its group again may have gone on for a moment before it, and never afterwards. */

@@ -6,6 +6,7 @@ import { apis } from '@actorlog/protocol/apis'
 import t from 'tap'
 import { SURVIVABLE_ERRORS } from '../../faults/application/survivable-errors.ts'
 import { ApplicationHistory } from '../index.ts'
+import { AbandonedMembers } from './abandoned-members.ts'
 import { errorCodesIn } from './error-responses.ts'
 import { RequestErrors } from './request-errors.ts'
 
@@ -41,7 +42,7 @@ function started() {
   const mark = () => ({ atMs: world.nowMs })
   const recovery = { isComplete: true, hasFetchedSince: () => recovery.isComplete, disturbed: mark }
   const context = { world, history, note: (event: never) => history.note(event) }
-  const errors = new RequestErrors(context as never, recovery as never)
+  const errors = new RequestErrors(context as never, recovery as never, 1)
   /** What the client gets, a second after its last request, if the broker responds so. */
   const send = (asked: ReturnType<typeof askedOf>, response: object, afterMs = 1_000) => {
     world.nowMs += afterMs
@@ -50,7 +51,7 @@ function started() {
     const frame = joined(encodeResponse(apis.get(asked.apiKey) as never, asked, response as never))
     return errorCodesIn(responseIn(asked, fate.change(frame)))[0] ?? 0
   }
-  return { errors, recovery, send }
+  return { errors, recovery, history, send }
 }
 
 const stored = {
@@ -167,4 +168,36 @@ t.test('an error of the group waits until the application has recovered', async 
   end()
   t.equal(beat(3_000), 0)
   t.match(errors.report, [{ api: 'Heartbeat', met: { length: 2 }, unmet: { length: 5 } }])
+})
+
+t.test('only the commits of a classic member get the errors of a generation', async (t) => {
+  const possible = (groupType: 'classic' | 'consumer') => {
+    const { errors, history, send } = started()
+    history.members.set('m', { group: 'g', memberId: 'm', instanceId: null, groupType })
+    send(askedOf('OffsetCommit', 9), { throttleTimeMs: 0, topics: [] })
+    return errors.report[0]?.unmet.filter((name) => /GENERATION|REBALANCE|EPOCH/.test(name))
+  }
+  t.same(possible('classic'), ['REBALANCE_IN_PROGRESS', 'ILLEGAL_GENERATION'])
+  t.same(possible('consumer'), ['STALE_MEMBER_EPOCH'])
+})
+
+t.test('a new member replaces the old one only where a group has one', async (t) => {
+  const removals = (ids: string[], instances: number) => {
+    const { history } = started()
+    for (const memberId of ids)
+      history.members.set(memberId, {
+        group: 'g',
+        memberId,
+        instanceId: null,
+        groupType: 'classic',
+      })
+    let count = 0
+    const world = { openClient: () => ++count }
+    const waits = { event: () => new Promise(() => {}) }
+    const members = new AbandonedMembers({ history, world, waits } as never, instances)
+    members.replaced('g')
+    members.replaced('g')
+    return count
+  }
+  t.same([removals(['a'], 1), removals(['a', 'b'], 1), removals(['a'], 2)], [1, 0, 0])
 })

@@ -65,13 +65,15 @@ export interface BegunErrors {
 export class RequestErrors {
   readonly #context: RunnerContext
   readonly #recovery: Recovery
+  readonly #instances: number
   readonly #used = new Map<ApiOutcomes, UsedApi>()
   readonly #sweeps = new Set<Sweep>()
   #abandoned: AbandonedMembers | undefined
   /** The first error from which the application has not recovered. */
   #outageMs: number | undefined
 
-  constructor(context: RunnerContext, recovery: Recovery) {
+  constructor(context: RunnerContext, recovery: Recovery, instances: number) {
+    this.#instances = instances
     this.#context = context
     this.#recovery = recovery
   }
@@ -110,7 +112,7 @@ export class RequestErrors {
       new Set(outcomes.filter(({ how, name }) => how !== 'real' && isMeant('error', name)))
     const sweep = { left: new Map(rows.map((row) => [row, outcomesOf(row)])), fired }
     this.#sweeps.add(sweep)
-    this.#abandoned ??= new AbandonedMembers(this.#context)
+    this.#abandoned ??= new AbandonedMembers(this.#context, this.#instances)
     return {
       isDone: () =>
         rows.every(isSteady) && ![...this.#used.values()].some((it) => isLeft(sweep, it)),
@@ -130,7 +132,9 @@ export class RequestErrors {
     const used = this.#requested(row)
     if (row.api === 'JoinGroup' && request.memberId === '' && this.#sweeps.size > 0)
       this.#abandoned?.replaced(request.groupId ?? '')
-    const outcomes = row.outcomes.filter((each) => each.applies(request, asked.apiVersion))
+    const member = this.#context.history.members.get(request.memberId ?? '')
+    const fields = { ...request, isClassic: member?.groupType === 'classic' }
+    const outcomes = row.outcomes.filter((each) => each.applies(fields, asked.apiVersion))
     for (const each of outcomes) used.possible.add(each)
     const [outcome, sweep] = this.#next(used, outcomes) ?? []
     if (outcome === undefined || sweep === undefined || outcome.how === 'executed')

@@ -22,9 +22,15 @@ export interface RequestFields {
   readonly sessionEpoch?: number
   readonly shareSessionEpoch?: number
   readonly requireStable?: boolean
-  readonly topics?:
-    | readonly { readonly partitions?: readonly { readonly currentLeaderEpoch?: number }[] }[]
-    | null
+  readonly groups?: readonly Pick<RequestFields, 'memberId'>[]
+  readonly topics?: readonly { readonly partitions?: readonly PartitionFields[] }[] | null
+  /** No field of the request: whether `memberId` is that of a member of a classic group. */
+  readonly isClassic?: boolean
+}
+
+interface PartitionFields {
+  readonly currentLeaderEpoch?: number
+  readonly timestamp?: number
 }
 
 /** One thing that can become of a request. */
@@ -59,13 +65,19 @@ const since =
 const waitsForReplicas: Test = ({ acks }) => acks === -1
 const isTransactional: Test = ({ transactionalId }) => typeof transactionalId === 'string'
 const isOfMember: Test = ({ memberId }) => Boolean(memberId)
+const isClassic: Test = (request) => request.isClassic === true
+const isModern: Test = ({ memberId, isClassic, groups = [] }) =>
+  Boolean(memberId ?? groups[0]?.memberId) && !isClassic
 const hasEpoch: Test = ({ memberEpoch = 0 }) => memberEpoch > 0
 const hasFetchSession: Test = ({ sessionEpoch = 0 }) => sessionEpoch > 0
 const hasShareSession: Test = ({ shareSessionEpoch = 0 }) => shareSessionEpoch > 0
-const namesLeaderEpoch: Test = ({ topics }) =>
-  (topics ?? []).some(({ partitions = [] }) =>
-    partitions.some(({ currentLeaderEpoch = -1 }) => currentLeaderEpoch >= 0),
-  )
+const somePartition =
+  (test: (partition: PartitionFields) => boolean): Test =>
+  ({ topics }) =>
+    (topics ?? []).some(({ partitions = [] }) => partitions.some(test))
+const namesLeaderEpoch = somePartition(({ currentLeaderEpoch = -1 }) => currentLeaderEpoch >= 0)
+/** A new leader knows its earliest offset (-2) before its high watermark. */
+const needsHighWatermark = somePartition(({ timestamp }) => timestamp !== -2)
 
 const maker =
   (how: Outcome['how']) =>
@@ -83,8 +95,11 @@ const MEMBER_GONE = [
 /** A coordinator that is loading says nothing of it in these two APIs. */
 const OF_MEMBER = [...COORDINATOR_GONE, refused('REBALANCE_IN_PROGRESS'), ...MEMBER_GONE]
 const TRANSACTION = [refused('CONCURRENT_TRANSACTIONS'), ...COORDINATOR]
-const MEMBERSHIP = [...COORDINATOR, refused('UNKNOWN_MEMBER_ID', hasEpoch)]
-const FENCED_MEMBERSHIP = [refused('FENCED_MEMBER_EPOCH', hasEpoch), ...MEMBERSHIP]
+const MEMBERSHIP = [
+  ...COORDINATOR,
+  refused('FENCED_MEMBER_EPOCH', hasEpoch),
+  refused('UNKNOWN_MEMBER_ID', hasEpoch),
+]
 const LEADER = [
   refused('NOT_LEADER_OR_FOLLOWER'),
   refused('UNKNOWN_TOPIC_OR_PARTITION'),
@@ -105,11 +120,12 @@ function row(api: string, set: RequestSet, errors: readonly Outcome[], lost = LO
 
 export const SURVIVABLE_ERRORS: readonly ApiOutcomes[] = [
   row('ApiVersions', 'start', []),
+  // Only a topic that has just been created can be unknown to a broker.
   row('Metadata', 'start', [executed('LEADER_NOT_AVAILABLE')]),
   row('ListOffsets', 'start', [
     ...LEADER,
-    refused('OFFSET_NOT_AVAILABLE', since(5)),
-    refused('LEADER_NOT_AVAILABLE', (_, version) => version < 5),
+    refused('OFFSET_NOT_AVAILABLE', (it, version) => version >= 5 && needsHighWatermark(it, 0)),
+    refused('LEADER_NOT_AVAILABLE', (it, version) => version < 5 && needsHighWatermark(it, 0)),
   ]),
   row('OffsetForLeaderEpoch', 'start', LEADER),
   row('InitProducerId', 'start', [
@@ -134,13 +150,16 @@ export const SURVIVABLE_ERRORS: readonly ApiOutcomes[] = [
     executed('NOT_LEADER_OR_FOLLOWER'),
     executed('KAFKA_STORAGE_ERROR', since(6)),
     executed('UNKNOWN_TOPIC_OR_PARTITION'),
-    executed('OFFSET_NOT_AVAILABLE', since(11)),
     executed('UNKNOWN_LEADER_EPOCH', namesLeaderEpoch),
     real('FENCED_LEADER_EPOCH', namesLeaderEpoch),
     executed('UNKNOWN_TOPIC_ID', since(13)),
     executed('INCONSISTENT_TOPIC_ID', since(13)),
     refused('FETCH_SESSION_ID_NOT_FOUND', hasFetchSession),
     refused('INVALID_FETCH_SESSION_EPOCH', hasFetchSession),
+    refused(
+      'FETCH_SESSION_TOPIC_ID_ERROR',
+      (it, version) => version >= 13 && hasFetchSession(it, 0),
+    ),
   ]),
   row('ShareFetch', 'records', SHARE_SESSION),
   row('ShareAcknowledge', 'records', SHARE_SESSION),
@@ -157,12 +176,15 @@ export const SURVIVABLE_ERRORS: readonly ApiOutcomes[] = [
     ...COORDINATOR,
     executed('REQUEST_TIMED_OUT'),
     refused('UNKNOWN_TOPIC_OR_PARTITION'),
-    refused('REBALANCE_IN_PROGRESS', isOfMember),
-    ...MEMBER_GONE,
+    refused('UNKNOWN_TOPIC_ID', since(10)),
+    refused('REBALANCE_IN_PROGRESS', isClassic),
+    refused('UNKNOWN_MEMBER_ID', isOfMember),
+    refused('ILLEGAL_GENERATION', isClassic),
+    real('STALE_MEMBER_EPOCH', isModern),
   ]),
   row('Heartbeat', 'group', OF_MEMBER),
-  row('ConsumerGroupHeartbeat', 'group', FENCED_MEMBERSHIP),
-  row('StreamsGroupHeartbeat', 'group', FENCED_MEMBERSHIP),
+  row('ConsumerGroupHeartbeat', 'group', MEMBERSHIP),
+  row('StreamsGroupHeartbeat', 'group', MEMBERSHIP),
   row('ShareGroupHeartbeat', 'group', MEMBERSHIP),
   row('FindCoordinator', 'join', [refused('COORDINATOR_NOT_AVAILABLE')]),
   row(
@@ -176,5 +198,7 @@ export const SURVIVABLE_ERRORS: readonly ApiOutcomes[] = [
   row('OffsetFetch', 'join', [
     ...COORDINATOR,
     executed('UNSTABLE_OFFSET_COMMIT', ({ requireStable }) => requireStable === true),
+    real('UNKNOWN_MEMBER_ID', isModern),
+    real('STALE_MEMBER_EPOCH', isModern),
   ]),
 ]
