@@ -1,6 +1,7 @@
 // Each check gets a history that must fail, and a similar one of a correct application that must pass.
 import { encodeRequest, encodeResponse, errorCodes } from '@actorlog/protocol'
 import { produceApi } from '@actorlog/protocol/client/00-produce'
+import { fetchApi } from '@actorlog/protocol/client/01-fetch'
 import { metadataApi } from '@actorlog/protocol/client/03-metadata'
 import { offsetFetchApi } from '@actorlog/protocol/client/09-offset-fetch'
 import { joinGroupApi } from '@actorlog/protocol/client/11-join-group'
@@ -486,6 +487,35 @@ t.test('so does the subscription of a classic consumer', async (t) => {
     return [...history.missingTopics]
   }
   t.same([missing('consumer'), missing('connect')], [['in'], []])
+})
+
+t.test('a fetch session keeps its offsets on a new connection', async (t) => {
+  const { history } = run()
+  const header = { apiVersion: 12, correlationId: 1, clientId: 'app' }
+  const exchange = (sessionEpoch: number, topics: object[], responses: object[]) => {
+    const connection = history.tap.connection(1)
+    const asked = {
+      maxWaitMs: 0,
+      minBytes: 1,
+      sessionId: sessionEpoch && 7,
+      sessionEpoch,
+      topics,
+      forgottenTopicsData: [],
+    }
+    connection.request(Buffer.concat(encodeRequest(fetchApi, header, asked as never)))
+    const told = { throttleTimeMs: 0, errorCode: 0, sessionId: 7, responses }
+    for (const part of encodeResponse(fetchApi, header, told as never)) connection.response(part)
+  }
+  const builder = new BatchBuilder()
+  builder.append(0, null, null, [])
+  const partition = { partitionIndex: 0, errorCode: 0, highWatermark: 1, abortedTransactions: null }
+  exchange(
+    0,
+    [{ topic: 'in', partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1 }] }],
+    [],
+  )
+  exchange(1, [], [{ topic: 'in', partitions: [{ ...partition, records: builder.build({}) }] }])
+  t.ok(history.readsOf(input)?.wasFetched(0))
 })
 
 t.test('order is judged by first copies', async (t) => {

@@ -14,6 +14,7 @@ import { resourceFaults } from './resource/index.ts'
 import { schedulingFaults } from './scheduling/index.ts'
 
 export { isServiceFault } from './application/index.ts'
+export { SURVIVABLE_ERRORS } from './application/survivable-errors.ts'
 export type {
   AnyFaultKind,
   BegunFault,

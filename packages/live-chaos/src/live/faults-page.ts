@@ -1,5 +1,6 @@
 // Writes the page of the docs that lists all kinds of faults.
 
+import { SURVIVABLE_ERRORS } from '@actorlog/chaos/faults'
 import { isApplicationFault } from '@actorlog/chaos/runner'
 import { catalogue, type KindInfo } from './catalogue.ts'
 
@@ -40,7 +41,24 @@ export function faultsPage(): string {
     `## ${title}\n`,
     ...members.map(entryOf),
   ])
-  return [introduction, `${contents.join(' · ')}\n`, ...sections].join('\n')
+  return [introduction, `${contents.join(' · ')}\n`, ...sections, errorsSection()].join('\n')
+}
+
+function errorsSection(): string {
+  const rows = SURVIVABLE_ERRORS.map(({ api, set, outcomes }) => {
+    const names = outcomes.flatMap(({ error, how }) =>
+      error === undefined ? [] : how === 'real' ? `(${error})` : error,
+    )
+    return `| ${api} | \`${set}\` | ${names.join(', ')} |\n`
+  })
+  return `## The errors of each API
+
+These are the values of [\`request-errors\`](chaos-run.md#errors-of-requests). For every API, \`error\` may also be
+\`no response\` or \`late response\`. An error in parentheses is never made up, and is only counted.
+
+| \`api\` | \`requests\` | \`error\` |
+| --- | --- | --- |
+${rows.join('')}`
 }
 
 function entryOf(info: KindInfo): string {

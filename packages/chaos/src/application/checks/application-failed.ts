@@ -56,7 +56,9 @@ function unprovoked(evidence: ApplicationEvidence, { failureRemedy }: HarnessRes
   const sinceMs = Math.max(healedMs(evidence), lastProgressMs(evidence))
   const isLoop = open.length > 0 && failures.filter(({ atMs }) => atMs > sinceMs).length >= LOOP_MIN
   const final = failures.find((each) => each.restarts === false || each === finalExit(history))
-  const shown = final ?? (isLoop ? failures.at(-1) : failures[0])
+  const shown =
+    final ??
+    (isLoop ? failures.at(-1) : (failures.find((it) => !lackedTopic(history, it)) ?? failures[0]))
   if (shown === undefined) return []
   const isBeforeFaults = shown.atMs < firstFaultMs(history)
   if (failures.every((each) => lackedTopic(history, each)))

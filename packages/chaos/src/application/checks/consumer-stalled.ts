@@ -4,20 +4,13 @@ import { errorOf } from '@actorlog/protocol'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { disturbancesOf, within } from '../facts/exposure.ts'
 import { healedMs, type OpenWork } from '../facts/progress.ts'
-import {
-  counted,
-  eventSteps,
-  eventText,
-  fetchStep,
-  lastFault,
-  seconds,
-  storyOf,
-} from '../facts/story.ts'
+import { counted, eventSteps, eventText, fetchStep, seconds, storyOf } from '../facts/story.ts'
 import { LOOK_MS, REPEATS_MIN, stuckWork } from '../facts/stuck.ts'
 import { partitionName, type Step } from '../tap/events.ts'
 import { type Check, earliestOfEach, type Found } from './finding.ts'
 import { answerText } from './remedies.ts'
 import { contentOf, hasFetchedAll, SET_ASIDE, stuckFields } from './stuck-consumer.ts'
+import { refusalText, versionRemedy } from './version-refused.ts'
 
 /** Longer than clients let a fetch wait. */
 const POLLING_MS = 10_000
@@ -92,18 +85,23 @@ function explainStall(evidence: ApplicationEvidence, work: OpenWork): Found[] {
   ]
 }
 
-/** The battery begins no fault after one from which the application has not resumed, so that one is the cause. */
+/** The battery begins no fault after one from which the application has not resumed. */
 function culpritOf({ history, endMs }: ApplicationEvidence): Step[] {
   const isKnown = history.events.some((it) => it.type === 'healed' && it.sinceMs !== undefined)
-  return isKnown ? lastFault(history, endMs) : []
+  return isKnown ? eventSteps(history, ['fault', 'started'], 0, endMs).slice(-1) : []
 }
 
-function stallRemedy(evidence: ApplicationEvidence, cause: string | undefined): string {
+function stallRemedy(evidence: ApplicationEvidence, error: string | undefined): string {
   const { history, endMs } = evidence
+  const refused = [...history.protocol.refusedVersions.values()].find(
+    ({ api, count }) => api === 'Fetch' && count >= REPEATS_MIN,
+  )
+  if (refused !== undefined) return `${refusalText(refused)}; ${versionRemedy(refused)}`
   // Whoever still fetches other partitions is polling.
-  const poll = endMs - history.lastFetchAtMs < POLLING_MS ? '' : 'keep polling, '
-  const after = cause ?? culpritOf(evidence)[0]?.text
+  const isPolling = endMs - history.lastFetchAtMs < POLLING_MS
+  const advice = `${isPolling ? '' : 'if its loop has ended, start it again; '}if the client reports an error, exit so that it is restarted`
+  const after = error ?? culpritOf(evidence)[0]?.text
   return after === undefined
-    ? `if the consumer stops at an error, ${poll}${poll && 'or '}exit so that it is restarted; if it needs longer, raise heal.within`
-    : `the consumer stopped after "${after}"; if its client reports an error there, exit so that it is restarted, or else upgrade the client`
+    ? `${advice}; if it needs longer, raise heal.within`
+    : `the consumer has done no work since "${after}"; ${advice}; otherwise look for a bug of the client`
 }

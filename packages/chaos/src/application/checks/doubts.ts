@@ -17,7 +17,7 @@ import { finalTopics } from '../facts/infer.ts'
 import { swapsOf } from '../facts/order.ts'
 import { finalExit, healedMs, openWork } from '../facts/progress.ts'
 import { samplesOf } from '../facts/samples.ts'
-import { counted, eventText, firstOf } from '../facts/story.ts'
+import { counted, eventText, firstOf, seconds } from '../facts/story.ts'
 import { isRejected } from '../facts/stuck.ts'
 import { unmetFaults } from '../facts/unmet-faults.ts'
 import { partitionName } from '../tap/events.ts'
@@ -69,9 +69,15 @@ export function doubtsOf(
 
 /** Each fault must fire, and meet what it is for. The battery leaves out only what the platform cannot do. */
 function unfired(
-  { policy }: ApplicationEvidence,
+  { policy, history }: ApplicationEvidence,
   { faults = [], exit, unchecked = [] }: HarnessResults,
 ): string[] {
+  const { sinceMs } = history.events.findLast((event) => event.type === 'healed') ?? {}
+  const left = faults.flatMap(({ name, fired }) => (fired === 0 ? name : []))
+  if (sinceMs !== undefined && left.length > 0)
+    return [
+      `${counted(left.length, 'fault')} never fired (${firstOf(left)}): the application took too long to resume after the fault at ${seconds(sinceMs)}; -v shows its output, and a file with a longer heal.within gives it more time`,
+    ]
   const ended = exit === undefined ? '' : `: the application ${exit}`
   const reasons = faults.flatMap(({ name, fired, error, ineffective }) => {
     if (fired > 0) return ineffective === undefined ? [] : `${name} showed nothing: ${ineffective}`

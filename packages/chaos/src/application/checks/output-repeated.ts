@@ -19,6 +19,9 @@ const REMEDIES = {
     'the same records are sent again without being fetched again; send again only those that have failed',
 }
 
+const NO_COMMITS =
+  'the consumer commits no offsets, so each start reads its records again; commit them, or store them with the output'
+
 type Cause = keyof typeof REMEDIES
 
 export const outputRepeated: Check = {
@@ -45,11 +48,14 @@ function remark(evidence: ApplicationEvidence, comparison: Comparison): Found[] 
     {
       severity: 'note',
       blame: 'application',
-      summary: `${targets.join(' or ')} got ${counted(outputs, 'output')} for ${counted(matches.length, 'record')} of ${expectation.from}, far more than the faults explain`,
+      summary: `${targets.join(' or ')} got ${counted(outputs, 'output')} for ${counted(matches.length, 'record')} of ${expectation.from}, ${cause === 'uncommitted' ? 'so most of it is repeats' : 'far more than the faults explain'}`,
       count: repeats.length,
       record: named(input),
       story: [],
-      remedy: REMEDIES[cause],
+      remedy:
+        cause === 'uncommitted' && evidence.history.counts.commits === 0
+          ? NO_COMMITS
+          : REMEDIES[cause],
     },
   ]
 }

@@ -1,11 +1,14 @@
 // What a scenario leaves out when it is run with the user's command, so that one file means the same to `chaos run` and
 // to `sim`.
 
+import { outcomesOf } from '../../faults/application/survivable-errors.ts'
 import { type CompileOptions, compileScenario } from '../../scenario/compile-scenario.ts'
 import type { FaultWords, Scenario, ScenarioFault } from '../../scenario/scenario.ts'
+import { ScenarioError } from '../../scenario/scenario-error.ts'
 import { inputTopics, outputTopics } from '../facts/backlog.ts'
 import { nameOf } from './application-faults.ts'
 import { EXPIRY_PROPERTIES } from './expiry.ts'
+import { entryOf } from './fault-schedule.ts'
 
 /** Failures are noticed sooner than with Kafka's defaults, so that a run of a minute has several elections. */
 const BROKER_DEFAULTS: Readonly<Record<string, string>> = {
@@ -39,6 +42,12 @@ const DEFAULTS: Readonly<Record<string, Pick<ScenarioFault, 'for'> & Pick<FaultW
 export function withApplicationDefaults(scenario: Scenario, options: CompileOptions): Scenario {
   // Mistakes are reported for what the user wrote.
   const plan = compileScenario(scenario, options)
+  for (const fault of plan.faults)
+    if (nameOf(fault) === 'request-errors' && outcomesOf(fault.params).size === 0)
+      throw new ScenarioError(
+        `faults[${entryOf(fault.id)}].params`,
+        'no request gets such an error; reference/faults.md lists the errors of each API',
+      )
   const faults = (scenario.faults ?? []).map((fault) => {
     if (!('kind' in fault)) return { ...fault, oneOf: fault.oneOf.map(withDefaultParams) }
     return { ...DEFAULTS[fault.kind], ...fault, ...withDefaultParams(fault) }

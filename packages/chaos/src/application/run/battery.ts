@@ -118,9 +118,11 @@ export function standardBattery(
   sweep('records', SECONDS.records)
   if (output !== undefined) {
     const target = { calls: { api: 'Produce', topic: output.topic } }
-    // Longer than the clients with a limited number of retries go on. As when replicas really drop out, the first
-    // sends are stored before they fail, so that a client which gives up does not know what became of them.
-    const params = { error: 'NOT_ENOUGH_REPLICAS', first: 'NOT_ENOUGH_REPLICAS_AFTER_APPEND' }
+    // Longer than the clients with a limited number of retries go on. As when replicas really drop out, the first sends
+    // are stored before they fail: an idempotent producer that gives those up must not use their sequence numbers
+    // again. For any other, that would only hide that it has given them up.
+    const first = output.isIdempotent && { first: 'NOT_ENOUGH_REPLICAS_AFTER_APPEND' }
+    const params = { error: 'NOT_ENOUGH_REPLICAS', ...first }
     add(11, { kind: 'refusal', target, params, for: '11s' })
     add(6, !hasWeakAcks && { ...isolate, ...leaderOf(output) })
   }

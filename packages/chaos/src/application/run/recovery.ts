@@ -8,6 +8,8 @@ import type { FedPartition, Feeds } from './feeds.ts'
 export const REJOIN_MS = 50_000
 /** A partition that has had no record for so long, or an application that has sent none, cannot show more. */
 const IDLE_MS = 1_500
+/** More records of one partition than an application that keeps up leaves uncommitted. */
+const BACKLOG_MIN = 30
 /** Longer than the usual interval of automatic commits. */
 const COMMIT_MS = 6_000
 
@@ -34,7 +36,8 @@ export class Recovery {
     const mark = this.#last
     if (mark === undefined) return true
     const { partitions } = this.#feeds
-    if (partitions.length > 0) return partitions.every((each) => this.#goesOn(each, mark))
+    if (partitions.length > 0)
+      return partitions.every((each) => this.#goesOn(each, mark)) || this.#isSlow(partitions, mark)
     return this.#context.history.sends.counts.acknowledged > mark.acknowledged || this.#isIdle(mark)
   }
 
@@ -68,9 +71,23 @@ export class Recovery {
       if (isOver || mark === undefined || signal.aborted) continue
       const isStuck = (each: FedPartition): boolean =>
         each.done === before.get(each.reads) && !this.#goesOn(each, mark)
-      if (this.#feeds.partitions.some(isStuck)) return mark.atMs
+      const { partitions } = this.#feeds
+      const isBusy = ({ reads, done, endOffset }: FedPartition): boolean =>
+        done !== before.get(reads) && endOffset - done > BACKLOG_MIN
+      if (partitions.some(isStuck) && !partitions.some(isBusy)) return mark.atMs
     }
     return undefined
+  }
+
+  /** It is working off the backlog of one partition, and the others may be waiting for their turn. */
+  #isSlow(partitions: readonly FedPartition[], mark: Mark): boolean {
+    const { history, world } = this.#context
+    const { sent } = history.activity.between(world.nowMs - IDLE_MS, world.nowMs)
+    if (sent === 0 || world.nowMs - mark.atMs < COMMIT_MS) return false
+    return partitions.some(
+      ({ reads, done, endOffset }) =>
+        done > (mark.done.get(partitionName(reads)) ?? 0) && endOffset - done > BACKLOG_MIN,
+    )
   }
 
   #goesOn(partition: FedPartition, mark: Mark): boolean {

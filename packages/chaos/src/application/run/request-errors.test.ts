@@ -3,9 +3,10 @@
 import { joined, refusalOf, responseIn } from '@actorlog/fault-effects'
 import { API_KEYS, encodeResponse, errorCodes } from '@actorlog/protocol'
 import { apis } from '@actorlog/protocol/apis'
+import { BatchBuilder } from '@actorlog/records'
 import t from 'tap'
 import { SURVIVABLE_ERRORS } from '../../faults/application/survivable-errors.ts'
-import { ApplicationHistory } from '../index.ts'
+import { ApplicationHistory, livePlan } from '../index.ts'
 import { AbandonedMembers } from './abandoned-members.ts'
 import { errorCodesIn } from './error-responses.ts'
 import { RequestErrors } from './request-errors.ts'
@@ -200,4 +201,25 @@ t.test('a new member replaces the old one only where a group has one', async (t)
     return count
   }
   t.same([removals(['a'], 1), removals(['a', 'b'], 1), removals(['a'], 2)], [1, 0, 0])
+})
+
+t.test("a producer's first batch for a partition is not refused", async (t) => {
+  const { errors, send } = started()
+  errors.begin({ error: 'NOT_ENOUGH_REPLICAS' }, () => {})
+  const got = [0, 1].map((baseSequence) => {
+    const builder = new BatchBuilder()
+    builder.append(0, null, null, [])
+    const records = builder.build({ producerId: 1, producerEpoch: 0, baseSequence })
+    const topicData = [{ ...topic, partitionData: [{ index: 0, records }] }]
+    return send(askedOf('Produce', 9, { topicData }), stored)
+  })
+  t.same(got, [0, errorCodes.NOT_ENOUGH_REPLICAS])
+})
+
+t.test('a file that asks for an error which its API does not have is refused', async (t) => {
+  const plan = (params: Record<string, string>) => () =>
+    livePlan({ faults: [{ at: 0, kind: 'request-errors', params }] }, {})
+  t.doesNotThrow(plan({ api: 'Heartbeat', error: 'ILLEGAL_GENERATION' }))
+  t.throws(plan({ api: 'Produce', error: 'ILLEGAL_GENERATION' }), /faults\[0\].params.*no request/)
+  t.throws(plan({ api: 'Produce', requests: 'group' }), /no request/)
 })

@@ -2,9 +2,11 @@
 // count of those that it has met.
 import { type Asked, altered, CallSocket, joined, responseIn } from '@actorlog/fault-effects'
 import { apiKeyOf, errorCodes, errorOf } from '@actorlog/protocol'
+import { forEachBatch, RecordBatch } from '@actorlog/records'
 import {
   type ApiOutcomes,
   type Outcome,
+  outcomesOf,
   type RequestFields,
   SURVIVABLE_ERRORS,
 } from '../../faults/application/survivable-errors.ts'
@@ -102,20 +104,14 @@ export class RequestErrors {
       })
   }
 
-  /** `params` may narrow it to one set of `requests`, one `api` and one `error`. */
   begin(params: JsonFields, fired: Sweep['fired']): BegunErrors {
-    const isMeant = (name: string, value: string): boolean => (params[name] ?? value) === value
-    const rows = SURVIVABLE_ERRORS.filter(
-      ({ set, api }) => isMeant('requests', set) && isMeant('api', api),
-    )
-    const outcomesOf = ({ outcomes }: ApiOutcomes): Set<Outcome> =>
-      new Set(outcomes.filter(({ how, name }) => how !== 'real' && isMeant('error', name)))
-    const sweep = { left: new Map(rows.map((row) => [row, outcomesOf(row)])), fired }
+    const sweep = { left: outcomesOf(params), fired }
     this.#sweeps.add(sweep)
     this.#abandoned ??= new AbandonedMembers(this.#context, this.#instances)
     return {
       isDone: () =>
-        rows.every(isSteady) && ![...this.#used.values()].some((it) => isLeft(sweep, it)),
+        [...sweep.left.keys()].every(isSteady) &&
+        ![...this.#used.values()].some((it) => isLeft(sweep, it)),
       end: () => this.#sweeps.delete(sweep),
     }
   }
@@ -136,7 +132,8 @@ export class RequestErrors {
     const fields = { ...request, isClassic: member?.groupType === 'classic' }
     const outcomes = row.outcomes.filter((each) => each.applies(fields, asked.apiVersion))
     for (const each of outcomes) used.possible.add(each)
-    const [outcome, sweep] = this.#next(used, outcomes) ?? []
+    const [outcome, sweep] =
+      (beginsSequence(request) ? undefined : this.#next(used, outcomes)) ?? []
     if (outcome === undefined || sweep === undefined || outcome.how === 'executed')
       return { type: 'reframe', change: (frame) => this.#responded(used, outcomes, asked, frame) }
     this.#injected(used, outcome, sweep)
@@ -232,6 +229,20 @@ export class RequestErrors {
 
 function isLeft({ left }: Sweep, { row, possible }: UsedApi): boolean {
   return [...possible].some((each) => left.get(row)?.has(each))
+}
+
+/**
+ * A broker takes any sequence number of a producer that it does not know. If the first batch is refused and the second
+ * is not, no client can deliver the first (KAFKA-14359).
+ */
+function beginsSequence({ topicData = [] }: RequestFields): boolean {
+  let isFirst = false
+  for (const { records } of topicData.flatMap(({ partitionData }) => partitionData))
+    if (records)
+      forEachBatch(records, 0, records.length, (at) => {
+        isFirst ||= RecordBatch.baseSequence(records, at) === 0
+      })
+  return isFirst
 }
 
 function isSteady({ set }: ApiOutcomes): boolean {

@@ -268,6 +268,25 @@ t.test('in turn, no fault follows one that has left a partition stuck', async (t
   t.same(await outcome(false), [2, 0, 0])
 })
 
+t.test('a slow application that works off another partition has recovered', async (t) => {
+  const { runner, pass, send } = await started()
+  const reads = { ...input, lastNewAtMs: 0, next: 99 }
+  const partitions = [0, 1].map((partition) => ({
+    reads: { ...reads, partition },
+    endOffset: 99,
+    done: 1,
+    hasOutput: true,
+  }))
+  Object.defineProperty(runner.feeds, 'partitions', { value: partitions })
+  runner.recovery.disturbed()
+  await pass(7_000)
+  send()
+  await pass(100)
+  const at = (done: number) =>
+    Object.assign(partitions[0] ?? {}, { done }) && runner.recovery.isComplete
+  t.same([at(1), at(20), at(99)], [false, true, false])
+})
+
 t.test('the time in which a partition counts as stuck begins anew at each error', async (t) => {
   const { runner, signal, pass } = await started()
   const partitions = [{ reads: { ...input, lastNewAtMs: 0, next: 1 }, endOffset: 9, done: 1 }]

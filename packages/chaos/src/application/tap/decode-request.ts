@@ -32,6 +32,8 @@ import {
 
 const LATEST = -1
 const READ_UNCOMMITTED = 0
+/** As many as three brokers keep by default. */
+const SESSIONS_MAX = 3_000
 /** The types of acknowledgement after which a record is delivered again, or kept: release and renew. */
 const UNFINISHED = [2, 4]
 
@@ -43,8 +45,11 @@ export interface Exchange {
   readonly connection: number
   /** Topic names by id, as Metadata responses have told them. */
   readonly topicNames: Map<string, string>
-  /** The last fetch offset of each partition on this connection: a fetch session does not repeat them. */
-  readonly positions: Map<string, number>
+  /**
+   * By broker and fetch session, the last fetch offset of each partition. A session does not repeat them, and may go on
+   * over a new connection.
+   */
+  readonly sessions: Map<string, Map<string, number>>
   emit(event: WireEvent): void
 }
 
@@ -144,7 +149,7 @@ function batchOf(place: TopicPartition, bytes: Uint8Array | null): ProducedBatch
 
 const fetchRecords: RequestDecoder = (body, exchange) => {
   const { request, version, emit } = exchange
-  const { topics, isolationLevel } = fetchApi.request.decode(body, version)
+  const { topics, isolationLevel, sessionId, sessionEpoch } = fetchApi.request.decode(body, version)
   const positions = topics.flatMap((each) =>
     each.partitions.map(({ partition, fetchOffset }) => ({
       topic: nameOf(exchange, each.topic, each.topicId),
@@ -152,10 +157,20 @@ const fetchRecords: RequestDecoder = (body, exchange) => {
       offset: fetchOffset,
     })),
   )
-  for (const each of positions) exchange.positions.set(partitionName(each), each.offset)
+  const { sessions, broker } = exchange
+  const known = sessionEpoch > 0 ? sessions.get(`${broker} ${sessionId}`) : undefined
+  const offsets = known ?? new Map<string, number>()
+  for (const each of positions) offsets.set(partitionName(each), each.offset)
   emit({ type: 'fetch', request, positions })
   return (response) => {
-    for (const each of fetchApi.response.decode(response, version).responses) {
+    const told = fetchApi.response.decode(response, version)
+    if (told.sessionId !== 0) {
+      // The most recently used come last.
+      sessions.delete(`${broker} ${told.sessionId}`)
+      sessions.set(`${broker} ${told.sessionId}`, offsets)
+      if (sessions.size > SESSIONS_MAX) sessions.delete(sessions.keys().next().value ?? '')
+    }
+    for (const each of told.responses) {
       for (const { partitionIndex: partition, errorCode, records } of each.partitions) {
         const place = { topic: nameOf(exchange, each.topic, each.topicId), partition }
         emitError(exchange, place, 'Fetch', errorCode)
@@ -168,7 +183,7 @@ const fetchRecords: RequestDecoder = (body, exchange) => {
         if (to >= 0 && isolationLevel === READ_UNCOMMITTED)
           emit({ type: 'readUncommitted', request, topic: place.topic, isTransactional })
         // Clients drop the records of the first batch that lie before their position.
-        const from = exchange.positions.get(partitionName(place)) ?? to
+        const from = offsets.get(partitionName(place)) ?? to
         if (to > from) emit({ type: 'fetched', request, ...place, from, to })
       }
     }

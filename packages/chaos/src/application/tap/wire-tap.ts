@@ -46,6 +46,7 @@ export class WireTap {
   isClosed = false
   readonly #emit: (event: WireEvent, origin: Origin) => void
   readonly #topicNames = new Map<string, string>()
+  readonly #sessions: Exchange['sessions'] = new Map()
   #connections = 0
   #requests = 0
   /** The connections up to this number may belong to a process that has ended. */
@@ -102,12 +103,17 @@ export class WireTap {
   /** Observes one connection to a broker, for callers that have its bytes. */
   connection(broker: number, peer?: Peer): TappedConnection {
     const connection = ++this.#connections
-    const positions = new Map<string, number>()
     const pending = new Map<number, { headerVersion: number; decode: ResponseDecoder }>()
     let origin: Origin | undefined
     const originOf = (): Origin => (origin ??= { peer, instance: peer && this.instanceOf(peer) })
     const emit = this.#emitterOf(connection, originOf)
-    const shared = { broker, connection, positions, topicNames: this.#topicNames, emit }
+    const shared = {
+      broker,
+      connection,
+      sessions: this.#sessions,
+      topicNames: this.#topicNames,
+      emit,
+    }
     const state = { isCut: false }
     let isOfHarness = false
     /** After version 0 of SaslHandshake, the client's tokens are frames without a header. */

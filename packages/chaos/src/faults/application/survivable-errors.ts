@@ -3,6 +3,7 @@
 // fencing, invalid records), and those that only damaged bytes or a bug of the broker cause (CORRUPT_MESSAGE,
 // UNKNOWN_SERVER_ERROR).
 import type { ErrorName } from '@actorlog/protocol'
+import type { JsonFields } from '../../plan/json.ts'
 
 /**
  * When a client makes the requests. `start`: when it connects, and when it looks for a leader or an offset. `join`: when
@@ -24,6 +25,9 @@ export interface RequestFields {
   readonly requireStable?: boolean
   readonly groups?: readonly Pick<RequestFields, 'memberId'>[]
   readonly topics?: readonly { readonly partitions?: readonly PartitionFields[] }[] | null
+  readonly topicData?: readonly {
+    readonly partitionData: readonly { readonly records?: Uint8Array | null }[]
+  }[]
   /** No field of the request: whether `memberId` is that of a member of a classic group. */
   readonly isClassic?: boolean
 }
@@ -202,3 +206,15 @@ export const SURVIVABLE_ERRORS: readonly ApiOutcomes[] = [
     real('STALE_MEMBER_EPOCH', isModern),
   ]),
 ]
+
+/** By API, what `request-errors` injects with these parameters: one set of `requests`, one `api` and one `error`, or all. */
+export function outcomesOf(params: JsonFields): Map<ApiOutcomes, Set<Outcome>> {
+  const isMeant = (name: string, value: string): boolean => (params[name] ?? value) === value
+  return new Map(
+    SURVIVABLE_ERRORS.flatMap((each) => {
+      const own = each.outcomes.filter(({ how, name }) => how !== 'real' && isMeant('error', name))
+      const isOwn = isMeant('requests', each.set) && isMeant('api', each.api) && own.length > 0
+      return isOwn ? [[each, new Set(own)] as const] : []
+    }),
+  )
+}
