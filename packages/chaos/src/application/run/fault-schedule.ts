@@ -133,7 +133,8 @@ export class FaultSchedule {
         const own = faults.filter((fault) => timeOf(fault) === atMs)
         const gapMs = (times[at + 1] ?? troubleMs) - atMs
         const acting = [...own.map((fault) => this.#perform(fault)), this.#search(own, gapMs)]
-        await this.#expecting(gapMs, Promise.all(acting))
+        // A fault may wait for requests without any event, and the search may be stretched.
+        await this.#expecting(2 * gapMs + REJOIN_MS, Promise.all(acting))
         recovery.disturbed()
         this.stuckSinceMs = await this.#expecting(Infinity, recovery.stuckSince(signal))
         if (this.stuckSinceMs !== undefined || signal.aborted) return

@@ -203,17 +203,17 @@ t.test('a new member replaces the old one only where a group has one', async (t)
   t.same([removals(['a'], 1), removals(['a', 'b'], 1), removals(['a'], 2)], [1, 0, 0])
 })
 
-t.test("a producer's first batch for a partition is not refused", async (t) => {
-  const { errors, send } = started()
-  errors.begin({ error: 'NOT_ENOUGH_REPLICAS' }, () => {})
-  const got = [0, 1].map((baseSequence) => {
+t.test("an idempotent producer's first batch for a partition is not refused", async (t) => {
+  const got = (producerId: number, baseSequence: number, transactional = false) => {
+    const { errors, send } = started()
+    errors.begin({ error: 'NOT_ENOUGH_REPLICAS' }, () => {})
     const builder = new BatchBuilder()
     builder.append(0, null, null, [])
-    const records = builder.build({ producerId: 1, producerEpoch: 0, baseSequence })
+    const records = builder.build({ producerId, producerEpoch: 0, baseSequence, transactional })
     const topicData = [{ ...topic, partitionData: [{ index: 0, records }] }]
     return send(askedOf('Produce', 9, { topicData }), stored)
-  })
-  t.same(got, [0, errorCodes.NOT_ENOUGH_REPLICAS])
+  }
+  t.same([got(1, 0), got(1, 1), got(-1, 0), got(1, 0, true)], [0, 19, 19, 19])
 })
 
 t.test('a file that asks for an error which its API does not have is refused', async (t) => {

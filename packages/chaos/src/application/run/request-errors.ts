@@ -240,7 +240,10 @@ function beginsSequence({ topicData = [] }: RequestFields): boolean {
   for (const { records } of topicData.flatMap(({ partitionData }) => partitionData))
     if (records)
       forEachBatch(records, 0, records.length, (at) => {
-        isFirst ||= RecordBatch.baseSequence(records, at) === 0
+        // Sequences also begin anew with each transaction, and mean nothing without a producer id.
+        const isPlain =
+          RecordBatch.producerId(records, at) >= 0 && !RecordBatch.isTransactional(records, at)
+        isFirst ||= isPlain && RecordBatch.baseSequence(records, at) === 0
       })
   return isFirst
 }

@@ -268,6 +268,22 @@ t.test('in turn, no fault follows one that has left a partition stuck', async (t
   t.same(await outcome(false), [2, 0, 0])
 })
 
+t.test(
+  'in turn, a fault that lasts as long as planned without an event is waited for',
+  async (t) => {
+    const { runner, pass, send } = await started()
+    const perform = t.capture(runner.faults, 'perform', () => runner.context.waits.sleep(30_100))
+    const faults = [0, 30_000].map((at) => ({ at, kind: 'deployment' }))
+    const schedule = new FaultSchedule(runner, compileScenario({ time: '60s', faults }), noCluster)
+    send()
+    schedule.beginInTurn()
+    let isOver = false
+    void schedule.awaitOverdue(0, () => false).then(() => (isOver = true))
+    await pass(35_000)
+    t.same([perform().length, isOver], [2, false])
+  },
+)
+
 t.test('a slow application that works off another partition has recovered', async (t) => {
   const { runner, pass, send } = await started()
   const reads = { ...input, lastNewAtMs: 0, next: 99 }
