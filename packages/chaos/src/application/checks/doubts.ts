@@ -81,6 +81,8 @@ function unfired(
   const ended = exit === undefined ? '' : `: the application ${exit}`
   const reasons = faults.flatMap(({ name, fired, error, ineffective }) => {
     if (fired > 0) return ineffective === undefined ? [] : `${name} showed nothing: ${ineffective}`
+    // The report lists the errors that were not met.
+    if (policy.choosesScenario && name.startsWith('request-errors') && exit === undefined) return []
     if (policy.choosesScenario && unchecked.some((each) => each.endsWith(`, since ${error}`)))
       return []
     return `${name} never fired${error === undefined ? ended : `: ${error}`}`

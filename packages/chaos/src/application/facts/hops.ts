@@ -63,7 +63,9 @@ interface StatedHop extends Hop {
   readonly comparison: Comparison
 }
 
-/** The parts of an expectation with `from`, one for each application on the way to its `to`, and what they leave open. */
+/**
+ * The parts of an expectation with `from`, one for each application on the way to its `to`, and what they leave open.
+ */
 export function statedHops(
   stages: readonly Stage[],
   stated: DeliveryExpectation,
@@ -117,7 +119,9 @@ export function statedHops(
   return { hops: owed, doubts: doubled === 0 ? [] : [doubt] }
 }
 
-/** Readers of one topic may divide its records. One owes none that another has passed on, or is likelier to have lost. */
+/**
+ * Readers of one topic may divide its records. One owes none that another has passed on, or is likelier to have lost.
+ */
 function withoutShared(hop: StatedHop, all: readonly StatedHop[]): DeliveryExpectation {
   const { expectation, comparison } = hop
   const others = all.filter((each) => each !== hop && each.expectation.from === expectation.from)

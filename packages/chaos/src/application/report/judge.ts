@@ -52,7 +52,14 @@ export function judge(
   if (inconclusive.length === 0) {
     const untried = (harness.windows ?? []).filter(({ tried }) => tried === 0).length
     const windows = untried === 0 ? [] : [`${untried} of the windows for a crash; give more --time`]
-    const unchecked = [...(harness.unchecked ?? []), ...uncheckedOf(evidence), ...windows]
+    const unmet = (harness.errors ?? []).flatMap((each) => each.unmet).length
+    const errors = unmet === 0 ? [] : [`${unmet} of the errors of requests; give more --time`]
+    const unchecked = [
+      ...(harness.unchecked ?? []),
+      ...uncheckedOf(evidence),
+      ...windows,
+      ...errors,
+    ]
     return { verdict: 'passed', findings, inconclusive, unchecked }
   }
   const scenario = suggestedScenario(evidence, { doubts, delivery, written: harness.scenario })

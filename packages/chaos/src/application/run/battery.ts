@@ -10,7 +10,7 @@ import type { TopicPartition } from '../tap/events.ts'
 import { EXPIRY_PROPERTIES } from './expiry.ts'
 
 /** The sum of the moments, for an application that consumes in a group and produces. */
-const USUAL_TIME_MS = 105_000
+const USUAL_TIME_MS = 110_000
 /** `min`: one wait for a window. */
 const SECONDS = { min: 6, crashes: 18, records: 30, group: 20 }
 /** Beside another input, these are written by the application when something fails, in a form of its own. */
@@ -123,7 +123,7 @@ export function standardBattery(
     // again. For any other, that would only hide that it has given them up.
     const first = output.isIdempotent && { first: 'NOT_ENOUGH_REPLICAS_AFTER_APPEND' }
     const params = { error: 'NOT_ENOUGH_REPLICAS', ...first }
-    add(11, { kind: 'refusal', target, params, for: '11s' })
+    add(15, { kind: 'refusal', target, params, for: '15s' })
     add(6, !hasWeakAcks && { ...isolate, ...leaderOf(output) })
   }
   // Producers and consumers each have their own code for a leader that moves while its broker stays.

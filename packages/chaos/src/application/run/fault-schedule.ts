@@ -136,7 +136,9 @@ export class FaultSchedule {
         // A fault may wait for requests without any event, and the search may be stretched.
         await this.#expecting(2 * gapMs + REJOIN_MS, Promise.all(acting))
         recovery.disturbed()
-        this.stuckSinceMs = await this.#expecting(Infinity, recovery.stuckSince(signal))
+        // After the last one, the application is waited for without further errors.
+        if (at + 1 < times.length)
+          this.stuckSinceMs = await this.#expecting(Infinity, recovery.stuckSince(signal))
         if (this.stuckSinceMs !== undefined || signal.aborted) return
         for (const fault of own.filter(isApplicationFault))
           if (faults.findLast((each) => nameOf(each) === nameOf(fault)) === fault)

@@ -6,8 +6,8 @@ import type { ErrorName } from '@actorlog/protocol'
 import type { JsonFields } from '../../plan/json.ts'
 
 /**
- * When a client makes the requests. `start`: when it connects, and when it looks for a leader or an offset. `join`: when
- * it joins its group. `records` and `group`: all the time.
+ * When a client makes the requests. `start`: when it connects, and when it looks for a leader or an offset. `join`:
+ * when it joins its group. `records` and `group`: all the time.
  */
 export const REQUEST_SETS = ['start', 'records', 'group', 'join'] as const
 
@@ -207,7 +207,10 @@ export const SURVIVABLE_ERRORS: readonly ApiOutcomes[] = [
   ]),
 ]
 
-/** By API, what `request-errors` injects with these parameters: one set of `requests`, one `api` and one `error`, or all. */
+/**
+ * By API, what `request-errors` injects with these parameters: one set of `requests`, one `api` and one `error`, or
+ * all.
+ */
 export function outcomesOf(params: JsonFields): Map<ApiOutcomes, Set<Outcome>> {
   const isMeant = (name: string, value: string): boolean => (params[name] ?? value) === value
   return new Map(
