@@ -8,6 +8,8 @@ const consumer = kafka.consumer({
   groupId: 'billing',
   sessionTimeout: 6000,
   heartbeatInterval: 1000,
+  // kafkajs repeats a commit at a coordinator that has moved, and looks for the new one only when it has given up.
+  retry: { maxRetryTime: 1000 },
 })
 
 async function eachMessage({ topic, partition, message: { key, value, offset } }) {
