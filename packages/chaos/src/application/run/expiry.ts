@@ -52,8 +52,8 @@ export async function expireProducers(runner: ApplicationRunner): Promise<boolea
     const isKept = runners.every(
       ({ context: { history } }) => history.groups.size > 0 || history.counts.commits === 0,
     )
-    if (isIdle)
-      await pass(runner, (isKept ? 8 : 2) * DAY_MS, `${isKept ? 8 : 2} days pass without input`)
+    const days = isKept ? 8 : 2
+    if (isIdle) await pass(runner, days * DAY_MS, `${days} days pass without input`)
     return isIdle
   } finally {
     for (const resume of resumes) resume()

@@ -20,6 +20,10 @@ export interface Mark {
   readonly acknowledged: number
 }
 
+function hasWorked({ reads, done }: FedPartition, mark: Mark): boolean {
+  return done > (mark.done.get(partitionName(reads)) ?? 0)
+}
+
 /** Follows one application. */
 export class Recovery {
   readonly #context: RunnerContext
@@ -85,18 +89,17 @@ export class Recovery {
     const { sent } = history.activity.between(world.nowMs - IDLE_MS, world.nowMs)
     if (sent === 0 || world.nowMs - mark.atMs < COMMIT_MS) return false
     return partitions.some(
-      ({ reads, done, endOffset }) =>
-        done > (mark.done.get(partitionName(reads)) ?? 0) && endOffset - done > BACKLOG_MIN,
+      (partition) =>
+        hasWorked(partition, mark) && partition.endOffset - partition.done > BACKLOG_MIN,
     )
   }
 
   #goesOn(partition: FedPartition, mark: Mark): boolean {
-    const { reads, done, endOffset, hasOutput } = partition
+    const { done, endOffset, hasOutput } = partition
     // Its work shows only in commits, which may be minutes apart.
     const isHidden = !hasOutput && this.#context.world.nowMs - mark.atMs >= COMMIT_MS
     const hasFinished = done >= endOffset && this.#isIdle(mark)
-    const hasWorked = done > (mark.done.get(partitionName(reads)) ?? 0)
-    return this.#fetches(partition, mark) && (hasWorked || hasFinished || isHidden)
+    return this.#fetches(partition, mark) && (hasWorked(partition, mark) || hasFinished || isHidden)
   }
 
   /** A member that joins its group again may have gone on for a moment before it, and never afterwards. */
