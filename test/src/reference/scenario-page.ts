@@ -141,7 +141,7 @@ export function scenarioPage(): string {
   ]
   const titles = parts.filter((part) => part.startsWith('## ')).map((part) => link(part.slice(3)))
   return page('Scenario files', 'the types in packages/chaos, and test/src/reference', [
-    'A scenario tells `actorlog chaos run` and `actorlog sim` which cluster to start, which records to write, which faults to inject, and what must hold afterwards. It is written in YAML or JSON. A duration is text such as `500ms` or `10s`, or a number of milliseconds.',
+    'A scenario tells `actorlog chaos run` and `actorlog sim` which cluster to start, which records to write, which faults to inject, and what must hold afterwards. It is written in YAML or JSON. A duration is text such as `500ms` or `10s`, or a number of milliseconds. Values can take [variables from the environment](configuration.md#variables-in-files).',
     `\`\`\`yaml\n${EXAMPLE}\n\`\`\``,
     titles.join(' · '),
     ...parts,

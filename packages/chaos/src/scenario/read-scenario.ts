@@ -13,19 +13,26 @@ const EXPANSIONS_MAX = 100
 const ALIASES_MAX = 1_000
 const NESTING_MAX = 64
 
+/** Changes the parsed document before it becomes data. */
+type Fill = (document: Document, lineAt: (offset: number) => string) => void
+
 /**
  * Reads a scenario from a file's text; its contents are validated when it is compiled. `warn` hears what YAML ignores,
  * such as an unknown tag.
  */
-export function readScenario(text: string, warn?: (message: string) => void): Scenario {
+export function readScenario(
+  text: string,
+  warn?: (message: string) => void,
+  fill?: Fill,
+): Scenario {
   if (text.length > SCENARIO_CHARACTERS_MAX)
     throw new ScenarioError('', `a scenario has at most ${SCENARIO_CHARACTERS_MAX} characters`)
-  const field = new Field(parsed(text, warn))
+  const field = new Field(parsed(text, warn, fill))
   if (!field.isFields) throw field.wrong('a scenario: name, topics, workloads, faults')
   return field.value as Scenario
 }
 
-function parsed(text: string, warn: ((message: string) => void) | undefined): unknown {
+function parsed(text: string, warn: ((message: string) => void) | undefined, fill?: Fill): unknown {
   const lineCounter = new LineCounter()
   const lineAt = (offset = 0): string => `line ${lineCounter.linePos(offset).line}`
   // The library compares every key with every other, and quotes the source for each error: both take quadratic time.
@@ -46,6 +53,7 @@ function parsed(text: string, warn: ((message: string) => void) | undefined): un
   check(document, (node, reason) => {
     return new ScenarioError(lineAt(isNode(node) ? node.range?.[0] : 0), reason)
   })
+  fill?.(document, lineAt)
   try {
     return withWrittenNumbers(document, document.toJS({ maxAliasCount: EXPANSIONS_MAX }))
   } catch (cause) {

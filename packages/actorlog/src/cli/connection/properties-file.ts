@@ -5,6 +5,7 @@ import { parseProperties } from '@actorlog/config'
 import { ConfigProviders, isProviderParameter } from '../../library/input/config-providers.ts'
 import { warnOfLiteral } from '../../library/input/literal-value.ts'
 import { readTextFile } from '../../library/input/text-file.ts'
+import { Environment } from '../../library/input/variables.ts'
 import type { Warn } from '../../library/output/warning.ts'
 
 const OF_LIBRDKAFKA =
@@ -13,7 +14,7 @@ const OF_JAVA = /^\s*(sasl\.jaas\.config|ssl\.truststore\.|ssl\.keystore\.(type|
 /** It needs several lines, which only Java's format can give it. */
 const PEM = /^\s*ssl\.\w+\.pem\b/
 
-/** Names and values, with Java's placeholders filled in. White space around a value is not a part of it. */
+/** Names and values, with variables and Java's placeholders filled in. White space around a value is not a part of it. */
 export function readClientProperties(path: string, warn: Warn): [string, string][] {
   const lines = readTextFile(path, warn).split('\n')
   const has = (names: RegExp): boolean => lines.some((line) => names.test(line))
@@ -28,6 +29,24 @@ export function readClientProperties(path: string, warn: Warn): [string, string]
   )
   if (given.length === 0) warn(`${path}: it contains no settings`)
   for (const [name, value] of given) warnOfLiteral(path, name, value, warn)
-  const filled = new ConfigProviders(given, process.env, warn).resolveAll(given, path)
+  const own = withVariables(given, path, warn)
+  const filled = new ConfigProviders(own, process.env, warn).resolveAll(own, path)
   return [...filled].filter(([name]) => name !== 'config.providers' && !isProviderParameter(name))
+}
+
+/** A file for Java alone, in which white space at the end of a value counts, as in a separator. */
+export function readJavaProperties(path: string, warn: Warn): [string, string][] {
+  return withVariables([...parseProperties(readTextFile(path, warn))], path, warn)
+}
+
+function withVariables(
+  given: readonly (readonly [string, string])[],
+  path: string,
+  warn: Warn,
+): [string, string][] {
+  const environment = new Environment(process.env, warn)
+  return given.map(([name, value]) => [
+    name,
+    environment.fill(name, value, `${path}: ${name.slice(0, 100)}`),
+  ])
 }

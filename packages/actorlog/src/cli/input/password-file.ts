@@ -2,6 +2,7 @@
 
 import { usageError } from '../../library/command-error.ts'
 import { readTextFile } from '../../library/input/text-file.ts'
+import { namesVariable } from '../../library/input/variables.ts'
 import type { Warn } from '../../library/output/warning.ts'
 
 /** The first line that is not blank, without its line end. No message quotes it. */
@@ -13,5 +14,7 @@ export function readPasswordFile(path: string, warn: Warn): string {
   if (others.length > 0) warn(`${path} has several lines; the password is the first`)
   if (password !== password.trim())
     warn(`${path}: the password begins or ends with white space, which is a part of it`)
+  if (namesVariable(password))
+    warn(`${path}: the password looks like a placeholder, but a password file is taken as it is`)
   return password
 }

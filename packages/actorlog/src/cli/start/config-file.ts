@@ -1,17 +1,15 @@
 // Reads `actorlog.config.{yaml,json,mjs}`: the flags of `start`, broker settings, and the topics, users and ACLs that
 // the cluster must have. No error quotes a value, which may be a password.
 
-import { dirname, extname, resolve } from 'node:path'
-import { pathToFileURL } from 'node:url'
+import { dirname, resolve } from 'node:path'
 import type { Acl } from '@actorlog/client'
-import { BROKER_KEYS, closestName, settingText, TOPIC_KEYS } from '@actorlog/config'
+import { closestName, settingText, TOPIC_KEYS } from '@actorlog/config'
 import * as v from 'valibot'
 import { usageError } from '../../library/command-error.ts'
-import { withoutJsonComments } from '../../library/input/json-comments.ts'
-import { readTextFile } from '../../library/input/text-file.ts'
 import type { Io } from '../../library/io.ts'
 import type { Warn } from '../../library/output/warning.ts'
 import { readPasswordFile } from '../input/password-file.ts'
+import { contentOf } from './config-content.ts'
 import type { Provision } from './provision.ts'
 
 const OPERATIONS = [
@@ -37,11 +35,6 @@ const RESOURCES = {
   delegationToken: 'delegation-token',
   user: 'user',
 } as const
-
-/** The keys whose values are numbers or booleans, besides settings. */
-const NOT_TEXT = /^(brokers|controllers|threadsPerBroker|port|tls|partitions|replicas|cluster|)$/
-/** That of a list in a topic's settings. */
-const DEPTH_MAX = 4
 
 const text = v.pipe(v.string('must be text'), v.nonEmpty('must not be empty'))
 const count = (max: number) => {
@@ -151,7 +144,7 @@ const schema = object({
       principal: v.pipe(text, v.regex(/^[^:]+:./, 'must have the form User:name')),
       operation: v.pipe(
         v.unknown(),
-        v.transform((it): unknown[] => [it].flat()),
+        v.transform((it): unknown[] => (typeof it === 'string' ? it.split(/ *, */) : [it].flat())),
         v.array(choice(OPERATIONS)),
         v.nonEmpty('must not be empty'),
       ),
@@ -190,7 +183,7 @@ export async function readConfigFile(
   const fail = (where: string, why: string): never => {
     throw usageError(`${path}: ${where} ${why}`)
   }
-  const content = await contentOf(path, warn)
+  const content = await contentOf(path, env, warn)
   if (content === null) warn(`${path}: it contains no settings`)
   const result = v.safeParse(schema, content ?? {}, { abortEarly: true })
   if (!result.success) {
@@ -285,80 +278,4 @@ function aclsOf(entry: Parsed['acls'][number], fail: (why: string) => never): Ac
       host,
     }))
   })
-}
-
-async function contentOf(path: string, warn: Warn): Promise<unknown> {
-  const source = readTextFile(path, warn)
-  if (['.mjs', '.js', '.cjs'].includes(extname(path))) {
-    const module = await import(pathToFileURL(path).href).catch((error: unknown) => {
-      throw usageError(`${path}: ${error instanceof Error ? error.message : String(error)}`)
-    })
-    if (module.default === undefined) throw usageError(`${path} has no default export`)
-    // Not refused, because a number such as 1e18 is exact.
-    for (const name of unsafeSettings(module.default, 0))
-      warn(
-        `${path}: ${name} is a number beyond 2^53, which may have lost digits; write a string or a bigint`,
-      )
-    return module.default
-  }
-  // JSON is YAML too, and this parser tells the line without quoting it.
-  const { LineCounter, parseDocument, visit } = await import('yaml')
-  const lineCounter = new LineCounter()
-  const document = parseDocument(withoutJsonComments(source), {
-    lineCounter,
-    prettyErrors: false,
-    merge: true,
-    logLevel: 'error',
-  })
-  const [fault] = document.errors
-  if (fault !== undefined) {
-    const what = fault.code.toLowerCase().replaceAll('_', ' ')
-    throw usageError(
-      `${path}: syntax error in line ${lineCounter.linePos(fault.pos[0]).line}: ${what}`,
-    )
-  }
-  visit(document, {
-    // Kafka's longs, such as 9223372036854775807, have more digits than a number keeps.
-    Scalar(_, node) {
-      if (typeof node.value === 'number' && /^-?\d{16,}$/.test(node.source ?? ''))
-        node.value = node.source
-    },
-  })
-  try {
-    const typed: unknown = document.toJS()
-    visit(document, {
-      Scalar(key, node) {
-        if (key !== 'key' && ['number', 'boolean'].includes(typeof node.value))
-          node.value = node.source
-      },
-    })
-    return asMeant(typed, document.toJS(), '', 0)
-  } catch {
-    throw usageError(
-      `${path}: an alias is unknown, or used too often; put text that begins with * in quotes`,
-    )
-  }
-}
-
-function unsafeSettings(value: unknown, depth: number): string[] {
-  if (typeof value !== 'object' || value === null || depth > DEPTH_MAX) return []
-  return Object.entries(value).flatMap(([name, it]) => {
-    const isLong = (BROKER_KEYS.get(name) ?? TOPIC_KEYS.get(name))?.type === 'long'
-    const isUnsafe = Number.isInteger(it) && !Number.isSafeInteger(it)
-    return isLong && isUnsafe ? name : unsafeSettings(it, depth + 1)
-  })
-}
-
-/** `spelled` is the same document with its numbers and booleans as written: `007` is that where text is meant. */
-function asMeant(typed: unknown, spelled: unknown, key: string, depth: number): unknown {
-  if (typeof typed !== 'object' || typed === null) {
-    const type = (BROKER_KEYS.get(key) ?? TOPIC_KEYS.get(key))?.type ?? ''
-    return NOT_TEXT.test(key) || /^(int|short|long|double|boolean)$/.test(type) ? typed : spelled
-  }
-  // An alias may lead to its own parent.
-  if (depth > DEPTH_MAX) return typed
-  const below = (value: unknown, at: string | number): unknown =>
-    asMeant(value, Reflect.get(Object(spelled), at), typeof at === 'string' ? at : key, depth + 1)
-  if (Array.isArray(typed)) return typed.map(below)
-  return Object.fromEntries(Object.entries(typed).map(([name, it]) => [name, below(it, name)]))
 }

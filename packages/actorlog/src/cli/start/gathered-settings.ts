@@ -71,7 +71,7 @@ export function gatherSettings(
   warn: Warn,
 ): GatheredSettings {
   const path = flags.properties === undefined ? undefined : resolve(flags.properties)
-  const file = path === undefined ? undefined : readServerProperties(path, warn)
+  const file = path === undefined ? undefined : readServerProperties(path, warn, io.env)
   const env = new Map(Object.entries(io.env).map(([name, value]) => [name, value ?? '']))
   const project = new Map(Object.entries(config?.properties ?? {}))
   const inFile = new Map(file?.settings)

@@ -14,6 +14,8 @@ import { usageError } from '../../library/command-error.ts'
 import { isProviderParameter } from '../../library/input/config-providers.ts'
 import { warnOfLiteral } from '../../library/input/literal-value.ts'
 import { readTextFile } from '../../library/input/text-file.ts'
+import { Environment } from '../../library/input/variables.ts'
+import type { Io } from '../../library/io.ts'
 import { plural } from '../../library/output/plural.ts'
 import type { Warn } from '../../library/output/warning.ts'
 import { settingNamedBy, type Variables } from './image/variables.ts'
@@ -35,23 +37,30 @@ export interface ServerProperties {
 }
 
 /** Of two values for one name the last counts, as in Java. */
-export function readServerProperties(path: string, warn: Warn): ServerProperties {
+export function readServerProperties(
+  path: string,
+  warn: Warn,
+  env: Io['env'] = process.env,
+): ServerProperties {
+  const environment = new Environment(env, warn)
   const settings = new Map<string, string>()
   const variables = new Map<string, string>()
   // As lines of a shell script, or of a Compose file's list.
-  const text = readTextFile(path, warn).replace(/^[ \t]*(?:export|-)[ \t]+(?=KAFKA_)/gm, '')
-  for (const [written, writtenValue] of propertyEntries(text)) {
+  const lines = readTextFile(path, warn).replace(/^[ \t]*(?:export|-)[ \t]+(?=KAFKA_)/gm, '')
+  for (const [written, writtenValue] of propertyEntries(lines)) {
     // Also removes a no-break space, and the byte order mark of an appended file.
     const trimmed = written.trim()
     if (trimmed === '' && writtenValue.trim() === '') continue
     const isVariable = settingOfVariable(trimmed) !== undefined
-    const value = isVariable ? writtenValue.trim().replace(/^(["'])(.*)\1$/s, '$2') : writtenValue
+    const text = isVariable ? writtenValue.trim().replace(/^(["'])(.*)\1$/s, '$2') : writtenValue
+    const where = `${path}: ${trimmed.slice(0, NAME_SHOWN_MAX)}`
+    const value = environment.fill(trimmed, text, where)
     if (isVariable) variables.set(trimmed, value)
     const name = isVariable ? settingNamedBy(trimmed) : trimmed
     if (name === undefined) continue
     if ((settings.get(name) ?? value) !== value)
       warn(`${path}: ${name.slice(0, NAME_SHOWN_MAX)} is set more than once; the last value counts`)
-    warnOfLiteral(path, name, value, warn)
+    warnOfLiteral(path, name, text, warn)
     settings.set(name, value)
   }
   if (settings.size + variables.size === 0) warn(`${path}: it contains no settings`)

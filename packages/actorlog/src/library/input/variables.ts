@@ -1,0 +1,70 @@
+// Fills in variables of the environment as Compose does: `${NAME}`, `${NAME:-default}` and the like. Unlike in Compose,
+// an unset one is an error, and a dollar sign that begins no placeholder is text: passwords have them.
+
+import { usageError } from '../command-error.ts'
+import type { Io } from '../io.ts'
+import type { Warn } from '../output/warning.ts'
+
+/** What may stand around a `$NAME` without braces. */
+const EDGE = /[\s"'=:;,/\\@._-]/.source
+/** A default may hold one further level of placeholders. */
+const IN_BRACES = /\{((?:[^{}]|\{[^{}]{0,4096}\}){0,4096})\}/.source
+const PLACEHOLDER = new RegExp(
+  `(\\$?)\\$${IN_BRACES}|(?<=^|${EDGE})(\\$?)\\$([A-Z][A-Z\\d_]+)(?=$|${EDGE})`,
+  'g',
+)
+const VARIABLE = /^([A-Za-z_]\w{0,199})(?:(:?)([-?+])(.*))?$/s
+/** Those of Kafka's config providers, such as `${env:NAME}`, are filled in later. */
+const OF_PROVIDER = /^[\w.-]+:/
+/** Those of Windows, of a shell's commands, of templates and of Spring. */
+const OF_OTHER_TOOL = /^(%[A-Z][A-Z\d_]+%|\$\(.+\)|\{\{.+\}\}|\$\{[A-Z][A-Z\d_]+:[^-?+].*\})$/
+/** In these settings, `${name}` is a group of a regular expression. */
+const WITH_GROUPS = /principal\.[\w.]+\.rules$/
+
+/** Whether the text has a variable in a form that no ordinary text has. */
+export function namesVariable(text: string): boolean {
+  return /\$\{[A-Z][A-Z\d_]*(:?[-?+][^}]{0,4096})?\}|^\$[A-Z][A-Z\d_]+$/.test(text)
+}
+
+/** The variables from which a file is filled in. No message shows a value, which may be a password. */
+export class Environment {
+  readonly #env: Io['env']
+  readonly #warn: Warn
+
+  constructor(env: Io['env'], warn: Warn) {
+    this.#env = env
+    this.#warn = warn
+  }
+
+  /** The value of the setting or field `name`, filled in. Messages begin with `where`. */
+  fill(name: string, text: string, where: string): string {
+    if (WITH_GROUPS.test(name) && !namesVariable(text)) return text
+    if (OF_OTHER_TOOL.test(text))
+      this.#warn(`${where}: a variable is written \${NAME} or \${NAME:-default}; this is not one`)
+    return this.#filled(text, where)
+  }
+
+  #filled(text: string, where: string): string {
+    return text.replace(
+      PLACEHOLDER,
+      (whole, doubled?: string, inBraces?: string, doubledBare?: string, bare?: string) => {
+        const inner = inBraces ?? bare ?? ''
+        const [, name, colon, operator, rest = ''] = VARIABLE.exec(inner) ?? []
+        if (name === undefined && OF_PROVIDER.test(inner)) return whole
+        if (doubled || doubledBare) return whole.slice(1)
+        if (name === undefined)
+          throw usageError(
+            `${where}: a placeholder has the form \${NAME} or \${NAME:-default}; for the text itself, write $\${`,
+          )
+        const given = this.#env[name]
+        const isSet = typeof given === 'string' && !(colon === ':' && given === '')
+        if (operator === '+') return isSet ? this.#filled(rest, where) : ''
+        if (isSet) return given
+        if (operator === '-') return this.#filled(rest, where)
+        const advice = rest || 'set it, or double the $ if the text itself is meant'
+        const state = given === '' ? 'is empty' : 'is not set'
+        throw usageError(`${where}: the variable ${name} ${state}; ${advice}`)
+      },
+    )
+  }
+}

@@ -1,0 +1,73 @@
+// Two things that people write in YAML's braces, where YAML reads them otherwise: a placeholder, whose own braces would
+// be a syntax error, and a list with commas, whose items would become keys.
+
+import { BROKER_KEYS, TOPIC_KEYS } from '@actorlog/config'
+import { type Document, isPair, isScalar, type Pair, type Scalar, visit } from 'yaml'
+
+const PLACEHOLDER = /\$\{\w+(?:[:?+-](?:[^{}\n"']|\{[^{}\n"']{0,200}\}){0,1000})?\}/g
+const SIGNS = '{}[],'
+/** Code points that Unicode reserves for a program's own use. */
+const MASKS = '\ufdd0\ufdd1\ufdd2\ufdd3\ufdd4'
+
+/** Hides the punctuation of placeholders from the parser. `fillValues` puts it back. */
+export function withMaskedPlaceholders(text: string): string {
+  return text.replace(PLACEHOLDER, (it) => translated(it, SIGNS, MASKS))
+}
+
+/** A text of the document, and the keys that lead to it. */
+export interface WrittenValue {
+  readonly text: string
+  readonly keys: readonly string[]
+  readonly offset: number
+}
+
+/** Replaces each text by what `fill` returns for it. A number or boolean that results counts as if it stood there. */
+export function fillValues(document: Document, fill: (value: WrittenValue) => string): void {
+  visit(document, {
+    Scalar(role, node, path) {
+      if (typeof node.value !== 'string') return
+      const text = translated(node.value, MASKS, SIGNS)
+      const keys = path.filter(isPair).map(({ key }) => String(key))
+      const filled = role === 'key' ? text : fill({ text, keys, offset: node.range?.[0] ?? 0 })
+      const isTyped = filled !== text && /^(true|false|-?(0|[1-9]\d{0,14})(\.\d+)?)$/.test(filled)
+      node.value = isTyped ? JSON.parse(filled) : filled
+      node.source = filled
+    },
+  })
+}
+
+/**
+ * Joins `{ cleanup.policy: compact,delete }` again, for the settings that are lists and for `otherLists`. Returns the
+ * offsets of the other words that stand in braces behind a comma, without a value.
+ */
+export function joinLists(document: Document, otherLists: readonly string[] = []): number[] {
+  const strays: number[] = []
+  const isList = (name: string): boolean =>
+    otherLists.includes(name) ||
+    (BROKER_KEYS.get(name) ?? TOPIC_KEYS.get(name))?.type === 'list' ||
+    /listeners$|protocol\.map$/.test(name)
+  visit(document, {
+    Map(_, map) {
+      if (map.flow !== true) return
+      let last: Pair | undefined
+      map.items = map.items.filter((pair) => {
+        const list = last?.value
+        if (pair.value !== null || !isPlain(pair.key)) last = pair
+        else if (isPlain(list) && isList(String(last?.key))) {
+          list.value = list.source = `${list.source},${pair.key.source}`
+          return false
+        } else if (last !== undefined) strays.push(pair.key.range?.[0] ?? 0)
+        return true
+      })
+    },
+  })
+  return strays
+}
+
+function isPlain(node: unknown): node is Scalar {
+  return isScalar(node) && node.type === 'PLAIN'
+}
+
+function translated(text: string, from: string, to: string): string {
+  return [...from].reduce((result, sign, at) => result.replaceAll(sign, to.charAt(at)), text)
+}
