@@ -26,6 +26,7 @@ export {
   type ConsumerOptions,
   type Duration,
   type HandlerContext,
+  type JsonCodecOptions,
   type Producer,
   type ProducerOptions,
   type RecordHandler,

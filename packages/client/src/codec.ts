@@ -4,6 +4,13 @@
 import { Buffer } from 'node:buffer'
 import { isRoundedInteger, parseJsonExactly, readUtf8, stringifyBigints } from '@actorlog/bytes'
 import { ActorlogError } from './errors.ts'
+import {
+  bigintIfRounded,
+  conversionOf,
+  type JsonCodecOptions,
+  keysOf,
+  withExpectedNumbers,
+} from './large-integers.ts'
 import { type AnyHeaders, type HeadersInput, lastHeader } from './record-headers.ts'
 import type { SchemaIssue, SchemaResult, StandardSchemaV1 } from './standard-schema.ts'
 import { withText } from './text-bytes.ts'
@@ -45,10 +52,13 @@ interface Codecs {
   readonly raw: Codec<string | Uint8Array | null, Uint8Array | null>
   /**
    * JSON, validated in both directions if a Standard Schema is given. A bigint is written with all its digits, and an
-   * integer whose digits a number would change is read as a bigint.
+   * integer whose digits a number would change is read as a bigint, unless the schema or `largeIntegers` asks otherwise.
    */
-  json<S extends StandardSchemaV1>(schema: S): Codec<InputOf<S>, OutputOf<S>>
-  json<T = unknown>(): Codec<T>
+  json<S extends StandardSchemaV1>(
+    schema: S,
+    options?: JsonCodecOptions,
+  ): Codec<InputOf<S>, OutputOf<S>>
+  json<T = unknown>(options?: JsonCodecOptions): Codec<T>
   /** Passes null through, for records without a key and for tombstones. */
   nullable<In, Out>(inner: Codec<In, Out>): Codec<In | null, Out | null>
 }
@@ -138,7 +148,13 @@ export const codec: Codecs = {
     decode: (bytes) => text(bytes),
   },
   raw: { name: 'raw', encode: encoding((value) => value), decode: withText },
-  json: (schema?: StandardSchemaV1): Codec<never, never> => jsonCodec(schema),
+  json: (
+    first?: StandardSchemaV1 | JsonCodecOptions,
+    options?: JsonCodecOptions,
+  ): Codec<never, never> =>
+    first !== undefined && '~standard' in first
+      ? jsonCodec(first, options)
+      : jsonCodec(undefined, first ?? options),
   nullable: <In, Out>(inner: Codec<In, Out>): Codec<In | null, Out | null> => ({
     name: `nullable ${inner.name}`,
     encode: Object.assign((value: In | null) => (value === null ? null : inner.encode(value)), {
@@ -160,17 +176,25 @@ export const codec: Codecs = {
   }),
 }
 
-function jsonCodec(schema: StandardSchemaV1 | undefined): Codec<never, never> {
+function jsonCodec(
+  schema: StandardSchemaV1 | undefined,
+  options: JsonCodecOptions | undefined,
+): Codec<never, never> {
+  const convert = conversionOf(options ?? {})
+  const decoded = (written: string): unknown => {
+    if (schema === undefined) return parsed(written, convert ?? bigintIfRounded)
+    return convert ? checked(schema, parsed(written, convert)) : asExpected(schema, written)
+  }
   return {
     name: schema === undefined ? 'json' : `json (${schema['~standard'].vendor})`,
     encode: encoding((value) => {
       if (schema !== undefined) checked(schema, value)
-      const written = encodedJson(value, schema)
+      const written = encodedJson(value, schema && decoded)
       if (written === undefined) throw refused(`cannot encode ${kind(value)} as JSON`)
       if (written.includes('{}')) JSON.stringify(value, refusePromise)
       return written
     }),
-    decode: (bytes) => decodedJson(text(bytes), schema) as never,
+    decode: (bytes) => decoded(text(bytes)) as never,
   }
 }
 
@@ -180,7 +204,10 @@ function refusePromise(key: string, value: unknown): unknown {
   throw refused(`cannot encode ${key === '' ? 'a promise' : `the promise in '${key}'`}: await it`)
 }
 
-function encodedJson(value: unknown, schema: StandardSchemaV1 | undefined): string | undefined {
+function encodedJson(
+  value: unknown,
+  readBack: ((written: string) => unknown) | undefined,
+): string | undefined {
   try {
     return JSON.stringify(value)
   } catch (error) {
@@ -188,7 +215,7 @@ function encodedJson(value: unknown, schema: StandardSchemaV1 | undefined): stri
   }
   const written = stringifyBigints(value)
   try {
-    if (schema !== undefined) decodedJson(written, schema)
+    readBack?.(written)
   } catch (cause) {
     const advice = 'a small bigint is read as a number, so the schema must accept both'
     throw refused(`the value could not be read back: ${advice}`, cause)
@@ -196,20 +223,27 @@ function encodedJson(value: unknown, schema: StandardSchemaV1 | undefined): stri
   return written
 }
 
-function decodedJson(written: string, schema: StandardSchemaV1 | undefined): unknown {
-  if (schema === undefined) return parsed(written)
+/** Each large integer is read in the type that the schema accepts. */
+function asExpected(schema: StandardSchemaV1, written: string): unknown {
   // Bigints first: a schema that turns a number into one would change the digits.
-  let hasPossibleNumber = false
+  let [count, exactCount] = [0, 0]
   const value = parsed(written, (digits) => {
-    hasPossibleNumber ||= !isRoundedInteger(digits)
+    count += 1
+    if (!isRoundedInteger(digits)) exactCount += 1
     return BigInt(digits)
   })
-  try {
-    return checked(schema, value)
-  } catch (error) {
-    if (!hasPossibleNumber) throw error
-    return checked(schema, parsed(written))
+  if (count === 0) return checked(schema, value)
+  let failure: unknown
+  for (const reading of [() => value, ...(exactCount > 0 ? [() => parsed(written)] : [])]) {
+    try {
+      return checked(schema, reading())
+    } catch (error) {
+      failure = error
+    }
   }
+  const outcome = withExpectedNumbers(schema, parsed(written, BigInt))
+  if (outcome === undefined) throw failure
+  return outcome.value
 }
 
 function parsed(written: string, convert?: (digits: string) => unknown): unknown {
@@ -229,7 +263,7 @@ function checked(schema: StandardSchemaV1, value: unknown): unknown {
 }
 
 function told(issue: SchemaIssue): string {
-  const path = (issue.path ?? []).map((step) => String(typeof step === 'object' ? step.key : step))
+  const path = keysOf(issue).map(String)
   return path.length === 0 ? issue.message : `${path.join('.')}: ${issue.message}`
 }
 

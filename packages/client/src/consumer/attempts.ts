@@ -3,6 +3,7 @@
 
 import { exponentialBackoffMs, type Millis } from '@actorlog/ports'
 import type { ClientDoors } from '../doors.ts'
+import { explainBigint } from '../large-integers.ts'
 import { onAbort } from '../on-abort.ts'
 import { recordStart } from '../telemetry/traced-loop.ts'
 import type { Cluster } from '../wire/cluster.ts'
@@ -58,6 +59,7 @@ export class Attempts {
         operation?.end()
         return true
       } catch (error) {
+        explainBigint(error)
         operation?.fail(error)
         if (this.#lost.aborted) return false
         if (attempt >= settings.attempts) return await this.#giveUp(taken, error, attempt)

@@ -13,6 +13,12 @@ import {
 import type { Walk } from './walk.ts'
 
 const DIGITS = { millis: 3, micros: 6, nanos: 9 }
+const UNITS = new Map([
+  [0, 'seconds'],
+  [3, 'milliseconds'],
+  [6, 'microseconds'],
+  [9, 'nanoseconds'],
+])
 const DAY_SECONDS = 86_400n
 const DECIMAL_DIGITS_MAX = 1_000
 
@@ -71,10 +77,27 @@ export function inUnitOf(
 export function storedTime(type: AvroType, value: unknown, walk: Walk): unknown {
   const time = timeTypeOf(type)
   const isText = typeof value === 'string' && !/^-?\d+$/.test(value)
-  if (time === undefined || !(isText || value instanceof Date)) return value
+  if (time === undefined) return value
+  if (!(isText || value instanceof Date)) {
+    warnOfOtherUnit(type, time, value, walk)
+    return value
+  }
   const ticks = ticksOf(isText ? time.before + value + time.after : value, time.digits)
   if (ticks !== undefined && ticks % time.unit === 0n) return ticks / time.unit
   return mismatch(walk, `a ${type.logical?.name} such as "${timeValue(type, 0, 'json')}"`, value)
+}
+
+/** A time of our days has ten digits as seconds, and three more in each finer unit. It is stored as it is given. */
+function warnOfOtherUnit(type: AvroType, time: TimeType, value: unknown, walk: Walk): void {
+  const name = type.logical?.name
+  if (!name?.includes('timestamp')) return
+  const digits = /^[1-3]\d{9}(\d*)$/.exec(String(digitsOf(value)))?.[1]?.length ?? time.digits
+  const unit = UNITS.get(digits)
+  if (unit === undefined || digits === time.digits) return
+  const when = digits < time.digits ? 'in 1970' : 'thousands of years ahead'
+  walk.warn(
+    `the ${name} looks like ${unit}, and is stored as a time ${when}; give ${UNITS.get(time.digits)}, or the time in ISO 8601`,
+  )
 }
 
 /** Avro ignores a logical type that is not valid. */

@@ -82,8 +82,9 @@ export function encodeFramed(
   id: number,
   value: unknown,
   message?: string,
+  warn?: (message: string) => void,
 ): Buffer {
-  const walk = new Walk()
+  const walk = new Walk(undefined, warn)
   const out = new WireWriter()
   out.byte(0)
   for (const shift of [24, 16, 8, 0]) out.byte((id >> shift) & 255)

@@ -269,3 +269,20 @@ t.test('a value that fits no record of a union gets the error of the nearest', a
   ] as const)
     t.throws(() => encodeFramed(events, 1, value), { message })
 })
+
+t.test('a timestamp in another unit is stored as it is, with a warning', async (t) => {
+  const said = (name: string, at: unknown) => {
+    const warnings: string[] = []
+    const schema = avro(record({ at: ['null', logical('long', name)] }))
+    encodeFramed(schema, 1, { at }, undefined, (it) => warnings.push(it))
+    return warnings.join()
+  }
+  t.match(
+    said('timestamp-millis', 1767225600),
+    /^at: the timestamp-millis looks like seconds.* 1970; give milliseconds/,
+  )
+  t.match(said('local-timestamp-micros', '1767225600000'), /looks like milliseconds/)
+  t.match(said('timestamp-millis', 1767225600000000n), /looks like microseconds.* years ahead/)
+  for (const at of [1767225600000, 0, -1767225600, 946684800000, new Date(1767225600), null])
+    t.equal(said('timestamp-millis', at), '')
+})

@@ -22,10 +22,12 @@ export class ValueLimitError extends InvalidValueError {}
 export class Walk {
   readonly #path: (string | number)[] = []
   readonly #budget: number
+  readonly #warn: ((message: string) => void) | undefined
   #spent = 0
 
   /** `bytes` is the size of the record that is decoded. */
-  constructor(bytes: number = Number.POSITIVE_INFINITY) {
+  constructor(bytes: number = Number.POSITIVE_INFINITY, warn?: (message: string) => void) {
+    this.#warn = warn
     const { characters, charactersAtLeast, charactersPerByte } = VALUE_LIMITS
     this.#budget = Math.min(characters, charactersAtLeast + charactersPerByte * bytes)
   }
@@ -63,10 +65,19 @@ export class Walk {
 
   /** Names the field, as in `lines[2].price: …`. */
   fail(message: string): never {
+    throw new InvalidValueError(this.#placed(message))
+  }
+
+  /** For a value that fits, but is hardly what was meant. The text is the same for all items of a list. */
+  warn(message: string): void {
+    this.#warn?.(this.#placed(message).replace(/\[\d+\]/g, '[]'))
+  }
+
+  #placed(message: string): string {
     const steps = this.#path.map((it) =>
       typeof it === 'number' ? `[${it}]` : `.${it.slice(0, 100)}`,
     )
     const path = steps.join('').replace(/^\./, '')
-    throw new InvalidValueError(path === '' ? message : `${path}: ${message}`)
+    return path === '' ? message : `${path}: ${message}`
   }
 }

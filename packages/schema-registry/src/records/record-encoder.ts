@@ -15,9 +15,15 @@ export class RecordEncoder {
   readonly registered: RegisteredSchema
   readonly #part: Part
   readonly #message: string | undefined
+  readonly #warn: ((message: string) => void) | undefined
 
-  /** `message` is that of a Protobuf schema, if not the first. */
-  constructor(registered: RegisteredSchema, part: Part, message?: string) {
+  /** `message` is that of a Protobuf schema, if not the first. `warn` hears of values that are hardly meant. */
+  constructor(
+    registered: RegisteredSchema,
+    part: Part,
+    message?: string,
+    warn?: (message: string) => void,
+  ) {
     if (message !== undefined && registered.schema.schemaType !== 'PROTOBUF')
       throw new ActorlogError(
         'INVALID_ARGUMENT',
@@ -26,11 +32,14 @@ export class RecordEncoder {
     this.registered = registered
     this.#part = part
     this.#message = message
+    this.#warn = warn
   }
 
   encode(value: unknown, message?: string): Uint8Array {
     const { schema, id } = this.registered
-    return this.#refusing(() => encodeFramed(schema, id, value, this.#message ?? message))
+    return this.#refusing(() =>
+      encodeFramed(schema, id, value, this.#message ?? message, this.#warn),
+    )
   }
 
   /** A key that does not fit as JSON is taken as a string, so that it needs no quotes. */

@@ -279,15 +279,16 @@ async function encodersOf(
   const { SchemaCache } = await import('@actorlog/schema-registry/client')
   const connection = await expectRegistry(io, globals, options.schemaRegistry)
   const cache = new SchemaCache(connection, { timeoutMs: globals.timeoutMs, signal })
+  const warn = warner(io, globals)
   return {
     key:
       keySchema === undefined
         ? undefined
-        : new RecordEncoder(await cache.version(keySchema), 'key'),
+        : new RecordEncoder(await cache.version(keySchema), 'key', undefined, warn),
     value:
       schema === undefined
         ? undefined
-        : new RecordEncoder(await cache.version(schema, version), 'value', schemaMessage),
+        : new RecordEncoder(await cache.version(schema, version), 'value', schemaMessage, warn),
   }
 }
 

@@ -4,8 +4,11 @@ import {
   ActorlogError,
   codec as builtIn,
   type Codec,
+  conversionOf,
+  convertBigints,
   type Duration,
   durationMs,
+  type JsonCodecOptions,
   type StandardSchemaV1,
 } from '@actorlog/client'
 import type { ParsedSchema, SchemaId, SchemaType } from '@actorlog/record-schemas'
@@ -41,8 +44,9 @@ export interface RegistryCodecOptions {
 
 /** The codecs that `codec` offers. */
 type Codecs = Omit<typeof builtIn, 'json'> & {
-  /** JSON; with options, framed and checked against a registered JSON Schema. */
-  readonly json: typeof builtIn.json & (<T = unknown>(options: RegistryCodecOptions) => Codec<T>)
+  /** JSON; with the options of a registry, framed and checked against a registered JSON Schema. */
+  readonly json: typeof builtIn.json &
+    (<T = unknown>(options: RegistryCodecOptions & JsonCodecOptions) => Codec<T>)
   /** Returns a codec for Avro, with the schema's id in a registry as Confluent's serializers write it. */
   avro<T = unknown>(options?: RegistryCodecOptions): Codec<T>
   /** Returns a codec for Protobuf, with the schema's id in a registry as Confluent's serializers write it. */
@@ -52,11 +56,16 @@ type Codecs = Omit<typeof builtIn, 'json'> & {
 /** The built-in codecs. Any object that implements `Codec` works too. */
 export const codec: Codecs = {
   ...builtIn,
-  json: (given?: StandardSchemaV1 | RegistryCodecOptions) => {
-    if (given === undefined) return builtIn.json<never>()
-    if (!('~standard' in given)) return registryCodec<never>('JSON', given)
+  json: (
+    given?: StandardSchemaV1 | (RegistryCodecOptions & JsonCodecOptions),
+    options?: JsonCodecOptions,
+  ) => {
+    if (given === undefined) return builtIn.json<never>(options)
     // The overloads give the types, which the compiler cannot follow here.
-    return builtIn.json(given as StandardSchemaV1<never, never>)
+    if ('~standard' in given) return builtIn.json(given as StandardSchemaV1<never, never>, options)
+    if (Object.keys(given).join() === 'largeIntegers') return builtIn.json<never>(given)
+    const { largeIntegers, ...ofRegistry } = { ...given, ...options }
+    return registryCodec<never>('JSON', ofRegistry, conversionOf({ largeIntegers }))
   },
   avro: (options = {}) => registryCodec('AVRO', options),
   protobuf: (options = {}) => registryCodec('PROTOBUF', options),
@@ -118,17 +127,28 @@ class Lookup<T extends FromRegistry> {
   }
 }
 
-function registryCodec<T>(schemaType: SchemaType, options: RegistryCodecOptions): Codec<T> {
+function registryCodec<T>(
+  schemaType: SchemaType,
+  options: RegistryCodecOptions,
+  convert?: (digits: string) => unknown,
+): Codec<T> {
   const name = schemaType.toLowerCase()
   const unknown = Object.keys(options).find((it) => !OPTION_NAMES.includes(it))
   if (unknown !== undefined)
-    throw invalid(`codec.${name} takes { registry, schema }, and no option '${unknown}'`)
+    throw invalid(
+      `codec.${name} takes { registry, schema }${schemaType === 'JSON' ? ' or { largeIntegers }' : ''}, and no option '${unknown}'`,
+    )
   const { schema, references = [], message, register = true } = options
   const timeoutMs = durationMs(options.timeout ?? '30s')
   const text = typeof schema === 'object' ? JSON.stringify(schema) : schema
   const given: NewSchema | undefined =
     text === undefined ? undefined : { schemaType, schema: text, references }
   const waiters = new LookupWaiters()
+  let hasWarned = false
+  const warn = (text: string): void => {
+    if (!hasWarned) process.emitWarning(`codec.${name}: ${text}`, 'ActorlogWarning')
+    hasWarned = true
+  }
   const loaded = new Lookup(async (): Promise<Loaded> => {
     const { registry = process.env['SCHEMA_REGISTRY_URL'] } = options
     if (!registry) throw invalid(`codec.${name} needs the option registry, or SCHEMA_REGISTRY_URL`)
@@ -164,8 +184,11 @@ function registryCodec<T>(schemaType: SchemaType, options: RegistryCodecOptions)
       throw new Error('expected bytes, found null: wrap the codec in codec.nullable')
     if (frame === undefined) throw new Error("the bytes do not begin with a schema's id")
     const writer = expectFormat(frame.id, cache.get(frame.id, subject))
+    const { value } = formats.decodeFramed(writer, frame.bytes, 'native', own)
+    const root = { value }
+    if (convert !== undefined) convertBigints(root, ['value'], convert)
     // The caller has named the type that its schema describes.
-    return formats.decodeFramed(writer, frame.bytes, 'native', own).value as T
+    return root.value as T
   }
   const forSubject = (subject: string | undefined): Codec<T> => {
     const writer = new Lookup(async (): Promise<RegisteredSchema & FromRegistry> => {
@@ -186,7 +209,7 @@ function registryCodec<T>(schemaType: SchemaType, options: RegistryCodecOptions)
       prepareEncode: (signal) => waiters.add(signal, () => writer.begin()),
       encode: (value) => {
         const { id, schema } = writer.now()
-        return loaded.now().formats.encodeFramed(schema, id, value, message)
+        return loaded.now().formats.encodeFramed(schema, id, value, message, warn)
       },
       prepareDecode: (bytes, signal) => waiters.add(signal, () => prepareDecode(bytes, subject)),
       decode: (bytes) => decode(bytes, subject),

@@ -1,0 +1,88 @@
+// Integers beyond 2^53 in `codec.json()`, as a time in nanoseconds or a 64-bit id.
+import { spawnSync } from 'node:child_process'
+import t from 'tap'
+import * as v from 'valibot'
+import { Cluster, codec, topic } from '../index.ts'
+import { processor, System } from './actors/index.ts'
+
+const DIGITS = '1767225600123456789'
+const bytes = Buffer.from(
+  `{"id":${DIGITS},"at":[{"ns":${DIGITS}}],"round":1700000000000000000,"n":1}`,
+)
+const shaped = (id: unknown, ns: unknown, round: unknown) => ({ id, at: [{ ns }], round, n: 1 })
+const [exact, rounded] = [BigInt(DIGITS), Number(DIGITS)]
+const HINT = /Cannot mix BigInt.*largeIntegers: 'number'/
+
+t.test('the option chooses the type', async (t) => {
+  t.strictSame(codec.json().decode(bytes), shaped(exact, exact, 1.7e18))
+  const read = (largeIntegers: 'number' | 'bigint' | 'string') =>
+    codec.json({ largeIntegers }).decode(bytes)
+  t.strictSame(read('number'), shaped(rounded, rounded, 1.7e18))
+  t.strictSame(read('bigint'), shaped(exact, exact, 1700000000000000000n))
+  t.strictSame(read('string'), shaped(DIGITS, DIGITS, '1700000000000000000'))
+  t.strictSame(
+    codec.json(v.object({ id: v.string() }), { largeIntegers: 'string' }).decode(bytes),
+    { id: DIGITS },
+  )
+  t.throws(() => read('text' as never), { message: /'number', 'bigint' or 'string'/ })
+  t.throws(() => codec.json(v.any(), { bigint: true } as never), { message: /no option 'bigint'/ })
+})
+
+t.test('a schema gets a number where it expects one, with one warning', async (t) => {
+  const warnings = t.capture(process, 'emitWarning')
+  const schema = v.object({
+    id: v.bigint(),
+    at: v.array(v.object({ ns: v.number() })),
+    round: v.number(),
+    n: v.number(),
+  })
+  codec.json(v.object({ round: v.number() })).decode(bytes)
+  codec.json(v.object({ id: v.number() }), { largeIntegers: 'number' }).decode(bytes)
+  t.same(warnings(), [], 'no digits are lost, or the program has asked for it')
+  for (const _ of [1, 2])
+    t.strictSame(codec.json(schema).decode(bytes), shaped(exact, rounded, 1.7e18))
+  t.match(
+    warnings().map(({ args }) => args[0]),
+    [/rounded an integer beyond 2\^53 in 'at.0.ns'/],
+  )
+  const computing = v.pipe(
+    v.any(),
+    v.transform((it) => it.id / 1e6),
+  )
+  t.equal(codec.json(computing).decode(bytes), rounded / 1e6)
+  t.throws(() => codec.json(v.object({ id: v.number(), n: v.string() })).decode(bytes), {
+    code: 'INVALID_RECORD',
+    message: /n: Invalid type/,
+  })
+})
+
+t.test('a handler that fails on the bigint is told of the option', async (t) => {
+  await using cluster = await Cluster.start({ brokers: 1 })
+  const events = topic('events', {
+    key: codec.string,
+    value: codec.json<{ id: number }>(),
+    partitions: 1,
+  })
+  await cluster.admin.createTopics(events)
+  await cluster.producer().send('events', { key: 'a', value: bytes })
+  const consumer = cluster.consumer({ topics: events, group: 'g' })
+  await t.rejects(
+    consumer.run(({ value }) => void (value.id / 1e6), { retry: { attempts: 1 } }),
+    { message: HINT },
+  )
+
+  await using system = await System.start({ workers: 0, cluster })
+  const failure = new Promise((resolve) => system.watch((it) => 'error' in it && resolve(it.error)))
+  await system.run(
+    processor('millis', { input: events, process: (_, { value }) => void (value.id / 1e6) }),
+  )
+  t.match(await failure, { message: HINT })
+})
+
+t.test('so is a program that ends with it', async (t) => {
+  const program = `import { codec } from '${import.meta.resolve('@actorlog/client')}'
+    codec.json().decode(Buffer.from('${DIGITS}')) / 1e6`
+  const { status, stderr } = spawnSync(process.execPath, ['--input-type=module', '-e', program])
+  t.equal(status, 1)
+  t.match(String(stderr), HINT)
+})
