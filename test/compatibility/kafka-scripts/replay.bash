@@ -18,7 +18,7 @@ start_member() {
 }
 
 output=$(mktemp)
-trap 'rm -f "$output"; kill $(jobs -p) 2>/dev/null' EXIT
+trap 'rm -f "$output" "$output.csv"; kill $(jobs -p) 2>/dev/null' EXIT
 while IFS= read -r line; do
   echo "\$ $line"
   eval "$line" >"$output" </dev/null

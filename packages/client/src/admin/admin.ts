@@ -136,10 +136,23 @@ export interface ConfigDescription {
   readonly synonyms?: readonly Pick<ConfigDescription, 'name' | 'value' | 'source'>[]
 }
 
+/** Only groups of the consumer protocol have epochs of their own, and of their members. @internal */
+export interface GroupEpochs {
+  readonly groupEpoch: number | undefined
+  readonly assignmentEpoch: number | undefined
+  readonly members: readonly {
+    readonly memberId: string
+    readonly epoch: number
+    readonly target: readonly TopicPartition[]
+    readonly isUpgraded: boolean
+  }[]
+  readonly offsets: readonly (TopicPartition & { readonly leaderEpoch: number })[]
+}
+
 /** The owner of some settings. For a broker `name` is its id, or empty for the defaults of all brokers. */
 export interface ConfigResource {
-  /** Whether the settings are those of a topic, a broker or a group. */
-  readonly type: 'topic' | 'broker' | 'group'
+  /** Whether the settings are those of a topic, a broker, a group or a subscription to client metrics. */
+  readonly type: 'topic' | 'broker' | 'group' | 'client-metrics'
   /** The name of the topic or group, or the id of the broker. An empty name means all brokers. */
   readonly name: string
 }
@@ -398,8 +411,12 @@ export interface Admin extends SecurityAdmin, TransactionAdmin {
   ): Promise<CreatedTopic[]>
   /** Deletes topics with all their records. */
   deleteTopics(names: readonly string[], options?: CallOptions): Promise<void>
-  /** Raises the topic's partition count to `count`. */
-  createPartitions(topic: string, count: number, options?: CallOptions): Promise<void>
+  /** Raises the topic's partition count to `count`. `assignment` has the brokers of each new partition. */
+  createPartitions(
+    topic: string,
+    count: number,
+    options?: CallOptions & { readonly assignment?: readonly (readonly number[])[] },
+  ): Promise<void>
   /** Lists the topics, sorted by name. */
   listTopics(
     options?: CallOptions & {
@@ -533,6 +550,8 @@ export interface Admin extends SecurityAdmin, TransactionAdmin {
     partitions?: readonly TopicPartition[],
     options?: CallOptions,
   ): Promise<ElectedPartition[]>
+  /** The epochs of a consumer group, its members and its offsets. @internal */
+  describeGroupEpochs(group: Pick<GroupDescription, 'group' | 'type'>): Promise<GroupEpochs>
   /** Silent brokers, a missing controller, and the partitions without a leader in this client's topics. @internal */
   findOutages(options?: CallOptions): Promise<(ActorlogError & { readonly broker?: number })[]>
   /** Returns the API versions that `broker` supports, or by default those of any broker. */

@@ -85,7 +85,7 @@ export function expectTargets(targets: readonly PartitionTarget[]): void {
 /** A missing name would stand for all brokers, and an unknown operation for `set`. */
 export function expectChanges(resource: ConfigResource, changes: readonly ConfigChange[]): void {
   const isNamed = typeof resource?.name === 'string' || isInteger(resource?.name)
-  if (!isNamed || !['topic', 'broker', 'group'].includes(resource.type))
+  if (!isNamed || !['topic', 'broker', 'group', 'client-metrics'].includes(resource.type))
     throw invalid("alterConfigs: expected { type: 'topic', 'broker' or 'group', name }", resource)
   if (!Array.isArray(changes)) throw invalid('alterConfigs: expected an array of changes', changes)
   const known: Names = { name: true, operation: true, value: true }

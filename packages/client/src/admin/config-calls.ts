@@ -8,7 +8,7 @@ import { expectNone } from '../wire/refused.ts'
 import type { ConfigChange, ConfigDescription, ConfigResource } from './admin.ts'
 import type { Calls } from './calls.ts'
 
-const resourceTypes = { topic: 2, broker: 4, group: 32 }
+const resourceTypes = { topic: 2, broker: 4, 'client-metrics': 16, group: 32 }
 const operations = { set: 0, delete: 1, append: 2, subtract: 3 }
 
 /** Kafka's names for the source of a setting, by number. */
@@ -115,6 +115,7 @@ export async function warnOfIgnored(
   owner: ConfigResource['type'],
   settings: readonly (readonly [name: string, value: string])[],
 ): Promise<void> {
+  if (owner === 'client-metrics') return
   const warnings = ignoredWarnings(owner, settings)
   if (warnings.length === 0) return
   const { brokers, controllerId } = calls.cluster.view

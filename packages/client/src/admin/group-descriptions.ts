@@ -131,7 +131,7 @@ function resultsOf<Response extends GroupResponse, Found>(
   return results
 }
 
-function partitionsIn(assignment: {
+export function partitionsIn(assignment: {
   readonly topicPartitions: readonly { topicName: string; partitions: readonly number[] }[]
 }): TopicPartition[] {
   return assignment.topicPartitions.flatMap(({ topicName: topic, partitions }) =>

@@ -54,6 +54,7 @@ import {
   listGroups,
   removeGroupMembers,
 } from './group-calls.ts'
+import { describeGroupEpochs } from './group-epochs.ts'
 import { describeGroups } from './group-lag.ts'
 import { KafkaSecurityAdmin } from './kafka-security-admin.ts'
 import { listOffsets } from './offset-calls.ts'
@@ -109,8 +110,13 @@ export class KafkaAdmin extends KafkaSecurityAdmin implements Admin {
     return await deleteTopics(this.#destructive('deleteTopics', options), listOf(names))
   }
 
-  async createPartitions(topic: string, count: number, options: CallOptions = {}): Promise<void> {
-    return await createPartitions(this.#destructive('createPartitions', options), topic, count)
+  async createPartitions(
+    topic: string,
+    count: number,
+    options: Parameters<Admin['createPartitions']>[2] = {},
+  ): Promise<void> {
+    const calls = this.#destructive('createPartitions', options, { assignment: true })
+    return await createPartitions(calls, topic, count, options.assignment)
   }
 
   async listTopics(
@@ -262,6 +268,12 @@ export class KafkaAdmin extends KafkaSecurityAdmin implements Admin {
   ): Promise<ListedOffset[]> {
     const ownNames = { isolation: true, confirmLeaders: true, onUnavailable: true } as const
     return await listOffsets(this.#calls(options, ownNames), partitions, at, options)
+  }
+
+  async describeGroupEpochs(
+    group: Parameters<Admin['describeGroupEpochs']>[0],
+  ): ReturnType<Admin['describeGroupEpochs']> {
+    return await describeGroupEpochs(this.#calls({}), group)
   }
 
   async findOutages(options: CallOptions = {}): ReturnType<Admin['findOutages']> {

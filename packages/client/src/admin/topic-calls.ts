@@ -165,9 +165,15 @@ export async function deleteTopics(calls: Calls, names: readonly string[]): Prom
 }
 
 /** Raises a topic's partition count to `count`. */
-export async function createPartitions(calls: Calls, topic: string, count: number): Promise<void> {
+export async function createPartitions(
+  calls: Calls,
+  topic: string,
+  count: number,
+  assignment?: readonly (readonly number[])[],
+): Promise<void> {
   const countBefore = (await existing(calls, [topic])).get(topic)?.partitions.length ?? 0
-  const topics = [{ name: topic, count, assignments: null }]
+  const assignments = assignment?.map((brokerIds) => ({ brokerIds })) ?? null
+  const topics = [{ name: topic, count, assignments }]
   const results = await calls.changeTopics(
     createPartitionsApi,
     [topic],

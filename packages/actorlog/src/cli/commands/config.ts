@@ -94,7 +94,9 @@ function ownedSettings(to: Command): Command {
     .option('--broker <id>', 'settings of this broker; default: all brokers')
 }
 
-function ownerOf(options: Options): ConfigResource {
+function ownerOf(
+  options: Options,
+): ConfigResource & { readonly type: 'topic' | 'broker' | 'group' } {
   const owners = (['topic', 'group', 'broker'] as const).filter(
     (type) => options[type] !== undefined,
   )

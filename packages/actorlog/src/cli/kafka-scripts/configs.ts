@@ -1,21 +1,29 @@
 // `kafka-configs`: --describe and --alter, for the settings of topics, brokers and groups, and for the quotas and SCRAM
 // credentials of users and clients.
 
-import type { Admin, ConfigChange, QuotaEntity, ScramMechanism } from '@actorlog/client'
-import { usageError } from '../../library/command-error.ts'
+import type { Admin, Client, ConfigChange, QuotaEntity, ScramMechanism } from '@actorlog/client'
+import { errorCodes } from '@actorlog/protocol'
+import { listConfigResourcesApi } from '@actorlog/protocol/client/74-list-config-resources'
+import { CommandError, usageError } from '../../library/command-error.ts'
+import { warnOfLiteral } from '../../library/input/literal-value.ts'
+import { readJavaProperties } from '../connection/properties-file.ts'
 import { wholeNumber } from '../globals.ts'
 import { type Flags, pairOf } from './flags.ts'
+import { javaDouble } from './java-numbers.ts'
 import { type Call, connected, inHashOrder, print, type Script } from './script.ts'
 
-const TYPES = ['topic', 'broker', 'group', 'user', 'client'] as const
-const DEFAULT_FLAGS = ['broker-defaults', 'user-defaults', 'client-defaults']
-const ACTIONS = { describe: ['all'], alter: ['add-config', 'delete-config'] }
+const TYPES = ['topic', 'broker', 'group', 'client-metrics', 'user', 'client', 'ip'] as const
+const DEFAULT_FLAGS = ['broker-defaults', 'user-defaults', 'client-defaults', 'ip-defaults']
+const ACTIONS = { describe: [], alter: ['add-config', 'add-config-file', 'delete-config'] }
 /** The source of the settings that an entity has of its own. */
 const OWN_SOURCES = {
   topic: 'DYNAMIC_TOPIC_CONFIG',
   broker: 'DYNAMIC_BROKER_CONFIG',
   group: 'GROUP_CONFIG',
+  'client-metrics': 'DYNAMIC_CLIENT_METRICS_CONFIG',
 }
+/** The type of resource in ListConfigResources. */
+const CLIENT_METRICS = 16
 
 /** The name is null for the default of all entities of the type, and undefined for each of them. */
 interface Entity {
@@ -27,7 +35,7 @@ type Changes = ReadonlyMap<string, string | null>
 
 export const configs: Script = {
   flags: {
-    switches: [...Object.keys(ACTIONS), 'all', 'entity-default', ...DEFAULT_FLAGS],
+    switches: [...Object.keys(ACTIONS), 'all', 'force', 'entity-default', ...DEFAULT_FLAGS],
     valued: ['entity-type', 'entity-name', ...TYPES, ...ACTIONS.alter],
   },
   async run(call) {
@@ -35,32 +43,43 @@ export const configs: Script = {
     const entities = entitiesOf(call.flags)
     const [{ type, name }] = entities
     if (action === 'describe') {
-      return await connected(call, ({ admin }) =>
-        type === 'user' || type === 'client'
-          ? describeQuotas(call, admin, entities)
-          : describeSettings(call, admin, type, name),
+      return await connected(call, (client) =>
+        hasQuotas(type)
+          ? describeQuotas(call, client.admin, entities)
+          : describeSettings(call, client, type, name),
       )
     }
     if (entities.some((entity) => entity.name === undefined))
       throw usageError('--alter needs --entity-name or --entity-default')
-    const changes = changesOf(call.flags)
+    const changes = changesOf(call)
     await connected(call, ({ admin }) =>
-      type === 'user' || type === 'client'
+      hasQuotas(type)
         ? alterQuotas(admin, entities, changes)
         : admin.alterConfigs({ type, name: name ?? '' }, [...changes].map(configChange)),
     )
     const what =
-      name === null ? `default config for ${type}s in the cluster` : `config for ${type} ${name}`
+      name === null
+        ? `default config for ${pluralOf(type)} in the cluster`
+        : `config for ${singularOf(type)} ${name}`
     print(call, `Completed updating ${what}.`)
   },
 }
 
+function hasQuotas(type: Entity['type']): type is 'user' | 'client' | 'ip' {
+  return !(type in OWN_SOURCES)
+}
+
+const singularOf = (type: Entity['type']): string => type.replace(/s$/, '')
+const pluralOf = (type: Entity['type']): string => `${singularOf(type)}s`
+
 function entitiesOf(flags: Flags): [Entity, ...Entity[]] {
   const names = flags.given.filter(({ name }) => /^entity-(name|default)$/.test(name))
   const typed = flags.all('entity-type').map((word, at): Entity => {
-    const type = TYPES.find((each) => `${each}s` === word)
+    const type = TYPES.find((each) => pluralOf(each) === word)
     if (type === undefined)
-      throw usageError(`--entity-type ${word} is not supported; these are: ${TYPES.join('s, ')}s`)
+      throw usageError(
+        `--entity-type ${word} is not supported; these are: ${TYPES.map(pluralOf).join(', ')}`,
+      )
     return { type, name: names[at] && (names[at].value ?? null) }
   })
   const short = TYPES.filter((type) => flags.has(type, `${type}-defaults`))
@@ -74,20 +93,28 @@ function entitiesOf(flags: Flags): [Entity, ...Entity[]] {
   if (rest.length > 0 && `${all.map(({ type }) => type).sort()}` !== 'client,user')
     throw usageError('only a user and a client can be named together')
   if (all.some(({ name }) => name === '')) throw usageError('--entity-name cannot be empty')
-  if (first.name === null && (first.type === 'topic' || first.type === 'group'))
-    throw usageError(`--entity-default cannot be used with ${first.type}s`)
+  if (first.name === null && first.type !== 'broker' && !hasQuotas(first.type))
+    throw usageError(`--entity-default cannot be used with ${pluralOf(first.type)}`)
   return all
 }
 
-function changesOf(flags: Flags): Changes {
+function changesOf({ flags, warn }: Call): Changes {
   const deleted = flags.all('delete-config').flatMap((list) => list.split(','))
   const changes = new Map<string, string | null>(deleted.map((key) => [key.trim(), null]))
+  const file = flags.one('add-config-file')
+  if (file !== undefined && flags.has('add-config'))
+    throw usageError('--alter takes only one of --add-config, --add-config-file')
+  for (const [key, value] of file === undefined ? [] : readJavaProperties(file, warn)) {
+    warnOfLiteral(file ?? '', key, value, warn)
+    changes.set(key, value)
+  }
   // A comma inside square brackets belongs to the value.
   for (const word of flags.one('add-config')?.split(/,(?![^[]*\])/) ?? []) {
     const [key, value] = pairOf(word, '--add-config')
     changes.set(key, value.trim().replace(/^\[(.*)\]$/s, '$1'))
   }
-  if (changes.size === 0) throw usageError('--alter needs --add-config or --delete-config')
+  if (changes.size === 0)
+    throw usageError('--alter needs --add-config, --add-config-file or --delete-config')
   return changes
 }
 
@@ -97,12 +124,13 @@ function configChange([name, value]: readonly [string, string | null]): ConfigCh
 
 async function describeSettings(
   call: Call,
-  admin: Admin,
+  client: Client,
   type: keyof typeof OWN_SOURCES,
   given: Entity['name'],
 ): Promise<void> {
+  const { admin } = client
   const showsAll = call.flags.has('all')
-  const known = await namesOf(admin, type)
+  const known = await namesOf(client, type)
   for (const name of given === undefined ? known : [given]) {
     const resource = { type, name: name ?? '' }
     const source = name === null ? 'DYNAMIC_DEFAULT_BROKER_CONFIG' : OWN_SOURCES[type]
@@ -112,8 +140,11 @@ async function describeSettings(
       isKnown || type === 'group' ? await admin.describeConfigs(resource, { synonyms: true }) : []
     const own = all.filter((setting) => setting.source === source)
     if (!isKnown && own.length === 0)
-      return print(call, `The ${type} '${name}' doesn't exist and doesn't have dynamic config.`)
-    const heading = `${showsAll ? 'All' : 'Dynamic'} configs for ${type} ${name} are:`
+      return print(
+        call,
+        `The ${singularOf(type)} '${name}' doesn't exist and doesn't have dynamic config.`,
+      )
+    const heading = `${showsAll ? 'All' : 'Dynamic'} configs for ${singularOf(type)} ${name} are:`
     print(call, name === null ? 'Default configs for brokers in the cluster are:' : heading)
     for (const it of (showsAll ? all : own).sort((a, b) => (a.name < b.name ? -1 : 1))) {
       const synonyms = (it.synonyms ?? []).map(
@@ -128,7 +159,17 @@ async function describeSettings(
   }
 }
 
-async function namesOf(admin: Admin, type: keyof typeof OWN_SOURCES): Promise<(string | null)[]> {
+async function namesOf(client: Client, type: keyof typeof OWN_SOURCES): Promise<(string | null)[]> {
+  const { admin } = client
+  if (type === 'client-metrics') {
+    const request = { resourceTypes: [CLIENT_METRICS] }
+    const { errorCode, configResources } = await client.request(listConfigResourcesApi, request)
+    if (errorCode === errorCodes.NONE)
+      return configResources.map(({ resourceName }) => resourceName)
+    const [code = 'UNKNOWN_SERVER_ERROR'] =
+      Object.entries(errorCodes).find(([, it]) => it === errorCode) ?? []
+    throw new CommandError('the client metrics cannot be listed', { code, exitCode: 1 })
+  }
   if (type === 'broker')
     return [...(await admin.describeCluster()).brokers.map(({ id }) => `${id}`), null]
   const names =
@@ -139,7 +180,7 @@ async function namesOf(admin: Admin, type: keyof typeof OWN_SOURCES): Promise<(s
 }
 
 const quotaField = (type: Entity['type']): keyof QuotaEntity =>
-  type === 'user' ? 'user' : 'clientId'
+  type === 'user' || type === 'ip' ? type : 'clientId'
 
 async function describeQuotas(
   call: Call,
@@ -153,7 +194,11 @@ async function describeQuotas(
       return its !== undefined && (name === undefined || name === its)
     })
     if (!isMeant || parts.length !== entities.length) continue
-    const who = Object.entries({ 'user-principal': entity.user, 'client-id': entity.clientId })
+    const who = Object.entries({
+      'user-principal': entity.user,
+      'client-id': entity.clientId,
+      ip: entity.ip,
+    })
       .filter(([, name]) => name !== undefined)
       .map(([kind, name]) => (name === null ? `the default ${kind}` : `${kind} '${name}'`))
     const limits = inHashOrder(Object.entries(values), ([key]) => key, 1)
@@ -169,19 +214,14 @@ async function describeQuotas(
   }
 }
 
-function javaDouble(value: number): string {
-  const text = value < 1e7 ? `${value}` : value.toExponential().replace('e+', 'E')
-  return text.replace(/^\d+(?=E|$)/, '$&.0')
-}
-
 async function alterQuotas(
   admin: Admin,
   entities: readonly Entity[],
   changes: Changes,
 ): Promise<void> {
   const mechanisms: readonly ScramMechanism[] = ['SCRAM-SHA-256', 'SCRAM-SHA-512']
-  const mechanism = mechanisms.find((each) => changes.has(each))
-  if (mechanism === undefined) {
+  const changed = mechanisms.filter((each) => changes.has(each))
+  if (changed.length === 0) {
     const entity = Object.fromEntries(entities.map(({ type, name }) => [quotaField(type), name]))
     const values = [...changes].map(([key, value]) => {
       if (value === null || /^\d+(\.\d+)?(e\d+)?$/i.test(value))
@@ -191,12 +231,27 @@ async function alterQuotas(
     return await admin.alterQuotas(entity, Object.fromEntries(values))
   }
   const [{ type, name: user } = {}, second] = entities
-  if (type !== 'user' || !user || second !== undefined || changes.size > 1)
-    throw usageError('a SCRAM credential is changed alone, and for one named user')
-  const value = changes.get(mechanism)
-  if (value === null) return await admin.deleteUserPassword(user, mechanism)
-  const [, count, password] = /^(?:iterations=(\d+),)?password=(.*)$/s.exec(value ?? '') ?? []
+  if (type !== 'user' || !user || second !== undefined || changes.size > changed.length)
+    throw usageError('SCRAM credentials are changed without quotas, and for one named user')
+  // All are checked before the first is changed.
+  const credentials = changed.map((mechanism) => ({
+    mechanism,
+    given: credentialOf(mechanism, changes.get(mechanism)),
+  }))
+  for (const { mechanism, given } of credentials) {
+    if (given === undefined) await admin.deleteUserPassword(user, mechanism)
+    else await admin.setUserPassword({ user, mechanism, ...given })
+  }
+}
+
+/** Undefined for one that is deleted. */
+function credentialOf(
+  mechanism: ScramMechanism,
+  value: string | null | undefined,
+): { password: string; iterations: number } | undefined {
+  if (value === null) return undefined
+  const [, count, password] =
+    /^(?:iterations=(?:-1|(\d+)),)?password=(.*)$/s.exec(value ?? '') ?? []
   if (password === undefined) throw usageError(`expected ${mechanism}=[iterations=N,password=TEXT]`)
-  const iterations = wholeNumber(count, 'iterations', { min: 1 }) ?? 4096
-  await admin.setUserPassword({ user, mechanism, password, iterations })
+  return { password, iterations: wholeNumber(count, 'iterations', { min: 1 }) ?? 4096 }
 }

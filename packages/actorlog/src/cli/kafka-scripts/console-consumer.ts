@@ -6,16 +6,19 @@ import { errorCodes } from '@actorlog/protocol'
 import { metadataApi } from '@actorlog/protocol/client/03-metadata'
 import { usageError } from '../../library/command-error.ts'
 import { written } from '../../library/io.ts'
-import { exactTimestamp, type RawConsumedRecord } from '../../library/records/record-line.ts'
+import type { RawConsumedRecord } from '../../library/records/record-line.ts'
 import { Properties } from '../connection/properties.ts'
 import type { Cutoff } from '../cutoff.ts'
+import { ageMs } from '../partitions/seek-goal.ts'
 import type { Flags } from './flags.ts'
+import { messageFormatter } from './message-formatter.ts'
 import {
   type Call,
   connected,
   consoleProperties,
-  formatProperties,
+  messageOf,
   patternOf,
+  print,
   printDeprecations,
   type Script,
 } from './script.ts'
@@ -40,10 +43,11 @@ interface Job {
 
 export const consoleConsumer: Script = {
   flags: {
-    switches: ['from-beginning'],
+    switches: ['from-beginning', 'skip-message-on-error', 'enable-systest-events', 'new-consumer'],
     valued: [
       ...['topic', 'include', 'whitelist', 'group', 'partition', 'offset', 'isolation-level'],
       ...['max-messages', 'timeout-ms', 'command-property', 'formatter-property'],
+      ...['formatter', 'formatter-config', 'key-deserializer', 'value-deserializer'],
       ...Object.keys(RENAMED),
     ],
   },
@@ -56,8 +60,11 @@ export const consoleConsumer: Script = {
     const job = {
       options: optionsOf(flags, properties),
       limit: unlessNegative(flags.number('max-messages', -1)) ?? Number.POSITIVE_INFINITY,
-      idleMs: unlessNegative(flags.number('timeout-ms', -1)) ?? FOREVER_MS,
-      format: formatter(call),
+      idleMs: Math.min(
+        unlessNegative(flags.number('timeout-ms', -1, Number.MAX_SAFE_INTEGER)) ?? FOREVER_MS,
+        FOREVER_MS,
+      ),
+      format: messageFormatter(call),
     }
     for (const name of READING) properties.delete(name)
     printDeprecations(call, 'Option', RENAMED)
@@ -75,6 +82,7 @@ export const consoleConsumer: Script = {
       warn(`${error.message} (${error.code})`)
     }
     io.stderr.write(`Processed a total of ${printed.count} messages\n`)
+    if (flags.has('enable-systest-events')) print(call, 'shutdown_complete')
   },
 }
 
@@ -87,11 +95,8 @@ function optionsOf(flags: Flags, properties: ReadonlyMap<string, string>): Job['
   const group = flags.one('group') ?? properties.get('group.id')
   if (group !== (properties.get('group.id') ?? group))
     throw usageError('--group and the property group.id differ')
-  const reset = properties.get('auto.offset.reset')
   const fromBeginning = flags.has('from-beginning')
-  const from = fromBeginning || reset === 'earliest' ? 'earliest' : 'latest'
-  if ((reset ?? from) !== from)
-    throw usageError(`auto.offset.reset=${reset} cannot be used here, only ${from}`)
+  const from = resetOf(properties.get('auto.offset.reset')?.trim(), fromBeginning)
   const partition = flags.number('partition', 0)
   const offset = flags.one('offset')?.toLowerCase()
   if (offset !== undefined && (partition === undefined || fromBeginning))
@@ -111,6 +116,16 @@ function optionsOf(flags: Flags, properties: ReadonlyMap<string, string>): Job['
   return { topics, from, group, groupProtocol, commit }
 }
 
+function resetOf(reset: string | undefined, fromBeginning: boolean): 'earliest' | 'latest' | Date {
+  if (reset === undefined) return fromBeginning ? 'earliest' : 'latest'
+  if (reset === 'earliest') return reset
+  if (fromBeginning) throw usageError(`--from-beginning contradicts auto.offset.reset=${reset}`)
+  if (reset === 'latest') return reset
+  const age = /^by_duration:(.+)$/.exec(reset)?.[1]
+  if (age !== undefined) return new Date(Math.max(0, Date.now() - ageMs(age)))
+  throw usageError(`auto.offset.reset must be earliest, latest or by_duration:PT1H, not ${reset}`)
+}
+
 function startOf(offset: string): 'earliest' | 'latest' | bigint {
   if (offset === 'earliest' || offset === 'latest') return offset
   if (/^\d{1,15}$/.test(offset)) return BigInt(offset)
@@ -118,7 +133,7 @@ function startOf(offset: string): 'earliest' | 'latest' | bigint {
 }
 
 async function read(
-  { io, warn }: Call,
+  { flags, io, warn }: Call,
   client: Client,
   cutoff: Cutoff,
   { options, limit, idleMs, format }: Job,
@@ -145,7 +160,14 @@ async function read(
       // This record is not printed, but asking for it has marked the previous one as done.
       if (printed.count === limit) break
       cancelIdle()
-      await written(io.stdout, format(record))
+      let line: Uint8Array | undefined
+      try {
+        line = format(record)
+      } catch (error) {
+        if (!flags.has('skip-message-on-error')) throw error
+        warn(`${messageOf(error)}; it is skipped`)
+      }
+      if (line !== undefined) await written(io.stdout, line)
       printed.count += 1
       if (printed.count === limit) setImmediate(() => stop.abort())
       else cancelIdle = watchIdle()
@@ -161,32 +183,4 @@ async function isMissing(client: Client, name: string): Promise<boolean> {
   const errorCode = (await client.request(metadataApi, request)).topics[0]?.errorCode
   const { UNKNOWN_TOPIC_OR_PARTITION, LEADER_NOT_AVAILABLE } = errorCodes
   return errorCode === UNKNOWN_TOPIC_OR_PARTITION || errorCode === LEADER_NOT_AVAILABLE
-}
-
-function formatter(call: Call): Job['format'] {
-  const { text, isOn } = formatProperties(call, 'formatter-property', [
-    ...['timestamp', 'partition', 'offset', 'headers', 'key', 'value'].map((it) => `print.${it}`),
-    ...['key.separator', 'line.separator', 'headers.separator', 'null.literal'],
-  ])
-  type Part = string | Uint8Array | null
-  const bytesOf = (part: Part): Buffer => Buffer.from(part ?? text('null.literal') ?? 'null')
-  const joined = (parts: readonly Part[], separator: string): Buffer =>
-    Buffer.concat(parts.flatMap((part, at) => (at === 0 ? [part] : [separator, part])).map(bytesOf))
-  const fields: Readonly<Record<string, (record: RawConsumedRecord) => Part>> = {
-    timestamp: (it) => `${it.timestampType ?? 'CreateTime'}:${exactTimestamp(it)}`,
-    partition: (it) => `Partition:${it.partition}`,
-    offset: (it) => `Offset:${it.offset}`,
-    headers: ({ headers }) => {
-      const pairs = [...headers].map((pair) => joined(pair, ':'))
-      return pairs.length === 0 ? 'NO_HEADERS' : joined(pairs, text('headers.separator') ?? ',')
-    },
-    key: (it) => it.key,
-    value: (it) => it.value,
-  }
-  const shown = Object.entries(fields).filter(([name]) => isOn(`print.${name}`, name === 'value'))
-  const end = shown.length === 0 ? '' : (text('line.separator') ?? '\n')
-  return (record) => {
-    const parts = shown.map(([, field]) => field(record))
-    return joined([joined(parts, text('key.separator') ?? '\t'), end], '')
-  }
 }

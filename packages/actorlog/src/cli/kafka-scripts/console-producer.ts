@@ -2,6 +2,7 @@
 
 import { usageError } from '../../library/command-error.ts'
 import type { RecordToSend } from '../../library/records/record-line.ts'
+import { Properties } from '../connection/properties.ts'
 import { splitLines } from '../input/split.ts'
 import {
   type Call,
@@ -10,6 +11,7 @@ import {
   formatProperties,
   messageOf,
   patternOf,
+  print,
   printDeprecations,
   type Script,
 } from './script.ts'
@@ -23,8 +25,18 @@ const PROPERTY_FLAGS = {
   'request-required-acks': 'acks',
   'request-timeout-ms': 'request.timeout.ms',
   'batch-size': 'batch.size',
+  'max-partition-memory-bytes': 'batch.size',
+  'max-memory-bytes': 'buffer.memory',
   timeout: 'linger.ms',
+  'message-send-max-retries': 'retries',
+  'retry-backoff-ms': 'retry.backoff.ms',
+  'metadata-expiry-ms': 'metadata.max.age.ms',
+  'socket-buffer-size': 'send.buffer.bytes',
+  'max-block-ms': 'max.block.ms',
 }
+/** In its package of today, and in that before Kafka 4. */
+const LINE_READER =
+  /^(org\.apache\.kafka\.tools\.|kafka\.tools\.ConsoleProducer\$)LineMessageReader$/
 const RENAMED = {
   'producer-property': 'command-property',
   'producer.config': 'command-config',
@@ -35,7 +47,14 @@ export const consoleProducer: Script = {
   flags: {
     switches: ['sync'],
     valued: [
-      ...['topic', 'broker-list', 'command-property', 'reader-property'],
+      ...[
+        'topic',
+        'broker-list',
+        'command-property',
+        'reader-property',
+        'reader-config',
+        'line-reader',
+      ],
       ...Object.keys({ ...PROPERTY_FLAGS, ...RENAMED }),
     ],
     optional: ['compression-codec'],
@@ -45,13 +64,20 @@ export const consoleProducer: Script = {
     const topic = flags.required('topic')
     const recordOf = lineReader(call)
     printDeprecations(call, 'Warning:', RENAMED)
+    if (flags.has('max-partition-memory-bytes'))
+      print(
+        call,
+        'Warning: --max-partition-memory-bytes is deprecated and will be removed in Apache Kafka 5.0. Use --batch-size instead.',
+      )
     const properties = consoleProperties(call, 'producer')
     for (const [flag, name] of Object.entries(PROPERTY_FLAGS)) {
       const value = flags.one(flag)
       if (value !== undefined) properties.set(name, value)
     }
     if (flags.has('compression-codec'))
-      properties.set('compression.type', flags.one('compression-codec') ?? 'gzip')
+      properties.set('compression.type', flags.one('compression-codec') || 'gzip')
+    const connectMs = new Properties(properties).number('max.block.ms')
+    properties.delete('max.block.ms')
     await connected(
       call,
       async (client, cutoff) => {
@@ -80,14 +106,20 @@ export const consoleProducer: Script = {
           await Promise.all(pending)
         }
       },
-      { properties, endsItself: true },
+      { properties, connectMs, endsItself: true },
     )
   },
 }
 
 /** A line is `headers, delimiter, key, separator, value`, of which only the value is there by default. */
 function lineReader(call: Call): (line: string, number: number) => RecordToSend {
-  const { text, isOn } = formatProperties(call, 'reader-property', [
+  const reader = call.flags.one('line-reader')
+  if (reader !== undefined && !LINE_READER.test(reader))
+    throw usageError(
+      `the reader ${reader} is a Java class, which cannot be loaded`,
+      'actorlog produce --help',
+    )
+  const { text, isOn } = formatProperties(call, 'reader', [
     ...['parse.key', 'key.separator', 'null.marker', 'ignore.error'],
     ...['parse.headers', 'headers.delimiter', 'headers.separator', 'headers.key.separator'],
   ])

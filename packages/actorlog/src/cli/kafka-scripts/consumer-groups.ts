@@ -1,34 +1,28 @@
-// `kafka-consumer-groups`: --list, --describe, --reset-offsets and --delete. Like Kafka's tool, it ends with 0 when the
+// `kafka-consumer-groups`: its flags, --list, --describe and --delete. Like Kafka's tool, it ends with 0 when the
 // cluster refuses or does not respond.
 
-import { ActorlogError, type Admin, type GroupDescription } from '@actorlog/client'
+import { compileRe2 } from '@actorlog/bytes'
+import { ActorlogError, type Admin, type GroupListing } from '@actorlog/client'
 import { usageError } from '../../library/command-error.ts'
-import { partitionName } from '../../library/partitions/partition-name.ts'
-import { chosenBy, placesOf, seeksOf } from '../commands/group-seek.ts'
 import { refuse } from '../partial-answer.ts'
-import { goalOf } from '../partitions/seek-goal.ts'
+import { deleteOffsets, GOAL_SWITCHES, GOAL_VALUES, resetOffsets } from './group-offsets.ts'
+import { type Column, membersTable, offsetsTable, stateTable, table } from './group-tables.ts'
 import { API_TIMEOUT_MS, type Call, connected, inHashOrder, print, type Script } from './script.ts'
 
 type Action = (call: Call, admin: Admin) => Promise<void>
-type Row = readonly (string | number | bigint | undefined)[]
-/** A heading, and its width; with `+`, the column grows with its cells. */
-type Column = readonly [heading: string, width: number, grows?: '+']
 
-const GOAL_SWITCHES = ['to-earliest', 'to-latest', 'to-current']
-const GOAL_VALUES = ['to-offset', 'shift-by', 'to-datetime', 'by-duration']
-const RESET_SWITCHES = ['all-topics', 'execute', 'dry-run', ...GOAL_SWITCHES]
+const RESET_SWITCHES = ['all-topics', 'execute', 'dry-run', 'export', ...GOAL_SWITCHES]
+/** Kafka's tool takes these with every action, also where they mean nothing. */
+const HARMLESS = ['all-groups', 'all-topics', 'execute']
 const ACTIONS = {
-  list: ['state'],
-  describe: ['group', 'all-groups', 'state', 'members', 'offsets'],
+  list: ['state', 'type', 'dry-run', ...HARMLESS],
+  describe: ['group', 'state', 'members', 'offsets', 'verbose', 'dry-run', ...HARMLESS],
   'reset-offsets': ['group', 'all-groups', 'topic', ...RESET_SWITCHES, ...GOAL_VALUES],
-  delete: ['group', 'all-groups'],
+  delete: ['group', ...HARMLESS],
+  'delete-offsets': ['group', 'topic', 'execute'],
+  'validate-regex': [],
 }
-const GROUP: Column = ['GROUP', 15, '+']
-const TOPIC: Column = ['TOPIC', 15, '+']
-const MEMBER: readonly Column[] = [
-  ['CONSUMER-ID', 15, '+'],
-  ['HOST', 15, '+'],
-]
+const TYPES = ['Classic', 'Consumer']
 const EXCEPTIONS: Readonly<Record<string, string>> = {
   GROUP_ID_NOT_FOUND: 'GroupIdNotFoundException: The group id does not exist.',
   NON_EMPTY_GROUP: 'GroupNotEmptyException: The group is not empty.',
@@ -41,22 +35,36 @@ const ERRORS_PACKAGE = 'org.apache.kafka.common.errors'
 
 export const consumerGroups: Script = {
   flags: {
-    switches: [...Object.keys(ACTIONS), 'all-groups', 'members', 'offsets', ...RESET_SWITCHES],
-    valued: ['group', 'topic', 'timeout', ...GOAL_VALUES],
-    optional: ['state'],
+    switches: [
+      ...['list', 'describe', 'reset-offsets', 'delete', 'delete-offsets'],
+      ...['all-groups', 'members', 'offsets', 'verbose', 'new-consumer', ...RESET_SWITCHES],
+    ],
+    valued: ['group', 'topic', 'timeout', 'validate-regex', ...GOAL_VALUES],
+    optional: ['state', 'type'],
   },
   async run(call) {
     const { flags } = call
     const action = flags.action(ACTIONS)
+    if (action === 'validate-regex') return validateRegex(call)
+    if (action === 'delete-offsets' && !(flags.has('group') && flags.has('topic')))
+      throw usageError('--delete-offsets takes --group and --topic')
     if (action !== 'list' && flags.has('group') === flags.has('all-groups'))
       throw usageError(`--${action} takes one of --group, --all-groups`)
     if (['state', 'members', 'offsets'].filter((name) => flags.has(name)).length > 1)
       throw usageError('--describe takes at most one of --state, --members, --offsets')
     if (action === 'describe' && flags.one('state'))
       throw usageError('--state takes no value with --describe')
-    if (statesOf(call).includes(undefined))
-      throw usageError(`--state takes a list of ${STATES.join(', ')}`)
-    const actions = { list, describe, 'reset-offsets': resetOffsets, delete: remove }
+    // Before the wait for a broker.
+    wordsOf(call, 'state', STATES)
+    wordsOf(call, 'type', TYPES)
+    const reset: Action = async (_, admin) => resetOffsets(call, admin, await named(call, admin))
+    const actions = {
+      list,
+      describe,
+      'reset-offsets': reset,
+      delete: remove,
+      'delete-offsets': deleteOffsets,
+    }
     const connectMs = flags.number('timeout', 0) ?? API_TIMEOUT_MS / 2
     try {
       await connected(call, ({ admin }) => actions[action](call, admin), { connectMs })
@@ -71,7 +79,7 @@ export const consumerGroups: Script = {
   },
 }
 
-async function listed(call: Call, admin: Admin): Promise<{ group: string; state: string }[]> {
+async function listed(call: Call, admin: Admin): Promise<GroupListing[]> {
   // A change to all groups must not pass over some.
   const isChange = call.flags.has('reset-offsets') || call.flags.has('delete')
   const onUnavailable = isChange ? refuse : ({ message }: Error) => call.warn(message)
@@ -88,29 +96,44 @@ async function named(call: Call, admin: Admin): Promise<string[]> {
   return [...new Set(names)].sort()
 }
 
-/** The states that `--state` lists; undefined for a word that is none. */
-function statesOf({ flags }: Call): (string | undefined)[] {
-  const words = flags.one('state')?.toLowerCase().split(',').filter(Boolean) ?? []
-  return words.map((word) => STATES.find((state) => state.toLowerCase() === word.trim()))
+/** The states or types that a flag lists, in Kafka's spelling. */
+function wordsOf({ flags }: Call, flag: string, known: readonly string[]): string[] {
+  const words = flags.one(flag)?.toLowerCase().split(',').filter(Boolean) ?? []
+  return words.map((word) => {
+    const found = known.find((it) => it.toLowerCase() === word.trim())
+    if (found === undefined) throw usageError(`--${flag} takes a list of ${known.join(', ')}`)
+    return found
+  })
 }
 
 const list: Action = async (call, admin) => {
+  const { flags } = call
   const groups = await listed(call, admin)
-  if (!call.flags.has('state')) return print(call, ...groups.map(({ group }) => group))
-  const states = statesOf(call)
-  const shown = groups.filter(({ state }) => states.length === 0 || states.includes(state))
-  const width = Math.max(15, ...shown.map(({ group }) => group.length)) + 10
-  const rows = shown.map(({ group, state }) => [group, state])
-  print(
-    call,
-    ...table(
-      [
-        ['GROUP', width],
-        ['STATE', 20],
-      ],
-      rows,
-    ),
-  )
+  if (!flags.has('state', 'type')) return print(call, ...groups.map(({ group }) => group))
+  const [types, states] = [wordsOf(call, 'type', TYPES), wordsOf(call, 'state', STATES)]
+  const isIn = (words: string[], word: string) => words.length === 0 || words.includes(word)
+  const rows = groups
+    .map(
+      ({ group, type, state }) =>
+        [
+          group,
+          TYPES.find((it) => it.toLowerCase() === type.toLowerCase()) ?? 'Unknown',
+          state,
+        ] as const,
+    )
+    .filter(([, type, state]) => isIn(types, type) && isIn(states, state))
+  const width = Math.max(15, ...rows.map(([group]) => group.length)) + 10
+  const column = (flag: string): Column | undefined =>
+    flags.has(flag) ? [flag.toUpperCase(), 20] : undefined
+  print(call, ...table([['GROUP', width], column('type'), column('state')], rows))
+}
+
+/** Brokers read the patterns of subscriptions with RE2/J. */
+function validateRegex(call: Call): void {
+  const pattern = call.flags.required('validate-regex')
+  const compiled = compileRe2(pattern)
+  const verdict = typeof compiled === 'string' ? `invalid: ${compiled}` : 'valid'
+  print(call, `The regular expression \`${pattern}\` is ${verdict}.`)
 }
 
 const describe: Action = async (call, admin) => {
@@ -122,104 +145,12 @@ const describe: Action = async (call, admin) => {
     if (state === 'Empty') io.stderr.write(`\nConsumer group '${group}' has no active members.\n`)
     else if (state !== 'Stable')
       io.stderr.write(`\nWarning: Consumer group '${group}' is rebalancing.\n`)
-    if (flags.has('members')) print(call, '', ...membersTable(found))
-    else if (flags.has('state')) print(call, '', ...(await stateTable(admin, found)))
+    const epochs = flags.has('verbose') ? await admin.describeGroupEpochs(found) : undefined
+    if (flags.has('members')) print(call, '', ...membersTable(found, epochs))
+    else if (flags.has('state')) print(call, '', ...(await stateTable(admin, found, epochs)))
     else if (found.offsets.length + found.members.length > 0)
-      print(call, '', ...offsetsTable(found))
+      print(call, '', ...offsetsTable(found, epochs))
   }
-}
-
-function offsetsTable({ group, members, offsets }: GroupDescription): string[] {
-  const owners = new Map(
-    members.flatMap((member) => member.assignment.map((it) => [partitionName(it), member])),
-  )
-  const cellsOf = (member: GroupDescription['members'][number] | undefined): Row => [
-    member?.memberId,
-    member?.clientHost,
-    member?.clientId,
-  ]
-  const rows = offsets.map(({ topic, partition, committed, logEndOffset }): Row => {
-    const isKnown = committed !== undefined && logEndOffset !== undefined
-    const lag = isKnown ? logEndOffset - committed : undefined
-    const owner = owners.get(partitionName({ topic, partition }))
-    return [group, topic, partition, committed, logEndOffset, lag, ...cellsOf(owner)]
-  })
-  const numbers = ['CURRENT-OFFSET', 'LOG-END-OFFSET', 'LAG'].map((it): Column => [it, 15])
-  return table([GROUP, TOPIC, ['PARTITION', 10], ...numbers, ...MEMBER, ['CLIENT-ID', 0]], rows)
-}
-
-function membersTable({ group, members }: GroupDescription): string[] {
-  const rows = members.map((it) => [
-    group,
-    it.memberId,
-    it.clientHost,
-    it.clientId,
-    it.assignment.length,
-  ])
-  return table([GROUP, ...MEMBER, ['CLIENT-ID', 15, '+'], ['#PARTITIONS', 15]], rows).map(
-    (line) => `${line} `,
-  )
-}
-
-async function stateTable(admin: Admin, found: GroupDescription): Promise<string[]> {
-  const { group, coordinator, protocol, state, members } = found
-  const broker = (await admin.describeCluster()).brokers.find(({ id }) => id === coordinator)
-  const address = `${broker?.host}:${broker?.port}  (${coordinator})`
-  return table(
-    [
-      GROUP,
-      ['COORDINATOR (ID)', 25, '+'],
-      ['ASSIGNMENT-STRATEGY', 20],
-      ['STATE', 20],
-      ['#MEMBERS', 0],
-    ],
-    [[group, address, protocol || undefined, state, members.length]],
-  )
-}
-
-const resetOffsets: Action = async (call, admin) => {
-  const { flags, warn } = call
-  if (flags.has('topic') === flags.has('all-topics'))
-    throw usageError('--reset-offsets takes one of --topic, --all-topics')
-  if (flags.has('execute') && flags.has('dry-run'))
-    throw usageError('--reset-offsets takes only one of --execute, --dry-run')
-  if (!flags.has('execute', 'dry-run')) warn('nothing is changed without --execute')
-  const goals = flags.given.filter(({ name }) => [...GOAL_SWITCHES, ...GOAL_VALUES].includes(name))
-  if (goals.length !== 1)
-    throw usageError(
-      `--reset-offsets takes one of --${[...GOAL_SWITCHES, ...GOAL_VALUES].join(', --')}`,
-    )
-  const goalFlags = Object.fromEntries(
-    goals.map(({ name, value }) => [
-      name.replace(/-./, (it) => it.slice(1).toUpperCase()),
-      value ?? true,
-    ]),
-  )
-  const goal = goalOf(goalFlags, '', 'kafka-consumer-groups --help', warn)
-  const chosen = chosenBy({ topic: flags.all('topic') }, goal)
-  const rows: Row[] = []
-  for (const group of await named(call, admin)) {
-    const [found] = await admin.describeGroups([group], { lag: 'offsets', onError: unlessMissing })
-    if (found !== undefined && found.members.length > 0) {
-      const why = `the group '${group}' is inactive, but the current state is ${found.state}.`
-      print(call, '', `Error: Assignments can only be reset if ${why}`)
-      continue
-    }
-    if (chosen === undefined && !found?.offsets.length) continue
-    const places = await placesOf(admin, group, { chosen, only: undefined }, API_TIMEOUT_MS)
-    const seeks = await seeksOf(admin, places, goal, {
-      call: () => ({ timeout: API_TIMEOUT_MS }),
-      warn,
-    })
-    const offsets = seeks.map(({ topic, partition, to }) => ({ topic, partition, offset: to }))
-    if (flags.has('execute')) await admin.alterGroupOffsets(group, offsets)
-    rows.push(...offsets.map(({ topic, partition, offset }) => [group, topic, partition, offset]))
-  }
-  print(call, '', ...table([GROUP, TOPIC, ['PARTITION', 10], ['NEW-OFFSET', 0]], rows))
-}
-
-function unlessMissing(_group: string, error: ActorlogError): void {
-  if (error.code !== 'GROUP_ID_NOT_FOUND') throw error
 }
 
 const remove: Action = async (call, admin) => {
@@ -242,15 +173,4 @@ const remove: Action = async (call, admin) => {
   print(call, '', 'Error: Deletion of some consumer groups failed:', ...failures)
   if (deleted.length > 0)
     print(call, '', `These consumer groups were deleted successfully: ${names}`)
-}
-
-function table(columns: readonly Column[], rows: readonly Row[]): string[] {
-  const lines = [
-    columns.map(([heading]) => heading),
-    ...rows.map((row) => row.map((it) => `${it ?? '-'}`)),
-  ]
-  const widths = columns.map(([, width, grows], at) =>
-    grows ? lines.reduce((most, line) => Math.max(most, line[at]?.length ?? 0), width) : width,
-  )
-  return lines.map((line) => line.map((cell, at) => cell.padEnd(widths[at] ?? 0)).join(' '))
 }

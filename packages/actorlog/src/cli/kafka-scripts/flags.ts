@@ -28,7 +28,9 @@ export class Flags {
         continue
       }
       if (!known.includes(name)) {
-        const instead = name === 'zookeeper' ? ': use --bootstrap-server HOST:PORT' : ''
+        const instead = /^(zookeeper|bootstrap-controller)$/.test(name)
+          ? ': use --bootstrap-server HOST:PORT'
+          : ''
         throw usageError(
           `actorlog's ${script} does not support --${name}${instead}`,
           `${script} --help`,
@@ -66,8 +68,8 @@ export class Flags {
     return value
   }
 
-  number(name: string, min: number): number | undefined {
-    return wholeNumber(this.one(name), `--${name}`, { min, max: 2 ** 31 - 1 })
+  number(name: string, min: number, max: number = 2 ** 31 - 1): number | undefined {
+    return wholeNumber(this.one(name)?.replace(/^\+/, ''), `--${name}`, { min, max })
   }
 
   /** Values of the form `key=value`. */

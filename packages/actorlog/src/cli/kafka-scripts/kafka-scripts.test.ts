@@ -22,7 +22,7 @@ function kafkasOwn(folder: string): string {
 t.test('a flag that we lack is refused by name, before anything is sent', async (t) => {
   for (const [line, message] of [
     ['kafka-topics.sh --list --zookeeper zk:2181', 'support --zookeeper: use --bootstrap-server'],
-    ['kafka-topics --describe --topic-id=x', 'support --topic-id'],
+    ['kafka-configs --bootstrap-controller=x', 'use --bootstrap-server'],
     ['kafka-topics --list --json', 'support --json'],
     ['kafka-topics --alter --topic a --config a=b', '--config cannot be used with --alter'],
     ['kafka-topics --describe --if-exists', '--topic is required'],
@@ -37,11 +37,17 @@ t.test('a flag that we lack is refused by name, before anything is sent', async 
     ['kafka-topics --delete', '--topic is required'],
     ['kafka-topics --list', '--bootstrap-server is required'],
     ['kafka-topics --create --topic', '--topic needs a value'],
-    ['kafka-console-consumer --topic a --formatter x', 'support --formatter'],
-    ['kafka-console-consumer --topic a --property key.deserializer=x', 'key.deserializer is not'],
-    ['kafka-console-producer --topic a --line-reader x', 'support --line-reader'],
-    ['kafka-consumer-groups --describe --verbose', 'support --verbose'],
-    ['kafka-configs --describe --entity-type ips', '--entity-type ips is not supported'],
+    ['kafka-console-consumer --topic a --formatter x', 'the formatter x is a Java class'],
+    [
+      'kafka-console-consumer --topic a --property key.deserializer=x',
+      'the deserializer x is a Java',
+    ],
+    ['kafka-console-producer --topic a --line-reader x', 'the reader x is a Java class'],
+    [
+      'kafka-consumer-groups --delete --group a --dry-run',
+      '--dry-run cannot be used with --delete',
+    ],
+    ['kafka-configs --describe --entity-type broker-loggers', 'broker-loggers is not'],
     ['kafka-broker-api-versions --list', 'support --list'],
   ] as const) {
     const { code, stdout, stderr } = await runCommand(...line.split(' '))
@@ -182,4 +188,65 @@ t.test('a broker that does not respond gets a line among the API versions', asyn
   t.equal(code, 0)
   t.match(stdout, '(id: 2 rack: null isFenced: false) -> ERROR: ')
   t.equal(stdout.match(/ -> \($/gm)?.length, 2)
+})
+
+t.test('deserializers, and what the transcript has no member for', async (t) => {
+  await using cluster = await Cluster.start({ brokers: 1, port: 'auto' })
+  await cluster.admin.createTopics({ name: 'n', partitions: 1 })
+  const server = `--bootstrap-server=${cluster.bootstrapServers}`
+  const values = ['3ff8000000000000', '00', 'bf1a36e2eb1c432d'].map((it) => Buffer.from(it, 'hex'))
+  const key = Buffer.from('3dcccccd', 'hex')
+  await cluster.producer().sendAll(
+    'n',
+    [...values, null].map((value) => ({ key, value })),
+  )
+  const kafkas = 'org.apache.kafka.common.serialization'
+  const read = (...flags: string[]) =>
+    runCommand(
+      'kafka-console-consumer',
+      server,
+      '--topic=n',
+      '--from-beginning',
+      '--max-messages=4',
+      `--key-deserializer=${kafkas}.FloatDeserializer`,
+      `--value-deserializer=${kafkas}.DoubleDeserializer`,
+      '--formatter-property=print.key=true',
+      ...flags,
+    )
+  t.match(await read(), {
+    code: 1,
+    stdout: /^0.1\t1.5\n$/,
+    stderr: /value at offset 1 of n-0 cannot be read/,
+  })
+  t.match(await read('--skip-message-on-error', '--formatter-property=print.keys=true'), {
+    code: 0,
+    stdout: /^0.1\t1.5\n0.1\t-1.0E-4\n0.1\tnull\n$/,
+    stderr: /print.keys has no effect; did you mean print.key\?/,
+  })
+
+  const running = cluster
+    .consumer({ topics: 'n', group: 'g', groupProtocol: 'consumer', groupInstanceId: 'one' })
+    .run(() => {})
+  running.catch(() => {})
+  const groups = async (flags: string) =>
+    (await runCommand('kafka-consumer-groups', server, ...flags.split(' '))).stdout
+  await cluster.until.stable('g')
+  let members = ''
+  while (!/n:0 .*n:0/.test(members))
+    members = await groups('--describe --group g --members --verbose')
+  t.match(
+    members,
+    /GROUP-INSTANCE-ID .* TARGET-ASSIGNMENT +\ng +\S+ +one .* 1 +\d+ +n:0 +\d+ +n:0 +\n$/,
+  )
+  t.match(await groups('--list --type consumer'), /\ng +Consumer +\n$/)
+  t.match(
+    await groups('--delete-offsets --group g --topic n'),
+    /partition-level error.*\nn +0 +Error: .*subscribes/s,
+  )
+
+  const [{ id } = { id: '' }] = await cluster.admin.describeTopics(['n'])
+  t.match(
+    (await runCommand('kafka-topics', server, '--describe', `--topic-id=${id}`)).stdout,
+    /^Topic: n\t/,
+  )
 })

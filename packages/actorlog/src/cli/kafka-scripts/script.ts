@@ -2,11 +2,12 @@
 
 import { lookup } from 'node:dns/promises'
 import { ActorlogError, type Client } from '@actorlog/client'
+import { closestName } from '@actorlog/config'
 import { usageError } from '../../library/command-error.ts'
 import type { Io } from '../../library/io.ts'
 import { printableLines } from '../../library/output/printable.ts'
 import type { Warn } from '../../library/output/warning.ts'
-import { readClientProperties } from '../connection/properties-file.ts'
+import { readClientProperties, readJavaProperties } from '../connection/properties-file.ts'
 import type { Cutoff } from '../cutoff.ts'
 import { globalsOf } from '../globals.ts'
 import { withClient } from '../session.ts'
@@ -14,6 +15,9 @@ import type { FlagNames, Flags } from './flags.ts'
 
 /** Kafka's `default.api.timeout.ms`. Compose files rely on it to wait for a broker that is still starting. */
 export const API_TIMEOUT_MS = 60_000
+
+const SERIALIZER = /^(key|value)\.(de)?serializer$/
+const PLAIN_SERIALIZER = /^org\.apache\.kafka\.common\.serialization\.(String|ByteArray)Serializer$/
 
 /** One run of a script. */
 export interface Call {
@@ -63,11 +67,14 @@ export function consoleProperties(
   tool: 'producer' | 'consumer',
 ): Map<string, string> {
   const file = flags.one('command-config', `${tool}.config`)
-  return new Map([
+  const properties = new Map([
     ['client.id', `console-${tool}`],
     ...(file === undefined ? [] : readClientProperties(file, warn)),
     ...flags.pairs('command-property', `${tool}-property`),
   ])
+  // Kafka's tools put their own in place of these.
+  for (const name of properties.keys()) if (SERIALIZER.test(name)) properties.delete(name)
+  return properties
 }
 
 /** Kafka's tools wait for a broker, but not for its name. */
@@ -96,16 +103,31 @@ export function printDeprecations(
   }
 }
 
-/** The `--property` values of the console tools. Any but the known ones is refused. */
+/** The properties of a console tool's formatter or reader. */
+export interface FormatProperties {
+  text(name: string): string | undefined
+  isOn(name: string, byDefault?: boolean): boolean
+}
+
+/** From the file, then `ofFlags`, then `--property`. Kafka ignores those that it does not know; here they get a warning. */
 export function formatProperties(
-  { flags }: Call,
-  flag: string,
+  { flags, warn }: Call,
+  part: 'formatter' | 'reader',
   known: readonly string[],
-): { text(name: string): string | undefined; isOn(name: string, byDefault?: boolean): boolean } {
-  const given = flags.pairs(flag, 'property')
-  const unknown = [...given.keys()].find((name) => !known.includes(name))
-  if (unknown !== undefined)
-    throw usageError(`the property ${unknown} is not supported; these are: ${known.join(', ')}`)
+  ofFlags: Iterable<readonly [string, string]> = [],
+): FormatProperties {
+  const file = flags.one(`${part}-config`)
+  const given = new Map([
+    ...(file === undefined ? [] : readJavaProperties(file, warn)),
+    ...ofFlags,
+    ...flags.pairs(`${part}-property`, 'property'),
+  ])
+  for (const [name, value] of given) {
+    if (known.includes(name) || (SERIALIZER.test(name) && PLAIN_SERIALIZER.test(value))) continue
+    const meant = closestName(name, known)
+    const hint = meant === undefined ? '' : `; did you mean ${meant}?`
+    warn(`the ${part} property ${name} has no effect${hint}`)
+  }
   return {
     text: (name) => given.get(name),
     isOn: (name, byDefault = false) =>

@@ -5,6 +5,7 @@ import {
   type Client,
   type ConfigDescription,
   type PartitionReassignment,
+  type TopicDescription,
 } from '@actorlog/client'
 import {
   type DescribeTopicPartitionsResponse,
@@ -16,6 +17,7 @@ import { type Call, connected, inHashOrder, patternOf, print, type Script } from
 
 /** The rest of a description needs no controller. */
 const CONTROLLER_MS = 5_000
+const NO_TOPIC_ID = 'A'.repeat(22)
 
 type Action = (call: Call, client: Client) => Promise<void>
 type EligibleLeaders = DescribeTopicPartitionsResponse['topics'][number]['partitions'][number]
@@ -39,14 +41,17 @@ const ACTIONS = {
   create: ['if-not-exists', 'partitions', 'replication-factor', 'replica-assignment', 'config'],
   list: ['exclude-internal'],
   describe: ['exclude-internal', 'if-exists', 'topics-with-overrides', ...Object.keys(FILTERS)],
-  alter: ['if-exists', 'partitions'],
+  alter: ['if-exists', 'partitions', 'replica-assignment'],
   delete: ['if-exists'],
 }
 
 export const topics: Script = {
   flags: {
     switches: [...Object.keys(ACTIONS), ...ACTIONS.describe, 'if-not-exists'],
-    valued: ['topic', 'partitions', 'replication-factor', 'replica-assignment', 'config'],
+    valued: [
+      ...['topic', 'topic-id', 'partitions', 'replication-factor', 'replica-assignment', 'config'],
+      ...['delete-config', 'partition-size-limit-per-response'],
+    ],
   },
   failureText: (message) => `Error while executing topic command : ${message}`,
   async run(call) {
@@ -54,7 +59,20 @@ export const topics: Script = {
     const action = flags.action(ACTIONS)
     if (action !== 'list' && action !== 'describe') flags.required('topic')
     if (action === 'alter') flags.required('partitions')
-    if (flags.has('if-exists')) flags.required('topic')
+    if (flags.has('if-exists') && !flags.has('topic-id')) flags.required('topic')
+    if (
+      action === 'describe' &&
+      flags.has('if-exists') &&
+      flags.has('topic') &&
+      flags.has('topic-id')
+    )
+      print(
+        call,
+        'Only topic id will be used when both --topic and --topic-id are specified and topicId is not Uuid.ZERO_UUID',
+      )
+    if (action !== 'describe' && flags.has('topic-id')) call.warn('only --describe uses --topic-id')
+    if (flags.has('delete-config'))
+      call.warn('--delete-config has no effect, as in Kafka 4: use kafka-configs --alter')
     const filter = Object.keys(FILTERS).find((name) => flags.has(name))
     if (filter !== undefined && flags.has('topics-with-overrides'))
       throw usageError(`--${filter} cannot be used with --topics-with-overrides`)
@@ -87,7 +105,7 @@ const create: Action = async (call, { admin }) => {
 function assignmentOf(flags: Flags): number[][] | undefined {
   const typed = flags.one('replica-assignment')?.replaceAll(' ', '')
   if (typed === undefined) return undefined
-  if (flags.has('partitions', 'replication-factor'))
+  if (flags.has('create') && flags.has('partitions', 'replication-factor'))
     throw usageError('--replica-assignment replaces --partitions and --replication-factor')
   if (!/^\d{1,9}([:,]\d{1,9})*$/.test(typed))
     throw usageError('--replica-assignment takes broker ids, such as 1:2,2:3')
@@ -100,7 +118,14 @@ const list: Action = async (call, client) => {
 
 const alter: Action = async (call, client) => {
   const count = call.flags.number('partitions', 1) ?? 0
-  for (const name of await existing(call, client)) await client.admin.createPartitions(name, count)
+  const { admin } = client
+  const all = assignmentOf(call.flags)
+  for (const name of await existing(call, client)) {
+    // The flag lists the existing partitions too, and Kafka's tool passes over those.
+    const [topic] = all ? await admin.describeTopics([name], { offsets: false }) : []
+    const assignment = all?.slice(topic?.partitions.length)
+    await admin.createPartitions(name, count, assignment && { assignment })
+  }
 }
 
 const remove: Action = async (call, client) => {
@@ -112,7 +137,7 @@ const describe: Action = async (call, client) => {
   const { admin } = client
   const filters = Object.entries(FILTERS).filter(([flag]) => call.flags.has(flag))
   const onlyOverrides = call.flags.has('topics-with-overrides')
-  const described = await admin.describeTopics(await existing(call, client), { offsets: false })
+  const described = await chosenTopics(call, client)
   const moves = await reassignments(call, client)
   for (const { name, id, partitions } of inHashOrder(described, (it) => it.name, 1)) {
     const moveOf = (partition: number): PartitionReassignment | undefined =>
@@ -152,6 +177,25 @@ const describe: Action = async (call, client) => {
       print(call, `\t${fields.join('\t')}`)
     }
   }
+}
+
+async function chosenTopics(call: Call, client: Client): Promise<TopicDescription[]> {
+  const { flags } = call
+  const { admin } = client
+  const id = flags.one('topic-id') ?? NO_TOPIC_ID
+  if (id === NO_TOPIC_ID)
+    return await admin.describeTopics(await existing(call, client), { offsets: false })
+  const all = await admin.listTopics({ internal: !flags.has('exclude-internal') })
+  const described = await admin.describeTopics(
+    all.map(({ name }) => name),
+    { offsets: false },
+  )
+  const found = described.filter((it) => it.id === id)
+  if (found.length > 0 || flags.has('if-exists')) return found
+  throw new CommandError(`TopicId '${id}' does not exist as expected`, {
+    code: 'UNKNOWN_TOPIC_ID',
+    exitCode: 1,
+  })
 }
 
 /** None for a user who may describe topics but not the cluster, as in Kafka's tool. */

@@ -16,8 +16,13 @@ const ROW = /(?:^|[,;\t]) *"?([\w.-]{1,249})"? *[,;\t] *"?(\d{1,9})"? *[,;\t] *"
 const HEADING = /^\W*(group\W+)?topic\W+partition\W+(new\W)?offset\W*$/i
 const LINE_CHARACTERS_MAX = 2_000
 
-/** The offsets that the file has for `group`. */
-export function readOffsetsFile(path: string, group: string, warn: Warn): PartitionOffset[] {
+/** The offsets that the file has for `group`. Unless that is alone, each line must name its group, and it may have none. */
+export function readOffsetsFile(
+  path: string,
+  group: string,
+  warn: Warn,
+  isAlone = true,
+): PartitionOffset[] {
   const offsets = new Map<string, PartitionOffset>()
   let hasGroups: boolean | undefined
   for (const [at, written] of readTextFile(path, warn).split('\n').entries()) {
@@ -39,16 +44,18 @@ export function readOffsetsFile(path: string, group: string, warn: Warn): Partit
         `${path}: line ${at + 1} has another number of fields than the lines before it`,
       )
     }
+    if (!hasGroups && !isAlone)
+      throw usageError(`${path}: for several groups, each line is group,topic,partition,offset`)
     const unquoted = /^".*"$/.test(owner) ? owner.slice(1, -1).replaceAll('""', '"') : owner
     if (owner !== '' && unquoted !== group) {
-      warn(`${path}: the lines of groups other than ${group} are ignored`)
+      if (isAlone) warn(`${path}: the lines of groups other than ${group} are ignored`)
       continue
     }
     const name = `${topic}-${Number(partition)}`
     if (offsets.has(name)) throw usageError(`${path}: line ${at + 1}: ${name} is listed twice`)
     offsets.set(name, { topic, partition: Number(partition), offset: BigInt(offset) })
   }
-  if (offsets.size === 0) throw usageError(`${path} has no offsets for group ${group}`)
+  if (offsets.size === 0 && isAlone) throw usageError(`${path} has no offsets for group ${group}`)
   return [...offsets.values()]
 }
 

@@ -88,7 +88,8 @@ export function goalOf(flags: GoalFlags, group: string, example: string, warn: W
   return { kind: 'place', at: new Date(timestamp) }
 }
 
-function ageMs(typed: string): number {
+/** Of `PT1H` or `1h`. */
+export function ageMs(typed: string): number {
   const match = ISO_DURATION.exec(typed)
   if (match === null) return milliseconds(typed, '--by-duration') ?? 0
   const [days = 0, hours = 0, minutes = 0, seconds = 0] = match

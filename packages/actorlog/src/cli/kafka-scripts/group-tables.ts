@@ -1,0 +1,142 @@
+// The tables of `kafka-consumer-groups`, with the widths that Kafka's tool gives their columns.
+
+import type { Admin, GroupDescription, TopicPartition } from '@actorlog/client'
+import { partitionName } from '../../library/partitions/partition-name.ts'
+
+export type Row = readonly (string | number | bigint | undefined)[]
+/** A heading, and its width; with `+`, the column grows with its cells. */
+export type Column = readonly [heading: string, width: number, grows?: '+']
+/** What --verbose adds. */
+type Epochs = Awaited<ReturnType<Admin['describeGroupEpochs']>>
+
+export const GROUP: Column = ['GROUP', 15, '+']
+export const TOPIC: Column = ['TOPIC', 15, '+']
+const CONSUMER: Column = ['CONSUMER-ID', 15, '+']
+const HOST: Column = ['HOST', 15, '+']
+
+export function offsetsTable(
+  { group, members, offsets }: GroupDescription,
+  epochs?: Epochs,
+): string[] {
+  const owners = new Map(
+    members.flatMap((member) => member.assignment.map((it) => [partitionName(it), member])),
+  )
+  const leaderEpochs = new Map(epochs?.offsets.map((it) => [partitionName(it), it.leaderEpoch]))
+  const rows = offsets.map(({ topic, partition, committed, logEndOffset }): Row => {
+    const isKnown = committed !== undefined && logEndOffset !== undefined
+    const lag = isKnown ? logEndOffset - committed : undefined
+    const name = partitionName({ topic, partition })
+    const { memberId, clientHost, clientId } = owners.get(name) ?? {}
+    return [
+      group,
+      topic,
+      partition,
+      leaderEpochs.get(name),
+      committed,
+      logEndOffset,
+      lag,
+      memberId,
+      clientHost,
+      clientId,
+    ]
+  })
+  const numbers = ['CURRENT-OFFSET', 'LOG-END-OFFSET', 'LAG'].map((it): Column => [it, 15])
+  const epoch: Column | undefined = epochs && ['LEADER-EPOCH', 15]
+  return table(
+    [GROUP, TOPIC, ['PARTITION', 10], epoch, ...numbers, CONSUMER, HOST, ['CLIENT-ID', 0]],
+    rows,
+  )
+}
+
+export function membersTable({ group, members }: GroupDescription, epochs?: Epochs): string[] {
+  const isMixed = new Set(epochs?.members.map((it) => it.isUpgraded)).size > 1
+  const rows = members.map(({ memberId, groupInstanceId, clientHost, clientId, assignment }) => {
+    const its = epochs?.members.find((it) => it.memberId === memberId)
+    return [
+      ...[group, memberId, groupInstanceId ?? '', clientHost, clientId, assignment.length],
+      ...[
+        its?.epoch,
+        assignmentText(assignment),
+        epochs?.assignmentEpoch,
+        assignmentText(its?.target ?? []),
+        `${its?.isUpgraded}`,
+      ],
+    ]
+  })
+  const verbose: (Column | undefined)[] = [
+    ['CURRENT-EPOCH', 15],
+    ['CURRENT-ASSIGNMENT', 20, '+'],
+    ['TARGET-EPOCH', 15],
+    ['TARGET-ASSIGNMENT', 20, '+'],
+    isMixed ? ['UPGRADED', 0] : undefined,
+  ]
+  const instance: Column | undefined = members.some((it) => it.groupInstanceId)
+    ? ['GROUP-INSTANCE-ID', 17, '+']
+    : undefined
+  const columns: (Column | undefined)[] = [
+    GROUP,
+    CONSUMER,
+    instance,
+    HOST,
+    ['CLIENT-ID', 15, '+'],
+    ['#PARTITIONS', 15],
+  ]
+  return epochs ? table([...columns, ...verbose], rows) : table(columns, rows).map((it) => `${it} `)
+}
+
+export async function stateTable(
+  admin: Admin,
+  found: GroupDescription,
+  epochs?: Epochs,
+): Promise<string[]> {
+  const { group, coordinator, protocol, state, members } = found
+  const broker = (await admin.describeCluster()).brokers.find(({ id }) => id === coordinator)
+  const address = `${broker?.host}:${broker?.port}  (${coordinator})`
+  return table(
+    [
+      GROUP,
+      ['COORDINATOR (ID)', 25, '+'],
+      ['ASSIGNMENT-STRATEGY', 20],
+      ['STATE', 20],
+      epochs && ['GROUP-EPOCH', 15],
+      epochs && ['TARGET-ASSIGNMENT-EPOCH', 25],
+      ['#MEMBERS', 0],
+    ],
+    [
+      [
+        group,
+        address,
+        protocol || undefined,
+        state,
+        epochs?.groupEpoch,
+        epochs?.assignmentEpoch,
+        members.length,
+      ],
+    ],
+  )
+}
+
+/** A column that is undefined is left out, with its cells. */
+export function table(columns: readonly (Column | undefined)[], rows: readonly Row[]): string[] {
+  const lines = [columns.map((it) => it?.[0]), ...rows].map((row) =>
+    row.map((it) => `${it ?? '-'}`),
+  )
+  const shown = columns.flatMap((column, at) => {
+    if (column === undefined) return []
+    const [, least, grows] = column
+    const width = grows
+      ? lines.reduce((most, line) => Math.max(most, line[at]?.length ?? 0), least)
+      : least
+    return { at, width }
+  })
+  return lines.map((line) => shown.map(({ at, width }) => line[at]?.padEnd(width)).join(' '))
+}
+
+/** As `orders:0,1;users:2`. */
+function assignmentText(partitions: readonly TopicPartition[]): string | undefined {
+  const topics = [...new Set(partitions.map(({ topic }) => topic))].map((topic) => {
+    const numbers = partitions.filter((it) => it.topic === topic).map((it) => it.partition)
+    return `${topic}:${numbers.sort((a, b) => a - b)}`
+  })
+  return topics.sort().join(';') || undefined
+}

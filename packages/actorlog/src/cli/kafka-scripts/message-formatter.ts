@@ -1,0 +1,109 @@
+// How `kafka-console-consumer` prints a record: Kafka's default formatter, and the deserializers of its client library.
+
+import { CommandError, usageError } from '../../library/command-error.ts'
+import { exactTimestamp, type RawConsumedRecord } from '../../library/records/record-line.ts'
+import { javaDouble, javaFloat } from './java-numbers.ts'
+import { type Call, formatProperties } from './script.ts'
+
+type Part = string | Uint8Array | null
+type Deserializer = (bytes: Buffer) => Part
+
+/** In their package of today, and in that before Kafka 3.8. */
+const FORMATTER =
+  /^(?:org\.apache\.kafka\.tools\.consumer|kafka\.tools)\.(Default|Logging|NoOp)MessageFormatter$/
+const DESERIALIZER = /^org\.apache\.kafka\.common\.serialization\.(\w+)Deserializer$/
+const FIELDS = ['timestamp', 'partition', 'offset', 'delivery', 'epoch', 'headers', 'key', 'value']
+const SEPARATORS = ['key.separator', 'line.separator', 'headers.separator', 'null.literal']
+
+const DESERIALIZERS: ReadonlyMap<string, Deserializer> = new Map([
+  ['String', (bytes) => bytes.toString()],
+  ['UUID', (bytes) => bytes.toString().toLowerCase()],
+  ['ByteArray', (bytes) => bytes],
+  ['Bytes', (bytes) => bytes.toString('latin1').replace(/[^ -[\]-~]/g, escaped)],
+  ['Boolean', sized(1, (bytes) => ['false', 'true'][bytes.readUInt8()])],
+  ['Short', sized(2, (bytes) => `${bytes.readInt16BE()}`)],
+  ['Integer', sized(4, (bytes) => `${bytes.readInt32BE()}`)],
+  ['Long', sized(8, (bytes) => `${bytes.readBigInt64BE()}`)],
+  ['Float', sized(4, (bytes) => javaFloat(bytes.readFloatBE()))],
+  ['Double', sized(8, (bytes) => javaDouble(bytes.readDoubleBE()))],
+])
+
+/** The returned function throws for a record that its deserializer cannot read. */
+export function messageFormatter(call: Call): (record: RawConsumedRecord) => Uint8Array {
+  const { flags } = call
+  const named = flags.one('formatter')
+  const kind = named === undefined ? 'Default' : FORMATTER.exec(named)?.[1]
+  if (kind === undefined) throw notLoadable(`the formatter ${named}`)
+  const { text, isOn } = formatProperties(
+    call,
+    'formatter',
+    [
+      ...FIELDS.map((it) => `print.${it}`),
+      ...SEPARATORS,
+      ...['key', 'value', 'headers'].map((it) => `${it}.deserializer`),
+    ],
+    ['key', 'value'].flatMap((part) => {
+      const name = flags.one(`${part}-deserializer`)
+      return name ? [[`${part}.deserializer`, name] as const] : []
+    }),
+  )
+  const reader = (part: string) => deserializerNamed(text(`${part}.deserializer`)?.trim())
+  const [readKey, readValue, readHeader] = [reader('key'), reader('value'), reader('headers')]
+  const bytesOf = (part: Part): Buffer => Buffer.from(part ?? text('null.literal') ?? 'null')
+  const joined = (parts: readonly Part[], separator: string): Buffer =>
+    Buffer.concat(parts.flatMap((part, at) => (at === 0 ? [part] : [separator, part])).map(bytesOf))
+  const fields: Readonly<Record<string, (record: RawConsumedRecord) => Part>> = {
+    timestamp: (it) => `${it.timestampType ?? 'CreateTime'}:${exactTimestamp(it)}`,
+    partition: (it) => `Partition:${it.partition}`,
+    offset: (it) => `Offset:${it.offset}`,
+    delivery: () => 'Delivery:NOT_PRESENT',
+    epoch: (it) => `Epoch:${it.leaderEpoch < 0 ? 'NOT_PRESENT' : it.leaderEpoch}`,
+    headers: ({ headers }) => {
+      const pairs = [...headers].map(([name, value]) => joined([name, readHeader(value)], ':'))
+      return pairs.length === 0 ? 'NO_HEADERS' : joined(pairs, text('headers.separator') ?? ',')
+    },
+    key: (it) => readKey(it.key),
+    value: (it) => readValue(it.value),
+  }
+  const shown = Object.entries(fields).filter(
+    ([name]) => kind !== 'NoOp' && isOn(`print.${name}`, name === 'value'),
+  )
+  const end = shown.length === 0 ? '' : (text('line.separator') ?? '\n')
+  return (record) => {
+    const parts = shown.map(([name, field]) => {
+      try {
+        return field(record)
+      } catch (cause) {
+        const { topic, partition, offset } = record
+        const why = cause instanceof Error ? cause.message : cause
+        const message = `the ${name} at offset ${offset} of ${topic}-${partition} cannot be read: ${why}`
+        throw new CommandError(message, { code: 'INVALID_RECORD', exitCode: 1 })
+      }
+    })
+    return joined([joined(parts, text('key.separator') ?? '\t'), end], '')
+  }
+}
+
+function deserializerNamed(name: string | undefined): (bytes: Uint8Array | null) => Part {
+  if (name === undefined) return (bytes) => bytes
+  const read = DESERIALIZERS.get(DESERIALIZER.exec(name)?.[1] ?? '')
+  if (read === undefined) throw notLoadable(`the deserializer ${name}`)
+  return (bytes) => bytes && read(Buffer.from(bytes))
+}
+
+function notLoadable(what: string): Error {
+  return usageError(`${what} is a Java class, which cannot be loaded`, 'actorlog consume --help')
+}
+
+function sized(size: number, read: (bytes: Buffer) => string | undefined): Deserializer {
+  return (bytes) => {
+    if (bytes.length !== size) throw new Error(`its size is ${bytes.length}, not ${size}`)
+    const text = read(bytes)
+    if (text === undefined) throw new Error('it is no value of that type')
+    return text
+  }
+}
+
+function escaped(character: string): string {
+  return `\\x${character.charCodeAt(0).toString(16).toUpperCase().padStart(2, '0')}`
+}
