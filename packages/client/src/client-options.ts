@@ -27,6 +27,8 @@ export interface ClientOptions extends CallOptions {
   readonly onEvent?: ((event: ClientEvent) => void) | undefined
   /** False for actorlog's own clients, which make no spans or metrics. @internal */
   readonly isTraced?: boolean
+  /** Hears the name of each request that is sent. @internal */
+  readonly onRequest?: (api: string) => void
 }
 
 /** The ids of spans are random, so a simulation, which brings its own random numbers, has none. */
@@ -43,6 +45,7 @@ export const clientOptionNames: OptionNames<ClientOptions> = {
   sasl: true,
   onEvent: true,
   isTraced: true,
+  onRequest: true,
 }
 
 export const tlsOptionNames: OptionNames<TlsOptions> = {

@@ -26,6 +26,7 @@ import type { Producer, ProducerOptions } from './producer/producer.ts'
 import { checkedSasl } from './security/sasl-options.ts'
 import { KafkaShareConsumer } from './share/kafka-share-consumer.ts'
 import type { ShareConsumer, ShareConsumerOptions } from './share/share-consumer.ts'
+import type { SpanClient } from './telemetry/operation.ts'
 import type { AnyTopic, KeyOf, ValueOf } from './topic.ts'
 import { TransactionalProducer } from './transactions/transactional-producer.ts'
 import { warnOfUnknownOptions } from './unknown-options.ts'
@@ -83,6 +84,7 @@ export class Client implements AsyncDisposable {
       doors: { ...nodeDoors(), ...options.doors, ...tlsSockets(options) },
       sasl: options.sasl ? checkedSasl(options.sasl) : undefined,
       onEvent: options.onEvent,
+      onRequest: options.onRequest,
       isTraced: isTraced(options),
       clientId: options.clientId ?? defaultClientId,
       requestTimeoutMs: wireMs(options.requestTimeout ?? defaultRequestTimeoutMs),
@@ -106,6 +108,17 @@ export class Client implements AsyncDisposable {
   /** The client's clock, timers and randomness, for code that builds on it and must run in a simulation too. */
   get doors(): ClientDoors {
     return this.#cluster.doors
+  }
+
+  /** What spans say of a client of that connection, before it has connected. @internal */
+  static spanClientOf({ bootstrap, options }: ClientConnection): SpanClient {
+    const [first] = addressesOf(bootstrap)
+    return { clientId: options.clientId ?? defaultClientId, addressOf: () => first }
+  }
+
+  /** What spans say of this client. @internal */
+  get spanClient(): SpanClient {
+    return this.#cluster
   }
 
   /** Sends a request for which `admin` has no method, to any broker. @internal */

@@ -89,6 +89,12 @@ export { type CallOptions, type Duration, durationMs } from './duration.ts'
 export { ActorlogError, type ErrorDetail, type Outcome } from './errors.ts'
 export { EventReporter } from './event-reporter.ts'
 export type { ClientEvent } from './events.ts'
+export {
+  conversionOf,
+  convertBigints,
+  explainBigint,
+  type JsonCodecOptions,
+} from './large-integers.ts'
 export { nodeDoors } from './node-doors.ts'
 export { onAbort } from './on-abort.ts'
 export { checkedRecord } from './producer/given-record.ts'
@@ -112,9 +118,15 @@ export type {
   ShareConsumerOptions,
 } from './share/share-consumer.ts'
 export type { StandardSchemaV1 } from './standard-schema.ts'
-export { GAUGE_TIMEOUT_MS, type PartitionGauges } from './telemetry/metrics.ts'
-export type { Operation, OperationStart } from './telemetry/operation.ts'
-export { addGaugeSource, openTelemetry, type Telemetry } from './telemetry/telemetry.ts'
+export { collectGauges, GAUGE_TIMEOUT_MS, type PartitionGauges } from './telemetry/metrics.ts'
+export { type BufferedSeries, MetricsBuffer } from './telemetry/metrics-buffer.ts'
+export type { Operation, OperationStart, SpanClient } from './telemetry/operation.ts'
+export {
+  addGaugeSource,
+  openTelemetry,
+  redirectMetrics,
+  type Telemetry,
+} from './telemetry/telemetry.ts'
 export { type TraceHeaders, traceIn, withTrace } from './telemetry/trace-headers.ts'
 export {
   type AnyTopic,

@@ -127,7 +127,11 @@ export class KafkaProducer implements Producer {
     options?: CallOptions,
   ): Promise<RecordMetadata> {
     warnOfUnknownOptions('send', options, callOptionNames)
-    const operation = this.#cluster.telemetry?.begin({ ...sendStart(topic), key: record?.key })
+    const operation = this.#cluster.telemetry?.begin({
+      ...sendStart(topic),
+      key: record?.key,
+      isTombstone: record?.value === null,
+    })
     const sent =
       options?.signal === undefined && options?.timeout === undefined
         ? this.#send(topic, record, operation?.trace)

@@ -25,10 +25,11 @@ const GAUGES = {
 const BUCKETS = [0.005, 0.01, 0.025, 0.05, 0.075, 0.1, 0.25, 0.5, 0.75, 1, 2.5, 5, 7.5, 10]
 /** Not NaN: the JSON exporter writes that as null, and some backends refuse a whole export for it. */
 const UNKNOWN = -1
-/** Each thread has an SDK of its own, and two must not write one series. */
-const OF_THREAD: Attributes = threadId === 0 ? {} : { 'thread.id': threadId }
+/** Each thread may have an SDK of its own, and two must not write one series. */
+export const OF_THREAD: Attributes = threadId === 0 ? {} : { 'thread.id': threadId }
 
 export type CounterName = keyof typeof COUNTERS
+export type HistogramName = keyof typeof HISTOGRAMS
 export type GaugeName = keyof typeof GAUGES
 
 /** The values of gauges for one partition. One that is undefined is unknown. */
@@ -37,6 +38,14 @@ export interface PartitionGauges {
   readonly topic: string | undefined
   readonly partition: number
   readonly values: { readonly [Name in GaugeName]?: number | undefined }
+  /** Those of the thread that reports them, if that is another. */
+  readonly ofThread?: Attributes
+}
+
+/** Takes the values of counters and histograms. */
+export interface MetricSink {
+  add(name: CounterName, count: number, attributes: Attributes): void
+  record(name: HistogramName, seconds: number, attributes: Attributes): void
 }
 
 /** Called at each collection. It must not reject, and must end within `GAUGE_TIMEOUT_MS`. */
@@ -48,6 +57,11 @@ export const GAUGE_TIMEOUT_MS = 2000
 /** Those of this thread. They are kept without an SDK too, since one may start later. */
 export const gaugeSources: Set<GaugeSource> = new Set()
 
+export async function collectGauges(): Promise<PartitionGauges[]> {
+  const partitions = await Promise.all([...gaugeSources].map((source) => source()))
+  return partitions.flat().map((it) => ({ ofThread: OF_THREAD, ...it }))
+}
+
 interface Point {
   readonly gauge: object
   readonly value: number
@@ -55,36 +69,36 @@ interface Point {
 }
 
 /** The instruments of one meter. */
-export class Metrics {
+export class Metrics implements MetricSink {
   readonly #counters
   readonly #histograms
   readonly #gauges
   /** The points of the last collection, by series. */
   #reported = new Map<string, Point>()
 
-  constructor(meter: Meter) {
+  constructor(meter: Meter, source: GaugeSource) {
     const advice = { explicitBucketBoundaries: BUCKETS }
     this.#counters = instruments(COUNTERS, (name, it) => meter.createCounter(name, it))
     this.#histograms = instruments(HISTOGRAMS, (name, it) =>
       meter.createHistogram(name, { ...it, advice }),
     )
     this.#gauges = instruments(GAUGES, (name, it) => meter.createObservableGauge(name, it))
-    meter.addBatchObservableCallback((it) => this.#collect(it), [...this.#gauges.values()])
+    meter.addBatchObservableCallback((it) => this.#collect(it, source), [...this.#gauges.values()])
   }
 
   add(name: CounterName, count: number, attributes: Attributes): void {
     this.#counters.get(name)?.add(count, ofSeries(attributes))
   }
 
-  record(name: keyof typeof HISTOGRAMS, seconds: number, attributes: Attributes): void {
+  record(name: HistogramName, seconds: number, attributes: Attributes): void {
     this.#histograms.get(name)?.record(seconds, ofSeries(attributes))
   }
 
-  async #collect(result: GaugeResult): Promise<void> {
+  async #collect(result: GaugeResult, source: GaugeSource): Promise<void> {
     const points = new Map<string, Point>()
-    const partitions = await Promise.all([...gaugeSources].map((source) => source()))
-    for (const { group, topic, partition, values } of partitions.flat()) {
+    for (const { group, topic, partition, values, ofThread } of await source()) {
       const attributes = ofSeries({
+        ...ofThread,
         'messaging.consumer.group.name': group,
         'messaging.destination.name': topic,
         'messaging.destination.partition.id': `${partition}`,

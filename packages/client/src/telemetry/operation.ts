@@ -1,9 +1,10 @@
 // One send, call or handled record: its span and its metrics, by OpenTelemetry's conventions for messaging.
 
 import { nodeClock } from '@actorlog/node-ports'
+import type { Address } from '@actorlog/ports'
 import { SendBatchError } from '../producer/send-batch-error.ts'
 import type { Api, Attributes, Context, Span, Tracer } from './api.ts'
-import type { Metrics } from './metrics.ts'
+import type { MetricSink } from './metrics.ts'
 import { type TraceHeaders, traceOf } from './trace-headers.ts'
 
 /** What is known when an operation begins. */
@@ -27,6 +28,7 @@ export interface OperationStart {
   /** The following are not bounded, and so in no metric. */
   readonly step?: string | undefined
   readonly key?: unknown
+  readonly isTombstone?: boolean | undefined
   readonly offset?: bigint | number | undefined
   /** Only for a batch: its number of records, and their contexts. */
   readonly count?: number | undefined
@@ -39,11 +41,19 @@ export interface OperationEnd extends Pick<OperationStart, 'partition' | 'offset
   readonly written?: number
 }
 
-/** What the operations of a thread share. */
+/** What spans say of the client through which their records pass. */
+export interface SpanClient {
+  readonly clientId: string
+  /** That of the partition's leader; while that is unknown, the first that the client was given. */
+  addressOf(topic: string | undefined, partition: number | undefined): Address | undefined
+}
+
+/** What the operations of a client share. */
 export interface OperationHost {
   readonly api: Api
   readonly tracer: Tracer | undefined
-  readonly metrics: Metrics | undefined
+  readonly metrics: MetricSink | undefined
+  readonly client: SpanClient | undefined
 }
 
 const SPAN_KINDS = { send: 3, create: 3, process: 4 }
@@ -83,17 +93,22 @@ export class Operation {
     }
     this.context = parentOf(api, start)
     if (attempt > 1) metrics?.add('retries', 1, this.#attributes)
-    if (name === 'process' && topic !== undefined && (attempt === 1 || start.isDelivery === true))
+    const isRecord = topic !== undefined || start.count !== undefined
+    if (name === 'process' && isRecord && (attempt === 1 || start.isDelivery === true))
       metrics?.add('consumed', start.count ?? 1, this.#attributes)
     if (type === 'settle' || tracer === undefined) return
     const attributes = {
       ...this.#attributes,
-      ...placeOf(start),
+      ...this.#placeOf(start, true),
+      'messaging.client.id': host.client?.clientId,
+      'messaging.kafka.message.tombstone': start.isTombstone || undefined,
       'messaging.kafka.message.key': keyText(start.key),
       'actorlog.step': step,
       'actorlog.attempt': start.attempt,
     }
-    const links = (start.links ?? []).flatMap((trace) => {
+    // The conventions ask for the link even where the sender's span is the parent.
+    const senders = start.links ?? (name === 'process' && start.trace ? [start.trace] : [])
+    const links = senders.flatMap((trace) => {
       const context = api.trace.getSpanContext(api.propagation.extract(api.ROOT_CONTEXT, trace))
       return context === undefined ? [] : { context }
     })
@@ -146,7 +161,7 @@ export class Operation {
   #end(end: OperationEnd, errorType: string | undefined): void {
     if (this.#isEnded) return
     this.#isEnded = true
-    this.#span?.setAttributes({ ...placeOf(end), 'error.type': errorType })
+    this.#span?.setAttributes({ ...this.#placeOf(end, false), 'error.type': errorType })
     this.#span?.end()
     const { metrics } = this.#host
     const { type, count = 1 } = this.#start
@@ -158,6 +173,22 @@ export class Operation {
     const { written = 0 } = end
     if (written > 0) metrics.add('sent', written, this.#attributes)
     metrics.add('sent', (end.count ?? count) - written, attributes)
+  }
+
+  #placeOf({ partition, offset, count }: OperationEnd, isStart: boolean): Attributes {
+    // A send learns its partition, and so its broker, only at its end.
+    const server =
+      isStart || partition !== undefined
+        ? this.#host.client?.addressOf(this.#start.topic, partition)
+        : undefined
+    return {
+      'server.address': server?.host,
+      'server.port': server?.port,
+      'messaging.destination.partition.id': partition?.toString(),
+      // A broker may acknowledge a record without its offset.
+      'messaging.kafka.offset': offset === undefined || offset < 0 ? undefined : Number(offset),
+      'messaging.batch.message_count': count,
+    }
   }
 }
 
@@ -184,15 +215,6 @@ function parentOf(api: Api, { type, trace }: OperationStart): Context {
   const active = type === 'process' ? api.ROOT_CONTEXT : api.context.active()
   if (trace === undefined || api.trace.getSpanContext(active) !== undefined) return active
   return api.propagation.extract(active, trace)
-}
-
-function placeOf({ partition, offset, count }: OperationEnd): Attributes {
-  return {
-    'messaging.destination.partition.id': partition?.toString(),
-    // A broker may acknowledge a record without its offset.
-    'messaging.kafka.offset': offset === undefined || offset < 0 ? undefined : Number(offset),
-    'messaging.batch.message_count': count,
-  }
 }
 
 /** Undefined unless the key is short text. */

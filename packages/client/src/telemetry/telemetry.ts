@@ -3,8 +3,22 @@
 
 import { createRequire } from 'node:module'
 import type { Api, Attributes, Registered, Tracer } from './api.ts'
-import { type CounterName, type GaugeSource, gaugeSources, Metrics } from './metrics.ts'
-import { injected, Operation, type OperationHost, type OperationStart } from './operation.ts'
+import {
+  type CounterName,
+  collectGauges,
+  type GaugeSource,
+  gaugeSources,
+  type MetricSink,
+  Metrics,
+  type PartitionGauges,
+} from './metrics.ts'
+import {
+  injected,
+  Operation,
+  type OperationHost,
+  type OperationStart,
+  type SpanClient,
+} from './operation.ts'
 import type { TraceHeaders } from './trace-headers.ts'
 
 const REGISTERED = Symbol.for('opentelemetry.js.api.1')
@@ -12,13 +26,19 @@ const SCOPE = 'actorlog'
 
 /** Null if the package cannot be loaded. */
 let current: Telemetry | null | undefined
+let redirected: MetricSink | undefined
 
 /** Undefined while the application has registered nothing. Ask for each operation: an SDK may start at any time. */
 export function openTelemetry(): Telemetry | undefined {
-  if (!(REGISTERED in globalThis)) return undefined
+  if (!(REGISTERED in globalThis) && redirected === undefined) return undefined
   if (current === undefined) current = load()
   current?.follow(Reflect.get(globalThis, REGISTERED))
   return current ?? undefined
+}
+
+/** From now on this thread's metrics go there, and not to an SDK of its own. The caller collects the gauges. */
+export function redirectMetrics(sink: MetricSink): void {
+  redirected = sink
 }
 
 /** Has the source asked at each collection of metrics, until the returned function is called. */
@@ -29,27 +49,55 @@ export function addGaugeSource(source: GaugeSource): () => void {
   return () => void gaugeSources.delete(source)
 }
 
+/** What the `Telemetry` of all clients of a thread shares. */
+interface Sdk {
+  registered: Registered
+  tracer?: Tracer | undefined
+  metrics?: Metrics | undefined
+  readonly isContextOnly?: true
+}
+
 /** Makes spans and metrics, and passes contexts on. */
 export class Telemetry implements OperationHost {
   readonly api: Api
-  tracer: Tracer | undefined
-  metrics: Metrics | undefined
-  #registered: Registered = {}
+  readonly client: SpanClient | undefined
+  readonly #sdk: Sdk
+  readonly #ofClients = new WeakMap<SpanClient, Telemetry>()
   #contextOnly: Telemetry | undefined
 
-  constructor(api: Api) {
+  constructor(api: Api, sdk: Sdk = { registered: {} }, client?: SpanClient) {
     this.api = api
+    this.#sdk = sdk
+    this.client = client
+  }
+
+  get tracer(): Tracer | undefined {
+    return this.#sdk.tracer
+  }
+
+  get metrics(): MetricSink | undefined {
+    return this.#sdk.isContextOnly ? undefined : (redirected ?? this.#sdk.metrics)
+  }
+
+  /** One whose spans name that client and its brokers. */
+  of(client: SpanClient): Telemetry {
+    let its = this.#ofClients.get(client)
+    if (its === undefined) {
+      its = new Telemetry(this.api, this.#sdk, client)
+      this.#ofClients.set(client, its)
+    }
+    return its
   }
 
   /** One that passes contexts on, and makes no spans or metrics. */
   get contextOnly(): Telemetry {
-    this.#contextOnly ??= new Telemetry(this.api)
+    this.#contextOnly ??= new Telemetry(this.api, { registered: {}, isContextOnly: true })
     return this.#contextOnly
   }
 
   /** Whether spans or metrics go anywhere. Otherwise contexts are only passed on. */
   get hasSdk(): boolean {
-    return (this.#registered.trace ?? this.#registered.metrics) !== undefined
+    return (this.#sdk.registered.trace ?? this.#sdk.registered.metrics) !== undefined
   }
 
   /** The active context; undefined without one. */
@@ -58,11 +106,13 @@ export class Telemetry implements OperationHost {
   }
 
   follow({ trace, metrics, context }: Registered = {}): void {
-    const known = this.#registered
+    const sdk = this.#sdk
+    const known = sdk.registered
     if (trace === known.trace && metrics === known.metrics && context === known.context) return
-    this.#registered = { trace, metrics, context }
-    this.tracer = trace && this.api.trace.getTracer(SCOPE)
-    if (metrics !== known.metrics) this.metrics = metrics && new Metrics(metrics.getMeter(SCOPE))
+    sdk.registered = { trace, metrics, context }
+    sdk.tracer = trace && this.api.trace.getTracer(SCOPE)
+    if (metrics !== known.metrics)
+      sdk.metrics = metrics && new Metrics(metrics.getMeter(SCOPE), ownGauges)
   }
 
   begin(start: OperationStart): Operation {
@@ -81,7 +131,7 @@ export class Telemetry implements OperationHost {
 
   /** Makes the operation's span the active one for the rest of the calling function. The result undoes that. */
   attach({ context }: Operation): () => void {
-    const manager = this.#registered.context
+    const manager = this.#sdk.registered.context
     const before = this.api.context.active()
     const token = manager?.attach?.(context)
     if (token === undefined) manager?._asyncLocalStorage?.enterWith(context)
@@ -95,9 +145,13 @@ export class Telemetry implements OperationHost {
 
   /** Has the SDK export what it has collected. It reports its own failures. */
   async flush(): Promise<void> {
-    const { trace, metrics } = this.#registered
+    const { trace, metrics } = this.#sdk.registered
     await Promise.allSettled([trace?.getDelegate?.().forceFlush?.(), metrics?.forceFlush?.()])
   }
+}
+
+function ownGauges(): Promise<PartitionGauges[]> {
+  return redirected === undefined ? collectGauges() : Promise.resolve([])
 }
 
 function load(): Telemetry | null {

@@ -11,6 +11,7 @@ interface Delivered {
   readonly partition: number
   readonly offset: bigint | number
   readonly key: unknown
+  readonly value: unknown
   readonly headers: RecordHeaders
 }
 
@@ -20,7 +21,18 @@ const LINKS_MAX = 128
 export function recordStart(record: Delivered, group: string | undefined): OperationStart {
   const { topic, partition, offset, key } = record
   const trace = traceIn(record.headers)
-  return { type: 'process', name: 'process', topic, partition, offset, key, group, trace }
+  const isTombstone = record.value === null
+  return {
+    type: 'process',
+    name: 'process',
+    topic,
+    partition,
+    offset,
+    key,
+    isTombstone,
+    group,
+    trace,
+  }
 }
 
 /** A span has one parent, so that of a batch links to the senders instead. */
@@ -28,7 +40,11 @@ export function batchStart(
   records: readonly Delivered[],
   group: string | undefined,
 ): OperationStart {
-  const { topic, partition } = records[0] ?? {}
+  // The batch of a share consumer may have records of several partitions.
+  const [first] = records
+  const topic = records.every((it) => it.topic === first?.topic) ? first?.topic : undefined
+  const isOfOne = topic !== undefined && records.every((it) => it.partition === first?.partition)
+  const partition = isOfOne ? first?.partition : undefined
   const traces = records
     .slice(0, LINKS_MAX)
     .map(({ headers }) => traceIn(headers))

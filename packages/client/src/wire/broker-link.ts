@@ -24,6 +24,7 @@ export interface LinkOptions {
   readonly clientId: string
   readonly requestTimeoutMs: number
   readonly sasl?: SaslOptions | undefined
+  readonly onRequest?: ((api: string) => void) | undefined
 }
 
 /** Events of a link. */
@@ -81,6 +82,7 @@ export class BrokerLink {
     const connection = this.#usable() ?? (await this.connection())
     const timeoutMs = this.#options.requestTimeoutMs
     this.#wasUsed = true
+    this.#options.onRequest?.(api.name)
     const answer = await connection.call(api, request, { timeoutMs, ...options })
     this.#failures = 0
     return answer

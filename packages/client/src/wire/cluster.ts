@@ -125,7 +125,14 @@ export class Cluster {
 
   /** Undefined if nothing is to be traced or measured. */
   get telemetry(): Telemetry | undefined {
-    return this.isTraced ? openTelemetry() : undefined
+    return this.isTraced ? openTelemetry()?.of(this) : undefined
+  }
+
+  /** That of the partition's leader; while that is unknown, the first that the client was given. */
+  addressOf(topic: string | undefined, partition: number | undefined): Address | undefined {
+    const leader =
+      topic === undefined || partition === undefined ? -1 : this.view.leader(topic, partition)
+    return this.view.broker(leader) ?? this.#bootstrap[0]
   }
 
   get closeSignal(): AbortSignal {

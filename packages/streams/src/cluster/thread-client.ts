@@ -12,10 +12,12 @@ import {
   isTraced,
   nodeDoors,
   openTelemetry,
+  type SpanClient,
   type Telemetry,
 } from '@actorlog/client'
 import { ActorError, invalid, type Thread } from '@actorlog/runtime/actors'
 import { customRandom, urlAlphabet } from 'nanoid'
+import { relayMetrics, serveMetrics } from './metrics-relay.ts'
 import { MAIN, RelayedSockets, serveSockets } from './socket-relay.ts'
 import { flushTelemetry, watchWorkerSdks } from './tracing.ts'
 
@@ -37,6 +39,8 @@ interface ClusterAccess extends ClusterConnection {
   readonly systemId: string
   readonly stateDir: string | undefined
   readonly isTraced: boolean
+  /** The main thread has an SDK for metrics, which gets those of the workers too. */
+  readonly relaysMetrics: boolean
 }
 
 /** An ActorlogError as plain data. */
@@ -73,6 +77,7 @@ export function accessOf(
     stateDir,
     isKilledByTest,
     isTraced: isTraced(options),
+    relaysMetrics: hasWorkers && isTraced(options) && openTelemetry()?.metrics !== undefined,
   }
 }
 
@@ -83,7 +88,9 @@ export function connectMainThread(main: Thread, { options }: ClusterConnection):
     const error = fields && new ActorlogError(fields.code, fields.message, fields)
     events.emit(error !== undefined && 'error' in event ? { ...event, error } : event)
   })
-  watchWorkerSdks(main, warn)
+  const { relaysMetrics } = accessIn(main)
+  watchWorkerSdks(main, relaysMetrics, warn)
+  if (relaysMetrics) serveMetrics(main, doorsOf(options))
   const { doors = {} } = options
   if (doors.sockets !== undefined) serveSockets(main, doors.sockets)
   clients.set(main, new ThreadClient(main, { doors, onEvent: (event) => events.emit(event) }))
@@ -109,7 +116,10 @@ export function isThreadTraced(thread: Thread): boolean {
 /** Undefined without OpenTelemetry. A simulation makes no spans, but its handlers get their callers' contexts. */
 export function telemetryOf(thread: Thread): Telemetry | undefined {
   const telemetry = openTelemetry()
-  return telemetry === undefined || isThreadTraced(thread) ? telemetry : telemetry.contextOnly
+  if (telemetry === undefined) return undefined
+  return isThreadTraced(thread)
+    ? telemetry.of(threadClientOf(thread).spanClient)
+    : telemetry.contextOnly
 }
 
 export function stateDirOf(thread: Thread): string | undefined {
@@ -160,12 +170,14 @@ function workerClient(thread: Thread): ThreadClient {
     thread.notify(MAIN, 'client.event', { ...event, error: undefined }, event.error.toJSON())
   }
   const client = new ThreadClient(thread, { doors, onEvent })
+  if (accessIn(thread).relaysMetrics) relayMetrics(thread, client.doors)
   thread.onClose(() => flushTelemetry(client.doors))
   return client
 }
 
 class ThreadClient {
   readonly doors: ClientDoors
+  spanClient: SpanClient
   readonly #connect: () => Promise<Client>
   readonly #closed = new AbortController()
   #client: Promise<Client> | undefined
@@ -174,6 +186,7 @@ class ThreadClient {
     const { bootstrap, options } = accessIn(thread)
     const { signal } = this.#closed
     this.doors = doorsOf(own)
+    this.spanClient = Client.spanClientOf({ bootstrap, options })
     // Its records are the engine's own. Calls and handlers make their spans themselves.
     this.#connect = () => Client.connect(bootstrap, { ...options, ...own, signal, isTraced: false })
     thread.onClose(async () => {
@@ -184,10 +197,16 @@ class ThreadClient {
 
   get(): Promise<Client> {
     this.#closed.signal.throwIfAborted()
-    this.#client ??= this.#connect().catch((error: unknown) => {
-      this.#client = undefined
-      throw error
-    })
+    this.#client ??= this.#connect().then(
+      (client) => {
+        this.spanClient = client.spanClient
+        return client
+      },
+      (error: unknown) => {
+        this.#client = undefined
+        throw error
+      },
+    )
     return this.#client
   }
 }

@@ -11,13 +11,19 @@ const NO_SDK = 'telemetry.missing'
 const FLUSH_TIMEOUT_MS = 2000
 
 /** Has the main thread call `warn`, once, if it has an SDK and a worker that runs a partition has none. */
-export function watchWorkerSdks(main: Thread, warn: (message: string) => void): void {
+export function watchWorkerSdks(
+  main: Thread,
+  relaysMetrics: boolean,
+  warn: (message: string) => void,
+): void {
   let hasWarned = false
   main.serve(NO_SDK, () => {
-    if (hasWarned || openTelemetry()?.hasSdk !== true) return
+    const telemetry = openTelemetry()
+    const lacksMetrics = telemetry?.metrics !== undefined && !relaysMetrics
+    if (hasWarned || (telemetry?.tracer === undefined && !lacksMetrics)) return
     hasWarned = true
     warn(
-      'OpenTelemetry runs on the main thread only, so the handlers on worker threads make no spans or metrics. Start the SDK with "node --import", or use "workers: 0".',
+      `OpenTelemetry runs on the main thread only, so the handlers on worker threads make no spans${lacksMetrics ? ' or metrics' : ''}. Start the SDK with "node --import", or use "workers: 0".`,
     )
   })
 }

@@ -79,6 +79,7 @@ export class Outputs {
       name: 'send',
       topic: name,
       key: record.key,
+      isTombstone: (record.value ?? null) === null,
       trace: parent,
     })
     operation?.end()

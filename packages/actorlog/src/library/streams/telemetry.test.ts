@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { context, propagation, trace } from '@opentelemetry/api'
 import t from 'tap'
-import { Client } from '../../index.ts'
+import { Client, codec, topic } from '../../index.ts'
 import { entity, processor, workflow } from '../actors/index.ts'
 import { lateSdk } from './fixtures/late-sdk.ts'
 import { Processing, until } from './fixtures/processing.ts'
@@ -306,4 +306,54 @@ t.test('lag grows while a consumer is paused, and is -1 once it is unknown', asy
   await cluster.chaos.restart(1)
   await consumer.close()
   await running
+})
+
+t.test('spans name the client, the broker and a tombstone, and link to the sender', async (t) => {
+  await cluster.admin.createTopics({ name: 'graves', partitions: 1 })
+  await producer.send('graves', { key: 'a', value: null })
+  await using consumer = cluster.consumer({ topics: 'graves', from: 'earliest' })
+  for await (const _ of consumer) break
+  await using system = await processing.system()
+  await system.run(
+    processor('digger', {
+      input: topic('graves', { key: codec.string, value: codec.raw }),
+      process() {},
+    }),
+  )
+  await spanCount(3)
+  const [{ host, port } = {}] = (await cluster.admin.describeCluster()).brokers
+  for (const { name, attributes, links } of sdk.spans) {
+    t.has(attributes, {
+      'messaging.system': 'kafka',
+      'messaging.operation.name': name.split(' ')[0],
+      'messaging.operation.type': name.split(' ')[0],
+      'messaging.destination.name': 'graves',
+      'messaging.destination.partition.id': '0',
+      'messaging.kafka.message.key': 'a',
+      'messaging.kafka.message.tombstone': true,
+      'messaging.kafka.offset': 0,
+      'messaging.client.id': cluster.connection.options.clientId ?? 'actorlog',
+      'server.address': host,
+      'server.port': port,
+    })
+    t.same(links, name === 'send graves' ? [] : [sdk.spans[0]?.id])
+  }
+})
+
+t.test("a worker's metrics reach the SDK of the main thread, up to its last", async (t) => {
+  t.capture(process, 'emitWarning')
+  const consumed = () => sum('messaging.client.consumed.messages', 'entity.late')
+  await using system = await processing.system({ workers: 1 })
+  await system.run(lateSdk)
+  await system.entity(lateSdk, 'b').ask.work()
+  t.has(await gaugesWithLag('entity.late'), { 'actorlog.keys.held/0': 0 })
+  const before = consumed()
+  await system.entity(lateSdk, 'b').ask.work()
+  await system.close()
+  t.equal(consumed(), before + 1)
+  t.type(
+    sdk.points('messaging.process.duration', 'entity.late').at(-1)?.attributes['thread.id'],
+    'number',
+  )
+  t.has(await sdk.gauges('entity.late'), { 'actorlog.keys.held/0': -1 })
 })

@@ -1,5 +1,5 @@
 // Calls the handler of a message, waits for it, and decides whether one that has thrown gets another attempt.
-import type { OperationStart } from '@actorlog/client'
+import { explainBigint, type OperationStart } from '@actorlog/client'
 import {
   ActorError,
   codeOf,
@@ -135,6 +135,7 @@ export class Attempts {
     const { mailbox, invocation, handler } = call.attempt
     const { mail, hasMismatch } = call
     call.end('failed')
+    explainBigint(error)
     call.operation?.fail(error)
     if (task.signal.aborted) return () => {}
     if (holdReasonOf(error) === 'journal')

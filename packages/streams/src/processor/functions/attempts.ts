@@ -1,6 +1,12 @@
 // One attempt at a step: decodes its record, calls the user's functions, and hands over what they have sent.
 import { partitionOfKey } from '@actorlog/bytes'
-import { codec, type Operation, type OperationStart, type TraceHeaders } from '@actorlog/client'
+import {
+  codec,
+  explainBigint,
+  type Operation,
+  type OperationStart,
+  type TraceHeaders,
+} from '@actorlog/client'
 import { type HandlerOrigin, invalid, isThenable, traceHandler } from '@actorlog/runtime/actors'
 import { bytesOf } from '../../state/byte-strings.ts'
 import {
@@ -112,6 +118,7 @@ export class Attempts {
 
   /** The attempt has no effects, whatever its function goes on to do. */
   failed(error: unknown): void {
+    explainBigint(error)
     this.#operation?.fail(error)
     this.#keyed.host.effects.discard()
     this.#context.hasFailed = true
@@ -148,8 +155,15 @@ export class Attempts {
       const template = `${name}.${handler}`
       return { ...start, name: step.kind === 'timer' ? 'timer' : 'process', template, partition }
     }
-    const { topic, offset } = step.raw
-    return { ...start, name: 'process', topic, partition: step.raw.partition, offset }
+    const { topic, offset, value } = step.raw
+    return {
+      ...start,
+      name: 'process',
+      topic,
+      partition: step.raw.partition,
+      offset,
+      isTombstone: value === null,
+    }
   }
 
   #perform(context: StepContext, step: Step): unknown {
