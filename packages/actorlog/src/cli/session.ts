@@ -85,6 +85,10 @@ function applyProperties(client: Client, settings: ClientSettings): void {
   client.consumer = (options) => consumer({ ...options, ...settings.consumer })
 }
 
+/** The requests that change nothing. */
+const READING_API =
+  /^(List|Metadata|ApiVersions|FindCoordinator|Fetch|OffsetFetch|OffsetForLeaderEpoch|ReadShareGroupState)|Describe/
+
 /** Makes another client of the same cluster, which the caller closes. */
 type Connect = (options: NonNullable<Parameters<typeof Client.connect>[1]>) => Promise<Client>
 
@@ -113,7 +117,12 @@ export async function withClient<T>(
   const { bootstrap } = settings
   const timeout = Math.min(globals.timeoutMs, bootstrap === undefined ? guessMs : connectMs)
   return await withCutoff(io, globals.limitMs, async (cutoff) => {
+    let hasSentChange = false
+    const onRequest = (api: string): void => {
+      hasSentChange ||= !READING_API.test(api)
+    }
     const options = {
+      onRequest,
       clientId: 'actorlog-cli',
       isTraced: false,
       timeout,
@@ -143,6 +152,7 @@ export async function withClient<T>(
       const result = await use(client, cutoff, settings.run, async (own) => {
         const other = await Client.connect(bootstrap ?? standardAddress, {
           isTraced: false,
+          onRequest,
           ...own,
           ...settings.client,
         })
@@ -155,9 +165,8 @@ export async function withClient<T>(
       return result
     } catch (error) {
       const isCut = cutoff.isReached && error instanceof ActorlogError && error.code === 'CLOSED'
-      const failure = isCut
-        ? cutoff.error('the last request has no response, and may still take effect')
-        : error
+      const effect = hasSentChange ? ', and may still take effect' : ''
+      const failure = isCut ? cutoff.error(`the last request has no response${effect}`) : error
       const isOutage = cutoff.isTimedOut || (error instanceof ActorlogError && mayBeOutage(error))
       throw isOutage ? await outages.explain(failure) : failure
     } finally {

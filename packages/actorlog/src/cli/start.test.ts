@@ -54,7 +54,7 @@ t.test('started, found, looked at, broken, mended, stopped', async (t) => {
   const status = JSON.parse(healthy.stdout)
   t.match(status, { name: 'one', health: 'healthy', brokers: { length: 3 } })
   t.match(status.brokers[1], { id: 2, state: 'running', counters: Object })
-  t.equal((await home.run('chaos', 'kill', '2')).code, 0)
+  t.match(await home.run('chaos', 'kill', '2'), { code: 0, stdout: /^kill-\d+\n$/ })
   await started.shows('under-replicated')
   const broken = await home.run('status')
   t.match(broken.stdout, /one {2}under-replicated/)
@@ -66,6 +66,9 @@ t.test('started, found, looked at, broken, mended, stopped', async (t) => {
   })
   t.match(await home.run('chaos', 'cut', '1', '1'), { code: 2 })
   await home.run('chaos', 'restart', '2')
+  const paused = await home.run('chaos', 'pause', 'controller')
+  t.match(paused, { code: 0, stdout: /^pause-\d+\n$/ })
+  t.match(await home.run('chaos', 'heal', paused.stdout.trim()), { code: 0, stderr: /healed/ })
   t.match(await home.run('start', '--name', 'one', '-p', 'auto'), {
     code: 8,
     stderr: /is already running/,

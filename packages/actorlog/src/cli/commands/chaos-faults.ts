@@ -125,7 +125,7 @@ function linkCommands(io: Io): Command[] {
   ): Command =>
     injecting(io, name, summary, (words, options) => {
       const example = `actorlog chaos ${name} 1 clients ${amount}`
-      const [a, b] = linkEnds(words.slice(0, -1), example)
+      const [a, b] = linkEnds(words.slice(0, -1), example, brokerId)
       return specOf(linkFaults(a, b, asSpec), words.at(-1) ?? '', options)
     })
       .usage(`A B ${amount} [options]`)

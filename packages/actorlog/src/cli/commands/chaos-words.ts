@@ -3,7 +3,6 @@
 import { isRoundedInteger } from '@actorlog/bytes'
 import type { AnyFaultKind } from '@actorlog/chaos/faults'
 import type { FaultSpec } from '@actorlog/live-chaos/live/fault'
-import type { LinkEnd } from '@actorlog/live-chaos/live/short-forms'
 import { usageError } from '../../library/command-error.ts'
 import { wholeNumber } from '../globals.ts'
 
@@ -14,11 +13,15 @@ export function brokerId(word: string | undefined): number {
 }
 
 /** `1 2`, `1 clients` or `1:clients`. */
-export function linkEnds(words: readonly string[], example: string): readonly [LinkEnd, LinkEnd] {
+export function linkEnds<End>(
+  words: readonly string[],
+  example: string,
+  nodeOf: (word: string) => End,
+): readonly [End | 'clients', End | 'clients'] {
   const [a, b, more] = words.flatMap((word) => word.split(':'))
   if (a === undefined || b === undefined || more !== undefined || a === b)
     throw usageError('a link has two different ends, each a broker id or `clients`', example)
-  const endOf = (word: string): LinkEnd => (word === 'clients' ? word : brokerId(word))
+  const endOf = (word: string): End | 'clients' => (word === 'clients' ? word : nodeOf(word))
   return [endOf(a), endOf(b)]
 }
 

@@ -47,7 +47,11 @@ export function chaosCommand(io: Io, exit: (code: number) => void): Command {
 function verbCommand(io: Io, verb: ChaosVerb): Command {
   const made = withGlobals(command(verb, summaries[verb]), { talks: false })
   const count = brokersOf[verb]
-  if (count >= 1) made.argument('<broker>')
+  if (count >= 1)
+    made.argument(
+      '<broker>',
+      verb in timedKinds ? 'its id, or `controller` for the active one' : undefined,
+    )
   if (count >= 2) made.argument('[other]', 'another broker, or `clients`; also written 1:clients')
   if (verb === 'heal')
     made
@@ -59,19 +63,22 @@ function verbCommand(io: Io, verb: ChaosVerb): Command {
     const globals = globalsOf(options)
     if (verb === 'heal' && (made.args.length > 0 || options['all'] === true))
       return await heal(io, made.args[0], options)
-    const ends =
-      verb === 'cut' ? linkEnds(made.args, 'actorlog chaos cut 1 3') : made.args.map(brokerId)
-    const brokers = ends.flatMap((end) => (end === 'clients' ? [] : [end]))
     const kind = timedKinds[verb]
+    const endOf = (word: string) =>
+      kind !== undefined && word === 'controller' ? word : brokerId(word)
+    const ends: readonly (number | string)[] =
+      verb === 'cut' ? linkEnds(made.args, 'actorlog chaos cut 1 3', endOf) : made.args.map(endOf)
+    const brokers = ends.filter((end) => typeof end === 'number')
     if (kind !== undefined && (options['for'] !== undefined || brokers.length < ends.length)) {
-      const [from, to] = ends.map((end) => (end === 'clients' ? end : `broker-${end}`))
+      const [from, to] = ends.map((end) => (typeof end === 'number' ? `broker-${end}` : end))
       await inject(io, { kind, target: to === undefined ? from : { links: { from, to } } }, options)
       return
     }
     const file = await expectControl(io, globals)
-    await askChaos(file, verb, brokers, globals.timeoutMs, io.interrupted)
-    if (globals.json) io.stdout.write(jsonLine({ verb, brokers, done: true }))
-    else if (!globals.quiet) io.stderr.write(`${[verb, ...brokers].join(' ')}: done\n`)
+    const id = await askChaos(file, verb, brokers, globals.timeoutMs, io.interrupted)
+    if (globals.json) io.stdout.write(jsonLine({ verb, brokers, done: true, id }))
+    else if (id !== undefined) io.stdout.write(`${id}\n`)
+    if (!globals.json && !globals.quiet) io.stderr.write(`${[verb, ...brokers].join(' ')}: done\n`)
   })
 }
 

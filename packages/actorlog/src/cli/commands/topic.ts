@@ -13,12 +13,14 @@ import { jsonLine } from '../../library/output/json.ts'
 import { plural } from '../../library/output/plural.ts'
 import { printable } from '../../library/output/printable.ts'
 import type { PartialAnswer } from '../../library/output/unavailable.ts'
+import { warner } from '../../library/output/warning.ts'
 import { command, type Globals, globalsOf, repeated, wholeNumber, withGlobals } from '../globals.ts'
 import { eachOf } from '../output/outcomes.ts'
 import { countCell, table } from '../output/table.ts'
 import { withPartialAnswer } from '../partial-answer.ts'
 import { withClient } from '../session.ts'
 import { settingsOf } from '../settings.ts'
+import { livenessOf, warnIfStale, withoutUnfenced } from '../stale-metadata.ts'
 import { topicDeleteCommand } from './topic-delete.ts'
 import { topicAlterCommand, topicConfigCommand } from './topic-settings.ts'
 import { trimCommand } from './topic-trim.ts'
@@ -96,12 +98,16 @@ function describeCommand(io: Io): Command {
       const globals = globalsOf(options)
       await withPartialAnswer(io, globals, async (client, partial) => {
         const isCounted = options['counts'] !== false
-        const topics = await client.admin.describeTopics(names, partial.values())
+        const [topics, liveness] = await Promise.all([
+          client.admin.describeTopics(names, partial.values()),
+          livenessOf(client.admin, partial.values().timeout),
+        ])
+        warnIfStale(warner(io, globals), liveness)
         const counts = await countsOf(client, partial, isCounted ? names : [])
         for (const topic of topics) {
           const count = counts.get(topic.name)
           const partitions = topic.partitions.map((it) => ({
-            ...it,
+            ...withoutUnfenced(it, liveness),
             ...count?.partitions[it.partition],
           }))
           const counted = { ...topic, ...totalOf(count), partitions }

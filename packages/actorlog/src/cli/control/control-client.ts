@@ -47,13 +47,10 @@ export async function askChaos(
   brokers: readonly number[],
   timeoutMs: number,
   interrupted?: AbortSignal,
-): Promise<void> {
-  await ask(
-    file,
-    { method: 'POST', path: '/v1/chaos', body: { verb, brokers } },
-    timeoutMs,
-    interrupted,
-  )
+): Promise<string | undefined> {
+  const request = { method: 'POST', path: '/v1/chaos', body: { verb, brokers } }
+  const { id } = Object(await ask(file, request, timeoutMs, interrupted))
+  return typeof id === 'string' ? id : undefined
 }
 
 /** Calls any route. */

@@ -17,7 +17,9 @@ export const chaosHelp: HelpSection = {
         'The command starts a cluster and your application, injects faults, heals them, and checks what the application sent, fetched and committed. The application may be in any language, and only has to connect to `KAFKA_BROKERS`.',
       ],
     },
-    'chaos kill': { examples: ['actorlog chaos kill 2', 'actorlog chaos kill 2 --for 10s'] },
+    'chaos kill': {
+      examples: ['actorlog chaos kill 2', 'actorlog chaos kill controller --for 10s'],
+    },
     'chaos pause': { examples: ['actorlog chaos pause 2 --for 10s'] },
     'chaos resume': { examples: ['actorlog chaos resume 2'] },
     'chaos restart': { examples: ['actorlog chaos restart 2'] },

@@ -32,12 +32,12 @@ export class VerbRefused extends Error {
   }
 }
 
-/** Validates the brokers, then executes the verb. */
+/** Validates the brokers, then executes the verb. Resolves to the id of the fault, if the verb begins one. */
 export async function performVerb(
   cluster: Cluster,
   verb: ChaosVerb,
   brokers: readonly number[],
-): Promise<void> {
+): Promise<string | undefined> {
   const wanted = brokersOf[verb]
   if (brokers.length !== wanted) {
     throw new VerbRefused(
@@ -57,35 +57,41 @@ export async function performVerb(
   if (verb === 'cut' && a === b) {
     throw new VerbRefused('usage', 'cut needs two different brokers')
   }
-  await carryOut(cluster, verb, a, b)
+  return await carryOut(cluster, verb, a, b)
 }
 
-async function carryOut(cluster: Cluster, verb: ChaosVerb, a: number, b: number): Promise<void> {
+async function carryOut(
+  cluster: Cluster,
+  verb: ChaosVerb,
+  a: number,
+  b: number,
+): Promise<string | undefined> {
   const faults = faultsOf(cluster)
   switch (verb) {
     case 'kill':
-      await faults.inject(brokerFault(verb, a), { name: verb })
-      return
+      return (await faults.inject(brokerFault(verb, a), { name: verb })).id
     case 'pause': {
       const state = [...cluster.brokers, ...cluster.controllers].find(({ id }) => id === a)?.state
       if (state !== 'running') throw new Error(`broker ${a} is ${state}`)
-      await faults.inject(brokerFault(verb, a), { name: verb })
-      return
+      return (await faults.inject(brokerFault(verb, a), { name: verb })).id
     }
     case 'cut': {
       const added = await faults.inject(partitionFault([a], [b]), { name: verb })
       // It takes the place of an earlier cut of the same link.
       for (const each of faults.list())
         if (each !== added && each.kind === verb && each.target === added.target) await each.heal()
-      return
+      return added.id
     }
     case 'resume':
-      return await cluster.resume(a)
+      await cluster.resume(a)
+      return undefined
     case 'restart':
-      return await cluster.restart(a)
+      await cluster.restart(a)
+      return undefined
     case 'heal':
       await cluster.heal()
-      return await faults.healAll()
+      await faults.healAll()
+      return undefined
     default:
       return verb satisfies never
   }

@@ -103,10 +103,10 @@ export const faultRoutes: readonly Route[] = [
       verb: v.picklist(chaosVerbs),
       brokers: v.array(v.pipe(v.number(), v.integer())),
     }),
-    response: v.object({ done: v.literal(true) }),
+    response: v.object({ done: v.literal(true), id: v.optional(v.string()) }),
     async handle({ cluster, body }) {
-      await performVerb(cluster, body.verb, body.brokers)
-      return { done: true }
+      const id = await performVerb(cluster, body.verb, body.brokers)
+      return { done: true, ...(id !== undefined && { id }) }
     },
   }),
 ]
