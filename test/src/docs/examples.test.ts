@@ -3,19 +3,17 @@
 // session: its commands must print the lines that it shows, and succeed unless they end in `# exits with N`. A block
 // that begins with `# name.yaml` is a file for them.
 import { spawnSync } from 'node:child_process'
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { WITH_LINKS } from '@actorlog/assert/wine-limits'
 import t from 'tap'
-import { ROOT } from '../style/repository.ts'
 import { pages } from './pages.ts'
+import { BUNDLE, FILE, newProject } from './project.ts'
 
-const FILE = /^\/\/ ([\w.-]+\.[cm]js)\b/
 const DATA_FILE = /^# ([\w.-]+\.yaml)\n/
 /** Examples for other test runners are run from the installed package, in test/compatibility/package. */
 const FOREIGN = /from '(vitest|@jest\/globals)'|require\('actorlog/
-const BUNDLE = join(ROOT, 'packages/actorlog/dist/bundle')
 const CLI = join(BUNDLE, 'actorlog-cli.js')
 /** The manual shows the default ports; a test must not take them. */
 const PRELUDE = `set -e -o pipefail
@@ -67,22 +65,6 @@ function run(folder: string, program: string, ...words: string[]) {
   const { NODE_OPTIONS: _, FORCE_COLOR: __, ...inherited } = process.env
   const env = { ...inherited, ACTORLOG_HOME: join(folder, 'home') }
   return spawnSync(program, words, { cwd: folder, env, encoding: 'utf8', timeout: 300_000 })
-}
-
-/** A project in `parent` whose `actorlog` is the bundle, as for users; other packages are the checkout's. */
-function newProject(parent: string): string {
-  const folder = join(parent, 'project')
-  const installed = join(folder, 'node_modules/actorlog')
-  mkdirSync(installed, { recursive: true })
-  symlinkSync(join(ROOT, 'node_modules'), join(parent, 'node_modules'), 'junction')
-  symlinkSync(BUNDLE, join(installed, 'bundle'), 'junction')
-  const files = (name: string) => ({
-    import: `./bundle/${name}.mjs`,
-    default: `./bundle/${name}.js`,
-  })
-  const exports = { '.': files('index'), './*': files('*') }
-  writeFileSync(join(installed, 'package.json'), JSON.stringify({ exports }))
-  return folder
 }
 
 for (const { path, blocks } of pages()) {
