@@ -168,3 +168,9 @@ expect: [{ command: [sh, -c, "test #{NO:-1}"], reset: "rm #{NO}" }]`),
     message: /line 1: the variable NO is not set/,
   })
 })
+
+t.test('what comes with pasted text is named', async (t) => {
+  await t.rejects(config('```yaml\nbrokers: 1\n```'))
+  await t.rejects(readSubject(written('name: a\ntime:\u00a05s\nseed: 1'), warn))
+  t.match(warnings, [/^line 1 has the ``` of a Markdown block/, /^line 2 has a no-break space/])
+})

@@ -8,7 +8,7 @@ import { CommandError } from '../../library/command-error.ts'
 import { exitCodes } from '../../library/exit-codes.ts'
 import { withoutJsonComments } from '../../library/input/json-comments.ts'
 import { readTextFile } from '../../library/input/text-file.ts'
-import { withMaskedPlaceholders } from '../../library/input/yaml-as-meant.ts'
+import { warnOfPasted, withMaskedPlaceholders } from '../../library/input/yaml-as-meant.ts'
 import type { Warn } from '../../library/output/warning.ts'
 import type { Subject } from '../../library/sim/subject.ts'
 import { feedValues } from './feed-file.ts'
@@ -18,6 +18,7 @@ import { scenarioFiller } from './scenario-variables.ts'
 export async function readSubject(path: string, warn: Warn): Promise<Subject> {
   if (!/\.[cm]?[jt]s$/.test(path)) {
     const text = withMaskedPlaceholders(withoutJsonComments(readText(path, warn)))
+    warnOfPasted(path, text, warn)
     const fill = scenarioFiller(path, process.env, warn)
     const scenario = readScenario(text, (message) => warn(`${path}: ${message}`), fill)
     return withFeedValues(withModules(scenario, path), path, warn)

@@ -36,9 +36,10 @@ export async function contentOf(path: string, env: Io['env'], warn: Warn): Promi
   }
   // JSON is YAML too, and this parser tells the line without quoting it.
   const { LineCounter, parseDocument, visit } = await import('yaml')
-  const { fillValues, joinLists, withMaskedPlaceholders } = await import(
+  const { fillValues, joinLists, warnOfPasted, withMaskedPlaceholders } = await import(
     '../../library/input/yaml-as-meant.ts'
   )
+  warnOfPasted(path, source, warn)
   const lineCounter = new LineCounter()
   const lineAt = (offset: number): string => `line ${lineCounter.linePos(offset).line}`
   const document = parseDocument(withMaskedPlaceholders(withoutJsonComments(source)), {

@@ -3,8 +3,13 @@
 
 import { BROKER_KEYS, TOPIC_KEYS } from '@actorlog/config'
 import { type Document, isPair, isScalar, type Pair, type Scalar, visit } from 'yaml'
+import type { Warn } from '../output/warning.ts'
 
 const PLACEHOLDER = /\$\{\w+(?:[:?+-](?:[^{}\n"']|\{[^{}\n"']{0,200}\}){0,1000})?\}/g
+const PASTED = [
+  [/^```/m, 'the ``` of a Markdown block; remove that line'],
+  [/^[ -]*([\w.]+:)?\u00a0/m, 'a no-break space; write an ordinary one'],
+] as const
 const SIGNS = '{}[],'
 /** Code points that Unicode reserves for a program's own use. */
 const MASKS = '\ufdd0\ufdd1\ufdd2\ufdd3\ufdd4'
@@ -12,6 +17,14 @@ const MASKS = '\ufdd0\ufdd1\ufdd2\ufdd3\ufdd4'
 /** Hides the punctuation of placeholders from the parser. `fillValues` puts it back. */
 export function withMaskedPlaceholders(text: string): string {
   return text.replace(PLACEHOLDER, (it) => translated(it, SIGNS, MASKS))
+}
+
+/** Names what comes with text from a web page or a chat. The parser's own error would not. */
+export function warnOfPasted(path: string, text: string, warn: Warn): void {
+  for (const [pattern, what] of PASTED) {
+    const at = text.search(pattern)
+    if (at >= 0) warn(`${path}: line ${text.slice(0, at).split('\n').length} has ${what}`)
+  }
 }
 
 /** A text of the document, and the keys that lead to it. */
