@@ -56,8 +56,9 @@ export function messageFormatter(call: Call): (record: RawConsumedRecord) => Uin
     timestamp: (it) => `${it.timestampType ?? 'CreateTime'}:${exactTimestamp(it)}`,
     partition: (it) => `Partition:${it.partition}`,
     offset: (it) => `Offset:${it.offset}`,
+    // Kafka's tool gives its formatter neither of these two.
     delivery: () => 'Delivery:NOT_PRESENT',
-    epoch: (it) => `Epoch:${it.leaderEpoch < 0 ? 'NOT_PRESENT' : it.leaderEpoch}`,
+    epoch: () => 'Epoch:NOT_PRESENT',
     headers: ({ headers }) => {
       const pairs = [...headers].map(([name, value]) => joined([name, readHeader(value)], ':'))
       return pairs.length === 0 ? 'NO_HEADERS' : joined(pairs, text('headers.separator') ?? ',')
