@@ -74,7 +74,11 @@ t.test('a replica in a failed directory is offline, even if its broker is up', a
   const brokers = IMAGE.brokers.set(OTHER, { ...other, directories: [NOBODYS] })
   const view = viewOf({ image: { ...IMAGE, brokers } })
   const topics = [{ name: 'orders' }]
-  const offline = [{ offlineReplicas: [OTHER] }, { offlineReplicas: [OTHER, FENCED] }]
+  const offline = [
+    { offlineReplicas: [OTHER] },
+    { offlineReplicas: [OTHER, FENCED] },
+    { offlineReplicas: [OTHER] },
+  ]
   t.match(metadata(9, { topics }, view).topics[0]?.partitions, offline)
   const page = send(PAGES, 0, { topics, responsePartitionLimit: 9 }, { view }).answer
   t.match((page as DescribeTopicPartitionsResponse).topics[0]?.partitions, offline)
@@ -182,6 +186,8 @@ t.test('ApiVersions lists all APIs, and the features its version can express', a
   t.match(v4.finalizedFeatures.map(({ name }) => name).sort(), [
     'group.version',
     'metadata.version',
+    'share.version',
+    'streams.version',
   ])
   const bad = send(API_VERSIONS, 3, { ...client, clientSoftwareName: '-' }).answer
   t.match(bad, { errorCode: errorCodes.INVALID_REQUEST, apiKeys: [] })

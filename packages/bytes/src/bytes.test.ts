@@ -162,39 +162,39 @@ t.test('malformed input is rejected with its position and reason', async (t) => 
   )
   t.match(
     malformed([0, 0x20, ...new Array(6).fill(0)], (r) => r.int64()),
-    'int64 beyond',
+    /int64 beyond/,
   )
   t.match(
     malformed([0xff, 0xe0, ...new Array(6).fill(0)], (r) => r.int64()),
-    'int64 beyond',
+    /int64 beyond/,
   )
   t.match(
     malformed(ff(6), (r) => r.uvarint()),
-    'more than 32 bits',
+    /more than 32 bits/,
   )
   t.match(
     malformed([0x80, 0x80, 0x80, 0x80, 0x80, 0], (r) => r.uvarint()),
-    'more than 32 bits',
+    /more than 32 bits/,
   )
   t.match(
     malformed(new Array(11).fill(0x80), (r) => r.varlong()),
-    'more than 10 bytes',
+    /more than 10 bytes/,
   )
   t.match(
     malformed([...ff(9), 1], (r) => r.varlong()),
-    'beyond',
+    /beyond/,
   )
   t.match(
     malformed([0xff, 0xff], (r) => r.string()),
-    'null where a string',
+    /null where a string/,
   )
   t.match(
     malformed([0xff, 0xfe], (r) => r.nullableString()),
-    'length of -2',
+    /length of -2/,
   )
   t.match(
     malformed([0], (r) => r.compactString()),
-    'null where a string',
+    /null where a string/,
   )
   t.match(
     malformed([3, 0x61, 0x61], (r) => {
@@ -205,31 +205,31 @@ t.test('malformed input is rejected with its position and reason', async (t) => 
   )
   t.match(
     malformed([0x7f, 0xff, 1], (r) => r.string()),
-    '32767 bytes wanted',
+    /32767 bytes wanted/,
   )
   t.match(
     malformed(ff(4), (r) => r.bytes()),
-    'null where bytes',
+    /null where bytes/,
   )
   t.match(
     malformed([0x80, 0, 0, 0], (r) => r.nullableRecords()),
-    'length of',
+    /length of/,
   )
   t.match(
     malformed([0x7f, ...ff(3)], (r) => r.arrayLength(4)),
-    'elements in too few bytes',
+    /elements in too few bytes/,
   )
   t.match(
     malformed([...ff(4), 0xf], (r) => r.compactArrayLength(1)),
-    'elements in too few bytes',
+    /elements in too few bytes/,
   )
   t.match(
     malformed([2, 3, 0, 3, 0], (r) => r.skipTags()),
-    'out of order',
+    /out of order/,
   )
   t.match(
     malformed([1, 0, 9], (r) => r.skipTags()),
-    'longer than its message',
+    /longer than its message/,
   )
   const late = new Reader(Uint8Array.of(0, 0, 0, 1, 9))
   late.int32()

@@ -208,7 +208,10 @@ t.test('a hook that throws or rejects is a warning', async (t) => {
 t.test('a callback that hangs ends the consumer after maxPollInterval', async (t) => {
   const { client, until, end } = await eventWorld()
   const options = { topics: 'orders', from: 'earliest', maxPollInterval: '20s' } as const
-  const overdue = (what: string) => ({ code: 'TIMED_OUT', message: `${what} did not finish` })
+  const overdue = (what: string) => ({
+    code: 'TIMED_OUT',
+    message: `${what} did not finish within 20000 ms`,
+  })
   const assigned = client.consumer({ ...options, group: 'a', onAssigned: never })
   await t.rejects(until(take(assigned, 1), 30_000), overdue('onAssigned'))
   const revoked = client.consumer({ ...options, group: 'b', onRevoked: never })

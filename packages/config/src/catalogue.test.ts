@@ -100,15 +100,15 @@ t.test('invalid values are rejected with Kafka’s messages', async (t) => {
   t.equal(TOPIC_KEYS.fault('min.cleanable.dirty.ratio', '2'), ratio)
   const throttled = 'leader.replication.throttled.replicas'
   for (const value of ['x', '1', '1:', '1 :0', '*,1:0']) {
-    t.match(TOPIC_KEYS.fault(throttled, value), 'literal', value)
+    t.match(TOPIC_KEYS.fault(throttled, value), /literal/, value)
   }
   for (const value of ['', '*', '*,', '1:0,', '1:0,,2:0', ' 1:0 , 2:0 ']) {
     t.equal(TOPIC_KEYS.fault(throttled, value), undefined, value)
   }
-  t.match(BROKER_KEYS.fault('offsets.topic.replication.factor', '40000'), 'SHORT')
-  t.match(BROKER_KEYS.fault('offsets.topic.compression.codec', '5'), '0 to 4')
-  t.match(BROKER_KEYS.fault('controller.quorum.bootstrap.servers', 'a:1,b'), 'host:port')
-  t.match(GROUP_KEYS.fault('share.auto.offset.reset', 'by_duration:'), 'ISO 8601')
+  t.match(BROKER_KEYS.fault('offsets.topic.replication.factor', '40000'), /SHORT/)
+  t.match(BROKER_KEYS.fault('offsets.topic.compression.codec', '5'), /0 to 4/)
+  t.match(BROKER_KEYS.fault('controller.quorum.bootstrap.servers', 'a:1,b'), /host:port/)
+  t.match(GROUP_KEYS.fault('share.auto.offset.reset', 'by_duration:'), /ISO 8601/)
 })
 
 t.test('valid values are parsed, trimmed and deduplicated', async (t) => {
@@ -144,5 +144,5 @@ t.test('an unknown name gets a suggestion', async (t) => {
   t.equal(BROKER_KEYS.closest('NUM_PARTITIONS'), 'num.partitions')
   t.equal(BROKER_KEYS.closest('insync_replicas_min'), 'min.insync.replicas')
   t.equal(closestName('x'.repeat(10_000), ['x']), undefined)
-  t.throws(() => TOPIC_KEYS.mustGet('nope'), 'in the catalogue')
+  t.throws(() => TOPIC_KEYS.mustGet('nope'), /in the catalogue/)
 })

@@ -1,6 +1,6 @@
 // Sources and precedence of config values, the output of DescribeConfigs, and the typed config objects.
 import fc from 'fast-check'
-import t from 'tap'
+import t, { containing } from 'tap'
 import {
   type BrokerLayers,
   BrokerSettings,
@@ -121,7 +121,7 @@ t.test('configs that are valid individually, but not in combination, are rejecte
   t.equal(fault({}), undefined)
   t.equal(fault({ 'connections.max.idle.ms': '-1', 'log.retention.hours': '-1' }), undefined)
   for (const [wrong, repaired] of cases) {
-    t.match(fault(wrong), Object.keys(wrong)[0]?.replace('minutes', 'ms'))
+    t.match(fault(wrong), containing(String(Object.keys(wrong)[0]).replace('minutes', 'ms')))
     t.equal(fault({ ...wrong, ...repaired }), undefined)
   }
 })
@@ -231,25 +231,34 @@ t.test('group and client metrics configs show their sources', async (t) => {
 t.test('group configs must stay within the broker’s limits', async (t) => {
   const fault = (values: Texts): string | undefined => faultOfGroupConfig(texts(values), NO_LAYERS)
   t.equal(fault({ 'consumer.session.timeout.ms': '50000' }), undefined)
-  t.match(fault({ 'consumer.session.timeout.ms': '100' }), 'group.consumer.min.session.timeout.ms')
+  t.match(
+    fault({ 'consumer.session.timeout.ms': '100' }),
+    containing('group.consumer.min.session.timeout.ms'),
+  )
   t.match(
     fault({ 'share.heartbeat.interval.ms': '999999' }),
-    'group.share.max.heartbeat.interval.ms',
+    containing('group.share.max.heartbeat.interval.ms'),
   )
   t.equal(fault({ 'streams.num.standby.replicas': '2' }), undefined)
-  t.match(fault({ 'streams.num.standby.replicas': '3' }), 'group.streams.max.standby.replicas')
+  t.match(
+    fault({ 'streams.num.standby.replicas': '3' }),
+    containing('group.streams.max.standby.replicas'),
+  )
   for (const protocol of ['share', 'streams']) {
     const overrides = texts({ [`${protocol}.heartbeat.interval.ms`]: '45000' })
     const broker = layers({ [`group.${protocol}.max.heartbeat.interval.ms`]: '60000' })
-    t.match(faultOfGroupConfig(overrides, broker), `must be greater than ${protocol}.heartbeat`)
+    t.match(
+      faultOfGroupConfig(overrides, broker),
+      containing(`must be greater than ${protocol}.heartbeat`),
+    )
   }
-  t.match(fault({ 'consumer.nothing': '1' }), 'Unknown group config name')
+  t.match(fault({ 'consumer.nothing': '1' }), /Unknown group config name/)
   t.match(
     faultOfGroupConfig(
       texts({ 'consumer.heartbeat.interval.ms': '45000' }),
       layers({ 'group.consumer.max.heartbeat.interval.ms': '60000' }),
     ),
-    'must be greater than consumer.heartbeat',
+    containing('must be greater than consumer.heartbeat'),
   )
 })
 
@@ -294,16 +303,19 @@ t.test('a typed topic config combines overrides, broker values and units', async
 t.test('invalid topic overrides are rejected', async (t) => {
   t.equal(faultOfTopicConfig(texts({})), undefined)
   t.equal(faultOfTopicConfig(texts({ 'retention.ms': '1', 'cleanup.policy': '' })), undefined)
-  t.match(faultOfTopicConfig(texts({ 'retentoin.ms': '1' })), 'did you mean retention.ms?')
+  t.match(
+    faultOfTopicConfig(texts({ 'retentoin.ms': '1' })),
+    containing('did you mean retention.ms?'),
+  )
   t.match(
     faultOfTopicConfig(texts({ 'min.compaction.lag.ms': '5', 'max.compaction.lag.ms': '4' })),
-    '(5) > max',
+    containing('(5) > max'),
   )
-  t.match(faultOfTopicConfig(texts({ 'remote.storage.enable': 'true' })), 'Tiered Storage')
+  t.match(faultOfTopicConfig(texts({ 'remote.storage.enable': 'true' })), /Tiered Storage/)
   const dynamicDefault = texts({ 'log.cleaner.max.compaction.lag.ms': '4' })
   t.match(
     faultOfTopicConfig(texts({ 'min.compaction.lag.ms': '5' }), { ...NO_LAYERS, dynamicDefault }),
-    'min.compaction.lag.ms (5) > max.compaction.lag.ms (4)',
+    containing('min.compaction.lag.ms (5) > max.compaction.lag.ms (4)'),
   )
 })
 
@@ -311,15 +323,15 @@ t.test('only dynamic broker configs can change at runtime, some only per broker'
   const all = { forAllBrokers: true }
   const one = { forAllBrokers: false }
   t.equal(faultOfDynamicBrokerConfig('log.retention.ms', '1', all), undefined)
-  t.match(faultOfDynamicBrokerConfig('log.retention.ms', 'x', all), 'Not a number')
-  t.match(faultOfDynamicBrokerConfig('num.partitions', '1', one), 'Cannot update')
-  t.match(faultOfDynamicBrokerConfig('listeners', 'PLAINTEXT://:1', all), 'default cluster level')
+  t.match(faultOfDynamicBrokerConfig('log.retention.ms', 'x', all), /Not a number/)
+  t.match(faultOfDynamicBrokerConfig('num.partitions', '1', one), /Cannot update/)
+  t.match(faultOfDynamicBrokerConfig('listeners', 'PLAINTEXT://:1', all), /default cluster level/)
   t.equal(faultOfDynamicBrokerConfig('listeners', 'PLAINTEXT://:1', one), undefined)
   t.equal(
     faultOfDynamicBrokerConfig('listener.name.a.sasl.enabled.mechanisms', 'PLAIN', one),
     undefined,
   )
-  t.match(faultOfDynamicBrokerConfig('no.such', '1', one), 'Unknown broker config')
+  t.match(faultOfDynamicBrokerConfig('no.such', '1', one), /Unknown broker config/)
 })
 
 t.test('broker configs are read by name and type', async (t) => {
@@ -330,8 +342,8 @@ t.test('broker configs are read by name and type', async (t) => {
   t.equal(settings.text('broker.rack'), null)
   t.notOk(settings.isSet('broker.rack'))
   t.same(settings.list('advertised.listeners'), ['PLAINTEXT://:9092'])
-  t.throws(() => settings.number('no.such'), 'in the catalogue')
-  t.throws(() => settings.number('log.dirs'), 'has a number')
+  t.throws(() => settings.number('no.such'), /in the catalogue/)
+  t.throws(() => settings.number('log.dirs'), /has a number/)
 })
 
 t.test('properties files are parsed as in Java', async (t) => {

@@ -6,7 +6,7 @@ import os from 'node:os'
 import { Worker } from 'node:worker_threads'
 import { WITH_LINKS } from '@actorlog/assert/wine-limits'
 import { filesSuite, replaceInBackground, replaceWhole } from '@actorlog/ports'
-import t from 'tap'
+import t, { containing } from 'tap'
 import { NodeRandom, nodeClock, nodeFiles } from './index.ts'
 
 const root = fs.mkdtempSync(`${os.tmpdir()}/actorlog-files-`)
@@ -148,7 +148,7 @@ t.test('stale files are taken over', async (t) => {
     const path = folder(name)
     fs.writeFileSync(`${path}/.lock`, content)
     const lock = nodeFiles.lock(path)
-    t.match(fs.readFileSync(`${path}/.lock`, 'utf8'), `"pid":${process.pid}`, name)
+    t.match(fs.readFileSync(`${path}/.lock`, 'utf8'), containing(`"pid":${process.pid},`), name)
     lock.release()
   }
 })

@@ -29,7 +29,7 @@ t.test(
     t.equal(tried(), 'EBUSY')
     lock.release()
     t.equal(tried(), 'locked')
-    t.match(fs.readFileSync(`${path}/.lock`, 'utf8'), '"pid":1,')
+    t.match(fs.readFileSync(`${path}/.lock`, 'utf8'), /"pid":1,/)
     t.doesNotThrow(() => lockFolder(path).release(), 'although process 1 is alive here')
   },
 )
@@ -45,7 +45,7 @@ fcntl.lockf(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
 print('locked', flush=True)
 sys.stdin.read()`
     const lock = lockFolder(path)
-    t.match(String(spawnSync('python3', ['-c', take, path]).stderr), 'BlockingIOError')
+    t.match(String(spawnSync('python3', ['-c', take, path]).stderr), /BlockingIOError/)
     lock.release()
     const holder = spawn('python3', ['-c', take, path])
     await once(holder.stdout, 'data')
@@ -94,7 +94,7 @@ t.test('if the user insists, it warns, and the text keeps other processes out', 
   const warnings = t.capture(process, 'emitWarning')
   t.intercept(process, 'env', { value: { ACTORLOG_FILE_LOCK: 'optional' } })
   const lock = lockFolder(path, noLocks)
-  t.match(warnings(), [{ args: [/no locks available.*Apache Kafka/] }])
+  t.match(warnings(), [{ args: [/no locks available.*Apache Kafka/, { code: /^ACTORLOG_/ }] }])
   const command = ['--input-type=module', '-e', TRY, path]
   t.equal(execFileSync(process.execPath, command, { env, encoding: 'utf8' }).trim(), 'EBUSY')
   lock.release()
@@ -118,6 +118,6 @@ t.test(
     t.equal(tried(), 'EBUSY')
     lock.release()
     t.equal(tried(), 'locked')
-    t.match(fs.readFileSync(`${path}/.lock`, 'utf8'), '"hasSystemLock":true')
+    t.match(fs.readFileSync(`${path}/.lock`, 'utf8'), /"hasSystemLock":true/)
   },
 )

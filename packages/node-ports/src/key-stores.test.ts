@@ -48,7 +48,11 @@ t.test('a store that cannot be used says why', async (t) => {
     [fixture('trust.jks'), storePassword, { message: /has no private key/ }],
     [`${folder}/cut`, storePassword, { message: /damaged/ }],
     [`${folder}/empty`, storePassword, { message: /is empty/ }],
-    [`${folder}/a.jceks`, storePassword, { message: /JCEKS/, fix: ['keytool', '-importkeystore'] }],
+    [
+      `${folder}/a.jceks`,
+      storePassword,
+      { message: /JCEKS/, fix: { 0: 'keytool', 1: '-importkeystore' } },
+    ],
   ] as const) {
     t.throws(() => readKeyStore(path, { storePassword: password }), { ...expected }, path)
   }

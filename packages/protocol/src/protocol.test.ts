@@ -11,7 +11,7 @@ import {
   ZERO_UUID,
 } from '@actorlog/bytes'
 import fc from 'fast-check'
-import t from 'tap'
+import t, { containing } from 'tap'
 import type { AnyApi, MessageCodec } from './codec.ts'
 import {
   decodeAssignment,
@@ -353,10 +353,10 @@ t.test('a record is printed as the JSON that Kafka prints', async (t) => {
   const quota = (value: number) =>
     messageJson('ClientQuotaRecord', { entity: [], key: 'a\u001f\\u001f', value, remove: false }, 0)
   t.equal(quota(1024), '{"entity":[],"key":"a\\u001F\\\\u001f","value":1024.0,"remove":false}')
-  t.match(quota(0.5), '"value":0.5,')
-  t.match(quota(12_345_678), '"value":1.2345678E7,')
-  t.match(quota(0.0001), '"value":1.0E-4,')
+  t.match(quota(0.5), containing('"value":0.5,'))
+  t.match(quota(12_345_678), containing('"value":1.2345678E7,'))
+  t.match(quota(0.0001), containing('"value":1.0E-4,'))
   const token = { salt: Uint8Array.of(1, 2, 3, 4), storedKey: new Uint8Array(0) }
-  t.match(messageJson('UserScramCredentialRecord', token, 0), '"salt":"AQIDBA==","storedKey":""')
+  t.match(messageJson('UserScramCredentialRecord', token, 0), /"salt":"AQIDBA==","storedKey":""/)
   t.throws(() => messageJson('ProduceRequest', {}, 0), /no record of a log/)
 })

@@ -119,11 +119,11 @@ t.test("a voter's replacement disk is told about its leader periodically", async
   story.finds(4)
   story.after(DEFAULT_TIMEOUTS.electionTurnMs)
   const told = story.answer(4, voteResponse({ leaderId: -1, leaderEpoch: 1 }, 0, true))
-  t.match(told.join(), 'send 4 beginQuorumEpoch')
+  t.match(told.join(), /send 4 beginQuorumEpoch/)
   const refused = refusal('beginQuorumEpoch', errorCodes.INVALID_VOTER_KEY)
   story.answer(4, refused)
   t.notMatch(story.after(100).join(), 'beginQuorumEpoch')
-  t.match(story.after(DEFAULT_TIMEOUTS.fetchTimeoutMs / 2).join(), 'beginQuorumEpoch')
+  t.match(story.after(DEFAULT_TIMEOUTS.fetchTimeoutMs / 2).join(), /beginQuorumEpoch/)
 })
 
 t.test('DescribeQuorum reports the directory ids of observers', async (t) => {

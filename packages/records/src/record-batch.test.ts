@@ -197,7 +197,7 @@ t.test(
       readRecords(arena, 10).records.map((record) => record.offset),
       [offset, offset + 1],
     )
-    t.throws(() => RecordBatch.setBaseOffset(arena, 10, 2 ** 53), 'offsets are safe integers')
+    t.throws(() => RecordBatch.setBaseOffset(arena, 10, 2 ** 53), /an offset is a safe integer/)
   },
 )
 
@@ -334,13 +334,13 @@ t.test(
     t.equal(readRecords(withRecords('0c 00 00 00 01 01 00'), 0).fault, undefined)
     t.match(
       readRecords(withRecords('22 00 80808080808080808080 00 00 01 01 00 00 00'), 0).fault,
-      'cut off',
+      /cut off/,
     )
     t.match(readRecords(withRecords('0c 00 00 00 04 01 00'), 0).fault, /./)
-    t.match(readRecords(withRecords('0e 00 00 00 01 01 00 00'), 0).fault, 'too many')
-    t.match(readRecords(withRecords('0c 00 00 00 01 01 02'), 0).fault, 'header')
-    t.match(readRecords(withRecords('0c 00 00 00 01 01 00 00'), 0).fault, 'follow')
-    t.match(readRecords(withRecords('ffffffffff7f'), 0).fault, 'cut off')
+    t.match(readRecords(withRecords('0e 00 00 00 01 01 00 00'), 0).fault, /too many/)
+    t.match(readRecords(withRecords('0c 00 00 00 01 01 02'), 0).fault, /header/)
+    t.match(readRecords(withRecords('0c 00 00 00 01 01 00 00'), 0).fault, /follow/)
+    t.match(readRecords(withRecords('ffffffffff7f'), 0).fault, /cut off/)
   },
 )
 
@@ -392,5 +392,5 @@ t.test('a batch is recompressed for the topic, and its offsets become contiguous
       ],
     )
   }
-  t.match(rewriteBatch(batch, 0, { codec: 'none', inflatedBytesMax: 10 }).fault, 'more than 10')
+  t.match(rewriteBatch(batch, 0, { codec: 'none', inflatedBytesMax: 10 }).fault, /more than 10/)
 })

@@ -70,45 +70,45 @@ t.test('a valid schema may gain versions and tagged fields', async (t) => {
 t.test('incompatible changes to existing versions are detected', async (t) => {
   const before = resolve(ping)
   const problem = (parts: Partial<SchemaFile>) => checkEvolution(before, changed(parts)).join('; ')
-  t.match(problem({ validVersions: '0-1' }), 'versions only grow')
-  t.match(checkEvolution(changed({ validVersions: '1-2' }), before).join(), 'came back')
-  t.match(problem({ apiKey: 201 }), 'number changed')
-  t.match(problem({ type: 'response' }), 'kind changed')
+  t.match(problem({ validVersions: '0-1' }), /versions only grow/)
+  t.match(checkEvolution(changed({ validVersions: '1-2' }), before).join(), /came back/)
+  t.match(problem({ apiKey: 201 }), /number changed/)
+  t.match(problem({ type: 'response' }), /kind changed/)
   t.match(
     problem({ flexibleVersions: '2+', fields: fields.slice(0, 3) }),
-    'version 1 has another layout',
+    /version 1 has another layout/,
   )
   t.match(
     problem({ fields: [...fields, { name: 'X', type: 'int8', versions: '0+' }] }),
-    'version 0',
+    /version 0/,
   )
   const wider = fields.map((f) => (f.name === 'Mood' ? { ...f, type: 'int16' } : f))
-  t.match(problem({ fields: wider }), 'uses tag #0 otherwise')
+  t.match(problem({ fields: wider }), /uses tag #0 otherwise/)
   const inner = fields.map((f) => {
     return f.name === 'Peers'
       ? { ...f, fields: [{ name: 'Host', type: 'bytes', versions: '0+' }] }
       : f
   })
-  t.match(problem({ fields: inner }), 'version 2 has another layout')
+  t.match(problem({ fields: inner }), /version 2 has another layout/)
 })
 
 t.test('inconsistent schemas are detected', async (t) => {
   const problem = (field: NonNullable<SchemaFile['fields']>[number]) =>
     checkMessage(changed({ fields: [...fields, field] })).join('; ')
   const tagged = { versions: '1+', taggedVersions: '1+' }
-  t.match(problem({ name: 'A', type: 'int8', ...tagged, tag: 0 }), 'tag 0 is used twice')
-  t.match(problem({ name: 'A', type: 'int8', ...tagged, tag: 2 }), 'tag 1 is left out')
-  t.match(problem({ name: 'A', type: 'int8', ...tagged }), 'belong together')
+  t.match(problem({ name: 'A', type: 'int8', ...tagged, tag: 0 }), /tag 0 is used twice/)
+  t.match(problem({ name: 'A', type: 'int8', ...tagged, tag: 2 }), /tag 1 is left out/)
+  t.match(problem({ name: 'A', type: 'int8', ...tagged }), /belong together/)
   t.match(
     problem({ name: 'A', type: 'int8', versions: '0+', taggedVersions: '0+', tag: 1 }),
-    'only flexible',
+    /only flexible/,
   )
   t.match(
     problem({ name: 'A', type: 'int8', versions: '0+', nullableVersions: '0+' }),
-    'cannot be null',
+    /cannot be null/,
   )
-  t.match(problem({ name: 'A', type: 'string', versions: '0+', default: 'null' }), 'never nullable')
-  t.match(problem({ name: 'Id', type: 'int8', versions: '0+' }), 'two fields id')
+  t.match(problem({ name: 'A', type: 'string', versions: '0+', default: 'null' }), /never nullable/)
+  t.match(problem({ name: 'Id', type: 'int8', versions: '0+' }), /two fields id/)
   t.throws(
     () => changed({ fields: [{ name: 'A', type: 'Nobody', versions: '0+' }] }),
     /no struct Nobody/,

@@ -53,7 +53,11 @@ t.test('a producer killed mid-write leaves only whole records', async (t) => {
     retireRing(out)
     sleeper.close()
     t.equal(broken, 0, `epoch ${epoch}: ${expected} records, all whole and in order`)
-    t.throws(() => new Producer(out, { epoch }), 'nobody writes to a ring whose producer died')
+    t.throws(
+      () => new Producer(out, { epoch }),
+      /it is retired/,
+      'nobody writes to a ring whose producer died',
+    )
   }
 })
 

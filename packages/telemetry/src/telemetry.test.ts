@@ -32,7 +32,7 @@ t.test('a reader sees what the writer counted, through shared memory alone', asy
       ['depth', 5],
     ],
   )
-  t.throws(() => sent.add(-1), 'only grows')
+  t.throws(() => sent.add(-1), /only grows/)
 })
 
 t.test('a metric is made once for its name and labels, whatever their order', async (t) => {
@@ -41,8 +41,8 @@ t.test('a metric is made once for its name and labels, whatever their order', as
   const first = registry.counter(family, { a: '1', b: '2' })
   t.equal(registry.counter(family, { b: '2', a: '1' }), first)
   t.not(registry.counter(family, { a: '1' }), first)
-  t.throws(() => registry.gauge(family, { a: '1' }), 'keeps its kind')
-  t.throws(() => registry.counter({ name: 'no good', help: '' }), 'Prometheus')
+  t.throws(() => registry.gauge(family, { a: '1' }), /keeps its kind/)
+  t.throws(() => registry.counter({ name: 'no good', help: '' }), /Prometheus/)
 })
 
 t.test('what is removed leaves its memory, clean, to the next', async (t) => {
@@ -222,7 +222,7 @@ t.test('of many lines a few are said, and the next one says how many were not', 
   const limit = new LineLimit({ linesMax: 2, spanMs: 100 })
   const admitted = [0, 1, 2, 99, 100, 101, 102, 250].map((now) => limit.admit(now))
   t.same(admitted, [0, 0, undefined, undefined, 2, 0, undefined, 1])
-  t.throws(() => new LineLimit({ linesMax: 0, spanMs: 1 }), 'some lines pass')
+  t.throws(() => new LineLimit({ linesMax: 0, spanMs: 1 }), /some lines pass/)
 })
 
 t.test('a trace keeps the newest messages', async (t) => {
@@ -235,5 +235,5 @@ t.test('a trace keeps the newest messages', async (t) => {
   ])
   t.equal(trace.newest().length, 3)
   t.equal(trace.recorded, 5)
-  t.throws(() => new MessageTrace(0), 'at least one')
+  t.throws(() => new MessageTrace(0), /at least one/)
 })

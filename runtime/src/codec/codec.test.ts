@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { execPath } from 'node:process'
 import { fileURLToPath } from 'node:url'
 import fc from 'fast-check'
-import t from 'tap'
+import t, { containing } from 'tap'
 import type { AnyRef, AskOf, ReplyTo, Sent } from '../actor.ts'
 import { cornersCodec } from '../generated/corners.codec.ts'
 import { scribeCodec } from '../generated/suite.codec.ts'
@@ -308,16 +308,16 @@ t.test('the command writes codecs, and says what it would write', (t) => {
   }
   const codec = join(folder, 'src/generated/small-room.codec.ts')
   const orphan = join(folder, 'src/generated/gone.codec.ts')
-  t.match(run(folder, '--check'), { status: 1, said: `differs: ${codec}` })
+  t.match(run(folder, '--check'), { status: 1, said: `differs: ${codec}\n` })
   t.notOk(existsSync(codec), 'a check writes nothing')
-  t.match(run(folder), { status: 0, said: '1 codecs: 1 written, 0 removed' })
+  t.match(run(folder), { status: 0, said: '1 codecs: 1 written, 0 removed\n' })
   const text = readFileSync(codec, 'utf8')
-  t.match(text, 'export const smallRoomCodec: ProtocolCodec')
-  t.match(text, "from '../room/small-room.protocol.ts'")
+  t.match(text, /export const smallRoomCodec: ProtocolCodec/)
+  t.match(text, containing("from '../room/small-room.protocol.ts'"))
   t.match(run(folder, '--check'), { status: 0, said: '' })
   writeFileSync(orphan, '')
-  t.match(run(folder, '--check'), { status: 1, said: `differs: ${orphan}` })
-  t.match(run(folder), { status: 0, said: '1 codecs: 0 written, 1 removed' })
+  t.match(run(folder, '--check'), { status: 1, said: `differs: ${orphan}\n` })
+  t.match(run(folder), { status: 0, said: '1 codecs: 0 written, 1 removed\n' })
   mkdirSync(join(folder, 'src/other'))
   writeFileSync(
     join(folder, 'src/other/bad.protocol.ts'),

@@ -7,7 +7,7 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { WITH_LINKS } from '@actorlog/assert/wine-limits'
-import t from 'tap'
+import t, { containing } from 'tap'
 import { ROOT } from '../style/repository.ts'
 import { pages } from './pages.ts'
 
@@ -118,7 +118,7 @@ for (const { path, blocks } of pages()) {
     const { status, stdout, stderr } = runSession(folder, lines)
     t.equal(status, 0, 'the commands succeed', { stdout, stderr })
     for (const shown of lines.filter((line) => line !== '' && !line.startsWith('$ '))) {
-      t.match(stdout + stderr, shown)
+      t.match(stdout + stderr, containing(shown))
     }
   })
 }

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { WITH_COMPILER } from '@actorlog/assert/wine-limits'
 import { errorCodes } from '@actorlog/protocol'
-import t from 'tap'
+import t, { containing } from 'tap'
 import { ROOT, sources } from '../style/repository.ts'
 import { withProject } from './compiler.ts'
 import { type Member, publicApi } from './public-api.ts'
@@ -75,7 +75,8 @@ t.test("a processor's options stand under the name that users import", async (t)
   const section = pageOf('api')
     .split('\n### ')
     .find((it) => it.startsWith('interface ProcessorOptions'))
-  for (const option of ['input', 'window', 'join', 'process']) t.match(section, `\n- \`${option}`)
+  for (const option of ['input', 'window', 'join', 'process'])
+    t.match(section, containing(`\n- \`${option}`))
 })
 
 t.test('the page of errors has every code of our own', async (t) => {

@@ -51,7 +51,7 @@ t.test('feature upgrade', async (t) => {
 
   actorlog('stop')
   t.notMatch(start().stderr, 'feature upgrade')
-  t.match(actorlog('feature', 'upgrade').stderr, 'nothing to upgrade')
+  t.match(actorlog('feature', 'upgrade').stderr, 'nothing to upgrade\n')
   t.match(consume(), { status: 0, stdout: 'line 7' })
   const levels = actorlog('feature', 'list', '--json').stdout.trim().split('\n')
   await using fresh = await Cluster.start({ brokers: 1 })

@@ -136,7 +136,7 @@ t.test(
     // As Apache Kafka does when it closes the log, having failed to lock the directory.
     log.truncate(sizeBytes)
     await first.admin.createTopics({ name: 'later' })
-    t.match(first.events.join(), 'CHANGED_BY_ANOTHER_PROCESS')
+    t.match(first.events.join(), /CHANGED_BY_ANOTHER_PROCESS/)
     t.notMatch(first.events.join(), '"failed"', 'a restart would free the lock')
     await first.close()
     const second = await started(disk, '/data')

@@ -2,7 +2,7 @@
 import { startLocal } from '@actorlog/broker'
 import { Client } from '@actorlog/client'
 import { Cluster } from 'actorlog'
-import t from 'tap'
+import t, { containing } from 'tap'
 import { eventually } from '../eventually.ts'
 import { SessionConsumer } from './fixtures/session-consumer.ts'
 
@@ -64,7 +64,7 @@ t.test('a start refuses the values with which no cluster can run', async (t) => 
     for (const value of [0, -1])
       await t.rejects(Cluster.start({ config: { [name]: value } }), {
         code: 'INVALID_CONFIG',
-        message: `${name} must be greater than or equal to 1`,
+        message: containing(`${name} must be greater than or equal to 1`),
       })
 })
 

@@ -44,7 +44,7 @@ function sessionOf(mechanism: string, reauthMs = 0) {
 
 t.test('SCRAM as in its RFC', async (t) => {
   const { session, say } = sessionOf('SCRAM-SHA-256')
-  t.match(say(FIRST), { reply: 's=W22ZaJ0SNY7soEsUEjb6gQ==,i=4096' })
+  t.match(say(FIRST), { reply: /s=W22ZaJ0SNY7soEsUEjb6gQ==,i=4096/ })
   t.equal(session.isAuthenticated, false)
   t.same(say(FINAL), { reply: 'v=6rriTRBi23WpRR/wtup+mMhUZUn/dB5nLTJRsjl95G4=', lifetimeMs: 0 })
   t.same(session.identity, { principal: 'User:user' })
@@ -78,7 +78,7 @@ t.test('a bearer token bounds the session; a bad one is refused in two steps', a
   })
   const { say } = sessionOf('OAUTHBEARER')
   const bad = say(BEARER)
-  t.match('token' in bad && bad.verified({ fault: 'expired' }, 0), { reply: 'invalid_token' })
+  t.match('token' in bad && bad.verified({ fault: 'expired' }, 0), { reply: /invalid_token/ })
   t.match(say(BEARER), { failure: /expired/ })
 })
 

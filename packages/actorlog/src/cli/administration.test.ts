@@ -3,7 +3,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { PassThrough } from 'node:stream'
-import t from 'tap'
+import t, { containing } from 'tap'
 import { Cluster } from '../index.ts'
 import { runAttended, runCommand, type Said } from './testing/command-in-process.ts'
 import { CommandHome } from './testing/command-line.ts'
@@ -37,19 +37,22 @@ t.test('a topic is altered, and its settings are shown and changed', async (t) =
 
   const fewer = await run('topic', 'alter', 'orders', '-p', '2')
   t.equal(fewer.code, 1)
-  t.match(fewer.stderr, 'INVALID_PARTITIONS, 37')
+  t.match(fewer.stderr, /INVALID_PARTITIONS, 37/)
   const some = await run('topic', 'alter', 'orders', 'nowhere', '-c', 'retention.ms=1')
   t.equal(some.code, 6)
   t.match(some.stdout, /^nowhere +UNKNOWN_TOPIC_OR_PARTITION/m)
   t.equal((await run('topic', 'alter', 'orders')).code, 2)
   t.match(
     (await run('topic', 'config', 'nowhere')).stderr,
-    'nowhere: the topic or partition does not exist',
+    /nowhere: the topic or partition does not exist/,
   )
-  t.match((await run('topic', 'config', 'orders', 'retension.ms')).stderr, 'mean retention.ms?')
+  t.match(
+    (await run('topic', 'config', 'orders', 'retension.ms')).stderr,
+    containing('mean retention.ms?'),
+  )
   const typo = await run('topic', 'config', 'orders', 'retension.ms=1')
   t.equal(typo.code, 2)
-  t.match(typo.stderr, 'retention.ms')
+  t.match(typo.stderr, containing('retention.ms'))
 })
 
 t.test('settings of brokers, of one or of all', async (t) => {
@@ -68,7 +71,7 @@ t.test('settings of brokers, of one or of all', async (t) => {
 
   const readOnly = await run('config', 'set', 'log.dirs=/tmp', '--broker', '1')
   t.equal(readOnly.code, 1)
-  t.match(readOnly.stderr, 'INVALID_REQUEST')
+  t.match(readOnly.stderr, /INVALID_REQUEST/)
   t.equal((await run('config', 'get', 'no.such.thing')).code, 2)
   t.equal((await run('config', 'get', '-t', 'orders', '--broker', '1')).code, 2)
   t.equal((await run('config', 'get', '-t', 'nowhere')).code, 9)
@@ -117,14 +120,14 @@ t.test('partitions: where they are, and elections', async (t) => {
   t.match(trimmed, { code: 1, stderr: /single-\d has no leader: nothing was deleted/ })
   const early = await run('partition', 'elect', 'orders:0')
   t.equal(early.code, 1)
-  t.match(early.stderr, 'PREFERRED_LEADER_NOT_AVAILABLE')
+  t.match(early.stderr, /PREFERRED_LEADER_NOT_AVAILABLE/)
   await killed.heal()
   await cluster.until.isr('orders', 0, 3)
   t.equal(
     (await run('partition', 'elect', 'orders:0')).stdout,
     'PARTITION  STATUS\norders:0   ELECTED\n',
   )
-  t.match((await run('partition', 'elect', 'orders:0')).stdout, 'LEADS ALREADY')
+  t.match((await run('partition', 'elect', 'orders:0')).stdout, /LEADS ALREADY/)
   t.match((await run('partition', 'elect', 'orders')).stdout, /^orders:3 +/m)
   t.equal((await run('partition', 'elect', '--all')).code, 0)
   t.equal((await run('partition', 'elect')).code, 2)
@@ -146,7 +149,7 @@ t.test('partitions go to other brokers, and back', async (t) => {
   t.same(await replicas(), before, 'the dry run moved nothing')
 
   const moved = await reassign('moving', '--to=1,2', '-r2', '--throttle=1000000', '--wait')
-  t.match(moved.stdout, 'no moves in progress')
+  t.match(moved.stdout, /no moves in progress/)
   t.same(
     (await replicas()).map((each) => each.sort()),
     [
@@ -160,10 +163,10 @@ t.test('partitions go to other brokers, and back', async (t) => {
   t.match((await reassign('moving:1=3', '--json')).json(), [
     { topic: 'moving', partition: 1, to: [3] },
   ])
-  t.match((await reassign('--wait')).stdout, 'no moves in progress')
+  t.match((await reassign('--wait')).stdout, 'no moves in progress\n')
   t.same((await replicas())[1], [3])
-  t.match((await reassign('moving:1=3')).stdout, 'nothing to move')
-  t.match((await reassign('--cancel')).stdout, 'no moves in progress')
+  t.match((await reassign('moving:1=3')).stdout, 'nothing to move\n')
+  t.match((await reassign('--cancel')).stdout, 'no moves in progress\n')
 
   const both = await reassign('moving', 'moving:1=2', '--to=1', '-r1', '--dry-run', '--json')
   t.match(

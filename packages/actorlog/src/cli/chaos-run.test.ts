@@ -54,7 +54,7 @@ t.test('a commit before the work is found, and the corrected application passes'
     faults: [{ name: 'crash-client', fired: 1 }],
     findings: [{ blame: 'application', record: { topic: 'orders' }, remedy: /committed before/ }],
   })
-  t.match(readFileSync(junit, 'utf8'), 'failures="1"')
+  t.match(readFileSync(junit, 'utf8'), /failures="1"/)
   t.equal(correct.code, 0, correct.stdout + correct.stderr)
 })
 
@@ -171,7 +171,12 @@ expect: [{ command: 'echo missing 9007199255740995 && exit 1', by: value.id, wit
   const run = (...feed: string[]) =>
     home.run('chaos', 'run', checked, '--json', '--feed', ...feed, '--', node, billing)
   const done = await run(`orders=${orders}`)
-  const findings = [{ record: { label: 'key "orders-4"' }, story: [{ text: /^fetched/ }] }]
+  const findings = [
+    {
+      record: { label: 'key "orders-4"' },
+      story: [{ text: /^fetched/ }, { text: 'the check misses it' }],
+    },
+  ]
   const inconclusive = [/missing 9007199255740995/, /not checked: .*Windows has no SIGTERM/]
   t.match(JSON.parse(done.stdout), isWindows ? { inconclusive } : { findings })
   t.match(await run('orders'), { code: 2, stderr: /TOPIC=FILE/ })

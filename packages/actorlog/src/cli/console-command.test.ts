@@ -50,8 +50,8 @@ t.test('it serves the routes that a client can, and ends at Ctrl-C', async (t) =
     { topics: 1, externalFlags: [...flags, 'SECRET'] },
   ])
   for (const path of ['console/timeline', 'faults', 'actors'])
-    t.match(await call('GET', path), [404])
-  t.match(await call('POST', 'stop', {}), [404])
+    t.match(await call('GET', path), [404, Object])
+  t.match(await call('POST', 'stop', {}), [404, { code: 'UNKNOWN_ROUTE' }])
 
   const record = { key: 'k', value: '{\r\n}', headers: [{ key: 'a', value: '1' }] }
   await post('records', { ...record, topic, headers: [['a', '1']] })
@@ -63,7 +63,7 @@ t.test('it serves the routes that a client can, and ends at Ctrl-C', async (t) =
   await post('records/resend', { original, topic, proto, value: { json: '{"n":7}' } })
   t.match(await post('records/resend', { original, topic, value: { base64: '?' } }), [
     400,
-    { error: 'not valid base64' },
+    { error: /not valid base64/ },
   ])
   t.match(await post('records/read', { topic, from: 'oldest', proto }), [
     200,

@@ -61,11 +61,11 @@ t.test('consume prints the records that meet all filters', async (t) => {
   t.equal((await run('consume', '-r', '^none', '-e')).code, 9)
   t.match(await run('consume', 'orders', '-e', '-f', '%o ', '--where', 'value.total < 5'), {
     stdout: /^2 $/,
-    stderr: 'skips records on which it fails, first orders-0 at 4',
+    stderr: /skips records on which it fails, first orders-0 at 4/,
   })
   t.match(await run('consume', 'orders', '-e', '--where', 'total > 5'), {
     code: 2,
-    stderr: 'total is not defined',
+    stderr: /total is not defined/,
   })
   t.equal((await run('consume', 'orders', '--where', 'value >')).code, 2)
 })
@@ -81,12 +81,12 @@ t.test('a glob matches the whole text, without backtracking', async (t) => {
 t.test('wait lag and wait group end when the group is there', async (t) => {
   t.match(await run('wait', 'group', 'billing', '--timeout', '300ms'), {
     code: 4,
-    stderr: 'does not exist',
+    stderr: /does not exist/,
   })
   await admin.alterGroupOffsets('billing', [{ topic: 'orders', partition: 0, offset: 3n }])
   t.match(await run('wait', 'lag', 'billing', '--timeout', '300ms'), {
     code: 4,
-    stderr: 'a lag of 2',
+    stderr: /a lag of 2/,
   })
   t.equal((await run('wait', 'lag', 'billing', '2')).code, 0)
   const consumer = cluster.consumer({ topics: 'orders', group: 'readers', commitInterval: 10 })
@@ -116,7 +116,7 @@ t.test('a snapshot brings topics, records and groups back, also on one broker', 
 
   await admin.createTopics({ name: 'later' })
   await cluster.producer().send('orders', { value: 'later' })
-  t.match(await run('snapshot', 'restore', 'seed'), { code: 2, stderr: '--yes' })
+  t.match(await run('snapshot', 'restore', 'seed'), { code: 2, stderr: /--yes/ })
   const path = join(home, 'snapshots', 'seed.snapshot.gz')
   const lines = gunzipSync(readFileSync(path)).toString().split('\n')
   for (const damaged of [
@@ -199,5 +199,5 @@ t.test('purge deletes a stopped cluster only', async (t) => {
   t.ok(existsSync(dir))
   t.match((await alone('purge', '--name', 'kept', '--yes', '--json')).json(), [{ purged: true }])
   t.notOk(existsSync(dir))
-  t.match(await alone('purge', '--name', 'kept'), { code: 0, stderr: 'has no data' })
+  t.match(await alone('purge', '--name', 'kept'), { code: 0, stderr: /has no data/ })
 })

@@ -1,7 +1,7 @@
 // Calls that delete, move or overwrite take no default from what they do not understand.
 
 import { join } from 'node:path'
-import t from 'tap'
+import t, { containing } from 'tap'
 import { Cluster } from '../index.ts'
 import { runCommand } from './testing/command-in-process.ts'
 
@@ -76,7 +76,11 @@ t.test('the HTTP API', async (t) => {
   const headers = { authorization: `Bearer ${cluster.http?.token}` }
   for (const [method, path, body, error] of requests) {
     const response = await fetch(`${cluster.http?.url}${path}`, { method, body, headers })
-    t.match([response.status, await response.json()], [400, { error }], `${method} ${path}`)
+    t.match(
+      [response.status, await response.json()],
+      [400, { error: containing(error) }],
+      `${method} ${path}`,
+    )
   }
 })
 
@@ -88,10 +92,10 @@ t.test('files', async (t) => {
   const run = (...words: string[]) => runCommand(...words, '-b', cluster.bootstrapServers)
   t.match(await run('partition', 'reassign', '--plan', join(folder, 'plan')), {
     code: 2,
-    stderr: 'did you mean "log_dirs"',
+    stderr: /did you mean "log_dirs"/,
   })
   t.match(await run('topic', 'trim', '-y', '--offset-json-file', join(folder, 'trim')), {
     code: 2,
-    stderr: 'dryRun',
+    stderr: /dryRun/,
   })
 })

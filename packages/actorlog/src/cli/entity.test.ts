@@ -50,7 +50,12 @@ t.test('kinds, owners, timers and states are shown, and text stays text', async 
   t.match((await run('entity')).stdout, /^KIND .*\ncart +2 +1 +2 +0 +0 +2 +20\d\d-\S+ +0\n$/)
   t.match((await run('entity', 'list', 'cart')).stdout, /^PARTITION .* OWNER\n0 .*\n1 .*\n$/)
   t.match((await run('entity', 'list', '--json')).json(), [
-    { name: 'cart', entities: 2, timers: 2, partitions: [{ owner: { memberId: String } }] },
+    {
+      name: 'cart',
+      entities: 2,
+      timers: 2,
+      partitions: Array(2).fill({ owner: { memberId: String } }),
+    },
   ])
   t.match((await run('entity', 'get', 'cart', 'ada', '--json')).json(), [
     {

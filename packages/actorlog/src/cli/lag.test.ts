@@ -2,7 +2,7 @@
 
 import { setTimeout as pause } from 'node:timers/promises'
 import { searchSize } from '@actorlog/assert/long-tests'
-import t from 'tap'
+import t, { containing } from 'tap'
 import { Cluster } from '../index.ts'
 import { runCommand } from './testing/command-in-process.ts'
 
@@ -54,10 +54,13 @@ t.test('markers and aborted records are no lag, and an open transaction is', asy
   t.match((await run('group', 'describe', 'tx-3')).stdout, / lag 1\n/)
   t.match((await run('bench', 'consume', 'tx', '--json')).json(), [{ records: 44 }])
   const metrics = await (await get('/metrics')).text()
-  t.match(metrics, 'kafka_consumergroup_lag{consumergroup="tx-5",topic="tx",partition="0"} 0\n')
   t.match(
     metrics,
-    'kafka_consumergroup_group_lag_seconds{group="tx-5",topic="tx",partition="0"} 0\n',
+    containing('kafka_consumergroup_lag{consumergroup="tx-5",topic="tx",partition="0"} 0\n'),
+  )
+  t.match(
+    metrics,
+    containing('kafka_consumergroup_group_lag_seconds{group="tx-5",topic="tx",partition="0"} 0\n'),
   )
 
   const open = await producer.transaction()

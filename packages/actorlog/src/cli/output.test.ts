@@ -3,7 +3,7 @@
 import { PassThrough } from 'node:stream'
 import { ActorlogError } from '@actorlog/client'
 import { FileError } from '@actorlog/ports'
-import t from 'tap'
+import t, { containing } from 'tap'
 import { CommandError, usageError } from '../library/command-error.ts'
 import { exitCodeOf } from '../library/exit-code-of.ts'
 import { type Io, signsFor, stylesFor } from '../library/io.ts'
@@ -57,7 +57,7 @@ t.test('the help screen fits a terminal and names every command', (t) => {
   t.ok(lines.length <= 26)
   t.ok(lines.every((line) => line.length <= 80))
   const forPeople = Object.keys(commandTable).filter((name) => name !== '__complete')
-  for (const name of forPeople) t.match(helpScreen, name)
+  for (const name of forPeople) t.match(helpScreen, containing(name))
   t.end()
 })
 
@@ -209,7 +209,7 @@ t.test('what the system refuses is told with its place', (t) => {
     errorText(refused('EACCES'), plain, false),
     'error: /data/broker-1: permission denied (EACCES)\n',
   )
-  t.match(errorText(refused('EIO'), plain, false), 'this is unexpected')
+  t.match(errorText(refused('EIO'), plain, false), /this is unexpected/)
   t.equal(
     failureOf(refused('EROFS'), '/data').what,
     '/data/broker-1: read-only file system (EROFS)',
@@ -233,8 +233,11 @@ t.test('names stay text, and terminals of any kind are served', async (t) => {
   const shown = 'a\\u001b[2J\\n\\u009b\\u202eb'
   t.equal(table(['GROUP'], [[name]], 0), `GROUP\n${shown}\n`)
   t.equal(errorText(usageError(name, name), plain, false), `error: ${shown}\n  try:  ${shown}\n`)
-  t.match(errorJson(usageError(name)), shown)
-  t.match(eventLine({ type: 'fault', timestamp: 0, text: name, detail: {} }, plain), shown)
+  t.match(errorJson(usageError(name)), containing(shown))
+  t.match(
+    eventLine({ type: 'fault', timestamp: 0, text: name, detail: {} }, plain),
+    containing(shown),
+  )
   const line = { timestamp: 0, level: 'warn', component: 'c', event: 'e', message: name } as const
   for (const isTTY of [true, false]) {
     t.notMatch(logText(line, caught({}, isTTY).io, globalsOf({})).trimEnd(), /[\p{Cc}\u202e]/u)

@@ -97,8 +97,8 @@ t.test('the forms of a record', (t) => {
 
 t.test('a timestamp in nanoseconds is printed exactly', (t) => {
   const its = record({ timestamp: new Date(Number.NaN), rawTimestamp: 1795212345678000001n })
-  t.match(kcatLine(its), '"ts":1795212345678000001,')
-  t.match(jsonLine(recordFields(its, true)), '"timestamp":"1795212345678000001"')
+  t.match(kcatLine(its), /"ts":1795212345678000001,/)
+  t.match(jsonLine(recordFields(its, true)), /"timestamp":"1795212345678000001"/)
   t.equal(Buffer.from(recordFormat('%T')(its)).toString(), '1795212345678000001')
   t.end()
 })

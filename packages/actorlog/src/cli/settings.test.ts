@@ -173,7 +173,7 @@ t.test('in the background a cluster has the same settings, and shows none to `ps
     (await home.run('topic', 'config', 'a', 'retention.ms')).stdout,
     /retention.ms +604800000/,
   )
-  t.match((await home.run('status')).stderr, 'ACCESS IS NOT CONTROLLED')
+  t.match((await home.run('status')).stderr, /ACCESS IS NOT CONTROLLED/)
   // Windows has no ps.
   if (process.platform === 'win32') return
   t.notMatch(execFileSync('ps', ['axww', '-o', 'args']).toString(), /start.*key=hunter2/)

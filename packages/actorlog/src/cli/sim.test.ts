@@ -4,7 +4,7 @@ import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from '
 import { join } from 'node:path'
 import { PassThrough } from 'node:stream'
 import { LONG } from '@actorlog/assert/long-tests'
-import t from 'tap'
+import t, { containing } from 'tap'
 import type { Out } from '../library/io.ts'
 import { main } from './main.ts'
 import { ProgressLine } from './output/progress-line.ts'
@@ -103,7 +103,10 @@ t.test('a run whose fault never fired is inconclusive', async (t) => {
   const told = JSON.parse(stdout)
   t.match(told, { ok: true, runs: 2, failed: 0, findings: [], neverFired: ['kill'] })
   t.match(told, { verdict: 'inconclusive', inconclusive: ['kill (F1) fired in no run'] })
-  t.match(readFileSync(junit, 'utf8'), '<error type="inconclusive" message="kill (F1) fired')
+  t.match(
+    readFileSync(junit, 'utf8'),
+    containing('<error type="inconclusive" message="kill (F1) fired'),
+  )
   t.notOk(existsSync(found), 'nothing is written')
 })
 

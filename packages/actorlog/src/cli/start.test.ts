@@ -189,10 +189,10 @@ t.test('ACTORLOG_NAME names the cluster where nobody else does', async (t) => {
   const { shows } = home.start('start', '--memory', '-n', '1', '--port', 'auto', '--json')
   await shows('"name":"other"')
   t.match(await home.run('status'), { code: 0, stdout: /other/ })
-  t.match((await home.run('status', '--name', 'third')).stderr, 'no cluster "third" is running')
+  t.match((await home.run('status', '--name', 'third')).stderr, /no cluster "third" is running/)
   t.match(
     await home.run('topic', 'delete', 'orders', '--yes', '--name', 'third'),
-    { code: 9, stderr: 'no cluster "third" is running' },
+    { code: 9, stderr: /no cluster "third" is running/ },
     'nor is another one meant, which happens to be there',
   )
 })

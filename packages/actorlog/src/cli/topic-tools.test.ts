@@ -2,7 +2,7 @@
 
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
-import t from 'tap'
+import t, { containing } from 'tap'
 import { Cluster } from '../index.ts'
 import { opensJson } from './records/open-json.ts'
 import { runAttended, runCommand } from './testing/command-in-process.ts'
@@ -103,7 +103,7 @@ t.test('a compacted topic: its count, its gaps, and why it cannot be emptied', a
       partitions: [{ records: BigInt(left.length) }],
     },
   ])
-  t.match(await run('produce', '--resend', 'compacted:0:0'), { code: 9, stderr: 'compacted away' })
+  t.match(await run('produce', '--resend', 'compacted:0:0'), { code: 9, stderr: /compacted away/ })
   t.match(await run('topic', 'trim', 'compacted', '-y'), {
     code: 1,
     stderr: /cleanup.policy does not include delete/,
@@ -151,9 +151,12 @@ t.test('a pattern deletes whole names, after showing them', async (t) => {
     stdout: /test-b +WOULD BE DELETED/,
   })
   t.match(await run('topic', 'delete', 'test-a', '-d'), { code: 0 })
-  t.match(await run('topic', 'delete', '-r', 'test-*', '-y'), { code: 9, stderr: 'any text is .*' })
-  t.match(await run('topic', 'delete', 'test-*', '-y'), { code: 9, stderr: 'add --regex' })
-  t.match(await run('topic', 'delete', 'test-c', '-y'), { code: 9, stderr: 'shows the names' })
+  t.match(await run('topic', 'delete', '-r', 'test-*', '-y'), {
+    code: 9,
+    stderr: containing('any text is .*'),
+  })
+  t.match(await run('topic', 'delete', 'test-*', '-y'), { code: 9, stderr: /add --regex/ })
+  t.match(await run('topic', 'delete', 'test-c', '-y'), { code: 9, stderr: /shows the names/ })
   t.match(await run('topic', 'delete', '-r', 'x)|(test', '-y'), { code: 2 })
   t.match(
     await run('topic', 'delete', '-r', '__.*', '-y'),
@@ -169,7 +172,7 @@ t.test('a pattern deletes whole names, after showing them', async (t) => {
     'test-.*',
     ...at,
   ])
-  t.match(asked, { code: 0, stderr: 'test-b\ndelete 2 topics and all records?' })
+  t.match(asked, { code: 0, stderr: containing('test-b\ndelete 2 topics and all records?') })
   t.same(await names(), ['latest-a'])
 })
 
@@ -202,14 +205,14 @@ t.test('a record is sent again exactly, or with edits', async (t) => {
   )
   t.match(await run('produce', '--resend', 'sent:2:2'), {
     code: 9,
-    stderr: 'the log ends before 2',
+    stderr: /the log ends before 2/,
   })
-  t.match(await run('produce', '--resend', 'sent:0:0'), { code: 9, stderr: 'partition is empty' })
-  t.match(await run('produce', '--resend', 'sent:3:0'), { code: 9, stderr: 'no such partition' })
+  t.match(await run('produce', '--resend', 'sent:0:0'), { code: 9, stderr: /partition is empty/ })
+  t.match(await run('produce', '--resend', 'sent:3:0'), { code: 9, stderr: /no such partition/ })
   t.match(await run('produce', ...again, '--remove-header', 'c'), { code: 2 })
   t.match(await run('produce', '--resend', 'sent:2'), { code: 2 })
   await run('topic', 'trim', 'sent', '-y')
-  t.match(await run('produce', ...again), { code: 9, stderr: 'before 2 were deleted' })
+  t.match(await run('produce', ...again), { code: 9, stderr: /before 2 were deleted/ })
 })
 
 t.test('formatted JSON is one record with --whole, and never split in silence', async (t) => {
@@ -259,19 +262,19 @@ t.test('plain Protobuf is decoded and encoded by a local file', async (t) => {
   t.same(await values('plain'), [bytes, bytes])
   t.match(await produce('{"id":true}', 'plain', ...proto), {
     code: 2,
-    stderr: 'does not fit shop.Order: id',
+    stderr: containing('does not fit shop.Order: id'),
   })
   await produce('not protobuf', 'plain')
   t.match(await run('consume', 'plain', '-e', ...proto), {
     code: 6,
-    stderr: 'plain-0 at 2 is not decoded: its value does not fit shop.Order',
+    stderr: containing('plain-0 at 2 is not decoded: its value does not fit shop.Order'),
   })
   t.match(await run('consume', 'plain', ...proto, '--proto-message', 'X'), {
     code: 2,
-    stderr: 'shop.Order, shop.Id',
+    stderr: containing('shop.Order, shop.Id'),
   })
   t.match(await run('consume', 'plain', '--proto', join(folder, 'alone.proto')), {
     code: 2,
-    stderr: '--proto-path',
+    stderr: /--proto-path/,
   })
 })

@@ -2,7 +2,7 @@
 
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import t from 'tap'
+import t, { containing } from 'tap'
 import { Cluster } from '../index.ts'
 import { runCommand, type Said } from './testing/command-in-process.ts'
 
@@ -31,7 +31,7 @@ t.test('produce commits all of its input, or none', async (t) => {
   t.equal((await produce('{"value":"a"}', '{"value":"b"}')).code, 0)
   const failed = await produce('{"value":"c"}', 'no JSON')
   t.equal(failed.code, 2)
-  t.match(failed.stderr, '1 record written; the transaction is aborted')
+  t.match(failed.stderr, /1 record written; the transaction is aborted/)
   // Waits for the markers of the last transaction.
   t.equal((await produce()).code, 0)
   t.equal(await read('whole', '--read-committed'), 'a,b,')
@@ -56,8 +56,8 @@ t.test('txn lists, describes and aborts', async (t) => {
   t.equal((await run('txn', 'list', '--state', 'Open')).code, 2)
   t.equal((await run('txn', 'abort', '-t', 'open')).code, 2)
   t.equal((await run('txn', 'abort', '-t', 'open', '-p', '0', '--start-offset', '1')).code, 2)
-  t.match((await run('txn', 'abort', 'stuck')).stdout, 'its producer is fenced')
+  t.match((await run('txn', 'abort', 'stuck')).stdout, /its producer is fenced/)
   t.equal(await read('open', '--read-committed'), 'behind,')
   await t.rejects(tx.commit(), { code: 'PRODUCER_FENCED' })
-  t.match((await run('txn', 'abort', 'stuck')).stdout, 'no open transaction (Empty)')
+  t.match((await run('txn', 'abort', 'stuck')).stdout, containing('no open transaction (Empty)'))
 })

@@ -40,8 +40,8 @@ t.test('a usage error names what PowerShell may have changed', async (t) => {
   t.intercept(process, 'env', { value: {} })
   const told = (message: string, ...words: string[]) =>
     errorJson(withShellHint(usageError(message), words), { words })
-  t.match(told('no command', 'chaos', 'run', 'node', 'app.js'), "write '--' with its quotes")
-  t.match(told("unknown fault 'a b'", 'chaos', 'inject', 'a b'), 'commas needs quotes')
+  t.match(told('no command', 'chaos', 'run', 'node', 'app.js'), /write '--' with its quotes/)
+  t.match(told("unknown fault 'a b'", 'chaos', 'inject', 'a b'), /commas needs quotes/)
   t.notMatch(told('no command', 'chaos', 'run', '--'), 'PowerShell')
 })
 

@@ -75,7 +75,11 @@ t.test('runs are shown with their steps and errors, and text stays text', async 
   )
   t.match(stdout, /\nreserve +1 +\S+ +no tea yet\n$/)
   t.match((await run('get', 'order', 'o-1', '--json')).json(), [
-    { id: 'o-1', input: 'tea', steps: [{ result: [['tea', 1]], errors: [{ attempt: 1 }] }] },
+    {
+      id: 'o-1',
+      input: 'tea',
+      steps: [{ result: [['tea', 1]], errors: [{ attempt: 1 }] }, {}, {}],
+    },
   ])
   const odd = (await run('get', 'order', ODD)).stdout + (await run('list', 'order')).stdout
   t.notOk(odd.includes('\u001b') || odd.includes('\u202e'))

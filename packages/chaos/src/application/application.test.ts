@@ -9,7 +9,7 @@ import { consumerGroupHeartbeatApi } from '@actorlog/protocol/client/68-consumer
 import { shareFetchApi } from '@actorlog/protocol/client/78-share-fetch'
 import { encodeSubscription } from '@actorlog/protocol/consumer-protocol'
 import { BatchBuilder } from '@actorlog/records'
-import t from 'tap'
+import t, { containing } from 'tap'
 import { compileScenario, readScenario, type Scenario } from '../scenario/index.ts'
 import { whyMissed } from './facts/fault-purpose.ts'
 import {
@@ -428,6 +428,7 @@ t.test(
     Object.assign(it.history.readsOf(input) ?? {}, { lastNewAtMs: evidence.endMs })
     t.match(reportOf(evidence, { faults: [] }).findings, [
       { count: 1, remedy: /auto.offset.reset/ },
+      { check: 'not-idempotent' },
     ])
   },
 )
@@ -453,7 +454,7 @@ t.test('a loss names acks=0, and a stall names no record that the process never 
   lossy.commit(2)
   lossy.crash()
   lossy.fetch(2)
-  t.match(lossy.report(['a', 'b'], ['a']).findings, [{ remedy: /acks=0/ }])
+  t.match(lossy.report(['a', 'b'], ['a']).findings, [{ remedy: /acks=0/ }, { check: 'weak-acks' }])
   const idle = run({ expect: [{ from: 'in', to: 'out' }] })
   idle.fetch(0, 2)
   idle.send('a', 0)
@@ -575,8 +576,8 @@ t.test("users' text stays text in XML and HTML", async (t) => {
   const report = it.report([], [])
   for (const text of [reportJunit(report), reportHtml(report)]) {
     t.notMatch(text, /<script>|<b>/)
-    t.match(text, '&#60;b&#62;\\u0001&#38;')
-    t.match(text, '&#60;script&#62;')
+    t.match(text, containing('&#60;b&#62;\\u0001&#38;'))
+    t.match(text, /&#60;script&#62;/)
   }
 })
 
@@ -784,7 +785,7 @@ t.test('a crash that the harness has provoked is not passed over', async (t) => 
   it.send('a', 0)
   it.history.provokedExits.push({ atMs: 5, text: 'was ended by SIGSEGV after SIGTERM', output: [] })
   t.match(it.report([], ['a']), {
-    checks: [{ status: 'noted' }],
+    checks: { 0: { check: 'application-failed', status: 'noted' } },
     findings: [{ summary: /SIGSEGV/ }],
   })
 })

@@ -186,7 +186,14 @@ t.test('the id that a command misses is traced to the crash that dropped its sen
       false,
     )
   t.match(explained('held'), [
-    { story: [{ text: /was killed/ }, { text: /reached no broker/ }], remedy: /await the send/ },
+    {
+      story: [
+        { text: /was killed/ },
+        { text: /reached no broker/ },
+        { text: 'the check misses it' },
+      ],
+      remedy: /await the send/,
+    },
   ])
   t.match(explained('ok-1'), [{ story: { length: 0 }, remedy: /no failed send/ }])
 })

@@ -1,5 +1,5 @@
 // Correct applications of many shapes are not accused, and buggy ones do not pass: each in a model of a whole run.
-import t from 'tap'
+import t, { containing } from 'tap'
 import { compileScenario, readScenario, type Scenario } from '../scenario/index.ts'
 import { type Handler, modelRun, type Work } from './fixtures/model-run.ts'
 import {
@@ -59,9 +59,11 @@ for (const [shape, work] of Object.entries(traceable))
     t.match(battery(correct(work)), { verdict: 'passed' })
     t.match(battery(commitsFirst(work), { time: '40s' }), {
       verdict: 'violated',
-      findings: [
-        { check: 'output-missing', record: { label: 'key "in-60"' }, remedy: /committed before/ },
-      ],
+      findings: Array(shape === 'fan-out' ? 2 : 1).fill({
+        check: 'output-missing',
+        record: { label: 'key "in-60"' },
+        remedy: /committed before/,
+      }),
     })
   })
 
@@ -88,7 +90,7 @@ for (const [shape, [work, reason]] of Object.entries(untraceable))
     const report = battery(correct(work))
     t.match(report, { verdict: 'inconclusive', inconclusive: [reason] })
     t.ok(compileScenario(readScenario(report.scenario ?? '')).expect?.length)
-    t.match(reportLines(report).join('\n'), report.scenario)
+    t.match(reportLines(report).join('\n'), containing(String(report.scenario)))
     t.not(battery(commitsFirst(work)).verdict, 'passed')
   })
 
@@ -203,7 +205,10 @@ t.test('a poison record and a livelock are named; slow work is neither', async (
     it.spend(120)
     return it.n === 201 ? 'again' : undefined
   })
-  t.match(batchTooLong.findings, [{ check: 'consumer-livelocked', record, remedy: /max.poll/ }])
+  t.match(batchTooLong.findings, [
+    { check: 'consumer-livelocked', record, remedy: /max.poll/ },
+    { check: 'output-repeated', severity: 'note' },
+  ])
   const tooSlow = stated(
     toOut,
     correct((it) => [it.spend(5_000), it.send('out')]),
@@ -420,7 +425,16 @@ t.test('the ids that a command prints get their stories', async (t) => {
     { count: 2, record: { offset: 59 }, remedy: /commit only after/ },
   ])
   t.match(told(correct(), [], ['60']), [
-    { story: [{ text: /^fetched/ }, { text: /killed/ }], remedy: /idempotent/ },
+    {
+      story: [
+        { text: /^fetched/ },
+        { text: /killed/ },
+        { text: /^fetched again/ },
+        { text: /committed offset 60/ },
+        {},
+      ],
+      remedy: /idempotent/,
+    },
   ])
   t.match(told(commitsFirst(), ['60', '30'], []), [{ remedy: /1 of them met no fault/ }])
   t.match(told(correct(), ['x'], []), [{ remedy: /say with by/ }])

@@ -209,8 +209,8 @@ t.test('clock faults shift, skew or freeze the wall clock of their target', asyn
 t.test('resource faults stall brokers, and scheduling faults reorder them', async (t) => {
   const descriptors = begun('descriptors')
   descriptors.world.run(50)
-  t.match(descriptors.world.attemptFates, [{ type: 'stall' }])
-  t.match(descriptors.world.diskFates, [{ fate: { code: 'EMFILE' } }])
+  t.match(descriptors.world.attemptFates, Array(2).fill({ type: 'stall' }))
+  t.match(descriptors.world.diskFates, Array(2).fill({ fate: { code: 'EMFILE' } }))
   const garbage = begun('garbage', { msMax: 40, gapMs: 100 })
   garbage.world.run(2000)
   t.same(
@@ -255,7 +255,7 @@ t.test('cluster faults find the current leaders, controllers and coordinators', 
   )
   const returning = begun('returning-leader')
   returning.world.run(6000)
-  t.match(returning.world.log, [/^electLeaders /], 'after its return')
+  t.match(returning.world.log, ['electLeaders orders', 'electLeaders orders'], 'after its return')
   const churn = begun('isr-churn', { lagMs: 500 })
   churn.world.run(10_000)
   t.equal(new Set(churn.fired).size, 1, 'one follower')

@@ -88,12 +88,19 @@ t.test('a replica on a new disk may lead once it has caught up there', async (t)
   const cluster = withTopic().lose(2, 3, 1)
   cluster.register(1, null, uuid(77))
   cluster.beat(1)
-  t.match(cluster.partition('a'), { leader: -1, directories: [directoryOf(1)] }, 'it may lack data')
+  t.match(
+    cluster.partition('a'),
+    { leader: -1, directories: [1, 2, 3].map(directoryOf) },
+    'it may lack data',
+  )
   cluster.controller.lost(3)
   cluster.returnClean(3)
   t.match(cluster.partition('a'), { leader: 3 })
   t.match(cluster.alterIsr('a', [1, 3]), { errorCode: E.INELIGIBLE_REPLICA })
   t.equal(cluster.assign(1, uuid(77), 'a'), E.NONE, 'another replica has the records')
   cluster.alterIsr('a', [1, 3])
-  t.match(cluster.partition('a'), { isr: [1, 3], directories: [uuid(77)] })
+  t.match(cluster.partition('a'), {
+    isr: [1, 3],
+    directories: [uuid(77), directoryOf(2), directoryOf(3)],
+  })
 })

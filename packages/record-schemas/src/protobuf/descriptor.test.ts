@@ -2,7 +2,7 @@
 // hold.
 import { createFileRegistry, fromBinary, toJson } from '@bufbuild/protobuf'
 import { FileDescriptorProtoSchema } from '@bufbuild/protobuf/wkt'
-import t from 'tap'
+import t, { containing } from 'tap'
 import { type NamedSchema, parseProtobufFile, plainProtobuf, readableSchema } from '../index.ts'
 import { parseProtobuf } from './parse.ts'
 
@@ -103,7 +103,7 @@ t.test('a descriptor survives the way through text', async (t) => {
     t.equal(parse(first.normalized()).normalized(), second.normalized())
   }
   const custom = parse(p3(`${CUSTOM} ${m('string a = 1 [(rule).min = -0x10, (rule).in = "x"];')}`))
-  t.match(parse(custom.serialized()).canonical, '[(rule) = { in: ["x"], min: -16 }]')
+  t.match(parse(custom.serialized()).canonical, containing('[(rule) = { in: ["x"], min: -16 }]'))
 })
 
 t.test('the text that Java makes of a file is the same schema', async (t) => {
@@ -125,7 +125,7 @@ t.test('the text that Java makes of a file is the same schema', async (t) => {
   t.notMatch(readable, 'map_entry')
   t.equal(parse(readable).serialized(), file.serialized())
   const large = parse(p2(m('optional double a = 1 [default = 1e20];')))
-  t.match(parse(large.serialized()).canonical, '1e20]', 'Java reads no plus sign')
+  t.match(parse(large.serialized()).canonical, containing('1e20]'), 'Java reads no plus sign')
   const edition = `option features = { field_presence: IMPLICIT }; ${m('optional E e = 1;')} enum E { A = 0; }`
   t.doesNotThrow(() => parse(parse(edition).normalized()), 'Java leaves the edition out')
   const [plain, tagged] = ['', '[(confluent.field_meta).tags = "PII"]'].map((it) =>

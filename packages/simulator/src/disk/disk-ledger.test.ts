@@ -253,7 +253,11 @@ t.test('a loss is excused if faults destroyed the last copy', async (t) => {
     disks.calls.add(({ operation }) => (operation === 'sync' ? { type: 'forget' } : undefined))
     const other = disks.door(2)
     append(disks, 2, 8)
-    t.throws(() => other.exists(DATA), "a new process invalidates the old one's files")
+    t.throws(
+      () => other.exists(DATA),
+      { code: 'EIO' },
+      "a new process invalidates the old one's files",
+    )
     t.throws(() => disks.door(2).open(LOG, 'update').sync(), { code: 'EIO' })
     t.match(disks.excused.at(-1), { fromOffset: 0, toOffset: 10 })
   })

@@ -33,7 +33,7 @@ t.test('a run that crashes or hangs is a finding of its seed; others continue', 
     '1: C03 it <is> lost',
     new RegExp(`^dies: ${early}: .*exited with code: 7`),
     '2: C03 it <is> lost',
-    `throws: ${early}: a broker is on fire`,
+    new RegExp(`^throws: ${early}: a broker is on fire, in `),
     new RegExp(`^grows: ${early}: .*memory`),
     '3: C03 it <is> lost',
   ])

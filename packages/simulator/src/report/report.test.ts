@@ -1,5 +1,5 @@
 // The report is a single file without external resources, and data from a run is always escaped.
-import t from 'tap'
+import t, { containing } from 'tap'
 import { pretendedPlan, pretendedRun } from '../testing/pretended-run.ts'
 import { buildReport } from './report.ts'
 
@@ -36,7 +36,7 @@ t.test('partitions that change together share a lane', async (t) => {
   })
   const timeline = [leads(0, 1000), leads(1, 1100), leads(2, 900_000), leads(3, 1200)]
   const page = buildReport({ verdict, timeline, replay: 'actorlog sim' })
-  t.match(page, '<div>orders (3 partitions)</div><div>orders-2</div>')
+  t.match(page, containing('<div>orders (3 partitions)</div><div>orders-2</div>'))
 })
 
 t.test('a run without findings has a report, too', async (t) => {

@@ -24,7 +24,10 @@ t.test('faults and operations are moved forward by the same time', async (t) => 
     workloads: [{ only: [0, 4] }, { only: [] }],
     troubleMs: 500,
   })
-  t.match(others[0]?.plan, { faults: [{ when: { atMs: 585 } }], workloads: [{ only: [3, 7] }] })
+  t.match(others[0]?.plan, {
+    faults: [{ when: { atMs: 585 } }, { when: { place: 'isr.shrink' } }],
+    workloads: [{ only: [3, 7] }, { only: [] }],
+  })
 })
 
 t.test('a plan without idle time at its start stays as it is', async (t) => {

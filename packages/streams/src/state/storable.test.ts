@@ -1,5 +1,5 @@
 // What a stored state may hold.
-import t from 'tap'
+import t, { containing } from 'tap'
 import { checkStorable } from './storable.ts'
 
 t.test('built-in types and cycles are accepted', async (t) => {
@@ -23,6 +23,9 @@ t.test('what would come back changed is named with its place', async (t) => {
     [Object.assign(new Error('e'), { code: 1 }), 'state.x is an error with fields'],
     [new Proxy({}, {}), 'state.x is a Proxy'],
   ] as const) {
-    t.throws(() => checkStorable({ x: value }, 'a'), { code: 'ACTOR_NOT_ENCODABLE', message })
+    t.throws(() => checkStorable({ x: value }, 'a'), {
+      code: 'ACTOR_NOT_ENCODABLE',
+      message: containing(message),
+    })
   }
 })

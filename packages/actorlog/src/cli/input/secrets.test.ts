@@ -1,7 +1,7 @@
 // Passwords from files and from config providers, on the way to a broker or a client.
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import t from 'tap'
+import t, { containing } from 'tap'
 import { Cluster } from '../../index.ts'
 import { ConfigProviders } from '../../library/input/config-providers.ts'
 import type { Io } from '../../library/io.ts'
@@ -49,7 +49,7 @@ t.test('a placeholder is filled in or refused, and never becomes a password', as
     ['set config.providers=dir', 'dir', folder, 'pw'],
     ['does not declare', 'other', 'a'],
   ])
-    t.throws(() => fill(...parts), { exitCode: 2, message: why })
+    t.throws(() => fill(...parts), { exitCode: 2, message: containing(why) })
   t.equal(providers.resolve('broker.rack', placeholder('a', 'b')), placeholder('a', 'b'))
 })
 

@@ -5,7 +5,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { fileURLToPath } from 'node:url'
-import t from 'tap'
+import t, { containing } from 'tap'
 import { Cluster } from '../../library/cluster/cluster.ts'
 import { runAttended, runCommand } from '../testing/command-in-process.ts'
 import { CommandHome } from '../testing/command-line.ts'
@@ -72,7 +72,7 @@ t.test('generate keeps a script that exists', WITH_SH, async (t) => {
   const own = kafkasOwn(join(t.testdir(), 'bin'))
   const said = await runCommand('generate', 'kafka-scripts', own)
   t.match(said, { code: 0, stderr: /kafka-topics.sh exists, and is kept/ })
-  t.match(readFileSync(join(own, 'kafka-topics.sh'), 'utf8'), 'echo "own')
+  t.match(readFileSync(join(own, 'kafka-topics.sh'), 'utf8'), /echo "own/)
   t.match(String(execFileSync(join(own, 'kafka-configs.sh'), ['--version'])), /^4\.3\.1 /)
 })
 
@@ -180,6 +180,6 @@ t.test('a broker that does not respond gets a line among the API versions', asyn
   const server = `--bootstrap-server=${cluster.bootstrapServers.split(',')[0]}`
   const { code, stdout } = await runCommand('kafka-broker-api-versions', server)
   t.equal(code, 0)
-  t.match(stdout, '(id: 2 rack: null isFenced: false) -> ERROR: ')
+  t.match(stdout, containing('(id: 2 rack: null isFenced: false) -> ERROR: '))
   t.equal(stdout.match(/ -> \($/gm)?.length, 2)
 })

@@ -163,7 +163,7 @@ t.test('a codec looks its schema up again after a reset', async (t) => {
     await producer.sendBatch(written, [{ value: { total } }, { value: null }])
     t.match(await consume('kept', ...at, '--decode', '-f', '%v,'), {
       code: 0,
-      stdout: `{"total":${total}},`,
+      stdout: `{"total":${total}},,`,
     })
   }
 })

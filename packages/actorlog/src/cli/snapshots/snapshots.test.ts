@@ -80,7 +80,7 @@ t.test(
     })
     t.match(await run('snapshot', 'restore', 'seed', '--yes'), {
       code: 0,
-      stderr: '3 topics, 4 records',
+      stderr: /3 topics, 4 records/,
     })
     t.same(await contents(), before)
     const own = async (name: string) =>
@@ -132,7 +132,7 @@ t.test('save says what an open transaction hides, and that offsets will change',
   ])
   t.match(await run('snapshot', 'restore', 'seed', '--yes'), {
     code: 0,
-    stderr: 'aborted the open transaction of crashed',
+    stderr: /aborted the open transaction of crashed/,
   })
   t.equal(await read('t'), 'a ')
   await t.rejects(transaction.commit())
@@ -152,7 +152,7 @@ t.test('a snapshot that the cluster refuses changes nothing', async (t) => {
   )
   t.match(await run('snapshot', 'restore', refused, '--yes'), {
     code: 1,
-    stderr: 'the old data is still in the cluster',
+    stderr: /the old data is still in the cluster/,
   })
   for (const [from, to] of [
     ['"offset":1', '"offset":2'],
@@ -207,7 +207,7 @@ t.test('Ctrl-C after the old topic was deleted puts it back', async (t) => {
   )
   await replaced()
   interrupt.abort()
-  t.match(await restoring, { code: 130, stderr: 'the old data of t was put back' })
+  t.match(await restoring, { code: 130, stderr: /the old data of t was put back/ })
   t.same(await state(), old)
   t.equal(await read('t'), 'saved later ')
 })

@@ -60,7 +60,10 @@ t.test('a flag comes before a variable, and that before the file', async (t) => 
   })
   t.match(options.provision, {
     topics: [{ config: { 'cleanup.policy': 'compact,delete' } }],
-    users: [{ password: 'secret', mechanisms: ['SCRAM-SHA-256'] }],
+    users: [
+      { password: 'secret', mechanisms: ['SCRAM-SHA-256'] },
+      { name: 'other', password: 'hunter2' },
+    ],
     acls: [
       { operation: 'read', resourceName: /^orders$/, pattern: 'prefixed' },
       { operation: 'describe-configs' },

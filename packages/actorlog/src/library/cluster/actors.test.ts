@@ -1,5 +1,5 @@
 // `cluster.actors` on the caller's thread, on threads, and with several threads per broker.
-import t from 'tap'
+import t, { containing } from 'tap'
 import { Cluster } from './cluster.ts'
 
 t.setTimeout(180_000)
@@ -82,6 +82,6 @@ t.test('neither a state nor a trace shows a record or the value of a setting', a
     if (message.type === 'append') trace.close()
   }
   for (const { path } of (await actors.list()).actors) seen.push(await actors.inspect(path))
-  t.match(JSON.stringify(seen), name)
+  t.match(JSON.stringify(seen), containing(name))
   t.notMatch(JSON.stringify(seen), /7:4242|hunter2/)
 })

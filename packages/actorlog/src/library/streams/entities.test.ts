@@ -3,7 +3,7 @@ import { rejects, throws } from 'node:assert/strict'
 import { setTimeout } from 'node:timers/promises'
 import { Client } from '@actorlog/client'
 import { readEntity } from '@actorlog/streams'
-import t from 'tap'
+import t, { containing } from 'tap'
 import { Cluster } from '../../index.ts'
 import { type ActorEvent, type EntityDefinition, entity, System } from '../actors/index.ts'
 import { account } from './fixtures/bank.ts'
@@ -208,8 +208,8 @@ t.test('an ask from a handler is applied once, and refused if it would deadlock'
   at('a').tell.twice()
   await at('a').ask.add()
   t.same([attempts, await at('counter').ask.add()], [2, 3])
-  t.match(await at('a').ask.chain(['a']), 'peer/a → peer/a')
-  t.match(await at('a').ask.chain(['b', 'c', 'b']), 'peer/b → peer/c → peer/b')
+  t.match(await at('a').ask.chain(['a']), containing('peer/a → peer/a'))
+  t.match(await at('a').ask.chain(['b', 'c', 'b']), containing('peer/b → peer/c → peer/b'))
   t.equal(await at('a').ask.chain(['b', 'c']), undefined)
   const met = await Promise.all([
     at('x').ask.meet('y'),

@@ -2,7 +2,7 @@
 // In virtual time.
 import { setTimeout as sleep } from 'node:timers/promises'
 import { listEntityFailures, settleEntityFailures } from '@actorlog/streams'
-import t from 'tap'
+import t, { containing } from 'tap'
 import { type EntityContext, type EntityDefinition, entity, processor } from '../actors/index.ts'
 import { withSystem } from '../test/index.ts'
 
@@ -95,8 +95,11 @@ t.test('only asks that wait for each other are a deadlock', async (t) => {
     const pathOf = (text: string) => text.split(' ').map((it) => it.split('.')) as Path
     t.equal(await ask.write(pathOf('a.read')), 'done')
     t.equal(await ask.write(pathOf('b.write a.read b.read')), 'done')
-    t.match(await ask.write(pathOf('b.write a.write')), 'peer/a → peer/b → peer/a')
-    t.match(await ask.write(pathOf('a.read a.write')), 'peer/a → peer/a (read) → peer/a')
+    t.match(await ask.write(pathOf('b.write a.write')), containing('peer/a → peer/b → peer/a'))
+    t.match(
+      await ask.write(pathOf('a.read a.write')),
+      containing('peer/a → peer/a (read) → peer/a'),
+    )
     await ask.leave(pathOf('b.write a.write'))
     await advance('1s')
     t.strictSame(ends, ['done'], 'an asker that has returned waits for nobody')

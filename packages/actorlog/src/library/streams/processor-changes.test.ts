@@ -275,7 +275,15 @@ t.test("late records on a worker thread reach the cluster's hook", async (t) => 
   await producer.sendBatch('arrivals', records)
   await using system = await System.start({ workers: 1, cluster })
   await system.run(punctual)
-  t.match(await eventOf('recordsLate', 'arrivals'), { processor: 'punctual', offset: 1n, count: 2 })
+  t.match(await eventOf('recordsLate', 'arrivals'), { processor: 'punctual', offset: 1n })
+  // Each commit reports its own, and one may fall between the two.
+  const reported = () =>
+    events.reduce(
+      (sum, it) => sum + (it.type === 'recordsLate' && it.topic === 'arrivals' ? it.count : 0),
+      0,
+    )
+  await until(() => reported() >= 2)
+  t.equal(reported(), 2)
 })
 
 t.test('an output has the time of its input record, or of its window', async (t) => {

@@ -1,5 +1,5 @@
 // A failure in a processor stays with its key, and loses nothing.
-import t from 'tap'
+import t, { containing } from 'tap'
 import { type ProcessorDefinition, processor } from '../actors/index.ts'
 import { Processing, until } from './fixtures/processing.ts'
 
@@ -42,7 +42,7 @@ for (const isAsync of [false, true])
       await using system = await shop.system()
       const job = await system.run(summing(2))
       t.same((await shop.read(output.name, 4)).sort(), ['a=1', 'b=1', 'b=3', 'b=7'])
-      t.match(shop.errorsOf(name)[0], `key "a", ${name}-0 at offset 2: no way`)
+      t.match(shop.errorsOf(name)[0], containing(`key "a", ${name}-0 at offset 2: no way`))
       t.same(await job.get('a'), { sum: 1 })
       await job.close()
       await system.run(summing(0))
@@ -158,7 +158,7 @@ t.test('a state of another version waits for code that can read it', async (t) =
   }
   await run(newer, 'a1', 'a', 1)
   await run(counting({}), 'a2 b1', 'b', 1)
-  t.match(shop.errorsOf('versions'), [/key "a".*stored with version 2/])
+  t.match(shop.errorsOf('versions')[0], /key "a".*stored with version 2/)
   const migrate = () => JSON.parse('')
   await run(counting({ version: 2, migrate }), 'b2 a3', 'a', 3)
   t.match(shop.errorsOf('versions').at(-1), /key "b".*JSON/)

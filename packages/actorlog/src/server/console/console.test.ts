@@ -1,6 +1,6 @@
 // The console's server: when it exists, which port it takes, and that it gets into a secured cluster.
 import { localHistogram, pack } from '@actorlog/telemetry'
-import t from 'tap'
+import t, { containing } from 'tap'
 import { httpOptions } from '../../cli/start/console-flags.ts'
 import { Cluster } from '../../index.ts'
 import { TrafficSampler } from './traffic-sampler.ts'
@@ -17,8 +17,8 @@ t.test('on a secured cluster it reads records, but only with the token', async (
   t.teardown(() => cluster.close())
   t.equal(cluster.consoleUrl, `${cluster.http.url}/#token=${cluster.http.token}`)
   const page = await fetch(cluster.consoleUrl)
-  t.match(page.headers.get('content-security-policy'), "default-src 'none'")
-  t.match(await page.text(), '<title>actorlog')
+  t.match(page.headers.get('content-security-policy'), /default-src 'none'/)
+  t.match(await page.text(), /<title>actorlog/)
   const record = { topic: 'orders', key: null, value: 'one' }
   t.equal((await post(cluster, 'records', record)).status, 404, 'producing creates no topic')
   await post(cluster, 'topics', { name: 'orders', partitions: 2, replicas: 1 })
@@ -42,7 +42,7 @@ t.test('on a secured cluster it reads records, but only with the token', async (
   })) {
     t.match(
       await (await fetch(`${cluster.http.url}/v1/console/${path}`, { headers })).text(),
-      shown,
+      containing(shown),
     )
   }
 })

@@ -111,7 +111,7 @@ t.test('every format names it, and the story begins at the feed', async (t) => {
   const { report } = run([whole], shop({ billing: losing(billing) }))
   for (const text of [reportLines(report).join('\n'), reportJunit(report), reportHtml(report)])
     t.match(text, /never reached invoices, which expects at-least-once: the fault of billing/)
-  t.match(reportJunit(report), 'message="billing: 1 record of priced')
+  t.match(reportJunit(report), /message="billing: 1 record of priced/)
   const story = report.findings[0]?.story.map(({ text }) => text) ?? []
   t.equal(story[0], 'intake: fetched from orders-0 at offset 39, with key "orders-40"')
   t.same(

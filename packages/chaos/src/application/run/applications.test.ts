@@ -2,7 +2,7 @@
 
 import { setImmediate as turn } from 'node:timers/promises'
 import { RandomKey } from '@actorlog/runtime'
-import t from 'tap'
+import t, { containing } from 'tap'
 import { compileScenario, readScenario, type Scenario } from '../../scenario/index.ts'
 import { policyOf } from '../facts/policy.ts'
 import { ApplicationHistory, eventText } from '../index.ts'
@@ -123,5 +123,8 @@ t.test('mistakes in applications are named', async (t) => {
     ],
     [{ faults: [deployment] }, 'faults[0].params.application: needs applications'],
   ]
-  for (const [scenario, message] of cases) t.throws(() => compileScenario(scenario), { message })
+  for (const [scenario, message] of cases)
+    t.throws(() => compileScenario(scenario), {
+      message: typeof message === 'string' ? containing(message) : message,
+    })
 })

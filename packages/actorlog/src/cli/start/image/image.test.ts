@@ -5,7 +5,7 @@ import { createSecureContext } from 'node:tls'
 import { fileURLToPath } from 'node:url'
 import { secureContextOptions } from '@actorlog/node-ports'
 import { newAuthority, serverCertificate } from '@actorlog/node-ports/local-authority'
-import t from 'tap'
+import t, { containing } from 'tap'
 import type { Io } from '../../../library/io.ts'
 import { startOptions } from '../start-flags.ts'
 import type { StartOptions } from '../start-options.ts'
@@ -104,7 +104,10 @@ t.test('a block for one node starts one broker, or says which ports clients need
   t.equal(replicated.brokers, 2)
   t.match(replicated.said.at(-1), /clients need 2 ports for each listener; PLAINTEXT 9092, 9093$/)
   const several = await start({ ...env, KAFKA_CONTROLLER_QUORUM_VOTERS: '1@a:1,2@b:1,3@c:1' })
-  t.match(several, { brokers: 3, said: [/one node of several/] })
+  t.match(several, {
+    brokers: 3,
+    said: [/one node of several/, /VOTERS has no effect/, /the listeners are/],
+  })
   const loose = await start({ KAFKA_LISTENERS: 'PLAINTEXT://:9092' })
   t.match(loose, { brokers: 3, said: [/3 brokers start/] })
 })
@@ -166,7 +169,11 @@ t.test('key stores and their passwords by file name', async (t) => {
     KAFKA_SSL_CLIENT_AUTH: 'required',
   }
   const tls = (await start(env)).listeners?.[0]?.tls
-  t.match(tls, { clientAuth: 'required', passphrase: /^hunter2$/, ca: [authority.cert.trim()] })
+  t.match(tls, {
+    clientAuth: 'required',
+    passphrase: /^hunter2$/,
+    ca: [containing(authority.cert.trim())],
+  })
   await t.rejects(start({ ...env, KAFKA_SSL_KEY_CREDENTIALS: 'none' }), {
     message: /^KAFKA_SSL_KEY_CREDENTIALS: cannot read (\w:)?.etc.kafka.secrets.none/,
   })
