@@ -41,8 +41,11 @@ for (const file of argv.splice(2)) {
   const isOk = own.passing() && own.count > 0
   const pass = [...tests].filter((test) => test.passing() && test.count > 0).length
   const fail = [...tests].filter((test) => !test.passing()).length
-  const counts = { ...own.counts, pass, fail }
-  const result = { ...counts, isOk, ms: Date.now() - startedMs, cpuMs: cpuMs() - usedMs }
+  const skipped = [
+    ...own.lists.skip.map(({ name, skip }) => ({ name, reason: skip })),
+    ...own.lists.todo.map(({ name }) => ({ name, reason: 'to do' })),
+  ]
+  const result = { pass, fail, skipped, isOk, ms: Date.now() - startedMs, cpuMs: cpuMs() - usedMs }
   usedMs += result.cpuMs
   await new Promise((written) => stdout.write(`\n# result ${JSON.stringify(result)}\n`, written))
   if (!isOk) exit(1)

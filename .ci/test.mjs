@@ -1,24 +1,29 @@
-// npm test: compiles, then runs the test files in a few processes side by side (test-process.mjs). Tap's own runner
-// starts a process with a loader hook for each file; it is used where the hook is needed: `npm run coverage`.
-//
-//   npm test                    all tests, with long searches in their short form
-//   npm test -- --full          with long searches in full
-//   npm test -- --long 600      only the files with long searches, in full; none is begun after 600 s
-//   npm test -- --isolate       each file in a process of its own
-//   npm test -- --processes 2   at most that many processes at once
-//   npm test -- --except raft   not the files whose path contains the word
-//   npm test -- records raft    the files whose path contains one of the words
+// npm test: compiles, then runs test files in a few processes side by side (test-process.mjs). Tap's own runner starts
+// a process with a loader hook for each file; it is used where the hook is needed: `npm run coverage`.
 import { spawn } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
-import { env, execPath, exit, stdout } from 'node:process'
+import process, { env, execPath, exit, stderr, stdout } from 'node:process'
 import { createInterface } from 'node:readline'
 import { parseArgs } from 'node:util'
-import { filesUnder, ready } from './ready.mjs'
-import { ALONE, groupsOf } from './test-groups.mjs'
-import { ROOT, workspaceFolders } from './workspaces.mjs'
+import { SUITES, TESTS } from './checks.mjs'
+import { ready } from './ready.mjs'
+import { testFiles, withFiles } from './test-files.mjs'
+import { ROOT } from './workspaces.mjs'
 
+const USAGE = `
+npm test                    the files of the tier \`test\` in .ci/checks.mjs
+npm test -- --tier ci       those of the tier \`ci\`
+npm test -- records raft    the files of both whose path contains one of the words
+npm test -- --except raft   not the files whose path contains the word
+npm test -- --full          the files of both tiers, with long searches in full
+npm test -- --long          only the files with long searches, in full
+npm test -- --verbose       a line for each file, with its time
+npm test -- --isolate       each file in a process of its own
+npm test -- --processes 2   that many processes at once
+npm test -- --build         only installs and compiles
+`
 /** A test file that takes longer hangs. Tap would say so after 30 s, which a slow machine may need. */
 const TIMEOUT_MS = 600_000
 /** Lets tap report a timeout, with the test that hangs, before the process is killed. */
@@ -26,79 +31,114 @@ const KILL_AFTER_MS = TIMEOUT_MS + 5_000
 const OUTPUT_BYTES_MAX = 4_194_304
 /** More than there are cores, as tests of live clusters wait for much of their time. */
 const PROCESSES = availableParallelism() + 2
+const PROGRESS_LINES = 20
 const RESULT = '# result '
+/** The reasons for which `.ci/run --all` has a test: every other reason is a skip. */
+const OF_TIER_ALL = ['long', 'only on Windows']
 
-const { values: flags, positionals: words } = parseArgs({
-  options: {
-    full: { type: 'boolean' },
-    long: { type: 'string' },
-    except: { type: 'string' },
-    isolate: { type: 'boolean' },
-    processes: { type: 'string' },
-  },
-  allowPositionals: true,
-  strict: false,
+const { values: flags, positionals: words } = orUsage(() =>
+  parseArgs({
+    options: Object.fromEntries([
+      ...['tier', 'except', 'processes'].map((name) => [name, { type: 'string' }]),
+      ...['full', 'long', 'verbose', 'isolate', 'build'].map((name) => [name, { type: 'boolean' }]),
+    ]),
+    allowPositionals: true,
+  }),
+)
+const isFull = flags.full || flags.long
+const tier = flags.tier ?? (isFull || words.length > 0 ? undefined : 'test')
+const rows = orUsage(() => withFiles(TESTS, testFiles()))
+const chosen = rows
+  .filter((row) => tier === undefined || row.tier === tier)
+  .map((row) => ({ ...row, files: row.files.filter(isChosen) }))
+const files = chosen.flatMap((row) => row.files)
+orUsage(() => {
+  const unknown = words.find((word) => !files.some((file) => file.includes(word)))
+  if (unknown !== undefined)
+    throw new Error(`no test file of this run has '${unknown}' in its path`)
+  if (files.length === 0) throw new Error('no test file is chosen')
 })
 await ready('test', 'bench')
-const files = workspaceFolders()
-  .flatMap((folder) => [...filesUnder(`${folder}/src`)])
-  .filter((path) => path.endsWith('.test.ts') && !path.includes('/fixtures/'))
-  .filter((path) => words.length === 0 || words.some((word) => path.includes(word)))
-  .filter((path) => flags.except === undefined || !path.includes(flags.except))
-  .filter((path) => flags.long === undefined || hasLongSearch(path))
-  .map((path) => path.replace('/src/', '/dist/').replace(/\.ts$/, '.js'))
-  .filter((path) => existsSync(join(ROOT, path)))
-const isIsolated = flags.isolate || flags.long !== undefined
-const sideBySide = files.filter((file) => !ALONE.test(file))
-const queue = isIsolated ? sideBySide.map((file) => [file]) : groupsOf(sideBySide)
-// These test the simulator, not the product, so they are the first to be left out.
-if (flags.long !== undefined) queue.sort((a, b) => isOfPlantedBugs(a) - isOfPlantedBugs(b))
+if (flags.build) exit(0)
+
 // No test connects to a public host, and reading extra CA certificates takes every process 50 ms.
 const { NODE_EXTRA_CA_CERTS: _, ...testEnv } = env
 testEnv.TAP_TIMEOUT = `${TIMEOUT_MS / 1000}`
-if (flags.full || flags.long !== undefined) testEnv.FULL_TESTS = '1'
+if (isFull) testEnv.FULL_TESTS = '1'
 const startedMs = Date.now()
-const lastStartMs = startedMs + 1000 * Number(flags.long ?? Infinity)
-const sum = { pass: 0, fail: 0, skip: 0, todo: 0, long: 0, cpuMs: 0 }
+const sum = { files: 0, pass: 0, fail: 0, later: 0, cpuMs: 0 }
+const skips = []
+const failed = []
 
-await Promise.all(Array.from({ length: Math.max(1, Number(flags.processes) || PROCESSES) }, work))
-queue.push(...files.filter((file) => ALONE.test(file)).map((file) => [file]))
-await work()
-const aside = [
-  sum.skip > sum.long && `${sum.skip - sum.long} skipped`,
-  sum.todo && `${sum.todo} to do`,
-].filter(Boolean)
-const took = `${seconds(Date.now() - startedMs)} (${seconds(sum.cpuMs)} of CPU)`
-for (const [file] of queue)
-  stdout.write(`not begun for lack of time: ${file.replace('/dist/', '/src/')}\n`)
-stdout.write(`${[`${files.length - queue.length} files in ${took}`, ...aside].join(', ')}\n`)
-if (testEnv.FULL_TESTS !== '1') {
-  stdout.write(`long searches ran in short form, ${sum.long} not at all: npm test -- --full\n`)
+say(`running ${files.length} test files …`)
+await runRows(
+  chosen.filter(({ isAlone }) => !isAlone),
+  Math.max(1, Number(flags.processes) || PROCESSES),
+)
+await runRows(
+  chosen.filter(({ isAlone }) => isAlone),
+  1,
+)
+
+say(`\n${files.length} files in ${seconds(Date.now() - startedMs)} (${seconds(sum.cpuMs)} of CPU)`)
+for (const skip of skips) say(`skipped: ${skip}`)
+if (tier === 'test') {
+  const more = rows.filter((row) => row.tier === 'ci').flatMap((row) => row.files).length
+  const suites = SUITES.filter((suite) => suite.tier === 'ci' && suite.folder !== undefined).length
+  say(
+    `left to .ci/run: ${more} slower files (npm test -- --tier ci), npm run check, and ${suites} suites with other clients and Apache Kafka`,
+  )
 }
-stdout.write(`${sum.pass} passed, ${sum.fail} failed\n`)
-exit(sum.fail === 0 && files.length > 0 ? 0 : 1)
+if (!isFull) {
+  say(
+    `left to .ci/run --all: the searches in full (npm test -- --long), ${sum.later} more tests of these files, other platforms, earlier releases and soaks`,
+  )
+}
+for (const file of failed) say(`failed: ${file}`)
+say(`${sum.pass} passed, ${sum.fail} failed${skips.length > 0 ? `, ${skips.length} skipped` : ''}`)
+process.exitCode = sum.fail === 0 ? 0 : 1
 
-async function work() {
-  while (queue.length > 0 && Date.now() <= lastStartMs) {
-    for (let group = queue.shift(); group.length > 0; ) group = await runGroup(group)
+function isChosen(/** @type {string} */ path) {
+  if (words.length > 0 && !words.some((word) => path.includes(word))) return false
+  if (flags.except !== undefined && path.includes(flags.except)) return false
+  return !flags.long || readFileSync(join(ROOT, path), 'utf8').includes('assert/long-tests')
+}
+
+function compiled(/** @type {string} */ source) {
+  return source.replace('/src/', '/dist/').replace(/\.ts$/, '.js')
+}
+
+async function runRows(rows, /** @type {number} */ processes) {
+  const groups = rows.map((row) => row.files.filter(isCompiled))
+  const queue = flags.isolate || flags.long ? groups.flat().map((file) => [file]) : groups
+  const work = async () => {
+    while (queue.length > 0) {
+      for (let group = queue.shift(); group.length > 0; ) group = await runGroup(group)
+    }
   }
+  await Promise.all(Array.from({ length: processes }, work))
 }
 
-function hasLongSearch(path) {
-  return readFileSync(join(ROOT, path), 'utf8').includes('assert/long-tests')
-}
-
-function isOfPlantedBugs([file]) {
-  return file.includes('/mutants/')
+/** A file that the compiler has left out fails. */
+function isCompiled(/** @type {string} */ file) {
+  if (existsSync(join(ROOT, compiled(file)))) return true
+  const why =
+    'it was not compiled: its tsconfig.json must include it, and test/tsconfig.json refer to its package\n'
+  report(file, { isOk: false, ms: 0, cpuMs: 0 }, why)
+  return false
 }
 
 /** Runs files in one process, which ends at the first that fails; resolves to those that it did not reach. */
 async function runGroup(group) {
-  const child = spawn(execPath, ['--enable-source-maps', '.ci/test-process.mjs', ...group], {
-    cwd: ROOT,
-    env: testEnv,
-    stdio: ['ignore', 'pipe', 'pipe'],
-  })
+  const child = spawn(
+    execPath,
+    ['--enable-source-maps', '.ci/test-process.mjs', ...group.map(compiled)],
+    {
+      cwd: ROOT,
+      env: testEnv,
+      stdio: ['ignore', 'pipe', 'pipe'],
+    },
+  )
   const timer = setTimeout(() => child.kill('SIGKILL'), KILL_AFTER_MS)
   let done = 0
   let isOk = true
@@ -128,17 +168,25 @@ async function runGroup(group) {
   return group.slice(done)
 }
 
-/** Adds up a file's counts and prints its line; a file that has not passed has failed at least once. */
-function report(file, { isOk, ms, cpuMs, pass = 0, fail = 0, skip = 0, todo = 0 }, output) {
-  const long = output.match(/# SKIP long\b/g)?.length ?? 0
-  const counts = { pass, fail: Math.max(fail, isOk ? 0 : 1), skip, todo, long, cpuMs }
+/** Adds up a file's counts; a file that has not passed has failed at least once. */
+function report(file, { isOk, ms, cpuMs, pass = 0, fail = 0, skipped = [] }, output) {
+  const later = skipped.filter(({ reason }) => OF_TIER_ALL.includes(reason))
+  const counts = { files: 1, pass, fail: Math.max(fail, isOk ? 0 : 1), later: later.length, cpuMs }
   for (const [name, count] of Object.entries(counts)) sum[name] += count
-  const times = `${seconds(ms).padStart(7)} ${seconds(cpuMs).padStart(7)} CPU`
-  const note = long === 0 ? '' : `  (${long} long, left out)`
-  stdout.write(
-    `${isOk ? 'ok    ' : 'not ok'} ${times}  ${file.replace('/dist/', '/src/')}${note}\n`,
-  )
-  if (!isOk) stdout.write(failures(output))
+  for (const { name, reason } of skipped.filter((skip) => !later.includes(skip))) {
+    skips.push(`${file}: ${name} (${reason})`)
+  }
+  if (!isOk) failed.push(file)
+  if (!isOk || flags.verbose || files.length <= 2 * PROGRESS_LINES) {
+    say(
+      `${isOk ? 'ok    ' : 'not ok'} ${seconds(ms).padStart(7)} ${seconds(cpuMs).padStart(7)} CPU  ${file}`,
+    )
+    if (!isOk) stdout.write(failures(output))
+  } else if (sum.files % Math.ceil(files.length / PROGRESS_LINES) === 0) {
+    say(
+      `${seconds(Date.now() - startedMs).padStart(8)}  ${sum.files} of ${files.length} files, ${sum.pass} tests passed`,
+    )
+  }
 }
 
 /** The output without the cases that passed. */
@@ -147,6 +195,20 @@ function failures(output) {
   return lines.map((line) => `    ${line}\n`).join('')
 }
 
+/** @type {<T>(read: () => T) => T} */
+function orUsage(read) {
+  try {
+    return read()
+  } catch (error) {
+    stderr.write(`${error.message}\n${USAGE}`)
+    exit(2)
+  }
+}
+
 function seconds(ms) {
   return `${(ms / 1000).toFixed(1)} s`
+}
+
+function say(line) {
+  stdout.write(`${line}\n`)
 }

@@ -5,13 +5,17 @@
 #   check NAME COMMAND...          runs it; its output is shown only when it fails
 #   checks_of COMMAND...           a client's own program, which prints `ok NAME` and `FAILED NAME`
 #   same WANT GOT                  a command for `check`, or inside its functions
-#   need_apache_kafka POM          sets $jars, or skips everything
+#   set_up NAME COMMAND...         a download or a build: it counts only if it fails, and then ends the run
+#   pip_install PACKAGE...         into a virtual environment; sets $python
+#   npm_install PACKAGE...         into $folder/client
+#   need_apache_kafka POM          sets $jars
 #   start_apache_kafka [KEY=VALUE] one node; sets $kafka_bootstrap
 #   add_tarball                    puts the packed actorlog into $folder
 #   free_ports COUNT               prints the first of that many ports in a row
-#   skipped WHY                    counts nothing, and is seen
+#   skipped WHY                    counts a skip, which fails `.ci/run`
 #   finish                         the last line `N passed, N failed`, and the exit status
 #
+# A suite whose needs in `.ci/checks.mjs` are not all on this machine is skipped as it sources this file.
 # `.ci/run` sets $ACTORLOG_CI_SHARED to a folder with what it has prepared for all: the tarball, class paths,
 # and archives of Apache Kafka's classes.
 
@@ -21,6 +25,7 @@ export ACTORLOG_HOME=$folder/home
 cluster_pid=
 passed=0
 failed=0
+skips=0
 
 cleanup() {
   local pid
@@ -81,17 +86,31 @@ same() {
   return 1
 }
 
-# need_apache_kafka POM: $jars has Apache Kafka's; where the machine cannot bring them, that is said and all ends.
-need_apache_kafka() {
-  if ! command -v java >/dev/null || ! command -v mvn >/dev/null; then
-    skipped 'no java and mvn on this machine'
-    finish
-  fi
-  if ! class_path "$1" -o && ! class_path "$1"; then
-    skipped 'Maven cannot bring Apache Kafka 4.3.1'
-    finish
-  fi
+set_up() {
+  "${@:2}" >"$folder/set-up.out" 2>&1 && return
+  check "$1" eval 'tail -n 30 "$folder/set-up.out"; false'
+  finish
+}
+
+pip_install() {
+  python=$folder/client/bin/python
+  set_up 'python makes a virtual environment' python3 -m venv "$folder/client"
+  set_up "pip installs $*" "$python" -m pip install -q --only-binary :all: "$@"
+  echo "$*"
+}
+
+npm_install() {
+  set_up "npm installs $*" npm install --loglevel=error --no-fund --no-audit --no-save --prefix "$folder/client" "$@"
+  echo "$*"
+}
+
+# need_jars POM: $jars is the class path of its dependencies.
+need_jars() {
+  class_path "$1" -o >/dev/null 2>&1 || set_up "Maven resolves ${1#"$root/"}" class_path "$1"
   jars=$(<"$folder/class-path")
+}
+need_apache_kafka() {
+  need_jars "$1"
   echo 'Apache Kafka 4.3.1'
 }
 class_path() {
@@ -101,8 +120,7 @@ class_path() {
     use_class_archive "${shared%.class-path}.jsa"
     return
   fi
-  mvn "${@:2}" -q -B -f "$1" dependency:build-classpath -DincludeScope=runtime \
-    "-Dmdep.outputFile=$folder/class-path" >"$folder/mvn.out" 2>&1
+  mvn "${@:2}" -q -B -f "$1" dependency:build-classpath -DincludeScope=runtime "-Dmdep.outputFile=$folder/class-path"
 }
 # A script on the path, since the JVM announces on stderr the options that it takes from a variable.
 use_class_archive() {
@@ -192,6 +210,7 @@ launch_apache_kafka() {
 }
 
 skipped() {
+  skips=$((skips + 1))
   printf '  skipped: %s\n' "$1"
 }
 
@@ -203,7 +222,9 @@ checks_of() {
   sed 's/^/  /' "$out"
   passed=$((passed + $(grep -c '^ok ' "$out")))
   failed=$((failed + $(grep -c '^FAILED ' "$out")))
-  if ((status != 0)) && ! grep -q '^FAILED ' "$out"; then
+  skips=$((skips + $(grep -c '^skipped' "$out")))
+  grep -q '^FAILED ' "$out" && return
+  if ((status != 0)) || ! grep -qE '^(ok |skipped)' "$out"; then
     failed=$((failed + 1))
     printf '  FAILED  the program ended with status %d before its last check\n' "$status"
   fi
@@ -215,9 +236,18 @@ stopped_by_term() {
 }
 
 finish() {
+  # Before the check below, which would pass for a suite that has tried nothing.
+  ((passed + failed + skips > 0)) || check 'the suite has a check' false
   if [[ -n $cluster_pid ]] && kill -0 "$cluster_pid" 2>/dev/null; then
     check 'SIGTERM ends the cluster with status 0' stopped_by_term
   fi
-  printf '%d passed, %d failed\n' "$passed" "$failed"
+  printf '%d passed, %d failed' "$passed" "$failed"
+  if ((skips > 0)); then echo ", $skips skipped"; else echo; fi
   exit $((failed > 0))
 }
+
+if [[ ${0##*/} == run ]]; then
+  set_up 'the table of checks is read' node "$root/.ci/missing.mjs" "$0" "$@"
+  while read -r reason; do skipped "$reason"; done <"$folder/set-up.out"
+  ((skips == 0)) || finish
+fi

@@ -132,12 +132,7 @@ for codec in (None, "gzip", "snappy", "lz4", "zstd"):
         assert [record.value for record in read(topic, 1000)] == values
 
     compressed.__doc__ = f"1000 records in {codec}"
-    try:
-        KafkaProducer(bootstrap_servers=servers, compression_type=codec).close()
-    except (AssertionError, RuntimeError) as error:
-        print(f"skipped: {codec}: {error}")
-    else:
-        check(compressed)
+    check(compressed)
 
 
 @check

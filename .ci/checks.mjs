@@ -1,0 +1,268 @@
+// Every check of the repository, with its tier and what it needs. Nothing else decides what runs.
+//
+//   test    npm test         needs only Node
+//   ci      .ci/run          also runs `test`
+//   all     .ci/run --all    also runs `test` and `ci`
+
+/**
+ * @typedef {'test' | 'ci' | 'all'} Tier
+ *
+ * @typedef {object} Suite A command whose last line is `N passed, N failed`.
+ * @property {Tier} tier
+ * @property {string} name
+ * @property {readonly string[]} command
+ * @property {readonly (keyof typeof NEEDS)[]} needs
+ * @property {string} [folder] Its folder in test/compatibility.
+ * @property {boolean} [isOneCheck] It prints no counts, and its exit code decides.
+ * @property {boolean} [isAlone] It compiles or fills both cores, so nothing runs beside it.
+ * @property {boolean} [changesCheckout] `npm pack` replaces a package.json for a moment, so it runs in a copy.
+ * @property {string} [maySkip] Why it cannot run all its tests on any machine.
+ * @property {number} [minutesMax] After how long it hangs, if not after 25.
+ */
+
+/** How to see that a machine has a need, and the Debian packages that bring it. */
+export const NEEDS = {
+  java: {
+    what: 'a JDK and Maven',
+    probe: 'hash javac keytool mvn',
+    debian: 'default-jdk-headless maven',
+  },
+  go: { what: 'Go', probe: 'hash go' },
+  python: {
+    what: 'Python 3.10 with venv',
+    probe: 'python3 -c "import ensurepip, sys; sys.exit(sys.version_info < (3, 10))"',
+    debian: 'python3-venv',
+  },
+  kcat: { what: 'kcat', probe: 'hash kcat', debian: 'kcat' },
+  openssl: { what: 'openssl', probe: 'hash openssl', debian: 'openssl' },
+  strace: { what: 'a working strace', probe: 'strace -qq -o /dev/null true', debian: 'strace' },
+  shells: { what: 'zsh and fish', probe: 'hash zsh fish', debian: 'zsh fish' },
+  chromium: { what: 'Chromium', probe: 'hash chromium', debian: 'chromium fonts-dejavu-core' },
+  namespaces: {
+    what: 'user namespaces, ip and curl',
+    probe: 'hash ip curl && unshare -rnm --pid --fork --mount-proc true',
+    debian: 'iproute2 curl',
+  },
+  debian: { what: 'Debian for x64', probe: 'hash apt-get && [[ $(uname -m) == x86_64 ]]' },
+  wine: { what: 'Wine', probe: 'hash wine ld', debian: 'wine wine64 binutils' },
+  qemu: {
+    what: 'QEMU for arm64',
+    probe: 'hash qemu-aarch64 && [[ -e /usr/aarch64-linux-gnu/lib/libstdc++.so.6 ]]',
+    debian: 'qemu-user libstdc++6-arm64-cross',
+  },
+  history: {
+    what: 'the git history',
+    probe: '[[ $(git rev-parse --is-shallow-repository) == false ]]',
+  },
+}
+
+/**
+ * The test files. The files of a row share a process, and the rows start in this order, so the longest stand first.
+ * A file belongs to the longest beginning of its path that a row has; a file without a row is an error.
+ *
+ * @type {readonly { tier: Tier, paths: readonly string[], isAlone?: boolean }[]}
+ */
+export const TESTS = [
+  // The three uses from end to end: chaos run, the command line, the library.
+  { tier: 'test', paths: ['packages/actorlog/src/cli/first-chaos-run.'] },
+  {
+    tier: 'test',
+    paths: [
+      'packages/actorlog/src/cli/start.',
+      'packages/actorlog/src/cli/produce-consume.',
+      'packages/actorlog/src/library/cluster.',
+      'packages/actorlog/src/library/streams/processor.',
+      'packages/actorlog/src/library/streams/entity-repeats.',
+    ],
+  },
+
+  // The packages' own tests.
+  { tier: 'test', paths: ['runtime/src/threads/'] },
+  { tier: 'test', paths: ['runtime/'] },
+  { tier: 'test', paths: ['packages/chaos/', 'packages/live-chaos/'] },
+  { tier: 'test', paths: ['packages/simulator/'] },
+  { tier: 'test', paths: ['packages/client/', 'packages/streams/'] },
+  { tier: 'test', paths: ['actors/', 'packages/broker/', 'packages/access/'] },
+  {
+    tier: 'test',
+    paths: [
+      'packages/storage/',
+      'packages/ports/',
+      'packages/node-ports/',
+      'packages/sharedarraybuffer-ringbuffer/',
+    ],
+  },
+  {
+    tier: 'test',
+    paths: [
+      'packages/raft/',
+      'packages/metadata/',
+      'packages/replication/',
+      'packages/groups/',
+      'packages/share-groups/',
+      'packages/transactions/',
+    ],
+  },
+  {
+    tier: 'test',
+    paths: [
+      'packages/record-schemas/',
+      'packages/schema-registry/',
+      'packages/records/',
+      'packages/protocol/',
+      'packages/schema/',
+      'packages/config/',
+      'packages/bytes/',
+      'packages/telemetry/',
+      'packages/assert/',
+    ],
+  },
+  { tier: 'test', paths: ['packages/actorlog/'] },
+  { tier: 'test', paths: ['test/src/style/', 'test/src/soak/', 'test/src/docs/'] },
+  // The command line's own tests, which need no cluster or a small one.
+  {
+    tier: 'test',
+    paths: [
+      'packages/actorlog/src/cli/commands/',
+      'packages/actorlog/src/cli/control/',
+      'packages/actorlog/src/cli/help/',
+      'packages/actorlog/src/cli/input/',
+      'packages/actorlog/src/cli/output',
+      'packages/actorlog/src/cli/records',
+      'packages/actorlog/src/cli/start/',
+      'packages/actorlog/src/cli/windows.',
+    ],
+  },
+
+  // Whole clusters, live and simulated.
+  { tier: 'ci', paths: ['test/src/docs/examples.', 'test/src/docs/commands.'] },
+  {
+    tier: 'ci',
+    paths: [
+      'packages/simulator/src/application/application.',
+      'packages/simulator/src/hosted/',
+      'packages/simulator/src/mutants/',
+    ],
+  },
+  { tier: 'ci', paths: ['packages/simulator/src/application/'] },
+  { tier: 'ci', paths: ['packages/actorlog/src/library/streams/'] },
+  { tier: 'ci', paths: ['packages/actorlog/src/library/streams/processor'] },
+  { tier: 'ci', paths: ['packages/actorlog/src/cli/'] },
+  { tier: 'ci', paths: ['packages/actorlog/src/cli/s'] },
+  {
+    tier: 'ci',
+    paths: ['packages/actorlog/src/cli/chaos-run.', 'packages/actorlog/src/library/faults/'],
+  },
+  { tier: 'ci', paths: ['test/src/scenarios/'] },
+  { tier: 'ci', paths: ['test/src/scenarios/s', 'test/src/scenarios/t'] },
+  {
+    tier: 'ci',
+    paths: [
+      'packages/simulator/src/system-test/',
+      'packages/simulator/src/library/library.',
+      'packages/simulator/src/run/simulate.',
+      'test/src/simulation/',
+    ],
+  },
+  { tier: 'ci', paths: ['test/', 'test/src/style/generated.'] },
+  {
+    tier: 'ci',
+    paths: [
+      'packages/actorlog/src/library/cluster/actors.',
+      'packages/actorlog/src/library/cluster/broker-changes.',
+      'packages/actorlog/src/library/cluster/reset.',
+      'packages/actorlog/src/library/listeners/',
+      'packages/actorlog/src/server/metrics/',
+    ],
+  },
+  // Its rows tell a silent broker from a slow one by the clock.
+  { tier: 'ci', paths: ['packages/actorlog/src/cli/outages.'], isAlone: true },
+]
+
+/**
+ * What `.ci/run` runs: those that are alone in this order, then the others side by side, the longest first.
+ *
+ * @type {readonly Suite[]}
+ */
+export const SUITES = [
+  command('test', 'npm test', { isAlone: true }),
+  command('ci', 'npm test -- --tier ci', { isAlone: true, minutesMax: 40 }),
+  command('ci', 'npm run generate -- --check', { isAlone: true, isOneCheck: true }),
+  command('all', 'npm test -- --long --except mutants/', { isAlone: true, minutesMax: 90 }),
+  command('all', 'npm test -- --long mutants/', { isAlone: true, minutesMax: 60 }),
+
+  compatibility('ci', 'directories', 'java namespaces'),
+  compatibility('ci', 'package', 'kcat', { changesCheckout: true }),
+  compatibility('ci', 'platforms', 'debian namespaces python wine'),
+  compatibility('ci', 'examples', 'go java kcat namespaces'),
+  compatibility('ci', 'python-wheel', 'python', { changesCheckout: true }),
+  compatibility('ci', 'gallery', 'go java python'),
+  compatibility('ci', 'processors', 'java'),
+  compatibility('ci', 'threads', 'kcat'),
+  compatibility('ci', 'apache-kafka', 'java'),
+  compatibility('ci', 'differences', 'java'),
+  compatibility('ci', 'large-requests'),
+  compatibility('ci', 'streams-connect', 'java'),
+  compatibility('ci', 'schema-registry', 'go java python'),
+  compatibility('ci', 'secured-kafka', 'java openssl'),
+  compatibility('ci', 'authorization', 'java'),
+  compatibility('ci', 'consumer-groups', 'java'),
+  compatibility('ci', 'entities'),
+  compatibility('ci', 'sendfile', 'kcat strace'),
+  compatibility('ci', 'live-faults', 'java python'),
+  compatibility('ci', 'mixed-load', 'java'),
+  compatibility('ci', 'workflows'),
+  compatibility('ci', 'actors'),
+  compatibility('ci', 'share-groups', 'go java python'),
+  compatibility('ci', 'authentication', 'java openssl'),
+  compatibility('ci', 'console', 'chromium'),
+  compatibility('ci', 'listeners', 'go java kcat namespaces openssl'),
+  command('ci', 'npm run check', { isOneCheck: true }),
+  compatibility('ci', 'kafka-python', 'python'),
+  compatibility('ci', 'container', 'kcat namespaces'),
+  compatibility('ci', 'kafka-scripts'),
+  compatibility('ci', 'kafkajs'),
+  compatibility('ci', 'kcat', 'kcat'),
+  compatibility('ci', 'low-file-limit'),
+  compatibility('ci', 'platformatic'),
+  compatibility('ci', 'prometheus', 'debian java'),
+  compatibility('ci', 'aiokafka', 'python'),
+  compatibility('ci', 'completion', 'shells'),
+  compatibility('ci', 'confluent-kafka', 'python'),
+  compatibility('ci', 'franz-go', 'go'),
+  compatibility('ci', 'opentelemetry'),
+
+  compatibility('all', 'gallery full 1', 'go java python', { minutesMax: 60 }),
+  compatibility('all', 'platforms windows-tests', 'debian history namespaces wine', {
+    maySkip: 'Windows has no signals, and Wine lacks some of its calls',
+    minutesMax: 60,
+  }),
+  compatibility('all', 'platforms arm64', 'debian namespaces qemu'),
+  compatibility('all', 'soak'),
+  compatibility('all', 'entities full', 'java', { minutesMax: 60 }),
+  compatibility('all', 'workflows full', 'java', { minutesMax: 40 }),
+  compatibility('all', 'hosted-kafka', 'java'),
+  compatibility('all', 'earlier-release', 'history'),
+  compatibility('all', 'earlier-release 34f62d75', 'history'),
+  compatibility('all', 'examples pipeline', 'java python'),
+  compatibility('all', 'package pnpm global git', 'history kcat', { changesCheckout: true }),
+  compatibility('all', 'live-faults full', 'java python'),
+  compatibility('all', 'listeners full', 'go java kcat namespaces openssl'),
+]
+
+/** @returns {Suite} */
+function command(/** @type {Tier} */ tier, /** @type {string} */ line, options = {}) {
+  return { tier, name: line, command: line.split(' '), needs: [], ...options }
+}
+
+/** @returns {Suite} A folder of test/compatibility, and the arguments of its `run`. */
+function compatibility(
+  /** @type {Tier} */ tier,
+  /** @type {string} */ name,
+  needs = '',
+  options = {},
+) {
+  const [folder, ...words] = name.split(' ')
+  const command = ['bash', `test/compatibility/${folder}/run`, ...words]
+  return { tier, name, folder, command, needs: needs.split(' ').filter(Boolean), ...options }
+}

@@ -1,0 +1,188 @@
+// .ci/run: installs what the suites of checks.mjs need, and runs them.
+//
+//   .ci/run                       the tiers `test` and `ci`
+//   .ci/run --all                 the tier `all` too
+//   .ci/run --all gallery soak    a part: the suites whose name contains one of the words
+//   .ci/run --all --list          only their names, tiers and needs
+import { spawn, spawnSync } from 'node:child_process'
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  openSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import process, { chdir, env, exit, stderr, stdout } from 'node:process'
+import { rootCertificates } from 'node:tls'
+import { parseArgs } from 'node:util'
+import { NEEDS, SUITES } from './checks.mjs'
+import { missing, reasonOf } from './missing.mjs'
+import { outcomeOf } from './outcome.mjs'
+import { ROOT } from './workspaces.mjs'
+
+/** Most suites wait for much of their time. The same on every machine. */
+const AT_ONCE = 3
+const LOGS = '.tap/logs'
+
+const { values: flags, positionals: words } = parseArgs({
+  options: { all: { type: 'boolean' }, list: { type: 'boolean' } },
+  allowPositionals: true,
+})
+const inTier = SUITES.filter(({ tier }) => flags.all || tier !== 'all')
+const chosen = inTier.filter(
+  ({ name }) => words.length === 0 || words.some((word) => name.includes(word)),
+)
+for (const word of words.filter((word) => !inTier.some(({ name }) => name.includes(word)))) {
+  stderr.write(
+    `No suite${flags.all ? '' : ' without --all'} has '${word}' in its name: see .ci/run --all --list\n`,
+  )
+  exit(2)
+}
+if (flags.list) {
+  for (const { tier, name, needs } of chosen)
+    say(`${tier.padEnd(5)} ${name.padEnd(42)} ${needs.join(' ')}`)
+  exit(0)
+}
+
+chdir(ROOT)
+const startedMs = Date.now()
+const scratch = mkdtempSync(join(tmpdir(), 'actorlog-ci.'))
+const running = new Set()
+const results = []
+process.on('exit', () => {
+  for (const child of running) child.kill()
+  rmSync(scratch, { recursive: true, force: true, maxRetries: 3 })
+})
+for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => exit(130))
+mkdirSync(LOGS, { recursive: true })
+mkdirSync(join(scratch, 'shared'))
+Object.assign(env, {
+  ACTORLOG_CI_SHARED: join(scratch, 'shared'),
+  npm_config_prefer_offline: 'true',
+})
+moveCertificatesToNpm()
+
+const needs = [...new Set(chosen.flatMap((suite) => suite.needs))]
+const prepared = installPackages().then(() => execute('prepare', ['nice', '.ci/prepare', ...needs]))
+// `npm test` builds the checkout; in a part without it, this does.
+if (chosen[0].tier !== 'test')
+  await run({ name: 'build', command: ['node', '.ci/test.mjs', '--build'], isOneCheck: true })
+for (const suite of chosen.filter(({ tier }) => tier === 'test')) await run(suite)
+await prepared
+for (const suite of chosen.filter(({ tier, isAlone }) => tier !== 'test' && isAlone))
+  await run(suite)
+const queue = chosen.filter(({ isAlone }) => !isAlone)
+if (queue.some(({ folder }) => folder !== undefined)) {
+  const command = [
+    'npm',
+    'pack',
+    '--silent',
+    '--pack-destination',
+    env.ACTORLOG_CI_SHARED,
+    '-w',
+    'actorlog',
+  ]
+  await run({ name: 'the tarball', command, isOneCheck: true, changesCheckout: true })
+}
+await Promise.all(Array.from({ length: AT_ONCE }, work))
+
+const failures = results.filter(({ failed }) => failed > 0).map(({ name }) => name)
+const later = SUITES.filter((suite) => !inTier.includes(suite)).map(({ name }) => name)
+const total = (field) => results.reduce((sum, result) => sum + result[field], 0)
+say(
+  `\n${chosen.length} of ${SUITES.length} suites in ${((Date.now() - startedMs) / 60_000).toFixed(1)} minutes; their output is in ${LOGS}`,
+)
+if (later.length > 0) say(`left to .ci/run --all: ${later.join(', ')}`)
+if (failures.length > 0) say(`failed: ${failures.join(', ')}`)
+say(`${total('passed')} passed, ${total('failed')} failed`)
+process.exitCode = failures.length > 0 ? 1 : 0
+
+async function work() {
+  while (queue.length > 0) await run(queue.shift())
+}
+
+/** Runs a suite, and prints its line; its output too if it fails. */
+async function run(/** @type {import('./checks.mjs').Suite} */ suite) {
+  const begunMs = Date.now()
+  const lacking = missing(suite.needs ?? [])
+  let cwd = ROOT
+  if (suite.changesCheckout) {
+    cwd = mkdtempSync(join(scratch, 'checkout.'))
+    await execute('copy', ['cp', '-a', '.', cwd])
+  }
+  const { status, output, cpuSeconds } =
+    lacking.length > 0
+      ? { status: 1, output: lacking.map(reasonOf).join('\n'), cpuSeconds: 0 }
+      : await execute(suite.name, suite.command, { cwd, minutes: suite.minutesMax })
+  if (cwd !== ROOT) rmSync(cwd, { recursive: true, force: true })
+  const { passed, failed, why } = outcomeOf(suite, status, output)
+  results.push({ name: suite.name, passed, failed })
+  const times = `${Math.round((Date.now() - begunMs) / 1000)} s, ${Math.round(cpuSeconds)} s of CPU`
+  say(
+    `${failed > 0 ? 'FAILED' : 'ok    '} ${suite.name}: ${passed} passed, ${failed} failed${why ? `, ${why}` : ''} (${times})`,
+  )
+  if (failed > 0)
+    say(
+      output
+        .replace(/^\s*ok .*\n/gm, '')
+        .trimEnd()
+        .replace(/^/gm, '    | '),
+    )
+}
+
+/** The output goes to a file, so that a process that the command leaves behind holds no pipe open. */
+async function execute(name, command, { cwd = ROOT, minutes = 25 } = {}) {
+  const log = join(ROOT, LOGS, `${name.replace(/\W+/g, '-')}.log`)
+  const cpu = join(mkdtempSync(join(scratch, 'cpu.')), 'seconds')
+  const script = 'TIMEFORMAT="%U %S"; { time "$@" 2>&1; } 2>"$0"'
+  const child = spawn(
+    'timeout',
+    ['--kill-after=10', `${minutes}m`, 'bash', '-c', script, cpu, ...command],
+    {
+      cwd,
+      stdio: ['ignore', openSync(log, 'w'), 'inherit'],
+    },
+  )
+  running.add(child)
+  const status = await new Promise((resolve) => child.on('close', (code) => resolve(code ?? 137)))
+  running.delete(child)
+  const [user, system] = readFileSync(cpu, 'utf8').split(' ').map(Number.parseFloat)
+  return { status, output: readFileSync(log, 'utf8'), cpuSeconds: user + system || 0 }
+}
+
+/** If this fails, each suite that needs a package fails and names it. */
+async function installPackages() {
+  const packages = missing(needs).flatMap((need) => NEEDS[need].debian ?? [])
+  if (packages.length === 0) return
+  const install = `apt-get install -y -qq --no-install-recommends -o DPkg::Lock::Timeout=300 ${packages.join(' ')}`
+  const asRoot = process.getuid() === 0 ? [] : ['sudo', '-n']
+  await execute('apt-get', [
+    ...asRoot,
+    'sh',
+    '-c',
+    `apt-get update -qq; DEBIAN_FRONTEND=noninteractive ${install}`,
+  ])
+}
+
+/**
+ * Only npm connects to a registry, but with NODE_EXTRA_CA_CERTS every start of Node reads all certificates. The file
+ * goes into the environment, because `npm --prefix` reads no global configuration.
+ */
+function moveCertificatesToNpm() {
+  if (env.NODE_EXTRA_CA_CERTS === undefined) return
+  const npmFile = spawnSync('npm', ['config', 'get', 'cafile'], { encoding: 'utf8' }).stdout.trim()
+  const extra = [env.NODE_EXTRA_CA_CERTS, npmFile]
+    .filter(existsSync)
+    .map((path) => readFileSync(path, 'utf8'))
+  env.npm_config_cafile = join(scratch, 'certificates.pem')
+  writeFileSync(env.npm_config_cafile, [...rootCertificates, ...extra].join('\n'))
+  delete env.NODE_EXTRA_CA_CERTS
+}
+
+function say(line) {
+  stdout.write(`${line}\n`)
+}

@@ -1,0 +1,94 @@
+// The table of checks has everything, and a suite is green only if it has checked something.
+import { spawnSync } from 'node:child_process'
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { pathToFileURL } from 'node:url'
+import t from 'tap'
+import { ROOT } from './repository.ts'
+
+const load = (name: string) => import(pathToFileURL(join(ROOT, `.ci/${name}.mjs`)).href)
+const { NEEDS, SUITES } = await load('checks')
+const { outcomeOf } = await load('outcome')
+const { withFiles } = await load('test-files')
+const suites: { tier: string; name: string; folder?: string; needs: string[] }[] = SUITES
+
+t.test('every suite has a row, with needs that are known', async (t) => {
+  const folders = readdirSync(join(ROOT, 'test/compatibility')).filter((name) =>
+    existsSync(join(ROOT, 'test/compatibility', name, 'run')),
+  )
+  t.same([...new Set(suites.flatMap(({ folder }) => folder ?? []))].sort(), folders.sort())
+  t.same(
+    suites.flatMap(({ needs }) => needs).filter((need) => !(need in NEEDS)),
+    [],
+  )
+  t.match(
+    suites.filter(({ tier }) => tier === 'test'),
+    [{ name: 'npm test', needs: [] }],
+  )
+  t.match(
+    suites.filter(({ name }) => name === 'npm run check'),
+    [{ tier: 'ci' }],
+  )
+})
+
+t.test('a test file belongs to one row', async (t) => {
+  const rows = [{ paths: ['a/'] }, { paths: ['a/slow', 'b/'] }]
+  const files = ['a/quick.test.ts', 'a/slow.test.ts', 'b/c.test.ts']
+  t.match(withFiles(rows, files), [{ files: files.slice(0, 1) }, { files: files.slice(1) }])
+  t.throws(() => withFiles(rows, [...files, 'c/d.test.ts']), /c\/d.test.ts has no row/)
+  t.throws(() => withFiles(rows, files.slice(0, 2)), /b\/ has no test file/)
+  t.throws(() => withFiles([...rows, { paths: ['b/'] }], files), /b\/ has two rows/)
+})
+
+t.test('a suite that skips, counts nothing or ends badly has failed', async (t) => {
+  const cases: [object, number, string, [number, number]][] = [
+    [{}, 0, '1 passed, 1 failed\nlater\n3 passed, 0 failed\n', [3, 0]],
+    [{}, 1, '3 passed, 2 failed\n', [3, 2]],
+    [{}, 0, '3 passed, 2 failed\n', [3, 2]],
+    [{}, 1, '3 passed, 0 failed\n', [3, 1]],
+    [{}, 0, '3 passed, 0 failed, 1 skipped\n', [3, 1]],
+    [{}, 0, '0 passed, 0 failed\n', [0, 1]],
+    [{}, 0, 'done\n', [0, 1]],
+    [{}, 124, '  ok one\n', [0, 1]],
+    [{ maySkip: 'no signals' }, 0, '3 passed, 0 failed, 1 skipped\r\n', [3, 0]],
+    [{ maySkip: 'no signals' }, 0, '0 passed, 0 failed, 1 skipped\n', [0, 1]],
+    [{ isOneCheck: true }, 0, '', [1, 0]],
+    [{ isOneCheck: true }, 2, '', [0, 1]],
+  ]
+  for (const [suite, status, output, [passed, failed]] of cases) {
+    t.match(
+      outcomeOf(suite, status, output),
+      { passed, failed },
+      JSON.stringify([suite, status, output]),
+    )
+  }
+})
+
+t.test(
+  'the harness counts what a suite leaves out',
+  { skip: process.platform !== 'linux' && 'only on Linux' },
+  async (t) => {
+    const ending = (lines: string) => {
+      const script = `source test/compatibility/harness.bash; ${lines}; finish`
+      const { status, stdout } = spawnSync('bash', ['-c', script], { cwd: ROOT, encoding: 'utf8' })
+      return [status, stdout.trimEnd().split('\n').at(-1)]
+    }
+    t.same(ending('check one true'), [0, '1 passed, 0 failed'])
+    t.same(ending('set_up build true'), [1, '0 passed, 1 failed'])
+    t.same(ending('set_up build false; check one true'), [1, '0 passed, 1 failed'])
+    t.same(ending('check one true; checks_of true'), [1, '1 passed, 1 failed'])
+    t.same(ending('checks_of echo "skipped: no codec"; skipped why'), [
+      0,
+      '0 passed, 0 failed, 2 skipped',
+    ])
+  },
+)
+
+t.test('packages/README.md shows every package', async (t) => {
+  const page = readFileSync(join(ROOT, 'packages/README.md'), 'utf8')
+  const folders = readdirSync(join(ROOT, 'packages')).filter((name) => !name.includes('.'))
+  t.same(
+    folders.filter((name) => !page.includes(`](${name})`)),
+    [],
+  )
+})
