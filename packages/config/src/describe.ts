@@ -184,7 +184,13 @@ export function describeClientMetricsConfigs(
       source: ConfigSource.CLIENT_METRICS,
       type: 0,
       documentation: null,
-      synonyms: [],
+      synonyms: [
+        {
+          name: key.name,
+          value: overrides.get(key.name) ?? null,
+          source: ConfigSource.CLIENT_METRICS,
+        },
+      ],
     }))
 }
 
