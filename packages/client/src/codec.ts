@@ -52,7 +52,7 @@ interface Codecs {
   readonly raw: Codec<string | Uint8Array | null, Uint8Array | null>
   /**
    * JSON, validated in both directions if a Standard Schema is given. A bigint is written with all its digits, and an
-   * integer whose digits a number would change is read as a bigint, unless the schema or `largeIntegers` asks otherwise.
+   * integer whose digits a number would change is read as a bigint, unless the schema or the option says otherwise.
    */
   json<S extends StandardSchemaV1>(
     schema: S,

@@ -411,11 +411,14 @@ export interface Admin extends SecurityAdmin, TransactionAdmin {
   ): Promise<CreatedTopic[]>
   /** Deletes topics with all their records. */
   deleteTopics(names: readonly string[], options?: CallOptions): Promise<void>
-  /** Raises the topic's partition count to `count`. `assignment` has the brokers of each new partition. */
+  /** Raises the topic's partition count to `count`. */
   createPartitions(
     topic: string,
     count: number,
-    options?: CallOptions & { readonly assignment?: readonly (readonly number[])[] },
+    options?: CallOptions & {
+      /** The brokers of each new partition. By default the controller chooses them. */
+      readonly assignment?: readonly (readonly number[])[]
+    },
   ): Promise<void>
   /** Lists the topics, sorted by name. */
   listTopics(

@@ -14,7 +14,7 @@ const OF_JAVA = /^\s*(sasl\.jaas\.config|ssl\.truststore\.|ssl\.keystore\.(type|
 /** It needs several lines, which only Java's format can give it. */
 const PEM = /^\s*ssl\.\w+\.pem\b/
 
-/** Names and values, with variables and Java's placeholders filled in. White space around a value is not a part of it. */
+/** Names and values, with all placeholders filled in. White space around a value is not a part of it. */
 export function readClientProperties(path: string, warn: Warn): [string, string][] {
   const lines = readTextFile(path, warn).split('\n')
   const has = (names: RegExp): boolean => lines.some((line) => names.test(line))

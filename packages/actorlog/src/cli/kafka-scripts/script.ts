@@ -109,7 +109,7 @@ export interface FormatProperties {
   isOn(name: string, byDefault?: boolean): boolean
 }
 
-/** From the file, then `ofFlags`, then `--property`. Kafka ignores those that it does not know; here they get a warning. */
+/** From the file, then `ofFlags`, then `--property`. Kafka ignores unknown ones; here they get a warning. */
 export function formatProperties(
   { flags, warn }: Call,
   part: 'formatter' | 'reader',

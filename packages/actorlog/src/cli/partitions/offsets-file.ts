@@ -16,7 +16,7 @@ const ROW = /(?:^|[,;\t]) *"?([\w.-]{1,249})"? *[,;\t] *"?(\d{1,9})"? *[,;\t] *"
 const HEADING = /^\W*(group\W+)?topic\W+partition\W+(new\W)?offset\W*$/i
 const LINE_CHARACTERS_MAX = 2_000
 
-/** The offsets that the file has for `group`. Unless that is alone, each line must name its group, and it may have none. */
+/** The offsets that the file has for `group`. For one of several groups, lines must name their group. */
 export function readOffsetsFile(
   path: string,
   group: string,

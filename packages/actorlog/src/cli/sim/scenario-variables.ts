@@ -1,5 +1,5 @@
-// Fills in the variables of a scenario file. Commands are left to their shell, which also knows the variables that a run
-// sets, and records are test data, which may well look like a placeholder.
+// Fills in the variables of a scenario file. Commands are left to their shell, which also knows the variables that a
+// run sets, and records are test data, which may well look like a placeholder.
 
 import type { Document } from 'yaml'
 import { Environment, namesVariable } from '../../library/input/variables.ts'

@@ -1,4 +1,4 @@
-// The data of a configuration file, before it is checked: a module's default export, or YAML and JSON as they are meant.
+// The data of a configuration file, not yet checked: a module's default export, or YAML and JSON as they are meant.
 
 import { extname } from 'node:path'
 import { pathToFileURL } from 'node:url'
