@@ -223,8 +223,9 @@ t.test('group and client metrics configs show their sources', async (t) => {
     shareAutoOffsetReset: 'latest',
     streamsNumStandbyReplicas: 0,
   })
+  const interval = { name: 'interval.ms', value: '1000', source: ConfigSource.CLIENT_METRICS }
   t.match(describeClientMetricsConfigs(texts({ 'interval.ms': '1000' })), [
-    { name: 'interval.ms', value: '1000', source: ConfigSource.CLIENT_METRICS, synonyms: [] },
+    { ...interval, synonyms: [interval] },
   ])
 })
 
