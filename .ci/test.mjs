@@ -24,10 +24,10 @@ npm test -- --isolate       each file in a process of its own
 npm test -- --processes 2   that many processes at once
 npm test -- --build         only installs and compiles
 `
-/** A test file that takes longer hangs. Tap would say so after 30 s, which a slow machine may need. */
-const TIMEOUT_MS = 600_000
+/** A test file that takes longer hangs. Tap would say so after 30 s, and a busy machine may need ten times the usual. */
+const TIMEOUT_MS = 1_200_000
 /** Lets tap report a timeout, with the test that hangs, before the process is killed. */
-const KILL_AFTER_MS = TIMEOUT_MS + 5_000
+const KILL_AFTER_MS = TIMEOUT_MS + 30_000
 const OUTPUT_BYTES_MAX = 4_194_304
 /** More than there are cores, as tests of live clusters wait for much of their time. */
 const PROCESSES = availableParallelism() + 2

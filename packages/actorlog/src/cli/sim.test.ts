@@ -147,7 +147,7 @@ t.test('a command of expect checks a store, which is reset between runs', LONG, 
   }
   const empty = ['node', '-e', 'require("fs").writeFileSync(process.argv[1], "")', store]
   t.match(await ledger(empty, 'once', '--seeds', '2'), { code: 0 })
-  t.match(readFileSync(junit, 'utf8'), 'failures="0" errors="0"')
+  t.match(readFileSync(junit, 'utf8'), /failures="0" errors="0"/)
   t.match(readFileSync(html, 'utf8'), /--seed 2 -- node/)
 
   writeFileSync(store, '')
@@ -155,7 +155,7 @@ t.test('a command of expect checks a store, which is reset between runs', LONG, 
   t.equal(doubled.code, 4)
   t.match(doubled.stdout, /command-failed: the check `node -e .*` exited with code 1/)
   t.match(readFileSync(junit, 'utf8'), /a &#60;ledger&#62;" tests="2" failures="1" errors="0"/)
-  t.match(readFileSync(html, 'utf8'), 'command-failed')
+  t.match(readFileSync(html, 'utf8'), /command-failed/)
   const [, lines] = /\| +(\d+)/.exec(doubled.stdout) ?? []
   t.equal(readFileSync(store, 'utf8').split('\n').length - 1, Number(lines), 'it ran only once')
   t.match(await ledger(undefined, 'once', '--seeds', '2'), { code: 2, stderr: /needs a reset/ })
