@@ -164,6 +164,8 @@ expect: [{ command: [sh, -c, "test #{NO:-1}"], reset: "rm #{NO}" }]`),
     'line 3: variables are not filled in here, so the placeholder stays text',
     'line 7: a variable that the run sets is not filled in here; use it in the command',
   ])
+  await readSubject(written(text`expect: [{ command: [node, --to=#{TOPIC}] }]`), warn)
+  t.match(warnings.at(-1), /^line 1: no shell fills in the words of a list/)
   await t.rejects(readSubject(written(text`time: #{NO}`), warn), {
     message: /line 1: the variable NO is not set/,
   })

@@ -22,10 +22,16 @@ export function scenarioFiller(
   const environment = new Environment(env, warn)
   return (document, lineAt) => {
     joinLists(document)
-    fillValues(document, ({ text, keys, offset }) => {
+    fillValues(document, ({ text, keys, offset, isInList }) => {
       const field = keys.join('/')
-      if (COMMAND.test(field) || !text.includes('$')) return text
+      if (!text.includes('$')) return text
       const where = `${path}: ${lineAt(offset)}`
+      if (COMMAND.test(field)) {
+        // A word with spaces is probably the line of `sh -c`.
+        if (isInList && !/\s/.test(text) && namesVariable(text))
+          warn(`${where}: no shell fills in the words of a list; write the command as one line`)
+        return text
+      }
       const isOfRun = field.startsWith('applications/env/') && OF_RUN.test(text)
       // In a template, `${{n}}` is a dollar sign before a number.
       if (!RECORDS.test(field) && !isOfRun && !text.includes('${{'))

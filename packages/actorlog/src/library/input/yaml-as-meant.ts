@@ -32,6 +32,7 @@ export interface WrittenValue {
   readonly text: string
   readonly keys: readonly string[]
   readonly offset: number
+  readonly isInList: boolean
 }
 
 /** Replaces each text by what `fill` returns for it. A number or boolean that results counts as if it stood there. */
@@ -41,7 +42,8 @@ export function fillValues(document: Document, fill: (value: WrittenValue) => st
       if (typeof node.value !== 'string') return
       const text = translated(node.value, MASKS, SIGNS)
       const keys = path.filter(isPair).map(({ key }) => String(key))
-      const filled = role === 'key' ? text : fill({ text, keys, offset: node.range?.[0] ?? 0 })
+      const place = { keys, offset: node.range?.[0] ?? 0, isInList: typeof role === 'number' }
+      const filled = role === 'key' ? text : fill({ text, ...place })
       const isTyped = filled !== text && /^(true|false|-?(0|[1-9]\d{0,14})(\.\d+)?)$/.test(filled)
       node.value = isTyped ? JSON.parse(filled) : filled
       node.source = filled
