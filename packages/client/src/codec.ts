@@ -4,12 +4,12 @@
 import { Buffer } from 'node:buffer'
 import { isRoundedInteger, parseJsonExactly, readUtf8, stringifyBigints } from '@actorlog/bytes'
 import { ActorlogError } from './errors.ts'
+import { pathOf, withExpectedNumbers } from './expected-numbers.ts'
 import {
   bigintIfRounded,
   conversionOf,
   type JsonCodecOptions,
-  keysOf,
-  withExpectedNumbers,
+  noteBigintGiven,
 } from './large-integers.ts'
 import { type AnyHeaders, type HeadersInput, lastHeader } from './record-headers.ts'
 import type { SchemaIssue, SchemaResult, StandardSchemaV1 } from './standard-schema.ts'
@@ -236,7 +236,10 @@ function asExpected(schema: StandardSchemaV1, written: string): unknown {
   let failure: unknown
   for (const reading of [() => value, ...(exactCount > 0 ? [() => parsed(written)] : [])]) {
     try {
-      return checked(schema, reading())
+      const output = checked(schema, reading())
+      // A loose schema lets the bigint through unasked.
+      noteBigintGiven()
+      return output
     } catch (error) {
       failure = error
     }
@@ -263,8 +266,8 @@ function checked(schema: StandardSchemaV1, value: unknown): unknown {
 }
 
 function told(issue: SchemaIssue): string {
-  const path = keysOf(issue).map(String)
-  return path.length === 0 ? issue.message : `${path.join('.')}: ${issue.message}`
+  const path = pathOf(issue)
+  return path === '' ? issue.message : `${path}: ${issue.message}`
 }
 
 function text(bytes: Uint8Array | null): string {

@@ -90,8 +90,8 @@ export { ActorlogError, type ErrorDetail, type Outcome } from './errors.ts'
 export { EventReporter } from './event-reporter.ts'
 export type { ClientEvent } from './events.ts'
 export {
+  bigintsIn,
   conversionOf,
-  convertBigints,
   explainBigint,
   type JsonCodecOptions,
 } from './large-integers.ts'

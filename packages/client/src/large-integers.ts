@@ -2,7 +2,6 @@
 
 import { isRoundedInteger } from '@actorlog/bytes'
 import { ActorlogError } from './errors.ts'
-import type { SchemaIssue, StandardSchemaV1 } from './standard-schema.ts'
 
 /** The options of `codec.json`. */
 export interface JsonCodecOptions {
@@ -20,12 +19,9 @@ const CONVERSIONS: ReadonlyMap<unknown, Convert> = new Map<unknown, Convert>([
   ['bigint', BigInt],
   ['string', String],
 ])
-/** A schema may report only its first issue, and a value may have a long list of such integers. */
-const ROUNDS_MAX = 16
 const ADVICE =
   "codec.json() reads an integer beyond 2^53 as a bigint; codec.json({ largeIntegers: 'number' }) rounds it instead, and 'string' keeps its digits as text"
 
-const warnedOf = new WeakSet<StandardSchemaV1>()
 let hasGivenBigint = false
 
 /** Undefined for the default. */
@@ -43,10 +39,15 @@ export function conversionOf({ largeIntegers, ...others }: JsonCodecOptions): Co
 /** The default without a schema. `Date.now() * 1e6` must be read as the number that was written. */
 export function bigintIfRounded(digits: string): number | bigint {
   if (!isRoundedInteger(digits)) return Number(digits)
+  noteBigintGiven()
+  return BigInt(digits)
+}
+
+/** The program has got a bigint that it may not expect. */
+export function noteBigintGiven(): void {
   // The body of a loop throws past the consumer.
   if (!hasGivenBigint) process.on('uncaughtExceptionMonitor', explainBigint)
   hasGivenBigint = true
-  return BigInt(digits)
 }
 
 /** Adds the option to the message of an error that such a bigint may have caused. */
@@ -63,69 +64,27 @@ export function explainBigint(error: unknown): void {
   )
 }
 
-/**
- * The schema's output, after the bigints that it refuses have become numbers; undefined if that does not help. Those
- * that it accepts keep their digits. `value` is changed.
- */
-export function withExpectedNumbers(
-  schema: StandardSchemaV1,
-  value: unknown,
-): { value: unknown } | undefined {
-  const root = { value }
-  const rounded: string[] = []
-  for (let round = 0, isChanged = true; isChanged; round++) {
-    const outcome = validated(schema, root.value)
-    if (outcome instanceof Promise) return undefined
-    if (outcome.issues === undefined) {
-      if (rounded[0] !== undefined) warnOfRounding(schema, rounded[0])
-      return outcome
-    }
-    isChanged = false
-    for (const keys of round < ROUNDS_MAX ? outcome.issues.map(keysOf) : [[]])
-      convertBigints(root, ['value', ...keys], (digits) => {
-        isChanged = true
-        if (isRoundedInteger(digits)) rounded.push(keys.map(String).join('.'))
-        return Number(digits)
-      })
-  }
-  return undefined
+/** A bigint within a value. */
+export interface BigintPlace {
+  /** The keys that lead to it, joined by dots. */
+  readonly path: string
+  readonly value: bigint
+  set(value: unknown): void
 }
 
-/** A check of the user's own may throw at a bigint, as arithmetic does. */
-function validated(
-  schema: StandardSchemaV1,
-  value: unknown,
-): ReturnType<StandardSchemaV1['~standard']['validate']> {
-  try {
-    return schema['~standard'].validate(value)
-  } catch (error) {
-    return { issues: [{ message: String(error) }] }
-  }
-}
-
-/** Replaces the bigints at and below the place that `keys` lead to. */
-export function convertBigints(root: object, keys: readonly PropertyKey[], convert: Convert): void {
-  const holder = keys.slice(0, -1).reduce<unknown>((it, key) => Reflect.get(Object(it), key), root)
-  const places: [object, PropertyKey][] = [[Object(holder), keys.at(-1) ?? '']]
-  for (const [its, key] of places) {
-    const value: unknown = Object.hasOwn(its, key) ? Reflect.get(its, key) : undefined
-    if (typeof value === 'bigint') Reflect.set(its, key, convert(`${value}`))
+/** Those of `root.value`, which may itself be one. */
+export function bigintsIn(root: { value: unknown }): BigintPlace[] {
+  const found: BigintPlace[] = []
+  const places: [holder: object, key: string, path: string][] = [[root, 'value', '']]
+  for (const [holder, key, path] of places) {
+    const value: unknown = Reflect.get(holder, key)
+    if (typeof value === 'bigint')
+      found.push({ path, value, set: (it) => void Reflect.set(holder, key, it) })
     else if (typeof value === 'object' && value !== null)
-      for (const below of Object.keys(value)) places.push([value, below])
+      for (const below of Object.keys(value))
+        places.push([value, below, path ? `${path}.${below}` : below])
   }
-}
-
-export function keysOf(issue: SchemaIssue): PropertyKey[] {
-  return (issue.path ?? []).map((step) => (typeof step === 'object' ? step.key : step))
-}
-
-function warnOfRounding(schema: StandardSchemaV1, field: string): void {
-  if (warnedOf.has(schema)) return
-  warnedOf.add(schema)
-  process.emitWarning(
-    `codec.json() has rounded an integer beyond 2^53${field && ` in '${field.slice(0, 100)}'`}, because the schema expects a number. To keep its digits, accept a bigint there. If rounding does no harm, write codec.json(schema, { largeIntegers: 'number' }).`,
-    { type: 'ActorlogWarning', code: 'ACTORLOG_ROUNDED_INTEGER' },
-  )
+  return found
 }
 
 function invalid(message: string): ActorlogError {

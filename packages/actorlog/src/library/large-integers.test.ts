@@ -56,6 +56,26 @@ t.test('a schema gets a number where it expects one, with one warning', async (t
   })
 })
 
+t.test(
+  'in a union too, an integer that the schema takes as a bigint keeps its digits',
+  async (t) => {
+    t.capture(process, 'emitWarning')
+    const coerced = v.pipe(
+      v.any(),
+      v.transform((it) => BigInt(it)),
+    )
+    for (const id of [v.bigint(), coerced])
+      for (const length of [1, 100]) {
+        const list = v.array(v.object({ id, ns: v.number() }))
+        const schema = v.union([v.object({ list }), v.object({ other: v.string() })])
+        const items = Array(length).fill(`{"id":${DIGITS},"ns":${DIGITS}}`)
+        t.strictSame(codec.json(schema).decode(Buffer.from(`{"list":[${items}]}`)), {
+          list: Array(length).fill({ id: exact, ns: rounded }),
+        })
+      }
+  },
+)
+
 t.test('a handler that fails on the bigint is told of the option', async (t) => {
   await using cluster = await Cluster.start({ brokers: 1 })
   const events = topic('events', {

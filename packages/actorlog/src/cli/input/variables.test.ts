@@ -35,7 +35,7 @@ t.test("Compose's forms are filled in, and other dollar signs are text", async (
     [text`a#{N}b $TOPIC-$EMPTY`, 'a3b orders-'],
     [text`#{NO:-x}|#{EMPTY:-x}|#{EMPTY-x}|#{NO-#{N}}|#{N:-#{NO}}`, 'x|x||3|3'],
     [text`#{N:+x}|#{EMPTY:+x}|#{EMPTY+x}|#{NO+x}|#{EMPTY?x}`, 'x||x||'],
-    [text`$#{NO} $$NO $#{a b}`, text`#{NO} $NO #{a b}`],
+    [text`$#{NO} $#{a b}`, text`#{NO} #{a b}`],
   ] as const)
     t.equal(filled(given), value)
   for (const same of [
@@ -60,7 +60,15 @@ t.test("Compose's forms are filled in, and other dollar signs are text", async (
   ] as const)
     t.throws(() => filled(given), { code: 'USAGE', message })
   for (const other of ['%PW%', '$(cat pw)', '{{ .Env.PW }}', text`#{APP_PW:secret}`]) filled(other)
-  t.equal(warnings.length, 4)
+  t.equal(warnings.splice(0).length, 4)
+  for (const same of ['$N', 'pre$PW', '$PW!', text`#{PW`, text`x-#{PW:=dev}`])
+    t.equal(filled(same), same)
+  t.equal(filled('$$NO $$$NO'), '$NO $$NO')
+  t.equal(warnings.splice(0).length, 7)
+  t.equal(filled('$TOPIC_x'), '$TOPIC_x', 'a name is not cut')
+  t.throws(() => filled('Tr0ub-$ECRET99', 'password'), {
+    message: /the variable behind the \$ is not/,
+  })
 })
 
 t.test(
@@ -124,11 +132,13 @@ export KAFKA_LOG_RETENTION_HOURS="#{NO:-5}"`,
     'num.partitions': '3',
     'log.retention.hours': '5',
   })
+  const quoted = written("KAFKA_SSL_KEY_PASSWORD='$PW'", 'file.properties')
+  t.same([...readServerProperties(quoted, warn, env).settings.values()], ['$PW'])
   const client = (content: string) =>
     readClientProperties(written(content, 'file.properties'), warn)
   t.same(client(text`sasl.password=#{PW}`), [['sasl.password', env.PW]])
-  t.throws(() => client(text`sasl.jaas.config=M required password="$NO";`), {
-    message: /sasl.jaas.config: the variable NO is not set/,
+  t.throws(() => client(text`sasl.jaas.config=M required password="$NO_PW";`), {
+    message: /sasl.jaas.config: the variable NO_PW is not set/,
   })
   t.equal(readPasswordFile(written(text`#{PW}`), warn), text`#{PW}`)
   t.same(warnings, ['the password looks like a placeholder, but a password file is taken as it is'])

@@ -88,7 +88,7 @@ export const consoleConsumer: Script = {
 
 function optionsOf(flags: Flags, properties: ReadonlyMap<string, string>): Job['options'] {
   const topic = flags.one('topic')
-  const include = flags.one('include', 'whitelist')
+  const include = flags.one('include') ?? flags.one('whitelist')
   if ((topic === undefined) === (include === undefined))
     throw usageError('exactly one of --topic, --include is required')
   const topics = topic ?? patternOf(include ?? '', `^(?:${include})$`)

@@ -49,7 +49,7 @@ export async function connected<T>(
   use: (client: Client, cutoff: Cutoff) => Promise<T>,
   { properties, connectMs = API_TIMEOUT_MS, endsItself = false }: Connection = {},
 ): Promise<T> {
-  const servers = flags.required('bootstrap-server', 'broker-list')
+  const servers = flags.one('bootstrap-server') ?? flags.required('bootstrap-server', 'broker-list')
   // Java's client ignores a listener's name before the address.
   const brokers = servers.replace(/(^|,)\s*[\w.-]+:\/\//g, '$1')
   await expectResolvable(brokers)

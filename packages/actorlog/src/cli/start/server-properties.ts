@@ -54,7 +54,9 @@ export function readServerProperties(
     const isVariable = settingOfVariable(trimmed) !== undefined
     const text = isVariable ? writtenValue.trim().replace(/^(["'])(.*)\1$/s, '$2') : writtenValue
     const where = `${path}: ${trimmed.slice(0, NAME_SHOWN_MAX)}`
-    const value = environment.fill(trimmed, text, where)
+    // As in a shell, and in an env_file of Compose.
+    const isLiteral = isVariable && /^'.*'$/s.test(writtenValue.trim())
+    const value = isLiteral ? text : environment.fill(trimmed, text, where)
     if (isVariable) variables.set(trimmed, value)
     const name = isVariable ? settingNamedBy(trimmed) : trimmed
     if (name === undefined) continue

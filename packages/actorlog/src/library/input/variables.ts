@@ -10,14 +10,17 @@ const EDGE = /[\s"'=:;,/\\@._-]/.source
 /** A default may hold one further level of placeholders. */
 const IN_BRACES = /\{((?:[^{}]|\{[^{}]{0,4096}\}){0,4096})\}/.source
 const PLACEHOLDER = new RegExp(
-  `(\\$?)\\$${IN_BRACES}|(?<=^|${EDGE})(\\$?)\\$([A-Z][A-Z\\d_]+)(?=$|${EDGE})`,
+  `(\\$?)\\$${IN_BRACES}|(?<=^|${EDGE})(\\$*)\\$([A-Z][A-Z\\d_]+)(?!\\w)(?=$|${EDGE})`,
   'g',
 )
 const VARIABLE = /^([A-Za-z_]\w{0,199})(?:(:?)([-?+])(.*))?$/s
 /** Those of Kafka's config providers, such as `${env:NAME}`, are filled in later. */
 const OF_PROVIDER = /^[\w.-]+:/
-/** Those of Windows, of a shell's commands, of templates and of Spring. */
-const OF_OTHER_TOOL = /^(%[A-Z][A-Z\d_]+%|\$\(.+\)|\{\{.+\}\}|\$\{[A-Z][A-Z\d_]+:[^-?+].*\})$/
+/** Those of Windows, of a shell's commands and of templates. */
+const OF_OTHER_TOOL = /^(%[A-Z][A-Z\d_]+%|\$\(.+\)|\{\{.+\}\})$/
+/** A name behind a dollar sign, in what is left of a text. */
+const LEFT_NAME = /(?<!\$)\$(\{?)([A-Za-z]\w{0,199})/g
+const SECRET = /password|secret|jaas/i
 /** In these settings, `${name}` is a group of a regular expression. */
 const WITH_GROUPS = /principal\.[\w.]+\.rules$/
 
@@ -39,18 +42,32 @@ export class Environment {
   /** The value of the setting or field `name`, filled in. Messages begin with `where`. */
   fill(name: string, text: string, where: string): string {
     if (WITH_GROUPS.test(name) && !namesVariable(text)) return text
-    if (OF_OTHER_TOOL.test(text))
-      this.#warn(`${where}: a variable is written \${NAME} or \${NAME:-default}; this is not one`)
-    return this.#filled(text, where)
+    if (OF_OTHER_TOOL.test(text) || this.#leavesVariable(text))
+      this.#warn(
+        `${where}: a variable is written \${NAME} or \${NAME:-default}, and what looks like one here stays text`,
+      )
+    return this.#filled(text, where, SECRET.test(name))
   }
 
-  #filled(text: string, where: string): string {
+  /** As in `$name`, `a$NAME`, `${NAME` or Spring's `${NAME:default}`. */
+  #leavesVariable(text: string): boolean {
+    const left = text.replace(PLACEHOLDER, (whole, _, inBraces?: string) =>
+      inBraces === undefined || VARIABLE.test(inBraces) ? ' ' : whole,
+    )
+    return [...left.matchAll(LEFT_NAME)].some(
+      ([, brace, name = '']) =>
+        typeof this.#env[name] === 'string' || (brace !== '' && /^[A-Z][A-Z\d_]+$/.test(name)),
+    )
+  }
+
+  #filled(text: string, where: string, isSecret: boolean): string {
     return text.replace(
       PLACEHOLDER,
       (whole, doubled?: string, inBraces?: string, doubledBare?: string, bare?: string) => {
         const inner = inBraces ?? bare ?? ''
         const [, name, colon, operator, rest = ''] = VARIABLE.exec(inner) ?? []
         if (name === undefined && OF_PROVIDER.test(inner)) return whole
+        if (doubledBare) this.#warn(`${where}: $$ before a name in capitals stands for one $`)
         if (doubled || doubledBare) return whole.slice(1)
         if (name === undefined)
           throw usageError(
@@ -58,12 +75,14 @@ export class Environment {
           )
         const given = this.#env[name]
         const isSet = typeof given === 'string' && !(colon === ':' && given === '')
-        if (operator === '+') return isSet ? this.#filled(rest, where) : ''
+        if (operator === '+') return isSet ? this.#filled(rest, where, isSecret) : ''
         if (isSet) return given
-        if (operator === '-') return this.#filled(rest, where)
+        if (operator === '-') return this.#filled(rest, where, isSecret)
         const advice = rest || 'set it, or double the $ if the text itself is meant'
         const state = given === '' ? 'is empty' : 'is not set'
-        throw usageError(`${where}: the variable ${name} ${state}; ${advice}`)
+        // It may be a part of a password that only looks like a name.
+        const shown = isSecret && bare?.includes('_') === false ? 'behind the $' : name
+        throw usageError(`${where}: the variable ${shown} ${state}; ${advice}`)
       },
     )
   }

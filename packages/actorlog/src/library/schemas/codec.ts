@@ -2,10 +2,10 @@
 
 import {
   ActorlogError,
+  bigintsIn,
   codec as builtIn,
   type Codec,
   conversionOf,
-  convertBigints,
   type Duration,
   durationMs,
   type JsonCodecOptions,
@@ -186,7 +186,7 @@ function registryCodec<T>(
     const writer = expectFormat(frame.id, cache.get(frame.id, subject))
     const { value } = formats.decodeFramed(writer, frame.bytes, 'native', own)
     const root = { value }
-    if (convert !== undefined) convertBigints(root, ['value'], convert)
+    if (convert !== undefined) for (const it of bigintsIn(root)) it.set(convert(`${it.value}`))
     // The caller has named the type that its schema describes.
     return root.value as T
   }
