@@ -10,6 +10,8 @@ export interface Edit {
   readonly in: string
   readonly find: string
   readonly put: string
+  /** The offset of `find` in the file, for a text that occurs more than once. */
+  readonly at?: number
 }
 
 /** One bug, or one harmless change. */
@@ -36,7 +38,9 @@ export function isIn(edit: Edit, url: string): boolean {
 export function edited(source: string, edits: readonly Edit[]): string {
   let text = source
   for (const edit of edits) {
-    const found = [...text.matchAll(patternOf(edit.find))]
+    const found = [...text.matchAll(patternOf(edit.find))].filter(
+      ({ index }) => edit.at === undefined || index === edit.at,
+    )
     const [first] = found
     if (first === undefined || found.length > 1)
       throw new Error(`${edit.in}.js has ${found.length} times, not once: ${edit.find}`)

@@ -1,0 +1,8 @@
+// Imported before the tests in a process of operator-tests.ts: registers the hooks that change one operator.
+import { register } from 'node:module'
+import type { SourceHooksOptions } from './source-hooks.ts'
+
+const edits = JSON.parse(process.env['MUTANT_EDITS'] ?? '')
+const made = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT))
+const data: SourceHooksOptions = { edits, made }
+register('./source-hooks.js', import.meta.url, { data })
