@@ -383,3 +383,19 @@ t.test(
     }
   },
 )
+
+t.test('a leader that restarts and is no voter any more moves to the next epoch', async (t) => {
+  const story = new Story({ voters: [2, 3], epochs: [3], state: state(3, 1) })
+  t.equal(story.start()[0], 'persist epoch=4 leader=- voted=-')
+  t.equal(story.raft.role, 'unattached')
+})
+
+t.test('the timer is started only when the earliest deadline has moved', async (t) => {
+  const { raft } = new Story({ state: state(1) })
+  const timers = (effects: readonly { type: string }[]) =>
+    effects.filter(({ type }) => type === 'startTimer').length
+  t.equal(timers(raft.start(0)), 1)
+  t.equal(timers(raft.flushing(1)), 0)
+  t.equal(timers(raft.due(1)), 1, 'it has fired early')
+  t.equal(timers(raft.shutdown(2)), 0, 'no deadline is left')
+})

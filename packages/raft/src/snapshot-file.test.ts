@@ -2,7 +2,12 @@
 import { MalformedError } from '@actorlog/bytes'
 import t from 'tap'
 import { readSnapshot, readSnapshotHeader, snapshotBytes } from './snapshot-file.ts'
-import { parseSnapshotFileName, partialFileName, snapshotFileName } from './snapshot-id.ts'
+import {
+  compareSnapshots,
+  parseSnapshotFileName,
+  partialFileName,
+  snapshotFileName,
+} from './snapshot-id.ts'
 import { firstKept } from './snapshot-retention.ts'
 
 const TIMESTAMP = 1_700_000_000_000
@@ -83,4 +88,19 @@ t.test('snapshots are deleted by total size and age, except the newest', async (
   t.equal(first(-1, 1500), 20)
   t.equal(first(-1, 0, 9000), 30)
   t.equal(first(-1, -1), undefined)
+})
+
+t.test('a header that is cut off or damaged is rejected when it is read alone', async (t) => {
+  const header = bytesOf(HEADER)
+  const damaged = header.slice()
+  // A byte of the last timestamp, which still decodes.
+  damaged[header.length - 4] = 7
+  for (const bytes of [header.subarray(0, -1), damaged])
+    t.throws(() => readSnapshotHeader(bytes), { message: /a snapshot begins with a whole batch/ })
+})
+
+t.test('snapshots are ordered by end offset, then by epoch', async (t) => {
+  const ids = [ID, { endOffset: 100, epoch: 2 }, { endOffset: 101, epoch: 1 }]
+  const order = ids.map((a) => ids.map((b) => Math.sign(compareSnapshots(a, b))).join(' '))
+  t.same(order, ['0 -1 -1', '1 0 -1', '1 1 0'])
 })

@@ -173,3 +173,17 @@ t.test(
     t.ok(changes > 500, 'enough voter changes')
   },
 )
+
+t.test('a change that names another cluster, or no voter, is refused', async (t) => {
+  const ask = (change: object) => {
+    const { api, body } = addOf(OLD_DISK)
+    return withObserver()
+      .ask({ api, body: { ...body, ...change } } as RaftRequest)
+      .at(-1)
+  }
+  t.equal(ask({ clusterId: 'other' }), `reply anna error ${errorCodes.INCONSISTENT_CLUSTER_ID}`)
+  t.equal(ask({ clusterId: null }), 'reply anna ok', 'the cluster id is optional')
+  for (const change of [{ voterId: -1 }, { voterDirectoryId: ZERO_UUID }, { listeners: [] }])
+    t.equal(ask(change), `reply anna error ${errorCodes.INVALID_REQUEST}`)
+  t.equal(ask({ voterId: 0 }), `reply anna error ${errorCodes.REQUEST_TIMED_OUT}`, '0 is an id')
+})

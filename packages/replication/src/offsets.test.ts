@@ -99,3 +99,9 @@ t.test('DeleteRecords waits until every replica has moved its log start offset',
   t.same(waiting.takeAll(6), [{ waiter: 'cleo', errorCode: 6, lowWatermark: -1 }])
   t.equal(waiting.size, 0)
 })
+
+t.test('leader epoch 0 is checked like any other', async (t) => {
+  t.equal(leaderEpochError(0, 0), errorCodes.NONE)
+  t.equal(leaderEpochError(0, 1), errorCodes.FENCED_LEADER_EPOCH)
+  t.equal(leaderEpochError(1, 0), errorCodes.UNKNOWN_LEADER_EPOCH)
+})

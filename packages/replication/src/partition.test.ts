@@ -1,6 +1,7 @@
 // The leader and followers of one partition, as story files.
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { env } from 'node:process'
+import { errorCodes } from '@actorlog/protocol'
 import t from 'tap'
 import { ModelLog } from './model-log.test.kit.ts'
 import { followerEffects } from './partition-follower.ts'
@@ -69,4 +70,29 @@ t.test("a follower out of range truncates or restarts, as the leader's offsets s
   ])
   const below = { ...AGREED, divergingEpoch: { epoch: 0, endOffset: 1 } }
   t.same(followerEffects(below, 2, log(2, 9)), [{ type: 'restart', offset: 1 }])
+})
+
+t.test('a follower truncates to the end of epoch 0 as to that of any other', async (t) => {
+  const log = new ModelLog()
+  for (const epoch of [0, 1, 1]) log.append({ epoch, value: '' })
+  const effects = (epoch: number, endOffset: number) =>
+    followerEffects({ ...AGREED, divergingEpoch: { epoch, endOffset } }, 2, log)
+  t.same(effects(0, 2), [{ type: 'truncate', offset: 1 }], 'its own epoch 0 ends earlier')
+  t.same(effects(0, 0), [{ type: 'truncate', offset: 0 }])
+  t.same(effects(-1, 0), [{ type: 'truncate', offset: 0 }], 'no epoch in common')
+})
+
+t.test('a follower out of range keeps what the leader may still have', async (t) => {
+  const log = {
+    ...{ logStartOffset: 2, endOffset: 6, highWatermark: 2, latestEpoch: 1 },
+    endOffsetForEpoch: (epoch: number) => ({ epoch, endOffset: 6 }),
+  }
+  const effects = (logStartOffset: number, highWatermark: number) => {
+    const errorCode = errorCodes.OFFSET_OUT_OF_RANGE
+    return followerEffects({ ...AGREED, errorCode, logStartOffset, highWatermark }, 2, log)
+  }
+  t.same(effects(6, 6), [], 'the leader begins and ends where this log ends')
+  t.same(effects(0, 3), [{ type: 'truncate', offset: 3 }])
+  t.same(effects(0, 2), [{ type: 'restart', offset: 0 }])
+  t.same(effects(0, 0), [{ type: 'restart', offset: 0 }])
 })

@@ -138,3 +138,14 @@ t.test('a read error is reported once, and a released region is not read', async
 t.test('files that cannot be sent give no region', async (t) => {
   t.throws(() => chosen(filled(5), 0), /no region/)
 })
+
+t.test('a region up to the end of the log knows its end offset, even across a gap', async (t) => {
+  const log = filled(2, sendable())
+  const follow = { leaderEpochLimit: 0, timestamp: 1_000 }
+  log.appendAsFollower(batch({ baseOffset: 10, leaderEpoch: 0 }), follow)
+  for (const offset of [0, 2]) {
+    const { region, endOffset } = chosen(log, offset)
+    t.equal(endOffset, 11, `from ${offset}`)
+    region.release()
+  }
+})

@@ -340,3 +340,12 @@ t.test('an open transaction holds back the LSO until its marker is replicated', 
   ])
   t.same(log.abortedTransactions({ fromOffset: 4, toOffset: 5 }), [])
 })
+
+t.test('an offset is before the segment of another only if a segment ends between', async (t) => {
+  const log = filled(2)
+  log.roll(1_000)
+  log.append(batch({ count: 2 }), NOW)
+  t.equal(log.isBeforeSegmentOf(4, 3), true)
+  t.equal(log.isBeforeSegmentOf(3, 0), false)
+  t.equal(log.isBeforeSegmentOf(9, 4), false)
+})

@@ -240,3 +240,25 @@ t.test('limits', async (t) => {
   t.match(wide.join('anna', many(51)), { errorMessage: /51000 tasks; the maximum is 50000/ })
   t.same(wide.log, [])
 })
+
+t.test('a heartbeat is refused for what it lacks in its epoch', async (t) => {
+  const why = (memberEpoch: number, fields?: object) =>
+    streamsHeartbeatRequestFault(request('anna', memberEpoch, fields))?.errorMessage
+  const { topology } = joinRequest('anna')
+  t.same([why(1), why(-1), why(1, NO_TASKS)], [undefined, undefined, undefined])
+  t.equal(why(-2), "InstanceId can't be null.")
+  t.equal(why(-3), 'MemberEpoch is -3, but must be greater than or equal to -2.')
+  t.equal(why(1, { activeTasks: [] }), 'If one task-type is non-null, all must be non-null.')
+  t.equal(why(1, { topology }), 'Topology can only be provided when (re-)joining.')
+})
+
+t.test('a copartition group refers only to topics that its subtopology reads', async (t) => {
+  const errorOf = (sourceTopics: number[], repartitionSourceTopics: number[]) => {
+    const copartitionGroups = [{ sourceTopics, sourceTopicRegex: [], repartitionSourceTopics }]
+    const joined = subtopology({ repartitionSourceTopics: [CHANGELOG], copartitionGroups })
+    return streamsHeartbeatRequestFault(joinRequest('anna', [joined]))?.errorCode
+  }
+  t.equal(errorOf([0], [0]), undefined)
+  t.equal(errorOf([1], [0]), errorCodes.STREAMS_INVALID_TOPOLOGY)
+  t.equal(errorOf([0], [1]), errorCodes.STREAMS_INVALID_TOPOLOGY)
+})

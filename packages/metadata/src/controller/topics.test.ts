@@ -255,3 +255,12 @@ t.test('config changes of a resource are applied completely or not at all', asyn
   cluster.ask('deleteTopics', { topics: [], topicNames: ['a'], timeoutMs: 1 })
   t.same(of('2:a'), {}, 'configs are deleted with their topic')
 })
+
+t.test('a manual assignment with a count is refused with the name of that count', async (t) => {
+  const cluster = new Cluster().start(1)
+  const assignments = [{ partitionIndex: 0, brokerIds: [1] }]
+  const why = (more: object) => cluster.create('a', { assignments, ...more }).errorMessage
+  t.match(why({ numPartitions: 1 }), /but numPartitions was not set to -1/)
+  t.match(why({ replicationFactor: 1 }), /but replication factor was not set to -1/)
+  t.match(why({ numPartitions: 1, replicationFactor: 1 }), /but replication factor was/)
+})

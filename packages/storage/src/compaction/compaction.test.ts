@@ -330,3 +330,24 @@ t.test('recovery of a completed swap removes every file of the old segment', asy
   t.equal(report.leftoversRemoved, 7)
   t.notOk(files.exists(`${first}.txnindex`))
 })
+
+t.test('an empty key is a key, and an empty value is no tombstone', async (t) => {
+  const { log } = open()
+  append(log, 'a= =1 =2')
+  log.roll(1_000)
+  append(log, 'x=1')
+  compact(log, { timestamp: 2_000, deleteRetentionMs: 100 })
+  t.equal(left(log), '0:a= 2:=2 3:x=1')
+  t.equal(headersOf(log)[0]?.attributes, 0, 'the batch gets no delete horizon')
+})
+
+t.test('an empty value stays when the tombstone in its batch goes', async (t) => {
+  const { log } = open()
+  append(log, 'a= b')
+  for (const timestamp of [2_000, 2_100]) {
+    append(log, 'x=1')
+    log.roll(1_000)
+    compact(log, { timestamp, deleteRetentionMs: 100 })
+  }
+  t.equal(left(log), '0:a= 3:x=1')
+})
