@@ -32,3 +32,13 @@ t.test('groups with long names and many offsets are deleted, a batch at a time',
     t.ok(keys.reduce((sum, length) => sum + length, 0) < 1_000_000)
   }
 })
+
+t.test('the longest client id, and the shortest and longest session, are accepted', async (t) => {
+  const errorOf = (sessionTimeoutMs: number, length = 1) =>
+    new ShardWorld().ask('joinGroup', joining({ sessionTimeoutMs }), { client: 'x'.repeat(length) })
+      ?.errorCode
+  const { INVALID_REQUEST, INVALID_SESSION_TIMEOUT, MEMBER_ID_REQUIRED } = errorCodes
+  t.same([errorOf(6_000, 10_000), errorOf(6_000, 10_001)], [MEMBER_ID_REQUIRED, INVALID_REQUEST])
+  t.same([errorOf(5_999), errorOf(6_000)], [INVALID_SESSION_TIMEOUT, MEMBER_ID_REQUIRED])
+  t.same([errorOf(1_800_000), errorOf(1_800_001)], [MEMBER_ID_REQUIRED, INVALID_SESSION_TIMEOUT])
+})

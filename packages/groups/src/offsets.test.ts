@@ -21,6 +21,7 @@ import {
   stableGroup,
   syncing,
   TOPIC_ID,
+  TOPICS,
 } from './shard-world.test.kit.ts'
 
 const DAY_MS = 86_400_000
@@ -390,3 +391,19 @@ function text16(text: string): string {
   const bytes = Buffer.from(text)
   return bytes.length.toString(16).padStart(4, '0') + bytes.toString('hex')
 }
+
+t.test('a fetch of all offsets leaves out those of deleted and replaced topics', async (t) => {
+  const world = new ShardWorld()
+  const [topic] = committing().topics
+  const topics = [...TOPICS].map(([name, topicId]) => {
+    return { name, topicId, partitions: topic?.partitions ?? [] }
+  })
+  world.call('offsetCommit', committing({ topics }), { version: 10 })
+  const names = (version: number) =>
+    world.ask('offsetFetch', fetching(null), { version })?.groups?.[0]?.topics.map((it) => it.name)
+  t.same(names(10), ['orders', 'bills'])
+  world.topics = new Map([...TOPICS, ['bills', 'AAAAAAAAAAAAAAAAAAAAAw']])
+  t.same([names(9), names(10)], [['orders'], ['orders']], 'replaced')
+  world.topics.delete('bills')
+  t.same(names(10), ['orders'], 'deleted: it has no id to be named by')
+})

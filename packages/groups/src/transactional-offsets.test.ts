@@ -1,6 +1,7 @@
 // Offsets in transactions on a live shard: they follow the order of the log, also when writes fail or time out.
 import { errorCodes } from '@actorlog/protocol'
 import t from 'tap'
+import { txnOffsetCommitRefused } from './28-txn-offset-commit.ts'
 import { committing, fetching, ShardWorld, stableGroup } from './shard-world.test.kit.ts'
 
 const producer = { producerId: 9, producerEpoch: 0 }
@@ -90,4 +91,13 @@ t.test('a member that is named has to be current', async (t) => {
   t.equal(send(world, 5), 0)
   const stranger = { memberId: 'x', generationIdOrMemberEpoch: 1 }
   t.equal(send(world, 5, stranger), errorCodes.UNKNOWN_MEMBER_ID)
+})
+
+t.test('a client before version 2 is not told that the coordinator is loading', async (t) => {
+  const request = { ...committing(), transactionalId: 'a', ...producer }
+  const told = (version: number, refusal: number) =>
+    txnOffsetCommitRefused(request, version, refusal).topics[0]?.partitions[0]?.errorCode
+  const { COORDINATOR_LOAD_IN_PROGRESS: LOADING, NOT_COORDINATOR } = errorCodes
+  t.equal(told(1, LOADING), errorCodes.COORDINATOR_NOT_AVAILABLE)
+  t.same([told(2, LOADING), told(1, NOT_COORDINATOR)], [LOADING, NOT_COORDINATOR])
 })

@@ -297,3 +297,20 @@ t.test('the joins that wait for a write are written as one batch', async (t) => 
   world.failover()
   t.same(memberIds(world), ['anna', 'bert', 'carl', 'dora'])
 })
+
+t.test('a classic member is asked to rejoin only once its partitions are free', async (t) => {
+  const world = new ShardWorld()
+  beat(world, 'anna', 0)
+  const metadata = encodeSubscription({ topics: ['orders'], userData: null }, 1)
+  const { memberId } = joinTwice(world, 'old', { protocols: [{ name: 'range', metadata }] })
+  const member = { memberId, generationId: 3 }
+  const errorOfSync = (more: object) =>
+    world.ask('syncGroup', syncing({ ...member, ...more }))?.errorCode
+  t.equal(errorOfSync({ protocolType: 'connect' }), E.INCONSISTENT_GROUP_PROTOCOL)
+  t.equal(errorOfSync({ protocolName: 'sticky' }), E.INCONSISTENT_GROUP_PROTOCOL)
+  t.equal(errorOfSync({ protocolType: 'consumer', protocolName: 'range' }), 0)
+  const kept = given(beat(world, 'anna', 2)) ?? []
+  t.same(world.ask('heartbeat', beating(member)), { errorCode: 0 }, 'Anna still holds them')
+  beat(world, 'anna', 2, owning(kept))
+  t.same(world.ask('heartbeat', beating(member)), { errorCode: E.REBALANCE_IN_PROGRESS })
+})

@@ -3,7 +3,7 @@
 import { groupConfig, NO_LAYERS } from '@actorlog/config'
 import { errorCodes } from '@actorlog/protocol'
 import t from 'tap'
-import { committing, GROUP, joining, ShardWorld, TOPICS } from '../shard-world.test.kit.ts'
+import { committing, fetching, GROUP, joining, ShardWorld, TOPICS } from '../shard-world.test.kit.ts'
 import { streamsHeartbeatRequestFault } from './heartbeat-request.ts'
 import { StreamsStatus } from './status.ts'
 import { NO_TASKS, type Tasks } from './tasks.ts'
@@ -261,4 +261,46 @@ t.test('a copartition group refers only to topics that its subtopology reads', a
   t.equal(errorOf([0], [0]), undefined)
   t.equal(errorOf([1], [0]), errorCodes.STREAMS_INVALID_TOPOLOGY)
   t.equal(errorOf([0], [1]), errorCodes.STREAMS_INVALID_TOPOLOGY)
+})
+
+t.test('a member may report only tasks that the topology has', async (t) => {
+  const world = new StreamsWorld()
+  world.join('anna')
+  const errors = [-1, 0, 3, 4].map((task) => world.beat('anna', 2, active(task))?.errorCode)
+  t.same(errors, [errorCodes.INVALID_REQUEST, 0, 0, errorCodes.INVALID_REQUEST])
+})
+
+t.test('a changed topology is refused, and a member with an older one is told', async (t) => {
+  const world = new StreamsWorld()
+  const join = (memberId: string, epoch: number, source: string) => {
+    const topology = { epoch, subtopologies: [subtopology({ sourceTopics: [source] })] }
+    return world.ask('streamsGroupHeartbeat', { ...joinRequest(memberId), topology })
+  }
+  t.same(join('anna', 1, 'orders')?.status, [])
+  t.equal(join('bert', 1, 'bills')?.errorCode, errorCodes.INVALID_REQUEST)
+  t.match(join('bert', 0, 'bills')?.status, [{ statusCode: StreamsStatus.staleTopology }])
+})
+
+t.test("a member's endpoint is listed with the partitions of its tasks", async (t) => {
+  const world = new StreamsWorld()
+  const userEndpoint = { host: 'localhost', port: 8080 }
+  world.ask('streamsGroupHeartbeat', { ...joinRequest('anna'), userEndpoint })
+  const listed = (endpointInformationEpoch: number) =>
+    world.beat('anna', 2, { endpointInformationEpoch })?.partitionsByUserEndpoint
+  const activePartitions = [{ topic: 'orders', partitions: [0, 1, 2, 3] }]
+  t.same(listed(-1), [{ userEndpoint, activePartitions, standbyPartitions: [] }])
+  const known = world.beat('anna', 2)?.endpointInformationEpoch ?? -1
+  t.equal(listed(known), null, 'the member knows the list')
+})
+
+t.test('offsets are fetched by a member in its epoch, or by no member', async (t) => {
+  const world = new StreamsWorld()
+  world.join('anna')
+  const errorOf = (memberId: string | null, memberEpoch: number) => {
+    const groups = [{ groupId: GROUP, memberId, memberEpoch, topics: null }]
+    return world.ask('offsetFetch', { ...fetching(), groups })?.groups?.[0]?.errorCode ?? 0
+  }
+  t.same([errorOf(null, -1), errorOf('anna', 2)], [0, 0])
+  t.equal(errorOf('anna', -1), errorCodes.STALE_MEMBER_EPOCH)
+  t.equal(errorOf(null, 0), errorCodes.UNKNOWN_MEMBER_ID)
 })

@@ -97,3 +97,17 @@ t.test('a replica on a new disk may lead once it has caught up there', async (t)
   cluster.alterIsr('a', [1, 3])
   t.match(cluster.partition('a'), { isr: [1, 3], directories: [uuid(77)] })
 })
+
+t.test("a change of one topic's minimum leaves the others' eligible replicas alone", async (t) => {
+  const cluster = withTopic()
+  cluster.create('b', { assignments: [{ partitionIndex: 0, brokerIds: [1, 2, 3] }], ...TWO_IN_SYNC })
+  cluster.lose(2, 3)
+  const eligibleAfter = (resourceType: number, resourceName: string) => {
+    const configs = [{ name: 'min.insync.replicas', configOperation: 0, value: '3' }]
+    const resources = [{ resourceType, resourceName, configs }]
+    cluster.ask('incrementalAlterConfigs', { resources, validateOnly: false })
+    return ['a', 'b'].map((name) => cluster.partition(name).eligibleLeaderReplicas)
+  }
+  t.same(eligibleAfter(2, 'a'), [[], [3]])
+  t.same(eligibleAfter(4, ''), [[], []], "the cluster's minimum concerns all")
+})

@@ -2,6 +2,7 @@
 import { errorCodes as E } from '@actorlog/protocol'
 import t from 'tap'
 import { Cluster, uuid } from './cluster.test.kit.ts'
+import { unsupportedFeatures } from './features.ts'
 
 const [UPGRADE, SAFE, UNSAFE] = [1, 2, 3]
 const MV = 'metadata.version'
@@ -159,4 +160,16 @@ t.test('re-enabling eligible leader replicas does not restore the old ones', asy
   t.equal(update(cluster, [[ELR, 1]]), null)
   cluster.lose(1).returnClean(2)
   t.match(cluster.partition('a'), { leader: -1, eligibleLeaderReplicas: [1] }, '1 has newer data')
+})
+
+t.test("a broker supports a feature's level at both ends of its range", async (t) => {
+  const { image } = new Cluster()
+  const unsupported = (below: number, above: number) => {
+    const ranges = Array.from(image.features, ([name, level]) => {
+      return { name, minSupportedVersion: level + below, maxSupportedVersion: level + above }
+    })
+    return unsupportedFeatures(image, ranges)
+  }
+  const all = [...image.features.keys()]
+  t.same([unsupported(0, 0), unsupported(1, 2), unsupported(-2, -1)], [[], all, all])
 })
