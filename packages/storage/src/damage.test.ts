@@ -150,12 +150,15 @@ t.test('a valid batch with an unsafe timestamp is rejected, not truncated', asyn
   }
 })
 
-t.test('a length that reaches past the log fails the read, not only a cut by the limit', async (t) => {
-  const files = new MemoryFiles()
-  const log = filled(3, files)
-  files.open(FIRST, 'update').write(Uint8Array.of(1), SIZE + LENGTH_AT + 1)
-  const read = (maxBytes: number) =>
-    log.read(2, { maxBytes, upTo: log.endOffset })?.readInto(new Uint8Array(maxBytes))
-  t.throws(() => read(2 * SIZE), { code: 'CORRUPT' })
-  t.equal(read(SIZE)?.sizeBytes, 0)
-})
+t.test(
+  'a length that reaches past the log fails the read, not only a cut by the limit',
+  async (t) => {
+    const files = new MemoryFiles()
+    const log = filled(3, files)
+    files.open(FIRST, 'update').write(Uint8Array.of(1), SIZE + LENGTH_AT + 1)
+    const read = (maxBytes: number) =>
+      log.read(2, { maxBytes, upTo: log.endOffset })?.readInto(new Uint8Array(maxBytes))
+    t.throws(() => read(2 * SIZE), { code: 'CORRUPT' })
+    t.equal(read(SIZE)?.sizeBytes, 0)
+  },
+)

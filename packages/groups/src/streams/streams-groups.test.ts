@@ -3,7 +3,14 @@
 import { groupConfig, NO_LAYERS } from '@actorlog/config'
 import { errorCodes } from '@actorlog/protocol'
 import t from 'tap'
-import { committing, fetching, GROUP, joining, ShardWorld, TOPICS } from '../shard-world.test.kit.ts'
+import {
+  committing,
+  fetching,
+  GROUP,
+  joining,
+  ShardWorld,
+  TOPICS,
+} from '../shard-world.test.kit.ts'
 import { streamsHeartbeatRequestFault } from './heartbeat-request.ts'
 import { StreamsStatus } from './status.ts'
 import { NO_TASKS, type Tasks } from './tasks.ts'

@@ -107,7 +107,10 @@ t.test('a replica on a new disk may lead once it has caught up there', async (t)
 
 t.test("a change of one topic's minimum leaves the others' eligible replicas alone", async (t) => {
   const cluster = withTopic()
-  cluster.create('b', { assignments: [{ partitionIndex: 0, brokerIds: [1, 2, 3] }], ...TWO_IN_SYNC })
+  cluster.create('b', {
+    assignments: [{ partitionIndex: 0, brokerIds: [1, 2, 3] }],
+    ...TWO_IN_SYNC,
+  })
   cluster.lose(2, 3)
   const eligibleAfter = (resourceType: number, resourceName: string) => {
     const configs = [{ name: 'min.insync.replicas', configOperation: 0, value: '3' }]

@@ -33,12 +33,16 @@ t.test('a seed decides the sample, and words narrow it', async (t) => {
   t.same(draw(9, '0', 'count.ts:1'), [])
 })
 
-t.test('a changed operator fails the tests, hangs them, or survives', { timeout: 600_000 }, async (t) => {
-  const outcomeOf = async (index: number, cpuSecondsMax: number) => {
-    const edits = changes.slice(index, index + 1).map(({ edit }) => edit)
-    return (await runTests([`${FOLDER}/count.test.js`], edits, cpuSecondsMax)).outcome
-  }
-  t.equal(await outcomeOf(0, 60), 'failed')
-  t.equal(await outcomeOf(1, 1), 'hung')
-  t.equal(await outcomeOf(2, 60), 'passed')
-})
+t.test(
+  'a changed operator fails the tests, hangs them, or survives',
+  { timeout: 600_000 },
+  async (t) => {
+    const outcomeOf = async (index: number, cpuSecondsMax: number) => {
+      const edits = changes.slice(index, index + 1).map(({ edit }) => edit)
+      return (await runTests([`${FOLDER}/count.test.js`], edits, cpuSecondsMax)).outcome
+    }
+    t.equal(await outcomeOf(0, 60), 'failed')
+    t.equal(await outcomeOf(1, 1), 'hung')
+    t.equal(await outcomeOf(2, 60), 'passed')
+  },
+)
