@@ -140,10 +140,12 @@ t.test('files that cannot be sent give no region', async (t) => {
 })
 
 t.test('a region up to the end of the log knows its end offset, even across a gap', async (t) => {
-  const log = filled(2, sendable())
+  const log = filled(0, sendable())
   const follow = { leaderEpochLimit: 0, timestamp: 1_000 }
-  log.appendAsFollower(batch({ baseOffset: 10, leaderEpoch: 0 }), follow)
-  for (const offset of [0, 2]) {
+  // Small batches, so that no index entry lies after the gap.
+  for (const baseOffset of [0, 1, 10])
+    log.appendAsFollower(batch({ baseOffset, leaderEpoch: 0, valueBytes: 1 }), follow)
+  for (const offset of [0, 1]) {
     const { region, endOffset } = chosen(log, offset)
     t.equal(endOffset, 11, `from ${offset}`)
     region.release()

@@ -6,3 +6,8 @@ const edits = JSON.parse(process.env['MUTANT_EDITS'] ?? '')
 const made = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT))
 const data: SourceHooksOptions = { edits, made }
 register('./source-hooks.js', import.meta.url, { data })
+
+// Tap listens for the signal of the CPU limit, but an endless loop never lets a listener run. Without one it is fatal.
+process.on('newListener', (event) => {
+  if (event === 'SIGXCPU') process.nextTick(() => process.removeAllListeners(event))
+})

@@ -11,7 +11,7 @@ export const ROOT: string = fileURLToPath(new URL('../../../../', import.meta.ur
 const HOOKS = new URL('./operator-import-child.js', import.meta.url).href
 const RESULT = '# result '
 /** The system counts the CPU time and sends SIGXCPU, so a busy machine does not make a mutant look caught. */
-const WITH_CPU_LIMIT = 'ulimit -c 0 && ulimit -S -t "$0" && exec "$@"'
+const WITH_CPU_LIMIT = 'ulimit -c 0 && ulimit -t $(($0 + 5)) && ulimit -S -t "$0" && exec "$@"'
 /** Ends a loop that allocates long before it troubles the machine. Node then aborts. */
 const HEAP_LIMIT = '--max-old-space-size=1024'
 
