@@ -67,7 +67,8 @@ Object.assign(env, {
 moveCertificatesToNpm()
 
 const needs = [...new Set(chosen.flatMap((suite) => suite.needs))]
-const prepared = installPackages().then(() => execute('prepare', ['nice', '.ci/prepare', ...needs]))
+await installPackages()
+const prepared = execute('prepare', ['nice', '.ci/prepare', ...needs])
 // `npm test` builds the checkout; in a part without it, this does.
 if (chosen[0].tier !== 'test')
   await run({ name: 'build', command: ['node', '.ci/test.mjs', '--build'], isOneCheck: true })

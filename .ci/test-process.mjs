@@ -37,10 +37,16 @@ for (const file of argv.splice(2)) {
     await import(pathToFileURL(file).href)
   })
   for (const name of [...PER_FILE, 'jobs']) delete root[name]
-  // A file that defines no test has not passed.
-  const isOk = own.passing() && own.count > 0
-  const pass = [...tests].filter((test) => test.passing() && test.count > 0).length
-  const fail = [...tests].filter((test) => !test.passing()).length
+  // A test that does not take `t` asserts by throwing, with node:assert or fast-check.
+  const isEmpty = (test) => test.count === 0 && (test === own || test.options.cb.length > 0)
+  const empty = [...tests].filter((test) => test.passing() && isEmpty(test))
+  for (const { name } of empty) stdout.write(`not ok - asserts nothing: ${name}\n`)
+  const isOk = own.passing() && empty.length === 0
+  const fail = [...tests].filter((test) => !test.passing()).length + empty.length
+  // A test whose assertions or subtests were all skipped has not passed.
+  const pass = [...tests].filter(
+    (test) => test.passing() && !isEmpty(test) && (test.count === 0 || test.counts.pass > 0),
+  ).length
   const skipped = [
     ...own.lists.skip.map(({ name, skip }) => ({ name, reason: skip })),
     ...own.lists.todo.map(({ name }) => ({ name, reason: 'to do' })),

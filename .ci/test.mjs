@@ -96,7 +96,7 @@ if (!isFull) {
 }
 for (const file of failed) say(`failed: ${file}`)
 say(`${sum.pass} passed, ${sum.fail} failed${skips.length > 0 ? `, ${skips.length} skipped` : ''}`)
-process.exitCode = sum.fail === 0 ? 0 : 1
+process.exitCode = sum.fail === 0 && sum.pass > 0 ? 0 : 1
 
 function isChosen(/** @type {string} */ path) {
   if (words.length > 0 && !words.some((word) => path.includes(word))) return false

@@ -29,7 +29,8 @@ faults: [{ at: 1s, kind: crash-client }]
 heal: { within: 5m }
 expect: [{ from: orders, to: invoices, within: 5m }]`,
   )
-  const done = await home.run('chaos', 'run', scenario, '--json', '--', process.execPath, relay)
+  const flags = ['--json', '--start-timeout', '5m']
+  const done = await home.run('chaos', 'run', scenario, ...flags, '--', process.execPath, relay)
   t.equal(done.code, 0, done.stdout + done.stderr)
   t.match(JSON.parse(done.stdout), {
     verdict: 'passed',

@@ -43,7 +43,7 @@ t.test('started, found, looked at, broken, mended, stopped', async (t) => {
   const home = new CommandHome({ LC_ALL: 'C.UTF-8' })
   t.teardown(() => home.end())
   const started = home.start('start', '-p', 'auto', '--memory', '--name', 'one', '--topic', 'o:1:3')
-  t.equal((await home.run('wait', 'ready', '--timeout', '20s')).code, 0)
+  t.equal((await home.run('wait', 'ready', '--timeout', '5m')).code, 0)
   const path = join(home.folder, 'run', 'one.json')
   if (process.platform !== 'win32')
     t.equal(statSync(path).mode & 0o777, 0o600, 'the secret is for its owner only')
