@@ -8,15 +8,20 @@ const BEFORE_NUMBER = ':,[- \t\r\n'
 /**
  * As `JSON.parse`, but an integer beyond 2^53 becomes what `convert` makes of its text. By default that is a bigint,
  * unless a number prints the same digits: `Date.now() * 1e6` must be read as the number that was written.
+ * With `takesZeroFraction`, `9007199254740993.0` is such an integer too.
  */
 export function parseJsonExactly(
   text: string,
   convert: (digits: string) => unknown = (it) => (isRoundedInteger(it) ? BigInt(it) : Number(it)),
+  takesZeroFraction = false,
 ): unknown {
   const rounded: unknown = JSON.parse(text)
   if (!mayHaveLongInteger(text)) return rounded
-  const quoted = text.replace(STRING_OR_NUMBER, (it) => (isUnsafeInteger(it) ? `"${it}"` : it))
-  if (quoted.length === text.length) return rounded
+  const quoted = text.replace(STRING_OR_NUMBER, (it) => {
+    const digits = takesZeroFraction ? it.replace(/^(-?\d+)\.0+$/, '$1') : it
+    return isUnsafeInteger(digits) ? `"${digits}"` : it
+  })
+  if (quoted === text) return rounded
   // What is a number in one reading and a string in the other was such an integer.
   const root = { value: rounded }
   const pairs: [object, unknown][] = [[root, { value: JSON.parse(quoted) }]]

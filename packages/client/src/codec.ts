@@ -182,8 +182,10 @@ function jsonCodec(
 ): Codec<never, never> {
   const convert = conversionOf(options ?? {})
   const decoded = (written: string): unknown => {
-    if (schema === undefined) return parsed(written, convert ?? bigintIfRounded)
-    return convert ? checked(schema, parsed(written, convert)) : asExpected(schema, written)
+    if (convert === undefined)
+      return schema ? asExpected(schema, written) : parsed(written, bigintIfRounded)
+    const value = parsed(written, convert, true)
+    return schema ? checked(schema, value) : value
   }
   return {
     name: schema === undefined ? 'json' : `json (${schema['~standard'].vendor})`,
@@ -249,9 +251,9 @@ function asExpected(schema: StandardSchemaV1, written: string): unknown {
   return outcome.value
 }
 
-function parsed(written: string, convert?: (digits: string) => unknown): unknown {
+function parsed(written: string, convert?: (digits: string) => unknown, takesZeroFraction = false): unknown {
   try {
-    return parseJsonExactly(written, convert)
+    return parseJsonExactly(written, convert, takesZeroFraction)
   } catch (cause) {
     throw refused('the bytes are not JSON', cause)
   }

@@ -1,6 +1,7 @@
 // Placeholders and lists, in each file that users write.
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { parseJaasFile } from '@actorlog/config'
 import t from 'tap'
 import { Environment } from '../../library/input/variables.ts'
 import { readClientProperties } from '../connection/properties-file.ts'
@@ -140,6 +141,10 @@ export KAFKA_LOG_RETENTION_HOURS="#{NO:-5}"`,
   t.throws(() => client(text`sasl.jaas.config=M required password="$NO_PW";`), {
     message: /sasl.jaas.config: the variable NO_PW is not set/,
   })
+  const odd = new Environment({ P: String.raw`a\tb"c'` }, warn)
+  const jaas = odd.fill('sasl.jaas.config', text`M required username="u" password="#{P}";`, 'here')
+  t.match(parseJaasFile(`A { ${jaas} };`), new Map([['A', [{ options: new Map([['username', 'u'], ['password', String.raw`a\tb"c'`]]) }]]]))
+  t.equal(odd.fill('sasl.jaas.config', text`#{P}`, 'here'), String.raw`a\tb"c'`)
   t.equal(readPasswordFile(written(text`#{PW}`), warn), text`#{PW}`)
   t.same(warnings, ['the password looks like a placeholder, but a password file is taken as it is'])
 })

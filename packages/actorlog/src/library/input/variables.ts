@@ -20,6 +20,9 @@ const OF_PROVIDER = /^[\w.-]+:/
 const OF_OTHER_TOOL = /^(%[A-Z][A-Z\d_]+%|\$\(.+\)|\{\{.+\}\})$/
 /** A name behind a dollar sign, in what is left of a text. */
 const LEFT_NAME = /(?<!\$)\$(\{?)([A-Za-z]\w{0,199})/g
+/** Within the quotes of such a setting, a backslash and a quote must be escaped. */
+const JAAS = /jaas.config$/i
+const QUOTED = /"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'/g
 const SECRET = /password|secret|jaas/i
 /** In these settings, `${name}` is a group of a regular expression. */
 const WITH_GROUPS = /principal\.[\w.]+\.rules$/
@@ -46,7 +49,7 @@ export class Environment {
       this.#warn(
         `${where}: a variable is written \${NAME} or \${NAME:-default}, and what looks like one here stays text`,
       )
-    return this.#filled(text, where, SECRET.test(name))
+    return this.#filled(text, where, name)
   }
 
   /** As in `$name`, `a$NAME`, `${NAME` or Spring's `${NAME:default}`. */
@@ -60,10 +63,10 @@ export class Environment {
     )
   }
 
-  #filled(text: string, where: string, isSecret: boolean): string {
+  #filled(text: string, where: string, field: string, isQuoted = false): string {
     return text.replace(
       PLACEHOLDER,
-      (whole, doubled?: string, inBraces?: string, doubledBare?: string, bare?: string) => {
+      (whole, doubled?: string, inBraces?: string, doubledBare?: string, bare?: string, at = 0) => {
         const inner = inBraces ?? bare ?? ''
         const [, name, colon, operator, rest = ''] = VARIABLE.exec(inner) ?? []
         if (name === undefined && OF_PROVIDER.test(inner)) return whole
@@ -73,15 +76,16 @@ export class Environment {
           throw usageError(
             `${where}: a placeholder has the form \${NAME} or \${NAME:-default}; for the text itself, write $\${`,
           )
+        const isInQuotes = isQuoted || (JAAS.test(field) && /["']/.test(text.slice(0, at).replace(QUOTED, '')))
         const given = this.#env[name]
         const isSet = typeof given === 'string' && !(colon === ':' && given === '')
-        if (operator === '+') return isSet ? this.#filled(rest, where, isSecret) : ''
-        if (isSet) return given
-        if (operator === '-') return this.#filled(rest, where, isSecret)
+        if (operator === '+') return isSet ? this.#filled(rest, where, field, isInQuotes) : ''
+        if (isSet) return isInQuotes ? given.replace(/[\\"']/g, '\\$&') : given
+        if (operator === '-') return this.#filled(rest, where, field, isInQuotes)
         const advice = rest || 'set it, or double the $ if the text itself is meant'
         const state = given === '' ? 'is empty' : 'is not set'
         // It may be a part of a password that only looks like a name.
-        const shown = isSecret && bare?.includes('_') === false ? 'behind the $' : name
+        const shown = SECRET.test(field) && bare?.includes('_') === false ? 'behind the $' : name
         throw usageError(`${where}: the variable ${shown} ${state}; ${advice}`)
       },
     )

@@ -143,7 +143,7 @@ function textOf(bytes: Uint8Array | null): string | null {
 function parsed(bytes: Uint8Array | null, notJson: () => void): unknown {
   const text = textOf(bytes)
   try {
-    return text === null ? null : parseJsonExactly(text, BigInt)
+    return text === null ? null : parseJsonExactly(text, BigInt, true)
   } catch {
     notJson()
     return text
