@@ -167,6 +167,38 @@ t.test('more partitions are refused with a state, and taken without', async (t) 
   t.same(partitions, [0, 1])
 })
 
+t.test('partitions that are added before the first commit are refused too', async (t) => {
+  await cluster.admin.createTopics({ name: 'early', partitions: 2 })
+  const { definition, seen } = counting('unused', 'early')
+  const failures: { id: string; error: unknown }[] = []
+  await using system = await System.start({ workers: 0, cluster })
+  system.watch((event) => event.type === 'actorFailed' && failures.push(event))
+  await system.run(definition)
+  // A partition is taken with a marker in the changelog.
+  const changelog = [{ topic: 'unused-changelog', partition: 0 }]
+  while ((await cluster.admin.listOffsets(changelog, 'latest'))[0]?.offset === 0n)
+    await setTimeout(5)
+  // Its member would refuse too, but only after a rebalance.
+  const fault = await cluster.chaos.respond('JoinGroup', { error: 'COORDINATOR_LOAD_IN_PROGRESS' })
+  await cluster.admin.createPartitions('early', 3)
+  // The key has moved between two of the old partitions.
+  for (const partition of [0, 1]) await producer.send('early', { key: 'k', value: 'x', partition })
+  const count = (id: string) => failures.filter((each) => each.id === id).length
+  await until(() => seen.length > 0 || count('0') >= 2 || count('group') > 0)
+  await fault.heal()
+  t.same(seen, [], 'a partition refuses also when it starts again')
+  t.match(String(failures[0]?.error), /'early' has 3 partitions, .* for 2, .*new name and 'keyBy/)
+})
+
+t.test('after more partitions, only keyBy brings the records of a key together', async (t) => {
+  await fill('moved', 1)
+  await cluster.admin.createPartitions('moved', 2)
+  await producer.send('moved', { key: 'k', value: 'x', partition: 1 })
+  t.same(await run(counting('apart', 'moved'), 2), { n: 1 })
+  const keyBy = (record: { key: unknown }) => String(record.key)
+  t.same(await run(counting('together', 'moved', { keyBy } as never), 2), { n: 2 })
+})
+
 t.test('fewer partitions are refused also by one that has had no record', async (t) => {
   await cluster.admin.createTopics({ name: 'shrunk', partitions: 2 })
   await producer.send('shrunk', { key: 'k', value: 'x', partition: 1 })

@@ -33,18 +33,29 @@ export function isJob({ state, keyBy, table }: JobShape): boolean {
   return keyBy !== 'none' || table || state === 'hopping' || state === 'sessions'
 }
 
+/** Where partitions are added, the judge needs to know whose state an output is of. */
+export function originOf(
+  { partition }: Pick<Context, 'partition'>,
+  change: string,
+): { readonly partition?: number } {
+  return change === 'add-partitions' ? { partition } : {}
+}
+
 export function job(
   name: string,
   common: { readonly input: string; readonly sessionTimeout: number; readonly stopTimeout: number },
-  { state, keyBy, table }: JobShape,
+  { state, keyBy, table, change }: JobShape & { readonly change: string },
   { padding, outsideCall }: Release,
 ): ProcessorDefinition {
   const window = WINDOWS[state]
   const send = (context: Context, key: Input['key'], output: Omit<JobOutput, 'key'>): void =>
     context.send(`${name}-output`, {
       value:
-        JSON.stringify({ ...output, key: typeof key === 'string' ? key : textOf(key) }) +
-        (output.input === undefined ? '' : padding),
+        JSON.stringify({
+          ...output,
+          ...originOf(context, change),
+          key: typeof key === 'string' ? key : textOf(key),
+        }) + (output.input === undefined ? '' : padding),
     })
   const inputOf = (context: Context, record: Input): NonNullable<JobOutput['input']> => {
     const { topic, partition, offset, value } = record

@@ -11,6 +11,7 @@ import {
 import {
   checkJob,
   type JobEvidence,
+  type JobOutput,
   type JobShape,
   unprocessed,
 } from '../checkers/c86-job-output.ts'
@@ -56,7 +57,7 @@ import {
 } from './deployment.ts'
 import { Feeder } from './feeder.ts'
 import { Chain, type ChainParams, chainOf, chainTopics } from './processor-chain.ts'
-import { isJob, job, TableWriter } from './processor-job.ts'
+import { isJob, job, originOf, TableWriter } from './processor-job.ts'
 import { type ChangeParams, RETENTION, retentionConfig, TopicChanges } from './topic-changes.ts'
 
 type ProcessorParams = ChangeParams &
@@ -121,7 +122,7 @@ export const processors: LibraryKind<ProcessorParams> = {
 function counting(
   name: string,
   input: string,
-  shape: JobShape,
+  shape: ProcessorParams,
   release: Release,
 ): ProcessorDefinition {
   const { state } = shape
@@ -163,7 +164,7 @@ function counting(
       send(this, outputOf(record, 'late'))
     },
     closed({ count }, { key, start }) {
-      send(this, { window: windowName(textOf(key), start), count })
+      send(this, { window: windowName(textOf(key), start), count, ...originOf(this, shape.change) })
     },
   })
 }
@@ -180,6 +181,8 @@ class Processing implements RunningLibraryWorkload {
   /** The input of the version that is deployed. */
   #input: string
   #hasRefused = false
+  /** The partitions of the input at the first operation after the first output. */
+  #partitionsAtOutput: number | undefined
 
   constructor(stage: LibraryStage, params: ProcessorParams) {
     this.#stage = stage
@@ -207,14 +210,13 @@ class Processing implements RunningLibraryWorkload {
   }
 
   operate(ordinal: number, isCalm: boolean): void {
+    if (this.#partitionsAtOutput === undefined && this.#outputs().length > 0)
+      this.#partitionsAtOutput = this.#stage.partitions(this.#input)
     if (this.#table?.fill() !== false) this.#feeder.feed(ordinal, this.#inputs)
     this.#chain?.operate(ordinal)
     this.#deployment.operate(ordinal, isCalm)
     if (isCalm) return
-    const { change, state, keyBy } = this.#params
-    // Before its first commit, a processor cannot know that the keys of its input have moved.
-    const movesKeys = change === 'add-partitions' && state !== 'none' && keyBy === 'none'
-    if (!movesKeys || this.#outputs().length > 0) this.#changes.operate(ordinal)
+    this.#changes.operate(ordinal)
     const random = this.#stage.random(`op/${ordinal}`)
     const { members, isActive } = this.#deployment
     if (random.next() < RATES.close && !isActive)
@@ -244,11 +246,27 @@ class Processing implements RunningLibraryWorkload {
 
   check(): readonly Violation[] {
     return [
-      ...(isJob(this.#params) ? checkJob(this.#jobEvidence()) : checkOutputs(this.#evidence())),
+      ...this.#statePartitions().flatMap((partition) =>
+        isJob(this.#params)
+          ? checkJob(this.#jobEvidence(partition))
+          : checkOutputs(this.#evidence(partition)),
+      ),
       ...(this.#chain?.check() ?? []),
       // The offsets of a new topic name other records, and its deletion fails a transaction.
       ...(this.#params.change === 'recreate' ? [] : this.#deployment.check()),
     ]
+  }
+
+  /**
+   * A processor that has first started on more partitions than its keys were placed for has a state for each key and
+   * partition, so each partition is judged alone. Otherwise a key has one state, or the processor must refuse.
+   */
+  #statePartitions(): readonly (number | undefined)[] {
+    const { change, keyBy, partitions } = this.#params
+    const used = this.#stage.partitions(`${this.#stage.id}-changelog`)
+    const atStart = Math.min(used, this.#partitionsAtOutput ?? used)
+    if (change !== 'add-partitions' || keyBy !== 'none' || atStart <= partitions) return [undefined]
+    return Array.from({ length: this.#stage.partitions(this.#input) }, (_, at) => at)
   }
 
   #unprocessed(): readonly string[] {
@@ -271,25 +289,27 @@ class Processing implements RunningLibraryWorkload {
     return [...this.#feeder.unsettled(), ...unread]
   }
 
-  #jobEvidence(): JobEvidence {
+  #jobEvidence(partition?: number): JobEvidence {
     const { inputs, notices } = this.#evidence()
     const table = this.#stage.logs(`${this.#stage.id}-table`)
     const addsPartitions = this.#params.change === 'add-partitions'
-    return { shape: this.#params, outputs: this.#outputs(), inputs, notices, table, addsPartitions }
+    const outputs = this.#outputs<JobOutput>(partition)
+    return { shape: this.#params, outputs, inputs, notices, table, addsPartitions }
   }
 
-  #outputs<Parsed>(): (Parsed & { readonly atUs: number })[] {
+  #outputs<Parsed>(partition?: number): (Parsed & { readonly atUs: number })[] {
     return this.#stage
       .logs(`${this.#stage.id}-output`)
       .flatMap(({ records }) => records.filter(isVisible))
       .map(({ value, atUs }) => ({ ...JSON.parse(value), atUs }))
+      .filter((output) => partition === undefined || output.partition === partition)
   }
 
-  #evidence(): ProcessorEvidence {
+  #evidence(partition?: number): ProcessorEvidence {
     const { state } = this.#params
     return {
       state: state === 'keys' || state === 'windows' ? state : 'none',
-      outputs: this.#outputs<Output>(),
+      outputs: this.#outputs<Output>(partition),
       inputs: this.#inputs.flatMap((topic) => this.#stage.logs(topic)),
       notices: this.#stage.notices.filter(({ event }) => event.type !== 'retry'),
     }

@@ -80,7 +80,9 @@ export function isProcessed(
 
 /** The error of a processor with state whose keys have moved to other partitions. */
 export function partitionsChanged(owner: string, input: TopicIdentity, before: number): Error {
+  // The older records of a key stay in its old partition.
+  const keyBy = input.partitions > before ? " and 'keyBy: (record) => record.key'" : ''
   return invalid(
-    `'${input.name}' has ${input.partitions} partitions, but the state of ${owner} is for ${before}, so keys would lose their state. To process the topic again from its start, give it a new name.`,
+    `'${input.name}' has ${input.partitions} partitions, but the state of ${owner} is for ${before}, so keys would lose their state. To process the topic again from its start, give it a new name${keyBy}.`,
   )
 }

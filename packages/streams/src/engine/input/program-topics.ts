@@ -74,6 +74,9 @@ export async function checkOtherPartitions(
   input: TopicIdentity,
 ): Promise<void> {
   if (!program.hasState) return
+  // Before the first commit, only the changelog shows how many partitions the program has started with.
+  if (changelog.partitions < input.partitions)
+    throw partitionsChanged(program.owner, input, changelog.partitions)
   // All partitions of a new processor ask, and would each read all others.
   const checks = partitionChecks.get(client) ?? new Map<string, Promise<void>>()
   partitionChecks.set(client, checks)
