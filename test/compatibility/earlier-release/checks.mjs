@@ -1,25 +1,23 @@
 // node checks.mjs FOLDER BOOTSTRAP EARLIER_PROJECT
 import { Cluster } from 'actorlog'
-import { eventually } from '../../dist/eventually.js'
-import { Rollout, report, WAIT_MS } from '../hosted-kafka/rollout.mjs'
+import { drive, report } from '../../dist/driver/driver.js'
+import { Rollout } from '../hosted-kafka/rollout.mjs'
 
 const [folder, bootstrap, project] = process.argv.slice(2)
 const [earlier, current] = [{ version: 1, project }, { version: 1 }]
 const cluster = await Cluster.connect(bootstrap, { onEvent: () => {} })
 
-async function credit(member, at, idempotencyKey) {
+function credit(member, at, idempotencyKey) {
   const args = [5, at % 2 === 0 ? { b: 1, a: 2 } : new Map([[1n, new Date(7)]])]
-  member.answer = undefined
-  member.child.send({ id: `keyed-${at}`, idempotencyKey, args })
-  await eventually('the call is answered', () => member.answer !== undefined, WAIT_MS)
-  return member.answer
+  return member.call('use', 'credit', `keyed-${at}`, idempotencyKey, args)
 }
 
 /** Both processes make the same calls. Six accounts lie in the partitions of both. */
 async function keysAreShared(name) {
+  const { all } = rollout.members
   const wrong = []
   for (let at = 0; at < 6; at++) {
-    const members = at < 3 ? rollout.members : rollout.members.toReversed()
+    const members = at < 3 ? all : all.toReversed()
     const answers = []
     for (const member of members) answers.push(await credit(member, at, name))
     if (answers.some((answer) => answer !== 105 + 5 * keys.length))
@@ -28,7 +26,7 @@ async function keysAreShared(name) {
   // Each earlier key is still known, whichever release has stored it.
   for (const [round, key] of keys.entries())
     for (let at = 0; at < 6; at++) {
-      const answer = await credit(rollout.members[at % 2], at, key)
+      const answer = await credit(all[at % 2], at, key)
       if (answer !== 105 + 5 * round) wrong.push(`keyed-${at} under '${key}': ${answer}`)
     }
   keys.push(name)
@@ -40,13 +38,17 @@ const keys = []
 const env = { SERVICE_GRACE: '8m' }
 const options = { folder, bootstrap, env, carriesTime: false, admin: cluster, caller: cluster }
 const rollout = await Rollout.start(options, [earlier, earlier])
-await rollout.replace(0, current)
-await keysAreShared('a current process beside an earlier one')
-await rollout.replace(1, current)
-await rollout.replace(0, earlier)
-await keysAreShared('an earlier process in the directory of a current one')
-await rollout.replace(1, earlier)
-await keysAreShared('earlier processes alone')
+const faults = {
+  upgrade: (round) => rollout.replace(round % 2, current),
+  rollback: (round) => rollout.replace(round % 2, earlier),
+}
+const AFTER_ROUNDS = {
+  1: 'a current process beside an earlier one',
+  3: 'an earlier process in the directory of a current one',
+  4: 'earlier processes alone',
+}
+const settle = (done) => AFTER_ROUNDS[done] && keysAreShared(AFTER_ROUNDS[done])
+await drive({ faults, schedule: ['upgrade', 'upgrade', 'rollback', 'rollback'], settle })
 await rollout.finish()
-report('no process has reported a failure', [...new Set(rollout.events)])
+report('no process has reported a failure', [...new Set(rollout.members.failures)])
 process.exit()

@@ -26,5 +26,10 @@ export function judge({ orders, ledger, balances }) {
   for (const [id, balance] of balances)
     if (balance !== expected.get(id))
       wrong.balances.push(`${id} has ${balance}, not ${expected.get(id)}`)
-  return wrong
+  return {
+    'money is conserved': wrong.money,
+    'each acknowledged transfer happened once, and no refused one': wrong.transfers,
+    'each timer fired once': wrong.timers,
+    'each balance is that of the ledger': wrong.balances,
+  }
 }

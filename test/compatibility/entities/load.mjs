@@ -1,5 +1,7 @@
 // Orders transfers without a pause, and keeps what it was told about each.
 import { setTimeout } from 'node:timers/promises'
+import { repeatUntilStopped } from '../../dist/driver/driver.js'
+import { readToEnd } from '../../dist/driver/read-back.js'
 import { eventually } from '../../dist/eventually.js'
 import { account, LEDGER } from './bank.mjs'
 
@@ -13,7 +15,6 @@ export class Load {
   orders = new Map()
   retries = 0
   #answered = 0
-  #isStopped = false
   #system
   #client
   #ids
@@ -27,7 +28,9 @@ export class Load {
     this.#system = system
     this.#client = client
     this.#ids = Array.from({ length: accounts }, (_, at) => `${prefix}account-${at}`)
-    this.#callers = Array.from({ length: callers }, () => this.#call())
+    this.#callers = Array.from({ length: callers }, () =>
+      repeatUntilStopped(PAUSE_MS, () => this.#call()),
+    )
   }
 
   /** Waits until the callers have got further. All of them soon wait for any partition that is stuck. */
@@ -37,8 +40,7 @@ export class Load {
   }
 
   async stop() {
-    this.#isStopped = true
-    await Promise.all(this.#callers)
+    await Promise.all(this.#callers.map((stop) => stop()))
   }
 
   /** Once nothing is left to do: what `judge` takes, and the figures of the kind. */
@@ -53,12 +55,10 @@ export class Load {
       return setTimeout(500, false)
     }
     await eventually('all messages and timers are done', isSettled, WAIT_MS, () => kind)
-    return {
-      orders: this.orders,
-      balances: await this.balances(),
-      ledger: await this.#ledger(),
-      kind,
-    }
+    const balances = await this.balances()
+    const records = await readToEnd(this.#client, LEDGER, 1)
+    const ledger = records.map(({ key, value }) => ({ id: key, ...JSON.parse(value) }))
+    return { orders: this.orders, balances, ledger, kind }
   }
 
   async balances() {
@@ -66,40 +66,25 @@ export class Load {
     return new Map(await Promise.all(this.#ids.map(balanceOf)))
   }
 
-  async #ledger() {
-    const end = `end ${Math.random()}`
-    await this.#client.producer().send(LEDGER, { key: end, value: '' })
-    const ledger = []
-    const options = { topics: LEDGER, from: 'earliest', isolation: 'read_committed' }
-    for await (const { key, value } of this.#client.consumer(options)) {
-      if (`${key}` === end) break
-      if (value.length > 0) ledger.push({ id: `${key}`, ...JSON.parse(`${value}`) })
-    }
-    return ledger
-  }
-
   async #call() {
-    while (!this.#isStopped) {
-      const { length } = this.#ids
-      // Half of the orders are among a few accounts, so that their messages meet.
-      const among = below(2) === 0 ? 50 : length
-      const at = below(among)
-      const [from, to] = [this.#ids[at], this.#ids[(at + 1 + below(among - 1)) % among]]
-      // Asks go one way only: tells that ask in a circle hold each other up for all of their attempts.
-      const byAsk = from < to && this.#options.asks ? 'transferByAsk' : 'transfer'
-      const how = ['transfer', 'transfer', 'transferLater', byAsk][below(4)]
-      const order = {
-        id: `${this.#options.prefix}order-${this.orders.size}`,
-        from,
-        to,
-        amount: 1 + below(60),
-        how,
-      }
-      this.orders.set(order.id, order)
-      order.outcome = await this.#outcomeOf(order, below(4) > 0)
-      if (order.outcome !== 'unknown') this.#answered++
-      await setTimeout(PAUSE_MS)
+    const { length } = this.#ids
+    // Half of the orders are among a few accounts, so that their messages meet.
+    const among = below(2) === 0 ? 50 : length
+    const at = below(among)
+    const [from, to] = [this.#ids[at], this.#ids[(at + 1 + below(among - 1)) % among]]
+    // Asks go one way only: tells that ask in a circle hold each other up for all of their attempts.
+    const byAsk = from < to && this.#options.asks ? 'transferByAsk' : 'transfer'
+    const how = ['transfer', 'transfer', 'transferLater', byAsk][below(4)]
+    const order = {
+      id: `${this.#options.prefix}order-${this.orders.size}`,
+      from,
+      to,
+      amount: 1 + below(60),
+      how,
     }
+    this.orders.set(order.id, order)
+    order.outcome = await this.#outcomeOf(order, below(4) > 0)
+    if (order.outcome !== 'unknown') this.#answered++
   }
 
   /** With a key it tries until it knows. */

@@ -1,140 +1,76 @@
 // node rounds.mjs FOLDER ACCOUNTS ROUNDS [BOOTSTRAP PID COMMAND…]
-// Without a bootstrap address it starts our cluster. With one, it kills that broker's process and starts COMMAND.
-import { fork, spawn } from 'node:child_process'
-import { once } from 'node:events'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { Client } from '@actorlog/client'
 import { describeEntityKind } from '@actorlog/streams'
-import { Cluster } from 'actorlog'
 import { System } from 'actorlog/actors'
-import { eventually } from '../../dist/eventually.js'
+import { startBrokers } from '../../dist/driver/brokers.js'
+import { drive, report, reportJudged, say } from '../../dist/driver/driver.js'
+import { Members } from '../../dist/driver/members.js'
 import { account, LEDGER, SESSION_MS } from './bank.mjs'
 import { judge } from './judge.mjs'
 import { Load } from './load.mjs'
 
-const [folder, accounts, rounds, foreign, foreignPid, command, ...commandArguments] =
-  process.argv.slice(2)
-const CHECKS = {
-  money: 'money is conserved',
-  transfers: 'each acknowledged transfer happened once, and no refused one',
-  timers: 'each timer fired once',
-  balances: 'each balance is that of the ledger',
-}
-
-const own = foreign
-  ? undefined
-  : await Cluster.start({
-      brokers: 3,
-      port: 'auto',
-      storage: 'durable',
-      dir: join(folder, 'data'),
-      config: { 'group.min.session.timeout.ms': 1000 },
-    })
-const bootstrap = foreign ?? own.bootstrapServers
+const [folder, accounts, rounds, ...foreign] = process.argv.slice(2)
+const config = { 'group.min.session.timeout.ms': 1000 }
+const brokers = await startBrokers(foreign, { dir: join(folder, 'data'), config })
+const { bootstrap } = brokers
 const client = await Client.connect(bootstrap, { onEvent: () => {} })
 const system = await System.start({ workers: 0, cluster: client })
 // The load gets the failures of its tells itself.
 system.watch(() => {})
-await client.admin.createTopics({ name: LEDGER, partitions: 1, replicas: foreign ? 1 : 3 })
+await client.admin.createTopics({ name: LEDGER, partitions: 1, replicas: brokers.count })
 
-/** The first keeps its state in memory, the others on disk. */
-function startMember(at) {
-  const stateDir = at === 0 ? [] : [join(folder, `state-${at}`)]
-  const child = fork(new URL('member.mjs', import.meta.url), [bootstrap, ...stateDir])
-  const member = { child, partitions: [] }
-  child.on('message', (message) => Object.assign(member, message))
-  return member
-}
-
-const members = [0, 1, 2].map(startMember)
-let broker = { pid: Number(foreignPid) }
-process.on('exit', () => {
-  for (const { child } of members) child.kill('SIGKILL')
-  broker.kill?.('SIGKILL')
-})
-for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(1))
-
-const held = () => members.map(({ partitions }) => partitions)
-const hasAll = (lists) => new Set(lists.flat()).size === 6 && lists.flat().length === 6
-const until = (what, isTrue) => eventually(what, isTrue, 180_000, held)
-const isShared = () => hasAll(held()) && held().every(({ length }) => length === 2)
-
-const FAULTS = {
-  async 'kill -9'(at) {
-    members[at].child.kill('SIGKILL')
-    await once(members[at].child, 'exit')
-    members[at] = startMember(at)
-  },
-  async pause(at) {
-    members[at].child.kill('SIGSTOP')
-    await setTimeout(SESSION_MS)
-    await until('the others have taken over', () => hasAll(held().toSpliced(at, 1)))
-    await load.progress()
-    members[at].child.kill('SIGCONT')
-  },
-  async 'killed threads'(at) {
-    for (const worker of [1, 2]) {
-      members[at].child.send(worker)
-      await until('the thread is dead', () => members[at].killed === worker)
-    }
-  },
-  async 'killed broker'(at) {
-    if (own === undefined) {
-      process.kill(broker.pid, 'SIGKILL')
-      broker = spawn(command, commandArguments, { stdio: 'ignore' })
-      return await load.progress()
-    }
-    const fault = await own.chaos.kill(at + 1)
-    await load.progress()
-    await fault.heal()
-    await own.until.healthy({ timeout: '120s' })
-  },
-}
-
-await until('each process has two partitions', isShared)
+// The first keeps its state in memory, the others on disk.
+const stateDirs = [undefined, join(folder, 'state-1'), join(folder, 'state-2')]
+const bank = { bootstrap, file: import.meta.resolve('./bank.mjs'), run: { account: 6 } }
+const members = new Members(
+  180_000,
+  stateDirs.map((stateDir) => ({ ...bank, system: { workers: 2, stateDir } })),
+)
+await members.shared()
 const load = new Load(system, client, {
   accounts: Number(accounts),
   describe: () => describeEntityKind(client, account.name),
 })
-await load.progress()
-for (let round = 0; round < Number(rounds); round++) {
-  const [name, inject] = Object.entries(FAULTS)[round % 4]
-  await inject(round % 3)
-  await until('each process has two partitions', isShared)
-  await load.progress()
-  console.log(
-    `round ${round + 1}: ${name}; ${load.orders.size} orders after ${Math.round(process.uptime())} s`,
-  )
-}
+await drive({
+  faults: {
+    'kill -9': (round) => members.replace(round % 3, 'SIGKILL'),
+    async pause(round) {
+      members.all[round % 3].process.kill('SIGSTOP')
+      await setTimeout(SESSION_MS)
+      await members.shared(round % 3)
+      await load.progress()
+      members.all[round % 3].process.kill('SIGCONT')
+    },
+    async 'killed threads'(round) {
+      for (const worker of [1, 2]) await members.all[round % 3].call('killWorker', worker)
+    },
+    'killed broker': (round) => brokers.kill(round, () => load.progress()),
+  },
+  schedule: Number(rounds),
+  async settle() {
+    await members.shared()
+    await load.progress()
+    return `${load.orders.size} orders`
+  },
+})
 await load.stop()
 
-function report(name, wrong) {
-  console.log(wrong.length === 0 ? `ok ${name}` : `FAILED ${name}: ${wrong.slice(0, 5).join('; ')}`)
-}
-
 const evidence = await load.evidence()
-const wrong = judge(evidence)
-for (const [check, name] of Object.entries(CHECKS)) report(name, wrong[check])
-report(
-  'there is no dead letter',
-  evidence.kind.deadLetters === 0 ? [] : [evidence.kind.deadLetters],
-)
+const { deadLetters } = evidence.kind
+report('there is no dead letter', deadLetters === 0 ? [] : [deadLetters])
 const orders = [...load.orders.values()]
-const count = (outcome) => orders.filter((order) => order.outcome === outcome).length
-console.log(
-  `${count('acknowledged')} acknowledged, ${count('refused')} refused, ${count('unknown')} unknown, ${load.retries} retries`,
-)
+const count = (outcome) => `${orders.filter((it) => it.outcome === outcome).length} ${outcome}`
+say(`${['acknowledged', 'refused', 'unknown'].map(count).join(', ')}, ${load.retries} retries`)
 
-// What an engine that applies messages twice would do.
-for (const kind of ['transfer', 'transferLater']) {
-  const order = orders.find(({ how, outcome }) => how === kind && outcome === 'acknowledged')
-  await system.entity(account, order.from).ask.overdraw(order)
-  await system.entity(account, order.to).ask.credit(order.amount)
-}
-const planted = judge(await load.evidence())
-report(
-  'each check fails once messages are applied twice',
-  Object.keys(CHECKS).filter((check) => planted[check].length === 0),
-)
+await reportJudged(judge(evidence), async () => {
+  // What an engine that applies messages twice would do.
+  for (const kind of ['transfer', 'transferLater']) {
+    const order = orders.find(({ how, outcome }) => how === kind && outcome === 'acknowledged')
+    await system.entity(account, order.from).ask.overdraw(order)
+    await system.entity(account, order.to).ask.credit(order.amount)
+  }
+  return judge(await load.evidence())
+})
 process.exit()

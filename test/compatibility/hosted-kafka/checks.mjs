@@ -2,14 +2,14 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Cluster } from 'actorlog'
+import { drive, report, say } from '../../dist/driver/driver.js'
 import { aclsFor } from './acls.mjs'
 import { backlogUnderQuota, eachKind, ownTopics } from './kinds.mjs'
-import { Rollout, report } from './rollout.mjs'
+import { Rollout } from './rollout.mjs'
 
 const [folder, bootstrap, manual, processes, rounds] = process.argv.slice(2)
 const saslOf = (username) => ({ mechanism: 'PLAIN', username, password: `${username}-secret` })
 const connect = (user) => Cluster.connect(bootstrap, { sasl: saslOf(user), onEvent: () => {} })
-const progress = (what) => console.log(`${what} after ${Math.round(process.uptime())} s`)
 const users = ['admin', 'app', 'caller', 'slow']
 const [admin, app, caller, slow] = await Promise.all(users.map(connect))
 
@@ -73,27 +73,25 @@ const rollout = await Rollout.start(
   { folder, bootstrap, admin, caller, flags, sasl: saslOf('app'), env: { SERVICE_TIMEOUT: '50s' } },
   Array.from({ length: processes }, () => ({ version: 1 })),
 )
-progress('the service runs')
-await rollout.replaceAll({ version: 2 })
-progress('upgraded')
-for (let round = 0; round < Number(rounds); round++) {
-  await rollout.replaceAll({ version: 1 })
-  await rollout.addLoad().progress()
-  const { held } = await rollout.describe()
-  report(
-    `after a rollback the old code answers, while ${held} accounts wait for the new one`,
-    held > 0 ? [] : ['no account waits'],
-  )
-  progress('rolled back')
-  await rollout.replaceAll({ version: 2 })
-  progress('upgraded again')
-}
+await drive({
+  faults: {
+    upgrade: () => rollout.replaceAll({ version: 2 }),
+    async rollback() {
+      await rollout.replaceAll({ version: 1 })
+      await rollout.addLoad().progress()
+      const { held } = await rollout.describe()
+      const name = `after a rollback the old code answers, while ${held} accounts wait for the new one`
+      report(name, held > 0 ? [] : ['no account waits'])
+    },
+  },
+  schedule: 1 + 2 * Number(rounds),
+})
 await rollout.finish()
 const { calls } = rollout
 const seen = new Set()
 const repeated = calls.filter((call) => seen.has(call) || !seen.add(call))
 report(`none of ${calls.length} outside calls is repeated`, repeated)
-if (repeated.length > 0) console.log([...new Set(rollout.events)].slice(0, 20).join('\n'))
+if (repeated.length > 0) say([...new Set(rollout.members.failures)].slice(0, 20).join('\n'))
 await backlog
 
 writeFileSync(join(folder, 'forbidden'), '')

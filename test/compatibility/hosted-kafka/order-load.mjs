@@ -1,5 +1,5 @@
 // Feeds the chain of processors with orders that are in time order in each partition, and knows their totals.
-import { setTimeout } from 'node:timers/promises'
+import { repeatUntilStopped } from '../../dist/driver/driver.js'
 import { Orders, Totals, WINDOW_MS } from './service.mjs'
 import { whileProgressing } from './while-progressing.mjs'
 
@@ -18,21 +18,26 @@ export class OrderLoad {
   #numbers = new Map()
   /** By customer and window. */
   #expected = new Map()
-  #isStopped = false
-  #feeding
+  #producer
+  #stop
   #carriesTime
 
   /** Unless the processes carry event time along the chain, the last records must not overtake any. */
   constructor(cluster, carriesTime = true) {
     this.#carriesTime = carriesTime
     this.#cluster = cluster
-    this.#feeding = this.#feed(cluster.producer())
+    this.#producer = cluster.producer()
+    this.#stop = repeatUntilStopped(PAUSE_MS, () => this.#feed())
   }
 
   /** Closes all windows, and compares their totals. */
   async finish() {
-    this.#isStopped = true
-    await this.#feeding
+    await this.#stop()
+    if (!this.#carriesTime) await this.#cluster.until.lag('clean', 0, { timeout: WAIT_MS })
+    // For each customer in each partition. Their own windows stay open.
+    this.#time += LAST_STEP_MS
+    const last = Array.from({ length: 3 * CUSTOMERS }, (_, at) => this.#order(at % 3))
+    await this.#producer.sendAll(Orders, last)
     const totals = []
     const options = { topics: Totals, from: 'earliest', isolation: 'read_committed' }
     const consumer = this.#cluster.consumer(options)
@@ -52,19 +57,11 @@ export class OrderLoad {
     return { records: this.#records, wrong }
   }
 
-  async #feed(producer) {
-    while (!this.#isStopped) {
-      this.#time += STEP_MS
-      const records = [0, 1, 2].map((partition) => this.#order(partition))
-      for (const record of records) this.#expect(record)
-      await producer.sendAll(Orders, records)
-      await setTimeout(PAUSE_MS)
-    }
-    if (!this.#carriesTime) await this.#cluster.until.lag('clean', 0, { timeout: WAIT_MS })
-    // For each customer in each partition. Their own windows stay open.
-    this.#time += LAST_STEP_MS
-    const last = Array.from({ length: 3 * CUSTOMERS }, (_, at) => this.#order(at % 3))
-    await producer.sendAll(Orders, last)
+  #feed() {
+    this.#time += STEP_MS
+    const records = [0, 1, 2].map((partition) => this.#order(partition))
+    for (const record of records) this.#expect(record)
+    return this.#producer.sendAll(Orders, records)
   }
 
   #order(partition) {

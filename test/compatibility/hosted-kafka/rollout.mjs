@@ -1,33 +1,22 @@
 // The processes of the service under load, replaced one at a time; and the judgement of all that they have done.
-import { execFile, fork } from 'node:child_process'
-import { once } from 'node:events'
+import { execFile } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import { System } from 'actorlog/actors'
-import { eventually } from '../../dist/eventually.js'
+import { report } from '../../dist/driver/driver.js'
+import { Members } from '../../dist/driver/members.js'
 import { LEDGER } from '../entities/bank.mjs'
 import { judge } from '../entities/judge.mjs'
 import { Load } from '../entities/load.mjs'
 import { OrderLoad } from './order-load.mjs'
 import { Clean, Orders, Totals } from './service.mjs'
 
-export const PROJECT = fileURLToPath(new URL('../..', import.meta.url))
+const PROJECT = fileURLToPath(new URL('../..', import.meta.url))
 export const WAIT_MS = 240_000
-/** Of the bank and the two processors. */
-const PARTITIONS = [6, 3, 2]
-
-/** Prints the line of a check. `wrong` lists what is wrong. */
-export function report(name, wrong) {
-  const some = wrong.slice(0, 5).join('; ')
-  console.log(wrong.length === 0 ? `ok ${name}` : `FAILED ${name} (${wrong.length}): ${some}`)
-}
 
 export class Rollout {
-  members = []
-  /** What the processes have reported through `system.watch`. */
-  events = []
   #options
   #started = 0
   #loads = []
@@ -42,12 +31,11 @@ export class Rollout {
     rollout.system = await System.start({ workers: 0, cluster: caller })
     // The load gets the failures of its tells itself.
     rollout.system.watch(() => {})
-    rollout.members = releases.map((release, at) => rollout.#fork(at, release))
-    process.on('exit', () => {
-      for (const { child } of rollout.members) child.kill('SIGKILL')
-    })
-    for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(1))
-    await rollout.#shared()
+    rollout.members = new Members(
+      WAIT_MS,
+      releases.map((release, at) => rollout.#member(at, release)),
+    )
+    await rollout.members.shared()
     rollout.#orders = new OrderLoad(admin, options.carriesTime)
     return rollout
   }
@@ -69,20 +57,17 @@ export class Rollout {
 
   /** Stops a process in the middle of its outside calls, and starts `release` in its place. */
   async replace(at, release) {
-    const member = this.members[at]
-    const transfers = () => linesOf(member.calls).filter((line) => line.startsWith('transfer'))
-    const before = transfers().length
+    const calls = this.members.all[at].options.env.SERVICE_CALLS
+    const transfers = () => linesOf(calls).filter((line) => line.startsWith('transfer')).length
+    const before = transfers()
     this.addLoad()
-    await this.#until('the process makes outside calls', () => transfers().length >= before + 10)
-    member.child.kill('SIGTERM')
-    const [status] = await once(member.child, 'exit')
-    if (status !== 0) throw new Error(`a process has ended with status ${status}`)
-    this.members[at] = this.#fork(at, release)
-    await this.#shared()
+    await this.members.until('the process makes outside calls', () => transfers() >= before + 10)
+    await this.members.replace(at, 'SIGTERM', this.#member(at, release))
+    await this.members.shared()
   }
 
   async replaceAll(release) {
-    for (const at of this.members.keys()) await this.replace(at, release)
+    for (const at of this.members.all.keys()) await this.replace(at, release)
   }
 
   /** The figures of the bank, from the installed command. */
@@ -126,49 +111,22 @@ export class Rollout {
   }
 
   /** The second keeps its state in memory, the others on disk. */
-  #fork(at, { version, project = PROJECT }) {
+  #member(at, { version, project = PROJECT }) {
     const { folder, bootstrap, sasl, env } = this.#options
-    const calls = this.#callsFile(this.#started++)
-    const stateDir = at === 1 ? undefined : join(folder, `state-${at}`)
-    const child = fork(
-      join(project, 'compatibility/hosted-kafka/member.mjs'),
-      [JSON.stringify({ bootstrap, sasl, stateDir })],
-      {
-        env: { ...process.env, ...env, SERVICE_VERSION: version, SERVICE_CALLS: calls },
-        serialization: 'advanced',
-      },
-    )
-    const member = { child, calls, partitions: [[], [], []] }
-    child.on('message', ({ event, ...fields }) => {
-      if (event !== undefined) this.events.push(event)
-      Object.assign(member, fields)
-    })
-    return member
+    return {
+      bootstrap,
+      project,
+      file: join(project, 'compatibility/hosted-kafka/service.mjs'),
+      run: { account: 6, clean: 3, count: 2 },
+      connect: { sasl },
+      system: { workers: 1, stateDir: at === 1 ? undefined : join(folder, `state-${at}`) },
+      close: { timeout: '60s' },
+      env: { ...env, SERVICE_VERSION: version, SERVICE_CALLS: this.#callsFile(this.#started++) },
+    }
   }
 
   #callsFile(number) {
     return join(this.#options.folder, `calls-${number}`)
-  }
-
-  #shared() {
-    const isShared = (count, program) => {
-      const held = this.members.map(({ partitions }) => partitions[program])
-      const least = Math.floor(count / held.length)
-      const all = held.flat()
-      const isWhole = all.length === count && new Set(all).size === count
-      return isWhole && held.every(({ length }) => length >= least)
-    }
-    return this.#until('the processes share all partitions', () => PARTITIONS.every(isShared))
-  }
-
-  #until(what, isTrue) {
-    const isAlive = () => {
-      if (this.members.some(({ child }) => child.exitCode !== null))
-        throw new Error(`a process has ended before ${what}`)
-      return true
-    }
-    const seen = () => [this.members.map(({ partitions }) => partitions), this.events.slice(-3)]
-    return eventually(what, () => isAlive() && isTrue(), WAIT_MS, seen)
   }
 }
 

@@ -68,6 +68,12 @@ export const account = entity('account', {
   }),
 })
 
+/** A call from the process that runs this code. Resolves with the answer, or with the message of the error. */
+export function credit(system, id, idempotencyKey, args) {
+  const ref = system.entity(account, id).with({ idempotencyKey, timeout: '60s' })
+  return ref.ask.credit(...args).catch((error) => error.message)
+}
+
 const field = isNew ? 'orders' : 'count'
 const counting = {
   state: () => ({ [field]: 0, sum: 0 }),

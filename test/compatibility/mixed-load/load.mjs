@@ -1,12 +1,18 @@
 // Idempotent producers of all codecs, a group, and somebody who deletes records, for as long as it is asked for and
-// whatever befalls the brokers meanwhile. In the end every compacted key must have the value that was acknowledged
-// last, or a later one.
+// while brokers are killed. In the end every compacted key must have the value that was acknowledged last, or a
+// later one.
 //
-//   node load.mjs BOOTSTRAP SECONDS
-import { argv, exit, stdout } from 'node:process'
+//   node load.mjs BOOTSTRAP SECONDS NAME PID     with the cluster's name, and the pid of its `actorlog start`
+import { execFile } from 'node:child_process'
+import { readFileSync } from 'node:fs'
 import { setTimeout as pause } from 'node:timers/promises'
+import { promisify } from 'node:util'
 import { Client } from '@actorlog/client'
+import { drive, report } from '../../dist/driver/driver.js'
+import { readToEnd } from '../../dist/driver/read-back.js'
+import { eventually } from '../../dist/eventually.js'
 
+const CLI = `${import.meta.dirname}/../../../packages/actorlog/dist/cli.js`
 const CODECS = ['none', 'gzip', 'snappy', 'lz4', 'zstd']
 const PARTITIONS = 3
 /** A producer sends so many records at a time, and rests in between. */
@@ -34,15 +40,44 @@ const TOPICS = {
   'compact-delete': { ...compacted, 'cleanup.policy': 'compact,delete', 'retention.ms': 15_000 },
 }
 
-const [bootstrap, seconds] = argv.slice(2)
+const [bootstrap, seconds, clusterName, pid] = process.argv.slice(2)
 const client = await Client.connect(bootstrap)
-const ended = AbortSignal.timeout(Number(seconds) * 1_000)
+const ending = new AbortController()
+const ended = ending.signal
 const rest = (ms) => pause(ms, undefined, { signal: ended }).catch(() => undefined)
 const faults = []
 /** By key of the compacted topic: the number sent last, and the one acknowledged last. */
 const history = new Map()
 let sent = 0
 let read = 0
+let restarted = 0
+
+// On a busy machine the first kill and restart outlast a short run.
+void pause(Number(seconds) * 1_000)
+  .then(() => eventually('a broker is killed and comes back', () => restarted > 0, 300_000))
+  .catch(wrong)
+  .then(() => ending.abort())
+
+// One broker after the other, and now and then all of them, until this program ends.
+void drive({
+  faults: {
+    async 'killed broker'(round) {
+      await chaos('kill', ((round + 1) % 3) + 1)
+      await pause(2000)
+      await chaos('restart', ((round + 1) % 3) + 1)
+      restarted++
+    },
+    // The cluster's process, not the one at the terminal, which starts it again.
+    async 'killed cluster'() {
+      for (const child of readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').match(/\d+/g))
+        process.kill(Number(child), 'SIGKILL')
+    },
+  },
+  schedule: (function* () {
+    for (let round = 1; ; round++) yield round % 6 === 0 ? 'killed cluster' : 'killed broker'
+  })(),
+  settle: () => pause(5000),
+})
 
 await client.admin.createTopics(
   Object.entries(TOPICS).map(([name, config]) => ({
@@ -58,12 +93,21 @@ await Promise.all([...CODECS.map(produce), trim()].map((work) => work.catch(wron
 await consumer.close()
 await reading
 
-say(faults.length === 0, `${sent} records of ${CODECS.length} codecs are acknowledged`, faults)
-say(read > 0, `a group has read ${read}`, [])
-const lost = await lostKeys()
-say(lost.length === 0, `${history.size} compacted keys have their newest value`, lost)
+report(`${sent} records of ${CODECS.length} codecs are acknowledged`, faults)
+report(`a group has read ${read}`, read > 0 ? [] : ['nothing'])
+report(`${history.size} compacted keys have their newest value`, await lostKeys())
 await client.close()
-exit(0)
+report(`${restarted} brokers were killed and came back`, restarted > 0 ? [] : ['none'])
+process.exit()
+
+/** Whoever was killed comes back, however busy the machine is. The `run` script bounds the time. */
+function chaos(verb, broker) {
+  const words = [CLI, 'chaos', verb, broker, '--name', clusterName, '--quiet']
+  return promisify(execFile)(process.execPath, words).catch((error) => {
+    console.log(error.stderr)
+    return pause(1000).then(() => chaos(verb, broker))
+  })
+}
 
 async function produce(compression) {
   const producer = client.producer({ compression })
@@ -118,15 +162,9 @@ async function trim() {
 
 /** Keys whose last acknowledged value is gone, and no later one is there. */
 async function lostKeys() {
-  const newest = new Map()
-  const reader = client.consumer({ topics: 'compact', from: 'earliest' })
-  const left = new Set(await lastRecords('compact'))
-  for await (const { partition, offset, key, value } of reader) {
-    newest.set(textOf(key), value === null ? undefined : Number.parseInt(textOf(value), 10))
-    left.delete(`${partition} ${offset}`)
-    if (left.size === 0) break
-  }
-  await reader.close()
+  const records = await readToEnd(client, 'compact', PARTITIONS)
+  const numberIn = (value) => (value === '' ? undefined : Number.parseInt(value, 10))
+  const newest = new Map(records.map(({ key, value }) => [key, numberIn(value)]))
   return [...history]
     .filter(([key, { acknowledged, isTombstone }]) => {
       const found = newest.get(key)
@@ -135,26 +173,6 @@ async function lostKeys() {
     .map(([key, it]) => `${key}: ${JSON.stringify(it)}, read ${newest.get(key)}`)
 }
 
-/** Whoever has read these has read everything. */
-async function lastRecords(topic) {
-  const producer = client.producer()
-  const sends = Array.from({ length: PARTITIONS }, (_, partition) =>
-    producer.send(topic, { partition, key: `last of ${partition}`, value: '0' }),
-  )
-  const ends = await Promise.all(sends)
-  await producer.close()
-  return ends.map(({ partition, offset }) => `${partition} ${offset}`)
-}
-
-function textOf(bytes) {
-  return new TextDecoder().decode(bytes)
-}
-
 function wrong(error) {
   faults.push(String(error?.stack ?? error))
-}
-
-function say(isWell, name, details) {
-  stdout.write(`${isWell ? 'ok' : 'FAILED'} ${name}\n`)
-  for (const detail of details.slice(0, 5)) stdout.write(`  ${detail}\n`)
 }

@@ -1,5 +1,7 @@
-// A durable actor, as the manual has it.
+// A durable actor, as the manual has it, and what else the processes of kafka.mjs run.
 import { actor } from 'actorlog/actors'
+
+export { clickCounts } from '../../dist/processors/click-counts.js'
 
 export const account = actor('account', {
   module: import.meta.url,
@@ -16,3 +18,6 @@ export const account = actor('account', {
     },
   },
 })
+
+export const deposit = async (system, amount) =>
+  (await system.spawn(account, 'ada')).ask.deposit(amount)

@@ -38,7 +38,11 @@ export function judge(orders, allCalls) {
     )
       wrong.compensations.push(`${id} gave ${outcome} after ${[...done]}`)
   }
-  return wrong
+  return {
+    'each order ends once, as its plan says': wrong.ends,
+    'no finished step is repeated': wrong.repeats,
+    'each failed order is compensated, and no other': wrong.compensations,
+  }
 }
 
 /** The calls that have succeeded, and were made again all the same. */

@@ -1,8 +1,9 @@
 // Sends clicks while a test kills things, computes the totals that they must give, and compares the processor's with
 // them: every output once, and no other.
 import { deepStrictEqual, ok } from 'node:assert/strict'
-import { setTimeout as pause } from 'node:timers/promises'
 import type { ConnectedCluster, Producer } from 'actorlog'
+import { repeatUntilStopped } from '../driver/driver.ts'
+import { readToEnd } from '../driver/read-back.ts'
 import { eventually } from '../eventually.ts'
 import { clickCounts, clicks, GRACE_MS, PARTITIONS, totals, WINDOW_MS } from './click-counts.ts'
 
@@ -17,9 +18,8 @@ export class ClickLoad {
   readonly #producer: Producer
   readonly #expected = new Map<string, number>()
   readonly #streamTimes = Array.from({ length: PARTITIONS }, () => 0)
-  readonly #sending: Promise<void>
+  readonly #stop: () => Promise<void>
   #sent = 0
-  #isOver = false
 
   static async start(cluster: ConnectedCluster, replicas: number): Promise<ClickLoad> {
     await cluster.admin.createTopics([clicks, totals].map((each) => ({ ...each, replicas })))
@@ -29,22 +29,24 @@ export class ClickLoad {
   private constructor(cluster: ConnectedCluster) {
     this.#cluster = cluster
     this.#producer = cluster.producer()
-    this.#sending = this.#send()
+    this.#stop = repeatUntilStopped(BURST_MS, () =>
+      Promise.all(Array.from({ length: CLICKS_PER_BURST }, () => this.#click())),
+    )
   }
 
   /** Resolves when every partition has committed more than it had when this was called. */
-  async progress(): Promise<void> {
+  async progress(): Promise<string> {
     let before: bigint[] | undefined
     await this.#until('every partition commits', (committed) => {
       before ??= committed
       return committed.every((offset, partition) => offset > (before?.[partition] ?? 0n))
     })
+    return `${this.#sent} clicks`
   }
 
   /** Ends the load, closes the last windows, and throws unless the totals are exact. */
   async verify(): Promise<{ clicks: number; outputs: number; late: number }> {
-    this.#isOver = true
-    await this.#sending
+    await this.#stop()
     const value = { id: -1, at: 1e12 }
     const ends = this.#streamTimes.map((_, partition) =>
       this.#producer.send(clicks, { partition, key: 'end', value }),
@@ -55,7 +57,8 @@ export class ClickLoad {
     await this.#until('the input is processed', (committed) =>
       latest.every(({ partition, offset }) => committed[partition] === offset),
     )
-    const outputs = await this.#outputs()
+    const read = await readToEnd(this.#cluster, totals.name, totals.partitions ?? 0, WAIT_MS)
+    const outputs = read.map(({ key, value }) => `${key} ${value}`)
     deepStrictEqual(
       outputs.sort(),
       [...this.#expected].map(([key, count]) => `${key} ${count}`).sort(),
@@ -67,15 +70,7 @@ export class ClickLoad {
 
   /** Ends the load. Otherwise its error on a closed cluster would hide why a test has failed. */
   async [Symbol.asyncDispose](): Promise<void> {
-    this.#isOver = true
-    await this.#sending
-  }
-
-  async #send(): Promise<void> {
-    while (!this.#isOver) {
-      await Promise.all(Array.from({ length: CLICKS_PER_BURST }, () => this.#click()))
-      await pause(BURST_MS)
-    }
+    await this.#stop()
   }
 
   #click(): Promise<unknown> {
@@ -110,25 +105,5 @@ export class ClickLoad {
       )
     }
     await eventually(what, look, WAIT_MS, () => seen)
-  }
-
-  /** All committed outputs: a last record in each partition marks the end. */
-  async #outputs(): Promise<string[]> {
-    let open = totals.partitions ?? 0
-    for (let partition = 0; partition < open; partition++)
-      await this.#producer.send(totals, { partition, key: 'end', value: 0 })
-    const signal = AbortSignal.timeout(WAIT_MS)
-    await using consumer = this.#cluster.consumer({
-      topics: totals,
-      from: 'earliest',
-      isolation: 'read_committed',
-      signal,
-    })
-    const outputs: string[] = []
-    for await (const { key, value } of consumer) {
-      if (key !== 'end') outputs.push(`${key} ${value}`)
-      else if (--open === 0) return outputs
-    }
-    throw new Error('the outputs could not be read to their end')
   }
 }

@@ -1,5 +1,6 @@
 // What the rounds remember: what was acknowledged where, what the group was given, and what is wrong with that.
 // A lane is one producer's way into one partition; its records are numbered, and are written in that order.
+import type { Read as ReadRecord } from '../driver/read-back.ts'
 
 /** A record whose outcome is not known: it may be in the log once, or not at all. */
 const UNKNOWN = -1
@@ -47,12 +48,7 @@ export class Lane {
   }
 }
 
-/** A record as it was read: whose, which one, where. */
-export interface Read {
-  readonly partition: number
-  readonly offset: number
-  readonly value: string
-}
+type Read = Omit<ReadRecord, 'key'>
 
 /** `lane:number`. */
 export function nameOf(lane: Lane, number: number): string {

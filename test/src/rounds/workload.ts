@@ -2,6 +2,7 @@
 // partition with several records under way, so that retries could reorder if anything did.
 import { setTimeout as pause } from 'node:timers/promises'
 import type { Client, Consumer, Producer } from '@actorlog/client'
+import { repeatUntilStopped } from '../driver/driver.ts'
 import { History, Lane, nameOf } from './history.ts'
 
 const PRODUCERS = 3
@@ -19,17 +20,14 @@ export interface WorkloadOptions {
 /** Everything that runs against the cluster while it is broken. */
 export class Workload {
   readonly history: History
-  readonly #options: WorkloadOptions
   readonly #producers: readonly Producer[]
   readonly #consumers: readonly Consumer<string | null, string | null>[]
-  readonly #running: Promise<unknown>[] = []
+  readonly #stops: readonly (() => Promise<void>)[]
+  readonly #consuming: readonly Promise<void>[]
   #underWay = 0
   #isHeld = false
-  #isStopped = false
 
-  constructor(client: Client, options: WorkloadOptions) {
-    const { topic, partitions, group } = options
-    this.#options = options
+  constructor(client: Client, { topic, partitions, group }: WorkloadOptions) {
     this.#producers = Array.from({ length: PRODUCERS }, () => client.producer())
     this.#consumers = Array.from({ length: CONSUMERS }, () =>
       client.consumer({ topics: topic, group, from: 'earliest' }),
@@ -38,11 +36,10 @@ export class Workload {
       return new Lane(`p${Math.floor(at / partitions)}-${at % partitions}`, at % partitions)
     })
     this.history = new History(lanes)
-    for (const [at, lane] of lanes.entries()) {
-      const producer = this.#producers[Math.floor(at / partitions)] as Producer
-      this.#running.push(this.#send(producer, lane))
-    }
-    for (const consumer of this.#consumers) this.#running.push(this.#consume(consumer))
+    this.#stops = lanes.map((lane, at) =>
+      this.#send(this.#producers[Math.floor(at / partitions)] as Producer, topic, lane),
+    )
+    this.#consuming = this.#consumers.map((consumer) => this.#consume(consumer))
   }
 
   /** Sends nothing more until `release`; resolves when nothing is under way. */
@@ -64,36 +61,29 @@ export class Workload {
   }
 
   async stop(): Promise<void> {
-    this.#isStopped = true
+    await Promise.all(this.#stops.map((stop) => stop()))
     await Promise.all(this.#producers.map((producer) => producer.close()))
     await Promise.all(this.#consumers.map((consumer) => consumer.close()))
-    await Promise.all(this.#running)
+    await Promise.all(this.#consuming)
   }
 
-  async #send(producer: Producer, lane: Lane): Promise<void> {
-    const { partition } = lane
-    const { topic } = this.#options
+  #send(producer: Producer, topic: string, lane: Lane): () => Promise<void> {
     let inFlight = 0
-    while (!this.#isStopped) {
-      await pause(PACE_MS)
-      if (this.#isHeld || this.#isStopped || inFlight >= IN_FLIGHT_MAX) continue
+    return repeatUntilStopped(PACE_MS, async () => {
+      if (this.#isHeld || inFlight >= IN_FLIGHT_MAX) return
       const number = lane.next()
       inFlight++
       this.#underWay++
       producer
-        .send(topic, { partition, value: nameOf(lane, number) })
+        .send(topic, { partition: lane.partition, value: nameOf(lane, number) })
         .then(({ offset }) => lane.acknowledged(number, Number(offset), performance.now()))
-        .catch((error: unknown) => this.#unknown(nameOf(lane, number), error))
+        // With two minutes to deliver, and rounds of seconds, nobody gives up.
+        .catch((error) => this.history.fault(`${nameOf(lane, number)} has failed: ${error}`))
         .finally(() => {
           inFlight--
           this.#underWay--
         })
-    }
-  }
-
-  /** With two minutes to deliver, and rounds of seconds, nobody gives up. */
-  #unknown(value: string, error: unknown): void {
-    this.history.fault(`${value} was not acknowledged: ${String(error)}`)
+    })
   }
 
   async #consume(consumer: Consumer<unknown, unknown>): Promise<void> {

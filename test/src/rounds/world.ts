@@ -1,72 +1,47 @@
-// The cluster of the rounds as its tormentor sees it, and the one whose brokers are threads of this process.
+// The cluster of the rounds: three brokers on threads of this process, or in a process that is killed as a whole.
 import type { Cluster } from '@actorlog/broker'
 import { startThreads } from '../bundled-threads.ts'
+import { Child } from '../driver/child.ts'
+
+type Fault = 'kill' | 'restart' | 'pause' | 'resume' | 'cut' | 'heal'
 
 /** What the rounds are played on. */
-export interface World {
-  readonly bootstrapServers: string
-  /** The folder that holds `broker-1`, `broker-2`, … */
-  readonly folder: string
-  /** Every broker serves, every replica is in sync. */
-  isWhole(): Promise<boolean>
-  /** Shown when it does not become whole. */
-  look(): Promise<unknown>
-  kill(broker: number): Promise<void>
-  restart(broker: number): Promise<void>
-  pause(broker: number): Promise<void>
-  resume(broker: number): Promise<void>
-  cut(a: number, b: number): Promise<void>
-  heal(): Promise<void>
-  close(): Promise<void>
-}
+export type World = Pick<Cluster, 'bootstrapServers' | 'statuses' | 'close' | Fault>
 
-/** Three brokers, as `start` starts them. */
 export const BROKERS: readonly number[] = [1, 2, 3]
-
-/** The topics that are there from the beginning. */
-export interface WorldTopic {
-  readonly name: string
-  readonly partitions: number
-}
+export const ROUNDS_TOPIC = { name: 'rounds', partitions: 3, replicas: 3 } as const
 
 /** Starts three brokers on threads of this process. */
-export async function threadWorld(
-  folder: string,
-  topic: WorldTopic,
-  ports: readonly number[] = BROKERS.map(() => 0),
-): Promise<World> {
-  const brokers = BROKERS.length
+export async function threadWorld(folder: string, ports: number[] = [0, 0, 0]): Promise<Cluster> {
   const host = '127.0.0.1'
-  const cluster = await startThreads({ brokers, host, ports, folder, properties: {} })
-  const statuses = await cluster.statuses()
-  if (statuses.every(({ topics }) => topics === 0)) {
-    const faults = await cluster.createTopics([{ ...topic, replicas: brokers }])
+  const cluster = await startThreads({ brokers: 3, host, ports, folder, properties: {} })
+  if ((await cluster.statuses()).every(({ topics }) => topics === 0)) {
+    const faults = await cluster.createTopics([ROUNDS_TOPIC])
     if (faults.length > 0) throw new Error(faults.join('; '))
   }
-  return worldOf(cluster, folder)
+  return cluster
 }
 
-/** The world of a running cluster of three brokers. */
-export function worldOf(cluster: Cluster, folder: string): World {
-  return {
-    get bootstrapServers() {
-      return cluster.bootstrapServers
+/** `kill` is `kill -9` of the process, and `restart` starts it again on the same folder and ports. */
+export async function processWorld(folder: string): Promise<World> {
+  const program = new URL('./cluster-main.js', import.meta.url)
+  let child = new Child(program, [folder])
+  const bootstrapServers = await child.call<string>('address')
+  const ports = bootstrapServers.split(',').map((each) => Number(each.split(':')[1]))
+  return killsOnly({
+    bootstrapServers,
+    statuses: () => child.call('statuses'),
+    kill: () => child.end('SIGKILL'),
+    restart: async () => {
+      child = new Child(program, [folder, ports])
+      await child.call('address')
     },
-    folder,
-    isWhole: async () => {
-      const statuses = await cluster.statuses()
-      return (
-        statuses.length === BROKERS.length &&
-        statuses.every((it) => it.underReplicated === 0 && it.offline === 0 && !it.isFenced)
-      )
-    },
-    look: async () => ({ brokers: cluster.brokers, statuses: await cluster.statuses() }),
-    kill: (broker) => cluster.kill(broker),
-    restart: (broker) => cluster.restart(broker),
-    pause: (broker) => cluster.pause(broker),
-    resume: (broker) => cluster.resume(broker),
-    cut: (a, b) => cluster.cut(a, b),
-    heal: () => cluster.heal(),
-    close: () => cluster.close(),
-  }
+    close: () => child.call('close').then(() => child.end('SIGKILL')),
+  })
+}
+
+/** A world that has no other faults. */
+export function killsOnly(world: Omit<World, 'pause' | 'resume' | 'cut' | 'heal'>): World {
+  const never = (): Promise<never> => Promise.reject(new Error('this world can only be killed'))
+  return { ...world, pause: never, resume: never, cut: never, heal: never }
 }

@@ -4,8 +4,8 @@ import { kinds } from '@actorlog/actors'
 import { startLocal } from '@actorlog/broker'
 import t from 'tap'
 import { eventually } from '../eventually.ts'
-import { playRounds, ROUNDS_TOPIC } from '../rounds/rounds.ts'
-import { worldOf } from '../rounds/world.ts'
+import { playRounds } from '../rounds/rounds.ts'
+import { killsOnly, ROUNDS_TOPIC } from '../rounds/world.ts'
 import { temporaryFolder } from './temporary-folder.ts'
 
 t.setTimeout(180_000)
@@ -49,7 +49,7 @@ t.test('nothing that was acknowledged is lost or doubled', async (t) => {
   cluster.onEvent((event) =>
     failures.push(...(/the \S+ crashes/.exec(JSON.stringify(event)) ?? [])),
   )
-  t.same(await cluster.createTopics([{ ...ROUNDS_TOPIC, replicas: 3 }]), [])
+  t.same(await cluster.createTopics([ROUNDS_TOPIC]), [])
   const victims = [...VICTIMS]
   const kill = async (broker: number) => {
     const { kind, type } = victims.shift() ?? VICTIMS[0]
@@ -57,9 +57,16 @@ t.test('nothing that was acknowledged is lost or doubled', async (t) => {
     await eventually(`a ${kind} crashes`, () => failures.includes(`the ${kind} crashes`), 30_000)
   }
   // The supervision restarts the coordinator, and the cluster the broker of the others.
-  const world = { ...worldOf(cluster, folder), kill, restart: async () => {} }
+  const world = killsOnly({
+    bootstrapServers: cluster.bootstrapServers,
+    statuses: () => cluster.statuses(),
+    kill,
+    restart: async () => {},
+    close: () => cluster.close(),
+  })
   const mishaps = VICTIMS.map(({ mishap }) => mishap)
-  const { rounds, history } = await playRounds(world, { mishaps, seed: 7, pauseMs: 0, cutMs: 0 })
+  const options = { folder, mishaps, seed: 7, pauseMs: 0, cutMs: 0 }
+  const { rounds, history } = await playRounds(world, options)
   t.same(history.faults, [])
   t.equal(history.unknown, 0)
   t.ok(rounds.every(({ acknowledged }) => acknowledged > 0))

@@ -3,8 +3,8 @@
 import { LONG } from '@actorlog/assert/long-tests'
 import { Client, Cluster, type ClusterOptions, codec, topic } from 'actorlog'
 import t, { type Test } from 'tap'
+import { endsOf, readBack } from '../driver/read-back.ts'
 import { eventually } from '../eventually.ts'
-import { endsOf, readBack } from '../rounds/read-back.ts'
 import { Workload } from '../rounds/workload.ts'
 import { temporaryFolder } from './temporary-folder.ts'
 
@@ -121,9 +121,7 @@ async function underLoad(
     const ends = await endsOf(client, PLAIN.topic, PLAIN.partitions)
     const hasRead = () => ends.every((end, at) => history.deliveredTo(at) >= end)
     await eventually('the group has read all', hasRead, WAIT_MS)
-    const log = []
-    for await (const read of readBack(client, PLAIN.topic, ends)) log.push(read)
-    history.check(log)
+    history.check(await readBack(client, PLAIN.topic, ends))
   } finally {
     await workload.stop()
   }

@@ -1,7 +1,6 @@
 // Brokers die, sleep and lose each other while records flow: a few rounds; `npm run rounds -w test` plays many.
 import t from 'tap'
-import { tableLine } from '../rounds/round-table.ts'
-import { type Mishap, playRounds, ROUNDS_TOPIC } from '../rounds/rounds.ts'
+import { type Mishap, playRounds } from '../rounds/rounds.ts'
 import { threadWorld } from '../rounds/world.ts'
 import { temporaryFolder } from './temporary-folder.ts'
 
@@ -11,10 +10,10 @@ const MISHAPS: readonly Mishap[] = ['kill leader', 'kill controller', 'pause lea
 t.setTimeout(180_000)
 
 t.test('what was acknowledged is there once, in order, on every replica', async (t) => {
-  const world = await threadWorld(temporaryFolder(t), ROUNDS_TOPIC)
+  const folder = temporaryFolder(t)
+  const world = await threadWorld(folder)
   try {
-    const told = (line: Parameters<typeof tableLine>[0]) => t.comment(tableLine(line))
-    const options = { mishaps: MISHAPS, seed: 7, pauseMs: 1_000, cutMs: 1_000, told }
+    const options = { folder, mishaps: MISHAPS, seed: 7, pauseMs: 1_000, cutMs: 1_000 }
     const { rounds, history } = await playRounds(world, options)
     t.same(history.faults, [])
     t.equal(rounds.length, MISHAPS.length)

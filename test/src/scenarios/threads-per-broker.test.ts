@@ -7,8 +7,8 @@ import { OFFSET_CHECKPOINTS, readOffsetCheckpoint } from '@actorlog/storage'
 import { Cluster as Library } from 'actorlog'
 import t from 'tap'
 import { startThreads } from '../bundled-threads.ts'
+import { endsOf, readBack } from '../driver/read-back.ts'
 import { eventually } from '../eventually.ts'
-import { endsOf, readBack } from '../rounds/read-back.ts'
 import { temporaryFolder } from './temporary-folder.ts'
 
 const PARTITIONS = [0, 1, 2, 3, 4, 5]
@@ -40,7 +40,7 @@ async function contents({ bootstrapServers }: Cluster): Promise<number[][]> {
   await using client = await Client.connect(bootstrapServers)
   const ends = await endsOf(client, 'orders', PARTITIONS.length)
   const found = PARTITIONS.map((): number[] => [])
-  for await (const { partition, value } of readBack(client, 'orders', ends)) {
+  for (const { partition, value } of await readBack(client, 'orders', ends)) {
     found[partition]?.push(VALUES.indexOf(value))
   }
   return found

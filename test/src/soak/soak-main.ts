@@ -1,16 +1,15 @@
 // Rounds of mixed load on three brokers, in which every API is used and nothing may grow. See ../../README.md.
 //
 //   npm run soak -w test -- [--minutes 10 | --rounds N] [--rate ROUNDS_PER_SECOND] [--plant LEAK]
-import { mkdtempSync, realpathSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import process from 'node:process'
 import { setTimeout as pause } from 'node:timers/promises'
 import { inspect, parseArgs } from 'node:util'
 import { unpack } from '@actorlog/telemetry'
+import { scratchFolder } from '../driver/cleanup.ts'
+import { drive, report, say } from '../driver/driver.ts'
 import { eventually } from '../eventually.ts'
 import { growthOf, type Sample } from './growth.ts'
-import { MixedLoad } from './mixed-load.ts'
+import { startMixedLoad } from './mixed-load.ts'
 import { PLANT_VARIABLE, PLANTED_LEAKS } from './planted-leaks.ts'
 import { type SoakCluster, startSoakCluster } from './soak-cluster.ts'
 import { Threads } from './thread-memory.ts'
@@ -40,24 +39,21 @@ if (values.plant !== undefined && !Object.hasOwn(PLANTED_LEAKS, values.plant))
 process.env[PLANT_VARIABLE] = values.plant ?? ''
 
 const faults: string[] = []
-const folder = realpathSync(mkdtempSync(join(tmpdir(), 'actorlog-soak-')))
-process.once('exit', () => rmSync(folder, { recursive: true, maxRetries: 10 }))
-for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.exit(130))
+const folder = scratchFolder('soak')
 await soak()
 const left = process.getActiveResourcesInfo().filter((name) => !STANDARD.has(name))
 if (left.length > 0) faults.push(`still open after close: ${left.join(', ')}`)
-say(faults.map((fault) => `FAILED ${fault}`).join('\n') || 'nothing grew, nothing is left')
-if (faults.length > 0) process.exitCode = 1
+report('nothing is left, and no client or broker has failed', faults)
 
 async function soak(): Promise<void> {
   using threads = new Threads()
   const started = await startSoakCluster(folder)
   started.cluster.onEvent((event) => {
-    if (event['state'] === 'failed') report(`a broker has failed: ${JSON.stringify(event)}`)
+    if (event['state'] === 'failed') note(`a broker has failed: ${JSON.stringify(event)}`)
   })
   try {
     judge(await loaded(started, threads))
-    await untilReleased(started).catch((error: unknown) => faults.push(String(error)))
+    await untilReleased(started).catch((error: unknown) => note(String(error)))
   } finally {
     await started.cluster.close()
   }
@@ -79,37 +75,37 @@ async function untilReleased({ cluster }: SoakCluster): Promise<void> {
 /** Runs all rounds; resolves to the samples after the warm-up. */
 async function loaded(started: SoakCluster, threads: Threads): Promise<Sample[]> {
   const { cluster } = started
-  await using load = await MixedLoad.start(started, (error) => report(inspect(error)))
+  await using load = await startMixedLoad(started, (error) => note(inspect(error)))
   const begun = performance.now()
   const samples: Sample[] = []
   let warm = new Map<string, number>()
-  for (let rounds = 1, progress = 0; progress < 1 && faults.length < ERRORS_MAX; rounds++) {
-    const next = performance.now() + 1000 / Number(values.rate)
-    await load.round(rounds)
-    await pause(Math.max(0, next - performance.now()))
-    const seconds = (performance.now() - begun) / 1000
-    progress = values.rounds
-      ? rounds / Number(values.rounds)
-      : seconds / 60 / Number(values.minutes)
+  let progress = 0
+  function* schedule(): Generator<'load'> {
+    while (progress < 1 && faults.length < ERRORS_MAX) yield 'load'
+  }
+  const sample = async (rounds: number): Promise<string | undefined> => {
+    const minutes = (performance.now() - begun) / 60_000
+    progress = values.rounds ? rounds / Number(values.rounds) : minutes / Number(values.minutes)
     const judged = (progress - WARM_UP_SHARE) / (1 - WARM_UP_SHARE)
-    if (judged < samples.length / (SAMPLES - 1)) continue
+    if (judged < samples.length / (SAMPLES - 1)) return undefined
     if (samples.length === 0) warm = await answeredBy(started)
     const vitals = await takeVitals(cluster, await threads.measure())
     samples.push({ rounds, vitals })
     const held = [...vitals].map(([name, { value }]) => `${name} ${value}`)
     const { user, system } = process.cpuUsage()
-    say(
-      `${seconds.toFixed(0)} s, ${((user + system) / 1e6).toFixed(0)} CPU-s, ${rounds} rounds: ${held.join(', ')}`,
-    )
+    return `${((user + system) / 1e6).toFixed(0)} CPU-s, ${held.join(', ')}`
   }
+  const round = (at: number) => Promise.all([load.round(at + 1), pause(1000 / Number(values.rate))])
+  await drive({ faults: { load: round }, schedule: schedule(), settle: sample })
   const answered = await answeredBy(started)
   const added = (name: string): number => (answered.get(name) ?? 0) - (warm.get(name) ?? 0)
   const advertised = (await load.client.admin.apiVersions()).map(({ name }) => name)
   const unused = advertised.filter((name) => added(name) === 0)
-  if (unused.length > 0) faults.push(`advertised, but never sent: ${unused.join(', ')}`)
   const requests = advertised.reduce((sum, name) => sum + added(name), 0)
-  const used = `${advertised.length - unused.length} of ${advertised.length} APIs`
-  say(`after the warm-up: ${requests} requests of ${used}`)
+  report(
+    `all ${advertised.length} APIs are among the ${requests} requests after the warm-up`,
+    unused,
+  )
   return samples
 }
 
@@ -128,19 +124,14 @@ async function answeredBy({ cluster, logins }: SoakCluster): Promise<Map<string,
 function judge(samples: readonly Sample[]): void {
   for (const { name, perRound, allowedPerRound } of growthOf(samples)) {
     const line = `${name}: ${perRound.toFixed(3)} a round, allowed ${allowedPerRound.toFixed(3)}`
-    if (perRound <= allowedPerRound) say(line)
-    else faults.push(`grows, ${line}`)
+    report(line, perRound <= allowedPerRound ? [] : ['it grows'])
   }
 }
 
 /** Says it at once, and its first line again at the end. */
-function report(fault: string): void {
+function note(fault: string): void {
   say(fault)
   faults.push(fault.split('\n', 1).join())
-}
-
-function say(line: string): void {
-  process.stdout.write(`${line}\n`)
 }
 
 function refuse(why: string): never {

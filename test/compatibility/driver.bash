@@ -1,0 +1,23 @@
+# For the `run` scripts whose programs use the driver of ../src/driver. It is sourced after harness.bash.
+[[ -f $root/test/dist/driver/driver.js ]] || (cd "$root" && npx tsc -b test)
+
+# copy_programs PROJECT: a project with the driver and the programs that run from the installed package.
+copy_programs() {
+  mkdir -p "$1/compatibility" "$1/dist"
+  echo '{ "private": true, "type": "module" }' >"$1/package.json"
+  cp -r "$root"/test/compatibility/{entities,workflows,hosted-kafka,earlier-release} "$1/compatibility" &&
+    cp -r "$root"/test/dist/{driver,eventually.js} "$1/dist"
+}
+
+# install_service TARBALL PROJECT: such a project, with that package.
+install_service() {
+  copy_programs "$2" && (cd "$2" && npm install --no-audit --no-fund --prefer-offline --loglevel=error "$1")
+}
+
+# checks_on_apache_kafka COMMAND...: starts a node, and appends its address, its pid and its command to COMMAND.
+checks_on_apache_kafka() {
+  need_apache_kafka "$root/test/compatibility/apache-kafka/pom.xml"
+  start_apache_kafka transaction.abort.timed.out.transaction.cleanup.interval.ms=1000 group.min.session.timeout.ms=1000
+  checks_of "$@" "$kafka_bootstrap" "$kafka_pid" \
+    java -Xmx384M -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "$jars" kafka.Kafka "$folder/server.properties"
+}
