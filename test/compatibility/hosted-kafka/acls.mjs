@@ -7,6 +7,7 @@ const TYPES = { topic: 'topic', group: 'group', transactional: 'transactional-id
 /** The rows that name their resources in words. */
 const IN_WORDS = {
   'its inputs': ({ inputs }) => inputs.map((input) => ['topic', input]),
+  'the cluster': () => [['cluster', 'kafka-cluster']],
   'its tables': ({ tables = [] }) => tables.map((table) => ['topic', table]),
   'that topic': ({ name }) => [['topic', name]],
   "that processor's group, its inputs and its repartition topic": ({ name, inputs }) => [
@@ -38,7 +39,8 @@ function rowsOf(manual) {
       const [, to, resource, operations] = line.split('|').map((cell) => cell.trim())
       purpose = to || purpose
       // What follows a semicolon is needed only in some cases.
-      return { purpose, resource, operations: operations.split(';')[0].split(', ') }
+      const needed = operations.split(';')[0].split(', ')
+      return { purpose, resource: resource.split(', for [')[0], operations: needed }
     })
 }
 
