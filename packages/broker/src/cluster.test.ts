@@ -124,7 +124,7 @@ t.test('of several commands in quick succession, the last one counts', async (t)
       await Promise.allSettled(calls)
       const [{ state } = {}] = cluster.brokers
       const wanted = last[given.at(-1) ?? 'kill']
-      if (state !== wanted[0] || up.size !== wanted[1]) t.fail(`${given}, ${pause} turns apart`)
+      t.same([state, up.size], wanted, `${given}, ${pause} turns apart`)
     }
   }
   await cluster.close()

@@ -68,7 +68,7 @@ t.test('a log is unchanged by a move, whatever is done to it in between', async 
     if (look(again) !== before || report.segmentsScanned > 0) t.fail(`seed ${seed}`)
     const recovered = open(files, { ...options, cleanShutdown: false }).log
     if (look(recovered) !== before) t.fail(`seed ${seed}, recovered`)
-    if (files.exists(FOLDER)) t.fail('the old folder was left in place')
+    t.notOk(files.exists(FOLDER), 'the old folder is gone')
   }
 })
 
@@ -182,7 +182,7 @@ t.test('a crash at any disk call of a move leaves a complete log', async (t) => 
       readBytes(log)
     }
   }
-  t.comment(`${2 * calls} crash points`)
+  t.ok(calls > 0, `${2 * calls} crash points`)
 })
 
 t.test('a log whose old folder may come back does not grow in the new one', async (t) => {

@@ -293,9 +293,13 @@ t.test('the time in which a thread waits for a CPU does not count as stuck', asy
   t.equal(now, 7500, 'the first 250 ms in full, and then a quarter of the time')
 })
 
-t.test("a thread's wait for a CPU is read", { skip: !existsSync('/proc/self/schedstat') }, (t) => {
-  t.equal(ownTaskId(), process.pid)
-  t.ok(Number(cpuWaitOf(process.pid)) >= 0)
-  t.equal(cpuWaitOf(0), undefined)
-  t.end()
-})
+t.test(
+  "a thread's wait for a CPU is read",
+  { skip: process.platform !== 'linux' || !existsSync('/proc/self/schedstat') },
+  (t) => {
+    t.equal(ownTaskId(), process.pid)
+    t.ok(Number(cpuWaitOf(process.pid)) >= 0)
+    t.equal(cpuWaitOf(0), undefined)
+    t.end()
+  },
+)
