@@ -1,8 +1,8 @@
 // What rolldown must know about our modules: which imports stay outside the bundle, and which modules are run by URL.
-import { existsSync, readFileSync } from 'node:fs'
-import { createRequire, isBuiltin } from 'node:module'
-import { dirname, isAbsolute, join, relative, resolve } from 'node:path'
-import { foldersByName, packageName, ROOT } from './workspaces.mjs'
+import { existsSync } from 'node:fs'
+import { isBuiltin } from 'node:module'
+import { dirname, isAbsolute, relative, resolve } from 'node:path'
+import { packageName, ROOT } from './workspaces.mjs'
 
 /** The file of a bundle that loads its programs, compiled from packages/actorlog/src/bundle-main.ts. */
 export const LOADER = 'bundle-main.js'
@@ -13,9 +13,14 @@ export function programName(module) {
   return parts.filter((part) => part !== 'packages' && part !== 'dist').join('-')
 }
 
-/** The plugin for one bundle. `programs` are run by URL although no module says so. */
-export function bundlePlugin(programs) {
-  const ours = foldersByName()
+/** The file of a bundle that stands for the package lmdb. */
+export const LMDB = 'lmdb/index.cjs'
+
+/**
+ * The plugin for one bundle. `programs` are run by URL although no module says so. Users install the packages in
+ * `dependencies`; all others are compiled into the bundle.
+ */
+export function bundlePlugin(programs, dependencies) {
   const emitted = new Set()
   const urlOf = (context, id) => {
     const fileName = `${programName(id)}.js`
@@ -36,13 +41,12 @@ export function bundlePlugin(programs) {
         if (id === `../${LOADER}`) return { id, external: true }
         if (importer === undefined || isAbsolute(id) || id.startsWith('\0')) return null
         if (isBuiltin(id)) return { id, external: true, moduleSideEffects: false }
-        if (ours.has(packageName(id)) || importer.includes('node_modules')) return null
-        // Jest cannot require an ES module, so those are compiled into the bundle.
-        return isCommonJs(id, importer) ? { id, external: true, moduleSideEffects: false } : null
+        const isInstalled = packageName(id) in dependencies
+        return isInstalled ? { id, external: true, moduleSideEffects: false } : null
       },
     },
     transform: {
-      filter: { code: /import\.meta\.url|import\(/ },
+      filter: { id: { exclude: /node_modules/ }, code: /import\.meta\.url|import\(/ },
       handler(code, id) {
         const edits = editsOf(this.parse(code), id, (module) => urlOf(this, module))
         const edit = (text, { start, end, to }) => text.slice(0, start) + to + text.slice(end)
@@ -78,6 +82,8 @@ function editsOf(node, id, urlOf) {
   const { type, start, end } = node
   const [first, second] = node.arguments ?? []
   if (type === 'CallExpression' && node.callee.name === 'createRequire') return []
+  if (node.callee?.callee?.name === 'createRequire' && first.value === 'lmdb')
+    return [{ start: first.start, end: first.end, to: `'../${LMDB}'` }]
   if (type === 'NewExpression' && node.callee.name === 'URL' && isOwnUrl(second)) {
     if (first.value?.endsWith('/')) return []
     const module = resolve(dirname(id), String(first.value))
@@ -94,17 +100,4 @@ function editsOf(node, id, urlOf) {
 
 function isOwnUrl(node) {
   return node?.object?.type === 'MetaProperty' && node.property.name === 'url'
-}
-
-function isCommonJs(specifier, importer) {
-  let file
-  try {
-    file = createRequire(importer).resolve(specifier)
-  } catch {
-    return false
-  }
-  if (!file.endsWith('.js')) return !file.endsWith('.mjs')
-  let folder = dirname(file)
-  while (!existsSync(join(folder, 'package.json'))) folder = dirname(folder)
-  return JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')).type !== 'module'
 }

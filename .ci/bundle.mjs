@@ -3,15 +3,21 @@
 //   code/       the modules as CommonJS chunks; each module is in one of them, so each class exists once per thread
 //   NAME.js     one for each export of the package, for `require`, with NAME.mjs for `import`
 //   NAME.js     one for each module that is run by its URL; it loads the chunks with V8's cached code
+//   lmdb/       the JavaScript of that package
+//   THIRD-PARTY-LICENSES    those of the packages that are compiled in
 //
 // Nothing is listed here: exports come from package.json, the rest from the modules (bundle-plugin.mjs).
-import { mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs'
-import { join, relative } from 'node:path'
+import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { dirname, join, relative } from 'node:path'
 import { argv, stderr } from 'node:process'
 import { fileURLToPath, pathToFileURL } from 'node:url'
-import { bundlePlugin, LOADER, programName } from './bundle-plugin.mjs'
+import { bundlePlugin, LMDB, LOADER, programName } from './bundle-plugin.mjs'
 import { buildConsole, CONSOLE_FILES } from './console.mjs'
-import { exportsOf, MAIN, neededFolders, ROOT } from './workspaces.mjs'
+import { exportsOf, MAIN, neededFolders, ROOT, readManifest, thirdParty } from './workspaces.mjs'
+
+/** An older Node would fail somewhere within, at the first method that it lacks. */
+const NODE_CHECK =
+  "if (parseInt(process.versions.node) < 20) throw new Error('actorlog needs Node 20.20 or later, and this is ' + process.version)"
 
 /** Bundles what `tsc -b` has compiled of the main package, unless that was done. */
 export async function bundle() {
@@ -45,7 +51,7 @@ export async function writeBundle(folder, programs) {
   const { output } = await build({
     ...common,
     input: Object.fromEntries(exported),
-    plugins: [bundlePlugin(started)],
+    plugins: [bundlePlugin(started, thirdParty(folder))],
     output: {
       dir: join(target, 'code'),
       format: 'cjs',
@@ -63,10 +69,13 @@ export async function writeBundle(folder, programs) {
   })
   const write = (name, ...lines) => writeFileSync(join(target, name), `${lines.join('\n')}\n`)
   write('package.json', '{ "type": "commonjs" }')
+  const hasLmdb = output.some(({ code }) => code.includes(LMDB))
+  const chunks = [...output, ...(hasLmdb ? await writeLmdb(build, join(target, LMDB)) : [])]
+  write('THIRD-PARTY-LICENSES', ...licensesOf(chunks))
   for (const { name, fileName, facadeModuleId, isEntry, exports } of output) {
     if (!isEntry) continue
     if (exported.has(name) && fileName === `${name}.js`) {
-      write(fileName, `module.exports = require('./code/${fileName}')`)
+      write(fileName, NODE_CHECK, `module.exports = require('./code/${fileName}')`)
       write(`${name}.mjs`, `import all from './${fileName}'`, ...exports.map(reexport))
       continue
     }
@@ -76,6 +85,40 @@ export async function writeBundle(folder, programs) {
     write(fileName, '#!/usr/bin/env node', `module.exports = ${value}`)
   }
   return target
+}
+
+/**
+ * The package lmdb has an install script, which package managers refuse or warn of. So users get its JavaScript from
+ * us, and its binary from its makers' package for their platform.
+ */
+async function writeLmdb(build, file) {
+  const { output } = await build({
+    cwd: ROOT,
+    platform: 'node',
+    input: join(ROOT, 'node_modules/lmdb/node-index.js'),
+    // Its entry for Node loads a native accelerator of an encoding that we do not use.
+    resolve: { alias: { msgpackr: join(ROOT, 'node_modules/msgpackr/index.js') } },
+    checks: { eval: false },
+    output: { file, format: 'cjs', exports: 'named', strict: true },
+  })
+  // lmdb derives the name of the platform's package from this file.
+  const { name, version } = readManifest('node_modules/lmdb')
+  writeFileSync(join(dirname(file), 'package.json'), JSON.stringify({ name, version }))
+  return output
+}
+
+/** The name, version and license of each third-party package that has code in these chunks. */
+function licensesOf(chunks) {
+  const folders = chunks
+    .flatMap(({ moduleIds }) => moduleIds)
+    .flatMap((id) => /^[^\0]*node_modules[\\/](@[^\\/]+[\\/])?[^\\/]+/.exec(id)?.[0] ?? [])
+  return [...new Set(folders)].sort().map((folder) => {
+    const { name, version, license } = readManifest(relative(ROOT, folder))
+    const texts = readdirSync(folder)
+      .filter((file) => /^(licen[cs]e|notice)/i.test(file))
+      .map((file) => readFileSync(join(folder, file), 'utf8'))
+    return [`===== ${name} ${version} (${license})`, ...texts].join('\n\n')
+  })
 }
 
 function reexport(name) {

@@ -1,8 +1,9 @@
 // Collects the type declarations that a package's exports reach, from all packages of the workspace, in its bundle.
 // They are CommonJS like the code, so `import` and `require` see the same classes.
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { dirname, join, relative, resolve } from 'node:path'
+import { reachedDeclarations } from './reached-declarations.mjs'
 import { exportsOf, foldersByName, packageName, ROOT } from './workspaces.mjs'
 
 const SPECIFIER = /((?:^(?:import|export|\})[^'"\n]*\bfrom |^import |\bimport\())(['"])(.+?)\2/gm
@@ -13,31 +14,31 @@ const REFERENCES = ['lib="es2022"', 'lib="esnext.disposable"', 'types="node"']
   .join('')
 
 /** Writes `types/`, and `NAME.d.ts` and `NAME.d.mts` for each export, into the bundle of the package in `folder`. */
-export function writeDeclarations(folder) {
+export async function writeDeclarations(folder) {
   const bundle = join(ROOT, folder, 'dist/bundle')
   const ours = foldersByName()
   const copyOf = (module) =>
     join(bundle, 'types', relative(ROOT, module).replace(/^packages.|(?<=[\\/])dist[\\/]/g, ''))
-  const modules = new Set()
-  const link = (from, module) => {
-    modules.add(module)
-    return `./${relative(from, copyOf(module)).replaceAll('\\', '/')}`.replace('./../', '../')
+  const link = (from, module) =>
+    `./${relative(from, copyOf(module)).replaceAll('\\', '/')}`.replace('./../', '../')
+  const moduleOf = (specifier, from) => {
+    if (specifier.startsWith('.')) return resolve(dirname(from), specifier.replace(/\.ts$/, '.js'))
+    return ours.has(packageName(specifier)) ? createRequire(from).resolve(specifier) : undefined
   }
+  rmSync(join(bundle, 'types'), { recursive: true, force: true })
   for (const { name, module } of exportsOf(folder)) {
     const text = `${REFERENCES}export * from '${link(bundle, module)}'\n`
     for (const ending of ['d.ts', 'd.mts']) writeFileSync(join(bundle, `${name}.${ending}`), text)
   }
   let classes = 0
-  for (const module of modules) {
+  const entries = exportsOf(folder).map(({ module }) => module)
+  for (const [module, reached] of await reachedDeclarations(entries, moduleOf)) {
     const copy = copyOf(module)
     const linked = (specifier) => {
-      if (specifier.startsWith('.')) {
-        return link(dirname(copy), resolve(dirname(module), specifier.replace(/\.ts$/, '.js')))
-      }
-      if (!ours.has(packageName(specifier))) return specifier
-      return link(dirname(copy), createRequire(module).resolve(specifier))
+      const other = moduleOf(specifier, module)
+      return other === undefined ? specifier : link(dirname(copy), other)
     }
-    const text = readFileSync(declarationOf(module), 'utf8')
+    const text = reached
       .replace(SPECIFIER, (all, before, _, specifier, at, whole) =>
         isInComment(whole, at) ? all : `${before}'${linked(specifier)}'`,
       )
@@ -45,14 +46,9 @@ export function writeDeclarations(folder) {
       .replace(/^( +)#private;/gm, (_, indent) => `${indent}private _private${++classes};`)
       // A user's own declarations must be able to name each type that is inferred from ours.
       .replace(/^(?=interface |declare (?:abstract )?class )/gm, 'export ')
-      .replace(/^\/\/# sourceMappingURL=.*/m, '')
     mkdirSync(dirname(copy), { recursive: true })
-    writeFileSync(declarationOf(copy), text)
+    writeFileSync(copy.replace(/\.js$/, '.d.ts'), text)
   }
-}
-
-function declarationOf(module) {
-  return module.replace(/\.js$/, '.d.ts')
 }
 
 function isInComment(text, at) {

@@ -20,7 +20,7 @@ export function manualFiles() {
   const places = new Map([
     ...filesUnder('examples').map((path) => [path, path]),
     ...filesUnder('packages/docs')
-      .filter((path) => !/^packages\/docs\/(README\.md|package\.json)$/.test(path))
+      .filter((path) => !/^packages\/docs\/(README\.md$|package\.json$|internals\/)/.test(path))
       .map((path) => [path, path.replace('packages/', '')]),
     // It has the table of contents.
     ['README.md', 'docs/README.md'],

@@ -66,7 +66,7 @@ async function bundled(folder, manifest) {
   const bins = Object.entries(manifest.bin ?? {})
   const programs = bins.map(([, path]) => path)
   if (folder !== MAIN) await writeBundle(folder, programs)
-  writeDeclarations(folder)
+  await writeDeclarations(folder)
   const binOf = (path) =>
     path.startsWith('./dist/')
       ? `${bundle}/${programName(join(ROOT, folder, path))}.js`
@@ -105,9 +105,11 @@ async function bundled(folder, manifest) {
       ...documents,
       ...(folder === MAIN ? manual : []),
     ],
-    dependencies: thirdParty(folder),
+    // As a peer, `@types/node` would make Yarn warn in each project that lacks it.
+    dependencies: { ...readManifest('').peerDependencies, ...thirdParty(folder) },
     optionalDependencies: thirdParty(folder, 'optionalDependencies'),
-    peerDependencies: { ...readManifest('').peerDependencies, ...manifest.peerDependencies },
+    // Yarn would leave the package in a zip file, where V8's code cannot be cached nor the manual be read.
+    preferUnplugged: true,
   }
 }
 

@@ -2,11 +2,18 @@
 // The file that npm links as `actorlog`. It is not compiled, because npm links only what exists when it installs.
 import { existsSync } from 'node:fs'
 import { createRequire } from 'node:module'
+import zlib from 'node:zlib'
 
 const compiled = new URL('../dist/cli.js', import.meta.url)
 const bundled = '../dist/bundle/actorlog-cli.js'
 
-if (existsSync(compiled)) await import(compiled.href)
+// The newest function of Node that every command needs.
+if (zlib.crc32 === undefined) {
+  process.stderr.write(
+    `actorlog needs Node 20.20 or later (22.2 of Node 22), and this is ${process.version}\n`,
+  )
+  process.exitCode = 1
+} else if (existsSync(compiled)) await import(compiled.href)
 else if (existsSync(new URL(bundled, import.meta.url))) createRequire(import.meta.url)(bundled)
 else {
   process.stderr.write(

@@ -6,7 +6,7 @@ import { descriptorLimit } from '@actorlog/node-ports'
 export interface DescriptorBudget {
   /** The files of each thread. */
   readonly filesMax: number
-  /** A client is turned away once the process has this many descriptors: the rest are kept for files. */
+  /** A client is turned away once the process has this many descriptors that are no log files. */
   readonly acceptsBelow: number
 }
 
@@ -23,4 +23,9 @@ export function descriptorBudget(
   const share = Math.floor(limit / 3 / Math.max(1, threads))
   const filesMax = Math.min(FILES_MAX, Math.max(FILES_MIN, share))
   return { filesMax, acceptsBelow: limit - filesMax * threads - SPARE }
+}
+
+/** How many log files are open, in shared memory. Each thread has a place, as its files are closed when it dies. */
+export function newOpenFiles(places: number): Int32Array {
+  return new Int32Array(new SharedArrayBuffer(places * Int32Array.BYTES_PER_ELEMENT))
 }

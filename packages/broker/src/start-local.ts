@@ -14,7 +14,7 @@ import {
 import { LocalSystem } from '@actorlog/runtime'
 import { Cluster } from './cluster.ts'
 import type { ClusterOptions } from './cluster-options.ts'
-import { descriptorBudget } from './descriptor-budget.ts'
+import { descriptorBudget, newOpenFiles } from './descriptor-budget.ts'
 import { diskNamesOf } from './disk-names.ts'
 import { groupedHost } from './grouped-host.ts'
 import { findHomes, type Home } from './homes.ts'
@@ -46,12 +46,16 @@ export interface LocalCluster {
   readonly sockets: Sockets
 }
 
-function diskOf({ folder }: LocalClusterOptions, filesMax: number): () => Files {
+function diskOf(
+  { folder }: LocalClusterOptions,
+  filesMax: number,
+  openFiles: Int32Array,
+): () => Files {
   const { timestamp } = nodeClock
   return () =>
     folder === undefined
       ? new MemoryFiles({ timestamp, reportedBytes: totalmem() })
-      : limitOpenFiles(nodeFiles, filesMax)
+      : limitOpenFiles(nodeFiles, filesMax, (change) => Atomics.add(openFiles, 0, change))
 }
 
 /** Blocking the shared thread would stop all brokers, so a slow disk pauses only its own. */
@@ -77,9 +81,13 @@ export async function startLocal(options: LocalClusterOptions): Promise<LocalClu
   const owned = new Map<string, { readonly files: OwnedFiles; readonly sockets: OwnedSockets }>()
   const tokensOf = new Map<string, NodeTokens>()
   const budget = descriptorBudget(options.folder === undefined ? 0 : homes.length)
-  const network = options.isInternal ? new MemorySockets(setImmediate) : new NodeSockets(budget)
+  const openFiles = newOpenFiles(1)
+  const network = options.isInternal
+    ? new MemorySockets(setImmediate)
+    : new NodeSockets({ ...budget, openFiles })
   const diskOfNode = (node: string): Files => {
-    const disk = disks.get(node) ?? (options.openDisk ?? diskOf(options, budget.filesMax))(node)
+    const disk =
+      disks.get(node) ?? (options.openDisk ?? diskOf(options, budget.filesMax, openFiles))(node)
     disks.set(node, disk)
     return disk
   }

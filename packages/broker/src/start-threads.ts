@@ -9,7 +9,7 @@ import { ThreadSystem } from '@actorlog/runtime'
 import type { WorkerThread } from '@actorlog/runtime/hire'
 import { Cluster } from './cluster.ts'
 import type { ClusterOptions } from './cluster-options.ts'
-import { descriptorBudget } from './descriptor-budget.ts'
+import { descriptorBudget, newOpenFiles } from './descriptor-budget.ts'
 import { diskNamesOf } from './disk-names.ts'
 import { groupedHost } from './grouped-host.ts'
 import { findHomes } from './homes.ts'
@@ -57,9 +57,20 @@ export async function startThreads(
   )
   if (all.length > THREADS_MAX) throw new RangeError(tooManyThreads(all.length))
   const hooks = process.env['ACTORLOG_FAULT_HOOKS'] === 'off' ? undefined : new ClusterHooks()
+  const openFiles = newOpenFiles(THREADS_MAX)
+  const places: (string | undefined)[] = Array.from({ length: THREADS_MAX })
+  const countsFor = (name: string): Required<DoorOptions>['counts'] => {
+    const place = places.indexOf(undefined)
+    places[place] = name
+    return { openFiles, place }
+  }
   const threads = all.map(({ name, mutex }) => ({
     name,
-    doors: { ...doorsOf(options, all.length, mutex), hooks: hooks?.channelFor(name) },
+    doors: {
+      ...doorsOf(options, all.length, mutex),
+      counts: countsFor(name),
+      hooks: hooks?.channelFor(name),
+    },
   }))
   const kinds = new URL('./thread-module.js', import.meta.url)
   const sizes = count === 1 ? {} : BETWEEN_THREADS
@@ -72,6 +83,9 @@ export async function startThreads(
     ...bundled,
     ...(heartbeatTimeoutMs === undefined ? {} : { heartbeatTimeoutMs }),
   })
+  system.watch(({ type, node }) => {
+    if (type === 'nodeStopped') openFiles[places.indexOf(node)] = 0
+  })
   const nodeChanges: NodeChanges = {
     files: nodeFiles,
     add: ({ id }) => {
@@ -83,12 +97,19 @@ export async function startThreads(
       for (const name of threadsOf(node))
         system.addNode({
           name,
-          doors: { ...doorsOf(options, needed, mutex), hooks: hooks?.channelFor(name) },
+          doors: {
+            ...doorsOf(options, needed, mutex),
+            counts: countsFor(name),
+            hooks: hooks?.channelFor(name),
+          },
         })
     },
     remove: ({ id }) => {
       mutexes.delete(nodeName(id))
-      for (const name of threadsOf(nodeName(id))) system.removeNode(name)
+      for (const name of threadsOf(nodeName(id))) {
+        system.removeNode(name)
+        places[places.indexOf(name)] = undefined
+      }
     },
   }
   const host = {

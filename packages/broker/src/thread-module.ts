@@ -11,7 +11,7 @@ import {
 import { type DiskMemory, limitOpenFiles, MemoryFiles } from '@actorlog/ports'
 import type { Doors, GivenDoors } from '@actorlog/runtime'
 import { blockingFiles } from './blocking-files.ts'
-import { type DescriptorBudget, descriptorBudget } from './descriptor-budget.ts'
+import { type DescriptorBudget, descriptorBudget, newOpenFiles } from './descriptor-budget.ts'
 import type { HookChannel } from './hooks/protocol.ts'
 import { openThreadHooks } from './hooks/thread-hooks.ts'
 import { type Mutex, whileHolding } from './thread-mutex.ts'
@@ -24,6 +24,8 @@ export interface DoorOptions {
   readonly disk?: DiskMemory
   /** Left out: no limit is known. */
   readonly budget?: DescriptorBudget
+  /** The counts of all threads, and the place of this one's. */
+  readonly counts?: { readonly openFiles: Int32Array; readonly place: number }
   /** Shared by the threads of one broker. */
   readonly mutex?: Mutex
   /** Left out: no faults can be injected. */
@@ -37,13 +39,16 @@ export function openDoors(node: string, given: GivenDoors, options: unknown): Pa
     mutex,
     hooks,
     budget = descriptorBudget(1, Number.POSITIVE_INFINITY),
+    counts: { openFiles, place } = { openFiles: newOpenFiles(1), place: 0 },
   } = options as DoorOptions
   const { timestamp } = given.clock
   if (given.uninterrupted !== undefined) loadSystemCallsWithin(given.uninterrupted)
   const files = disk
     ? new MemoryFiles({ disk, timestamp, reportedBytes: totalmem() })
-    : limitOpenFiles(blockingFiles(nodeFiles, given.block), budget.filesMax)
-  const plain = { files, sockets: new NodeSockets(budget), clock: given.clock }
+    : limitOpenFiles(blockingFiles(nodeFiles, given.block), budget.filesMax, (change) =>
+        Atomics.add(openFiles, place, change),
+      )
+  const plain = { files, sockets: new NodeSockets({ ...budget, openFiles }), clock: given.clock }
   const hooked = hooks === undefined ? plain : openThreadHooks(node, hooks, given).wrap(plain)
   const doors = { ...hooked, tokens: new NodeTokens(), ...(disk ? {} : { sendPathOf }) }
   if (mutex === undefined) return doors

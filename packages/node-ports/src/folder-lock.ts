@@ -46,6 +46,13 @@ function loadLibrary(): { readonly tryLock: TryLock } {
  * there are no locks.
  */
 export function lockFolder(folder: string, tryLock: TryLock = systemLock): FolderLock {
+  // Deno would end at the library's first call, which uses a function of libuv.
+  if (process.versions['deno'] !== undefined) {
+    const error = new FileError('ENOLCK', 'lock', folder)
+    error.message =
+      'a data directory needs Node 20.20 or later, as Deno cannot lock it; a cluster in memory (--memory) runs on Deno'
+    throw error
+  }
   const path = `${folder}/.lock`
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
     const descriptor = fs.openSync(path, fs.constants.O_RDWR | fs.constants.O_CREAT, 0o644)

@@ -1,6 +1,7 @@
 export { nodeClock } from './clock.ts'
 export { descriptorLimit } from './descriptors.ts'
 export { nodeFiles } from './files.ts'
+export { type MachineLimits, machineLimits } from './machine-limits.ts'
 export { makePrivateFolder } from './private-folder.ts'
 export { isProcessAlive } from './processes.ts'
 export { NodeRandom } from './random.ts'

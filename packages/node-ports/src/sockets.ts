@@ -44,12 +44,15 @@ const noSuchAddress = new Set(['EADDRNOTAVAIL', 'EAFNOSUPPORT', 'EINVAL'])
  */
 export class NodeSockets implements Sockets {
   readonly #acceptsBelow: number
+  readonly #openFiles: Int32Array
   #hasWarned = false
 
-  /** Once the process has `acceptsBelow` descriptors open, new clients are disconnected. */
+  /** Once the process has `acceptsBelow` descriptors open besides the sum of `openFiles`, new clients are disconnected. */
   constructor({
     acceptsBelow = Number.POSITIVE_INFINITY,
-  }: { readonly acceptsBelow?: number } = {}) {
+    openFiles = new Int32Array(0),
+  }: { readonly acceptsBelow?: number; readonly openFiles?: Int32Array } = {}) {
+    this.#openFiles = openFiles
     this.#acceptsBelow = acceptsBelow
   }
 
@@ -62,7 +65,8 @@ export class NodeSockets implements Sockets {
   /** The system hands out the lowest free number, so a descriptor tells how many all threads together have open. */
   #admits(socket: NetSocket): boolean {
     const descriptor = descriptorOf(socket)
-    if (descriptor < this.#acceptsBelow) return true
+    const files = this.#openFiles.reduce((sum, count) => sum + count, 0)
+    if (descriptor - files < this.#acceptsBelow) return true
     if (!this.#hasWarned) {
       const text = `clients are disconnected: ${descriptor} files and sockets are open. Raise ulimit -n.`
       process.emitWarning(text, { code: 'ACTORLOG_NO_DESCRIPTORS' })

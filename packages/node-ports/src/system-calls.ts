@@ -113,7 +113,8 @@ function fromNode(): SystemCalls | undefined {
 
 function fromKoffi(): SystemCalls | string {
   try {
-    const koffi: Koffi = require('koffi')
+    // The package `koffi` adds only an install script, which package managers refuse or warn of.
+    const koffi: Koffi = require(`@koromix/koffi-linux-${process.arch}`)
     const libc = koffi.load(null)
     return callsOf('koffi', {
       sendfile: libc.func('int64_t sendfile(int, int, void *, uint64_t)'),

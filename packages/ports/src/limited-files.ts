@@ -6,10 +6,17 @@ import { assert } from '@actorlog/assert'
 import { type File, FileError, type Files, type OpenMode } from './files.ts'
 import { PathTree } from './path-tree.ts'
 
-/** Wraps `files` so that at most `openMax` descriptors are open. Files removed while in use may exceed the limit. */
-export function limitOpenFiles(files: Files, openMax: number): Files {
+/**
+ * Wraps `files` so that at most `openMax` descriptors are open. Files removed while in use may exceed the limit.
+ * `counted` hears of each descriptor that is opened (1) or closed (-1).
+ */
+export function limitOpenFiles(
+  files: Files,
+  openMax: number,
+  counted: (change: 1 | -1) => void = () => {},
+): Files {
   assert(openMax >= 1, 'at least one file may be open', { openMax })
-  const pool = new Pool(files, openMax)
+  const pool = new Pool(files, openMax, counted)
   return {
     open(path, mode) {
       const file = new LimitedFile(pool, path, mode)
@@ -60,13 +67,15 @@ const IN_USE: ReadonlySet<string> = new Set(['EPERM', 'EBUSY', 'EACCES'])
 class Pool {
   readonly files: Files
   readonly #openMax: number
+  readonly #counted: (change: 1 | -1) => void
   readonly #byPath = new PathTree<LimitedFile>()
   /** In the order of the next eviction check. */
   readonly #awake = new Set<LimitedFile>()
   /** The disk has refused to replace or remove an open file, so later calls do not try that first. */
   #closesFirst = false
 
-  constructor(files: Files, openMax: number) {
+  constructor(files: Files, openMax: number, counted: (change: 1 | -1) => void) {
+    this.#counted = counted
     this.files = files
     this.#openMax = openMax
   }
@@ -130,10 +139,11 @@ class Pool {
 
   woke(file: LimitedFile): void {
     this.#awake.add(file)
+    this.#counted(1)
   }
 
   rested(file: LimitedFile): void {
-    this.#awake.delete(file)
+    if (this.#awake.delete(file)) this.#counted(-1)
   }
 
   closed(file: LimitedFile): void {

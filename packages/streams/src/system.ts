@@ -82,7 +82,9 @@ export class System extends ActorSystem {
     // Each thread needs an SDK of its own, and `node --import` is the usual way to start one.
     const inheritsPreloads = access?.isTraced === true && openTelemetry()?.hasSdk === true
     // The id comes from the connection's random numbers, so a simulation decides the back-offs too.
-    const system = new System(await startParts(options, access, access?.systemId, inheritsPreloads))
+    const system = new System(
+      await startParts(options, access, access?.systemId, inheritsPreloads, access?.breakpointMs),
+    )
     if (connection !== undefined) connectMainThread(system.thread, connection)
     return system
   }
@@ -175,7 +177,8 @@ export class System extends ActorSystem {
   ): Promise<void> {
     const wanted = [...this.#members.values()].map(({ stopTimeoutMs }) => stopTimeoutMs)
     const timeout =
-      options.timeout ?? Math.max(CLOSE_TIMEOUT_MS, Math.max(...wanted) + LEAVE_MS_MAX)
+      options.timeout ??
+      Math.max(CLOSE_TIMEOUT_MS, this.breakpointMs, Math.max(...wanted) + LEAVE_MS_MAX)
     this.#closeTimeoutMs = millisOf(timeout, 'timeout')
     await super.close({ timeout })
   }

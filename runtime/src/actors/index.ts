@@ -1,3 +1,4 @@
+export { breakpointAllowanceMs } from '@actorlog/node-ports/thread-options'
 export { ActorError, type ActorErrorCode, type ActorOutcome } from '../errors.ts'
 export { withoutTermination } from '../threads/termination-guard.ts'
 export { isActorThread } from './actor-thread.ts'
@@ -41,4 +42,4 @@ export {
   startParts,
 } from './system.ts'
 export { codeOf, messageOf, packThrown, type Thrown, unpackThrown } from './thrown.ts'
-export { deserialize, serialize } from './values.ts'
+export { checkSerializer, deserialize, serialize } from './values.ts'

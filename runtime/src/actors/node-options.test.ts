@@ -8,13 +8,29 @@ import { startParts } from './system.ts'
 t.test('preloads come from the command line and from NODE_OPTIONS, without tsx', async (t) => {
   t.intercept(process, 'execArgv', { value: ['--import', 'tsx', '-r', 'a', '--import=./b.mjs'] })
   t.intercept(process, 'env', { value: { NODE_OPTIONS: '--no-warnings --require "/c d/\\"e.js"' } })
-  t.same(inheritedOptions(false).execArgv, ['--no-warnings'])
-  t.same(inheritedOptions(true).execArgv, [
-    '--no-warnings',
+  t.equal(inheritedOptions(false).flags[0], '--no-warnings')
+  t.same(inheritedOptions(false).preloads, [])
+  t.same(inheritedOptions(true).preloads, [
     '--require=/c d/"e.js',
     '--require=a',
     '--import=./b.mjs',
   ])
+})
+
+t.test('loaders are inherited without being asked for', async (t) => {
+  const folder = t.testdir({
+    'alias.mjs': "import { register } from 'node:module'",
+    'register-jobs.mjs': 'setInterval(() => {}, 1000)',
+  })
+  const loaders = [
+    '--experimental-loader=ts-node/esm',
+    '--require=tsconfig-paths/register',
+    `--import=${join(folder, 'alias.mjs')}`,
+  ]
+  const others = ['--require=dotenv/config', `--import=${join(folder, 'register-jobs.mjs')}`]
+  t.intercept(process, 'execArgv', { value: [...others, ...loaders] })
+  t.intercept(process, 'env', { value: {} })
+  t.same(inheritedOptions(false).preloads, loaders)
 })
 
 t.test('workers start without a preload that only the main thread can run', async (t) => {

@@ -1,42 +1,59 @@
 // Which of the main thread's Node options the workers of a system need, to load the same source files.
+import { readFileSync } from 'node:fs'
+import { isAbsolute } from 'node:path'
+import { nodeOptions, type Preload, preloads } from '@actorlog/node-ports/thread-options'
 
 const INHERITED =
   /^--(experimental-(strip|transform)-types|no-(experimental-)?strip-types|enable-source-maps|no-warnings|preserve-symlinks|(disable-warning|conditions)=.*)$/
-const PRELOAD = /^(?:--import|--require|-r)(?:=(?<module>.*))?$/
 const TSX = /(^|=)(tsx(\/(esm|cjs))?|(?<loader>\S*\/tsx\/dist\/\S+))$/
+/** As packages name the module that installs their hooks: `ts-node/register`, `@swc-node/register/esm-register`. */
+const LOADER_NAME = /register|loader|hook/i
+/** What a file must use to install hooks, by itself or through such a package. */
+const LOADER_CODE =
+  /['"](node:)?module['"]|require\.extensions|\/(esm-)?register(\.\w+)?['"]|\b(ts-node|tsconfig-paths|module-alias|pirates)\b/
 
-/** The options for the workers, and a file URL from which tsx can be resolved if this thread runs under it. */
-export function inheritedOptions(withPreloads: boolean): {
-  execArgv: string[]
-  tsx: string | undefined
-} {
-  const options = [...wordsOf(process.env['NODE_OPTIONS'] ?? ''), ...process.execArgv]
-  const execArgv = options.flatMap((option, index) => {
+/** What the workers take from the main thread. */
+export interface InheritedOptions {
+  readonly flags: readonly string[]
+  /** The options that run modules first, without tsx, which a worker registers in its own way. */
+  readonly preloads: readonly string[]
+  /** A file URL from which tsx can be resolved, if this thread runs under it. */
+  readonly tsx: string | undefined
+}
+
+/** Of the preloads only the loaders, unless `withAllPreloads`: others may do what is meant to be done once. */
+export function inheritedOptions(withAllPreloads: boolean): InheritedOptions {
+  const options = nodeOptions()
+  const flags = options.flatMap((option, index) => {
     if (option === '--conditions' || option === '-C') return [`--conditions=${options[index + 1]}`]
     return INHERITED.test(option) ? [option] : []
   })
   const match = options.map((option) => TSX.exec(option)).findLast((each) => each !== null)
   // createRequire takes a path as well as a URL; only the folder matters.
   const tsx = match
-    ? (match.groups?.['loader']?.replace(/^--\w+=/, '') ?? `${process.cwd()}/`)
+    ? (match.groups?.['loader']?.replace(/^--[\w-]+=/, '') ?? `${process.cwd()}/`)
     : undefined
-  return { execArgv: withPreloads ? [...execArgv, ...preloadsIn(options)] : execArgv, tsx }
+  return {
+    flags: process.sourceMapsEnabled ? [...flags, '--enable-source-maps'] : flags,
+    preloads: preloads()
+      .filter((each) => !TSX.test(each.module) && (withAllPreloads || isLoader(each)))
+      .map(({ flag, module }) => `${flag}=${module}`),
+    tsx,
+  }
 }
 
-/** As Node splits NODE_OPTIONS: double quotes keep spaces, and within them a backslash escapes. */
-function wordsOf(text: string): string[] {
-  const words = text.match(/(?:[^\s"]|"(?:\\.|[^"\\])*")+/g) ?? []
-  return words.map((word) =>
-    word.replace(/"((?:\\.|[^"\\])*)"/g, (_, quoted: string) => quoted.replace(/\\(.)/g, '$1')),
-  )
-}
-
-/** Without tsx, which a worker registers in its own way. */
-function preloadsIn(options: readonly string[]): string[] {
-  return options.flatMap((option, index, all) => {
-    const match = PRELOAD.exec(option)
-    const module = match && (match.groups?.['module'] ?? all[index + 1])
-    if (!module || TSX.test(module)) return []
-    return `${option.startsWith('--import') ? '--import' : '--require'}=${module}`
-  })
+/** Node does not tell which preloads have installed hooks, so a package is judged by its name and a file by its text. */
+function isLoader({ flag, module }: Preload): boolean {
+  if (flag === '--experimental-loader') return true
+  if (module.startsWith('data:')) return /(node:|['"]|%22)module/.test(module)
+  const isFile = /^(\.|file:)/.test(module) || isAbsolute(module)
+  if (!isFile) return LOADER_NAME.test(module)
+  try {
+    return LOADER_CODE.test(
+      readFileSync(module.startsWith('file:') ? new URL(module) : module, 'utf8'),
+    )
+  } catch {
+    // `--require` takes a path without its ending too.
+    return LOADER_NAME.test(module)
+  }
 }

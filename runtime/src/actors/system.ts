@@ -1,5 +1,7 @@
 // The system of defined actors, as the main thread uses it.
+
 import { availableParallelism } from 'node:os'
+import { breakpointAllowanceMs } from '@actorlog/node-ports/thread-options'
 import type { Duration, Millis } from '@actorlog/ports'
 import { ActorError } from '../errors.ts'
 import { THREADS_MAX } from '../threads/topology.ts'
@@ -60,13 +62,16 @@ export interface SystemParts {
   readonly endpoint: Endpoint
   readonly workers: Workers
   readonly directory: Directory
+  /** The least of the default timeouts, so that a thread may stand at a breakpoint. */
+  readonly breakpointMs: Millis
 }
 
 const DEFAULT_WORKERS_MAX = 8
 const BLOCKED_TIMEOUT_MS_MIN = 100
 const TIMER_MS_MAX = 2 ** 31 - 1
 const POOL_SIZE_MAX = 10_000
-const CLOSE_TIMEOUT = '5s'
+const ASK_TIMEOUT_MS = 30_000
+const CLOSE_TIMEOUT_MS = 5000
 const IDLE_POLL_MS = 2
 
 /** Actors and the threads they run on. Leaving an `await using` block closes it. */
@@ -74,6 +79,8 @@ export class System implements AsyncDisposable {
   readonly #endpoint: Endpoint
   readonly #workers: Workers
   readonly #directory: Directory
+  /** The least of the default timeouts, so that a thread may stand at a breakpoint. */
+  protected readonly breakpointMs: Millis
   readonly #listeners = new Set<(event: ActorEvent) => void>()
   #serial = 0
   #closing: Promise<void> | undefined
@@ -84,7 +91,8 @@ export class System implements AsyncDisposable {
     return new System(await startParts(options, undefined))
   }
 
-  protected constructor({ endpoint, workers, directory }: SystemParts) {
+  protected constructor({ endpoint, workers, directory, breakpointMs }: SystemParts) {
+    this.breakpointMs = breakpointMs
     this.#endpoint = endpoint
     this.#workers = workers
     this.#directory = directory
@@ -238,7 +246,10 @@ export class System implements AsyncDisposable {
       readonly timeout?: Duration
     } = {},
   ): Promise<void> {
-    const timeoutMs = millisOf(options.timeout ?? CLOSE_TIMEOUT, 'timeout')
+    const timeoutMs = millisOf(
+      options.timeout ?? Math.max(CLOSE_TIMEOUT_MS, this.breakpointMs),
+      'timeout',
+    )
     this.#closing ??= this.#close(timeoutMs)
     await this.#closing
   }
@@ -366,6 +377,7 @@ export async function startParts(
   data: unknown,
   seed?: string,
   inheritsPreloads = false,
+  breakpointMs: Millis = breakpointAllowanceMs(),
 ): Promise<SystemParts> {
   const { workers: count = Math.min(availableParallelism(), DEFAULT_WORKERS_MAX) } = options
   if (isActorThread()) {
@@ -375,7 +387,10 @@ export async function startParts(
     )
   }
   checkInteger(count, 'workers', 0, THREADS_MAX - 1)
-  const askTimeoutMs = millisOf(options.askTimeout ?? '30s', 'askTimeout')
+  const askTimeoutMs = millisOf(
+    options.askTimeout ?? Math.max(ASK_TIMEOUT_MS, breakpointMs),
+    'askTimeout',
+  )
   const handlerTimeoutMs = millisOf(options.handlerTimeout ?? '5m', 'handlerTimeout')
   const blockedTimeoutMs = Math.min(
     TIMER_MS_MAX,
@@ -390,7 +405,7 @@ export async function startParts(
     count === 0
       ? await startInline(endpoint, seed)
       : await WorkerThreads.start(endpoint, { count, blockedTimeoutMs, actorsOf, inheritsPreloads })
-  return { endpoint, workers, directory }
+  return { endpoint, workers, directory, breakpointMs }
 }
 
 /** Waits for `work`, at most `timeoutMs`. */

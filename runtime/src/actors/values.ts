@@ -37,8 +37,21 @@ export function copy(value: unknown, refs: RefTable): unknown {
   return unpack(pack(value, refs), refs)
 }
 
+let hasSerializer = false
+
+/** Throws on a runtime such as Bun, whose `node:v8` has the classes but not their code. `what` needs them. */
+export function checkSerializer(what: string): void {
+  try {
+    if (!hasSerializer) hasSerializer = Boolean(new DefaultSerializer())
+  } catch {
+    const text = `${what} needs Node 20.20 or later: this runtime lacks the serializer of node:v8.`
+    throw new ActorError('ACTOR_NOT_ENCODABLE', text)
+  }
+}
+
 /** A value as bytes. Without `refs` the bytes may outlive the system, so a ref in the value is an error. */
 export function serialize(value: unknown, refs?: RefTable): Uint8Array {
+  checkSerializer('A value that is not small, plain data')
   const serializer = new DefaultSerializer()
   serializer.writeHeader()
   let met: ThreadRef[]
@@ -60,6 +73,7 @@ export function serialize(value: unknown, refs?: RefTable): Uint8Array {
 
 /** Reads what `serialize` wrote. */
 export function deserialize(bytes: Uint8Array, refs?: RefTable): unknown {
+  checkSerializer('A value that is not small, plain data')
   const deserializer = new CopyingDeserializer(bytes)
   deserializer.readHeader()
   const value: unknown = deserializer.readValue()

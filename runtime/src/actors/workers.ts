@@ -9,7 +9,7 @@ import { type Endpoint, MAIN } from './endpoint.ts'
 import { DeathRecord } from './fatal-calls.ts'
 import { Host, type SpawnOrder } from './host.ts'
 import { moduleUrlOf } from './load-definition.ts'
-import { inheritedOptions } from './node-options.ts'
+import { type InheritedOptions, inheritedOptions } from './node-options.ts'
 import type { Route } from './peers.ts'
 import { labelOf } from './ref.ts'
 import { kinds, router } from './router.ts'
@@ -54,7 +54,7 @@ export async function startInline(endpoint: Endpoint, seed: string | undefined):
 export interface WorkerThreadsOptions {
   readonly count: number
   readonly blockedTimeoutMs: Millis
-  /** The threads run the modules of the process's `--import` and `--require` too. */
+  /** The threads run all modules of the process's `--import` and `--require`, and not only the loaders. */
   readonly inheritsPreloads: boolean
   /** The actors that a restarted thread starts with. */
   readonly actorsOf: (worker: number) => readonly SpawnOrder[]
@@ -74,12 +74,13 @@ export class WorkerThreads implements Workers {
   readonly #unwatch: () => void
 
   static async start(endpoint: Endpoint, options: WorkerThreadsOptions): Promise<WorkerThreads> {
+    const inherited = inheritedOptions(options.inheritsPreloads)
     try {
-      return await WorkerThreads.#start(endpoint, options)
+      return await WorkerThreads.#start(endpoint, options, inherited)
     } catch (error) {
-      if (!options.inheritsPreloads) throw error
+      if (inherited.preloads.length === 0) throw error
       // A preload may do what only the main thread can, such as `process.chdir`.
-      const workers = await WorkerThreads.#start(endpoint, { ...options, inheritsPreloads: false })
+      const workers = await WorkerThreads.#start(endpoint, options, { ...inherited, preloads: [] })
       const cause = error instanceof Error ? error.message : String(error)
       process.emitWarning(
         `The worker threads run without the modules of --import and --require, as they could not start with them: ${cause}`,
@@ -89,8 +90,11 @@ export class WorkerThreads implements Workers {
     }
   }
 
-  static async #start(endpoint: Endpoint, options: WorkerThreadsOptions): Promise<WorkerThreads> {
-    const { execArgv, tsx } = inheritedOptions(options.inheritsPreloads)
+  static async #start(
+    endpoint: Endpoint,
+    options: WorkerThreadsOptions,
+    { flags, preloads, tsx }: InheritedOptions,
+  ): Promise<WorkerThreads> {
     const system = await ThreadSystem.start({
       kinds: THREAD_MODULE,
       outlines: kinds,
@@ -98,7 +102,7 @@ export class WorkerThreads implements Workers {
         name: `${i + 1}`,
         restart: RESTART,
       })),
-      execArgv,
+      execArgv: [...flags, ...preloads],
       arenaBytes: ARENA_BYTES,
       heartbeatTimeoutMs: options.blockedTimeoutMs,
     })

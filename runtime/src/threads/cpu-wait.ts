@@ -1,4 +1,4 @@
-// How long a thread has waited for a CPU. Only Linux tells; elsewhere no thread is known to have waited.
+// How long a thread has waited for a CPU, and has had one. Only Linux tells.
 import { readFileSync, readlinkSync } from 'node:fs'
 import { basename } from 'node:path'
 import type { Millis } from '@actorlog/ports'
@@ -14,9 +14,18 @@ export function ownTaskId(): number {
 
 /** The time for which that thread of this process was ready to run but did not, since it began. */
 export function cpuWaitOf(taskId: number): Millis | undefined {
+  return schedulerTime(taskId, 1)
+}
+
+/** The time for which it ran. */
+export function cpuTimeOf(taskId: number): Millis | undefined {
+  return schedulerTime(taskId, 0)
+}
+
+function schedulerTime(taskId: number, field: number): Millis | undefined {
   try {
-    const [, waitedNs] = readFileSync(`/proc/self/task/${taskId}/schedstat`, 'utf8').split(' ')
-    return waitedNs === undefined ? undefined : Number(waitedNs) / 1e6
+    const ns = readFileSync(`/proc/self/task/${taskId}/schedstat`, 'utf8').split(' ')[field]
+    return ns === undefined ? undefined : Number(ns) / 1e6
   } catch {
     return undefined
   }

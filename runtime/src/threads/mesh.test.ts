@@ -267,7 +267,10 @@ t.test('faults fire as asked, and tell how often', async (t) => {
 
 t.test('a thread that shows no sign of life is stuck, unless it said that it blocks', async (t) => {
   const words = createStateWord()
-  const [vitals, watch] = [new Vitals(words), new Watch(words, 2000, () => undefined)]
+  const [vitals, watch] = [
+    new Vitals(words),
+    new Watch(words, 2000, { cpuWaitOf: () => undefined }),
+  ]
   const looks = (from: number, to: number): boolean => {
     let isStuck = false
     for (let now = from; now <= to; now += 250) isStuck = watch.isStuck(now)
@@ -288,9 +291,19 @@ t.test('the time in which a thread waits for a CPU does not count as stuck', asy
   const words = createStateWord()
   new Vitals(words).beat()
   let now = 0
-  const watch = new Watch(words, 2000, () => 70_000 + now * 0.75)
+  const watch = new Watch(words, 2000, { cpuWaitOf: () => 70_000 + now * 0.75 })
   while (!watch.isStuck(now)) now += 250
   t.equal(now, 7500, 'the first 250 ms in full, and then a quarter of the time')
+})
+
+t.test('under a debugger, only the time in which a thread runs counts as stuck', async (t) => {
+  const words = createStateWord()
+  new Vitals(words).beat()
+  let now = 0
+  const cpuTimeOf = () => Math.max(0, now - 3_600_000)
+  const watch = new Watch(words, 2000, { cpuWaitOf: () => 0, cpuTimeOf, isDebugged: () => true })
+  while (!watch.isStuck(now)) now += 250
+  t.equal(now, 3_610_250, 'an hour at a breakpoint, and then ten seconds in a loop')
 })
 
 t.test("a thread's wait for a CPU is read", { skip: !existsSync('/proc/self/schedstat') }, (t) => {

@@ -1,11 +1,21 @@
 // Heartbeats that a worker writes to shared memory and the supervisor reads. They need no messages, so a thread that
 // hangs is detected too. Only the worker writes.
+import { isDebugged } from '@actorlog/node-ports/thread-options'
 import type { Millis } from '@actorlog/ports'
-import { cpuWaitOf, ownTaskId } from './cpu-wait.ts'
+import { cpuTimeOf, cpuWaitOf, ownTaskId } from './cpu-wait.ts'
 
 const BEATS = 0
 const BLOCKING = 1
 const TASK_ID = 2
+/** A debugger's own work, such as reading all scripts, is done by the thread that it has stopped. */
+const DEBUGGED_CPU_MS_MIN = 10_000
+
+/** What a watch asks of the process. */
+export interface Probes {
+  readonly cpuWaitOf: typeof cpuWaitOf
+  readonly cpuTimeOf: typeof cpuTimeOf
+  readonly isDebugged: typeof isDebugged
+}
 
 /** The worker's side. */
 export class Vitals {
@@ -37,17 +47,17 @@ export class Vitals {
 export class Watch {
   readonly #words: Int32Array
   readonly #timeoutMs: Millis
-  readonly #cpuWaitOf: typeof cpuWaitOf
+  readonly #probes: Probes
   #heartbeats = -1
   #heartbeatAt: Millis = 0
   #checkedAt: Millis = 0
-  /** The worker's wait for a CPU, when it was first found without a heartbeat. */
-  #cpuWaitBefore: Millis | undefined
+  /** The worker's times, when it was first found without a heartbeat. */
+  #before: { readonly waitedMs: Millis; readonly ranMs: Millis } | undefined
 
-  constructor(words: Int32Array, timeoutMs: Millis, cpuWait: typeof cpuWaitOf = cpuWaitOf) {
+  constructor(words: Int32Array, timeoutMs: Millis, probes: Partial<Probes> = {}) {
     this.#words = words
     this.#timeoutMs = timeoutMs
-    this.#cpuWaitOf = cpuWait
+    this.#probes = { cpuWaitOf, cpuTimeOf, isDebugged, ...probes }
   }
 
   /** True if the worker has given no heartbeat for the timeout. Call it at least four times per timeout. */
@@ -60,13 +70,18 @@ export class Watch {
     if (beats !== this.#heartbeats || isBlocking || wasAway) {
       this.#heartbeats = beats
       this.#heartbeatAt = now
-      this.#cpuWaitBefore = undefined
+      this.#before = undefined
       return false
     }
+    const taskId = Atomics.load(this.#words, TASK_ID)
+    const waitedMs = this.#probes.cpuWaitOf(taskId) ?? 0
+    const ranMs = this.#probes.cpuTimeOf(taskId) ?? 0
+    this.#before ??= { waitedMs, ranMs }
     // On an overloaded machine, a second of work can take ten, which is not the worker's fault.
-    const cpuWait = this.#cpuWaitOf(Atomics.load(this.#words, TASK_ID))
-    this.#cpuWaitBefore ??= cpuWait
-    const waitedMs = cpuWait === undefined ? 0 : cpuWait - (this.#cpuWaitBefore ?? cpuWait)
-    return now - this.#heartbeatAt - waitedMs > this.#timeoutMs
+    const silentMs = now - this.#heartbeatAt - (waitedMs - this.#before.waitedMs)
+    if (silentMs <= this.#timeoutMs) return false
+    if (!this.#probes.isDebugged()) return true
+    // A thread at a breakpoint uses no CPU, and one in an endless loop does.
+    return ranMs - this.#before.ranMs > Math.max(this.#timeoutMs, DEBUGGED_CPU_MS_MIN)
   }
 }

@@ -1,6 +1,8 @@
 // A worker as the supervisor sees it: started, assigned to a node, called over the control plane, ended by
 // `terminate`. It never restarts; a restarted node gets a new WorkerThread.
+
 import { MessageChannel, type MessagePort, type ResourceLimits, Worker } from 'node:worker_threads'
+import { threadOptions } from '@actorlog/node-ports/thread-options'
 import { wrap } from 'comlink'
 import { ActorError, describeError } from '../errors.ts'
 import type {
@@ -53,9 +55,7 @@ export class WorkerThread {
     this.#farPort = port2
     this.#worker = new Worker(entry, {
       workerData: { module } satisfies WorkerSeed,
-      // The loaders and flags of the parent program cost a second per thread and are not meant for workers.
-      execArgv: [...execArgv],
-      env: withoutNodeOptions(process.env),
+      ...threadOptions(execArgv),
       ...(resourceLimits === undefined ? {} : { resourceLimits }),
     })
     this.control = wrap<WorkerControl>(port1)
@@ -123,9 +123,4 @@ export class WorkerThread {
     await this.#ending
     await this.#exit
   }
-}
-
-function withoutNodeOptions(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
-  const { NODE_OPTIONS: _, ...rest } = env
-  return rest
 }

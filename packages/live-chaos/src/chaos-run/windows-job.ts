@@ -53,7 +53,7 @@ const KILLED = 137
 export function loadJobs(): ((pid: number) => Job | undefined) | string {
   if (!process.arch.includes('64')) return 'Node.js is not a 64-bit program'
   try {
-    const koffi: Koffi = createRequire(import.meta.url)('koffi')
+    const koffi: Koffi = createRequire(import.meta.url)(`@koromix/koffi-win32-${process.arch}`)
     const [kernel, nt] = [koffi.load('kernel32.dll'), koffi.load('ntdll.dll')]
     const calls = Object.fromEntries(
       Object.entries(DECLARATIONS).map(([name, text]) => [

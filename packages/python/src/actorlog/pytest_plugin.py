@@ -36,8 +36,17 @@ def kafka_cluster(pytestconfig: pytest.Config) -> Iterator[Cluster]:
 
 
 @pytest.fixture
-def kafka(kafka_cluster: Cluster, request: pytest.FixtureRequest) -> Cluster:
+def kafka(_actorlog_kafka: Cluster) -> Cluster:
     """The session's Kafka cluster, emptied, with the topics of the test's `kafka_topic` markers."""
+    return _actorlog_kafka
+
+
+@pytest.fixture
+def _actorlog_kafka(kafka_cluster: Cluster, request: pytest.FixtureRequest) -> Cluster:
+    """What `kafka` does, under a name that no fixture of a project hides."""
+    if not isinstance(kafka_cluster, Cluster):
+        message = "the marker kafka_topic and actorlog's fixture kafka need its fixture kafka_cluster"
+        pytest.fail(f"{message}, which one of this project hides: rename that one", pytrace=False)
     request.node.stash[_WARNINGS] = kafka_cluster.read_log()
     kafka_cluster.reset()
     # What the deletions have caused, such as the registry's fetch of a topic that is gone, would mislead.
@@ -63,7 +72,7 @@ def kafka(kafka_cluster: Cluster, request: pytest.FixtureRequest) -> Cluster:
 def _kafka_topics(request: pytest.FixtureRequest) -> None:
     """A marker counts even if its test does not ask for `kafka`."""
     if request.node.get_closest_marker("kafka_topic"):
-        request.getfixturevalue("kafka")
+        request.getfixturevalue("_actorlog_kafka")
 
 
 # `wrapper=True` would stop every pytest run in an environment with pluggy before 1.2, which pytest 7 allows.

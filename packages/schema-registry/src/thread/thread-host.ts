@@ -1,6 +1,7 @@
 // Runs a registry on a thread of its own, so that parsing and checking schemas never delays a broker.
 
 import { Worker } from 'node:worker_threads'
+import { threadOptions } from '@actorlog/node-ports/thread-options'
 import type { KafkaOptions, ListenOptions } from '../options.ts'
 import type { FromRegistry, GatedRequest, RegistryData, ToRegistry } from './messages.ts'
 
@@ -56,11 +57,9 @@ export class RegistryThread {
   }
 
   #spawn(): Promise<void> {
-    const { NODE_OPTIONS: _, ...env } = process.env
     const worker = new Worker(new URL('./registry-thread.js', import.meta.url), {
       workerData: { options: this.#options, isGated: this.#isGated } satisfies RegistryData,
-      execArgv: [],
-      env,
+      ...threadOptions(),
     })
     this.#worker = worker
     return new Promise((resolve, reject) => {

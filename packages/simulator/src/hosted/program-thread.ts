@@ -1,7 +1,9 @@
 // The simulation's side of one program: starts its thread, performs its requests through a client's network and timers,
 // and passes events on. Lives on the simulation's thread, which stands still while the program runs.
+
 import { MessageChannel, Worker } from 'node:worker_threads'
 import type { ClientDoors } from '@actorlog/client'
+import { breakpointAllowanceMs, threadOptions } from '@actorlog/node-ports/thread-options'
 import type { Socket } from '@actorlog/ports'
 import {
   heardFrom,
@@ -37,6 +39,7 @@ export class ProgramThread {
   readonly #doors: ClientDoors
   readonly #line: Line
   readonly #worker: Worker
+  readonly #realMsMax = Math.max(REAL_MS_MAX, breakpointAllowanceMs())
   readonly #sockets = new Map<number, OpenSocket>()
   readonly #timers = new Map<number, () => void>()
   /** Events that came while the program was running. */
@@ -56,15 +59,13 @@ export class ProgramThread {
     this.#line = { port: port1, turn: newTurn() }
     const { clock, random } = doors
     const seed = Buffer.from(random.bytes(16)).toString('hex')
-    const { NODE_OPTIONS: _, ...env } = process.env
     this.#worker = new Worker(ENTRY, {
       workerData: {
         line: { port: port2, turn: this.#line.turn },
         options: { ...options, seed, nowMs: clock.now(), timestamp: clock.timestamp() },
       },
       transferList: [port2],
-      execArgv: [],
-      env,
+      ...threadOptions(),
     })
     // Crashes are noticed by the missing response, but an error without a listener would end the process.
     this.#worker.on('error', () => {})
@@ -100,8 +101,8 @@ export class ProgramThread {
 
   #listen(): void {
     this.#isSpeaking = true
-    const requests = heardFrom(this.#line, REAL_MS_MAX)
-    if (requests === undefined) this.#ended(`it was busy for ${REAL_MS_MAX / 1000} s, or died`)
+    const requests = heardFrom(this.#line, this.#realMsMax)
+    if (requests === undefined) this.#ended(`it was busy for ${this.#realMsMax / 1000} s, or died`)
     for (const request of requests ?? []) this.#perform(request)
     this.#isSpeaking = false
   }

@@ -1,8 +1,10 @@
 // Workers that run plans, one at a time each. Anything that ends a run early, even the death of its thread, is a
 // finding for its plan, so that a search through thousands of seeds can continue.
+
 import { availableParallelism } from 'node:os'
 import { fileURLToPath } from 'node:url'
 import type { Plan } from '@actorlog/chaos/plan'
+import { threadOptions } from '@actorlog/node-ports/thread-options'
 import { Piscina } from 'piscina'
 import { brokenOff, type PooledRun, type RunRequest } from './pooled-run.ts'
 import { RunTimeout } from './run-timeout.ts'
@@ -48,7 +50,6 @@ export class SimulationPool implements AsyncDisposable {
     this.workers = options.workers ?? availableParallelism()
     this.#idle = this.workers
     this.#realMsMax = options.realMsMax ?? REAL_MS_MAX
-    const { NODE_OPTIONS: _, ...env } = process.env
     this.#threads = new Piscina({
       filename: fileURLToPath(options.program ?? PROGRAM),
       minThreads: 0,
@@ -58,9 +59,7 @@ export class SimulationPool implements AsyncDisposable {
       // An idle worker must not block: errors from things a run has left behind must surface immediately.
       atomics: 'disabled',
       resourceLimits: { maxOldGenerationSizeMb: options.megabytesMax ?? MEGABYTES_MAX },
-      // Simulations do not inherit the loaders and flags of the process.
-      execArgv: [],
-      env,
+      ...threadOptions(),
       workerData: options.programInput,
     })
     this.#threads.on('error', (error) => this.#failed.abort(error))

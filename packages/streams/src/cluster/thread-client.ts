@@ -1,5 +1,6 @@
 // The client that the actors of one thread share. A client cannot cross threads, so each thread connects by itself,
 // and passes its events to the main thread, where the application's hook is.
+
 import {
   ActorlogError,
   type Bootstrap,
@@ -14,10 +15,17 @@ import {
   openTelemetry,
   type Telemetry,
 } from '@actorlog/client'
-import { ActorError, invalid, type Thread } from '@actorlog/runtime/actors'
+import {
+  ActorError,
+  breakpointAllowanceMs,
+  checkSerializer,
+  invalid,
+  type Thread,
+} from '@actorlog/runtime/actors'
 import { customRandom, urlAlphabet } from 'nanoid'
 import { MAIN, RelayedSockets, serveSockets } from './socket-relay.ts'
 import { flushTelemetry, watchWorkerSdks } from './tracing.ts'
+import { TRANSACTION_TIMEOUT_MS } from './transactions.ts'
 
 /** The arguments with which a cluster's own client has connected. */
 export interface ClusterConnection {
@@ -27,6 +35,8 @@ export interface ClusterConnection {
   readonly options: ClientOptions
   /** A test kills these processes at will, so no handler is suspected of it. @internal */
   readonly isKilledByTest?: boolean | undefined
+  /** The cluster ends with this process, and keeps nothing. @internal */
+  readonly isTransient?: boolean | undefined
 }
 
 /** A connection as plain data. */
@@ -37,6 +47,8 @@ interface ClusterAccess extends ClusterConnection {
   readonly systemId: string
   readonly stateDir: string | undefined
   readonly isTraced: boolean
+  /** How long a thread may stand at a breakpoint; 0 without a debugger. */
+  readonly breakpointMs: number
 }
 
 /** An ActorlogError as plain data. */
@@ -52,7 +64,7 @@ const clients = new WeakMap<Thread, ThreadClient>()
 
 /** What the threads of a system need to connect. */
 export function accessOf(
-  { bootstrap, options, isKilledByTest }: ClusterConnection,
+  { bootstrap, options, isKilledByTest, isTransient }: ClusterConnection,
   hasWorkers: boolean,
   stateDir: string | undefined,
 ): ClusterAccess {
@@ -64,15 +76,20 @@ export function accessOf(
       'Each thread connects to the cluster by itself, so the options of Cluster.connect() must be plain data. Replace the function in them, such as a token provider, by its value, or use "workers: 0".'
     throw new ActorError('ACTOR_INVALID_ARGUMENT', text, { cause })
   }
+  const isRelayed = doors?.sockets !== undefined
+  if (hasWorkers && isRelayed) checkSerializer('A system with workers on a cluster without ports')
   const systemId = randomId(doorsOf(options).random, ID_LENGTH)
   return {
     bootstrap,
     options: plain,
-    isRelayed: doors?.sockets !== undefined,
+    isRelayed,
     systemId,
     stateDir,
     isKilledByTest,
+    isTransient,
     isTraced: isTraced(options),
+    // Simulated time stands still at a breakpoint, and a seed must give the same run with a debugger.
+    breakpointMs: doors?.clock === undefined ? breakpointAllowanceMs() : 0,
   }
 }
 
@@ -100,6 +117,18 @@ export function systemIdOf(thread: Thread): string {
 
 export function isKilledByTest(thread: Thread): boolean {
   return accessIn(thread).isKilledByTest === true
+}
+
+/**
+ * A timeout after which the brokers give up on this process, made long enough for a breakpoint. Not on a cluster that
+ * outlives the process: there the next run would have to wait as long for one that the debugger has ended.
+ */
+export function allowingBreakpoints(
+  thread: Thread,
+  timeoutMs: number = TRANSACTION_TIMEOUT_MS,
+): number {
+  const { isTransient, breakpointMs } = accessIn(thread)
+  return isTransient === true ? Math.max(timeoutMs, breakpointMs) : timeoutMs
 }
 
 export function isThreadTraced(thread: Thread): boolean {

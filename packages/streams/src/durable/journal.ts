@@ -12,7 +12,13 @@ import {
   type Thread,
 } from '@actorlog/runtime/actors'
 import { isExpiredId } from '../cluster/recovery.ts'
-import { clientOf, doorsOfThread, systemIdOf, warn } from '../cluster/thread-client.ts'
+import {
+  allowingBreakpoints,
+  clientOf,
+  doorsOfThread,
+  systemIdOf,
+  warn,
+} from '../cluster/thread-client.ts'
 import { TransactionSize } from '../cluster/transaction-size.ts'
 import { discard, transact } from '../cluster/transactions.ts'
 import { serializeValue } from '../state/serialize-value.ts'
@@ -91,7 +97,10 @@ export class LogJournal implements Journal {
     this.#size = new TransactionSize(settings.transactionTimeoutMs)
     this.#actor = {
       label: `${settings.name}/${id}`,
-      settings,
+      settings: {
+        ...settings,
+        transactionTimeoutMs: allowingBreakpoints(thread, settings.transactionTimeoutMs),
+      },
       keys: keysOf(settings.name, id),
       ownership: new Ownership(JSON.stringify([systemIdOf(thread), key]), hasRun),
       signal: this.#closed.signal,

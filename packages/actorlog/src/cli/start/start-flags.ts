@@ -1,6 +1,7 @@
 // Converts the flags of `start` to the options of a cluster, and validates them first.
 
 import { resolve } from 'node:path'
+import { limitWarnings } from '../../library/cluster/limit-warnings.ts'
 import { areRacks, RACKS_FORM } from '../../library/cluster/racks.ts'
 import { usageError } from '../../library/command-error.ts'
 import { lengthFault, TOPIC_LENGTH_MAX } from '../../library/input/length.ts'
@@ -99,6 +100,8 @@ export async function startOptions(
     ...(variables.length === 0 ? {} : { variables }),
     ...(Object.keys(origins).length === 0 ? {} : { origins }),
   }
+  const threads = count * (plain.threadsPerBroker ?? 1) + controllers
+  for (const message of limitWarnings({ threads, folder: plain.folder })) warn(message)
   const context = {
     plain,
     users: [...users, ...image.defaultUsers],

@@ -2,6 +2,7 @@
 // is on disk, it is restarted. A process that keeps crashing is eventually left dead.
 
 import { type ChildProcess, type ForkOptions, fork, type SpawnOptions } from 'node:child_process'
+import { resolverOptions } from '@actorlog/node-ports/thread-options'
 import { clusterProgram } from '../../library/cluster-program.ts'
 import type { ChaosVerb } from '../../server/control/verbs.ts'
 import type { ClusterStatus } from '../control/cluster-status.ts'
@@ -59,7 +60,7 @@ export class Supervisor {
     const program = clusterProgram() ?? new URL('./cluster-process.js', import.meta.url)
     const options: ForkOptions & Pick<SpawnOptions, 'windowsHide'> = {
       stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
-      execArgv: [],
+      execArgv: resolverOptions(),
       env: { UV_THREADPOOL_SIZE, ...env },
       // In the background this process has no console, and Windows would open a window for its child.
       windowsHide: true,

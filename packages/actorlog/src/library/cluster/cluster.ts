@@ -43,6 +43,7 @@ import {
 import { ConnectedCluster } from './connected-cluster.ts'
 import { type ClusterEvent, type EventOptions, EventStreams } from './event-stream.ts'
 import { type HttpAccess, type HttpServer, serveHttp, servesHttp } from './http.ts'
+import { limitWarnings } from './limit-warnings.ts'
 import { withListenerCopies } from './listener-copies.ts'
 import { type SecuredOptions, withListeners } from './listener-options.ts'
 import { nodeIdWarnings } from './node-id-warning.ts'
@@ -374,6 +375,12 @@ export class Cluster extends ConnectedCluster {
     }
   }
 
+  /** How `System.start({ cluster })` connects its threads. */
+  override get connection(): Client['connection'] {
+    const marked = { ...super.connection, isTransient: this.#isMemory }
+    return marked
+  }
+
   readonly #aborted = (): void => {
     // The owner sees a failure when it disposes the cluster, which returns the same promise.
     this.close().catch(() => {})
@@ -402,6 +409,13 @@ async function startBrokers(options: ClusterOptions, command?: CommandOptions): 
     hasThreads(options) ||
     servesHttp(options) ||
     (options.schemaRegistry ?? false) !== false
+  // A command has named them in its own way, and a cluster without ports and files meets none.
+  if (command === undefined && (isReachable || startOptions.folder !== undefined)) {
+    const { brokers, threadsPerBroker = 1, folder } = startOptions
+    const threads = hasThreads(options) ? brokers * threadsPerBroker : 0
+    for (const message of limitWarnings({ threads, folder }))
+      process.emitWarning(message, { type: 'ActorlogWarning', code: 'ACTORLOG_LOW_LIMIT' })
+  }
   try {
     if (hasThreads(options))
       return { brokers: await startThreads(startOptions), isReachable, ...security }

@@ -114,7 +114,10 @@ t.test('without lmdb, a state directory is refused at the start', async (t) => {
     if (name === 'lmdb') throw new Error('not installed')
     return load.call(this, name)
   })
-  await t.rejects(System.start({ workers: 0, cluster, stateDir: t.testdir() }), /package lmdb/)
+  await t.rejects(
+    System.start({ workers: 0, cluster, stateDir: t.testdir() }),
+    /package @lmdb\/lmdb-/,
+  )
 })
 
 t.test('processed messages are deleted from the inbox', LONG, async (t) => {

@@ -9,7 +9,7 @@ import {
   type System,
   type Thread,
 } from '@actorlog/runtime/actors'
-import { clientOf } from '../../cluster/thread-client.ts'
+import { allowingBreakpoints, clientOf } from '../../cluster/thread-client.ts'
 import { type Division, describeInputs, prepareTopics } from '../input/program-topics.ts'
 import type { Program } from '../program/program.ts'
 import { HEARTBEAT_MS_MAX } from '../program/program-options.ts'
@@ -137,7 +137,8 @@ export class Member implements RunningProcessor {
 
   /** Resolves with whether it has left because one of several inputs has another number of partitions. */
   async #join(client: Client, division: Division, assigned: () => void): Promise<boolean> {
-    const { name, sessionTimeoutMs } = this.#program
+    const { name } = this.#program
+    const sessionTimeoutMs = allowingBreakpoints(this.#host.thread, this.#program.sessionTimeoutMs)
     let cancel: (() => void) | undefined
     const consumer = client.consumer({
       group: name,

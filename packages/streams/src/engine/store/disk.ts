@@ -292,6 +292,7 @@ export function loadLmdb(): typeof Lmdb {
   try {
     return createRequire(import.meta.url)('lmdb')
   } catch (error) {
-    throw invalid(`'stateDir' needs the optional package lmdb: ${messageOf(error)}`)
+    const binary = `@lmdb/lmdb-${process.platform}-${process.arch}`
+    throw invalid(`'stateDir' needs the optional package ${binary}: ${messageOf(error)}`)
   }
 }

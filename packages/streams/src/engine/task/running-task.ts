@@ -2,7 +2,7 @@
 import type { Client, Producer } from '@actorlog/client'
 import type { Thread } from '@actorlog/runtime/actors'
 import { takeOver } from '../../cluster/recovery.ts'
-import { clientOf, doorsOfThread } from '../../cluster/thread-client.ts'
+import { allowingBreakpoints, clientOf, doorsOfThread } from '../../cluster/thread-client.ts'
 import { discard } from '../../cluster/transactions.ts'
 import { checkPartitions } from '../input/program-topics.ts'
 import type { Program } from '../program/program.ts'
@@ -74,7 +74,7 @@ export class RunningTask {
       const partitions = await program.prepare(client, program.topics)
       const taken = await takeOver(client, {
         transactionalId: `${program.name}/${partition}`,
-        transactionTimeoutMs: program.transactionTimeoutMs,
+        transactionTimeoutMs: allowingBreakpoints(thread, program.transactionTimeoutMs),
         partitions: { changelog: { topic: program.changelog, partition } },
         signal,
         renewsId,
