@@ -7,7 +7,15 @@
 //   THIRD-PARTY-LICENSES    those of the packages that are compiled in
 //
 // Nothing is listed here: exports come from package.json, the rest from the modules (bundle-plugin.mjs).
-import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import {
+  copyFileSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import { argv, stderr } from 'node:process'
 import { fileURLToPath, pathToFileURL } from 'node:url'
@@ -34,6 +42,7 @@ export async function bundle() {
     'node_modules/.package-lock.json',
     '.ci/bundle.mjs',
     '.ci/bundle-plugin.mjs',
+    '.ci/lmdb-entry.cjs',
   ].map((path) => join(ROOT, path))
   const stamp = inputs.map((path) => [relative(target, path), statSync(path).mtimeMs])
   writeFileSync(join(target, stampName), JSON.stringify(Object.fromEntries(stamp)))
@@ -99,8 +108,14 @@ async function writeLmdb(build, file) {
     // Its entry for Node loads a native accelerator of an encoding that we do not use.
     resolve: { alias: { msgpackr: join(ROOT, 'node_modules/msgpackr/index.js') } },
     checks: { eval: false },
-    output: { file, format: 'cjs', exports: 'named', strict: true },
+    output: {
+      file: join(dirname(file), 'compiled.cjs'),
+      format: 'cjs',
+      exports: 'named',
+      strict: true,
+    },
   })
+  copyFileSync(join(ROOT, '.ci/lmdb-entry.cjs'), file)
   // lmdb derives the name of the platform's package from this file.
   const { name, version } = readManifest('node_modules/lmdb')
   writeFileSync(join(dirname(file), 'package.json'), JSON.stringify({ name, version }))

@@ -12,7 +12,10 @@ export async function reachedDeclarations(entries, resolve) {
   const fileOf = (module) => {
     if (module === undefined) return undefined
     if (!files.has(module)) {
-      const text = readFileSync(module.replace(/\.js$/, '.d.ts'), 'utf8')
+      const text = readFileSync(module.replace(/\.js$/, '.d.ts'), 'utf8').replace(
+        INTERNAL_METHOD,
+        '',
+      )
       const from = ({ value }) => fileOf(resolve(value, module))
       files.set(module, new DeclarationFile(text, parseAst(text, { lang: 'dts' }).body, from))
     }
@@ -24,6 +27,9 @@ export async function reachedDeclarations(entries, resolve) {
 }
 
 const ALL = '*'
+/** Internal fields stay: types are inferred from some of them. */
+const INTERNAL_METHOD =
+  /^ +\/\*\*(?:(?!\*\/)[\s\S])*@internal\s+\*\/\n +(?:static |get )?\w+[<(].*;\n/gm
 
 class DeclarationFile {
   isReached = false

@@ -1,5 +1,5 @@
-// Finds a definition on a worker thread, by importing its module. A worker inherits no loader from the main thread, so
-// TypeScript that Node cannot run goes through the tool that the project has installed: tsx, or Vite (as under vitest).
+// Finds a definition on a worker thread, by importing its module. TypeScript that neither Node nor an inherited
+// loader can run goes through the tool that the project has installed: tsx, or Vite (as under vitest).
 import { createRequire } from 'node:module'
 import { dirname, isAbsolute } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
@@ -132,6 +132,8 @@ async function viteImport(manifest: string, first: string): Promise<Import> {
   const vite: { createServer(config: object): Promise<{ ssrLoadModule: Import }> } = await import(
     new URL('dist/node/index.js', manifest).href
   )
+  // Vite adds a source map to each module, but leaves it to Node to use it in stack traces.
+  process.setSourceMapsEnabled(true)
   const server = await vite.createServer({
     root: dirname(fileURLToPath(first)),
     configFile: false,

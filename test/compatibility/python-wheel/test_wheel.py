@@ -131,6 +131,34 @@ def test_a_second_cluster_and_a_topic_that_is_named_twice_are_reported(pytester,
     result.stdout.fnmatch_lines(["E *exists already, from --topic*", "*PytestWarning: *second cluster*"])
 
 
+def test_the_marker_works_beside_a_fixture_of_the_same_name(pytester):
+    pytester.makepyfile("""
+        import pytest
+
+        class TestOnOurCluster:
+            @pytest.fixture(scope="class")
+            def kafka(self, kafka_cluster):
+                return kafka_cluster.bootstrap_servers
+
+            @pytest.mark.kafka_topic("orders", partitions=4)
+            def test_it(self, kafka, kafka_cluster):
+                words = ["kafka-topics", "--bootstrap-server", kafka, "--describe", "--topic", "orders"]
+                assert "PartitionCount: 4" in kafka_cluster.run(*words, capture_output=True, text=True).stdout
+
+        class TestElsewhere:
+            @pytest.fixture
+            def kafka(self):
+                return "a container"
+
+            @pytest.mark.kafka_topic("orders")
+            def test_it(self, kafka):
+                pass
+    """)
+    result = pytester.runpytest_subprocess("-o", "actorlog_args=--brokers 1")
+    result.assert_outcomes(passed=2, warnings=1)
+    result.stdout.fnmatch_lines(["*TestElsewhere*", "*PytestWarning: kafka_topic creates its topics in kafka_cluster*"])
+
+
 def test_xdist_workers_have_their_own_clusters_and_a_failure_shows_its_warnings(pytester):
     pytester.makepyfile("""
         import socket

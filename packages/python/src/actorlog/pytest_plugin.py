@@ -11,6 +11,7 @@ from actorlog.cluster import ActorlogError, Cluster
 
 _RUNNING = pytest.StashKey[Cluster]()
 _WARNINGS = pytest.StashKey[str]()
+_HAS_KAFKA = pytest.StashKey[bool]()
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -36,8 +37,9 @@ def kafka_cluster(pytestconfig: pytest.Config) -> Iterator[Cluster]:
 
 
 @pytest.fixture
-def kafka(_actorlog_kafka: Cluster) -> Cluster:
+def kafka(_actorlog_kafka: Cluster, request: pytest.FixtureRequest) -> Cluster:
     """The session's Kafka cluster, emptied, with the topics of the test's `kafka_topic` markers."""
+    request.node.stash[_HAS_KAFKA] = True
     return _actorlog_kafka
 
 
@@ -71,8 +73,15 @@ def _actorlog_kafka(kafka_cluster: Cluster, request: pytest.FixtureRequest) -> C
 @pytest.fixture(autouse=True)
 def _kafka_topics(request: pytest.FixtureRequest) -> None:
     """A marker counts even if its test does not ask for `kafka`."""
-    if request.node.get_closest_marker("kafka_topic"):
-        request.getfixturevalue("_actorlog_kafka")
+    if not request.node.get_closest_marker("kafka_topic"):
+        return
+    may_be_elsewhere = "kafka" in request.fixturenames and "kafka_cluster" not in request.fixturenames
+    request.getfixturevalue("_actorlog_kafka")
+    if may_be_elsewhere:
+        request.getfixturevalue("kafka")
+        if _HAS_KAFKA not in request.node.stash:
+            message = "kafka_topic creates its topics in kafka_cluster, which this project's fixture kafka does not use"
+            warn(pytest.PytestWarning(message), stacklevel=1)
 
 
 # `wrapper=True` would stop every pytest run in an environment with pluggy before 1.2, which pytest 7 allows.

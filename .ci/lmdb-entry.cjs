@@ -1,0 +1,14 @@
+// In a bundle, this file stands for the package lmdb. A project that has the same version shares our binary, and two
+// copies of the JavaScript would then read from each other's buffer. So in that case the project's copy is used.
+const { dirname, join } = require('node:path')
+
+function isInstalled() {
+  try {
+    const manifest = join(dirname(require.resolve('lmdb')), '../package.json')
+    return require(manifest).version === require('./package.json').version
+  } catch {
+    return false
+  }
+}
+
+module.exports = isInstalled() ? require('lmdb') : require('./compiled.cjs')
