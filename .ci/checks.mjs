@@ -224,6 +224,7 @@ export const SUITES = [
   compatibility('ci', 'kafkajs'),
   compatibility('ci', 'kcat', 'kcat'),
   compatibility('ci', 'low-file-limit'),
+  compatibility('ci', 'package-managers yarn-4 pnpm'),
   compatibility('ci', 'platformatic'),
   compatibility('ci', 'prometheus', 'debian java'),
   compatibility('ci', 'aiokafka', 'python'),
@@ -246,6 +247,8 @@ export const SUITES = [
   compatibility('all', 'earlier-release 34f62d75', 'history'),
   compatibility('all', 'examples pipeline', 'java python'),
   compatibility('all', 'package pnpm global git', 'history kcat', { changesCheckout: true }),
+  compatibility('all', 'package-managers'),
+  compatibility('all', 'debugger'),
   compatibility('all', 'live-faults full', 'java python'),
   compatibility('all', 'listeners full', 'go java kcat namespaces openssl'),
 ]

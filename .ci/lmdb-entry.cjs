@@ -1,5 +1,5 @@
 // In a bundle, this file stands for the package lmdb. A project that has the same version shares our binary, and two
-// copies of the JavaScript would then read from each other's buffer. So in that case the project's copy is used.
+// copies of the JavaScript would disagree about its read buffer after a value of 16 MiB. So the project's copy is used.
 const { dirname, join } = require('node:path')
 
 function isInstalled() {
