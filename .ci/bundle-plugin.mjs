@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs'
 import { isBuiltin } from 'node:module'
 import { dirname, isAbsolute, relative, resolve } from 'node:path'
+import { nativePath } from './native-packages.mjs'
 import { packageName, ROOT } from './workspaces.mjs'
 
 /** The file of a bundle that loads its programs, compiled from packages/actorlog/src/bundle-main.ts. */
@@ -12,9 +13,6 @@ export function programName(module) {
   const parts = relative(ROOT, module).replace(/\.js$/, '').split(/[\\/]/)
   return parts.filter((part) => part !== 'packages' && part !== 'dist').join('-')
 }
-
-/** The file of a bundle that stands for the package lmdb. */
-export const LMDB = 'lmdb/index.cjs'
 
 /**
  * The plugin for one bundle. `programs` are run by URL although no module says so. Users install the packages in
@@ -82,8 +80,8 @@ function editsOf(node, id, urlOf) {
   const { type, start, end } = node
   const [first, second] = node.arguments ?? []
   if (type === 'CallExpression' && node.callee.name === 'createRequire') return []
-  if (node.callee?.callee?.name === 'createRequire' && first.value === 'lmdb')
-    return [{ start: first.start, end: first.end, to: `'../${LMDB}'` }]
+  if (node.callee?.callee?.name === 'createRequire' && nativePath(first.value) !== undefined)
+    return [{ start: first.start, end: first.end, to: `'${nativePath(first.value)}'` }]
   if (type === 'NewExpression' && node.callee.name === 'URL' && isOwnUrl(second)) {
     if (first.value?.endsWith('/')) return []
     const module = resolve(dirname(id), String(first.value))

@@ -3,24 +3,17 @@
 //   code/       the modules as CommonJS chunks; each module is in one of them, so each class exists once per thread
 //   NAME.js     one for each export of the package, for `require`, with NAME.mjs for `import`
 //   NAME.js     one for each module that is run by its URL; it loads the chunks with V8's cached code
-//   lmdb/       the JavaScript of that package
+//   PACKAGE/    one for each package of native-packages.mjs
 //   THIRD-PARTY-LICENSES    those of the packages that are compiled in
 //
 // Nothing is listed here: exports come from package.json, the rest from the modules (bundle-plugin.mjs).
-import {
-  copyFileSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs'
-import { dirname, join, relative } from 'node:path'
+import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { join, relative } from 'node:path'
 import { argv, stderr } from 'node:process'
 import { fileURLToPath, pathToFileURL } from 'node:url'
-import { bundlePlugin, LMDB, LOADER, programName } from './bundle-plugin.mjs'
+import { bundlePlugin, LOADER, programName } from './bundle-plugin.mjs'
 import { buildConsole, CONSOLE_FILES } from './console.mjs'
+import { writeNativePackages } from './native-packages.mjs'
 import { exportsOf, MAIN, neededFolders, ROOT, readManifest, thirdParty } from './workspaces.mjs'
 
 /** An older Node would fail somewhere within, at the first method that it lacks. */
@@ -42,6 +35,7 @@ export async function bundle() {
     'node_modules/.package-lock.json',
     '.ci/bundle.mjs',
     '.ci/bundle-plugin.mjs',
+    '.ci/native-packages.mjs',
     '.ci/lmdb-entry.cjs',
   ].map((path) => join(ROOT, path))
   const stamp = inputs.map((path) => [relative(target, path), statSync(path).mtimeMs])
@@ -78,8 +72,7 @@ export async function writeBundle(folder, programs) {
   })
   const write = (name, ...lines) => writeFileSync(join(target, name), `${lines.join('\n')}\n`)
   write('package.json', '{ "type": "commonjs" }')
-  const hasLmdb = output.some(({ code }) => code.includes(LMDB))
-  const chunks = [...output, ...(hasLmdb ? await writeLmdb(build, join(target, LMDB)) : [])]
+  const chunks = [...output, ...(await writeNativePackages(build, target, output))]
   write('THIRD-PARTY-LICENSES', ...licensesOf(chunks))
   for (const { name, fileName, facadeModuleId, isEntry, exports } of output) {
     if (!isEntry) continue
@@ -94,32 +87,6 @@ export async function writeBundle(folder, programs) {
     write(fileName, '#!/usr/bin/env node', `module.exports = ${value}`)
   }
   return target
-}
-
-/**
- * The package lmdb has an install script, which package managers refuse or warn of. So users get its JavaScript from
- * us, and its binary from its makers' package for their platform.
- */
-async function writeLmdb(build, file) {
-  const { output } = await build({
-    cwd: ROOT,
-    platform: 'node',
-    input: join(ROOT, 'node_modules/lmdb/node-index.js'),
-    // Its entry for Node loads a native accelerator of an encoding that we do not use.
-    resolve: { alias: { msgpackr: join(ROOT, 'node_modules/msgpackr/index.js') } },
-    checks: { eval: false },
-    output: {
-      file: join(dirname(file), 'compiled.cjs'),
-      format: 'cjs',
-      exports: 'named',
-      strict: true,
-    },
-  })
-  copyFileSync(join(ROOT, '.ci/lmdb-entry.cjs'), file)
-  // lmdb derives the name of the platform's package from this file.
-  const { name, version } = readManifest('node_modules/lmdb')
-  writeFileSync(join(dirname(file), 'package.json'), JSON.stringify({ name, version }))
-  return output
 }
 
 /** The name, version and license of each third-party package that has code in these chunks. */

@@ -32,8 +32,7 @@ let library: { readonly tryLock: TryLock } | undefined
 
 function loadLibrary(): { readonly tryLock: TryLock } {
   try {
-    const require = createRequire(import.meta.url)
-    return require('fs-native-extensions')
+    return createRequire(import.meta.url)('fs-native-extensions')
   } catch (cause) {
     const calls = lockCalls()
     if (typeof calls !== 'string') return calls
