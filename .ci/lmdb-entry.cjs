@@ -11,4 +11,5 @@ function isInstalled() {
   }
 }
 
+// biome-ignore lint/correctness/noUndeclaredDependencies: it is the project's
 module.exports = isInstalled() ? require('lmdb') : require('./compiled.cjs')

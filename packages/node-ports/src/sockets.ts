@@ -47,7 +47,7 @@ export class NodeSockets implements Sockets {
   readonly #openFiles: Int32Array
   #hasWarned = false
 
-  /** Once the process has `acceptsBelow` descriptors open besides the sum of `openFiles`, new clients are disconnected. */
+  /** New clients are disconnected once `acceptsBelow` descriptors are open besides the sum of `openFiles`. */
   constructor({
     acceptsBelow = Number.POSITIVE_INFINITY,
     openFiles = new Int32Array(0),

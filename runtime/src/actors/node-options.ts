@@ -42,7 +42,7 @@ export function inheritedOptions(withAllPreloads: boolean): InheritedOptions {
   }
 }
 
-/** Node does not tell which preloads have installed hooks, so a package is judged by its name and a file by its text. */
+/** Node does not tell which preloads installed hooks, so a package is judged by its name and a file by its text. */
 function isLoader({ flag, module }: Preload): boolean {
   if (flag === '--experimental-loader') return true
   if (module.startsWith('data:')) return /(node:|['"]|%22)module/.test(module)
