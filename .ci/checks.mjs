@@ -137,7 +137,10 @@ export const TESTS = [
   },
 
   // Whole clusters, live and simulated.
-  { tier: 'ci', paths: ['test/src/docs/examples.', 'test/src/docs/commands.'] },
+  {
+    tier: 'ci',
+    paths: ['test/src/docs/examples.', 'test/src/docs/commands.', 'test/src/docs/started-twice.'],
+  },
   {
     tier: 'ci',
     paths: [
@@ -173,6 +176,7 @@ export const TESTS = [
       'packages/actorlog/src/library/cluster/actors.',
       'packages/actorlog/src/library/cluster/broker-changes.',
       'packages/actorlog/src/library/cluster/reset.',
+      'packages/actorlog/src/library/large-integers.',
       'packages/actorlog/src/library/listeners/',
       'packages/actorlog/src/server/metrics/',
     ],

@@ -13,6 +13,7 @@ import {
   isTraced,
   nodeDoors,
   openTelemetry,
+  type SpanClient,
   type Telemetry,
 } from '@actorlog/client'
 import {
@@ -23,6 +24,7 @@ import {
   type Thread,
 } from '@actorlog/runtime/actors'
 import { customRandom, urlAlphabet } from 'nanoid'
+import { relayMetrics, serveMetrics } from './metrics-relay.ts'
 import { MAIN, RelayedSockets, serveSockets } from './socket-relay.ts'
 import { flushTelemetry, watchWorkerSdks } from './tracing.ts'
 import { TRANSACTION_TIMEOUT_MS } from './transactions.ts'
@@ -49,6 +51,8 @@ interface ClusterAccess extends ClusterConnection {
   readonly isTraced: boolean
   /** How long a thread may stand at a breakpoint; 0 without a debugger. */
   readonly breakpointMs: number
+  /** The main thread has an SDK for metrics, which gets those of the workers too. */
+  readonly relaysMetrics: boolean
 }
 
 /** An ActorlogError as plain data. */
@@ -90,6 +94,7 @@ export function accessOf(
     isTraced: isTraced(options),
     // Simulated time stands still at a breakpoint, and a seed must give the same run with a debugger.
     breakpointMs: doors?.clock === undefined ? breakpointAllowanceMs() : 0,
+    relaysMetrics: hasWorkers && isTraced(options) && openTelemetry()?.metrics !== undefined,
   }
 }
 
@@ -100,7 +105,9 @@ export function connectMainThread(main: Thread, { options }: ClusterConnection):
     const error = fields && new ActorlogError(fields.code, fields.message, fields)
     events.emit(error !== undefined && 'error' in event ? { ...event, error } : event)
   })
-  watchWorkerSdks(main, warn)
+  const { relaysMetrics } = accessIn(main)
+  watchWorkerSdks(main, relaysMetrics, warn)
+  if (relaysMetrics) serveMetrics(main, doorsOf(options))
   const { doors = {} } = options
   if (doors.sockets !== undefined) serveSockets(main, doors.sockets)
   clients.set(main, new ThreadClient(main, { doors, onEvent: (event) => events.emit(event) }))
@@ -138,7 +145,10 @@ export function isThreadTraced(thread: Thread): boolean {
 /** Undefined without OpenTelemetry. A simulation makes no spans, but its handlers get their callers' contexts. */
 export function telemetryOf(thread: Thread): Telemetry | undefined {
   const telemetry = openTelemetry()
-  return telemetry === undefined || isThreadTraced(thread) ? telemetry : telemetry.contextOnly
+  if (telemetry === undefined) return undefined
+  return isThreadTraced(thread)
+    ? telemetry.of(threadClientOf(thread).spanClient)
+    : telemetry.contextOnly
 }
 
 export function stateDirOf(thread: Thread): string | undefined {
@@ -189,12 +199,14 @@ function workerClient(thread: Thread): ThreadClient {
     thread.notify(MAIN, 'client.event', { ...event, error: undefined }, event.error.toJSON())
   }
   const client = new ThreadClient(thread, { doors, onEvent })
+  if (accessIn(thread).relaysMetrics) relayMetrics(thread, client.doors)
   thread.onClose(() => flushTelemetry(client.doors))
   return client
 }
 
 class ThreadClient {
   readonly doors: ClientDoors
+  spanClient: SpanClient
   readonly #connect: () => Promise<Client>
   readonly #closed = new AbortController()
   #client: Promise<Client> | undefined
@@ -203,6 +215,7 @@ class ThreadClient {
     const { bootstrap, options } = accessIn(thread)
     const { signal } = this.#closed
     this.doors = doorsOf(own)
+    this.spanClient = Client.spanClientOf({ bootstrap, options })
     // Its records are the engine's own. Calls and handlers make their spans themselves.
     this.#connect = () => Client.connect(bootstrap, { ...options, ...own, signal, isTraced: false })
     thread.onClose(async () => {
@@ -213,10 +226,16 @@ class ThreadClient {
 
   get(): Promise<Client> {
     this.#closed.signal.throwIfAborted()
-    this.#client ??= this.#connect().catch((error: unknown) => {
-      this.#client = undefined
-      throw error
-    })
+    this.#client ??= this.#connect().then(
+      (client) => {
+        this.spanClient = client.spanClient
+        return client
+      },
+      (error: unknown) => {
+        this.#client = undefined
+        throw error
+      },
+    )
     return this.#client
   }
 }
