@@ -19,12 +19,14 @@ t.test('preloads come from the command line and from NODE_OPTIONS, without tsx',
 
 t.test('loaders are inherited without being asked for', async (t) => {
   const folder = t.testdir({
-    'alias.mjs': "import { register } from 'node:module'",
-    'register-jobs.mjs': 'setInterval(() => {}, 1000)',
+    'alias.mjs': "import { register } from 'node:module'; register('./hooks.mjs')",
+    'register-jobs.mjs': `import { createRequire } from 'node:module'
+      jobs.register('seed')`,
   })
   const loaders = [
     '--experimental-loader=ts-node/esm',
     '--require=tsconfig-paths/register',
+    '--import=tsimp/import',
     `--import=${join(folder, 'alias.mjs')}`,
   ]
   const others = ['--require=dotenv/config', `--import=${join(folder, 'register-jobs.mjs')}`]

@@ -1,16 +1,19 @@
 // Which of the main thread's Node options the workers of a system need, to load the same source files.
 import { readFileSync } from 'node:fs'
-import { isAbsolute } from 'node:path'
+import { basename, isAbsolute } from 'node:path'
 import { nodeOptions, type Preload, preloads } from '@actorlog/node-ports/thread-options'
 
 const INHERITED =
   /^--(experimental-(strip|transform)-types|no-(experimental-)?strip-types|enable-source-maps|no-warnings|preserve-symlinks|(disable-warning|conditions)=.*)$/
 const TSX = /(^|=)(tsx(\/(esm|cjs))?|(?<loader>\S*\/tsx\/dist\/\S+))$/
-/** As packages name the module that installs their hooks: `ts-node/register`, `@swc-node/register/esm-register`. */
-const LOADER_NAME = /register|loader|hook/i
-/** What a file must use to install hooks, by itself or through such a package. */
-const LOADER_CODE =
-  /['"](node:)?module['"]|require\.extensions|\/(esm-)?register(\.\w+)?['"]|\b(ts-node|tsconfig-paths|module-alias|pirates)\b/
+/** As packages name the module that installs their hooks: `ts-node/register`, `tsimp/import`, `amaro/strip`. */
+const LOADER_NAME = /register|loader|hook|^(tsimp|amaro|ts-node)\//i
+/** A call that installs hooks, or the import of a package's module that does. A mere `createRequire` is neither. */
+const LOADER_CODE = [
+  /['"](node:)?module['"].*((?<![.\w])|[Mm]odule\.|['"]\)\.)register(Hooks)?\s*\(/s,
+  /\brequire\.extensions\b|\._(extensions|resolveFilename)\b/,
+  /['"](@?\w[\w/-]*\/(esm-)?register(\.\w+)?|ts-node|tsconfig-paths|module-alias|pirates)['"]/,
+]
 
 /** What the workers take from the main thread. */
 export interface InheritedOptions {
@@ -45,15 +48,14 @@ export function inheritedOptions(withAllPreloads: boolean): InheritedOptions {
 /** Node does not tell which preloads installed hooks, so a package is judged by its name and a file by its text. */
 function isLoader({ flag, module }: Preload): boolean {
   if (flag === '--experimental-loader') return true
-  if (module.startsWith('data:')) return /(node:|['"]|%22)module/.test(module)
-  const isFile = /^(\.|file:)/.test(module) || isAbsolute(module)
-  if (!isFile) return LOADER_NAME.test(module)
+  if (!/^(\.|file:|data:)/.test(module) && !isAbsolute(module)) return LOADER_NAME.test(module)
   try {
-    return LOADER_CODE.test(
-      readFileSync(module.startsWith('file:') ? new URL(module) : module, 'utf8'),
-    )
+    const text = module.startsWith('data:')
+      ? decodeURIComponent(module)
+      : readFileSync(module.startsWith('file:') ? new URL(module) : module, 'utf8')
+    return LOADER_CODE.some((pattern) => pattern.test(text))
   } catch {
     // `--require` takes a path without its ending too.
-    return LOADER_NAME.test(module)
+    return LOADER_NAME.test(basename(module))
   }
 }

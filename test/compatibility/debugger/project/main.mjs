@@ -39,6 +39,20 @@ async function amidWork(stop) {
 const places = {
   test: () => amidWork(() => new Promise((resolve) => setImmediate(() => resolve(stopHere())))),
   handler: () => amidWork(() => system.entity(cart, 'a').ask.look()),
+  async consumer() {
+    await producer.send('orders', { value: 'first' })
+    const consumer = cluster.consumer({ topics: 'orders', group: 'billing', from: 'earliest' })
+    return await new Promise((resolve, reject) => {
+      const handle = async ({ value }) => {
+        if (String(value) === 'second') return resolve('went on')
+        const sending = producer.send('orders', { value: 'second' })
+        stopHere()
+        await sending
+        await consumer.commit()
+      }
+      consumer.run(handle).catch(reject)
+    })
+  },
   async step() {
     await system.run(order)
     const run = system.workflow(order, 'a')

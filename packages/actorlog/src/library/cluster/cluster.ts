@@ -375,10 +375,8 @@ export class Cluster extends ConnectedCluster {
     }
   }
 
-  /** How `System.start({ cluster })` connects its threads. */
-  override get connection(): Client['connection'] {
-    const marked = { ...super.connection, isTransient: this.#isMemory }
-    return marked
+  protected override get isTransient(): boolean {
+    return this.#isMemory
   }
 
   readonly #aborted = (): void => {

@@ -1,5 +1,6 @@
 // A connection to any Kafka cluster, with the API of an in-process cluster except for fault injection.
 
+import { consumerAllowingBreakpoints, producerAllowingBreakpoints } from './breakpoint-defaults.ts'
 import type {
   Admin,
   AnyTopic,
@@ -66,7 +67,13 @@ export class ConnectedCluster implements AsyncDisposable {
 
   /** How `System.start({ cluster })` connects its threads. */
   get connection(): Client['connection'] {
-    return this.#client.connection
+    const marked = { ...this.#client.connection, isTransient: this.isTransient }
+    return this.isTransient ? marked : this.#client.connection
+  }
+
+  /** Whether the cluster ends with this process, and keeps nothing. @internal */
+  protected get isTransient(): boolean {
+    return false
   }
 
   /**
@@ -92,7 +99,7 @@ export class ConnectedCluster implements AsyncDisposable {
    * ```
    */
   producer(options: ProducerOptions = {}): Producer {
-    return this.#client.producer(options)
+    return this.#client.producer(this.isTransient ? producerAllowingBreakpoints(options) : options)
   }
 
   /**
@@ -110,7 +117,7 @@ export class ConnectedCluster implements AsyncDisposable {
   consumer<T extends AnyTopic | string | RegExp>(
     options: ConsumerOptions<T>,
   ): Consumer<KeyOf<T>, ValueOf<T>> {
-    return this.#client.consumer(options)
+    return this.#client.consumer(this.isTransient ? consumerAllowingBreakpoints(options) : options)
   }
 
   /**

@@ -27,7 +27,7 @@ t.test('usual limits are not mentioned', async (t) => {
 t.test('a low limit is named with its value and its remedy', async (t) => {
   t.match(
     warned({ descriptors: 256 }),
-    /^the limit of 256 open files .* about 70 connections.*ulimit -n 4096.*$/,
+    /^the hard limit of 256 open files .* about 70 connections.*LimitNOFILE.*$/,
   )
   t.match(warned({ descriptors: 64 }), /room for no connection: /)
   t.match(warned({ fileBytes: 102_400 }), /^files are limited to 100 KiB.*ulimit -f unlimited$/)

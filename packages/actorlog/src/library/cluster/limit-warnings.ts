@@ -52,9 +52,10 @@ export function limitWarnings(
       : `about ${connections} connections, and a client opens several`
   const threadsNeeded = THREADS_BESIDES + threads
   const memoryNeeded = (128 + 48 * threads) * MIB
+  // Node has raised its soft limit on descriptors to the hard one, which `ulimit -n` cannot raise without privileges.
   return [
     connections < CONNECTIONS_FEW &&
-      `the limit of ${descriptors} open files leaves room for ${room}: raise it with ulimit -n 4096, or a container's with --ulimit nofile=4096`,
+      `the hard limit of ${descriptors} open files (ulimit -Hn) leaves room for ${room}: start from a shell that has not lowered it, or raise it to 4096 in /etc/security/limits.conf, with a service's LimitNOFILE or a container's --ulimit nofile`,
     folder !== undefined &&
       fileBytes < SEGMENT_BYTES &&
       `files are limited to ${sizeOf(fileBytes)}, and a broker fails when a log segment grows beyond that: lift the limit with ulimit -f unlimited`,
