@@ -89,6 +89,8 @@ export interface WaitingRead {
   readonly highWatermark: number
   /** False for consumers, which wait for records to be replicated. */
   readonly readsToEnd: boolean
+  /** The broker of a follower; negative for consumers. */
+  readonly replicaId: number
 }
 
 interface Own extends FetchProtocol {
@@ -196,11 +198,12 @@ export class FetchActor implements Actor<Own> {
   #waitingReads(): readonly WaitingRead[] {
     return [...this.#delayed.sessions].flatMap((session) => {
       const { id, nextEpoch: sessionEpoch, readsToEnd } = session
+      const replicaId = this.#inFlight.get(session)?.options.replicaId ?? CONSUMER_ID
       const waiting = [...session.atRest()].filter(({ target }) => !this.#throttled.has(target.key))
       return waiting.map(({ target, cachedHighWatermark: highWatermark }) => {
         const { topicId, want } = target
         const { partition, fetchOffset } = want
-        const reader = { session: id, sessionEpoch, readsToEnd }
+        const reader = { session: id, sessionEpoch, readsToEnd, replicaId }
         return { topicId, partition, ...reader, fetchOffset, highWatermark }
       })
     })

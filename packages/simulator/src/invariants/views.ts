@@ -114,10 +114,12 @@ export interface WaitingReadView {
   /** Changes with each request. */
   readonly sessionEpoch: number
   readonly fetchOffset: number
-  /** The last one that it was sent; -2 when that was an error, or nothing yet. */
+  /** The last one that it was sent; -2 when that was an error, or nothing yet; Infinity while the next is postponed. */
   readonly highWatermark: number
   /** False for consumers, which wait for records that are replicated and not part of an open transaction. */
   readonly readsToEnd: boolean
+  /** The broker of a follower; negative for consumers. */
+  readonly replicaId: number
 }
 
 /** What a broker still has in flight or in memory. */

@@ -19,10 +19,10 @@ export const missedNews: Invariant = {
       sampled() {
         for (const view of scene.waitingReads()) {
           const { broker, topicId, partition, session, sessionEpoch, fetchOffset } = view
-          const leader = scene
-            .replicas(view)
-            .find((one) => one.broker === broker && one.role === 'leader')
-          const missed = leader && missedBy(view, leader)
+          const replicas = scene.replicas(view)
+          const leader = replicas.find((one) => one.broker === broker && one.role === 'leader')
+          const follower = replicas.find((one) => one.broker === view.replicaId)
+          const missed = leader && missedBy(view, leader, follower)
           if (leader === undefined || missed === undefined) continue
           // A disk that has lost the end of a segment leaves offsets without records before the next append.
           const loss = { fromOffset: fetchOffset, toOffset: leader.endOffset }
@@ -52,13 +52,21 @@ interface Missed {
   readonly behind: string
 }
 
-function missedBy(view: WaitingReadView, leader: ReplicaView): Missed | undefined {
-  const { fetchOffset, highWatermark, readsToEnd } = view
+function missedBy(
+  view: WaitingReadView,
+  leader: ReplicaView,
+  follower: ReplicaView | undefined,
+): Missed | undefined {
+  const { fetchOffset, readsToEnd } = view
   const endOffset = readsToEnd ? leader.endOffset : leader.lastStableOffset
   if (fetchOffset < endOffset) {
     const what = `from offset ${fetchOffset} on, although it could return records below ${endOffset}`
     return { what, isOfRecords: true, behind: `records ${fetchOffset}` }
   }
+  if (view.highWatermark === Infinity) return undefined
+  // A session may note a high watermark as sent that it has left out of the response, so the follower's own counts too.
+  const known = follower?.leaderEpoch === leader.leaderEpoch ? follower.highWatermark : Infinity
+  const highWatermark = Math.min(view.highWatermark, known)
   if (highWatermark >= leader.highWatermark) return undefined
   const what = `with high watermark ${highWatermark}, although that is already ${leader.highWatermark}`
   return { what, isOfRecords: false, behind: `high watermark ${highWatermark}` }
