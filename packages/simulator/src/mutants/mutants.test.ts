@@ -1,5 +1,5 @@
 // Every mutant still applies to the current code, and its edits replace what they should.
-import { readFileSync } from 'node:fs'
+import { readdirSync, readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { dirname, join } from 'node:path'
 import { pathToFileURL } from 'node:url'
@@ -28,6 +28,20 @@ t.test('the text of each edit occurs exactly once', async (t) => {
     }
   }
   t.equal(new Set(mutants.map(({ id }) => id)).size, mutants.length, 'ids are unique')
+})
+
+t.test('every planted bug and harmless change has a test in this folder', async (t) => {
+  const folder = new URL('../../src/mutants/', import.meta.url)
+  const code = readdirSync(folder)
+    .filter((name) => name.endsWith('.test.ts'))
+    .map((name) => readFileSync(new URL(name, folder), 'utf8'))
+    .join('\n')
+  // As the key of a table or as a whole string, so that a comment or a title does not count.
+  const untested = mutants.filter(({ id }) => !new RegExp(`[{,\\n] +${id}: |'${id}'`).test(code))
+  t.same(
+    untested.map(({ id }) => id),
+    [],
+  )
 })
 
 t.test(
