@@ -262,21 +262,20 @@ const scenarios = {
     workloads: [queue()],
     faults: [{ at: '200ms', for: '20s', kind: 'isolate-controller' }],
   },
-  // V04 allows 24 s for this election.
+  // V04 allows 24 s for this election, and counts the sends that fail after that. One takes half a second here.
   'the controller is killed on slow links': {
-    time: '30s',
+    time: '38s',
     cluster: { properties: { 'broker.session.timeout.ms': 3000 } },
-    topics: orders(3),
-    workloads: [queue({ deliveryMs: 1000 })],
+    workloads: [queue({ rate: 2, inFlightMax: 5, deliveryMs: 4000 })],
     faults: [
       {
         at: '100ms',
-        for: '30s',
+        for: '38s',
         kind: 'delay',
         target: between(ALL, ALL),
         params: { ms: 250, jitterMs: 0 },
       },
-      { at: '1s', for: '30s', kind: 'kill', target: CONTROLLER },
+      { at: '1s', for: '38s', kind: 'kill', target: CONTROLLER },
     ],
   },
   'compaction keeps tombstones': compaction(2_592_000_000),
