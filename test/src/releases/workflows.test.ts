@@ -6,17 +6,18 @@ import { fileURLToPath } from 'node:url'
 import { Cluster } from 'actorlog'
 import { entity, System, workflow } from 'actorlog/actors'
 import t from 'tap'
+import { eventually } from '../eventually.ts'
 import { temporaryFolder } from '../scenarios/temporary-folder.ts'
 import { definitionsOf, VALUE } from './workflow-definitions.ts'
+import { RACES, racesOf } from './workflow-race-definitions.ts'
 
 t.setTimeout(300_000)
 
-t.test('the runs of format 1', async (t) => {
-  const folder = fileURLToPath(new URL('../../releases/workflows-1/', import.meta.url))
-  const { key } = JSON.parse(readFileSync(join(folder, 'workflows.expected.json'), 'utf8'))
-  const parent = temporaryFolder(t)
-  execFileSync('tar', ['-xzf', join(folder, 'workflows.tar.gz'), '-C', parent])
-  await using cluster = await Cluster.start({
+const folder = fileURLToPath(new URL('../../releases/workflows-1/', import.meta.url))
+
+function clusterOf(archive: string, parent: string) {
+  execFileSync('tar', ['-xzf', join(folder, archive), '-C', parent])
+  return Cluster.start({
     brokers: 1,
     port: 'auto',
     storage: 'durable',
@@ -24,6 +25,28 @@ t.test('the runs of format 1', async (t) => {
     // The data is as old as its release: nothing of it may expire.
     config: { 'offsets.retention.minutes': 50_000_000 },
   })
+}
+
+t.test('the runs that were left after a race end as they did in their release', async (t) => {
+  await using cluster = await clusterOf('races.tar.gz', temporaryFolder(t))
+  await using system = await System.start({ workers: 0, cluster })
+  const races = racesOf(workflow)
+  await system.run(races)
+  const results: Record<string, unknown> = {}
+  for (const id of RACES) {
+    const run = system.workflow(races, id)
+    await run.signal('add', 'rum')
+    await eventually(`${id} waits`, async () => (await run.status()).status === 'waiting', 60_000)
+    await run.signal('end', 'done')
+    results[id] = await run.result()
+  }
+  const expected = JSON.parse(readFileSync(join(folder, 'races.expected.json'), 'utf8'))
+  t.strictSame(JSON.parse(JSON.stringify(results)), expected)
+})
+
+t.test('the runs of format 1', async (t) => {
+  const { key } = JSON.parse(readFileSync(join(folder, 'workflows.expected.json'), 'utf8'))
+  await using cluster = await clusterOf('workflows.tar.gz', temporaryFolder(t))
   const calls: string[] = []
   const { counter, flow } = definitionsOf({ entity, workflow }, false, calls)
   await using system = await System.start({ workers: 0, cluster })
