@@ -369,6 +369,7 @@ export interface WorkflowStepView {
     readonly error: string
   }[]
   readonly result: string | undefined
+  readonly checkpoint: string | undefined
   readonly error: string | undefined
   readonly child: { readonly workflow: string; readonly id: string } | undefined
 }
@@ -378,6 +379,8 @@ export interface WorkflowRunView extends WorkflowRunSummary {
   readonly version: number
   readonly input: string
   readonly result: string | undefined
+  readonly progress: string | undefined
+  readonly warnings: readonly string[]
   /** The names of those that it has not received, and of those that it waits for. */
   readonly signals: readonly string[]
   readonly awaitedSignals: readonly string[]

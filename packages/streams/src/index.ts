@@ -29,6 +29,7 @@ export {
 } from './entity/tools/reading.ts'
 export type { EntityTimer, EntityTimers, TimerSchedule } from './handlers/timers.ts'
 export type { EntityCallOptions, EntityDefinition, EntityRef } from './messages/ref.ts'
+export type { ToldWorkflow, WorkflowDefinition } from './messages/workflow-tells.ts'
 export { type ProcessorDefinition, processor } from './processor/definition.ts'
 export type {
   ClosedWindow,
@@ -44,7 +45,6 @@ export type { Table } from './processor/tables/table-reader.ts'
 export { System, type SystemOptions } from './system.ts'
 export type {
   WorkflowContext,
-  WorkflowDefinition,
   WorkflowStepContext,
   WorkflowStepOptions,
 } from './workflow/context.ts'
@@ -53,6 +53,7 @@ export type { WorkflowRun, WorkflowStatus, WorkflowStep } from './workflow/descr
 export { kindOfWorkflow, workflowOfKind } from './workflow/kind.ts'
 export { isEndedEntry } from './workflow/records.ts'
 export type { WorkflowRef } from './workflow/ref.ts'
+export type { WorkflowSchedule } from './workflow/schedule.ts'
 export {
   cancelWorkflowRun,
   listWorkflowRuns,

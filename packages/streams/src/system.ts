@@ -6,6 +6,7 @@ import { type Duration, openTelemetry } from '@actorlog/client'
 import {
   System as ActorSystem,
   type SystemOptions as ActorSystemOptions,
+  checkInteger,
   checkKeys,
   invalid,
   messageOf,
@@ -27,10 +28,12 @@ import { Caller } from './entity/calls/caller.ts'
 import { type EntityIdOptions, type EntityIdPage, listEntityIds } from './entity/tools/ids.ts'
 import { type EntityDefinition, type EntityRef, refOf } from './messages/ref.ts'
 import { prepareKind } from './messages/topics.ts'
+import { checkRun, type WorkflowDefinition } from './messages/workflow-tells.ts'
 import type { ProcessorDefinition } from './processor/definition.ts'
 import { type ProcessorReader, StateReader } from './processor/reading/state-reader.ts'
-import type { WorkflowDefinition } from './workflow/context.ts'
+import type { WorkflowStatus } from './workflow/descriptions.ts'
 import { type WorkflowRef, workflowRefOf } from './workflow/ref.ts'
+import { listWorkflowRuns, STATUSES, type WorkflowRuns } from './workflow/tools.ts'
 
 /** How long `close` waits for open calls to entities. Nobody may be there to answer them. */
 const DRAIN_MS = 2000
@@ -99,7 +102,7 @@ export class System extends ActorSystem {
   async run(definition: RunnableDefinition | ProcessorDefinition): Promise<RunningProcessor> {
     this.checkOpen()
     if (definition?.program === undefined)
-      throw invalid('run() takes a definition, as entity() or processor() returns it.')
+      throw invalid('run() takes a definition, as entity(), workflow() or processor() returns it.')
     const { name } = definition
     if (this.#members.has(name)) throw invalid(`'${name}' runs in this system already.`)
     const member = new Member(definition, {
@@ -144,6 +147,31 @@ export class System extends ActorSystem {
     this.checkOpen()
     this.#caller ??= Caller.of(this.thread)
     return workflowRefOf(this.thread, this.#caller, definition, id)
+  }
+
+  /** A page of the committed runs. No process needs to run the workflow. Each call reads its whole changelog. */
+  async workflowRuns(
+    definition: WorkflowDefinition<unknown, unknown, unknown>,
+    options: {
+      /** Only the runs with this status. */
+      readonly status?: WorkflowStatus | undefined
+      /** How many runs are left out at the beginning. Default 0. */
+      readonly from?: number
+      /** The most runs on the page. Default 100. */
+      readonly limit?: number
+    } = {},
+  ): Promise<WorkflowRuns> {
+    this.checkOpen()
+    checkRun(definition)
+    checkKeys(options, ['status', 'from', 'limit'], 'workflowRuns()')
+    const { status, from = 0, limit = 100 } = options
+    if (status !== undefined && !STATUSES.includes(status))
+      throw invalid(`'status' takes one of ${STATUSES.join(', ')}.`)
+    checkInteger(from, 'from', 0)
+    checkInteger(limit, 'limit', 0)
+    const client = await clientOf(this.thread)
+    await prepareKind(client, definition.entity)
+    return await listWorkflowRuns(client, definition.workflow, { status, from, limit })
   }
 
   /**

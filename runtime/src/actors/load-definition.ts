@@ -33,8 +33,14 @@ export function moduleUrlOf({ name, module }: AnyDefinition): string {
       : `has the 'module' '${module}', which is no file URL or absolute path`
   throw new ActorError(
     'ACTOR_NOT_LOADABLE',
-    `The actor '${name}' ${problem}, so a worker thread cannot load it. Add "module: import.meta.url" (in CommonJS: __filename) and export it, or start the system with "workers: 0".`,
+    `The ${labelOf(name)} ${problem}, so a worker thread cannot load it. Add "module: import.meta.url" (in CommonJS: __filename) and export it, or start the system with "workers: 0".`,
   )
+}
+
+/** A workflow is an actor by a name that its author has never written. */
+function labelOf(name: string): string {
+  const workflow = /^workflow\.(.+)/.exec(name)?.[1]
+  return workflow === undefined ? `actor '${name}'` : `workflow '${workflow}'`
 }
 
 /** Loads the definitions of one thread. */
@@ -53,7 +59,7 @@ export class DefinitionLoader {
     this.#modules.set(module, loading)
     const exports = await loading.catch((cause: unknown) => {
       const hint = hintOf(module, cause)
-      const text = `A worker thread cannot load the actor '${name}' from ${module}: ${messageOf(cause)}${hint}`
+      const text = `A worker thread cannot load the ${labelOf(name)} from ${module}: ${messageOf(cause)}${hint}`
       throw new ActorError('ACTOR_NOT_LOADABLE', text, { cause })
     })
     // The exports of a CommonJS module are the fields of its default export.
@@ -64,8 +70,8 @@ export class DefinitionLoader {
     throw new ActorError(
       'ACTOR_NOT_LOADABLE',
       definition === undefined
-        ? `${module} does not export the actor '${name}'. Worker threads find it among the exports: write "export const … = actor('${name}', …)".`
-        : `${module} exports ${found.size} actors named '${name}'. Give each its own name.`,
+        ? `${module} does not export the ${labelOf(name)}. Worker threads find it among the exports: write "export" before its "const".`
+        : `${module} exports ${found.size} definitions of the ${labelOf(name)}. Give each its own name.`,
     )
   }
 

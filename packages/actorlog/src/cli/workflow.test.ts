@@ -118,6 +118,38 @@ t.test('a run is signalled, cancelled, retried and deleted', async (t) => {
   ])
 })
 
+t.test('progress, checkpoints and warnings are shown', async (t) => {
+  const copy = workflow('copy', {
+    partitions: 1,
+    retry: { backoff: '1h' },
+    async run() {
+      this.on('odd', () => Promise.reject(new Error('no')))
+      this.setProgress({ pages: 2n })
+      await this.step('pages', async ({ saveCheckpoint }) => {
+        await saveCheckpoint('page 2')
+        throw new Error('reset')
+      })
+    },
+  })
+  await system.run(copy)
+  const its = system.workflow(copy, 'c')
+  await its.signal('odd')
+  await its.start()
+  while ((await its.status()).waitingFor[0]?.error === undefined);
+  const { stdout } = await run('get', 'copy', 'c')
+  t.match(stdout, /\nprogress \{ pages: 2n \}\nwarning +The handler.*'odd'.*checkpoint 'page 2'/s)
+  t.match(
+    (await run('list', 'copy')).stdout,
+    /step pages \(reset\).*; progress \{ pages: 2n \}; warn/,
+  )
+  t.match((await run('list', 'copy', '--json')).json(), [{ progress: { pages: 2 } }])
+  t.match(await (await http('workflow-run?workflow=copy&id=c')).json(), {
+    progress: '{ pages: 2n }',
+    warnings: [/'odd'/],
+    steps: { items: [{ checkpoint: "'page 2'" }, { type: 'handler' }] },
+  })
+})
+
 t.test('the HTTP API keeps the digits of a 64-bit integer', async (t) => {
   const post = (path: string, body: string) =>
     fetch(`${cluster.http.url}/v1/${path}`, {

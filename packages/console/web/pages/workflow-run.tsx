@@ -70,6 +70,11 @@ export function Run({ workflow, id }: RunName): VNode {
         {(run) => (
           <>
             <Summary run={run} />
+            {run.progress !== undefined && (
+              <Card title="Progress">
+                <pre class="state">{run.progress}</pre>
+              </Card>
+            )}
             <Card title="Steps">
               {run.steps.total === 0 ? <Empty title="No steps yet" /> : <Steps run={run} />}
               <Pager of={run.steps} page={page} onPage={setPage} />
@@ -113,6 +118,11 @@ function Summary({ run }: { run: WorkflowRunView }): VNode {
         ]}
       />
       {error !== undefined && <p class={`notice ${tone}`}>{error}</p>}
+      {run.warnings.map((text) => (
+        <p key={text} class="notice warn">
+          {text}
+        </p>
+      ))}
     </>
   )
 }
@@ -170,6 +180,7 @@ function Step({ step, span }: { step: WorkflowStepView; span: Span }): VNode {
             href={link('workflows', `${child.workflow}/${child.id}`)}
           >{`${child.workflow}/${child.id}`}</a>
         )}
+        {step.checkpoint !== undefined && <div>{`Checkpoint: ${step.checkpoint}`}</div>}
         {errors.map((it) => (
           <div key={it.attempt} class="bad">{`Attempt ${it.attempt}: ${it.error}`}</div>
         ))}

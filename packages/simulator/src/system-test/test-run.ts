@@ -5,7 +5,7 @@ import { type PlannedFault, pick } from '@actorlog/chaos/plan'
 import { compileScenario } from '@actorlog/chaos/scenario'
 import { ActorlogError, type Client } from '@actorlog/client'
 import { apiKeyOf } from '@actorlog/protocol'
-import { type ActorEvent, messageOf } from '@actorlog/runtime/actors'
+import { type ActorEvent, codeOf, messageOf } from '@actorlog/runtime/actors'
 import { System } from '@actorlog/streams'
 import { unexpectedError } from '../library/checkers/c87-own-errors.ts'
 import { LogRecorder } from '../library/logs/log-recorder.ts'
@@ -34,6 +34,8 @@ const FAULTY_ASK_MS = 300_000
 /** After a fault, requests time out and sessions end within this time. */
 const RECOVERY_MS = 60_000
 const EVENTS_MAX = 10_000
+/** What a workflow's function can do wrong without failing. */
+const MISTAKES: readonly unknown[] = ['ACTOR_SIGNAL_LOST', 'ACTOR_NOT_DETERMINISTIC']
 const NEVER_MS = 2 ** 40
 
 const PROPERTIES = {
@@ -90,6 +92,8 @@ export class TestRun implements RunState {
   /** The faults that have begun are over by then. */
   #calmAtMs = 0
   #steppedAtMs = 0
+  /** The first of `MISTAKES`. It fails the test once that has ended, in place of any error that it has caused. */
+  #mistake: RunResult['failure']
   #end: Pick<RunResult, 'failure'> | undefined
 
   static async run(settings: RunSettings, body: SystemTest): Promise<RunResult> {
@@ -204,7 +208,7 @@ export class TestRun implements RunState {
     this.writes = 0
     this.#hasBegun = true
     await body(test)
-    this.#end ??= { failure: undefined }
+    this.#end ??= { failure: this.#mistake }
   }
 
   async #host(client: Client): Promise<System> {
@@ -223,13 +227,15 @@ export class TestRun implements RunState {
     const system = await System.start({
       workers: 0,
       cluster: {
-        connection: { ...cluster.connection, isKilledByTest: this.#outcomes !== undefined },
+        connection: { ...cluster.connection, isKilledByTest: true },
       },
       stateDir,
       ...(askTimeoutMs === undefined ? {} : { askTimeout: askTimeoutMs }),
       ...(handlerTimeoutMs === undefined ? {} : { handlerTimeout: handlerTimeoutMs }),
     })
     system.watch((event) => {
+      if (event.type === 'actorFailed' && MISTAKES.includes(codeOf(event.error)))
+        this.#mistake ??= { error: event.error }
       if (this.events.push(event) > EVENTS_MAX) this.events.shift()
     })
     return system
@@ -324,7 +330,7 @@ export class TestRun implements RunState {
   }
 
   #fail(error: unknown): void {
-    this.#end ??= { failure: { error: this.#turns.explained(error) } }
+    this.#end ??= { failure: this.#mistake ?? { error: this.#turns.explained(error) } }
   }
 
   #neverEnds(): ActorlogError {

@@ -18,6 +18,7 @@ import type { Runnable, TestSystem } from './system-test.ts'
 /** Passes in full before each timer, since entities look at the wall clock once a second. */
 const LEAD_MS = 1_000
 const TAIL_MS_MAX = 200_000
+const TAKE_OVER_MS = 200
 const STEPS_MAX = 10_000
 const LOOK_MS = { min: 10, max: 1_000 }
 /** A retry that is further off is not waited for. */
@@ -90,6 +91,9 @@ export function testSystemOf(parts: Parts): TestSystem {
       // Or what was sent just before would begin only afterwards.
       if (downMs > 0) await untilIdle(parts)
       state.restart(downMs)
+      await untilIdle(parts)
+      // Until a new owner has written, the logs show how the old one stood.
+      await sleep(client, TAKE_OVER_MS)
       await untilIdle(parts)
       state.restarted()
       await untilHandled()

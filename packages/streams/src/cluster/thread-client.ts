@@ -25,7 +25,7 @@ export interface ClusterConnection {
   readonly bootstrap: Bootstrap
   /** The options of the client. */
   readonly options: ClientOptions
-  /** A test kills these processes at will, so no handler is suspected of it. @internal */
+  /** A test kills these processes at will, so no handler is suspected of it. Workflows check more. @internal */
   readonly isKilledByTest?: boolean | undefined
 }
 

@@ -1,8 +1,8 @@
 // Numbers the asks of a handler to one message of one entity. A handler that runs again must give each ask the number
-// that it had, though it may make them in another order, or compute other arguments, such as the time. Pure.
+// that it had, though it may make them in another order. Pure.
 //
-// An ask with new arguments is guessed to repeat an earlier one. A guess only fetches that one's answer: if there is
-// none, the entity refuses the number, and the ask gets a new one. So a number is never handled with other arguments.
+// A number belongs to its arguments. An ask with new ones may be meant as an earlier ask, as when they hold the time.
+// So it gets a new number only when each earlier ask is repeated, or known not to have been applied.
 import { type ActorError, codeOf, invalid } from '@actorlog/runtime/actors'
 import type { Fingerprint } from '../state/values.ts'
 
@@ -11,25 +11,21 @@ import type { Fingerprint } from '../state/values.ts'
  */
 export type MadeAsk = [target: number, legacy: number | null, canonical?: number]
 
-/** `number` counts from 1. */
-export interface AskNumber {
-  readonly number: number
-  readonly isGuess: boolean
-}
-
-interface Earlier {
-  readonly made: MadeAsk
-  /** The arguments of the ask that repeats it. */
-  repeatedWith: Fingerprint | undefined
+/** The asks to one message of one entity. Numbers count from 1. */
+interface Asks {
+  /** Those of the earlier attempts, by number. */
+  readonly earlier: Map<number, MadeAsk>
+  readonly unrepeated: Set<number>
+  count: number
 }
 
 /** The message of the error that refuses a number. The first release with entities knows it by nothing else. */
 const NUMBER_REFUSED = 'The ask that this one repeats was not handled.'
 
-/** They are stored in the record of a message. Further asks are numbered by their order alone. */
+/** They are stored in the record of a message. Further asks are numbered by their order, and the entity compares them. */
 const MADE_MAX = 500
 
-/** The answer to a guess for which there is no earlier ask. */
+/** The answer when an asker wants to know the outcome of an ask that has not arrived. It is never handled afterwards. */
 export function numberRefusal(): ActorError {
   return invalid(NUMBER_REFUSED)
 }
@@ -39,59 +35,62 @@ export function isNumberRefusal(error: unknown): boolean {
   return codeOf(error) === 'ACTOR_INVALID_ARGUMENT' && Object(error).outcome === undefined
 }
 
+/** For an ask that differs from one that an earlier attempt has had applied. */
+export function differentAskError(what: string): ActorError {
+  const text = `${what} has other arguments than an ask that an earlier attempt has made and this one has not repeated, so it is not applied: it could be the same ask twice. Make the same asks in each attempt, without the time or random values in them. If it is a new ask, give each an idempotencyKey, or let a step save a checkpoint.`
+  return Object.assign(invalid(text), { outcome: 'not-written' })
+}
+
 /** The asks of one attempt. */
 export class AskNumbers {
-  /** Set when a guess has turned out wrong. The attempt must fail; the next one tells the two asks apart. */
-  mismatch: Error | undefined
   readonly #made: MadeAsk[]
-  readonly #targets = new Map<number, { readonly earlier: Earlier[]; count: number }>()
+  readonly #targets = new Map<number, Asks>()
 
   /** `made` has the asks of the earlier attempts, and gets the new ones. */
   constructor(made: MadeAsk[]) {
     this.#made = made
     for (const each of made) {
       const asks = this.#asksTo(each[0])
-      asks.count = asks.earlier.push({ made: each, repeatedWith: undefined })
+      asks.earlier.set(++asks.count, each)
+      if (each[1] !== null) asks.unrepeated.add(asks.count)
     }
   }
 
-  /** Throws `mismatch`. */
-  numberOf(target: number, args: Fingerprint): AskNumber {
-    if (this.mismatch !== undefined) throw this.mismatch
-    const { earlier } = this.#asksTo(target)
-    const free = earlier.filter((it) => it.repeatedWith === undefined && it.made[1] !== null)
-    const same = free.find(({ made }) => hasArguments(made, args))
-    const taken = earlier.find(
-      (it) => hasArguments(it.made, args) && it.repeatedWith?.canonical !== args.canonical,
-    )
-    if (same === undefined && taken?.repeatedWith !== undefined) {
-      this.#add(target, taken.repeatedWith)
-      this.mismatch = invalid(
-        'The handler has run again and made its asks in another order, so one has got the answer of another. Make them in the same order, or give each an idempotencyKey.',
-      )
-      throw this.mismatch
+  /** The number of the earlier ask with these arguments, if there is one that is not repeated yet. */
+  repeat(target: number, args: Fingerprint): number | undefined {
+    const { earlier, unrepeated } = this.#asksTo(target)
+    for (const number of unrepeated) {
+      const made = earlier.get(number)
+      if (made !== undefined && hasArguments(made, args) && unrepeated.delete(number)) return number
     }
-    const repeated = same ?? free[0]
-    if (repeated === undefined) return this.#add(target, args)
-    repeated.repeatedWith = args
-    return { number: earlier.indexOf(repeated) + 1, isGuess: same === undefined }
+    return undefined
   }
 
-  /** For an ask whose number was refused. Throws `mismatch`. */
-  replace(target: number, args: Fingerprint, { number }: AskNumber): AskNumber {
-    if (this.mismatch !== undefined) throw this.mismatch
-    const refused = this.#asksTo(target).earlier[number - 1]
-    if (refused !== undefined) refused.made[1] = null
-    return this.#add(target, args)
+  unrepeated(target: number): ReadonlySet<number> {
+    return this.#asksTo(target).unrepeated
   }
 
-  #add(target: number, args: Fingerprint): AskNumber {
-    if (this.#made.length < MADE_MAX) this.#made.push([target, args.legacy, args.canonical])
-    return { number: ++this.#asksTo(target).count, isGuess: false }
+  /** That earlier ask was not applied, and its number is not used again. */
+  retire(target: number, number: number): void {
+    const { earlier, unrepeated } = this.#asksTo(target)
+    const made = earlier.get(number)
+    if (made !== undefined) made[1] = null
+    unrepeated.delete(number)
   }
 
-  #asksTo(target: number): { readonly earlier: Earlier[]; count: number } {
-    const asks = this.#targets.get(target) ?? { earlier: [], count: 0 }
+  /** `isStored` is false if a later attempt will know the ask only by its place. */
+  add(target: number, args: Fingerprint): { readonly number: number; readonly isStored: boolean } {
+    const isStored = this.#made.length < MADE_MAX
+    if (isStored) this.#made.push([target, args.legacy, args.canonical])
+    return { number: ++this.#asksTo(target).count, isStored }
+  }
+
+  #asksTo(target: number): Asks {
+    const asks = this.#targets.get(target) ?? {
+      earlier: new Map(),
+      unrepeated: new Set(),
+      count: 0,
+    }
     this.#targets.set(target, asks)
     return asks
   }

@@ -15,6 +15,8 @@ export interface Invocation {
   attempt?: number
   /** It only fetches the answer of the earlier ask with its key (`ask-numbers.ts`). */
   isGuess?: boolean
+  /** Of an ask that its asker knows only by its place: the entity gives a stored answer only for the same arguments. */
+  argsHash?: number
   /** From a handler: the time at which it would have been sent, had no process been behind. */
   causedAt?: number
   /** It repeats an ask that was first sent at this time, and whose outcome the asker does not have. */

@@ -10,6 +10,7 @@ import {
 } from '@actorlog/runtime/actors'
 import { decodeValue, encodeValue } from '../state/values.ts'
 import { type AskLog, isAskLog } from './ask-log.ts'
+import { textWithoutCredentials, withoutCredentials } from './credentials.ts'
 import { VALUE_BYTES_MAX } from './limits.ts'
 
 const ERROR_CHARACTERS_MAX = 1000
@@ -20,7 +21,10 @@ export function resultOutcome(result: unknown): string {
 
 /** `askLog` has the asks of the handler that has failed, for when its asker makes it run again. */
 export function errorOutcome(error: ActorError, askLog?: AskLog): string {
-  const encoded = encodeValue({ ...packThrown(error), ...(askLog && { askLog }) })
+  const encoded = encodeValue({
+    ...packThrown(withoutCredentials(error)),
+    ...(askLog && { askLog }),
+  })
   if (encoded.length <= VALUE_BYTES_MAX) return `E${encoded}`
   const short = new ActorError(error.code, summaryOf(error), { outcome: 'not-written' })
   return errorOutcome(short, askLog)
@@ -44,8 +48,8 @@ export function decodeOutcome(outcome: string): unknown {
 /** An error as text of a limited length. */
 export function summaryOf(error: unknown): string {
   const code = codeOf(error)
-  return `${code === undefined ? '' : `${code}: `}${messageOf(error)}`.slice(
-    0,
-    ERROR_CHARACTERS_MAX,
-  )
+  const text = `${code === undefined ? '' : `${code}: `}${messageOf(error)}`
+  // With room, as a credential that is cut in half would not be recognized.
+  const hidden = textWithoutCredentials(text.slice(0, 2 * ERROR_CHARACTERS_MAX))
+  return hidden.slice(0, ERROR_CHARACTERS_MAX)
 }

@@ -14,6 +14,7 @@ import type { ProgramOptions } from '../engine/program/program-options.ts'
 import type { EntityRetryOptions } from '../handlers/retry.ts'
 import type { AnyHandlers, EntityTimer, EntityTimers } from '../handlers/timers.ts'
 import type { EntityDefinition, EntityRef } from '../messages/ref.ts'
+import type { ToldWorkflow, WorkflowDefinition } from '../messages/workflow-tells.ts'
 import type { VersionOptions } from '../state/versions.ts'
 import type { RepartitionKey } from './records/repartition-record.ts'
 import type { TimeWindow } from './records/windows.ts'
@@ -117,6 +118,11 @@ export interface ProcessorContext<Tables = unknown> {
   send(topic: string, record: RawRecord): void
   /** An entity, whose `tell` is part of the commit. */
   entity<Messages>(definition: EntityDefinition<Messages>, id: string): ToldEntity<Messages>
+  /** A run of a workflow, to start, signal or cancel it with the commit. */
+  workflow<Input, Signals>(
+    definition: WorkflowDefinition<Input, unknown, Signals>,
+    id: string,
+  ): ToldWorkflow<Input, Signals>
   /** In `process` and for a timer: deletes the state of the current key, and cancels the timers set so far. */
   delete(): void
 }

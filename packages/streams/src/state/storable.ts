@@ -54,6 +54,41 @@ export function checkStorable(state: unknown, owner: string): number {
   return count
 }
 
+/** Throws ACTOR_NOT_ENCODABLE, naming the place, if a part of a value would come back as `{}`, as a `URL` would. */
+export function checkNotEmptied(root: unknown): void {
+  const visits = new Map<object, Visit>()
+  const add = (value: unknown, parent: Visit | undefined, key: unknown): void => {
+    if (typeof value === 'object' && value !== null && !visits.has(value))
+      visits.set(value, { value, parent, key })
+  }
+  add(root, undefined, undefined)
+  for (const [object, visit] of visits) {
+    if (ArrayBuffer.isView(object)) continue
+    const isCollection = types.isMap(object) || types.isSet(object)
+    const fields = isCollection ? [...object.entries()] : Object.entries(object)
+    for (const [key, item] of fields) {
+      add(key, visit, undefined)
+      add(item, visit, key)
+    }
+    if (fields.length > 0 || !hasHiddenData(object)) continue
+    const name: string = Object.getPrototypeOf(object).constructor?.name || 'a class'
+    const text = `${pathOf(visit, 'value')} is an instance of ${name}, which would come back as {}. Pass on plain data instead, such as response.json() or url.href.`
+    throw new ActorError('ACTOR_NOT_ENCODABLE', text)
+  }
+}
+
+/** For an object without fields. */
+function hasHiddenData(object: object): boolean {
+  if (isPlainObject(object) || Array.isArray(object)) return false
+  const builtIns = [types.isDate, types.isMap, types.isSet, types.isRegExp, types.isNativeError]
+  if ([...builtIns, types.isArrayBuffer, types.isBoxedPrimitive].some((is) => is(object)))
+    return false
+  // An instance of a class without any members loses nothing.
+  for (let part = object; Object.getPrototypeOf(part) !== null; part = Object.getPrototypeOf(part))
+    if (Reflect.ownKeys(part).some((key) => key !== 'constructor')) return true
+  return false
+}
+
 /** Whether a value is an object literal, or an object without a prototype. */
 export function isPlainObject(value: unknown): value is Record<string, unknown> {
   if (typeof value !== 'object' || value === null) return false
@@ -71,12 +106,12 @@ function flawOf(object: object): string | undefined {
   return undefined
 }
 
-function pathOf(last: Visit): string {
+function pathOf(last: Visit, root = 'state'): string {
   let path = ''
   for (let visit = last; visit.parent !== undefined; visit = visit.parent) {
     const { key } = visit
     const isNamed = typeof key !== 'object' && key !== undefined
     path = (typeof key === 'string' ? `.${key}` : `[${isNamed ? String(key) : '…'}]`) + path
   }
-  return `state${path}`
+  return root + path
 }

@@ -1,23 +1,8 @@
 // The types that the code of a workflow sees.
 import type { Duration } from '@actorlog/client'
-import type { RunnableDefinition } from '../engine/group/partition-actor.ts'
 import type { EntityRetryOptions } from '../handlers/retry.ts'
 import type { EntityDefinition, EntityRef } from '../messages/ref.ts'
-import type { Kind } from '../messages/topics.ts'
-
-/** What `workflow` returns, and `system.run`, `system.workflow` and `this.child` take. */
-export interface WorkflowDefinition<
-  Input = unknown,
-  Result = unknown,
-  Signals = Record<string, unknown>,
-> extends RunnableDefinition {
-  /** The name of the workflow. */
-  readonly workflow: string
-  /** The kind of entity that its runs are. @internal */
-  readonly entity: Kind
-  /** Carries the types for the compiler, and is never set. */
-  readonly runTypes?: readonly [Input, Result, Signals]
-}
+import type { SignalValue, ToldWorkflow, WorkflowDefinition } from '../messages/workflow-tells.ts'
 
 /** The argument of a step's function. */
 export interface WorkflowStepContext {
@@ -27,6 +12,11 @@ export interface WorkflowStepContext {
   readonly attempt: number
   /** Aborted when the run is cancelled or ends, the attempt takes too long, or the partition has moved. */
   readonly signal: AbortSignal
+  /** What an earlier attempt has saved last; undefined if none has. */
+  // biome-ignore lint/suspicious/noExplicitAny: as with `JSON.parse`, only the caller knows the type.
+  readonly checkpoint: any
+  /** Stores how far the step has come, and resolves when that is committed. The asks made so far count as done. */
+  saveCheckpoint(value: unknown): Promise<void>
   /** An entity. Each ask is applied once, however often the step is attempted. */
   entity<Messages>(
     definition: EntityDefinition<Messages>,
@@ -40,7 +30,7 @@ export interface WorkflowStepOptions {
   readonly retry?: EntityRetryOptions
   /** The limit on each attempt, in place of the workflow's `stepTimeout`. */
   readonly timeout?: Duration
-  /** With false, a cancellation lets the step finish, and is thrown from a later call. Default true. */
+  /** With false, the step finishes even if the run is cancelled or its function ends. Default true. */
   readonly cancellable?: boolean
 }
 
@@ -71,10 +61,42 @@ export interface ReceiveTyped<Signals> {
   ): Promise<{ [Each in Name]: { name: Each; value: Signals[Each] } }[Name] | undefined>
 }
 
-/** Options of `this.receive`. */
+/** Options of `this.receive` and `this.condition`. */
 export interface ReceiveOptions {
-  /** After this time it resolves with undefined. */
-  readonly timeout?: Duration
+  /** After this time, or at this date, a receive resolves with undefined and a condition with false. */
+  readonly timeout?: Duration | Date
+}
+
+/** What a handler returns, and `ask` resolves with. */
+export type SignalAnswer<Signal> = Signal extends (...args: never) => infer Answer
+  ? Awaited<Answer>
+  : unknown
+
+/** A function, a `Response`, a `URL`, `Headers`, a stream, and their like: all of their data is hidden. */
+type Emptied =
+  | ((...args: never) => unknown)
+  | { arrayBuffer(): unknown }
+  | { readonly searchParams: { append: unknown } }
+  | { append(name: string, value: string): void; has(name: string): boolean }
+  | { getReader(): unknown }
+
+/** The members of `Value` that would be emptied, down to a few levels. */
+type EmptiedIn<Value, Depth extends unknown[] = []> = 0 extends 1 & Value
+  ? never
+  : Value extends Emptied
+    ? Value
+    : Depth['length'] extends 3
+      ? never
+      : Value extends readonly (infer Item)[]
+        ? EmptiedIn<Item, [0, ...Depth]>
+        : Value extends Record<string, unknown>
+          ? EmptiedIn<Value[keyof Value], [0, ...Depth]>
+          : never
+
+/** It cannot be awaited. Return what you need of the value, such as `response.json()` or `url.href`. */
+export interface StepResultCannotBeStored {
+  /** Takes no callback, so that the compiler refuses an `await`. */
+  then(advice: 'Return plain data from the step, such as response.json() or url.href'): never
 }
 
 /** `this` in the function of a workflow, which may await nothing else. `Signals` has the value of each signal. */
@@ -83,7 +105,20 @@ export interface WorkflowContext<Signals = Record<string, unknown>> {
   readonly id: string
   /** The workflow's `version` when this run started. Newer code takes the old way for older runs by it. */
   readonly version: number
+  /** When the function got its last outcome, or began, in ms since 1970. It is the same in each replay. */
+  readonly now: number
+  /** Like `Math.random()`, with the same values in each replay. */
+  random(): number
+  /** Like `crypto.randomUUID()`, with the same values in each replay. */
+  uuid(): string
   /** Calls `work` until it succeeds or has no attempts left, and stores its result or its last error. */
+  step<Result>(
+    name: string,
+    work: (step: WorkflowStepContext) => Result,
+    ...refused: [EmptiedIn<Awaited<Result>>] extends [never]
+      ? [never, never]
+      : [options?: WorkflowStepOptions]
+  ): StepResultCannotBeStored
   step<Result>(
     name: string,
     work: (step: WorkflowStepContext) => Result,
@@ -93,6 +128,18 @@ export interface WorkflowContext<Signals = Record<string, unknown>> {
   sleep(name: string, duration: Duration | Date): Promise<void>
   /** Takes the oldest signal of this name, or waits for one. With a list of names, it gives `{ name, value }`. */
   readonly receive: string extends keyof Signals ? ReceiveAny : ReceiveTyped<Signals>
+  /** Has `handler` called for each signal and each `ask` of this name. Its result is the answer of the `ask`. */
+  on<Name extends keyof Signals & string>(
+    name: Name,
+    handler: (
+      // biome-ignore lint/suspicious/noExplicitAny: without types, that of the value is the handler's claim.
+      value: string extends keyof Signals ? any : SignalValue<Signals[Name]>,
+    ) => SignalAnswer<Signals[Name]> | PromiseLike<SignalAnswer<Signals[Name]>>,
+  ): void
+  /** Resolves with true once `isMet` returns true. That is tested after each outcome and signal. */
+  condition(name: string, isMet: () => unknown, options?: ReceiveOptions): Promise<boolean>
+  /** Stores a value that `status()`, the commands and the console show. A step may call it too. */
+  setProgress(value: unknown): void
   /** Starts a run of a workflow, and resolves with its result. Without an `id`, it gets one that begins with ours. */
   child<Input, Result>(
     name: string,
@@ -103,4 +150,11 @@ export interface WorkflowContext<Signals = Record<string, unknown>> {
       readonly id?: string
     },
   ): Promise<Result>
+  /** Any run, to start, signal or cancel it. One that is started in this way outlives ours. */
+  workflow<Input, Others>(
+    definition: WorkflowDefinition<Input, unknown, Others>,
+    id: string,
+  ): ToldWorkflow<Input, Others>
+  /** Ends the function, and calls it again with this input and an empty journal. The stored signals are kept. */
+  continueAsNew(input?: unknown): Promise<never>
 }

@@ -14,10 +14,12 @@ import type { HandlerCall } from '../entity/handler/handler-call.ts'
 import { RETRY } from '../entity/settings.ts'
 import { type EntityRetryOptions, retryOf } from '../handlers/retry.ts'
 import { WAITING_MAX } from '../messages/limits.ts'
-import type { WorkflowContext, WorkflowDefinition } from './context.ts'
-import { CHANGES, kindOfWorkflow } from './kind.ts'
+import type { WorkflowDefinition } from '../messages/workflow-tells.ts'
+import type { WorkflowContext } from './context.ts'
+import { CHANGES, kindOfWorkflow, type RunMessage } from './kind.ts'
 import { FORMAT_VERSION, newRunState, type RunState } from './records.ts'
 import { isPermanent, Runs } from './runs.ts'
+import { scheduleOf, type WorkflowSchedule } from './schedule.ts'
 import type { WorkflowSettings } from './settings.ts'
 
 /** The parts of a workflow. */
@@ -39,9 +41,11 @@ export interface WorkflowOptions<Input, Result, Signals = Record<string, unknown
   readonly partitions?: number
   /** The most steps of one partition that run at once. Default 1,000. */
   readonly concurrency?: number
+  /** Starts runs by a cron expression or an interval, from when a process first runs the workflow. */
+  readonly schedule?: WorkflowSchedule<Input>
 }
 
-const OWN_KEYS = ['run', 'retry', 'stepTimeout', 'keep', 'version', 'concurrency']
+const OWN_KEYS = ['run', 'retry', 'stepTimeout', 'keep', 'version', 'concurrency', 'schedule']
 const KEYS = ['module', ...OWN_KEYS, 'partitions', ...PROGRAM_OPTIONS]
 const CONCURRENCY = 1000
 
@@ -79,7 +83,7 @@ export function workflow(
   if (typeof options?.run !== 'function') throw invalid(`${owner} needs 'run', an async function.`)
   checkKeys(options, KEYS, owner)
   const { run, retry, stepTimeout = '5m', keep = '7d', version = 1, ...others } = options
-  const { concurrency = CONCURRENCY, ...ofKind } = others
+  const { concurrency = CONCURRENCY, schedule, ...ofKind } = others
   checkNoGenerator(run, `${owner} has a 'run' that`)
   checkInteger(version, 'version', 1)
   checkInteger(concurrency, 'concurrency', 1, WAITING_MAX)
@@ -92,6 +96,7 @@ export function workflow(
     keepMs: keep === Number.POSITIVE_INFINITY ? keep : millisOf(keep, 'keep'),
     concurrency,
     partitions: options.partitions ?? PARTITIONS,
+    schedule: schedule === undefined ? undefined : scheduleOf(schedule),
   }
   const definition = defineKind(
     kindOfWorkflow(name),
@@ -99,7 +104,7 @@ export function workflow(
     `workflow '${name}'`,
     (host) => new Runs(host, settings),
     // A caller asks for the result again after each timeout, which is no error.
-    ['attempted', 'resume', 'expire', 'result'],
+    ['attempted', 'resume', 'expire', 'result', 'schedule'],
   )
   return { ...definition, workflow: name }
 }
@@ -123,10 +128,12 @@ const KIND = {
       CHANGES.map((message) => [
         message,
         handlerOf((runs, call, state, args) =>
-          runs.handle(call, state, (turn) => Reflect.apply(turn[message], turn, args)),
+          runs.handle(call, state, { type: message, args } as RunMessage),
         ),
       ]),
     ),
+    schedule: handlerOf((runs, call) => runs.schedule(call)),
+    tick: handlerOf((runs, call) => runs.tick(call)),
     status: handlerOf((runs, call, state) => runs.status(call, state)),
     result: handlerOf((runs, call, state, [ms]) => runs.result(call, state, Number(ms))),
   },

@@ -35,15 +35,21 @@ export interface WorkflowRun {
   readonly error: string | undefined
   /** It was told to cancel, and has not ended yet. */
   readonly isCancelling: boolean
-  /** The number of entries in its journal: steps, sleeps, receives and children. */
+  /** The number of entries in its journal: steps, sleeps, receives, children and so on. */
   readonly stepCount: number
   /** The first ten of those that have not ended. */
   readonly waitingFor: readonly {
-    /** 'step', 'sleep', 'receive' or 'child'. */
+    /** 'step', 'sleep', 'receive', 'child', 'condition' or 'handler'. */
     readonly type: WorkflowStepType
     /** The name that the function has given it. */
     readonly name: string
+    /** Of a step: the error of its last attempt, if one has failed. */
+    readonly error?: string
   }[]
+  /** What the function has last given to `this.setProgress`. */
+  readonly progress: unknown
+  /** The last ten things that the function has probably not meant, such as a step that it has not awaited. */
+  readonly warnings: readonly string[]
   /** The signals that it has not received, oldest first. */
   readonly signals: readonly {
     /** The name of the signal. */
@@ -80,6 +86,8 @@ export interface WorkflowStep {
   /** What the function has got: a value, or an error. */
   readonly result: unknown
   readonly error: string | undefined
+  /** What a step that has not succeeded has saved last. */
+  readonly checkpoint: unknown
   readonly child: { readonly workflow: string; readonly id: string } | undefined
 }
 
@@ -100,11 +108,13 @@ export function describeRun(
     isCancelling: state.cancellation !== 'none' && state.endedAt === null,
     stepCount: state.entries,
     waitingFor: state.open,
+    progress: state.progress,
+    warnings: state.warnings ?? [],
     signals: state.signals.map(({ name, at }) => ({ name, at })),
   }
 }
 
-export function describeStep(entry: Entry, run: RunState): WorkflowStep {
+export function describeStep(entry: Entry, run: RunState, checkpoint: unknown): WorkflowStep {
   const { type, name, count, startedAt, dueAt, attempts = 0, errors = [], child, end } = entry
   const outcome = end?.outcome ?? {}
   return {
@@ -119,6 +129,7 @@ export function describeStep(entry: Entry, run: RunState): WorkflowStep {
     errors,
     result: 'error' in outcome ? undefined : outcome.value,
     error: 'error' in outcome ? summaryOf(unpackThrown(outcome.error)) : undefined,
+    checkpoint,
     child: child && { workflow: child.workflow, id: child.id },
   }
 }
@@ -132,5 +143,6 @@ function statusOf({ type, dueAt, end }: Entry, run: RunState): WorkflowStep['sta
   if ('error' in end.outcome)
     return codeOf(unpackThrown(end.outcome.error)) === 'ACTOR_CANCELLED' ? 'cancelled' : 'failed'
   // A receive that gets its signal loses its `dueAt`.
-  return type === 'receive' && dueAt !== undefined ? 'timedOut' : 'completed'
+  const hasTimeout = type === 'receive' || type === 'condition'
+  return hasTimeout && dueAt !== undefined ? 'timedOut' : 'completed'
 }

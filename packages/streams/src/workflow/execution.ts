@@ -1,74 +1,48 @@
 // One call of a workflow's function. It goes on only when it is given an outcome, and then as far as it can, so the
 // same outcomes in the same order lead it the same way. Nothing is stored or performed here.
-import { types } from 'node:util'
-import type { Duration } from '@actorlog/client'
-import { delayOf, invalid, millisOf } from '@actorlog/runtime/actors'
-import { checkObject, type Retry, retryOf } from '../handlers/retry.ts'
-import { checkName, ID_BYTES_MAX, NAME_BYTES_MAX } from '../messages/limits.ts'
-import { decodeValue, encodeValue } from '../state/values.ts'
-import { CallPromise } from './call-promise.ts'
-import type {
-  ReceiveOptions,
-  WorkflowContext,
-  WorkflowDefinition,
-  WorkflowStepContext,
-  WorkflowStepOptions,
-} from './context.ts'
-import { checkValue } from './limits.ts'
-import { type Entry, type Outcome, thrownOutcome, unwrap, valueOutcome } from './records.ts'
-import { checkDefinition } from './ref.ts'
+import { ActorError, invalid, isThenable } from '@actorlog/runtime/actors'
+import { storedValue } from '../messages/workflow-tells.ts'
+import type { Work } from './calls.ts'
+import { type Call, type CallTaker, callId, contextOf, copyOf, type Origin } from './calls.ts'
+import { CALLS_MAX, LIMITS } from './limits.ts'
+import { type Entry, type Outcome, thrownOutcome, unwrap } from './records.ts'
 import type { WorkflowSettings } from './settings.ts'
+import { type Mistake, Unread } from './unread.ts'
+import { CallPromise, currentRaces, observe, Races, waitsOf, watchCombinators } from './waits.ts'
 
-/** A step's function, with its options. */
-export interface StepWork {
-  readonly type: 'step'
-  readonly work: (step: WorkflowStepContext) => unknown
-  readonly retry: Retry
-  readonly timeoutMs: number
-  readonly isCancellable: boolean
+/** How the function has ended: with a value, an error, or the input of its next call. */
+export type End = Outcome | { readonly next: Outcome }
+
+/** An entry's outcome. It goes to these calls, or without any to the handler of the entry's name. */
+export interface Delivery {
+  readonly entry: Entry
+  readonly calls: readonly Call[]
+  readonly outcome: Outcome
+  readonly at: number
 }
 
-type Work =
-  | StepWork
-  | {
-      readonly type: 'sleep' | 'receive'
-      readonly dueAt: ((now: number) => number) | undefined
-      /** Of a receive that was given a list. */
-      readonly names?: readonly string[]
-    }
-  | {
-      readonly type: 'child'
-      readonly definition: WorkflowDefinition
-      readonly id: string | undefined
-      readonly input: Outcome
-      readonly inputBytes: number
-    }
-
-/** What the function has called, and has no outcome of yet. */
-export type Call = Work & {
-  readonly name: string
-  readonly count: number
-  settle(outcome: Outcome): void
-  /** Whether it has lost a race, and nothing else waits for it. */
-  hasLost(): boolean
+/** What the function has done since the last report, and how it stands. */
+export interface Report {
+  readonly calls: readonly Call[]
+  /** Those whose `hasLost` may have changed. */
+  readonly changed: readonly Call[]
+  /** The first condition that is met, or whose test throws. */
+  readonly met: readonly [Call, Outcome] | undefined
+  /** Of the handlers that have ended. */
+  readonly answers: readonly [Entry, Outcome][]
+  readonly mistakes: readonly Mistake[]
+  readonly progress: Outcome | undefined
+  readonly end: End | undefined
+  /** By name, with the number of calls of each so far. */
+  readonly handlers: ReadonlyMap<string, { readonly count: number }>
+  readonly runningHandlers: ReadonlySet<Entry>
+  /** An async function of the user's has lost a race and still runs, so any open call may be its. */
+  readonly hasLosers: boolean
+  readonly hasReadNow: boolean
 }
 
 /** Taken now, before a test's fake timers can replace it. */
 const { nextTick } = process
-
-/** Tells the calls of one run apart. No name has a NUL. */
-export function callId({ type, name, count }: Pick<Entry, 'type' | 'name' | 'count'>): string {
-  return `${type}\0${name}\0${count}`
-}
-
-/** "the step 'charge'", for errors. */
-export function describeCall({
-  type,
-  name,
-  count,
-}: Pick<Entry, 'type' | 'name' | 'count'>): string {
-  return `the ${type} '${name}'${count > 1 ? ` (call ${count})` : ''}`
-}
 
 /** Resolves when no promise callback is left: a tick that one of them asks for waits for all. */
 export async function afterMicrotasks(): Promise<void> {
@@ -77,148 +51,221 @@ export async function afterMicrotasks(): Promise<void> {
 }
 
 /** The function, from its call until it ends or is dropped. */
-export class Execution {
-  /** By `callId`, the calls that `take` has not been called for, in their order. */
+export class Execution implements CallTaker {
+  /** By `callId`, the calls that were neither reported nor taken, in their order. */
   readonly calls: Map<string, Call> = new Map()
-  /** Set when the function has returned or thrown. */
-  end: Outcome | undefined
+  readonly handlers: Map<string, { handle(value: unknown): unknown; count: number }> = new Map()
+  readonly races: Races = new Races()
+  end: End | undefined
   /** What it has done between two outcomes, which no replay could repeat. */
   strayed: string | undefined
-  onStrayed: () => void = () => {}
+  /** Called when it has strayed, or a step has set the progress. */
+  onChange: () => void = () => {}
   readonly #settings: WorkflowSettings
   readonly #counts = new Map<string, number>()
+  readonly #promises = new Map<Call, [CallPromise, resolve: (value: unknown) => void]>()
+  /** Those that are open and have not lost. */
+  readonly #conditions = new Set<Call>()
+  readonly #runningHandlers = new Set<Entry>()
+  readonly #unread = new Unread(this.races)
+  #changed: Call[] = []
+  #answers: [Entry, Outcome][] = []
+  #progress: Outcome | undefined
+  #now = 0
+  #hasReadNow = false
   #isAdvancing = false
 
   constructor(settings: WorkflowSettings) {
     this.#settings = settings
   }
 
-  begin(id: string, version: number, input: Outcome): Promise<void> {
-    const context = this.#contextOf(id, version)
+  begin(origin: Origin): Promise<void> {
+    const settings = this.#settings
+    const context = contextOf(settings, origin, this)
     const run = async (): Promise<Outcome> => {
-      const result = await this.#settings.run.call(context, unwrap(input))
-      checkValue(result, `The result of ${this.#settings.name}/${id}`)
-      return valueOutcome(result)
+      const result = await settings.run.call(context, unwrap(origin.input))
+      return copyOf(storedValue(result, `The result of ${settings.name}/${origin.id}`))
     }
     const ended = (outcome: Outcome): void => {
-      if (this.#isAdvancing) this.end = outcome
+      if (this.#isAdvancing) this.end ??= outcome
       else this.#stray('has ended')
     }
+    this.#now = origin.startedAt
     return this.#advance(() => run().then(ended, (error: unknown) => ended(thrownOutcome(error))))
   }
 
-  take(id: string): Call | undefined {
-    const call = this.calls.get(id)
-    this.calls.delete(id)
-    return call
-  }
-
-  /** Takes that call and all later ones, as one call whose outcome they all get. */
-  takeFrom(id: string): Call | undefined {
-    const first = this.calls.get(id)
-    if (first === undefined) return undefined
-    const all = [...this.calls.values()]
+  /** For a replay. With `isRest`, all later calls are taken too. */
+  take(entry: Entry, isRest = false): Call[] {
+    const first = this.calls.get(callId(entry))
+    if (first === undefined) return []
+    const all = isRest ? [...this.calls.values()] : [first]
     const taken = all.slice(all.indexOf(first))
     for (const call of taken) this.calls.delete(callId(call))
-    const settle = (outcome: Outcome): void => {
-      for (const call of taken) call.settle(outcome)
-    }
-    return { ...first, settle }
+    return taken
   }
 
   /** The outcome becomes the function's own, which it may change. */
-  deliver(call: Call, outcome: Outcome): Promise<void> {
-    return this.#advance(() => call.settle(outcome))
+  async deliver({ entry, calls, outcome, at }: Delivery): Promise<void> {
+    const [first] = calls
+    const promise = first && this.#promises.get(first)?.[0]
+    const before = [this.calls.size, this.#progress, this.end]
+    this.#now = Math.max(this.#now, at)
+    await this.#advance(() => {
+      if (first === undefined) void this.#handle(entry, outcome)
+      for (const call of calls) this.#settle(call, outcome)
+    })
+    if (first === undefined || promise === undefined) return
+    const hasActed = [this.calls.size, this.#progress, this.end].some((it, at) => it !== before[at])
+    this.#unread.delivered(entry, first, outcome, waitsOf(promise), hasActed)
+  }
+
+  /** Drops what a replay has made the function do again. */
+  forgetPast(): void {
+    this.#answers = []
+    this.#progress = undefined
+    this.#unread.take(false)
+  }
+
+  report(): Report {
+    const report: Report = {
+      calls: [...this.calls.values()],
+      changed: this.#changed,
+      met: this.#metCondition(),
+      answers: this.#answers,
+      mistakes: this.#unread.take(this.end !== undefined),
+      progress: this.#progress,
+      end: this.end,
+      handlers: this.handlers,
+      runningHandlers: this.#runningHandlers,
+      hasLosers: this.races.losers.size > 0,
+      hasReadNow: this.#hasReadNow,
+    }
+    this.calls.clear()
+    this.#changed = []
+    this.#answers = []
+    this.#progress = undefined
+    return report
+  }
+
+  call(name: string, work: Work): Promise<unknown> {
+    const { type } = work
+    this.#checkAdvancing(`the ${type} '${name}'`)
+    if (this.calls.size === CALLS_MAX) throw this.#tooManyError(`the ${type} '${name}'`)
+    const count = (this.#counts.get(`${type}\0${name}`) ?? 0) + 1
+    this.#counts.set(`${type}\0${name}`, count)
+    const call: Call = { ...work, name, count, hasLost: false }
+    let resolve: (value: unknown) => void = () => {}
+    const promise = new CallPromise((its) => {
+      resolve = its
+    })
+    const waits = waitsOf(promise)
+    waits.onChange = () => {
+      if (!this.#promises.has(call)) return
+      call.hasLost = waits.hasLost
+      this.#changed.push(call)
+      if (call.hasLost) this.#conditions.delete(call)
+      else if (type === 'condition') this.#conditions.add(call)
+    }
+    this.calls.set(callId(call), call)
+    this.#promises.set(call, [promise, resolve])
+    if (type === 'condition') this.#conditions.add(call)
+    this.#unread.called(call)
+    return promise
+  }
+
+  on(name: string, handle: (value: unknown) => unknown): void {
+    this.#checkAdvancing(`on('${name}')`)
+    this.handlers.set(name, { handle, count: this.handlers.get(name)?.count ?? 0 })
+  }
+
+  continueAsNew(next: Outcome): void {
+    this.#checkAdvancing('continueAsNew()')
+    this.end ??= { next }
+  }
+
+  setProgress(progress: Outcome): void {
+    this.#progress = progress
+    if (!this.#isAdvancing) this.onChange()
+  }
+
+  readNow(): number {
+    this.#hasReadNow = true
+    return this.#now
   }
 
   async #advance(resume: () => unknown): Promise<void> {
+    const restore = watchCombinators()
     this.#isAdvancing = true
-    resume()
+    currentRaces.run(this.races, resume)
     await afterMicrotasks()
     this.#isAdvancing = false
+    restore()
+  }
+
+  #settle(call: Call, outcome: Outcome): void {
+    const [promise, resolve] = this.#promises.get(call) ?? []
+    this.#promises.delete(call)
+    this.#conditions.delete(call)
+    // The function may await it only after something else.
+    if (promise !== undefined && 'error' in outcome) observe(promise, undefined, () => {})
+    const isMet = (): boolean => unwrap(outcome) === true
+    resolve?.(Promise.resolve(outcome).then(call.type === 'condition' ? isMet : unwrap))
+  }
+
+  async #handle(entry: Entry, outcome: Outcome): Promise<void> {
+    const handler = this.handlers.get(entry.name)
+    if (handler === undefined) return
+    handler.count++
+    this.#runningHandlers.add(entry)
+    let answer: Outcome
+    try {
+      let value = handler.handle(unwrap(outcome))
+      // Or the function could change a handler's result before it is copied.
+      if (isThenable(value)) value = await value
+      const isAsk = entry.request !== undefined
+      answer = isAsk ? copyOf(storedValue(value, `The answer to '${entry.name}'`)) : {}
+    } catch (error) {
+      answer = thrownOutcome(error)
+    }
+    if (!this.#isAdvancing) return this.#stray(`has ended the handler '${entry.name}'`)
+    this.#runningHandlers.delete(entry)
+    this.#answers.push([entry, answer])
+  }
+
+  #metCondition(): [Call, Outcome] | undefined {
+    for (const call of this.#conditions) {
+      try {
+        const isMet = call.type === 'condition' && call.isMet?.()
+        if (isThenable(isMet)) throw invalid(`The test of the condition '${call.name}' is async.`)
+        if (isMet) return [call, { value: true }]
+      } catch (error) {
+        return [call, thrownOutcome(error)]
+      }
+    }
+    return undefined
+  }
+
+  #checkAdvancing(what: string): void {
+    if (this.#isAdvancing) return
+    this.#stray(`has called ${what} within a step, or`)
+    throw invalid(`The function has called ${what} within a step, or after another await.`)
   }
 
   #stray(what: string): void {
     if (this.strayed !== undefined || this.end !== undefined) return
     this.strayed = what
-    this.onStrayed()
+    this.onChange()
   }
 
-  #call(name: string, work: Work): Promise<unknown> {
-    const { type } = work
-    checkName(name, `The name of a ${type}`, NAME_BYTES_MAX)
-    if (!this.#isAdvancing) {
-      this.#stray(`has called the ${type} '${name}' within a step, or`)
-      throw invalid(`The ${type} '${name}' is called within a step, or after another await.`)
+  /** The calls are dropped, so that those of a `catch` are not refused with them. */
+  #tooManyError(what: string): ActorError {
+    const text = `The function has made ${CALLS_MAX} calls without awaiting any, the last being ${what}, so none of them is made. Does a loop lack an await? ${LIMITS}`
+    for (const call of this.calls.values()) {
+      this.#promises.delete(call)
+      this.#conditions.delete(call)
     }
-    const count = (this.#counts.get(`${type}\0${name}`) ?? 0) + 1
-    this.#counts.set(`${type}\0${name}`, count)
-    const promise: CallPromise = new CallPromise((resolve) => {
-      const settle = (outcome: Outcome): void => resolve(Promise.resolve(outcome).then(unwrap))
-      const hasLost = (): boolean => promise.hasLost
-      this.calls.set(callId({ type, name, count }), { ...work, name, count, settle, hasLost })
-    })
-    return promise
+    this.calls.clear()
+    this.#unread.add({ text, level: 'event' })
+    return new ActorError('ACTOR_OVERLOADED', text)
   }
-
-  #contextOf(id: string, version: number): WorkflowContext
-  #contextOf(id: string, version: number): Record<keyof WorkflowContext, unknown> {
-    const settings = this.#settings
-    return {
-      id,
-      version,
-      step: (name: string, work: StepWork['work'], options: WorkflowStepOptions = {}) => {
-        if (typeof work !== 'function')
-          throw invalid("step() takes a name and a function: this.step('pay', () => pay()).")
-        checkObject(options, ['retry', 'timeout', 'cancellable'], 'The last argument of step()')
-        const { timeout = settings.stepTimeoutMs, cancellable: isCancellable = true } = options
-        if (typeof isCancellable !== 'boolean') throw invalid("'cancellable' takes true or false.")
-        const retry = retryOf(options.retry, settings.retry)
-        const timeoutMs = millisOf(timeout, 'timeout')
-        return this.#call(name, { type: 'step', work, retry, timeoutMs, isCancellable })
-      },
-      sleep: (name: string, duration: Duration | Date) => {
-        if (duration === undefined)
-          throw invalid("sleep() takes a name and a duration: this.sleep('pause', '1h').")
-        return this.#call(name, { type: 'sleep', dueAt: dueAtOf(duration, 'duration') })
-      },
-      receive: (name: string | readonly string[], options: ReceiveOptions = {}) => {
-        checkObject(options, ['timeout'], 'The last argument of receive()')
-        const { timeout } = options
-        const dueAt = timeout === undefined ? undefined : dueAtOf(timeout, 'timeout')
-        if (typeof name === 'string') return this.#call(name, { type: 'receive', dueAt })
-        if (!Array.isArray(name) || name.length === 0)
-          throw invalid('receive() takes the name of a signal, or a list of at least one.')
-        for (const each of name) checkName(each, 'The name of a signal', NAME_BYTES_MAX)
-        return this.#call(name.join('|'), { type: 'receive', dueAt, names: [...name] })
-      },
-      child: (
-        name: string,
-        definition: WorkflowDefinition,
-        given: unknown,
-        options: { id?: string } = {},
-      ) => {
-        checkDefinition(definition)
-        checkObject(options, ['id'], 'The last argument of child()')
-        if (options.id !== undefined) checkName(options.id, 'The id of a child', ID_BYTES_MAX)
-        if (options.id === id && definition.workflow === settings.name)
-          throw invalid('A run cannot be its own child.')
-        checkValue(given, `The input of the child '${name}'`)
-        // A copy, as the function may go on to change it.
-        const encoded = encodeValue(valueOutcome(given))
-        const [input, inputBytes] = [decodeValue<Outcome>(encoded), encoded.length]
-        return this.#call(name, { type: 'child', definition, id: options.id, input, inputBytes })
-      },
-    }
-  }
-}
-
-function dueAtOf(time: Duration | Date, option: string): (now: number) => number {
-  if (!types.isDate(time)) {
-    const delayMs = delayOf(time, option)
-    return (now) => Math.ceil(now + delayMs)
-  }
-  const at = time.getTime()
-  if (Number.isNaN(at)) throw invalid(`'${option}' is an invalid date.`)
-  return () => at
 }

@@ -18,6 +18,8 @@ export interface RunMessages {
   /** `token` is random. */
   start: [token: string, input: Outcome, parent: Parent | null]
   signal: [name: string, value: Outcome]
+  /** `key` is the caller's idempotency key. */
+  request: [name: string, value: Outcome, key: string | null]
   cancel: [parent: Parent | null]
   retry: []
   childEnded: [token: string, number: number, outcome: Outcome]
@@ -28,11 +30,17 @@ export interface RunMessages {
   expire: []
 }
 
+/** A message by its name. */
+export type RunMessage = {
+  [Name in keyof RunMessages]: { readonly type: Name; readonly args: RunMessages[Name] }
+}[keyof RunMessages]
+
 const PREFIX = 'workflow.'
 const READS = ['status', 'result']
 export const CHANGES: readonly (keyof RunMessages)[] = [
   'start',
   'signal',
+  'request',
   'cancel',
   'retry',
   'childEnded',
@@ -53,6 +61,6 @@ export function workflowOfKind(kind: string): string | undefined {
 }
 
 export function kindOf(workflow: string, partitions: number, topics: TopicOptions = {}): Kind {
-  const messages = [...CHANGES, ...READS]
+  const messages = [...CHANGES, ...READS, 'schedule', 'tick']
   return { name: kindOfWorkflow(workflow), partitions, messages, reads: READS, topics }
 }

@@ -5,16 +5,21 @@
 //   j:<id>NULi              its input, as an Outcome
 //   j:<id>NULe<number>      an Entry of its journal
 //   j:<id>NULa<number>      the log of that step's asks, until the step has succeeded
+//   j:<id>NULc<number>      that step's Checkpoint, likewise
+//   j:<id>NULk<number>      how many of that step's long attempts in a row have not ended
+//   j:<id>NULq<request>     a Request
 //   j:<id>NULs<serial>      a signal that was not received yet, as an Outcome
 //   j:<id>NULr              the Outcome of the run
 //   j:<id>NULw              the callers that wait for it, as Waiter[]
+//   j:<id>NULt              the ScheduleState, under the id of the schedule
 //   r:<id>                  the run has a step to attempt, so a new owner must replay it
 import { messageOf, packThrown, type Thrown, unpackThrown } from '@actorlog/runtime/actors'
 import { numberedKey } from '../entity/store/records.ts'
+import { withoutCredentials } from '../messages/credentials.ts'
 import { summaryOf } from '../messages/outcomes.ts'
+import { RESULT_BYTES_MAX } from '../messages/workflow-tells.ts'
 import { utf8Of } from '../state/byte-strings.ts'
 import { encodeValue } from '../state/values.ts'
-import { RESULT_BYTES_MAX } from './limits.ts'
 
 /** A release holds the runs that are stored in a later format than its own. */
 export const FORMAT_VERSION = 1
@@ -23,8 +28,15 @@ export const RUNNABLE = 'r:'
 /** A value, or what was thrown. */
 export type Outcome = { readonly value?: unknown } | { readonly error: Thrown }
 
-/** What the function of a workflow can wait for. */
-export type WorkflowStepType = 'step' | 'sleep' | 'receive' | 'child'
+/** What a journal has. A 'send' starts, signals or cancels another run, and a 'handler' is one call of `this.on`'s. */
+export type WorkflowStepType =
+  | 'step'
+  | 'sleep'
+  | 'receive'
+  | 'child'
+  | 'condition'
+  | 'send'
+  | 'handler'
 
 /** An attempt at a step that has failed. */
 export interface WorkflowAttemptError {
@@ -53,7 +65,7 @@ export interface Parent extends RunAddress {
   readonly isStarter?: boolean
 }
 
-/** A step, sleep, receive or child. It is written when the function calls it, and again when it changes. */
+/** A call of the function, or of one of its handlers. It is written when the function calls it, and again when it changes. */
 export interface Entry {
   /** Counts the entries of the run from 1. */
   readonly number: number
@@ -75,7 +87,10 @@ export interface Entry {
   errors?: WorkflowAttemptError[]
   /** For the guard against a step that ends its process. */
   sequence?: number
+  /** Also the run that a send goes to. */
   child?: RunAddress
+  /** The ask that a handler answers. */
+  readonly request?: string | undefined
   /** The child was told to cancel, or has ended since. */
   cancellation?: 'sent' | 'done'
   /** Once it has ended. `position` counts the outcomes in the order in which the function has got them, from 1. */
@@ -87,6 +102,24 @@ export interface BufferedSignal {
   readonly name: string
   readonly at: number
   readonly serial: number
+  /** If it is an ask, which only a handler takes. */
+  readonly request?: string
+}
+
+/** An ask until it is answered. One with an idempotency key is kept afterwards. */
+export interface Request {
+  readonly name: string
+  /** Of the name and the value. */
+  readonly hash: number
+  readonly at: number
+  readonly replies: readonly string[]
+  readonly answer?: Outcome
+}
+
+/** What a step has saved last. `serial` counts its checkpoints. */
+export interface Checkpoint {
+  readonly serial: number
+  readonly value?: unknown
 }
 
 /** An ask for the result, whose caller has asked again or left by `until`. */
@@ -118,9 +151,16 @@ export interface RunState {
   /** 'requested' until the function has got the error. */
   cancellation: 'none' | 'requested' | 'thrown'
   /** The first few entries that have not ended. */
-  open: { readonly type: WorkflowStepType; readonly name: string }[]
+  open: { readonly type: WorkflowStepType; readonly name: string; readonly error?: string }[]
   signals: BufferedSignal[]
   parents: Parent[]
+  /** Once the function has ended: the number of outcomes that it had got by then. */
+  endedAfter?: number
+  /** When the function was last begun again with a new input. */
+  continuedAt?: number
+  progress?: unknown
+  /** The last few. */
+  warnings?: string[]
 }
 
 export function newRunState(): RunState {
@@ -148,6 +188,7 @@ export class RunKeys {
   readonly prefix: string
   readonly input: string
   readonly entries: string
+  readonly requests: string
   readonly result: string
   readonly waiters: string
   readonly runnable: string
@@ -157,6 +198,7 @@ export class RunKeys {
     this.prefix = `j:${bytes}\0`
     this.input = `${this.prefix}i`
     this.entries = `${this.prefix}e`
+    this.requests = `${this.prefix}q`
     this.result = `${this.prefix}r`
     this.waiters = `${this.prefix}w`
     this.runnable = RUNNABLE + bytes
@@ -170,14 +212,21 @@ export class RunKeys {
     return numberedKey(`${this.prefix}a`, number)
   }
 
+  checkpoint(number: number): string {
+    return numberedKey(`${this.prefix}c`, number)
+  }
+
+  interruptions(number: number): string {
+    return numberedKey(`${this.prefix}k`, number)
+  }
+
+  request(request: string): string {
+    return this.requests + utf8Of(request)
+  }
+
   signal(serial: number): string {
     return numberedKey(`${this.prefix}s`, serial)
   }
-}
-
-export function valueOutcome(value: unknown): Outcome {
-  // Without the field, it stays JSON.
-  return value === undefined ? {} : { value }
 }
 
 const SMALL_FIELD_BYTES = 1000
@@ -185,7 +234,7 @@ const SMALL_FIELDS_MAX = 100
 
 /** An error that is too large keeps its name, the beginning of its message, and its small fields. */
 export function thrownOutcome(thrown: unknown): Outcome {
-  const outcome = { error: packThrown(thrown) }
+  const outcome = { error: packThrown(withoutCredentials(thrown)) }
   if (encodeValue(outcome).length <= RESULT_BYTES_MAX) return outcome
   const { error } = outcome
   const message = summaryOf(messageOf(thrown))

@@ -1,23 +1,31 @@
-// The runs of one partition. For each message it has a `Turn` decide, and performs that with the handler's commit.
+// The runs of one partition. For each message it has a turn taken, and performs its changes with the handler's commit.
 import { ActorError, codeOf, invalid } from '@actorlog/runtime/actors'
-import { warn } from '../cluster/thread-client.ts'
+import { isKilledByTest, warn } from '../cluster/thread-client.ts'
 import { checkNotRefused, hasRefusals } from '../engine/commit/refusals.ts'
 import type { Extension, ExtensionFigures, ExtensionHost } from '../entity/handler/extension.ts'
 import type { HandlerCall } from '../entity/handler/handler-call.ts'
 import { stateKey } from '../entity/store/records.ts'
+import { firstDelayMs } from '../entity/store/ticks.ts'
 import { holdError, holdReasonOf } from '../handlers/holds.ts'
 import { labelOf } from '../messages/envelopes.ts'
 import { resultOutcome } from '../messages/outcomes.ts'
 import { inboxRecordOf } from '../messages/tells.ts'
+import { partitionOf } from '../messages/topics.ts'
 import { recordPartOf, textIn } from '../state/byte-strings.ts'
 import { decodeValue, encodeValue } from '../state/values.ts'
+import { Changes, CONTINUATION, EXPIRY, type RunInput } from './changes.ts'
+import { answerParent } from './children.ts'
 import { describeRun, type WorkflowRun } from './descriptions.ts'
+import { checkDeterminism, watchChance } from './determinism.ts'
 import { afterMicrotasks } from './execution.ts'
-import { kindOf, type RunMessages } from './kind.ts'
-import { JOURNAL_BYTES_MAX, WAITERS_MAX } from './limits.ts'
+import { KeptFunctions } from './kept-functions.ts'
+import type { RunMessage } from './kind.ts'
+import { WAITERS_MAX } from './limits.ts'
 import {
+  newRunState,
   type Outcome,
   type Parent,
+  type Request,
   RUNNABLE,
   RunKeys,
   type RunState,
@@ -25,12 +33,12 @@ import {
   type Waiter,
 } from './records.ts'
 import { checkReplayable, type LiveRun } from './replay.ts'
+import { SCHEDULE_ID, type ScheduleState, scheduledRunEnded, tick } from './schedule.ts'
 import type { WorkflowSettings } from './settings.ts'
 import { StepQueue } from './step-queue.ts'
-import { EXPIRY, Turn } from './turn.ts'
+import { type Turn, takeTurn } from './turn.ts'
 
-/** So many waiting runs keep their functions, which spares a loop of short waits its replays. */
-const IDLE_MAX = 64
+const SCHEDULE_KEY = `${new RunKeys(SCHEDULE_ID).prefix}t`
 
 /** The extension of a workflow's partition. */
 export class Runs implements Extension {
@@ -38,27 +46,30 @@ export class Runs implements Extension {
   readonly #host: ExtensionHost
   readonly #settings: WorkflowSettings
   readonly #steps: StepQueue
-  /** Each function is as far as the store. `#idle` has the waiting runs, oldest first, with their bytes. */
-  readonly #live = new Map<string, LiveRun>()
-  readonly #idle = new Map<string, number>()
-  #idleBytes = 0
-  /** The runs whose functions have gone on by themselves, which a message must bring to their hold. */
-  readonly #strayed: string[] = []
-  /** Those functions, until that message. One that was dropped counts too, as a replay would not show its fault. */
-  readonly #strayedLive = new Map<string, { token: string; live: LiveRun }>()
+  readonly #kept: KeptFunctions
+  /** The messages that the partition owes itself, by id. */
+  readonly #owed = new Map<string, 'resume' | 'schedule'>()
+  /** The functions that have gone on by themselves. One that was dropped counts too, as a replay would not show that. */
+  readonly #strayed = new Map<string, { token: string; live: LiveRun }>()
   /** Where the search for runs with steps that are not queued goes on, and whether it must begin again then. */
   #search: { from: string; isRepeated: boolean } | undefined = { from: RUNNABLE, isRepeated: false }
 
   constructor(host: ExtensionHost, settings: WorkflowSettings) {
+    const { store, partition, inputs } = host.task
+    const partitions = inputs[0]?.topic.partitions ?? 1
     this.#host = host
     this.#settings = settings
-    this.#steps = new StepQueue(host, settings.concurrency)
+    this.#steps = new StepQueue(host, settings)
+    this.#kept = new KeptFunctions(partitions)
+    const isScheduled = settings.schedule !== undefined || store.get(SCHEDULE_KEY) !== undefined
+    if (isScheduled && partitionOf(SCHEDULE_ID, partitions) === partition)
+      this.#owed.set(SCHEDULE_ID, 'schedule')
   }
 
   get figures(): ExtensionFigures {
     const { waiting, hasWork, nextAt } = this.#steps.figures
-    const isSearching = this.#search !== undefined && this.#steps.hasRoom
-    return { waiting: waiting + Number(isSearching), hasWork: hasWork || isSearching, nextAt }
+    const own = this.#owed.size + Number(this.#search !== undefined && this.#steps.hasRoom)
+    return { waiting: waiting + own, hasWork: hasWork || own > 0, nextAt }
   }
 
   get isDrained(): boolean {
@@ -66,35 +77,47 @@ export class Runs implements Extension {
   }
 
   step(isStopping: boolean): boolean | Promise<boolean> {
-    const strayed = this.#strayed.shift()
-    if (strayed !== undefined) this.#host.deliver(strayed, 'resume', [])
-    const hasFound = (!isStopping && this.#searchNext()) || strayed !== undefined
+    const hasOwed = this.#owed.size > 0
+    if (hasOwed) for (const [id, message] of this.#owed) this.#host.deliver(id, message, [])
+    if (hasOwed) this.#owed.clear()
+    const hasFound = (!isStopping && this.#searchNext()) || hasOwed
     const stepped = this.#steps.step(isStopping)
     return typeof stepped === 'boolean' ? stepped || hasFound : stepped
   }
 
   deleted(id: string): void {
-    const { store } = this.#host.task
-    const keys = new RunKeys(id)
-    const parents = parentsIn(store.get(stateKey(id))?.value)
-    if (parents.length > 0 || store.get(keys.waiters) !== undefined) {
+    const { task } = this.#host
+    const changes = new Changes(this.#inputOf(id, newRunState(), undefined))
+    const { keys } = changes
+    const parents = parentsIn(task.store.get(stateKey(id))?.value)
+    const asks = changes.keysOf(keys.requests).flatMap((key) => changes.read<Request>(key).replies)
+    const replies = [...asks, ...this.#waitersOf(keys).map(({ reply }) => reply)]
+    if (parents.length + replies.length > 0) {
       const outcome = thrownOutcome(this.#notStartedError(id))
-      this.#answerWaiters(keys, outcome)
-      for (const parent of parents) this.#answerParent(parent, outcome)
+      for (const reply of replies) this.#reply(reply, outcome)
+      for (const parent of parents) answerParent(changes, parent, outcome)
     }
-    for (const [key] of store.range(keys.prefix, Number.POSITIVE_INFINITY)) store.delete(key)
-    store.delete(keys.runnable)
-    this.#takeLive(id)
+    // The handler has ended, so they go to the task itself.
+    for (const [at, { message, args, ...target }] of changes.tells.entries()) {
+      const told = { target, envelope: encodeValue({ message, args }), trace: undefined }
+      task.send(...inboxRecordOf(told, parents[at]?.partition ?? 0))
+    }
+    for (const key of [...changes.keysOf(keys.prefix), keys.runnable]) task.store.delete(key)
+    this.#kept.take(id)
     this.#steps.abort(id, () => this.#abortError(id, 'was deleted'))
   }
 
-  /** The handler of each message that changes a run. */
-  handle(call: HandlerCall, state: RunState, decide: (turn: Turn) => unknown): Promise<void> {
-    const handled = this.#handle(call, state, decide).catch((error: unknown) => {
-      // A signal becomes a dead letter. Without any other message, a finished step could run again.
-      const mustStay = isPermanent(error) && call.attempt.invocation.message !== 'signal'
+  /** The handler of each message that changes a run. A start resolves with whether it is the first. */
+  handle(call: HandlerCall, state: RunState, message: RunMessage): Promise<boolean> | undefined {
+    const { id } = call.mail
+    if (message.type === 'childEnded' && message.args[0] === '' && id === SCHEDULE_ID)
+      return this.schedule(call, (changes, its) => scheduledRunEnded(changes, its, message.args[1]))
+    const handled = this.#handle(call, state, message).catch((error: unknown) => {
+      // Those become dead letters or errors. Without any other message, a finished step could run again.
+      const isMalformed = message.type === 'start' && error instanceof TypeError
+      const mayGo = isMalformed || message.type === 'signal' || message.type === 'request'
+      const mustStay = isPermanent(error) && !mayGo
       if (!mustStay && holdReasonOf(error) === undefined) throw error
-      const { id } = call.mail
       this.#steps.abort(id, () => this.#abortError(id, 'is held'))
       throw holdError('journal', error)
     })
@@ -104,6 +127,31 @@ export class Runs implements Extension {
     }
     this.settling = handled.then(settled, settled)
     return handled
+  }
+
+  /** The handler of the schedule's messages. Each brings its timer in line with this code. */
+  schedule(
+    call: HandlerCall,
+    decide?: (changes: Changes, state: ScheduleState) => void,
+  ): undefined {
+    const changes = new Changes(this.#inputOf(SCHEDULE_ID, newRunState(), undefined))
+    const state = changes.read<ScheduleState | undefined>(SCHEDULE_KEY) ?? { queued: [] }
+    const { repetition } = this.#settings.schedule ?? {}
+    const { now } = changes.run
+    const timer = JSON.stringify(repetition)
+    decide?.(changes, state)
+    if (repetition === undefined) call.cancelTimer('schedule')
+    else if (timer !== state.timer) {
+      const request = { name: 'schedule', message: 'tick', args: [], ...repetition }
+      call.setTimer({ ...request, delayMs: firstDelayMs(repetition, now) }, now)
+    }
+    changes.writes.set(SCHEDULE_KEY, repetition ? encodeValue({ ...state, timer }) : null)
+    this.#perform(call, { changes, live: undefined })
+    return undefined
+  }
+
+  tick(call: HandlerCall): void {
+    this.schedule(call, (changes, state) => tick(changes, state, call.mail.time ?? call.now))
   }
 
   status({ mail: { id } }: HandlerCall, state: RunState): WorkflowRun {
@@ -136,87 +184,126 @@ export class Runs implements Extension {
     return undefined
   }
 
-  async #handle(
-    call: HandlerCall,
-    state: RunState,
-    decide: (turn: Turn) => unknown,
-  ): Promise<void> {
-    const { task, sequences } = this.#host
+  async #handle(call: HandlerCall, state: RunState, message: RunMessage): Promise<boolean> {
+    const { task } = this.#host
     const { id } = call.mail
     // It comes back only if the turn is applied, as it is ahead of the store until then.
-    const live = this.#takeLive(id)
-    const strayed = this.#strayedLive.get(id)
-    this.#strayedLive.delete(id)
+    const kept = this.#kept.take(id)
+    const strayed = this.#strayed.get(id)
+    this.#strayed.delete(id)
     if (strayed?.token === state.token && state.endedAt === null) checkReplayable(strayed.live)
-    const turn = new Turn({
-      settings: this.#settings,
-      id,
-      state,
-      store: task.store,
-      partition: task.partition,
-      live,
+    const input = this.#inputOf(id, state, call.attempt.invocation.reply)
+    const refusal = call.isRefused ? fatalError() : undefined
+    const restore = isKilledByTest(task.thread) ? watchChance() : undefined
+    const check = async (changes: Changes, live: LiveRun): Promise<void> => {
+      const error = await checkDeterminism(changes, live)
+      if (error !== undefined) this.#report(call, error)
+    }
+    let turn: Turn
+    try {
+      turn = await takeTurn(input, message, kept, refusal, restore && check)
+    } finally {
+      restore?.()
+    }
+    const { changes } = turn
+    const isEmpty =
+      state.status === 'notStarted' && state.serial === 0 && state.cancellation === 'none'
+    if (changes.isDeleted || isEmpty) call.delete()
+    this.#perform(call, turn, kept)
+    return changes.hasStarted
+  }
+
+  #inputOf(id: string, state: RunState, reply: string | undefined): RunInput {
+    const { task, sequences } = this.#host
+    const { store, partition } = task
+    return {
+      ...{ settings: this.#settings, id, state, store, partition, reply },
       now: Math.floor(task.client.doors.clock.timestamp()),
       isAttempting: () => this.#steps.isRunning(id),
       nextSequence: () => sequences.next(),
-    })
-    await decide(turn)
+    }
+  }
+
+  #perform(call: HandlerCall, turn: Turn, kept?: LiveRun): void {
+    const { task } = this.#host
+    const { writes, timers, tells } = turn.changes
     // Or a lowered limit of the topic would fail the whole partition.
     if (hasRefusals(task.client))
-      for (const [key, value] of turn.writes)
+      for (const [key, value] of writes)
         checkNotRefused(task.client, task.changelog.name, key.length + (value?.length ?? 0))
-    const isEmpty =
-      state.status === 'notStarted' && state.serial === 0 && state.cancellation === 'none'
-    if (turn.isExpired || isEmpty) call.delete()
-    for (const [number, dueAt] of turn.timers) {
+    for (const [number, dueAt] of timers) {
       const name = `${number}`
       if (dueAt === null || dueAt === Number.POSITIVE_INFINITY) call.cancelTimer(name)
       else {
-        const sent =
-          number === EXPIRY ? { message: 'expire', args: [] } : { message: 'due', args: [number] }
-        call.setTimer({ name, delayMs: Math.max(0, dueAt - call.now), intervalMs: null, ...sent })
+        const message = number === EXPIRY ? 'expire' : number === CONTINUATION ? 'resume' : 'due'
+        const delayMs = Math.max(0, dueAt - call.now)
+        call.setTimer({
+          name,
+          delayMs,
+          intervalMs: null,
+          message,
+          args: number > 0 ? [number] : [],
+        })
       }
     }
-    for (const { kind, id: to, message, args } of turn.tells)
-      void call.tell({ kind, id: to }, message, args)
-    call.applied = () => this.#apply(call, state, turn, live === undefined)
+    for (const { kind, id, message, args } of tells) void call.tell({ kind, id }, message, args)
+    call.applied = () => this.#apply(call, turn, kept)
   }
 
-  #apply(call: HandlerCall, state: RunState, turn: Turn, isReplayed: boolean): void {
+  #apply(call: HandlerCall, { changes, live }: Turn, kept: LiveRun | undefined): void {
     const { task } = this.#host
     const { store } = task
-    const { id, trace } = call.mail
-    const { keys, live, result } = turn
-    for (const [key, value] of turn.writes) {
+    const { keys, result, run, hasSteps } = changes
+    const { id, state } = run
+    const { message } = call.attempt.invocation
+    for (const [key, value] of changes.writes) {
       if (value === null) store.delete(key)
       else store.put(key, { value })
     }
-    for (const warning of turn.warnings) task.afterCommit(() => warn(warning))
-    if (result !== undefined) {
-      this.#answerWaiters(keys, result)
-      store.delete(keys.runnable)
-      this.#steps.abort(id, () => this.#abortError(id, 'has ended'))
+    call.isReplyDeferred = message === 'request'
+    for (const [reply, outcome] of changes.replies) this.#reply(reply, outcome)
+    for (const { text, level } of changes.mistakes) {
+      const code = level === 'lostSignal' ? 'ACTOR_SIGNAL_LOST' : 'ACTOR_FAILED'
+      task.afterCommit(() => warn(text))
+      if (level !== 'status') task.afterCommit(() => this.#report(call, new ActorError(code, text)))
     }
-    if (live === undefined) return
-    const hasSteps = hasRunnableStep(turn, live)
+    if (result !== undefined) {
+      for (const { reply } of this.#waitersOf(keys)) this.#reply(reply, result)
+      store.delete(keys.waiters)
+    }
+    if (changes.isFunctionOver) {
+      store.delete(keys.runnable)
+      return this.#steps.abort(id, () => this.#abortError(id, 'has ended'))
+    }
+    if (live === undefined) {
+      if (kept !== undefined) this.#kept.keep(id, kept, state, this.#steps.has(id))
+      return
+    }
     // A cancellation waits for the running steps, which end with their process.
-    const isCancelling = state.cancellation === 'requested'
-    if (!hasSteps && !isCancelling) store.delete(keys.runnable)
+    if (!hasSteps && state.cancellation !== 'requested') store.delete(keys.runnable)
     else if (store.get(keys.runnable) === undefined) store.put(keys.runnable, { value: '-' })
-    const isResumed = call.attempt.invocation.message === 'resume'
-    if (hasSteps && !isResumed && !this.#steps.hasRoom && !this.#steps.has(id)) {
+    if (hasSteps && message !== 'resume' && !this.#steps.hasRoom && !this.#steps.has(id)) {
       this.#search = { from: this.#search?.from ?? RUNNABLE, isRepeated: true }
       return
     }
     const { token } = state
-    const cancelled = (): ActorError => this.#abortError(id, 'was cancelled')
-    const others = isReplayed || isResumed || isCancelling ? live.open.keys() : []
-    for (const number of [...turn.changed, ...others]) {
-      const open = live.open.get(number)
-      const work = turn.workOf(open)
-      if (open && work) this.#steps.add({ id, token, entry: open.entry, work, trace })
-      else this.#steps.abort(id, cancelled, number)
+    const common = { id, token, trace: call.mail.trace, isAtStart: changes.isAtStart }
+    const why = state.endedAfter === undefined ? 'was cancelled' : 'has ended'
+    for (const [number, attempt] of changes.attempts) {
+      if (attempt !== null) this.#steps.add({ ...common, ...attempt })
+      else this.#steps.abort(id, () => this.#abortError(id, why), { token, number })
     }
-    this.#keepLive(id, token, live, hasSteps ? undefined : state.bytes)
+    this.#kept.keep(id, live, state, hasSteps)
+    if (live !== kept) this.#watch(id, token, live)
+  }
+
+  #watch(id: string, token: string, live: LiveRun): void {
+    live.execution.onChange = () => {
+      if (this.#host.holdOf(id) !== undefined) return
+      if (live.execution.strayed !== undefined) this.#strayed.set(id, { token, live })
+      this.#owed.set(id, 'resume')
+      this.#host.task.wake()
+    }
   }
 
   /** After a take-over, and after the queue was full. */
@@ -235,53 +322,19 @@ export class Runs implements Extension {
     return true
   }
 
-  #takeLive(id: string): LiveRun | undefined {
-    const live = this.#live.get(id)
-    this.#live.delete(id)
-    this.#idleBytes -= this.#idle.get(id) ?? 0
-    this.#idle.delete(id)
-    return live
-  }
-
-  /** A function is suspended by dropping it, since a throw would run its compensation. */
-  #keepLive(id: string, token: string, live: LiveRun, idleBytes: number | undefined): void {
-    this.#live.set(id, live)
-    live.execution.onStrayed = () => {
-      if (this.#host.holdOf(id) !== undefined) return
-      this.#strayedLive.set(id, { token, live })
-      this.#strayed.push(id)
-      this.#host.task.wake()
-    }
-    if (idleBytes === undefined) return
-    this.#idle.set(id, idleBytes)
-    this.#idleBytes += idleBytes
-    for (const oldest of this.#idle.keys()) {
-      if (this.#idle.size <= IDLE_MAX && this.#idleBytes <= JOURNAL_BYTES_MAX) return
-      this.#takeLive(oldest)
-    }
-  }
-
   #waitersOf({ waiters }: RunKeys): Waiter[] {
     return decodeValue(this.#host.task.store.get(waiters)?.value ?? '[]')
   }
 
-  #answerWaiters(keys: RunKeys, result: Outcome): void {
+  #reply(key: string, outcome: Outcome): void {
     const { task } = this.#host
-    const waiters = this.#waitersOf(keys)
-    if (waiters.length === 0) return
-    const value = recordPartOf(resultOutcome(result))
-    for (const { reply } of waiters) task.reply({ partition: task.partition, key: reply, value })
-    task.store.delete(keys.waiters)
+    task.reply({ partition: task.partition, key, value: recordPartOf(resultOutcome(outcome)) })
   }
 
-  #answerParent(
-    { workflow, partitions, id, partition, token, number }: Parent,
-    outcome: Outcome,
-  ): void {
-    const args: RunMessages['childEnded'] = [token, number, outcome]
-    const target = { kind: kindOf(workflow, partitions), id }
-    const envelope = encodeValue({ message: 'childEnded', args })
-    this.#host.task.send(...inboxRecordOf({ target, envelope, trace: undefined }, partition))
+  #report({ mail: { id } }: HandlerCall, error: ActorError): void {
+    const { task, kind } = this.#host
+    const origin = { name: kind.name, id, handler: 'run' }
+    task.thread.report({ type: 'actorFailed', ...origin, error, isAsk: false })
   }
 
   #labelOf(id: string): string {
@@ -302,9 +355,10 @@ export function isPermanent(error: unknown): boolean {
   return codeOf(error) === 'ACTOR_OVERLOADED' || error instanceof TypeError
 }
 
-function hasRunnableStep(turn: Turn, { open }: LiveRun): boolean {
-  for (const each of open.values()) if (turn.workOf(each) !== undefined) return true
-  return false
+function fatalError(): ActorError {
+  const text =
+    "The function is not called again, as it has ended its thread or process several times. Look for a loop that awaits no method of 'this', or for process.exit()."
+  return new ActorError('ACTOR_FAILED', text)
 }
 
 function parentsIn(state = '{}'): readonly Parent[] {

@@ -1,6 +1,7 @@
 // The options of a workflow as its partitions use them.
 import type { Retry } from '../handlers/retry.ts'
 import type { WorkflowContext } from './context.ts'
+import type { Schedule } from './schedule.ts'
 
 /** What the partitions of one workflow share. */
 export interface WorkflowSettings {
@@ -13,4 +14,5 @@ export interface WorkflowSettings {
   readonly keepMs: number
   readonly concurrency: number
   readonly partitions: number
+  readonly schedule?: Schedule | undefined
 }

@@ -8,13 +8,13 @@ import { isRetried } from '../handlers/retry.ts'
 import { pauseMsOf } from '../handlers/retry-pauses.ts'
 import type { AskLog } from '../messages/ask-log.ts'
 import { refOf, type Sender, type Target } from '../messages/ref.ts'
+import { storedValue } from '../messages/workflow-tells.ts'
 import { decodeValue, encodeValue } from '../state/values.ts'
+import { copyOf, keyOf, type StepWork } from './calls.ts'
 import type { WorkflowStepContext } from './context.ts'
-import type { StepWork } from './execution.ts'
+import { WATCHED_FROM, withoutExits } from './interruptions.ts'
 import type { EndedAttempt } from './kind.ts'
-import { checkValue } from './limits.ts'
-import { type Entry, RunKeys, thrownOutcome, valueOutcome } from './records.ts'
-import { keyOf } from './turn.ts'
+import { type Checkpoint, type Entry, RunKeys, thrownOutcome } from './records.ts'
 
 /** A step that is to be attempted. */
 export interface RunnableStep {
@@ -23,6 +23,8 @@ export interface RunnableStep {
   readonly entry: Entry
   readonly work: StepWork
   readonly trace: TraceHeaders | undefined
+  /** The inbox has all that leads to it. */
+  readonly isAtStart: boolean
 }
 
 /** How an attempt has ended. */
@@ -39,6 +41,9 @@ export class StepAttempt implements Sender, Asker {
   /** Its outcome no longer counts. */
   isAborted = false
   openAsks = 0
+  readonly #keys: RunKeys
+  /** The error of its call that would have ended the process. */
+  #exit: Error | undefined
   readonly #host: ExtensionHost
   readonly #onAsked: () => void
   #aborter: AbortController | undefined
@@ -52,6 +57,7 @@ export class StepAttempt implements Sender, Asker {
     const { sequence = 0, attempts = 0 } = entry
     this.step = step
     this.mail = { id, sequence, envelope: '', trace, time: undefined, attempts }
+    this.#keys = new RunKeys(id)
     this.#host = host
     this.#onAsked = onAsked
   }
@@ -68,6 +74,26 @@ export class StepAttempt implements Sender, Asker {
     return this.#host.task.client.doors.clock.timestamp()
   }
 
+  /** The long attempts in a row that have not ended. This one is among them once it has run for a while. */
+  get interruptions(): number {
+    const key = this.#keys.interruptions(this.step.entry.number)
+    return Number(this.#host.task.store.get(key)?.value ?? 0)
+  }
+
+  set interruptions(count: number) {
+    const { store } = this.#host.task
+    const key = this.#keys.interruptions(this.step.entry.number)
+    // The key may be that of another journal by now.
+    if (this.isAborted) return
+    if (count === 0) store.delete(key)
+    else store.put(key, { value: `${count}` })
+  }
+
+  get #checkpoint(): Checkpoint | undefined {
+    const key = this.#keys.checkpoint(this.step.entry.number)
+    return decodeValue(this.#host.task.store.get(key)?.value ?? '')
+  }
+
   /** Never rejects. `interrupted` ends the wait for the function with an error. */
   async run(interrupted: Promise<never>): Promise<AttemptEnd> {
     const { kind, task } = this.#host
@@ -79,6 +105,8 @@ export class StepAttempt implements Sender, Asker {
       get signal() {
         return aborter().signal
       },
+      checkpoint: this.#checkpoint?.value,
+      saveCheckpoint: (value) => this.#saveCheckpoint(value),
       entity: (definition, its) => refOf(this, definition, its),
     }
     const origin = { name: kind.name, id, handler: entry.name, input: context.key }
@@ -96,12 +124,17 @@ export class StepAttempt implements Sender, Asker {
     if (this.mail.trace === undefined) this.#ownTrace = operation?.trace
     let result: unknown
     try {
-      const perform = (): unknown => work.work.call(undefined, context)
+      const own = (): unknown => work.work.call(undefined, context)
+      const watched = (): unknown =>
+        withoutExits(own, (error) => {
+          this.#exit = error
+        })
+      const perform = this.interruptions < WATCHED_FROM ? own : watched
       const call = operation ? (): unknown => operation.run(perform) : perform
       const returned = inEmptyContext(() => traceHandler(task.thread, origin, call))
       result = await Promise.race([returned, interrupted])
       // Even if the step has caught it.
-      if (this.#asks?.mismatch !== undefined) throw this.#asks.mismatch
+      if (this.#exit !== undefined) throw this.#exit
     } catch (error) {
       operation?.fail(error)
       return this.#failed(error)
@@ -109,9 +142,9 @@ export class StepAttempt implements Sender, Asker {
     operation?.end()
     this.status = 'succeeded'
     try {
-      checkValue(result, `The result of the step '${entry.name}'`)
+      const stored = storedValue(result, `The result of the step '${entry.name}'`)
       // A copy, as the step's code may go on to change it.
-      return { outcome: decodeValue(encodeValue(valueOutcome(result))), pauseMs: null }
+      return { outcome: copyOf(stored), pauseMs: null }
     } catch (error) {
       // It has done its work, which another attempt would only repeat.
       return { outcome: thrownOutcome(error), pauseMs: null }
@@ -129,8 +162,7 @@ export class StepAttempt implements Sender, Asker {
   }
 
   async ask(target: Target, message: string, args: unknown[]): Promise<unknown> {
-    if (this.status !== 'running')
-      throw invalid(`The step '${this.step.entry.name}' has ended. Await what it starts.`)
+    this.#checkRunning()
     this.#asks ??= this.#createAsks()
     this.openAsks++
     this.#onAsked()
@@ -142,6 +174,41 @@ export class StepAttempt implements Sender, Asker {
     }
   }
 
+  #checkRunning(): void {
+    if (this.status !== 'running')
+      throw invalid(`The step '${this.step.entry.name}' has ended. Await what it starts.`)
+  }
+
+  /** The asks that follow have a log of their own, as the next attempt does not repeat the earlier ones. */
+  #saveCheckpoint(value: unknown): Promise<void> {
+    const { task } = this.#host
+    const { number, name } = this.step.entry
+    this.#checkRunning()
+    this.#aborter?.signal.throwIfAborted()
+    if (this.openAsks > 0)
+      throw invalid(`The step '${name}' must await its asks before it saves a checkpoint.`)
+    const stored = storedValue(value, `The checkpoint of the step '${name}'`)
+    const serial = (this.#checkpoint?.serial ?? 0) + 1
+    task.store.put(this.#keys.checkpoint(number), { value: encodeValue({ serial, ...stored }) })
+    task.store.delete(this.#keys.askLog(number))
+    this.#asks = this.mail.askLog = undefined
+    this.interruptions = Math.min(1, this.interruptions)
+    const saved = new Promise<void>((resolve, reject) => {
+      this.#aborter ??= new AbortController()
+      const { signal } = this.#aborter
+      const aborted = (): void => reject(signal.reason)
+      signal.addEventListener('abort', aborted)
+      task.afterCommit((outcome) => {
+        if (outcome !== 'committed') return
+        signal.removeEventListener('abort', aborted)
+        resolve()
+      })
+    })
+    // It need not be awaited.
+    saved.catch(() => {})
+    return saved
+  }
+
   async #failed(error: unknown): Promise<AttemptEnd> {
     const { kind, task } = this.#host
     const { id, entry, work } = this.step
@@ -151,17 +218,20 @@ export class StepAttempt implements Sender, Asker {
     this.signal(error)
     const attempts = this.mail.attempts + 1 - (entry.attemptsBefore ?? 0)
     const failed = { name: kind.name, id, handler: entry.name, attempts, error }
-    const retries = !this.isAborted && (await isRetried(task.thread, work.retry, failed))
+    const isOver = this.isAborted || this.#exit !== undefined
+    const retries = !isOver && (await isRetried(task.thread, work.retry, failed))
     const pauseMs = retries ? pauseMsOf(work.retry, attempts) : null
-    return { outcome: thrownOutcome(error), pauseMs }
+    return { outcome: thrownOutcome(this.#exit ?? error), pauseMs }
   }
 
   #createAsks(): HandlerAsks {
-    const { id, token, entry } = this.step
-    const stored = this.#host.task.store.get(new RunKeys(id).askLog(entry.number))
+    const { token, entry } = this.step
+    const stored = this.#host.task.store.get(this.#keys.askLog(entry.number))
+    const serial = this.#checkpoint?.serial
+    const scope = keyOf(token, entry) + (serial === undefined ? '' : `.${serial}`)
     this.mail.askLog = stored
       ? decodeValue<AskLog>(stored.value)
-      : { scope: keyOf(token, entry), attempts: 0, made: [], sent: {} }
+      : { scope, attempts: 0, made: [], sent: {} }
     const host = { ...this.#host, mailboxes: { changed: () => this.#saveAskLog() } }
     return new HandlerAsks(host, this, { mailbox: { openAsks: undefined }, invocation: {} })
   }
@@ -169,9 +239,9 @@ export class StepAttempt implements Sender, Asker {
   /** Afterwards the log may be that of the next attempt, or the run deleted. The asked entity still knows the key. */
   #saveAskLog(): void {
     const { task } = this.#host
-    const { id, askLog } = this.mail
+    const { askLog } = this.mail
     if (askLog === undefined || this.status !== 'running' || this.isAborted) return
-    task.store.put(new RunKeys(id).askLog(this.step.entry.number), { value: encodeValue(askLog) })
+    task.store.put(this.#keys.askLog(this.step.entry.number), { value: encodeValue(askLog) })
     task.requestCommit()
   }
 }

@@ -4,18 +4,21 @@
 //
 // A step begins only when all that has led to it is committed, so a crash repeats only steps that have not finished.
 import { ActorError } from '@actorlog/runtime/actors'
+import { isKilledByTest } from '../cluster/thread-client.ts'
 import type { ExtensionFigures, ExtensionHost, GuardedQueue } from '../entity/handler/extension.ts'
 import { Queue } from '../entity/mailbox/queue.ts'
 import { DueKeys } from '../handlers/due-keys.ts'
 import { wakeAt } from '../handlers/timers.ts'
 import { afterMicrotasks } from './execution.ts'
+import { INTERRUPTIONS_MAX } from './interruptions.ts'
 import type { RunMessages } from './kind.ts'
 import { thrownOutcome } from './records.ts'
+import type { WorkflowSettings } from './settings.ts'
 import { type AttemptEnd, type RunnableStep, StepAttempt } from './step-attempt.ts'
 
 /** For so long after a commit has begun, its owner is taken to have the partition still. */
 const OWNED_MS = 1000
-/** Steps that run for longer are no backlog, and a test's clock does not wait for them. */
+/** Steps that run for longer are no backlog, and a test's clock does not wait for them. Nor do they look fatal. */
 const SLOW_MS = 1000
 /** Beyond this, runs wait in the store. */
 const QUEUED_MAX = 5000
@@ -23,8 +26,10 @@ const QUEUED_MAX = 5000
 /** Attempts by run and entry. */
 export class StepQueue implements GuardedQueue<StepAttempt> {
   readonly #host: ExtensionHost
+  readonly #settings: WorkflowSettings
   readonly #concurrency: number
-  readonly #byRun = new Map<string, Map<number, StepAttempt>>()
+  /** By id, and then by `placeOf`. */
+  readonly #byRun = new Map<string, Map<string, StepAttempt>>()
   /** Both may also have some that were aborted since. */
   readonly #queued = new Queue<StepAttempt>()
   readonly #ready = new Queue<StepAttempt>()
@@ -33,6 +38,9 @@ export class StepQueue implements GuardedQueue<StepAttempt> {
   /** With the function that interrupts each. */
   readonly #running = new Map<StepAttempt, (error: unknown) => void>()
   readonly #deadlines = new DueKeys<StepAttempt>()
+  /** The running ones that are not slow yet, the oldest first, with when they will be by the monotonic clock. */
+  readonly #young = new Map<StepAttempt, number>()
+  #isStopping = false
   readonly #ended = new Queue<[StepAttempt, AttemptEnd | undefined]>()
   /** Those beyond the queue. */
   #shares = 0
@@ -40,9 +48,10 @@ export class StepQueue implements GuardedQueue<StepAttempt> {
   #ownedAt = Number.NEGATIVE_INFINITY
   #activeAt: number | undefined
 
-  constructor(host: ExtensionHost, concurrency: number) {
+  constructor(host: ExtensionHost, settings: WorkflowSettings) {
     this.#host = host
-    this.#concurrency = concurrency
+    this.#settings = settings
+    this.#concurrency = settings.concurrency
     const { signal } = host.task
     signal.addEventListener('abort', () => {
       for (const id of this.#byRun.keys()) this.abort(id, () => signal.reason)
@@ -76,21 +85,23 @@ export class StepQueue implements GuardedQueue<StepAttempt> {
 
   /** Does nothing if the step has an attempt. */
   add(step: RunnableStep): void {
-    const attempts = this.#byRun.get(step.id) ?? new Map<number, StepAttempt>()
-    if (attempts.has(step.entry.number)) return
+    const attempts = this.#byRun.get(step.id) ?? new Map<string, StepAttempt>()
+    const place = placeOf(step.token, step.entry.number)
+    if (attempts.has(place)) return
     const attempt = new StepAttempt(this.#host, step, () => this.#noteActivity())
-    this.#byRun.set(step.id, attempts.set(step.entry.number, attempt))
+    this.#byRun.set(step.id, attempts.set(place, attempt))
     this.#queued.push(attempt)
   }
 
   /** The attempts of a run, or that of one entry. One that has begun keeps its place until it ends. */
-  abort(id: string, reason: () => unknown, number?: number): void {
+  abort(id: string, reason: () => unknown, only?: { token: string; number: number }): void {
     const attempts = this.#byRun.get(id)
     if (attempts === undefined) return
-    for (const attempt of number === undefined ? attempts.values() : [attempts.get(number)]) {
+    for (const place of only ? [placeOf(only.token, only.number)] : attempts.keys()) {
+      const attempt = attempts.get(place)
       if (attempt === undefined || attempt.isAborted) continue
       attempt.isAborted = true
-      if (attempt.startedAt === undefined) attempts.delete(attempt.step.entry.number)
+      if (attempt.startedAt === undefined) attempts.delete(place)
       else attempt.signal(reason())
     }
     if (attempts.size === 0) this.#byRun.delete(id)
@@ -98,6 +109,7 @@ export class StepQueue implements GuardedQueue<StepAttempt> {
 
   /** Returns whether there is something to commit. To begin a step is not, or each would cost two commits. */
   step(isStopping: boolean): boolean | Promise<boolean> {
+    if (isStopping && !this.#isStopping) this.#stop()
     const begun = isStopping ? undefined : this.#beginNext()
     const ended = this.#ended.shift()
     if (ended !== undefined) this.#report(...ended)
@@ -120,6 +132,14 @@ export class StepQueue implements GuardedQueue<StepAttempt> {
     this.#ready.push(attempt)
   }
 
+  /** A clean stop interrupts nothing. */
+  #stop(): void {
+    this.#isStopping = true
+    this.#young.clear()
+    for (const attempt of this.#running.keys()) attempt.interruptions = 0
+    this.#host.task.requestCommit()
+  }
+
   #beginNext(): StepAttempt | undefined {
     const { task, isBusy } = this.#host
     const { clock } = task.client.doors
@@ -133,9 +153,9 @@ export class StepQueue implements GuardedQueue<StepAttempt> {
       if (attempt === undefined) break
       if (attempt.isAborted) continue
       this.#shares++
-      const { after, attempts } = attempt.step.entry
+      const { isAtStart, entry } = attempt.step
       // The inbox has all that leads to a run's first steps. But a former owner must not begin what another finishes.
-      if (after === 0 && attempts === undefined && clock.now() < this.#ownedAt + OWNED_MS)
+      if (isAtStart && entry.attempts === undefined && clock.now() < this.#ownedAt + OWNED_MS)
         this.#ready.push(attempt)
       else this.#commitFirst(attempt, true)
     }
@@ -158,8 +178,8 @@ export class StepQueue implements GuardedQueue<StepAttempt> {
   }
 
   #begin(attempt: StepAttempt): void {
-    const { task, guard, kind, isBusy } = this.#host
-    const { id, entry, work } = attempt.step
+    const { task, guard, isBusy } = this.#host
+    const { id, work } = attempt.step
     if (attempt.isAborted) return this.#ended.push([attempt, undefined])
     // A message that waits for the run may have the outcome of this very step, from the last owner.
     if (isBusy(id)) {
@@ -167,12 +187,13 @@ export class StepQueue implements GuardedQueue<StepAttempt> {
       attempts.push(attempt)
       return void this.#behindMessages.set(id, attempts)
     }
-    const refusal = guard.refusal(attempt, kind.name, entry.name)
+    const refusal = this.#refusalOf(attempt)
     if (refusal !== undefined)
       return this.#ended.push([attempt, { outcome: thrownOutcome(refusal), pauseMs: null }])
     if (!guard.admitsFrom(this, attempt)) return
     attempt.startedAt = task.client.doors.clock.timestamp()
     this.#deadlines.set(attempt, attempt.startedAt + work.timeoutMs)
+    this.#young.set(attempt, task.client.doors.clock.now() + SLOW_MS)
     this.#noteActivity()
     const interrupted = new Promise<never>((_, reject) => this.#running.set(attempt, reject))
     // The function may have thrown at once.
@@ -181,11 +202,26 @@ export class StepQueue implements GuardedQueue<StepAttempt> {
       (end) => {
         this.#deadlines.set(attempt, Number.POSITIVE_INFINITY)
         this.#running.delete(attempt)
+        this.#young.delete(attempt)
         this.#ended.push([attempt, end])
         task.wake()
       },
       (error: unknown) => task.fail(error),
     )
+  }
+
+  #refusalOf(attempt: StepAttempt): ActorError | undefined {
+    const { id, entry, work } = attempt.step
+    const { name } = this.#settings
+    const step = `The step '${entry.name}' of ${name}/${id} is not attempted again`
+    if (this.#host.guard.refusal(attempt, name, entry.name) !== undefined) {
+      const text = `${step}, as its process has ended several times in a row within ${SLOW_MS} ms of its beginning.`
+      return new ActorError('ACTOR_FAILED', text)
+    }
+    if (attempt.interruptions < INTERRUPTIONS_MAX || !Number.isFinite(work.retry.attempts))
+      return undefined
+    const text = `${step}, as its process has ended during ${INTERRUPTIONS_MAX} attempts in a row. If it does not run out of memory, let it save checkpoints, or give it 'attempts: Infinity'.`
+    return new ActorError('ACTOR_FAILED', text)
   }
 
   /** Without an outcome that counts, the run only learns that the attempt is over. */
@@ -197,8 +233,10 @@ export class StepQueue implements GuardedQueue<StepAttempt> {
     this.#shares--
     guard.ended(attempt.mail.sequence)
     if (this.#running.size === 0) this.#activeAt = undefined
-    if (attempts?.get(entry.number) !== attempt) return
-    attempts.delete(entry.number)
+    attempt.interruptions = 0
+    const place = placeOf(token, entry.number)
+    if (attempts?.get(place) !== attempt) return
+    attempts.delete(place)
     if (attempts.size === 0) this.#byRun.delete(id)
     if (end === undefined || isAborted) return deliver(id, 'resume', [])
     const args: RunMessages['attempted'] = [{ token, number: entry.number, startedAt, ...end }]
@@ -220,11 +258,26 @@ export class StepQueue implements GuardedQueue<StepAttempt> {
       if (late !== undefined) this.#running.get(late)?.(timeoutError(late.step))
     }
     wakeAt(task, this.#deadlines.nextAt, now)
+    for (const [attempt, slowAt] of this.#young) {
+      if (clock.now() < slowAt) {
+        task.wake(slowAt - clock.now())
+        break
+      }
+      this.#young.delete(attempt)
+      this.#host.guard.ended(attempt.mail.sequence)
+      if (!isKilledByTest(task.thread)) attempt.interruptions++
+      task.requestCommit()
+    }
     if (this.#activeAt === undefined || clock.now() < this.#activeAt + SLOW_MS) return false
     const isAsking = [...this.#running.keys()].some(({ openAsks }) => openAsks > 0)
     this.#activeAt = isAsking ? clock.now() : undefined
     return !isAsking
   }
+}
+
+/** After `continueAsNew`, an aborted attempt may still run beside an entry with its number. */
+function placeOf(token: string, number: number): string {
+  return `${number} ${token}`
 }
 
 function timeoutError({ entry, work }: RunnableStep): ActorError {

@@ -10,6 +10,7 @@ import { settleEntityFailures } from '../entity/tools/failures.ts'
 import { listEntityKinds, partitionCount, withinLimits } from '../entity/tools/reading.ts'
 import { checkName, ID_BYTES_MAX } from '../messages/limits.ts'
 import { namesOf, partitionOf } from '../messages/topics.ts'
+import { signalMessage } from '../messages/workflow-tells.ts'
 import { recordPartOf, textIn } from '../state/byte-strings.ts'
 import { decodeValue, encodeValue } from '../state/values.ts'
 import { storedShape } from '../state/versions.ts'
@@ -22,7 +23,6 @@ import {
 } from './descriptions.ts'
 import { kindOfWorkflow, type RunMessages, workflowOfKind } from './kind.ts'
 import { type Entry, FORMAT_VERSION, newRunState, RunKeys, type RunState } from './records.ts'
-import { signalMessage } from './ref.ts'
 
 /** A run with its journal. */
 export interface WorkflowRunDescription extends WorkflowRun {
@@ -43,6 +43,15 @@ export interface WorkflowRuns {
   readonly counts: Readonly<Partial<Record<WorkflowStatus, number>>>
 }
 
+export const STATUSES: readonly WorkflowStatus[] = [
+  'notStarted',
+  'running',
+  'waiting',
+  'held',
+  'completed',
+  'failed',
+  'cancelled',
+]
 const STATE = stateKey('')
 
 /** The names of the workflows that have topics, in order. */
@@ -148,7 +157,7 @@ export function readWorkflowRun(
       .filter(([key]) => key.startsWith(keys.entries))
       .map(([, { value }]) => decodeValue<Entry>(value))
       .sort((a, b) => a.number - b.number)
-      .map((entry) => describeStep(entry, state))
+      .map((entry) => describeStep(entry, state, valueAt(keys.checkpoint(entry.number))))
     const run = runIn(found, workflow, id)
     return { ...run, input: valueAt(keys.input), result: valueAt(keys.result), steps }
   })

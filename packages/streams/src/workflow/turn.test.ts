@@ -1,62 +1,20 @@
 // The decisions about a run, without a cluster.
+import { EventEmitter } from 'node:events'
 import t from 'tap'
-import { RETRY } from '../entity/settings.ts'
+import { encodeValue } from '../state/values.ts'
 import type { WorkflowContext } from './context.ts'
 import { workflow } from './definition.ts'
-import { newRunState, thrownOutcome, unwrap, valueOutcome } from './records.ts'
-import type { LiveRun } from './replay.ts'
-import { Turn, type TurnInput } from './turn.ts'
-
-type Run = (this: WorkflowContext) => unknown
-
-function inputOf(run: Run): TurnInput {
-  const options = { version: 1, retry: RETRY, stepTimeoutMs: 1, keepMs: 1 }
-  const settings = { ...options, name: 'flow', run, concurrency: 1, partitions: 1 }
-  const store = { get: () => undefined, range: () => [] }
-  const fixed = { id: 'a', now: 0, partition: 0, nextSequence: () => 0, isAttempting: () => false }
-  return { ...fixed, settings, store, state: newRunState(), live: undefined }
-}
+import { type Run, storedRun } from './fixtures/stored-run.ts'
+import { thrownOutcome, unwrap } from './records.ts'
 
 /** Runs the function to its end. Each step gives `value`. */
-async function endOf(run: Run, value: unknown) {
-  const input = inputOf(run)
-  const { state } = input
-  const warnings: string[] = []
-  for (let live: LiveRun | undefined; ; ) {
-    const turn: Turn = new Turn({ ...input, live })
-    const [number] = live?.open.keys() ?? []
-    const attempt = { token: 't', startedAt: 0, outcome: valueOutcome(value), pauseMs: null }
-    await (number === undefined
-      ? turn.start('t', {}, null)
-      : turn.attempted({ ...attempt, number }))
-    warnings.push(...turn.warnings)
-    if (turn.result !== undefined) return { state, warnings, result: turn.result }
-    live = turn.live
-  }
+async function endOf(body: Run, value: unknown) {
+  const run = storedRun(body, { isKept: true })
+  for (let last = await run.start(); ; last = await run.finish(run.firstOpen(), { value }))
+    if (last.result !== undefined) return { ...run, result: last.result }
 }
 
 const child = workflow('child', { run(_: string) {} })
-
-/** A run with a store. `send` has one message handled, after a replay. */
-function storedRun(run: Run) {
-  const input = inputOf(run)
-  const stored = new Map<string, { value: string }>()
-  const range = (prefix: string) => [...stored].filter(([key]) => key.startsWith(prefix))
-  const store = { get: (key: string) => stored.get(key), range }
-  const send = async (message: (turn: Turn) => unknown): Promise<Turn> => {
-    const turn = new Turn({ ...input, store })
-    await message(turn)
-    for (const [key, value] of turn.writes) {
-      if (value === null) stored.delete(key)
-      else stored.set(key, { value })
-    }
-    return turn
-  }
-  const start = () => send((turn) => turn.start('t', {}, null))
-  const finish = (number: number, outcome = {}) =>
-    send((turn) => turn.attempted({ token: 't', number, startedAt: 0, outcome, pauseMs: null }))
-  return { state: input.state, send, start, finish }
-}
 
 t.test('children whose inputs do not fit the journal are not started', async (t) => {
   const run = storedRun(function () {
@@ -68,7 +26,7 @@ t.test('children whose inputs do not fit the journal are not started', async (t)
 })
 
 t.test('large results fill a journal, and the run can still compensate', async (t) => {
-  const { state, warnings, result } = await endOf(async function () {
+  const { state, mistakes, result } = await endOf(async function () {
     try {
       for (;;) await this.step('page', () => {})
     } catch (error) {
@@ -77,7 +35,7 @@ t.test('large results fill a journal, and the run can still compensate', async (
     }
   }, 'x'.repeat(800_000))
   t.match(unwrap(result), /is full.* 33554432 bytes in all/)
-  t.same([state.entries, warnings.length], [44, 1])
+  t.same([state.entries, mistakes.length], [44, 1])
 })
 
 t.test('a loop that ignores the error fails when the reserve is used', async (t) => {
@@ -88,18 +46,13 @@ t.test('a loop that ignores the error fails when the reserve is used', async (t)
 })
 
 t.test('a signal beyond the limit is refused, unless the run waits for it', async (t) => {
-  const turnOf = (): Turn => {
-    const signals = Array.from({ length: 1000 }, (_, serial) => ({ name: 'many', at: 0, serial }))
-    const input = inputOf(function () {
-      return this.receive('awaited')
-    })
-    return new Turn({ ...input, state: { ...newRunState(), signals, serial: 1000 } })
-  }
-  const [refusing, taking] = [turnOf(), turnOf()]
-  for (const turn of [refusing, taking]) await turn.start('t', {}, null)
-  await t.rejects(refusing.signal('many', {}), { code: 'ACTOR_OVERLOADED' })
-  await taking.signal('awaited', { value: 1 })
-  t.same(taking.result, { value: 1 })
+  const run = storedRun(function () {
+    return this.receive('awaited')
+  })
+  await run.start()
+  run.state.signals = Array.from({ length: 1000 }, (_, serial) => ({ name: 'many', at: 0, serial }))
+  t.same((await run.signal('awaited', 1)).result, { value: 1 })
+  await t.rejects(run.signal('many'), { code: 'ACTOR_OVERLOADED' })
 })
 
 function refunding(length: number): Run {
@@ -139,7 +92,7 @@ t.test('a receive with a list takes one signal, and none while a step runs', asy
     ['item', 'done'],
   )
   const signals = ['item', 'done', 'item'].map((name, value) => ({ name, value }))
-  for (const { name, value } of signals) await run.send((turn) => turn.signal(name, { value }))
+  for (const { name, value } of signals) await run.signal(name, value)
   t.same((await run.finish(2)).result, { value: signals })
 })
 
@@ -162,8 +115,8 @@ t.test('a parent cancels only a run that it has started and awaits alone', async
     const run = storedRun(function () {
       return this.receive('go')
     })
-    for (const parent of starters) await run.send((turn) => turn.start('t', {}, parent))
-    const { tells } = await run.send((turn) => turn.cancel(a))
+    for (const parent of starters) await run.send('start', 't', {}, parent)
+    const { tells } = await run.send('cancel', a)
     t.same(
       tells.map(({ id, message }) => [id, message]),
       [['a', 'childEnded']],
@@ -180,7 +133,7 @@ t.test('a retry starts no child again, and says so if the run needs it', async (
     })
     await run.start()
     await run.finish(2, thrownOutcome(new Error('down')))
-    t.same((await run.send((turn) => turn.retry())).tells, [])
+    t.same((await run.send('retry')).tells, [])
     if (isNeeded)
       t.match(run.state, { status: 'failed', error: /gave up the child 'part'.*new id/ })
     else t.same((await run.finish(2, { value: 'paid' })).result, { value: 'paid' })
@@ -191,7 +144,7 @@ t.test('a cancellation before the start lets no step begin', async (t) => {
   const run = storedRun(function () {
     return this.step('ship', () => {}, { cancellable: false })
   })
-  await run.send((turn) => turn.cancel(null))
+  await run.send('cancel', null)
   await run.start()
   t.equal(run.state.status, 'cancelled')
 })
@@ -213,8 +166,7 @@ t.test('a receive takes no signal while it has lost a race', async (t) => {
       return way(this, loser)
     })
     await run.start()
-    for (const name of ['item', 'done'])
-      await run.send((turn) => turn.signal(name, { value: name }))
+    for (const name of ['item', 'done']) await run.signal(name, name)
     t.same(
       run.state.signals.map(({ name }) => name),
       ['done'],
@@ -236,8 +188,8 @@ t.test('a receive that anything else waits for takes its signal', async (t) => {
       return Promise.race([this.receive('item'), loser]).then(() => waiting)
     })
     await run.start()
-    await run.send((turn) => turn.signal('item', {}))
-    t.same((await run.send((turn) => turn.signal('done', { value: 1 }))).result, { value: 1 })
+    await run.signal('item')
+    t.same((await run.signal('done', 1)).result, { value: 1 })
   }
 })
 
@@ -253,4 +205,27 @@ t.test('an error keeps what a catch is likely to test', async (t) => {
   t.equal(caught({ response: { status: 402, config: { transform() {} } } }).response?.status, 402)
   const { name, message, status, body } = caught({ status: 402, body: 'x'.repeat(2_000_000) })
   t.strictSame([name, message, status, body], ['Declined', 'no', 402, undefined])
+})
+
+t.test('a stored error has no credentials', async (t) => {
+  const secret = 'sk_live_0123456789'
+  const headers = { Authorization: `Bearer ${secret}`, 'X-Shop': secret }
+  const config = { method: 'post', url: `/pay?k=${secret}`, headers, auth: { password: secret } }
+  const request = Object.assign(new EventEmitter(), { _header: `Authorization: ${secret}` })
+  const response = {
+    status: 401,
+    data: { code: 'no' },
+    headers: { 'set-cookie': [secret] },
+    config,
+  }
+  const cause = new Error(`postgres://ada:${secret}@db/shop, GET /v1?api_key=${secret}&page=2`)
+  const fields = { config, request, response, body: `{"client_secret":"${secret}"}`, tokens: 7 }
+  const outcome = thrownOutcome(Object.assign(new Error('refused', { cause }), fields))
+  t.notOk(encodeValue(outcome).includes(secret))
+  t.throws(() => unwrap(outcome), {
+    config: { method: 'post', url: '/pay' },
+    response: { status: 401, data: { code: 'no' } },
+    cause: { message: 'postgres://ada:[redacted]@db/shop, GET /v1?api_key=[redacted]&page=2' },
+    tokens: 7,
+  })
 })

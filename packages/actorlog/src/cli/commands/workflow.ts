@@ -143,7 +143,9 @@ async function listRuns(
       ...partial.items(),
     })
     const { runs, total } = await ofKnownWorkflow(client, workflow, read)
-    io.stdout.write(globals.json ? runs.map(jsonLine).join('') : runsTable(runs))
+    io.stdout.write(
+      globals.json ? runs.map((it) => jsonLine(plainOf(it))).join('') : runsTable(runs),
+    )
     if (total > runs.length)
       warner(io, globals)(`${total - runs.length} more are not shown: raise --limit`)
   })

@@ -29,7 +29,7 @@ export function runsTable(runs: readonly WorkflowRun[]): string {
     timeCell(it.startedAt),
     timeCell(it.endedAt),
     it.stepCount,
-    it.error ?? (waitingText(it) || '-'),
+    it.error ?? (runDetail(it) || '-'),
   ])
   return table(['ID', 'STATUS', 'STARTED', 'ENDED', 'STEPS', 'DETAIL'], rows)
 }
@@ -40,8 +40,10 @@ export function runText(run: WorkflowRunDescription): string {
     ['started', startedAt !== undefined && timeText(startedAt)],
     ['ended', endedAt !== undefined && timeText(endedAt)],
     ['input', startedAt !== undefined && lineOf(input)],
+    ['progress', run.progress !== undefined && lineOf(run.progress)],
     ['result', run.status === 'completed' && lineOf(result)],
     ['error', error ?? false],
+    ...run.warnings.map((text): [string, string] => ['warning', text]),
     [
       'signals',
       signals.length > 0 && `${signals.map(({ name }) => name).join(', ')} (not received)`,
@@ -72,13 +74,23 @@ export function runText(run: WorkflowRunDescription): string {
   ].join('\n')
 }
 
-function detailOf({ endedAt, dueAt, child, error, result }: WorkflowStep): string {
-  const value = result === undefined ? undefined : lineOf(result)
+function runDetail(run: WorkflowRun): string {
+  const { progress, warnings } = run
+  const parts = [
+    waitingText(run),
+    progress !== undefined && `progress ${shortLineOf(progress)}`,
+    warnings.length > 0 && `warning: ${warnings.at(-1)}`,
+  ]
+  return parts.filter(Boolean).join('; ')
+}
+
+function detailOf({ endedAt, dueAt, child, error, result, checkpoint }: WorkflowStep): string {
   const parts = [
     child && `${child.workflow}/${child.id}`,
     endedAt === undefined && dueAt !== undefined && `until ${timeText(dueAt)}`,
     error,
-    value && (value.length > RESULT_LENGTH_MAX ? `${value.slice(0, RESULT_LENGTH_MAX)}…` : value),
+    checkpoint !== undefined && `checkpoint ${shortLineOf(checkpoint)}`,
+    result !== undefined && shortLineOf(result),
   ]
   return parts.filter(Boolean).join(': ') || '-'
 }
@@ -89,6 +101,11 @@ function statusText({ status, isCancelling }: WorkflowRun): string {
 
 function lineOf(value: unknown): string {
   return valueText(value, { isOneLine: true })
+}
+
+function shortLineOf(value: unknown): string {
+  const line = lineOf(value)
+  return line.length > RESULT_LENGTH_MAX ? `${line.slice(0, RESULT_LENGTH_MAX)}…` : line
 }
 
 function timeCell(time: number | undefined): string {

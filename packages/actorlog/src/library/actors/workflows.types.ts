@@ -42,3 +42,28 @@ await run.start()
 await run.signal('review', 'yes')
 // @ts-expect-error: no such signal
 await run.signal('other', true)
+
+const cart = workflow('cart', {
+  async run(this: WorkflowContext<{ add: (item: string) => number; done: undefined }>) {
+    this.on('add', async (item) => item.length)
+    // @ts-expect-error: the answer has another type
+    this.on('add', (item) => item)
+    // @ts-expect-error: a response would be stored as {}
+    await this.step('fetch', () => fetch('http://localhost/'))
+    // @ts-expect-error: and so would a URL
+    await this.step('link', () => ({ links: [new URL('http://localhost/')] }))
+    const wrapped = <Value>(work: () => Promise<Value>): Promise<Value> => this.step('own', work)
+    expectTypeOf(await wrapped(async () => 1)).toEqualTypeOf<number>()
+    expectTypeOf(await this.step('parse', () => JSON.parse(''))).toBeAny()
+    expectTypeOf(await this.step('copy', () => [new Date()])).toEqualTypeOf<Date[]>()
+    await this.step('bytes', () => ({ body: Buffer.from(''), names: new Set(['a']) }))
+    await this.step('throw', () => Promise.reject(new Error('no')))
+    // @ts-expect-error: the input is missing
+    await this.workflow(typed, 'a').start()
+    return this.continueAsNew()
+  },
+})
+expectTypeOf(await system.workflow(cart, 'a').ask('add', 'tea')).toEqualTypeOf<number>()
+await system.workflow(cart, 'a').signal('done')
+// @ts-expect-error: the value has another type
+await system.workflow(cart, 'a').ask('add', 1)

@@ -46,7 +46,9 @@ export function waitingText({
   endedAt,
 }: Pick<WorkflowRunDescription, 'waitingFor' | 'endedAt'>): string {
   return endedAt === undefined
-    ? waitingFor.map(({ type, name }) => `${type} ${name}`).join(', ')
+    ? waitingFor
+        .map(({ type, name, error }) => `${type} ${name}${error ? ` (${error})` : ''}`)
+        .join(', ')
     : ''
 }
 

@@ -305,8 +305,8 @@ t.test('asks that are repeated in another order get their own answers', async (t
     return await answers
   }
   t.same(await again('a', [5, 700], [700, 5]), ['700 as call 2', '5 as call 1'])
-  t.same(await again('b', [5], [700, 5]), ['700 as call 2', '5 as call 1'], 'after half of them')
-  t.same(await again('c', [5], [6]), ['5 as call 1'], 'with other arguments')
+  t.same(await again('b', [5], [5, 700]), ['5 as call 1', '700 as call 2'], 'after half of them')
+  await t.rejects(again('c', [5], [6]), /The ask 'take' to reordered\/c's has other arguments/)
 
   fails = 1
   const orders = [[5], [700, 5]]

@@ -217,10 +217,10 @@ t.test('a loop without an end is warned of, and then told the limit', async (t) 
     withSystem({ run: [flow] }, async ({ system }) => {
       const run = system.workflow(flow, 'a')
       await run.start()
-      t.match(await run.result(), ['clean', /is full\. A run may have 10000 steps.* use an entity/])
+      t.match(await run.result(), ['clean', /is full\. A run may have 10000 steps.*continueAsNew/])
     }),
   )
-  t.match(warnings, [/flow\/a is half full/])
+  t.match(warnings, [/flow\/a: Its journal is half full/])
 })
 
 t.test('a cancellation aborts running steps, and is thrown once they have ended', async (t) => {

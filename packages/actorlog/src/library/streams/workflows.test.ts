@@ -286,22 +286,21 @@ t.test('what cannot be stored or is misspelled gets a clear error', async (t) =>
   t.throws(() => workflow('flow', Object({ run() {}, kept: 1 })), /no option 'kept'/)
 })
 
-t.test('a step that keeps ending its process is given up', async (t) => {
+t.test('a step is not blamed for the kills of a test', async (t) => {
   let calls = 0
   const flow = workflow('flow', {
     ...ONE,
     run() {
-      return this.step('fatal', () => new Promise(() => calls++)).catch((error) => error.message)
+      return this.step('long', () => new Promise((resolve) => ++calls > 7 && resolve('done')))
     },
   })
   await withSystem({ run: [flow] }, async ({ system, advance, restart }) => {
     const run = system.workflow(flow, 'a')
     await run.start()
     await advance(0)
-    for (let left = 5; left > 0; left--) await restart()
-    t.match(await run.result(), /'fatal' of workflow.flow\/a is not called again/)
+    for (let left = 7; left > 0; left--) await restart()
+    t.equal(await run.result(), 'done')
   })()
-  t.equal(calls, 5)
 })
 
 t.test('the crashes of `crashBetweenSteps` are not blamed on a step', async (t) => {

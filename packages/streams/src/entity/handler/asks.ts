@@ -1,11 +1,12 @@
 // The asks of one attempt. Each has the same idempotency key whenever the handler runs again (`ask-numbers.ts`), and
 // is not sent at all if the message's log has its answer (`ask-log.ts`).
 import { invalid } from '@actorlog/runtime/actors'
+import { sleep } from '../../cluster/thread-client.ts'
 import type { TraceHeaders } from '../../cluster/tracing.ts'
 import type { Task } from '../../engine/program/program.ts'
 import type { Destinations } from '../../handlers/destinations.ts'
 import { type AskLog, askName, type SentAsk, SentAsks } from '../../messages/ask-log.ts'
-import { type AskNumber, AskNumbers, isNumberRefusal } from '../../messages/ask-numbers.ts'
+import { AskNumbers, differentAskError, isNumberRefusal } from '../../messages/ask-numbers.ts'
 import { type Invocation, labelOf } from '../../messages/envelopes.ts'
 import { CHAIN_MAX, VALUE_BYTES_MAX } from '../../messages/limits.ts'
 import { callStart } from '../../messages/operations.ts'
@@ -46,6 +47,9 @@ export interface Asker {
 /** What `AskLog.sent` may take beside a message of the largest size, and how much more beside a smaller one. */
 const SENT_BYTES = 24_000
 const SENT_BYTES_MORE = 64_000
+/** How long an ask with new arguments waits for the next of the earlier ones to be repeated. */
+const REPEAT_MS = 5000
+const LOOK_MS = 50
 
 /** Created at the attempt's first ask. */
 export class HandlerAsks {
@@ -59,6 +63,8 @@ export class HandlerAsks {
   readonly #sent: SentAsks
   /** The asks that have not left yet, with what the log had for them before. */
   readonly #unsent = new Map<string, SentAsk | undefined>()
+  /** Whether earlier asks were applied, by their names. */
+  readonly #fetched = new Map<string, Promise<boolean>>()
 
   constructor(
     host: AskHost,
@@ -77,10 +83,6 @@ export class HandlerAsks {
     this.#sent = new SentAsks(this.#log.sent, SENT_BYTES + Math.min(spareBytes, SENT_BYTES_MORE))
   }
 
-  get mismatch(): Error | undefined {
-    return this.#numbers.mismatch
-  }
-
   /** The attempt has failed, so the asks that have not left never will. */
   abandon(): void {
     for (const [name, before] of this.#unsent) this.#sent.set(name, before)
@@ -97,27 +99,68 @@ export class HandlerAsks {
       return this.#ask(target, { message, args, chain }, name)
     }
     const encoded = encodeValue(args)
-    const hashes = [hashOf(utf8Of(`${label} ${message}`)), fingerprint] as const
-    const keyOf = ({ number }: AskNumber): string =>
+    const numbers = this.#numbers
+    const to = hashOf(utf8Of(`${label} ${message}`))
+    const keyOf = (number: number): string =>
       `${this.#log.scope}/${hashOf(utf8Of(message))}/${number}`
-    const nameOf = (number: AskNumber): string => askName(label, keyOf(number))
-    const askAs = (number: AskNumber, given: unknown[]): Promise<unknown> => {
-      const invocation = { message, args: given, chain, idempotencyKey: keyOf(number), attempt }
-      const isGuess = number.isGuess || undefined
-      return this.#ask(target, isGuess ? { ...invocation, isGuess } : invocation, nameOf(number))
+    const nameOf = (number: number): string => askName(label, keyOf(number))
+    const askAs = (number: number, more?: Partial<Invocation>): Promise<unknown> => {
+      const idempotencyKey = keyOf(number)
+      const invocation = { message, args: decodeValue<unknown[]>(encoded), chain, idempotencyKey }
+      const name = more?.argsHash ? askName(label, idempotencyKey, more.argsHash) : nameOf(number)
+      return this.#ask(target, { ...invocation, attempt, ...more }, name)
     }
-    const first = this.#numbers.numberOf(...hashes)
-    try {
-      return await askAs(first, args)
-    } catch (error) {
-      if (!isNumberRefusal(error) || this.#asker.status !== 'running') throw error
-      const next = this.#numbers.replace(...hashes, first)
-      // It stands for the refused ask, whose handler may have made asks before it failed.
-      const { askLog } = this.#sent.get(nameOf(first)) ?? {}
-      if (askLog !== undefined && this.#sent.set(nameOf(first), undefined))
-        this.#sent.set(nameOf(next), { askLog })
-      return askAs(next, decodeValue(encoded))
+    // The new ask stands for the first that was not applied, whose handler may have made asks before it failed.
+    let replaced: number | undefined
+    const repeated = numbers.repeat(to, fingerprint)
+    if (repeated !== undefined) {
+      try {
+        return await askAs(repeated)
+      } catch (error) {
+        if (!isNumberRefusal(error) || this.#asker.status !== 'running') throw error
+        numbers.retire(to, repeated)
+        replaced = repeated
+      }
+    } else if (numbers.unrepeated(to).size > 0 && !target.kind.reads.includes(message)) {
+      for (const number of numbers.unrepeated(to)) {
+        if (await this.#wasApplied(nameOf(number), () => askAs(number, { isGuess: true }))) continue
+        if (!numbers.unrepeated(to).has(number)) continue
+        numbers.retire(to, number)
+        replaced ??= number
+      }
+      if (!(await this.#areRepeated(to)))
+        throw differentAskError(`The ask '${message}' to ${label}`)
     }
+    const { number, isStored } = numbers.add(to, fingerprint)
+    const { askLog } = (replaced !== undefined && this.#sent.get(nameOf(replaced))) || {}
+    if (replaced !== undefined && askLog && this.#sent.set(nameOf(replaced), undefined))
+      this.#sent.set(nameOf(number), { askLog })
+    return askAs(number, isStored ? undefined : { argsHash: fingerprint.canonical })
+  }
+
+  /** `fetch` gets the outcome of an earlier ask. Rejects if that stays unknown. */
+  #wasApplied(name: string, fetch: () => Promise<unknown>): Promise<boolean> {
+    const failed = (error: unknown): false => {
+      const { outcome, code } = Object(error)
+      const isAnswer = code === 'ACTOR_FAILED' || code === 'ACTOR_DEADLOCK'
+      if (isNumberRefusal(error) || (isAnswer && outcome === 'not-written')) return false
+      this.#fetched.delete(name)
+      throw error
+    }
+    const fetched = this.#fetched.get(name) ?? fetch().then(() => true, failed)
+    this.#fetched.set(name, fetched)
+    return fetched
+  }
+
+  /** Parallel branches make their asks in any order, so the earlier ones get some time to be repeated. */
+  async #areRepeated(target: number): Promise<boolean> {
+    const unrepeated = this.#numbers.unrepeated(target)
+    for (let quietMs = 0; unrepeated.size > 0 && quietMs < REPEAT_MS; ) {
+      const { size } = unrepeated
+      await sleep(this.#host.task.client.doors, LOOK_MS)
+      quietMs = unrepeated.size < size ? 0 : quietMs + LOOK_MS
+    }
+    return unrepeated.size === 0 && this.#asker.status === 'running'
   }
 
   async #ask(target: Target, invocation: Invocation, name: string): Promise<unknown> {

@@ -8,6 +8,11 @@ import {
   type TimerSchedule,
 } from '../../handlers/timers.ts'
 import { type EntityDefinition, type EntityRef, refOf } from '../../messages/ref.ts'
+import {
+  type ToldWorkflow,
+  toldWorkflowOf,
+  type WorkflowDefinition,
+} from '../../messages/workflow-tells.ts'
 import type { HandlerCall } from './handler-call.ts'
 
 /** `this` in the handlers of an entity. All that it does, except for asks, takes effect with the handler's commit. */
@@ -23,6 +28,11 @@ export interface EntityContext<On = AnyHandlers>
   readonly signal: AbortSignal
   /** Another entity, or this one. */
   entity<Messages>(definition: EntityDefinition<Messages>, id: string): EntityRef<Messages>
+  /** A run of a workflow, to start, signal or cancel it. */
+  workflow<Input, Signals>(
+    definition: WorkflowDefinition<Input, unknown, Signals>,
+    id: string,
+  ): ToldWorkflow<Input, Signals>
   /** Sends a record. A topic that does not exist is created. */
   send<K, V>(topic: Topic<K, V, unknown, unknown>, record: ProducerRecord<K, V>): void
   send(topic: string, record: RawRecord): void
@@ -62,6 +72,16 @@ export class HandlerContext extends TimerContext implements EntityContext {
 
   entity<Messages>(definition: EntityDefinition<Messages>, id: string): EntityRef<Messages> {
     return refOf(this.#call, definition, id)
+  }
+
+  workflow<Input, Signals>(
+    definition: WorkflowDefinition<Input, unknown, Signals>,
+    id: string,
+  ): ToldWorkflow<Input, Signals> {
+    return toldWorkflowOf(definition, id, {
+      tell: (message, args) => this.#call.tell({ kind: definition.entity, id }, message, args),
+      newToken: () => this.#call.newToken(),
+    })
   }
 
   send(topic: AnyTopic | string, record: ProducerRecord<unknown, unknown>): void {

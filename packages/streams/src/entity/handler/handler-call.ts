@@ -8,6 +8,7 @@ import {
   type RawRecord as RawOutput,
 } from '@actorlog/client'
 import { ActorError, invalid } from '@actorlog/runtime/actors'
+import { randomId } from '../../cluster/thread-client.ts'
 import type { TraceHeaders } from '../../cluster/tracing.ts'
 import { Outputs } from '../../handlers/outputs.ts'
 import {
@@ -20,6 +21,7 @@ import { type Invocation, labelOf } from '../../messages/envelopes.ts'
 import { checkSize, EFFECT_BYTES_MAX, EFFECTS_MAX } from '../../messages/limits.ts'
 import type { Sender, Target } from '../../messages/ref.ts'
 import { envelopeOf } from '../../messages/tells.ts'
+import { TOKEN_LENGTH } from '../../messages/workflow-tells.ts'
 import { decodeValue, encodeValue } from '../../state/values.ts'
 import type { Mail } from '../mailbox/mail.ts'
 import type { Mailbox } from '../mailbox/mailboxes.ts'
@@ -64,6 +66,8 @@ export class HandlerCall implements Sender, TimerHost, Asker {
   applied: (() => void) | undefined
   /** An extension sends the reply later. */
   isReplyDeferred = false
+  /** The message keeps ending its thread or process, so an extension must not run the user's code for it. */
+  isRefused = false
   status: Asker['status'] = 'running'
   /** From the call of the handler on, if it is traced. */
   operation: Operation | undefined
@@ -143,11 +147,6 @@ export class HandlerCall implements Sender, TimerHost, Asker {
     return this.#aborter.signal
   }
 
-  /** Whether it has failed only because its asks were mixed up, which the next attempt avoids. */
-  get hasMismatch(): boolean {
-    return this.#asks?.mismatch !== undefined
-  }
-
   end(status: 'succeeded' | 'failed'): void {
     this.status = status
     if (status !== 'failed') return
@@ -155,10 +154,8 @@ export class HandlerCall implements Sender, TimerHost, Asker {
     this.#aborter?.abort()
   }
 
-  /** Undefined if the effects can be applied now. Throws if they must not be. */
+  /** Undefined if the effects can be applied now. */
   prepare(): Promise<unknown> | undefined {
-    // Even if the handler has caught it.
-    if (this.#asks?.mismatch !== undefined) throw this.#asks.mismatch
     return this.#outputs?.prepare()
   }
 
@@ -186,6 +183,10 @@ export class HandlerCall implements Sender, TimerHost, Asker {
     this.#outputs ??= new Outputs(this.#host.task, this.#host.destinations)
     this.#outputs.tell({ target, envelope, trace: this.trace }, message)
     return DONE
+  }
+
+  newToken(): string {
+    return randomId(this.#host.task.client.doors.random, TOKEN_LENGTH)
   }
 
   async ask(target: Target, message: string, args: unknown[]): Promise<unknown> {

@@ -63,8 +63,9 @@ export class Attempts {
       const { id } = call.mail
       loaded = invocation.message === DELETION ? states.findUnread(id) : states.find(id)
       const refusal = guard.refusal(mailbox, host.kind.name, invocation.message)
-      if (refusal !== undefined) return failures.giveUp(mailbox, refusal, false)
-      if (!guard.admits(mailbox, invocation.chain !== undefined)) return
+      call.isRefused = refusal !== undefined
+      if (call.isRefused && !call.extension) return failures.giveUp(mailbox, refusal, false)
+      if (!call.isRefused && !guard.admits(mailbox, invocation.chain !== undefined)) return
       mailbox.key = keyed?.key
       ending = this.#run(call, loaded)
     } catch (error) {
@@ -86,14 +87,23 @@ export class Attempts {
     const origin = { name: host.kind.name, id, handler: message, input: envelope }
     if (telemetry !== undefined && host.kind.untraced?.includes(message) !== true)
       call.operation = telemetry.begin(this.#startOf(call))
-    const result = inEmptyContext(() =>
-      traceHandler(thread, origin, () => {
-        states.prepare(loaded, message, handler.isReadOnly)
-        const handle = (): unknown => handler.handle.call(context, loaded.state, ...args)
-        if (call.operation !== undefined) return call.operation.run(handle)
-        return telemetry === undefined ? handle() : telemetry.within(call.mail.trace, handle)
-      }),
-    )
+    let isCalled = false
+    const work = (): unknown => {
+      isCalled = true
+      states.prepare(loaded, message, handler.isReadOnly)
+      const handle = (): unknown => handler.handle.call(context, loaded.state, ...args)
+      if (call.operation !== undefined) return call.operation.run(handle)
+      return telemetry === undefined ? handle() : telemetry.within(call.mail.trace, handle)
+    }
+    let result: unknown
+    try {
+      result = inEmptyContext(() => traceHandler(thread, origin, work))
+    } catch (error) {
+      if (isCalled || call.extension === undefined) throw error
+      // Threads have died in this call.
+      call.isRefused = true
+      result = work()
+    }
     const returned = (value: unknown): Ending => {
       loaded.watch?.stop()
       call.end('succeeded')
@@ -133,7 +143,7 @@ export class Attempts {
     const { host, mailboxes, budget, guard, results, failures } = this.#parts
     const { task, kind } = host
     const { mailbox, invocation, handler } = call.attempt
-    const { mail, hasMismatch } = call
+    const { mail } = call
     call.end('failed')
     call.operation?.fail(error)
     if (task.signal.aborted) return () => {}
@@ -156,9 +166,7 @@ export class Attempts {
       if (isLast) failures.giveUp(mailbox, error, false)
       else failures.pause(mailbox, handler.retry)
     }
-    // An ask is attempted again only if its own asks were mixed up.
-    if (hasMismatch || invocation.reply !== undefined)
-      return ended(hasMismatch && attempts < handler.retry.attempts)
+    if (invocation.reply !== undefined) return ended(false)
     const retries = isRetried(task.thread, handler.retry, failed)
     return typeof retries === 'boolean' ? ended(retries) : retries.then(ended)
   }

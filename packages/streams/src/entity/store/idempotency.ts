@@ -2,6 +2,7 @@
 import { ActorError } from '@actorlog/runtime/actors'
 import type { Store } from '../../engine/program/program.ts'
 import type { AskLog } from '../../messages/ask-log.ts'
+import { differentAskError } from '../../messages/ask-numbers.ts'
 import type { Invocation } from '../../messages/envelopes.ts'
 import { askLogIn, errorOutcome, isFailure } from '../../messages/outcomes.ts'
 import { type Fingerprint, fingerprintOf, fingerprintOfCall } from '../../state/values.ts'
@@ -15,6 +16,7 @@ export interface KeyedCall {
   /** Undefined unless the key was made for a handler's ask. */
   readonly attempt: number | undefined
   readonly sentAt: number | undefined
+  readonly argsHash?: number | undefined
 }
 
 interface Remembered {
@@ -24,6 +26,7 @@ interface Remembered {
   readonly attempt: number
   readonly expiresAt: number
   readonly serial: number
+  readonly argsHash: number | null | undefined
   readonly outcome: string
 }
 
@@ -34,12 +37,12 @@ const ASK_KEEP_MS_MIN = 600_000
 
 /** Undefined for a call without a key. */
 export function keyedCallOf(id: string, invocation: Invocation): KeyedCall | undefined {
-  const { idempotencyKey, message, args, attempt, sentAt } = invocation
+  const { idempotencyKey, message, args, attempt, sentAt, argsHash } = invocation
   if (idempotencyKey === undefined) return undefined
-  // A handler that runs again may compute other arguments for the ask that it has made already.
+  // A handler fetches the outcome of its earlier ask without knowing the arguments.
   const fingerprint =
     attempt === undefined ? fingerprintOfCall(message, args) : fingerprintOf(message)
-  return { key: idempotencyKeyOf(id, idempotencyKey), fingerprint, attempt, sentAt }
+  return { key: idempotencyKeyOf(id, idempotencyKey), fingerprint, attempt, sentAt, argsHash }
 }
 
 /** Outcomes by entity and key, each until it expires. */
@@ -79,6 +82,8 @@ export class Idempotency {
         new ActorError('ACTOR_INVALID_ARGUMENT', text, { outcome: 'not-written' }),
       )
     }
+    if (call.argsHash !== undefined && call.argsHash !== (known.argsHash ?? call.argsHash))
+      return isFailure(known.outcome) ? undefined : errorOutcome(differentAskError('This ask'))
     // The next attempt of a handler may ask again for what has failed.
     if (isFailure(known.outcome) && attempt > known.attempt) return undefined
     // The asker has no room for the answer, and so needs it for as long as it goes on asking.
@@ -106,9 +111,9 @@ export class Idempotency {
     if (known !== undefined) this.#schedule.remove(known.expiresAt, known.serial)
     const expiresAt = now + this.#keepMsOf(call)
     const { legacy, canonical } = fingerprint
-    this.#store.put(key, {
-      value: `${JSON.stringify([legacy, attempt, expiresAt, serial, canonical])}${outcome}`,
-    })
+    const head = [legacy, attempt, expiresAt, serial, canonical]
+    if (typeof call.argsHash === 'number') head.push(call.argsHash)
+    this.#store.put(key, { value: JSON.stringify(head) + outcome })
     this.#schedule.add(expiresAt, serial, key)
   }
 
@@ -136,8 +141,10 @@ export class Idempotency {
     const value = this.#store.get(key)?.value
     if (value === undefined) return undefined
     const end = value.indexOf(']') + 1
-    const [legacy, attempt, expiresAt, serial, canonical] = JSON.parse(value.slice(0, end))
-    return { legacy, canonical, attempt, expiresAt, serial, outcome: value.slice(end) }
+    const [legacy, attempt, expiresAt, serial, canonical, argsHash] = JSON.parse(
+      value.slice(0, end),
+    )
+    return { legacy, canonical, attempt, expiresAt, serial, argsHash, outcome: value.slice(end) }
   }
 }
 

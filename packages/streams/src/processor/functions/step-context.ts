@@ -2,12 +2,18 @@
 import type { AnyTopic, ProducerRecord } from '@actorlog/client'
 import { invalid, isThenable } from '@actorlog/runtime/actors'
 import type { RawRecord } from '../../cluster/plain-bytes.ts'
+import { randomId } from '../../cluster/thread-client.ts'
 import { type TraceHeaders, traceIn } from '../../cluster/tracing.ts'
 import type { Task } from '../../engine/program/program.ts'
 import { TimerContext, type TimerRequest } from '../../handlers/timers.ts'
 import { refOf, type Sender } from '../../messages/ref.ts'
 import { envelopeOf } from '../../messages/tells.ts'
 import type { Kind } from '../../messages/topics.ts'
+import {
+  TOKEN_LENGTH,
+  toldWorkflowOf,
+  type WorkflowDefinition,
+} from '../../messages/workflow-tells.ts'
 import { ORIGIN } from '../records/origin.ts'
 import type { Step } from '../records/steps.ts'
 import type { TimeWindow } from '../records/windows.ts'
@@ -138,7 +144,18 @@ export class StepContext extends TimerContext implements Cause {
   }
 
   entity(definition: { readonly entity: Kind }, id: string): unknown {
-    const sender: Sender = {
+    return refOf(this.#sender(), definition, id)
+  }
+
+  workflow(definition: WorkflowDefinition, id: string): unknown {
+    return toldWorkflowOf(definition, id, {
+      tell: (message, args) => this.#sender().tell({ kind: definition.entity, id }, message, args),
+      newToken: () => randomId(this.#host.task.client.doors.random, TOKEN_LENGTH),
+    })
+  }
+
+  #sender(): Sender {
+    return {
       tell: (target, message, args) => {
         this.#check()
         const envelope = envelopeOf(target, { message, args, causedAt: this.now })
@@ -152,7 +169,6 @@ export class StepContext extends TimerContext implements Cause {
         )
       },
     }
-    return refOf(sender, definition, id)
   }
 
   delete(): void {

@@ -97,9 +97,14 @@ export const consoleWorkflowRoutes: readonly Route<ClientContext>[] = [
             run.status === 'completed'
               ? cutOff(valueText(run.result), VALUE_LENGTH_MAX)
               : undefined,
+          progress:
+            run.progress === undefined
+              ? undefined
+              : cutOff(valueText(run.progress), VALUE_LENGTH_MAX),
+          warnings: run.warnings,
           signals: run.signals.map(({ name }) => name),
           awaitedSignals: run.waitingFor.flatMap(({ type, name }) =>
-            type === 'receive' ? name : [],
+            type === 'receive' || type === 'handler' ? name : [],
           ),
           actions: ACTIONS.filter((action) => runRefusal(run, action) === undefined),
           steps: { ...steps, items: steps.items.map(stepOf) },
@@ -181,6 +186,14 @@ function summaryOf(run: WorkflowRun): WorkflowRunSummary {
 }
 
 function stepOf(step: WorkflowStep): WorkflowStepView {
-  const text = step.result === undefined ? undefined : valueText(step.result, { isOneLine: true })
-  return { ...step, name: stepName(step), result: text && cutOff(text, STEP_RESULT_LENGTH_MAX) }
+  const lineOf = (value: unknown): string | undefined =>
+    value === undefined
+      ? undefined
+      : cutOff(valueText(value, { isOneLine: true }), STEP_RESULT_LENGTH_MAX)
+  return {
+    ...step,
+    name: stepName(step),
+    result: lineOf(step.result),
+    checkpoint: lineOf(step.checkpoint),
+  }
 }

@@ -1,0 +1,126 @@
+// What a function has called is run or reported. Without a cluster.
+import t from 'tap'
+import { type Run, storedRun } from './fixtures/stored-run.ts'
+import { thrownOutcome } from './records.ts'
+
+const nothing = (): void => {}
+const always = { cancellable: false }
+
+t.test('a run ends only after its uncancellable steps, and those that follow them', async (t) => {
+  const run = storedRun(function () {
+    const undo = async (): Promise<void> => {
+      await this.step('refund', nothing, always)
+      await this.step('release', nothing, always)
+    }
+    return Promise.all([this.step('pay', nothing), undo(), this.step('mail', nothing)])
+  })
+  await run.start()
+  const { attempts } = await run.finish(1, thrownOutcome(new Error('declined')))
+  t.same([attempts.get(2)?.entry.name, attempts.get(3)], ['refund', null])
+  await run.finish(2)
+  t.match(run.state, { status: 'running', open: [{ name: 'release' }] })
+  await run.finish(4)
+  t.match(run.state, { status: 'failed', error: 'declined' })
+  t.same(run.mistakes, [])
+})
+
+t.test('a retry takes back the error that has ended the function', async (t) => {
+  const run = storedRun(function () {
+    return Promise.all([this.step('pay', nothing), this.step('ship', nothing, always)])
+  })
+  await run.start()
+  await run.finish(1, thrownOutcome(new Error('down')))
+  await run.finish(2, { value: 'shipped' })
+  await run.send('retry')
+  t.same((await run.finish(1, { value: 'paid' })).result, { value: ['paid', 'shipped'] })
+})
+
+t.test('what is not awaited is reported, and the loser of a race is not', async (t) => {
+  const ways: [Run, RegExp | undefined][] = [
+    [
+      async function () {
+        await this.step('first', nothing)
+        for (const name of ['ada', 'bob']) void (async () => await this.step(name, nothing))()
+      },
+      /without waiting for the step 'ada' and 1 more calls/,
+    ],
+    [
+      async function () {
+        void this.step('first', nothing)
+        await this.receive('go')
+      },
+      /never awaited the step 'first', which has failed: down/,
+    ],
+    [
+      async function () {
+        void Promise.all([this.step('first', nothing)])
+        await this.receive('go')
+      },
+      /never awaited a Promise.all, race or any, which has failed: down/,
+    ],
+    [
+      async function () {
+        void this.receive('go')
+        await this.step('first', nothing)
+      },
+      /signal 'go' was taken by a receive that the function has never awaited/,
+    ],
+    [
+      function () {
+        return Promise.race([this.step('first', nothing), this.step('slow', nothing).then(String)])
+      },
+      undefined,
+    ],
+  ]
+  for (const [at, [way, text]] of ways.entries()) {
+    const run = storedRun(way)
+    await run.start()
+    if (at === 3) await run.signal('go')
+    await run.finish(at === 3 ? 2 : 1, at === 1 || at === 2 ? thrownOutcome(new Error('down')) : {})
+    await run.signal('go')
+    t.equal(run.state.status, 'completed')
+    t.match(run.mistakes, text ? [{ text }] : [])
+    t.equal(run.state.warnings?.length, text && 1)
+  }
+})
+
+t.test('a loop that awaits nothing fails its run', async (t) => {
+  const run = storedRun(function () {
+    for (;;) void this.sleep('day', '1d')
+  })
+  await run.start()
+  t.match(run.state, { status: 'failed', entries: 0, error: /the sleep 'day'.*lack an await/ })
+})
+
+t.test('a value that would be emptied is refused, and named', async (t) => {
+  class Secret {
+    #value = 1
+    get value(): number {
+      return this.#value
+    }
+  }
+  const values: [unknown, RegExp][] = [
+    [new Response('paid'), /value is an instance of Response/],
+    [{ links: [new URL('http://localhost/')] }, /value\.links\[0\] is an instance of URL|URL/],
+    [new Map([['a', new Headers({ a: 'b' })]]), /value\.a is an instance of Headers/],
+    [new Secret(), /instance of Secret, which would come back as \{\}/],
+  ]
+  for (const [value, error] of values) {
+    const run = storedRun(() => value)
+    await run.start()
+    t.match(run.state, { status: 'failed', error })
+  }
+})
+
+t.test('the time and the random values are the same in each replay', async (t) => {
+  const seen = new Set<string>()
+  const run = storedRun(async function () {
+    const began = this.now
+    await this.receive('first')
+    seen.add(JSON.stringify([began, this.now, this.random(), this.random(), this.uuid()]))
+    await this.receive('last')
+  })
+  await run.start()
+  for (const name of ['first', 'other', 'last']) await run.signal(name)
+  t.match([...seen], [/^\[1,2,(0\.\d+),(?!\1)0\.\d+,"\w{8}-\w{4}-4\w{3}-8\w{3}-\w{12}"\]$/])
+})

@@ -1,0 +1,134 @@
+// The changes of a run's status, which need no function. Pure.
+//
+//   notStarted ──start──▶ running ◀──▶ waiting ──▶ completed, failed or cancelled ──expire──▶ notStarted
+//                          ▲   ▲          │                    │
+//                          │   └─continue─┘                    │
+//                          └───────────────retry───────────────┘ (only failed)
+import { ActorError, codeOf, messageOf, unpackThrown } from '@actorlog/runtime/actors'
+import { summaryOf } from '../messages/outcomes.ts'
+import { keyOf } from './calls.ts'
+import { type Changes, CONTINUATION, EXPIRY } from './changes.ts'
+import { addParent, answerParent, cancelChild, mayCancel } from './children.ts'
+import type { End } from './execution.ts'
+import { clearJournal, reopenFailedStep } from './journal.ts'
+import type { RunMessage } from './kind.ts'
+import { type Entry, type Outcome, type RunState, thrownOutcome } from './records.ts'
+import {
+  carrySignalsOver,
+  checkRoom,
+  refuseRequests,
+  storeRequest,
+  storeSignal,
+} from './signals.ts'
+
+/** Stores what the message brings. Returns whether the function has to learn of it. */
+export function accept(changes: Changes, message: RunMessage): boolean {
+  const { state, settings, now } = changes.run
+  switch (message.type) {
+    case 'start': {
+      const [token, input, parent] = message.args
+      if (typeof token !== 'string' || typeof input !== 'object' || parent === undefined)
+        throw new TypeError(
+          `${changes.label} is a run of a workflow: start it with workflow(…).start().`,
+        )
+      if (parent !== null) addParent(changes, parent)
+      if (state.status !== 'notStarted') return false
+      Object.assign(state, { status: 'running', token, version: settings.version, startedAt: now })
+      state.bytes += changes.write(changes.keys.input, input)
+      changes.timers.set(EXPIRY, null)
+      changes.hasStarted = true
+      break
+    }
+    case 'signal':
+      storeSignal(changes, message.args[0], message.args[1])
+      if (!isActive(state)) checkRoom(changes)
+      if (state.status === 'notStarted') expireLater(changes)
+      break
+    case 'request':
+      return storeRequest(changes, ...message.args)
+    case 'cancel': {
+      const [parent] = message.args
+      if (state.endedAt !== null || (parent && !mayCancel(changes, parent))) return false
+      if (state.cancellation !== 'none') return false
+      state.cancellation = 'requested'
+      if (state.status === 'notStarted') expireLater(changes)
+      break
+    }
+    case 'retry':
+      if (state.status === 'failed') reopen(changes)
+      break
+    case 'expire':
+      changes.isDeleted = !isActive(state)
+      if (changes.isDeleted && state.signals.length > 0) changes.warn(unreceivedText(state))
+      return false
+  }
+  return isActive(state)
+}
+
+/** The function is over. `open` has the entries that it leaves. */
+export function finish(changes: Changes, end: End, open: Iterable<Entry>): void {
+  const { state, now } = changes.run
+  for (const entry of open) abandon(changes, entry)
+  changes.isFunctionOver = true
+  state.open = []
+  if ('next' in end) return continueAsNew(changes, end.next)
+  let result = end
+  state.status = 'completed'
+  if ('error' in end) {
+    const cause = unpackThrown(end.error)
+    const isCancelled = state.cancellation === 'thrown' && codeOf(cause) === 'ACTOR_CANCELLED'
+    const text = `${changes.label} has failed: ${summaryOf(messageOf(cause))}`
+    state.status = isCancelled ? 'cancelled' : 'failed'
+    state.error = isCancelled ? null : summaryOf(cause)
+    result = isCancelled ? end : thrownOutcome(new ActorError('ACTOR_FAILED', text, { cause }))
+  }
+  // Only a retry needs it.
+  if (state.status !== 'failed') delete state.endedAfter
+  changes.write(changes.keys.result, result)
+  changes.result = result
+  for (const parent of state.parents.splice(0)) answerParent(changes, parent, result)
+  state.endedAt = now
+  refuseRequests(changes)
+  expireLater(changes)
+}
+
+/** The function will not get this entry's outcome. */
+export function abandon(changes: Changes, entry: Entry): void {
+  if (entry.dueAt !== undefined) changes.timers.set(entry.number, null)
+  cancelChild(changes, entry)
+}
+
+function isActive({ status }: RunState): boolean {
+  return status === 'running' || status === 'waiting'
+}
+
+/** A timer begins the function, so that one which only continues cannot keep its partition busy. */
+function continueAsNew(changes: Changes, input: Outcome): void {
+  const { state, settings, now } = changes.run
+  clearJournal(changes)
+  state.bytes = changes.write(changes.keys.input, input) + carrySignalsOver(changes)
+  // The new token gives its steps new keys, and tells the messages for the old journal apart.
+  const token = keyOf(state.token, 'continued')
+  Object.assign(state, { status: 'running', token, version: settings.version, continuedAt: now })
+  if (state.cancellation === 'thrown') state.cancellation = 'none'
+  delete state.endedAfter
+  changes.timers.set(CONTINUATION, now)
+}
+
+function reopen(changes: Changes): void {
+  const { state } = changes.run
+  reopenFailedStep(changes)
+  Object.assign(state, { status: 'running', endedAt: null, error: null })
+  delete state.endedAfter
+  changes.writes.set(changes.keys.result, null)
+  changes.timers.set(EXPIRY, null)
+}
+
+function expireLater({ timers, run }: Changes): void {
+  timers.set(EXPIRY, run.now + run.settings.keepMs)
+}
+
+function unreceivedText({ status, signals }: RunState): string {
+  const why = status === 'notStarted' ? "was not started within 'keep'" : "has ended 'keep' ago"
+  return `It ${why}, so ${signals.length} signals that it has not received are deleted, the first being '${signals[0]?.name}'.`
+}

@@ -1,0 +1,140 @@
+// A signal is handled, still stored, or reported, however a race is written. Without a cluster.
+import t from 'tap'
+import type { WorkflowContext } from './context.ts'
+import { storedRun } from './fixtures/stored-run.ts'
+import { unwrap } from './records.ts'
+
+type Race = (run: WorkflowContext) => Promise<unknown>
+
+const { race } = Promise
+
+/** The checkout comes while the step for an item runs. */
+async function cartWith(first: Race, isKept: boolean) {
+  const run = storedRun(
+    async function () {
+      while ((await first(this)) !== 'checkout') await this.step('price', () => {})
+      return 'checked out'
+    },
+    { isKept },
+  )
+  await run.start()
+  await run.signal('add', 'add')
+  const step = run.state.entries
+  await run.signal('checkout', 'checkout')
+  return { ...run, result: (await run.finish(step)).result }
+}
+
+t.test('races of calls lose no signal', async (t) => {
+  const both = (run: WorkflowContext) => [run.receive('add'), run.receive('checkout')]
+  const ways: Record<string, Race> = {
+    bare: (run) => Promise.race(both(run)),
+    any: (run) => Promise.any(both(run)),
+    labelled: (run) => Promise.race(both(run).map((it) => it.then(String))),
+    chain: (run) => Promise.race(both(run).map((it) => it.then(String).catch(String).finally())),
+    asyncCallback: (run) => Promise.race(both(run).map((it) => it.then(async (name) => name))),
+    set: (run) => Promise.race(new Set(both(run))),
+    nested: (run) => Promise.race(both(run).map((it) => Promise.race([it]))),
+    all: (run) => Promise.race(both(run).map((it) => Promise.all([it]).then(String))),
+    ownWinner: (run) =>
+      Promise.race([(async () => await run.receive('add'))(), run.receive('checkout')]),
+    returned: (run) =>
+      Promise.race([run.receive('add'), Promise.all([]).then(() => run.receive('checkout'))]),
+  }
+  for (const [name, way] of Object.entries(ways)) {
+    for (const isKept of [true, false]) {
+      const { result, mistakes } = await cartWith(way, isKept)
+      t.strictSame([result, mistakes], [{ value: 'checked out' }, []], name)
+    }
+  }
+  t.equal(Promise.race, race, 'the combinators are put back')
+})
+
+t.test('a signal that a function of your own takes after it has lost is reported', async (t) => {
+  const names = ['add', 'checkout']
+  const wrapped: Race = (run) => Promise.race(names.map(async (it) => await run.receive(it)))
+  const byHand: Race = (run) =>
+    new Promise((resolve) => names.map((it) => run.receive(it).then(resolve)))
+  for (const [way, level] of [
+    [wrapped, 'lostSignal'],
+    [byHand, 'event'],
+  ] as const) {
+    const { state, mistakes } = await cartWith(way, true)
+    t.match(mistakes, [{ level, text: /'checkout' (is|may be) lost.*this\.receive\(\[names\]/ }])
+    t.equal(state.warnings?.length, 1)
+    t.equal((await cartWith(way, false)).state.warnings?.length, 1, 'after replays too')
+  }
+})
+
+t.test('a function of your own that is awaited again has lost nothing', async (t) => {
+  const run = storedRun(async function () {
+    const answer = (async () => await this.receive('answer'))()
+    await Promise.race([answer, this.step('wait', () => {})])
+    await this.step('remind', () => {})
+    return await answer
+  })
+  await run.start()
+  await run.finish(2)
+  await run.signal('answer', 'yes')
+  t.strictSame([(await run.finish(3)).result, run.mistakes], [{ value: 'yes' }, []])
+})
+
+t.test('a handler takes the stored signals in order, and answers asks', async (t) => {
+  const run = storedRun(async function () {
+    const items: unknown[] = []
+    await this.step('first', () => {})
+    this.on('add', (item) => {
+      if (item === 'bad') throw new RangeError('unknown item')
+      return items.push(item)
+    })
+    await this.condition('full', () => items.length === 3)
+    return items
+  })
+  await run.start()
+  await run.signal('add', 'tea')
+  await run.signal('add', 'bad')
+  t.same((await run.send('request', 'add', { value: 'rum' }, 'key')).replies, [])
+  t.same((await run.finish(1)).replies, [['reply 4', { value: 2 }]])
+  t.match(run.state.warnings, [/handler of the signal 'add' has failed: unknown item/])
+  const answerTo = async (name: string, value: string, key: string | null) =>
+    unwrap((await run.send('request', name, { value }, key)).replies[0]?.[1] ?? {})
+  t.equal(await answerTo('add', 'rum', 'key'), 2, 'a key gets the same answer')
+  await t.rejects(answerTo('add', 'gin', 'key'), /used for another ask/)
+  await t.rejects(answerTo('add', 'bad', null), { cause: { name: 'RangeError' } })
+  await run.send('request', 'typo', {}, null)
+  const { result, replies } = await run.signal('add', 'milk')
+  t.same(result, { value: ['tea', 'rum', 'milk'] })
+  t.throws(() => unwrap(replies[0]?.[1] ?? {}), /ended without answering 'typo'/)
+  await t.rejects(answerTo('add', 'late', null), /its status is completed/)
+})
+
+t.test('a run that continues keeps its signals, and first lets its handlers finish', async (t) => {
+  const keys: string[] = []
+  const run = storedRun(
+    async function (input) {
+      keys.push(this.uuid())
+      if (input !== undefined) return [input, await this.receive('add')]
+      let total = 0
+      this.on('add', async () => (total += await this.step('price', () => 0)))
+      await this.receive('next')
+      return this.continueAsNew('again')
+    },
+    { isKept: true },
+  )
+  await run.start()
+  await run.send('request', 'add', {}, null)
+  await run.signal('next')
+  await run.signal('add', 'kept')
+  t.same((await run.finish(3, { value: 5 })).replies, [['reply 2', { value: 5 }]])
+  t.equal(run.stored.size, 2, 'only the input and the signal are left')
+  t.same((await run.send('resume')).result, { value: ['again', 'kept'] })
+  t.same([new Set(keys).size, run.mistakes], [2, []])
+})
+
+t.test('a run that only has handlers can be cancelled', async (t) => {
+  const run = storedRun(function () {
+    return new Promise((resolve) => this.on('done', resolve))
+  })
+  await run.start()
+  await run.send('cancel', null)
+  t.equal(run.state.status, 'cancelled')
+})

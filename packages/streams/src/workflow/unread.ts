@@ -1,0 +1,95 @@
+// Finds the signals and errors that a function was given, and has not looked at. Pure.
+import { codeOf, unpackThrown } from '@actorlog/runtime/actors'
+import { summaryOf } from '../messages/outcomes.ts'
+import { type Call, describeCall, signalsOf } from './calls.ts'
+import type { Entry, Outcome } from './records.ts'
+import type { Races, Waits } from './waits.ts'
+
+/**
+ * Something that the function has probably not meant. Its run's status has the text. From 'event' on, `system.watch`
+ * and a warning of the process have it too, and 'lostSignal' also fails a test.
+ */
+export interface Mistake {
+  readonly text: string
+  readonly level: 'status' | 'event' | 'lostSignal'
+}
+
+interface Suspicion extends Mistake {
+  /** A wait for this promise clears it. */
+  readonly waits: Waits | undefined
+}
+
+const ADVICE =
+  "Pass the calls of 'this' to Promise.race as they are or with .then(), or use this.receive([names], { timeout })."
+
+/** Of one call of a function. */
+export class Unread {
+  readonly #races: Races
+  #found: Mistake[] = []
+  /** Decided when the function ends. */
+  readonly #suspicions: Suspicion[] = []
+  /** By the name of a signal. Decided as soon as the function asks for such a signal again. */
+  readonly #signals = new Map<string, Suspicion>()
+  /** The `after` of calls whose outcomes have made the function go on. */
+  readonly #passed = new Set<number>()
+
+  constructor(races: Races) {
+    this.#races = races
+  }
+
+  add(mistake: Mistake): void {
+    this.#found.push(mistake)
+  }
+
+  called(call: Call): void {
+    for (const name of signalsOf(call)) {
+      const suspicion = this.#signals.get(name)
+      this.#signals.delete(name)
+      if (suspicion !== undefined && suspicion.waits?.isAwaited !== true) this.add(suspicion)
+    }
+  }
+
+  /** `hasActed`: the outcome has made the function call something, or end. */
+  delivered(entry: Entry, call: Call, outcome: Outcome, waits: Waits, hasActed: boolean): void {
+    const settled = this.#races.settled.splice(0)
+    const isPassed = this.#passed.has(entry.after)
+    if (hasActed && call.type !== 'send') this.#passed.add(entry.after)
+    for (const [its, error] of this.#races.rejected.splice(0))
+      this.#failed('a Promise.all, race or any', error, its)
+    if ('error' in outcome)
+      return this.#failed(describeCall(entry), unpackThrown(outcome.error), waits)
+    // A receive that gets its signal loses its `dueAt`.
+    if (call.type !== 'receive' || entry.dueAt !== undefined) return
+    const name: string = call.names ? Object(outcome.value).name : call.name
+    if (!waits.wasAwaited) {
+      const text = `The signal '${name}' was taken by a receive that the function has never awaited.`
+      return void this.#suspicions.push({ text, level: 'event', waits })
+    }
+    if (hasActed) return
+    const loser = settled.find((it) => it.wasLoser)
+    if (loser !== undefined) {
+      const text = `The signal '${name}' is lost: it was taken inside an async function that had already lost a race. ${ADVICE}`
+      const suspicion = { text, level: 'lostSignal', waits: loser } as const
+      this.#suspicions.push(suspicion)
+      this.#signals.set(name, suspicion)
+    } else if (isPassed && settled.length === 0) {
+      const text = `The signal '${name}' may be lost: an earlier receive has taken it, and the function has done nothing on it. If that receive has lost a race of your own making: ${ADVICE}`
+      this.#signals.set(name, { text, level: 'event', waits: undefined })
+    }
+  }
+
+  take(hasEnded: boolean): Mistake[] {
+    const found = this.#found
+    this.#found = []
+    if (!hasEnded) return found
+    const isUnread = ({ waits, level }: Suspicion): boolean =>
+      level === 'lostSignal' ? waits?.isAwaited !== true : waits?.wasAwaited !== true
+    return [...found, ...this.#suspicions.splice(0).filter(isUnread)]
+  }
+
+  #failed(what: string, error: unknown, waits: Waits): void {
+    if (waits.wasAwaited || codeOf(error) === 'ACTOR_CANCELLED') return
+    const text = `The function has never awaited ${what}, which has failed: ${summaryOf(error)}`
+    this.#suspicions.push({ text, level: 'event', waits })
+  }
+}
