@@ -241,6 +241,7 @@ export const SUITES = [
   compatibility('all', 'soak'),
   compatibility('all', 'entities full', 'java', { minutesMax: 60 }),
   compatibility('all', 'workflows full', 'java', { minutesMax: 40 }),
+  compatibility('all', 'workflow-patterns', 'java'),
   compatibility('all', 'hosted-kafka', 'java'),
   compatibility('all', 'earlier-release', 'history'),
   compatibility('all', 'earlier-release 34f62d75', 'history'),

@@ -65,6 +65,8 @@ import { reusedEpoch } from './planted/l23-reused-epoch.ts'
 import { forgottenFence } from './planted/l24-forgotten-fence.ts'
 import { earlyTrim } from './planted/l25-early-trim.ts'
 import { replayOrder } from './planted/l26-replay-order.ts'
+import { lostReceive } from './planted/l27-lost-receive.ts'
+import { checkpointAsks } from './planted/l28-checkpoint-asks.ts'
 import { unchangedLeader } from './planted/q01-unchanged-leader.ts'
 import { lateDivergence } from './planted/q02-late-divergence.ts'
 import { lonelyController } from './planted/q07-lonely-controller.ts'
@@ -135,6 +137,8 @@ export const mutants: readonly Mutant[] = [
   forgottenFence,
   earlyTrim,
   replayOrder,
+  lostReceive,
+  checkpointAsks,
   earlyAnswer,
   noTruncation,
   noComparison,

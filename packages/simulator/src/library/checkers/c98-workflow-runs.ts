@@ -6,6 +6,7 @@ import {
   type Ending,
   evaluate,
   failureText,
+  leavesThatMayLose,
   type ModelCall,
   NEVER,
   type Program,
@@ -17,7 +18,8 @@ import {
 export const workflowRuns: LibraryChecker = {
   id: 'C98',
   name: 'workflow-runs',
-  promise: 'a run of a workflow ends as it would without faults, and repeats no finished step',
+  promise:
+    'a run of a workflow ends as it would without faults, repeats no finished step, and loses no signal or ask',
 }
 
 /** What callers have done to one run. */
@@ -27,7 +29,10 @@ export interface StartedRun {
   isAcknowledged: boolean
   isCancelled: boolean
   /** By name. An early one was acknowledged before the start was sent. */
-  readonly signals: Map<string, { readonly value: string; isEarly: boolean }>
+  readonly signals: Map<
+    string,
+    { readonly value: string; isEarly: boolean; isAcknowledged: boolean }
+  >
   /** What `result()` has given. */
   readonly results: Ending[]
 }
@@ -46,10 +51,12 @@ export interface WorkflowEvidence {
   readonly runs: readonly StartedRun[]
   /** By `<run> <step>`, like `asks`. */
   readonly calls: ReadonlyMap<string, readonly StepCall[]>
-  /** How often the entity has applied the ask of each step. */
+  /** How many asks of each step the entity has applied. */
   readonly asks: ReadonlyMap<string, number>
   readonly stored: Stored
   readonly atUs: number
+  /** All messages have been handled. */
+  readonly isSettled: boolean
 }
 
 /** The last value of each key of a changelog. */
@@ -63,7 +70,13 @@ interface StoredOutcome {
   }
 }
 
+interface StoredState {
+  readonly signals: readonly { readonly name: string }[]
+  readonly warnings?: readonly string[]
+}
+
 interface StoredEntry {
+  readonly type: string
   readonly name: string
   readonly child?: { readonly id: string }
   readonly end?: { readonly position: number; readonly outcome: StoredOutcome }
@@ -90,6 +103,8 @@ export function checkWorkflows(evidence: WorkflowEvidence): readonly Violation[]
     const [, id] = /^j:(.*)\0e/.exec(key) ?? []
     if (id === undefined) continue
     const entry: StoredEntry = { ...JSON.parse(value), atUs }
+    // The tally judges those.
+    if (entry.type === 'send') continue
     journals.set(id, (journals.get(id) ?? new Map()).set(entry.name, entry))
   }
   const judge = new Judge(evidence, journals)
@@ -130,6 +145,7 @@ class Judge {
     if (stored === undefined) return undefined
     for (const { leaf, position } of calls)
       if (position < model.position) this.#found(id, `has ended without calling ${leaf.name}`)
+    this.#checkEnd(run)
     const result = endingOf(JSON.parse(stored))
     const thrown = (text: string): string => text.replace(FAILED, '')
     const isSame = ({ text, isError }: Ending): boolean =>
@@ -138,6 +154,24 @@ class Judge {
       if (model.position === NEVER.position || !isSame(ending))
         this.#found(id, `has ended with '${ending.text}', and the model with '${model.text}'`)
     return result
+  }
+
+  /** Each signal is received or still stored, and each step is finished, a loser, or reported. */
+  #checkEnd({ id, program, signals }: StartedRun): void {
+    const { stored, isSettled } = this.#evidence
+    const state: StoredState = JSON.parse(stored.get(`s:${id}`)?.value ?? '')
+    const journal = this.#journals.get(id)
+    for (const [name, { isAcknowledged }] of signals) {
+      const isReceived = journal?.get(name)?.end?.outcome.value !== undefined
+      const count = state.signals.filter((it) => it.name === name).length + Number(isReceived)
+      if (count > 1 || (count === 0 && isAcknowledged && isSettled))
+        this.#found(id, `has the signal ${name} ${count} times`)
+    }
+    const mayLose = leavesThatMayLose(program).map(({ name }) => name)
+    const isReported = state.warnings?.some((it) => it.includes('without waiting for')) === true
+    for (const { type, name, end } of journal?.values() ?? [])
+      if (type === 'step' && end === undefined && !mayLose.includes(name) && !isReported)
+        this.#found(id, `has given up ${name} without a warning`)
   }
 
   #outcomeOf(run: StartedRun, call: ModelCall, entry: StoredEntry): Timed {
@@ -152,6 +186,9 @@ class Judge {
       const its = { program: leaf.program, isCancelled: true, signals: new Map(), results: [] }
       expected = child && this.check({ ...its, id: child.id, isAcknowledged: true })
     }
+    const hasEnded = this.#evidence.stored.has(`j:${run.id}\0r`)
+    if (end === undefined && hasEnded && leaf.type === 'step' && !leaf.isCancellable)
+      this.#found(run.id, `has ended before ${leaf.name}, which is not cancellable`)
     if (end === undefined) return NEVER
     const { position, outcome } = end
     let got = endingOf(outcome)
@@ -159,7 +196,8 @@ class Judge {
     if (!got.isError && leaf.type === 'receive') {
       const { value, isEarly = false } = run.signals.get(leaf.name) ?? {}
       got = { text: receivedText(outcome.value), isError: false }
-      const hasMissed = outcome.value === undefined && !isEarly
+      const mayLose = leavesThatMayLose(run.program).includes(leaf)
+      const hasMissed = outcome.value === undefined && (!isEarly || mayLose)
       expected = { text: receivedText(hasMissed ? undefined : value), isError: false }
     }
     const isCancelled = got.isError && CANCELLED.test(got.text)
@@ -188,9 +226,9 @@ class Judge {
       this.#found(id, `has called ${name} again after its outcome was committed`, excuse)
     }
     const asks = this.#evidence.asks.get(`${id} ${name}`) ?? 0
-    const hasAsked = leaf.type === 'step' && leaf.asks && end?.outcome.value !== undefined
-    if (asks > 1 || (hasAsked && asks === 0))
-      this.#found(id, `has had the ask of ${name} applied ${asks} times`)
+    const wanted = leaf.type === 'step' ? leaf.asks : 0
+    if (asks > wanted || (end?.outcome.value !== undefined && asks < wanted))
+      this.#found(id, `has had ${asks} of the ${wanted} asks of ${name} applied`)
   }
 
   #found(id: string, what: string, excuse?: string): void {

@@ -5,6 +5,8 @@
 export type Program =
   | Leaf
   | { readonly type: 'sequence' | 'all' | 'race'; readonly parts: readonly Program[] }
+  /** `unawaited` is called and left. */
+  | { readonly type: 'beside'; readonly unawaited: Program; readonly body: Program }
   | { readonly type: 'try'; readonly body: Program; readonly handler: Program }
 
 /** One call of `this`. Its name is the only one in its program. */
@@ -14,7 +16,10 @@ export type Leaf = { readonly name: string } & (
       readonly ms: number
       /** So many attempts throw. */
       readonly failures: number
-      readonly asks: boolean
+      /** It asks an entity so many times, with the same arguments. A failing attempt throws after some of them. */
+      readonly asks: number
+      /** What the next attempt does: ask all again, or go on by a checkpoint or by keys. With 'time' it must fail. */
+      readonly resumes: (typeof RESUMES)[number]
       readonly isCancellable: boolean
     }
   | { readonly type: 'sleep' | 'receive'; readonly ms: number }
@@ -39,6 +44,7 @@ export interface ModelCall {
   readonly position: number
 }
 
+export const RESUMES = ['again', 'checkpoint', 'checkpoint', 'keys', 'time'] as const
 export const ATTEMPTS = 3
 export const NEVER: Timed = { position: Number.POSITIVE_INFINITY, text: '', isError: false }
 
@@ -53,6 +59,17 @@ export function failureText(name: string): string {
 
 export function receivedText(signal: string | undefined): string {
   return signal ?? 'no signal'
+}
+
+/** The leaves that a race or a failed `Promise.all` can leave behind. */
+export function leavesThatMayLose(program: Program, mayLose = false): Leaf[] {
+  if ('name' in program) return mayLose ? [program] : []
+  const isRace = program.type === 'race' || program.type === 'all'
+  const parts =
+    'parts' in program
+      ? program.parts
+      : [program.body, 'handler' in program ? program.handler : program.unawaited]
+  return parts.flatMap((part) => leavesThatMayLose(part, mayLose || isRace))
 }
 
 /** `outcomeOf` is told each call, and gives its outcome. */
@@ -79,6 +96,9 @@ export function evaluate(
       const position = Math.max(...ends.map((it) => it.position))
       return { position, text: ends.map(({ text }) => text).join('+'), isError: false }
     }
+    case 'beside':
+      evaluate(program.unawaited, before, outcomeOf)
+      return evaluate(program.body, before, outcomeOf)
     case 'try': {
       const end = evaluate(program.body, before, outcomeOf)
       return end.isError ? evaluate(program.handler, { ...end, isError: false }, outcomeOf) : end

@@ -3,11 +3,27 @@ import { pick } from '@actorlog/chaos/plan'
 import type { Random } from '@actorlog/ports'
 import { messageOf } from '@actorlog/runtime/actors'
 import type { WorkflowContext, WorkflowDefinition, WorkflowStepContext } from '@actorlog/streams'
-import { ATTEMPTS, type Leaf, type Program, receivedText } from '../checkers/workflow-model.ts'
+import {
+  ATTEMPTS,
+  type Leaf,
+  type Program,
+  RESUMES,
+  receivedText,
+} from '../checkers/workflow-model.ts'
 
 const DEPTH = 3
 const LEAVES = ['step', 'step', 'step', 'step', 'sleep', 'receive', 'receive'] as const
-const BRANCHES = ['sequence', 'sequence', 'all', 'race', 'race', 'try', 'leaf', 'leaf'] as const
+const BRANCHES = [
+  'sequence',
+  'sequence',
+  'all',
+  'race',
+  'race',
+  'try',
+  'beside',
+  'leaf',
+  'leaf',
+] as const
 const FAILURES = [0, 0, 0, 0, 0, 1, 2, ATTEMPTS]
 const STEP_MS_MAX = 400
 export const WAIT_MS_MAX = 3_000
@@ -38,51 +54,57 @@ export function drawProgram(random: Random, depth: number = DEPTH): [Program, si
     return {
       ...{ type, name, failures: pick(FAILURES, random) },
       ms: random.next() < RATES.instant ? 0 : random.below(STEP_MS_MAX),
-      asks: random.next() < RATES.ask,
+      asks: random.next() < RATES.ask ? 1 + random.below(3) : 0,
+      resumes: pick(RESUMES, random),
       isCancellable: random.next() >= RATES.uncancellable,
     }
   }
   const part = (left: number): Program => {
     const type = left === 0 ? 'leaf' : left === depth ? 'sequence' : pick(BRANCHES, random)
     if (type === 'leaf') return leaf()
+    if (type === 'beside') return { type, unawaited: part(left - 1), body: part(left - 1) }
     if (type === 'try') return { type, body: part(left - 1), handler: part(left - 1) }
     return { type, parts: Array.from({ length: 2 + random.below(2) }, () => part(left - 1)) }
   }
   return [part(depth), signals]
 }
 
-export async function runProgram(
+/** Half of the runs put an async function of their own around each part. The others use only `then`. */
+export function runProgram(
   run: WorkflowContext,
   host: ProgramHost,
   program: Program,
-  input: string,
+  input = '',
+  isAsync: boolean = run.random() < 1 / 2,
 ): Promise<string> {
-  const runPart = (part: Program, text = input): Promise<string> =>
-    runProgram(run, host, part, text)
+  const runPart = (part: Program, text = input): Promise<string> => {
+    const call = (): Promise<string> => runProgram(run, host, part, text, isAsync)
+    return isAsync ? (async () => await call())() : call()
+  }
   switch (program.type) {
     case 'sequence': {
-      let text = input
-      for (const part of program.parts) text = await runPart(part, text)
-      return text
+      const [first, ...rest] = program.parts
+      const begun = first === undefined ? Promise.resolve(input) : runPart(first)
+      return rest.reduce((last, part) => last.then((text) => runPart(part, text)), begun)
     }
     case 'all':
-      return (await Promise.all(program.parts.map((part) => runPart(part)))).join('+')
+      return Promise.all(program.parts.map((part) => runPart(part))).then((all) => all.join('+'))
     case 'race':
-      return await Promise.race(program.parts.map((part) => runPart(part)))
+      return Promise.race(program.parts.map((part) => runPart(part)))
+    case 'beside':
+      runPart(program.unawaited).catch(() => {})
+      return runPart(program.body)
     case 'try':
-      return await runPart(program.body).catch((error) =>
-        runPart(program.handler, messageOf(error)),
-      )
+      return runPart(program.body).catch((error) => runPart(program.handler, messageOf(error)))
     case 'step': {
       const options = { cancellable: program.isCancellable }
-      return await run.step(program.name, (it) => host.perform(run.id, program, input, it), options)
+      return run.step(program.name, (it) => host.perform(run.id, program, input, it), options)
     }
     case 'sleep':
-      await run.sleep(program.name, program.ms)
-      return input
+      return run.sleep(program.name, program.ms).then(() => input)
     case 'receive':
-      return receivedText(await run.receive<string>(program.name, { timeout: program.ms }))
+      return run.receive<string>(program.name, { timeout: program.ms }).then(receivedText)
     case 'child':
-      return await run.child(program.name, host.definition, program.program)
+      return run.child(program.name, host.definition, program.program)
   }
 }

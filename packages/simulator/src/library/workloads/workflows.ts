@@ -12,6 +12,7 @@ import {
   workflowRuns,
 } from '../checkers/c98-workflow-runs.ts'
 import { ATTEMPTS, failureText, type Program, stepText } from '../checkers/workflow-model.ts'
+import { type SentValue, tallyFaults } from '../checkers/workflow-tally.ts'
 import type {
   LibraryKind,
   LibraryStage,
@@ -32,6 +33,7 @@ import {
   TRANSACTIONS_TOPIC,
 } from './choices.ts'
 import { drawProgram, type ProgramHost, runProgram, WAIT_MS_MAX } from './workflow-programs.ts'
+import { TALLY_ID, TALLY_SIGNALS, tallyOf } from './workflow-tally.ts'
 
 type WorkflowParams = {
   readonly rate: number
@@ -43,12 +45,13 @@ type WorkflowParams = {
 const CALLERS = 2
 const SESSION_MS = 6_000
 const CALL_MS = 8_000
+const RELAY_MS = 100
 const DOWN_MS_MAX = 5_000
 const RATES = { close: 0.04, twice: 0.2, cancel: 0.2, signal: 0.7, early: 0.3 }
 
 export const workflows: LibraryKind<WorkflowParams> = {
   name: 'workflows',
-  summary: 'generated workflows with parallel steps, races, signals, children and cancellation',
+  summary: 'generated workflows with parallel steps, races, signals, asks, children and schedules',
   isOnlyByName: true,
   params: {
     rate: { type: 'number', min: 1, max: 2, mild: 1 },
@@ -79,6 +82,10 @@ class Workflows implements RunningLibraryWorkload {
   readonly #callers: readonly Service<System>[]
   readonly #runs: StartedRun[] = []
   readonly #calls = new Map<string, StepCall[]>()
+  /** Stands for a table in which steps note what they have done. */
+  readonly #booked = new Map<string, number>()
+  readonly #sent = new Map<string, SentValue>()
+  #operatedAtUs = 0
   readonly #holds: Violation[] = []
 
   constructor(stage: LibraryStage, params: WorkflowParams) {
@@ -92,14 +99,26 @@ class Workflows implements RunningLibraryWorkload {
 
   get progressAtUs(): number {
     // Callers that ask again for a result write too, so only journals count.
-    const lastAtUs = this.#changelog.map(
-      ({ records }) => records.findLast((it) => isVisible(it) && it.key.includes('\0e'))?.atUs ?? 0,
+    const isOwn = ({ key }: { key: string }): boolean => /^j:(r|all).*\0e/.test(key)
+    const tally = this.#missingValue() === undefined ? [] : this.#tallyChangelog
+    const lastAtUs = [...this.#changelog, ...tally].map(
+      ({ records }) => records.findLast((it) => isVisible(it) && isOwn(it))?.atUs ?? 0,
     )
     return Math.max(0, ...lastAtUs)
   }
 
   get #changelog(): ReturnType<LibraryStage['logs']> {
     return this.#stage.logs(`entity.workflow.${this.#stage.id}.changelog`)
+  }
+
+  get #tallyChangelog(): ReturnType<LibraryStage['logs']> {
+    return this.#stage.logs(`entity.workflow.${this.#stage.id}-tally.changelog`)
+  }
+
+  /** A wrong clock puts the timers of a run beyond the end of the simulation. */
+  get #hasWrongClock(): boolean {
+    const { faultSpans } = this.#stage
+    return faultSpans.some(({ kind, where }) => kind.startsWith('T') && where.includes('client'))
   }
 
   operate(ordinal: number, isCalm: boolean): void {
@@ -117,6 +136,8 @@ class Workflows implements RunningLibraryWorkload {
     pick(this.#callers, random).use((system, process) =>
       this.#drive(system, process, run, signals, random),
     )
+    this.#operatedAtUs = this.#stage.nowUs
+    pick(this.#callers, random).use((system) => this.#count(system, ordinal))
     if (isCalm || random.next() >= RATES.close) return
     pick(this.#members, random).use(async (system, process) => {
       await system.close()
@@ -125,16 +146,15 @@ class Workflows implements RunningLibraryWorkload {
   }
 
   unsettled(): readonly string[] {
-    // A wrong clock puts the timers of a run beyond the end of the simulation.
-    const { faultSpans } = this.#stage
-    if (faultSpans.some(({ kind, where }) => kind.startsWith('T') && where.includes('client')))
-      return []
+    if (this.#hasWrongClock) return []
     const stored = storedIn(this.#changelog)
     const open = this.#runs.find(({ id, isAcknowledged }) => {
       const isStarted = isAcknowledged || stored.has(`j:${id}\0i`)
       return isStarted && !stored.has(`j:${id}\0r`)
     })
     if (open !== undefined) return [`the run ${open.id} of ${this.#stage.id} does not end`]
+    const missing = this.#missingValue()
+    if (missing !== undefined) return [`the tally of ${this.#stage.id} does not get '${missing}'`]
     const isCalling = this.#callers.some(({ calls }) => calls > 0)
     return isCalling ? [`a caller of ${this.#stage.id} gets no result`] : []
   }
@@ -145,49 +165,126 @@ class Workflows implements RunningLibraryWorkload {
     for (const [key, { value }] of storedIn(this.#stage.logs(`entity.${id}.changelog`)))
       if (key.startsWith('s:')) asks.set(key.slice(2), JSON.parse(value).count)
     const stored = storedIn(this.#changelog)
-    const found = checkWorkflows({ runs: this.#runs, calls: this.#calls, asks, stored, atUs })
-    return [...this.#holds, ...found]
+    const isSettled = !this.#hasWrongClock
+    const evidence = { runs: this.#runs, calls: this.#calls, asks, stored, atUs, isSettled }
+    const ofTally = tallyFaults(...this.#tally(), isSettled).map((what) => ({
+      checker: workflowRuns,
+      sentence: `the tally ${what}`,
+      atUs,
+    }))
+    return [...this.#holds, ...checkWorkflows(evidence), ...ofTally]
+  }
+
+  /** What callers, runs and the schedule have sent to the tally, and what that has. */
+  #tally(): [sent: Map<string, SentValue>, values: string[]] {
+    const sent = new Map(this.#sent)
+    const stored = storedIn(this.#tallyChangelog)
+    // A caller's acknowledged start comes before its values, but the tally may be without one otherwise.
+    const isStarted = stored.has(`j:${TALLY_ID}\0i`)
+    for (const [key, { value, atUs }] of [...storedIn(this.#changelog), ...stored]) {
+      const [, id] = /^j:(.*)\0e/.exec(key) ?? []
+      if (id === undefined || !value.includes('"type":"send"')) continue
+      // The schedule never stops.
+      sent.set(id, {
+        isAcknowledged: isStarted && (id.startsWith('r') || atUs < this.#operatedAtUs),
+      })
+    }
+    return [sent, JSON.parse(stored.get(`s:${TALLY_ID}`)?.value ?? '{}').progress ?? []]
+  }
+
+  #missingValue(): string | undefined {
+    const [sent, values] = this.#tally()
+    return [...sent].find(([value, it]) => it.isAcknowledged && !values.includes(value))?.[0]
+  }
+
+  /** Sends values to the tally: as signals, as an ask, and through an entity's handler and its timer. */
+  async #count(system: System, ordinal: number): Promise<void> {
+    const { counter, tally } = this.#define(0)
+    const limit = { timeout: CALL_MS }
+    const run = system.workflow(tally, TALLY_ID).with(limit)
+    const send = async (how: string, call: (value: string) => Promise<unknown>): Promise<void> => {
+      const sent: SentValue = { isAcknowledged: false }
+      this.#sent.set(`${how} ${ordinal}`, sent)
+      const answer = await call(`${how} ${ordinal}`)
+      Object.assign(sent, { isAcknowledged: true }, typeof answer === 'number' && { answer })
+    }
+    const ask = (value: string) => run.with({ idempotencyKey: value }).ask('add', value)
+    try {
+      await run.start([])
+      await Promise.all([
+        ...TALLY_SIGNALS.map((name) => send(name, (value) => run.signal(name, value))),
+        send('ask', (value) => ask(value).then(() => ask(value))),
+        send('timer', (value) => system.entity(counter, 'relay').with(limit).tell.relay(value)),
+      ])
+    } catch (error) {
+      this.#stage.caught(error)
+    }
   }
 
   #define(processAtUs: number) {
     const { id: name } = this.#stage
     const { partitions, concurrency } = this.#params
     const common = { partitions, sessionTimeout: SESSION_MS }
+    const tally = tallyOf(`${name}-tally`, {
+      sessionTimeout: SESSION_MS,
+      keep: Number.POSITIVE_INFINITY,
+    })
     const counter = entity(name, {
       ...common,
       state: () => ({ count: 0 }),
-      on: { add: (state) => ++state.count },
+      on: {
+        add: (state, _time?: number) => ++state.count,
+        relay(_, value: string): void {
+          this.after(RELAY_MS, 'send', value)
+        },
+        send(_, value: string): void {
+          void this.workflow(tally, TALLY_ID).signal('add', value)
+        },
+      },
     })
     const definition = workflow(name, {
       ...{ ...common, concurrency, keep: Number.POSITIVE_INFINITY, retry: { attempts: ATTEMPTS } },
-      run(program: Program): Promise<string> {
-        return runProgram(this, host, program, '')
+      async run(program: Program): Promise<string> {
+        const text = await runProgram(this, host, program)
+        void this.workflow(tally, TALLY_ID).signal('add', this.id)
+        return text
       },
     })
     const host: ProgramHost = {
       definition,
-      perform: async (id, leaf, input, { key, attempt, entity }) => {
+      perform: async (id, leaf, input, { key, attempt, entity, checkpoint, saveCheckpoint }) => {
         const step = `${id} ${leaf.name}`
         const call = { input, key, atUs: this.#stage.nowUs, processAtUs }
         this.#calls.set(step, [...(this.#calls.get(step) ?? []), call])
-        if (leaf.asks) await entity(counter, step).ask.add()
+        // By keys, it goes on after what this process or another one is known to have booked.
+        const first = leaf.resumes === 'keys' ? (this.#booked.get(step) ?? 0) : (checkpoint ?? 0)
+        const count = attempt <= leaf.failures ? Math.min(attempt, leaf.asks) : leaf.asks
+        for (let done = first; done < count; done++) {
+          const idempotencyKey = leaf.resumes === 'keys' ? `${key}/${done}` : undefined
+          const time = leaf.resumes === 'time' ? this.#stage.nowUs : 0
+          await entity(counter, step).with({ idempotencyKey }).ask.add(time)
+          this.#booked.set(step, done + 1)
+          if (leaf.resumes === 'checkpoint') await saveCheckpoint(done + 1)
+        }
         if (leaf.ms > 0) await new Promise((resolve) => setTimeout(resolve, leaf.ms))
         if (attempt <= leaf.failures) throw new Error(failureText(leaf.name))
         return stepText(leaf.name, input)
       },
     }
-    return { counter, definition }
+    return { counter, definition, tally }
   }
 
   async #join(client: Client, process: SimProcess): Promise<System> {
     const stage = this.#stage
-    const { counter, definition } = this.#define(stage.nowUs)
+    const { counter, definition, tally } = this.#define(stage.nowUs)
     const system = await startSystem(client, process, (error) => {
       const sentence = messageOf(error)
-      if (!sentence.includes('waits for other code')) stage.caught(error)
+      // The programs leave calls behind on purpose, and the judge reads the warnings from the runs.
+      if (/^\S+\/r\d\S*: (The|After the) /.test(sentence)) return
+      if (!/waits for other code|^\S+-tally\/\S+: /.test(sentence)) stage.caught(error)
       else this.#holds.push({ checker: workflowRuns, sentence, atUs: stage.nowUs })
     })
-    await Promise.all([system.run(counter), system.run(definition)])
+    await Promise.all([system.run(counter), system.run(definition), system.run(tally)])
     return system
   }
 
@@ -212,9 +309,10 @@ class Workflows implements RunningLibraryWorkload {
       return error === undefined
     }
     const signal = async (name: string, isEarly: boolean): Promise<void> => {
-      const sent = { value: `${name} of ${run.id}`, isEarly: false }
+      const sent = { value: `${name} of ${run.id}`, isEarly: false, isAcknowledged: false }
       run.signals.set(name, sent)
-      sent.isEarly = (await told(`sends ${name} to`, limited.signal(name, sent.value))) && isEarly
+      sent.isAcknowledged = await told(`sends ${name} to`, limited.signal(name, sent.value))
+      sent.isEarly = sent.isAcknowledged && isEarly
     }
     const later = (act: () => Promise<unknown>): Promise<unknown> =>
       process.sleep(random.below(2 * WAIT_MS_MAX)).then(act)
