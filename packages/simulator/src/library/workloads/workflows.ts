@@ -112,7 +112,7 @@ class Workflows implements RunningLibraryWorkload {
   }
 
   get #tallyChangelog(): ReturnType<LibraryStage['logs']> {
-    return this.#stage.logs(`entity.workflow.${this.#stage.id}-tally.changelog`)
+    return this.#stage.logs(`entity.workflow.${this.#stage.id}.tally.changelog`)
   }
 
   /** A wrong clock puts the timers of a run beyond the end of the simulation. */
@@ -225,7 +225,7 @@ class Workflows implements RunningLibraryWorkload {
     const { id: name } = this.#stage
     const { partitions, concurrency } = this.#params
     const common = { partitions, sessionTimeout: SESSION_MS }
-    const tally = tallyOf(`${name}-tally`, {
+    const tally = tallyOf(`${name}.tally`, {
       sessionTimeout: SESSION_MS,
       keep: Number.POSITIVE_INFINITY,
     })
@@ -281,7 +281,7 @@ class Workflows implements RunningLibraryWorkload {
       const sentence = messageOf(error)
       // The programs leave calls behind on purpose, and the judge reads the warnings from the runs.
       if (/^\S+\/r\d\S*: (The|After the) /.test(sentence)) return
-      if (!/waits for other code|^\S+-tally\/\S+: /.test(sentence)) stage.caught(error)
+      if (!/waits for other code|^\S+\.tally\/\S+: /.test(sentence)) stage.caught(error)
       else this.#holds.push({ checker: workflowRuns, sentence, atUs: stage.nowUs })
     })
     await Promise.all([system.run(counter), system.run(definition), system.run(tally)])
