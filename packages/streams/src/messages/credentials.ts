@@ -4,6 +4,8 @@ import { isPlainObject } from '../state/storable.ts'
 
 const HIDDEN = '[redacted]'
 const DEPTH_MAX = 8
+/** An error may lead to all the objects of a client library, by many ways. */
+const OBJECTS_MAX = 20_000
 const NAME =
   '(?:authorization|cookie|passw(?:or)?d|passphrase|secret|credentials?|signature|(?:api|access|private|secret|subscription)[-_]?key|(?:access|refresh|auth|api|session|security|bearer|private|csrf|id)[-_]?token)'
 const SECRET_KEY = new RegExp(`${NAME}$|^(?:auth|token|pass|jwt)$`, 'i')
@@ -11,7 +13,7 @@ const SECRET_KEY = new RegExp(`${NAME}$|^(?:auth|token|pass|jwt)$`, 'i')
 const REQUEST_KEY = /^_?(?:config|options|req|request|requestOptions)$/
 const IN_TEXT: readonly RegExp[] = [
   /(:\/\/[^\s/:@]{0,200}:)[^\s/@]{1,500}(?=@)/g,
-  /((?:authorization|cookie)["']?: ?["']?)[^\r\n"']+/gi,
+  /((?:authorization|cookie|api-key)["']?: ?["']?)(?=[^\r\n"']{0,99}(?:[\d=]|\w{12}|Basic|Bearer))[^\r\n"']+/gi,
   /(\bBearer )[\w.~+/=-]{12,}/g,
   new RegExp(`((?:${NAME}|[?&](?:token|key|sig))=)[^\\s&"';]+`, 'gi'),
   new RegExp(`((?:${NAME}|"token)": ?")[^"]+`, 'gi'),
@@ -22,22 +24,26 @@ export function textWithoutCredentials(text: string): string {
 }
 
 /** A copy of what was thrown. Of a request it has only the method and the address. */
-export function withoutCredentials(value: unknown, outer: readonly unknown[] = []): unknown {
+export function withoutCredentials(thrown: unknown): unknown {
+  return copyOf(thrown, [], { objects: OBJECTS_MAX })
+}
+
+function copyOf(value: unknown, outer: readonly unknown[], left: { objects: number }): unknown {
   if (typeof value === 'string') return textWithoutCredentials(value)
   if (typeof value === 'function') return '[Function]'
   if (typeof value !== 'object' || value === null) return value
-  if (outer.length === DEPTH_MAX || outer.includes(value)) return '[Object]'
+  if (outer.length === DEPTH_MAX || outer.includes(value) || --left.objects < 0) return '[Object]'
   if (types.isDate(value) || types.isRegExp(value) || ArrayBuffer.isView(value)) return value
   if (types.isArrayBuffer(value)) return value
   const path = [...outer, value]
   const field = (key: unknown, item: unknown): unknown => {
     const isSecret = SECRET_KEY.test(String(key)) && /string|object/.test(typeof item)
     if (isSecret && item !== null) return HIDDEN
-    return withoutCredentials(REQUEST_KEY.test(String(key)) ? addressOf(item) : item, path)
+    return copyOf(REQUEST_KEY.test(String(key)) ? addressOf(item) : item, path, left)
   }
   try {
-    if (Array.isArray(value)) return value.map((item) => withoutCredentials(item, path))
-    if (types.isSet(value)) return new Set([...value].map((item) => withoutCredentials(item, path)))
+    if (Array.isArray(value)) return value.map((item) => copyOf(item, path, left))
+    if (types.isSet(value)) return new Set([...value].map((item) => copyOf(item, path, left)))
     if (types.isMap(value)) return new Map([...value].map(([key, it]) => [key, field(key, it)]))
     if (value instanceof Error || types.isNativeError(value)) return errorCopy(value, field)
     // A socket or an agent leads to the whole client.

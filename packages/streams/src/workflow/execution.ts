@@ -110,6 +110,7 @@ export class Execution implements CallTaker {
     const promise = first && this.#promises.get(first)?.[0]
     const before = [this.calls.size, this.#progress, this.end]
     this.#now = Math.max(this.#now, at)
+    this.races.settled.length = 0
     await this.#advance(() => {
       if (first === undefined) void this.#handle(entry, outcome)
       for (const call of calls) this.#settle(call, outcome)

@@ -51,7 +51,7 @@ export class Unread {
 
   /** `hasActed`: the outcome has made the function call something, or end. */
   delivered(entry: Entry, call: Call, outcome: Outcome, waits: Waits, hasActed: boolean): void {
-    const settled = this.#races.settled.splice(0)
+    const { settled } = this.#races
     const isPassed = this.#passed.has(entry.after)
     if (hasActed && call.type !== 'send') this.#passed.add(entry.after)
     for (const [its, error] of this.#races.rejected.splice(0))

@@ -12,7 +12,7 @@ type Combinator = (this: unknown, inputs: Iterable<unknown>) => Promise<unknown>
 export class Races {
   /** Promises of the user's own async functions that have lost, and still run. What they wait for is not known. */
   readonly losers: Set<Waits> = new Set()
-  /** The promises that have settled since this list was emptied. */
+  /** The promises that have settled since the last outcome. */
   readonly settled: Waits[] = []
   /** The results of combinators that were rejected. */
   readonly rejected: [Waits, error: unknown][] = []
