@@ -75,10 +75,10 @@ export type SignalAnswer<Signal> = Signal extends (...args: never) => infer Answ
 /** A function, a `Response`, a `URL`, `Headers`, a stream, and their like: all of their data is hidden. */
 type Emptied =
   | ((...args: never) => unknown)
-  | { arrayBuffer(): unknown }
-  | { readonly searchParams: { append: unknown } }
-  | { append(name: string, value: string): void; has(name: string): boolean }
-  | { getReader(): unknown }
+  | Record<'arrayBuffer', () => unknown>
+  | Record<'getReader', () => unknown>
+  | Record<'append' | 'has', (...args: never) => unknown>
+  | Record<'searchParams', Record<'append', (...args: never) => unknown>>
 
 /** The members of `Value` that would be emptied, down to a few levels. */
 type EmptiedIn<Value, Depth extends unknown[] = []> = 0 extends 1 & Value

@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url'
 import { LONG } from '@actorlog/assert/long-tests'
 import t from 'tap'
 import { System } from '../actors/index.ts'
-import { Cluster } from '../index.ts'
+import { Cluster } from '../../index.ts'
 import { hidden, job, spin } from './fixtures/fatal-workflows.ts'
 import { failureOf } from './fixtures/workflows.ts'
 
