@@ -86,6 +86,8 @@ class Workflows implements RunningLibraryWorkload {
   readonly #booked = new Map<string, number>()
   readonly #sent = new Map<string, SentValue>()
   #operatedAtUs = 0
+  /** When the tally was last seen to have grown. */
+  #counted = { count: 0, atUs: 0 }
   readonly #holds: Violation[] = []
 
   constructor(stage: LibraryStage, params: WorkflowParams) {
@@ -99,12 +101,13 @@ class Workflows implements RunningLibraryWorkload {
 
   get progressAtUs(): number {
     // Callers that ask again for a result write too, so only journals count.
-    const isOwn = ({ key }: { key: string }): boolean => /^j:(r|all).*\0e/.test(key)
-    const tally = this.#missingValue() === undefined ? [] : this.#tallyChangelog
-    const lastAtUs = [...this.#changelog, ...tally].map(
-      ({ records }) => records.findLast((it) => isVisible(it) && isOwn(it))?.atUs ?? 0,
+    const lastAtUs = this.#changelog.map(
+      ({ records }) => records.findLast((it) => isVisible(it) && it.key.includes('\0e'))?.atUs ?? 0,
     )
-    return Math.max(0, ...lastAtUs)
+    // The values of the schedule begin with a year, and never stop coming.
+    const count = this.#tally()[1].filter((value) => !/^\d/.test(value)).length
+    if (count > this.#counted.count) this.#counted = { count, atUs: this.#stage.nowUs }
+    return Math.max(this.#counted.atUs, ...lastAtUs)
   }
 
   get #changelog(): ReturnType<LibraryStage['logs']> {
