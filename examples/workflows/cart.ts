@@ -8,18 +8,15 @@ export const cart = workflow('cart', {
   module: import.meta.url,
   async run(this: WorkflowContext<Signals>) {
     const items: string[] = []
-    let reserving = 0
     this.on('add', async (item) => {
       if (item === '') throw new RangeError('an item needs a name')
-      reserving++
-      const reserved = this.step('reserve', ({ key }) => services.call(`reserve ${item}`, key))
-      await reserved.finally(() => reserving--)
+      await this.step('reserve', ({ key }) => services.call(`reserve ${item}`, key))
       items.push(item)
       this.setProgress(items)
       return items.length
     })
     await this.receive('checkout')
-    await this.condition('reserved', () => reserving === 0)
+    await this.condition('reserved', () => this.runningHandlers === 0)
     return items
   },
 })

@@ -26,7 +26,7 @@ export const migration = workflow('migration', {
       await this.sleep('settle', '1m')
       await this.step('end', ({ key }) => services.call(`end ${this.id}`, key))
     } finally {
-      await lock.signal(`unlock ${this.id}`)
+      await lock.signal(`unlock ${this.id}`, true)
     }
   },
 })

@@ -44,11 +44,14 @@ export function differentAskError(what: string): ActorError {
 /** The asks of one attempt. */
 export class AskNumbers {
   readonly #made: MadeAsk[]
+  /** The earlier attempts may have made more asks than it has. */
+  readonly #wasFull: boolean
   readonly #targets = new Map<number, Asks>()
 
   /** `made` has the asks of the earlier attempts, and gets the new ones. */
   constructor(made: MadeAsk[]) {
     this.#made = made
+    this.#wasFull = made.length >= MADE_MAX
     for (const each of made) {
       const asks = this.#asksTo(each[0])
       asks.earlier.set(++asks.count, each)
@@ -76,6 +79,15 @@ export class AskNumbers {
     const made = earlier.get(number)
     if (made !== undefined) made[1] = null
     unrepeated.delete(number)
+  }
+
+  /** No later attempt repeats the asks of this one so far. Returns whether earlier ones may still be repeated. */
+  retireOwn(): boolean {
+    const left = new Set<MadeAsk | undefined>()
+    for (const { earlier, unrepeated } of this.#targets.values())
+      for (const number of unrepeated) left.add(earlier.get(number))
+    for (const each of this.#made) if (!left.has(each)) each[1] = null
+    return left.size > 0 || this.#wasFull
   }
 
   /** `isStored` is false if a later attempt will know the ask only by its place. */

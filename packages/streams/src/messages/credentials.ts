@@ -7,15 +7,22 @@ const DEPTH_MAX = 8
 /** An error may lead to all the objects of a client library, by many ways. */
 const OBJECTS_MAX = 20_000
 const NAME =
-  '(?:authorization|cookie|passw(?:or)?d|passphrase|secret|credentials?|signature|(?:api|access|private|secret|subscription)[-_]?key|(?:access|refresh|auth|api|session|security|bearer|private|csrf|id)[-_]?token)'
-const SECRET_KEY = new RegExp(`${NAME}$|^(?:auth|token|pass|jwt)$`, 'i')
+  '(?:authorization|cookie|passw(?:or)?d|passphrase|secret|credentials?|(?:api|access|private|secret|subscription)[-_]?key|(?:access|refresh|auth|api|session|security|bearer|private|csrf|id)[-_]?token)'
+const SECRET_KEY = new RegExp(`${NAME}$|^(?:auth|pass|jwt)$`, 'i')
+/** These are secret only if they are long: a token may also be a currency, or the place of a page. */
+const LONG_SECRET_KEY = /^(?!.*(?:page|next|continuation)).*(?:token|signature)$/i
+const LONG = 12
 /** Where clients keep what they have sent. Any header or parameter in it may be a key. */
 const REQUEST_KEY = /^_?(?:config|options|req|request|requestOptions)$/
 const IN_TEXT: readonly RegExp[] = [
   /(:\/\/[^\s/:@]{0,200}:)[^\s/@]{1,500}(?=@)/g,
   /((?:authorization|cookie|api-key)["']?: ?["']?)(?=[^\r\n"']{0,99}(?:[\d=]|\w{12}|Basic|Bearer))[^\r\n"']+/gi,
+  /(:\/\/)[\w.~%-]{12,500}(?=@)/g,
+  /( (?:-u|--user) [^\s:]{1,200}:)\S+/g,
+  new RegExp(`(${NAME}: ?')[^']+`, 'gi'),
+  new RegExp(`(${NAME}: ?)(?=\\S{0,99}\\d)[^\\s'",]+`, 'gi'),
   /(\bBearer )[\w.~+/=-]{12,}/g,
-  new RegExp(`((?:${NAME}|[?&](?:token|key|sig))=)[^\\s&"';]+`, 'gi'),
+  new RegExp(`((?:${NAME}|[?&](?:token|key|sig|signature))=)[^\\s&"';]+`, 'gi'),
   new RegExp(`((?:${NAME}|"token)": ?")[^"]+`, 'gi'),
 ]
 
@@ -37,17 +44,21 @@ function copyOf(value: unknown, outer: readonly unknown[], left: { objects: numb
   if (types.isArrayBuffer(value)) return value
   const path = [...outer, value]
   const field = (key: unknown, item: unknown): unknown => {
-    const isSecret = SECRET_KEY.test(String(key)) && /string|object/.test(typeof item)
-    if (isSecret && item !== null) return HIDDEN
+    const isLong = typeof item === 'string' && item.length >= LONG && LONG_SECRET_KEY.test(String(key).slice(0, 100))
+    if (isLong || SECRET_KEY.test(String(key))) return hidden(copyOf(item, path, left))
     return copyOf(REQUEST_KEY.test(String(key)) ? addressOf(item) : item, path, left)
   }
   try {
-    if (Array.isArray(value)) return value.map((item) => copyOf(item, path, left))
+    // Headers also come as pairs, and as a flat list of names and values.
+    if (Array.isArray(value)) return value.map((it, at) => field(at % 2 ? headerIn(value[at - 1]) : '', it))
     if (types.isSet(value)) return new Set([...value].map((item) => copyOf(item, path, left)))
     if (types.isMap(value)) return new Map([...value].map(([key, it]) => [key, field(key, it)]))
     if (value instanceof Error || types.isNativeError(value)) return errorCopy(value, field)
     // A socket or an agent leads to the whole client.
     if ('emit' in value && !isPlainObject(value)) return responseOf(value, field)
+    // A command of a database's client, such as AUTH.
+    if ('args' in value && /^(?:auth|hello)$/i.test(String(Object(value).name)))
+      return { name: Object(value).name, args: hidden(copyOf(value.args, path, left)) }
     const fields = Object.entries(value).map(([key, item]) => [key, field(key, item)])
     return fields.length === 0 && 'status' in value
       ? responseOf(value, field)
@@ -56,6 +67,18 @@ function copyOf(value: unknown, outer: readonly unknown[], left: { objects: numb
     // A getter has thrown.
     return '[Object]'
   }
+}
+
+function headerIn(item: unknown): string {
+  return typeof item === 'string' && /^(?:authorization|cookie|\w+-[\w-]{1,60})$/i.test(item) ? item : ''
+}
+
+/** A copy keeps its shape, and loses its texts and bytes. */
+function hidden(copy: unknown): unknown {
+  if (Array.isArray(copy)) return copy.map(hidden)
+  if (isPlainObject(copy))
+    return Object.fromEntries(Object.entries(copy).map(([key, item]) => [key, hidden(item)]))
+  return copy !== null && /string|object/.test(typeof copy) ? HIDDEN : copy
 }
 
 type Field = (key: string, item: unknown) => unknown

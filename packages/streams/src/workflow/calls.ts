@@ -79,6 +79,9 @@ export interface CallTaker {
   continueAsNew(input: Outcome): void
   setProgress(progress: Outcome): void
   readNow(): number
+  checkDraw(method: string): void
+  readonly runningHandlers: number
+  readonly stepCount: number
 }
 
 type CallName = Pick<Entry, 'type' | 'name' | 'count'>
@@ -121,7 +124,10 @@ export function contextOf(
   to: CallTaker,
 ): Record<keyof WorkflowContext, unknown> {
   const drawn = { random: 0, uuid: 0, token: 0 }
-  const draw = (use: keyof typeof drawn): string => keyOf(token, `${use} ${++drawn[use]}`)
+  const draw = (use: keyof typeof drawn): string => {
+    if (use !== 'token') to.checkDraw(use)
+    return keyOf(token, `${use} ${++drawn[use]}`)
+  }
   const call = (name: string, work: Work): Promise<unknown> => {
     checkName(name, `The name of a ${work.type}`, NAME_BYTES_MAX)
     return to.call(name, work)
@@ -131,6 +137,12 @@ export function contextOf(
     version,
     get now() {
       return to.readNow()
+    },
+    get runningHandlers() {
+      return to.runningHandlers
+    },
+    get stepCount() {
+      return to.stepCount
     },
     random: () => Number.parseInt(draw('random').slice(0, 13), 16) / 2 ** 52,
     uuid: () => draw('uuid').replace(/(.{8})(.{4}).(.{3}).(.{3})/, '$1-$2-4$3-8$4-'),

@@ -117,11 +117,10 @@ export class Changes {
     this.tells.push({ kind: kindOf(workflow, partitions), id, message, args })
   }
 
-  /** Does nothing if the run's status has that text already. */
+  /** The run's status has each text once. */
   warn(text: string, level: Mistake['level'] = 'event'): void {
     const { state } = this.run
-    if (state.warnings?.includes(text)) return
-    state.warnings = [...(state.warnings ?? []), text].slice(-WARNINGS_KEPT)
+    state.warnings = [...(state.warnings ?? []).filter((it) => it !== text), text].slice(-WARNINGS_KEPT)
     if (level !== 'status') this.mistakes.push({ text: `${this.label}: ${text}`, level })
   }
 }

@@ -107,6 +107,10 @@ export interface WorkflowContext<Signals = Record<string, unknown>> {
   readonly version: number
   /** When the function got its last outcome, or began, in ms since 1970. It is the same in each replay. */
   readonly now: number
+  /** The calls of handlers that have not ended. Wait for 0 before the function ends. */
+  readonly runningHandlers: number
+  /** The entries of the journal so far. Call `continueAsNew` long before there are 10,000. */
+  readonly stepCount: number
   /** Like `Math.random()`, with the same values in each replay. */
   random(): number
   /** Like `crypto.randomUUID()`, with the same values in each replay. */

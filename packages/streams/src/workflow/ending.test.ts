@@ -124,3 +124,11 @@ t.test('the time and the random values are the same in each replay', async (t) =
   for (const name of ['first', 'other', 'last']) await run.signal(name)
   t.match([...seen], [/^\[1,2,(0\.\d+),(?!\1)0\.\d+,"\w{8}-\w{4}-4\w{3}-8\w{3}-\w{12}"\]$/])
 })
+
+t.test('a random value cannot be drawn where a replay would skip it', async (t) => {
+  const run = storedRun(function () {
+    return this.condition('lucky', () => this.random() < 1)
+  })
+  await run.start()
+  t.match(run.state, { status: 'failed', error: /Call this\.random\(\) in the function/ })
+})

@@ -57,6 +57,8 @@ export class Execution implements CallTaker {
   readonly handlers: Map<string, { handle(value: unknown): unknown; count: number }> = new Map()
   readonly races: Races = new Races()
   end: End | undefined
+  /** Its calls so far, and those of its handlers. */
+  stepCount = 0
   /** What it has done between two outcomes, which no replay could repeat. */
   strayed: string | undefined
   /** Called when it has strayed, or a step has set the progress. */
@@ -115,16 +117,16 @@ export class Execution implements CallTaker {
       if (first === undefined) void this.#handle(entry, outcome)
       for (const call of calls) this.#settle(call, outcome)
     })
-    if (first === undefined || promise === undefined) return
     const hasActed = [this.calls.size, this.#progress, this.end].some((it, at) => it !== before[at])
-    this.#unread.delivered(entry, first, outcome, waitsOf(promise), hasActed)
+    if (first && promise) this.#unread.delivered(entry, first, outcome, waitsOf(promise), hasActed)
+    this.#unread.advanced()
   }
 
   /** Drops what a replay has made the function do again. */
   forgetPast(): void {
     this.#answers = []
     this.#progress = undefined
-    this.#unread.take(false)
+    this.#unread.take(this.end !== undefined)
   }
 
   report(): Report {
@@ -170,6 +172,7 @@ export class Execution implements CallTaker {
     this.calls.set(callId(call), call)
     this.#promises.set(call, [promise, resolve])
     if (type === 'condition') this.#conditions.add(call)
+    this.stepCount++
     this.#unread.called(call)
     return promise
   }
@@ -189,6 +192,16 @@ export class Execution implements CallTaker {
     if (!this.#isAdvancing) this.onChange()
   }
 
+  get runningHandlers(): number {
+    return this.#runningHandlers.size
+  }
+
+  /** A replay skips steps and the tests of conditions, so the values that follow would be others. */
+  checkDraw(method: string): void {
+    if (this.#isAdvancing && currentRaces.getStore() === this.races) return
+    throw invalid(`Call this.${method}() in the function, before the step or condition that uses it.`)
+  }
+
   readNow(): number {
     this.#hasReadNow = true
     return this.#now
@@ -196,11 +209,16 @@ export class Execution implements CallTaker {
 
   async #advance(resume: () => unknown): Promise<void> {
     const restore = watchCombinators()
+    const hadEnded = this.end !== undefined
     this.#isAdvancing = true
     currentRaces.run(this.races, resume)
     await afterMicrotasks()
     this.#isAdvancing = false
     restore()
+    const [running] = hadEnded || this.end === undefined || 'error' in this.end ? [] : this.#runningHandlers
+    if (running === undefined) return
+    const text = `The function has ended while its handler '${running.name}' was running, so its result or next input lacks what that handler does afterwards. First await this.condition('idle', () => this.runningHandlers === 0).`
+    this.#unread.add({ text, level: 'event' })
   }
 
   #settle(call: Call, outcome: Outcome): void {
@@ -217,6 +235,7 @@ export class Execution implements CallTaker {
     const handler = this.handlers.get(entry.name)
     if (handler === undefined) return
     handler.count++
+    this.stepCount++
     this.#runningHandlers.add(entry)
     let answer: Outcome
     try {

@@ -158,6 +158,9 @@ export interface RunState {
   endedAfter?: number
   /** When the function was last begun again with a new input. */
   continuedAt?: number
+  /** The answers that are kept for idempotency keys, and when the old ones were last dropped. */
+  answerBytes?: number
+  answersDroppedAt?: number
   progress?: unknown
   /** The last few. */
   warnings?: string[]

@@ -103,8 +103,6 @@ export class RunMachine {
     if (isReserveUsed(this.#state))
       return this.#finish(end ?? thrownOutcome(fullError(changes)), report)
     if (this.#phase === 'cancelling' && this.#due.length === 0 && this.#cancel()) {
-      // Only handlers wait, so there is no call to throw from.
-      if (this.#open.active.size === 0) return this.#finish(cancelledOutcome(changes), report)
       for (const open of this.#open.all.values()) this.#due.push([open, cancelledOutcome(changes)])
     }
     const [due, outcome] = this.#due.shift() ?? []
@@ -112,7 +110,13 @@ export class RunMachine {
     if (end !== undefined && this.#phase === 'ending' && !this.#hasStep((it) => this.#goesOn(it)))
       return this.#finish(end, report)
     const next = this.#phase === 'working' ? this.#conditionOrSignal(report) : undefined
-    return next ?? this.#rest(report)
+    if (next !== undefined) return next
+    if (this.#state.cancellation !== 'thrown' || end !== undefined || this.#open.active.size > 0)
+      return this.#rest(report)
+    changes.warn(
+      "The run was cancelled while its function awaited a promise of its own, so its catch and finally have not run. Wait with this.condition() instead.",
+    )
+    return this.#finish(cancelledOutcome(changes), report)
   }
 
   #note({ changed, progress, answers, mistakes }: Report): void {
@@ -243,10 +247,16 @@ export class RunMachine {
     const first = left.find(({ entry }) => isWork(entry)) ?? left[0]
     if (first !== undefined) {
       const others = left.length > 1 ? ` and ${left.length - 1} more calls` : ''
-      const text = `The function has ended without waiting for ${describeCall(first.entry)}${others}, which it has thereby given up. Await each call, as in Promise.all(items.map(…)), or give a step 'cancellable: false'.`
+      const text = `The function has ended without waiting for ${describeCall(first.entry)}${others}, which it has thereby given up. ${'next' in end ? 'continueAsNew() ends it at once, before any finally. ' : ''}Await each call, as in Promise.all(items.map(…)), or give a step 'cancellable: false'.`
       const isMeant = !isWork(first.entry) || (hasLosers && first.entry.after < endedAfter)
       changes.warn(text, isMeant ? 'status' : 'event')
     }
+    const parked = new Set(open.flatMap(({ call }) => (call.hasLost ? signalsOf(call) : [])))
+    const missed = 'next' in end ? undefined : this.#state.signals.find((it) => parked.has(it.name))
+    if (missed !== undefined)
+      changes.warn(
+        `The signal '${missed.name}' was not handled, as its receive had lost a race, and no callback of that receive has run. To set a flag whenever it comes, use this.on().`,
+      )
     for (const entry of runningHandlers) handlerAbandoned(changes, entry)
     finish(
       changes,

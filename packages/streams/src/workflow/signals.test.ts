@@ -32,6 +32,11 @@ t.test('races of calls lose no signal', async (t) => {
     labelled: (run) => Promise.race(both(run).map((it) => it.then(String))),
     chain: (run) => Promise.race(both(run).map((it) => it.then(String).catch(String).finally())),
     asyncCallback: (run) => Promise.race(both(run).map((it) => it.then(async (name) => name))),
+    guarded: (run) => {
+      const all = both(run)
+      for (const each of all) void each.catch(String).finally(String)
+      return Promise.race(all)
+    },
     set: (run) => Promise.race(new Set(both(run))),
     nested: (run) => Promise.race(both(run).map((it) => Promise.race([it]))),
     all: (run) => Promise.race(both(run).map((it) => Promise.all([it]).then(String))),
@@ -127,7 +132,8 @@ t.test('a run that continues keeps its signals, and first lets its handlers fini
   t.same((await run.finish(3, { value: 5 })).replies, [['reply 2', { value: 5 }]])
   t.equal(run.stored.size, 2, 'only the input and the signal are left')
   t.same((await run.send('resume')).result, { value: ['again', 'kept'] })
-  t.same([new Set(keys).size, run.mistakes], [2, []])
+  t.equal(new Set(keys).size, 2)
+  t.match(run.mistakes, [{ text: /while its handler 'add' was running.*this\.runningHandlers/ }])
 })
 
 t.test('a run that only has handlers can be cancelled', async (t) => {
@@ -136,5 +142,56 @@ t.test('a run that only has handlers can be cancelled', async (t) => {
   })
   await run.start()
   await run.send('cancel', null)
-  t.equal(run.state.status, 'cancelled')
+  t.match(run.state, { status: 'cancelled', warnings: [/its catch and finally have not run/] })
+})
+
+t.test('a branch that has taken a signal and then loses is reported', async (t) => {
+  const ways: Race[] = [
+    (run) => run.receive('a').then(() => run.step('price', () => {})),
+    (run) => Promise.all([run.receive('a'), run.receive('b')]),
+  ]
+  for (const way of ways) {
+    const run = storedRun(function () {
+      return Promise.race([way(this), this.receive('end')])
+    })
+    await run.start()
+    for (const name of ['a', 'end']) await run.signal(name)
+    t.match(run.mistakes, [{ text: /'a' may be lost: a branch has taken it/ }])
+  }
+})
+
+t.test('a run that ends without the signal of a lost receive says so', async (t) => {
+  const run = storedRun(async function () {
+    await Promise.race([this.receive('stop').then(String), this.step('prepare', () => {})])
+    await this.receive('end')
+  })
+  await run.start()
+  await run.finish(2)
+  for (const name of ['stop', 'end']) await run.signal(name)
+  t.match(run.mistakes, [{ text: /'stop' was not handled.*this\.on\(\)/ }])
+})
+
+t.test('the waits for a call go on in the same order as for a native promise', async (t) => {
+  const orderOf = async (promise: Promise<unknown>): Promise<string[]> => {
+    const order: string[] = []
+    const ways: Record<string, () => Promise<unknown>> = {
+      awaited: async () => void (await promise),
+      returned: async () => promise,
+      labelled: () => promise.then(String),
+      chained: () => promise.then(() => promise).catch(String),
+      closed: () => promise.finally(String),
+      raced: () => Promise.race([promise]),
+      all: async () => void (await Promise.all([promise])),
+      bare: () => promise,
+    }
+    const note = ([name, way]: [string, () => Promise<unknown>]) => way().then(() => order.push(name))
+    await Promise.all(Object.entries(ways).map(note))
+    return order
+  }
+  const run = storedRun(function () {
+    return orderOf(this.receive('go'))
+  })
+  await run.start()
+  const native = await orderOf(new Promise((resolve) => setImmediate(resolve)))
+  t.same((await run.signal('go')).result, { value: native })
 })

@@ -20,6 +20,7 @@ import {
 const KEYED = 'k'
 /** The callers of one such ask. Earlier ones have given up. */
 const REPLIES_MAX = 100
+const DROP_EVERY_MS = 3_600_000
 const KEYS_KEPT_MS = 24 * 3_600_000
 
 export function storeSignal(
@@ -129,15 +130,22 @@ export function refuseRequests(changes: Changes): void {
   }
 }
 
-/** For a new call of the function. Drops the answers that are old, and returns the bytes of the stored signals. */
+/** For a new call of the function. Drops the answers that are old, and returns the bytes of what is kept. */
 export function carrySignalsOver(changes: Changes): number {
   const { keys, run } = changes
-  for (const key of changes.keysOf(keys.requests)) {
-    const { answer, at } = changes.read<Request>(key)
-    if (answer !== undefined && at + KEYS_KEPT_MS < run.now) changes.writes.set(key, null)
+  const { state, now } = run
+  const { answerBytes = 0, answersDroppedAt = 0 } = state
+  if (answerBytes > 0 && answersDroppedAt + DROP_EVERY_MS < now) {
+    state.answersDroppedAt = now
+    for (const key of changes.keysOf(keys.requests)) {
+      const request = changes.read<Request>(key)
+      if (request.answer === undefined || request.at + KEYS_KEPT_MS >= now) continue
+      state.answerBytes = (state.answerBytes ?? 0) - encodeValue(request).length
+      changes.writes.set(key, null)
+    }
   }
-  const sizes = run.state.signals.map((it) => encodeValue(changes.read(keys.signal(it.serial))))
-  return sizes.reduce((sum, { length }) => sum + length, 0)
+  const sizes = state.signals.map((it) => encodeValue(changes.read(keys.signal(it.serial))))
+  return sizes.reduce((sum, { length }) => sum + length, state.answerBytes ?? 0)
 }
 
 function answer(changes: Changes, id: string, outcome: Outcome): void {
@@ -146,8 +154,11 @@ function answer(changes: Changes, id: string, outcome: Outcome): void {
   // A failed run that is retried may end a handler whose caller has had an error.
   if (request === undefined || request.answer !== undefined) return
   for (const reply of request.replies) changes.replies.push([reply, outcome])
-  if (!id.startsWith(KEYED)) changes.writes.set(key, null)
-  else changes.run.state.bytes += changes.write(key, { ...request, replies: [], answer: outcome })
+  if (!id.startsWith(KEYED)) return void changes.writes.set(key, null)
+  const { state } = changes.run
+  const bytes = changes.write(key, { ...request, replies: [], answer: outcome })
+  state.bytes += bytes
+  state.answerBytes = (state.answerBytes ?? 0) + bytes
 }
 
 function isWanted({ name, request }: BufferedSignal, open: OpenEntries, report: Report): boolean {

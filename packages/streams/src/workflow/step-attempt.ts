@@ -179,7 +179,7 @@ export class StepAttempt implements Sender, Asker {
       throw invalid(`The step '${this.step.entry.name}' has ended. Await what it starts.`)
   }
 
-  /** The asks that follow have a log of their own, as the next attempt does not repeat the earlier ones. */
+  /** The asks that follow have a log of their own, unless an earlier attempt had got further. */
   #saveCheckpoint(value: unknown): Promise<void> {
     const { task } = this.#host
     const { number, name } = this.step.entry
@@ -190,8 +190,12 @@ export class StepAttempt implements Sender, Asker {
     const stored = storedValue(value, `The checkpoint of the step '${name}'`)
     const serial = (this.#checkpoint?.serial ?? 0) + 1
     task.store.put(this.#keys.checkpoint(number), { value: encodeValue({ serial, ...stored }) })
-    task.store.delete(this.#keys.askLog(number))
-    this.#asks = this.mail.askLog = undefined
+    this.#asks ??= this.#createAsks()
+    if (this.#asks.retireOwn()) this.#saveAskLog()
+    else {
+      task.store.delete(this.#keys.askLog(number))
+      this.#asks = this.mail.askLog = undefined
+    }
     this.interruptions = Math.min(1, this.interruptions)
     const saved = new Promise<void>((resolve, reject) => {
       this.#aborter ??= new AbortController()

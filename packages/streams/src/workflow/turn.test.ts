@@ -220,12 +220,24 @@ t.test('a stored error has no credentials', async (t) => {
   }
   const cause = new Error(`postgres://ada:${secret}@db/shop, GET /v1?api_key=${secret}&page=2`)
   const fields = { config, request, response, body: `{"client_secret":"${secret}"}`, tokens: 7 }
-  const outcome = thrownOutcome(Object.assign(new Error('refused', { cause }), fields))
+  const more = {
+    rawHeaders: ['Authorization', secret],
+    pairs: [['cookie', secret]],
+    command: { name: 'auth', args: ['ada', secret] },
+    texts: [`https://${secret}@host/x`, `curl -u ada:${secret}`, `x-auth-token: ${secret}`],
+    inspected: `{ password: '${secret}' }`,
+    botToken: secret,
+    token: 'USDT',
+    signature: { isValid: false },
+  }
+  const outcome = thrownOutcome(Object.assign(new Error('refused', { cause }), fields, more))
   t.notOk(encodeValue(outcome).includes(secret))
   t.throws(() => unwrap(outcome), {
     config: { method: 'post', url: '/pay' },
     response: { status: 401, data: { code: 'no' } },
     cause: { message: 'postgres://ada:[redacted]@db/shop, GET /v1?api_key=[redacted]&page=2' },
     tokens: 7,
+    token: 'USDT',
+    signature: { isValid: false },
   })
 })

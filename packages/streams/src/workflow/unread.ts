@@ -15,8 +15,7 @@ export interface Mistake {
 }
 
 interface Suspicion extends Mistake {
-  /** A wait for this promise clears it. */
-  readonly waits: Waits | undefined
+  isCleared(): boolean
 }
 
 const ADVICE =
@@ -27,7 +26,7 @@ export class Unread {
   readonly #races: Races
   #found: Mistake[] = []
   /** Decided when the function ends. */
-  readonly #suspicions: Suspicion[] = []
+  readonly #suspicions = new Set<Suspicion>()
   /** By the name of a signal. Decided as soon as the function asks for such a signal again. */
   readonly #signals = new Map<string, Suspicion>()
   /** The `after` of calls whose outcomes have made the function go on. */
@@ -45,7 +44,9 @@ export class Unread {
     for (const name of signalsOf(call)) {
       const suspicion = this.#signals.get(name)
       this.#signals.delete(name)
-      if (suspicion !== undefined && suspicion.waits?.isAwaited !== true) this.add(suspicion)
+      if (suspicion === undefined) continue
+      this.#suspicions.delete(suspicion)
+      if (!suspicion.isCleared()) this.add(suspicion)
     }
   }
 
@@ -61,20 +62,33 @@ export class Unread {
     // A receive that gets its signal loses its `dueAt`.
     if (call.type !== 'receive' || entry.dueAt !== undefined) return
     const name: string = call.names ? Object(outcome.value).name : call.name
-    if (!waits.wasAwaited) {
+    waits.signal = name
+    if (call.dueAt !== undefined && outcome.value === undefined) {
+      const text = `The signal '${name}' has no value, so its receive has given undefined, as at its timeout. Send a value, or use this.receive(['${name}'], { timeout }).`
+      this.add({ text, level: 'status' })
+    }
+    if (waits.total === 0) {
       const text = `The signal '${name}' was taken by a receive that the function has never awaited.`
-      return void this.#suspicions.push({ text, level: 'event', waits })
+      return void this.#suspect({ text, level: 'event' }, waits)
     }
     if (hasActed) return
     const loser = settled.find((it) => it.wasLoser)
     if (loser !== undefined) {
       const text = `The signal '${name}' is lost: it was taken inside an async function that had already lost a race. ${ADVICE}`
-      const suspicion = { text, level: 'lostSignal', waits: loser } as const
-      this.#suspicions.push(suspicion)
-      this.#signals.set(name, suspicion)
+      this.#signals.set(name, this.#suspect({ text, level: 'lostSignal' }, loser))
     } else if (isPassed && settled.length === 0) {
       const text = `The signal '${name}' may be lost: an earlier receive has taken it, and the function has done nothing on it. If that receive has lost a race of your own making: ${ADVICE}`
-      this.#signals.set(name, { text, level: 'event', waits: undefined })
+      this.#signals.set(name, { text, level: 'event', isCleared: () => false })
+    }
+  }
+
+  /** After each outcome: finds the branches that have taken a signal, and lost afterwards. */
+  advanced(): void {
+    for (const loser of this.#races.overtaken.splice(0)) {
+      for (const name of loser.isSettled || !loser.hasLost ? [] : loser.signals) {
+        const text = `The signal '${name}' may be lost: a branch has taken it, and then lost a race before it had ended. Race only the receives, or use this.receive([names], { timeout }) or this.on().`
+        this.#signals.set(name, this.#suspect({ text, level: 'event' }, loser))
+      }
     }
   }
 
@@ -82,14 +96,22 @@ export class Unread {
     const found = this.#found
     this.#found = []
     if (!hasEnded) return found
-    const isUnread = ({ waits, level }: Suspicion): boolean =>
-      level === 'lostSignal' ? waits?.isAwaited !== true : waits?.wasAwaited !== true
-    return [...found, ...this.#suspicions.splice(0).filter(isUnread)]
+    const left = [...this.#suspicions].filter((it) => !it.isCleared())
+    this.#suspicions.clear()
+    return [...found, ...left]
+  }
+
+  /** A further wait for that promise clears it. */
+  #suspect(mistake: Mistake, waits: Waits): Suspicion {
+    const { total } = waits
+    const suspicion = { ...mistake, isCleared: () => waits.total > total }
+    this.#suspicions.add(suspicion)
+    return suspicion
   }
 
   #failed(what: string, error: unknown, waits: Waits): void {
-    if (waits.wasAwaited || codeOf(error) === 'ACTOR_CANCELLED') return
+    if (waits.total > 0 || waits.isCaught || codeOf(error) === 'ACTOR_CANCELLED') return
     const text = `The function has never awaited ${what}, which has failed: ${summaryOf(error)}`
-    this.#suspicions.push({ text, level: 'event', waits })
+    this.#suspect({ text, level: 'event' }, waits)
   }
 }

@@ -1,6 +1,6 @@
 // Knows which promises a workflow's function still waits for. The decision on signals in the docs has the reasons.
 //
-// The promises of its calls are of a subclass, so the language reports each `await` and `then` to them. While the
+// The promises of its calls settle in the same order as native ones, and report each `await` and `then`. While the
 // function runs, `Promise.race` and its three siblings report their arguments, and wait for them until they settle.
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { overriding } from './overrides.ts'
@@ -12,6 +12,8 @@ type Combinator = (this: unknown, inputs: Iterable<unknown>) => Promise<unknown>
 export class Races {
   /** Promises of the user's own async functions that have lost, and still run. What they wait for is not known. */
   readonly losers: Set<Waits> = new Set()
+  /** The arguments that have lost before they had settled, since this list was emptied. */
+  readonly overtaken: Waits[] = []
   /** The promises that have settled since the last outcome. */
   readonly settled: Waits[] = []
   /** The results of combinators that were rejected. */
@@ -27,27 +29,40 @@ export const currentRaces: AsyncLocalStorage<Races> = new AsyncLocalStorage()
 
 /** The waits for one promise. */
 export class Waits {
-  /** Whether anything has ever waited for it. */
-  wasAwaited = false
+  /** The number of waits that it has ever had. */
+  total = 0
+  /** It has a `catch` or a `finally`. */
+  isCaught = false
   isSettled = false
   /** It had lost when it settled. */
   wasLoser = false
+  /** The name of the signal that it has got. */
+  signal: string | undefined
+  /** As the result of `catch`, it waits for its sources only while something waits for it. */
+  isPassive = false
   onChange: (() => void) | undefined
   #count = 0
-  /** The promises that it waits for, unless it has lost. */
   #sources: Waits[] = []
 
   /** All that have waited for it no longer do. A new wait makes it false again. */
   get hasLost(): boolean {
-    return this.wasAwaited && this.#count === 0
+    return this.total > 0 && this.#count === 0
   }
 
-  get isAwaited(): boolean {
-    return this.#count > 0
+  /** Those that it was made of, and itself, have got these. */
+  get signals(): string[] {
+    const all = new Set<Waits>([this])
+    for (const each of all) for (const source of each.#sources) all.add(source)
+    return [...all].flatMap(({ signal }) => signal ?? [])
+  }
+
+  get #isIdle(): boolean {
+    return this.#count === 0 && (this.total > 0 || this.isPassive)
   }
 
   waitFor(source: Waits): void {
     this.#sources.push(source)
+    if (this.isPassive && this.total === 0) return
     Waits.#change([source], 1)
     if (this.hasLost) Waits.#change([source], -1)
   }
@@ -58,13 +73,18 @@ export class Waits {
     if (!this.hasLost) Waits.#change(sources, -1)
   }
 
+  /** A wait that never stops. */
+  awaited(): void {
+    Waits.#change([this], 1)
+  }
+
   static #change(first: readonly Waits[], by: 1 | -1): void {
     const all = [...first]
     for (const each of all) {
-      const before = each.hasLost
+      const before = each.#isIdle
       each.#count += by
-      each.wasAwaited = true
-      if (before === each.hasLost) continue
+      if (by === 1) each.total++
+      if (before === each.#isIdle) continue
       for (const source of each.#sources) all.push(source)
       each.onChange?.()
     }
@@ -80,12 +100,29 @@ export function waitsOf(promise: object): Waits {
   return its
 }
 
-/** The promise of a call, and all that `then` makes of it. */
+/** Which function of this file is using a promise, and so does its own counting. */
+let user: 'then' | 'finally' | 'uncounted' | undefined
+
+function as<Result>(its: typeof user, use: () => Result): Result {
+  const before = user
+  user = its
+  try {
+    return use()
+  } finally {
+    user = before
+  }
+}
+
+/** The promise of a call, and all that `then` and the combinators make of it. */
 export class CallPromise extends Promise<unknown> {
-  /** Only the combinators below call it, and they do their own counting. */
-  // biome-ignore lint/suspicious/noExplicitAny: it has to fit all signatures of `Promise.resolve`.
-  static override resolve(value?: unknown): any {
-    return value instanceof CallPromise ? uncounted(value) : Promise.resolve(value)
+  static {
+    // `await` asks for it. Any other answer would make it go on later than it does with a native promise.
+    Object.defineProperty(CallPromise.prototype, 'constructor', {
+      get(this: object) {
+        if (user === undefined) waitsOf(this).awaited()
+        return Promise
+      },
+    })
   }
 
   // biome-ignore lint/suspicious/noThenProperty: it is a promise.
@@ -93,28 +130,36 @@ export class CallPromise extends Promise<unknown> {
     onValue?: Callback<unknown, Value>,
     onError?: Callback<unknown, Caught>,
   ): Promise<Value | Caught> {
+    if (user === 'uncounted') return super.then(onValue, onError)
     const following = <Result>(callback: Callback<unknown, Result>): Callback<unknown, Result> => {
       if (typeof callback !== 'function') return callback
       return (value) => {
         const result = callback(value)
         if (!(result instanceof CallPromise)) return result
-        waitsOf(derived).waitFor(waitsOf(result))
+        its.waitFor(waitsOf(result))
         return uncounted<Result>(result)
       }
     }
-    const derived: Promise<Value | Caught> = super.then(following(onValue), following(onError))
-    waitsOf(derived).waitFor(waitsOf(this))
-    return derived
+    const derived = as('then', () => super.then(following(onValue), following(onError)))
+    const its = waitsOf(derived)
+    its.isPassive = user === 'finally' || typeof onValue !== 'function'
+    waitsOf(this).isCaught ||= its.isPassive
+    its.waitFor(waitsOf(this))
+    return Object.setPrototypeOf(derived, CallPromise.prototype)
+  }
+
+  override finally(callback?: (() => void) | null): Promise<unknown> {
+    return as('finally', () => super.finally(callback))
   }
 }
 
 /** Has the callbacks called without counting as a wait. */
 export function observe(
   promise: Promise<unknown>,
-  onValue: (() => void) | undefined,
-  onError: (error: unknown) => void,
-): void {
-  then.call(promise, onValue, onError)
+  onValue: ((value: never) => unknown) | undefined | null,
+  onError: ((error: unknown) => unknown) | undefined | null,
+): Promise<never> {
+  return as('uncounted', () => Reflect.apply(then, promise, [onValue, onError]))
 }
 
 /** Makes the combinators report, until its result is called. For all other code they stay as they are. */
@@ -129,7 +174,7 @@ function reporting(combine: Combinator): Combinator {
       return combine.call(this, given)
     const inputs = [...given]
     const sources = inputs.flatMap((it) => (it instanceof Promise ? watched(it, races) : []))
-    const result = combine.call(CallPromise, inputs)
+    const result = as('uncounted', () => combine.call(Promise, inputs))
     const own = waitsOf(result)
     for (const source of sources) own.waitFor(source)
     const rejected = (error: unknown): void => {
@@ -137,7 +182,7 @@ function reporting(combine: Combinator): Combinator {
       races.rejected.push([own, error])
     }
     observe(result, () => own.stopWaiting(), rejected)
-    return result
+    return Object.setPrototypeOf(result, CallPromise.prototype)
   }
 }
 
@@ -154,9 +199,12 @@ function watched(input: Promise<unknown>, races: Races): Waits {
     races.settled.push(its)
   }
   observe(input, settled, settled)
-  if (Object.getPrototypeOf(input) !== Promise.prototype) return its
+  const isOwn = Object.getPrototypeOf(input) === Promise.prototype
+  const { onChange } = its
   its.onChange = () => {
+    onChange?.()
     if (its.isSettled || !its.hasLost) return void races.losers.delete(its)
+    if (!isOwn) return void races.overtaken.push(its)
     races.losers.add(its)
     // So that a later `await` is seen.
     Object.setPrototypeOf(input, CallPromise.prototype)
@@ -166,5 +214,5 @@ function watched(input: Promise<unknown>, races: Races): Waits {
 
 function uncounted<Value>(promise: Promise<unknown>): PromiseLike<Value> {
   // biome-ignore lint/suspicious/noThenProperty: it stands for the promise.
-  return { then: then.bind(promise) }
+  return { then: (onValue, onError) => observe(promise, onValue, onError) }
 }

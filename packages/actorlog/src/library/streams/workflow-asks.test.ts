@@ -35,6 +35,16 @@ t.test('the asks of a step that is attempted again', async (t) => {
       },
       [7, 7, 7, 7],
     ],
+    earlyCheckpoint: [
+      async (it, book) => {
+        for (let invoice = 1; invoice <= 4; invoice++) {
+          await book(invoice)
+          if (invoice === 3) failFirst(it)
+          if (invoice === 1 && it.attempt === 2) await it.saveCheckpoint(1)
+        }
+      },
+      [1, 2, 3, 4],
+    ],
     reordered: [
       async (it, book) => {
         const late = sleep(it.attempt === 1 ? 0 : 2000).then(() => book(1))

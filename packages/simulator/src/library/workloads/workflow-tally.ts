@@ -25,12 +25,9 @@ export function tallyOf(
         this.setProgress(values)
         return values.length
       }
-      let busy = 0
       this.on('add', async (value: string) => {
-        busy++
         // Only the first moments of a step can be blamed for a crash, and the value must not depend on that.
         await this.step('check', pause).catch(() => {})
-        busy--
         return add(value)
       })
       for (let round = 0; round < ROUNDS; round++) {
@@ -38,7 +35,7 @@ export function tallyOf(
         add(await Promise.race([left, right.then(String)]))
         await this.step('rest', pause).catch(() => {})
       }
-      await this.condition('idle', () => busy === 0)
+      await this.condition('idle', () => this.runningHandlers === 0)
       return this.continueAsNew(values)
     },
   })

@@ -267,7 +267,8 @@ class Workflows implements RunningLibraryWorkload {
           const time = leaf.resumes === 'time' ? this.#stage.nowUs : 0
           await entity(counter, step).with({ idempotencyKey }).ask.add(time)
           this.#booked.set(step, done + 1)
-          if (leaf.resumes === 'checkpoint') await saveCheckpoint(done + 1)
+          // In other places in each attempt, as one that saves by the clock does.
+          if (leaf.resumes === 'checkpoint' && (done + attempt) % 2 === 0) await saveCheckpoint(done + 1)
         }
         if (leaf.ms > 0) await new Promise((resolve) => setTimeout(resolve, leaf.ms))
         if (attempt <= leaf.failures) throw new Error(failureText(leaf.name))

@@ -83,6 +83,11 @@ export class HandlerAsks {
     this.#sent = new SentAsks(this.#log.sent, SENT_BYTES + Math.min(spareBytes, SENT_BYTES_MORE))
   }
 
+  /** For a checkpoint. Returns whether the log is still needed, for asks that an earlier attempt has made beyond it. */
+  retireOwn(): boolean {
+    return this.#numbers.retireOwn()
+  }
+
   /** The attempt has failed, so the asks that have not left never will. */
   abandon(): void {
     for (const [name, before] of this.#unsent) this.#sent.set(name, before)
