@@ -255,6 +255,7 @@ export const SUITES = [
   compatibility('all', 'soak'),
   compatibility('all', 'entities full', 'java', { minutesMax: 60 }),
   compatibility('all', 'workflows full', 'java', { minutesMax: 40 }),
+  compatibility('all', 'workflow-patterns', 'java'),
   compatibility('all', 'hosted-kafka full', 'java', { minutesMax: 60 }),
   compatibility('all', 'earlier-release', 'history'),
   compatibility('all', 'earlier-release e8663bc4', 'history'),

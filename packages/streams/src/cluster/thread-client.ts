@@ -35,7 +35,7 @@ export interface ClusterConnection {
   readonly bootstrap: Bootstrap
   /** The options of the client. */
   readonly options: ClientOptions
-  /** A test kills these processes at will, so no handler is suspected of it. @internal */
+  /** A test kills these processes at will, so no handler is suspected of it. Workflows check more. @internal */
   readonly isKilledByTest?: boolean | undefined
   /** The cluster ends with this process, and keeps nothing. @internal */
   readonly isTransient?: boolean | undefined

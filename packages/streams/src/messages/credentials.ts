@@ -1,0 +1,106 @@
+// Errors are stored in topics and shown by tools, and those of HTTP clients carry their whole request. Pure.
+import { types } from 'node:util'
+import { isPlainObject } from '../state/storable.ts'
+
+const HIDDEN = '[redacted]'
+const DEPTH_MAX = 8
+/** An error may lead to all the objects of a client library, by many ways. */
+const OBJECTS_MAX = 20_000
+const NAME =
+  '(?:authorization|cookie|passw(?:or)?d|passphrase|secret|credentials?|(?:api|access|private|secret|subscription)[-_]?key|(?:access|refresh|auth|api|session|security|bearer|private|csrf|id)[-_]?token)'
+const SECRET_KEY = new RegExp(`${NAME}$|^(?:auth|pass|jwt)$`, 'i')
+/** These are secret only if they are long: a token may also be a currency, or the place of a page. */
+const LONG_SECRET_KEY = /^(?!.*(?:page|next|continuation)).*(?:token|signature)$/i
+const LONG = 12
+/** Where clients keep what they have sent. Any header or parameter in it may be a key. */
+const REQUEST_KEY = /^_?(?:config|options|req|request|requestOptions)$/
+const IN_TEXT: readonly RegExp[] = [
+  /(:\/\/[^\s/:@]{0,200}:)[^\s/@]{1,500}(?=@)/g,
+  /((?:authorization|cookie|api-key)["']?: ?["']?)(?=[^\r\n"']{0,99}(?:[\d=]|\w{12}|Basic|Bearer))[^\r\n"']+/gi,
+  /(:\/\/)[\w.~%-]{12,500}(?=@)/g,
+  /( (?:-u|--user) [^\s:]{1,200}:)\S+/g,
+  new RegExp(`(${NAME}: ?')[^']+`, 'gi'),
+  new RegExp(`(${NAME}: ?)(?=\\S{0,99}\\d)[^\\s'",]+`, 'gi'),
+  /(\bBearer )[\w.~+/=-]{12,}/g,
+  new RegExp(`((?:${NAME}|[?&](?:token|key|sig|signature))=)[^\\s&"';]+`, 'gi'),
+  new RegExp(`((?:${NAME}|"token)": ?")[^"]+`, 'gi'),
+]
+
+export function textWithoutCredentials(text: string): string {
+  return IN_TEXT.reduce((left, pattern) => left.replace(pattern, `$1${HIDDEN}`), text)
+}
+
+/** A copy of what was thrown. Of a request it has only the method and the address. */
+export function withoutCredentials(thrown: unknown): unknown {
+  return copyOf(thrown, [], { objects: OBJECTS_MAX })
+}
+
+function copyOf(value: unknown, outer: readonly unknown[], left: { objects: number }): unknown {
+  if (typeof value === 'string') return textWithoutCredentials(value)
+  if (typeof value === 'function') return '[Function]'
+  if (typeof value !== 'object' || value === null) return value
+  if (outer.length === DEPTH_MAX || outer.includes(value) || --left.objects < 0) return '[Object]'
+  if (types.isDate(value) || types.isRegExp(value) || ArrayBuffer.isView(value)) return value
+  if (types.isArrayBuffer(value)) return value
+  const path = [...outer, value]
+  const field = (key: unknown, item: unknown): unknown => {
+    const isLong = typeof item === 'string' && item.length >= LONG && LONG_SECRET_KEY.test(String(key).slice(0, 100))
+    if (isLong || SECRET_KEY.test(String(key))) return hidden(copyOf(item, path, left))
+    return copyOf(REQUEST_KEY.test(String(key)) ? addressOf(item) : item, path, left)
+  }
+  try {
+    // Headers also come as pairs, and as a flat list of names and values.
+    if (Array.isArray(value)) return value.map((it, at) => field(at % 2 ? headerIn(value[at - 1]) : '', it))
+    if (types.isSet(value)) return new Set([...value].map((item) => copyOf(item, path, left)))
+    if (types.isMap(value)) return new Map([...value].map(([key, it]) => [key, field(key, it)]))
+    if (value instanceof Error || types.isNativeError(value)) return errorCopy(value, field)
+    // A socket or an agent leads to the whole client.
+    if ('emit' in value && !isPlainObject(value)) return responseOf(value, field)
+    // A command of a database's client, such as AUTH.
+    if ('args' in value && /^(?:auth|hello)$/i.test(String(Object(value).name)))
+      return { name: Object(value).name, args: hidden(copyOf(value.args, path, left)) }
+    const fields = Object.entries(value).map(([key, item]) => [key, field(key, item)])
+    return fields.length === 0 && 'status' in value
+      ? responseOf(value, field)
+      : Object.fromEntries(fields)
+  } catch {
+    // A getter has thrown.
+    return '[Object]'
+  }
+}
+
+function headerIn(item: unknown): string {
+  return typeof item === 'string' && /^(?:authorization|cookie|\w+-[\w-]{1,60})$/i.test(item) ? item : ''
+}
+
+/** A copy keeps its shape, and loses its texts and bytes. */
+function hidden(copy: unknown): unknown {
+  if (Array.isArray(copy)) return copy.map(hidden)
+  if (isPlainObject(copy))
+    return Object.fromEntries(Object.entries(copy).map(([key, item]) => [key, hidden(item)]))
+  return copy !== null && /string|object/.test(typeof copy) ? HIDDEN : copy
+}
+
+type Field = (key: string, item: unknown) => unknown
+
+function errorCopy(error: Error, field: Field): Error {
+  const copy = new Error()
+  for (const key of new Set(['name', 'message', 'stack', ...Object.getOwnPropertyNames(error)])) {
+    const enumerable = Object.prototype.propertyIsEnumerable.call(error, key)
+    const value = field(key, Reflect.get(error, key))
+    Object.defineProperty(copy, key, { value, enumerable, configurable: true })
+  }
+  return copy
+}
+
+function responseOf(response: object, field: Field): unknown {
+  const keys = ['status', 'statusCode', 'statusText', 'body'].filter((key) => key in response)
+  return Object.fromEntries(keys.map((key) => [key, field(key, Reflect.get(response, key))]))
+}
+
+function addressOf(request: unknown): unknown {
+  if (typeof request !== 'object' || request === null) return request
+  if (!('headers' in request || 'getHeaders' in request)) return request
+  const { method, url, path } = Object(request)
+  return { method, url: `${url ?? path ?? ''}`.replace(/\?.*/s, '') }
+}
