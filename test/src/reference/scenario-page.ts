@@ -103,7 +103,7 @@ export function scenarioPage(): string {
       Object.entries(EXTRAS).map(([kind, text]) => [code(kind), text]),
     ),
     '### http',
-    'An `http` workload sends requests to your application under `chaos run`. Each request that gets a 2xx response must reach a topic within `heal.within` after the faults, and any other may. These are its `params`:',
+    'An `http` workload sends requests to your application under `chaos run`. Each request that gets a 2xx response must reach a topic or a store within `heal.within` after the faults, and any other may. These are its `params`:',
     fields('HttpParams'),
     'The placeholders are those of a feed, with `{{id}}` in place of `{{key}}` and `{{topic}}`. `{{n}}` counts the requests of all `http` workloads, also those that found the application down.',
     '### Workloads of the simulator',
@@ -134,9 +134,11 @@ export function scenarioPage(): string {
     '## expect',
     'An entry either compares two topics, or runs a command. One that compares topics has these fields:',
     table(['Field', 'Meaning'], expectations.slice(0, commandAt)),
+    'A store in `from` or `to` is an object with one of these fields, as in `to: { receiver: PAYMENTS_URL }`:',
+    fields('ScenarioStore'),
     'A condition in `where` is a value, a list of values, or an object with these fields:',
     fields('Condition'),
-    'An entry that runs a command can check anything else, such as a database:',
+    'An entry that runs a command can check anything else, such as totals:',
     table(['Field', 'Meaning'], expectations.slice(commandAt)),
   ]
   const titles = parts.filter((part) => part.startsWith('## ')).map((part) => link(part.slice(3)))

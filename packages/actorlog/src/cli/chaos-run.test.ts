@@ -166,6 +166,7 @@ t.test('--feed takes a file of values, and a command tells which of them it miss
     `time: 1s
 workloads: [{ kind: feed, params: { topic: orders, count: 4 } }]
 topics: [{ name: invoices }]
+faults: []
 expect: [{ command: 'echo missing 9007199255740995 && exit 1', by: value.id, within: 0s }]`,
   )
   const run = (...feed: string[]) =>

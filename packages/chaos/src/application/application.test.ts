@@ -723,11 +723,11 @@ t.test(
       it.fetch(0, 1)
       it.send('a', 0, { acks })
       it.history.observe({ type: 'replicas', request: 0, topic: 'out', count })
-      return standardBattery(it.history).faults.map((each) => ('kind' in each ? each.kind : ''))
+      return standardBattery([it]).faults.map((each) => ('kind' in each ? each.kind : ''))
     }
     t.same(
       [kinds(1)[0], kinds(-1)[0], kinds(1, 1)[0]],
-      ['isolate-leader', 'request-errors', 'request-errors'],
+      ['isolate-leader', 'crash-client', 'crash-client'],
     )
     t.same(
       [3, 1].map((count) => kinds(-1, count).filter((kind) => kind === 'transfer-leader').length),
@@ -744,7 +744,7 @@ t.test('the battery makes the main output fail, not the topic written last', asy
   const status = { topic: 'status', partition: 0, producerId: 1, isTransactional: false }
   const batches = [{ ...status, records: [record('up')] }]
   it.history.observe({ type: 'produce', request: 99, broker: 1, connection: 1, acks: -1, batches })
-  const targets = JSON.stringify(standardBattery(it.history).faults)
+  const targets = JSON.stringify(standardBattery([it]).faults)
   t.match(targets, /"topic":"out"/)
   t.match(targets, /"isolate-leader"[^}]*},"for":"6s","target":{"leaderOf":\["out"/)
   t.notMatch(targets, /status/)
@@ -753,9 +753,9 @@ t.test('the battery makes the main output fail, not the topic written last', asy
 t.test('the battery ends with an outage, and a restart of the coordinator', async (t) => {
   const it = run()
   it.fetch(0, 1)
-  t.match(standardBattery(it.history).faults.at(-1), { kind: 'kill', target: { all: 'brokers' } })
+  t.match(standardBattery([it]).faults.at(-1), { kind: 'kill', target: { all: 'brokers' } })
   it.history.groups.add('g')
-  t.match(standardBattery(it.history).faults.slice(-2), [
+  t.match(standardBattery([it]).faults.slice(-2), [
     { kind: 'kill' },
     { kind: 'stop', target: { coordinatorOf: { group: 'g' } } },
   ])

@@ -42,10 +42,12 @@ export { withApplicationDefaults } from './run/application-defaults.ts'
 export type { CommandResults, LogSource, RunWorld, Supervised } from './run/application-world.ts'
 export {
   BATTERY_PROPERTIES,
+  BATTERY_STEPS,
   batteryFeeds,
   standardBattery,
   withAbortedRecords,
 } from './run/battery.ts'
+export { NO_TABLE } from './run/baseline.ts'
 export { conduct } from './run/conduct.ts'
 export type { HttpPort, HttpRequest } from './run/http-requests.ts'
 export { livePlan } from './run/scenario-plan.ts'
@@ -60,7 +62,7 @@ export {
 } from './run/waiting.ts'
 export { ApplicationHistory, type HistoryOptions } from './tap/application-history.ts'
 export type { Origin, RunEvent, Step, TopicPartition, WireEvent } from './tap/events.ts'
-export { type FinalLog, FinalLogs, type LogBounds } from './tap/final-logs.ts'
+export { type FinalLog, FinalLogs, type LogBounds, type Row } from './tap/final-logs.ts'
 export type { HttpOutcome } from './tap/http-ledger.ts'
 export type { ContentDecoder } from './tap/record-summary.ts'
 export { HARNESS_CLIENT_ID, type TappedConnection, WireTap } from './tap/wire-tap.ts'

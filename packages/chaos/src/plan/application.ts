@@ -14,6 +14,8 @@ export type FeedParams = {
   readonly rate: number
   /** The most records to write. By default there is no limit. */
   readonly count?: number
+  /** The first value of `{{n}}`. The default is 1, or in a run with a store a number that earlier runs have not used. */
+  readonly first?: number
   /** The template of the key. The default is `{{topic}}-{{n}}`. */
   readonly key: string
   /** The number of different keys: in the key, `{{n}}` begins again after it. */
@@ -56,7 +58,10 @@ export type HttpParams = {
   readonly timeout: number
   /** The template of `{{id}}`, which the url, the body or a header must contain. The default is `{{uuid}}`. */
   readonly id: string
-  /** The topic that the id of each request with a 2xx response must reach. In a list any topic will do. */
+  /**
+   * The topic or store that the id of each request with a 2xx response must reach. In a list any will do. The default
+   * is where the ids arrive without faults.
+   */
   readonly to: string | readonly string[]
   /** Where the record has the id, such as `key` or `value.id`. The default is `anywhere`, which finds it as a word. */
   readonly as: string
@@ -99,11 +104,30 @@ export type ApplicationPlan = {
 /** A database or another TCP service, which the application reaches through a proxy. */
 export type ServicePlan = {
   readonly name: string
-  /** `host:port`, a URL with a port, or a port. */
-  readonly address: string
+  /** `host:port`, a URL, or a port; absent: what the variable holds. */
+  readonly address?: string
   /** The variable in which the application gets the address, with the proxy in the service's place. */
   readonly env: string
 }
+
+/** An output outside the cluster. Its ids are judged as the keys of a topic with its name. */
+export type StorePlan = { readonly name: string } & (
+  | { readonly stored: string | readonly string[] }
+  | { readonly receiver: string }
+)
+
+/** The name of a store has a space, which that of a topic cannot have. */
+export function isStore(name: string | undefined): name is `${string} ${string}` {
+  return name?.includes(' ') === true
+}
+
+/** Whether a store is the built-in receiver of HTTP calls. */
+export function isReceiver(name: string): boolean {
+  return isStore(name) && name.includes('receiver')
+}
+
+/** `{{n}}` fits 32 bits also in the extra records of a feed. */
+export const FIRST_NUMBER_MAX = 140_000_000
 
 /** What a field of a record is compared with. */
 export type Scalar = string | number | boolean

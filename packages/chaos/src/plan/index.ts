@@ -8,10 +8,12 @@ export {
   type Expectation,
   FEED_WORKLOAD,
   type FeedParams,
+  FIRST_NUMBER_MAX,
   HTTP_WORKLOAD,
   type HttpParams,
   PORT_PLACEHOLDER,
   type ServicePlan,
+  type StorePlan,
 } from './application.ts'
 export type { Json, JsonFields } from './json.ts'
 export { pick } from './pick.ts'

@@ -1,5 +1,6 @@
 // Compiles a scenario into the plan for one seed: fills in defaults, replaces names by ids, lists recurring faults once
 // per occurrence, and draws everything left open from separate random streams.
+import { storesAt, withNamedStores } from './parse-stores.ts'
 import { RandomKey } from '@actorlog/runtime'
 import { FEED_WORKLOAD, HTTP_WORKLOAD } from '../plan/application.ts'
 import type { JsonFields } from '../plan/json.ts'
@@ -37,19 +38,22 @@ export interface CompileOptions {
 /** The plan for one seed; throws a `ScenarioError` with the path of a mistake in the scenario. */
 export function compileScenario(scenario: Scenario, options: CompileOptions = {}): Plan {
   const catalogue = options.catalogue ?? faultCatalogue
-  const field = new Field(scenario).fields(
+  const written = new Field(scenario).fields(
     'name',
     'seed',
     'cluster',
     'topics',
     'workloads',
     'faults',
+    'battery',
     'time',
     'heal',
     'checks',
     'expect',
     ...RUNNER_FIELDS,
   )
+  written.of('battery').flag(false)
+  const field = withNamedStores(written, catalogue)
   const seed = options.seed ?? (field.has('seed') ? field.of('seed').word() : '1')
   const troubleMs = options.timeMs ?? field.of('time').ms(USUAL_TIME_MS)
   const cluster = clusterAt(field.of('cluster'))
@@ -74,6 +78,7 @@ export function compileScenario(scenario: Scenario, options: CompileOptions = {}
     ...(field.has('checks') ? { checks: checksAt(field.of('checks')) } : {}),
     ...expectationsAt(field.of('expect')),
     ...runnerFieldsAt(field, catalogue),
+    ...storesAt(field.of('stores')),
   }
   return parsePlan(plan, catalogue)
 }

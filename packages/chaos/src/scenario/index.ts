@@ -11,6 +11,7 @@ export type {
   ScenarioExpectation,
   ScenarioFault,
   ScenarioMoment,
+  ScenarioStore,
   ScenarioTopic,
   ScenarioTrigger,
   ScenarioWorkload,

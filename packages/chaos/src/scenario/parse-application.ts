@@ -10,6 +10,8 @@ import {
   type Expectation,
   FEED_WORKLOAD,
   type FeedParams,
+  FIRST_NUMBER_MAX,
+  isStore,
   type Scalar,
   type Where,
 } from '../plan/application.ts'
@@ -40,6 +42,8 @@ function expectationAt(field: Field): Expectation {
   }
   field.fields('from', 'to', 'by', 'as', 'where', 'delivery', 'ordered', 'within', 'command')
   const to = oneOrMore(field.of('to'), (each) => each.text())
+  // Whoever reads a table takes each row for a fact of its own.
+  const usual = [to].flat().some(isStore) ? 'exactly-once' : 'at-least-once'
   if ([to].flat().some((topic) => topic === field.of('from').value))
     throw field.of('to').wrong('another topic than from')
   for (const name of ['as', 'where'])
@@ -55,7 +59,7 @@ function expectationAt(field: Field): Expectation {
     by: field.has('by') ? pathAt(field.of('by')) : 'key',
     ...(field.has('as') ? { as: oneOrMore(field.of('as'), placeAt) } : {}),
     ...(field.has('where') ? { where: whereAt(field.of('where')) } : {}),
-    delivery: field.of('delivery').choice(DELIVERIES, 'at-least-once'),
+    delivery: field.of('delivery').choice(DELIVERIES, usual),
     ordered: ordered.value === 'key' ? 'key' : ordered.flag(false),
     ...within,
   }
@@ -133,6 +137,7 @@ export function feedAt(field: Field): FeedParams {
     'topic',
     'rate',
     'count',
+    'first',
     'key',
     'keys',
     'value',
@@ -165,6 +170,9 @@ export function feedAt(field: Field): FeedParams {
     topic: field.of('topic').text(),
     rate: field.of('rate').number(RATE, DEFAULT_RATE),
     ...(field.has('count') ? { count: field.of('count').integer({ min: 1 }) } : {}),
+    ...(field.has('first') && {
+      first: field.of('first').integer({ min: 1, max: FIRST_NUMBER_MAX }),
+    }),
     key,
     ...(field.has('keys') ? { keys: field.of('keys').integer({ min: 1 }) } : {}),
     values:

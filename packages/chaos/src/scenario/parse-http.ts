@@ -1,7 +1,7 @@
 // Parses the `http` workload.
 import { ANYWHERE, type HttpParams, PORT_PLACEHOLDER } from '../plan/application.ts'
 import type { Field } from './field.ts'
-import { oneOrMore, pathAt, templateAt } from './parse-application.ts'
+import { pathAt, templateAt } from './parse-application.ts'
 import { ScenarioError } from './scenario-error.ts'
 
 const RATE = { min: 0.01, max: 1_000 }
@@ -22,8 +22,6 @@ export function httpAt(field: Field): HttpParams {
   const url = templateAt(field.of('url'), [...PLACEHOLDERS, 'port'])
   if (!LOCAL_URL.test(url) || !URL.canParse(url.replace(PORT_PLACEHOLDER, '1')))
     throw field.of('url').wrong('an address on this machine, such as http://localhost:8080/orders')
-  if (!field.has('to'))
-    throw field.of('to').wrong('the topic that each request with a 2xx response must reach')
   const body = field.has('body') ? templateAt(field.of('body'), PLACEHOLDERS) : undefined
   const headers = headersAt(field.of('headers'))
   if (![url, body ?? '', ...Object.values(headers)].some((text) => /\{\{\s*id\s*\}\}/.test(text)))
@@ -37,6 +35,7 @@ export function httpAt(field: Field): HttpParams {
   const as = field.of('as').text(ANYWHERE) === ANYWHERE ? ANYWHERE : pathAt(field.of('as'))
   if (as === ANYWHERE && /^(\d|\{\{\s*n\s*\}\})*$/.test(id))
     throw field.of('as').wrong('a field such as value.id, since a number is found by chance')
+  const to = field.of('to')
   const timeout = field.of('timeout').ms(DEFAULT_TIMEOUT_MS)
   if (timeout === 0) throw field.of('timeout').wrong('longer than 0')
   return {
@@ -47,7 +46,7 @@ export function httpAt(field: Field): HttpParams {
     rate: field.of('rate').number(RATE, DEFAULT_RATE),
     timeout,
     id,
-    to: oneOrMore(field.of('to'), (each) => each.text()),
+    to: Array.isArray(to.value) || to.isAbsent ? to.list().map((each) => each.text()) : to.text(),
     as,
   }
 }

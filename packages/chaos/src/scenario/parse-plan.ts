@@ -1,4 +1,5 @@
 // Parses and validates a plan from JSON: replays and workers only run valid ones.
+import { expectStores, storesAt } from './parse-stores.ts'
 import { isServiceFault } from '../faults/index.ts'
 import { FEED_WORKLOAD, HTTP_WORKLOAD } from '../plan/application.ts'
 import type { Json } from '../plan/json.ts'
@@ -46,6 +47,7 @@ export function parsePlan(json: unknown, catalogue: Catalogue = faultCatalogue):
     'healing',
     'checks',
     'expect',
+    'stores',
     ...RUNNER_FIELDS,
   )
   if (field.of('version').value !== PLAN_VERSION) throw field.of('version').wrong(`${PLAN_VERSION}`)
@@ -68,8 +70,10 @@ export function parsePlan(json: unknown, catalogue: Catalogue = faultCatalogue):
     healing: healingAt(field.of('healing')),
     ...expectationsAt(field.of('expect')),
     ...runnerFieldsAt(field, catalogue),
+    ...storesAt(field.of('stores')),
   }
   expectServices(plan)
+  expectStores(plan)
   expectApplications(plan)
   expectDistinctFeeds(plan)
   expectDistinct(field.of('workloads'))

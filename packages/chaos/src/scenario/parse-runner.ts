@@ -1,4 +1,5 @@
-// Parses how scenarios and plans have the user's application run: `applications`, `instances`, `services` and `search`.
+// Parses how scenarios and plans have the user's application run: `applications`, `instances`, `services`, `search` and
+// `accept`.
 import { faultKind, isServiceFault } from '../faults/index.ts'
 import type { ApplicationPlan, ServicePlan } from '../plan/application.ts'
 import type { Plan } from '../plan/plan.ts'
@@ -7,7 +8,7 @@ import { Field } from './field.ts'
 import { commandAt } from './parse-application.ts'
 import { ScenarioError } from './scenario-error.ts'
 
-export const RUNNER_FIELDS = ['applications', 'instances', 'services', 'search'] as const
+export const RUNNER_FIELDS = ['applications', 'instances', 'services', 'search', 'accept'] as const
 
 const APPLICATIONS_MAX = 8
 const INSTANCES_MAX = 16
@@ -16,6 +17,14 @@ const VARIABLE = /^[A-Za-z_]\w*$/
 const PORT_MAX = 65_535
 /** A port alone, or `host:port` at the start, behind `//` or `@`. */
 const ADDRESS = /^(\d+)$|(?<=^|\/\/|@)(\[[\da-f:]+\]|[\w.-]+):(\d+)(?![^/?;]*@)(?=$|[/?;)])/i
+/** The host of a URL without a port, and the ports that its scheme implies. */
+const PORTLESS = /^((?:jdbc:)?([a-z]+)[\w+]*:\/\/(?:[^/?]*@)?(?:\[[\da-f:]+\]|[\w.-]+))(?=$|[/?;])/i
+const USUAL_PORTS: Readonly<Record<string, number>> = {
+  ...{ postgres: 5432, postgresql: 5432, mysql: 3306, mariadb: 3306 },
+  ...{ redis: 6379, mongodb: 27_017, amqp: 5672, http: 80 },
+}
+/** As libpq takes it: `host=localhost port=5432 dbname=shop`. */
+const KEYWORDS = { host: /(?<=^|[\s;])(host=)([\w.-]+)/i, port: /(?<=^|[\s;])(port=)(\d+)/i }
 
 /** Those of the fields that are given. */
 export function runnerFieldsAt(
@@ -31,6 +40,7 @@ export function runnerFieldsAt(
     ...(instances.isAbsent ? {} : { instances: instances.integer({ min: 1, max: INSTANCES_MAX }) }),
     ...(field.has('services') ? { services: servicesAt(field.of('services'), catalogue) } : {}),
     ...(field.has('search') ? { search: field.of('search').flag() } : {}),
+    ...(field.has('accept') && { accept: field.of('accept').list().map((each) => each.text()) }),
   }
 }
 
@@ -84,12 +94,13 @@ function servicesAt(field: Field, catalogue: Catalogue): readonly ServicePlan[] 
   const taken = new Set<string>()
   return field.list().map((each) => {
     each.fields('name', 'address', 'env')
-    const [name, env] = [each.of('name').text(), each.of('env').text()]
-    const address = each.of('address').word()
-    if (!VARIABLE.test(env)) throw each.of('env').wrong('the name of a variable')
+    const env = variableAt(each.of('env'))
+    const name = each.of('name').text(env)
     if (taken.has(`name ${name}`)) throw each.of('name').wrong('a name that no other service has')
     if (taken.has(`env ${env}`)) throw each.of('env').wrong('a variable that no other service has')
     taken.add(`name ${name}`).add(`env ${env}`)
+    if (!each.has('address')) return { name, env }
+    const address = each.of('address').word()
     // Not quoted in the error, since it may hold a password.
     if (serviceAddress(address) === undefined)
       throw new ScenarioError(
@@ -100,10 +111,24 @@ function servicesAt(field: Field, catalogue: Catalogue): readonly ServicePlan[] 
   })
 }
 
+export function variableAt(field: Field): string {
+  if (!VARIABLE.test(field.text())) throw field.wrong('the name of a variable')
+  return field.text()
+}
+
 /** Where a service listens, and the same text with a proxy on this machine in its place. */
 export function serviceAddress(
-  text: string,
+  given: string,
 ): { readonly host: string; readonly port: number; via(port: number): string } | undefined {
+  const [name, number] = [KEYWORDS.host.exec(given)?.[2], KEYWORDS.port.exec(given)?.[2]]
+  const plain = name && number && serviceAddress(`${name}:${number}`)
+  if (plain) {
+    const local = name === 'localhost' ? given : given.replace(KEYWORDS.host, (_, word) => `${word}127.0.0.1`)
+    return { ...plain, via: (to) => local.replace(KEYWORDS.port, (_, word) => word + to) }
+  }
+  const text = given.replace(PORTLESS, (start, _, scheme: string) =>
+    Object.hasOwn(USUAL_PORTS, scheme) ? `${start}:${USUAL_PORTS[scheme]}` : start,
+  )
   const [, only, host = '127.0.0.1', digits = only] = ADDRESS.exec(text) ?? []
   const port = Number(digits)
   if (!(port >= 1 && port <= PORT_MAX)) return undefined

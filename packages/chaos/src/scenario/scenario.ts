@@ -20,8 +20,10 @@ export interface Scenario {
   readonly topics?: readonly ScenarioTopic[]
   /** The traffic: feeds and HTTP requests for your application, or the simulator's own clients. */
   readonly workloads?: readonly ScenarioWorkload[]
-  /** The faults, and when each begins. */
+  /** The faults, and when each begins. Without this field, `chaos run` uses its standard battery; `[]` means none. */
   readonly faults?: readonly ScenarioFault[]
+  /** With true, `chaos run` uses its standard battery, and the `faults` of the file follow it. */
+  readonly battery?: boolean
   /** How long faults may begin. The default is 60s. In a simulation this is virtual time. */
   readonly time?: Duration
   /** How the cluster is healed at the end, and how long it has to recover. */
@@ -48,10 +50,10 @@ export interface Scenario {
   }[]
   /** The databases and other TCP services that `chaos run` puts a proxy in front of. You start them before the run. */
   readonly services?: readonly {
-    /** The name by which faults choose the service. */
-    readonly name: string
-    /** Where the service listens: `host:port`, a URL with a port, or a port alone. */
-    readonly address: string | number
+    /** The name by which faults choose the service. The default is `env`. */
+    readonly name?: string
+    /** Where the service listens: `host:port`, a URL, or a port alone. The default is what `env` holds. */
+    readonly address?: string | number
     /** The variable in which the application gets that address, with the proxy in place of the host and port. */
     readonly env: string
   }[]
@@ -60,18 +62,31 @@ export interface Scenario {
    * and false in a simulation.
    */
   readonly search?: boolean
+  /** The names of findings that are listed, and do not fail the run. */
+  readonly accept?: readonly string[]
 }
+
+/** An output outside the cluster, which `chaos run` takes in the place of a topic. */
+export type ScenarioStore =
+  | {
+      /** A line for the shell, or a list of words, that prints the stored ids, one on each line. */
+      readonly stored: string | readonly string[]
+    }
+  | {
+      /** The variable in which the application gets the URL of a built-in HTTP server that records its calls. */
+      readonly receiver: string
+    }
 
 /** Records of one topic that must appear in another, or a command that checks an outside store. */
 export type ScenarioExpectation =
   | {
       /**
-       * The input topic, each record of which must have one in `to`. Without it, each record that the application sent
-       * to `to` must be there.
+       * The input topic or store, each record of which must have one in `to`. Without it, each record that the
+       * application sent to a topic in `to` must be there, and a store is compared as with `--stored`.
        */
-      readonly from?: string
-      /** The output topic. In a list any topic will do; name the main output first. */
-      readonly to: string | readonly string[]
+      readonly from?: string | ScenarioStore
+      /** The output topic or store. In a list any will do; name the main output first. */
+      readonly to: string | ScenarioStore | readonly (string | ScenarioStore)[]
       /**
        * What identifies a record in both topics: `key` (the default), `value`, a JSON field such as `value.order.id` or
        * `key.id`, or `header.NAME`. No two records may have the same id.
@@ -86,7 +101,7 @@ export type ScenarioExpectation =
       readonly where?: Where
       /**
        * `at-least-once` (the default) allows duplicates, `at-most-once` allows losses, and `exactly-once` allows
-       * neither. Only committed transactions count.
+       * neither. For a store in `to`, the default is `exactly-once`. Only committed transactions count.
        */
       readonly delivery?: DeliveryExpectation['delivery']
       /**

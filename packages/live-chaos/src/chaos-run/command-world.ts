@@ -7,7 +7,7 @@ import { nodeDoors } from '@actorlog/client'
 import { tlsClientSockets } from '@actorlog/node-ports'
 import type { Peer } from '@actorlog/ports'
 import { RandomKey } from '@actorlog/runtime'
-import { ownerOfPort } from './connection-owner.ts'
+import { listeningPort, ownerOfPort } from './connection-owner.ts'
 import { outputTail, readLines } from './output-tail.ts'
 import { ProcessGroup } from './process-group.ts'
 import { type CommandLine, type Environment, processSystem } from './process-system.ts'
@@ -127,6 +127,7 @@ async function launch(
       pause = setTimeout(resume, ms)
     },
     resume,
+    listensAt: () => listeningPort(group.child.pid ?? 0),
     stop: (graceMs) => group.stop(graceMs),
   }
 }

@@ -2,19 +2,46 @@
 
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs'
 
+/** The state of a socket that listens. */
+const LISTEN = '0A'
+
 /** The process of this group that has a TCP connection from this port; undefined if none has, or it is unknown. */
 export function ownerOfPort(port: number, group: number): number | undefined {
   const suffix = `:${port.toString(16).toUpperCase().padStart(4, '0')}`
-  const sockets = ['tcp', 'tcp6']
+  const own = socketsWith(suffix).filter((fields) => fields[1]?.endsWith(suffix))
+  return ownerOf(own, group)
+}
+
+/** The lowest port at which a process of this group listens. */
+export function listeningPort(group: number): number | undefined {
+  const held = new Set(
+    (ifThere(() => readdirSync('/proc')) ?? [])
+      .filter((pid) => /^\d+$/.test(pid) && groupOf(pid) === group)
+      .flatMap(filesOf),
+  )
+  const ports = socketsWith(` ${LISTEN} `)
+    .filter((fields) => fields[3] === LISTEN && held.has(`socket:[${fields[9]}]`))
+    .map((fields) => Number.parseInt(fields[1]?.split(':')[1] ?? '', 16))
+  return ports.sort((a, b) => a - b)[0]
+}
+
+/** The fields of each line in the tables of TCP sockets that has this text. */
+function socketsWith(text: string): string[][] {
+  return ['tcp', 'tcp6']
     .flatMap((name) => ifThere(() => readFileSync(`/proc/net/${name}`, 'utf8').split('\n')) ?? [])
-    .filter((line) => line.includes(suffix))
+    .filter((line) => line.includes(text))
     .map((line) => line.trim().split(/\s+/))
-    .flatMap((fields) => (fields[1]?.endsWith(suffix) ? `socket:[${fields[9]}]` : []))
+}
+
+function filesOf(pid: string): string[] {
+  const fds = ifThere(() => readdirSync(`/proc/${pid}/fd`)) ?? []
+  return fds.map((fd) => ifThere(() => readlinkSync(`/proc/${pid}/fd/${fd}`)) ?? '')
+}
+
+function ownerOf(lines: readonly string[][], group: number): number | undefined {
+  const sockets = lines.map((fields) => `socket:[${fields[9]}]`)
   if (sockets.length === 0) return undefined
-  const has = (pid: string): boolean =>
-    (ifThere(() => readdirSync(`/proc/${pid}/fd`)) ?? []).some((fd) =>
-      sockets.includes(ifThere(() => readlinkSync(`/proc/${pid}/fd/${fd}`)) ?? ''),
-    )
+  const has = (pid: string): boolean => filesOf(pid).some((file) => sockets.includes(file))
   // The group's first process is usually the only one.
   if (has(String(group))) return group
   const owner = readdirSync('/proc').find(

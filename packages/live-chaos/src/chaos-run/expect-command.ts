@@ -20,6 +20,7 @@ import { shellWord } from './shell-word.ts'
 /** Enough to start a JVM and query a database; a check that hangs must not hold up the verdict. */
 const COMMAND_MS = 60_000
 const IDS_MAX = 100_000
+const STDERR_MAX = 2_000
 
 type Command = CommandExpectation['command']
 type CommandContext = Pick<RunContext, 'env' | 'signal'>
@@ -88,28 +89,48 @@ export async function runExpectCommands(
   return { findings, inconclusive }
 }
 
-/** Throws if the command cannot be run, or does not end. */
-async function execute(
+/** What a command has done. `stdout` is kept only where its length is limited, and of `stderr` only the end. */
+interface Execution extends Pick<CommandFailure, 'output' | 'ids'> {
+  readonly exit: Exit
+  readonly stdout: string
+  readonly stderr: string
+}
+
+/** Throws if the command cannot be run, or goes beyond a limit. */
+export async function execute(
   command: Command,
   { env, signal }: CommandContext,
-): Promise<{ readonly exit: Exit } & Pick<CommandFailure, 'output' | 'ids'>> {
+  { ms, characters }: { readonly ms: number; readonly characters?: number } = { ms: COMMAND_MS },
+): Promise<Execution> {
   const running = await ProcessGroup.start(command, { env, stdio: ['ignore', 'pipe', 'pipe'] })
   const tail = outputTail(running.child, undefined)
   const ids: Record<'missing' | 'twice', string[]> = { missing: [], twice: [] }
-  readLines(running.child, (line) => {
-    const printed = printedId(line)
-    if (printed && ids[printed.kind].length < IDS_MAX) ids[printed.kind].push(printed.id)
-  })
   const ended = new AbortController()
-  const late = slept(COMMAND_MS, AbortSignal.any([signal, ended.signal]))
+  let [stdout, stderr] = ['', '']
+  const isTooLong = (): boolean => stdout.length > (characters ?? 0)
+  if (characters === undefined)
+    readLines(running.child, (line) => {
+      const printed = printedId(line)
+      if (printed && ids[printed.kind].length < IDS_MAX) ids[printed.kind].push(printed.id)
+    })
+  else
+    running.child.stdout?.on('data', (text: string) => {
+      if (isTooLong()) ended.abort()
+      else stdout += text
+    })
+  running.child.stderr?.on('data', (text: string) => {
+    stderr = (stderr + text).slice(-STDERR_MAX)
+  })
+  const late = slept(ms, AbortSignal.any([signal, ended.signal]))
   const exit = await Promise.race([running.exited, late])
   ended.abort()
   await running.stop(0)
   const output = await tail()
-  if (typeof exit === 'boolean') throw new Error(`it did not end within ${COMMAND_MS / 1000} s`)
+  if (isTooLong()) throw new Error(`it printed more than ${characters} characters`)
+  if (typeof exit === 'boolean') throw new Error(`it did not end within ${ms / 1000} s`)
   const why = (await processSystem()).whyNotRun(command, { code: exit.code, output }, env)
   if (why !== undefined) throw new Error(why)
-  return { exit, output, ids }
+  return { exit, output, ids, stdout, stderr }
 }
 
 function lineOf(command: Command): string {

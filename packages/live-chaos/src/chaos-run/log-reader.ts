@@ -1,5 +1,6 @@
 // Follows the logs of a cluster with read_committed consumers.
 
+import type { Stores } from './stores.ts'
 import { type FinalLog, FinalLogs, type LogSource } from '@actorlog/chaos/application'
 import type { Consumer } from '@actorlog/client'
 import { messageOf, type RunContext } from './run-context.ts'
@@ -17,8 +18,10 @@ export class LogReader implements LogSource {
   readonly logs: FinalLogs
   readonly #context: RunContext
   readonly #topics = new Map<string, Followed>()
+  readonly #stores: Stores
 
-  constructor(context: RunContext) {
+  constructor(context: RunContext, stores: Stores) {
+    this.#stores = stores
     this.#context = context
     this.logs = new FinalLogs(context.history.bys, context.history.decode)
   }
@@ -26,6 +29,8 @@ export class LogReader implements LogSource {
   async read(given: Iterable<string>, isFinal: boolean): Promise<FinalLogs> {
     const { cluster, signal, schemas } = this.#context
     const topics = new Set(given)
+    // First, so that the record of each row that is read has had its chance to be read too.
+    await this.#stores.copyTo(this.logs, isFinal)
     if (topics.size === 0) return this.logs
     const existing = new Set((await cluster.admin.listTopics({ signal })).map(({ name }) => name))
     const isolation = isFinal ? 'read_uncommitted' : 'read_committed'

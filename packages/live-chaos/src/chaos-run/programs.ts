@@ -55,9 +55,10 @@ export class Program {
     this.#servers = { shared, own: own ?? shared }
   }
 
-  /** These variables, with its own address of the brokers, and those of its entry. */
-  envOf(env: Environment): Environment {
-    const { shared, own } = this.#servers
+  /** These variables, with its own addresses of the brokers or only the first, and those of its entry. */
+  envOf(env: Environment, isOneAddress = false): Environment {
+    const { shared } = this.#servers
+    const own = isOneAddress ? this.#servers.own.split(',')[0] : this.#servers.own
     const all = Object.entries(env).map(([name, it]) => [name, it === shared ? own : it])
     return { ...Object.fromEntries(all), ...this.#env }
   }

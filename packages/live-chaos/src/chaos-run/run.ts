@@ -1,5 +1,6 @@
 // The world of a live run, for `conduct`: a cluster in this process, and the user's commands.
 
+import { openStores } from './stores.ts'
 import { setMaxListeners } from 'node:events'
 import {
   ApplicationHistory,
@@ -13,6 +14,7 @@ import {
   inputStories,
   livePlan,
   policyOf,
+  type RunEvent,
   type RunWorld,
   type Supervised,
   systemReport,
@@ -21,7 +23,7 @@ import {
 import { faultKind } from '@actorlog/chaos/faults'
 import type { Plan } from '@actorlog/chaos/plan'
 import type { ApplicationRunner } from '@actorlog/chaos/runner'
-import type { CompileOptions, Scenario, ScenarioWorkload } from '@actorlog/chaos/scenario'
+import type { CompileOptions, Scenario } from '@actorlog/chaos/scenario'
 import { advanceClocks, injectFault } from './cluster-faults.ts'
 import { commandWorld } from './command-world.ts'
 import { resetStores, runExpectCommands } from './expect-command.ts'
@@ -44,10 +46,15 @@ const HEALTHY_MS = 60_000
 
 /** The input of a run. */
 export interface RunOptions {
-  /** Undefined: the standard battery. */
-  readonly scenario: Scenario | undefined
-  /** For the battery: they take the place of the default feeds of their topics. */
-  readonly feeds?: readonly ScenarioWorkload[] | undefined
+  /** What the file and the flags say. Without `faults`, or with `battery`, the standard battery is run. */
+  readonly scenario: Scenario
+  readonly hasFile: boolean
+  /** The only step of the battery to run. */
+  readonly step?: string | undefined
+  /** The application gets the address of one broker instead of the list. */
+  readonly oneAddress?: boolean
+  /** Progress has every event, and not only the steps. */
+  readonly verbose?: boolean
   /** Created before the application starts. */
   readonly topics?: readonly string[]
   readonly compile: CompileOptions
@@ -69,12 +76,22 @@ export interface RunOptions {
   readonly copyOutput: ((text: string) => void) | undefined
 }
 
+/** Whether a scenario is run with the standard battery. */
+export function hasBattery({ battery, faults }: Scenario): boolean {
+  return battery ?? faults === undefined
+}
+
 /** Runs and judges. However it ends, the application's processes and the cluster have ended too. */
 export async function runApplication(options: RunOptions): Promise<ApplicationReport> {
-  const given: Scenario = options.scenario ?? {
-    name: options.quick ? 'quick check' : 'standard battery',
-    cluster: { properties: BATTERY_PROPERTIES },
-    workloads: options.feeds ?? [],
+  const { scenario: written, hasFile, step } = options
+  const isBattery = hasBattery(written) && !(hasFile && options.quick)
+  const properties = { ...BATTERY_PROPERTIES, ...written.cluster?.properties }
+  // Mistakes are reported for what the user wrote.
+  livePlan(written, options.compile)
+  const given: Scenario = {
+    ...(hasFile ? {} : { name: options.quick ? 'quick check' : 'standard battery' }),
+    ...written,
+    ...(isBattery && { cluster: { ...written.cluster, properties } }),
   }
   const added = (options.topics ?? []).filter(
     (name) => !given.topics?.some((it) => it.name === name),
@@ -82,7 +99,7 @@ export async function runApplication(options: RunOptions): Promise<ApplicationRe
   const topics = [...(given.topics ?? []), ...added.map((name) => ({ name, partitions: 3 }))]
   const scenario = added.length === 0 ? given : { ...given, topics }
   const plan = livePlan(scenario, options.compile)
-  const policy = policyOf(plan, options.scenario === undefined ? 'battery' : 'file', options.quick)
+  const policy = { ...policyOf(plan, isBattery ? 'battery' : 'file', options.quick), hasFile, step }
   let startMs = performance.now()
   const now = (): number => Math.round(performance.now() - startMs)
   const over = new AbortController()
@@ -105,11 +122,15 @@ export async function runApplication(options: RunOptions): Promise<ApplicationRe
   schemas.connection = cluster.ownRegistry?.connection
   setMaxListeners(0, signal)
   // The user's checks reach the services directly.
-  const direct = (plan.services ?? []).map((each) => [each.env, each.address] as const)
+  const direct = (plan.services ?? []).flatMap(({ env, address }) => address === undefined ? [] : [[env, address] as const])
   const addresses = (options.addressVariables ?? []).map(
     (name) => [name, cluster.bootstrapServers] as const,
   )
-  const env = { ...options.env, ...cluster.env, ...Object.fromEntries([...addresses, ...direct]) }
+  const known = { ...options.env, ...cluster.env, ...Object.fromEntries([...addresses, ...direct]) }
+  // Also a run that fails before it has begun must close its receivers.
+  using _ = { [Symbol.dispose]: () => over.abort() }
+  const stores = await openStores(plan.stores ?? [], { env: known, signal, now })
+  const env = { ...known, ...stores.env }
   const [first, ...others] = programs
   const context = { cluster, history: first.history, schemas, env, signal, now, warn: options.warn }
   const missing = programs.map(
@@ -125,10 +146,11 @@ export async function runApplication(options: RunOptions): Promise<ApplicationRe
       const isEarlyFailure = isFailure && firstFaultMs(history) > now()
       if ((policy.choosesScenario || isEarlyFailure) && missing[at]?.isRecent) return true
       const hasWorked = history.sends.counts.sent + history.counts.fetched > 0
-      const hasMetFault = history.events.some(({ type }) => type === 'fault')
+      const hasMetFault = firstFaultMs(history) <= now()
       const isHealed = history.events.some(({ type }) => type === 'healed')
       if (!hasWorked || (isHealed && !isFailure)) return false
-      return options.restart || (policy.choosesScenario && (!isFailure || hasMetFault))
+      const isAccepted = isFailure && plan.accept?.includes('application-failed') === true
+      return options.restart || isAccepted || (policy.choosesScenario && (!isFailure || hasMetFault))
     },
   })
   const http = await httpClient(plan, signal)
@@ -139,7 +161,7 @@ export async function runApplication(options: RunOptions): Promise<ApplicationRe
       const program = others.find((each) => each.name === name) ?? first
       const port = program === first ? http.portOf(slot) : undefined
       const own = { ...proxied.get(name), ...(port !== undefined && { PORT: String(port) }) }
-      return { command: program.command, env: { ...program.envOf(env), ...own } }
+      return { command: program.command, env: { ...program.envOf(env, options.oneAddress), ...own } }
     },
     seed: plan.seed,
     now,
@@ -154,14 +176,17 @@ export async function runApplication(options: RunOptions): Promise<ApplicationRe
     },
     ...{ plan, signal, startMs: options.startTimeoutMs, catchUpMs: 0, lookMs: LOOK_MS },
     written: { scenario, options: options.compile },
+    firstNumber: stores.firstNumber,
     applications: [supervised(first, 0), ...others.map((each, at) => supervised(each, at + 1))],
     prepare: async (runners) => {
       started = runners
       void recordElections(cluster, programs)
       // Loaded now, so that the first fault is not late.
       await Promise.all([createTopics(context, plan), import('../live/injector.ts')])
-      for (const runner of runners)
-        proxied.set(runner.name, await startProxies(runner, plan.services ?? [], signal))
+      for (const [at, runner] of runners.entries()) {
+        const own = { ...programs[at]?.envOf(env), ...stores.env }
+        proxied.set(runner.name, await startProxies(runner, plan.services ?? [], signal, own))
+      }
       await resetStores(context, plan)
       startMs = performance.now()
       if (plan.cluster.properties['auto.create.topics.enable'] !== 'false')
@@ -173,7 +198,7 @@ export async function runApplication(options: RunOptions): Promise<ApplicationRe
       return injectFault({ ...context, history }, plan.seed, fault, acted)
     },
     advanceClocks: (ms) => advanceClocks(context, ms),
-    openLogs: (signal) => new LogReader({ ...context, signal }),
+    openLogs: (signal) => new LogReader({ ...context, signal }, stores),
     heal: () => heal(context),
     runCommands: (evidence, isFinished) =>
       runExpectCommands(
@@ -184,7 +209,9 @@ export async function runApplication(options: RunOptions): Promise<ApplicationRe
         isFinished,
         whyKilledAtEnd(evidence.history),
       ),
-    told: (event) => options.progress(now(), eventText(event)),
+    told: (event) => {
+      if (options.verbose || isProgress(event, isBattery)) options.progress(now(), eventText(event))
+    },
     noticed: (text) => options.progress(now(), text),
     failed: (error) => options.warn(`a part of the run has stopped: ${messageOf(error)}`),
   }
@@ -195,6 +222,7 @@ export async function runApplication(options: RunOptions): Promise<ApplicationRe
         ...harness,
         inconclusive: [...(harness.inconclusive ?? []), ...schemas.inconclusive],
         failureRemedy: FAILURE_REMEDY,
+        scenario: options.scenario,
         securityProtocol: cluster.env['KAFKA_SECURITY_PROTOCOL'],
       },
     }))
@@ -203,6 +231,14 @@ export async function runApplication(options: RunOptions): Promise<ApplicationRe
     over.abort()
     await Promise.all(started.map((runner) => runner.stop()))
   }
+}
+
+/** The battery shows its steps in the place of their faults. No run shows each error of a request. */
+function isProgress(event: RunEvent, isBattery: boolean): boolean {
+  if (event.type === 'fault') return !isBattery && event.kind !== 'request-errors'
+  if (event.type === 'started') return !isBattery || event.instance === 1
+  if (event.type === 'crashed' && event.accepted !== undefined) return true
+  return !isBattery || !['crashed', 'paused', 'terminated'].includes(event.type)
 }
 
 async function recordElections(cluster: RunCluster, programs: readonly Program[]): Promise<void> {

@@ -1,6 +1,7 @@
 // TCP proxies between the application and the services of its scenario. Each direction holds one read at most: while
 // that is delayed, held or not taken, nothing more is read.
 
+import type { Environment } from './process-system.ts'
 import { once } from 'node:events'
 import { connect, createServer, type Socket } from 'node:net'
 import { pipeline, Transform } from 'node:stream'
@@ -18,17 +19,25 @@ type Runner = Pick<ApplicationRunner, 'context' | 'services'>
 
 /**
  * Starts a proxy for each service, until the signal aborts; resolves to the application's variables. Throws a
- * ScenarioError if a service does not accept a connection.
+ * ScenarioError if a service does not accept a connection. One without an address has it in `given`.
  */
 export async function startProxies(
   runner: Runner,
   services: readonly ServicePlan[],
   signal: AbortSignal,
+  given: Environment = {},
 ): Promise<Record<string, string>> {
   const env: Record<string, string> = {}
   for (const [at, { name, address, env: variable }] of services.entries()) {
-    const target = serviceAddress(address)
-    if (target === undefined) throw new ScenarioError(`services[${at}].address`, 'has no port')
+    const text = address ?? given[variable]
+    if (!text) throw new ScenarioError(`the service ${name}`, `the variable ${variable} is not set`)
+    const target = serviceAddress(text)
+    // Not quoted in the error, since it may hold a password.
+    if (target === undefined)
+      throw new ScenarioError(
+        `the service ${name}`,
+        `${variable} must hold host:port, a URL with a host, or a port; a file such as that of SQLite is no service`,
+      )
     const { host, port } = target
     const probe = connect({ host, port, signal })
     try {
@@ -75,7 +84,7 @@ function forward(
     new Transform({
       transform(chunk: Buffer, _, next) {
         const pass = (): void => next(null, chunk)
-        services.hasCalls ||= type === 'call'
+        if (type === 'call') services.calls += 1
         if (
           type === 'call' &&
           services.gate.takes(origin, (how) => (how === 'drop' ? cut() : pass()))

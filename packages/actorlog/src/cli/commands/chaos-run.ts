@@ -1,5 +1,6 @@
 // `actorlog chaos run`: runs the user's application against a cluster with faults, and judges what it did.
 
+import type { ServiceFlags } from '../sim/service-options.ts'
 import { writeFileSync } from 'node:fs'
 import type { ApplicationReport } from '@actorlog/chaos/application'
 import type { Scenario } from '@actorlog/chaos/scenario'
@@ -26,7 +27,9 @@ const EXIT_CODES: Readonly<Record<ApplicationReport['verdict'], number>> = {
   inconclusive: exitCodes.partly,
 }
 
-interface Flags {
+interface Flags extends ServiceFlags {
+  readonly step?: string
+  readonly oneAddress?: boolean
   readonly seed?: string
   readonly time?: string
   readonly feed: readonly string[]
@@ -57,7 +60,7 @@ export function chaosRunCommand(io: Io, exit: (code: number) => void): Command {
     .usage('[options] [file] [-- command...]')
     .argument(
       '[words...]',
-      'a scenario file, or none for the standard battery; then -- and the command, unless the file lists applications',
+      'a scenario file, if any; then -- and the command, unless the file lists applications',
     )
     .option('--seed <seed>', 'for what the scenario leaves to chance')
     .option('--time <duration>', "how long faults begin, instead of the scenario's time")
@@ -67,6 +70,29 @@ export function chaosRunCommand(io: Io, exit: (code: number) => void): Command {
       repeated,
       [],
     )
+    .option(
+      '--stored <command>',
+      'a command that prints the ids in a database, one on each line (repeatable)',
+      repeated,
+      [],
+    )
+    .option(
+      '--service <variable>',
+      'also disturb the calls to the address in this variable (repeatable)',
+      repeated,
+      [],
+    )
+    .option(
+      '--receiver <variable>',
+      'put the URL of an HTTP server that records the calls into this variable (repeatable)',
+      repeated,
+      [],
+    )
+    .option('--http <url>', 'send the application POST requests, instead of feeding its topics')
+    .option('--body <template>', 'the body of those requests, with {{id}} in it')
+    .option('--step <name>', 'run only this step of the standard battery')
+    .option('--accept <name>', 'list this finding, and go on without failing (repeatable)', repeated, [])
+    .option('--one-address', 'give the application the address of one broker instead of a list')
     .option('--topic <name>', 'create a topic that no request names (repeatable)', repeated, [])
     .option(
       '--quick',
@@ -90,7 +116,7 @@ export function chaosRunCommand(io: Io, exit: (code: number) => void): Command {
     .option('--json', 'print the report as JSON')
     .option('--no-color', 'disable colors')
     .option('-q, --quiet', 'print only the report')
-    .option('-v, --verbose', "show the application's output")
+    .option('-v, --verbose', "show every fault and error, and the application's output")
     .action(async (words: string[], flags: Flags, self: Command) => {
       const count = wordsAfterDashes(self)
       const [file, ...more] = words.slice(0, words.length - (count ?? 0))
@@ -98,7 +124,7 @@ export function chaosRunCommand(io: Io, exit: (code: number) => void): Command {
       const lacksDashes = count === undefined && !DATA_FILE.test(file ?? '')
       if (more.length > 0 || words.length === 0 || lacksDashes) throw commandMissing()
       const report = await run(io, file, words.slice(file === undefined ? 0 : 1), flags)
-      await print(io, report, flags)
+      await print(io, report, flags, rawWords(self))
       exit(EXIT_CODES[report.verdict])
     })
 }
@@ -138,9 +164,36 @@ function expectCommands(
 }
 
 /** Commander drops `--` from the arguments; only the raw ones of the top command still show it. */
-function wordsAfterDashes(self: Command): number | undefined {
+function rawWords(self: Command): readonly string[] {
   const raw: unknown = Reflect.get(self.parent ?? self, 'rawArgs')
-  return Array.isArray(raw) && raw.includes('--') ? raw.length - raw.indexOf('--') - 1 : undefined
+  return Array.isArray(raw) ? raw.map(String) : []
+}
+
+function wordsAfterDashes(self: Command): number | undefined {
+  const raw = rawWords(self)
+  return raw.includes('--') ? raw.length - raw.indexOf('--') - 1 : undefined
+}
+
+/** The user's command with these options in the place of its `--step`, and without the password of `--sasl`. */
+function commandWith(raw: readonly string[], options: readonly string[]): string {
+  const dashes = raw.includes('--') ? raw.indexOf('--') : raw.length
+  const own = raw
+    .slice(raw.indexOf('run') + 1, dashes)
+    .filter((word, at, all) => !/^--step(=|$)/.test(word) && all[at - 1] !== '--step')
+    .map((word, at, all) =>
+      word.startsWith('--sasl=') || all[at - 1] === '--sasl' ? word.replace(/:.*/s, ':PASSWORD') : word,
+    )
+  return `actorlog chaos run ${[...options, ...own, ...raw.slice(dashes)].map(shellWord).join(' ')}`
+}
+
+async function expectStep(scenario: Scenario, { step, quick }: Flags): Promise<void> {
+  if (step === undefined) return
+  const { BATTERY_STEPS } = await import('@actorlog/chaos/application')
+  const { hasBattery } = await import('@actorlog/live-chaos/chaos-run/run')
+  if (!BATTERY_STEPS.some((name) => name === step))
+    throw usageError(`there is no step '${step}'; the steps are ${BATTERY_STEPS.join(', ')}`)
+  if (quick || !hasBattery(scenario))
+    throw usageError(`--step is for the standard battery, which ${quick ? '--quick' : "the file's faults field"} turns off`)
 }
 
 async function run(
@@ -168,12 +221,18 @@ async function run(
   try {
     const { feedsOfOption, withFeeds } = await import('../sim/feed-option.ts')
     const feeds = feedsOfOption(flags.feed, warn)
-    const scenario = file === undefined ? undefined : withFeeds(await scenarioOf(file, warn), feeds)
-    expectCommands(file, scenario ?? {}, words, flags)
+    const { withServiceFlags } = await import('../sim/service-options.ts')
+    const written = file === undefined ? {} : await scenarioOf(file, warn)
+    const scenario = withServiceFlags(withFeeds(written, feeds), flags)
+    expectCommands(file, scenario, words, flags)
+    await expectStep(scenario, flags)
     const schemas = await schemasOf(io, flags, warn)
     return await runApplication({
       scenario,
-      feeds,
+      hasFile: file !== undefined,
+      step: flags.step,
+      oneAddress: flags.oneAddress === true,
+      verbose: flags.verbose === true,
       topics: flags.topic,
       compile: {
         // So that the simulator's workloads are refused as such, not as unknown.
@@ -287,13 +346,16 @@ async function scenarioOf(file: string, warn: Warn): Promise<Scenario> {
   }
 }
 
-async function print(io: Io, report: ApplicationReport, flags: Flags): Promise<void> {
+async function print(io: Io, report: ApplicationReport, flags: Flags, raw: readonly string[]): Promise<void> {
   const { reportHtml, reportJunit, reportLines } = await import('@actorlog/chaos/application')
   if (flags.json === true) io.stdout.write(jsonLine(report))
   else {
     const { green, red, yellow, bold } = stylesFor(io.stdout, io.env)
     const color = { passed: green, violated: red, inconclusive: yellow }[report.verdict]
-    const lines = reportLines(report).map(printable)
+    const lines = reportLines(report, {
+      isBrief: flags.verbose !== true,
+      commandWith: (options) => commandWith(raw, options),
+    }).map(printable)
     io.stdout.write(`\n${lines.slice(0, -1).join('\n')}\n${bold(color(lines.at(-1) ?? ''))}\n`)
   }
   if (flags.junit !== undefined) writeFileSync(flags.junit, reportJunit(report))

@@ -1,5 +1,6 @@
 // The checks, in the order of the report.
 
+import { attributed } from './known-bugs.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import type { Policy } from '../facts/policy.ts'
 import { abortedDelivered } from './aborted-delivered.ts'
@@ -73,5 +74,5 @@ export function findingsOf(
   const known: ApplicationFinding[] = []
   for (const { name, find } of checks)
     known.push(...find(evidence, known, harness).map((each) => ({ check: name, ...each })))
-  return known
+  return known.map((each) => attributed(evidence, each))
 }

@@ -2,10 +2,10 @@
 
 import { mayLackTopic } from '../facts/backlog.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
-import { firstFaultMs } from '../facts/exposure.ts'
+import { disturbancesOf, firstFaultMs, within } from '../facts/exposure.ts'
 import { extrasOf, isMadeUp } from '../facts/feed.ts'
 import { finalExit, healedMs, lastProgressMs, openWork } from '../facts/progress.ts'
-import { eventText, lastFault, storyOf } from '../facts/story.ts'
+import { eventText, storyOf } from '../facts/story.ts'
 import { isRejected } from '../facts/stuck.ts'
 import type { ApplicationHistory } from '../tap/application-history.ts'
 import type { RunEvent, Step, Timed } from '../tap/events.ts'
@@ -19,6 +19,9 @@ const LOOP_MIN = 3
 const FENCED_MIN = 2
 /** Until a process that has found no topic has failed, and the next one knows of the new topic. */
 const NEW_TOPIC_MS = 2_000
+
+/** Where several faults may have ended a process, so many are shown. */
+const CAUSES_MAX = 3
 
 type Failure = Timed<RunEvent & { type: 'exited' }>
 
@@ -79,7 +82,7 @@ function unprovoked(evidence: ApplicationEvidence, { failureRemedy }: HarnessRes
   const isGuessed = suspected.some(({ topic }) => isMadeUp(plan, topic))
   const steps = inHand
     ? traceOf(evidence, inHand, [], shown.atMs).steps.slice(-2)
-    : lastFault(history, shown.atMs)
+    : causesOf(history, shown)
   const advice = isGuessed
     ? 'the values of the feed were made up; give it some that the application accepts'
     : SET_ASIDE
@@ -91,10 +94,10 @@ function unprovoked(evidence: ApplicationEvidence, { failureRemedy }: HarnessRes
   // A file tests the application with its records too, and with nothing else if it has no faults.
   const isTested =
     !policy.followsApplication ||
-    (!policy.choosesScenario &&
+    (policy.hasFile &&
       ((suspected.length > 0 && !isGuessed) ||
         (work?.first !== undefined && extrasOf(plan, work.log).has(work.first)) ||
-        (plan.faults.length === 0 && history.sends.counts.sent + history.counts.fetched > 0)))
+        (!policy.choosesScenario && plan.faults.length === 0 && history.sends.counts.sent + history.counts.fetched > 0)))
   const isBlamed = isBeforeFaults ? isTested : !(isGuessed && policy.choosesScenario)
   const times = failures.length > 1 ? `, ${failures.length} times in all` : ''
   return [
@@ -109,6 +112,30 @@ function unprovoked(evidence: ApplicationEvidence, { failureRemedy }: HarnessRes
       ...(shown.output && { output: shown.output }),
     },
   ]
+}
+
+/** The fault whose error the process has printed; or else those that were acting when it ended. */
+function causesOf(history: ApplicationHistory, { atMs, instance, output = [] }: Failure): Step[] {
+  const letters = (text: string): string => text.toLowerCase().replace(/[^a-z]/g, '')
+  const start = history.events.find((it) => it.type === 'started' && it.instance === instance)
+  const met = disturbancesOf(history).filter(
+    ({ event, fromMs, toMs }) =>
+      (event.type === 'fault' || event.type === 'paused') &&
+      fromMs <= atMs &&
+      toMs >= (start?.atMs ?? 0),
+  )
+  const said = letters(output.join(''))
+  const printed = met.findLast(({ event }) =>
+    eventText(event)
+      .match(/[A-Z]+(_[A-Z]+)+/g)
+      ?.some((error) => said.includes(letters(error))),
+  )
+  // A client gives up some time after a fault that has used up its retries.
+  const lasting = met.filter(({ fromMs, toMs }) => atMs - toMs <= toMs - fromMs)
+  const acting = new Set([...lasting, ...within(met, atMs, atMs)])
+  return (printed ? [printed] : met.filter((each) => acting.has(each)).slice(-CAUSES_MAX)).map(
+    ({ event }) => ({ atMs: event.atMs, text: eventText(event) }),
+  )
 }
 
 /** Instances with one transactional id for all partitions fence each other, which no supervisor ends. */

@@ -2,7 +2,7 @@
 
 import type { SentRecord } from '../facts/compare.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
-import { disturbancesOf, within } from '../facts/exposure.ts'
+import { endAfter, withHolds, within } from '../facts/exposure.ts'
 import { extrasOf, feedsOf } from '../facts/feed.ts'
 import { commitStep, counted, eventText, firstOf, storyOf } from '../facts/story.ts'
 import type { DroppedRecord } from '../tap/application-history.ts'
@@ -11,7 +11,7 @@ import { fieldOf } from '../tap/record-fields.ts'
 import type { RecordSummary } from '../tap/record-summary.ts'
 import { isAcknowledged } from '../tap/sends.ts'
 import { traceOf } from './explain-output.ts'
-import { ANSWER_AFTER_ACK, endAfter, unstoredSteps } from './explain-unstored.ts'
+import { ANSWER_AFTER_ACK, unstoredSteps } from './explain-unstored.ts'
 import { type ApplicationFinding, type Check, named } from './finding.ts'
 
 /** A simulation hands the stories of so many records to the process that runs the commands. */
@@ -112,7 +112,7 @@ function fedStories(
   ids?: ReadonlySet<string>,
 ): InputStory[] {
   const { plan, logs, history, endMs } = evidence
-  const disturbances = disturbancesOf(history)
+  const disturbances = withHolds(history)
   const fed = [...new Set(feedsOf(plan).map(({ topic }) => topic))].flatMap((topic) =>
     logs.ofTopic(topic),
   )

@@ -1,5 +1,6 @@
 // A consumer that never resumes.
 
+import { KNOWN_BUGS } from './known-bugs.ts'
 import { errorOf } from '@actorlog/protocol'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { disturbancesOf, within } from '../facts/exposure.ts'
@@ -19,10 +20,28 @@ export const consumerStalled: Check = {
   name: 'consumer-stalled',
   promise: 'consumers resume',
   applies: hasFetchedAll,
-  find: (evidence) =>
-    earliestOfEach(stuckWork(evidence, 'stalled'), ({ log }) => log.topic).flatMap(([work]) =>
+  find: (evidence) => [
+    ...earliestOfEach(stuckWork(evidence, 'stalled'), ({ log }) => log.topic).flatMap(([work]) =>
       explainStall(evidence, work),
     ),
+    ...acceptedStalls(evidence),
+  ],
+}
+
+/** Those that a restart has ended. */
+function acceptedStalls({ history }: ApplicationEvidence): Found[] {
+  const restarts = history.events.flatMap((event) =>
+    event.type === 'crashed' && event.accepted ? { ...event, name: event.accepted } : [],
+  )
+  return earliestOfEach(restarts, ({ name }) => name).map(([first, count]) => {
+    const bug = KNOWN_BUGS.find(({ name }) => name === first.name)
+    return {
+      ...{ severity: 'note', isAccepted: true, blame: bug ? 'library' : 'application', count: 0 },
+      ...(bug && { knownBug: bug.name, remedy: bug.remedy }),
+      summary: `the consumer stopped working, and was restarted ${counted(count, 'time')}`,
+      story: [{ atMs: first.atMs, text: eventText(first) }],
+    }
+  })
 }
 
 function explainStall(evidence: ApplicationEvidence, work: OpenWork): Found[] {

@@ -9,13 +9,13 @@ import {
   outputTopics,
   unusedTopics,
 } from '../facts/backlog.ts'
-import { type Comparison, compareAll } from '../facts/compare.ts'
+import { type Comparison, compareAll, DEAD_LETTER, isSetAside } from '../facts/compare.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { disturbancesOf, firstFaultMs } from '../facts/exposure.ts'
 import { abortedRecords, feedsOf } from '../facts/feed.ts'
 import { finalTopics } from '../facts/infer.ts'
 import { swapsOf } from '../facts/order.ts'
-import { finalExit, healedMs, openWork } from '../facts/progress.ts'
+import { finalExit, healedMs, lastProgressMs, lastWorkMs, openWork } from '../facts/progress.ts'
 import { samplesOf } from '../facts/samples.ts'
 import { counted, eventText, firstOf, seconds } from '../facts/story.ts'
 import { isRejected } from '../facts/stuck.ts'
@@ -27,9 +27,8 @@ import { type ApplicationFinding, type Doubt, type HarnessResults, hasSent } fro
 import { explainSwaps } from './output-reordered.ts'
 import { riskySends } from './weak-acks.ts'
 
-/** Without a file, only its name tells such a topic from the output. */
-const DEAD_LETTER =
-  /dlq|dlt|dead|error|invalid|reject|fail|poison|quarantine|parking|parked|bad|malformed/i
+/** An application that has repeated work so shortly before the end was still at it. */
+const AGAIN_MS = 10_000
 
 const UNNAMED_TOPIC =
   'the application lists all topics, and has sent nothing: if its output topic is missing, no request shows the name; create it with --topic NAME'
@@ -45,6 +44,7 @@ export function doubtsOf(
   notes: readonly ApplicationFinding[],
   ofOutput: readonly Doubt[],
 ): Doubt[] {
+  if (harness.unjudgeable) return harness.unjudgeable.map((reason) => ({ reason }))
   const silence = silenceOf(evidence)
   const { securityProtocol } = harness
   const secured = `the cluster requires ${securityProtocol}; check that the application is set up for that, with -v`
@@ -83,6 +83,9 @@ function unfired(
     if (fired > 0) return ineffective === undefined ? [] : `${name} showed nothing: ${ineffective}`
     // The report lists the errors that were not met.
     if (policy.choosesScenario && name.startsWith('request-errors') && exit === undefined) return []
+    // An application that keeps its offsets elsewhere has no such moment.
+    const isAtCommit = /after (commit|processing)/.test(name) && exit === undefined
+    if (policy.choosesScenario && isAtCommit && history.counts.commits === 0) return []
     if (policy.choosesScenario && unchecked.some((each) => each.endsWith(`, since ${error}`)))
       return []
     return `${name} never fired${error === undefined ? ended : `: ${error}`}`
@@ -95,7 +98,8 @@ function unfired(
 /** The battery chooses the faults of a producer by its first output, which may have come too late. */
 function undisturbedSends(evidence: ApplicationEvidence, { faults = [] }: HarnessResults): Doubt[] {
   const isLeftOut = faults.length > 0 && !faults.some(({ name }) => name === 'refusal')
-  if (!evidence.policy.choosesScenario || !isLeftOut || !hasSent(evidence)) return []
+  const { choosesScenario, step } = evidence.policy
+  if (!choosesScenario || step !== undefined || !isLeftOut || !hasSent(evidence)) return []
   const reason = 'no send was made to fail: the first one came after the faults had been chosen'
   return [{ reason, needs: 'faults' }]
 }
@@ -154,6 +158,8 @@ export function hintsOf(evidence: ApplicationEvidence, doubts: readonly Doubt[])
   if (line !== undefined && [...inputTopics(evidence)].some((topic) => isRejected(evidence, topic)))
     return [`the application's last line was: ${line.text}`, ...unnamed]
   if (!doubts.some(({ needs }) => needs === 'time')) return unnamed
+  if (lastWorkMs(evidence) > Math.max(lastProgressMs(evidence), endMs - AGAIN_MS))
+    return ['the application is not stuck: it has gone back, and is reading earlier records again']
   const samples = samplesOf(evidence).filter(({ atMs }) => atMs >= healedMs(evidence))
   const [first, last] = [samples[0], samples.at(-1)]
   const rate = first && last ? (1_000 * (first.lag - last.lag)) / (last.atMs - first.atMs) : 0
@@ -217,7 +223,7 @@ function weaknesses({ plan, logs }: ApplicationEvidence, comparison: Comparison)
 }
 
 /** An application that dead-letters every record has delivered them all, and has shown nothing of its work. */
-function onlySetAside(
+export function onlySetAside(
   evidence: ApplicationEvidence,
   { expectation, targets, matches }: Comparison,
 ): Doubt[] {
@@ -259,9 +265,9 @@ export function untracedTopics(
   }
 }
 
-/** Without `expect`, a file may be about a mere consumer or producer. The battery cannot know that. */
+/** Without `expect`, a file may be about a mere consumer or producer. Without a file that is unknown. */
 function untraced(evidence: ApplicationEvidence): Doubt[] {
-  const isChosen = evidence.policy.choosesScenario
+  const isChosen = !evidence.policy.hasFile && httpWorkloadsOf(evidence.plan).length === 0
   const { inputs, outputs } = untracedTopics(evidence)
   const doubt = (text: string): Doubt[] => [
     { reason: `delivery was not checked: ${text}`, needs: 'expect' },
@@ -281,7 +287,7 @@ function untraced(evidence: ApplicationEvidence): Doubt[] {
   const unused = unusedTopics(evidence)
   if (!isChosen && unused.length === 0) return []
   return doubt(
-    `the application read ${inputs.join(', ')} and wrote ${unused.length > 0 ? `nothing to ${unused.join(', ')}` : 'to no topic but those that it reads'}; it may reject the values (see --feed), or keep them in an outside store`,
+    `the application read ${inputs.join(', ')} and wrote ${unused.length > 0 ? `nothing to ${unused.join(', ')}` : 'to no topic but those that it reads'}; it may reject the values (see --feed), or keep them in an outside store (see --stored)`,
   )
 }
 
@@ -296,8 +302,8 @@ function undecided(evidence: ApplicationEvidence, notes: readonly ApplicationFin
     ...reordered.map(
       ({ summary, remedy }) => `${summary} (${remedy}); say with ordered whether that is allowed`,
     ),
-    ...notes.flatMap(({ check, summary, remedy }) =>
-      check === 'output-duplicated'
+    ...notes.flatMap(({ check, summary, remedy, isAccepted }) =>
+      check === 'output-duplicated' && !isAccepted
         ? `${summary}, though it is written in transactions${remedy === undefined ? '' : ` (${remedy})`}; say with delivery whether that is allowed`
         : [],
     ),
@@ -315,6 +321,10 @@ export function uncheckedOf(evidence: ApplicationEvidence): readonly string[] {
   const acted = disturbancesOf(history)
   const [weak] = riskySends(evidence)
   const calm = [
+    ...(policy.step === undefined ? [] : [`any step of the battery but ${policy.step}`]),
+    ...httpWorkloadsOf(plan).flatMap(({ to }) =>
+      to.length === 0 ? 'whether each accepted request is kept, since no output has its id' : [],
+    ),
     ...(acted.length === 0 ? ['any fault, since none acted'] : []),
     ...(weak && !acted.some(({ kind }) => kind === 'isolate-leader')
       ? [
@@ -330,16 +340,25 @@ export function uncheckedOf(evidence: ApplicationEvidence): readonly string[] {
     const hasCommand = (plan.expect ?? []).some((each) => 'command' in each)
     const ignored = hasCommand ? [] : untracedTopics(evidence).inputs
     const named = ignored.map((topic) => `what becomes of ${topic}; expect has no from for it`)
-    return [...calm, ...skipped, ...named]
+    const aside = comparisons.flatMap(({ matches, expectation }) => {
+      const own = matches.filter(
+        ({ outputs, attempts }) => !outputs[0] && attempts.some((it) => isSetAside(expectation, it)),
+      )
+      const what = `${counted(own.length, 'record')} of ${expectation.from}`
+      return own.length === 0 ? [] : `${what} that went to a dead-letter topic, and not to ${expectation.to}`
+    })
+    const others = plan.stores ? untracedTopics(evidence).outputs.filter((it) => !DEAD_LETTER.test(it)) : []
+    const unrelated = others.map((topic) => `${topic}, which does not get a record for each id`)
+    return [...calm, ...skipped, ...named, ...aside, ...unrelated]
   }
   if (comparisons.length === 0 && httpWorkloadsOf(plan).length > 0)
-    return [...calm, 'doubled records, their content, and outside stores; add a command to expect']
+    return [...calm, 'doubled records, and whether each row of a database has its record; add --stored']
   if (comparisons.length === 0) {
     const what =
       history.counts.fetched > 0
         ? 'what the application does with the records that it got'
         : 'records that the application never sent'
-    return [...calm, `${what}; add a command to expect`]
+    return [...calm, `${what}; add --stored, or a command to expect`]
   }
   const allowsCopies = comparisons.some(
     ({ expectation }) => expectation.delivery === 'at-least-once',
@@ -352,7 +371,7 @@ export function uncheckedOf(evidence: ApplicationEvidence): readonly string[] {
     ...(allowsCopies
       ? ['doubled output, which at-least-once allows; say delivery: exactly-once in a file']
       : []),
-    'the content of the output, and outside stores; add a command to expect',
+    'the content of the output, and outside stores; add --stored, or a command to expect',
     ...(unfed.length > 0 ? [`${unfed.join(', ')} records in the input; give the feed every`] : []),
     ...(isAlone ? ['several instances at once; say instances: 2 in a file'] : []),
   ]

@@ -12,6 +12,7 @@ import {
   fetchStep,
   firstOf,
   lastFault,
+  mayFailSend,
   sendSteps,
   storyOf,
 } from '../facts/story.ts'
@@ -47,6 +48,9 @@ export type Cause =
   | 'repeated-transaction'
   | 'no-revoke-commit'
   | 'no-transaction'
+  | 'new-group'
+  | 'store-error'
+  | 'delivered-again'
   | 'unknown'
 
 /** The remedies of the other causes depend on the requests, if there is one. */
@@ -78,6 +82,8 @@ export const REMEDIES: Readonly<
     'the input has the record twice, as after a retry of its producer; remember the ids that were processed',
   'offsets-outside':
     'the offsets are committed outside the transaction; use sendOffsetsToTransaction',
+  'new-group':
+    'the offsets are committed for several groups, so a process does not find those of the one before; keep the group.id',
   'no-revoke-commit':
     'processed records are not committed when partitions are revoked; commit in the rebalance listener',
   'no-transaction':
@@ -139,16 +145,16 @@ export function traceOf(
   return { fetches, commit: reads.commitOf(offset), steps: [...fetched, ...sent] }
 }
 
-function explanation(
+export function explanation(
   located: Located | undefined,
   cause: Cause,
   story: readonly Step[],
-  remedy = REMEDIES[cause],
+  remedy: string | undefined = REMEDIES[cause],
 ): Explanation {
   return { cause, story, ...(located && { record: named(located) }), ...(remedy && { remedy }) }
 }
 
-function stepsOf(disturbances: readonly Disturbance[]): Step[] {
+export function stepsOf(disturbances: readonly Disturbance[]): Step[] {
   return disturbances.map(({ event }) => ({ atMs: event.atMs, text: eventText(event) }))
 }
 
@@ -254,7 +260,9 @@ export function explainMissing(
     told(end.event.type === 'terminated' ? 'not-flushed' : early, stepsOf([end]), never)
   if (last !== undefined) {
     const acting = stepsOf(
-      within(disturbancesOf(history), last.atMs, last.result?.atMs ?? last.atMs).slice(-1),
+      within(disturbancesOf(history), last.atMs, last.result?.atMs ?? last.atMs)
+        .filter(({ event }) => mayFailSend(event))
+        .slice(-1),
     )
     if (last.isTransactional)
       return told(
@@ -338,7 +346,7 @@ export function explainDuplicated(
     toMs,
   ).slice(-1)
   const faults = within(disturbancesOf(history), fromMs, toMs).filter(
-    ({ event }) => event.type === 'fault',
+    ({ event }) => event.type === 'fault' && mayFailSend(event),
   )
   const acting = stepsOf(faults.slice(-1))
   const again = fetches.find(({ atMs }, at) => at > 0 && atMs <= toMs)
@@ -363,6 +371,9 @@ export function explainDuplicated(
       ? ''
       : ', and pass the group metadata with the offsets'
     const remedy = `two transactions committed output for it; after an abort or a rebalance, resume from the committed offset${fence}`
+    const reset = resetOf(evidence, match.inputs.at(-1), fetches.at(-1))
+    if (own.length > 0 && reset) return told('reset', reset.steps, reset.remedy)
+    if (new Set(own.map(({ group }) => group)).size > 1) return told('new-group', ends)
     if (own.length > 0) return told('repeated-transaction', ends, remedy)
     if (commit !== undefined && 'from' in commit) return told('unknown', ends)
     return told('offsets-outside', [...(atMs === undefined ? [] : [{ atMs, text }]), ...ends])
@@ -372,6 +383,23 @@ export function explainDuplicated(
     return told('no-transaction', ends.length > 0 ? ends : acting)
   const text = 'the group rebalanced, and the offset had not been committed'
   return told('no-revoke-commit', [...acting, { atMs: joinMs, text }])
+}
+
+/** The error at which the consumer went back, if that is why it got a committed record again with this fetch. */
+export function resetOf(
+  { history }: ApplicationEvidence,
+  input: Located | undefined,
+  again: Fetched | undefined,
+): ReturnType<typeof explainJump> | undefined {
+  const reads = input && history.readsOf(input)
+  const jump = reads?.resets.findLast(
+    ({ atMs, instance }) => again !== undefined && instance === again.instance && atMs <= again.atMs,
+  )
+  if (!input || !reads || !jump || jump.offset > input.record.offset) return undefined
+  const isCommitted = reads.commits.some(
+    ({ offset, atMs, errorCode }) => offset > input.record.offset && atMs < jump.atMs && errorCode === 0,
+  )
+  return isCommitted ? explainJump(reads, jump) : undefined
 }
 
 /** The record of a retry, and its attempts. */

@@ -1,27 +1,13 @@
 // What became of a record that the application made itself, and that no log has.
 
 import type { SentRecord } from '../facts/compare.ts'
-import type { ApplicationEvidence } from '../facts/evidence.ts'
-import { type Disturbance, disturbancesOf } from '../facts/exposure.ts'
+import type { Disturbance } from '../facts/exposure.ts'
 import { eventText, sendSteps } from '../facts/story.ts'
 import type { DroppedRecord } from '../tap/application-history.ts'
 import { partitionName, type Step } from '../tap/events.ts'
 
 export const ANSWER_AFTER_ACK =
   'the application reports success before the record is acknowledged; await the send first, or store the record in an outbox'
-
-/** The first end of an instance at or after a time; of any instance if it is unknown which. */
-export function endAfter(
-  { history }: ApplicationEvidence,
-  instance: number | undefined,
-  atMs: number,
-): Disturbance | undefined {
-  return disturbancesOf(history).find(
-    ({ event }) =>
-      (event.type === 'crashed' || event.type === 'terminated' || event.type === 'exited') &&
-      (instance === undefined ? event.atMs >= atMs : event.instance === instance),
-  )
-}
 
 /** The attempts to send it, and the end of the process that still had it. */
 export function unstoredSteps(

@@ -36,8 +36,14 @@ export interface ApplicationFinding {
   readonly application?: string
   /** A `note` is allowed by the scenario, or may be intended; it does not fail the run. */
   readonly severity: 'violation' | 'note'
-  /** Whose fault it is. `scenario`: its settings or faults allow this. */
-  readonly blame: 'application' | 'scenario' | 'cluster'
+  /** Whose fault it is. `scenario`: its settings or faults allow this. `library`: that of its Kafka client. */
+  readonly blame: 'application' | 'scenario' | 'cluster' | 'library'
+  /** The name of the client's bug, if it is a known one. */
+  readonly knownBug?: string
+  /** It would be a violation, and the user has accepted it by its `knownBug` or its `check`. */
+  readonly isAccepted?: true
+  /** The step of the battery that has caused it. */
+  readonly step?: string
   readonly summary: string
   /** The number of records that it happened to. */
   readonly count: number
@@ -107,6 +113,8 @@ export interface HarnessResults {
   readonly findings?: readonly ApplicationFinding[]
   /** What went wrong around the application: with the cluster, a feed or a command. */
   readonly inconclusive?: readonly string[]
+  /** Why the run ended before its faults, and what to add; no other reason then matters. */
+  readonly unjudgeable?: readonly string[] | undefined
   /** The faults that could not be performed, each with the cause. */
   readonly unchecked?: readonly string[]
   /** For an application that has failed under a fault, and was not started again. */

@@ -1,6 +1,7 @@
 // Output that is there more often than its input.
 
-import { type Comparison, compareAll, deliveriesOf } from '../facts/compare.ts'
+import { explainRows } from './explain-stored.ts'
+import { type Comparison, compareAll, deliveriesOf, isToStore } from '../facts/compare.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { counted } from '../facts/story.ts'
 import { byCause, EXPLAINED_MAX, explainDuplicated } from './explain-output.ts'
@@ -11,7 +12,7 @@ export const outputDuplicated: Check = {
   promise: 'no output is doubled',
   applies: (evidence) =>
     deliveriesOf(evidence).some(({ delivery }) => delivery !== 'at-least-once')
-      ? hasSent(evidence)
+      ? hasSent(evidence) || deliveriesOf(evidence).some(isToStore)
       : undefined,
   find: (evidence, known) =>
     compareAll(evidence).flatMap((each) => checkDuplicated(evidence, each, known)),
@@ -31,14 +32,14 @@ function checkDuplicated(
   )
   const explained = duplicated
     .slice(0, EXPLAINED_MAX)
-    .map((match) => explainDuplicated(evidence, comparison, match))
+    .map((match) => (isToStore(expectation) ? explainRows : explainDuplicated)(evidence, comparison, match))
     .filter(({ cause }) => cause !== 'retry' || !isReported(known, 'duplicated-by-retry', targets))
     .filter(
       ({ cause }) => !wentBack || (cause !== 'no-transaction' && cause !== 'no-revoke-commit'),
     )
   return byCause(explained, duplicated.length).map(({ cause, count, ...rest }): Found => {
     // Only an application that sends its offsets to the transaction has shown that it wants no duplicates.
-    const isAllowed = isInferred && cause !== 'repeated-transaction'
+    const isAllowed = isInferred && !['repeated-transaction', 'reset', 'new-group'].includes(cause)
     return {
       severity: isAllowed ? 'note' : 'violation',
       summary: `${counted(count, 'record')}${from === undefined ? '' : ` of ${from}`} reached ${targets.join(' or ')} more than once${isInferred ? '' : `, which expects ${delivery}`}`,

@@ -1,6 +1,7 @@
 // Input records without output: which of them are lost, and which show only that the expectation does not fit.
 
-import type { DeliveryExpectation } from '../../plan/application.ts'
+import { explainNoRecord, explainNoRow } from './explain-stored.ts'
+import { type DeliveryExpectation, isStore } from '../../plan/application.ts'
 import { certainlyMissing } from '../facts/certain-losses.ts'
 import {
   attemptedTest,
@@ -8,6 +9,7 @@ import {
   compareAll,
   deliveriesOf,
   followedTest,
+  isToStore,
   type Match,
   outputAttempts,
 } from '../facts/compare.ts'
@@ -19,7 +21,7 @@ import { lostRecords } from '../facts/lost.ts'
 import {
   finalExit,
   isGivenUp,
-  lastProgressMs,
+  lastWorkMs,
   readyMs,
   whyKilledAtEnd,
   workInHandMs,
@@ -80,7 +82,8 @@ export const outputMissing: Check = {
   name: 'output-missing',
   promise: 'every input has its output',
   applies: (evidence) => {
-    const hasFetched = evidence.history.counts.fetched > 0
+    const hasFetched =
+      evidence.history.counts.fetched > 0 || deliveriesOf(evidence).some(({ from }) => isStore(from))
     if (
       !deliveriesOf(evidence).some(
         ({ from, delivery }) => from !== undefined && delivery !== 'at-most-once',
@@ -166,6 +169,7 @@ export function checkMissing(
       reason: `not checked: whether a shutdown sends the output for the last ${counted(due.length - overdue.length, 'record')} of ${from}, since ${killed} (${inputNames(due.filter((match) => !overdue.includes(match)))})`,
     })
   if (overdue.length === 0) return outcome([])
+  if (isStore(from)) return outcome(rowsWithoutRecords(evidence, comparison, overdue))
 
   const routeOf = divertedTo(evidence, comparison)
   const dropped = new Set(overdue.filter(isUnsent))
@@ -200,10 +204,11 @@ export function checkMissing(
   const unhandled = unhandledRecords(evidence, comparison)
   const explained = judged.slice(0, EXPLAINED_MAX).map((match) => {
     const suspects = isBlamed || !dropped.has(match) ? (exposure.get(match) ?? []) : []
-    const told = explainMissing(evidence, comparison, match, {
-      suspects,
-      divertedTo: routeOf(match),
-    })
+    const [input, route] = [match.inputs.at(-1), routeOf(match)]
+    const told =
+      input && isToStore(expectation) && isFetched(match) && route === undefined
+        ? explainNoRow(evidence, comparison, input, suspects)
+        : explainMissing(evidence, comparison, match, { suspects, divertedTo: route })
     const isAfterFault = isFetched(match)
       ? exposure.has(match)
       : (told.story.at(-1)?.atMs ?? 0) >= faultMs
@@ -255,6 +260,20 @@ export function checkMissing(
   return outcome(findings, [unfit?.suggested ?? expectation])
 }
 
+function rowsWithoutRecords(
+  evidence: ApplicationEvidence,
+  comparison: Comparison,
+  lost: readonly Match[],
+): Found[] {
+  const { expectation, targets } = comparison
+  const told = lost.slice(0, EXPLAINED_MAX).map((it) => explainNoRecord(evidence, comparison, it))
+  return byCause(told, lost.length).map(({ cause, count, ...rest }) => {
+    const own = lost.filter((_, at) => told[at]?.cause === cause)
+    const summary = `${counted(count, 'row')} of ${expectation.from} never reached ${targets.join(' or ')} (${inputNames(own, count)})`
+    return { severity: 'violation', summary, count, ...rest }
+  })
+}
+
 function inputNames(matches: readonly Match[], count?: number): string {
   return namesOf(
     matches.flatMap(({ inputs }) => inputs.slice(-1)),
@@ -265,15 +284,16 @@ function inputNames(matches: readonly Match[], count?: number): string {
 /** Whether the time for a record's output is over, and the application has nothing left from which to make it. */
 function overdueTest(
   evidence: ApplicationEvidence,
-  { within }: DeliveryExpectation,
+  { within, from }: DeliveryExpectation,
   findings: readonly ApplicationFinding[],
 ): (match: Match) => boolean {
   const { history, logs, plan, endMs } = evidence
   const withinMs = within ?? plan.healing.withinMs
-  const idleMs = endMs - lastProgressMs(evidence)
+  const idleMs = endMs - lastWorkMs(evidence)
   const exit = finalExit(history)
   const isOver = exit ? !exit.isFailure : endMs + LOOK_MS >= (readyMs(evidence) ?? endMs) + withinMs
   if (!isOver) return () => false
+  if (isStore(from)) return () => exit !== undefined || idleMs >= IDLE_SHARE * withinMs
   // One that is still at work may yet finish any record that it got, but none that its group has passed unfetched.
   if (exit === undefined && idleMs < IDLE_SHARE * withinMs)
     return ({ inputs }) =>

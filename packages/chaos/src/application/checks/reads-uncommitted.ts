@@ -3,6 +3,8 @@
 import type { PartitionReads } from '../tap/reads.ts'
 import { type Check, type Found, riskSeverity } from './finding.ts'
 
+const CHANGELOG = /^changelog__|[.-]changelog$/
+
 export const readsUncommitted: Check = {
   name: 'reads-uncommitted',
   promise: 'transactions are read with read_committed',
@@ -14,7 +16,8 @@ export const readsUncommitted: Check = {
         const isExact = evidence.history.reads.some(
           (each) => each.topic === topic && commitsInTransactions(each),
         )
-        if (!isTransactional && !isExact) return []
+        // A framework reads its own changelog so to find its end, and restores only what is committed.
+        if ((!isTransactional && !isExact) || CHANGELOG.test(topic)) return []
         const why = isTransactional
           ? 'is written in transactions'
           : 'has its offsets committed in transactions'

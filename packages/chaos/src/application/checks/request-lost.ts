@@ -1,5 +1,8 @@
 // A request of an `http` workload that got a 2xx response, and whose id is in no record.
 
+import { EXPLAINED_MAX } from './explain-output.ts'
+import { isStore } from '../../plan/application.ts'
+import { longestWorkAfter, timerMs } from '../facts/certain-losses.ts'
 import {
   type Accepted,
   compareAccepted,
@@ -7,12 +10,12 @@ import {
   lastDeliveryMs,
 } from '../facts/accepted.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
-import { type Disturbance, disturbancesOf, within } from '../facts/exposure.ts'
+import { type Disturbance, disturbancesOf, endAfter, failsCalls, within } from '../facts/exposure.ts'
 import { finalExit, healedMs, whyKilledAtEnd } from '../facts/progress.ts'
 import { counted, eventText, firstOf, storyOf } from '../facts/story.ts'
 import { LOOK_MS } from '../facts/stuck.ts'
 import { isAcknowledged } from '../tap/sends.ts'
-import { ANSWER_AFTER_ACK, endAfter, unstoredSteps } from './explain-unstored.ts'
+import { ANSWER_AFTER_ACK, unstoredSteps } from './explain-unstored.ts'
 import { type Check, type Doubt, earliestOfEach, type Found, isReported } from './finding.ts'
 import { IDLE_SHARE } from './output-missing.ts'
 
@@ -31,11 +34,19 @@ const REMEDIES = {
   dropped: 'no fault explains it: the application may drop such requests; -v shows its output',
 }
 
+const OF_STORE: Partial<typeof REMEDIES> = {
+  ended: 'the application reports success before the write is committed; await the write first',
+  'not-flushed':
+    'the application exits at SIGTERM with writes that are not committed; await the write before the response',
+  'in-fault':
+    'the write failed, and the response was a success all the same; do not swallow the error: answer with it',
+}
+
 export const requestLost: Check = {
   name: 'request-lost',
   promise: 'every accepted request has its record',
   applies: (evidence) => {
-    const all = compareAccepted(evidence)
+    const all = compareAccepted(evidence).filter(({ targets }) => targets.length > 0)
     const isShown = ({ accepted, missing, obstacle }: HttpComparison): boolean =>
       accepted.length > 0 && missing.length === 0 && obstacle === undefined
     return all.length === 0 ? undefined : all.every(isShown)
@@ -61,7 +72,7 @@ function doubts(evidence: ApplicationEvidence): Doubt[] {
     const { params, targets, accepted, missing, obstacle } = comparison
     const last = history.http.lastFailures.get(at) ?? `${params.url} got no response`
     if (accepted.length === 0) return [{ reason: `the application accepted no request: ${last}` }]
-    if (policy.isQuick) return []
+    if (policy.isQuick || targets.length === 0) return []
     if (obstacle !== undefined) return [{ reason: obstacle }]
     const to = targets.join(' or ')
     if (isSilent(comparison)) {
@@ -93,11 +104,30 @@ export function suspectsLostRequest(evidence: ApplicationEvidence, quietMs: numb
   )
 }
 
+/**
+ * For the battery, the requests whose process has ended, and which the next one has passed. `lost`: that has also had
+ * the time of an outbox.
+ */
+export function passedRequests(
+  evidence: ApplicationEvidence,
+): Record<'passed' | 'lost', readonly Accepted[]> {
+  const all = evidence.policy.choosesScenario ? compareAccepted(evidence) : []
+  const ended = all.flatMap(({ accepted, missing }) => {
+    const lastMs = accepted.findLast(({ isStored }) => isStored)?.request.atMs ?? 0
+    return missing.slice(0, EXPLAINED_MAX).flatMap((each) => {
+      const end = endAfter(evidence, each.request.instance, each.request.atMs)
+      return end && lastMs > end.toMs ? { each, end } : []
+    })
+  })
+  const lost = ended.filter(({ end }) => longestWorkAfter(evidence, end.event) >= timerMs(evidence))
+  return { passed: ended.map(({ each }) => each), lost: lost.map(({ each }) => each) }
+}
+
 function isSilent({ accepted }: HttpComparison): boolean {
   return accepted.every(({ isStored, attempts }) => !isStored && attempts.length === 0)
 }
 
-/** An outbox may deliver at any time, so only `heal.within` makes a record late. */
+/** An outbox may deliver at any time, so only a long wait makes a record late. */
 function overdue(evidence: ApplicationEvidence, comparison: HttpComparison): readonly Accepted[] {
   const { history, plan, endMs } = evidence
   const { withinMs } = plan.healing
@@ -106,7 +136,8 @@ function overdue(evidence: ApplicationEvidence, comparison: HttpComparison): rea
     ? !exit.isFailure
     : endMs + LOOK_MS >= healedMs(evidence) + withinMs &&
       endMs - lastDeliveryMs(evidence) >= IDLE_SHARE * withinMs
-  if (!isOver || isSilent(comparison)) return []
+  if (isSilent(comparison)) return []
+  if (!isOver) return passedRequests(evidence).lost.filter((it) => comparison.missing.includes(it))
   // An application may hold its last records back until it shuts down.
   return comparison.missing.filter(
     ({ request }) =>
@@ -119,13 +150,17 @@ function explain(
   { accepted, targets }: HttpComparison,
   lost: readonly Accepted[],
 ): Found[] {
-  const faults = disturbancesOf(evidence.history).filter(({ event }) => event.type === 'fault')
+  const isStored = isStore(targets[0])
+  const faults = disturbancesOf(evidence.history).filter(
+    (each) => each.event.type === 'fault' && (isStored || !failsCalls(each)),
+  )
   // For each process, the last request whose record it has got through itself.
   const passedMs = new Map<number | undefined, number>()
-  for (const { request, attempts } of accepted) {
+  for (const { request, attempts, seenMs = Infinity } of accepted) {
     const isOwn = ({ send }: Accepted['attempts'][number]): boolean =>
       isAcknowledged(send) && send.instance === request.instance
-    if (attempts.some(isOwn)) passedMs.set(request.instance, request.atMs)
+    const endMs = isStored ? endAfter(evidence, request.instance, request.atMs)?.toMs : 0
+    if (attempts.some(isOwn) || seenMs < (endMs ?? Infinity)) passedMs.set(request.instance, request.atMs)
   }
   const cases = lost.map((each) => {
     const { atMs, endMs, instance } = each.request
@@ -156,8 +191,8 @@ function explain(
       blame: 'application',
       summary: `${counted(count, 'request')} got a 2xx response and never reached ${to} (${firstOf(ids)})`,
       count,
-      story: storyOf(steps, `no record of ${to} has the id`, evidence.endMs),
-      remedy: REMEDIES[cause],
+      story: storyOf(steps, isStored ? `${to} does not have the id` : `no record of ${to} has the id`, evidence.endMs),
+      remedy: (isStored && OF_STORE[cause]) || REMEDIES[cause],
     }
   })
 }

@@ -24,7 +24,7 @@ export const sequenceReused: Check = {
         ]
         return {
           severity: 'violation',
-          blame: 'application',
+          blame: 'library',
           summary: `${counted(count, 'record')} of ${topic} dropped as repeats, because the client used their sequence numbers twice`,
           count,
           record: { label: record.label, topic, partition },

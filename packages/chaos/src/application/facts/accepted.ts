@@ -19,6 +19,8 @@ export interface Accepted {
   readonly attempts: SentRecord[]
   readonly dropped: DroppedRecord[]
   isStored: boolean
+  /** When its id was first seen in a store. */
+  seenMs?: number
 }
 
 /** The accepted requests of one workload. */
@@ -48,7 +50,7 @@ export const compareAccepted: (evidence: ApplicationEvidence) => readonly HttpCo
 export function lastDeliveryMs(evidence: ApplicationEvidence): number {
   return compareAccepted(evidence)
     .flatMap(({ accepted }) => accepted)
-    .map(({ attempts }) => attempts.find(({ send }) => isAcknowledged(send))?.send.atMs ?? 0)
+    .map(({ attempts, seenMs = 0 }) => attempts.find(({ send }) => isAcknowledged(send))?.send.atMs ?? seenMs)
     .reduce((latest, atMs) => (atMs > evidence.endMs ? latest : Math.max(latest, atMs)), 0)
 }
 
@@ -69,7 +71,10 @@ function compare(
   }
   const written = targets.flatMap((topic) => logs.ofTopic(topic))
   for (const record of written.flatMap(({ records }) => records))
-    for (const each of acceptedIn(record)) each.isStored = true
+    for (const each of acceptedIn(record)) {
+      each.isStored = true
+      if (record.absentMs !== undefined) each.seenMs ??= record.timestamp
+    }
   for (const send of history.sends.all.filter(({ topic }) => targets.includes(topic))) {
     // Compaction leaves one record for each key.
     const mayBeGone = logs.of(send)?.isCompacted && isAcknowledged(send) && !send.isTransactional
@@ -81,13 +86,14 @@ function compare(
   }
   for (const dropped of history.dropped.filter(({ topic }) => targets.includes(topic)))
     for (const each of acceptedIn(dropped.record)) each.dropped.push(dropped)
-  const [obstacle] = written.flatMap(({ topic, unknownFrom, startOffset, records }) => {
-    if (Number.isFinite(unknownFrom)) return `${topic} could not be read to its end`
+  const [obstacle] = written.flatMap(({ topic, unknownFrom, startOffset, records, problem }) => {
+    if (Number.isFinite(unknownFrom)) return problem ?? `${topic} could not be read to its end`
     if (startOffset > 0) return `records of ${topic} were deleted during the run`
     const isLarge = records.some(({ text }) => text === undefined)
     return isLarge ? `${topic} is too large to look into each of its records` : []
   })
   const accepted = [...byId.values()]
-  const missing = obstacle === undefined ? accepted.filter(({ isStored }) => !isStored) : []
+  const isJudged = obstacle === undefined && targets.length > 0
+  const missing = isJudged ? accepted.filter(({ isStored }) => !isStored) : []
   return { params, targets, accepted, missing, obstacle }
 }

@@ -1,5 +1,6 @@
 // The input of a run, and how much of it is left to fetch.
 
+import { isStore } from '../../plan/application.ts'
 import type { Plan } from '../../plan/plan.ts'
 import type { ApplicationHistory } from '../tap/application-history.ts'
 import type { FinalLog, StoredRecord } from '../tap/final-logs.ts'
@@ -21,7 +22,7 @@ export interface Backlog {
 /** The topics that the application is meant to keep reading: fed ones, and those that `expect` names. */
 export function inputTopics({ plan }: Pick<ApplicationEvidence, 'plan'>): ReadonlySet<string> {
   const named = (plan.expect ?? []).flatMap((each) => ('to' in each ? (each.from ?? []) : []))
-  return new Set([...feedsOf(plan).map(({ topic }) => topic), ...named])
+  return new Set([...feedsOf(plan).map(({ topic }) => topic), ...named.filter((it) => !isStore(it))])
 }
 
 /** The topics in which `expect` or an `http` workload awaits output. */

@@ -1,5 +1,6 @@
 // Losses that no waiting can undo, so that a run can end at once.
 
+import { isStore } from '../../plan/application.ts'
 import { partitionName } from '../tap/events.ts'
 import { recordAt } from '../tap/final-logs.ts'
 import { isAcknowledged } from '../tap/sends.ts'
@@ -7,11 +8,12 @@ import {
   attemptedTest,
   type Comparison,
   followedTest,
+  isToStore,
   type Match,
-  outputAttempts,
+  outputMs,
 } from './compare.ts'
 import type { ApplicationEvidence, Located } from './evidence.ts'
-import { type Disturbance, endOfHolder, exposureOf } from './exposure.ts'
+import { type Disturbance, endAfter, endOfHolder, exposureOf, failsCalls } from './exposure.ts'
 import { lostRecords } from './lost.ts'
 import { isGivenUp } from './progress.ts'
 import { CHANCE_MAX, chanceAtFaults, chanceInRuns } from './unhandled.ts'
@@ -20,6 +22,13 @@ import { CHANCE_MAX, chanceAtFaults, chanceInRuns } from './unhandled.ts'
 const RECOVERY_MS = 6_000
 /** Or this many times as long as any output has taken so far. */
 const SLOWDOWN = 2
+/** An outbox or a queue of retries may be worked off by a timer, which gets this share of `heal.within`. */
+const TIMER_SHARE = 0.25
+
+/** How long the application must have gone on without what a timer might still send or store. */
+export function timerMs({ plan }: ApplicationEvidence): number {
+  return TIMER_SHARE * plan.healing.withinMs
+}
 
 /**
  * The inputs without output that were committed by an instance which has ended since, and which later output of their
@@ -31,7 +40,8 @@ export function certainlyMissing(
   comparison: Comparison,
 ): ReadonlySet<Match> {
   const times = new Map<Disturbance['event'], number>()
-  const dropped = missingAfter(evidence, comparison, ({ event }) => {
+  const dropped = missingAfter(evidence, comparison, ({ event, toMs }) => {
+    if (event.type === 'fault') return evidence.endMs - toMs
     const ms = times.get(event) ?? longestWorkAfter(evidence, event)
     times.set(event, ms)
     return ms
@@ -61,18 +71,19 @@ export function awaitsRecovery(evidence: ApplicationEvidence, comparison: Compar
 }
 
 /**
- * The longest time for which one successor of an instance has been sending. A slow start does not count, nor do the
+ * The longest time for which one successor of an instance has been sending, or else fetching. A slow start does not count, nor do the
  * last sends of the instance itself or those of its peers; and a timer begins anew with each start.
  */
-function longestWorkAfter(
-  { history: { events, sends }, endMs }: ApplicationEvidence,
+export function longestWorkAfter(
+  { history: { events, sends, reads }, endMs }: ApplicationEvidence,
   end: Disturbance['event'],
 ): number {
   const starts = events.filter((event) => event.type === 'started')
   return starts.reduce((most, start, at) => {
     if (start.atMs < end.atMs || start.subject !== end.subject) return most
     const number = start.instance ?? at + 1
-    const first = sends.all.find(({ instance }) => instance === number)
+    const work = sends.all.length > 0 ? sends.all : reads.flatMap(({ fetches }) => fetches)
+    const first = work.find(({ instance }) => instance === number)
     const last = events.find(
       (event) =>
         (event.type === 'crashed' || event.type === 'terminated' || event.type === 'exited') &&
@@ -89,12 +100,14 @@ function missingAfter(
 ): ReadonlySet<Match> {
   const { history, policy } = evidence
   const { expectation, matches, missing } = comparison
+  if (isStore(expectation.from)) return unsentRows(evidence, comparison, workedMs)
   const isFollowed = followedTest(comparison)
+  const isStored = isToStore(expectation)
   const passed = missing.filter(
     (match) =>
       isFollowed(match) &&
       // One that is in a retry topic is still on its way.
-      !match.attempts.some(({ send }) => isAcknowledged(send)) &&
+      !match.attempts.some(({ send }) => isAcknowledged(send) && (!isStored || history.readsOf(send))) &&
       match.inputs.every((input) => {
         const reads = history.readsOf(input)
         return (
@@ -109,10 +122,9 @@ function missingAfter(
     history.reads.map((reads) => [partitionName(reads), reads.firstFetchTimes()]),
   )
   const waitMs = matches.reduce((most, match) => {
-    const [[input], [first]] = [match.inputs, outputAttempts(comparison, match)]
+    const [[input], atMs] = [match.inputs, outputMs(comparison, match)]
     const fetchedMs = input && times.get(partitionName(input))?.get(input.record.offset)
-    if (!input || !first || fetchedMs === undefined || exposure.has(match)) return most
-    const { atMs } = first.send
+    if (!input || atMs === undefined || fetchedMs === undefined || exposure.has(match)) return most
     if (SLOWDOWN * (atMs - fetchedMs) <= most) return most
     // Until a commit that stops short of it, the record has only waited for its turn.
     const before = history
@@ -121,12 +133,36 @@ function missingAfter(
     return Math.max(most, SLOWDOWN * (atMs - Math.max(fetchedMs, before?.atMs ?? 0)))
   }, RECOVERY_MS)
   const certain = passed.filter((match) => {
-    const end = endOfHolder(evidence, exposure.get(match) ?? [], match.inputs.at(-1))
-    return end !== undefined && workedMs(end) >= waitMs
+    const met = exposure.get(match) ?? []
+    const end = endOfHolder(evidence, met, match.inputs.at(-1))
+    if (end !== undefined) return workedMs(end) >= waitMs
+    const failure = isStored ? met.findLast(failsCalls) : undefined
+    return failure !== undefined && workedMs(failure) >= Math.max(waitMs, timerMs(evidence))
   })
   const chance = Math.min(chanceAtFaults(matches, passed, exposure), chanceInRuns(matches, passed))
   const mayBeFiltered = policy.infersExpectations && chance > CHANCE_MAX
   return new Set(mayBeFiltered ? certain.filter(attemptedTest(evidence, comparison)) : certain)
+}
+
+/** The rows without a record whose process has ended, and whose successor has had the time of an outbox to send it. */
+function unsentRows(
+  evidence: ApplicationEvidence,
+  comparison: Comparison,
+  workedMs: (end: Disturbance) => number,
+): ReadonlySet<Match> {
+  const { matches, missing, expectation } = comparison
+  const sentMs = matches.reduce(
+    (latest, { inputs: [row], outputs }) =>
+      outputs.length > 0 ? Math.max(latest, row?.record.absentMs ?? 0) : latest,
+    0,
+  )
+  const lost = missing.filter(({ inputs: [row] }) => {
+    const end = row && endAfter(evidence, undefined, row.record.absentMs ?? 0)
+    // An outbox that is merely behind has not come to the rows of the next process either.
+    if (end === undefined || sentMs <= end.toMs) return false
+    return workedMs(end) >= (expectation.within ?? timerMs(evidence))
+  })
+  return new Set(lost)
 }
 
 /** Whether the log has gone on without a record that was acknowledged. Before healing, the logs may merely lag. */

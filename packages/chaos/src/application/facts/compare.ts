@@ -1,6 +1,6 @@
 // Pairs the input records of an expectation with their output, and with the attempts to send it.
 
-import { ANYWHERE, type DeliveryExpectation, type ExtraKind } from '../../plan/application.ts'
+import { ANYWHERE, type DeliveryExpectation, type ExtraKind, isStore } from '../../plan/application.ts'
 import { partitionName, type TopicPartition } from '../tap/events.ts'
 import { fieldOf, idFinder } from '../tap/record-fields.ts'
 import { identityOfText, type RecordSummary } from '../tap/record-summary.ts'
@@ -8,6 +8,10 @@ import { isAcknowledged, type Send } from '../tap/sends.ts'
 import { type ApplicationEvidence, type Located, onceForEach } from './evidence.ts'
 import { abortedRecords, extrasOf } from './feed.ts'
 import { selects } from './where.ts'
+
+/** Without a file, only its name tells such a topic from the output. */
+export const DEAD_LETTER: RegExp =
+  /dlq|dlt|dead|error|invalid|reject|fail|poison|quarantine|parking|parked|bad|malformed/i
 
 /** The record at `index` of a batch that was sent. */
 export interface SentRecord {
@@ -72,12 +76,15 @@ export function compare(
     return id === undefined ? undefined : identityOfText(id)
   }
   let unnamed = 0
+  // An application may go on storing rows until its last moment; those from after the faults need not be waited for.
+  const healedMs = history.events.findLast(({ type }) => type === 'healed')?.atMs ?? Infinity
   for (const log of sources) {
     const extras = extrasOf(plan, log)
     for (const record of log.records) {
       const identity = identityOf(record, by)
-      const kind =
-        extras.get(record) ?? (where && !selects(where, record.text) ? 'excluded' : undefined)
+      const isExcluded =
+        (where && !selects(where, record.text)) || (record.absentMs ?? 0) > healedMs
+      const kind = extras.get(record) ?? (isExcluded ? 'excluded' : undefined)
       const located = { topic: log.topic, partition: log.partition, record }
       if (identity === undefined) unnamed += kind === undefined ? 1 : 0
       else if (kind === undefined) matchOf(identity).inputs.push(located)
@@ -121,7 +128,7 @@ export function compare(
     where !== undefined || [by, ...places].some((path) => !history.bys.includes(path))
   const large = read.find(({ records }) => needsText && records.some(({ text }) => !text))
   const obstacle = [
-    partial && `${partial.topic} could not be read to its end`,
+    partial && (partial.problem ?? `${partial.topic} could not be read to its end`),
     trimmed && `records of ${trimmed.topic} were deleted during the run`,
     large && `${large.topic} is too large to look into each of its records`,
     matches.length === 0 &&
@@ -136,7 +143,8 @@ export function compare(
     isAcknowledged(send) &&
     !send.isTransactional
   const isMissing = ({ inputs, outputs, attempts }: Match): boolean =>
-    outputs.length < (isCounted ? inputs.length : 1) && !attempts.some(isCompactedAway)
+    outputs.length < (isCounted ? inputs.length : 1) &&
+    !attempts.some((each) => isCompactedAway(each) || isSetAside(expectation, each))
   const isDuplicated = ({ inputs, extras, outputs }: Match): boolean =>
     outputs.length >
     Math.max(1, inputs.length) + extras.filter(({ kind }) => kind !== 'duplicate').length
@@ -151,6 +159,24 @@ export function compare(
     obstacle,
     matchesOf: (record) => matchesAt(record, places),
   }
+}
+
+/** Whether the main output of an expectation is a store. */
+export function isToStore({ to }: Pick<DeliveryExpectation, 'to'>): boolean {
+  return isStore([to].flat()[0])
+}
+
+/** A record that could not be stored is not lost if it is in a dead-letter topic. */
+export function isSetAside(expectation: DeliveryExpectation, { send }: SentRecord): boolean {
+  const suffix = send.topic.replace(expectation.from ?? '', '')
+  return isToStore(expectation) && isAcknowledged(send) && DEAD_LETTER.test(suffix)
+}
+
+/** When a match's output was first sent at or after a time; of a store, when it was first seen there. */
+export function outputMs(comparison: Comparison, match: Match, sinceMs = 0): number | undefined {
+  const row = match.outputs.find(({ topic }) => isStore(topic))
+  const sent = outputAttempts(comparison, match).find(({ send }) => send.atMs >= sinceMs)
+  return row?.record.timestamp ?? sent?.send.atMs
 }
 
 /** The attempts to send a match's output to the topics that expect it. */

@@ -4,7 +4,7 @@
 import type { ApplicationHistory } from '../tap/application-history.ts'
 import type { RunEvent, Timed } from '../tap/events.ts'
 import type { PartitionReads } from '../tap/reads.ts'
-import { type Comparison, type Match, outputAttempts } from './compare.ts'
+import { type Comparison, isToStore, type Match, outputMs } from './compare.ts'
 import type { ApplicationEvidence, Located } from './evidence.ts'
 
 /** Records that are processed together may leave the client in any order within this time. */
@@ -37,6 +37,38 @@ export function disturbancesOf({ events }: ApplicationHistory): readonly Disturb
       event.type === 'crashed' || event.type === 'paused' || event.type === 'terminated'
     return isOfApplication ? during(KINDS[event.type], event.forMs ?? 0) : []
   })
+}
+
+/** The same, with each crash from the time since which what it destroyed had been held back. */
+export function withHolds(history: ApplicationHistory): readonly Disturbance[] {
+  return disturbancesOf(history).map((each) =>
+    each.event.type === 'crashed'
+      ? { ...each, fromMs: each.event.heldSinceMs ?? each.fromMs }
+      : each,
+  )
+}
+
+/** Whether it is the end of a process. */
+export function isEnd({ event }: Disturbance): boolean {
+  return event.type !== 'fault' && event.type !== 'paused'
+}
+
+/** The end of an instance; if that is unknown, the first end at or after a time. */
+export function endAfter(
+  { history }: ApplicationEvidence,
+  instance: number | undefined,
+  atMs: number,
+): Disturbance | undefined {
+  return disturbancesOf(history)
+    .filter(isEnd)
+    .find(({ event }) =>
+      instance === undefined ? event.atMs >= atMs : 'instance' in event && event.instance === instance,
+    )
+}
+
+/** Whether it makes the calls to a service fail. */
+export function failsCalls({ kind }: Disturbance): boolean {
+  return kind.includes('service')
 }
 
 /** Why the harness restarts an application that has no traffic yet. It is no fault. */
@@ -83,8 +115,8 @@ function spansOf(
     .flatMap(({ match, input }): Span[] => {
       const fetchedMs = times.get(input.record.offset)
       if (fetchedMs === undefined) return []
-      const sent = outputAttempts(comparison, match).find(({ send }) => send.atMs >= fetchedMs)
-      return [{ match, fetchedMs, sentMs: sent?.send.atMs, previousMs: 0, nextMs: endMs }]
+      const sentMs = outputMs(comparison, match, fetchedMs)
+      return [{ match, fetchedMs, sentMs, previousMs: 0, nextMs: endMs }]
     })
   let [previousMs, nextMs] = [0, endMs]
   for (const span of spans) {
@@ -106,12 +138,7 @@ export function exposureOf(
   evidence: ApplicationEvidence,
   comparison: Comparison,
 ): ReadonlyMap<Match, readonly Disturbance[]> {
-  // What a crash destroys was sent, and held back, for some time before it.
-  const all = disturbancesOf(evidence.history).map((each) =>
-    each.event.type === 'crashed'
-      ? { ...each, fromMs: each.event.heldSinceMs ?? each.fromMs }
-      : each,
-  )
+  const all = withHolds(evidence.history)
   const spans = evidence.history.reads
     .filter(({ topic }) => topic === comparison.expectation.from)
     .flatMap((reads) => spansOf(evidence, comparison, reads))
@@ -127,7 +154,9 @@ export function exposureOf(
   )
   const exposure = new Map<Match, readonly Disturbance[]>()
   for (const { match, fetchedMs, previousMs, nextMs } of spans) {
-    const fromMs = Math.max(fetchedMs, Math.min(previousMs, nextMs) - quickestMs - lateMs)
+    // A row is seen only at the next read, so it does not tell when the application came to the next record.
+    const cameMs = isToStore(comparison.expectation) ? 0 : Math.min(previousMs, nextMs)
+    const fromMs = Math.max(fetchedMs, cameMs - quickestMs - lateMs)
     const acting = within(all, fromMs, nextMs + lateMs)
     if (acting.length > 0 && !exposure.has(match)) exposure.set(match, acting)
   }

@@ -87,24 +87,26 @@ export interface FeedRecord {
   readonly kind?: ExtraKind
 }
 
-/** Ordinary record `n` of a feed, counted from 1; `timestamp` is the time in ms since 1970. */
+/** The ordinary record of a feed's `step`, counted from 1; `timestamp` is the time in ms since 1970. */
 export function feedRecord(
-  { topic, key: keyTemplate, keys, values, unique, headers = {} }: FeedParams,
-  n: number,
+  { topic, key: keyTemplate, keys, values, unique, first = 1, headers = {} }: FeedParams,
+  step: number,
   timestamp: number,
 ): FeedRecord & { readonly value: string } {
-  const key = filled(keyTemplate, { n: keys === undefined ? n : 1 + ((n - 1) % keys), topic })
+  const n = first + step - 1
+  const key = filled(keyTemplate, { n: keys === undefined ? n : first + ((step - 1) % keys), topic })
   const isUnique = keys === undefined && filled(keyTemplate, { n: 0, topic }) !== key
   const digest = (salt: string): number =>
     digestOf(new TextEncoder().encode(`${key}${isUnique ? '' : n}${salt}`))
   const hex = ['a', 'b', 'c'].map((salt) => digest(salt).toString(16).padStart(14, '0').slice(2))
   const uuid = hex.join('').replace(/^(.{8})(.{4})(.{3})(.{3})(.{12}).*/, '$1-$2-4$3-8$4-$5')
   const fields = { n, topic, key, random: 1 + (digest('') % RANDOM_MAX), timestamp, uuid }
-  const value = filled(values[(n - 1) % values.length] ?? '', fields)
+  const value = filled(values[(step - 1) % values.length] ?? '', fields)
+  const renewal = first === 1 ? { round: Math.floor((step - 1) / values.length) } : { n }
   return {
     key,
     value:
-      unique === undefined ? value : withNewId(value, unique, Math.floor((n - 1) / values.length)),
+      unique === undefined ? value : withNewId(value, unique, renewal),
     headers: Object.entries(headers).map(([name, it]) => ({
       key: name,
       value: filled(it, fields),

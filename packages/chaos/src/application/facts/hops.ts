@@ -8,7 +8,7 @@ import { type Comparison, compare, type Match, outputAttempts } from './compare.
 import type { ApplicationEvidence } from './evidence.ts'
 import { exposureOf } from './exposure.ts'
 import { feedsOf } from './feed.ts'
-import { inferFrom } from './infer.ts'
+import { inferFrom, oneOrAll } from './infer.ts'
 import { counted } from './story.ts'
 
 /** One application, as its requests show it. */
@@ -237,8 +237,4 @@ function without(expectation: DeliveryExpectation, ids: readonly string[]): Deli
       ? { ...given, not: [...new Set([...[given.not ?? []].flat(), ...ids])] }
       : [given].flat().filter((each) => !ids.includes(String(each)))
   return { ...expectation, where: { ...where, [by]: condition } }
-}
-
-function oneOrAll(names: readonly string[]): string | readonly string[] {
-  return names.length === 1 ? (names[0] ?? names) : names
 }

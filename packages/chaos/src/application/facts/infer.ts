@@ -3,9 +3,9 @@ import { ANYWHERE, type DeliveryExpectation } from '../../plan/application.ts'
 import type { ApplicationHistory } from '../tap/application-history.ts'
 import { fieldOf, idFinder, jsonOf, pathsOf, type RecordText } from '../tap/record-fields.ts'
 import type { Send } from '../tap/sends.ts'
-import { compare } from './compare.ts'
+import { compare, type Match } from './compare.ts'
 import { type ApplicationEvidence, onceForEach } from './evidence.ts'
-import { exposureOf } from './exposure.ts'
+import { exposureOf, firstFaultMs } from './exposure.ts'
 import { extrasOf, feedsOf } from './feed.ts'
 
 /** The first records of each partition decide. */
@@ -125,7 +125,7 @@ export function inferFrom(
   })
 }
 
-function oneOrAll(names: readonly string[]): string | readonly string[] {
+export function oneOrAll(names: readonly string[]): string | readonly string[] {
   return names.length === 1 ? (names[0] ?? names) : names
 }
 
@@ -150,7 +150,10 @@ function routeOf(
   return routes.filter((each) => each.ids.size > 0).sort((a, b) => b.ids.size - a.ids.size)[0]
 }
 
-/** Exactly-once for an application that writes in transactions, one output for each record that no fault touched. */
+/**
+ * Exactly-once for an application that writes in transactions. Only one that makes several outputs of a record which it
+ * got once, and without a fault, is not held to that: no count would be the right one.
+ */
 function withDelivery(
   evidence: ApplicationEvidence,
   expectation: DeliveryExpectation,
@@ -160,12 +163,20 @@ function withDelivery(
   )
   if (!sends.every(({ isTransactional }) => isTransactional)) return expectation
   const exact = compare(evidence, { ...expectation, delivery: 'exactly-once' })
+  const { history } = evidence
   const exposure = exact.duplicated.length > 0 ? exposureOf(evidence, exact) : undefined
+  const isFannedOut = (match: Match): boolean => {
+    const [input] = match.inputs
+    if (input === undefined || match.outputs.length < 2) return false
+    const { offset } = input.record
+    const untilMs = match.attempts[1]?.send.atMs ?? 0
+    const fetches = (history.readsOf(input)?.fetches ?? []).filter(
+      ({ from, to, atMs }) => from <= offset && offset < to && atMs <= untilMs,
+    )
+    return fetches.length < 2 && (untilMs < firstFaultMs(history) || !exposure?.has(match))
+  }
   const isOneToOne = exact.matches.every(
-    (match) =>
-      match.inputs.length === 1 &&
-      match.extras.length === 0 &&
-      (match.outputs.length < 2 || exposure?.has(match)),
+    (match) => match.inputs.length === 1 && match.extras.length === 0 && !isFannedOut(match),
   )
   return isOneToOne ? exact.expectation : expectation
 }

@@ -4,9 +4,13 @@ import type { Plan } from '../../plan/plan.ts'
 
 /** How a run is conducted and judged. */
 export interface Policy {
-  /** Topics, feeds and faults follow from the traffic. Otherwise a file names them. */
+  /** The standard battery: the faults follow from the traffic. Otherwise a file names them. */
   readonly choosesScenario: boolean
-  /** So do the expectations. What they forbid may then be meant, and is no violation without further evidence. */
+  /** The only step of the battery that is run. */
+  readonly step?: string | undefined
+  /** A file describes the application, so what it leaves out is meant to be left out. */
+  readonly hasFile: boolean
+  /** The expectations follow from the traffic. What they forbid may then be meant, and is no violation without further evidence. */
   readonly infersExpectations: boolean
   /** Crashes and pauses are repeated in one window after another, which bursts of input widen. */
   readonly searches: boolean
@@ -24,6 +28,7 @@ export function policyOf(
 ): Policy {
   return {
     choosesScenario: mode === 'battery',
+    hasFile: mode !== 'battery',
     infersExpectations: (plan.expect ?? []).length === 0,
     searches: plan.search ?? mode !== 'simulation',
     followsApplication: mode !== 'simulation',

@@ -8,13 +8,15 @@ import { jsonOf } from '../tap/record-fields.ts'
 import { isAcknowledged } from '../tap/sends.ts'
 import { lastDeliveryMs } from './accepted.ts'
 import { inputTopics } from './backlog.ts'
-import { compareAll } from './compare.ts'
+import { compareAll, isToStore } from './compare.ts'
 import { type ApplicationEvidence, onceForEach } from './evidence.ts'
 
 /** A consumer may leave a few times as many records uncommitted as its usual commit covers. */
 const TAIL_COMMITS = 3
 /** Work may take this many times as long as it did earlier in the run. */
 const SLOWDOWN = 2
+/** Fewer commits within a fetch may be those of a timer. */
+const AMID_MIN = 10
 
 /** The exit after which no instance of the application runs or is going to. */
 export function finalExit({
@@ -94,11 +96,45 @@ export const lastProgressMs: (evidence: ApplicationEvidence) => number = onceFor
       })
     }),
   )
-  return [...read, ...written].reduce(
+  const stored = compareAll(evidence).flatMap(({ expectation, matches }) =>
+    expectation.from !== undefined && isToStore(expectation)
+      ? matches.map(({ outputs: [row] }) => row?.record.timestamp ?? 0)
+      : [],
+  )
+  return [...read, ...written, ...stored.filter((atMs) => atMs <= endMs)].reduce(
     (latest, atMs) => Math.max(latest, atMs),
     lastDeliveryMs(evidence),
   )
 })
+
+/**
+ * When the application last did work: progress, or a step through records that it reads again. Such a step is a commit
+ * beyond the one before it, or the first output of a record since it was last fetched.
+ */
+export const lastWorkMs: (evidence: ApplicationEvidence) => number = onceForEach((evidence) => {
+  const { history, endMs } = evidence
+  const committed = watchedReads(evidence).map((reads) => lastStepMs(reads, endMs))
+  const sent = compareAll(evidence).flatMap(({ matches }) =>
+    matches.flatMap(({ inputs: [input], attempts }) => {
+      if (input === undefined || attempts.length < 2) return []
+      const { offset } = input.record
+      const fetched = history
+        .readsOf(input)
+        ?.fetches.findLast(({ from, to }) => from <= offset && offset < to)
+      const first = attempts.find(
+        ({ send }) => fetched !== undefined && send.atMs >= fetched.atMs && isAcknowledged(send),
+      )
+      return first && first.send.atMs <= endMs ? first.send.atMs : []
+    }),
+  )
+  return [...committed, ...sent].reduce((a, b) => Math.max(a, b), lastProgressMs(evidence))
+})
+
+/** When a commit last went beyond the one before it, also behind the furthest. */
+export function lastStepMs({ commits }: PartitionReads, untilMs: number): number {
+  const kept = commits.filter(({ isRefused, atMs }) => !isRefused && atMs <= untilMs)
+  return kept.findLast(({ offset }, at) => offset > (kept[at - 1]?.offset ?? 0))?.atMs ?? 0
+}
 
 /** For each partition, the offset before which every group of the running application has committed. */
 const committedOffsets = onceForEach(({ history }): ReadonlyMap<PartitionReads, number> => {
@@ -231,7 +267,19 @@ export function workInHandMs(evidence: ApplicationEvidence): number {
   // Most records also wait for earlier ones; the quickest show the work alone.
   return latencies.length === 0
     ? Number.POSITIVE_INFINITY
-    : SLOWDOWN * inHand.length * quantile(latencies, 0.1)
+    : SLOWDOWN * Math.min(inHand.length, batchMax(evidence)) * quantile(latencies, 0.1)
+}
+
+/** A consumer that commits within the records of one fetch does not work on all that its client has fetched ahead. */
+function batchMax(evidence: ApplicationEvidence): number {
+  const watched = watchedReads(evidence)
+  const amid = watched.flatMap(({ commits, fetches }) =>
+    commits.filter(({ offset }) => fetches.some(({ from, to }) => from < offset && offset < to)),
+  )
+  const steps = watched.flatMap(({ commits }) =>
+    commits.map(({ offset }, at) => offset - (commits[at - 1]?.offset ?? 0)),
+  )
+  return amid.length < AMID_MIN ? Infinity : TAIL_COMMITS * watched.length * quantile(steps, 0.99)
 }
 
 function quantile(numbers: readonly number[], share: number): number {

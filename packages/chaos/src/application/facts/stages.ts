@@ -1,12 +1,14 @@
 // Divides the run of several applications into one for each, so that the checks judge it alone: what the others have
 // written is its feed, and the part of an expectation that lies between its input and its output is its own.
 
+import { outputTopics } from './backlog.ts'
 import {
   ANYWHERE,
   type DeliveryExpectation,
   type Expectation,
   FEED_WORKLOAD,
   HTTP_WORKLOAD,
+  isStore,
 } from '../../plan/application.ts'
 import type { WorkloadPlan } from '../../plan/plan.ts'
 import type { ApplicationHistory } from '../tap/application-history.ts'
@@ -48,8 +50,12 @@ export function stagesOf(wholes: readonly ApplicationEvidence[]): Stages {
   const [whole] = wholes
   if (whole === undefined || wholes.length === 1) return { stages: wholes, unrouted: [] }
   const all = whole.plan.expect ?? []
-  const stages = wholes.map((each) => stageOf(each, wholes))
   const stated = all.filter((each): each is DeliveryExpectation => 'to' in each)
+  const stages = withStores(
+    wholes.map((each) => stageOf(each, wholes)),
+    whole,
+    stated,
+  )
   const routed = stated.filter(({ from }) => from !== undefined)
   const ordered = stopOrder(stages, ({ evidence }) => evidence.history).flat()
   const ways = routed.map((each) => statedHops(stages, each))
@@ -61,7 +67,8 @@ export function stagesOf(wholes: readonly ApplicationEvidence[]): Stages {
     const isOwn = (each: Expectation): boolean =>
       'command' in each
         ? checked.includes(stage)
-        : each.from === undefined && history.sends.all.some(({ topic }) => isTo(each, topic))
+        : each.from === undefined &&
+          [...history.sends.all.map(({ topic }) => topic), ...stage.writes].some((it) => isTo(each, it))
     const given = all.filter(isOwn)
     const infersExpectations = routed.length + given.length === 0
     const derived = hops.filter((hop) => hop.stage === stage && (infersExpectations || routed[0]))
@@ -109,6 +116,26 @@ function stageOf(own: ApplicationEvidence, wholes: readonly ApplicationEvidence[
   return { evidence, reads, writes: finalTopics(evidence) }
 }
 
+/** A store is written by the applications that a command would check, and read by those that send what it must become. */
+function withStores(
+  stages: readonly Stage[],
+  { plan }: ApplicationEvidence,
+  stated: readonly DeliveryExpectation[],
+): readonly Stage[] {
+  const writers = checkedByCommands(stages)
+  const written = outputTopics(plan).filter(isStore)
+  return stages.map((stage) => ({
+    ...stage,
+    reads: new Set([
+      ...stage.reads,
+      ...stated.flatMap((each) =>
+        isStore(each.from) && stage.writes.some((topic) => isTo(each, topic)) ? each.from : [],
+      ),
+    ]),
+    writes: [...stage.writes, ...(writers.includes(stage) ? written : [])],
+  }))
+}
+
 /** The `http` workloads, whose ids the first application must get only as far as its own output. */
 function requestsOf(
   { plan }: ApplicationEvidence,
@@ -128,7 +155,7 @@ function requestsOf(
 
 /** No request shows who writes an outside store: it is taken to be those without output, or else the last ones. */
 function checkedByCommands(stages: readonly Stage[]): readonly Stage[] {
-  const sinks = stages.filter(({ reads, writes }) => reads.size > 0 && writes.length === 0)
+  const sinks = stages.filter(({ reads, writes }) => reads.size > 0 && writes.every(isStore))
   const last = stages.filter(
     ({ writes }) => !stages.some(({ reads }) => writes.some((topic) => reads.has(topic))),
   )
@@ -142,7 +169,7 @@ function unroutedOf(
 ): string[] {
   const isRead = (topic: string): boolean => stages.some(({ reads }) => reads.has(topic))
   const isWritten = (topic: string): boolean =>
-    stages.some(({ evidence }) => evidence.history.sends.all.some((it) => it.topic === topic))
+    isStore(topic) || stages.some(({ evidence }) => evidence.history.sends.all.some((it) => it.topic === topic))
   const unread = [
     ...feedsOf(plan).map(({ topic }) => topic),
     ...stated.flatMap((it) => it.from ?? []),

@@ -87,6 +87,8 @@ export function eventText(event: RunEvent): string {
       return 'the run without faults began'
     case 'faults':
       return 'the run without faults ended'
+    case 'step':
+      return `step ${event.name}`
     case 'terminated':
       return `${subject} was sent SIGTERM ${event.text}`.trimEnd()
     case 'crashed':
@@ -123,9 +125,17 @@ export function eventSteps(
     .map((event) => ({ atMs: event.atMs, text: eventText(event) }))
 }
 
-/** The last fault of the cluster that began before this time. */
-export function lastFault(history: ApplicationHistory, atMs: number): Step[] {
-  return eventSteps(history, ['fault'], 0, atMs).slice(-1)
+/** Whether an event can make a send fail or be lost. An error of another request, or of a service, cannot. */
+export function mayFailSend(event: RunEvent): boolean {
+  if (event.type !== 'fault') return true
+  if (event.kind === 'request-errors') return / (Produce|\w+Txn) got /.test(event.text)
+  return event.kind?.includes('service') !== true
+}
+
+/** The last fault that began before this time, of those that can make a send fail. */
+export function lastFault({ events }: ApplicationHistory, atMs: number): Step[] {
+  const last = events.findLast((it) => it.type === 'fault' && it.atMs <= atMs && mayFailSend(it))
+  return last === undefined ? [] : [{ atMs: last.atMs, text: eventText(last) }]
 }
 
 /** The steps in order of time, and then the violation. */

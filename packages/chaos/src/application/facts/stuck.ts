@@ -9,6 +9,7 @@ import {
   healedMs,
   lastCommitMs,
   lastProgressMs,
+  lastWorkMs,
   longestWithinMs,
   type OpenWork,
   openWork,
@@ -78,7 +79,7 @@ export function stuckWork(
   const sentMs =
     isTraced || !isFed ? 0 : (history.sends.all.findLast(({ atMs }) => atMs <= endMs)?.atMs ?? 0)
   if (
-    Math.min(idleMs, endMs - sentMs) <
+    endMs - Math.max(sinceMs, lastWorkMs(evidence), sentMs) <
     Math.max(STALLED_SHARE * withinMs, isAtOddRecord ? 0 : workInHandMs(evidence))
   )
     return []
@@ -100,7 +101,7 @@ export function isRejected(evidence: ApplicationEvidence, topic: string): boolea
   const reads = history.reads.filter((each) => each.topic === topic)
   const hasOutput = compareAll(evidence).some(
     ({ expectation, matches }) =>
-      expectation.from === topic && matches.some(({ attempts }) => attempts.length > 0),
+      expectation.from === topic && matches.some(({ attempts, outputs }) => attempts.length + outputs.length > 0),
   )
   return (
     isMadeUp(plan, topic) &&

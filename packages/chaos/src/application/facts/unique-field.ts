@@ -13,18 +13,25 @@ function textOf(value: string): RecordText {
   return { key: null, value, headers: [] }
 }
 
+export function isNamedLikeId(path: string): boolean {
+  return /([._-](uu|gu|u)?id|[._-](UU|GU|U)?ID|Id|[a-z](UU|GU|U)?ID|(Uu|Gu|U)id)$/.test(path)
+}
+
+/** How often the values have been used; or, where ids must differ from those of earlier runs, the record's number. */
+type Renewal = { readonly round: number } | { readonly n: number }
+
 /** The field that identifies these JSON values of a topic, by its name: `id`, then the topic's, then any other id. */
 export function idField(topic: string, values: readonly string[]): string | undefined {
   const texts = values.map(textOf).filter((text) => pathsOf(text).some((path) => path !== 'value'))
   const rank = (path: string): number => {
     const subject = path
-      .replace(/^value\.|[._-]?(uu)?id$/gi, '')
+      .replace(/^value\.|[._-]?(uu|gu|u)?id$/gi, '')
       .replace(/.*\./, '')
       .toLowerCase()
     return subject === '' ? 0 : topic.toLowerCase().includes(subject) || subject === 'event' ? 1 : 2
   }
   return pathsOf(texts[0])
-    .filter((path) => /([._-](uu)?id|[._-]ID|Id|[a-z]ID|Uuid)$/.test(path))
+    .filter(isNamedLikeId)
     .filter(
       (path) =>
         new Set(texts.map((text) => fieldOf(text, path))).size >= DISTINCT_SHARE * texts.length,
@@ -33,22 +40,23 @@ export function idField(topic: string, values: readonly string[]): string | unde
 }
 
 /** The value with another id of the same form in that field; round 0 leaves it as it is. */
-export function withNewId(value: string, path: string, round: number): string {
-  const id = round === 0 ? undefined : fieldOf(textOf(value), path)
+export function withNewId(value: string, path: string, renewal: Renewal): string {
+  const id = 'round' in renewal && renewal.round === 0 ? undefined : fieldOf(textOf(value), path)
   if (id === undefined) return value
   const name = path.slice(path.lastIndexOf('.') + 1)
   return value.replace(FIELD, (whole, key: string, colon: string, text: string) =>
-    key === name && text === id ? `"${key}"${colon}${renewed(id, round)}` : whole,
+    key === name && text === id ? `"${key}"${colon}${renewed(id, renewal)}` : whole,
   )
 }
 
-function renewed(id: string, round: number): string {
+function renewed(id: string, renewal: Renewal): string {
+  const round = 'n' in renewal ? renewal.n : renewal.round
   if (UUID.test(id)) {
     const middle = (Number.parseInt(id.slice(24, 32), 16) + round) % 2 ** 32
     return `${id.slice(0, 24)}${middle.toString(16).padStart(8, '0')}${id.slice(32)}`
   }
   const [digits] = /\d+$/.exec(id) ?? []
   if (digits === undefined) return `${id}-${round}`
-  const number = BigInt(digits) + BigInt(round) * ROUND_STEP
+  const number = 'n' in renewal ? round : BigInt(digits) + BigInt(round) * ROUND_STEP
   return `${id.slice(0, -digits.length)}${String(number).padStart(digits.length, '0')}`
 }

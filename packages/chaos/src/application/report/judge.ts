@@ -43,7 +43,7 @@ export function judge(
           each.check === 'output-missing' &&
           each.record?.topic === record?.topic),
     )
-  const notes = all.filter((each) => each.severity === 'note' && !isTold(each))
+  const notes = all.filter((each) => each.severity === 'note' && (each.isAccepted || !isTold(each)))
   const findings = [...violations, ...notes]
   if (violations.length > 0)
     return { verdict: 'violated', findings, inconclusive: [], unchecked: [] }
@@ -66,7 +66,7 @@ export function judge(
   return {
     verdict: 'inconclusive',
     findings,
-    inconclusive: [...inconclusive, ...hintsOf(evidence, doubts)],
+    inconclusive: [...new Set([...inconclusive, ...hintsOf(evidence, doubts)])],
     unchecked: [],
     ...(scenario && { scenario: checked(evidence, harness, scenario) }),
   }
@@ -109,6 +109,7 @@ function checked(evidence: ApplicationEvidence, harness: HarnessResults, scenari
   const policy = {
     ...evidence.policy,
     choosesScenario: false,
+    hasFile: true,
     infersExpectations: expect.length === 0,
   }
   const again = withInferredExpectations({

@@ -9,6 +9,7 @@ import {
   findingLines,
   firedText,
   headlineOf,
+  nextSteps,
   recordLine,
   scenarioIntroduction,
   subjectRows,
@@ -34,7 +35,7 @@ export function reportJunit(report: ApplicationReport): string {
     if (status === 'skipped') return { name, outcome: { element: 'skipped' } }
     const findings = report.findings.filter((each) => each.check === check)
     const text = findings
-      .map((each) => [headlineOf(each), ...findingLines(each)].join('\n'))
+      .map((each) => [headlineOf(each), ...findingLines(each), ...nextSteps(each)].join('\n'))
       .join('\n\n')
     if (status === 'noted') return { name, outcome: { element: 'system-out', text } }
     const message = findings[0] === undefined ? '' : summaryOf(findings[0])
@@ -65,6 +66,7 @@ function findingHtml(finding: ApplicationFinding): string {
     table(story.map(({ atMs, text }) => [`${(atMs / 1000).toFixed(3)} s`, text, 'time'])),
     output.length === 0 ? '' : `<pre>${escaped(output.join('\n'))}</pre>`,
     remedy === undefined ? '' : `<p><strong>Remedy:</strong> ${escaped(remedy)}</p>`,
+    ...nextSteps(finding).map((line) => `<p>${escaped(line)}</p>`),
     printed.length === 0
       ? ''
       : `<details open><summary>${finding.application === undefined ? "The application's output" : `The output of ${escaped(finding.application)}`} around it</summary><pre>${escaped(printed.map(({ atMs, text }) => `${(atMs / 1000).toFixed(3).padStart(8)} s  ${text}`).join('\n'))}</pre></details>`,

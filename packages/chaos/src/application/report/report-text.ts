@@ -1,5 +1,6 @@
 // A report as lines of text. Users' text is not escaped here: each output does that in its own way.
-import type { Expectation } from '../../plan/application.ts'
+import { CHECKS } from '../checks/all.ts'
+import { type Expectation, isStore } from '../../plan/application.ts'
 import type { ApplicationFinding, ErrorsMet, FaultOutcome } from '../checks/finding.ts'
 import { counted, seconds } from '../facts/story.ts'
 import { whereText } from '../facts/where.ts'
@@ -13,11 +14,13 @@ const BLAME: Readonly<Record<ApplicationFinding['blame'], string>> = {
   application: "the application's fault",
   scenario: "allowed by the scenario's settings, not the application's fault",
   cluster: "the cluster's fault, not the application's",
+  library: "a bug of the Kafka client, not of the application's code",
 }
 
 /** The first line of a finding. */
 export function headlineOf(finding: ApplicationFinding): string {
   const { severity, blame, application } = finding
+  if (finding.isAccepted) return `accepted (${finding.knownBug ?? finding.check}): ${summaryOf(finding)}`
   if (severity === 'note') return `note: ${summaryOf(finding)}`
   const isNamed = blame === 'application' && application !== undefined
   return isNamed
@@ -29,6 +32,23 @@ export function headlineOf(finding: ApplicationFinding): string {
 export function summaryOf({ application, summary }: ApplicationFinding): string {
   const isPlain = application === undefined || summary.startsWith(`${application} `)
   return isPlain ? summary : `${application}: ${summary}`
+}
+
+/** The user's command with further options. */
+export type CommandWith = (options: readonly string[]) => string
+
+/** How to find a violation again in less time, and how to go on in spite of it. */
+export function nextSteps(
+  { severity, check, knownBug, step }: ApplicationFinding,
+  commandWith: CommandWith = (options) => `add ${options.join(' ')}`,
+): string[] {
+  if (severity === 'note') return []
+  const isSetting = check !== 'application-failed' && CHECKS.some((it) => it.name === check && it.isQuick)
+  const repeat = step !== undefined ? ['--step', step] : isSetting ? ['--quick'] : undefined
+  return [
+    ...(repeat ? [`repeat: ${commandWith(repeat)}`] : []),
+    `to go on in spite of it: add --accept ${knownBug ?? check}`,
+  ]
 }
 
 /** The record, its story and the remedy. */
@@ -121,6 +141,7 @@ export function subjectRows({
 function expectationText(expectation: Expectation, whereMax = Number.POSITIVE_INFINITY): string {
   if ('command' in expectation) return [expectation.command].flat().join(' ')
   const { from = 'what is sent', to, by, as, where, delivery, ordered } = expectation
+  if (from === 'what is sent' && isStore([to].flat()[0])) return `${to}, ${delivery}`
   const condition = whereText(where ?? {})
   const shown = condition.length > whereMax ? `${condition.slice(0, whereMax)}…` : condition
   return [
@@ -134,6 +155,7 @@ function expectationText(expectation: Expectation, whereMax = Number.POSITIVE_IN
 /** The record that a finding is told through. */
 export function recordLine(record: ApplicationFinding['record']): string[] {
   if (record === undefined) return []
+  if (isStore(record.topic)) return [`${record.label} in ${record.topic}`]
   const offset = record.offset === undefined ? '' : ` offset ${record.offset}`
   return [`${record.label}, ${record.topic}-${record.partition}${offset}`]
 }
@@ -145,22 +167,25 @@ export function verdictLine(report: ApplicationReport): string {
   return `${report.verdict.toUpperCase()}  ${report.name}${count}, ${seconds(report.durationMs)}`
 }
 
-/** The whole report: the card, the findings, the verdict. */
-export function reportLines(report: ApplicationReport): string[] {
+/** The whole report: the card, the findings, the verdict. With `isBrief`, without the errors of requests. */
+export function reportLines(
+  report: ApplicationReport,
+  { isBrief = false, commandWith }: { isBrief?: boolean; commandWith?: CommandWith } = {},
+): string[] {
   const width = Math.max(0, ...[...report.faults, ...report.windows].map(({ name }) => name.length))
   const findings = report.findings.flatMap((finding) => {
     const details = findingLines(finding)
     // A note does not need its story, but the output of a process that failed may matter.
     const shown =
       finding.severity === 'note' && finding.remedy && !finding.output ? details.slice(-1) : details
-    return ['', headlineOf(finding), ...shown.map((line) => `  ${line}`)]
+    return ['', headlineOf(finding), ...[...shown, ...nextSteps(finding, commandWith)].map((line) => `  ${line}`)]
   })
   return [
     ...report.faults.map((each) => `fault     ${each.name.padEnd(width)}  ${firedText(each)}`),
     ...report.windows.map(
       ({ name, tried }) => `window    ${name.padEnd(width)}  ${triedText(tried)}`,
     ),
-    ...report.errors.map((each) => `errors    ${apiText(each).padEnd(width)}  ${metText(each)}`),
+    ...(isBrief ? [] : report.errors).map((each) => `errors    ${apiText(each).padEnd(width)}  ${metText(each)}`),
     ...subjectRows(report).map(([name, text]) => `${name.padEnd(8)}  ${text}`),
     `records   ${trafficLine(report)}`,
     '',

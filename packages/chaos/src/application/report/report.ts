@@ -1,5 +1,6 @@
 // The report of a run with an application, as plain data; it is the JSON output, and the other formats render it.
 
+import { ERROR_STEPS, SURVIVABLE_ERRORS } from '../../faults/application/survivable-errors.ts'
 import type { Expectation } from '../../plan/application.ts'
 import { checksOf, findingsOf } from '../checks/all.ts'
 import type {
@@ -94,7 +95,7 @@ export function reportOf(
     name: plan.name,
     seed: plan.seed,
     ...judgement,
-    findings: judgement.findings.map((each) => withPrinted(evidence, each)),
+    findings: judgement.findings.map((each) => withStep(evidence, withPrinted(evidence, each))),
     durationMs: Math.round(endMs),
     traffic: { sent, acknowledged, fetched, commits, forgotten: dropped },
     ...(httpWorkloadsOf(plan).length > 0 && {
@@ -127,6 +128,27 @@ export function reportOf(
     })),
     samples: samplesOf(evidence),
   }
+}
+
+/** That of the last fault in its story. An error of a request belongs to the step that has asked for it. */
+function withStep(
+  { history }: ApplicationEvidence,
+  finding: ApplicationFinding,
+): ApplicationFinding {
+  const { story } = finding
+  const steps = history.events.filter((event) => event.type === 'step')
+  const told = disturbancesOf(history).filter(
+    ({ event, kind }) =>
+      kind !== 'exit' && story.some((it) => it.atMs === event.atMs && it.text === eventText(event)),
+  )
+  const cause = told.at(-1)
+  const error = /(\w+) was answered with/.exec(story.map(({ text }) => text).join('\n'))?.[1]
+  const api = cause?.kind === 'request-errors' ? /(\w+) got /.exec(eventText(cause.event))?.[1] : undefined
+  const set = SURVIVABLE_ERRORS.find((it) => it.api === (error === 'OffsetFetch' ? error : api))?.set
+  const asking = set && steps.find(({ name }) => name === ERROR_STEPS[set])
+  const atMs = cause?.fromMs ?? story.at(-2)?.atMs ?? story[0]?.atMs ?? 0
+  const step = (asking ?? steps.findLast((each) => each.atMs <= atMs))?.name
+  return step === undefined ? finding : { ...finding, step }
 }
 
 /** Of too many lines, those are kept that are nearest to a step. */

@@ -10,7 +10,6 @@ import {
 import type { Scenario, ScenarioFault } from '../../scenario/scenario.ts'
 import { untracedTopics } from '../checks/doubts.ts'
 import type { Doubt } from '../checks/finding.ts'
-import { riskySends } from '../checks/weak-acks.ts'
 import { httpWorkloadsOf } from '../facts/accepted.ts'
 import { mayLackTopic, outputTopics, unusedTopics } from '../facts/backlog.ts'
 import { compareAll } from '../facts/compare.ts'
@@ -32,7 +31,7 @@ export const COMMAND = './check-the-output'
 export interface Suggestions {
   readonly doubts: readonly Doubt[]
   readonly delivery: readonly DeliveryExpectation[]
-  /** The user's file; without it, the faults are ordinary ones. */
+  /** What the user's file and flags say. Without `faults`, the suggested file keeps the battery. */
   readonly written: Scenario | undefined
 }
 
@@ -44,7 +43,8 @@ export function suggestedScenario(
   const { plan, logs, policy } = evidence
   const { doubts, written } = suggestions
   const needs = new Set(doubts.flatMap((each) => each.needs ?? []))
-  if (needs.size === 0) return undefined
+  // The plan has only the names of its stores.
+  if (needs.size === 0 || plan.stores !== undefined) return undefined
   const feeds = feedsOf(plan)
   const expect = expectationsOf(evidence, suggestions.delivery)
   const created = [...evidence.history.createdTopics.keys(), ...plan.topics.map(({ name }) => name)]
@@ -66,12 +66,12 @@ export function suggestedScenario(
     : feeds.map(feedParams)
   const document = new Document(
     {
-      name: policy.choosesScenario ? 'application' : plan.name,
-      time: `${policy.choosesScenario ? 40 : Math.ceil(plan.troubleMs / 1000)}s`,
+      name: policy.hasFile ? plan.name : 'application',
+      ...(written?.faults && { time: `${Math.ceil(plan.troubleMs / 1000)}s` }),
       ...written,
       topics: [...listed, ...topics],
       workloads: [...params.map((each) => ({ kind: FEED_WORKLOAD, params: each })), ...requests],
-      faults: faultsOf(evidence, written),
+      ...(written?.faults && { faults: faultsOf(evidence, written.faults) }),
       expect,
       ...(needs.has('time') && {
         heal: {
@@ -141,26 +141,13 @@ function expectationsOf(
 /** A fault that met no traffic waits for a request instead of a time. */
 function faultsOf(
   evidence: ApplicationEvidence,
-  written: Scenario | undefined,
+  faults: readonly ScenarioFault[],
 ): readonly ScenarioFault[] {
   const { history } = evidence
   const unmet = unmetFaults(evidence.history)
   const output = mainOutput(history)?.topic
-  const usual: ScenarioFault[] = [{ every: '5s', kind: 'crash-client' }]
-  if (output !== undefined) {
-    const target = { calls: { api: 'Produce', topic: output } }
-    usual.push({
-      at: '2s',
-      for: '2s',
-      kind: 'refusal',
-      target,
-      params: { error: 'NOT_ENOUGH_REPLICAS' },
-    })
-  }
-  usual.push({ at: '8s', for: '4s', kind: 'transfer-leader' })
-  if (riskySends(evidence).length > 0) usual.push({ at: '16s', for: '8s', kind: 'isolate-leader' })
   const on = { operation: output === undefined ? 'fetch' : 'send', nth: 1 }
-  return (written ? (written.faults ?? []) : usual).map((fault) => {
+  return faults.map((fault) => {
     if (!('kind' in fault && (unmet.includes(fault.kind) || unmet.includes('the faults'))))
       return fault
     const { kind, target, params, for: lasts } = fault

@@ -1,6 +1,9 @@
 // What a scenario leaves out when it is run with the user's command, so that one file means the same to `chaos run` and
 // to `sim`.
 
+import { isStore } from '../../plan/application.ts'
+import { CHECKS } from '../checks/all.ts'
+import { KNOWN_BUGS } from '../checks/known-bugs.ts'
 import { outcomesOf } from '../../faults/application/survivable-errors.ts'
 import { type CompileOptions, compileScenario } from '../../scenario/compile-scenario.ts'
 import type { FaultWords, Scenario, ScenarioFault } from '../../scenario/scenario.ts'
@@ -48,13 +51,17 @@ export function withApplicationDefaults(scenario: Scenario, options: CompileOpti
         `faults[${entryOf(fault.id)}].params`,
         'no request gets such an error; reference/faults.md lists the errors of each API',
       )
+  const names = [...KNOWN_BUGS, ...CHECKS].map(({ name }) => name)
+  const unknown = plan.accept?.find((name) => !names.includes(name))
+  if (unknown !== undefined)
+    throw new ScenarioError('accept', `'${unknown}' is no finding; there are ${names.join(', ')}`)
   const faults = (scenario.faults ?? []).map((fault) => {
     if (!('kind' in fault)) return { ...fault, oneOf: fault.oneOf.map(withDefaultParams) }
     return { ...DEFAULTS[fault.kind], ...fault, ...withDefaultParams(fault) }
   })
   const partitions = Number(plan.cluster.properties['num.partitions'] ?? 1)
   const unlisted = [...new Set([...inputTopics({ plan }), ...outputTopics(plan)])]
-    .filter((name) => !plan.topics.some((topic) => topic.name === name))
+    .filter((name) => !isStore(name) && !plan.topics.some((topic) => topic.name === name))
     .map((name) => ({ name, partitions }))
   const expires = plan.faults.some((fault) => nameOf(fault) === 'expiry')
   const properties = {

@@ -35,8 +35,10 @@ const PARTITIONS_MS = 10_000
 const RETRY_MS = 250
 /** The default of Kubernetes. */
 const GRACE_MS = 30_000
-/** A fault of a service may meet no call. */
-const SERVICE_TRIES = 3
+/** A fault may meet no call of a service, or no process. */
+const TRIES = 3
+/** How long the battery waits for the moment of a crash: Kafka Streams commits every 30 s. */
+const MOMENT_MS = 40_000
 
 /** Called each time that a fault acts, with the place in words. */
 export type Fired = (where: string) => void
@@ -142,7 +144,7 @@ export class ApplicationFaults {
     fired: Fired,
     origin: Origin | undefined,
   ): Promise<boolean> {
-    const { windows } = this.#runner
+    const { windows, policy } = this.#runner
     const { after, when } = fault
     const act = this.#actOf(fault, action, fired)
     const attempt = { action, act, signal: this.closed }
@@ -150,14 +152,32 @@ export class ApplicationFaults {
       if (hasActed) await this.#outlast(fault)
       return hasActed
     }
-    if (after !== undefined) return await lasting(await windows.open({ ...attempt, aim: after }))
+    if (after !== undefined) {
+      const waitMs = policy.choosesScenario ? MOMENT_MS : undefined
+      const open = (): Promise<boolean> => windows.open({ ...attempt, aim: after, waitMs })
+      return await lasting(await this.#despiteRestarts(open))
+    }
     if (!('atMs' in when)) return await lasting(act(aimOf(fault), origin))
-    return await this.#inTurn(async () => {
-      if (!(await this.#awaitWork())) return false
+    const open = async (): Promise<boolean> => {
       const aim = windows.next(action)
       const hasActed = aim && (await windows.open({ ...attempt, aim, waitMs: AIM_WAIT_MS }))
-      return await lasting(hasActed || act(undefined))
-    })
+      return hasActed || act(undefined)
+    }
+    return await this.#inTurn(
+      async () => (await this.#awaitWork()) && (await lasting(await this.#despiteRestarts(open))),
+    )
+  }
+
+  /** A fault whose process ended by itself while it waited is tried again with the next one. */
+  async #despiteRestarts(attempt: () => Promise<boolean>): Promise<boolean> {
+    const { instances, policy } = this.#runner
+    for (let tries = 1; ; tries++) {
+      const { running } = instances
+      if (await attempt()) return true
+      const isSame = running.length > 0 && running.every((it) => instances.running.includes(it))
+      if (isSame || tries === TRIES || !policy.followsApplication) return false
+      if (!(await this.#awaitWork()) || this.closed.aborted) return false
+    }
   }
 
   /** Killing an instance that is still starting would show nothing. */
@@ -306,7 +326,7 @@ export class ApplicationFaults {
     const inWindow = async (action: Action, aim: Aim): Promise<boolean> => {
       const act = this.#actOf({ ...fault, params }, action, () => {})
       const attempt = { action, aim, act, signal: this.closed, waitMs: AIM_WAIT_MS }
-      return (await runner.windows.open(attempt)) || act(undefined)
+      return await this.#despiteRestarts(async () => (await runner.windows.open(attempt)) || act(undefined))
     }
     if (of === 'producers') {
       if (!(await expireProducers(runner))) {
@@ -344,6 +364,6 @@ export class ApplicationFaults {
       await context.waits.sleep(forMs, this.closed)
       remove()
     }
-    for (let tries = 0; tries < SERVICE_TRIES && !hasFired; tries++) await this.#inTurn(disturb)
+    for (let tries = 0; tries < TRIES && !hasFired; tries++) await this.#inTurn(disturb)
   }
 }

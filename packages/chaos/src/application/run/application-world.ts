@@ -45,6 +45,8 @@ export interface ApplicationProcess {
   kill(): Promise<unknown>
   /** SIGSTOP, and SIGCONT after `ms`; of several processes, for the one whose connection is from `peer`. */
   pause(ms: number, peer?: Peer): void
+  /** A port at which it listens, where the system tells. */
+  listensAt?(): number | undefined
   /** Ends a pause early, where that is possible. */
   resume?(): void
   /** SIGTERM, and SIGKILL after `graceMs`; resolves when it has ended. */
@@ -101,6 +103,8 @@ export interface RunWorld extends ApplicationWorld, FaultWorld {
   readonly catchUpMs: number | undefined
   /** The time between two reads of the logs. */
   readonly lookMs: number
+  /** In a run with stores: a first `{{n}}` from which on the ids are not those of earlier runs. */
+  readonly firstNumber?: number | undefined
   /** Called before the applications are started. */
   prepare?(runners: readonly ApplicationRunner[]): Promise<void>
   /** Encodes the records of a feed. */

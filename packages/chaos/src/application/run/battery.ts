@@ -1,18 +1,23 @@
-// The feeds and faults of a run without a file, chosen by what the application has been seen to do.
+// The feeds and steps of the standard battery, chosen by what the applications have been seen to do.
 
-import type { RequestSet } from '../../faults/application/survivable-errors.ts'
-import { FEED_WORKLOAD } from '../../plan/application.ts'
+import { ERROR_STEPS, type RequestSet } from '../../faults/application/survivable-errors.ts'
+import { type Aim, FEED_WORKLOAD } from '../../plan/application.ts'
 import type { FaultWords, ScenarioFault, ScenarioWorkload } from '../../scenario/scenario.ts'
 import { weakSends } from '../facts/fault-purpose.ts'
 import { isInternalTopic, mainOutput } from '../facts/infer.ts'
 import type { ApplicationHistory } from '../tap/application-history.ts'
 import type { TopicPartition } from '../tap/events.ts'
+import { requestAims } from './aim.ts'
 import { EXPIRY_PROPERTIES } from './expiry.ts'
 
-/** The sum of the moments, for an application that consumes in a group and produces. */
+/** The default of `--time`. What is given beyond it goes to further crashes and to the errors of requests. */
 const USUAL_TIME_MS = 110_000
 /** `min`: one wait for a window. */
-const SECONDS = { min: 6, crashes: 18, records: 30, group: 20 }
+const SECONDS = { min: 6, records: 30, group: 20 }
+/** A write that no proxy sees cannot be aimed at, so the work is interrupted this often. */
+const BLIND_CRASHES = 6
+/** A crash that is run alone is repeated, since not each one finds what it can. */
+const STEP_REPEATS = 3
 /** Beside another input, these are written by the application when something fails, in a form of its own. */
 const RETRY_TOPICS = /(^|[._-])(retry|retries|dlq|dlt|dead(?!line))/i
 /** One a second, at the default rate. */
@@ -25,8 +30,65 @@ export const BATTERY_PROPERTIES: Readonly<Record<string, string>> = {
   ...EXPIRY_PROPERTIES,
 }
 
-/** Faults that act together, and the seconds that they take. */
-type Moment = readonly [seconds: number, faults: readonly ScenarioFault[]]
+/** The steps, in their order: first what applications most often get wrong. */
+export const BATTERY_STEPS = [
+  'crash-before-first-commit',
+  'crash-before-send',
+  'crash-before-call',
+  'crash-after-commit',
+  'redelivery',
+  'crash-after-send',
+  'crash-after-transaction',
+  'crash-after-call',
+  'crash-during-work',
+  'deployment',
+  'service-outage',
+  'lost-response',
+  'backlog',
+  'more-crashes',
+  'start-errors',
+  'record-errors',
+  'refused-sends',
+  'isolated-leader',
+  'leader-transfer',
+  'broker-crash',
+  'group-errors',
+  'rebalance',
+  'transaction-timeout',
+  'producer-expiry',
+  'cluster-outage',
+  'coordinator-restart',
+] as const
+
+/** Faults that act together, and the most seconds that they take. */
+interface Moment {
+  readonly step: (typeof BATTERY_STEPS)[number]
+  readonly seconds: number
+  readonly faults: readonly ScenarioFault[]
+}
+
+/** One application, as it has shown itself without faults. */
+export interface Subject {
+  /** Its name in `applications`. */
+  readonly name?: string | undefined
+  readonly history: ApplicationHistory
+  /** How many calls to services it makes for one input. */
+  readonly roundTrips?: number
+}
+
+/** What the user has said about the battery. */
+export interface BatteryOptions {
+  readonly timeMs?: number | undefined
+  readonly step?: string | undefined
+  readonly hasStores?: boolean
+}
+
+/** The `faults` and `time` of a scenario. The faults with one time act together; `steps` has their step by that time. */
+export interface Battery {
+  readonly faults: readonly ScenarioFault[]
+  readonly time: number
+  readonly steps: ReadonlyMap<number, string>
+}
 
 /** These feeds, and a default one for each other topic that the application only reads. */
 export function batteryFeeds(
@@ -46,10 +108,10 @@ export function batteryFeeds(
 }
 
 /** An application that commits its offsets in transactions wants exactly-once, which rules out aborted input. */
-export function withAbortedRecords(
+export function withAbortedRecords<Feed extends ScenarioWorkload>(
   { reads }: ApplicationHistory,
-  feeds: readonly ScenarioWorkload[],
-): readonly ScenarioWorkload[] {
+  feeds: readonly Feed[],
+): readonly Feed[] {
   return feeds.map((feed) => {
     const isExact = reads.some(
       ({ topic, commits }) =>
@@ -61,100 +123,149 @@ export function withAbortedRecords(
   })
 }
 
-/**
- * The `faults` and `time` of the standard scenario. Faults share a moment only if neither can hide what the other does.
- * The times are the most that a moment takes: the next one begins when the application has got over it.
- */
+/** The next moment begins when the applications have got over one. Faults share one only if neither hides the other. */
 export function standardBattery(
-  history: ApplicationHistory,
-  timeMs: number = USUAL_TIME_MS,
-): {
-  readonly faults: readonly ScenarioFault[]
-  readonly time: number
-} {
+  subjects: readonly Subject[],
+  options: BatteryOptions = {},
+): Battery {
+  const { step: only } = options
+  const histories = subjects.map(({ history }) => history)
+  const weak = histories.find((each) => weakSends(each).length > 0)
+  const [main] = [weak, ...histories.filter(mainOutput), ...histories].flatMap((it) => it ?? [])
+  // With acks below all, the requests show that the isolation of a leader will find something.
+  const rank = ({ step }: Moment): number =>
+    weak && step === 'isolated-leader' ? -1 : BATTERY_STEPS.indexOf(step)
+  const all = [
+    ...subjects.flatMap((each) => ownMoments(each, options)),
+    ...(main ? sharedMoments(main, options) : []),
+  ]
+    .filter(({ step, faults }) => faults.length > 0 && (only ?? step) === step)
+    .sort((a, b) => rank(a) - rank(b))
+  const isRepeated = only !== undefined && /^(crash-|redelivery|deployment)/.test(only)
+  const moments = Array.from({ length: isRepeated ? STEP_REPEATS : 1 }, () => all).flat()
+  const steps = new Map<number, string>()
+  let time = 0
+  const faults = moments.flatMap(({ step, seconds, faults }) => {
+    const at = time
+    steps.set(at, step)
+    time += Math.round(1_000 * seconds)
+    return faults.map((fault) => ({ ...fault, at }))
+  })
+  return { faults, time, steps }
+}
+
+function moment(
+  step: Moment['step'],
+  seconds: number,
+  ...faults: readonly (ScenarioFault | false | undefined)[]
+): Moment {
+  return { step, seconds, faults: faults.flatMap((each) => each || []) }
+}
+
+/** For further crashes, and for each of the two sweeps of errors. */
+function extraSeconds({ timeMs = USUAL_TIME_MS }: BatteryOptions): number {
+  return (timeMs - USUAL_TIME_MS) / 1_000 / 3
+}
+
+/** What is done to each application. */
+function ownMoments({ name, history, roundTrips = 0 }: Subject, options: BatteryOptions): Moment[] {
   const output = mainOutput(history)
-  const [input] = history.reads
-  const [group] = history.groups
-  const commits = group !== undefined || history.counts.commits > 0
-  const hasWeakAcks = weakSends(history).length > 0
-  // For the crashes, and for each of the two sweeps.
-  const extraSeconds = (timeMs - USUAL_TIME_MS) / 1_000 / 3
-  const moments: Moment[] = []
-  const add = (
-    seconds: number,
-    ...faults: readonly (ScenarioFault | false | undefined)[]
-  ): void => {
-    if (faults.some(Boolean)) moments.push([seconds, faults.flatMap((each) => each || [])])
+  const aims = requestAims(history)
+  const [reads, hasGroup, calls] = [history.reads.length > 0, history.groups.size > 0, roundTrips > 0]
+  const own = (kind: string, params: FaultWords['params'] = {}): ScenarioFault => ({
+    kind,
+    params: { ...params, ...(name !== undefined && { application: name }) },
+  })
+  const crash = (step: Moment['step'], after: Aim, count: boolean | number): Moment[] =>
+    Array.from({ length: Number(count) }, () => moment(step, 1, { ...own('crash-client'), after }))
+  const isBlind = options.hasStores === true && !calls
+  // Longer than the clients with a limited number of retries go on. As when replicas really drop out, the first sends
+  // are stored before they fail: an idempotent producer that gives those up must not use their sequence numbers
+  // again. For any other, that would only hide that it has given them up.
+  const first = output?.isIdempotent && { first: 'NOT_ENOUGH_REPLICAS_AFTER_APPEND' }
+  const refusal = output && {
+    ...{ kind: 'refusal', target: { calls: { api: 'Produce', topic: output.topic } } },
+    ...{ params: { error: 'NOT_ENOUGH_REPLICAS', ...first }, for: 15_000 },
   }
+  const backlog = aims.includes('commit')
+    ? own('expiry', { of: 'offsets' })
+    : { ...own('crash-client'), after: 'backlog' as const }
+  const storm = { ...own('rebalance-storm', { gapMs: 10_000 }), for: 1_000 }
+  const extra = extraSeconds(options)
+  // Whatever starts the application anew comes while the cluster is calm: a commit that is refused would hide what a
+  // crash behind it does.
+  return [
+    ...crash('crash-before-first-commit', 'first-commit', hasGroup),
+    ...crash('crash-before-send', 'held-send', output !== undefined),
+    ...crash('crash-before-call', 'held-call', calls),
+    ...crash('crash-after-commit', 'commit', aims.includes('commit')),
+    ...crash('redelivery', 'processing', aims.includes('processing')),
+    ...crash('crash-after-send', 'send', output !== undefined),
+    ...crash('crash-after-transaction', 'transaction', aims.includes('transaction')),
+    ...crash('crash-after-call', 'call', roundTrips),
+    ...crash('crash-during-work', 'work', reads && (isBlind ? BLIND_CRASHES : 1)),
+    moment('deployment', 1, own('deployment')),
+    moment('service-outage', 3, calls && own('cut-service')),
+    moment('lost-response', 3, calls && own('lose-service-response')),
+    moment('backlog', 2, reads && backlog),
+    moment('more-crashes', extra, extra >= 1 && own('crash-client')),
+    moment('refused-sends', 15, refusal),
+    moment('rebalance', 3, own('pause-client', { ms: 2_000 }), hasGroup && storm),
+    moment('transaction-timeout', 2, aims.includes('transaction') && own('expiry', { of: 'transactions' })),
+  ]
+}
+
+/** What is done once. Where that needs a partition or a group, it is one of this application. */
+function sharedMoments(history: ApplicationHistory, options: BatteryOptions): Moment[] {
+  const output = mainOutput(history)
+  const [[input], [group]] = [history.reads, history.groups]
+  const commits = group !== undefined || history.counts.commits > 0
   const errors = (requests: RequestSet): ScenarioFault => ({
     kind: 'request-errors',
     params: { requests },
   })
   // These end when every error has been met, so more time costs only a slow application anything.
-  const sweep = (
-    requests: RequestSet,
-    usual: number,
-    ...others: (ScenarioFault | false)[]
-  ): void => {
-    const seconds = Math.max(SECONDS.min, usual + extraSeconds)
-    add(seconds, { ...errors(requests), for: 1_000 * seconds }, ...others)
+  const sweep = (set: RequestSet, usual: number, ...others: (ScenarioFault | false)[]): Moment => {
+    const seconds = Math.max(SECONDS.min, usual + extraSeconds(options))
+    return moment(ERROR_STEPS[set], seconds, { ...errors(set), for: 1_000 * seconds }, ...others)
   }
-  const expiry = (of: string): ScenarioFault => ({ kind: 'expiry', params: { of } })
+  // Only a start brings about the requests of a start, and all those of joining a group.
+  const restarts = (step: Moment['step'], count: number): Moment[] =>
+    Array.from({ length: count }, () => moment(step, 1, { kind: 'deployment' }))
   const leaderOf = ({ topic, partition }: TopicPartition): Pick<FaultWords, 'target'> => ({
     target: { leaderOf: [topic, partition] },
   })
-  const isolate = { kind: 'isolate-leader', params: { from: 'peers' }, for: '6s' } as const
-  const crash = input && { kind: 'crash-client' }
-
-  // The requests show that this fault will find something.
-  add(8, hasWeakAcks && { ...isolate, for: '8s' })
-  // Whatever starts the application anew comes first, while the cluster is calm: a commit that is refused would hide
-  // what a crash behind it does. The errors of its first requests hide nothing, and only a start brings those about.
-  add(1, errors('start'), crash)
-  add(Math.max(SECONDS.min, SECONDS.crashes + extraSeconds), crash)
-  add(1, { kind: 'deployment' })
-  add(2, crash && (commits ? expiry('offsets') : { ...crash, after: 'backlog' }))
-  // Errors of the group wait, since a rebalance would deliver a record again whose send was given up.
-  sweep('records', SECONDS.records)
-  if (output !== undefined) {
-    const target = { calls: { api: 'Produce', topic: output.topic } }
-    // Longer than the clients with a limited number of retries go on. As when replicas really drop out, the first sends
-    // are stored before they fail: an idempotent producer that gives those up must not use their sequence numbers
-    // again. For any other, that would only hide that it has given them up.
-    const first = output.isIdempotent && { first: 'NOT_ENOUGH_REPLICAS_AFTER_APPEND' }
-    const params = { error: 'NOT_ENOUGH_REPLICAS', ...first }
-    add(15, { kind: 'refusal', target, params, for: '15s' })
-    add(6, !hasWeakAcks && { ...isolate, ...leaderOf(output) })
-  }
-  // Producers and consumers each have their own code for a leader that moves while its broker stays.
-  add(
-    2,
-    ...[output, input].map(
-      (each) =>
-        each &&
-        history.protocol.replicas.get(each.topic) !== 1 && {
-          kind: 'transfer-leader',
-          ...leaderOf(each),
-          for: 2_000,
-        },
-    ),
-  )
+  const isReplicated = ({ topic }: TopicPartition): boolean => history.protocol.replicas.get(topic) !== 1
+  const isolate = { kind: 'isolate-leader', params: { from: 'peers' } }
   const place = input ?? output
-  add(4, place && { kind: 'kill', ...leaderOf(place), for: '4s' })
-  const pause = { kind: 'pause-client', params: { ms: 2_000 } }
-  const storm = { kind: 'rebalance-storm', params: { gapMs: 10_000 }, for: '1s' } as const
-  if (commits) sweep('group', SECONDS.group, group !== undefined && errors('join'))
-  add(3, pause, group !== undefined && storm)
-  add(2, history.transactionalIds.size > 0 && expiry('transactions'))
-  add(2, history.sends.all.some(({ isIdempotent }) => isIdempotent) && expiry('producers'))
-  // Clients have their own code for the time in which no broker can be reached.
-  add(3, { kind: 'kill', target: { all: 'brokers' }, for: '3s' })
-  // The broker comes back without the group, as in a rolling restart, and answers NOT_COORDINATOR.
-  add(2, group !== undefined && { kind: 'stop', target: { coordinatorOf: { group } }, for: '2s' })
-  let time = 0
-  const faults = moments.flatMap(([seconds, own]) => {
-    time += 1_000 * seconds
-    return own.map((fault) => ({ ...fault, at: time - 1_000 * seconds }))
-  })
-  return { faults, time }
+  const isIdempotent = history.sends.all.some((each) => each.isIdempotent)
+  return [
+    moment('start-errors', 1, errors('start'), { kind: 'deployment' }),
+    ...restarts('start-errors', options.step === undefined ? 0 : STEP_REPEATS),
+    // Errors of the group wait, since a rebalance would deliver a record again whose send was given up.
+    sweep('records', SECONDS.records),
+    weakSends(history).length > 0
+      ? moment('isolated-leader', 8, { ...isolate, for: '8s' })
+      : moment('isolated-leader', 6, output && isReplicated(output) && { ...isolate, ...leaderOf(output), for: '6s' }),
+    // Producers and consumers each have their own code for a leader that moves while its broker stays.
+    moment(
+      'leader-transfer',
+      2,
+      ...[output, input].map(
+        (each) => each && isReplicated(each) && { kind: 'transfer-leader', ...leaderOf(each), for: 2_000 },
+      ),
+    ),
+    moment('broker-crash', 4, place && { kind: 'kill', ...leaderOf(place), for: '4s' }),
+    ...(commits ? [sweep('group', SECONDS.group, group !== undefined && errors('join'))] : []),
+    ...restarts('group-errors', options.step === undefined || !commits ? 0 : STEP_REPEATS),
+    moment('producer-expiry', 2, isIdempotent && { kind: 'expiry', params: { of: 'producers' } }),
+    // Clients have their own code for the time in which no broker can be reached.
+    moment('cluster-outage', 3, { kind: 'kill', target: { all: 'brokers' }, for: '3s' }),
+    // The broker comes back without the group, as in a rolling restart, and answers NOT_COORDINATOR.
+    moment(
+      'coordinator-restart',
+      2,
+      group !== undefined && { kind: 'stop', target: { coordinatorOf: { group } }, for: '2s' },
+    ),
+  ]
 }

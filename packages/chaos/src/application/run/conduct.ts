@@ -1,6 +1,14 @@
 // One run of the applications, in any world: start, run without faults, inject, heal, wait until they have caught up.
 
+import type { FaultOutcome } from '../checks/finding.ts'
+import { FEED_WORKLOAD } from '../../plan/application.ts'
 import type { Plan } from '../../plan/plan.ts'
+import { Field } from '../../scenario/field.ts'
+import { whyUnconnected } from '../checks/unjudgeable.ts'
+import { needsFit } from '../facts/fit.ts'
+import { restartAcceptedStalls } from './accepted-stalls.ts'
+import { awaitOutput, whyNoTraffic } from './baseline.ts'
+import { ROUND_TRIPS } from './windows.ts'
 import type { Scenario, ScenarioFault } from '../../scenario/scenario.ts'
 import { httpWorkloadsOf } from '../facts/accepted.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
@@ -11,7 +19,7 @@ import type { Judged } from '../report/system-report.ts'
 import { nameOf } from './application-faults.ts'
 import type { RunWorld } from './application-world.ts'
 import { Applications } from './applications.ts'
-import { batteryFeeds, standardBattery, withAbortedRecords } from './battery.ts'
+import { type Battery, batteryFeeds, standardBattery, withAbortedRecords } from './battery.ts'
 import { FaultSchedule } from './fault-schedule.ts'
 import { ApplicationRunner } from './runner.ts'
 import { livePlan } from './scenario-plan.ts'
@@ -20,7 +28,7 @@ import { Watcher } from './watcher.ts'
 
 /** For the other topics, after the first fetch or send. */
 const SETTLE_MS = 1_000
-/** For the first output, which may follow the commit: the battery's faults are chosen by it. */
+/** For the first output, which may follow the commit. */
 const OUTPUT_MS = 3_000
 /** For the first commit of an application with transactions, which shows whether its offsets are in them. */
 const COMMIT_MS = 6_000
@@ -37,11 +45,15 @@ export function conduct(world: RunWorld, policy: Policy): Promise<readonly Judge
 class Run {
   readonly #world: RunWorld
   readonly #applications: Applications
-  /** The first application, which gets the HTTP requests. The battery and a simulation have no other. */
+  /** The first application, which gets the HTTP requests. A simulation has no other. */
   readonly #runner: ApplicationRunner
   readonly #watcher: Watcher
+  /** As the user has written it. */
+  readonly #scenario: Scenario
+  /** Until the battery is chosen, it has the faults of the file. */
   #plan: Plan
-  #scenario: Scenario
+  #battery: Battery | undefined
+  #unjudgeable: readonly string[] | undefined
 
   constructor(world: RunWorld, policy: Policy) {
     this.#world = world
@@ -53,7 +65,7 @@ class Run {
     this.#runner = new ApplicationRunner(world, { ...first, ...shared })
     for (const each of others) new ApplicationRunner(world, { ...each, ...shared })
     this.#watcher = new Watcher(world, this.#runner)
-    this.#plan = world.plan
+    this.#plan = this.#numbered(world.plan)
     this.#scenario = world.written?.scenario ?? {}
   }
 
@@ -66,17 +78,16 @@ class Run {
     if (hasErrors || (policy.choosesScenario && !policy.isQuick))
       for (const { faults } of runners) faults.errors.intercept()
     await applications.start()
-    requests.run(httpWorkloadsOf(this.#plan)).catch(world.failed)
+    requests.run(httpWorkloadsOf(this.#plan), world.firstNumber).catch(world.failed)
     const isServing = !requests.isUsed || (await requests.awaitAccepted(world.startMs))
     if (policy.isQuick) return await this.#observe(isServing)
     const isAtWork = isServing && (await this.#begin())
-    const schedule = new FaultSchedule(runner, this.#plan, world)
-    await this.#disturb(schedule, isAtWork).finally(() => this.#watcher.close())
+    const schedules = await this.#disturb(isAtWork).finally(() => this.#watcher.close())
     const [unhealthy] = await Promise.all([
       world.heal(),
       ...runners.map(({ instances }) => instances.recover()),
     ])
-    const { stuckSinceMs: sinceMs } = schedule
+    const sinceMs = schedules[0]?.schedule.stuckSinceMs
     if (isAtWork) applications.note({ type: 'healed', ...(sinceMs !== undefined && { sinceMs }) })
     if (requests.isUsed) await this.#endRequests(isAtWork && !unhealthy)
     await context.waits.until(() => applications.isFed, Math.max(FEED_MS, world.catchUpMs ?? 0))
@@ -102,12 +113,9 @@ class Run {
       hasWorked && checked ? await world.runCommands?.(checked, isFinished) : undefined
     world.signal.throwIfAborted()
     const harness = {
-      faults: (this.#scenario.faults ?? []).map((fault, at) => ({
-        name: entryName(fault),
-        ...schedule.tallyOf(at),
-      })),
+      faults: outcomesOf(schedules, policy.choosesScenario),
       exit: applications.exit?.text,
-      scenario: policy.choosesScenario ? undefined : world.written?.scenario,
+      unjudgeable: this.#unjudgeable ?? whyUnconnected(context.history),
       inconclusive: [
         ...(unhealthy ? [unhealthy] : []),
         ...runners.flatMap(({ feeds }) => feeds.problems),
@@ -115,7 +123,7 @@ class Run {
         ...(commands?.inconclusive ?? []),
         ...(isAtWork ? unrouted : []),
       ],
-      unchecked: schedule.unchecked,
+      unchecked: schedules.flatMap(({ schedule }) => schedule.unchecked),
       skipsCommands: !isFinished && world.runCommands !== undefined && checked !== undefined,
     }
     return stages.map((evidence, at) => ({
@@ -133,15 +141,14 @@ class Run {
   /** Without faults: feeds the applications until their requests have shown their settings. */
   async #observe(isServing: boolean): Promise<readonly Judged[]> {
     const [world, runner, applications] = [this.#world, this.#runner, this.#applications]
-    const { history, waits } = runner.context
+    const { waits } = runner.context
     const { runners } = applications
     const hasEnded = (): boolean => applications.exit !== undefined
     const topics = feedsOf(this.#plan).map(({ topic }) => topic)
     if (isServing && (await applications.awaitTraffic(topics, world.startMs))) {
       if (runner.policy.choosesScenario) {
         await waits.until(hasEnded, SETTLE_MS)
-        const workloads = batteryFeeds(history, this.#scenario.workloads ?? [])
-        this.#plan = livePlan({ ...this.#scenario, workloads }, world.written?.options ?? {})
+        this.#plan = this.#withFeeds(this.#feeds)
       }
       await this.#prepareWorkloads({ ...this.#plan, faults: [] })
       // Many records at once show what only concurrent sends do.
@@ -180,40 +187,111 @@ class Run {
       if (topics.length > 0) feed().catch(this.#world.failed)
       return true
     }
-    const hasTraffic = await traffic()
-    if (runner.policy.choosesScenario) return await this.#chooseScenario(hasTraffic)
-    if (hasTraffic) await this.#prepareWorkloads(plan)
-    if (hasTraffic && plan.faults.length > 0) await this.#watcher.baseline(plan)
-    return hasTraffic
+    const started = new AbortController()
+    const isAsked = runner.policy.choosesScenario && plan.applications === undefined
+    const hopeless = isAsked ? [whyNoTraffic(runner, this.#world.startMs, started.signal)] : []
+    const hasTraffic = await Promise.race([traffic(), ...hopeless]).finally(() => started.abort())
+    if (hasTraffic !== true) {
+      this.#unjudgeable = hasTraffic || undefined
+      return false
+    }
+    if (runner.policy.choosesScenario) return await this.#chooseScenario()
+    await this.#prepareWorkloads(plan)
+    if (needsFit(plan)) await this.#showOutput()
+    else if (plan.faults.length > 0) await this.#watcher.baseline(plan)
+    return this.#unjudgeable === undefined
   }
 
   /** The battery's feeds follow from what the application reads, and its faults from what it does with them. */
-  async #chooseScenario(hasTraffic: boolean): Promise<boolean> {
-    const { history, waits } = this.#runner.context
-    const { timeMs, ...options } = this.#world.written?.options ?? {}
-    const hasEnded = (): boolean => this.#runner.instances.exit !== undefined
+  async #chooseScenario(): Promise<boolean> {
+    const { context, policy, requests } = this.#runner
+    const { history, waits } = context
+    const { runners } = this.#applications
+    const hasEnded = (): boolean => this.#applications.exit !== undefined
     await waits.until(hasEnded, SETTLE_MS)
-    let fed = {
-      ...this.#scenario,
-      workloads: batteryFeeds(history, this.#scenario.workloads ?? []),
+    this.#plan = this.#withFeeds(this.#feeds)
+    await this.#prepareWorkloads(this.#withBattery(this.#chosenBattery([])))
+    const before = runners.map(({ services }) => services.calls)
+    const acceptedBefore = history.http.accepted.length
+    if (this.#plan.workloads.length > 0) await this.#showOutput()
+    const isCommitting = ({ context }: ApplicationRunner): boolean =>
+      context.history.transactionalIds.size > 0 && context.history.counts.commits === 0
+    if (!requests.isUsed) await waits.until(() => hasEnded() || !runners.some(isCommitting), COMMIT_MS)
+    if (hasEnded() || this.#unjudgeable || runners.every((it) => !it.context.history.topics[0]))
+      return false
+    const roundTrips = runners.map(({ services, context }, at) => {
+      const inputs = context.history.counts.fetched || history.http.accepted.length - acceptedBefore
+      const each = Math.round((services.calls - (before[at] ?? 0)) / Math.max(1, inputs))
+      return services.hasCalls ? Math.min(ROUND_TRIPS.battery, Math.max(1, each)) : 0
+    })
+    const battery = this.#chosenBattery(roundTrips)
+    if (battery.faults.length === 0) {
+      this.#unjudgeable = [`the step ${policy.step} does not apply to this application`]
+      return false
     }
-    const chosen = (): Scenario => ({ ...fed, ...standardBattery(history, timeMs) })
-    if (hasTraffic && fed.workloads.length > 0) {
-      await this.#prepareWorkloads(livePlan(chosen(), options))
-      await this.#watcher.baseline(livePlan(fed, options))
-      const hasOutput = (): boolean => history.sends.counts.sent > 0 || hasEnded()
-      // An application that fills a batch before it sends needs more input.
-      if (!(await waits.until(hasOutput, OUTPUT_MS)) && this.#runner.feeds.burst('backlog') > 0)
-        await waits.until(hasOutput, OUTPUT_MS)
-      const isCommitting = (): boolean => history.transactionalIds.size > 0 && !hasEnded()
-      await waits.until(() => history.counts.commits > 0 || !isCommitting(), COMMIT_MS)
-      fed = { ...fed, workloads: withAbortedRecords(history, fed.workloads) }
-      if (isCommitting()) await this.#prepareWorkloads(livePlan(chosen(), options))
-    }
-    const isAtWork = !hasEnded() && history.topics.length > 0
-    this.#scenario = isAtWork ? chosen() : fed
-    this.#plan = livePlan(this.#scenario, options)
-    return isAtWork
+    this.#battery = battery
+    if (!policy.hasFile || this.#scenario.workloads === undefined)
+      this.#plan = { ...this.#plan, workloads: withAbortedRecords(history, this.#plan.workloads) }
+    await this.#prepareWorkloads(this.#withBattery(battery))
+    return true
+  }
+
+  /** The run without faults. */
+  async #showOutput(): Promise<void> {
+    const [runner, watcher, plan] = [this.#runner, this.#watcher, this.#plan]
+    const isFitted = needsFit(plan)
+    if (isFitted) {
+      this.#applications.note({ type: 'baseline' })
+      await watcher.feedFirst()
+    } else await watcher.baseline(plan)
+    if (watcher.hasFinding) return
+    const shown = await awaitOutput(runner, watcher, plan, this.#world.startMs)
+    this.#plan = shown.plan
+    // An exit says more.
+    if (this.#applications.exit === undefined) this.#unjudgeable = shown.unjudgeable
+    if (isFitted) this.#applications.note({ type: 'faults' })
+  }
+
+  /** Without workloads of a file, or HTTP requests, those topics are fed that the first application only reads. */
+  get #feeds(): Scenario['workloads'] {
+    const { policy, requests, context } = this.#runner
+    const { workloads = [] } = this.#scenario
+    const isGiven = requests.isUsed || (policy.hasFile && workloads.length > 0)
+    return isGiven ? workloads : batteryFeeds(context.history, workloads)
+  }
+
+  #withFeeds(workloads: Scenario['workloads'] = []): Plan {
+    const { options = {} } = this.#world.written ?? {}
+    return this.#numbered(livePlan({ ...this.#scenario, workloads }, options))
+  }
+
+  #numbered(plan: Plan): Plan {
+    const { firstNumber: first } = this.#world
+    if (first === undefined) return plan
+    const workloads = plan.workloads.map((each) =>
+      each.kind === FEED_WORKLOAD ? { ...each, params: { first, ...each.params } } : each,
+    )
+    return { ...plan, workloads }
+  }
+
+  #chosenBattery(roundTrips: readonly number[]): Battery {
+    const { time, faults } = this.#scenario
+    const subjects = this.#applications.runners.map(({ name, context: { history } }, at) => ({
+      ...{ name, history, roundTrips: roundTrips[at] ?? 0 },
+    }))
+    // In a file with faults of its own, the time is theirs.
+    const ofFile = time === undefined || faults !== undefined ? undefined : new Field(time).ms()
+    return standardBattery(subjects, {
+      timeMs: this.#world.written?.options.timeMs ?? ofFile,
+      step: this.#runner.policy.step,
+      hasStores: this.#plan.stores !== undefined,
+    })
+  }
+
+  #withBattery({ faults, time }: Battery): Plan {
+    const options = { ...this.#world.written?.options, timeMs: time }
+    const planned = livePlan({ ...this.#scenario, faults }, options)
+    return { ...this.#plan, faults: planned.faults, troubleMs: time }
   }
 
   /** Each kind of workload gets its records here; `#disturb` runs and ends them. */
@@ -225,41 +303,54 @@ class Run {
     this.#applications.prepareFeeds(await Promise.all(sources), plan.faults)
   }
 
-  /** Resolves when the workloads and the faults have ended. */
-  async #disturb(schedule: FaultSchedule, isAtWork: boolean): Promise<void> {
-    const [world, plan, watcher] = [this.#world, this.#plan, this.#watcher]
+  /** Resolves when the workloads and the faults have ended: those of the battery, and then those of the file. */
+  async #disturb(isAtWork: boolean): Promise<readonly Scheduled[]> {
+    const [world, watcher, battery] = [this.#world, this.#watcher, this.#battery]
     const { faults, policy, context } = this.#runner
     const applications = this.#applications
-    const haveAllFired = (): boolean =>
-      (this.#scenario.faults ?? []).every((_, at) => schedule.tallyOf(at).fired > 0)
+    const scheduled = (plan: Plan, entries: readonly ScenarioFault[] = []): Scheduled => ({
+      ...{ plan, entries, schedule: new FaultSchedule(this.#runner, plan, world) },
+    })
+    const first = battery && scheduled(this.#withBattery(battery), battery.faults)
+    const hasOwn = !policy.choosesScenario || (first && this.#scenario.faults?.[0] && !policy.step)
+    const own = hasOwn ? scheduled(this.#plan, this.#scenario.faults) : undefined
+    const all = [first, own].flatMap((each) => each ?? [])
+    const plan = { ...this.#plan, faults: all.flatMap((each) => each.plan.faults) }
+    this.#plan = plan
+    const troubleMs = all.reduce((sum, each) => sum + each.plan.troubleMs, 0)
     const isDecided = (): boolean =>
       applications.exit !== undefined ||
       watcher.hasFinding ||
-      (watcher.suspectsLoss && haveAllFired())
-    const endMs = world.nowMs + (isAtWork ? plan.troubleMs : 0)
+      (watcher.suspectsLoss && outcomesOf(all, false).every(({ fired }) => fired > 0))
+    const endMs = world.nowMs + (isAtWork ? troubleMs : 0)
     world.signal.throwIfAborted()
     if (!policy.followsApplication) {
       // A fault that names no moment acts before healing, aimed or not.
-      world.later(plan.troubleMs - 1, () => faults.close())
-      schedule.begin()
-      await context.waits.sleep(plan.troubleMs)
+      world.later(troubleMs - 1, () => faults.close())
+      own?.schedule.begin()
+      await context.waits.sleep(troubleMs)
     } else if (isAtWork && !isDecided()) {
-      for (const { feeds } of applications.runners)
-        feeds.run(policy.choosesScenario, plan.troubleMs).catch(world.failed)
+      for (const runner of applications.runners) {
+        runner.feeds.run(policy.choosesScenario, troubleMs).catch(world.failed)
+        if (plan.accept !== undefined) restartAcceptedStalls(runner, plan).catch(world.failed)
+      }
       // The watcher would miss the records of new partitions.
       if (plan.faults.every((fault) => nameOf(fault) !== 'add-partitions'))
         watcher.watch(plan).catch(world.failed)
-      if (policy.choosesScenario) schedule.beginInTurn()
-      else {
-        schedule.begin()
-        await context.waits.until(isDecided, plan.troubleMs)
+      first?.schedule.beginInTurn(battery?.steps)
+      await first?.schedule.awaitOverdue(world.startMs, isDecided)
+      if (own !== undefined && !isDecided() && first?.schedule.stuckSinceMs === undefined) {
+        own.schedule.begin()
+        await context.waits.until(isDecided, own.plan.troubleMs)
+        await own.schedule.awaitOverdue(world.startMs, isDecided)
       }
-      await schedule.awaitOverdue(world.startMs, isDecided)
     }
     world.signal.throwIfAborted()
     for (const { feeds } of applications.runners) feeds.end()
     // What an application lost just before it finished shows only when the fault has had its effect.
-    await schedule.end(applications.exit?.isFailure === false ? endMs - world.nowMs : 0)
+    const restMs = applications.exit?.isFailure === false ? endMs - world.nowMs : 0
+    await Promise.all(all.map(({ schedule }) => schedule.end(restMs)))
+    return all
   }
 
   /** The requests go on until the application has shown that it serves again. */
@@ -314,6 +405,27 @@ class Run {
       (await context.waits.sleep(COMMANDS_EVERY_MS))
     )
   }
+}
+
+/** Faults as they were written, and as they are run. */
+interface Scheduled {
+  readonly entries: readonly ScenarioFault[]
+  readonly plan: Plan
+  readonly schedule: FaultSchedule
+}
+
+/** With `mergesRepeats`, crashes that follow each other at the same moment share a line. */
+function outcomesOf(all: readonly Scheduled[], mergesRepeats: boolean): FaultOutcome[] {
+  const outcomes = all.flatMap(({ entries, schedule }) =>
+    entries.map((fault, at) => ({ name: entryName(fault), ...schedule.tallyOf(at) })),
+  )
+  return outcomes.reduce<FaultOutcome[]>((kept, each) => {
+    const last = kept.at(-1)
+    if (!mergesRepeats || last?.name !== each.name || !each.name.includes(' after '))
+      return [...kept, each]
+    const missed = (last.missed ?? 0) + (each.missed ?? 0)
+    return kept.with(-1, { ...last, fired: last.fired + each.fired, ...(missed > 0 && { missed }) })
+  }, [])
 }
 
 function entryName(fault: ScenarioFault): string {

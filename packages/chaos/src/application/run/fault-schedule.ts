@@ -1,5 +1,6 @@
 // The time of faults for an application of unknown speed: it is stretched until every fault has had its effect.
 
+import { CALM_MS } from './search.ts'
 import type { Plan, PlannedFault } from '../../plan/plan.ts'
 import { whyMissed } from '../facts/fault-purpose.ts'
 import { seconds } from '../facts/story.ts'
@@ -119,30 +120,44 @@ export class FaultSchedule {
     })
   }
 
-  /** Instead of `begin`: faults with the same time act together, when the application has got over the earlier ones. */
-  beginInTurn(): void {
-    const { context, instances, recovery } = this.#runner
+  /**
+   * Instead of `begin`: faults with the same time act together, when the applications have got over the earlier ones.
+   * `steps` names them by that time.
+   */
+  beginInTurn(steps: ReadonlyMap<number, string> = new Map()): void {
+    const { context, applications } = this.#runner
+    const { runners } = applications
     const { faults, troubleMs } = this.#plan
     const { signal } = this.#closed
     const timeOf = ({ when }: PlannedFault): number => ('atMs' in when ? when.atMs : 0)
     const times = [...new Set(faults.map(timeOf))]
+    const isDecidable = (): boolean => !runners.some(({ isRecovering }) => isRecovering)
     const run = async (): Promise<void> => {
       for (const [at, atMs] of times.entries()) {
-        await context.waits.until(() => instances.isAtWork, START_MS, signal)
+        await context.waits.until(() => applications.isAtWork, START_MS, signal)
         if (signal.aborted) return
+        const name = steps.get(atMs)
+        if (name !== undefined && name !== steps.get(times[at - 1] ?? -1))
+          applications.note({ type: 'step', name })
         const own = faults.filter((fault) => timeOf(fault) === atMs)
         const gapMs = (times[at + 1] ?? troubleMs) - atMs
-        const acting = [...own.map((fault) => this.#perform(fault)), this.#search(own, gapMs)]
+        const searched = own.filter((fault) => fault.after === undefined)
+        const acting = [...own.map((fault) => this.#perform(fault)), this.#search(searched, gapMs)]
         // A fault may wait for requests without any event, and the search may be stretched.
-        await this.#expecting(2 * gapMs + REJOIN_MS, Promise.all(acting))
-        recovery.disturbed()
-        // After the last one, the application is waited for without further errors.
-        if (at + 1 < times.length)
-          this.stuckSinceMs = await this.#expecting(Infinity, recovery.stuckSince(signal))
+        await this.#expecting(2 * (gapMs + REJOIN_MS), Promise.all(acting))
+        for (const { recovery } of runners) recovery.disturbed()
+        // After the last one, the applications are waited for without further errors.
+        if (at + 1 < times.length) {
+          const stuck = Promise.all(runners.map(({ recovery }) => recovery.stuckSince(signal)))
+          this.stuckSinceMs = (await this.#expecting(Infinity, stuck)).find((it) => it !== undefined)
+        }
         if (this.stuckSinceMs !== undefined || signal.aborted) return
         for (const fault of own.filter(isApplicationFault))
           if (faults.findLast((each) => nameOf(each) === nameOf(fault)) === fault)
             await this.#repeatIfUnmet(fault, gapMs)
+        if (own.some(({ after }) => after !== undefined)) await context.waits.sleep(CALM_MS, signal)
+        // A further fault would put off the answer to whether a record is lost, and blur its cause.
+        await this.#expecting(REJOIN_MS, context.waits.until(isDecidable, REJOIN_MS, signal))
       }
     }
     this.#tasks.push(this.#whileOverdue(run()))

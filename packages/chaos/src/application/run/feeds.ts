@@ -22,7 +22,9 @@ const BURSTS = {
 /** The share of a feed with `count` that the run without faults may use. */
 const BASELINE_SHARE = 0.25
 /** In seconds of input: longer than the usual interval of automatic commits, and than a backlog. */
-const LAG_SECONDS = { usual: 6, paced: 22 }
+const LAG_SECONDS = { usual: 6, paced: 22, working: 2 }
+/** An application that has finished a record within this time is not waiting for a batch to fill. */
+const WORKING_MS = 4_000
 
 /** A record of a feed, perhaps encoded. */
 export interface MadeRecord extends Pick<FeedRecord, 'headers' | 'kind'> {
@@ -168,12 +170,19 @@ export class Feeds {
     const stretchedMs = world.nowMs + plannedMs
     this.#startMs = world.nowMs
     const tickMs = Math.max(TICK_MS, 1000 / Math.max(...this.#states.map(({ feed }) => feed.rate)))
+    let progress = { done: 0, atMs: Number.NEGATIVE_INFINITY }
     while (!this.#isEnded && this.#states.length > 0) {
       this.#makeDue()
       const atMs = world.nowMs
       if (!(await waits.sleep(tickMs))) return
+      const partitions = isPaced ? this.partitions : []
+      const done = partitions.reduce((sum, each) => sum + each.done, 0)
+      if (done > progress.done) progress = { done, atMs }
+      // Each step waits for a slow application to work off its lag, so that is kept short.
+      const isWorking = atMs - progress.atMs < WORKING_MS && partitions.some((it) => it.hasOutput)
+      const seconds = isWorking ? LAG_SECONDS.working : LAG_SECONDS.paced
       const isWaiting =
-        atMs >= stretchedMs ? this.isBehind : isPaced && this.#lagsBy(LAG_SECONDS.paced)
+        (atMs >= stretchedMs && this.isBehind) || (isPaced && this.#lagsBy(seconds))
       if (isWaiting || this.#pauses > 0) this.#startMs += world.nowMs - atMs
     }
   }

@@ -62,12 +62,13 @@ export class HttpRequests {
     return isFull ? [`the http workloads stopped at ${ACCEPTED_MAX} requests; lower the rate`] : []
   }
 
-  /** Sends until `end`. */
-  async run(workloads: readonly HttpParams[]): Promise<void> {
+  /** Sends until `end`. `first` is the first `{{n}}`. */
+  async run(workloads: readonly HttpParams[], first = 1): Promise<void> {
     const { history, world, waits } = this.#context
     const { http } = world
     if (http === undefined) return
     this.#workloads = workloads
+    this.#made = first - 1
     const sendAll = async (params: HttpParams, workload: number): Promise<void> => {
       const tickMs = Math.max(TICK_MS, 1000 / params.rate)
       let [due, turn] = [0, 0]

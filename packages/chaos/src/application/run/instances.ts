@@ -133,7 +133,8 @@ export class Instances {
       window,
       text = aimClause(window),
       heldSinceMs,
-    }: { window?: Aim | undefined; text?: string; heldSinceMs?: number | undefined },
+      accepted,
+    }: { window?: Aim | undefined; text?: string; heldSinceMs?: number | undefined; accepted?: string },
     downMs: number,
   ): void {
     const ended = instance.process.kill().then(() => this.whileDown())
@@ -143,6 +144,7 @@ export class Instances {
       text,
       instance: instance.number,
       ...(window && { window }),
+      ...(accepted && { accepted }),
       ...(heldSinceMs !== undefined && { heldSinceMs }),
       ...(this.#exiting && { exit: this.#exiting.text }),
     })

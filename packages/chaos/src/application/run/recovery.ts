@@ -1,5 +1,6 @@
 // Whether the application has got over a fault. A restart or a rebalance cures a consumer that an error has stopped,
 // so the next fault waits for this.
+import { lastStepMs } from '../facts/progress.ts'
 import { partitionName } from '../tap/events.ts'
 import type { RunnerContext } from './context.ts'
 import type { FedPartition, Feeds } from './feeds.ts'
@@ -62,9 +63,10 @@ export class Recovery {
    * fault if it is stuck instead: a partition that it has not resumed has not advanced for a session since then.
    */
   async stuckSince(signal: AbortSignal): Promise<number | undefined> {
-    const { waits } = this.#context
+    const { waits, world } = this.#context
     while (!this.isComplete && !signal.aborted && !waits.isOver) {
       const mark = this.#last
+      const sinceMs = world.nowMs
       const before = new Map(this.#feeds.partitions.map(({ reads, done }) => [reads, done]))
       // An error of a later request begins the time anew.
       const isOver = await waits.until(
@@ -77,7 +79,9 @@ export class Recovery {
         each.done === before.get(each.reads) && !this.#goesOn(each, mark)
       const { partitions } = this.#feeds
       const isBusy = ({ reads, done, endOffset }: FedPartition): boolean =>
-        done !== before.get(reads) && endOffset - done > BACKLOG_MIN
+        (done !== before.get(reads) && endOffset - done > BACKLOG_MIN) ||
+        // It has gone back, and is on its way to where it was.
+        (done === before.get(reads) && lastStepMs(reads, world.nowMs) > sinceMs)
       if (partitions.some(isStuck) && !partitions.some(isBusy)) return mark.atMs
     }
     return undefined

@@ -5,7 +5,7 @@ import { actionOf, type Fired } from './application-faults.ts'
 import type { ApplicationRunner } from './runner.ts'
 
 /** Undisturbed work between two tries: the judge compares with it. */
-const CALM_MS = 1_000
+export const CALM_MS = 1_000
 /** Besides the time of a start: the application is at work again when another fault begins. */
 const MARGIN_MS = 2_000
 /** What a crash shows does not depend on how long it lasts. */

@@ -22,7 +22,12 @@ export class Services {
   readonly rules: Rules<ServiceEvent, ServiceFate> = new Rules()
   /** For calls. */
   readonly gate: Gate = new Gate()
-  hasCalls = false
+  /** How many reads of the proxies had a call. */
+  calls = 0
+
+  get hasCalls(): boolean {
+    return this.calls > 0
+  }
 }
 
 /** The rule of `cut-service`, `slow-service` or `lose-service-response`. */

@@ -1,10 +1,11 @@
 // What the harness asks while it runs: whether faults can begin, whether they can end, and how long to wait afterwards.
 
+import { concurrentBatches } from '../checks/concurrent-batches.ts'
 import { abortedDelivered } from '../checks/aborted-delivered.ts'
 import { acknowledgedLost } from '../checks/acknowledged-lost.ts'
 import { findingsOf } from '../checks/all.ts'
 import { commitRegressed } from '../checks/commit-regressed.ts'
-import { refusedForVersion } from '../checks/commits-refused.ts'
+import { commitsRefused, refusedForVersion } from '../checks/commits-refused.ts'
 import { committedUnhandled } from '../checks/committed-unhandled.ts'
 import type { Check } from '../checks/finding.ts'
 import { outputDuplicated } from '../checks/output-duplicated.ts'
@@ -12,8 +13,8 @@ import { outputMissing } from '../checks/output-missing.ts'
 import { outputReordered } from '../checks/output-reordered.ts'
 import { positionRewound } from '../checks/position-rewound.ts'
 import { positionSkipped } from '../checks/position-skipped.ts'
-import { suspectsLostRequest } from '../checks/request-lost.ts'
-import { committedFailures } from '../checks/send-abandoned.ts'
+import { passedRequests, requestLost, suspectsLostRequest } from '../checks/request-lost.ts'
+import { committedFailures, sendAbandoned } from '../checks/send-abandoned.ts'
 import { sequenceReused } from '../checks/sequence-reused.ts'
 import { compareAccepted } from '../facts/accepted.ts'
 import { backlogs, inputTopics } from '../facts/backlog.ts'
@@ -28,6 +29,7 @@ import {
   finalExit,
   healedMs,
   lastProgressMs,
+  lastWorkMs,
   longestWithinMs,
   openWork,
   readyMs,
@@ -49,13 +51,16 @@ export function hasFinding(evidence: ApplicationEvidence): boolean {
     matches.every(({ inputs }) => inputs.length <= 1),
   )
   return (
-    refusedForVersion(evidence).length > 0 ||
+    (refusedForVersion(evidence).length > 0 && violates(evidence, commitsRefused)) ||
     violates(evidence, sequenceReused) ||
     (hasCertainlyLost(evidence) && violates(evidence, acknowledgedLost)) ||
     (isKnown && violates(evidence, abortedDelivered, outputDuplicated, outputReordered)) ||
     violates(inferred, commitRegressed, positionSkipped, positionRewound) ||
-    committedFailures(inferred).length > 0 ||
-    compareAll(inferred).some((each) => producerSwaps(inferred, each).length > 0) ||
+    (inferred !== evidence && violates(inferred, outputDuplicated)) ||
+    (committedFailures(inferred).length > 0 && violates(inferred, sendAbandoned)) ||
+    (passedRequests(evidence).lost.length > 0 && violates(evidence, requestLost)) ||
+    (compareAll(inferred).some((each) => producerSwaps(inferred, each).length > 0) &&
+      violates(inferred, concurrentBatches, outputReordered)) ||
     (compareAll(inferred).some((each) => certainlyMissing(inferred, each).size > 0) &&
       violates(inferred, outputMissing, committedUnhandled))
   )
@@ -87,7 +92,8 @@ export function suspectsLoss(evidence: ApplicationEvidence): boolean {
 /** Whether a further crash would only put off the answer to whether the last ones have lost a record. */
 export function isRecovering(given: ApplicationEvidence): boolean {
   const evidence = withInferredExpectations(given)
-  return compareAll(evidence).some((each) => awaitsRecovery(evidence, each))
+  const { passed, lost } = passedRequests(evidence)
+  return (passed.length > 0 && lost.length === 0) || compareAll(evidence).some((each) => awaitsRecovery(evidence, each))
 }
 
 /** Whether the application has shown what it does without faults. */
@@ -116,7 +122,7 @@ export function waitEndMs(given: ApplicationEvidence): number {
   const evidence = withInferredExpectations(given)
   const withinMs = longestWithinMs(evidence)
   const sinceMs = Math.min(readyMs(evidence) ?? evidence.endMs, healedMs(evidence) + withinMs)
-  const idleEndMs = lastProgressMs(evidence) + STALLED_SHARE * withinMs
+  const idleEndMs = lastWorkMs(evidence) + STALLED_SHARE * withinMs
   return Math.max(sinceMs + withinMs, Math.min(idleEndMs, sinceMs + EXTENSION * withinMs))
 }
 

@@ -35,14 +35,20 @@ export class Watcher {
     this.#source = world.openLogs(AbortSignal.any([world.signal, this.#closed.signal]))
   }
 
-  /** Feeds a few records, and waits until the application has shown what it does with them. */
-  async baseline(plan: Plan): Promise<void> {
+  /** Feeds the first few records; false if there are none. */
+  async feedFirst(): Promise<boolean> {
     const { feeds, applications, context } = this.#runner
-    const { waits, world } = context
     const isKnown = ({ feeds }: ApplicationRunner): boolean =>
       feeds.topics.every((it) => feeds.partitionCountOf(it) > 0)
-    await waits.until(() => applications.runners.every(isKnown), LOOK_MS)
-    if (feeds.burst('baseline') === 0) return
+    await context.waits.until(() => applications.runners.every(isKnown), LOOK_MS)
+    return feeds.burst('baseline') > 0
+  }
+
+  /** Feeds a few records, and waits until the application has shown what it does with them. */
+  async baseline(plan: Plan): Promise<void> {
+    const { applications, context } = this.#runner
+    const { waits, world } = context
+    if (!(await this.feedFirst())) return
     applications.note({ type: 'baseline' })
     const endMs = world.nowMs + BASELINE_MS.max
     while (
@@ -57,6 +63,13 @@ export class Watcher {
     if (!this.hasFinding) applications.note({ type: 'faults' })
   }
 
+  /** The plan of the whole run with the history of the first application; undefined if the logs cannot be read. */
+  async whole(plan: Plan): Promise<ApplicationEvidence | undefined> {
+    const { applications, context, policy } = this.#runner
+    const logs = await this.#source.read(applications.topicsOf(plan), false).catch(() => undefined)
+    return logs && { plan, history: context.history, logs, endMs: this.#world.nowMs, policy }
+  }
+
   /** Runs until there is a finding, or until `close`. */
   async watch(plan: Plan): Promise<void> {
     const { waits, world } = this.#runner.context
@@ -67,7 +80,7 @@ export class Watcher {
       this.hasFinding = stages.some(hasFinding)
       this.suspectsLoss = stages.some(suspectsLoss)
       for (const [at, runner] of this.#runner.applications.runners.entries())
-        runner.isRecovering = stages[at] !== undefined && isRecovering(stages[at])
+        runner.isRecovering = this.hasFinding || (stages[at] !== undefined && isRecovering(stages[at]))
       gapMs = Math.max(LOOK_MS, (world.nowMs - startMs) / BUSY_SHARE)
     }
   }

@@ -30,7 +30,7 @@ const ANCHOR_MS = 4_000
 /** An idle machine's timers are this late too. */
 const LATE_MS = 3
 /** One piece of work may take several round trips to a service: each is tried. */
-const ROUND_TRIPS = 3
+export const ROUND_TRIPS = { search: 3, battery: 5 } as const
 /** Around a SIGTERM: the wait for a send, and how long it is held, which is less than any timeout of a flush. */
 const STOP_MS = { wait: 2_000, hold: 700 }
 
@@ -66,7 +66,10 @@ export class Windows {
 
   /** How often each window was tried; with a search also those of a crash that it did not get to. */
   get tried(): readonly { readonly name: string; readonly tried: number }[] {
-    const aims = this.#runner.policy.searches && this.#hasCrashed ? this.#aimsOf('crash') : []
+    const { searches, choosesScenario } = this.#runner.policy
+    // The battery has a fault for each.
+    if (choosesScenario) return []
+    const aims = searches && this.#hasCrashed ? this.#aimsOf('crash') : []
     const names = new Set([...this.#tried.keys(), ...aims.map((aim) => nameOf('crash', aim))])
     return [...names].map((name) => ({ name, tried: this.#tried.get(name) ?? 0 }))
   }
@@ -245,8 +248,9 @@ export class Windows {
   }
 
   async #atResponse({ aim, action, act, waitMs, signal }: Attempt): Promise<boolean> {
-    const { context, services } = this.#runner
-    let skip = (this.#tried.get(nameOf(action, aim)) ?? 0) % ROUND_TRIPS
+    const { context, services, policy } = this.#runner
+    const count = policy.choosesScenario ? ROUND_TRIPS.battery : ROUND_TRIPS.search
+    let skip = (this.#tried.get(nameOf(action, aim)) ?? 0) % count
     const hasActed = await context.waits.event<true>(
       (done) =>
         services.rules.add(({ type, origin }) => {

@@ -138,6 +138,8 @@ type PlainRunEvent =
   | { readonly type: 'started'; readonly instance?: number }
   /** `baseline`: the first records are fed. `faults`: faults may begin. */
   | { readonly type: 'baseline' | 'faults' }
+  /** A step of the battery begins. */
+  | { readonly type: 'step'; readonly name: string }
   /** The harness's request at the end. `killed`: why the application was killed instead. */
   | { readonly type: 'stopped'; readonly killed?: string }
   /** `text` is a clause: `just after its commit`, `for 3 s`. `terminated`: the SIGTERM of a deployment. */
@@ -150,6 +152,8 @@ type PlainRunEvent =
       readonly heldSinceMs?: number
       /** It was not killed, but ended by itself just before: `exited with code 1`. */
       readonly exit?: string
+      /** It was stuck, and the user has accepted the finding with this name. */
+      readonly accepted?: string
       readonly forMs?: number
     }
   /** It ended by itself. `text` is a clause: `exited with code 1`, `threw TypeError: …`. */

@@ -1,7 +1,7 @@
 // The logs after healing, as a read_committed consumer sees them: what the history is compared with.
 import type { LogRecord } from '@actorlog/records'
 import { partitionName, type TopicPartition } from './events.ts'
-import { type ContentDecoder, type RecordSummary, Summarizer } from './record-summary.ts'
+import { type ContentDecoder, type RecordContent, type RecordSummary, Summarizer } from './record-summary.ts'
 
 /** They must fit the default heap, beside the brokers. */
 const RECORDS_MAX = 2_000_000
@@ -9,6 +9,14 @@ const RECORDS_MAX = 2_000_000
 /** A record of a log. */
 export interface StoredRecord extends RecordSummary {
   readonly offset: number
+  /** In a store: when the last read began that lacked it. Its `timestamp` is the end of the first that had it. */
+  readonly absentMs?: number
+}
+
+/** What is known of one entry of a store, in ms since the start of the run. */
+export interface Row extends RecordContent {
+  readonly absentMs: number
+  readonly seenMs: number
 }
 
 /** The extent of a partition's log. */
@@ -27,12 +35,15 @@ export interface FinalLog extends LogBounds {
   readonly records: StoredRecord[]
   /** Nothing is known from this offset on; Infinity if the log was read to its end. */
   unknownFrom: number
+  /** Why a store could not be read. */
+  problem?: string
 }
 
 /** The logs of the topics that an application has used. */
 export class FinalLogs {
   readonly #summarizer: Summarizer
   readonly #logs = new Map<string, FinalLog>()
+  readonly #rows = new WeakMap<Row, RecordSummary>()
   #records = 0
 
   /** `bys` are those of the history. */
@@ -56,6 +67,19 @@ export class FinalLogs {
     if (++this.#records > RECORDS_MAX) log.unknownFrom = Math.min(log.unknownFrom, record.offset)
     else
       log.records.push(Object.assign(this.#summarizer.summarize(record), { offset: record.offset }))
+  }
+
+  /** Replaces the log of a store, whose rows may come and go. A text is the reason why they are unknown. */
+  setRows(topic: string, rows: readonly Row[] | string): void {
+    const bounds = { topic, partition: 0, startOffset: 0, endOffset: 0, isCompacted: false }
+    const log = this.open(bounds)
+    if (typeof rows === 'string') return void Object.assign(log, { unknownFrom: 0, problem: rows })
+    for (const row of rows) {
+      const summary =
+        this.#rows.get(row) ?? this.#summarizer.summarize({ ...row, timestamp: row.seenMs })
+      this.#rows.set(row, summary)
+      log.records.push({ ...summary, offset: log.endOffset++, absentMs: row.absentMs })
+    }
   }
 
   of(place: TopicPartition): FinalLog | undefined {

@@ -1,5 +1,7 @@
 // The requests that the `http` workloads have sent to the application, and what it answered.
 
+const UNANSWERED_MAX = 10_000
+
 /** `refused`: no connection was made, so the application cannot have the request. */
 export type HttpOutcome =
   | { readonly type: 'response'; readonly status: number; readonly body: string }
@@ -29,6 +31,8 @@ export class HttpLedger {
     refused: 0,
     omitted: 0,
   }
+  /** The ids of the requests that the application had, and never answered. */
+  readonly unanswered: Set<string> = new Set()
   /** The rejected ones whose status is below 500. */
   clientErrors = 0
   /** By workload: what became of the last request that was not accepted, as a clause. */
@@ -38,6 +42,8 @@ export class HttpLedger {
     if (outcome.type === 'response' && outcome.status >= 200 && outcome.status < 300)
       return void this.accepted.push({ ...request, status: outcome.status })
     this.counts[outcome.type === 'response' ? 'rejected' : outcome.type] += 1
+    if (outcome.type === 'unanswered' && this.unanswered.size < UNANSWERED_MAX)
+      this.unanswered.add(request.id)
     if (outcome.type === 'response' && outcome.status < 500) this.clientErrors += 1
     const result =
       outcome.type === 'response'

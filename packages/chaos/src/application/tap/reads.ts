@@ -66,6 +66,8 @@ export class PartitionReads implements TopicPartition {
   readonly latestStarts: Jump[] = []
   /** Where a consumer went back behind the stored commit, which is `from`. */
   readonly rewinds: Jump[] = []
+  /** Where a consumer went back after an error, whatever it had committed and how. */
+  readonly resets: Jump[] = []
   /** By instance, the lowest offset that it has asked for. */
   readonly lowestPositions: Map<number, number> = new Map()
   /** The offset of the last fetch request. */
@@ -140,6 +142,7 @@ export class PartitionReads implements TopicPartition {
     if (session !== this.#session && offset === this.#latest && offset > from)
       append(this.latestStarts, jump)
     if (offset >= 0 && offset < this.position) {
+      if (answer?.errorCode) append(this.resets, jump)
       const committed = this.commits.findLast(isStored)?.offset ?? 0
       if (offset < committed) append(this.rewinds, { ...jump, from: committed })
     }

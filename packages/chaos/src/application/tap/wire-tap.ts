@@ -18,6 +18,7 @@ export const HARNESS_CLIENT_ID = 'actorlog-chaos'
 
 /** Per connection; beyond it the oldest request is taken to have no response. */
 const PENDING_MAX = 4_096
+const CLIENTS_MAX = 100
 /** The API key follows the size of a frame. */
 const API_KEY_AT = 4
 
@@ -40,6 +41,8 @@ export class WireTap {
   isRunning: (instance: number | undefined) => boolean = () => false
   /** Holds Produce requests back. What it drops does not count as sent: no broker has seen it. */
   readonly sends: Gate = new Gate()
+  /** The ids of the application's clients, and the names that they give their software. */
+  readonly clients: Set<string> = new Set()
   /** What stands between an observed connection and its broker. */
   intercept: (socket: Socket) => Socket = (socket) => socket
   /** The application has ended: new connections are those of the user's checks. */
@@ -137,6 +140,11 @@ export class WireTap {
         request: ++this.#requests,
         version,
       })
+      if (this.clients.size < CLIENTS_MAX) {
+        this.clients.add(clientId ?? '')
+        if (apiKey === apiVersionsApi.key)
+          this.clients.add(apiVersionsApi.request.decode(reader, version).clientSoftwareName)
+      }
       if (decode === undefined) return
       pending.set(correlationId, { headerVersion: responseHeaderVersion(apiKey, version), decode })
       if (pending.size > PENDING_MAX) pending.delete(pending.keys().next().value ?? correlationId)

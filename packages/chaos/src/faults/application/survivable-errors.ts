@@ -221,3 +221,11 @@ export function outcomesOf(params: JsonFields): Map<ApiOutcomes, Set<Outcome>> {
     }),
   )
 }
+
+/** The steps of the standard battery that ask for the errors of each set. */
+export const ERROR_STEPS = {
+  start: 'start-errors',
+  records: 'record-errors',
+  group: 'group-errors',
+  join: 'group-errors',
+} as const

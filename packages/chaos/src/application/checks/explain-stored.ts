@@ -1,0 +1,157 @@
+// Finds in the history why a record has no row or several, and why a row has no record. No request shows the write
+// itself, so a cause is named only where the fetches, the commits and the faults leave no other.
+
+import { isReceiver } from '../../plan/application.ts'
+import { attemptedTest, type Comparison, type Match, outputAttempts } from '../facts/compare.ts'
+import type { ApplicationEvidence, Located } from '../facts/evidence.ts'
+import {
+  type Disturbance,
+  disturbancesOf,
+  endAfter,
+  failsCalls,
+  isEnd,
+  withHolds,
+  within,
+} from '../facts/exposure.ts'
+import { commitStep, counted, mayFailSend, storyOf } from '../facts/story.ts'
+import type { Step } from '../tap/events.ts'
+import { fieldOf } from '../tap/record-fields.ts'
+import { isAcknowledged } from '../tap/sends.ts'
+import { type Cause, type Explanation, explanation, stepsOf, traceOf } from './explain-output.ts'
+import { unstoredSteps } from './explain-unstored.ts'
+
+/** A process that ends so soon after a commit may not have come to the write behind it. */
+const AFTER_COMMIT_MS = 500
+/** A row may wait so long for the next poll of its outbox. */
+const OUTBOX_MS = 5_000
+
+const MARK = 'write the mark in the same transaction as the row'
+
+function remediesOf(store: string): Partial<Record<Cause, string>> {
+  const [write, done] = isReceiver(store) ? ['call', 'has succeeded'] : ['write', 'is committed']
+  return {
+    'commit-first': `the offset is committed before the record is processed; commit it only after the ${write} ${done}`,
+    'not-flushed': `the process ended with its offset committed and its ${write} not done; at SIGTERM, finish the work before the last commit`,
+    'taken-as-done': `the record came again, and was passed over; if its id is marked as processed before the ${write}, ${isReceiver(store) ? 'mark it afterwards' : MARK}`,
+    'store-error': `the ${write} failed, and the offset was committed all the same; do not swallow the error: repeat the ${write} until it succeeds, or stop before the commit`,
+    'delivered-again': isReceiver(store)
+      ? "the call is repeated; send the record's id as its Idempotency-Key header"
+      : `the write is not idempotent; give the id a unique index and ignore the conflict, or if processed ids are marked, ${MARK}`,
+  }
+}
+
+/** Why a fetched record has no row. `suspects` are the faults that it may have met. */
+export function explainNoRow(
+  evidence: ApplicationEvidence,
+  { targets: [store = ''], matches }: Comparison,
+  input: Located,
+  suspects: readonly Disturbance[],
+): Explanation {
+  const { fetches, commit, steps } = traceOf(evidence, input, [])
+  const told = (cause: Cause, ...faults: (Disturbance | undefined)[]): Explanation => {
+    const story = [...steps, ...(commit ? [commitStep(input, commit)] : []), ...held(faults)]
+    const ending = `it was never fetched again, and ${store} does not have it`
+    return explanation(input, cause, storyOf(story, ending), remediesOf(store)[cause])
+  }
+  const [first, last] = [fetches[0], fetches.at(-1)]
+  if (suspects.length === 0 || !first || !last || !commit) return told('dropped')
+  const endOf = (instance: number): Disturbance | undefined =>
+    suspects.find((it) => isEnd(it) && 'instance' in it.event && it.event.instance === instance)
+  // A process that has stored a later record had got past this one.
+  const isPassed = ({ event }: Disturbance): boolean =>
+    matches.some(
+      ({ inputs: [later], outputs: [row] }) =>
+        later?.partition === input.partition &&
+        later.record.offset > input.record.offset &&
+        row !== undefined &&
+        row.record.timestamp < event.atMs,
+    )
+  const end = endOf(commit.instance)
+  const early = end?.event.type === 'terminated' ? 'not-flushed' : 'commit-first'
+  const earlier = fetches.flatMap((it) => (it.instance === commit.instance ? [] : (endOf(it.instance) ?? [])))
+  const isAtCommit = end !== undefined && end.fromMs - commit.atMs <= AFTER_COMMIT_MS && !isPassed(end)
+  const isOwnCommit = 'offset' in commit && commit.offset === input.record.offset + 1
+  if (isAtCommit && (earlier.length === 0 || isOwnCommit)) return told(early, end)
+  const failure = suspects.find(
+    (it) => failsCalls(it) && it.fromMs <= commit.atMs + AFTER_COMMIT_MS && it.toMs >= first.atMs,
+  )
+  if (failure && last.atMs <= failure.toMs && earlier.every((it) => it.toMs < failure.fromMs))
+    return told(last.atMs > failure.fromMs && last !== first ? 'taken-as-done' : 'store-error', failure)
+  if (isAtCommit) return told('unknown', earlier.at(-1), end)
+  if (earlier.length > 0) return told('taken-as-done', ...earlier)
+  return end ? told(early, end) : told('unknown', ...suspects.slice(0, 2))
+}
+
+function held(faults: readonly (Disturbance | undefined)[]): Step[] {
+  return stepsOf([...new Set(faults)].flatMap((each) => each ?? []))
+}
+
+/** Why a store has an id more than once. */
+export function explainRows(
+  evidence: ApplicationEvidence,
+  { targets: [store = ''] }: Comparison,
+  { inputs, outputs, extras }: Match,
+): Explanation {
+  const [input, [first]] = [inputs.at(-1), outputs]
+  const excess = outputs[Math.max(1, inputs.length)]?.record
+  const untilMs = excess?.timestamp ?? evidence.endMs
+  const { fetches, steps } = traceOf(evidence, input, [], untilMs)
+  const fromMs = Math.max(fetches[0]?.atMs ?? 0, first?.record.absentMs ?? 0)
+  const acting = within(withHolds(evidence.history), fromMs, fetches[1] ? (fetches.at(-1)?.atMs ?? 0) : untilMs)
+  const failure = acting.findLast(failsCalls)
+  // The first end after the write is the one that has kept its offset from being committed.
+  const cause = fetches[1] ? (acting.find(isEnd) ?? failure ?? acting.at(-1)) : failure
+  const isFedTwice = !fetches[1] && extras.some(({ kind }) => kind === 'duplicate')
+  const keys = new Set(outputs.flatMap(({ record }) => fieldOf(record.text, 'header.key') ?? []))
+  const remedy =
+    keys.size > 1
+      ? "the call is repeated with another Idempotency-Key; make the key of the record's id"
+      : remediesOf(store)['delivered-again']
+  const story = storyOf(
+    [...steps, ...held([cause])],
+    `${store} has it ${counted(outputs.length, 'time')}`,
+    untilMs,
+  )
+  if (isFedTwice) return explanation(input, 'fed-twice', story)
+  return fetches[1] || failure
+    ? explanation(input ?? first, 'delivered-again', story, remedy)
+    : explanation(input ?? first, 'unknown', story)
+}
+
+const OUTBOX =
+  "write the record to an outbox table in the row's transaction, and mark it as sent only after Kafka has acknowledged it"
+
+/** Why a row has no record. */
+export function explainNoRecord(
+  evidence: ApplicationEvidence,
+  comparison: Comparison,
+  match: Match,
+): Explanation {
+  const { history, endMs } = evidence
+  const [row] = match.inputs
+  const { absentMs = 0, timestamp = 0 } = row?.record ?? {}
+  const attempts = outputAttempts(comparison, match)
+  const dropped = history.dropped.filter((it) => comparison.matchesOf(it.record).includes(match))
+  const last = attempts.at(-1)?.send
+  const failed = last && !isAcknowledged(last) ? last.result : undefined
+  const end = endAfter(evidence, (dropped[0] ?? last)?.instance, absentMs)
+  const isEnded =
+    end !== undefined && !failed && (dropped[0] || last || end.fromMs <= timestamp + OUTBOX_MS)
+  const acting = within(disturbancesOf(history), last?.atMs ?? absentMs, failed?.atMs ?? timestamp)
+    .filter(({ event }) => event.type === 'fault' && mayFailSend(event))
+    .slice(-1)
+  const steps = [
+    { atMs: timestamp, text: `it was seen in ${row?.topic}` },
+    ...unstoredSteps(attempts, dropped, isEnded ? end : undefined),
+    ...(isEnded ? [] : stepsOf(acting)),
+  ]
+  const story = storyOf(steps, `no record of ${comparison.targets.join(' or ')} has its id`, endMs)
+  if (!isEnded && !last && acting.length === 0) return explanation(row, 'dropped', story)
+  const id = row?.record.text?.key
+  const isTried = attemptedTest(evidence, comparison)(match)
+  const isAwaited = isTried && history.http.unanswered.has(id ?? '')
+  const remedy = isAwaited
+    ? `this is a dual write: the request stores the row and then sends its record, and nothing repeats the send; ${OUTBOX}`
+    : `the row is stored, and nothing sends its record again; if an outbox has it, mark it as sent only after Kafka has acknowledged it; otherwise this is a dual write, and needs an outbox table that is written in the row's transaction`
+  return explanation(row, isEnded ? 'not-flushed' : 'send-error', story, remedy)
+}

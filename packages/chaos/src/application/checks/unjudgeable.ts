@@ -1,0 +1,159 @@
+// What the run without faults shows to be in the way of any verdict, each with the line that removes it.
+
+import { isReceiver, isStore } from '../../plan/application.ts'
+import { compareAccepted, httpWorkloadsOf } from '../facts/accepted.ts'
+import { unusedTopics } from '../facts/backlog.ts'
+import { type Comparison, compareAll, followedTest, isToStore } from '../facts/compare.ts'
+import type { ApplicationEvidence } from '../facts/evidence.ts'
+import { feedsOf, isMadeUp } from '../facts/feed.ts'
+import { finalTopics, withInferredExpectations } from '../facts/infer.ts'
+import { hasCommands } from '../facts/stages.ts'
+import { counted, namesOf } from '../facts/story.ts'
+import { isNamedLikeId } from '../facts/unique-field.ts'
+import type { ApplicationHistory } from '../tap/application-history.ts'
+import { fieldOf, pathsOf } from '../tap/record-fields.ts'
+import { onlySetAside } from './doubts.ts'
+
+const STORED = `--stored 'psql "$DATABASE_URL" -Atc "select order_id from invoices"'`
+/** How clients complain of `host:port,host:port` where they expect one of them. */
+const LIST_ERROR =
+  /too many colons|(invalid|bad) port|port should be|^(?=.*(error|fail|invalid|unknown|ENOTFOUND)).*:\d+,\S+:\d+/i
+
+/** For an application that has made no request, and has printed such a complaint. */
+export function whyUnconnected({ counts, lines }: ApplicationHistory): string[] | undefined {
+  if (counts.requests > 0) return undefined
+  const line = lines.between(0, Infinity).find(({ text }) => LIST_ERROR.test(text))
+  return (
+    line && [
+      `no traffic: the application seems to take one address, and KAFKA_BROKERS is a list; it printed: ${line.text.trim()}`,
+      '  add: --one-address',
+    ]
+  )
+}
+
+/** For an application that listens at a port, and neither reads nor sends. */
+export function awaitsRequests(port: number): string[] {
+  return [
+    `no traffic: the application listens at port ${port}, and seems to wait for HTTP requests`,
+    `  add, with its path and body: --http http://localhost:${port}/orders --body '{"id":"{{id}}"}'`,
+    '  if it is only slow to start, add: --start-timeout 3m',
+  ]
+}
+
+/** Undefined if faults can show something. */
+export function whyUnjudgeable(given: ApplicationEvidence): readonly string[] | undefined {
+  const evidence = withInferredExpectations(given)
+  const { plan, history, logs, policy } = evidence
+  const problem = logs.all.find((log) => log.problem)?.problem
+  if (problem !== undefined) return [problem]
+  const traced = compareAll(evidence).filter(
+    ({ expectation, matches }) =>
+      expectation.from !== undefined && matches.some(({ outputs }) => outputs.length > 0),
+  )
+  const served = compareAccepted(evidence).filter((it) => it.accepted.some((each) => each.isStored))
+  const used = [...traced, ...served].flatMap(({ targets }) => targets)
+  const unused = (plan.stores ?? []).find(
+    ({ name }) => !used.includes(name) && !traced.some((it) => it.expectation.from === name),
+  )
+  if (unused !== undefined) return unusedStore(evidence, unused.name)
+  const unfit = traced.flatMap((each) => unfitStore(each))
+  if (unfit.length > 0) return unfit
+  const [sent] = finalTopics(evidence)
+  const hasRows = plan.stores?.some(({ name }) => !isReceiver(name)) && !policy.hasFile
+  if (hasRows && feedsOf(plan).length === 0 && sent !== undefined && !used.includes(sent) && !traced[0])
+    return [`no id of the store is in ${sent}; make the command print an id that those records have`]
+  if (httpWorkloadsOf(plan).length > 0)
+    return used.length > 0 || hasCommands(evidence)
+      ? undefined
+      : [
+          'the id of no accepted request is in any topic',
+          `  if it goes to a database, add: ${STORED}`,
+          '  otherwise put {{id}} into a field that the application copies: --body JSON',
+        ]
+  if (plan.stores !== undefined || hasCommands(evidence)) return undefined
+  const [aside] = compareAll(evidence).flatMap((each) => onlySetAside(evidence, each))
+  if (aside !== undefined) return [aside.reason, ...rejection(evidence)]
+  const constant = traced.length === 0 && history.sends.counts.sent > 0 && constantId(evidence)
+  if (constant && !policy.hasFile) return constant
+  // A file may be about a mere consumer.
+  const isMeant = policy.hasFile && !plan.services && !plan.expect?.[0] && !unusedTopics(evidence)[0]
+  if (history.sends.counts.sent > 0 || isMeant || feedsOf(plan).length === 0) return undefined
+  return [
+    `no output was seen: the application ${history.counts.fetched > 0 ? 'read' : 'did not read'} ${fedTopics(evidence).join(', ')}, and sent no record`,
+    `  if it writes to a database, add: ${plan.services ? '' : '--service DATABASE_URL '}${STORED}`,
+    '  if it calls an HTTP API, add the variable of its URL: --receiver API_URL',
+    ...rejection(evidence),
+  ]
+}
+
+function fedTopics({ plan }: ApplicationEvidence): string[] {
+  return [...new Set(feedsOf(plan).map(({ topic }) => topic))]
+}
+
+function rejection(evidence: ApplicationEvidence): string[] {
+  const { plan, history, endMs } = evidence
+  const [topic] = fedTopics(evidence).filter((each) => isMadeUp(plan, each))
+  const line = history.lines.between(0, endMs).at(-1)
+  return [
+    ...(topic ? [`  if it rejects the made-up records, add real ones: --feed ${topic}=FILE`] : []),
+    ...(line ? [`the application's last line was: ${line.text}`] : []),
+  ]
+}
+
+/** For a feed whose values have fields that are named like ids, and the same in most records. */
+function constantId(evidence: ApplicationEvidence): string[] | undefined {
+  for (const topic of fedTopics(evidence)) {
+    const texts = evidence.logs.ofTopic(topic).flatMap((log) => log.records.map((it) => it.text))
+    const paths = pathsOf(texts[0]).filter(isNamedLikeId)
+    const differs = (path: string): boolean =>
+      2 * new Set(texts.map((text) => fieldOf(text, path))).size > texts.length
+    if (paths.length > 0 && !paths.some(differs))
+      return [
+        `the field ${paths[0]} of the feed of ${topic} does not change, so its records cannot be told apart`,
+        '  write {{n}} or {{uuid}} into the field that identifies a record',
+      ]
+  }
+  return undefined
+}
+
+function unusedStore(evidence: ApplicationEvidence, store: string): readonly string[] {
+  const rows = evidence.logs.ofTopic(store).flatMap(({ records }) => records)
+  const noun = isReceiver(store) ? 'call' : 'new row'
+  const fed = fedTopics(evidence).join(', ')
+  const what = fed === '' ? 'an accepted request or of a sent record' : `a record of ${fed}`
+  const constant = constantId(evidence)
+  if (constant !== undefined) return constant
+  if (rows.length === 0)
+    return [
+      `no output was seen: ${store} has got no ${noun}${isReceiver(store) ? ' other than GET' : ''}, without any fault`,
+      `  check that the application ${isReceiver(store) ? 'takes its URL from that variable' : 'writes where the command reads'}; -v shows its output`,
+      ...rejection(evidence),
+    ]
+  return [
+    `${store} has got ${counted(rows.length, noun)}, such as ${JSON.stringify(rows[0]?.text?.key)}, and none has the id of ${what}`,
+    isReceiver(store)
+      ? '  the id must be in the URL or the body of the call'
+      : '  make the command print the column to which the application copies the id',
+    ...(fed === '' ? [] : ['  if that field is the same in each record of the feed, write {{n}} into it']),
+  ]
+}
+
+/** For an application that does not write one row for each record, or one record for each row, even without faults. */
+function unfitStore(comparison: Comparison): string[] {
+  const { expectation, targets, matches, missing, duplicated } = comparison
+  if (!isToStore(expectation) && !isStore(expectation.from)) return []
+  const start = (count: number): string =>
+    `without any fault, ${count} of ${counted(matches.length, 'id')} of ${expectation.from}`
+  if (2 * duplicated.length > matches.length)
+    return [
+      `${start(duplicated.length)} are in ${targets[0]} more than once`,
+      '  if each is meant to have several entries, let the command print only one kind of them, or write delivery: at-least-once in a file',
+    ]
+  const passed = missing.filter(followedTest(comparison))
+  return passed.length === 0
+    ? []
+    : [
+        `${start(passed.length)} did not reach ${targets.join(' or ')} (${namesOf(passed.flatMap(({ inputs }) => inputs))})`,
+        '  if the application filters, feed it only records that it keeps, or say with where in a file which count; -v shows its output',
+      ]
+}

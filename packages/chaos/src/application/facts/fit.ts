@@ -1,0 +1,118 @@
+// Completes what the user has left open about stores and HTTP requests, by where the ids arrive without faults. The
+// result then stays as it is, whatever the application does under faults.
+
+import {
+  ANYWHERE,
+  type DeliveryExpectation,
+  type Expectation,
+  HTTP_WORKLOAD,
+  isReceiver,
+  isStore,
+} from '../../plan/application.ts'
+import type { Plan, WorkloadPlan } from '../../plan/plan.ts'
+import { fieldOf, pathsOf } from '../tap/record-fields.ts'
+import { compareAccepted, httpWorkloadsOf } from './accepted.ts'
+import { compare, isToStore } from './compare.ts'
+import type { ApplicationEvidence } from './evidence.ts'
+import { feedsOf } from './feed.ts'
+import { finalTopics, inferFrom } from './infer.ts'
+
+/** A shorter id is found by chance within other text. */
+const WORD_LENGTH_MIN = 5
+
+/** Whether a plan leaves anything for the run without faults to complete. */
+export function needsFit(plan: Plan): boolean {
+  return plan.stores !== undefined || httpWorkloadsOf(plan).some(({ to }) => to.length === 0)
+}
+
+/** The plan, completed as far as the evidence goes. That has the history of the first application. */
+export function fitted(evidence: ApplicationEvidence): Plan {
+  const { plan } = evidence
+  const given = plan.expect ?? []
+  const isOpen = (each: Expectation): boolean =>
+    'to' in each && each.from === undefined && isToStore(each)
+  // Of several applications, it is not known whose records belong to the rows.
+  const isAllOpen = given.length > 0 && given.every(isOpen) && plan.applications === undefined
+  const expect = [
+    ...given.flatMap((each): readonly Expectation[] =>
+      'to' in each ? fitEntry(evidence, each) : [each],
+    ),
+    ...(isAllOpen ? ofTopics(evidence) : []),
+  ]
+  return { ...plan, expect, workloads: plan.workloads.map((each) => fitRequests(evidence, each)) }
+}
+
+function fitEntry(
+  evidence: ApplicationEvidence,
+  entry: DeliveryExpectation,
+): readonly DeliveryExpectation[] {
+  const { from, to } = entry
+  if (isStore(from)) {
+    const found = inferFrom(evidence, from).find((each) => `${each.to}` === `${to}`)
+    return [{ ...entry, as: entry.as ?? found?.as ?? found?.by ?? ANYWHERE }]
+  }
+  if (!isToStore(entry)) return [entry]
+  const inputs = from ?? [...new Set(feedsOf(evidence.plan).map(({ topic }) => topic))]
+  const traced = [inputs].flat().flatMap((topic) => withIds(evidence, { ...entry, from: topic }))
+  if (traced.length > 0) return traced
+  // A receiver has no ids of its own whose copies could be counted.
+  return from === undefined && [to].flat().some(isReceiver) ? [] : [entry]
+}
+
+/** With the field of the input that most rows have; empty if no row has any. */
+function withIds(evidence: ApplicationEvidence, entry: DeliveryExpectation): DeliveryExpectation[] {
+  const texts = evidence.logs
+    .ofTopic(entry.from ?? '')
+    .flatMap(({ records }) => records.map(({ text }) => text))
+  const paths = entry.by === 'key' ? [...new Set(texts.flatMap(pathsOf))] : [entry.by]
+  const candidates = paths.flatMap((by) => {
+    const ids = new Set(texts.flatMap((text) => fieldOf(text, by) ?? []))
+    if (2 * ids.size <= texts.length && paths.length > 1) return []
+    const isWord = [...ids].every(({ length }) => length >= WORD_LENGTH_MIN)
+    const own = [entry.to].flat().every(isStore) ? [] : [by]
+    const places = ['key', ...(isWord || paths.length === 1 ? [ANYWHERE] : [])]
+    return (entry.as ? [entry.as] : places.map((as) => (own[0] ? [as, ...own] : as))).map((as) => {
+      const { matches, expectation } = compare(evidence, { ...entry, by, as })
+      const found = matches.filter(({ outputs }) => outputs.some(({ topic }) => isStore(topic)))
+      return { expectation, count: found.length }
+    })
+  })
+  const [best] = candidates.filter(({ count }) => count > 0).sort((a, b) => b.count - a.count)
+  return best === undefined ? [] : [best.expectation]
+}
+
+/** The topics that get a record for each row, or else for each input. One that gets only some is left out. */
+function ofTopics(evidence: ApplicationEvidence): DeliveryExpectation[] {
+  const { plan } = evidence
+  const stores = (plan.stores ?? []).flatMap(({ name }) => (isReceiver(name) ? [] : name))
+  const inputs = new Set(feedsOf(plan).map(({ topic }) => topic))
+  const isWhole = (each: DeliveryExpectation): boolean =>
+    inputs.size === 0 || compare(evidence, each).missing.length === 0
+  const ofRows = stores
+    .flatMap((from) => inferFrom(evidence, from))
+    .map((each) => ({ ...each, delivery: 'at-least-once' as const }))
+  const ofInputs = [...inputs]
+    .flatMap((from) => inferFrom(evidence, from))
+    .filter(
+      ({ to, delivery }) =>
+        delivery === 'exactly-once' || !ofRows.some((each) => `${each.to}` === `${to}`),
+    )
+  return [...ofRows, ...ofInputs].filter(isWhole)
+}
+
+/** Requests without `to` must reach the store in which their ids arrive, or else the topic. */
+function fitRequests(evidence: ApplicationEvidence, workload: WorkloadPlan): WorkloadPlan {
+  const { plan } = evidence
+  const [params] = httpWorkloadsOf({ workloads: [workload] })
+  if (params === undefined || params.to.length > 0) return workload
+  const at = plan.workloads.filter(({ kind }) => kind === HTTP_WORKLOAD).indexOf(workload)
+  const leadingTo = (to: string): WorkloadPlan => ({ ...workload, params: { ...params, to } })
+  const hasIds = (to: string): boolean => {
+    const workloads = plan.workloads.map((each) => (each === workload ? leadingTo(to) : each))
+    const comparison = compareAccepted({ ...evidence, plan: { ...plan, workloads } })[at]
+    return comparison?.accepted.some(({ isStored }) => isStored) === true
+  }
+  const stores = (plan.stores ?? []).map(({ name }) => name)
+  const found = [...stores, ...finalTopics(evidence), ...evidence.history.topics].find(hasIds)
+  return found === undefined ? workload : leadingTo(found)
+}

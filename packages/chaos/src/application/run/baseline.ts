@@ -1,0 +1,103 @@
+// The time before the faults, which decides whether the application can be judged at all.
+
+import { fedCount } from '../facts/backlog.ts'
+import type { Plan } from '../../plan/plan.ts'
+import { awaitsRequests, whyUnconnected, whyUnjudgeable } from '../checks/unjudgeable.ts'
+import { compareAll } from '../facts/compare.ts'
+import { feedsOf } from '../facts/feed.ts'
+import { fitted, needsFit } from '../facts/fit.ts'
+import { finalTopics } from '../facts/infer.ts'
+import type { ApplicationRunner } from './runner.ts'
+import type { Watcher } from './watcher.ts'
+
+/** How a command says that the application has not created its table, or its file, yet. */
+export const NO_TABLE: RegExp = /no such (table|file)|(does not|doesn't) exist|unable to open/i
+
+const LOOK_MS = 500
+/** Without any change for so long: a batch may be waiting for more input; and nothing more is going to come. */
+const QUIET_MS = { batch: 4_000, end: 8_000 }
+/** Requests never stop, so this is all the time that their output has. */
+const REQUESTS_MS = { min: 1_500, max: 12_000 }
+/** Of the time for a start: after so much with an open port and no sign of Kafka, it is waiting for requests. */
+const LISTENING_SHARE = 0.2
+/** A client may complain of one address, and go on to the next. */
+const COMPLAINT_MS = 3_000
+
+/** Resolves to the reasons why no traffic is going to come, or to undefined once the signal has aborted. */
+export async function whyNoTraffic(
+  { context, instances, requests }: ApplicationRunner,
+  startMs: number,
+  signal: AbortSignal,
+): Promise<readonly string[] | undefined> {
+  const { history, waits } = context
+  const lasted = { complaint: 0, listening: 0 }
+  while (await waits.sleep(LOOK_MS, signal)) {
+    const isIdle = history.topics.length + history.joins.length + history.groups.size === 0
+    const port = isIdle && !requests.isUsed ? instances.running[0]?.process.listensAt?.() : undefined
+    const unconnected = whyUnconnected(history)
+    lasted.complaint = unconnected ? lasted.complaint + LOOK_MS : 0
+    lasted.listening = port ? lasted.listening + LOOK_MS : 0
+    if (lasted.complaint >= COMPLAINT_MS) return unconnected
+    if (port && lasted.listening >= LISTENING_SHARE * startMs) return awaitsRequests(port)
+  }
+  return undefined
+}
+
+/** The plan with what the application has shown, and why that cannot be judged, if so. */
+export interface Shown {
+  readonly plan: Plan
+  readonly unjudgeable: readonly string[] | undefined
+}
+
+/** After the first input: waits until its output can be followed, or until nothing more comes. */
+export async function awaitOutput(
+  runner: ApplicationRunner,
+  watcher: Watcher,
+  given: Plan,
+  startMs: number,
+): Promise<Shown> {
+  const { context, applications, feeds } = runner
+  const { history, waits, world } = context
+  const isFed = feedsOf(given).length > 0
+  const withinMs = Math.max(0, ...(given.expect ?? []).map(({ within = 0 }) => within))
+  const beginMs = world.nowMs
+  let shown: Shown = { plan: given, unjudgeable: undefined }
+  let [state, changedMs, hasBurst] = ['', beginMs, false]
+  do {
+    const seen = await watcher.whole(given)
+    if (seen === undefined) continue
+    const evidence = needsFit(given) ? { ...seen, plan: fitted(seen) } : seen
+    const { plan, logs } = evidence
+    // The way of a record through several applications is known only at the end.
+    const isAsked = plan.applications === undefined || plan.stores !== undefined
+    shown = { plan, unjudgeable: isAsked ? whyUnjudgeable(evidence) : undefined }
+    if (logs.all.some(({ problem }) => problem !== undefined && !NO_TABLE.test(problem))) break
+    const comparisons = compareAll(evidence)
+    // Records that are fetched again and again are no change.
+    const fed = fedCount(evidence)
+    const outputs = logs.all.filter(({ topic }) => !feeds.topics.includes(topic))
+    const now = `${outputs.map(({ records }) => records.length).filter(Boolean)} ${Math.min(history.counts.fetched, fed)}`
+    const isUnread = history.counts.fetched === 0 && history.reads.length > 0
+    if (isFed && (now !== state || isUnread)) [state, changedMs] = [now, world.nowMs]
+    const quietMs = world.nowMs - changedMs
+    // A record that follows its row may come from an outbox, and take longer.
+    const isWhole =
+      !plan.stores ||
+      (comparisons.every(({ missing }) => !isFed || missing.length === 0) &&
+        finalTopics(evidence).length > 0 &&
+        finalTopics(evidence).every((topic) => comparisons.some((it) => it.targets.includes(topic))))
+    const restMs = isFed ? QUIET_MS.batch : REQUESTS_MS.max
+    const isEarly = !isFed && quietMs < REQUESTS_MS.min
+    if (!shown.unjudgeable && !isEarly && (isWhole || quietMs >= restMs)) break
+    if (quietMs >= Math.max(withinMs, isFed ? QUIET_MS.end : REQUESTS_MS.max)) break
+    const isSilent = outputs.every(({ records }) => records.length === 0)
+    if (!isFed || !isSilent || hasBurst || quietMs < QUIET_MS.batch) continue
+    hasBurst = true
+    feeds.burst('backlog')
+  } while (
+    applications.exit === undefined &&
+    world.nowMs < beginMs + startMs + withinMs &&
+    (await waits.sleep(LOOK_MS))
+  )
+  return shown
+}

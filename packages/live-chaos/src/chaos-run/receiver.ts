@@ -1,0 +1,62 @@
+// An HTTP server that stands in for an API which the application calls, and keeps each call that would have an effect.
+
+import { once } from 'node:events'
+import { createServer } from 'node:http'
+import type { Row } from '@actorlog/chaos/application'
+
+const CALLS_MAX = 200_000
+/** The id of a record is expected within so much of a body. */
+const BODY_BYTES_MAX = 64 * 1024
+const BYTES_MAX = 64 * 1024 * 1024
+const READS = ['GET', 'HEAD', 'OPTIONS']
+/** HTTP defines these to have the same effect however often they are made. */
+const IDEMPOTENT = ['PUT', 'DELETE']
+
+/** A running receiver. */
+export interface Receiver {
+  readonly url: string
+  /** The calls so far; a text if they are not all known. */
+  read(): readonly Row[] | string
+}
+
+/** Serves until the signal aborts. Of `given`, the URL that the variable had, only the path is kept. */
+export async function startReceiver(
+  given: string | undefined,
+  now: () => number,
+  signal: AbortSignal,
+): Promise<Receiver> {
+  const calls: Row[] = []
+  const seen = new Set<string>()
+  let bytes = 0
+  const isFull = (): boolean => calls.length >= CALLS_MAX || bytes >= BYTES_MAX
+  const server = createServer((request, response) => {
+    const { method = '', url = '', headers } = request
+    const absentMs = now()
+    let value = Buffer.alloc(0)
+    request.on('data', (chunk: Buffer) => {
+      if (value.length < BODY_BYTES_MAX) value = Buffer.concat([value, chunk])
+    })
+    request.on('end', () => {
+      const line = `${method} ${url}`
+      const key = String(headers['idempotency-key'] ?? headers['x-idempotency-key'] ?? '')
+      const same = key !== '' ? `${line} ${key}` : IDEMPOTENT.includes(method) ? `${line} ${value}` : ''
+      if (!READS.includes(method) && !seen.has(same) && !isFull()) {
+        if (same !== '') seen.add(same)
+        bytes += value.length + line.length + same.length
+        const own = key === '' ? [] : [{ key: 'key', value: Buffer.from(key) }]
+        calls.push({ key: Buffer.from(line), value, headers: own, absentMs, seenMs: now() })
+      }
+      response.writeHead(200, { 'content-type': 'application/json' }).end('{}')
+    })
+  })
+  // A connection that the server closed would fail a call without any fault.
+  server.keepAliveTimeout = 0
+  signal.addEventListener('abort', () => server.closeAllConnections())
+  await once(server.listen({ host: '127.0.0.1', port: 0, signal }), 'listening')
+  const address = server.address()
+  const path = /^https?:\/\/[^/?]*(.*)$/.exec(given ?? '')?.[1] ?? ''
+  return {
+    url: `http://127.0.0.1:${typeof address === 'object' ? address?.port : ''}${path}`,
+    read: () => (isFull() ? 'the receiver has got more calls than it can keep' : calls),
+  }
+}

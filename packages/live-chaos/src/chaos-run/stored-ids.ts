@@ -1,0 +1,62 @@
+// Reads the ids in what a database's client prints: psql, sqlite3, mysql and redis-cli, plain or as a table.
+
+import { stripVTControlCharacters } from 'node:util'
+
+/** Above, below or within a table: `-----`, `+---+`, `|---|`, `├───┤`. */
+const RULE = /^[\s+|:┌┐└┘├┤┬┴┼╭╮╰╯╞╡╪]*[-─═]{2,}[-─═\s+|:┌┐└┘├┤┬┴┼╭╮╰╯╞╡╪]*$/
+const COUNT = /^\((\d+) rows?\)$|^(\d+) rows? in set\b/
+const NOTHING = /^(\(empty (array|set|list or set)\)|\(nil\)|NULL|Empty set\b.*|Time: [\d.]+ ms.*)$/
+/** redis-cli prints an error as a result, and exits with 0. */
+const ERROR = /^(\(error\) |(ERR|WRONGTYPE|NOAUTH|NOPERM|LOADING|MOVED) |ERROR\b)/
+const REFUSED: readonly (readonly [RegExp, string])[] = [
+  [ERROR, 'an error'],
+  [/^(-\[ RECORD|\*{3,} \d+\. row)/, 'each field on a line of its own'],
+  [/^[[{]/, 'JSON'],
+  [/^\(integer\) /, 'a count'],
+  [/[\0\uFFFD]/, 'text that is not UTF-8'],
+]
+const COLUMNS = /[|│\t,]| {2}/
+const SHOWN_MAX = 80
+
+/** Throws if the output is not one id on each line; the message is a clause. */
+export function storedIds(output: string): string[] {
+  const all = stripVTControlCharacters(output)
+    .split(/\r\n?|\n/)
+    .map((line) => line.trim())
+    .filter((line) => line !== '' && !NOTHING.test(line))
+  const [, rows, inSet] = COUNT.exec(all.at(-1) ?? '') ?? []
+  const count = rows ?? inSet
+  const lines = count === undefined ? all : all.slice(0, -1)
+  const isBoxed = RULE.test(lines[0] ?? '') && lines.filter((line) => RULE.test(line)).length < 3
+  const ruleAt = isBoxed ? -1 : lines.findIndex((line, at) => at > 0 && at < 3 && RULE.test(line))
+  for (const [pattern, what] of REFUSED) {
+    const line = lines.find((each) => pattern.test(each))
+    if (line !== undefined) throw refusal(what, line)
+  }
+  const cells = lines
+    .slice(ruleAt + 1)
+    .filter((line) => !RULE.test(line))
+    .map(cellOf)
+  const wide = cells.find((cell) => COLUMNS.test(cell))
+  if (wide !== undefined) throw refusal('several columns', wide)
+  // Without a rule, only the count or the lack of any digit tells the name of a column from an id.
+  const isNamed = (cell: string): boolean => !/\d/.test(cell)
+  const hasHeader =
+    count === undefined
+      ? cells.findLastIndex(isNamed) === 0
+      : cells.length === Number(count) + 1
+  const ids = ruleAt < 0 && hasHeader ? cells.slice(1) : cells
+  if (count !== undefined && ids.length > Number(count))
+    throw refusal(`${ids.length} lines for ${count} rows`, ids[0] ?? '')
+  return ids.filter((id) => id !== '' && id !== 'NULL')
+}
+
+function cellOf(line: string): string {
+  const bare = line.replace(/^[|│]\s*(.*?)\s*[|│]$/, '$1').replace(/^\d+[)~] /, '')
+  return /^(["'])(.*)\1$/.exec(bare)?.[2] ?? bare
+}
+
+function refusal(what: string, line: string): Error {
+  const shown = JSON.stringify(line.slice(0, SHOWN_MAX))
+  return new Error(`it printed ${what}, and not one id on each line: ${shown}`)
+}

@@ -1,0 +1,133 @@
+// The stores of a run: the ids that the user's commands print, without those of earlier runs, and the calls that its
+// receivers have got.
+
+import { randomInt } from 'node:crypto'
+import { type FinalLogs, NO_TABLE, type Row } from '@actorlog/chaos/application'
+import { FIRST_NUMBER_MAX, type StorePlan } from '@actorlog/chaos/plan'
+import { execute } from './expect-command.ts'
+import type { CommandLine, Environment } from './process-system.ts'
+import { startReceiver } from './receiver.ts'
+import { messageOf, type RunContext, slept } from './run-context.ts'
+import { storedIds } from './stored-ids.ts'
+
+/** A query of a local database takes a fraction of this, also on a busy machine. */
+const COMMAND_MS = 15_000
+/** A million ids. */
+const OUTPUT_CHARACTERS_MAX = 40_000_000
+const ROWS_MAX = 400_000
+/** A database such as SQLite refuses a reader while it is written. */
+const RETRY = { tries: 3, gapMs: 200 }
+/** Starting a command holds up the brokers in this thread, so reads leave gaps of several times their length. */
+const GAP_FACTOR = 4
+const GAP_MS = { min: 400, max: 3_000 }
+/** More numbers than most runs use. */
+const BLOCK = 10_000
+/** In a pipeline or a script, a failed query need not change the exit code. */
+const FAILURE = /^(\S+: )*(error|fatal|parse error|runtime error)\b|could not connect/im
+
+type Reader = (isFinal: boolean) => Promise<readonly Row[] | string>
+type Context = Pick<RunContext, 'env' | 'signal' | 'now'>
+
+/** All stores of one run. */
+export interface Stores {
+  /** The variables with the URLs of the receivers. */
+  readonly env: Environment
+  /** Undefined if there is no store. */
+  readonly firstNumber: number | undefined
+  /** Reads them all. Unless it is the final read, a recent result may do. */
+  copyTo(logs: FinalLogs, isFinal: boolean): Promise<void>
+}
+
+/** Starts the receivers, and reads what the others hold before the application starts. */
+export async function openStores(plans: readonly StorePlan[], context: Context): Promise<Stores> {
+  const env: Record<string, string> = {}
+  const readers = new Map<string, Reader>()
+  const used = new Set<number>()
+  for (const plan of plans) {
+    if ('receiver' in plan) {
+      const receiver = await startReceiver(context.env[plan.receiver], context.now, context.signal)
+      env[plan.receiver] = receiver.url
+      readers.set(plan.name, async () => receiver.read())
+      continue
+    }
+    const earlier = await idsOf(plan.name, plan.stored, context)
+    if (typeof earlier === 'string' && !NO_TABLE.test(earlier)) {
+      readers.set(plan.name, async () => earlier)
+      continue
+    }
+    const ids = typeof earlier === 'string' ? [] : earlier
+    for (const id of ids) used.add(Math.floor(Number(/\d+$/.exec(id)?.[0]) / BLOCK))
+    readers.set(plan.name, follow(ids, () => idsOf(plan.name, plan.stored, context), context.now))
+  }
+  return {
+    env,
+    firstNumber: plans.length === 0 ? undefined : freeNumber(used),
+    copyTo: async (logs, isFinal) => {
+      await Promise.all([...readers].map(async ([name, read]) => logs.setRows(name, await read(isFinal))))
+    },
+  }
+}
+
+/** At random, since the application may remember ids in tables that no command reads. */
+function freeNumber(used: ReadonlySet<number>): number {
+  const blocks = Array.from({ length: FIRST_NUMBER_MAX / BLOCK - 1 }, (_, at) => at + 1)
+  const free = blocks.filter((block) => !used.has(block) && !used.has(block + 1))
+  const choices = free.length > 0 ? free : blocks
+  return (choices[randomInt(choices.length)] ?? 1) * BLOCK + 1
+}
+
+/** A reader of the rows beyond the `earlier` ones, each with the time at which it appeared. One read runs at a time. */
+function follow(
+  earlier: readonly string[],
+  read: () => Promise<readonly string[] | string>,
+  now: () => number,
+): Reader {
+  const before = countsOf(earlier)
+  const known = new Map<string, Row>()
+  let absentMs = 0
+  let dueMs = Number.NEGATIVE_INFINITY
+  let last: ReturnType<Reader> = Promise.resolve([])
+  const next = async (): Promise<readonly Row[] | string> => {
+    const startMs = now()
+    const ids = await read()
+    dueMs = now() + Math.min(GAP_MS.max, Math.max(GAP_MS.min, GAP_FACTOR * (now() - startMs)))
+    if (typeof ids === 'string') return ids
+    const rows: Row[] = []
+    for (const [id, count] of countsOf(ids))
+      for (let copy = before.get(id) ?? 0; copy < count; copy++) {
+        const name = `${copy} ${id}`
+        const row = known.get(name) ?? { key: Buffer.from(id), value: null, headers: [], absentMs, seenMs: now() }
+        if (known.set(name, row).size > ROWS_MAX) return `a store has got more than ${ROWS_MAX} rows`
+        rows.push(row)
+      }
+    absentMs = startMs
+    return rows.sort((a, b) => a.seenMs - b.seenMs)
+  }
+  return (isFinal) => {
+    last = last.then((rows) => (isFinal || now() >= dueMs ? next() : rows))
+    return last
+  }
+}
+
+function countsOf(ids: readonly string[]): ReadonlyMap<string, number> {
+  const counts = new Map<string, number>()
+  for (const id of ids) counts.set(id, (counts.get(id) ?? 0) + 1)
+  return counts
+}
+
+/** The ids, or why they are unknown. */
+async function idsOf(name: string, command: CommandLine, context: Context): Promise<readonly string[] | string> {
+  try {
+    for (let tries = 1; ; tries++) {
+      const limits = { ms: COMMAND_MS, characters: OUTPUT_CHARACTERS_MAX }
+      const { exit, output, stdout, stderr } = await execute(command, context, limits)
+      if (exit.code === 0 && !FAILURE.test(stderr)) return storedIds(stdout)
+      const said = stderr.split(/\r?\n/).filter((line) => line.trim() !== '')
+      const cause = said.findLast((line) => /error|fatal/i.test(line)) ?? said.at(-1) ?? output.at(-1)
+      if (tries === RETRY.tries || !(await slept(RETRY.gapMs, context.signal)))
+        throw new Error([exit.code === 0 ? 'it failed' : `it ${exit.text}`, cause ?? []].flat().join(': '))
+    }
+  } catch (error) {
+    return `the command of ${name} gave no result: ${messageOf(error)}`
+  }
+}
