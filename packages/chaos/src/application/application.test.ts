@@ -750,6 +750,25 @@ t.test('the battery makes the main output fail, not the topic written last', asy
   t.notMatch(targets, /status/)
 })
 
+t.test('the battery begins with a crash at each moment, and can run one step alone', async (t) => {
+  const it = run()
+  it.fetch(0, 1)
+  it.send('a', 0)
+  it.history.groups.add('g')
+  const subjects = [{ ...it, roundTrips: 2 }]
+  t.same(
+    standardBattery(subjects).faults.slice(0, 11).map((each) => each.after ?? ('kind' in each && each.kind)),
+    'first-commit held-send held-call commit processing send call call work deployment cut-service'.split(' '),
+  )
+  const { faults, steps } = standardBattery(subjects, { step: 'redelivery' })
+  t.same(new Set([...faults.map(({ after }) => after), ...steps.values()]), new Set(['processing', 'redelivery']))
+  const named = ['a', 'b'].map((name) => ({ ...it, name }))
+  t.match(standardBattery(named).faults.slice(0, 2), [
+    { params: { application: 'a' } },
+    { params: { application: 'b' } },
+  ])
+})
+
 t.test('the battery ends with an outage, and a restart of the coordinator', async (t) => {
   const it = run()
   it.fetch(0, 1)

@@ -535,3 +535,35 @@ t.test('a suggested file says so if it does not decide the run', async (t) => {
   )
   t.match(scenario, /^# This file does not decide the run yet: no record of in reached out/)
 })
+
+t.test('offsets in transactions mean exactly-once, however much is doubled', async (t) => {
+  // The second process reads everything again.
+  const startsOver: Handler = (it) => {
+    it.send('out', it.key, it.value, true)
+    if (it.delivery > 1 || it.n === 1) it.commit(true)
+    return isCrashDue(it) ? 'crash' : undefined
+  }
+  t.match(battery(startsOver, { time: '8s' }), {
+    expect: [{ delivery: 'exactly-once' }],
+    findings: [{ check: 'output-duplicated', severity: 'violation', count: 59 }],
+  })
+  const fansOut: Handler = (it) =>
+    void [it.send('out', it.key, 'a', true), it.send('out', it.key, 'b', true), it.commit(true)]
+  t.match(battery(fansOut, { time: '8s' }), { verdict: 'passed' })
+})
+
+t.test('an exit is put down to the fault whose error it prints, and to none long past', async (t) => {
+  const storyOf = (output: string[], atMs: number) => {
+    const { evidence } = modelRun({ ...toOut, time: '1s' }, correct())
+    const fault = { type: 'fault', kind: 'request-errors', forMs: 0 } as const
+    evidence.history.events.push(
+      { ...fault, text: 'OffsetFetch got NOT_COORDINATOR', atMs: 20_000 },
+      { ...fault, text: 'Fetch got KAFKA_STORAGE_ERROR', atMs: 29_000 },
+      { type: 'exited', isFailure: true, text: 'exited with code 1', output, atMs },
+    )
+    return judge({ ...evidence }).findings[0]?.story.slice(0, -1).map(({ text }) => text)
+  }
+  t.same(storyOf(['Broker: Not coordinator'], 30_000), ['OffsetFetch got NOT_COORDINATOR'])
+  t.same(storyOf([], 30_000), ['Fetch got KAFKA_STORAGE_ERROR'])
+  t.same(storyOf([], 50_000), [])
+})

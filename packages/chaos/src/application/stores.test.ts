@@ -1,0 +1,158 @@
+// Stores in the place of topics: what a scenario may say of them, and what is found in a model of a whole run.
+import t from 'tap'
+import { compileScenario, parsePlan, type Scenario, serviceAddress } from '../scenario/index.ts'
+import { whyUnconnected, whyUnjudgeable } from './checks/unjudgeable.ts'
+import { fitted } from './facts/fit.ts'
+import { type Handler, modelRun, type Work } from './fixtures/model-run.ts'
+import { ApplicationHistory, feedRecord, feedsOf, idField, reportLines, reportOf } from './index.ts'
+
+const to = { stored: 'list' }
+const open: Scenario = { time: '8s', expect: [{ to }] }
+const stated: Scenario = { time: '8s', expect: [{ from: 'in', to }] }
+const isCrashDue = ({ n, delivery }: Work) => n === 40 && delivery === 1
+const found = (scenario: Scenario, handle: Handler) =>
+  modelRun(scenario, handle).report.findings.map(({ check, count, remedy }) => [check, count, remedy])
+
+t.test('a store has a name in the plan, which can be read again', async (t) => {
+  const plan = compileScenario({
+    expect: [{ from: 'in', to }, { from: to, to: 'out' }, { to: { receiver: 'API' } }],
+  })
+  t.match(plan.expect, [
+    { to: 'the store', delivery: 'exactly-once' },
+    { from: 'the store', delivery: 'at-least-once' },
+    { to: 'the receiver' },
+  ])
+  t.same(plan.services, [{ name: 'API', env: 'API' }])
+  t.same(parsePlan(JSON.parse(JSON.stringify(plan))), plan)
+  for (const [entry, message] of [
+    [{ from: { receiver: 'API' }, to: 'out' }, /from.*cannot be a receiver/],
+    [{ from: 'in', to, ordered: true }, /ordered.*no order/],
+    [{ from: 'in', to: 'my table' }, /not the name of a topic/],
+    [{ to: { receiver: 'http://x' } }, /name of a variable/],
+  ] as const)
+    t.throws(() => compileScenario({ expect: [entry] }), message)
+})
+
+t.test('the address of a service may leave out its port, or be in keywords', async (t) => {
+  const via = (text: string) => [serviceAddress(text)?.port, serviceAddress(text)?.via(7)]
+  t.same(via('postgres://a:1@localhost/shop'), [5432, 'postgres://a:1@localhost:7/shop'])
+  t.same(via('jdbc:mysql://db?ssl=0'), [3306, 'jdbc:mysql://127.0.0.1:7?ssl=0'])
+  t.same(via('postgresql+psycopg://db:6/x'), [6, 'postgresql+psycopg://127.0.0.1:7/x'])
+  t.same(via('host=db port=6 user=a'), [6, 'host=127.0.0.1 port=7 user=a'])
+  t.equal(serviceAddress('sqlite:///shop.db'), undefined)
+})
+
+t.test('each bug of a consumer with a store has its own remedy, and its twin passes', async (t) => {
+  const once = (marksFirst: boolean): Handler => {
+    const marks = new Set<string>()
+    return (it) => {
+      const isNew = !marks.has(it.key)
+      marks.add(it.key)
+      if (marksFirst && isCrashDue(it)) return 'crash'
+      if (isNew) it.store()
+      return isCrashDue(it) ? 'crash' : void it.commit()
+    }
+  }
+  t.equal(modelRun(stated, once(false)).report.verdict, 'passed')
+  t.match(found(stated, once(true)), [['output-missing', 1, /mark in the same transaction/]])
+  t.match(
+    found(stated, (it) => {
+      it.commit()
+      return isCrashDue(it) ? 'crash' : void it.store()
+    }),
+    [['output-missing', 1, /commit it only after the write/]],
+  )
+  t.match(
+    found(stated, (it) => {
+      it.store()
+      return isCrashDue(it) ? 'crash' : void it.commit()
+    }),
+    [['output-duplicated', 1, /not idempotent/]],
+  )
+  const failing = (handle: (it: Work) => void): Handler => (it) => {
+    if (it.n === 40) it.fault('cut-service')
+    if (it.n === 40) handle(it)
+    else it.store()
+    return void it.commit()
+  }
+  t.match(found(stated, failing(() => {})), [['output-missing', 1, /do not swallow/]])
+  const { report } = modelRun(stated, failing((it) => it.send('in.DLT')))
+  t.match(report, { verdict: 'passed', unchecked: [/1 record of in that went to a dead-letter/] })
+})
+
+t.test('a row without its record is found, unless an outbox sends it later', async (t) => {
+  const scenario: Scenario = { time: '8s', expect: [{ from: to, to: 'out' }] }
+  const sender = (hasOutbox: boolean): Handler => (it) => {
+    if (it.delivery === 1) it.store()
+    if (!isCrashDue(it)) return void [it.delivery === 1 && it.send('out'), it.commit()]
+    if (hasOutbox) it.later(10_000, () => it.send('out'))
+    return 'crash'
+  }
+  t.match(found(scenario, sender(false)), [['output-missing', 1, /dual write/]])
+  t.equal(modelRun(scenario, sender(true)).report.verdict, 'passed')
+})
+
+t.test('the run without faults shows which field is stored, and which topics follow', async (t) => {
+  const { evidence } = modelRun(open, (it) => {
+    it.store(String(it.n))
+    it.send('out', 'customer', `{"id":${it.n}}`)
+    return void it.commit()
+  })
+  t.match(fitted(evidence).expect, [
+    { from: 'in', to: 'the store', by: 'value.n', delivery: 'exactly-once' },
+    { from: 'the store', to: 'out', as: 'value.id', delivery: 'at-least-once' },
+  ])
+})
+
+t.test('what cannot be judged is said before any fault, with the line to add', async (t) => {
+  const why = (scenario: Scenario, work: (it: Work) => unknown) => {
+    const handle: Handler = (it) => void [work(it), it.commit()]
+    const { evidence } = modelRun({ ...scenario, time: '2s' }, handle, { isBattery: true })
+    const plan = scenario.expect ? fitted(evidence) : evidence.plan
+    return whyUnjudgeable({ ...evidence, plan })?.join('\n')
+  }
+  t.equal(why({}, (it) => it.send('out')), undefined)
+  t.equal(why(open, (it) => it.store()), undefined)
+  t.match(why({}, () => {}), /no output.*--stored.*--receiver.*--feed in=FILE/s)
+  t.match(why({}, (it) => it.send('in.DLT')), /reached only in.DLT.*--feed in=FILE/s)
+  t.match(why(open, () => {}), /the store has got no new row/)
+  t.match(why(open, (it) => it.store(`row ${it.n}`)), /such as "row 1", and none has the id/)
+  t.match(why(open, (it) => [it.store(), it.store()]), /in the store more than once/)
+  t.match(why(open, (it) => it.n % 2 && it.store()), /10 of 21 ids of in did not reach.*where/s)
+  const workloads = [{ kind: 'feed', params: { topic: 'in', value: '{"order_uid":"a1"}' } }]
+  t.match(why({ ...open, workloads }, (it) => it.store('a1')), /value.order_uid .* does not change/)
+  const history = new ApplicationHistory({ now: () => 0 })
+  history.printed(1, 'bootstrap.servers = [127.0.0.1:1,127.0.0.1:2]')
+  t.equal(whyUnconnected(history), undefined)
+  history.printed(1, 'dial tcp: address 127.0.0.1:1,127.0.0.1:2: too many colons in address')
+  t.match(whyUnconnected(history), [/takes? one address/, /--one-address/])
+})
+
+t.test('a store that cannot be read has no missing rows', async (t) => {
+  const { evidence } = modelRun(stated, (it) => void [it.store(), it.commit()])
+  evidence.logs.setRows('the store', 'it exited with code 2')
+  const { verdict, findings, inconclusive } = reportOf({ ...evidence })
+  t.same([verdict, findings, inconclusive], ['inconclusive', [], ['it exited with code 2']])
+})
+
+t.test('a feed that begins at another number has none of the earlier ids', async (t) => {
+  const value = '{"order_uid":7,"n":{{n}}}'
+  const params = { topic: 'orders', first: 50_001, value, unique: 'value.order_uid' }
+  const [feed] = feedsOf(compileScenario({ workloads: [{ kind: 'feed', params }] }))
+  t.match(feed && feedRecord(feed, 2, 0), {
+    key: 'orders-50002',
+    value: '{"order_uid":50002,"n":50002}',
+  })
+  t.equal(idField('orders', ['{"customer_id":1,"order_uid":"b5"}']), 'value.order_uid')
+})
+
+t.test('an accepted finding is listed, and does not fail the run', async (t) => {
+  const doubling: Handler = (it) => {
+    it.store()
+    return isCrashDue(it) ? 'crash' : void it.commit()
+  }
+  t.match(reportLines(modelRun(stated, doubling).report).join('\n'), /--accept output-duplicated/)
+  const { report } = modelRun({ ...stated, accept: ['output-duplicated'] }, doubling)
+  t.equal(report.verdict, 'passed')
+  t.match(reportLines(report).join('\n'), /accepted \(output-duplicated\): 1 record/)
+})

@@ -1,0 +1,93 @@
+// What the clients of databases print, commands that fail, and the calls of a receiver.
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { FinalLogs } from '@actorlog/chaos/application'
+import type { StorePlan } from '@actorlog/chaos/plan'
+import t from 'tap'
+import { execute } from './expect-command.ts'
+import { storedIds } from './stored-ids.ts'
+import { openStores } from './stores.ts'
+
+const over = new AbortController()
+const folder = mkdtempSync(join(tmpdir(), 'actorlog-stores-'))
+t.teardown(() => {
+  over.abort()
+  rmSync(folder, { recursive: true })
+})
+const context = { env: { ...process.env, API: 'https://pay.example/v1' }, signal: over.signal, now: () => 0 }
+const node = (script: string) => [process.execPath, '-e', script]
+
+async function opened(plan: StorePlan) {
+  const stores = await openStores([plan], context)
+  const read = async () => {
+    const logs = new FinalLogs(['key'])
+    await stores.copyTo(logs, true)
+    return logs.all[0]?.problem ?? logs.all[0]?.records.map(({ text }) => text?.key)
+  }
+  return { ...stores, read }
+}
+
+t.test('the usual forms of output give the same ids', async (t) => {
+  const forms = {
+    plain: 'a-1\n22\n',
+    'CRLF and a byte order mark': '\ufeffa-1\r\n22\r\n',
+    psql: ' order_id \n----------\n a-1\n       22\n(2 rows)\n\n',
+    'psql -A': 'id2\na-1\n22\n(2 rows)\n',
+    'psql -t': ' a-1\n  22\n \n\n',
+    'mysql, and CSV': 'order_id\na-1\nNULL\n22\n',
+    'mysql -t': '+-----+\n| id1 |\n+-----+\n| a-1 |\n|  22 |\n+-----+\n2 rows in set (0.00 sec)\n',
+    'mysql -tN': '+-----+\n| a-1 |\n|  22 |\n+-----+\n',
+    'sqlite3 -box': '┌─────┐\n│ id  │\n├─────┤\n│ a-1 │\n│ 22  │\n└─────┘\n',
+    'sqlite3 -markdown': '| id  |\n|-----|\n| a-1 |\n| 22  |\n',
+    'sqlite3 -quote': "'a-1'\n22\n",
+    'redis-cli': '1) "a-1"\n2) "22"\n',
+  }
+  for (const [name, text] of Object.entries(forms)) t.same(storedIds(text), ['a-1', '22'], name)
+  for (const text of ['', '\n', ' id \n----\n(0 rows)\n', 'id\n(0 rows)\n', 'id\n', '(empty array)\n'])
+    t.same(storedIds(text), [], JSON.stringify(text))
+})
+
+t.test('other output is refused with its cause', async (t) => {
+  for (const [text, cause] of [
+    ['a-1|417\n', /several columns/],
+    ['id\tamount\na-1\t417\n', /several columns/],
+    ['[{"id":1}]', /JSON/],
+    ['-[ RECORD 1 ]\nid | 1\n', /each field on a line/],
+    ['WRONGTYPE Operation against a key\n', /an error.*WRONGTYPE/],
+    ['(integer) 5\n', /a count/],
+    ['a\0-\x001\0', /not UTF-8/],
+  ] as const)
+    t.throws(() => storedIds(text), cause)
+})
+
+t.test('rows of earlier runs do not count, and their numbers are not used again', async (t) => {
+  const path = join(folder, 'rows')
+  const stored = node(`process.stdout.write(fs.readFileSync(${JSON.stringify(path)}))`)
+  const fresh = await opened({ name: 'the store', stored })
+  writeFileSync(path, 'a-1\na-2\n')
+  t.same(await fresh.read(), ['a-1', 'a-2'], 'a file that did not exist was empty')
+  const again = await opened({ name: 'the store', stored })
+  writeFileSync(path, 'a-2\na-3\na-1\na-3\n')
+  t.same(await again.read(), ['a-3', 'a-3'])
+  t.ok((again.firstNumber ?? 0) > 10_000)
+})
+
+t.test('a command that fails, hangs or prints without end gives no rows', async (t) => {
+  const read = async (script: string) => (await opened({ name: 'the store', stored: node(script) })).read()
+  t.match(await read('console.error("refused"); process.exitCode = 2'), /code 2: refused$/)
+  t.match(await read('console.error("psql: error: no password")'), /it failed: psql: error/)
+  const endless = node('setInterval(() => console.log("a".repeat(999)))')
+  await t.rejects(execute(endless, context, { ms: 600_000, characters: 999 }), /more than 999/)
+  await t.rejects(execute(node('setInterval(() => {}, 999)'), context, { ms: 1 }), /did not end/)
+})
+
+t.test('a receiver counts a call once for each key, and no reads', async (t) => {
+  const { env, read } = await opened({ name: 'the receiver', receiver: 'API' })
+  t.match(env['API'], /^http:\/\/127\.0\.0\.1:\d+\/v1$/)
+  for (const [method, path, key] of [
+    ['POST', 'a', 'k'], ['POST', 'a', 'k'], ['POST', 'b'], ['POST', 'b'], ['PUT', 'c'], ['PUT', 'c'], ['GET', 'd'],
+  ] as const)
+    await (await fetch(`${env['API']}/${path}`, { method, headers: key ? { 'Idempotency-Key': key } : {} })).json()
+  t.same(await read(), ['POST /v1/a', 'POST /v1/b', 'POST /v1/b', 'PUT /v1/c'])
+})
