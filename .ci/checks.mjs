@@ -33,6 +33,11 @@ export const NEEDS = {
     probe: 'python3 -c "import ensurepip, sys; sys.exit(sys.version_info < (3, 10))"',
     debian: 'python3-venv',
   },
+  databases: {
+    what: 'PostgreSQL and SQLite',
+    probe: 'hash psql sqlite3 && ls /usr/lib/postgresql/*/bin/initdb',
+    debian: 'postgresql sqlite3',
+  },
   kcat: { what: 'kcat', probe: 'hash kcat', debian: 'kcat' },
   openssl: { what: 'openssl', probe: 'hash openssl', debian: 'openssl' },
   strace: { what: 'a working strace', probe: 'strace -qq -o /dev/null true', debian: 'strace' },
@@ -233,6 +238,7 @@ export const SUITES = [
   compatibility('ci', 'opentelemetry'),
 
   compatibility('all', 'gallery full 1', 'go java python', { minutesMax: 60 }),
+  compatibility('all', 'databases', 'databases go java python', { minutesMax: 90 }),
   compatibility('all', 'platforms windows-tests', 'debian history namespaces wine', {
     maySkip: 'Windows has no signals, and Wine lacks some of its calls',
     minutesMax: 60,

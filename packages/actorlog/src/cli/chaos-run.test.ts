@@ -58,6 +58,21 @@ t.test('a commit before the work is found, and the corrected application passes'
   t.equal(correct.code, 0, correct.stdout + correct.stderr)
 })
 
+t.test('a call without a key is found in one line, and the line to add is printed', async (t) => {
+  const caller = file(
+    'caller.mjs',
+    readFileSync(billing, 'utf8').replace(
+      "producer.send('invoices', { key, value })",
+      "process.env.API && fetch(process.env.API, { method: 'POST', body: value })",
+    ),
+  )
+  const run = (...flags: string[]) => home.run('chaos', 'run', '--topic', 'orders', ...flags, '--', node, caller)
+  const [found, unseen] = await Promise.all([run('--receiver', 'API', '--step', 'redelivery'), run()])
+  t.match(found, { code: 4, stdout: /Idempotency-Key.*\n  repeat: actorlog chaos run --step redelivery --topic orders --receiver API/ })
+  t.match(unseen, { code: 6, stdout: /no output was seen.*--stored.*--receiver/s })
+  t.match(await run('--step', 'crash'), { code: 2, stderr: /the steps are/ })
+})
+
 t.test('--quick injects nothing, and reports what the requests show', async (t) => {
   const source = readFileSync(billing, 'utf8')
   const weak = file(

@@ -612,7 +612,7 @@ t.test('two records with one sequence number are blamed on the client', async (t
     const { findings } = sent(first, 'b').report([], ['a'])
     t.match(findings, {
       length: 1,
-      0: { check: 'sequence-reused', blame: 'application', record: { label: 'key "b"' } },
+      0: { check: 'sequence-reused', blame: 'library', record: { label: 'key "b"' } },
     })
     t.notMatch(JSON.stringify(findings), /truncated/)
   }
@@ -747,7 +747,7 @@ t.test('the battery makes the main output fail, not the topic written last', asy
   it.history.observe({ type: 'produce', request: 99, broker: 1, connection: 1, acks: -1, batches })
   const targets = JSON.stringify(standardBattery([it]).faults)
   t.match(targets, /"topic":"out"/)
-  t.match(targets, /"isolate-leader"[^}]*},"for":"6s","target":{"leaderOf":\["out"/)
+  t.match(targets, /"isolate-leader"[^}]*},"target":{"leaderOf":\["out"/)
   t.notMatch(targets, /status/)
 })
 
@@ -758,11 +758,18 @@ t.test('the battery begins with a crash at each moment, and can run one step alo
   it.history.groups.add('g')
   const subjects = [{ ...it, roundTrips: 2 }]
   t.same(
-    standardBattery(subjects).faults.slice(0, 11).map((each) => each.after ?? ('kind' in each && each.kind)),
-    'first-commit held-send held-call commit processing send call call work deployment cut-service'.split(' '),
+    standardBattery(subjects)
+      .faults.slice(0, 11)
+      .map((each) => each.after ?? ('kind' in each && each.kind)),
+    'first-commit held-send held-call commit processing send call call work deployment cut-service'.split(
+      ' ',
+    ),
   )
   const { faults, steps } = standardBattery(subjects, { step: 'redelivery' })
-  t.same(new Set([...faults.map(({ after }) => after), ...steps.values()]), new Set(['processing', 'redelivery']))
+  t.same(
+    new Set([...faults.map(({ after }) => after), ...steps.values()]),
+    new Set(['processing', 'redelivery']),
+  )
   const named = ['a', 'b'].map((name) => ({ ...it, name }))
   t.match(standardBattery(named).faults.slice(0, 2), [
     { params: { application: 'a' } },

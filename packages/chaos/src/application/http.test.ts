@@ -218,7 +218,7 @@ t.test('the parameters are checked where they are written', async (t) => {
     [{ url: 'http://localhost.example/{{id}}' }, /url.*on this machine/],
     [{ url: 'http://localhost:99999/{{id}}' }, /url.*on this machine/],
     [{ url: 'http://localhost:8080/orders' }, /needs \{\{id\}\}/],
-    [{ to: { stored: '' } }, /to.stored.*a line for the shell/],
+    [{ to: { stored: ' ' } }, /to.stored.*a line for the shell/],
     [{ id: 'same' }, /ids differ/],
     [{ id: '{{n}}' }, /as.*by chance/],
     [{ headers: { token: 'a\nb' } }, /one line/],

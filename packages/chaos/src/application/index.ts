@@ -40,6 +40,7 @@ export { findingLines, headlineOf, reportLines, scenarioLines } from './report/r
 export { type Judged, systemReport } from './report/system-report.ts'
 export { withApplicationDefaults } from './run/application-defaults.ts'
 export type { CommandResults, LogSource, RunWorld, Supervised } from './run/application-world.ts'
+export { NO_TABLE } from './run/baseline.ts'
 export {
   BATTERY_PROPERTIES,
   BATTERY_STEPS,
@@ -47,7 +48,6 @@ export {
   standardBattery,
   withAbortedRecords,
 } from './run/battery.ts'
-export { NO_TABLE } from './run/baseline.ts'
 export { conduct } from './run/conduct.ts'
 export type { HttpPort, HttpRequest } from './run/http-requests.ts'
 export { livePlan } from './run/scenario-plan.ts'

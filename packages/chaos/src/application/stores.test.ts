@@ -11,7 +11,11 @@ const open: Scenario = { time: '8s', expect: [{ to }] }
 const stated: Scenario = { time: '8s', expect: [{ from: 'in', to }] }
 const isCrashDue = ({ n, delivery }: Work) => n === 40 && delivery === 1
 const found = (scenario: Scenario, handle: Handler) =>
-  modelRun(scenario, handle).report.findings.map(({ check, count, remedy }) => [check, count, remedy])
+  modelRun(scenario, handle).report.findings.map(({ check, count, remedy }) => [
+    check,
+    count,
+    remedy,
+  ])
 
 t.test('a store has a name in the plan, which can be read again', async (t) => {
   const plan = compileScenario({
@@ -69,25 +73,38 @@ t.test('each bug of a consumer with a store has its own remedy, and its twin pas
     }),
     [['output-duplicated', 1, /not idempotent/]],
   )
-  const failing = (handle: (it: Work) => void): Handler => (it) => {
-    if (it.n === 40) it.fault('cut-service')
-    if (it.n === 40) handle(it)
-    else it.store()
-    return void it.commit()
-  }
-  t.match(found(stated, failing(() => {})), [['output-missing', 1, /do not swallow/]])
-  const { report } = modelRun(stated, failing((it) => it.send('in.DLT')))
+  const failing =
+    (handle: (it: Work) => void): Handler =>
+    (it) => {
+      if (it.n === 40) it.fault('cut-service')
+      if (it.n === 40) handle(it)
+      else it.store()
+      return void it.commit()
+    }
+  t.match(
+    found(
+      stated,
+      failing(() => {}),
+    ),
+    [['output-missing', 1, /do not swallow/]],
+  )
+  const { report } = modelRun(
+    stated,
+    failing((it) => it.send('in.DLT')),
+  )
   t.match(report, { verdict: 'passed', unchecked: [/1 record of in that went to a dead-letter/] })
 })
 
 t.test('a row without its record is found, unless an outbox sends it later', async (t) => {
   const scenario: Scenario = { time: '8s', expect: [{ from: to, to: 'out' }] }
-  const sender = (hasOutbox: boolean): Handler => (it) => {
-    if (it.delivery === 1) it.store()
-    if (!isCrashDue(it)) return void [it.delivery === 1 && it.send('out'), it.commit()]
-    if (hasOutbox) it.later(10_000, () => it.send('out'))
-    return 'crash'
-  }
+  const sender =
+    (hasOutbox: boolean): Handler =>
+    (it) => {
+      if (it.delivery === 1) it.store()
+      if (!isCrashDue(it)) return void [it.delivery === 1 && it.send('out'), it.commit()]
+      if (hasOutbox) it.later(10_000, () => it.send('out'))
+      return 'crash'
+    }
   t.match(found(scenario, sender(false)), [['output-missing', 1, /dual write/]])
   t.equal(modelRun(scenario, sender(true)).report.verdict, 'passed')
 })
@@ -111,16 +128,43 @@ t.test('what cannot be judged is said before any fault, with the line to add', a
     const plan = scenario.expect ? fitted(evidence) : evidence.plan
     return whyUnjudgeable({ ...evidence, plan })?.join('\n')
   }
-  t.equal(why({}, (it) => it.send('out')), undefined)
-  t.equal(why(open, (it) => it.store()), undefined)
-  t.match(why({}, () => {}), /no output.*--stored.*--receiver.*--feed in=FILE/s)
-  t.match(why({}, (it) => it.send('in.DLT')), /reached only in.DLT.*--feed in=FILE/s)
-  t.match(why(open, () => {}), /the store has got no new row/)
-  t.match(why(open, (it) => it.store(`row ${it.n}`)), /such as "row 1", and none has the id/)
-  t.match(why(open, (it) => [it.store(), it.store()]), /in the store more than once/)
-  t.match(why(open, (it) => it.n % 2 && it.store()), /10 of 21 ids of in did not reach.*where/s)
+  t.equal(
+    why({}, (it) => it.send('out')),
+    undefined,
+  )
+  t.equal(
+    why(open, (it) => it.store()),
+    undefined,
+  )
+  t.match(
+    why({}, () => {}),
+    /no output.*--stored.*--receiver.*--feed in=FILE/s,
+  )
+  t.match(
+    why({}, (it) => it.send('in.DLT')),
+    /reached only in.DLT.*--feed in=FILE/s,
+  )
+  t.match(
+    why(open, () => {}),
+    /the store has got no new row/,
+  )
+  t.match(
+    why(open, (it) => it.store(`row ${it.n}`)),
+    /such as "row 1", and none has the id/,
+  )
+  t.match(
+    why(open, (it) => [it.store(), it.store()]),
+    /in the store more than once/,
+  )
+  t.match(
+    why(open, (it) => it.n % 2 && it.store()),
+    /10 of 21 ids of in did not reach.*where/s,
+  )
   const workloads = [{ kind: 'feed', params: { topic: 'in', value: '{"order_uid":"a1"}' } }]
-  t.match(why({ ...open, workloads }, (it) => it.store('a1')), /value.order_uid .* does not change/)
+  t.match(
+    why({ ...open, workloads }, (it) => it.store('a1')),
+    /value.order_uid .* does not change/,
+  )
   const history = new ApplicationHistory({ now: () => 0 })
   history.printed(1, 'bootstrap.servers = [127.0.0.1:1,127.0.0.1:2]')
   t.equal(whyUnconnected(history), undefined)

@@ -566,18 +566,68 @@ t.test('offsets in transactions mean exactly-once, however much is doubled', asy
   t.match(battery(fansOut, { time: '8s' }), { verdict: 'passed' })
 })
 
-t.test('an exit is put down to the fault whose error it prints, and to none long past', async (t) => {
-  const storyOf = (output: string[], atMs: number) => {
-    const { evidence } = modelRun({ ...toOut, time: '1s' }, correct())
-    const fault = { type: 'fault', kind: 'request-errors', forMs: 0 } as const
-    evidence.history.events.push(
-      { ...fault, text: 'OffsetFetch got NOT_COORDINATOR', atMs: 20_000 },
-      { ...fault, text: 'Fetch got KAFKA_STORAGE_ERROR', atMs: 29_000 },
-      { type: 'exited', isFailure: true, text: 'exited with code 1', output, atMs },
+t.test(
+  'an exit is put down to the fault whose error it prints, and to none long past',
+  async (t) => {
+    const storyOf = (output: string[], atMs: number) => {
+      const { evidence } = modelRun({ ...toOut, time: '1s' }, correct())
+      const fault = { type: 'fault', kind: 'request-errors', forMs: 0 } as const
+      evidence.history.events.push(
+        { ...fault, text: 'OffsetFetch got NOT_COORDINATOR', atMs: 20_000 },
+        { ...fault, text: 'Fetch got KAFKA_STORAGE_ERROR', atMs: 29_000 },
+        { type: 'exited', isFailure: true, text: 'exited with code 1', output, atMs },
+      )
+      return judge({ ...evidence })
+        .findings[0]?.story.slice(0, -1)
+        .map(({ text }) => text)
+    }
+    t.same(storyOf(['Broker: Not coordinator'], 30_000), ['OffsetFetch got NOT_COORDINATOR'])
+    t.same(storyOf([], 30_000), ['Fetch got KAFKA_STORAGE_ERROR'])
+    t.same(storyOf([], 50_000), [])
+  },
+)
+
+t.test('a consumer that reads again is not stuck, and one that hangs behind its prefetch is', async (t) => {
+  const again = stated({ ...toOut, time: '8s', heal: { within: '10s' } }, (it) => {
+    if (it.delivery > 1) it.spend(1_000)
+    it.send('out')
+    it.commit()
+    return it.n === 70 && it.delivery === 1 ? 'rewind' : undefined
+  })
+  t.equal(again.verdict, 'inconclusive')
+  t.match(again.inconclusive.at(-1), /reading earlier records again/)
+  const hung = stated({ ...toOut, heal: { within: '10s' } }, (it) => {
+    it.spend(500)
+    return it.n === 30 ? 'hang' : void [it.send('out'), it.commit()]
+  })
+  t.match(hung.findings, [{ check: 'consumer-stalled', severity: 'violation' }])
+})
+
+t.test("a known bug is the library's, and can be accepted by its name", async (t) => {
+  const judged = (client: string, accept: string[] = []) => {
+    const { evidence } = modelRun({ ...toOut, accept, time: '8s' }, (it) =>
+      it.n === 30 ? 'hang' : void [it.send('out'), it.commit()],
     )
-    return judge({ ...evidence }).findings[0]?.story.slice(0, -1).map(({ text }) => text)
+    const { tap, protocol } = evidence.history
+    tap.clients.add(client)
+    protocol.answers.set('in-0', { api: 'OffsetFetch', errorCode: 16, offset: -1, atMs: 9_000 })
+    return judge({ ...evidence }).findings
   }
-  t.same(storyOf(['Broker: Not coordinator'], 30_000), ['OffsetFetch got NOT_COORDINATOR'])
-  t.same(storyOf([], 30_000), ['Fetch got KAFKA_STORAGE_ERROR'])
-  t.same(storyOf([], 50_000), [])
+  const knownBug = 'librdkafka-offset-fetch'
+  t.match(judged('kafkajs'), [{ blame: 'application' }])
+  t.match(judged('rdkafka'), [{ blame: 'library', knownBug, severity: 'violation' }])
+  t.match(judged('rdkafka', [knownBug]), [{ isAccepted: true, severity: 'note' }])
+})
+
+t.test('a changelog may be read with read_uncommitted', async (t) => {
+  const { evidence } = modelRun({ ...toOut, time: '1s' }, correct())
+  for (const topic of ['bill-changelog', 'prices'])
+    evidence.history.observe({ type: 'readUncommitted', request: 0, topic, isTransactional: true })
+  t.match(judge({ ...evidence }).findings, [{ summary: /^prices is written/ }])
+})
+
+t.test('a record that was committed while its call was held has met that crash', async (t) => {
+  const { evidence } = modelRun({ ...toOut, time: '1s' }, correct())
+  evidence.history.events.push({ type: 'crashed', text: '', heldSinceMs: 0, atMs: 7_000 })
+  t.match(inputStories(evidence, 'key', new Set(['in-2'])), [{ metFault: true, endedAfterCommit: true }])
 })

@@ -1,6 +1,6 @@
 // Compiles a scenario into the plan for one seed: fills in defaults, replaces names by ids, lists recurring faults once
 // per occurrence, and draws everything left open from separate random streams.
-import { storesAt, withNamedStores } from './parse-stores.ts'
+
 import { RandomKey } from '@actorlog/runtime'
 import { FEED_WORKLOAD, HTTP_WORKLOAD } from '../plan/application.ts'
 import type { JsonFields } from '../plan/json.ts'
@@ -21,6 +21,7 @@ import { aimAt, expectationsAt } from './parse-application.ts'
 import { clusterAt, topicsAt } from './parse-cluster.ts'
 import { checksAt, parsePlan } from './parse-plan.ts'
 import { RUNNER_FIELDS, runnerFieldsAt } from './parse-runner.ts'
+import { storesAt, withNamedStores } from './parse-stores.ts'
 import { parseTarget } from './parse-target.ts'
 import type { Scenario } from './scenario.ts'
 

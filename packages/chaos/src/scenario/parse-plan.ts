@@ -1,5 +1,5 @@
 // Parses and validates a plan from JSON: replays and workers only run valid ones.
-import { expectStores, storesAt } from './parse-stores.ts'
+
 import { isServiceFault } from '../faults/index.ts'
 import { FEED_WORKLOAD, HTTP_WORKLOAD } from '../plan/application.ts'
 import type { Json } from '../plan/json.ts'
@@ -29,6 +29,7 @@ import {
   RUNNER_FIELDS,
   runnerFieldsAt,
 } from './parse-runner.ts'
+import { expectStores, storesAt } from './parse-stores.ts'
 import { parseTarget } from './parse-target.ts'
 import { ScenarioError } from './scenario-error.ts'
 

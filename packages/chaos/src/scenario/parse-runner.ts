@@ -40,7 +40,12 @@ export function runnerFieldsAt(
     ...(instances.isAbsent ? {} : { instances: instances.integer({ min: 1, max: INSTANCES_MAX }) }),
     ...(field.has('services') ? { services: servicesAt(field.of('services'), catalogue) } : {}),
     ...(field.has('search') ? { search: field.of('search').flag() } : {}),
-    ...(field.has('accept') && { accept: field.of('accept').list().map((each) => each.text()) }),
+    ...(field.has('accept') && {
+      accept: field
+        .of('accept')
+        .list()
+        .map((each) => each.text()),
+    }),
   }
 }
 
@@ -123,7 +128,8 @@ export function serviceAddress(
   const [name, number] = [KEYWORDS.host.exec(given)?.[2], KEYWORDS.port.exec(given)?.[2]]
   const plain = name && number && serviceAddress(`${name}:${number}`)
   if (plain) {
-    const local = name === 'localhost' ? given : given.replace(KEYWORDS.host, (_, word) => `${word}127.0.0.1`)
+    const local =
+      name === 'localhost' ? given : given.replace(KEYWORDS.host, (_, word) => `${word}127.0.0.1`)
     return { ...plain, via: (to) => local.replace(KEYWORDS.port, (_, word) => word + to) }
   }
   const text = given.replace(PORTLESS, (start, _, scheme: string) =>

@@ -39,7 +39,8 @@ export async function startReceiver(
     request.on('end', () => {
       const line = `${method} ${url}`
       const key = String(headers['idempotency-key'] ?? headers['x-idempotency-key'] ?? '')
-      const same = key !== '' ? `${line} ${key}` : IDEMPOTENT.includes(method) ? `${line} ${value}` : ''
+      const same =
+        key !== '' ? `${line} ${key}` : IDEMPOTENT.includes(method) ? `${line} ${value}` : ''
       if (!READS.includes(method) && !seen.has(same) && !isFull()) {
         if (same !== '') seen.add(same)
         bytes += value.length + line.length + same.length

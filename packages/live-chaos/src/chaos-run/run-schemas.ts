@@ -82,7 +82,13 @@ export class RunSchemas {
           if (by === undefined) return text
           return isGiven
             ? by.encodeText(text)
-            : by.encode(sampleValue(by.registered.schema, { n: n + (feed.first ?? 1) - 1, text: key, timestamp }))
+            : by.encode(
+                sampleValue(by.registered.schema, {
+                  n: n + (feed.first ?? 1) - 1,
+                  text: key,
+                  timestamp,
+                }),
+              )
         }
         const isRaw = value === null || rest.kind === 'malformed'
         return {

@@ -1,6 +1,5 @@
 // The world of a live run, for `conduct`: a cluster in this process, and the user's commands.
 
-import { openStores } from './stores.ts'
 import { setMaxListeners } from 'node:events'
 import {
   ApplicationHistory,
@@ -36,6 +35,7 @@ import type { RunCluster, RunClusterOptions } from './run-cluster.ts'
 import { messageOf, type RunContext } from './run-context.ts'
 import { RunSchemas } from './run-schemas.ts'
 import { startProxies } from './service-proxy.ts'
+import { openStores } from './stores.ts'
 
 /** Half of the shortest time for which an application must be quiet. */
 const LOOK_MS = 500
@@ -122,7 +122,9 @@ export async function runApplication(options: RunOptions): Promise<ApplicationRe
   schemas.connection = cluster.ownRegistry?.connection
   setMaxListeners(0, signal)
   // The user's checks reach the services directly.
-  const direct = (plan.services ?? []).flatMap(({ env, address }) => address === undefined ? [] : [[env, address] as const])
+  const direct = (plan.services ?? []).flatMap(({ env, address }) =>
+    address === undefined ? [] : [[env, address] as const],
+  )
   const addresses = (options.addressVariables ?? []).map(
     (name) => [name, cluster.bootstrapServers] as const,
   )
@@ -150,7 +152,9 @@ export async function runApplication(options: RunOptions): Promise<ApplicationRe
       const isHealed = history.events.some(({ type }) => type === 'healed')
       if (!hasWorked || (isHealed && !isFailure)) return false
       const isAccepted = isFailure && plan.accept?.includes('application-failed') === true
-      return options.restart || isAccepted || (policy.choosesScenario && (!isFailure || hasMetFault))
+      return (
+        options.restart || isAccepted || (policy.choosesScenario && (!isFailure || hasMetFault))
+      )
     },
   })
   const http = await httpClient(plan, signal)
@@ -161,7 +165,10 @@ export async function runApplication(options: RunOptions): Promise<ApplicationRe
       const program = others.find((each) => each.name === name) ?? first
       const port = program === first ? http.portOf(slot) : undefined
       const own = { ...proxied.get(name), ...(port !== undefined && { PORT: String(port) }) }
-      return { command: program.command, env: { ...program.envOf(env, options.oneAddress), ...own } }
+      return {
+        command: program.command,
+        env: { ...program.envOf(env, options.oneAddress), ...own },
+      }
     },
     seed: plan.seed,
     now,

@@ -91,7 +91,7 @@ t.test('only the host and port of an address are replaced', async (t) => {
   t.equal(via('localhost:5432'), 'localhost:1')
   t.equal(via('postgres://me:1234@db:5432/shop?a=b:7'), 'postgres://me:1234@127.0.0.1:1/shop?a=b:7')
   t.equal(via('jdbc:postgresql://[::1]:5432/shop'), 'jdbc:postgresql://127.0.0.1:1/shop')
-  t.equal(via('http://localhost/pay'), undefined)
+  t.equal(via('http://localhost/pay'), 'http://localhost:1/pay')
   t.equal(via('localhost:70000'), undefined)
 })
 

@@ -1,7 +1,6 @@
 // TCP proxies between the application and the services of its scenario. Each direction holds one read at most: while
 // that is delayed, held or not taken, nothing more is read.
 
-import type { Environment } from './process-system.ts'
 import { once } from 'node:events'
 import { connect, createServer, type Socket } from 'node:net'
 import { pipeline, Transform } from 'node:stream'
@@ -9,6 +8,7 @@ import type { Origin } from '@actorlog/chaos/application'
 import type { ServicePlan } from '@actorlog/chaos/plan'
 import type { ApplicationRunner, ServiceEvent } from '@actorlog/chaos/runner'
 import { ScenarioError, serviceAddress } from '@actorlog/chaos/scenario'
+import type { Environment } from './process-system.ts'
 import { messageOf } from './run-context.ts'
 
 const HOST = '127.0.0.1'

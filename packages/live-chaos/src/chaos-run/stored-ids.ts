@@ -42,9 +42,7 @@ export function storedIds(output: string): string[] {
   // Without a rule, only the count or the lack of any digit tells the name of a column from an id.
   const isNamed = (cell: string): boolean => !/\d/.test(cell)
   const hasHeader =
-    count === undefined
-      ? cells.findLastIndex(isNamed) === 0
-      : cells.length === Number(count) + 1
+    count === undefined ? cells.findLastIndex(isNamed) === 0 : cells.length === Number(count) + 1
   const ids = ruleAt < 0 && hasHeader ? cells.slice(1) : cells
   if (count !== undefined && ids.length > Number(count))
     throw refusal(`${ids.length} lines for ${count} rows`, ids[0] ?? '')

@@ -15,7 +15,11 @@ t.teardown(() => {
   over.abort()
   rmSync(folder, { recursive: true })
 })
-const context = { env: { ...process.env, API: 'https://pay.example/v1' }, signal: over.signal, now: () => 0 }
+const context = {
+  env: { ...process.env, API: 'https://pay.example/v1' },
+  signal: over.signal,
+  now: () => 0,
+}
 const node = (script: string) => [process.execPath, '-e', script]
 
 async function opened(plan: StorePlan) {
@@ -44,7 +48,14 @@ t.test('the usual forms of output give the same ids', async (t) => {
     'redis-cli': '1) "a-1"\n2) "22"\n',
   }
   for (const [name, text] of Object.entries(forms)) t.same(storedIds(text), ['a-1', '22'], name)
-  for (const text of ['', '\n', ' id \n----\n(0 rows)\n', 'id\n(0 rows)\n', 'id\n', '(empty array)\n'])
+  for (const text of [
+    '',
+    '\n',
+    ' id \n----\n(0 rows)\n',
+    'id\n(0 rows)\n',
+    'id\n',
+    '(empty array)\n',
+  ])
     t.same(storedIds(text), [], JSON.stringify(text))
 })
 
@@ -74,7 +85,8 @@ t.test('rows of earlier runs do not count, and their numbers are not used again'
 })
 
 t.test('a command that fails, hangs or prints without end gives no rows', async (t) => {
-  const read = async (script: string) => (await opened({ name: 'the store', stored: node(script) })).read()
+  const read = async (script: string) =>
+    (await opened({ name: 'the store', stored: node(script) })).read()
   t.match(await read('console.error("refused"); process.exitCode = 2'), /code 2: refused$/)
   t.match(await read('console.error("psql: error: no password")'), /it failed: psql: error/)
   const endless = node('setInterval(() => console.log("a".repeat(999)))')
@@ -86,8 +98,19 @@ t.test('a receiver counts a call once for each key, and no reads', async (t) => 
   const { env, read } = await opened({ name: 'the receiver', receiver: 'API' })
   t.match(env['API'], /^http:\/\/127\.0\.0\.1:\d+\/v1$/)
   for (const [method, path, key] of [
-    ['POST', 'a', 'k'], ['POST', 'a', 'k'], ['POST', 'b'], ['POST', 'b'], ['PUT', 'c'], ['PUT', 'c'], ['GET', 'd'],
+    ['POST', 'a', 'k'],
+    ['POST', 'a', 'k'],
+    ['POST', 'b'],
+    ['POST', 'b'],
+    ['PUT', 'c'],
+    ['PUT', 'c'],
+    ['GET', 'd'],
   ] as const)
-    await (await fetch(`${env['API']}/${path}`, { method, headers: key ? { 'Idempotency-Key': key } : {} })).json()
+    await (
+      await fetch(`${env['API']}/${path}`, {
+        method,
+        headers: key ? { 'Idempotency-Key': key } : {},
+      })
+    ).json()
   t.same(await read(), ['POST /v1/a', 'POST /v1/b', 'POST /v1/b', 'PUT /v1/c'])
 })

@@ -57,13 +57,18 @@ export async function openStores(plans: readonly StorePlan[], context: Context):
     }
     const ids = typeof earlier === 'string' ? [] : earlier
     for (const id of ids) used.add(Math.floor(Number(/\d+$/.exec(id)?.[0]) / BLOCK))
-    readers.set(plan.name, follow(ids, () => idsOf(plan.name, plan.stored, context), context.now))
+    readers.set(
+      plan.name,
+      follow(ids, () => idsOf(plan.name, plan.stored, context), context.now),
+    )
   }
   return {
     env,
     firstNumber: plans.length === 0 ? undefined : freeNumber(used),
     copyTo: async (logs, isFinal) => {
-      await Promise.all([...readers].map(async ([name, read]) => logs.setRows(name, await read(isFinal))))
+      await Promise.all(
+        [...readers].map(async ([name, read]) => logs.setRows(name, await read(isFinal))),
+      )
     },
   }
 }
@@ -96,8 +101,15 @@ function follow(
     for (const [id, count] of countsOf(ids))
       for (let copy = before.get(id) ?? 0; copy < count; copy++) {
         const name = `${copy} ${id}`
-        const row = known.get(name) ?? { key: Buffer.from(id), value: null, headers: [], absentMs, seenMs: now() }
-        if (known.set(name, row).size > ROWS_MAX) return `a store has got more than ${ROWS_MAX} rows`
+        const row = known.get(name) ?? {
+          key: Buffer.from(id),
+          value: null,
+          headers: [],
+          absentMs,
+          seenMs: now(),
+        }
+        if (known.set(name, row).size > ROWS_MAX)
+          return `a store has got more than ${ROWS_MAX} rows`
         rows.push(row)
       }
     absentMs = startMs
@@ -116,16 +128,23 @@ function countsOf(ids: readonly string[]): ReadonlyMap<string, number> {
 }
 
 /** The ids, or why they are unknown. */
-async function idsOf(name: string, command: CommandLine, context: Context): Promise<readonly string[] | string> {
+async function idsOf(
+  name: string,
+  command: CommandLine,
+  context: Context,
+): Promise<readonly string[] | string> {
   try {
     for (let tries = 1; ; tries++) {
       const limits = { ms: COMMAND_MS, characters: OUTPUT_CHARACTERS_MAX }
       const { exit, output, stdout, stderr } = await execute(command, context, limits)
       if (exit.code === 0 && !FAILURE.test(stderr)) return storedIds(stdout)
       const said = stderr.split(/\r?\n/).filter((line) => line.trim() !== '')
-      const cause = said.findLast((line) => /error|fatal/i.test(line)) ?? said.at(-1) ?? output.at(-1)
+      const cause =
+        said.findLast((line) => /error|fatal/i.test(line)) ?? said.at(-1) ?? output.at(-1)
       if (tries === RETRY.tries || !(await slept(RETRY.gapMs, context.signal)))
-        throw new Error([exit.code === 0 ? 'it failed' : `it ${exit.text}`, cause ?? []].flat().join(': '))
+        throw new Error(
+          [exit.code === 0 ? 'it failed' : `it ${exit.text}`, cause ?? []].flat().join(': '),
+        )
     }
   } catch (error) {
     return `the command of ${name} gave no result: ${messageOf(error)}`

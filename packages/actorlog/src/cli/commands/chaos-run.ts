@@ -1,6 +1,5 @@
 // `actorlog chaos run`: runs the user's application against a cluster with faults, and judges what it did.
 
-import type { ServiceFlags } from '../sim/service-options.ts'
 import { writeFileSync } from 'node:fs'
 import type { ApplicationReport } from '@actorlog/chaos/application'
 import type { Scenario } from '@actorlog/chaos/scenario'
@@ -15,6 +14,7 @@ import { type Warn, warner } from '../../library/output/warning.ts'
 import type { ProvidedSchema } from '../../library/schemas/provide.ts'
 import { command, milliseconds, repeated } from '../globals.ts'
 import { expectWritable } from '../output/report-file.ts'
+import type { ServiceFlags } from '../sim/service-options.ts'
 import { variableNames, withEnvFlag } from '../start/address-variables.ts'
 import { portOption, withSecurityFlags } from '../start/cluster-flags.ts'
 import { configFilePath } from '../start/config-file-path.ts'
@@ -91,7 +91,12 @@ export function chaosRunCommand(io: Io, exit: (code: number) => void): Command {
     .option('--http <url>', 'send the application POST requests, instead of feeding its topics')
     .option('--body <template>', 'the body of those requests, with {{id}} in it')
     .option('--step <name>', 'run only this step of the standard battery')
-    .option('--accept <name>', 'list this finding, and go on without failing (repeatable)', repeated, [])
+    .option(
+      '--accept <name>',
+      'list this finding, and go on without failing (repeatable)',
+      repeated,
+      [],
+    )
     .option('--one-address', 'give the application the address of one broker instead of a list')
     .option('--topic <name>', 'create a topic that no request names (repeatable)', repeated, [])
     .option(
@@ -181,7 +186,9 @@ function commandWith(raw: readonly string[], options: readonly string[]): string
     .slice(raw.indexOf('run') + 1, dashes)
     .filter((word, at, all) => !/^--step(=|$)/.test(word) && all[at - 1] !== '--step')
     .map((word, at, all) =>
-      word.startsWith('--sasl=') || all[at - 1] === '--sasl' ? word.replace(/:.*/s, ':PASSWORD') : word,
+      word.startsWith('--sasl=') || all[at - 1] === '--sasl'
+        ? word.replace(/:.*/s, ':PASSWORD')
+        : word,
     )
   return `actorlog chaos run ${[...options, ...own, ...raw.slice(dashes)].map(shellWord).join(' ')}`
 }
@@ -193,7 +200,9 @@ async function expectStep(scenario: Scenario, { step, quick }: Flags): Promise<v
   if (!BATTERY_STEPS.some((name) => name === step))
     throw usageError(`there is no step '${step}'; the steps are ${BATTERY_STEPS.join(', ')}`)
   if (quick || !hasBattery(scenario))
-    throw usageError(`--step is for the standard battery, which ${quick ? '--quick' : "the file's faults field"} turns off`)
+    throw usageError(
+      `--step is for the standard battery, which ${quick ? '--quick' : "the file's faults field"} turns off`,
+    )
 }
 
 async function run(
@@ -346,7 +355,12 @@ async function scenarioOf(file: string, warn: Warn): Promise<Scenario> {
   }
 }
 
-async function print(io: Io, report: ApplicationReport, flags: Flags, raw: readonly string[]): Promise<void> {
+async function print(
+  io: Io,
+  report: ApplicationReport,
+  flags: Flags,
+  raw: readonly string[],
+): Promise<void> {
   const { reportHtml, reportJunit, reportLines } = await import('@actorlog/chaos/application')
   if (flags.json === true) io.stdout.write(jsonLine(report))
   else {

@@ -19,8 +19,8 @@ export interface ServiceFlags {
 /** The scenario with what the flags add to it. */
 export function withServiceFlags(scenario: Scenario, flags: ServiceFlags): Scenario {
   const { service, stored, receiver, http: url, body, accept } = flags
+  // The value is not quoted, since a URL in the place of its variable may hold a password.
   for (const [flag, names] of Object.entries({ service, receiver }))
-    // The value is not quoted, since a URL in the place of its variable may hold a password.
     if (names.some((name) => !/^[A-Za-z_]\w*$/.test(name)))
       throw usageError(
         `--${flag} takes the name of a variable, without $`,
@@ -35,7 +35,10 @@ export function withServiceFlags(scenario: Scenario, flags: ServiceFlags): Scena
       ...[...new Set(stored)].map((each) => ({ to: { stored: each } })),
       ...[...new Set(receiver)].map((each) => ({ to: { receiver: each } })),
     ],
-    workloads: url === undefined ? [] : [{ kind: HTTP_WORKLOAD, params: { url, body: body ?? DEFAULT_BODY } }],
+    workloads:
+      url === undefined
+        ? []
+        : [{ kind: HTTP_WORKLOAD, params: { url, body: body ?? DEFAULT_BODY } }],
     accept,
   }
   const fields = Object.entries(added).flatMap(([name, items]) => {

@@ -1,6 +1,5 @@
 // The checks, in the order of the report.
 
-import { attributed } from './known-bugs.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import type { Policy } from '../facts/policy.ts'
 import { abortedDelivered } from './aborted-delivered.ts'
@@ -16,6 +15,7 @@ import { consumerLivelocked } from './consumer-livelocked.ts'
 import { consumerStalled } from './consumer-stalled.ts'
 import { duplicatedByRetry } from './duplicated-by-retry.ts'
 import type { ApplicationFinding, Check, HarnessResults } from './finding.ts'
+import { attributed } from './known-bugs.ts'
 import { notIdempotent } from './not-idempotent.ts'
 import { outputDuplicated } from './output-duplicated.ts'
 import { outputMissing } from './output-missing.ts'

@@ -74,6 +74,8 @@ function unprovoked(evidence: ApplicationEvidence, { failureRemedy }: HarnessRes
   // Without a fault, the record that it had in hand is the likeliest cause.
   const [work] = (isBeforeFaults || isLoop ? open : [])
     .filter(({ atMs }) => atMs <= shown.atMs)
+    // No record has stopped a process that failed before it got any.
+    .filter(({ reads }) => reads.fetches.some((it) => it.instance === (shown.instance ?? it.instance)))
     .sort((a, b) => a.atMs - b.atMs)
   const inHand = work?.first && { ...work.log, record: work.first }
   const suspected = history.reads.filter(({ topic, fetches }) =>
@@ -97,7 +99,9 @@ function unprovoked(evidence: ApplicationEvidence, { failureRemedy }: HarnessRes
     (policy.hasFile &&
       ((suspected.length > 0 && !isGuessed) ||
         (work?.first !== undefined && extrasOf(plan, work.log).has(work.first)) ||
-        (!policy.choosesScenario && plan.faults.length === 0 && history.sends.counts.sent + history.counts.fetched > 0)))
+        (!policy.choosesScenario &&
+          plan.faults.length === 0 &&
+          history.sends.counts.sent + history.counts.fetched > 0)))
   const isBlamed = isBeforeFaults ? isTested : !(isGuessed && policy.choosesScenario)
   const times = failures.length > 1 ? `, ${failures.length} times in all` : ''
   return [

@@ -1,6 +1,5 @@
 // A consumer that never resumes.
 
-import { KNOWN_BUGS } from './known-bugs.ts'
 import { errorOf } from '@actorlog/protocol'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { disturbancesOf, within } from '../facts/exposure.ts'
@@ -9,6 +8,7 @@ import { counted, eventSteps, eventText, fetchStep, seconds, storyOf } from '../
 import { LOOK_MS, REPEATS_MIN, stuckWork } from '../facts/stuck.ts'
 import { partitionName, type Step } from '../tap/events.ts'
 import { type Check, earliestOfEach, type Found } from './finding.ts'
+import { KNOWN_BUGS } from './known-bugs.ts'
 import { answerText } from './remedies.ts'
 import { contentOf, hasFetchedAll, SET_ASIDE, stuckFields } from './stuck-consumer.ts'
 import { refusalText, versionRemedy } from './version-refused.ts'

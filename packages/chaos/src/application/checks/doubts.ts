@@ -342,17 +342,25 @@ export function uncheckedOf(evidence: ApplicationEvidence): readonly string[] {
     const named = ignored.map((topic) => `what becomes of ${topic}; expect has no from for it`)
     const aside = comparisons.flatMap(({ matches, expectation }) => {
       const own = matches.filter(
-        ({ outputs, attempts }) => !outputs[0] && attempts.some((it) => isSetAside(expectation, it)),
+        ({ outputs, attempts }) =>
+          !outputs[0] && attempts.some((it) => isSetAside(expectation, it)),
       )
       const what = `${counted(own.length, 'record')} of ${expectation.from}`
-      return own.length === 0 ? [] : `${what} that went to a dead-letter topic, and not to ${expectation.to}`
+      return own.length === 0
+        ? []
+        : `${what} that went to a dead-letter topic, and not to ${expectation.to}`
     })
-    const others = plan.stores ? untracedTopics(evidence).outputs.filter((it) => !DEAD_LETTER.test(it)) : []
+    const others = plan.stores
+      ? untracedTopics(evidence).outputs.filter((it) => !DEAD_LETTER.test(it))
+      : []
     const unrelated = others.map((topic) => `${topic}, which does not get a record for each id`)
     return [...calm, ...skipped, ...named, ...aside, ...unrelated]
   }
   if (comparisons.length === 0 && httpWorkloadsOf(plan).length > 0)
-    return [...calm, 'doubled records, and whether each row of a database has its record; add --stored']
+    return [
+      ...calm,
+      'doubled records, and whether each row of a database has its record; add --stored',
+    ]
   if (comparisons.length === 0) {
     const what =
       history.counts.fetched > 0

@@ -393,11 +393,13 @@ export function resetOf(
 ): ReturnType<typeof explainJump> | undefined {
   const reads = input && history.readsOf(input)
   const jump = reads?.resets.findLast(
-    ({ atMs, instance }) => again !== undefined && instance === again.instance && atMs <= again.atMs,
+    ({ atMs, instance }) =>
+      again !== undefined && instance === again.instance && atMs <= again.atMs,
   )
   if (!input || !reads || !jump || jump.offset > input.record.offset) return undefined
   const isCommitted = reads.commits.some(
-    ({ offset, atMs, errorCode }) => offset > input.record.offset && atMs < jump.atMs && errorCode === 0,
+    ({ offset, atMs, errorCode }) =>
+      offset > input.record.offset && atMs < jump.atMs && errorCode === 0,
   )
   return isCommitted ? explainJump(reads, jump) : undefined
 }

@@ -50,7 +50,7 @@ export function explainNoRow(
   const { fetches, commit, steps } = traceOf(evidence, input, [])
   const told = (cause: Cause, ...faults: (Disturbance | undefined)[]): Explanation => {
     const story = [...steps, ...(commit ? [commitStep(input, commit)] : []), ...held(faults)]
-    const ending = `it was never fetched again, and ${store} does not have it`
+    const ending = `${store} does not have it`
     return explanation(input, cause, storyOf(story, ending), remediesOf(store)[cause])
   }
   const [first, last] = [fetches[0], fetches.at(-1)]
@@ -68,17 +68,28 @@ export function explainNoRow(
     )
   const end = endOf(commit.instance)
   const early = end?.event.type === 'terminated' ? 'not-flushed' : 'commit-first'
-  const earlier = fetches.flatMap((it) => (it.instance === commit.instance ? [] : (endOf(it.instance) ?? [])))
-  const isAtCommit = end !== undefined && end.fromMs - commit.atMs <= AFTER_COMMIT_MS && !isPassed(end)
+  const earlier = fetches.flatMap((it) =>
+    it.instance === commit.instance ? [] : (endOf(it.instance) ?? []),
+  )
+  const isAtCommit =
+    end !== undefined && end.fromMs - commit.atMs <= AFTER_COMMIT_MS && !isPassed(end)
   const isOwnCommit = 'offset' in commit && commit.offset === input.record.offset + 1
   if (isAtCommit && (earlier.length === 0 || isOwnCommit)) return told(early, end)
   const failure = suspects.find(
     (it) => failsCalls(it) && it.fromMs <= commit.atMs + AFTER_COMMIT_MS && it.toMs >= first.atMs,
   )
   if (failure && last.atMs <= failure.toMs && earlier.every((it) => it.toMs < failure.fromMs))
-    return told(last.atMs > failure.fromMs && last !== first ? 'taken-as-done' : 'store-error', failure)
+    return told(
+      last.atMs > failure.fromMs && last !== first ? 'taken-as-done' : 'store-error',
+      failure,
+    )
   if (isAtCommit) return told('unknown', earlier.at(-1), end)
-  if (earlier.length > 0) return told('taken-as-done', ...earlier)
+  // Until the record before it was stored, it had only waited for its turn.
+  const before = matches.find(
+    ({ inputs: [it] }) => it?.partition === input.partition && it.record.offset === input.record.offset - 1,
+  )?.outputs[0]?.record
+  const inHand = earlier.find(({ toMs }) => toMs >= (before?.absentMs ?? 0)) ?? earlier.at(-1)
+  if (inHand) return told('taken-as-done', inHand)
   return end ? told(early, end) : told('unknown', ...suspects.slice(0, 2))
 }
 
@@ -97,7 +108,11 @@ export function explainRows(
   const untilMs = excess?.timestamp ?? evidence.endMs
   const { fetches, steps } = traceOf(evidence, input, [], untilMs)
   const fromMs = Math.max(fetches[0]?.atMs ?? 0, first?.record.absentMs ?? 0)
-  const acting = within(withHolds(evidence.history), fromMs, fetches[1] ? (fetches.at(-1)?.atMs ?? 0) : untilMs)
+  const acting = within(
+    withHolds(evidence.history),
+    fromMs,
+    fetches[1] ? (fetches.at(-1)?.atMs ?? 0) : untilMs,
+  )
   const failure = acting.findLast(failsCalls)
   // The first end after the write is the one that has kept its offset from being committed.
   const cause = fetches[1] ? (acting.find(isEnd) ?? failure ?? acting.at(-1)) : failure

@@ -1,10 +1,10 @@
 // Output that is there more often than its input.
 
-import { explainRows } from './explain-stored.ts'
 import { type Comparison, compareAll, deliveriesOf, isToStore } from '../facts/compare.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { counted } from '../facts/story.ts'
 import { byCause, EXPLAINED_MAX, explainDuplicated } from './explain-output.ts'
+import { explainRows } from './explain-stored.ts'
 import { type ApplicationFinding, type Check, type Found, hasSent, isReported } from './finding.ts'
 
 export const outputDuplicated: Check = {
@@ -32,7 +32,9 @@ function checkDuplicated(
   )
   const explained = duplicated
     .slice(0, EXPLAINED_MAX)
-    .map((match) => (isToStore(expectation) ? explainRows : explainDuplicated)(evidence, comparison, match))
+    .map((match) =>
+      (isToStore(expectation) ? explainRows : explainDuplicated)(evidence, comparison, match),
+    )
     .filter(({ cause }) => cause !== 'retry' || !isReported(known, 'duplicated-by-retry', targets))
     .filter(
       ({ cause }) => !wentBack || (cause !== 'no-transaction' && cause !== 'no-revoke-commit'),

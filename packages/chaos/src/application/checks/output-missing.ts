@@ -1,6 +1,5 @@
 // Input records without output: which of them are lost, and which show only that the expectation does not fit.
 
-import { explainNoRecord, explainNoRow } from './explain-stored.ts'
 import { type DeliveryExpectation, isStore } from '../../plan/application.ts'
 import { certainlyMissing } from '../facts/certain-losses.ts'
 import {
@@ -33,6 +32,7 @@ import { CHANCE_MAX, unhandledRecords } from '../facts/unhandled.ts'
 import { separating, whereText } from '../facts/where.ts'
 import { isAcknowledged } from '../tap/sends.ts'
 import { byCause, type Cause, divertedTo, EXPLAINED_MAX, explainMissing } from './explain-output.ts'
+import { explainNoRecord, explainNoRow } from './explain-stored.ts'
 import {
   type ApplicationFinding,
   type Check,
@@ -83,7 +83,8 @@ export const outputMissing: Check = {
   promise: 'every input has its output',
   applies: (evidence) => {
     const hasFetched =
-      evidence.history.counts.fetched > 0 || deliveriesOf(evidence).some(({ from }) => isStore(from))
+      evidence.history.counts.fetched > 0 ||
+      deliveriesOf(evidence).some(({ from }) => isStore(from))
     if (
       !deliveriesOf(evidence).some(
         ({ from, delivery }) => from !== undefined && delivery !== 'at-most-once',

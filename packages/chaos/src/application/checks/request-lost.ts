@@ -1,20 +1,26 @@
 // A request of an `http` workload that got a 2xx response, and whose id is in no record.
 
-import { EXPLAINED_MAX } from './explain-output.ts'
 import { isStore } from '../../plan/application.ts'
-import { longestWorkAfter, timerMs } from '../facts/certain-losses.ts'
 import {
   type Accepted,
   compareAccepted,
   type HttpComparison,
   lastDeliveryMs,
 } from '../facts/accepted.ts'
+import { longestWorkAfter, timerMs } from '../facts/certain-losses.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
-import { type Disturbance, disturbancesOf, endAfter, failsCalls, within } from '../facts/exposure.ts'
+import {
+  type Disturbance,
+  disturbancesOf,
+  endAfter,
+  failsCalls,
+  within,
+} from '../facts/exposure.ts'
 import { finalExit, healedMs, whyKilledAtEnd } from '../facts/progress.ts'
 import { counted, eventText, firstOf, storyOf } from '../facts/story.ts'
 import { LOOK_MS } from '../facts/stuck.ts'
 import { isAcknowledged } from '../tap/sends.ts'
+import { EXPLAINED_MAX } from './explain-output.ts'
 import { ANSWER_AFTER_ACK, unstoredSteps } from './explain-unstored.ts'
 import { type Check, type Doubt, earliestOfEach, type Found, isReported } from './finding.ts'
 import { IDLE_SHARE } from './output-missing.ts'
@@ -160,7 +166,8 @@ function explain(
     const isOwn = ({ send }: Accepted['attempts'][number]): boolean =>
       isAcknowledged(send) && send.instance === request.instance
     const endMs = isStored ? endAfter(evidence, request.instance, request.atMs)?.toMs : 0
-    if (attempts.some(isOwn) || seenMs < (endMs ?? Infinity)) passedMs.set(request.instance, request.atMs)
+    if (attempts.some(isOwn) || seenMs < (endMs ?? Infinity))
+      passedMs.set(request.instance, request.atMs)
   }
   const cases = lost.map((each) => {
     const { atMs, endMs, instance } = each.request
@@ -191,7 +198,11 @@ function explain(
       blame: 'application',
       summary: `${counted(count, 'request')} got a 2xx response and never reached ${to} (${firstOf(ids)})`,
       count,
-      story: storyOf(steps, isStored ? `${to} does not have the id` : `no record of ${to} has the id`, evidence.endMs),
+      story: storyOf(
+        steps,
+        isStored ? `${to} does not have the id` : `no record of ${to} has the id`,
+        evidence.endMs,
+      ),
       remedy: (isStored && OF_STORE[cause]) || REMEDIES[cause],
     }
   })

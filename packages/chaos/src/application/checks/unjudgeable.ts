@@ -60,8 +60,16 @@ export function whyUnjudgeable(given: ApplicationEvidence): readonly string[] | 
   if (unfit.length > 0) return unfit
   const [sent] = finalTopics(evidence)
   const hasRows = plan.stores?.some(({ name }) => !isReceiver(name)) && !policy.hasFile
-  if (hasRows && feedsOf(plan).length === 0 && sent !== undefined && !used.includes(sent) && !traced[0])
-    return [`no id of the store is in ${sent}; make the command print an id that those records have`]
+  if (
+    hasRows &&
+    feedsOf(plan).length === 0 &&
+    sent !== undefined &&
+    !used.includes(sent) &&
+    !traced[0]
+  )
+    return [
+      `no id of the store is in ${sent}; make the command print an id that those records have`,
+    ]
   if (httpWorkloadsOf(plan).length > 0)
     return used.length > 0 || hasCommands(evidence)
       ? undefined
@@ -76,7 +84,8 @@ export function whyUnjudgeable(given: ApplicationEvidence): readonly string[] | 
   const constant = traced.length === 0 && history.sends.counts.sent > 0 && constantId(evidence)
   if (constant && !policy.hasFile) return constant
   // A file may be about a mere consumer.
-  const isMeant = policy.hasFile && !plan.services && !plan.expect?.[0] && !unusedTopics(evidence)[0]
+  const isMeant =
+    policy.hasFile && !plan.services && !plan.expect?.[0] && !unusedTopics(evidence)[0]
   if (history.sends.counts.sent > 0 || isMeant || feedsOf(plan).length === 0) return undefined
   return [
     `no output was seen: the application ${history.counts.fetched > 0 ? 'read' : 'did not read'} ${fedTopics(evidence).join(', ')}, and sent no record`,
@@ -134,7 +143,9 @@ function unusedStore(evidence: ApplicationEvidence, store: string): readonly str
     isReceiver(store)
       ? '  the id must be in the URL or the body of the call'
       : '  make the command print the column to which the application copies the id',
-    ...(fed === '' ? [] : ['  if that field is the same in each record of the feed, write {{n}} into it']),
+    ...(fed === ''
+      ? []
+      : ['  if that field is the same in each record of the feed, write {{n}} into it']),
   ]
 }
 

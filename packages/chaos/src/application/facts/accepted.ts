@@ -50,7 +50,10 @@ export const compareAccepted: (evidence: ApplicationEvidence) => readonly HttpCo
 export function lastDeliveryMs(evidence: ApplicationEvidence): number {
   return compareAccepted(evidence)
     .flatMap(({ accepted }) => accepted)
-    .map(({ attempts, seenMs = 0 }) => attempts.find(({ send }) => isAcknowledged(send))?.send.atMs ?? seenMs)
+    .map(
+      ({ attempts, seenMs = 0 }) =>
+        attempts.find(({ send }) => isAcknowledged(send))?.send.atMs ?? seenMs,
+    )
     .reduce((latest, atMs) => (atMs > evidence.endMs ? latest : Math.max(latest, atMs)), 0)
 }
 

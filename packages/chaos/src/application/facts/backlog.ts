@@ -22,7 +22,10 @@ export interface Backlog {
 /** The topics that the application is meant to keep reading: fed ones, and those that `expect` names. */
 export function inputTopics({ plan }: Pick<ApplicationEvidence, 'plan'>): ReadonlySet<string> {
   const named = (plan.expect ?? []).flatMap((each) => ('to' in each ? (each.from ?? []) : []))
-  return new Set([...feedsOf(plan).map(({ topic }) => topic), ...named.filter((it) => !isStore(it))])
+  return new Set([
+    ...feedsOf(plan).map(({ topic }) => topic),
+    ...named.filter((it) => !isStore(it)),
+  ])
 }
 
 /** The topics in which `expect` or an `http` workload awaits output. */

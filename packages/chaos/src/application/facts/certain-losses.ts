@@ -107,7 +107,9 @@ function missingAfter(
     (match) =>
       isFollowed(match) &&
       // One that is in a retry topic is still on its way.
-      !match.attempts.some(({ send }) => isAcknowledged(send) && (!isStored || history.readsOf(send))) &&
+      !match.attempts.some(
+        ({ send }) => isAcknowledged(send) && (!isStored || history.readsOf(send)),
+      ) &&
       match.inputs.every((input) => {
         const reads = history.readsOf(input)
         return (

@@ -1,6 +1,11 @@
 // Pairs the input records of an expectation with their output, and with the attempts to send it.
 
-import { ANYWHERE, type DeliveryExpectation, type ExtraKind, isStore } from '../../plan/application.ts'
+import {
+  ANYWHERE,
+  type DeliveryExpectation,
+  type ExtraKind,
+  isStore,
+} from '../../plan/application.ts'
 import { partitionName, type TopicPartition } from '../tap/events.ts'
 import { fieldOf, idFinder } from '../tap/record-fields.ts'
 import { identityOfText, type RecordSummary } from '../tap/record-summary.ts'

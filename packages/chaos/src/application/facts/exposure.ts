@@ -62,7 +62,9 @@ export function endAfter(
   return disturbancesOf(history)
     .filter(isEnd)
     .find(({ event }) =>
-      instance === undefined ? event.atMs >= atMs : 'instance' in event && event.instance === instance,
+      instance === undefined
+        ? event.atMs >= atMs
+        : 'instance' in event && event.instance === instance,
     )
 }
 

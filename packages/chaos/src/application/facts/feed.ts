@@ -94,7 +94,10 @@ export function feedRecord(
   timestamp: number,
 ): FeedRecord & { readonly value: string } {
   const n = first + step - 1
-  const key = filled(keyTemplate, { n: keys === undefined ? n : first + ((step - 1) % keys), topic })
+  const key = filled(keyTemplate, {
+    n: keys === undefined ? n : first + ((step - 1) % keys),
+    topic,
+  })
   const isUnique = keys === undefined && filled(keyTemplate, { n: 0, topic }) !== key
   const digest = (salt: string): number =>
     digestOf(new TextEncoder().encode(`${key}${isUnique ? '' : n}${salt}`))
@@ -105,8 +108,7 @@ export function feedRecord(
   const renewal = first === 1 ? { round: Math.floor((step - 1) / values.length) } : { n }
   return {
     key,
-    value:
-      unique === undefined ? value : withNewId(value, unique, renewal),
+    value: unique === undefined ? value : withNewId(value, unique, renewal),
     headers: Object.entries(headers).map(([name, it]) => ({
       key: name,
       value: filled(it, fields),

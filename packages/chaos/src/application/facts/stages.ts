@@ -1,7 +1,6 @@
 // Divides the run of several applications into one for each, so that the checks judge it alone: what the others have
 // written is its feed, and the part of an expectation that lies between its input and its output is its own.
 
-import { outputTopics } from './backlog.ts'
 import {
   ANYWHERE,
   type DeliveryExpectation,
@@ -13,6 +12,7 @@ import {
 import type { WorkloadPlan } from '../../plan/plan.ts'
 import type { ApplicationHistory } from '../tap/application-history.ts'
 import { httpWorkloadsOf } from './accepted.ts'
+import { outputTopics } from './backlog.ts'
 import type { ApplicationEvidence } from './evidence.ts'
 import { feedsOf } from './feed.ts'
 import { type Hop, inferredHops, leadsTo, type Stage, statedHops } from './hops.ts'
@@ -68,7 +68,9 @@ export function stagesOf(wholes: readonly ApplicationEvidence[]): Stages {
       'command' in each
         ? checked.includes(stage)
         : each.from === undefined &&
-          [...history.sends.all.map(({ topic }) => topic), ...stage.writes].some((it) => isTo(each, it))
+          [...history.sends.all.map(({ topic }) => topic), ...stage.writes].some((it) =>
+            isTo(each, it),
+          )
     const given = all.filter(isOwn)
     const infersExpectations = routed.length + given.length === 0
     const derived = hops.filter((hop) => hop.stage === stage && (infersExpectations || routed[0]))
@@ -169,7 +171,8 @@ function unroutedOf(
 ): string[] {
   const isRead = (topic: string): boolean => stages.some(({ reads }) => reads.has(topic))
   const isWritten = (topic: string): boolean =>
-    isStore(topic) || stages.some(({ evidence }) => evidence.history.sends.all.some((it) => it.topic === topic))
+    isStore(topic) ||
+    stages.some(({ evidence }) => evidence.history.sends.all.some((it) => it.topic === topic))
   const unread = [
     ...feedsOf(plan).map(({ topic }) => topic),
     ...stated.flatMap((it) => it.from ?? []),

@@ -88,7 +88,7 @@ export function eventText(event: RunEvent): string {
     case 'faults':
       return 'the run without faults ended'
     case 'step':
-      return `step ${event.name}`
+      return event.name === undefined ? 'the faults of the file began' : `step ${event.name}`
     case 'terminated':
       return `${subject} was sent SIGTERM ${event.text}`.trimEnd()
     case 'crashed':

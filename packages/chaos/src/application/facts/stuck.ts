@@ -101,7 +101,8 @@ export function isRejected(evidence: ApplicationEvidence, topic: string): boolea
   const reads = history.reads.filter((each) => each.topic === topic)
   const hasOutput = compareAll(evidence).some(
     ({ expectation, matches }) =>
-      expectation.from === topic && matches.some(({ attempts, outputs }) => attempts.length + outputs.length > 0),
+      expectation.from === topic &&
+      matches.some(({ attempts, outputs }) => attempts.length + outputs.length > 0),
   )
   return (
     isMadeUp(plan, topic) &&

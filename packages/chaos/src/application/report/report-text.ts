@@ -1,6 +1,7 @@
 // A report as lines of text. Users' text is not escaped here: each output does that in its own way.
-import { CHECKS } from '../checks/all.ts'
+
 import { type Expectation, isStore } from '../../plan/application.ts'
+import { CHECKS } from '../checks/all.ts'
 import type { ApplicationFinding, ErrorsMet, FaultOutcome } from '../checks/finding.ts'
 import { counted, seconds } from '../facts/story.ts'
 import { whereText } from '../facts/where.ts'
@@ -20,7 +21,8 @@ const BLAME: Readonly<Record<ApplicationFinding['blame'], string>> = {
 /** The first line of a finding. */
 export function headlineOf(finding: ApplicationFinding): string {
   const { severity, blame, application } = finding
-  if (finding.isAccepted) return `accepted (${finding.knownBug ?? finding.check}): ${summaryOf(finding)}`
+  if (finding.isAccepted)
+    return `accepted (${finding.knownBug ?? finding.check}): ${summaryOf(finding)}`
   if (severity === 'note') return `note: ${summaryOf(finding)}`
   const isNamed = blame === 'application' && application !== undefined
   return isNamed
@@ -43,7 +45,8 @@ export function nextSteps(
   commandWith: CommandWith = (options) => `add ${options.join(' ')}`,
 ): string[] {
   if (severity === 'note') return []
-  const isSetting = check !== 'application-failed' && CHECKS.some((it) => it.name === check && it.isQuick)
+  const isSetting =
+    check !== 'application-failed' && CHECKS.some((it) => it.name === check && it.isQuick)
   const repeat = step !== undefined ? ['--step', step] : isSetting ? ['--quick'] : undefined
   return [
     ...(repeat ? [`repeat: ${commandWith(repeat)}`] : []),
@@ -178,14 +181,20 @@ export function reportLines(
     // A note does not need its story, but the output of a process that failed may matter.
     const shown =
       finding.severity === 'note' && finding.remedy && !finding.output ? details.slice(-1) : details
-    return ['', headlineOf(finding), ...[...shown, ...nextSteps(finding, commandWith)].map((line) => `  ${line}`)]
+    return [
+      '',
+      headlineOf(finding),
+      ...[...shown, ...nextSteps(finding, commandWith)].map((line) => `  ${line}`),
+    ]
   })
   return [
     ...report.faults.map((each) => `fault     ${each.name.padEnd(width)}  ${firedText(each)}`),
     ...report.windows.map(
       ({ name, tried }) => `window    ${name.padEnd(width)}  ${triedText(tried)}`,
     ),
-    ...(isBrief ? [] : report.errors).map((each) => `errors    ${apiText(each).padEnd(width)}  ${metText(each)}`),
+    ...(isBrief ? [] : report.errors).map(
+      (each) => `errors    ${apiText(each).padEnd(width)}  ${metText(each)}`,
+    ),
     ...subjectRows(report).map(([name, text]) => `${name.padEnd(8)}  ${text}`),
     `records   ${trafficLine(report)}`,
     '',

@@ -138,13 +138,16 @@ function withStep(
   const { story } = finding
   const steps = history.events.filter((event) => event.type === 'step')
   const told = disturbancesOf(history).filter(
-    ({ event, kind }) =>
-      kind !== 'exit' && story.some((it) => it.atMs === event.atMs && it.text === eventText(event)),
+    ({ event }) =>
+story.some((it) => it.atMs === event.atMs && it.text === eventText(event)),
   )
-  const cause = told.at(-1)
+  const cause = told.findLast(({ kind }) => kind !== 'exit') ?? told[0]
   const error = /(\w+) was answered with/.exec(story.map(({ text }) => text).join('\n'))?.[1]
-  const api = cause?.kind === 'request-errors' ? /(\w+) got /.exec(eventText(cause.event))?.[1] : undefined
-  const set = SURVIVABLE_ERRORS.find((it) => it.api === (error === 'OffsetFetch' ? error : api))?.set
+  const api =
+    cause?.kind === 'request-errors' ? /(\w+) got /.exec(eventText(cause.event))?.[1] : undefined
+  const set = SURVIVABLE_ERRORS.find(
+    (it) => it.api === (error === 'OffsetFetch' ? error : api),
+  )?.set
   const asking = set && steps.find(({ name }) => name === ERROR_STEPS[set])
   const atMs = cause?.fromMs ?? story.at(-2)?.atMs ?? story[0]?.atMs ?? 0
   const step = (asking ?? steps.findLast((each) => each.atMs <= atMs))?.name

@@ -1,5 +1,6 @@
 // The scenario file that would decide an inconclusive run, filled in with what the run saw.
 
+import { riskySends } from '../checks/weak-acks.ts'
 import { Document, isCollection, isMap, isSeq } from 'yaml'
 import {
   type DeliveryExpectation,
@@ -64,14 +65,16 @@ export function suggestedScenario(
   const params = isIdle
     ? [{ topic: evidence.history.topics[0] ?? 'input', rate: 10 }]
     : feeds.map(feedParams)
+  // A simulation has no battery.
+  const faults = written?.faults ?? (policy.followsApplication ? undefined : usualFaults(evidence))
   const document = new Document(
     {
       name: policy.hasFile ? plan.name : 'application',
-      ...(written?.faults && { time: `${Math.ceil(plan.troubleMs / 1000)}s` }),
+      ...(faults && { time: `${Math.ceil(plan.troubleMs / 1000)}s` }),
       ...written,
       topics: [...listed, ...topics],
       workloads: [...params.map((each) => ({ kind: FEED_WORKLOAD, params: each })), ...requests],
-      ...(written?.faults && { faults: faultsOf(evidence, written.faults) }),
+      ...(faults && { faults: faultsOf(evidence, faults) }),
       expect,
       ...(needs.has('time') && {
         heal: {
@@ -136,6 +139,24 @@ function expectationsOf(
     ...(feedsOf(plan).length > 0 ? [] : outputs.map((to) => ({ to, by: 'value' }))),
     ...(inputs.length + outputs.length > 0 || delivery.length === 0 ? [{ command: COMMAND }] : []),
   ]
+}
+
+function usualFaults(evidence: ApplicationEvidence): readonly ScenarioFault[] {
+  const output = mainOutput(evidence.history)?.topic
+  const usual: ScenarioFault[] = [{ every: '5s', kind: 'crash-client' }]
+  if (output !== undefined) {
+    const target = { calls: { api: 'Produce', topic: output } }
+    usual.push({
+      at: '2s',
+      for: '2s',
+      kind: 'refusal',
+      target,
+      params: { error: 'NOT_ENOUGH_REPLICAS' },
+    })
+  }
+  usual.push({ at: '8s', for: '4s', kind: 'transfer-leader' })
+  if (riskySends(evidence).length > 0) usual.push({ at: '16s', for: '8s', kind: 'isolate-leader' })
+  return usual
 }
 
 /** A fault that met no traffic waits for a request instead of a time. */

@@ -33,7 +33,10 @@ export async function restartAcceptedStalls(
     const isStalled = [...progress.values()].some(
       ({ atMs }) => world.nowMs - Math.max(atMs, startedMs) >= STALL_SHARE * healing.withinMs,
     )
-    const accepted = [knownBugOf(history, CHECK, unheeded.map(answerText))?.name, isStalled && CHECK]
+    const accepted = [
+      knownBugOf(history, CHECK, unheeded.map(answerText))?.name,
+      isStalled && CHECK,
+    ]
       .flatMap((name) => name || [])
       .find((name) => accept.includes(name))
     if (accepted === undefined) continue

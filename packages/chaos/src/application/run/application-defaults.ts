@@ -1,13 +1,13 @@
 // What a scenario leaves out when it is run with the user's command, so that one file means the same to `chaos run` and
 // to `sim`.
 
-import { isStore } from '../../plan/application.ts'
-import { CHECKS } from '../checks/all.ts'
-import { KNOWN_BUGS } from '../checks/known-bugs.ts'
 import { outcomesOf } from '../../faults/application/survivable-errors.ts'
+import { isStore } from '../../plan/application.ts'
 import { type CompileOptions, compileScenario } from '../../scenario/compile-scenario.ts'
 import type { FaultWords, Scenario, ScenarioFault } from '../../scenario/scenario.ts'
 import { ScenarioError } from '../../scenario/scenario-error.ts'
+import { CHECKS } from '../checks/all.ts'
+import { KNOWN_BUGS } from '../checks/known-bugs.ts'
 import { inputTopics, outputTopics } from '../facts/backlog.ts'
 import { nameOf } from './application-faults.ts'
 import { EXPIRY_PROPERTIES } from './expiry.ts'

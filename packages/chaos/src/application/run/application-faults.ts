@@ -326,7 +326,9 @@ export class ApplicationFaults {
     const inWindow = async (action: Action, aim: Aim): Promise<boolean> => {
       const act = this.#actOf({ ...fault, params }, action, () => {})
       const attempt = { action, aim, act, signal: this.closed, waitMs: AIM_WAIT_MS }
-      return await this.#despiteRestarts(async () => (await runner.windows.open(attempt)) || act(undefined))
+      return await this.#despiteRestarts(
+        async () => (await runner.windows.open(attempt)) || act(undefined),
+      )
     }
     if (of === 'producers') {
       if (!(await expireProducers(runner))) {

@@ -1,8 +1,8 @@
 // The time before the faults, which decides whether the application can be judged at all.
 
-import { fedCount } from '../facts/backlog.ts'
 import type { Plan } from '../../plan/plan.ts'
 import { awaitsRequests, whyUnconnected, whyUnjudgeable } from '../checks/unjudgeable.ts'
+import { fedCount } from '../facts/backlog.ts'
 import { compareAll } from '../facts/compare.ts'
 import { feedsOf } from '../facts/feed.ts'
 import { fitted, needsFit } from '../facts/fit.ts'
@@ -33,7 +33,8 @@ export async function whyNoTraffic(
   const lasted = { complaint: 0, listening: 0 }
   while (await waits.sleep(LOOK_MS, signal)) {
     const isIdle = history.topics.length + history.joins.length + history.groups.size === 0
-    const port = isIdle && !requests.isUsed ? instances.running[0]?.process.listensAt?.() : undefined
+    const port =
+      isIdle && !requests.isUsed ? instances.running[0]?.process.listensAt?.() : undefined
     const unconnected = whyUnconnected(history)
     lasted.complaint = unconnected ? lasted.complaint + LOOK_MS : 0
     lasted.listening = port ? lasted.listening + LOOK_MS : 0
@@ -74,10 +75,10 @@ export async function awaitOutput(
     if (logs.all.some(({ problem }) => problem !== undefined && !NO_TABLE.test(problem))) break
     const comparisons = compareAll(evidence)
     // Records that are fetched again and again are no change.
-    const fed = fedCount(evidence)
+    const [fed, { fetched, commits }] = [fedCount(evidence), history.counts]
     const outputs = logs.all.filter(({ topic }) => !feeds.topics.includes(topic))
-    const now = `${outputs.map(({ records }) => records.length).filter(Boolean)} ${Math.min(history.counts.fetched, fed)}`
-    const isUnread = history.counts.fetched === 0 && history.reads.length > 0
+    const now = `${outputs.map(({ records }) => records.length).filter(Boolean)} ${[fetched, commits].map((it) => Math.min(it, fed))}`
+    const isUnread = fetched === 0 && history.reads.length > 0
     if (isFed && (now !== state || isUnread)) [state, changedMs] = [now, world.nowMs]
     const quietMs = world.nowMs - changedMs
     // A record that follows its row may come from an outbox, and take longer.
@@ -85,7 +86,9 @@ export async function awaitOutput(
       !plan.stores ||
       (comparisons.every(({ missing }) => !isFed || missing.length === 0) &&
         finalTopics(evidence).length > 0 &&
-        finalTopics(evidence).every((topic) => comparisons.some((it) => it.targets.includes(topic))))
+        finalTopics(evidence).every((topic) =>
+          comparisons.some((it) => it.targets.includes(topic)),
+        ))
     const restMs = isFed ? QUIET_MS.batch : REQUESTS_MS.max
     const isEarly = !isFed && quietMs < REQUESTS_MS.min
     if (!shown.unjudgeable && !isEarly && (isWhole || quietMs >= restMs)) break

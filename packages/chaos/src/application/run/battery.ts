@@ -171,7 +171,11 @@ function extraSeconds({ timeMs = USUAL_TIME_MS }: BatteryOptions): number {
 function ownMoments({ name, history, roundTrips = 0 }: Subject, options: BatteryOptions): Moment[] {
   const output = mainOutput(history)
   const aims = requestAims(history)
-  const [reads, hasGroup, calls] = [history.reads.length > 0, history.groups.size > 0, roundTrips > 0]
+  const [reads, hasGroup, calls] = [
+    history.reads.length > 0,
+    history.groups.size > 0,
+    roundTrips > 0,
+  ]
   const own = (kind: string, params: FaultWords['params'] = {}): ScenarioFault => ({
     kind,
     params: { ...params, ...(name !== undefined && { application: name }) },
@@ -211,7 +215,11 @@ function ownMoments({ name, history, roundTrips = 0 }: Subject, options: Battery
     moment('more-crashes', extra, extra >= 1 && own('crash-client')),
     moment('refused-sends', 15, refusal),
     moment('rebalance', 3, own('pause-client', { ms: 2_000 }), hasGroup && storm),
-    moment('transaction-timeout', 2, aims.includes('transaction') && own('expiry', { of: 'transactions' })),
+    moment(
+      'transaction-timeout',
+      2,
+      aims.includes('transaction') && own('expiry', { of: 'transactions' }),
+    ),
   ]
 }
 
@@ -235,7 +243,8 @@ function sharedMoments(history: ApplicationHistory, options: BatteryOptions): Mo
   const leaderOf = ({ topic, partition }: TopicPartition): Pick<FaultWords, 'target'> => ({
     target: { leaderOf: [topic, partition] },
   })
-  const isReplicated = ({ topic }: TopicPartition): boolean => history.protocol.replicas.get(topic) !== 1
+  const isReplicated = ({ topic }: TopicPartition): boolean =>
+    history.protocol.replicas.get(topic) !== 1
   const isolate = { kind: 'isolate-leader', params: { from: 'peers' } }
   const place = input ?? output
   const isIdempotent = history.sends.all.some((each) => each.isIdempotent)
@@ -246,13 +255,18 @@ function sharedMoments(history: ApplicationHistory, options: BatteryOptions): Mo
     sweep('records', SECONDS.records),
     weakSends(history).length > 0
       ? moment('isolated-leader', 8, { ...isolate, for: '8s' })
-      : moment('isolated-leader', 6, output && isReplicated(output) && { ...isolate, ...leaderOf(output), for: '6s' }),
+      : moment(
+          'isolated-leader',
+          6,
+          output && isReplicated(output) && { ...isolate, ...leaderOf(output), for: '6s' },
+        ),
     // Producers and consumers each have their own code for a leader that moves while its broker stays.
     moment(
       'leader-transfer',
       2,
       ...[output, input].map(
-        (each) => each && isReplicated(each) && { kind: 'transfer-leader', ...leaderOf(each), for: 2_000 },
+        (each) =>
+          each && isReplicated(each) && { kind: 'transfer-leader', ...leaderOf(each), for: 2_000 },
       ),
     ),
     moment('broker-crash', 4, place && { kind: 'kill', ...leaderOf(place), for: '4s' }),

@@ -1,30 +1,28 @@
 // One run of the applications, in any world: start, run without faults, inject, heal, wait until they have caught up.
 
-import type { FaultOutcome } from '../checks/finding.ts'
-import { FEED_WORKLOAD } from '../../plan/application.ts'
 import type { Plan } from '../../plan/plan.ts'
-import { Field } from '../../scenario/field.ts'
-import { whyUnconnected } from '../checks/unjudgeable.ts'
-import { needsFit } from '../facts/fit.ts'
-import { restartAcceptedStalls } from './accepted-stalls.ts'
-import { awaitOutput, whyNoTraffic } from './baseline.ts'
-import { ROUND_TRIPS } from './windows.ts'
 import type { Scenario, ScenarioFault } from '../../scenario/scenario.ts'
+import { whyUnconnected } from '../checks/unjudgeable.ts'
 import { httpWorkloadsOf } from '../facts/accepted.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { feedsOf } from '../facts/feed.ts'
+import { needsFit } from '../facts/fit.ts'
 import type { Policy } from '../facts/policy.ts'
 import { hasCommands, type Stages, stopOrder } from '../facts/stages.ts'
 import type { Judged } from '../report/system-report.ts'
+import { restartAcceptedStalls } from './accepted-stalls.ts'
 import { nameOf } from './application-faults.ts'
 import type { RunWorld } from './application-world.ts'
 import { Applications } from './applications.ts'
-import { type Battery, batteryFeeds, standardBattery, withAbortedRecords } from './battery.ts'
+import { awaitOutput, whyNoTraffic } from './baseline.ts'
+import { type Battery, withAbortedRecords } from './battery.ts'
 import { FaultSchedule } from './fault-schedule.ts'
 import { ApplicationRunner } from './runner.ts'
-import { livePlan } from './scenario-plan.ts'
+import { batteryOf, numbered, planWithFeeds, withBattery } from './battery-plan.ts'
+import { outcomesOf, type Scheduled } from './fault-outcomes.ts'
 import { commandsWaitEndMs, hasCaughtUp, hasFinding, hasFinished, waitEndMs } from './waiting.ts'
 import { Watcher } from './watcher.ts'
+import { ROUND_TRIPS } from './windows.ts'
 
 /** For the other topics, after the first fetch or send. */
 const SETTLE_MS = 1_000
@@ -65,7 +63,7 @@ class Run {
     this.#runner = new ApplicationRunner(world, { ...first, ...shared })
     for (const each of others) new ApplicationRunner(world, { ...each, ...shared })
     this.#watcher = new Watcher(world, this.#runner)
-    this.#plan = this.#numbered(world.plan)
+    this.#plan = numbered(world, world.plan)
     this.#scenario = world.written?.scenario ?? {}
   }
 
@@ -148,7 +146,7 @@ class Run {
     if (isServing && (await applications.awaitTraffic(topics, world.startMs))) {
       if (runner.policy.choosesScenario) {
         await waits.until(hasEnded, SETTLE_MS)
-        this.#plan = this.#withFeeds(this.#feeds)
+        this.#plan = planWithFeeds(this.#world, this.#runner)
       }
       await this.#prepareWorkloads({ ...this.#plan, faults: [] })
       // Many records at once show what only concurrent sends do.
@@ -209,14 +207,15 @@ class Run {
     const { runners } = this.#applications
     const hasEnded = (): boolean => this.#applications.exit !== undefined
     await waits.until(hasEnded, SETTLE_MS)
-    this.#plan = this.#withFeeds(this.#feeds)
-    await this.#prepareWorkloads(this.#withBattery(this.#chosenBattery([])))
+    this.#plan = planWithFeeds(this.#world, this.#runner)
+    await this.#prepareWorkloads(withBattery(this.#world, this.#plan, batteryOf(this.#world, this.#runner, [])))
     const before = runners.map(({ services }) => services.calls)
     const acceptedBefore = history.http.accepted.length
-    if (this.#plan.workloads.length > 0) await this.#showOutput()
+    if (this.#plan.workloads.length > 0 || needsFit(this.#plan)) await this.#showOutput()
     const isCommitting = ({ context }: ApplicationRunner): boolean =>
       context.history.transactionalIds.size > 0 && context.history.counts.commits === 0
-    if (!requests.isUsed) await waits.until(() => hasEnded() || !runners.some(isCommitting), COMMIT_MS)
+    if (!requests.isUsed)
+      await waits.until(() => hasEnded() || !runners.some(isCommitting), COMMIT_MS)
     if (hasEnded() || this.#unjudgeable || runners.every((it) => !it.context.history.topics[0]))
       return false
     const roundTrips = runners.map(({ services, context }, at) => {
@@ -224,7 +223,7 @@ class Run {
       const each = Math.round((services.calls - (before[at] ?? 0)) / Math.max(1, inputs))
       return services.hasCalls ? Math.min(ROUND_TRIPS.battery, Math.max(1, each)) : 0
     })
-    const battery = this.#chosenBattery(roundTrips)
+    const battery = batteryOf(this.#world, this.#runner, roundTrips)
     if (battery.faults.length === 0) {
       this.#unjudgeable = [`the step ${policy.step} does not apply to this application`]
       return false
@@ -232,7 +231,7 @@ class Run {
     this.#battery = battery
     if (!policy.hasFile || this.#scenario.workloads === undefined)
       this.#plan = { ...this.#plan, workloads: withAbortedRecords(history, this.#plan.workloads) }
-    await this.#prepareWorkloads(this.#withBattery(battery))
+    await this.#prepareWorkloads(withBattery(this.#world, this.#plan, battery))
     return true
   }
 
@@ -252,48 +251,6 @@ class Run {
     if (isFitted) this.#applications.note({ type: 'faults' })
   }
 
-  /** Without workloads of a file, or HTTP requests, those topics are fed that the first application only reads. */
-  get #feeds(): Scenario['workloads'] {
-    const { policy, requests, context } = this.#runner
-    const { workloads = [] } = this.#scenario
-    const isGiven = requests.isUsed || (policy.hasFile && workloads.length > 0)
-    return isGiven ? workloads : batteryFeeds(context.history, workloads)
-  }
-
-  #withFeeds(workloads: Scenario['workloads'] = []): Plan {
-    const { options = {} } = this.#world.written ?? {}
-    return this.#numbered(livePlan({ ...this.#scenario, workloads }, options))
-  }
-
-  #numbered(plan: Plan): Plan {
-    const { firstNumber: first } = this.#world
-    if (first === undefined) return plan
-    const workloads = plan.workloads.map((each) =>
-      each.kind === FEED_WORKLOAD ? { ...each, params: { first, ...each.params } } : each,
-    )
-    return { ...plan, workloads }
-  }
-
-  #chosenBattery(roundTrips: readonly number[]): Battery {
-    const { time, faults } = this.#scenario
-    const subjects = this.#applications.runners.map(({ name, context: { history } }, at) => ({
-      ...{ name, history, roundTrips: roundTrips[at] ?? 0 },
-    }))
-    // In a file with faults of its own, the time is theirs.
-    const ofFile = time === undefined || faults !== undefined ? undefined : new Field(time).ms()
-    return standardBattery(subjects, {
-      timeMs: this.#world.written?.options.timeMs ?? ofFile,
-      step: this.#runner.policy.step,
-      hasStores: this.#plan.stores !== undefined,
-    })
-  }
-
-  #withBattery({ faults, time }: Battery): Plan {
-    const options = { ...this.#world.written?.options, timeMs: time }
-    const planned = livePlan({ ...this.#scenario, faults }, options)
-    return { ...this.#plan, faults: planned.faults, troubleMs: time }
-  }
-
   /** Each kind of workload gets its records here; `#disturb` runs and ends them. */
   async #prepareWorkloads(plan: Plan): Promise<void> {
     const sources = feedsOf(plan).map(async (feed) => ({
@@ -311,7 +268,7 @@ class Run {
     const scheduled = (plan: Plan, entries: readonly ScenarioFault[] = []): Scheduled => ({
       ...{ plan, entries, schedule: new FaultSchedule(this.#runner, plan, world) },
     })
-    const first = battery && scheduled(this.#withBattery(battery), battery.faults)
+    const first = battery && scheduled(withBattery(this.#world, this.#plan, battery), battery.faults)
     const hasOwn = !policy.choosesScenario || (first && this.#scenario.faults?.[0] && !policy.step)
     const own = hasOwn ? scheduled(this.#plan, this.#scenario.faults) : undefined
     const all = [first, own].flatMap((each) => each ?? [])
@@ -340,6 +297,7 @@ class Run {
       first?.schedule.beginInTurn(battery?.steps)
       await first?.schedule.awaitOverdue(world.startMs, isDecided)
       if (own !== undefined && !isDecided() && first?.schedule.stuckSinceMs === undefined) {
+        if (first !== undefined) applications.note({ type: 'step' })
         own.schedule.begin()
         await context.waits.until(isDecided, own.plan.troubleMs)
         await own.schedule.awaitOverdue(world.startMs, isDecided)
@@ -405,32 +363,4 @@ class Run {
       (await context.waits.sleep(COMMANDS_EVERY_MS))
     )
   }
-}
-
-/** Faults as they were written, and as they are run. */
-interface Scheduled {
-  readonly entries: readonly ScenarioFault[]
-  readonly plan: Plan
-  readonly schedule: FaultSchedule
-}
-
-/** With `mergesRepeats`, crashes that follow each other at the same moment share a line. */
-function outcomesOf(all: readonly Scheduled[], mergesRepeats: boolean): FaultOutcome[] {
-  const outcomes = all.flatMap(({ entries, schedule }) =>
-    entries.map((fault, at) => ({ name: entryName(fault), ...schedule.tallyOf(at) })),
-  )
-  return outcomes.reduce<FaultOutcome[]>((kept, each) => {
-    const last = kept.at(-1)
-    if (!mergesRepeats || last?.name !== each.name || !each.name.includes(' after '))
-      return [...kept, each]
-    const missed = (last.missed ?? 0) + (each.missed ?? 0)
-    return kept.with(-1, { ...last, fired: last.fired + each.fired, ...(missed > 0 && { missed }) })
-  }, [])
-}
-
-function entryName(fault: ScenarioFault): string {
-  const kinds = 'kind' in fault ? fault.kind : fault.oneOf.map(({ kind }) => kind).join(' or ')
-  const { requests, of, application } = ('kind' in fault && fault.params) || {}
-  const name = [kinds, requests ?? of ?? [], application ?? []].flat().join(' of ')
-  return fault.after === undefined ? name : `${name} after ${fault.after}`
 }

@@ -1,6 +1,5 @@
 // The time of faults for an application of unknown speed: it is stretched until every fault has had its effect.
 
-import { CALM_MS } from './search.ts'
 import type { Plan, PlannedFault } from '../../plan/plan.ts'
 import { whyMissed } from '../facts/fault-purpose.ts'
 import { seconds } from '../facts/story.ts'
@@ -10,6 +9,7 @@ import { type Fired, isApplicationFault, nameOf } from './application-faults.ts'
 import { FaultTriggers, type Occurrence } from './fault-triggers.ts'
 import { REJOIN_MS } from './recovery.ts'
 import type { ApplicationRunner } from './runner.ts'
+import { CALM_MS } from './search.ts'
 
 /** How long a fault that has its turn waits for an application that is starting. */
 const START_MS = 20_000
@@ -149,7 +149,9 @@ export class FaultSchedule {
         // After the last one, the applications are waited for without further errors.
         if (at + 1 < times.length) {
           const stuck = Promise.all(runners.map(({ recovery }) => recovery.stuckSince(signal)))
-          this.stuckSinceMs = (await this.#expecting(Infinity, stuck)).find((it) => it !== undefined)
+          this.stuckSinceMs = (await this.#expecting(Infinity, stuck)).find(
+            (it) => it !== undefined,
+          )
         }
         if (this.stuckSinceMs !== undefined || signal.aborted) return
         for (const fault of own.filter(isApplicationFault))

@@ -23,8 +23,8 @@ const BURSTS = {
 const BASELINE_SHARE = 0.25
 /** In seconds of input: longer than the usual interval of automatic commits, and than a backlog. */
 const LAG_SECONDS = { usual: 6, paced: 22, working: 2 }
-/** An application that has finished a record within this time is not waiting for a batch to fill. */
-const WORKING_MS = 4_000
+/** An application that has finished a record within this time, which may include a start, is not waiting for a batch to fill. */
+const WORKING_MS = 15_000
 
 /** A record of a feed, perhaps encoded. */
 export interface MadeRecord extends Pick<FeedRecord, 'headers' | 'kind'> {
@@ -181,8 +181,7 @@ export class Feeds {
       // Each step waits for a slow application to work off its lag, so that is kept short.
       const isWorking = atMs - progress.atMs < WORKING_MS && partitions.some((it) => it.hasOutput)
       const seconds = isWorking ? LAG_SECONDS.working : LAG_SECONDS.paced
-      const isWaiting =
-        (atMs >= stretchedMs && this.isBehind) || (isPaced && this.#lagsBy(seconds))
+      const isWaiting = (atMs >= stretchedMs && this.isBehind) || (isPaced && this.#lagsBy(seconds))
       if (isWaiting || this.#pauses > 0) this.#startMs += world.nowMs - atMs
     }
   }

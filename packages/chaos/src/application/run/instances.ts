@@ -134,7 +134,12 @@ export class Instances {
       text = aimClause(window),
       heldSinceMs,
       accepted,
-    }: { window?: Aim | undefined; text?: string; heldSinceMs?: number | undefined; accepted?: string },
+    }: {
+      window?: Aim | undefined
+      text?: string
+      heldSinceMs?: number | undefined
+      accepted?: string
+    },
     downMs: number,
   ): void {
     const ended = instance.process.kill().then(() => this.whileDown())

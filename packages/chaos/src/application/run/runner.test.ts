@@ -250,7 +250,7 @@ t.test('a fault that met no traffic waits while a group waits for a lost member'
 t.test('in turn, no fault follows one that has left a partition stuck', async (t) => {
   const outcome = async (goesOn: boolean) => {
     const { runner, pass, send } = await started()
-    const reads = { ...input, lastNewAtMs: 0, next: 1 }
+    const reads = { ...input, lastNewAtMs: 0, next: 1, commits: [] }
     const partition = { reads, endOffset: 9, done: 1 }
     Object.defineProperty(runner.feeds, 'partitions', { get: () => [{ ...partition }] })
     const perform = t.capture(runner.faults, 'perform', async () => true)
@@ -305,7 +305,7 @@ t.test('a slow application that works off another partition has recovered', asyn
 
 t.test('the time in which a partition counts as stuck begins anew at each error', async (t) => {
   const { runner, signal, pass } = await started()
-  const partitions = [{ reads: { ...input, lastNewAtMs: 0, next: 1 }, endOffset: 9, done: 1 }]
+  const partitions = [{ reads: { ...input, lastNewAtMs: 0, next: 1, commits: [] }, endOffset: 9, done: 1 }]
   Object.defineProperty(runner.feeds, 'partitions', { value: partitions })
   runner.recovery.disturbed()
   const stuck = runner.recovery.stuckSince(signal)
@@ -403,4 +403,22 @@ t.test('a fault that misses its purpose is tried three times, and then reported'
   schedule.begin()
   for (let step = 0; step < 16; step++) await pass(500).then(() => send())
   t.same(schedule.tallyOf(0), { fired: 3, ineffective: 'no leader changed' })
+})
+
+t.test('a pause whose process ends while it waits is tried with the next one', async (t) => {
+  const { runner, pass, send } = await started()
+  send()
+  const [first] = runner.instances.running
+  let running = [first]
+  Object.defineProperty(runner.instances, 'running', { get: () => running })
+  let tries = 0
+  runner.windows.open = async () => {
+    running = [first && { ...first }]
+    return ++tries > 1
+  }
+  const plan = compileScenario({ faults: [{ at: 0, kind: 'pause-client', after: 'work', params: { ms: 100 } }] })
+  const schedule = new FaultSchedule(runner, plan, noCluster)
+  schedule.begin()
+  await pass(1_000)
+  t.same([tries, schedule.tallyOf(0).missed], [2, undefined])
 })

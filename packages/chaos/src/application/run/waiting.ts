@@ -1,12 +1,12 @@
 // What the harness asks while it runs: whether faults can begin, whether they can end, and how long to wait afterwards.
 
-import { concurrentBatches } from '../checks/concurrent-batches.ts'
 import { abortedDelivered } from '../checks/aborted-delivered.ts'
 import { acknowledgedLost } from '../checks/acknowledged-lost.ts'
 import { findingsOf } from '../checks/all.ts'
 import { commitRegressed } from '../checks/commit-regressed.ts'
 import { commitsRefused, refusedForVersion } from '../checks/commits-refused.ts'
 import { committedUnhandled } from '../checks/committed-unhandled.ts'
+import { concurrentBatches } from '../checks/concurrent-batches.ts'
 import type { Check } from '../checks/finding.ts'
 import { outputDuplicated } from '../checks/output-duplicated.ts'
 import { outputMissing } from '../checks/output-missing.ts'
@@ -93,7 +93,10 @@ export function suspectsLoss(evidence: ApplicationEvidence): boolean {
 export function isRecovering(given: ApplicationEvidence): boolean {
   const evidence = withInferredExpectations(given)
   const { passed, lost } = passedRequests(evidence)
-  return (passed.length > 0 && lost.length === 0) || compareAll(evidence).some((each) => awaitsRecovery(evidence, each))
+  return (
+    (passed.length > 0 && lost.length === 0) ||
+    compareAll(evidence).some((each) => awaitsRecovery(evidence, each))
+  )
 }
 
 /** Whether the application has shown what it does without faults. */

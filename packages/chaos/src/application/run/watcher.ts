@@ -80,7 +80,8 @@ export class Watcher {
       this.hasFinding = stages.some(hasFinding)
       this.suspectsLoss = stages.some(suspectsLoss)
       for (const [at, runner] of this.#runner.applications.runners.entries())
-        runner.isRecovering = this.hasFinding || (stages[at] !== undefined && isRecovering(stages[at]))
+        runner.isRecovering =
+          this.hasFinding || (stages[at] !== undefined && isRecovering(stages[at]))
       gapMs = Math.max(LOOK_MS, (world.nowMs - startMs) / BUSY_SHARE)
     }
   }

@@ -31,6 +31,8 @@ const ANCHOR_MS = 4_000
 const LATE_MS = 3
 /** One piece of work may take several round trips to a service: each is tried. */
 export const ROUND_TRIPS = { search: 3, battery: 5 } as const
+/** Without a call for `quiet`, an application has finished its input. A slow one gets `max` for that. */
+const IDLE_MS = { quiet: 1_500, max: 20_000 }
 /** Around a SIGTERM: the wait for a send, and how long it is held, which is less than any timeout of a flush. */
 const STOP_MS = { wait: 2_000, hold: 700 }
 
@@ -115,6 +117,7 @@ export class Windows {
     }
     if (aim === 'commit' && this.#runner.policy.searches && !this.#hasOutput)
       await this.#beforeTimerCommit(attempt)
+    if (aim === 'call' && this.#runner.policy.choosesScenario) await this.#untilIdle(attempt)
     this.widen()
     if (aim === 'held-send') return await this.#whileHeld(context.history.tap.sends, attempt)
     if (aim === 'held-call') return await this.#whileHeld(services.gate, attempt)
@@ -188,6 +191,21 @@ export class Windows {
       waitMs,
       signal,
     )
+  }
+
+  /** Only of an application that has nothing in hand is the next call the first one for a record. */
+  async #untilIdle({ signal }: Attempt): Promise<void> {
+    const { context, feeds, services } = this.#runner
+    const { waits, world } = context
+    let last = { calls: services.calls, atMs: world.nowMs }
+    const isIdle = (): boolean => {
+      if (services.calls !== last.calls) last = { calls: services.calls, atMs: world.nowMs }
+      const isDone = feeds.queued === 0 && feeds.partitions.every((it) => it.done >= it.endOffset)
+      return isDone || world.nowMs - last.atMs >= IDLE_MS.quiet
+    }
+    const resume = feeds.pause()
+    await waits.until(isIdle, IDLE_MS.max, signal)
+    resume()
   }
 
   /** Work that shows in no request cannot be held back, so the input is timed instead. */

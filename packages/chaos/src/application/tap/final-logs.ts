@@ -1,7 +1,12 @@
 // The logs after healing, as a read_committed consumer sees them: what the history is compared with.
 import type { LogRecord } from '@actorlog/records'
 import { partitionName, type TopicPartition } from './events.ts'
-import { type ContentDecoder, type RecordContent, type RecordSummary, Summarizer } from './record-summary.ts'
+import {
+  type ContentDecoder,
+  type RecordContent,
+  type RecordSummary,
+  Summarizer,
+} from './record-summary.ts'
 
 /** They must fit the default heap, beside the brokers. */
 const RECORDS_MAX = 2_000_000
