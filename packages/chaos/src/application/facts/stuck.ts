@@ -1,6 +1,6 @@
 // Consumers that never get past a record, and consumers that never resume. One that is merely slow is neither.
 
-import type { Fetched } from '../tap/reads.ts'
+import type { Fetched, PartitionReads } from '../tap/reads.ts'
 import { compareAll } from './compare.ts'
 import type { ApplicationEvidence } from './evidence.ts'
 import { isMadeUp } from './feed.ts'
@@ -9,6 +9,7 @@ import {
   healedMs,
   lastCommitMs,
   lastProgressMs,
+  lastStepMs,
   lastWorkMs,
   longestWithinMs,
   type OpenWork,
@@ -52,9 +53,12 @@ export function stuckWork(
   if (sinceMs === undefined || finalExit(history) || endMs + LOOK_MS < sinceMs + withinMs) return []
   const idleMs = endMs - Math.max(sinceMs, lastProgressMs(evidence))
   const open = openWork(evidence).filter((work) => !isRejected(evidence, work.log.topic))
+  // A consumer that has gone back once is on its way; one that keeps going back is not.
+  const isCycling = ({ commits }: PartitionReads): boolean =>
+    commits.filter(({ atMs, offset }, at) => atMs > sinceMs && offset < (commits[at - 1]?.offset ?? 0)).length > 1
   const lastMs = Math.max(
     sinceMs,
-    ...watchedReads(evidence).map((each) => lastCommitMs(each, endMs)),
+    ...watchedReads(evidence).map((each) => (isCycling(each) ? lastCommitMs : lastStepMs)(each, endMs)),
   )
   const isUncommitted =
     endMs - lastMs >= STALLED_SHARE * withinMs && idleMs >= REPEATING_SHARE * withinMs
