@@ -14,7 +14,7 @@ export type FeedParams = {
   readonly rate: number
   /** The most records to write. By default there is no limit. */
   readonly count?: number
-  /** The first value of `{{n}}`. The default is 1, or in a run with a store a number that earlier runs have not used. */
+  /** The first value of `{{n}}`. The default is 1, or with a store a number that earlier runs have not used. */
   readonly first?: number
   /** The template of the key. The default is `{{topic}}-{{n}}`. */
   readonly key: string

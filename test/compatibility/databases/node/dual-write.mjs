@@ -12,14 +12,14 @@ await pool.query('create table if not exists orders (id text primary key, sent b
 const kafka = new Kafka({ brokers: process.env.KAFKA_BROKERS.split(',') })
 const producer = kafka.producer({ retry: { maxRetryTime: 1000 } })
 await producer.connect()
-const send = (ids) =>
-  producer.send({ topic: 'orders', messages: ids.map((id) => ({ key: id, value: 'placed' })) })
+// One record each: of a send to several partitions, kafkajs may drop a part when a leader moves.
+const send = (id) => producer.send({ topic: 'orders', messages: [{ key: id, value: 'placed' }] })
 
 createServer(async (request, response) => {
   try {
     const { id } = await json(request)
     await pool.query('insert into orders values ($1, $2)', [id, !isFixed])
-    if (!isFixed) await send([id])
+    if (!isFixed) await send(id)
     response.writeHead(201).end()
   } catch (error) {
     response.writeHead(503).end(error.message)
@@ -29,7 +29,7 @@ createServer(async (request, response) => {
 while (isFixed) {
   try {
     const ids = (await pool.query('select id from orders where not sent')).rows.map(({ id }) => id)
-    if (ids.length > 0) await send(ids)
+    await Promise.all(ids.map(send))
     await pool.query('update orders set sent = true where id = any($1)', [ids])
   } catch (error) {
     console.error(error)

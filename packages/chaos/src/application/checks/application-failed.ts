@@ -1,5 +1,6 @@
 // Instances of the application that ended with an error.
 
+import { errorOf } from '@actorlog/protocol'
 import { mayLackTopic } from '../facts/backlog.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { disturbancesOf, firstFaultMs, within } from '../facts/exposure.ts'
@@ -129,10 +130,12 @@ function causesOf(history: ApplicationHistory, { atMs, instance, output = [] }: 
       toMs >= (start?.atMs ?? 0),
   )
   const said = letters(output.join(''))
+  // A client that does not know an error prints its number.
+  const codes: string[] = [...output.join(' ').matchAll(/\b(?:code="|Err-)(\d+)/g)].map(([, code]) => errorOf(Number(code)).name)
   const printed = met.findLast(({ event }) =>
     eventText(event)
       .match(/[A-Z]+(_[A-Z]+)+/g)
-      ?.some((error) => said.includes(letters(error))),
+      ?.some((error) => said.includes(letters(error)) || codes.includes(error)),
   )
   // A client gives up some time after a fault that has used up its retries.
   const lasting = met.filter(({ fromMs, toMs }) => atMs - toMs <= toMs - fromMs)

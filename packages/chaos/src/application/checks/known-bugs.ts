@@ -1,5 +1,8 @@
 // Bugs of client libraries, which a finding names as such; and the findings that the user has accepted.
 
+import { retriedRecords } from '../facts/retries.ts'
+import { partitionName } from '../tap/events.ts'
+import { isAcknowledged, type Send } from '../tap/sends.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import type { ApplicationHistory } from '../tap/application-history.ts'
 import type { ApplicationFinding } from './finding.ts'
@@ -11,8 +14,13 @@ interface KnownBug {
   readonly checks: readonly string[]
   /** In a step of the story. */
   readonly cause: RegExp
+  /** For a cause that an application's own mistake has too: whether the requests at that time show the bug. */
+  isShown?(evidence: ApplicationEvidence, atMs: number): boolean
   readonly remedy: string
 }
+
+/** The requests that one call of a producer makes to several brokers arrive within this time. */
+const TOGETHER_MS = 500
 
 export const KNOWN_BUGS: readonly KnownBug[] = [
   {
@@ -31,7 +39,41 @@ export const KNOWN_BUGS: readonly KnownBug[] = [
     remedy:
       'aiokafka takes an error of OffsetFetch for a group without offsets, and starts where auto_offset_reset says; set that to "none" once the group has committed, and exit at the error',
   },
+  {
+    name: 'kafkajs-moved-leader',
+    library: /^kafkajs/,
+    checks: ['output-missing', 'request-lost', 'send-abandoned'],
+    cause: /^refused with NOT_LEADER_OR_FOLLOWER/,
+    isShown: isMovedToAnswered,
+    remedy:
+      'kafkajs reports success without repeating a refused batch, if its new leader has acknowledged another batch of the same send; pass each send the records of one partition only',
+  },
 ]
+
+/** Whether a producer that retries has given up the batch refused at this time, whose new leader had taken another. */
+function isMovedToAnswered(evidence: ApplicationEvidence, atMs: number): boolean {
+  const { events, sends } = evidence.history
+  const retried = retriedRecords(evidence)
+  const isMoved = (failed: Send): boolean => {
+    const election = events
+      .filter((it) => it.type === 'leader')
+      .findLast((it) => it.atMs <= atMs + TOGETHER_MS && partitionName(it) === partitionName(failed))
+    return sends.all.some(
+      (it) =>
+        it.instance === failed.instance &&
+        it.broker === election?.leader &&
+        Math.abs(it.atMs - failed.atMs) <= TOGETHER_MS &&
+        isAcknowledged(it),
+    )
+  }
+  return (
+    retried.some(({ attempts }) => attempts.length > 1) &&
+    retried.some(
+      ({ first: { send }, attempts }) =>
+        attempts.length === 1 && send.result?.atMs === atMs && isMoved(send),
+    )
+  )
+}
 
 /** The known bug of the application's client that explains a finding of this check with these steps. */
 export function knownBugOf(
@@ -49,12 +91,15 @@ export function knownBugOf(
 
 /** The finding with the library's bug, if it is a known one; as a note, if the user has accepted it. */
 export function attributed(
-  { history, plan }: ApplicationEvidence,
+  evidence: ApplicationEvidence,
   finding: ApplicationFinding,
 ): ApplicationFinding {
   const { check, story, severity } = finding
   const steps = story.map(({ text }) => text)
-  const bug = knownBugOf(history, check, steps)
+  const { history, plan } = evidence
+  const known = knownBugOf(history, check, steps)
+  const atMs = story.findLast(({ text }) => known?.cause.test(text))?.atMs ?? 0
+  const bug = known?.isShown?.(evidence, atMs) === false ? undefined : known
   const isAccepted =
     severity === 'violation' && plan.accept?.some((name) => name === check || name === bug?.name)
   return {

@@ -71,8 +71,8 @@ export function awaitsRecovery(evidence: ApplicationEvidence, comparison: Compar
 }
 
 /**
- * The longest time for which one successor of an instance has been sending, or else fetching. A slow start does not count, nor do the
- * last sends of the instance itself or those of its peers; and a timer begins anew with each start.
+ * The longest time for which one successor of an instance has been sending, or else fetching. A slow start does not
+ * count, nor do the last sends of the instance itself or those of its peers; and a timer begins anew with each start.
  */
 export function longestWorkAfter(
   { history: { events, sends, reads }, endMs }: ApplicationEvidence,

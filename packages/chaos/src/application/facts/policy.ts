@@ -10,7 +10,7 @@ export interface Policy {
   readonly step?: string | undefined
   /** A file describes the application, so what it leaves out is meant to be left out. */
   readonly hasFile: boolean
-  /** The expectations follow from the traffic. What they forbid may then be meant, and is no violation without further evidence. */
+  /** The expectations follow from the traffic. What they forbid may be meant, so a violation needs more evidence. */
   readonly infersExpectations: boolean
   /** Crashes and pauses are repeated in one window after another, which bursts of input widen. */
   readonly searches: boolean

@@ -118,7 +118,7 @@ function stageOf(own: ApplicationEvidence, wholes: readonly ApplicationEvidence[
   return { evidence, reads, writes: finalTopics(evidence) }
 }
 
-/** A store is written by the applications that a command would check, and read by those that send what it must become. */
+/** A store is written by the applications that a command would check, and read by those that send its records. */
 function withStores(
   stages: readonly Stage[],
   { plan }: ApplicationEvidence,

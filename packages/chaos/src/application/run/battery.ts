@@ -83,7 +83,7 @@ export interface BatteryOptions {
   readonly hasStores?: boolean
 }
 
-/** The `faults` and `time` of a scenario. The faults with one time act together; `steps` has their step by that time. */
+/** The `faults` and `time` of a scenario. Faults with one time act together; `steps` has their step by that time. */
 export interface Battery {
   readonly faults: readonly ScenarioFault[]
   readonly time: number

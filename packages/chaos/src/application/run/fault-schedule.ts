@@ -131,6 +131,8 @@ export class FaultSchedule {
     const { signal } = this.#closed
     const timeOf = ({ when }: PlannedFault): number => ('atMs' in when ? when.atMs : 0)
     const times = [...new Set(faults.map(timeOf))]
+    // The verdict on a consumer that is stuck takes this long anyway.
+    const patienceMs = Math.max(REJOIN_MS, this.#plan.healing.withinMs)
     const isDecidable = (): boolean => !runners.some(({ isRecovering }) => isRecovering)
     const run = async (): Promise<void> => {
       for (const [at, atMs] of times.entries()) {
@@ -148,7 +150,7 @@ export class FaultSchedule {
         for (const { recovery } of runners) recovery.disturbed()
         // After the last one, the applications are waited for without further errors.
         if (at + 1 < times.length) {
-          const stuck = Promise.all(runners.map(({ recovery }) => recovery.stuckSince(signal)))
+          const stuck = Promise.all(runners.map(({ recovery }) => recovery.stuckSince(signal, patienceMs)))
           this.stuckSinceMs = (await this.#expecting(Infinity, stuck)).find(
             (it) => it !== undefined,
           )

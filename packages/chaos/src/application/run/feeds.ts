@@ -23,7 +23,7 @@ const BURSTS = {
 const BASELINE_SHARE = 0.25
 /** In seconds of input: longer than the usual interval of automatic commits, and than a backlog. */
 const LAG_SECONDS = { usual: 6, paced: 22, working: 2 }
-/** An application that has finished a record within this time, which may include a start, is not waiting for a batch to fill. */
+/** Whoever has finished a record within this time, which may include a start, is not waiting for a full batch. */
 const WORKING_MS = 15_000
 
 /** A record of a feed, perhaps encoded. */

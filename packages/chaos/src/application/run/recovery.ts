@@ -1,6 +1,5 @@
 // Whether the application has got over a fault. A restart or a rebalance cures a consumer that an error has stopped,
 // so the next fault waits for this.
-import { lastStepMs } from '../facts/progress.ts'
 import { partitionName } from '../tap/events.ts'
 import type { RunnerContext } from './context.ts'
 import type { FedPartition, Feeds } from './feeds.ts'
@@ -23,6 +22,10 @@ export interface Mark {
 
 function hasWorked({ reads, done }: FedPartition, mark: Mark): boolean {
   return done > (mark.done.get(partitionName(reads)) ?? 0)
+}
+
+function committedOf({ commits }: FedPartition['reads']): number {
+  return commits.findLast(({ errorCode }) => errorCode === 0)?.offset ?? 0
 }
 
 /** Follows one application. */
@@ -60,18 +63,18 @@ export class Recovery {
 
   /**
    * Waits until it is complete, and for as long as the application is merely slow. Resolves to the time of the last
-   * fault if it is stuck instead: a partition that it has not resumed has not advanced for a session since then.
+   * fault if it is stuck instead: a partition that it has not resumed has not advanced for `ms` since then.
    */
-  async stuckSince(signal: AbortSignal): Promise<number | undefined> {
-    const { waits, world } = this.#context
+  async stuckSince(signal: AbortSignal, ms: number = REJOIN_MS): Promise<number | undefined> {
+    const { waits } = this.#context
     while (!this.isComplete && !signal.aborted && !waits.isOver) {
       const mark = this.#last
-      const sinceMs = world.nowMs
+      const committed = new Map(this.#feeds.partitions.map((it) => [it.reads, committedOf(it.reads)]))
       const before = new Map(this.#feeds.partitions.map(({ reads, done }) => [reads, done]))
       // An error of a later request begins the time anew.
       const isOver = await waits.until(
         () => this.isComplete || this.#last !== mark,
-        REJOIN_MS,
+        ms,
         signal,
       )
       if (isOver || mark === undefined || signal.aborted) continue
@@ -81,7 +84,7 @@ export class Recovery {
       const isBusy = ({ reads, done, endOffset }: FedPartition): boolean =>
         (done !== before.get(reads) && endOffset - done > BACKLOG_MIN) ||
         // It has gone back, and is on its way to where it was.
-        (done === before.get(reads) && lastStepMs(reads, world.nowMs) > sinceMs)
+        (done === before.get(reads) && committedOf(reads) > (committed.get(reads) ?? 0))
       if (partitions.some(isStuck) && !partitions.some(isBusy)) return mark.atMs
     }
     return undefined

@@ -261,7 +261,7 @@ t.test('in turn, no fault follows one that has left a partition stuck', async (t
     await pass(10_000)
     const together = perform().length
     if (goesOn) Object.assign(partition, { done: 2, reads: { ...reads, lastNewAtMs: 10_000 } })
-    await pass(45_000)
+    await pass(55_000)
     return [together, perform().length, schedule.stuckSinceMs]
   }
   t.same(await outcome(true), [2, 1, undefined])

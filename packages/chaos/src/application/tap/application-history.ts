@@ -288,7 +288,9 @@ export class ApplicationHistory {
     const { group, isTransactional, isOfMember = false, retentionMs } = event
     const fields = { ...moment, group, isTransactional, isOfMember, retentionMs }
     const commits = new Map<string, Commit>()
-    for (const { offset, ...place } of event.offsets) {
+    // Of several offsets for one partition, the last counts.
+    const offsets = new Map(event.offsets.map((each) => [partitionName(each), each]))
+    for (const { offset, ...place } of offsets.values()) {
       const commit = this.#partition(place).commit({ ...fields, offset })
       if (commit !== undefined) commits.set(partitionName(place), commit)
     }
