@@ -182,7 +182,8 @@ function ownMoments({ name, history, roundTrips = 0 }: Subject, options: Battery
   })
   const crash = (step: Moment['step'], after: Aim, count: boolean | number): Moment[] =>
     Array.from({ length: Number(count) }, () => moment(step, 1, { ...own('crash-client'), after }))
-  const isBlind = options.hasStores === true && !calls
+  // Of several applications, those that send nothing are taken to write the stores.
+  const isBlind = options.hasStores === true && !calls && (name === undefined || !output)
   // Longer than the clients with a limited number of retries go on. As when replicas really drop out, the first sends
   // are stored before they fail: an idempotent producer that gives those up must not use their sequence numbers
   // again. For any other, that would only hide that it has given them up.
