@@ -130,6 +130,7 @@ export class FaultSchedule {
     const { faults, troubleMs } = this.#plan
     const { signal } = this.#closed
     const timeOf = ({ when }: PlannedFault): number => ('atMs' in when ? when.atMs : 0)
+    const kindOf = (fault: PlannedFault): string => `${fault.kind} ${fault.params['application']}`
     const times = [...new Set(faults.map(timeOf))]
     // The verdict on a consumer that is stuck takes this long anyway.
     const patienceMs = Math.max(REJOIN_MS, this.#plan.healing.withinMs)
@@ -157,7 +158,7 @@ export class FaultSchedule {
         }
         if (this.stuckSinceMs !== undefined || signal.aborted) return
         for (const fault of own.filter(isApplicationFault))
-          if (faults.findLast((each) => nameOf(each) === nameOf(fault)) === fault)
+          if (faults.findLast((each) => kindOf(each) === kindOf(fault)) === fault)
             await this.#repeatIfUnmet(fault, gapMs)
         if (own.some(({ after }) => after !== undefined)) await context.waits.sleep(CALM_MS, signal)
         // A further fault would put off the answer to whether a record is lost, and blur its cause.
@@ -293,7 +294,9 @@ export class FaultSchedule {
 
   /** The same for a fault of the application, as when its group was still rejoining after the fault before it. */
   async #repeatIfUnmet(fault: PlannedFault, gapMs: number): Promise<void> {
-    const { history, waits } = this.#runner.context
+    const { runners } = this.#runner.applications
+    const runner = runners.find(({ name }) => name === fault.params['application']) ?? this.#runner
+    const { history, waits } = runner.context
     const isUnmet = (): boolean => unmetFaults(history).includes(nameOf(fault))
     for (let tries = 1; tries < TRIES && isUnmet(); tries++) {
       if (!(await this.#nextTraffic()) || !isUnmet()) return
