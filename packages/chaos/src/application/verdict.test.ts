@@ -619,6 +619,20 @@ t.test("a known bug is the library's, and can be accepted by its name", async (t
   t.match(judged('rdkafka', [knownBug]), [{ isAccepted: true, severity: 'note' }])
 })
 
+t.test('a transaction that hangs after the loss of a broker is a known bug', async (t) => {
+  const bugOf = (...apiKeys: number[]) => {
+    const { evidence } = modelRun({ ...toOut, time: '8s' }, (it) => {
+      if (it.n < 30) return void [it.send('out'), it.commit()]
+      it.fault('kill')
+      return 'hang'
+    })
+    evidence.history.tap.clients.add('rdkafka')
+    for (const apiKey of apiKeys) evidence.history.observe({ type: 'other', request: 0, apiKey })
+    return judge({ ...evidence }).findings[0]?.knownBug
+  }
+  t.same([bugOf(25), bugOf(25, 28)], ['librdkafka-lost-coordinator', undefined])
+})
+
 t.test('a changelog may be read with read_uncommitted', async (t) => {
   const { evidence } = modelRun({ ...toOut, time: '1s' }, correct())
   for (const topic of ['bill-changelog', 'prices'])

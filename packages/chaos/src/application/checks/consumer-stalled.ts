@@ -59,12 +59,17 @@ function explainStall(evidence: ApplicationEvidence, work: OpenWork): Found[] {
   )
   const fetched = end === undefined ? last : undefined
   const atMs = fetched?.atMs ?? reads.lastRequestAtMs
-  const acting = within(disturbancesOf(history), atMs, atMs + LOOK_MS).slice(-1)
+  const { unsentOffsets } = history.protocol
+  const stoppedMs = unsentOffsets?.atMs ?? Math.max(atMs, history.sends.all.at(-1)?.atMs ?? 0)
+  const acting = [atMs, stoppedMs].flatMap((each) =>
+    within(disturbancesOf(history), each, each + LOOK_MS).slice(-1),
+  )
   const answer = history.protocol.answers.get(partitionName(log))
   // With a fetch session, later requests need not name the partition.
   const error =
     answer?.errorCode && answer.atMs >= (reads.fetches.at(-1)?.atMs ?? 0) ? answer : undefined
   const steps = [
+    ...(unsentOffsets ? [unsentOffsets] : []),
     ...(error ? [{ atMs: error.atMs, text: answerText(error) }] : []),
     ...[...new Set([...acting, end ?? []].flat().map(({ event }) => event))].map((event) => ({
       atMs: event.atMs,

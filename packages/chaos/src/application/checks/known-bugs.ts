@@ -1,5 +1,6 @@
 // Bugs of client libraries, which a finding names as such; and the findings that the user has accepted.
 
+import { disturbancesOf } from '../facts/exposure.ts'
 import { retriedRecords } from '../facts/retries.ts'
 import { partitionName } from '../tap/events.ts'
 import { isAcknowledged, type Send } from '../tap/sends.ts'
@@ -30,6 +31,16 @@ export const KNOWN_BUGS: readonly KnownBug[] = [
     cause: /^OffsetFetch was answered with NOT_COORDINATOR/,
     remedy:
       'librdkafka stops a consumer for good when OffsetFetch gets NOT_COORDINATOR (confluentinc/librdkafka#5586); its poll returns that error once, so exit there',
+  },
+  {
+    name: 'librdkafka-lost-coordinator',
+    library: /rdkafka|confluent-kafka/,
+    checks: ['consumer-stalled'],
+    cause: /no TxnOffsetCommit followed$/,
+    isShown: ({ history }, atMs) =>
+      disturbancesOf(history).some(({ kind, fromMs }) => /^(kill|stop|isolate)/.test(kind) && fromMs <= atMs + TOGETHER_MS),
+    remedy:
+      "librdkafka's send_offsets_to_transaction hangs when the broker that coordinated the group has left the cluster (confluentinc/librdkafka#5511); let a liveness probe restart a process that makes no progress",
   },
   {
     name: 'aiokafka-offset-fetch',

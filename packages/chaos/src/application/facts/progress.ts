@@ -263,7 +263,8 @@ export function workInHandMs(evidence: ApplicationEvidence): number {
   const inHand = openWork(evidence).flatMap(({ reads, waiting }) =>
     waiting.filter(({ offset }) => offset < reads.next),
   )
-  if (inHand.length === 0) return 0
+  // Whoever is in the middle of a commit has finished the work.
+  if (inHand.length === 0 || evidence.history.protocol.unsentOffsets !== undefined) return 0
   // Most records also wait for earlier ones; the quickest show the work alone.
   return latencies.length === 0
     ? Number.POSITIVE_INFINITY

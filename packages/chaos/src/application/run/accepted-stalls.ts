@@ -8,7 +8,7 @@ import type { ApplicationRunner } from './runner.ts'
 
 const CHECK = 'consumer-stalled'
 const LOOK_MS = 1_000
-/** A consumer that has not fetched for so long after the error of a known bug has that bug. */
+/** A client that has not gone on for so long after the cause of a known bug has that bug. */
 const KNOWN_MS = 8_000
 /** Of `heal.within`: less than it takes for the run to call the consumer stuck. */
 const STALL_SHARE = 0.6
@@ -27,14 +27,16 @@ export async function restartAcceptedStalls(
     for (const { reads, done, endOffset } of feeds.partitions)
       if (progress.get(reads)?.done !== done || done >= endOffset)
         progress.set(reads, { done, atMs: world.nowMs })
-    const unheeded = [...history.protocol.answers.values()].filter(
+    const { answers, unsentOffsets = [] } = history.protocol
+    const answered = [...answers.values()].map((it) => ({ atMs: it.atMs, text: answerText(it) }))
+    const unheeded = answered.concat(unsentOffsets).filter(
       ({ atMs }) => atMs > startedMs && world.nowMs - atMs >= KNOWN_MS,
     )
     const isStalled = [...progress.values()].some(
       ({ atMs }) => world.nowMs - Math.max(atMs, startedMs) >= STALL_SHARE * healing.withinMs,
     )
     const accepted = [
-      knownBugOf(history, CHECK, unheeded.map(answerText))?.name,
+      knownBugOf(history, CHECK, unheeded.map(({ text }) => text))?.name,
       isStalled && CHECK,
     ]
       .flatMap((name) => name || [])

@@ -64,7 +64,7 @@ export function decodeRequest(
   body: Reader,
   exchange: Exchange,
 ): ResponseDecoder | undefined {
-  exchange.emit({ type: 'other', request: exchange.request })
+  exchange.emit({ type: 'other', request: exchange.request, apiKey })
   return DECODERS.get(apiKey)?.(body, exchange)
 }
 

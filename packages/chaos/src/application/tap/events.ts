@@ -124,7 +124,8 @@ export type WireEvent = { readonly request: number } & (
   | { readonly type: 'topicsMissing'; readonly topics: readonly string[] }
   | { readonly type: 'allTopicsListed' }
   | { readonly type: 'topicsDeleted'; readonly topics: readonly string[] }
-  | { readonly type: 'other' }
+  /** Each request has this event too. */
+  | { readonly type: 'other'; readonly apiKey?: number }
 )
 
 /** Something that the harness or the cluster did. */

@@ -1,8 +1,10 @@
 // What the requests of an application show about its client and its settings, whatever becomes of its records.
+import { apiKeyOf } from '@actorlog/protocol'
 import {
   type Answer,
   partitionName,
   type RefusedVersion,
+  type Step,
   type Timed,
   type WireEvent,
 } from './events.ts'
@@ -37,10 +39,13 @@ export class ProtocolNotes {
   readonly answers: Map<string, Timed<Answer>> = new Map()
   /** The application has asked for the list of all topics, so it need not name those that it uses. */
   listsAllTopics = false
+  /** A producer has begun to add offsets to its transaction, and has not gone on. */
+  unsentOffsets: Step | undefined
 
   observe(event: WireEvent, atMs: number): void {
     if (event.type === 'versionRefused')
       count(this.refusedVersions, `${event.api} ${event.version}`, { ...event, atMs })
+    else if (event.type === 'other') this.#requested(apiKeyOf(event.apiKey ?? -1)?.name, atMs)
     else if (event.type === 'replicas') put(this.replicas, event.topic, event.count)
     else if (event.type === 'allTopicsListed') this.listsAllTopics = true
     else if (event.type === 'answered')
@@ -63,6 +68,13 @@ export class ProtocolNotes {
       const times = this.refusedCommits.get(key)?.times ?? []
       if (times.push(atMs) > ENTRIES_MAX) times.shift()
     }
+  }
+
+  #requested(api: string | undefined, atMs: number): void {
+    if (api === 'AddOffsetsToTxn')
+      this.unsentOffsets = { atMs, text: 'AddOffsetsToTxn was sent, and no TxnOffsetCommit followed' }
+    else if (api === 'TxnOffsetCommit' || api === 'EndTxn' || api === 'InitProducerId')
+      this.unsentOffsets = undefined
   }
 }
 
