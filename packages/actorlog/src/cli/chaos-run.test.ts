@@ -66,9 +66,17 @@ t.test('a call without a key is found in one line, and the line to add is printe
       "process.env.API && fetch(process.env.API, { method: 'POST', body: value })",
     ),
   )
-  const run = (...flags: string[]) => home.run('chaos', 'run', '--topic', 'orders', ...flags, '--', node, caller)
-  const [found, unseen] = await Promise.all([run('--receiver', 'API', '--step', 'redelivery'), run()])
-  t.match(found, { code: 4, stdout: /Idempotency-Key.*\n  repeat: actorlog chaos run --step redelivery --topic orders --receiver API/ })
+  const run = (...flags: string[]) =>
+    home.run('chaos', 'run', '--topic', 'orders', ...flags, '--', node, caller)
+  const [found, unseen] = await Promise.all([
+    run('--receiver', 'API', '--step', 'redelivery'),
+    run(),
+  ])
+  t.match(found, {
+    code: 4,
+    stdout:
+      /Idempotency-Key.*\n {2}repeat: actorlog chaos run --step redelivery --topic orders --receiver API/,
+  })
   t.match(unseen, { code: 6, stdout: /no output was seen.*--stored.*--receiver/s })
   t.match(await run('--step', 'crash'), { code: 2, stderr: /the steps are/ })
 })

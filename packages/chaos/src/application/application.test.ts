@@ -1234,21 +1234,29 @@ t.test('an exit before any fault is a violation only at the records of a file', 
   )
 })
 
-t.test('a batch that kafkajs drops when its leader moves is not blamed on the application', async (t) => {
-  const blamed = (leader: number) => {
-    const it = run({ expect: [{ to: 'out' }] })
-    it.history.tap.clients.add('kafkajs')
-    it.send('a', 'refused')
-    it.send('a', 0)
-    it.send('b', 1, { broker: 2 })
-    it.send('c', 'lost')
-    it.note({ type: 'leader', ...output, leader })
-    const refusal = { ...output, errorCode: errorCodes.NOT_LEADER_OR_FOLLOWER, baseOffset: -1, isLogAppendTime: false }
-    it.history.observe({ type: 'produced', request: 4, results: [refusal] })
-    return it.report([], ['a', 'b']).findings.map(({ knownBug, blame }) => knownBug ?? blame)
-  }
-  t.same([blamed(2), blamed(3)], [['kafkajs-moved-leader'], ['application']])
-})
+t.test(
+  'a batch that kafkajs drops when its leader moves is not blamed on the application',
+  async (t) => {
+    const blamed = (leader: number) => {
+      const it = run({ expect: [{ to: 'out' }] })
+      it.history.tap.clients.add('kafkajs')
+      it.send('a', 'refused')
+      it.send('a', 0)
+      it.send('b', 1, { broker: 2 })
+      it.send('c', 'lost')
+      it.note({ type: 'leader', ...output, leader })
+      const refusal = {
+        ...output,
+        errorCode: errorCodes.NOT_LEADER_OR_FOLLOWER,
+        baseOffset: -1,
+        isLogAppendTime: false,
+      }
+      it.history.observe({ type: 'produced', request: 4, results: [refusal] })
+      return it.report([], ['a', 'b']).findings.map(({ knownBug, blame }) => knownBug ?? blame)
+    }
+    t.same([blamed(2), blamed(3)], [['kafkajs-moved-leader'], ['application']])
+  },
+)
 
 t.test('of several offsets for one partition in a commit, the last counts', async (t) => {
   const { history } = run()

@@ -587,21 +587,24 @@ t.test(
   },
 )
 
-t.test('a consumer that reads again is not stuck, and one that hangs behind its prefetch is', async (t) => {
-  const again = stated({ ...toOut, time: '8s', heal: { within: '10s' } }, (it) => {
-    if (it.delivery > 1) it.spend(1_000)
-    it.send('out')
-    it.commit()
-    return it.n === 70 && it.delivery === 1 ? 'rewind' : undefined
-  })
-  t.equal(again.verdict, 'inconclusive')
-  t.match(again.inconclusive.at(-1), /reading earlier records again/)
-  const hung = stated({ ...toOut, heal: { within: '10s' } }, (it) => {
-    it.spend(500)
-    return it.n === 30 ? 'hang' : void [it.send('out'), it.commit()]
-  })
-  t.match(hung.findings, [{ check: 'consumer-stalled', severity: 'violation' }])
-})
+t.test(
+  'a consumer that reads again is not stuck, and one that hangs behind its prefetch is',
+  async (t) => {
+    const again = stated({ ...toOut, time: '8s', heal: { within: '10s' } }, (it) => {
+      if (it.delivery > 1) it.spend(1_000)
+      it.send('out')
+      it.commit()
+      return it.n === 70 && it.delivery === 1 ? 'rewind' : undefined
+    })
+    t.equal(again.verdict, 'inconclusive')
+    t.match(again.inconclusive.at(-1), /reading earlier records again/)
+    const hung = stated({ ...toOut, heal: { within: '10s' } }, (it) => {
+      it.spend(500)
+      return it.n === 30 ? 'hang' : void [it.send('out'), it.commit()]
+    })
+    t.match(hung.findings, [{ check: 'consumer-stalled', severity: 'violation' }])
+  },
+)
 
 t.test("a known bug is the library's, and can be accepted by its name", async (t) => {
   const judged = (client: string, accept: string[] = []) => {
@@ -643,5 +646,7 @@ t.test('a changelog may be read with read_uncommitted', async (t) => {
 t.test('a record that was committed while its call was held has met that crash', async (t) => {
   const { evidence } = modelRun({ ...toOut, time: '1s' }, correct())
   evidence.history.events.push({ type: 'crashed', text: '', heldSinceMs: 0, atMs: 7_000 })
-  t.match(inputStories(evidence, 'key', new Set(['in-2'])), [{ metFault: true, endedAfterCommit: true }])
+  t.match(inputStories(evidence, 'key', new Set(['in-2'])), [
+    { metFault: true, endedAfterCommit: true },
+  ])
 })

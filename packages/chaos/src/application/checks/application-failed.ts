@@ -76,7 +76,9 @@ function unprovoked(evidence: ApplicationEvidence, { failureRemedy }: HarnessRes
   const [work] = (isBeforeFaults || isLoop ? open : [])
     .filter(({ atMs }) => atMs <= shown.atMs)
     // No record has stopped a process that failed before it got any.
-    .filter(({ reads }) => reads.fetches.some((it) => it.instance === (shown.instance ?? it.instance)))
+    .filter(({ reads }) =>
+      reads.fetches.some((it) => it.instance === (shown.instance ?? it.instance)),
+    )
     .sort((a, b) => a.atMs - b.atMs)
   const inHand = work?.first && { ...work.log, record: work.first }
   const suspected = history.reads.filter(({ topic, fetches }) =>
@@ -131,7 +133,9 @@ function causesOf(history: ApplicationHistory, { atMs, instance, output = [] }: 
   )
   const said = letters(output.join(''))
   // A client that does not know an error prints its number.
-  const codes: string[] = [...output.join(' ').matchAll(/\b(?:code="|Err-)(\d+)/g)].map(([, code]) => errorOf(Number(code)).name)
+  const codes: string[] = [...output.join(' ').matchAll(/\b(?:code="|Err-)(\d+)/g)].map(
+    ([, code]) => errorOf(Number(code)).name,
+  )
   const printed = met.findLast(({ event }) =>
     eventText(event)
       .match(/[A-Z]+(_[A-Z]+)+/g)

@@ -86,7 +86,8 @@ export function explainNoRow(
   if (isAtCommit) return told('unknown', earlier.at(-1), end)
   // Until the record before it was stored, it had only waited for its turn.
   const before = matches.find(
-    ({ inputs: [it] }) => it?.partition === input.partition && it.record.offset === input.record.offset - 1,
+    ({ inputs: [it] }) =>
+      it?.partition === input.partition && it.record.offset === input.record.offset - 1,
   )?.outputs[0]?.record
   const inHand = earlier.find(({ toMs }) => toMs >= (before?.absentMs ?? 0)) ?? earlier.at(-1)
   if (inHand) return told('taken-as-done', inHand)

@@ -1,11 +1,11 @@
 // Bugs of client libraries, which a finding names as such; and the findings that the user has accepted.
 
+import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { disturbancesOf } from '../facts/exposure.ts'
 import { retriedRecords } from '../facts/retries.ts'
+import type { ApplicationHistory } from '../tap/application-history.ts'
 import { partitionName } from '../tap/events.ts'
 import { isAcknowledged, type Send } from '../tap/sends.ts'
-import type { ApplicationEvidence } from '../facts/evidence.ts'
-import type { ApplicationHistory } from '../tap/application-history.ts'
 import type { ApplicationFinding } from './finding.ts'
 
 interface KnownBug {
@@ -38,7 +38,9 @@ export const KNOWN_BUGS: readonly KnownBug[] = [
     checks: ['consumer-stalled'],
     cause: /no TxnOffsetCommit followed$/,
     isShown: ({ history }, atMs) =>
-      disturbancesOf(history).some(({ kind, fromMs }) => /^(kill|stop|isolate)/.test(kind) && fromMs <= atMs + TOGETHER_MS),
+      disturbancesOf(history).some(
+        ({ kind, fromMs }) => /^(kill|stop|isolate)/.test(kind) && fromMs <= atMs + TOGETHER_MS,
+      ),
     remedy:
       "librdkafka's send_offsets_to_transaction hangs when the broker that coordinated the group has left the cluster (confluentinc/librdkafka#5511); let a liveness probe restart a process that makes no progress",
   },
@@ -68,7 +70,9 @@ function isMovedToAnswered(evidence: ApplicationEvidence, atMs: number): boolean
   const isMoved = (failed: Send): boolean => {
     const election = events
       .filter((it) => it.type === 'leader')
-      .findLast((it) => it.atMs <= atMs + TOGETHER_MS && partitionName(it) === partitionName(failed))
+      .findLast(
+        (it) => it.atMs <= atMs + TOGETHER_MS && partitionName(it) === partitionName(failed),
+      )
     return sends.all.some(
       (it) =>
         it.instance === failed.instance &&

@@ -55,10 +55,14 @@ export function stuckWork(
   const open = openWork(evidence).filter((work) => !isRejected(evidence, work.log.topic))
   // A consumer that has gone back once is on its way; one that keeps going back is not.
   const isCycling = ({ commits }: PartitionReads): boolean =>
-    commits.filter(({ atMs, offset }, at) => atMs > sinceMs && offset < (commits[at - 1]?.offset ?? 0)).length > 1
+    commits.filter(
+      ({ atMs, offset }, at) => atMs > sinceMs && offset < (commits[at - 1]?.offset ?? 0),
+    ).length > 1
   const lastMs = Math.max(
     sinceMs,
-    ...watchedReads(evidence).map((each) => (isCycling(each) ? lastCommitMs : lastStepMs)(each, endMs)),
+    ...watchedReads(evidence).map((each) =>
+      (isCycling(each) ? lastCommitMs : lastStepMs)(each, endMs),
+    ),
   )
   const isUncommitted =
     endMs - lastMs >= STALLED_SHARE * withinMs && idleMs >= REPEATING_SHARE * withinMs

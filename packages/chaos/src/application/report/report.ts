@@ -137,9 +137,8 @@ function withStep(
 ): ApplicationFinding {
   const { story } = finding
   const steps = history.events.filter((event) => event.type === 'step')
-  const told = disturbancesOf(history).filter(
-    ({ event }) =>
-story.some((it) => it.atMs === event.atMs && it.text === eventText(event)),
+  const told = disturbancesOf(history).filter(({ event }) =>
+    story.some((it) => it.atMs === event.atMs && it.text === eventText(event)),
   )
   const cause = told.findLast(({ kind }) => kind !== 'exit') ?? told[0]
   const error = /(\w+) was answered with/.exec(story.map(({ text }) => text).join('\n'))?.[1]

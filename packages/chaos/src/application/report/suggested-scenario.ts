@@ -1,6 +1,5 @@
 // The scenario file that would decide an inconclusive run, filled in with what the run saw.
 
-import { riskySends } from '../checks/weak-acks.ts'
 import { Document, isCollection, isMap, isSeq } from 'yaml'
 import {
   type DeliveryExpectation,
@@ -11,6 +10,7 @@ import {
 import type { Scenario, ScenarioFault } from '../../scenario/scenario.ts'
 import { untracedTopics } from '../checks/doubts.ts'
 import type { Doubt } from '../checks/finding.ts'
+import { riskySends } from '../checks/weak-acks.ts'
 import { httpWorkloadsOf } from '../facts/accepted.ts'
 import { mayLackTopic, outputTopics, unusedTopics } from '../facts/backlog.ts'
 import { compareAll } from '../facts/compare.ts'

@@ -29,14 +29,18 @@ export async function restartAcceptedStalls(
         progress.set(reads, { done, atMs: world.nowMs })
     const { answers, unsentOffsets = [] } = history.protocol
     const answered = [...answers.values()].map((it) => ({ atMs: it.atMs, text: answerText(it) }))
-    const unheeded = answered.concat(unsentOffsets).filter(
-      ({ atMs }) => atMs > startedMs && world.nowMs - atMs >= KNOWN_MS,
-    )
+    const unheeded = answered
+      .concat(unsentOffsets)
+      .filter(({ atMs }) => atMs > startedMs && world.nowMs - atMs >= KNOWN_MS)
     const isStalled = [...progress.values()].some(
       ({ atMs }) => world.nowMs - Math.max(atMs, startedMs) >= STALL_SHARE * healing.withinMs,
     )
     const accepted = [
-      knownBugOf(history, CHECK, unheeded.map(({ text }) => text))?.name,
+      knownBugOf(
+        history,
+        CHECK,
+        unheeded.map(({ text }) => text),
+      )?.name,
       isStalled && CHECK,
     ]
       .flatMap((name) => name || [])

@@ -16,10 +16,10 @@ import type { RunWorld } from './application-world.ts'
 import { Applications } from './applications.ts'
 import { awaitOutput, whyNoTraffic } from './baseline.ts'
 import { type Battery, withAbortedRecords } from './battery.ts'
-import { FaultSchedule } from './fault-schedule.ts'
-import { ApplicationRunner } from './runner.ts'
 import { batteryOf, numbered, planWithFeeds, withBattery } from './battery-plan.ts'
 import { outcomesOf, type Scheduled } from './fault-outcomes.ts'
+import { FaultSchedule } from './fault-schedule.ts'
+import { ApplicationRunner } from './runner.ts'
 import { commandsWaitEndMs, hasCaughtUp, hasFinding, hasFinished, waitEndMs } from './waiting.ts'
 import { Watcher } from './watcher.ts'
 import { ROUND_TRIPS } from './windows.ts'
@@ -208,7 +208,9 @@ class Run {
     const hasEnded = (): boolean => this.#applications.exit !== undefined
     await waits.until(hasEnded, SETTLE_MS)
     this.#plan = planWithFeeds(this.#world, this.#runner)
-    await this.#prepareWorkloads(withBattery(this.#world, this.#plan, batteryOf(this.#world, this.#runner, [])))
+    await this.#prepareWorkloads(
+      withBattery(this.#world, this.#plan, batteryOf(this.#world, this.#runner, [])),
+    )
     const before = runners.map(({ services }) => services.calls)
     const acceptedBefore = history.http.accepted.length
     if (this.#plan.workloads.length > 0 || needsFit(this.#plan)) await this.#showOutput()
@@ -268,7 +270,8 @@ class Run {
     const scheduled = (plan: Plan, entries: readonly ScenarioFault[] = []): Scheduled => ({
       ...{ plan, entries, schedule: new FaultSchedule(this.#runner, plan, world) },
     })
-    const first = battery && scheduled(withBattery(this.#world, this.#plan, battery), battery.faults)
+    const first =
+      battery && scheduled(withBattery(this.#world, this.#plan, battery), battery.faults)
     const hasOwn = !policy.choosesScenario || (first && this.#scenario.faults?.[0] && !policy.step)
     const own = hasOwn ? scheduled(this.#plan, this.#scenario.faults) : undefined
     const all = [first, own].flatMap((each) => each ?? [])

@@ -19,10 +19,16 @@ export function outcomesOf(all: readonly Scheduled[], mergesRepeats: boolean): F
   )
   const kept: FaultOutcome[] = []
   for (const each of outcomes) {
-    const isRepeat = mergesRepeats && kept.at(-1)?.name === each.name && each.name.includes(' after ')
+    const isRepeat =
+      mergesRepeats && kept.at(-1)?.name === each.name && each.name.includes(' after ')
     const last = isRepeat ? kept.pop() : undefined
     const missed = (last?.missed ?? 0) + (each.missed ?? 0)
-    kept.push({ ...last, ...each, fired: (last?.fired ?? 0) + each.fired, ...(missed > 0 && { missed }) })
+    kept.push({
+      ...last,
+      ...each,
+      fired: (last?.fired ?? 0) + each.fired,
+      ...(missed > 0 && { missed }),
+    })
   }
   return kept
 }

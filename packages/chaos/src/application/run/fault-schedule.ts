@@ -151,7 +151,9 @@ export class FaultSchedule {
         for (const { recovery } of runners) recovery.disturbed()
         // After the last one, the applications are waited for without further errors.
         if (at + 1 < times.length) {
-          const stuck = Promise.all(runners.map(({ recovery }) => recovery.stuckSince(signal, patienceMs)))
+          const stuck = Promise.all(
+            runners.map(({ recovery }) => recovery.stuckSince(signal, patienceMs)),
+          )
           this.stuckSinceMs = (await this.#expecting(Infinity, stuck)).find(
             (it) => it !== undefined,
           )

@@ -69,14 +69,12 @@ export class Recovery {
     const { waits } = this.#context
     while (!this.isComplete && !signal.aborted && !waits.isOver) {
       const mark = this.#last
-      const committed = new Map(this.#feeds.partitions.map((it) => [it.reads, committedOf(it.reads)]))
+      const committed = new Map(
+        this.#feeds.partitions.map((it) => [it.reads, committedOf(it.reads)]),
+      )
       const before = new Map(this.#feeds.partitions.map(({ reads, done }) => [reads, done]))
       // An error of a later request begins the time anew.
-      const isOver = await waits.until(
-        () => this.isComplete || this.#last !== mark,
-        ms,
-        signal,
-      )
+      const isOver = await waits.until(() => this.isComplete || this.#last !== mark, ms, signal)
       if (isOver || mark === undefined || signal.aborted) continue
       const isStuck = (each: FedPartition): boolean =>
         each.done === before.get(each.reads) && !this.#goesOn(each, mark)

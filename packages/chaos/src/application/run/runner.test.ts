@@ -305,7 +305,9 @@ t.test('a slow application that works off another partition has recovered', asyn
 
 t.test('the time in which a partition counts as stuck begins anew at each error', async (t) => {
   const { runner, signal, pass } = await started()
-  const partitions = [{ reads: { ...input, lastNewAtMs: 0, next: 1, commits: [] }, endOffset: 9, done: 1 }]
+  const partitions = [
+    { reads: { ...input, lastNewAtMs: 0, next: 1, commits: [] }, endOffset: 9, done: 1 },
+  ]
   Object.defineProperty(runner.feeds, 'partitions', { value: partitions })
   runner.recovery.disturbed()
   const stuck = runner.recovery.stuckSince(signal)
@@ -416,7 +418,9 @@ t.test('a pause whose process ends while it waits is tried with the next one', a
     running = [first && { ...first }]
     return ++tries > 1
   }
-  const plan = compileScenario({ faults: [{ at: 0, kind: 'pause-client', after: 'work', params: { ms: 100 } }] })
+  const plan = compileScenario({
+    faults: [{ at: 0, kind: 'pause-client', after: 'work', params: { ms: 100 } }],
+  })
   const schedule = new FaultSchedule(runner, plan, noCluster)
   schedule.begin()
   await pass(1_000)

@@ -72,7 +72,10 @@ export class ProtocolNotes {
 
   #requested(api: string | undefined, atMs: number): void {
     if (api === 'AddOffsetsToTxn')
-      this.unsentOffsets = { atMs, text: 'AddOffsetsToTxn was sent, and no TxnOffsetCommit followed' }
+      this.unsentOffsets = {
+        atMs,
+        text: 'AddOffsetsToTxn was sent, and no TxnOffsetCommit followed',
+      }
     else if (api === 'TxnOffsetCommit' || api === 'EndTxn' || api === 'InitProducerId')
       this.unsentOffsets = undefined
   }
