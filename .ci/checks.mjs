@@ -33,6 +33,11 @@ export const NEEDS = {
     probe: 'python3 -c "import ensurepip, sys; sys.exit(sys.version_info < (3, 10))"',
     debian: 'python3-venv',
   },
+  databases: {
+    what: 'PostgreSQL and SQLite',
+    probe: 'hash psql sqlite3 && ls /usr/lib/postgresql/*/bin/initdb',
+    debian: 'postgresql sqlite3',
+  },
   kcat: { what: 'kcat', probe: 'hash kcat', debian: 'kcat' },
   curl: { what: 'curl', probe: 'hash curl', debian: 'curl' },
   pgrep: { what: 'pgrep', probe: 'hash pgrep', debian: 'procps' },
@@ -240,6 +245,7 @@ export const SUITES = [
   compatibility('ci', 'opentelemetry'),
 
   compatibility('all', 'gallery full 1', 'go java python', { minutesMax: 60 }),
+  compatibility('all', 'databases', 'databases go java python', { minutesMax: 90 }),
   ...['test', 'ci'].map((tier) =>
     compatibility(
       'all',

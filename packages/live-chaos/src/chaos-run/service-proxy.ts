@@ -8,6 +8,7 @@ import type { Origin } from '@actorlog/chaos/application'
 import type { ServicePlan } from '@actorlog/chaos/plan'
 import type { ApplicationRunner, ServiceEvent } from '@actorlog/chaos/runner'
 import { ScenarioError, serviceAddress } from '@actorlog/chaos/scenario'
+import type { Environment } from './process-system.ts'
 import { messageOf } from './run-context.ts'
 
 const HOST = '127.0.0.1'
@@ -18,17 +19,25 @@ type Runner = Pick<ApplicationRunner, 'context' | 'services'>
 
 /**
  * Starts a proxy for each service, until the signal aborts; resolves to the application's variables. Throws a
- * ScenarioError if a service does not accept a connection.
+ * ScenarioError if a service does not accept a connection. One without an address has it in `given`.
  */
 export async function startProxies(
   runner: Runner,
   services: readonly ServicePlan[],
   signal: AbortSignal,
+  given: Environment = {},
 ): Promise<Record<string, string>> {
   const env: Record<string, string> = {}
   for (const [at, { name, address, env: variable }] of services.entries()) {
-    const target = serviceAddress(address)
-    if (target === undefined) throw new ScenarioError(`services[${at}].address`, 'has no port')
+    const text = address ?? given[variable]
+    if (!text) throw new ScenarioError(`the service ${name}`, `the variable ${variable} is not set`)
+    const target = serviceAddress(text)
+    // Not quoted in the error, since it may hold a password.
+    if (target === undefined)
+      throw new ScenarioError(
+        `the service ${name}`,
+        `${variable} must hold host:port, a URL with a host, or a port; a file such as that of SQLite is no service`,
+      )
     const { host, port } = target
     const probe = connect({ host, port, signal })
     try {
@@ -75,7 +84,7 @@ function forward(
     new Transform({
       transform(chunk: Buffer, _, next) {
         const pass = (): void => next(null, chunk)
-        services.hasCalls ||= type === 'call'
+        if (type === 'call') services.calls += 1
         if (
           type === 'call' &&
           services.gate.takes(origin, (how) => (how === 'drop' ? cut() : pass()))

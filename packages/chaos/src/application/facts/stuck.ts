@@ -1,6 +1,6 @@
 // Consumers that never get past a record, and consumers that never resume. One that is merely slow is neither.
 
-import type { Fetched } from '../tap/reads.ts'
+import type { Fetched, PartitionReads } from '../tap/reads.ts'
 import { compareAll } from './compare.ts'
 import type { ApplicationEvidence } from './evidence.ts'
 import { isMadeUp } from './feed.ts'
@@ -9,6 +9,8 @@ import {
   healedMs,
   lastCommitMs,
   lastProgressMs,
+  lastStepMs,
+  lastWorkMs,
   longestWithinMs,
   type OpenWork,
   openWork,
@@ -51,9 +53,16 @@ export function stuckWork(
   if (sinceMs === undefined || finalExit(history) || endMs + LOOK_MS < sinceMs + withinMs) return []
   const idleMs = endMs - Math.max(sinceMs, lastProgressMs(evidence))
   const open = openWork(evidence).filter((work) => !isRejected(evidence, work.log.topic))
+  // A consumer that has gone back once is on its way; one that keeps going back is not.
+  const isCycling = ({ commits }: PartitionReads): boolean =>
+    commits.filter(
+      ({ atMs, offset }, at) => atMs > sinceMs && offset < (commits[at - 1]?.offset ?? 0),
+    ).length > 1
   const lastMs = Math.max(
     sinceMs,
-    ...watchedReads(evidence).map((each) => lastCommitMs(each, endMs)),
+    ...watchedReads(evidence).map((each) =>
+      (isCycling(each) ? lastCommitMs : lastStepMs)(each, endMs),
+    ),
   )
   const isUncommitted =
     endMs - lastMs >= STALLED_SHARE * withinMs && idleMs >= REPEATING_SHARE * withinMs
@@ -78,7 +87,7 @@ export function stuckWork(
   const sentMs =
     isTraced || !isFed ? 0 : (history.sends.all.findLast(({ atMs }) => atMs <= endMs)?.atMs ?? 0)
   if (
-    Math.min(idleMs, endMs - sentMs) <
+    endMs - Math.max(sinceMs, lastWorkMs(evidence), sentMs) <
     Math.max(STALLED_SHARE * withinMs, isAtOddRecord ? 0 : workInHandMs(evidence))
   )
     return []
@@ -100,7 +109,8 @@ export function isRejected(evidence: ApplicationEvidence, topic: string): boolea
   const reads = history.reads.filter((each) => each.topic === topic)
   const hasOutput = compareAll(evidence).some(
     ({ expectation, matches }) =>
-      expectation.from === topic && matches.some(({ attempts }) => attempts.length > 0),
+      expectation.from === topic &&
+      matches.some(({ attempts, outputs }) => attempts.length + outputs.length > 0),
   )
   return (
     isMadeUp(plan, topic) &&
