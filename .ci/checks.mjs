@@ -33,6 +33,11 @@ export const NEEDS = {
     probe: 'python3 -c "import ensurepip, sys; sys.exit(sys.version_info < (3, 10))"',
     debian: 'python3-venv',
   },
+  databases: {
+    what: 'PostgreSQL and SQLite',
+    probe: 'hash psql sqlite3 && ls /usr/lib/postgresql/*/bin/initdb',
+    debian: 'postgresql sqlite3',
+  },
   kcat: { what: 'kcat', probe: 'hash kcat', debian: 'kcat' },
   curl: { what: 'curl', probe: 'hash curl', debian: 'curl' },
   pgrep: { what: 'pgrep', probe: 'hash pgrep', debian: 'procps' },
@@ -230,6 +235,7 @@ export const SUITES = [
   compatibility('ci', 'kafkajs'),
   compatibility('ci', 'kcat', 'kcat'),
   compatibility('ci', 'low-file-limit'),
+  compatibility('ci', 'package-managers yarn-4 pnpm'),
   compatibility('ci', 'platformatic'),
   compatibility('ci', 'prometheus', 'debian java'),
   compatibility('ci', 'aiokafka', 'python'),
@@ -239,6 +245,7 @@ export const SUITES = [
   compatibility('ci', 'opentelemetry'),
 
   compatibility('all', 'gallery full 1', 'go java python', { minutesMax: 60 }),
+  compatibility('all', 'databases', 'databases go java python', { minutesMax: 90 }),
   ...['test', 'ci'].map((tier) =>
     compatibility(
       'all',
@@ -254,6 +261,7 @@ export const SUITES = [
   compatibility('all', 'soak'),
   compatibility('all', 'entities full', 'java', { minutesMax: 60 }),
   compatibility('all', 'workflows full', 'java', { minutesMax: 40 }),
+  compatibility('all', 'workflow-patterns', 'java'),
   compatibility('all', 'hosted-kafka full', 'java', { minutesMax: 60 }),
   compatibility('all', 'earlier-release', 'history'),
   compatibility('all', 'earlier-release e8663bc4', 'history'),
@@ -262,6 +270,8 @@ export const SUITES = [
   command('all', 'npm run rounds -w test -- --rounds 5 --kill-process', { isOneCheck: true }),
   compatibility('all', 'examples pipeline', 'java pgrep python'),
   compatibility('all', 'package pnpm global git', 'history kcat', { changesCheckout: true }),
+  compatibility('all', 'package-managers'),
+  compatibility('all', 'debugger'),
   compatibility('all', 'live-faults full', 'java python'),
   compatibility('all', 'listeners full', 'go java kcat namespaces openssl'),
 ]

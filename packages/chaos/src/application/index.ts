@@ -40,8 +40,10 @@ export { findingLines, headlineOf, reportLines, scenarioLines } from './report/r
 export { type Judged, systemReport } from './report/system-report.ts'
 export { withApplicationDefaults } from './run/application-defaults.ts'
 export type { CommandResults, LogSource, RunWorld, Supervised } from './run/application-world.ts'
+export { NO_TABLE } from './run/baseline.ts'
 export {
   BATTERY_PROPERTIES,
+  BATTERY_STEPS,
   batteryFeeds,
   standardBattery,
   withAbortedRecords,
@@ -60,7 +62,7 @@ export {
 } from './run/waiting.ts'
 export { ApplicationHistory, type HistoryOptions } from './tap/application-history.ts'
 export type { Origin, RunEvent, Step, TopicPartition, WireEvent } from './tap/events.ts'
-export { type FinalLog, FinalLogs, type LogBounds } from './tap/final-logs.ts'
+export { type FinalLog, FinalLogs, type LogBounds, type Row } from './tap/final-logs.ts'
 export type { HttpOutcome } from './tap/http-ledger.ts'
 export type { ContentDecoder } from './tap/record-summary.ts'
 export { HARNESS_CLIENT_ID, type TappedConnection, WireTap } from './tap/wire-tap.ts'

@@ -15,6 +15,7 @@ import { consumerLivelocked } from './consumer-livelocked.ts'
 import { consumerStalled } from './consumer-stalled.ts'
 import { duplicatedByRetry } from './duplicated-by-retry.ts'
 import type { ApplicationFinding, Check, HarnessResults } from './finding.ts'
+import { attributed } from './known-bugs.ts'
 import { notIdempotent } from './not-idempotent.ts'
 import { outputDuplicated } from './output-duplicated.ts'
 import { outputMissing } from './output-missing.ts'
@@ -73,5 +74,5 @@ export function findingsOf(
   const known: ApplicationFinding[] = []
   for (const { name, find } of checks)
     known.push(...find(evidence, known, harness).map((each) => ({ check: name, ...each })))
-  return known
+  return known.map((each) => attributed(evidence, each))
 }

@@ -9,6 +9,7 @@ import { type Fired, isApplicationFault, nameOf } from './application-faults.ts'
 import { FaultTriggers, type Occurrence } from './fault-triggers.ts'
 import { REJOIN_MS } from './recovery.ts'
 import type { ApplicationRunner } from './runner.ts'
+import { CALM_MS } from './search.ts'
 
 /** How long a fault that has its turn waits for an application that is starting. */
 const START_MS = 20_000
@@ -119,30 +120,51 @@ export class FaultSchedule {
     })
   }
 
-  /** Instead of `begin`: faults with the same time act together, when the application has got over the earlier ones. */
-  beginInTurn(): void {
-    const { context, instances, recovery } = this.#runner
+  /**
+   * Instead of `begin`: faults with the same time act together, when the applications have got over the earlier ones.
+   * `steps` names them by that time.
+   */
+  beginInTurn(steps: ReadonlyMap<number, string> = new Map()): void {
+    const { context, applications } = this.#runner
+    const { runners } = applications
     const { faults, troubleMs } = this.#plan
     const { signal } = this.#closed
     const timeOf = ({ when }: PlannedFault): number => ('atMs' in when ? when.atMs : 0)
+    const kindOf = (fault: PlannedFault): string => `${fault.kind} ${fault.params['application']}`
     const times = [...new Set(faults.map(timeOf))]
+    // The verdict on a consumer that is stuck takes this long anyway.
+    const patienceMs = Math.max(REJOIN_MS, this.#plan.healing.withinMs)
+    const isDecidable = (): boolean => !runners.some(({ isRecovering }) => isRecovering)
     const run = async (): Promise<void> => {
       for (const [at, atMs] of times.entries()) {
-        await context.waits.until(() => instances.isAtWork, START_MS, signal)
+        await context.waits.until(() => applications.isAtWork, START_MS, signal)
         if (signal.aborted) return
+        const name = steps.get(atMs)
+        if (name !== undefined && name !== steps.get(times[at - 1] ?? -1))
+          applications.note({ type: 'step', name })
         const own = faults.filter((fault) => timeOf(fault) === atMs)
         const gapMs = (times[at + 1] ?? troubleMs) - atMs
-        const acting = [...own.map((fault) => this.#perform(fault)), this.#search(own, gapMs)]
+        const searched = own.filter((fault) => fault.after === undefined)
+        const acting = [...own.map((fault) => this.#perform(fault)), this.#search(searched, gapMs)]
         // A fault may wait for requests without any event, and the search may be stretched.
-        await this.#expecting(2 * gapMs + REJOIN_MS, Promise.all(acting))
-        recovery.disturbed()
-        // After the last one, the application is waited for without further errors.
-        if (at + 1 < times.length)
-          this.stuckSinceMs = await this.#expecting(Infinity, recovery.stuckSince(signal))
+        await this.#expecting(2 * (gapMs + REJOIN_MS), Promise.all(acting))
+        for (const { recovery } of runners) recovery.disturbed()
+        // After the last one, the applications are waited for without further errors.
+        if (at + 1 < times.length) {
+          const stuck = Promise.all(
+            runners.map(({ recovery }) => recovery.stuckSince(signal, patienceMs)),
+          )
+          this.stuckSinceMs = (await this.#expecting(Infinity, stuck)).find(
+            (it) => it !== undefined,
+          )
+        }
         if (this.stuckSinceMs !== undefined || signal.aborted) return
         for (const fault of own.filter(isApplicationFault))
-          if (faults.findLast((each) => nameOf(each) === nameOf(fault)) === fault)
+          if (faults.findLast((each) => kindOf(each) === kindOf(fault)) === fault)
             await this.#repeatIfUnmet(fault, gapMs)
+        if (own.some(({ after }) => after !== undefined)) await context.waits.sleep(CALM_MS, signal)
+        // A further fault would put off the answer to whether a record is lost, and blur its cause.
+        await this.#expecting(REJOIN_MS, context.waits.until(isDecidable, REJOIN_MS, signal))
       }
     }
     this.#tasks.push(this.#whileOverdue(run()))
@@ -274,7 +296,9 @@ export class FaultSchedule {
 
   /** The same for a fault of the application, as when its group was still rejoining after the fault before it. */
   async #repeatIfUnmet(fault: PlannedFault, gapMs: number): Promise<void> {
-    const { history, waits } = this.#runner.context
+    const { runners } = this.#runner.applications
+    const runner = runners.find(({ name }) => name === fault.params['application']) ?? this.#runner
+    const { history, waits } = runner.context
     const isUnmet = (): boolean => unmetFaults(history).includes(nameOf(fault))
     for (let tries = 1; tries < TRIES && isUnmet(); tries++) {
       if (!(await this.#nextTraffic()) || !isUnmet()) return
