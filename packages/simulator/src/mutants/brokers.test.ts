@@ -419,7 +419,7 @@ for (const [mutant, name] of Object.entries(harmless)) {
 
 // No scenario is known to reach this bug: the replica fetcher has its own check for late responses.
 t.test('the tests of replication find Q02', LONG, async (t) => {
-  const file = new URL('./partition.test.js', import.meta.resolve('@actorlog/replication'))
+  const file = new URL('../../../replication/dist/partition.test.js', import.meta.url)
   const hooks = JSON.stringify(new URL('./source-hooks.js', import.meta.url))
   const edits = JSON.stringify(mutants.find(({ id }) => id === 'Q02')?.edits)
   const plant = `import { register } from 'node:module'
