@@ -1,9 +1,10 @@
-// node member.mjs BOOTSTRAP FILE WORKERS: a process that runs the order of that file, until SIGTERM.
+// node member.mjs BOOTSTRAP WORKERS: a process that runs both workflows, until it is killed.
 import { Cluster } from 'actorlog'
 import { System } from 'actorlog/actors'
+import { cart } from './cart.js'
+import { nightly } from './nightly.js'
 
-const [bootstrap, file, workers] = process.argv.slice(2)
-const { order } = await import(file)
+const [bootstrap, workers] = process.argv.slice(2)
 const cluster = await Cluster.connect(bootstrap, { onEvent: () => {} })
 const system = await System.start({ workers: Number(workers), cluster })
 system.watch((event) => {
@@ -11,10 +12,5 @@ system.watch((event) => {
     console.log(`FAILED a dead letter of ${event.id}: ${event.error}`)
 })
 process.on('disconnect', () => process.exit(1))
-process.on('SIGTERM', async () => {
-  await system.close()
-  await cluster.close()
-  process.exit()
-})
-await system.run(order)
+await Promise.all([system.run(cart), system.run(nightly)])
 process.send('running')
