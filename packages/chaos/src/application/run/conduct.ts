@@ -2,25 +2,31 @@
 
 import type { Plan } from '../../plan/plan.ts'
 import type { Scenario, ScenarioFault } from '../../scenario/scenario.ts'
+import { whyUnconnected } from '../checks/unjudgeable.ts'
 import { httpWorkloadsOf } from '../facts/accepted.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { feedsOf } from '../facts/feed.ts'
+import { needsFit } from '../facts/fit.ts'
 import type { Policy } from '../facts/policy.ts'
 import { hasCommands, type Stages, stopOrder } from '../facts/stages.ts'
 import type { Judged } from '../report/system-report.ts'
+import { restartAcceptedStalls } from './accepted-stalls.ts'
 import { nameOf } from './application-faults.ts'
 import type { RunWorld } from './application-world.ts'
 import { Applications } from './applications.ts'
-import { batteryFeeds, standardBattery, withAbortedRecords } from './battery.ts'
+import { awaitOutput, whyNoTraffic } from './baseline.ts'
+import { type Battery, withAbortedRecords } from './battery.ts'
+import { batteryOf, numbered, planWithFeeds, withBattery } from './battery-plan.ts'
+import { outcomesOf, type Scheduled } from './fault-outcomes.ts'
 import { FaultSchedule } from './fault-schedule.ts'
 import { ApplicationRunner } from './runner.ts'
-import { livePlan } from './scenario-plan.ts'
 import { commandsWaitEndMs, hasCaughtUp, hasFinding, hasFinished, waitEndMs } from './waiting.ts'
 import { Watcher } from './watcher.ts'
+import { ROUND_TRIPS } from './windows.ts'
 
 /** For the other topics, after the first fetch or send. */
 const SETTLE_MS = 1_000
-/** For the first output, which may follow the commit: the battery's faults are chosen by it. */
+/** For the first output, which may follow the commit. */
 const OUTPUT_MS = 3_000
 /** For the first commit of an application with transactions, which shows whether its offsets are in them. */
 const COMMIT_MS = 6_000
@@ -37,11 +43,15 @@ export function conduct(world: RunWorld, policy: Policy): Promise<readonly Judge
 class Run {
   readonly #world: RunWorld
   readonly #applications: Applications
-  /** The first application, which gets the HTTP requests. The battery and a simulation have no other. */
+  /** The first application, which gets the HTTP requests. A simulation has no other. */
   readonly #runner: ApplicationRunner
   readonly #watcher: Watcher
+  /** As the user has written it. */
+  readonly #scenario: Scenario
+  /** Until the battery is chosen, it has the faults of the file. */
   #plan: Plan
-  #scenario: Scenario
+  #battery: Battery | undefined
+  #unjudgeable: readonly string[] | undefined
 
   constructor(world: RunWorld, policy: Policy) {
     this.#world = world
@@ -53,7 +63,7 @@ class Run {
     this.#runner = new ApplicationRunner(world, { ...first, ...shared })
     for (const each of others) new ApplicationRunner(world, { ...each, ...shared })
     this.#watcher = new Watcher(world, this.#runner)
-    this.#plan = world.plan
+    this.#plan = numbered(world, world.plan)
     this.#scenario = world.written?.scenario ?? {}
   }
 
@@ -66,17 +76,16 @@ class Run {
     if (hasErrors || (policy.choosesScenario && !policy.isQuick))
       for (const { faults } of runners) faults.errors.intercept()
     await applications.start()
-    requests.run(httpWorkloadsOf(this.#plan)).catch(world.failed)
+    requests.run(httpWorkloadsOf(this.#plan), world.firstNumber).catch(world.failed)
     const isServing = !requests.isUsed || (await requests.awaitAccepted(world.startMs))
     if (policy.isQuick) return await this.#observe(isServing)
     const isAtWork = isServing && (await this.#begin())
-    const schedule = new FaultSchedule(runner, this.#plan, world)
-    await this.#disturb(schedule, isAtWork).finally(() => this.#watcher.close())
+    const schedules = await this.#disturb(isAtWork).finally(() => this.#watcher.close())
     const [unhealthy] = await Promise.all([
       world.heal(),
       ...runners.map(({ instances }) => instances.recover()),
     ])
-    const { stuckSinceMs: sinceMs } = schedule
+    const sinceMs = schedules[0]?.schedule.stuckSinceMs
     if (isAtWork) applications.note({ type: 'healed', ...(sinceMs !== undefined && { sinceMs }) })
     if (requests.isUsed) await this.#endRequests(isAtWork && !unhealthy)
     await context.waits.until(() => applications.isFed, Math.max(FEED_MS, world.catchUpMs ?? 0))
@@ -102,12 +111,9 @@ class Run {
       hasWorked && checked ? await world.runCommands?.(checked, isFinished) : undefined
     world.signal.throwIfAborted()
     const harness = {
-      faults: (this.#scenario.faults ?? []).map((fault, at) => ({
-        name: entryName(fault),
-        ...schedule.tallyOf(at),
-      })),
+      faults: outcomesOf(schedules, policy.choosesScenario),
       exit: applications.exit?.text,
-      scenario: policy.choosesScenario ? undefined : world.written?.scenario,
+      unjudgeable: this.#unjudgeable ?? whyUnconnected(context.history),
       inconclusive: [
         ...(unhealthy ? [unhealthy] : []),
         ...runners.flatMap(({ feeds }) => feeds.problems),
@@ -115,7 +121,7 @@ class Run {
         ...(commands?.inconclusive ?? []),
         ...(isAtWork ? unrouted : []),
       ],
-      unchecked: schedule.unchecked,
+      unchecked: schedules.flatMap(({ schedule }) => schedule.unchecked),
       skipsCommands: !isFinished && world.runCommands !== undefined && checked !== undefined,
     }
     return stages.map((evidence, at) => ({
@@ -133,15 +139,14 @@ class Run {
   /** Without faults: feeds the applications until their requests have shown their settings. */
   async #observe(isServing: boolean): Promise<readonly Judged[]> {
     const [world, runner, applications] = [this.#world, this.#runner, this.#applications]
-    const { history, waits } = runner.context
+    const { waits } = runner.context
     const { runners } = applications
     const hasEnded = (): boolean => applications.exit !== undefined
     const topics = feedsOf(this.#plan).map(({ topic }) => topic)
     if (isServing && (await applications.awaitTraffic(topics, world.startMs))) {
       if (runner.policy.choosesScenario) {
         await waits.until(hasEnded, SETTLE_MS)
-        const workloads = batteryFeeds(history, this.#scenario.workloads ?? [])
-        this.#plan = livePlan({ ...this.#scenario, workloads }, world.written?.options ?? {})
+        this.#plan = planWithFeeds(this.#world, this.#runner)
       }
       await this.#prepareWorkloads({ ...this.#plan, faults: [] })
       // Many records at once show what only concurrent sends do.
@@ -180,40 +185,72 @@ class Run {
       if (topics.length > 0) feed().catch(this.#world.failed)
       return true
     }
-    const hasTraffic = await traffic()
-    if (runner.policy.choosesScenario) return await this.#chooseScenario(hasTraffic)
-    if (hasTraffic) await this.#prepareWorkloads(plan)
-    if (hasTraffic && plan.faults.length > 0) await this.#watcher.baseline(plan)
-    return hasTraffic
+    const started = new AbortController()
+    const isAsked = runner.policy.choosesScenario && plan.applications === undefined
+    const hopeless = isAsked ? [whyNoTraffic(runner, this.#world.startMs, started.signal)] : []
+    const hasTraffic = await Promise.race([traffic(), ...hopeless]).finally(() => started.abort())
+    if (hasTraffic !== true) {
+      this.#unjudgeable = hasTraffic || undefined
+      return false
+    }
+    if (runner.policy.choosesScenario) return await this.#chooseScenario()
+    await this.#prepareWorkloads(plan)
+    if (needsFit(plan)) await this.#showOutput()
+    else if (plan.faults.length > 0) await this.#watcher.baseline(plan)
+    return this.#unjudgeable === undefined
   }
 
   /** The battery's feeds follow from what the application reads, and its faults from what it does with them. */
-  async #chooseScenario(hasTraffic: boolean): Promise<boolean> {
-    const { history, waits } = this.#runner.context
-    const { timeMs, ...options } = this.#world.written?.options ?? {}
-    const hasEnded = (): boolean => this.#runner.instances.exit !== undefined
+  async #chooseScenario(): Promise<boolean> {
+    const { context, policy, requests } = this.#runner
+    const { history, waits } = context
+    const { runners } = this.#applications
+    const hasEnded = (): boolean => this.#applications.exit !== undefined
     await waits.until(hasEnded, SETTLE_MS)
-    let fed = {
-      ...this.#scenario,
-      workloads: batteryFeeds(history, this.#scenario.workloads ?? []),
+    this.#plan = planWithFeeds(this.#world, this.#runner)
+    await this.#prepareWorkloads(
+      withBattery(this.#world, this.#plan, batteryOf(this.#world, this.#runner, [])),
+    )
+    const before = runners.map(({ services }) => services.calls)
+    const acceptedBefore = history.http.accepted.length
+    if (this.#plan.workloads.length > 0 || needsFit(this.#plan)) await this.#showOutput()
+    const isCommitting = ({ context }: ApplicationRunner): boolean =>
+      context.history.transactionalIds.size > 0 && context.history.counts.commits === 0
+    if (!requests.isUsed)
+      await waits.until(() => hasEnded() || !runners.some(isCommitting), COMMIT_MS)
+    if (hasEnded() || this.#unjudgeable || runners.every((it) => !it.context.history.topics[0]))
+      return false
+    const roundTrips = runners.map(({ services, context }, at) => {
+      const inputs = context.history.counts.fetched || history.http.accepted.length - acceptedBefore
+      const each = Math.round((services.calls - (before[at] ?? 0)) / Math.max(1, inputs))
+      return services.hasCalls ? Math.min(ROUND_TRIPS.battery, Math.max(1, each)) : 0
+    })
+    const battery = batteryOf(this.#world, this.#runner, roundTrips)
+    if (battery.faults.length === 0) {
+      this.#unjudgeable = [`the step ${policy.step} does not apply to this application`]
+      return false
     }
-    const chosen = (): Scenario => ({ ...fed, ...standardBattery(history, timeMs) })
-    if (hasTraffic && fed.workloads.length > 0) {
-      await this.#prepareWorkloads(livePlan(chosen(), options))
-      await this.#watcher.baseline(livePlan(fed, options))
-      const hasOutput = (): boolean => history.sends.counts.sent > 0 || hasEnded()
-      // An application that fills a batch before it sends needs more input.
-      if (!(await waits.until(hasOutput, OUTPUT_MS)) && this.#runner.feeds.burst('backlog') > 0)
-        await waits.until(hasOutput, OUTPUT_MS)
-      const isCommitting = (): boolean => history.transactionalIds.size > 0 && !hasEnded()
-      await waits.until(() => history.counts.commits > 0 || !isCommitting(), COMMIT_MS)
-      fed = { ...fed, workloads: withAbortedRecords(history, fed.workloads) }
-      if (isCommitting()) await this.#prepareWorkloads(livePlan(chosen(), options))
-    }
-    const isAtWork = !hasEnded() && history.topics.length > 0
-    this.#scenario = isAtWork ? chosen() : fed
-    this.#plan = livePlan(this.#scenario, options)
-    return isAtWork
+    this.#battery = battery
+    if (!policy.hasFile || this.#scenario.workloads === undefined)
+      this.#plan = { ...this.#plan, workloads: withAbortedRecords(history, this.#plan.workloads) }
+    await this.#prepareWorkloads(withBattery(this.#world, this.#plan, battery))
+    return true
+  }
+
+  /** The run without faults. */
+  async #showOutput(): Promise<void> {
+    const [runner, watcher, plan] = [this.#runner, this.#watcher, this.#plan]
+    const isFitted = needsFit(plan)
+    if (isFitted) {
+      this.#applications.note({ type: 'baseline' })
+      await watcher.feedFirst()
+    } else await watcher.baseline(plan)
+    if (watcher.hasFinding) return
+    const shown = await awaitOutput(runner, watcher, plan, this.#world.startMs)
+    this.#plan = shown.plan
+    // An exit says more.
+    if (this.#applications.exit === undefined) this.#unjudgeable = shown.unjudgeable
+    if (isFitted) this.#applications.note({ type: 'faults' })
   }
 
   /** Each kind of workload gets its records here; `#disturb` runs and ends them. */
@@ -225,41 +262,56 @@ class Run {
     this.#applications.prepareFeeds(await Promise.all(sources), plan.faults)
   }
 
-  /** Resolves when the workloads and the faults have ended. */
-  async #disturb(schedule: FaultSchedule, isAtWork: boolean): Promise<void> {
-    const [world, plan, watcher] = [this.#world, this.#plan, this.#watcher]
+  /** Resolves when the workloads and the faults have ended: those of the battery, and then those of the file. */
+  async #disturb(isAtWork: boolean): Promise<readonly Scheduled[]> {
+    const [world, watcher, battery] = [this.#world, this.#watcher, this.#battery]
     const { faults, policy, context } = this.#runner
     const applications = this.#applications
-    const haveAllFired = (): boolean =>
-      (this.#scenario.faults ?? []).every((_, at) => schedule.tallyOf(at).fired > 0)
+    const scheduled = (plan: Plan, entries: readonly ScenarioFault[] = []): Scheduled => ({
+      ...{ plan, entries, schedule: new FaultSchedule(this.#runner, plan, world) },
+    })
+    const first =
+      battery && scheduled(withBattery(this.#world, this.#plan, battery), battery.faults)
+    const hasOwn = !policy.choosesScenario || (first && this.#scenario.faults?.[0] && !policy.step)
+    const own = hasOwn ? scheduled(this.#plan, this.#scenario.faults) : undefined
+    const all = [first, own].flatMap((each) => each ?? [])
+    const plan = { ...this.#plan, faults: all.flatMap((each) => each.plan.faults) }
+    this.#plan = plan
+    const troubleMs = all.reduce((sum, each) => sum + each.plan.troubleMs, 0)
     const isDecided = (): boolean =>
       applications.exit !== undefined ||
       watcher.hasFinding ||
-      (watcher.suspectsLoss && haveAllFired())
-    const endMs = world.nowMs + (isAtWork ? plan.troubleMs : 0)
+      (watcher.suspectsLoss && outcomesOf(all, false).every(({ fired }) => fired > 0))
+    const endMs = world.nowMs + (isAtWork ? troubleMs : 0)
     world.signal.throwIfAborted()
     if (!policy.followsApplication) {
       // A fault that names no moment acts before healing, aimed or not.
-      world.later(plan.troubleMs - 1, () => faults.close())
-      schedule.begin()
-      await context.waits.sleep(plan.troubleMs)
+      world.later(troubleMs - 1, () => faults.close())
+      own?.schedule.begin()
+      await context.waits.sleep(troubleMs)
     } else if (isAtWork && !isDecided()) {
-      for (const { feeds } of applications.runners)
-        feeds.run(policy.choosesScenario, plan.troubleMs).catch(world.failed)
+      for (const runner of applications.runners) {
+        runner.feeds.run(policy.choosesScenario, troubleMs).catch(world.failed)
+        if (plan.accept !== undefined) restartAcceptedStalls(runner, plan).catch(world.failed)
+      }
       // The watcher would miss the records of new partitions.
       if (plan.faults.every((fault) => nameOf(fault) !== 'add-partitions'))
         watcher.watch(plan).catch(world.failed)
-      if (policy.choosesScenario) schedule.beginInTurn()
-      else {
-        schedule.begin()
-        await context.waits.until(isDecided, plan.troubleMs)
+      first?.schedule.beginInTurn(battery?.steps)
+      await first?.schedule.awaitOverdue(world.startMs, isDecided)
+      if (own !== undefined && !isDecided() && first?.schedule.stuckSinceMs === undefined) {
+        if (first !== undefined) applications.note({ type: 'step' })
+        own.schedule.begin()
+        await context.waits.until(isDecided, own.plan.troubleMs)
+        await own.schedule.awaitOverdue(world.startMs, isDecided)
       }
-      await schedule.awaitOverdue(world.startMs, isDecided)
     }
     world.signal.throwIfAborted()
     for (const { feeds } of applications.runners) feeds.end()
     // What an application lost just before it finished shows only when the fault has had its effect.
-    await schedule.end(applications.exit?.isFailure === false ? endMs - world.nowMs : 0)
+    const restMs = applications.exit?.isFailure === false ? endMs - world.nowMs : 0
+    await Promise.all(all.map(({ schedule }) => schedule.end(restMs)))
+    return all
   }
 
   /** The requests go on until the application has shown that it serves again. */
@@ -314,11 +366,4 @@ class Run {
       (await context.waits.sleep(COMMANDS_EVERY_MS))
     )
   }
-}
-
-function entryName(fault: ScenarioFault): string {
-  const kinds = 'kind' in fault ? fault.kind : fault.oneOf.map(({ kind }) => kind).join(' or ')
-  const { requests, of, application } = ('kind' in fault && fault.params) || {}
-  const name = [kinds, requests ?? of ?? [], application ?? []].flat().join(' of ')
-  return fault.after === undefined ? name : `${name} after ${fault.after}`
 }
