@@ -20,7 +20,7 @@ function reporting(run: Evidence): string[] {
 t.test('clean runs have no findings', async (t) => {
   for (const [seed, run] of cleanRuns.entries()) {
     const findings = checkers.flatMap((checker) => checker.check(run))
-    if (findings.length > 0) t.same(findings, [], `seed ${seed + 1}`)
+    t.same(findings, [], `seed ${seed + 1}`)
   }
 })
 
