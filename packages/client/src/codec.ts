@@ -251,7 +251,11 @@ function asExpected(schema: StandardSchemaV1, written: string): unknown {
   return outcome.value
 }
 
-function parsed(written: string, convert?: (digits: string) => unknown, takesZeroFraction = false): unknown {
+function parsed(
+  written: string,
+  convert?: (digits: string) => unknown,
+  takesZeroFraction = false,
+): unknown {
   try {
     return parseJsonExactly(written, convert, takesZeroFraction)
   } catch (cause) {

@@ -25,7 +25,11 @@ t.test('the option chooses the type', async (t) => {
     { id: DIGITS },
   )
   const decimals = Buffer.from('[9007199254740993.0,9007199254740993.5,5.0]')
-  t.strictSame(codec.json({ largeIntegers: 'bigint' }).decode(decimals), [9007199254740993n, 9007199254740994, 5])
+  t.strictSame(codec.json({ largeIntegers: 'bigint' }).decode(decimals), [
+    9007199254740993n,
+    9007199254740994,
+    5,
+  ])
   t.throws(() => read('text' as never), { message: /'number', 'bigint' or 'string'/ })
   t.throws(() => codec.json(v.any(), { bigint: true } as never), { message: /no option 'bigint'/ })
 })

@@ -143,7 +143,22 @@ export KAFKA_LOG_RETENTION_HOURS="#{NO:-5}"`,
   })
   const odd = new Environment({ P: String.raw`a\tb"c'` }, warn)
   const jaas = odd.fill('sasl.jaas.config', text`M required username="u" password="#{P}";`, 'here')
-  t.match(parseJaasFile(`A { ${jaas} };`), new Map([['A', [{ options: new Map([['username', 'u'], ['password', String.raw`a\tb"c'`]]) }]]]))
+  t.match(
+    parseJaasFile(`A { ${jaas} };`),
+    new Map([
+      [
+        'A',
+        [
+          {
+            options: new Map([
+              ['username', 'u'],
+              ['password', String.raw`a\tb"c'`],
+            ]),
+          },
+        ],
+      ],
+    ]),
+  )
   t.equal(odd.fill('sasl.jaas.config', text`#{P}`, 'here'), String.raw`a\tb"c'`)
   t.equal(readPasswordFile(written(text`#{PW}`), warn), text`#{PW}`)
   t.same(warnings, ['the password looks like a placeholder, but a password file is taken as it is'])

@@ -76,7 +76,8 @@ export class Environment {
           throw usageError(
             `${where}: a placeholder has the form \${NAME} or \${NAME:-default}; for the text itself, write $\${`,
           )
-        const isInQuotes = isQuoted || (JAAS.test(field) && /["']/.test(text.slice(0, at).replace(QUOTED, '')))
+        const isInQuotes =
+          isQuoted || (JAAS.test(field) && /["']/.test(text.slice(0, at).replace(QUOTED, '')))
         const given = this.#env[name]
         const isSet = typeof given === 'string' && !(colon === ':' && given === '')
         if (operator === '+') return isSet ? this.#filled(rest, where, field, isInQuotes) : ''
