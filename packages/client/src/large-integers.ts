@@ -23,6 +23,7 @@ const ADVICE =
   "codec.json() reads an integer beyond 2^53 as a bigint; codec.json({ largeIntegers: 'number' }) rounds it instead, and 'string' keeps its digits as text"
 
 let hasGivenBigint = false
+let hasWarnedOfNumber = false
 
 /** Undefined for the default. */
 export function conversionOf({ largeIntegers, ...others }: JsonCodecOptions): Convert | undefined {
@@ -38,9 +39,22 @@ export function conversionOf({ largeIntegers, ...others }: JsonCodecOptions): Co
 
 /** The default without a schema. `Date.now() * 1e6` must be read as the number that was written. */
 export function bigintIfRounded(digits: string): number | bigint {
-  if (!isRoundedInteger(digits)) return Number(digits)
+  if (!isRoundedInteger(digits)) return numberOf(digits)
   noteBigintGiven()
   return BigInt(digits)
+}
+
+/** Such a number prints the written digits, but `BigInt()` of it may be a neighbouring integer. */
+function numberOf(digits: string): number {
+  const value = Number(digits)
+  if (!hasWarnedOfNumber && /^-?\d+$/.test(digits) && BigInt(value) !== BigInt(digits)) {
+    hasWarnedOfNumber = true
+    process.emitWarning(
+      "codec.json() has read an integer beyond 2^53 as a number, which prints the same digits but is not exact, so BigInt() of it is another integer. For ids, write codec.json({ largeIntegers: 'bigint' }). If rounding does no harm, write 'number' there.",
+      { type: 'ActorlogWarning', code: 'ACTORLOG_ROUNDED_INTEGER' },
+    )
+  }
+  return value
 }
 
 /** The program has got a bigint that it may not expect. */

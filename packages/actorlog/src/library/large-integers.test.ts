@@ -34,6 +34,20 @@ t.test('the option chooses the type', async (t) => {
   t.throws(() => codec.json(v.any(), { bigint: true } as never), { message: /no option 'bigint'/ })
 })
 
+t.test('without an option, a number that is not exact gets one warning', async (t) => {
+  const warningsFor = (options: string, ...texts: string[]) => {
+    const program = `import { codec } from ${JSON.stringify(new URL('../index.js', import.meta.url).href)}
+      for (const text of process.argv.slice(1)) codec.json(${options}).decode(Buffer.from(text))`
+    const words = ['--input-type=module', '-e', program, ...texts]
+    const { status, stderr } = spawnSync(process.execPath, words, { encoding: 'utf8' })
+    return [status, stderr.match(/ACTORLOG_ROUNDED_INTEGER/g)?.length ?? 0]
+  }
+  const id = '{"id":1669859068457630200}'
+  t.same(warningsFor('', id, id), [0, 1])
+  t.same(warningsFor('', String(bytes), '[1700000000000000000.5]'), [0, 0])
+  t.same(warningsFor("{ largeIntegers: 'number' }", id), [0, 0])
+})
+
 t.test('a schema gets a number where it expects one, with one warning', async (t) => {
   const warnings = t.capture(process, 'emitWarning')
   const schema = v.object({
