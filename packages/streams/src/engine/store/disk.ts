@@ -100,7 +100,10 @@ export async function damageIn(
 }
 
 function unusable(path: string, cause: unknown): Error {
-  const text = `The state in ${path} cannot be used: ${messageOf(cause)}. It is only a copy: make room, allow writing, or give 'stateDir' another directory.`
+  const remedy = /too many open files/i.test(messageOf(cause))
+    ? "Each partition keeps five files open: raise the hard limit on open files (ulimit -Hn), or do without 'stateDir'."
+    : "It is only a copy: make room, allow writing, or give 'stateDir' another directory."
+  const text = `The state in ${path} cannot be used: ${messageOf(cause)}. ${remedy}`
   return new Error(text, { cause })
 }
 
