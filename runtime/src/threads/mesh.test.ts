@@ -306,9 +306,13 @@ t.test('under a debugger, only the time in which a thread runs counts as stuck',
   t.equal(now, 3_610_250, 'an hour at a breakpoint, and then ten seconds in a loop')
 })
 
-t.test("a thread's wait for a CPU is read", { skip: !existsSync('/proc/self/schedstat') }, (t) => {
-  t.equal(ownTaskId(), process.pid)
-  t.ok(Number(cpuWaitOf(process.pid)) >= 0)
-  t.equal(cpuWaitOf(0), undefined)
-  t.end()
-})
+t.test(
+  "a thread's wait for a CPU is read",
+  { skip: process.platform !== 'linux' || !existsSync('/proc/self/schedstat') },
+  (t) => {
+    t.equal(ownTaskId(), process.pid)
+    t.ok(Number(cpuWaitOf(process.pid)) >= 0)
+    t.equal(cpuWaitOf(0), undefined)
+    t.end()
+  },
+)

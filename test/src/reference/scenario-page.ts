@@ -103,7 +103,7 @@ export function scenarioPage(): string {
       Object.entries(EXTRAS).map(([kind, text]) => [code(kind), text]),
     ),
     '### http',
-    'An `http` workload sends requests to your application under `chaos run`. Each request that gets a 2xx response must reach a topic within `heal.within` after the faults, and any other may. These are its `params`:',
+    'An `http` workload sends requests to your application under `chaos run`. Each request that gets a 2xx response must reach a topic or a store within `heal.within` after the faults, and any other may. These are its `params`:',
     fields('HttpParams'),
     'The placeholders are those of a feed, with `{{id}}` in place of `{{key}}` and `{{topic}}`. `{{n}}` counts the requests of all `http` workloads, also those that found the application down.',
     '### Workloads of the simulator',
@@ -134,14 +134,16 @@ export function scenarioPage(): string {
     '## expect',
     'An entry either compares two topics, or runs a command. One that compares topics has these fields:',
     table(['Field', 'Meaning'], expectations.slice(0, commandAt)),
+    'A store in `from` or `to` is an object with one of these fields, as in `to: { receiver: PAYMENTS_URL }`:',
+    fields('ScenarioStore'),
     'A condition in `where` is a value, a list of values, or an object with these fields:',
     fields('Condition'),
-    'An entry that runs a command can check anything else, such as a database:',
+    'An entry that runs a command can check anything else, such as totals:',
     table(['Field', 'Meaning'], expectations.slice(commandAt)),
   ]
   const titles = parts.filter((part) => part.startsWith('## ')).map((part) => link(part.slice(3)))
   return page('Scenario files', 'the types in packages/chaos, and test/src/reference', [
-    'A scenario tells `actorlog chaos run` and `actorlog sim` which cluster to start, which records to write, which faults to inject, and what must hold afterwards. It is written in YAML or JSON. A duration is text such as `500ms` or `10s`, or a number of milliseconds.',
+    'A scenario tells `actorlog chaos run` and `actorlog sim` which cluster to start, which records to write, which faults to inject, and what must hold afterwards. It is written in YAML or JSON. A duration is text such as `500ms` or `10s`, or a number of milliseconds. Values can take [variables from the environment](configuration.md#variables-in-files).',
     `\`\`\`yaml\n${EXAMPLE}\n\`\`\``,
     titles.join(' · '),
     ...parts,

@@ -612,7 +612,7 @@ t.test('two records with one sequence number are blamed on the client', async (t
     const { findings } = sent(first, 'b').report([], ['a'])
     t.match(findings, {
       length: 1,
-      0: { check: 'sequence-reused', blame: 'application', record: { label: 'key "b"' } },
+      0: { check: 'sequence-reused', blame: 'library', record: { label: 'key "b"' } },
     })
     t.notMatch(JSON.stringify(findings), /truncated/)
   }
@@ -724,11 +724,11 @@ t.test(
       it.fetch(0, 1)
       it.send('a', 0, { acks })
       it.history.observe({ type: 'replicas', request: 0, topic: 'out', count })
-      return standardBattery(it.history).faults.map((each) => ('kind' in each ? each.kind : ''))
+      return standardBattery([it]).faults.map((each) => ('kind' in each ? each.kind : ''))
     }
     t.same(
       [kinds(1)[0], kinds(-1)[0], kinds(1, 1)[0]],
-      ['isolate-leader', 'request-errors', 'request-errors'],
+      ['isolate-leader', 'crash-client', 'crash-client'],
     )
     t.same(
       [3, 1].map((count) => kinds(-1, count).filter((kind) => kind === 'transfer-leader').length),
@@ -745,18 +745,44 @@ t.test('the battery makes the main output fail, not the topic written last', asy
   const status = { topic: 'status', partition: 0, producerId: 1, isTransactional: false }
   const batches = [{ ...status, records: [record('up')] }]
   it.history.observe({ type: 'produce', request: 99, broker: 1, connection: 1, acks: -1, batches })
-  const targets = JSON.stringify(standardBattery(it.history).faults)
+  const targets = JSON.stringify(standardBattery([it]).faults)
   t.match(targets, /"topic":"out"/)
-  t.match(targets, /"isolate-leader"[^}]*},"for":"6s","target":{"leaderOf":\["out"/)
+  t.match(targets, /"isolate-leader"[^}]*},"target":{"leaderOf":\["out"/)
   t.notMatch(targets, /status/)
+})
+
+t.test('the battery begins with a crash at each moment, and can run one step alone', async (t) => {
+  const it = run()
+  it.fetch(0, 1)
+  it.send('a', 0)
+  it.history.groups.add('g')
+  const subjects = [{ ...it, roundTrips: 2 }]
+  t.same(
+    standardBattery(subjects)
+      .faults.slice(0, 11)
+      .map((each) => each.after ?? ('kind' in each && each.kind)),
+    'first-commit held-send held-call commit processing send call call work deployment cut-service'.split(
+      ' ',
+    ),
+  )
+  const { faults, steps } = standardBattery(subjects, { step: 'redelivery' })
+  t.same(
+    new Set([...faults.map(({ after }) => after), ...steps.values()]),
+    new Set(['processing', 'redelivery']),
+  )
+  const named = ['a', 'b'].map((name) => ({ ...it, name }))
+  t.match(standardBattery(named).faults.slice(0, 2), [
+    { params: { application: 'a' } },
+    { params: { application: 'b' } },
+  ])
 })
 
 t.test('the battery ends with an outage, and a restart of the coordinator', async (t) => {
   const it = run()
   it.fetch(0, 1)
-  t.match(standardBattery(it.history).faults.at(-1), { kind: 'kill', target: { all: 'brokers' } })
+  t.match(standardBattery([it]).faults.at(-1), { kind: 'kill', target: { all: 'brokers' } })
   it.history.groups.add('g')
-  t.match(standardBattery(it.history).faults.slice(-2), [
+  t.match(standardBattery([it]).faults.slice(-2), [
     { kind: 'kill' },
     { kind: 'stop', target: { coordinatorOf: { group: 'g' } } },
   ])
@@ -1206,4 +1232,37 @@ t.test('an exit before any fault is a violation only at the records of a file', 
     [verdict(own, false), verdict({}, true), verdict(own, true)],
     ['inconclusive', 'inconclusive', 'violated'],
   )
+})
+
+t.test(
+  'a batch that kafkajs drops when its leader moves is not blamed on the application',
+  async (t) => {
+    const blamed = (leader: number) => {
+      const it = run({ expect: [{ to: 'out' }] })
+      it.history.tap.clients.add('kafkajs')
+      it.send('a', 'refused')
+      it.send('a', 0)
+      it.send('b', 1, { broker: 2 })
+      it.send('c', 'lost')
+      it.note({ type: 'leader', ...output, leader })
+      const refusal = {
+        ...output,
+        errorCode: errorCodes.NOT_LEADER_OR_FOLLOWER,
+        baseOffset: -1,
+        isLogAppendTime: false,
+      }
+      it.history.observe({ type: 'produced', request: 4, results: [refusal] })
+      return it.report([], ['a', 'b']).findings.map(({ knownBug, blame }) => knownBug ?? blame)
+    }
+    t.same([blamed(2), blamed(3)], [['kafkajs-moved-leader'], ['application']])
+  },
+)
+
+t.test('of several offsets for one partition in a commit, the last counts', async (t) => {
+  const { history } = run()
+  const offsets = [1, 2, 3].map((offset) => ({ ...input, offset }))
+  history.observe({ type: 'commit', request: 1, group: 'g', isTransactional: false, offsets })
+  const refused = [{ ...input, errorCode: errorCodes.UNKNOWN_MEMBER_ID }]
+  history.observe({ type: 'committed', request: 1, group: 'g', refused, accepted: 0 })
+  t.match(history.readsOf(input)?.commits, [{ offset: 3, isRefused: true }])
 })

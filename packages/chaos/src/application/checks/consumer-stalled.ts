@@ -8,6 +8,7 @@ import { counted, eventSteps, eventText, fetchStep, seconds, storyOf } from '../
 import { LOOK_MS, REPEATS_MIN, stuckWork } from '../facts/stuck.ts'
 import { partitionName, type Step } from '../tap/events.ts'
 import { type Check, earliestOfEach, type Found } from './finding.ts'
+import { KNOWN_BUGS } from './known-bugs.ts'
 import { answerText } from './remedies.ts'
 import { contentOf, hasFetchedAll, SET_ASIDE, stuckFields } from './stuck-consumer.ts'
 import { refusalText, versionRemedy } from './version-refused.ts'
@@ -19,10 +20,28 @@ export const consumerStalled: Check = {
   name: 'consumer-stalled',
   promise: 'consumers resume',
   applies: hasFetchedAll,
-  find: (evidence) =>
-    earliestOfEach(stuckWork(evidence, 'stalled'), ({ log }) => log.topic).flatMap(([work]) =>
+  find: (evidence) => [
+    ...earliestOfEach(stuckWork(evidence, 'stalled'), ({ log }) => log.topic).flatMap(([work]) =>
       explainStall(evidence, work),
     ),
+    ...acceptedStalls(evidence),
+  ],
+}
+
+/** Those that a restart has ended. */
+function acceptedStalls({ history }: ApplicationEvidence): Found[] {
+  const restarts = history.events.flatMap((event) =>
+    event.type === 'crashed' && event.accepted ? { ...event, name: event.accepted } : [],
+  )
+  return earliestOfEach(restarts, ({ name }) => name).map(([first, count]) => {
+    const bug = KNOWN_BUGS.find(({ name }) => name === first.name)
+    return {
+      ...{ severity: 'note', isAccepted: true, blame: bug ? 'library' : 'application', count: 0 },
+      ...(bug && { knownBug: bug.name, remedy: bug.remedy }),
+      summary: `the consumer stopped working, and was restarted ${counted(count, 'time')}`,
+      story: [{ atMs: first.atMs, text: eventText(first) }],
+    }
+  })
 }
 
 function explainStall(evidence: ApplicationEvidence, work: OpenWork): Found[] {
@@ -40,12 +59,17 @@ function explainStall(evidence: ApplicationEvidence, work: OpenWork): Found[] {
   )
   const fetched = end === undefined ? last : undefined
   const atMs = fetched?.atMs ?? reads.lastRequestAtMs
-  const acting = within(disturbancesOf(history), atMs, atMs + LOOK_MS).slice(-1)
+  const { unsentOffsets } = history.protocol
+  const stoppedMs = unsentOffsets?.atMs ?? Math.max(atMs, history.sends.all.at(-1)?.atMs ?? 0)
+  const acting = [atMs, stoppedMs].flatMap((each) =>
+    within(disturbancesOf(history), each, each + LOOK_MS).slice(-1),
+  )
   const answer = history.protocol.answers.get(partitionName(log))
   // With a fetch session, later requests need not name the partition.
   const error =
     answer?.errorCode && answer.atMs >= (reads.fetches.at(-1)?.atMs ?? 0) ? answer : undefined
   const steps = [
+    ...(unsentOffsets ? [unsentOffsets] : []),
     ...(error ? [{ atMs: error.atMs, text: answerText(error) }] : []),
     ...[...new Set([...acting, end ?? []].flat().map(({ event }) => event))].map((event) => ({
       atMs: event.atMs,

@@ -24,6 +24,10 @@ function hasWorked({ reads, done }: FedPartition, mark: Mark): boolean {
   return done > (mark.done.get(partitionName(reads)) ?? 0)
 }
 
+function committedOf({ commits }: FedPartition['reads']): number {
+  return commits.findLast(({ errorCode }) => errorCode === 0)?.offset ?? 0
+}
+
 /** Follows one application. */
 export class Recovery {
   readonly #context: RunnerContext
@@ -59,25 +63,26 @@ export class Recovery {
 
   /**
    * Waits until it is complete, and for as long as the application is merely slow. Resolves to the time of the last
-   * fault if it is stuck instead: a partition that it has not resumed has not advanced for a session since then.
+   * fault if it is stuck instead: a partition that it has not resumed has not advanced for `ms` since then.
    */
-  async stuckSince(signal: AbortSignal): Promise<number | undefined> {
+  async stuckSince(signal: AbortSignal, ms: number = REJOIN_MS): Promise<number | undefined> {
     const { waits } = this.#context
     while (!this.isComplete && !signal.aborted && !waits.isOver) {
       const mark = this.#last
+      const committed = new Map(
+        this.#feeds.partitions.map((it) => [it.reads, committedOf(it.reads)]),
+      )
       const before = new Map(this.#feeds.partitions.map(({ reads, done }) => [reads, done]))
       // An error of a later request begins the time anew.
-      const isOver = await waits.until(
-        () => this.isComplete || this.#last !== mark,
-        REJOIN_MS,
-        signal,
-      )
+      const isOver = await waits.until(() => this.isComplete || this.#last !== mark, ms, signal)
       if (isOver || mark === undefined || signal.aborted) continue
       const isStuck = (each: FedPartition): boolean =>
         each.done === before.get(each.reads) && !this.#goesOn(each, mark)
       const { partitions } = this.#feeds
       const isBusy = ({ reads, done, endOffset }: FedPartition): boolean =>
-        done !== before.get(reads) && endOffset - done > BACKLOG_MIN
+        (done !== before.get(reads) && endOffset - done > BACKLOG_MIN) ||
+        // It has gone back, and is on its way to where it was.
+        (done === before.get(reads) && committedOf(reads) > (committed.get(reads) ?? 0))
       if (partitions.some(isStuck) && !partitions.some(isBusy)) return mark.atMs
     }
     return undefined
