@@ -10,7 +10,7 @@ const problems = []
 system.watch(({ type }) => {
   if (/died|failed|timedOut/i.test(type)) problems.push(type)
 })
-await system.run(cart)
+if (place !== 'consumer') await system.run(cart)
 await cluster.admin.createTopics({ name: 'orders' })
 const producer = cluster.producer()
 

@@ -11,7 +11,13 @@ import {
 } from '@actorlog/runtime/actors'
 import { groupOffsetsOf } from '../../cluster/group-offsets.ts'
 import { plainTopic } from '../../cluster/plain-bytes.ts'
-import { clientOf, doorsOfThread, randomId, telemetryOf } from '../../cluster/thread-client.ts'
+import {
+  allowingBreakpoints,
+  clientOf,
+  doorsOfThread,
+  randomId,
+  telemetryOf,
+} from '../../cluster/thread-client.ts'
 import type { TraceHeaders } from '../../cluster/tracing.ts'
 import { discard } from '../../cluster/transactions.ts'
 import { receiveReplies } from '../../engine/commit/local-replies.ts'
@@ -65,6 +71,8 @@ interface Route {
 
 const CALLER_ID_LENGTH = 16
 const POLL_MS_MAX = 2000
+/** A producer's default. */
+const DELIVERY_MS = 120_000
 /** The topics are looked up again if no call is stored for this long. */
 const STALL_MS = 500
 const POLLS_PER_TIMEOUT = 6
@@ -333,7 +341,9 @@ export class Caller implements Sender {
       readOffsets: () => groupOffsetsOf(client, group),
       closed: route.closed.signal,
     })
-    route.open = { producer: client.producer({ allowAutoTopicCreation: false }), asks, partitions }
+    const deliveryTimeout = allowingBreakpoints(this.#thread, DELIVERY_MS)
+    const producer = client.producer({ allowAutoTopicCreation: false, deliveryTimeout })
+    route.open = { producer, asks, partitions }
     for (const call of route.queued.splice(0))
       if (this.#calls.has(call.request.name)) this.#write(route, call)
     const replied = (name: string, outcome: string | Uint8Array, partition: number): void => {
