@@ -18,7 +18,7 @@ import type { Runnable, TestSystem } from './system-test.ts'
 /** Passes in full before each timer, since entities look at the wall clock once a second. */
 const LEAD_MS = 1_000
 const TAIL_MS_MAX = 200_000
-const TAKE_OVER_MS = 200
+const TAKE_OVER_MS = 1_000
 const STEPS_MAX = 10_000
 const LOOK_MS = { min: 10, max: 1_000 }
 /** A retry that is further off is not waited for. */
@@ -92,9 +92,11 @@ export function testSystemOf(parts: Parts): TestSystem {
       if (downMs > 0) await untilIdle(parts)
       state.restart(downMs)
       await untilIdle(parts)
-      // Until a new owner has written, the logs show how the old one stood.
-      await sleep(client, TAKE_OVER_MS)
-      await untilIdle(parts)
+      // Until a new owner has written, the logs show a long step of the old one as still running.
+      if (parts.run.some((it) => 'workflow' in it)) {
+        await sleep(client, TAKE_OVER_MS)
+        await untilIdle(parts)
+      }
       state.restarted()
       await untilHandled()
     },
