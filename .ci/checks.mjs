@@ -33,6 +33,11 @@ export const NEEDS = {
     probe: 'python3 -c "import ensurepip, sys; sys.exit(sys.version_info < (3, 10))"',
     debian: 'python3-venv',
   },
+  databases: {
+    what: 'PostgreSQL and SQLite',
+    probe: 'hash psql sqlite3 && ls /usr/lib/postgresql/*/bin/initdb',
+    debian: 'postgresql sqlite3',
+  },
   kcat: { what: 'kcat', probe: 'hash kcat', debian: 'kcat' },
   curl: { what: 'curl', probe: 'hash curl', debian: 'curl' },
   pgrep: { what: 'pgrep', probe: 'hash pgrep', debian: 'procps' },
@@ -137,7 +142,10 @@ export const TESTS = [
   },
 
   // Whole clusters, live and simulated.
-  { tier: 'ci', paths: ['test/src/docs/examples.', 'test/src/docs/commands.'] },
+  {
+    tier: 'ci',
+    paths: ['test/src/docs/examples.', 'test/src/docs/commands.', 'test/src/docs/started-twice.'],
+  },
   {
     tier: 'ci',
     paths: [
@@ -173,6 +181,7 @@ export const TESTS = [
       'packages/actorlog/src/library/cluster/actors.',
       'packages/actorlog/src/library/cluster/broker-changes.',
       'packages/actorlog/src/library/cluster/reset.',
+      'packages/actorlog/src/library/large-integers.',
       'packages/actorlog/src/library/listeners/',
       'packages/actorlog/src/server/metrics/',
     ],
@@ -226,6 +235,7 @@ export const SUITES = [
   compatibility('ci', 'kafkajs'),
   compatibility('ci', 'kcat', 'kcat'),
   compatibility('ci', 'low-file-limit'),
+  compatibility('ci', 'package-managers yarn-4 pnpm'),
   compatibility('ci', 'platformatic'),
   compatibility('ci', 'prometheus', 'debian java'),
   compatibility('ci', 'aiokafka', 'python'),
@@ -235,6 +245,7 @@ export const SUITES = [
   compatibility('ci', 'opentelemetry'),
 
   compatibility('all', 'gallery full 1', 'go java python', { minutesMax: 60 }),
+  compatibility('all', 'databases', 'databases go java python', { minutesMax: 90 }),
   ...['test', 'ci'].map((tier) =>
     compatibility(
       'all',
@@ -259,6 +270,8 @@ export const SUITES = [
   command('all', 'npm run rounds -w test -- --rounds 5 --kill-process', { isOneCheck: true }),
   compatibility('all', 'examples pipeline', 'java pgrep python'),
   compatibility('all', 'package pnpm global git', 'history kcat', { changesCheckout: true }),
+  compatibility('all', 'package-managers'),
+  compatibility('all', 'debugger'),
   compatibility('all', 'live-faults full', 'java python'),
   compatibility('all', 'listeners full', 'go java kcat namespaces openssl'),
 ]

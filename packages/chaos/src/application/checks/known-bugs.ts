@@ -1,0 +1,125 @@
+// Bugs of client libraries, which a finding names as such; and the findings that the user has accepted.
+
+import type { ApplicationEvidence } from '../facts/evidence.ts'
+import { disturbancesOf } from '../facts/exposure.ts'
+import { retriedRecords } from '../facts/retries.ts'
+import type { ApplicationHistory } from '../tap/application-history.ts'
+import { partitionName } from '../tap/events.ts'
+import { isAcknowledged, type Send } from '../tap/sends.ts'
+import type { ApplicationFinding } from './finding.ts'
+
+interface KnownBug {
+  readonly name: string
+  /** In the id of a client, or in the name that it gives its software. */
+  readonly library: RegExp
+  readonly checks: readonly string[]
+  /** In a step of the story. */
+  readonly cause: RegExp
+  /** For a cause that an application's own mistake has too: whether the requests at that time show the bug. */
+  isShown?(evidence: ApplicationEvidence, atMs: number): boolean
+  readonly remedy: string
+}
+
+/** The requests that one call of a producer makes to several brokers arrive within this time. */
+const TOGETHER_MS = 500
+
+export const KNOWN_BUGS: readonly KnownBug[] = [
+  {
+    name: 'librdkafka-offset-fetch',
+    library: /rdkafka|confluent-kafka/,
+    checks: ['consumer-stalled'],
+    cause: /^OffsetFetch was answered with NOT_COORDINATOR/,
+    remedy:
+      'librdkafka stops a consumer for good when OffsetFetch gets NOT_COORDINATOR (confluentinc/librdkafka#5586); its poll returns that error once, so exit there',
+  },
+  {
+    name: 'librdkafka-lost-coordinator',
+    library: /rdkafka|confluent-kafka/,
+    checks: ['consumer-stalled'],
+    cause: /no TxnOffsetCommit followed$/,
+    isShown: ({ history }, atMs) =>
+      disturbancesOf(history).some(
+        ({ kind, fromMs }) => /^(kill|stop|isolate)/.test(kind) && fromMs <= atMs + TOGETHER_MS,
+      ),
+    remedy:
+      "librdkafka's send_offsets_to_transaction hangs when the broker that coordinated the group has left the cluster (confluentinc/librdkafka#5511); let a liveness probe restart a process that makes no progress",
+  },
+  {
+    name: 'aiokafka-offset-fetch',
+    library: /^aiokafka/,
+    checks: ['output-duplicated', 'output-missing', 'position-rewound', 'commit-regressed'],
+    cause: /^OffsetFetch was answered with (NOT_COORDINATOR|COORDINATOR_)/,
+    remedy:
+      'aiokafka takes an error of OffsetFetch for a group without offsets, and starts where auto_offset_reset says; set that to "none" once the group has committed, and exit at the error',
+  },
+  {
+    name: 'kafkajs-moved-leader',
+    library: /^kafkajs/,
+    checks: ['output-missing', 'request-lost', 'send-abandoned'],
+    cause: /^refused with NOT_LEADER_OR_FOLLOWER/,
+    isShown: isMovedToAnswered,
+    remedy:
+      'kafkajs reports success without repeating a refused batch, if its new leader has acknowledged another batch of the same send; pass each send the records of one partition only',
+  },
+]
+
+/** Whether a producer that retries has given up the batch refused at this time, whose new leader had taken another. */
+function isMovedToAnswered(evidence: ApplicationEvidence, atMs: number): boolean {
+  const { events, sends } = evidence.history
+  const retried = retriedRecords(evidence)
+  const isMoved = (failed: Send): boolean => {
+    const election = events
+      .filter((it) => it.type === 'leader')
+      .findLast(
+        (it) => it.atMs <= atMs + TOGETHER_MS && partitionName(it) === partitionName(failed),
+      )
+    return sends.all.some(
+      (it) =>
+        it.instance === failed.instance &&
+        it.broker === election?.leader &&
+        Math.abs(it.atMs - failed.atMs) <= TOGETHER_MS &&
+        isAcknowledged(it),
+    )
+  }
+  return (
+    retried.some(({ attempts }) => attempts.length > 1) &&
+    retried.some(
+      ({ first: { send }, attempts }) =>
+        attempts.length === 1 && send.result?.atMs === atMs && isMoved(send),
+    )
+  )
+}
+
+/** The known bug of the application's client that explains a finding of this check with these steps. */
+export function knownBugOf(
+  { tap }: ApplicationHistory,
+  check: string,
+  steps: readonly string[],
+): KnownBug | undefined {
+  return KNOWN_BUGS.find(
+    ({ library, checks, cause }) =>
+      checks.includes(check) &&
+      steps.some((each) => cause.test(each)) &&
+      [...tap.clients].some((each) => library.test(each)),
+  )
+}
+
+/** The finding with the library's bug, if it is a known one; as a note, if the user has accepted it. */
+export function attributed(
+  evidence: ApplicationEvidence,
+  finding: ApplicationFinding,
+): ApplicationFinding {
+  const { check, story, severity } = finding
+  const steps = story.map(({ text }) => text)
+  const { history, plan } = evidence
+  const known = knownBugOf(history, check, steps)
+  const atMs = story.findLast(({ text }) => known?.cause.test(text))?.atMs ?? 0
+  const bug = known?.isShown?.(evidence, atMs) === false ? undefined : known
+  const isAccepted =
+    severity === 'violation' && plan.accept?.some((name) => name === check || name === bug?.name)
+  return {
+    ...finding,
+    ...(bug && { blame: 'library', knownBug: bug.name, remedy: bug.remedy }),
+    ...(isAccepted && { severity: 'note', isAccepted: true }),
+  }
+}
