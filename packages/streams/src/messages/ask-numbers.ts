@@ -22,10 +22,16 @@ interface Asks {
 /** The message of the error that refuses a number. The first release with entities knows it by nothing else. */
 const NUMBER_REFUSED = 'The ask that this one repeats was not handled.'
 
-/** They are stored in the record of a message. Further asks are numbered by their order, and the entity compares them. */
+/**
+ * They are stored in the record of a message. Further asks are numbered by their order, and the entity compares
+ * them.
+ */
 const MADE_MAX = 500
 
-/** The answer when an asker wants to know the outcome of an ask that has not arrived. It is never handled afterwards. */
+/**
+ * The answer when an asker wants to know the outcome of an ask that has not arrived. It is never handled
+ * afterwards.
+ */
 export function numberRefusal(): ActorError {
   return invalid(NUMBER_REFUSED)
 }

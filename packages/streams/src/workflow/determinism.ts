@@ -35,7 +35,8 @@ export async function checkDeterminism(
   { execution }: LiveRun,
 ): Promise<ActorError | undefined> {
   if (!execution.races.hasReadChance) return undefined
-  // The way may turn on a value long after it was read, but a replay for each outcome of a long run would take too long.
+  // The way may turn on a value long after it was read, but a replay for each outcome of a long run would take
+  // too long.
   const { outcomes } = changes.run.state
   if (outcomes > DISTORTED_MAX && outcomes % DISTORTED_MAX > 0 && !execution.end) return undefined
   const wayOf = ({ calls, end }: LiveRun['execution']): string =>

@@ -1,5 +1,6 @@
 // Tells a long step that ends its process from one whose process is killed from outside. `CrashGuard` blames only the
-// first moments of an attempt. From then on a kill proves nothing, so the attempts that have not ended are only counted,
+// first moments of an attempt. From then on a kill proves nothing, so the attempts that have not ended are
+// only counted,
 // and a step with a few of them is watched for the calls that end a process.
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { ActorError } from '@actorlog/runtime/actors'

@@ -48,7 +48,9 @@ export class OpenEntries {
     return this.#receives.has(name)
   }
 
-  /** Of several, the first that was called after the latest outcome, as the function may have left the others behind. */
+  /**
+   * Of several, the first that was called after the latest outcome, as the function may have left the others behind.
+   */
   receiveOf(name: string): OpenEntry | undefined {
     let best: OpenEntry | undefined
     for (const open of this.#receives.get(name) ?? []) {

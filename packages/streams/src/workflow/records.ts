@@ -65,7 +65,10 @@ export interface Parent extends RunAddress {
   readonly isStarter?: boolean
 }
 
-/** A call of the function, or of one of its handlers. It is written when the function calls it, and again when it changes. */
+/**
+ * A call of the function, or of one of its handlers. It is written when the function calls it, and again when it
+ * changes.
+ */
 export interface Entry {
   /** Counts the entries of the run from 1. */
   readonly number: number

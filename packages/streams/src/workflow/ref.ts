@@ -21,7 +21,9 @@ export interface WorkflowRef<Input = unknown, Result = unknown, Signals = Record
   extends ToldWorkflow<Input, Signals> {
   /** Like `start`, but waits for a process that runs the workflow. Resolves with false if the id was started before. */
   tryStart(...input: ValueArgument<Input>): Promise<boolean>
-  /** Calls the run's handler of this name, which `this.on` sets, and resolves with its result once that is committed. */
+  /**
+   * Calls the run's handler of this name, which `this.on` sets, and resolves with its result once that is committed.
+   */
   ask<Name extends keyof Signals & string>(
     name: Name,
     ...value: ValueArgument<SignalValue<Signals[Name]>>

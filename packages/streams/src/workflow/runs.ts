@@ -49,7 +49,9 @@ export class Runs implements Extension {
   readonly #kept: KeptFunctions
   /** The messages that the partition owes itself, by id. */
   readonly #owed = new Map<string, 'resume' | 'schedule'>()
-  /** The functions that have gone on by themselves. One that was dropped counts too, as a replay would not show that. */
+  /**
+   * The functions that have gone on by themselves. One that was dropped counts too, as a replay would not show that.
+   */
   readonly #strayed = new Map<string, { token: string; live: LiveRun }>()
   /** Where the search for runs with steps that are not queued goes on, and whether it must begin again then. */
   #search: { from: string; isRepeated: boolean } | undefined = { from: RUNNABLE, isRepeated: false }

@@ -12,7 +12,8 @@ import type { Outcome, Parent } from './records.ts'
 /** When runs of a workflow start by themselves. The id of each is its time, such as `2030-01-31T03:00:00.000Z`. */
 export interface WorkflowSchedule<Input = unknown> extends TimerSchedule {
   /**
-   * What happens at a time when the run before has not ended. 'skip' starts none, 'queue' starts it afterwards, 'cancel'
+   * What happens at a time when the run before has not ended. 'skip' starts none, 'queue' starts it afterwards,
+   * 'cancel'
    * cancels that run and then starts it, and 'allow' starts it at once. Default 'skip'.
    */
   readonly overlap?: 'skip' | 'queue' | 'cancel' | 'allow'

@@ -67,7 +67,10 @@ export function takeSignal(
   return endEntry(changes, entry, [call], 'names' in call ? { value: { name, ...value } } : value)
 }
 
-/** Returns whether it is new, and waits for a handler. Otherwise its caller gets an answer now or with the first one. */
+/**
+ * Returns whether it is new, and waits for a handler. Otherwise its caller gets an answer now or with the first
+ * one.
+ */
 export function storeRequest(
   changes: Changes,
   name: string,
