@@ -142,7 +142,10 @@ export const TESTS = [
   },
 
   // Whole clusters, live and simulated.
-  { tier: 'ci', paths: ['test/src/docs/examples.', 'test/src/docs/commands.'] },
+  {
+    tier: 'ci',
+    paths: ['test/src/docs/examples.', 'test/src/docs/commands.', 'test/src/docs/started-twice.'],
+  },
   {
     tier: 'ci',
     paths: [
@@ -178,6 +181,7 @@ export const TESTS = [
       'packages/actorlog/src/library/cluster/actors.',
       'packages/actorlog/src/library/cluster/broker-changes.',
       'packages/actorlog/src/library/cluster/reset.',
+      'packages/actorlog/src/library/large-integers.',
       'packages/actorlog/src/library/listeners/',
       'packages/actorlog/src/server/metrics/',
     ],
@@ -231,6 +235,7 @@ export const SUITES = [
   compatibility('ci', 'kafkajs'),
   compatibility('ci', 'kcat', 'kcat'),
   compatibility('ci', 'low-file-limit'),
+  compatibility('ci', 'package-managers yarn-4 pnpm'),
   compatibility('ci', 'platformatic'),
   compatibility('ci', 'prometheus', 'debian java'),
   compatibility('ci', 'aiokafka', 'python'),
@@ -256,6 +261,7 @@ export const SUITES = [
   compatibility('all', 'soak'),
   compatibility('all', 'entities full', 'java', { minutesMax: 60 }),
   compatibility('all', 'workflows full', 'java', { minutesMax: 40 }),
+  compatibility('all', 'workflow-patterns', 'java'),
   compatibility('all', 'hosted-kafka full', 'java', { minutesMax: 60 }),
   compatibility('all', 'earlier-release', 'history'),
   compatibility('all', 'earlier-release e8663bc4', 'history'),
@@ -264,6 +270,8 @@ export const SUITES = [
   command('all', 'npm run rounds -w test -- --rounds 5 --kill-process', { isOneCheck: true }),
   compatibility('all', 'examples pipeline', 'java pgrep python'),
   compatibility('all', 'package pnpm global git', 'history kcat', { changesCheckout: true }),
+  compatibility('all', 'package-managers'),
+  compatibility('all', 'debugger'),
   compatibility('all', 'live-faults full', 'java python'),
   compatibility('all', 'listeners full', 'go java kcat namespaces openssl'),
 ]

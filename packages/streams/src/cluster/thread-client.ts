@@ -1,5 +1,6 @@
 // The client that the actors of one thread share. A client cannot cross threads, so each thread connects by itself,
 // and passes its events to the main thread, where the application's hook is.
+
 import {
   ActorlogError,
   type Bootstrap,
@@ -12,12 +13,21 @@ import {
   isTraced,
   nodeDoors,
   openTelemetry,
+  type SpanClient,
   type Telemetry,
 } from '@actorlog/client'
-import { ActorError, invalid, type Thread } from '@actorlog/runtime/actors'
+import {
+  ActorError,
+  breakpointAllowanceMs,
+  checkSerializer,
+  invalid,
+  type Thread,
+} from '@actorlog/runtime/actors'
 import { customRandom, urlAlphabet } from 'nanoid'
+import { relayMetrics, serveMetrics } from './metrics-relay.ts'
 import { MAIN, RelayedSockets, serveSockets } from './socket-relay.ts'
 import { flushTelemetry, watchWorkerSdks } from './tracing.ts'
+import { TRANSACTION_TIMEOUT_MS } from './transactions.ts'
 
 /** The arguments with which a cluster's own client has connected. */
 export interface ClusterConnection {
@@ -25,8 +35,10 @@ export interface ClusterConnection {
   readonly bootstrap: Bootstrap
   /** The options of the client. */
   readonly options: ClientOptions
-  /** A test kills these processes at will, so no handler is suspected of it. @internal */
+  /** A test kills these processes at will, so no handler is suspected of it. Workflows check more. @internal */
   readonly isKilledByTest?: boolean | undefined
+  /** The cluster ends with this process, and keeps nothing. @internal */
+  readonly isTransient?: boolean | undefined
 }
 
 /** A connection as plain data. */
@@ -37,6 +49,10 @@ interface ClusterAccess extends ClusterConnection {
   readonly systemId: string
   readonly stateDir: string | undefined
   readonly isTraced: boolean
+  /** How long a thread may stand at a breakpoint; 0 without a debugger. */
+  readonly breakpointMs: number
+  /** The main thread has an SDK for metrics, which gets those of the workers too. */
+  readonly relaysMetrics: boolean
 }
 
 /** An ActorlogError as plain data. */
@@ -52,7 +68,7 @@ const clients = new WeakMap<Thread, ThreadClient>()
 
 /** What the threads of a system need to connect. */
 export function accessOf(
-  { bootstrap, options, isKilledByTest }: ClusterConnection,
+  { bootstrap, options, isKilledByTest, isTransient }: ClusterConnection,
   hasWorkers: boolean,
   stateDir: string | undefined,
 ): ClusterAccess {
@@ -64,15 +80,21 @@ export function accessOf(
       'Each thread connects to the cluster by itself, so the options of Cluster.connect() must be plain data. Replace the function in them, such as a token provider, by its value, or use "workers: 0".'
     throw new ActorError('ACTOR_INVALID_ARGUMENT', text, { cause })
   }
+  const isRelayed = doors?.sockets !== undefined
+  if (hasWorkers && isRelayed) checkSerializer('A system with workers on a cluster without ports')
   const systemId = randomId(doorsOf(options).random, ID_LENGTH)
   return {
     bootstrap,
     options: plain,
-    isRelayed: doors?.sockets !== undefined,
+    isRelayed,
     systemId,
     stateDir,
     isKilledByTest,
+    isTransient,
     isTraced: isTraced(options),
+    // Simulated time stands still at a breakpoint, and a seed must give the same run with a debugger.
+    breakpointMs: doors?.clock === undefined ? breakpointAllowanceMs() : 0,
+    relaysMetrics: hasWorkers && isTraced(options) && openTelemetry()?.metrics !== undefined,
   }
 }
 
@@ -83,7 +105,9 @@ export function connectMainThread(main: Thread, { options }: ClusterConnection):
     const error = fields && new ActorlogError(fields.code, fields.message, fields)
     events.emit(error !== undefined && 'error' in event ? { ...event, error } : event)
   })
-  watchWorkerSdks(main, warn)
+  const { relaysMetrics } = accessIn(main)
+  watchWorkerSdks(main, relaysMetrics, warn)
+  if (relaysMetrics) serveMetrics(main, doorsOf(options))
   const { doors = {} } = options
   if (doors.sockets !== undefined) serveSockets(main, doors.sockets)
   clients.set(main, new ThreadClient(main, { doors, onEvent: (event) => events.emit(event) }))
@@ -102,6 +126,18 @@ export function isKilledByTest(thread: Thread): boolean {
   return accessIn(thread).isKilledByTest === true
 }
 
+/**
+ * A timeout after which the brokers give up on this process, made long enough for a breakpoint. Not on a cluster that
+ * outlives the process: there the next run would have to wait as long for one that the debugger has ended.
+ */
+export function allowingBreakpoints(
+  thread: Thread,
+  timeoutMs: number = TRANSACTION_TIMEOUT_MS,
+): number {
+  const { isTransient, breakpointMs } = accessIn(thread)
+  return isTransient === true ? Math.max(timeoutMs, breakpointMs) : timeoutMs
+}
+
 export function isThreadTraced(thread: Thread): boolean {
   return accessIn(thread).isTraced
 }
@@ -109,7 +145,10 @@ export function isThreadTraced(thread: Thread): boolean {
 /** Undefined without OpenTelemetry. A simulation makes no spans, but its handlers get their callers' contexts. */
 export function telemetryOf(thread: Thread): Telemetry | undefined {
   const telemetry = openTelemetry()
-  return telemetry === undefined || isThreadTraced(thread) ? telemetry : telemetry.contextOnly
+  if (telemetry === undefined) return undefined
+  return isThreadTraced(thread)
+    ? telemetry.of(threadClientOf(thread).spanClient)
+    : telemetry.contextOnly
 }
 
 export function stateDirOf(thread: Thread): string | undefined {
@@ -160,12 +199,14 @@ function workerClient(thread: Thread): ThreadClient {
     thread.notify(MAIN, 'client.event', { ...event, error: undefined }, event.error.toJSON())
   }
   const client = new ThreadClient(thread, { doors, onEvent })
+  if (accessIn(thread).relaysMetrics) relayMetrics(thread, client.doors)
   thread.onClose(() => flushTelemetry(client.doors))
   return client
 }
 
 class ThreadClient {
   readonly doors: ClientDoors
+  spanClient: SpanClient
   readonly #connect: () => Promise<Client>
   readonly #closed = new AbortController()
   #client: Promise<Client> | undefined
@@ -174,6 +215,7 @@ class ThreadClient {
     const { bootstrap, options } = accessIn(thread)
     const { signal } = this.#closed
     this.doors = doorsOf(own)
+    this.spanClient = Client.spanClientOf({ bootstrap, options })
     // Its records are the engine's own. Calls and handlers make their spans themselves.
     this.#connect = () => Client.connect(bootstrap, { ...options, ...own, signal, isTraced: false })
     thread.onClose(async () => {
@@ -184,10 +226,16 @@ class ThreadClient {
 
   get(): Promise<Client> {
     this.#closed.signal.throwIfAborted()
-    this.#client ??= this.#connect().catch((error: unknown) => {
-      this.#client = undefined
-      throw error
-    })
+    this.#client ??= this.#connect().then(
+      (client) => {
+        this.spanClient = client.spanClient
+        return client
+      },
+      (error: unknown) => {
+        this.#client = undefined
+        throw error
+      },
+    )
     return this.#client
   }
 }
