@@ -194,6 +194,10 @@ expect: [{ command: [sh, -c, "test #{NO:-1}"], reset: "rm #{NO}" }]`),
     'line 3: variables are not filled in here, so the placeholder stays text',
     'line 7: a variable that the run sets is not filled in here; use it in the command',
   ])
+  const stored = text`psql "#{NO}" $NO`
+  t.strictSame(await readSubject(written(`expect: [{ to: { stored: '${stored}' } }]`), warn), {
+    expect: [{ to: { stored } }],
+  })
   await readSubject(written(text`expect: [{ command: [node, --to=#{TOPIC}] }]`), warn)
   t.match(warnings.at(-1), /^line 1: no shell fills in the words of a list/)
   await t.rejects(readSubject(written(text`time: #{NO}`), warn), {

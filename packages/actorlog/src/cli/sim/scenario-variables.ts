@@ -7,7 +7,7 @@ import { fillValues, joinLists } from '../../library/input/yaml-as-meant.ts'
 import type { Io } from '../../library/io.ts'
 import type { Warn } from '../../library/output/warning.ts'
 
-const COMMAND = /^(applications|expect)\/(command|reset)$/
+const COMMAND = /^(applications|expect)\/(command|reset)$|\/stored$/
 const RECORDS = /^(workloads\/params\/(key|values?|body|id)|expect\/where)(\/|$)/
 /** A run gives these to the application, so ours would be the wrong ones. */
 const OF_RUN =
