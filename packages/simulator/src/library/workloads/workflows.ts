@@ -33,7 +33,7 @@ import {
   TRANSACTIONS_TOPIC,
 } from './choices.ts'
 import { drawProgram, type ProgramHost, runProgram, WAIT_MS_MAX } from './workflow-programs.ts'
-import { TALLY_ID, TALLY_SIGNALS, tallyOf } from './workflow-tally.ts'
+import { isOfSchedule, TALLY_ID, TALLY_SIGNALS, tallyOf } from './workflow-tally.ts'
 
 type WorkflowParams = {
   readonly rate: number
@@ -46,6 +46,7 @@ const CALLERS = 2
 const SESSION_MS = 6_000
 const CALL_MS = 8_000
 const RELAY_MS = 100
+const RECHECK_US = 500_000
 const DOWN_MS_MAX = 5_000
 const RATES = { close: 0.04, twice: 0.2, cancel: 0.2, signal: 0.7, early: 0.3 }
 
@@ -88,6 +89,7 @@ class Workflows implements RunningLibraryWorkload {
   #operatedAtUs = 0
   /** When the tally was last seen to have grown. */
   #counted = { count: 0, atUs: 0 }
+  #unsettled: { readonly what: readonly string[]; readonly atUs: number } = { what: [], atUs: 0 }
   readonly #holds: Violation[] = []
 
   constructor(stage: LibraryStage, params: WorkflowParams) {
@@ -104,8 +106,7 @@ class Workflows implements RunningLibraryWorkload {
     const lastAtUs = this.#changelog.map(
       ({ records }) => records.findLast((it) => isVisible(it) && it.key.includes('\0e'))?.atUs ?? 0,
     )
-    // The values of the schedule begin with a year, and never stop coming.
-    const count = this.#tally()[1].filter((value) => !/^\d/.test(value)).length
+    const count = this.#tally()[1].filter((value) => !isOfSchedule(value)).length
     if (count > this.#counted.count) this.#counted = { count, atUs: this.#stage.nowUs }
     return Math.max(this.#counted.atUs, ...lastAtUs)
   }
@@ -148,7 +149,16 @@ class Workflows implements RunningLibraryWorkload {
     })
   }
 
+  /** Asked fifty times a second, and an answer costs a read of the whole changelogs. */
   unsettled(): readonly string[] {
+    const { nowUs } = this.#stage
+    const { what, atUs } = this.#unsettled
+    if (what.length === 0 || nowUs >= atUs + RECHECK_US)
+      this.#unsettled = { what: this.#findUnsettled(), atUs: nowUs }
+    return this.#unsettled.what
+  }
+
+  #findUnsettled(): readonly string[] {
     if (this.#hasWrongClock) return []
     const stored = storedIn(this.#changelog)
     const open = this.#runs.find(({ id, isAcknowledged }) => {
@@ -268,7 +278,8 @@ class Workflows implements RunningLibraryWorkload {
           await entity(counter, step).with({ idempotencyKey }).ask.add(time)
           this.#booked.set(step, done + 1)
           // In other places in each attempt, as one that saves by the clock does.
-          if (leaf.resumes === 'checkpoint' && (done + attempt) % 2 === 0) await saveCheckpoint(done + 1)
+          if (leaf.resumes === 'checkpoint' && (done + attempt) % 2 === 0)
+            await saveCheckpoint(done + 1)
         }
         if (leaf.ms > 0) await new Promise((resolve) => setTimeout(resolve, leaf.ms))
         if (attempt <= leaf.failures) throw new Error(failureText(leaf.name))
