@@ -98,8 +98,36 @@ export function storedIn(logs: readonly CommittedLog[]): Stored {
 }
 
 export function checkWorkflows(evidence: WorkflowEvidence): readonly Violation[] {
+  const judge = new Judge(evidence, journalsIn(evidence.stored))
+  for (const run of evidence.runs) judge.check(run)
+  return judge.violations
+}
+
+/** In words. A signal is acknowledged once it is in the inbox, which may be long before its ended run stores it. */
+export function missingSignal(runs: readonly StartedRun[], stored: Stored): string | undefined {
+  const journals = journalsIn(stored)
+  for (const { id, signals } of runs) {
+    if (!stored.has(`j:${id}\0r`)) continue
+    const state: StoredState = JSON.parse(stored.get(`s:${id}`)?.value ?? '')
+    for (const [name, { isAcknowledged }] of signals)
+      if (isAcknowledged && signalCount(name, state, journals.get(id)) === 0)
+        return `the run ${id} does not get the signal ${name}`
+  }
+  return undefined
+}
+
+function signalCount(
+  name: string,
+  { signals }: StoredState,
+  journal: ReadonlyMap<string, StoredEntry> | undefined,
+): number {
+  const isReceived = journal?.get(name)?.end?.outcome.value !== undefined
+  return signals.filter((it) => it.name === name).length + Number(isReceived)
+}
+
+function journalsIn(stored: Stored): Map<string, Map<string, StoredEntry>> {
   const journals = new Map<string, Map<string, StoredEntry>>()
-  for (const [key, { value, atUs }] of evidence.stored) {
+  for (const [key, { value, atUs }] of stored) {
     const [, id] = /^j:(.*)\0e/.exec(key) ?? []
     if (id === undefined) continue
     const entry: StoredEntry = { ...JSON.parse(value), atUs }
@@ -107,9 +135,7 @@ export function checkWorkflows(evidence: WorkflowEvidence): readonly Violation[]
     if (entry.type === 'send') continue
     journals.set(id, (journals.get(id) ?? new Map()).set(entry.name, entry))
   }
-  const judge = new Judge(evidence, journals)
-  for (const run of evidence.runs) judge.check(run)
-  return judge.violations
+  return journals
 }
 
 function endingOf({ value = '', error }: StoredOutcome): Ending {
@@ -162,8 +188,7 @@ class Judge {
     const state: StoredState = JSON.parse(stored.get(`s:${id}`)?.value ?? '')
     const journal = this.#journals.get(id)
     for (const [name, { isAcknowledged }] of signals) {
-      const isReceived = journal?.get(name)?.end?.outcome.value !== undefined
-      const count = state.signals.filter((it) => it.name === name).length + Number(isReceived)
+      const count = signalCount(name, state, journal)
       if (count > 1 || (count === 0 && isAcknowledged && isSettled))
         this.#found(id, `has the signal ${name} ${count} times`)
     }

@@ -6,6 +6,7 @@ import { codeOf, messageOf } from '@actorlog/runtime/actors'
 import { entity, type System, workflow } from '@actorlog/streams'
 import {
   checkWorkflows,
+  missingSignal,
   type StartedRun,
   type StepCall,
   storedIn,
@@ -166,6 +167,8 @@ class Workflows implements RunningLibraryWorkload {
       return isStarted && !stored.has(`j:${id}\0r`)
     })
     if (open !== undefined) return [`the run ${open.id} of ${this.#stage.id} does not end`]
+    const signal = missingSignal(this.#runs, stored)
+    if (signal !== undefined) return [signal]
     const missing = this.#missingValue()
     if (missing !== undefined) return [`the tally of ${this.#stage.id} does not get '${missing}'`]
     const isCalling = this.#callers.some(({ calls }) => calls > 0)
