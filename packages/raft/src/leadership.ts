@@ -113,9 +113,12 @@ export class Leadership<Waiter> {
     return highWatermark > this.epochStartOffset
   }
 
-  get observers(): readonly number[] {
+  /** The observers whose session has not expired. */
+  observersAt(now: number): readonly number[] {
     const others = this.#others()
-    return [...this.#progress.keys()].filter((id) => !others.includes(id))
+    return [...this.#progress]
+      .filter(([id, progress]) => !others.includes(id) && isInSession(progress, now))
+      .map(([id]) => id)
   }
 
   progressOf(id: number): Progress | undefined {
@@ -308,11 +311,15 @@ export class Leadership<Waiter> {
   #forgetObservers(now: number): void {
     const others = this.#others()
     let surplus = this.#progress.size - others.length - OBSERVERS_MAX + 1
-    for (const [id, { lastFetchAt }] of this.#progress) {
+    for (const [id, progress] of this.#progress) {
       if (others.includes(id)) continue
-      if (surplus <= 0 && now - lastFetchAt <= OBSERVER_SESSION_MS) return
+      if (surplus <= 0 && isInSession(progress, now)) return
       this.#progress.delete(id)
       surplus -= 1
     }
   }
+}
+
+function isInSession({ lastFetchAt }: Progress, now: number): boolean {
+  return now - lastFetchAt < OBSERVER_SESSION_MS
 }

@@ -3,6 +3,7 @@ import { ONE_UUID } from '@actorlog/bytes'
 import { errorCodes } from '@actorlog/protocol'
 import t from 'tap'
 import type { RaftRequest } from './effects.ts'
+import { OBSERVERS_MAX } from './leadership.ts'
 import { DEFAULT_TIMEOUTS } from './options.ts'
 import { decodeQuorumState, encodeQuorumState, QuorumStateError, votersIn } from './quorum-state.ts'
 import { Story, state, voteOf } from './story.test.kit.ts'
@@ -260,6 +261,35 @@ t.test('a leader that loses contact with a majority resigns', async (t) => {
   t.same(story.after(500)[0], 'persist epoch=2 leader=- voted=-', 'and moves to a new epoch')
 })
 
+t.test('a fetch that diverges counts as contact with its voter', async (t) => {
+  const story = new Story().elect()
+  story.now += 500
+  t.same(story.fetchedBy(2, 5, 1), ['reply anna diverges 1:1'])
+  story.after(DEFAULT_TIMEOUTS.checkQuorumMs - 1)
+  t.equal(story.raft.role, 'leader')
+  story.after(1)
+  t.equal(story.raft.role, 'resigned')
+})
+
+t.test('a voter that does not fetch is told the leader every half fetch timeout', async (t) => {
+  const story = new Story().elect()
+  const known = quorumEpochResponse('beginQuorumEpoch', { leaderId: 1, leaderEpoch: 1 }, 0)
+  story.answer(2, known)
+  for (const round of ['first', 'second']) {
+    story.answer(3, known)
+    t.same(story.after(DEFAULT_TIMEOUTS.fetchTimeoutMs / 2 - 1), [], round)
+    story.fetchedBy(2, 0, 0)
+    t.same(story.after(1), ['send 3 beginQuorumEpoch'], round)
+  }
+})
+
+t.test('a restarted follower returns to its leader only if that is a voter', async (t) => {
+  const started = (leaderId: number) =>
+    new Story({ epochs: [4], state: state(4, leaderId) }).start()
+  t.same(started(2), ['send 2 fetch from 1 epoch=4', 'follower epoch=4 leader=2'])
+  t.match(started(9).at(-1), /unattached epoch=4 leader=-$/)
+})
+
 t.test('a restarted leader resigns, and a restarted voter keeps its vote', async (t) => {
   const leader = new Story({ epochs: [4], state: state(4, 1) })
   t.same(leader.start(), [
@@ -365,6 +395,37 @@ t.test('DescribeQuorum reports the progress of each replica', async (t) => {
     observers: [{ replicaId: 9, logEndOffset: 0, lastCaughtUpTimestamp: -1 }],
   })
   t.equal(story.raft.describeQuorum({ topics: [] }, 0, 0).errorCode, E.UNKNOWN_TOPIC_OR_PARTITION)
+})
+
+function observersOf({ raft, now }: Story): number[] | undefined {
+  const topics = [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }]
+  const described = raft.describeQuorum({ topics }, now, now).topics[0]?.partitions[0]
+  return described?.observers.map(({ replicaId }) => replicaId)
+}
+
+t.test('an observer is listed until five minutes after its last fetch', async (t) => {
+  const story = new Story().elect()
+  story.fetchedBy(7, 5, 1)
+  t.same(observersOf(story), [], 'its log diverges')
+  story.now = 100
+  story.fetchedBy(8, 1, 1)
+  story.now += 299_999
+  story.fetchedBy(9, 1, 1)
+  t.same(observersOf(story), [8, 9])
+  story.now += 1
+  t.same(observersOf(story), [9], 'without another fetch')
+  story.fetchedBy(9, 1, 1)
+  t.same([story.raft.highWatermarkOf(8), story.raft.highWatermarkOf(9)], [-1, 0])
+})
+
+t.test('beyond the limit, the observer with the oldest fetch is forgotten', async (t) => {
+  const story = new Story().elect()
+  const ids = Array.from({ length: OBSERVERS_MAX }, (_, index) => 10 + index)
+  for (const id of ids) story.fetchedBy(id, 0, 0)
+  t.equal(observersOf(story)?.join(), ids.join())
+  story.fetchedBy(10, 0, 0)
+  story.fetchedBy(9, 0, 0)
+  t.equal(observersOf(story)?.join(), [...ids.slice(2), 10, 9].join())
 })
 
 t.test(

@@ -301,7 +301,9 @@ export class Raft<Waiter> {
       errorCode: errorCodes.NONE,
       highWatermark,
       currentVoters: voters.ids.map(voterState),
-      observers: leadership.observers.map((it) => replicaState(it, leadership, timestamp - now)),
+      observers: leadership
+        .observersAt(now)
+        .map((it) => replicaState(it, leadership, timestamp - now)),
     }
     const known = voters.listed ?? [this.#replica.self, ...leadership.introduced.values()]
     const nodes = known.map(({ voterId: nodeId, endpoints: listeners }) => ({ nodeId, listeners }))
