@@ -91,6 +91,17 @@ t.test("snapshot records are in Kafka's order", async (t) => {
   ])
 })
 
+t.test('a snapshot has a record of producer ids only once some are allocated', async (t) => {
+  const cluster = new Cluster().start(1)
+  const found = () =>
+    [...snapshotRecords(cluster.image)].filter(({ type }) => type === 'producerIds')
+  t.same(found(), [])
+  const brokerEpoch = cluster.image.brokers.get(1)?.epoch ?? -1
+  cluster.ask('allocateProducerIds', { brokerId: 1, brokerEpoch })
+  const body = { brokerId: -1, brokerEpoch: -1, nextProducerId: 1000 }
+  t.same(found(), [{ type: 'producerIds', body }])
+})
+
 t.test('a controller restored from a snapshot completes a controlled shutdown', async (t) => {
   const cluster = new Cluster().start(1, 2).placed('orders', [2, 1])
   cluster.beat(2, { shutDown: true })

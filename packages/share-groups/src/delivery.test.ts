@@ -4,7 +4,7 @@ import { endTransactionBatch } from '@actorlog/records'
 import fc from 'fast-check'
 import t from 'tap'
 import { resetTimestamp } from './offset-reset.ts'
-import { ackErrorOf, acquiredOf, KEY, ShareWorld } from './share-world.test.kit.ts'
+import { ackErrorOf, acquiredOf, KEY, type Reply, ShareWorld } from './share-world.test.kit.ts'
 
 const [ACCEPT, RELEASE, REJECT, RENEW] = [1, 2, 3, 4]
 const { INVALID_RECORD_STATE, INVALID_REQUEST, COORDINATOR_NOT_AVAILABLE } = errorCodes
@@ -141,6 +141,48 @@ t.test('closing a session or its connection releases its records', async (t) => 
   t.equal(world.fetch('c'), '1-2#3')
 })
 
+t.test('ShareAcknowledge keeps its session open, unless its epoch is -1', async (t) => {
+  const world = worldWith([3])
+  world.fetch('a')
+  const accept = (shareSessionEpoch: number, offset: number) => {
+    const batch = { firstOffset: offset, lastOffset: offset, acknowledgeTypes: [ACCEPT] }
+    const partitions = [{ partitionIndex: 0, acknowledgementBatches: [batch] }]
+    const topics = [{ topicId: KEY.topicId, partitions }]
+    const request = {
+      groupId: KEY.groupId,
+      memberId: 'a',
+      shareSessionEpoch,
+      isRenewAck: false,
+      topics,
+    }
+    const reply: Reply = {}
+    world.perform(world.manager.acknowledge(request, reply, world.time))
+    return ackErrorOf(reply)
+  }
+  t.equal(accept(1, 0), 0)
+  t.equal(world.fetch('b'), '')
+  t.equal(accept(1, 1), errorCodes.INVALID_SHARE_SESSION_EPOCH)
+  t.equal(accept(-1, 1), 0)
+  t.equal(world.fetch('b'), '2-2#2')
+  t.equal(accept(2, 2), errorCodes.SHARE_SESSION_NOT_FOUND)
+})
+
+t.test('only an error about leadership comes with the current leader', async (t) => {
+  const none = { leaderId: 0, leaderEpoch: 0 }
+  const leader = { leaderId: 1, leaderEpoch: 4 }
+  for (const [errorCode, currentLeader] of [
+    [errorCodes.NONE, none],
+    [errorCodes.KAFKA_STORAGE_ERROR, none],
+    [errorCodes.NOT_LEADER_OR_FOLLOWER, leader],
+    [errorCodes.FENCED_LEADER_EPOCH, leader],
+  ] as const) {
+    const world = worldWith([1])
+    world.leaderEpoch = 4
+    world.readErrorCode = errorCode
+    t.match(world.send('a').response?.responses, [{ partitions: [{ errorCode, currentLeader }] }])
+  }
+})
+
 t.test('errors of sessions', async (t) => {
   const world = worldWith([])
   const errorOf = (...sent: Parameters<typeof world.send>) =>
@@ -171,6 +213,28 @@ t.test('a fetch waits for records, and for minBytes until its time is up', async
   world.produce(1)
   world.after(500)
   t.equal(acquiredOf(third), '22-22#1')
+})
+
+t.test('a fetch for few records does not wait if the log has its minBytes', async (t) => {
+  const world = worldWith(Array.from({ length: 100 }, () => 100))
+  const sizeBytes = world.batches.reduce((sum, batch) => sum + batch.length, 0)
+  const send = (minBytes: number) => world.send('a', { ...strictly(1), maxWaitMs: 500, minBytes })
+  t.equal(acquiredOf(send(50_000)), '0-0#1')
+  t.equal(acquiredOf(send(sizeBytes)), '1-1#1')
+  t.equal(acquiredOf(send(sizeBytes + 1)), 'waiting')
+})
+
+t.test('a fetch that can take nothing is answered without a wait', async (t) => {
+  for (const [limits, acquired] of [
+    [{ maxBytes: 0 }, ''],
+    [{ maxRecords: 0 }, ''],
+    [{ topics: [] }, ''],
+    [{ maxBytes: 1 }, '0-1#1'],
+    [{ maxRecords: 1 }, '0-1#1'],
+  ] as const) {
+    const reply = worldWith([2, 2]).send('a', { maxWaitMs: 500, ...limits })
+    t.equal(acquiredOf(reply), acquired, JSON.stringify(limits))
+  }
 })
 
 t.test('the end of the log at the first fetch stays the start for the next leader', async (t) => {

@@ -93,6 +93,8 @@ export class ShareWorld {
   leaderEpoch = 0
   now = 0
   holdsWrites = false
+  /** How reads of the log end. */
+  readErrorCode: number = errorCodes.NONE
   manager: SharePartitionManager<Reply> = this.#newManager()
   readonly #held: (ShareEffect<Reply> & { type: 'callCoordinator' })[] = []
   readonly #epochs = new Map<string, number>()
@@ -208,12 +210,16 @@ export class ShareWorld {
         effects.push(...manager.offsetFound(effect.handle, { errorCode: 0, offset }, time))
       } else if (effect.type === 'readLog') {
         const isInRange = effect.fetchOffset >= this.logStart && effect.fetchOffset <= this.logEnd
+        let bytesLeft = effect.maxBytes
         const read = {
-          errorCode: isInRange ? errorCodes.NONE : errorCodes.OFFSET_OUT_OF_RANGE,
+          errorCode: isInRange ? this.readErrorCode : errorCodes.OFFSET_OUT_OF_RANGE,
           logStartOffset: this.logStart,
-          records: this.batches.filter(
-            (it) => isInRange && RecordBatch.lastOffset(it, 0) >= effect.fetchOffset,
-          ),
+          records: this.batches
+            .filter((it) => isInRange && RecordBatch.lastOffset(it, 0) >= effect.fetchOffset)
+            .filter((it, index) => {
+              bytesLeft -= it.length
+              return index === 0 || bytesLeft >= 0
+            }),
           abortedTransactions: effect.readCommitted ? this.aborted : null,
         }
         effects.push(...manager.logRead(effect.handle, read, time))

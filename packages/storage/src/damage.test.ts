@@ -162,3 +162,14 @@ t.test(
     t.equal(read(SIZE)?.sizeBytes, 0)
   },
 )
+
+t.test('a length that reaches past the bound of a read does not move that bound', async (t) => {
+  const files = new MemoryFiles()
+  const log = filled(8, files)
+  files.open(FIRST, 'update').write(Uint8Array.of(1), 2 * SIZE + LENGTH_AT + 2)
+  for (const maxBytes of [1, SIZE - 1, SIZE, 8 * SIZE]) {
+    const slice = log.read(4, { maxBytes, upTo: 6, minOneBatch: true })
+    t.equal(slice?.sizeBytes, SIZE)
+    t.throws(() => slice?.readInto(new Uint8Array(8 * SIZE)), { code: 'CORRUPT' })
+  }
+})

@@ -2,22 +2,22 @@
 import { type FileFault, type Files, faultyFiles, MemoryFiles } from '@actorlog/ports'
 import t from 'tap'
 import type { Log } from './index.ts'
-import { batch, FOLDER, filled, NOW } from './log.test.kit.ts'
+import { batch, FOLDER, filled, NOW, open } from './log.test.kit.ts'
 import { LogRegion } from './log-region.ts'
 
 function sendable(files: Files = new MemoryFiles()): Files {
-  const open: Files['open'] = (path, mode) =>
+  const openSendable: Files['open'] = (path, mode) =>
     Object.assign(files.open(path, mode), { prefetch: () => true })
   return Object.assign(
     Object.create(null),
     faultyFiles(files, () => undefined),
-    { open },
+    { open: openSendable },
   )
 }
 
-function chosen(log: Log, offset: number, maxBytes = 1 << 20) {
+function chosen(log: Log, offset: number, maxBytes = 1 << 20, upTo = log.endOffset) {
   const failures: string[] = []
-  const slice = log.read(offset, { maxBytes, upTo: log.endOffset, minOneBatch: true })
+  const slice = log.read(offset, { maxBytes, upTo, minOneBatch: true })
   const found = slice?.region({ transferred: () => {}, failed: (code) => failures.push(code) })
   const target = new Uint8Array(slice?.sizeBytes ?? 0)
   const read = slice?.readInto(target)
@@ -121,6 +121,52 @@ t.test('one change of a file copies at most 64 MiB, and further regions end', as
   )
 })
 
+t.test('regions that overlap far into a file read each byte once', async (t) => {
+  const reads: number[][] = []
+  const file = Object.assign(new MemoryFiles().open('/file', 'create'), {
+    read(target: Uint8Array, position: number) {
+      reads.push([position, position + target.length])
+      return target.length
+    },
+  })
+  const attached = new Set<LogRegion>()
+  const events = { transferred() {}, failed: (code: string) => t.fail(code) }
+  for (const position of [100, 100, 110, 130])
+    new LogRegion({ file, position, length: 20, baseOffset: 0 }, attached, events)
+  LogRegion.detach(attached)
+  t.same(reads, [
+    [100, 120],
+    [120, 130],
+    [130, 150],
+  ])
+})
+
+t.test('a transfer continues where the socket was full, and ends with the region', async (t) => {
+  const calls: number[][] = []
+  const file = Object.assign(new MemoryFiles().open('/file', 'create'), {
+    transferTo(socket: number, position: number, length: number) {
+      calls.push([socket, position, length])
+      return Math.min(length, 30)
+    },
+  })
+  const counts: number[] = []
+  const events = {
+    transferred: (count: number) => counts.push(count),
+    failed: (code: string) => t.fail(code),
+  }
+  const region = new LogRegion(
+    { file, position: 100, length: 50, baseOffset: 0 },
+    new Set(),
+    events,
+  )
+  t.same([region.transferTo(7, 0), region.transferTo(7, 30)], [30, 20])
+  t.same(calls, [
+    [7, 100, 50],
+    [7, 130, 20],
+  ])
+  t.same(counts, [30, 20])
+})
+
 t.test('a read error is reported once, and a released region is not read', async (t) => {
   let fault: FileFault | undefined
   const disk = faultyFiles(new MemoryFiles(), (call) =>
@@ -150,4 +196,15 @@ t.test('a region up to the end of the log knows its end offset, even across a ga
     t.equal(endOffset, 11, `from ${offset}`)
     region.release()
   }
+})
+
+t.test('a region that damage ends before its bound does not claim to reach it', async (t) => {
+  const files = sendable()
+  filled(5, files).close()
+  // Opened again, the log has to scan for the position of a bound.
+  const { log } = open(files)
+  const magicAt = 2 * batch({ count: 2 }).length + 16
+  files.open(`${FOLDER}/00000000000000000000.log`, 'update').write(Uint8Array.of(77), magicAt)
+  const { region, endOffset, wanted } = chosen(log, 0, 1 << 20, 6)
+  t.same([bytesOf(region), endOffset], [wanted, 4])
 })

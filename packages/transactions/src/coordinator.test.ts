@@ -258,6 +258,19 @@ t.test('a decision that may be in the log is written again, and cannot be revers
   }
 })
 
+t.test(
+  'a retry gets the last epoch again, but never the one that is kept for markers',
+  async (t) => {
+    const world = new World(2, { producerEpoch: EPOCH_MAX - 1 })
+    t.equal(world.init(100, EPOCH_MAX - 1), '100/32766')
+    t.equal(world.init(100, EPOCH_MAX - 1), '100/32766')
+    t.equal(world.init(100, EPOCH_MAX - 2), 'PRODUCER_FENCED')
+    const beyond = new World(2, { producerEpoch: EPOCH_MAX + 1 })
+    t.equal(beyond.init(100, EPOCH_MAX), 'PRODUCER_FENCED')
+    t.equal(beyond.init(), '101/0')
+  },
+)
+
 t.test('an exhausted epoch leads to a new producer id', async (t) => {
   const idle = new World(2, { producerEpoch: EPOCH_MAX })
   t.equal(idle.init(100, EPOCH_MAX), '101/0')

@@ -5,6 +5,7 @@ import type { CreateTopicsRequestCreatableTopic } from '@actorlog/protocol/clien
 import t from 'tap'
 import { topicByName } from '../image.ts'
 import { Cluster, directoryOf, uuid } from './cluster.test.kit.ts'
+import { faultOfVolume } from './configs.ts'
 
 const E = errorCodes
 
@@ -59,6 +60,36 @@ t.test(
     t.same(ask('a', 'b', 'c'), [E.POLICY_VIOLATION, E.POLICY_VIOLATION, E.POLICY_VIOLATION])
   },
 )
+
+t.test('assigned partitions count toward the 10,000 of one request', async (t) => {
+  const cluster = new Cluster().start(1)
+  const assignments = [0, 1].map((partitionIndex) => ({ partitionIndex, brokerIds: [1] }))
+  const ask = (numPartitions: number) => {
+    const topics = [
+      { name: 'a', numPartitions, replicationFactor: 1, assignments: [], configs: [] },
+      { name: 'b', numPartitions: -1, replicationFactor: -1, assignments, configs: [] },
+    ]
+    const request = { topics, timeoutMs: 1, validateOnly: true }
+    return cluster.ask('createTopics', request).topics.map(({ errorCode }) => errorCode)
+  }
+  t.same(ask(9_998), [E.NONE, E.NONE])
+  t.same(ask(9_999), [E.POLICY_VIOLATION, E.POLICY_VIOLATION])
+})
+
+t.test('one request may change 10,000 resources and 6 MiB of configs', async (t) => {
+  const ofCount = (length: number) =>
+    faultOfVolume(Array.from({ length }, () => ({ resourceName: 'a', configs: [] })))?.errorCode
+  t.same([ofCount(10_000), ofCount(10_001)], [undefined, E.POLICY_VIOLATION])
+  const ofSize = (sizeBytes: number) => {
+    // Each of the two records takes 20 bytes, and one for each of its names.
+    const configs = [
+      { name: 'b', value: 'x'.repeat(sizeBytes - 2 * 22) },
+      { name: 'c', value: null },
+    ]
+    return faultOfVolume([{ resourceName: 'a', configs }])?.errorCode
+  }
+  t.same([ofSize(6 << 20), ofSize((6 << 20) + 1)], [undefined, E.POLICY_VIOLATION])
+})
 
 t.test("CreateTopics returns the topic's configs, and writes one batch", async (t) => {
   const cluster = new Cluster().start(1, 2, 3)

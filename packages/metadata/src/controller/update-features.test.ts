@@ -115,6 +115,27 @@ t.test('registrations of older Kafka controllers do not block upgrades', async (
   t.equal(update(cluster, [[MV, 30]]), null)
 })
 
+t.test(
+  'eligible leader replicas need metadata.version 23, also from the same update',
+  async (t) => {
+    const cluster = olderCluster()
+    cluster.write([
+      { type: 'featureLevel', body: { name: ELR, featureLevel: 0 } },
+      { type: 'featureLevel', body: { name: MV, featureLevel: 22 } },
+    ])
+    const why = `${ELR} could not be set to 1 because it depends on ${MV} level 23`
+    t.equal(update(cluster, [[ELR, 1]]), `Invalid update version 1 for feature ${ELR}. ${why}`)
+    t.equal(update(cluster, [[ELR, 0]]), null)
+    t.equal(update(cluster, [['transaction.version', 1]], true), null, 'other features do not')
+    const both: Wanted = [
+      [ELR, 1],
+      [MV, 23],
+    ]
+    t.equal(update(cluster, both), null)
+    t.same(levels(cluster), { [MV]: 23, [ELR]: 1 })
+  },
+)
+
 t.test('disabling eligible leader replicas moves them back to the ISR', async (t) => {
   const cluster = olderCluster().start(1, 2).placed('a', [1]).lose(1)
   t.match(cluster.partition('a'), { leader: -1, isr: [], eligibleLeaderReplicas: [1] })
