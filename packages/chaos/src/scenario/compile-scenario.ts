@@ -21,7 +21,7 @@ import { aimAt, expectationsAt } from './parse-application.ts'
 import { clusterAt, topicsAt } from './parse-cluster.ts'
 import { checksAt, parsePlan } from './parse-plan.ts'
 import { RUNNER_FIELDS, runnerFieldsAt } from './parse-runner.ts'
-import { storesAt, withNamedStores } from './parse-stores.ts'
+import { withNamedStores } from './parse-stores.ts'
 import { parseTarget } from './parse-target.ts'
 import type { Scenario } from './scenario.ts'
 
@@ -54,7 +54,7 @@ export function compileScenario(scenario: Scenario, options: CompileOptions = {}
     ...RUNNER_FIELDS,
   )
   written.of('battery').flag(false)
-  const field = withNamedStores(written, catalogue)
+  const { field, ...stores } = withNamedStores(written, catalogue)
   const seed = options.seed ?? (field.has('seed') ? field.of('seed').word() : '1')
   const troubleMs = options.timeMs ?? field.of('time').ms(USUAL_TIME_MS)
   const cluster = clusterAt(field.of('cluster'))
@@ -79,7 +79,7 @@ export function compileScenario(scenario: Scenario, options: CompileOptions = {}
     ...(field.has('checks') ? { checks: checksAt(field.of('checks')) } : {}),
     ...expectationsAt(field.of('expect')),
     ...runnerFieldsAt(field, catalogue),
-    ...storesAt(field.of('stores')),
+    ...stores,
   }
   return parsePlan(plan, catalogue)
 }

@@ -11,8 +11,11 @@ import { ScenarioError } from './scenario-error.ts'
 /** Each is read every few seconds. */
 const STORES_MAX = 8
 
-/** The scenario with a name in the place of each store, and with a service for each receiver. */
-export function withNamedStores(scenario: Field, catalogue: Catalogue): Field {
+/** The scenario with a name in the place of each store, and with a service for each receiver; and those stores. */
+export function withNamedStores(
+  scenario: Field,
+  catalogue: Catalogue,
+): Pick<Plan, 'stores'> & { readonly field: Field } {
   const stores = new Map<string, StorePlan>()
   const nameAt = (field: Field): unknown => {
     if (Array.isArray(field.value)) return field.list().map(nameAt)
@@ -44,15 +47,14 @@ export function withNamedStores(scenario: Field, catalogue: Catalogue): Field {
         ? changed(each.value, { params: named(each.of('params'), 'to') })
         : each.value,
     )
-  if (stores.size === 0) return scenario
+  if (stores.size === 0) return { field: scenario }
   const listed = scenario.of('services').list()
   const receivers = [...stores.values()]
     .flatMap((each) => ('receiver' in each ? each.receiver : []))
     .filter((env) => !listed.some((each) => each.of('env').value === env))
   const services = [...listed.map(({ value }) => value), ...receivers.map((env) => ({ env }))]
-  return new Field(
-    changed(scenario.value, { expect, workloads, services, stores: [...stores.values()] }),
-  )
+  const field = new Field(changed(scenario.value, { expect, workloads, services }))
+  return { field, stores: [...stores.values()] }
 }
 
 function changed(value: unknown, fields: object): unknown {
