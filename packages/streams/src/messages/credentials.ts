@@ -44,13 +44,17 @@ function copyOf(value: unknown, outer: readonly unknown[], left: { objects: numb
   if (types.isArrayBuffer(value)) return value
   const path = [...outer, value]
   const field = (key: unknown, item: unknown): unknown => {
-    const isLong = typeof item === 'string' && item.length >= LONG && LONG_SECRET_KEY.test(String(key).slice(0, 100))
+    const isLong =
+      typeof item === 'string' &&
+      item.length >= LONG &&
+      LONG_SECRET_KEY.test(String(key).slice(0, 100))
     if (isLong || SECRET_KEY.test(String(key))) return hidden(copyOf(item, path, left))
     return copyOf(REQUEST_KEY.test(String(key)) ? addressOf(item) : item, path, left)
   }
   try {
     // Headers also come as pairs, and as a flat list of names and values.
-    if (Array.isArray(value)) return value.map((it, at) => field(at % 2 ? headerIn(value[at - 1]) : '', it))
+    if (Array.isArray(value))
+      return value.map((it, at) => field(at % 2 ? headerIn(value[at - 1]) : '', it))
     if (types.isSet(value)) return new Set([...value].map((item) => copyOf(item, path, left)))
     if (types.isMap(value)) return new Map([...value].map(([key, it]) => [key, field(key, it)]))
     if (value instanceof Error || types.isNativeError(value)) return errorCopy(value, field)
@@ -70,7 +74,9 @@ function copyOf(value: unknown, outer: readonly unknown[], left: { objects: numb
 }
 
 function headerIn(item: unknown): string {
-  return typeof item === 'string' && /^(?:authorization|cookie|\w+-[\w-]{1,60})$/i.test(item) ? item : ''
+  return typeof item === 'string' && /^(?:authorization|cookie|\w+-[\w-]{1,60})$/i.test(item)
+    ? item
+    : ''
 }
 
 /** A copy keeps its shape, and loses its texts and bytes. */

@@ -120,7 +120,9 @@ export class Changes {
   /** The run's status has each text once. */
   warn(text: string, level: Mistake['level'] = 'event'): void {
     const { state } = this.run
-    state.warnings = [...(state.warnings ?? []).filter((it) => it !== text), text].slice(-WARNINGS_KEPT)
+    state.warnings = [...(state.warnings ?? []).filter((it) => it !== text), text].slice(
+      -WARNINGS_KEPT,
+    )
     if (level !== 'status') this.mistakes.push({ text: `${this.label}: ${text}`, level })
   }
 }

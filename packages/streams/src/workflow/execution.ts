@@ -199,7 +199,9 @@ export class Execution implements CallTaker {
   /** A replay skips steps and the tests of conditions, so the values that follow would be others. */
   checkDraw(method: string): void {
     if (this.#isAdvancing && currentRaces.getStore() === this.races) return
-    throw invalid(`Call this.${method}() in the function, before the step or condition that uses it.`)
+    throw invalid(
+      `Call this.${method}() in the function, before the step or condition that uses it.`,
+    )
   }
 
   readNow(): number {
@@ -215,7 +217,8 @@ export class Execution implements CallTaker {
     await afterMicrotasks()
     this.#isAdvancing = false
     restore()
-    const [running] = hadEnded || this.end === undefined || 'error' in this.end ? [] : this.#runningHandlers
+    const [running] =
+      hadEnded || this.end === undefined || 'error' in this.end ? [] : this.#runningHandlers
     if (running === undefined) return
     const text = `The function has ended while its handler '${running.name}' was running, so its result or next input lacks what that handler does afterwards. First await this.condition('idle', () => this.runningHandlers === 0).`
     this.#unread.add({ text, level: 'event' })
@@ -226,7 +229,7 @@ export class Execution implements CallTaker {
     this.#promises.delete(call)
     this.#conditions.delete(call)
     // The function may await it only after something else.
-    if (promise !== undefined && 'error' in outcome) observe(promise, undefined, () => {})
+    if (promise !== undefined && 'error' in outcome) void observe(promise, undefined, () => {})
     const isMet = (): boolean => unwrap(outcome) === true
     resolve?.(Promise.resolve(outcome).then(call.type === 'condition' ? isMet : unwrap))
   }

@@ -114,7 +114,7 @@ export class RunMachine {
     if (this.#state.cancellation !== 'thrown' || end !== undefined || this.#open.active.size > 0)
       return this.#rest(report)
     changes.warn(
-      "The run was cancelled while its function awaited a promise of its own, so its catch and finally have not run. Wait with this.condition() instead.",
+      'The run was cancelled while its function awaited a promise of its own, so its catch and finally have not run. Wait with this.condition() instead.',
     )
     return this.#finish(cancelledOutcome(changes), report)
   }

@@ -184,7 +184,8 @@ t.test('the waits for a call go on in the same order as for a native promise', a
       all: async () => void (await Promise.all([promise])),
       bare: () => promise,
     }
-    const note = ([name, way]: [string, () => Promise<unknown>]) => way().then(() => order.push(name))
+    const note = ([name, way]: [string, () => Promise<unknown>]) =>
+      way().then(() => order.push(name))
     await Promise.all(Object.entries(ways).map(note))
     return order
   }

@@ -181,7 +181,7 @@ function reporting(combine: Combinator): Combinator {
       own.stopWaiting()
       races.rejected.push([own, error])
     }
-    observe(result, () => own.stopWaiting(), rejected)
+    void observe(result, () => own.stopWaiting(), rejected)
     return Object.setPrototypeOf(result, CallPromise.prototype)
   }
 }
@@ -198,7 +198,7 @@ function watched(input: Promise<unknown>, races: Races): Waits {
     races.losers.delete(its)
     races.settled.push(its)
   }
-  observe(input, settled, settled)
+  void observe(input, settled, settled)
   const isOwn = Object.getPrototypeOf(input) === Promise.prototype
   const { onChange } = its
   its.onChange = () => {

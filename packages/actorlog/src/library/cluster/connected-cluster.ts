@@ -1,6 +1,5 @@
 // A connection to any Kafka cluster, with the API of an in-process cluster except for fault injection.
 
-import { consumerAllowingBreakpoints, producerAllowingBreakpoints } from './breakpoint-defaults.ts'
 import type {
   Admin,
   AnyTopic,
@@ -15,6 +14,7 @@ import type {
   ShareConsumerOptions,
   ValueOf,
 } from '@actorlog/client'
+import { consumerAllowingBreakpoints, producerAllowingBreakpoints } from './breakpoint-defaults.ts'
 import { type DrainOptions, runBrokerChange } from './broker-change-options.ts'
 import { movesOf } from './broker-changes.ts'
 import type { DrainedBroker } from './broker-moves.ts'

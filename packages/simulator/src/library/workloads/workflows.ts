@@ -268,7 +268,8 @@ class Workflows implements RunningLibraryWorkload {
           await entity(counter, step).with({ idempotencyKey }).ask.add(time)
           this.#booked.set(step, done + 1)
           // In other places in each attempt, as one that saves by the clock does.
-          if (leaf.resumes === 'checkpoint' && (done + attempt) % 2 === 0) await saveCheckpoint(done + 1)
+          if (leaf.resumes === 'checkpoint' && (done + attempt) % 2 === 0)
+            await saveCheckpoint(done + 1)
         }
         if (leaf.ms > 0) await new Promise((resolve) => setTimeout(resolve, leaf.ms))
         if (attempt <= leaf.failures) throw new Error(failureText(leaf.name))
