@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process'
 import t from 'tap'
 import * as v from 'valibot'
 import { Cluster, codec, topic } from '../index.ts'
-import { processor, System } from './actors/index.ts'
+import { processor, System, workflow } from './actors/index.ts'
 
 const DIGITS = '1767225600123456789'
 const bytes = Buffer.from(
@@ -117,6 +117,17 @@ t.test('a handler that fails on the bigint is told of the option', async (t) => 
     processor('millis', { input: events, process: (_, { value }) => void (value.id / 1e6) }),
   )
   t.match(await failure, { message: HINT })
+
+  const inStep = workflow('in-step', {
+    async run() {
+      const divide = () => (codec.json().decode(Buffer.from(DIGITS)) as number) / 1e6
+      return await this.step('divide', divide, { retry: { attempts: 1 } })
+    },
+  })
+  await system.run(inStep)
+  const run = system.workflow(inStep, 'a')
+  await run.start()
+  await t.rejects(run.result(), { message: HINT })
 })
 
 t.test('so is a program that ends with it', async (t) => {

@@ -1,4 +1,5 @@
 // One attempt at a step: the call of its function, with its key, its signal and its asks.
+import { explainBigint } from '@actorlog/client'
 import { inEmptyContext, invalid, traceHandler } from '@actorlog/runtime/actors'
 import type { TraceHeaders } from '../cluster/tracing.ts'
 import { type Asker, HandlerAsks } from '../entity/handler/asks.ts'
@@ -136,6 +137,7 @@ export class StepAttempt implements Sender, Asker {
       // Even if the step has caught it.
       if (this.#exit !== undefined) throw this.#exit
     } catch (error) {
+      explainBigint(error)
       operation?.fail(error)
       return this.#failed(error)
     }
