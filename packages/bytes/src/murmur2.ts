@@ -1,11 +1,14 @@
 // murmur2 with Kafka's seed: the hash of the Java client's default partitioner.
 
+import { writeUtf8 } from './text.ts'
+
 const SEED = 0x9747b28c
 const M = 0x5bd1e995
+/** For keys that are given as text. */
+const scratch = new Uint8Array(1024)
 
-/** The 32-bit murmur2 of `bytes`, signed as in Java. */
-export function murmur2(bytes: Uint8Array): number {
-  const length = bytes.length
+/** The 32-bit murmur2 of the first `length` bytes, signed as in Java. */
+export function murmur2(bytes: Uint8Array, length: number = bytes.length): number {
   let hash = SEED ^ length
   let at = 0
   for (; at + 4 <= length; at += 4) {
@@ -27,6 +30,11 @@ export function murmur2(bytes: Uint8Array): number {
 }
 
 /** The partition that Java's default partitioner gives a key: the hash's low 31 bits, modulo. */
-export function partitionOfKey(key: Uint8Array, partitionCount: number): number {
-  return (murmur2(key) & 0x7fff_ffff) % partitionCount
+export function partitionOfKey(key: Uint8Array | string, partitionCount: number): number {
+  return ((typeof key === 'string' ? hashOfText(key) : murmur2(key)) & 0x7fff_ffff) % partitionCount
+}
+
+function hashOfText(text: string): number {
+  const bytes = 3 * text.length <= scratch.length ? scratch : new Uint8Array(3 * text.length)
+  return murmur2(bytes, writeUtf8(bytes, 0, text))
 }

@@ -3,6 +3,7 @@
 
 import { Buffer } from 'node:buffer'
 import { isRoundedInteger, parseJsonExactly, readUtf8, stringifyBigints } from '@actorlog/bytes'
+import type { RecordPart } from '@actorlog/records'
 import { ActorlogError } from './errors.ts'
 import { pathOf, withExpectedNumbers } from './expected-numbers.ts'
 import {
@@ -66,14 +67,20 @@ interface Codecs {
 const toText = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
 const toBytes = new TextEncoder()
 
-/** On the `encode` function of a built-in codec: its variant for `encodeToText`. */
+/** On the functions of a built-in codec: their variants that give or take text, and so need no array for its bytes. */
 const textual = Symbol('textual')
-type Written = string | Uint8Array | null
 type Encode<In> = ((value: In) => Uint8Array | null) & {
-  readonly [textual]?: (value: In) => Written
+  readonly [textual]?: (value: In) => RecordPart
+}
+type Decode<Out> = ((bytes: Uint8Array | null) => Out) & {
+  readonly [textual]?: ((text: string) => Out) | undefined
 }
 
-function encoding<In>(written: (value: In) => Written): Encode<In> {
+function decoding<Out>(read: (text: string) => Out): Decode<Out> {
+  return Object.assign((bytes: Uint8Array | null) => read(text(bytes)), { [textual]: read })
+}
+
+function encoding<In>(written: (value: In) => RecordPart): Encode<In> {
   const encode = (value: In): Uint8Array | null => {
     const result = written(value)
     return typeof result === 'string' ? toBytes.encode(result) : result
@@ -82,22 +89,16 @@ function encoding<In>(written: (value: In) => Written): Encode<In> {
 }
 
 /** As `of.encode`, but a built-in codec gives the text whose UTF-8 the bytes would be. */
-export function encodeToText<In>(of: Codec<In, unknown>, value: In): Written {
+export function encodeToText<In>(of: Codec<In, unknown>, value: In): RecordPart {
   const encode: Encode<In> = of.encode
   const written = encode[textual]
   return written === undefined ? of.encode(value) : written(value)
 }
 
-/**
- * As `of.encode`, for a caller that only copies the bytes: they may share their memory with others. An array buffer
- * for each text would cost more than all the rest of a send.
- */
-export function encodeBorrowed<In>(of: Codec<In, unknown>, value: In): Uint8Array | null {
-  const encode: Encode<In> = of.encode
-  const written = encode[textual]
-  if (written === undefined) return of.encode(value)
-  const result = written(value)
-  return typeof result === 'string' ? Buffer.from(result) : result
+/** What gives the result of `of.decode` from the text of the bytes; undefined if the codec needs the bytes. */
+export function textDecoderOf<Out>(of: Codec<never, Out>): ((text: string) => Out) | undefined {
+  const decode: Decode<Out> = of.decode
+  return of.prefixHeader === undefined ? decode[textual] : undefined
 }
 
 /** What a codec decodes of a record's key or value. */
@@ -145,7 +146,7 @@ export const codec: Codecs = {
       if (typeof value !== 'string') throw refused(`expected a string, received ${kind(value)}`)
       return value
     }),
-    decode: (bytes) => text(bytes),
+    decode: decoding((text) => text),
   },
   raw: { name: 'raw', encode: encoding((value) => value), decode: withText },
   json: (
@@ -160,7 +161,9 @@ export const codec: Codecs = {
     encode: Object.assign((value: In | null) => (value === null ? null : inner.encode(value)), {
       [textual]: (value: In | null) => (value === null ? null : encodeToText(inner, value)),
     }),
-    decode: (bytes) => (bytes === null ? null : inner.decode(bytes)),
+    decode: Object.assign((bytes: Uint8Array | null) => bytes && inner.decode(bytes), {
+      [textual]: (inner.decode as Decode<Out> | undefined)?.[textual],
+    }),
     ...(inner.prepareEncode && {
       prepareEncode: (signal?: AbortSignal) => inner.prepareEncode?.(signal),
     }),
@@ -196,7 +199,7 @@ function jsonCodec(
       if (written.includes('{}')) JSON.stringify(value, refusePromise)
       return written
     }),
-    decode: (bytes) => decoded(text(bytes)) as never,
+    decode: decoding((written) => decoded(written) as never),
   }
 }
 
@@ -278,10 +281,15 @@ function told(issue: SchemaIssue): string {
 
 function text(bytes: Uint8Array | null): string {
   if (bytes === null) throw refused('expected bytes, found null: wrap the codec in codec.nullable')
+  return textAt(bytes, 0, bytes.length)
+}
+
+/** A copy, which does not keep the bytes in memory. Throws unless they are UTF-8. */
+export function textAt(bytes: Uint8Array, start: number, end: number): string {
   try {
     // Faster than the decoder, which is needed only to tell a stored U+FFFD from bytes that are not UTF-8.
-    const lenient = readUtf8(bytes, 0, bytes.length)
-    return lenient.includes('\ufffd') ? toText.decode(bytes) : lenient
+    const lenient = readUtf8(bytes, start, end)
+    return lenient.includes('\ufffd') ? toText.decode(bytes.subarray(start, end)) : lenient
   } catch (cause) {
     throw refused('the bytes are not UTF-8', cause)
   }

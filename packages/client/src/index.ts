@@ -1,3 +1,4 @@
+export { encodeHeaders, type HeadersPart, type RecordPart, sizeOfPart } from '@actorlog/records'
 export type {
   Admin,
   ApiVersionRange,
@@ -59,6 +60,7 @@ export {
   codec,
   copyForEncoding,
   encodeToText,
+  textDecoderOf,
   withoutPrefixHeaders,
 } from './codec.ts'
 export type {
@@ -70,6 +72,8 @@ export type {
   StartOffset,
   TopicPartition,
 } from './consumer/consumer.ts'
+export { decodeKey, decodeValue } from './consumer/encoded-record.ts'
+export { FetchedRecord } from './consumer/fetched-record.ts'
 export {
   type ProducerBatch,
   producerBatchesOf,
@@ -107,6 +111,7 @@ export type {
   RawRecord,
   RecordMetadata,
 } from './producer/producer.ts'
+export { NO_HEADERS, type RecordExtremes, type RecordParts, type RecordWriter } from './producer/record-writer.ts'
 export { SendBatchError } from './producer/send-batch-error.ts'
 export { type AnyHeaders, type HeadersInput, lastHeader, RecordHeaders } from './record-headers.ts'
 export { retrying } from './retry.ts'
@@ -141,5 +146,5 @@ export type {
   TransactionOffset,
   TransactionOffsets,
 } from './transactions/transaction.ts'
-export { appenderOf, fenceAndMark } from './transactions/transactional-producer.ts'
+export { appenderOf, fenceAndMark, recordWriterOf, sendWritten } from './transactions/transactional-producer.ts'
 export { callOptionNames, type OptionNames, warnOfUnknownOptions } from './unknown-options.ts'

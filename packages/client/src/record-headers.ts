@@ -7,17 +7,30 @@ export type HeadersInput =
   | Readonly<Record<string, string | Uint8Array | null>>
   | Iterable<readonly [string, string | Uint8Array | null]>
 
+type Pairs = readonly (readonly [string, Uint8Array | null])[]
+
+/** Headers that are still in the bytes of their batch. */
+export interface UnreadHeaders {
+  readonly length: number
+  read(): Pairs
+}
+
 /** A record's headers, in the order they were written. */
 export class RecordHeaders {
-  readonly #pairs: readonly (readonly [string, Uint8Array | null])[]
+  #headers: Pairs | UnreadHeaders
 
-  constructor(pairs: readonly (readonly [string, Uint8Array | null])[]) {
-    this.#pairs = pairs
+  constructor(pairs: Pairs | UnreadHeaders) {
+    this.#headers = pairs
   }
 
   /** The number of headers. A name that occurs twice counts twice. */
   get size(): number {
-    return this.#pairs.length
+    return this.#headers.length
+  }
+
+  get #pairs(): Pairs {
+    if ('read' in this.#headers) this.#headers = this.#headers.read()
+    return this.#headers
   }
 
   /** The last value with that name, as text; in Kafka the last one counts. */

@@ -29,6 +29,24 @@ export interface BatchFields {
   readonly deleteHorizon?: boolean
 }
 
+/** A key or value. Text is written as UTF-8, with no buffer in between. */
+export type RecordPart = Uint8Array | string | null
+
+/** A record's headers; bytes are the result of `encodeHeaders`, for those that many records share. */
+export type HeadersPart = readonly RecordHeader[] | Uint8Array
+
+/** The size in bytes; -1 for null. */
+export function sizeOfPart(part: RecordPart): number {
+  if (part === null) return -1
+  return typeof part === 'string' ? utf8Length(part) : part.length
+}
+
+export function encodeHeaders(headers: readonly RecordHeader[]): Uint8Array {
+  const bytes = new Uint8Array(headersSize(headers))
+  writeHeaders(bytes, 0, headers)
+  return bytes
+}
+
 /** Maximum size of a record without key, value and headers. */
 const RECORD_OVERHEAD_BYTES = 5 + 1 + 10 + 5 + 5 + 5 + 5
 const INITIAL_BYTES = 16_384
@@ -75,23 +93,27 @@ export class BatchBuilder {
     return RECORD_OVERHEAD_BYTES + keyBytes + valueBytes + headersBytes
   }
 
-  /** Adds a record at the next offset. */
+  /** Adds a record at the next offset. A caller that has measured the key and value passes their `sizeOfPart`. */
   append(
     timestamp: number,
-    key: Uint8Array | null,
-    value: Uint8Array | null,
-    headers: readonly RecordHeader[] = NO_HEADERS,
+    key: RecordPart,
+    value: RecordPart,
+    headers: HeadersPart = NO_HEADERS,
+    keySize: number = sizeOfPart(key),
+    valueSize: number = sizeOfPart(value),
   ): void {
-    this.appendAt(this.#lastOffsetDelta + 1, timestamp, key, value, headers)
+    this.appendAt(this.#lastOffsetDelta + 1, timestamp, key, value, headers, keySize, valueSize)
   }
 
   /** Adds a record at `offsetDelta`, beyond the last one: compaction leaves gaps. */
   appendAt(
     offsetDelta: number,
     timestamp: number,
-    key: Uint8Array | null,
-    value: Uint8Array | null,
-    headers: readonly RecordHeader[] = NO_HEADERS,
+    key: RecordPart,
+    value: RecordPart,
+    headers: HeadersPart = NO_HEADERS,
+    keySize: number = sizeOfPart(key),
+    valueSize: number = sizeOfPart(value),
   ): void {
     assert(offsetDelta > this.#lastOffsetDelta, 'offsets grow inside a batch')
     if (this.#count === 0 && !this.#fixedBase) this.#baseTimestamp = timestamp
@@ -99,8 +121,6 @@ export class BatchBuilder {
     this.#lastOffsetDelta = offsetDelta
     this.#count += 1
     const timestampDelta = timestamp - this.#baseTimestamp
-    const keySize = key === null ? -1 : key.length
-    const valueSize = value === null ? -1 : value.length
     const size =
       1 +
       varlongSize(timestampDelta) +
@@ -116,8 +136,8 @@ export class BatchBuilder {
     bytes[at++] = 0
     at = writeVarlong(bytes, at, timestampDelta)
     at = writeVarint(bytes, at, offsetDelta)
-    at = writeBytes(bytes, at, key)
-    at = writeBytes(bytes, at, value)
+    at = writePart(bytes, at, key, keySize)
+    at = writePart(bytes, at, value, valueSize)
     if (headers.length === 0) bytes[at++] = 0
     else at = writeHeaders(bytes, at, headers)
     this.#at = at
@@ -226,7 +246,8 @@ function attributesOf(codecId: number, fields: BatchFields): number {
   )
 }
 
-function headersSize(headers: readonly RecordHeader[]): number {
+function headersSize(headers: HeadersPart): number {
+  if (headers instanceof Uint8Array) return headers.length
   let size = varintSize(headers.length)
   for (const { key, value } of headers) {
     const keySize = utf8Length(key)
@@ -236,24 +257,25 @@ function headersSize(headers: readonly RecordHeader[]): number {
   return size
 }
 
-function writeHeaders(bytes: Uint8Array, start: number, headers: readonly RecordHeader[]): number {
+function writeHeaders(bytes: Uint8Array, start: number, headers: HeadersPart): number {
+  if (headers instanceof Uint8Array) {
+    bytes.set(headers, start)
+    return start + headers.length
+  }
   let at = writeVarint(bytes, start, headers.length)
   for (const { key, value } of headers) {
-    at = writeVarint(bytes, at, utf8Length(key))
-    at = writeUtf8(bytes, at, key)
-    at = writeBytes(bytes, at, value)
+    at = writePart(bytes, at, key, utf8Length(key))
+    at = writePart(bytes, at, value, sizeOfPart(value))
   }
   return at
 }
 
-function writeBytes(bytes: Uint8Array, start: number, value: Uint8Array | null): number {
-  if (value === null) {
-    bytes[start] = 1 // -1, zig-zag
-    return start + 1
-  }
-  const at = writeVarint(bytes, start, value.length)
-  bytes.set(value, at)
-  return at + value.length
+function writePart(bytes: Uint8Array, start: number, part: RecordPart, size: number): number {
+  const at = writeVarint(bytes, start, size)
+  if (part === null) return at
+  if (typeof part === 'string') return writeUtf8(bytes, at, part)
+  bytes.set(part, at)
+  return at + size
 }
 
 function writeVarint(bytes: Uint8Array, start: number, value: number): number {

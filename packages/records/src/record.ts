@@ -50,6 +50,8 @@ export class RecordCursor {
   valueStart = 0
   valueSizeBytes = -1
   headerCount = 0
+  /** Position of the first header. */
+  headersStart = 0
   /** Positions of the record's first byte (of the size prefix), of its offset delta, and of the byte after it. */
   start = 0
   offsetStart = 0
@@ -65,7 +67,6 @@ export class RecordCursor {
   #limit = 0
   #count = 0
   #left = 0
-  #headersStart = 0
   #batch: Uint8Array = NO_BYTES
   #batchAt = 0
   #deltaStart = 0
@@ -143,7 +144,7 @@ export class RecordCursor {
     if (this.valueSizeBytes > 0) this.#at += this.valueSizeBytes
     if (this.valueSizeBytes < -1 || this.#at > end) return this.#fail('a value is cut off')
     this.headerCount = this.#varint()
-    this.#headersStart = this.#at
+    this.headersStart = this.#at
     if (this.headerCount < 0 || this.#at > end) return this.#fail('a header count is wrong')
     if (this.headerCount === 0 && this.#at !== end) return this.#fail('a record has bytes too many')
     if (this.headerCount * 2 > end - this.#at) return this.#fail('a header count is wrong')
@@ -182,26 +183,15 @@ export class RecordCursor {
 
   /** The headers as objects; undefined if their bytes are invalid. */
   headers(): readonly RecordHeader[] | undefined {
-    if (this.headerCount === 0) return NO_HEADERS
-    const resume = this.#at
-    this.#at = this.#headersStart
-    const headers: RecordHeader[] = []
-    let whole = true
-    for (let i = 0; i < this.headerCount && whole; i++) {
-      const header = this.#header()
-      if (header === undefined) whole = false
-      else headers.push(header)
-    }
-    whole &&= this.#at === this.end
-    this.#at = resume
-    return whole ? headers : undefined
+    if (!this.hasWholeHeaders()) return undefined
+    return readHeaders(this.#bytes, this.headersStart, this.headerCount)
   }
 
   /** Whether the headers' bytes are valid, without an object for each: a record may have millions. */
   hasWholeHeaders(): boolean {
     if (this.headerCount === 0) return true
     const resume = this.#at
-    this.#at = this.#headersStart
+    this.#at = this.headersStart
     let isWhole = true
     for (let field = 0; field < 2 * this.headerCount && isWhole; field++) {
       const size = this.#varint()
@@ -212,21 +202,6 @@ export class RecordCursor {
     isWhole &&= this.#at === this.end
     this.#at = resume
     return isWhole
-  }
-
-  #header(): RecordHeader | undefined {
-    const nameSize = this.#varint()
-    const nameStart = this.#at
-    if (nameSize < 0 || nameStart + nameSize > this.end) return undefined
-    this.#at += nameSize
-    const valueSize = this.#varint()
-    const valueStart = this.#at
-    if (valueSize < -1 || valueStart + Math.max(valueSize, 0) > this.end) return undefined
-    if (valueSize > 0) this.#at += valueSize
-    return {
-      key: readUtf8(this.#bytes, nameStart, nameStart + nameSize),
-      value: valueSize < 0 ? null : this.#bytes.subarray(valueStart, valueStart + valueSize),
-    }
   }
 
   #over(bytes: Uint8Array, start: number, end: number): boolean {
@@ -282,6 +257,34 @@ export class RecordCursor {
     }
     return negative ? -magnitude - 1 : magnitude
   }
+}
+
+/** The headers from `start` on, which a cursor has found to be whole. */
+export function readHeaders(
+  bytes: Uint8Array,
+  start: number,
+  count: number,
+): readonly RecordHeader[] {
+  if (count === 0) return NO_HEADERS
+  const headers: RecordHeader[] = []
+  let at = start
+  const readSize = (): number => {
+    let value = 0
+    for (let shift = 0, byte = 0x80; byte >= 0x80; shift += 7) {
+      byte = bytes[at++] ?? 0
+      value |= (byte & 0x7f) << shift
+    }
+    return (value >>> 1) ^ -(value & 1)
+  }
+  while (headers.length < count) {
+    const nameSize = readSize()
+    const key = readUtf8(bytes, at, at + nameSize)
+    at += nameSize
+    const valueSize = readSize()
+    headers.push({ key, value: valueSize < 0 ? null : bytes.subarray(at, at + valueSize) })
+    at += Math.max(0, valueSize)
+  }
+  return headers
 }
 
 /** All records of a whole batch as objects, and the fault if its bytes are invalid. */

@@ -6,14 +6,15 @@ import { errorCodes } from '@actorlog/protocol'
 import type { RecordHeader } from '@actorlog/records'
 import { bytesToDecode, type Codec } from '../codec.ts'
 import { ActorlogError } from '../errors.ts'
-import { noHeaders, RecordHeaders } from '../record-headers.ts'
+import { RecordHeaders } from '../record-headers.ts'
 import { withText } from '../text-bytes.ts'
 import type { AnyTopic } from '../topic.ts'
 import type { ConsumedBatch, ConsumedRecord } from './consumer.ts'
+import { decodeKey, decodeValue, transferred } from './encoded-record.ts'
 import type { FetchedChunk } from './fetched-chunk.ts'
 import type { PartitionFlow } from './partition-flow.ts'
 import { noteProducerBatches } from './producer-batches.ts'
-import { hasRecordReader, noteRecordReader, RecordReader, transferred } from './record-reader.ts'
+import { hasRecordReader, noteRecordReader, RecordReader } from './record-reader.ts'
 
 type AnyRecord = ConsumedRecord<unknown, unknown>
 type AnyBatch = ConsumedBatch<unknown, unknown>
@@ -188,9 +189,7 @@ export class Delivery {
       if (queued === undefined) return undefined
       const { chunk, typed } = queued
       const { topic, partition, end } = chunk
-      const reader = hasRecordReader(typed)
-        ? new RecordReader(chunk, (at) => recordAt(typed, at))
-        : undefined
+      const reader = hasRecordReader(typed) ? new RecordReader(chunk) : undefined
       const records = this.#readUpTo(queued, reader ? 1 : Number.POSITIVE_INFINITY)
       const first = records[0]
       if (first === undefined) {
@@ -356,19 +355,16 @@ export function lookupAt(
 
 /** The chunk's current record, decoded with its topic's codecs. */
 export function recordAt(typed: AnyTopic, chunk: FetchedChunk): AnyRecord {
-  const { topic, partition, offset, leaderEpoch, headers } = chunk
+  const headers = chunk.recordHeaders
   const record = {
-    topic,
-    partition,
-    offset: BigInt(offset),
+    topic: chunk.topic,
+    partition: chunk.partition,
+    offset: BigInt(chunk.offset),
     timestamp: new Date(chunk.timestamp),
-    key: decoded(typed.key, 'key', chunk.key, chunk),
-    value: decoded(typed.value, 'value', chunk.value, chunk),
-    headers:
-      headers.length === 0
-        ? noHeaders
-        : new RecordHeaders(headers.map(({ key, value }) => [key, withText(value)])),
-    leaderEpoch,
+    key: decoded(typed.key, 'key', chunk),
+    value: decoded(typed.value, 'value', chunk),
+    headers,
+    leaderEpoch: chunk.leaderEpoch,
   }
   const { rawTimestamp, isLogAppendTime } = chunk
   // Not a copy, which would double the cost of each such record.
@@ -389,11 +385,10 @@ function takenAt(typed: AnyTopic, chunk: FetchedChunk): TakenRecord {
 function decoded(
   codec: Codec<never, unknown>,
   part: 'key' | 'value',
-  bytes: Uint8Array | null,
   at: FetchedChunk,
 ): unknown {
   try {
-    return codec.decode(bytesToDecode(codec, bytes, at))
+    return part === 'key' ? decodeKey(codec, at) : decodeValue(codec, at)
   } catch (cause) {
     const why = cause instanceof Error ? cause.message : String(cause)
     const { topic, partition, offset } = at

@@ -5,6 +5,8 @@
 import { errorCodes } from '@actorlog/protocol'
 import { RecordBatch, RecordCursor, type RecordHeader, stepBatch } from '@actorlog/records'
 import { ActorlogError } from '../errors.ts'
+import { noHeaders, RecordHeaders } from '../record-headers.ts'
+import { BatchHeaders, type EncodedRecord } from './encoded-record.ts'
 
 /** An aborted transaction: its producer and its first offset in this partition. */
 export interface AbortedTransaction {
@@ -30,7 +32,7 @@ const abortMarker = 0
 const dateMsMax = 8.64e15
 
 /** A record reader over fetched batches. */
-export class FetchedChunk {
+export class FetchedChunk implements EncodedRecord {
   readonly topic: string
   readonly partition: number
   readonly end: number
@@ -88,6 +90,30 @@ export class FetchedChunk {
     return Math.abs(this.#cursor.timestamp) > dateMsMax ? this.#cursor.exactTimestamp() : undefined
   }
 
+  get keyBytes(): Uint8Array {
+    return this.#cursor.bytes
+  }
+
+  get keyStart(): number {
+    return this.#cursor.keyStart
+  }
+
+  get keySizeBytes(): number {
+    return this.#cursor.keySizeBytes
+  }
+
+  get valueBytes(): Uint8Array {
+    return this.#cursor.bytes
+  }
+
+  get valueStart(): number {
+    return this.#cursor.valueStart
+  }
+
+  get valueSizeBytes(): number {
+    return this.#cursor.valueSizeBytes
+  }
+
   get key(): Uint8Array | null {
     return this.#view(this.#cursor.keyStart, this.#cursor.keySizeBytes)
   }
@@ -98,6 +124,16 @@ export class FetchedChunk {
 
   get headers(): readonly RecordHeader[] {
     return this.#cursor.headers() ?? this.#corrupt('a header is truncated')
+  }
+
+  /** The headers for the application. They are checked now, and read only if it asks for them. */
+  get recordHeaders(): RecordHeaders {
+    const cursor = this.#cursor
+    if (cursor.headerCount === 0) return noHeaders
+    if (!cursor.hasWholeHeaders()) this.#corrupt('a header is truncated')
+    return new RecordHeaders(
+      new BatchHeaders(cursor.bytes, cursor.headersStart, cursor.headerCount),
+    )
   }
 
   /** Whether the application has transferred the memory of this record's batch to another thread. */

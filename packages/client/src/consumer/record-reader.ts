@@ -2,16 +2,16 @@
 // collection, and moving them costs more than making them.
 
 import { assert } from '@actorlog/assert'
-import { errorCodes } from '@actorlog/protocol'
-import { ActorlogError } from '../errors.ts'
 import type { AnyTopic, Topic } from '../topic.ts'
-import type { ConsumedBatch, ConsumedRecord, TopicPartition } from './consumer.ts'
+import type { ConsumedBatch, ConsumedRecord } from './consumer.ts'
+import { transferred } from './encoded-record.ts'
 import type { FetchedChunk } from './fetched-chunk.ts'
+import { FetchedRecord } from './fetched-record.ts'
 
 type Bytes = Uint8Array | null
 type RawRecord = ConsumedRecord<Bytes, Bytes>
-type RecordAt = (chunk: FetchedChunk) => ConsumedRecord<unknown, unknown>
 
+const APPENDED = { timestampType: 'LogAppendTime' } as const
 const LIST_RECORDS = 256
 
 const topics = new WeakSet<AnyTopic>()
@@ -22,13 +22,10 @@ export class RecordReader {
   /** The offset after the last batch. */
   readonly endOffset: number
   readonly #chunk: FetchedChunk
-  readonly #recordAt: (chunk: FetchedChunk) => RawRecord
 
-  constructor(chunk: FetchedChunk, recordAt: RecordAt) {
+  constructor(chunk: FetchedChunk) {
     this.endOffset = chunk.endOffset()
     this.#chunk = chunk
-    // `withRecordReader` takes only topics whose codecs give bytes.
-    this.#recordAt = recordAt as (chunk: FetchedChunk) => RawRecord
   }
 
   /** That of the record that was made last. */
@@ -36,23 +33,39 @@ export class RecordReader {
     return this.#chunk.offset
   }
 
+  /** That record again; at first the one that the consumed batch has. */
+  current(): FetchedRecord {
+    return recordAt(this.#chunk)
+  }
+
   /** Undefined after the last. Throws for one that cannot be read. */
-  next(): RawRecord | undefined {
+  next(): FetchedRecord | undefined {
     const chunk = this.#chunk
-    if (chunk.next()) return this.#recordAt(chunk)
+    if (chunk.next()) return recordAt(chunk)
     if (chunk.nextOffset < this.endOffset) throw transferred(chunk, chunk.nextOffset)
     return undefined
   }
 
   /** Makes records again that it has made before. The offsets ascend. */
-  recordsAt(offsets: readonly number[]): RawRecord[] {
+  recordsAt(offsets: readonly number[]): FetchedRecord[] {
     const chunk = this.#chunk.again(offsets[0] ?? this.endOffset)
     return offsets.map((offset) => {
       chunk.skipTo(offset)
-      if (chunk.next() && chunk.offset === offset) return this.#recordAt(chunk)
+      if (chunk.next() && chunk.offset === offset) return recordAt(chunk)
       throw transferred(chunk, offset)
     })
   }
+}
+
+function recordAt(chunk: FetchedChunk): FetchedRecord {
+  const { topic, partition, offset, leaderEpoch, rawTimestamp, recordHeaders } = chunk
+  const timestamp = rawTimestamp === undefined ? chunk.timestamp : Number.NaN
+  const record = new FetchedRecord(topic, partition, offset, timestamp, leaderEpoch, recordHeaders)
+  record.setKey(chunk.keyBytes, chunk.keyStart, chunk.keySizeBytes)
+  record.setValue(chunk.valueBytes, chunk.valueStart, chunk.valueSizeBytes)
+  if (chunk.isLogAppendTime) record.rare = APPENDED
+  else if (rawTimestamp !== undefined) record.rare = { rawTimestamp }
+  return record
 }
 
 /** The same topic, whose consumed batches hold only their first record. `recordReaderOf` has the others. */
@@ -84,16 +97,9 @@ export function* recordListsOf(
   if (reader === undefined) return yield batch.records
   let records = [...batch.records]
   for (let next = reader.next(); next !== undefined; next = reader.next()) {
-    if (records.push(next) < LIST_RECORDS) continue
+    if (records.push(next.plain()) < LIST_RECORDS) continue
     yield records
     records = []
   }
   yield records
-}
-
-export function transferred({ topic, partition }: TopicPartition, offset: number): ActorlogError {
-  const message = `${topic}-${partition} near offset ${offset}: the record's memory was transferred`
-  const hint = 'records share an ArrayBuffer: transfer a copy, such as value.slice()'
-  const errno = errorCodes.CORRUPT_MESSAGE
-  return new ActorlogError('CORRUPT_MESSAGE', message, { errno, topic, partition, hint })
 }

@@ -126,7 +126,7 @@ export class Tally implements Delivery {
   #wake: (() => void) | undefined
 
   delivered(
-    _index: number,
+    index: number,
     count: number,
     to: TopicPartition,
     offset: number,
@@ -134,7 +134,7 @@ export class Tally implements Delivery {
   ): void {
     this.#done += count
     this.written += count
-    if (this.#done === this.begun || this.#wake !== undefined) {
+    if (index + count === this.begun) {
       this.last = metadataOf(to, offsetAfter(offset, count - 1), timestamp)
     }
     this.#wake?.()

@@ -4,8 +4,8 @@
 import { Buffer } from 'node:buffer'
 import type { Millis } from '@actorlog/ports'
 import { errorCodes } from '@actorlog/protocol'
-import { BatchBuilder, type RecordHeader } from '@actorlog/records'
-import { type Codec, copyForEncoding, encodeBorrowed, withoutPrefixHeaders } from '../codec.ts'
+import { BatchBuilder, type RecordHeader, type RecordPart, sizeOfPart } from '@actorlog/records'
+import { type Codec, copyForEncoding, encodeToText, withoutPrefixHeaders } from '../codec.ts'
 import { ActorlogError, detailOf } from '../errors.ts'
 import type { HeadersInput } from '../record-headers.ts'
 import { type TraceHeaders, withTrace } from '../telemetry/trace-headers.ts'
@@ -45,12 +45,10 @@ export function outgoingOf(
   const headers = headersOf(topic, trace === undefined ? own : withTrace(own, trace))
   const partition = partitionOf(given.partition)
   const timestamp = timestampOf(given.timestamp) ?? defaultTimestamp
-  const sizeBytes = BatchBuilder.recordSizeBound(
-    key?.length ?? 0,
-    value?.length ?? 0,
-    headers.length === 0 ? 0 : headersBytes(headers),
-  )
-  return { key, value, headers, timestamp, partition, sentAt, sizeBytes, delivery, index }
+  const keySize = sizeOfPart(key)
+  const valueSize = sizeOfPart(value)
+  const sizeBytes = sizeBound(keySize, valueSize, headers)
+  return { key, keySize, value, valueSize, headers, timestamp, partition, sentAt, sizeBytes, delivery, index }
 }
 
 /** Throws what `send` would for a malformed record. Returns it with headers of its own, and a bound of its size. */
@@ -70,12 +68,7 @@ export function checkedRecord(
     ...(partition === undefined ? {} : { partition }),
     ...(timestamp === undefined ? {} : { timestamp }),
   }
-  const sizeBytes = BatchBuilder.recordSizeBound(
-    key?.length ?? 0,
-    value?.length ?? 0,
-    headersBytes(headers),
-  )
-  return { record, sizeBytes }
+  return { record, sizeBytes: sizeBound(sizeOfPart(key), sizeOfPart(value), headers) }
 }
 
 /** A record whose codecs are not ready. */
@@ -104,12 +97,9 @@ export const deferredOf: (...call: Parameters<typeof outgoingOf>) => DeferredRec
     const [key = null, value = null] = (['key', 'value'] as const).map((part) =>
       copies.has(part) ? encoded(topic, part, copies.get(part)) : record[part],
     )
-    const sizeBytes = BatchBuilder.recordSizeBound(
-      key?.length ?? 0,
-      value?.length ?? 0,
-      headersBytes(record.headers),
-    )
-    return { ...record, key, value, sizeBytes }
+    const [keySize, valueSize] = [sizeOfPart(key), sizeOfPart(value)]
+    const sizeBytes = sizeBound(keySize, valueSize, record.headers)
+    return { ...record, key, keySize, value, valueSize, sizeBytes }
   }
   return { ...record, deferred: { result: undefined }, encode }
 }
@@ -185,14 +175,14 @@ function invalid(message: string, hint?: string): ActorlogError {
 }
 
 /** The key or value, encoded by the topic's codec. */
-function encoded(topic: AnyTopic, part: 'key' | 'value', given: unknown): Uint8Array | null {
+function encoded(topic: AnyTopic, part: 'key' | 'value', given: unknown): RecordPart {
   let bytes: unknown
   try {
-    bytes = encodeBorrowed(part === 'key' ? topic.key : topic.value, given ?? null)
+    bytes = encodeToText(part === 'key' ? topic.key : topic.value, given ?? null)
   } catch (cause) {
     throw refused(topic, part, cause instanceof Error ? cause.message : String(cause), cause)
   }
-  if (bytes === null || isBytes(bytes)) return bytes
+  if (typeof bytes === 'string' || bytes === null || isBytes(bytes)) return bytes
   throw refused(topic, part, `expected a string or bytes, received ${kind(bytes)}`)
 }
 
@@ -214,11 +204,11 @@ function headersOf(
   })
 }
 
-/** An upper bound on the encoded size of the headers. */
-function headersBytes(headers: readonly RecordHeader[]): number {
+/** An upper bound on the record's size in a batch. */
+function sizeBound(keySize: number, valueSize: number, headers: readonly RecordHeader[]): number {
   let size = 0
   for (const { key, value } of headers) size += 10 + key.length * 3 + (value?.length ?? 0)
-  return size
+  return BatchBuilder.recordSizeBound(Math.max(0, keySize), Math.max(0, valueSize), size)
 }
 
 function timestampOf(given: Date | number | null | undefined): number | undefined {

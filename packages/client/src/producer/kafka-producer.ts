@@ -35,6 +35,7 @@ import type {
   RecordMetadata,
 } from './producer.ts'
 import { producerOptionNames } from './producer.ts'
+import { RecordWriter } from './record-writer.ts'
 import { Sender, type SenderOptions, type TransactionalWrites } from './sender.ts'
 import { TopicLane } from './topic-lane.ts'
 
@@ -224,6 +225,27 @@ export class KafkaProducer implements Producer {
     })
   }
 
+  /** For records that a later call of `sendWritten` sends. */
+  newWriter(): RecordWriter {
+    return new RecordWriter({
+      laneOf: (topic) => this.#lane(topic),
+      acquireBuilder: (expectedBytes) => this.#sender.acquireBuilder(expectedBytes),
+      batchBytes: this.#stickyBytes,
+    })
+  }
+
+  /** Sends the writer's records for one topic, and resolves with the place of the last. */
+  async sendWritten(writer: RecordWriter, topic: string): Promise<RecordMetadata | undefined> {
+    const tally = new Tally()
+    const lane = this.#openLane(topic)
+    for (const each of writer.take(topic, tally, this.#cluster.doors.clock.now())) {
+      tally.begun += each.builder?.recordCount ?? 1
+      this.#admit(lane, lane.view, each)
+    }
+    await tally.allDone()
+    return tally.last
+  }
+
   /** `checkOpen` throws once the transaction of the call has ended. */
   async sendAll(
     topic: AnyTopic | string,
@@ -400,7 +422,7 @@ export class KafkaProducer implements Producer {
 
   #admit(lane: TopicLane, view: TopicView | undefined, record: OutgoingRecord): void {
     if (record.sizeBytes > lane.recordBytesMax) {
-      record.delivery.failed(record.index, tooLarge(lane.name, this.#requestBytes))
+      failAll(record, tooLarge(lane.name, this.#requestBytes))
       return
     }
     const isBehindOthers = lane.hasWaiting || this.#line.size > 0
@@ -479,9 +501,9 @@ export class KafkaProducer implements Producer {
   #failWaiting(lane: TopicLane, error: ActorlogError): void {
     if (!lane.hasWaiting) return
     const notWritten = withOutcome(error, 'not-written')
-    for (const { delivery, index } of lane.takeAll()) {
+    for (const record of lane.takeAll()) {
       this.#waiting -= 1
-      delivery.failed(index, notWritten)
+      failAll(record, notWritten)
     }
   }
 
@@ -550,6 +572,10 @@ export class KafkaProducer implements Producer {
       this.#lastLane = undefined
     }
   }
+}
+
+function failAll({ delivery, index, builder }: OutgoingRecord, error: ActorlogError): void {
+  for (let nth = 0; nth < (builder?.recordCount ?? 1); nth++) delivery.failed(index + nth, error)
 }
 
 function sendStart(topic: AnyTopic | string): OperationStart {

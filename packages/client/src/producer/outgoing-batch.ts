@@ -3,7 +3,7 @@
 
 import { assert } from '@actorlog/assert'
 import type { Millis } from '@actorlog/ports'
-import { type BatchBuilder, RecordBatch, type RecordHeader } from '@actorlog/records'
+import { type BatchBuilder, RecordBatch, type RecordHeader, type RecordPart, sizeOfPart } from '@actorlog/records'
 import type { TopicPartition } from '../consumer/consumer.ts'
 import { ActorlogError } from '../errors.ts'
 import { withOutcome } from '../outcome.ts'
@@ -28,8 +28,11 @@ export interface Delivery {
 
 /** One encoded record. */
 export interface OutgoingRecord {
-  readonly key: Uint8Array | null
-  readonly value: Uint8Array | null
+  readonly key: RecordPart
+  readonly value: RecordPart
+  /** Their `sizeOfPart`. */
+  readonly keySize: number
+  readonly valueSize: number
   readonly headers: readonly RecordHeader[]
   readonly timestamp: number
   /** Undefined: the producer chooses. */
@@ -43,6 +46,17 @@ export interface OutgoingRecord {
   readonly index: number
   /** Set if a codec was not ready: this one only keeps the place of `result`, which comes after the lookup. */
   readonly deferred?: { result: OutgoingRecord | ActorlogError | undefined }
+  /** Set if it stands for all records of this builder, which become a batch of their own. */
+  readonly builder?: BatchBuilder
+}
+
+/** A record that was read from a batch, to be sent again. */
+export function outgoingFrom(
+  { key, value, headers, timestamp }: SplitRecord,
+  rest: Pick<OutgoingRecord, 'partition' | 'sentAt' | 'sizeBytes' | 'delivery' | 'index'>,
+): OutgoingRecord {
+  const [keySize, valueSize] = [sizeOfPart(key), sizeOfPart(value)]
+  return { key, keySize, value, valueSize, headers, timestamp, ...rest }
 }
 
 /** An idempotent producer's id and epoch, or -1 and -1. */
@@ -130,25 +144,27 @@ export class OutgoingBatch {
     if (builder === undefined) return false
     const isFirst = this.#recordCount === 0
     if (!isFirst && builder.sizeBytes + record.sizeBytes > batchBytes) return false
-    builder.append(record.timestamp, record.key, record.value, record.headers)
-    this.#recordCount += 1
-    this.bufferedBytes += record.sizeBytes
-    this.#remember(record)
+    const { timestamp, key, value, headers, keySize, valueSize } = record
+    builder.append(timestamp, key, value, headers, keySize, valueSize)
+    this.adopt(record, 1)
     return true
   }
 
-  #remember({ delivery, index, timestamp }: OutgoingRecord): void {
+  /** The builder's last `added` records are those that `record` stands for. */
+  adopt({ delivery, index, timestamp, sizeBytes }: OutgoingRecord, added: number): void {
+    this.#recordCount += added
+    this.bufferedBytes += sizeBytes
     const last = this.#deliveries.length - 1
     if (last >= 0 && this.#deliveries[last] === delivery && this.#timestamps[last] === timestamp) {
       const count = this.#counts[last] as number
       if (this.#indexes[last] === index - count) {
-        this.#counts[last] = count + 1
+        this.#counts[last] = count + added
         return
       }
     }
     this.#deliveries.push(delivery)
     this.#indexes.push(index)
-    this.#counts.push(1)
+    this.#counts.push(added)
     this.#timestamps.push(timestamp)
   }
 
@@ -291,7 +307,7 @@ export class OutgoingBatch {
       const sizeBytes = Math.floor(leftBytes / (records.length - index))
       leftBytes -= sizeBytes
       const { createdAt: sentAt, partition } = this
-      const outgoing = { ...record, ...origin, partition, sentAt, sizeBytes }
+      const outgoing = outgoingFrom(record, { ...origin, partition, sentAt, sizeBytes })
       part.tryAppend(outgoing, Number.POSITIVE_INFINITY)
     }
     for (const part of parts) {

@@ -97,6 +97,10 @@ export class PartitionQueue {
 
   /** Returns whether the record began a batch or filled one, which may change when to send. */
   append(record: OutgoingRecord): boolean {
+    if (record.builder !== undefined) {
+      this.#begin(record, record.builder).adopt(record, record.builder.recordCount)
+      return true
+    }
     const { batchBytes, grownBytes } = this.#options
     const last = this.#queued.at(-1)
     if (last?.tryAppend(record, batchBytes) === true) return false
@@ -106,15 +110,16 @@ export class PartitionQueue {
       last.isFull = true
       return !wasFull
     }
-    const batch = new OutgoingBatch(
-      { topic: this.topic, partition: this.partition, createdAt: record.sentAt },
-      this.#options.acquireBuilder(
-        last?.isOpen === true ? Math.min(batchBytes, 2 * last.sizeBytes) : undefined,
-      ),
-    )
-    batch.tryAppend(record, batchBytes)
-    this.#queued.push(batch)
+    const expected = last?.isOpen === true ? Math.min(batchBytes, 2 * last.sizeBytes) : undefined
+    this.#begin(record, this.#options.acquireBuilder(expected)).tryAppend(record, batchBytes)
     return true
+  }
+
+  #begin({ sentAt: createdAt }: OutgoingRecord, builder: BatchBuilder): OutgoingBatch {
+    const { topic, partition } = this
+    const batch = new OutgoingBatch({ topic, partition, createdAt }, builder)
+    this.#queued.push(batch)
+    return batch
   }
 
   /** When the next batch may be sent; undefined: not before one in flight is settled. */

@@ -4,6 +4,7 @@
 
 import { partitionOfKey } from '@actorlog/bytes'
 import type { Random } from '@actorlog/ports'
+import type { RecordPart } from '@actorlog/records'
 
 /** A topic's current partitions. Every change creates a new object. */
 export interface PartitionChoice {
@@ -25,7 +26,7 @@ export class Partitioner {
     this.#stickyBytes = stickyBytes
   }
 
-  partitionFor(key: Uint8Array | null, sizeBytes: number, among: PartitionChoice): number {
+  partitionFor(key: RecordPart, sizeBytes: number, among: PartitionChoice): number {
     if (key !== null) return partitionOfKey(key, among.count)
     if (this.#stuckBytes >= this.#stickyBytes) this.#move(among)
     else if (among !== this.#seen && !isUsable(this.#sticky, among)) this.#move(among)

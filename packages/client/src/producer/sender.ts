@@ -118,7 +118,7 @@ export class Sender {
       inFlight: options.inFlight,
       lingerMs: options.lingerMs,
       codec: options.compression,
-      acquireBuilder: (expectedBytes) => this.#spares.pop() ?? new BatchBuilder(expectedBytes),
+      acquireBuilder: (expectedBytes) => this.acquireBuilder(expectedBytes),
       releaseBuilder: (builder) => {
         const bytes = this.#spares.reduce(
           (sum, it) => sum + it.capacityBytes,
@@ -128,6 +128,11 @@ export class Sender {
       },
     }
     this.#unsubscribe = cluster.onChange(() => this.#pumpSoon(0))
+  }
+
+  /** An empty one, which is used again once its batch is sent. */
+  acquireBuilder(expectedBytes?: number): BatchBuilder {
+    return this.#spares.pop() ?? new BatchBuilder(expectedBytes)
   }
 
   append(topic: string, partition: number, record: OutgoingRecord): void {

@@ -11,16 +11,14 @@ import type { TopicPartition } from '../consumer/consumer.ts'
 import { Deadline } from '../deadline.ts'
 import { ActorlogError } from '../errors.ts'
 import { groupBy } from '../group-by.ts'
-import { outgoingOf } from '../producer/given-record.ts'
-import type { Delivery, ProducerIdentity } from '../producer/outgoing-batch.ts'
+import type { ProducerIdentity } from '../producer/outgoing-batch.ts'
 import {
   produceRequest,
   topicIdsOf,
   type Verdict,
   verdictsOf,
 } from '../producer/produce-exchange.ts'
-import type { RawRecord } from '../producer/producer.ts'
-import { rawTopic } from '../topic.ts'
+import type { RecordParts } from '../producer/record-writer.ts'
 import type { Cluster } from '../wire/cluster.ts'
 import { movesLeader, refused } from '../wire/refused.ts'
 
@@ -33,7 +31,6 @@ const epochMax = 32_767 - 1024
 const timeoutMs = 1000
 const batchesPerRequest = 32
 const lastVersionWithNames = 12
-const noDelivery: Delivery = { delivered() {}, failed() {} }
 
 /** A time by both clocks: the monotonic one may stand still while the machine sleeps, and the other may be set back. */
 export interface ClockReading {
@@ -89,14 +86,14 @@ export class FencedAppender {
   async append(
     { topic, partition }: TopicPartition,
     topicId: string,
-    records: readonly RawRecord[],
+    records: readonly RecordParts[],
   ): Promise<bigint> {
     const cluster = this.#cluster
     if (!this.isOpen) throw notSent('the epoch takes no more batches')
     this.#isReady = false
     this.isUsed = true
     const deadline = new Deadline(cluster.doors, {}, timeoutMs)
-    const bytes = this.#batchOf(topic, records)
+    const bytes = this.#batchOf(records)
     const check = (): void => {
       deadline.check()
       if (!this.#hasLease) throw notSent('the last transaction is too long ago')
@@ -116,14 +113,10 @@ export class FencedAppender {
     return BigInt(baseOffset + records.length - 1)
   }
 
-  #batchOf(name: string, records: readonly RawRecord[]): Uint8Array {
-    const topic = rawTopic(name)
+  #batchOf(records: readonly RecordParts[]): Uint8Array {
     const timestamp = this.#cluster.doors.clock.timestamp()
     builder.reset()
-    for (const record of records) {
-      const { key, value, headers } = outgoingOf(topic, record, noDelivery, 0, 0, timestamp)
-      builder.append(timestamp, key, value, headers)
-    }
+    for (const { key, value, headers } of records) builder.append(timestamp, key, value, headers)
     return builder.build({ ...this.#identity, baseSequence: this.#sequence })
   }
 }

@@ -15,6 +15,7 @@ import { ActorlogError, type Outcome } from '../errors.ts'
 import { outcomeUnknown, withOutcome } from '../outcome.ts'
 import type { KafkaProducer } from '../producer/kafka-producer.ts'
 import type { BatchMetadata, ProducerRecord, RecordMetadata } from '../producer/producer.ts'
+import type { RecordWriter } from '../producer/record-writer.ts'
 import type { AnyTopic } from '../topic.ts'
 import { callOptionNames, warnOfUnknownOptions } from '../unknown-options.ts'
 import type { Cluster } from '../wire/cluster.ts'
@@ -112,6 +113,11 @@ export class KafkaTransaction implements Transaction {
     return this.#track(() =>
       this.#producer.sendAll(topic, records, options, () => this.checkOpen()),
     )
+  }
+
+  /** See `sendWritten`. */
+  sendWritten(writer: RecordWriter, topic: string): Promise<RecordMetadata | undefined> {
+    return this.#track(() => this.#producer.sendWritten(writer, topic))
   }
 
   flush(options?: CallOptions): Promise<void> {

@@ -1,12 +1,14 @@
 // A producer with a transactional id: it runs one transaction at a time, and sends only within one.
 
+import { assert } from '@actorlog/assert'
 import type { TopicPartition } from '../consumer/consumer.ts'
 import { Deadline } from '../deadline.ts'
 import type { CallOptions } from '../duration.ts'
 import { ActorlogError } from '../errors.ts'
 import { withOutcome } from '../outcome.ts'
 import { KafkaProducer } from '../producer/kafka-producer.ts'
-import type { Producer, ProducerOptions } from '../producer/producer.ts'
+import type { Producer, ProducerOptions, RecordMetadata } from '../producer/producer.ts'
+import type { RecordWriter } from '../producer/record-writer.ts'
 import { callOptionNames, warnOfUnknownOptions } from '../unknown-options.ts'
 import type { Cluster } from '../wire/cluster.ts'
 import { wireMs } from '../wire-number.ts'
@@ -151,6 +153,11 @@ export class TransactionalProducer implements Producer {
     return this.#appender.isOpen && this.#closing === undefined ? this.#appender : undefined
   }
 
+  /** See `recordWriterOf`. */
+  newWriter(): RecordWriter {
+    return this.#producer.newWriter()
+  }
+
   close(): Promise<void> {
     this.#closing ??= this.#close()
     return this.#closing
@@ -219,6 +226,22 @@ export async function fenceAndMark(
 /** What writes one batch between two transactions of the producer; undefined if only a transaction can write now. */
 export function appenderOf(producer: Producer): FencedAppender | undefined {
   return producer instanceof TransactionalProducer ? producer.appender : undefined
+}
+
+/** For the records of one transaction of the producer, which may be written while the one before it commits. */
+export function recordWriterOf(producer: Producer): RecordWriter {
+  assert(producer instanceof TransactionalProducer, 'the producer has a transactionalId')
+  return producer.newWriter()
+}
+
+/** Sends the writer's records for one topic, and resolves with the place of the last. */
+export function sendWritten(
+  transaction: Transaction,
+  writer: RecordWriter,
+  topic: string,
+): Promise<RecordMetadata | undefined> {
+  assert(transaction instanceof KafkaTransaction, 'the transaction is one of a producer')
+  return transaction.sendWritten(writer, topic)
 }
 
 function transactionalIdOf({ transactionalId: id, acks, idempotent }: ProducerOptions): string {

@@ -32,6 +32,8 @@ interface TopicRules {
 }
 
 const BATCH_HEADER_BYTES = 61
+/** Half of a request. */
+const BATCH_BYTES_MAX = 512 * 1024
 const RETRY_MS = 500
 
 /** Looks each kind and topic up once, and creates what is missing. */
@@ -72,6 +74,21 @@ export class Destinations {
   /** The kind must be prepared. */
   partitionOf(kind: string, id: string): number {
     return partitionOf(id, this.#kinds.get(kind) ?? 1)
+  }
+
+  /**
+   * The largest batch that the topic takes, if it is known to take such a record; else 0, and `check` decides. `aheadMs`
+   * may count from an earlier reading of the clock.
+   */
+  batchBytesFor(topic: string, sizeBytes: number, hasKey: boolean, aheadMs: number): number {
+    const rules = this.#topics.get(topic)
+    const isTaken =
+      rules?.isDescribed === true &&
+      sizeBytes + BATCH_HEADER_BYTES <= rules.bytesMax &&
+      (hasKey || !rules.needsKey) &&
+      aheadMs <= rules.afterMsMax &&
+      rules.beforeMsMax > Number.MAX_SAFE_INTEGER
+    return isTaken ? Math.min(rules.bytesMax, BATCH_BYTES_MAX) : 0
   }
 
   /** Throws if its topic, which must be prepared, would refuse the record. */

@@ -75,12 +75,9 @@ export interface TimerHost {
 }
 
 /** The part of `this` that sets timers. */
-export class TimerContext implements EntityTimers<AnyHandlers, Duration | TimerSchedule> {
-  readonly #host: TimerHost
-
-  constructor(host: TimerHost) {
-    this.#host = host
-  }
+export abstract class TimerContext implements EntityTimers<AnyHandlers, Duration | TimerSchedule> {
+  /** Asked for only when a timer is used: a processor makes a context for each record. */
+  protected abstract timerHost(): TimerHost
 
   after(delay: Duration, message: string, ...args: unknown[]): EntityTimer {
     return this.#after(undefined, delay, message, args)
@@ -96,13 +93,13 @@ export class TimerContext implements EntityTimers<AnyHandlers, Duration | TimerS
       name,
       after: (delay, message, ...args) => this.#after(name, delay, message, args),
       every: (interval, message, ...args) => this.#every(name, interval, message, args),
-      cancel: () => this.#host.cancelTimer(name),
+      cancel: () => this.timerHost().cancelTimer(name),
     }
   }
 
   #after(name: string | undefined, delay: Duration, message: string, args: unknown[]): EntityTimer {
     const delayMs = Math.ceil(delayOf(delay, 'delay'))
-    return this.#timerOf(this.#host.setTimer({ name, delayMs, intervalMs: null, message, args }))
+    return this.#timerOf(this.timerHost().setTimer({ name, delayMs, intervalMs: null, message, args }))
   }
 
   #every(
@@ -111,7 +108,7 @@ export class TimerContext implements EntityTimers<AnyHandlers, Duration | TimerS
     message: string,
     args: unknown[],
   ): EntityTimer {
-    const host = this.#host
+    const host = this.timerHost()
     if (typeof interval !== 'object' || interval === null) {
       const intervalMs = intervalOf(interval)
       return this.#timerOf(host.setTimer({ name, delayMs: intervalMs, intervalMs, message, args }))
@@ -122,7 +119,7 @@ export class TimerContext implements EntityTimers<AnyHandlers, Duration | TimerS
   }
 
   #timerOf(name: string): EntityTimer {
-    return { name, cancel: () => this.#host.cancelTimer(name) }
+    return { name, cancel: () => this.timerHost().cancelTimer(name) }
   }
 }
 

@@ -22,6 +22,11 @@ export function bytesOf(byteString: string): Buffer {
   return Buffer.from(byteString, 'latin1')
 }
 
+/** Such a byte string is its own text. */
+export function isAscii(byteString: string): boolean {
+  return !NOT_ASCII.test(byteString)
+}
+
 /** The UTF-8 of a text, as a byte string. */
 export function utf8Of(text: string): string {
   return NOT_ASCII.test(text) ? Buffer.from(text).toString('latin1') : text

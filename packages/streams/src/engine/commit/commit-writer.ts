@@ -9,7 +9,8 @@ import {
   appenderOf,
   type Client,
   type Producer,
-  type RawRecord as RawOutput,
+  type RecordWriter,
+  sendWritten,
   type TopicPartition,
   type TransactionOffset,
 } from '@actorlog/client'
@@ -22,11 +23,11 @@ import { type Transacted, transact } from '../../cluster/transactions.ts'
 import type { Program, Reply, Task } from '../program/program.ts'
 import type { Change } from '../store/partition-store.ts'
 import type { Progress } from '../store/read-changelog.ts'
+import { changelogRecords } from './changelog-records.ts'
 import { LocalReplies } from './local-replies.ts'
 import { remembersProducers } from './producer-expiry.ts'
 import { noteRefusal } from './refusals.ts'
 import { bytesOfRecord, storedReplies } from './stored-replies.ts'
-import { changelogRecords, write } from './write-records.ts'
 
 /** Beyond this a transaction costs little beside its records. */
 const APPEND_BYTES_MAX = 128 * 1024
@@ -41,9 +42,7 @@ const MARKER_TIMEOUT_MS = 1000
 export interface Commit {
   readonly changes: readonly Change[]
   readonly progress: Progress
-  /** By topic. */
-  readonly outputs: ReadonlyMap<string, readonly RawOutput[]>
-  /** They are among the outputs too. */
+  readonly outputs: RecordWriter
   readonly replies: readonly Reply[]
   /** Undefined if the group gets them later. */
   readonly offsets: readonly TransactionOffset[] | undefined
@@ -87,7 +86,7 @@ export class CommitWriter {
     const replyBytes = replies.reduce((most, it) => Math.max(most, bytesOfRecord(it.record)), 0)
     const fits =
       commit.offsets === undefined &&
-      commit.outputs.size === Math.min(1, replies.length) &&
+      commit.outputs.count === 0 &&
       commit.sizeBytes <= APPEND_BYTES_MAX &&
       replyBytes <= this.#replyBytesMax
     const appended = fits ? await this.#append(commit) : undefined
@@ -115,10 +114,10 @@ export class CommitWriter {
     const place = { topic: changelog.name, partition }
     if (stored === undefined || !(this.#wasAppended || (await this.#hasMarker(place))))
       return undefined
-    const records = changelogRecords(partition, commit.changes, { ...commit.progress, ...stored })
+    const records = changelogRecords(commit.changes, { ...commit.progress, ...stored })
     try {
       const result = await appender.append(place, changelog.id, records)
-      if (!this.#follows(result, records)) return { outcome: 'not-written', error: this.#lost() }
+      if (!this.#follows(result, records.length)) return { outcome: 'not-written', error: this.#lost() }
       const replies = this.#local.deliver(commit.replies)
       if (replies.length > 0) await replyProducerOf(client).sendBatch(program.replies, replies)
       return { outcome: 'committed', result }
@@ -145,34 +144,37 @@ export class CommitWriter {
     changes,
     progress,
     outputs,
+    replies,
     offsets = [],
   }: Commit): Promise<Transacted<bigint>> {
     const { client, program, partition, changelog } = this.#host
-    const records = changelogRecords(partition, changes, progress)
-    const topics = () => [changelog, ...[...outputs.keys()].map((name) => ({ name }))]
+    const now = client.doors.clock.timestamp()
+    for (const { record } of replies) outputs.topic(program.replies ?? '').add(record, now)
+    const others = outputs.topics.filter((name) => name !== program.changelog)
+    const records = changelogRecords(changes, progress)
+    const writer = outputs.topic(program.changelog)
+    for (const { key, value, headers } of records) writer.write(now, key, value, headers, partition)
+    const count = records.length
+    const topics = () => [changelog, ...others.map((name) => ({ name }))]
     const written = await transact(this.#producer, async (transaction) => {
       const writes = Promise.all([
-        write(transaction, program.changelog, records),
+        sendWritten(transaction, outputs, program.changelog),
         transaction.sendOffsets({ group: program.name, offsets }),
-        ...[...outputs].map(([topic, its]) => write(transaction, topic, its)),
+        ...others.map((topic) => sendWritten(transaction, outputs, topic)),
       ])
-      const [offset] = await unlessDeleted(client, topics, program.owner, writes)
+      const [{ offset = -1n } = {}] = await unlessDeleted(client, topics, program.owner, writes)
       // A retried send may be acknowledged without its offset.
       if (offset < 0n) return this.progressOffset
-      if (this.#follows(offset, records)) return offset
+      if (this.#follows(offset, count)) return offset
       throw this.#lost()
     })
-    if (written.outcome !== 'committed') {
-      noteRefusal(client, written.error, (topic) =>
-        topic === program.changelog ? records : (outputs.get(topic) ?? []),
-      )
-    }
+    if (written.outcome !== 'committed') noteRefusal(client, written.error, outputs)
     return written
   }
 
   /** A new topic of that name begins at 0. */
-  #follows(lastOffset: bigint, records: readonly RawOutput[]): boolean {
-    return lastOffset - BigInt(records.length) >= this.progressOffset
+  #follows(lastOffset: bigint, count: number): boolean {
+    return lastOffset - BigInt(count) >= this.progressOffset
   }
 
   #lost(): Error {

@@ -3,8 +3,9 @@
 import {
   ActorlogError,
   type Client,
-  checkedRecord,
   type RawRecord as RawOutput,
+  type RecordExtremes,
+  type RecordWriter,
 } from '@actorlog/client'
 import { invalid } from '@actorlog/runtime/actors'
 
@@ -31,13 +32,13 @@ const refusals = new WeakMap<Client, Map<string, Refused>>()
 export function noteRefusal(
   client: Client,
   error: unknown,
-  recordsOf: (topic: string) => readonly RawOutput[],
+  records: RecordWriter,
 ): void {
   if (!(error instanceof ActorlogError)) return
   const { code, topic = '' } = error
   const { clock } = client.doors
-  const found = refusedIn(code, topic, recordsOf(topic), clock.timestamp())
-  if (found === undefined) return noteRefusal(client, error.cause, recordsOf)
+  const found = refusedIn(code, records.extremesOf(topic), clock.timestamp())
+  if (found === undefined) return noteRefusal(client, error.cause, records)
   const known = refusals.get(client) ?? new Map<string, Refused>()
   const before = current(client, topic)
   if (found.bytes !== undefined) found.bytes = Math.min(found.bytes, before?.bytes ?? found.bytes)
@@ -87,29 +88,21 @@ function current(client: Client, topic: string): Refused | undefined {
 /** The error does not say which record it was, but the most extreme one would be refused too. */
 function refusedIn(
   code: string,
-  topic: string,
-  records: readonly RawOutput[],
+  batches: readonly RecordExtremes[],
   now: number,
 ): Omit<Refused, 'until'> | undefined {
-  if (records.length === 0) return undefined
-  const most = (of: (record: RawOutput) => number): number =>
-    records.reduce((max, record) => Math.max(max, of(record)), 0)
+  if (batches.length === 0) return undefined
+  const most = (of: (batch: RecordExtremes) => number): number =>
+    batches.reduce((max, batch) => Math.max(max, of(batch)), 0)
   if (code === 'MESSAGE_TOO_LARGE' || code === 'RECORD_LIST_TOO_LARGE')
-    return { bytes: most((record) => bytesIn(topic, record)) }
+    return { bytes: most(({ largestBytes }) => largestBytes) }
   if (code === 'INVALID_RECORD')
-    return records.some(({ key = null }) => key === null) ? { isKeyless: true } : undefined
+    return batches.some(({ hasKeyless }) => hasKeyless) ? { isKeyless: true } : undefined
   if (code !== 'INVALID_TIMESTAMP') return undefined
-  const aheadMs = most(({ timestamp }) => Number(timestamp ?? now) - now)
-  const behindMs = most(({ timestamp }) => now - Number(timestamp ?? now))
+  const aheadMs = most(({ timestampMax }) => timestampMax - now)
+  const behindMs = most(({ timestampMin }) => now - timestampMin)
   if (aheadMs + behindMs === 0) return undefined
   return aheadMs > Math.min(behindMs, AHEAD_MS_MAX)
     ? { aheadMs: aheadMs * TIME_MARGIN }
     : { behindMs: behindMs * TIME_MARGIN }
-}
-
-/** Of its key, value and headers. */
-function bytesIn(topic: string, given: RawOutput): number {
-  const { key, value, headers } = checkedRecord(topic, given).record
-  const parts = [key, value, ...(Array.isArray(headers) ? headers.flat() : [])]
-  return parts.reduce<number>((sum, part) => sum + Buffer.byteLength(part ?? ''), 0)
 }

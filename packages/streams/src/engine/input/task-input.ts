@@ -3,6 +3,7 @@ import { assert } from '@actorlog/assert'
 import {
   ActorlogError,
   type Consumer,
+  type FetchedRecord,
   GAUGE_TIMEOUT_MS,
   type ProducerBatch,
   producerBatchesOf,
@@ -35,15 +36,16 @@ const PREFETCH_BYTES = 2 * 1024 * 1024
 /** Fetches from its stored position on. */
 export class TaskInput implements Input {
   readonly topic: TopicIdentity
-  offset: bigint | undefined
   /** The records that were taken since the group was last sent the offset. */
   aheadOfGroup = 0
   readonly #host: InputHost
   readonly #consumer: Consumer<Uint8Array | null, Uint8Array | null>
-  readonly #batches: AsyncIterator<{ readonly records: readonly RawRecord[] }>
+  readonly #batches: AsyncIterator<object>
   readonly #stored: StoredInput
+  /** `offset`. It changes with each record, for which a bigint would cost too much. */
+  #offset: number | undefined
   #leaderEpoch: number | undefined
-  #next: RawRecord | undefined
+  #next: FetchedRecord | undefined
   /** Of the fetch that has the next record. */
   #reader: RecordReader | undefined
   /** Set if that fetch begins before the position, with what was taken until then. */
@@ -105,7 +107,7 @@ export class TaskInput implements Input {
     const first = from === 'earliest' ? from : await offsetAfter(host, name, from, skipped)
     const opened = new TaskInput(host, input, stored, first)
     if (partition >= input.partitions) return opened
-    if (resetFrom !== undefined || isLossless) opened.offset ??= 0n
+    if (resetFrom !== undefined || isLossless) opened.#offset ??= 0
     void opened.#fetch()
     return opened
   }
@@ -117,7 +119,7 @@ export class TaskInput implements Input {
     from: bigint | 'earliest',
   ) {
     this.topic = topic
-    this.offset = from === 'earliest' ? undefined : from
+    this.#offset = from === 'earliest' ? undefined : Number(from)
     this.#host = host
     this.#stored = stored
     this.#end = new InputEnd(host, this)
@@ -136,6 +138,10 @@ export class TaskInput implements Input {
     this.#batches = this.#consumer.batches()[Symbol.asyncIterator]()
   }
 
+  get offset(): bigint | undefined {
+    return this.#offset === undefined ? undefined : BigInt(this.#offset)
+  }
+
   get progress(): InputProgress {
     const aheadOfGroup = this.aheadOfGroup || undefined
     return { offset: this.offset?.toString(), input: this.#storedNow(), aheadOfGroup }
@@ -147,7 +153,7 @@ export class TaskInput implements Input {
 
   get producerBatch(): ProducerBatch | undefined {
     const batches = this.#producerBatches
-    const offset = Number(this.peek()?.offset)
+    const offset = this.#next?.offsetNumber ?? Number.NaN
     for (let batch = batches.at(-1); batch !== undefined; batch = batches.at(-1)) {
       if (!(offset >= batch.baseOffset)) break
       if (offset < batch.nextOffset) return batch
@@ -174,28 +180,28 @@ export class TaskInput implements Input {
     return Math.max(0, Number(end.offset - position))
   }
 
-  peek(): RawRecord | undefined {
+  peek(): FetchedRecord | undefined {
     return this.#next
   }
 
-  take(): RawRecord | undefined {
+  take(): FetchedRecord | undefined {
     const record = this.#next
     if (record === undefined) return undefined
     this.#leaderEpoch = record.leaderEpoch
     this.aheadOfGroup++
+    this.#offset = record.offsetNumber + 1
     try {
       this.#next = this.#unprocessed(this.#reader?.next())
     } catch (error) {
       this.#next = undefined
-      this.offset = this.#position = record.offset + 1n
+      this.#position = this.offset
       // Not at once, so that the steps so far are committed.
       this.#host.client.doors.timer(0, () => this.#host.fail(error))
       return record
     }
-    this.offset = record.offset + 1n
     if (this.#next !== undefined) return record
     // Includes the transaction markers behind the last record, so that the group's lag can reach 0.
-    this.offset = this.#position ?? this.offset
+    this.#offset = Number(this.#position ?? this.#offset)
     void this.#fetch()
     return record
   }
@@ -208,7 +214,7 @@ export class TaskInput implements Input {
 
   passMarkers(): void {
     if (!this.#isFetching) return
-    if (this.position > (this.offset ?? 0n)) this.offset = this.position
+    if (this.position > (this.offset ?? 0n)) this.#offset = Number(this.position)
     this.#awaitMove()
   }
 
@@ -249,7 +255,7 @@ export class TaskInput implements Input {
   }
 
   /** This record, or the first after it that was not processed before. */
-  #unprocessed(first: RawRecord | undefined): RawRecord | undefined {
+  #unprocessed(first: FetchedRecord | undefined): FetchedRecord | undefined {
     let record = first
     while (record && this.#taken && isProcessed(record, this.#taken)) record = this.#reader?.next()
     return record
@@ -264,16 +270,16 @@ export class TaskInput implements Input {
         this.#isFetching = false
         this.#batchCount++
         if (done === true) throw new ActorlogError('CLOSED', 'the client is closed')
-        const [record] = value.records
-        const first = record?.offset ?? 0n
+        const reader = recordReaderOf(value)
+        const first = reader.offset
         // A fixed number of partitions needs no watching, and a new topic shows by its offsets.
         const follows = this.#fetchedTo !== undefined && first >= this.#fetchedTo
         if (this.#host.partitions === undefined || !follows) await this.#checkTopic()
-        this.#reader = recordReaderOf(value)
-        this.#fetchedTo = this.#reader.endOffset
-        const repeats = first < (this.offset ?? 0n)
+        this.#reader = reader
+        this.#fetchedTo = reader.endOffset
+        const repeats = first < (this.#offset ?? 0)
         this.#taken = repeats ? { offset: this.offset, input: this.#storedNow() } : undefined
-        this.#next = this.#unprocessed(record)
+        this.#next = this.#unprocessed(reader.current())
         this.#notePosition()
         this.#producerBatches = producerBatchesOf(value).toReversed()
         this.#host.wake()

@@ -3,9 +3,8 @@
 //   inputs ──▶ Logic.step ──▶ store, outputs ──▶ Logic.flush ──▶ one commit ──▶ afterCommit
 //
 // Steps go on while a transaction commits. After any failure a new task starts from what is committed.
-import type { Client, ProducerBatch, RawRecord as RawOutput, Telemetry } from '@actorlog/client'
+import type { Client, FetchedRecord, ProducerBatch, RawRecord as RawOutput, RecordWriter, Telemetry } from '@actorlog/client'
 import type { Thread } from '@actorlog/runtime/actors'
-import type { RawRecord } from '../../cluster/plain-bytes.ts'
 import type { TopicIdentity } from '../../cluster/topics.ts'
 import type { ProgramSettings } from './program-options.ts'
 
@@ -88,16 +87,16 @@ export interface Task {
   readonly unanswered: readonly string[]
   /** How many more bytes the next transaction takes. A logic that keeps changes back passes them on before that. */
   readonly roomBytes: number
-  /** Adds a record to the next transaction. */
-  send(topic: string, record: RawOutput): void
+  /** The records of the next transaction. Each `flush` is followed by a new one. */
+  readonly outputs: RecordWriter
+  /** Adds a record to `outputs`, and returns its place there. */
+  send(topic: string, record: RawOutput): number
   /**
    * Adds a record for `Program.replies`. The changelog may get a copy, unless the reply has changed nothing and comes
    * with `request`. That is called after `flush`, and gives what a next owner needs to make the reply again; or
    * undefined, and then the commit is a transaction.
    */
   reply(record: Reply['record'], request?: Reply['request']): void
-  /** Takes back records that were sent since the last `flush`. */
-  withdraw(records: ReadonlySet<RawOutput>): void
   /** Has all that was done so far committed, and calls `done` unless that is known to have failed. */
   afterCommit(done: (outcome: 'committed' | 'unknown') => void): void
   /** Has all that was done so far committed, even if no step has done it. */
@@ -120,8 +119,8 @@ export interface Input {
   /** All records before this offset are taken. It passes transaction markers when `hasReached` looks for them. */
   readonly position: bigint
   /** The next record, if it has been fetched. An input that is not taken from is not fetched further. */
-  peek(): RawRecord | undefined
-  take(): RawRecord | undefined
+  peek(): FetchedRecord | undefined
+  take(): FetchedRecord | undefined
   /** Where the next record can be read again, for a logic that may need it later but keeps no object for it. */
   readonly place: FetchedPlace
   /**
@@ -143,7 +142,7 @@ export interface Input {
 /** A record in the bytes of its fetch. */
 export interface FetchedPlace {
   /** Takes ascending offsets. */
-  readonly fetch: { recordsAt(offsets: readonly number[]): RawRecord[] }
+  readonly fetch: { recordsAt(offsets: readonly number[]): FetchedRecord[] }
   readonly offset: number
 }
 

@@ -7,6 +7,8 @@ import {
   type PartitionGauges,
   type Producer,
   type RawRecord as RawOutput,
+  type RecordWriter,
+  recordWriterOf,
   type Telemetry,
 } from '@actorlog/client'
 import { codeOf, messageOf, type Thread } from '@actorlog/runtime/actors'
@@ -75,9 +77,9 @@ export class PartitionTask implements Task, Work {
   readonly #size: TransactionSize
   #logic = NOT_STARTED
   #finish: ((failure: Failure | undefined) => void) | undefined
-  #next = new NextCommit()
+  #next: NextCommit
   /** The one that is under way, or has ended last. */
-  #written = new NextCommit()
+  #written: NextCommit
   #alarm: { readonly at: number; readonly cancel: () => void } | undefined
 
   constructor(opened: OpenedPartition) {
@@ -92,6 +94,8 @@ export class PartitionTask implements Task, Work {
     this.store = opened.store
     this.progress = opened.progress
     this.#opened = opened
+    this.#next = new NextCommit(recordWriterOf(opened.producer))
+    this.#written = new NextCommit(recordWriterOf(opened.producer))
     this.#machine = new CommitMachine({ ...program, renewsId: opened.renewsId })
     this.#writer = new CommitWriter(this, opened.producer, opened.offset)
     const id = `${program.name}/${partition}`
@@ -204,17 +208,16 @@ export class PartitionTask implements Task, Work {
     return bytes + changedBytes + (count + changedKeys) * RECORD_OVERHEAD_BYTES
   }
 
-  send(topic: string, record: RawOutput): void {
-    this.#next.send(topic, record)
+  get outputs(): RecordWriter {
+    return this.#next.outputs
+  }
+
+  send(topic: string, record: RawOutput): number {
+    return this.outputs.topic(topic).add(record, this.client.doors.clock.timestamp())
   }
 
   reply(record: Reply['record'], request?: Reply['request']): void {
-    this.#next.send(this.program.replies ?? '', record)
-    this.#next.replies.push({ record, request })
-  }
-
-  withdraw(withdrawn: ReadonlySet<RawOutput>): void {
-    this.#next.withdraw(withdrawn)
+    this.#next.reply({ record, request })
   }
 
   afterCommit(done: Parameters<Task['afterCommit']>[0]): void {
@@ -361,7 +364,7 @@ export class PartitionTask implements Task, Work {
       : undefined
     const { outputs, replies } = this.#next
     this.#written = this.#next
-    this.#next = new NextCommit()
+    this.#next = new NextCommit(recordWriterOf(this.#opened.producer))
     return { changes, progress, outputs, replies, offsets, sizeBytes }
   }
 

@@ -48,7 +48,7 @@ export class HandlerContext extends TimerContext implements EntityContext {
   readonly #call: HandlerCall
 
   constructor(call: HandlerCall) {
-    super(call)
+    super()
     this.id = call.mail.id
     this.#call = call
   }
@@ -90,5 +90,9 @@ export class HandlerContext extends TimerContext implements EntityContext {
 
   delete(): void {
     this.#call.delete()
+  }
+
+  protected timerHost(): HandlerCall {
+    return this.#call
   }
 }

@@ -1,7 +1,6 @@
 // The times of records whose leader or sender has a wrong clock.
 import { setImmediate } from 'node:timers/promises'
 import t from 'tap'
-import type { RawRecord } from '../../cluster/plain-bytes.ts'
 import type { Input, Task } from '../../engine/program/program.ts'
 import { InboxClock } from './inbox-clock.ts'
 
@@ -17,8 +16,8 @@ function clockWith(leaderAheadMs: number) {
   const doors = { clock: { now: () => 0, timestamp: () => NOW } }
   const task = { partition: 3, client: { doors, producer: () => producer }, wake() {} }
   const clock = new InboxClock(task as unknown as Task, false)
-  const timeOf = (stamp: number, timestampType?: string) => {
-    const record = { timestamp: new Date(stamp), timestampType } as RawRecord
+  const timeOf = (stamp: number, timestampType?: 'LogAppendTime') => {
+    const record = { timestampMs: stamp, rare: timestampType && { timestampType } }
     return clock.timeOf(record, input as unknown as Input, NOW - 2 * HOUR, NOW)
   }
   return { clock, timeOf }

@@ -3,7 +3,7 @@
 // The inbox has its leader's timestamps, whose clock may be wrong. So before a record is believed to be old, or from
 // the future, a record that means nothing is written to measure the difference. An inbox whose setting could not be
 // changed has the senders' timestamps; those are kept within the time in which the record is known to have arrived.
-import type { RawRecord } from '../../cluster/plain-bytes.ts'
+import type { FetchedRecord } from '@actorlog/client'
 import { discard } from '../../cluster/transactions.ts'
 import type { Input, Task } from '../../engine/program/program.ts'
 import { encodeCommand } from '../../messages/envelopes.ts'
@@ -36,9 +36,9 @@ export class InboxClock {
   }
 
   /** Between `earliest` and `now`. Undefined while that is found out, after which the task is woken. */
-  timeOf(record: RawRecord, input: Input, earliest: number, now: number): number | undefined {
-    const stamp = record.timestamp.getTime()
-    this.hasSenderTimes = record.timestampType === undefined
+  timeOf(record: Pick<FetchedRecord, 'timestampMs' | 'rare'>, input: Input, earliest: number, now: number): number | undefined {
+    const stamp = record.timestampMs
+    this.hasSenderTimes = record.rare?.timestampType === undefined
     if (this.hasSenderTimes) {
       const known = Math.min(Math.max(earliest, this.#readTo), now)
       // A time that cannot be true must not make the records behind it later.

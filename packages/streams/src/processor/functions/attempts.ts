@@ -8,10 +8,8 @@ import {
   type TraceHeaders,
 } from '@actorlog/client'
 import { type HandlerOrigin, invalid, isThenable, traceHandler } from '@actorlog/runtime/actors'
-import { bytesOf } from '../../state/byte-strings.ts'
 import {
   type DecodedRecord,
-  decoded,
   eventTimeOf,
   inputNamed,
   invalidRecord,
@@ -101,6 +99,7 @@ export class Attempts {
     context.begin(step, number)
     const operation = task.telemetry?.begin(this.#startOf(step, number, context.trace))
     this.#operation = operation
+    context.isTraced = operation !== undefined
     const perform = (): unknown => this.#perform(context, step)
     const origin = new StepOrigin(this.#settings, step)
     const result = traceHandler(
@@ -130,7 +129,7 @@ export class Attempts {
     const { effects, task } = this.#keyed.host
     try {
       await effects.prepare()
-      effects.apply('\0', this.#context)
+      effects.apply(undefined, this.#context)
     } catch (error) {
       effects.discard()
       const actor = { name: this.#settings.name, id: `${task.partition}` }
@@ -138,8 +137,8 @@ export class Attempts {
     }
   }
 
-  #end({ queue }: Step): undefined {
-    this.#keyed.host.effects.apply(queue, this.#context)
+  #end(step: Step): undefined {
+    this.#keyed.host.effects.apply(step, this.#context)
     this.#context.step = undefined
     this.#operation?.end()
     return undefined
@@ -215,7 +214,7 @@ export class Attempts {
     }
     const { raw } = step
     const { partitions } = this.#repartitioning
-    const partition = partitionOfKey(bytesOf(key), partitions)
+    const partition = partitionOfKey(key, partitions)
     const streamTime = this.#repartitioning.streamTime(raw.topic)
     const value = this.#writer.encode({ raw, key, time: context.time, streamTime })
     return this.#keyed.host.effects.sendOwn(
@@ -230,6 +229,6 @@ export class Attempts {
     const { steps } = this.#settings
     const hint = "to go past such records, give the processor the function 'invalid'"
     if (steps.invalid === undefined) throw invalidRecord(raw, error, hint)
-    return steps.invalid.call(context, decoded(RAW, raw), error)
+    return steps.invalid.call(context, raw.decoded(RAW), error)
   }
 }

@@ -4,7 +4,7 @@
 // `unmatched` is called, and the window is extended by `within`: so a record that is not late finds all its partners.
 
 import { isThenable } from '@actorlog/runtime/actors'
-import type { RawRecord } from '../../cluster/plain-bytes.ts'
+import type { FetchedRecord } from '@actorlog/client'
 import { type DecodedRecord, inputNamed, prepareDecode } from '../records/decoding.ts'
 import { placeOfRecord } from '../records/steps.ts'
 import { type SessionWindowing, type Slot, slotOf } from '../records/windows.ts'
@@ -55,7 +55,7 @@ export function joinRecord(
     return withDecoded(keyed, context, partner.record, key, (other) => {
       const given = partner === partners[0] ? record : keyed.decode(step)
       context.time = Math.max(time, partner.time)
-      context.timestamp = Math.max(raw.timestamp.getTime(), other.timestamp.getTime())
+      context.timestamp = Math.max(raw.timestampMs, other.timestamp.getTime())
       const isLeft = raw.topic === inputs[0].name
       return steps.join?.call(context, isLeft ? given : other, isLeft ? other : given)
     })
@@ -82,7 +82,7 @@ export function closeJoined(
 }
 
 /** The record that `closeJoined` would pass. */
-export function firstUnmatched(state: KeyedState, slot: Slot): RawRecord | undefined {
+export function firstUnmatched(state: KeyedState, slot: Slot): FetchedRecord | undefined {
   if (slot.window === undefined || slot.window.end > slot.window.start) return undefined
   try {
     const first = state.find<Kept>(slot)?.records.find(({ isMatched }) => !isMatched)

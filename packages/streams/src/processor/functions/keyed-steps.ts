@@ -3,7 +3,7 @@ import { invalid, isThenable } from '@actorlog/runtime/actors'
 import { holdError } from '../../handlers/holds.ts'
 import { bytesOf } from '../../state/byte-strings.ts'
 import { isPlainObject } from '../../state/storable.ts'
-import { type DecodedRecord, decoded, inputNamed, rekeyed } from '../records/decoding.ts'
+import { type DecodedRecord, inputNamed, rekeyed } from '../records/decoding.ts'
 import { keyIn } from '../records/repartition-record.ts'
 import type { CloseStep, RecordStep, TimerStep } from '../records/steps.ts'
 import {
@@ -44,7 +44,7 @@ export class KeyedSteps {
     const { inputs, repartition } = this.settings
     const topic = inputNamed(inputs, raw.topic) ?? inputs[0]
     const isRekeyed = kind === 'record' && key !== null && repartition !== undefined
-    return isRekeyed ? rekeyed(topic, raw, keyIn(key)) : decoded(topic, raw)
+    return isRekeyed ? rekeyed(topic, raw, keyIn(key)) : raw.decoded(topic)
   }
 
   handle(context: StepContext, handled: Handled): unknown {
@@ -52,6 +52,8 @@ export class KeyedSteps {
     const { step, record, time } = handled
     const { key, closedUpTo } = step
     context.key = record.key
+    if (!this.settings.isStateful && windowing === undefined)
+      return steps.process?.call(context, undefined, record)
     if (windowing === undefined)
       return this.#process(context, record, slotOf(windowing, key, undefined))
     if ('gapMs' in windowing) {

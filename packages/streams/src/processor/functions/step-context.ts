@@ -1,11 +1,10 @@
 // `this` in a processor's functions.
-import type { AnyTopic, ProducerRecord } from '@actorlog/client'
+import type { AnyTopic, FetchedRecord, ProducerRecord } from '@actorlog/client'
 import { invalid, isThenable } from '@actorlog/runtime/actors'
-import type { RawRecord } from '../../cluster/plain-bytes.ts'
 import { randomId } from '../../cluster/thread-client.ts'
 import { type TraceHeaders, traceIn } from '../../cluster/tracing.ts'
 import type { Task } from '../../engine/program/program.ts'
-import { TimerContext, type TimerRequest } from '../../handlers/timers.ts'
+import { TimerContext, type TimerHost, type TimerRequest } from '../../handlers/timers.ts'
 import { refOf, type Sender } from '../../messages/ref.ts'
 import { envelopeOf } from '../../messages/tells.ts'
 import type { Kind } from '../../messages/topics.ts'
@@ -44,9 +43,9 @@ export class StepContext extends TimerContext implements Cause {
   attempt = 1
   /** Undefined once it has succeeded. */
   step: Step | undefined
-  raw: RawRecord | undefined
+  raw: FetchedRecord | undefined
   /** In a join: the record that the step's own is being joined with. */
-  pair: Pick<RawRecord, 'topic' | 'partition' | 'offset'> | undefined
+  pair: Pick<FetchedRecord, 'topic' | 'partition' | 'offset'> | undefined
   isClosing = false
   time: number = Number.NaN
   /** The time at which tables are looked up. */
@@ -55,6 +54,8 @@ export class StepContext extends TimerContext implements Cause {
   timestamp: number = Number.NaN
   /** The trace context of the current record. */
   trace: TraceHeaders | undefined
+  /** Whether its sends get spans. */
+  isTraced = false
   isDeleted = false
   hasFailed = false
   readonly #host: ContextHost
@@ -65,7 +66,7 @@ export class StepContext extends TimerContext implements Cause {
 
   /** A step without a record has the times of the attempt before. */
   constructor(host: ContextHost, before?: StepContext) {
-    super({ setTimer: (it) => this.#setTimer(it), cancelTimer: (it) => this.#cancelTimer(it) })
+    super()
     this.partition = host.task.partition
     this.#host = host
     if (before === undefined) return
@@ -86,7 +87,7 @@ export class StepContext extends TimerContext implements Cause {
     if (this.#now !== undefined) return this.#now
     const { step, raw } = this
     const clock = this.#host.task.client.doors.clock.timestamp()
-    const stamped = raw?.timestamp.getTime() ?? -1
+    const stamped = raw?.timestampMs ?? -1
     this.#now = stamped >= 0 ? Math.min(stamped, clock) : clock
     if (step?.kind === 'timer') this.#now = step.at
     if (step?.kind === 'record') this.#now = Math.max(this.#now, step.at)
@@ -113,7 +114,7 @@ export class StepContext extends TimerContext implements Cause {
     this.raw = raw
     this.time = step.time
     this.lookupTime = step.lookupTime
-    this.timestamp = raw.timestamp.getTime()
+    this.timestamp = raw.timestampMs
     if (raw.headers.size > 1 || (raw.headers.size === 1 && raw.headers.getAll(ORIGIN).length === 0))
       this.trace = traceIn(raw.headers)
   }
@@ -136,9 +137,13 @@ export class StepContext extends TimerContext implements Cause {
     this.#check()
     const { timestamp } = this
     const { task, effects } = this.#host
-    const latest = task.client.doors.clock.timestamp() + AHEAD_MS_MAX
-    const isAccepted = timestamp >= 0 && timestamp < latest
-    effects.send(topic, record, isAccepted ? Math.floor(timestamp) : undefined, this.#trace())
+    const isAccepted =
+      timestamp >= 0 &&
+      (timestamp < effects.now + AHEAD_MS_MAX || timestamp < effects.readClock() + AHEAD_MS_MAX)
+    const byDefault = isAccepted ? Math.floor(timestamp) : undefined
+    const isPlain = this.step !== undefined && !this.isTraced && this.trace === undefined
+    if (isPlain && effects.write(topic, record, byDefault, this)) return
+    effects.send(topic, record, byDefault, this.#trace())
     // A function that has returned may have left work behind, which the next step hands over.
     if (this.step === undefined) task.wake()
   }
@@ -177,6 +182,10 @@ export class StepContext extends TimerContext implements Cause {
       throw invalid('The function has returned, so it can delete nothing. Await what it starts.')
     this.isDeleted = true
     if (this.step.kind !== 'keyBy') this.#host.timers?.cancelAll(this.step.key)
+  }
+
+  protected timerHost(): TimerHost {
+    return { setTimer: (it) => this.#setTimer(it), cancelTimer: (it) => this.#cancelTimer(it) }
   }
 
   #later<Given>(value: unknown, next: Next<Given>, given: Given): unknown {

@@ -1,25 +1,40 @@
-// What steps send. It goes to the task only when its step has succeeded and its topic would take it, and can be taken
-// back until the state of its key is in the store.
+// What steps send. The usual record is written into the next commit at once; any other waits until its step has succeeded
+// and its topic would take it. Both can be taken back until the state of their key is in the store.
 import {
   type AnyTopic,
   checkedRecord,
+  encodeHeaders,
+  encodeToText,
+  type FetchedRecord,
+  NO_HEADERS,
   type ProducerRecord,
   type RawRecord as RawOutput,
   type RecordHeaders,
+  type RecordPart,
+  sizeOfPart,
 } from '@actorlog/client'
-import type { RawRecord } from '../../cluster/plain-bytes.ts'
 import type { TraceHeaders } from '../../cluster/tracing.ts'
 import type { Task } from '../../engine/program/program.ts'
-import { Destinations, type SizedRecord } from '../../handlers/destinations.ts'
+import { Destinations } from '../../handlers/destinations.ts'
 import { Outputs } from '../../handlers/outputs.ts'
 import type { Told } from '../../messages/tells.ts'
 import { hashOf } from '../../state/byte-strings.ts'
 import { CLOSED, encodeOrigin, ORIGIN, type Origin, OriginReader } from '../records/origin.ts'
-import type { Queue } from '../records/steps.ts'
+import type { Queue, Step } from '../records/steps.ts'
 import type { ProcessorSettings } from '../settings.ts'
 import { sourceName } from '../time/watermark.ts'
 
 type Header = readonly [name: string, value: Uint8Array | null]
+
+/** The header that carries event time, for the outputs of one source and time. */
+interface OriginHeader {
+  readonly raw: FetchedRecord | undefined
+  readonly from: Origin | undefined
+  readonly origin: Origin
+  readonly value: Uint8Array
+  /** As a record's only header. */
+  readonly encoded: Uint8Array
+}
 
 /** The late records of one source that a transaction drops. */
 interface Dropped {
@@ -32,7 +47,7 @@ interface Dropped {
 /** Where the outputs of a step come from. */
 export interface Cause {
   /** Undefined when a window closes, or a timer fires. */
-  readonly raw: RawRecord | undefined
+  readonly raw: FetchedRecord | undefined
   readonly isClosing: boolean
   /** Its event time. */
   readonly time: number
@@ -49,6 +64,8 @@ export class StepEffects {
   readonly destinations: Destinations
   /** Whether anything was sent to a topic, in this task or before. */
   hasSent: boolean
+  /** The wall clock as it was last read. A reading for each record would cost too much. */
+  now: number = NEVER
   /** As of the last `settle`, for the outputs of records and for those of windows. */
   #frontiers = { time: NEVER, closing: NEVER }
   readonly #settings: ProcessorSettings
@@ -56,17 +73,15 @@ export class StepEffects {
   readonly #origins = new OriginReader()
   /** Of the step that is running. */
   #outputs: Outputs
-  #own: SizedRecord | undefined
-  #late: RawRecord | undefined
-  /** Since the last `settle`; the records and their queues side by side. */
-  #sent: RawOutput[] = []
+  #late: FetchedRecord | undefined
+  /** The places in the task's outputs that may be taken back: first those that have a queue, then the running step's. */
+  readonly #places: number[] = []
+  #placeCount = 0
   #queues: Queue[] = []
-  #dropped: [queue: Queue, raw: RawRecord][] = []
+  #dropped: [queue: Queue, raw: FetchedRecord][] = []
   /** In this transaction. */
   readonly #reports = new Map<string, Dropped>()
-  #last:
-    | { raw: RawRecord | undefined; from: Origin | undefined; origin: Origin; headers: Header[] }
-    | undefined
+  #last: OriginHeader | undefined
 
   constructor(settings: ProcessorSettings, task: Task, hasSent: boolean) {
     this.hasSent = hasSent
@@ -79,6 +94,39 @@ export class StepEffects {
   /** Between steps: whether a function has sent something after it returned. */
   get isPending(): boolean {
     return this.#outputs.records.length > 0 || this.#outputs.hasTells
+  }
+
+  readClock(): number {
+    this.now = this.#task.client.doors.clock.timestamp()
+    return this.now
+  }
+
+  /** For the running step: writes a key and value that their topic is known to take. If not, false: call `send`. */
+  write(
+    topic: AnyTopic | string,
+    record: ProducerRecord<unknown, unknown>,
+    timestamp: number | undefined,
+    cause: Cause,
+  ): boolean {
+    if (timestamp === undefined || this.#outputs.records.length > 0 || !isKeyAndValue(record))
+      return false
+    const isNamed = typeof topic === 'string'
+    if (!(isNamed || isReady(topic, this.#task.signal))) return false
+    const key = isNamed ? (record.key ?? null) : encodeToText(topic.key, record.key ?? null)
+    const value = isNamed ? record.value : encodeToText(topic.value, record.value ?? null)
+    if (!isPart(key) || !isPart(value)) return false
+    const name = isNamed ? topic : topic.name
+    const keySize = sizeOfPart(key)
+    const valueSize = sizeOfPart(value)
+    const { encoded } = this.#originOf(cause, timestamp)
+    const sizeBytes = OVERHEAD_BYTES + encoded.length + keySize + valueSize
+    const batchBytes = this.destinations.batchBytesFor(name, sizeBytes, key !== null, timestamp - this.now)
+    if (batchBytes === 0) return false
+    const writer = this.#task.outputs.topic(name)
+    writer.batchBytes = batchBytes
+    this.#add(writer.write(timestamp, key, value, encoded, undefined, keySize, valueSize))
+    this.hasSent = true
+    return true
   }
 
   send(
@@ -96,15 +144,19 @@ export class StepEffects {
 
   /** For the repartition topic. Throws if the record is too large, as one can be that its input had compressed. */
   sendOwn(topic: string, partition: number, value: Uint8Array, headers: RecordHeaders): void {
-    const record = headers.size === 0 ? { partition, value } : { partition, value, headers }
+    const own = headers.size === 0 ? undefined : [...headers].map(([key, it]) => ({ key, value: it }))
     let sizeBytes = OVERHEAD_BYTES + value.length
-    for (const [name, bytes] of headers) sizeBytes += HEADER_BYTES + sizeOf(name) + sizeOf(bytes)
-    const sized = { topic, record, sizeBytes }
-    this.destinations.check(sized)
-    this.#own = sized
+    for (const { key, value } of own ?? [])
+      sizeBytes += HEADER_BYTES + sizeOfPart(key) + (value?.length ?? 0)
+    const batchBytes = this.destinations.batchBytesFor(topic, sizeBytes, false, 0)
+    if (batchBytes === 0) this.destinations.check({ topic, record: { partition, value }, sizeBytes })
+    const writer = this.#task.outputs.topic(topic)
+    if (batchBytes > 0) writer.batchBytes = batchBytes
+    const timestamp = batchBytes > 0 ? this.now : this.readClock()
+    this.#add(writer.write(timestamp, null, value, own ?? NO_HEADERS, partition))
   }
 
-  drop(late: RawRecord): void {
+  drop(late: FetchedRecord): void {
     this.#late = late
   }
 
@@ -113,41 +165,37 @@ export class StepEffects {
     return this.#outputs.prepare()
   }
 
-  /** The step has succeeded. Throws, and sends nothing, if a topic would refuse a record. */
-  apply(queue: Queue, cause: Cause): void {
-    const { records } = this.#outputs
-    if (records.length > 0) {
-      for (const each of records) each[1] = this.#checked(each[0], each[1], cause)
-      for (const each of records) this.#hand(queue, each[0], each[1])
-      // A length of 0 would free the array's memory for each record.
-      while (records.pop() !== undefined);
-      this.hasSent = true
-    }
-    if (this.#late !== undefined) this.#dropped.push([queue, this.#late])
+  /** The step has succeeded; without one, a function has sent after it returned. Throws if a topic would refuse a record. */
+  apply(step: Step | undefined, cause: Cause): void {
+    if (this.isPending) this.#handOver(cause)
+    const queues = this.#queues
+    // Only a failure of a key with a state takes back what an earlier step has sent.
+    if (step === undefined || step.kind === 'keyBy' || !this.#settings.isStateful)
+      this.#placeCount = queues.length
+    else while (queues.length < this.#placeCount) queues.push(step.queue)
+    if (this.#late !== undefined) this.#dropped.push([step?.queue ?? null, this.#late])
     this.#late = undefined
-    if (this.#outputs.hasTells)
-      for (const [inbox, record] of this.#outputs.takeTells()) this.#hand(queue, inbox, record)
-    if (this.#own !== undefined) this.#task.send(this.#own.topic, this.#own.record)
-    this.#own = undefined
   }
 
   /** The step has failed. */
   discard(): void {
+    for (const place of this.#places.slice(this.#queues.length, this.#placeCount))
+      this.#task.outputs.withdraw(place)
+    this.#placeCount = this.#queues.length
     this.#outputs = new Outputs(this.#task, this.destinations)
-    this.#own = undefined
     this.#late = undefined
   }
 
   /** Takes back what the steps of these queues have done since the last `settle`. */
   rollBack(queues: ReadonlySet<Queue>): void {
-    const withdrawn = this.#sent.filter((_, at) => queues.has(this.#queues[at] ?? null))
-    if (withdrawn.length > 0) this.#task.withdraw(new Set(withdrawn))
+    for (const [at, queue] of this.#queues.entries())
+      if (queues.has(queue)) this.#task.outputs.withdraw(this.#places[at] ?? -1)
     this.#dropped = this.#dropped.filter(([queue]) => !queues.has(queue))
   }
 
-  /** Nothing that was done so far will be taken back. */
+  /** Between steps: nothing that was done so far will be taken back. */
   settle(): void {
-    this.#sent = []
+    this.#placeCount = 0
     this.#queues = []
     for (const [, raw] of this.#dropped) this.#count(raw)
     this.#dropped = []
@@ -160,38 +208,29 @@ export class StepEffects {
     this.#last = undefined
   }
 
-  #hand(queue: Queue, topic: string, record: RawOutput): void {
-    this.#task.send(topic, record)
-    if (!this.#settings.isStateful) return
-    this.#sent.push(record)
-    this.#queues.push(queue)
+  #add(place: number): void {
+    this.#places[this.#placeCount++] = place
+  }
+
+  #handOver(cause: Cause): void {
+    for (const [topic, record] of this.#outputs.records.splice(0)) {
+      this.#add(this.#task.send(topic, this.#checked(topic, record, cause)))
+      this.hasSent = true
+    }
+    for (const [inbox, record] of this.#outputs.takeTells()) this.#add(this.#task.send(inbox, record))
   }
 
   /** With the header that carries event time. */
   #checked(topic: string, given: RawOutput, cause: Cause): RawOutput {
-    const { key = null, value = null, timestamp, partition } = given
-    const headers = this.#headersOf(cause, timestamp)
-    const overhead = OVERHEAD_BYTES + ORIGIN.length + (headers[0]?.[1]?.length ?? 0)
-    // The usual record has nothing that could be wrong, and a full check would cost more than its step.
-    const isUsual = given.headers === undefined && partition === undefined
-    if (
-      isUsual &&
-      typeof timestamp === 'number' &&
-      timestamp >= 0 &&
-      Number.isSafeInteger(timestamp)
-    ) {
-      const record = Object.assign(given, { headers })
-      this.destinations.check({ topic, record, sizeBytes: overhead + sizeOf(key) + sizeOf(value) })
-      return record
-    }
+    const { value, encoded } = this.#originOf(cause, given.timestamp)
     const { record, sizeBytes } = checkedRecord(topic, given)
-    this.destinations.check({ topic, record, sizeBytes: overhead + sizeBytes })
+    this.destinations.check({ topic, record, sizeBytes: encoded.length + HEADER_BYTES + sizeBytes })
     // Headers that are passed on have the origin of the input.
     const own: Header[] = Array.isArray(record.headers) ? record.headers : []
-    return { ...record, headers: [...own.filter(([name]) => name !== ORIGIN), ...headers] }
+    return { ...record, headers: [...own.filter(([name]) => name !== ORIGIN), [ORIGIN, value]] }
   }
 
-  #headersOf({ raw, isClosing, time: given }: Cause, timestamp: unknown): Header[] {
+  #originOf({ raw, isClosing, time: given }: Cause, timestamp: unknown): OriginHeader {
     const time = Number(timestamp) === given || !Number.isFinite(given) ? undefined : given
     const from = raw && this.#origins.read(raw.headers)
     const last = this.#last
@@ -201,7 +240,7 @@ export class StepEffects {
       last.raw?.partition === raw?.partition &&
       last.raw?.topic === raw?.topic &&
       last.from === from
-    if (isSamePath && last.origin.time === time) return last.headers
+    if (isSamePath && last.origin.time === time) return last
     const origin = {
       processor: this.#settings.name,
       partition: this.#task.partition,
@@ -209,11 +248,12 @@ export class StepEffects {
       frontier: isClosing ? this.#frontiers.closing : this.#frontiers.time,
       time,
     }
-    this.#last = { raw, from, origin, headers: [[ORIGIN, Buffer.from(encodeOrigin(origin))]] }
-    return this.#last.headers
+    const value = Buffer.from(encodeOrigin(origin))
+    this.#last = { raw, from, origin, value, encoded: encodeHeaders([{ key: ORIGIN, value }]) }
+    return this.#last
   }
 
-  #count({ topic, partition, offset }: RawRecord): void {
+  #count({ topic, partition, offset }: FetchedRecord): void {
     const name = sourceName(topic, partition)
     const known = this.#reports.get(name)
     if (known !== undefined) return void known.count++
@@ -231,11 +271,27 @@ export class StepEffects {
   }
 }
 
-function pathOf(raw: RawRecord | undefined, from: Origin | undefined): string {
+function pathOf(raw: FetchedRecord | undefined, from: Origin | undefined): string {
   const text = `${raw?.topic} ${raw?.partition} ${from?.processor} ${from?.partition} ${from?.path}`
   return (hashOf(text) >>> 0).toString(16)
 }
 
-function sizeOf(part: string | Uint8Array | null): number {
-  return typeof part === 'string' ? Buffer.byteLength(part) : (part?.length ?? 0)
+/** Not a promise, and with no other field. */
+function isKeyAndValue(record: ProducerRecord<unknown, unknown>): boolean {
+  if (record?.constructor !== Object) return false
+  for (const field in record) if (field !== 'key' && field !== 'value') return false
+  return true
+}
+
+/** Whether both codecs can encode now. */
+function isReady(topic: AnyTopic, signal: AbortSignal): boolean {
+  return (
+    typeof topic?.name === 'string' &&
+    topic.key.prepareEncode?.(signal) === undefined &&
+    topic.value.prepareEncode?.(signal) === undefined
+  )
+}
+
+function isPart(part: unknown): part is RecordPart {
+  return typeof part === 'string' || part === null || part instanceof Uint8Array
 }

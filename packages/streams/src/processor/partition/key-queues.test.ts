@@ -1,7 +1,6 @@
 // Whatever fails for a while, and wherever the task is restarted, each key gets the results of a run without failures.
-import { codec, RecordHeaders } from '@actorlog/client'
+import { codec, FetchedRecord, RecordHeaders } from '@actorlog/client'
 import t from 'tap'
-import type { RawRecord } from '../../cluster/plain-bytes.ts'
 import { PartitionStore } from '../../engine/store/partition-store.ts'
 import { processor } from '../definition.ts'
 import { Attempts } from '../functions/attempts.ts'
@@ -65,7 +64,7 @@ async function run(window: object, seed: number, faults: number) {
   const [below, chance] = [randomOf(seed), randomOf(seed + 1000)]
   const { settings } = definitionOf(window, () => chance(100) < faults)
   const store = new PartitionStore(undefined)
-  let sent: { key: string; value: string }[] = []
+  const sent: { key: string; value: string }[] = []
   let now = 0
   const task = {
     store,
@@ -75,14 +74,19 @@ async function run(window: object, seed: number, faults: number) {
     client: { doors: { clock: { now: () => 0, timestamp: () => now } } },
     thread: { report() {} },
     wake() {},
-    send: (_: string, record: never) => sent.push(record),
-    withdraw(records: Set<unknown>) {
-      sent = sent.filter((it) => !records.has(it))
+    send: (_: string, record: never) => sent.push(record) - 1,
+    outputs: {
+      topic: () => ({ write: (_: number, key: string, value: string) => sent.push({ key, value }) - 1 }),
+      withdraw: (place: number) => sent.splice(place, 1, { key: 'withdrawn', value: '' }),
     },
   } as never
   const start = (closedUpTo: number) => {
     const effects = new StepEffects(settings, task, true)
-    Object.assign(effects.destinations, { prepareTopic() {} })
+    Object.assign(effects.destinations, {
+      prepareTopic() {},
+      // Some records are written at once, and some when their step has succeeded.
+      batchBytesFor: () => (faults > 0 && chance(4) === 0 ? 0 : 1e6),
+    })
     const state = new KeyedState(store, settings.windowing, shapeOf(settings), () => {
       if (chance(200) < faults) throw new Error('too large for now')
     })
@@ -92,7 +96,7 @@ async function run(window: object, seed: number, faults: number) {
   }
   let queues = start(Number.NEGATIVE_INFINITY)
   let watermark = 0
-  const fetched: RawRecord[] = []
+  const fetched: FetchedRecord[] = []
   const fetch = { recordsAt: (at: readonly number[]) => at.flatMap((it) => fetched[it] ?? []) }
   for (let at = 0; at < RECORDS; at++) {
     const [key, time] = [`k${below(3)}`, 2 * at - below(4) * below(8)]
@@ -105,12 +109,8 @@ async function run(window: object, seed: number, faults: number) {
       offset: BigInt(at),
       leaderEpoch: 0,
     }
-    const bytes = {
-      key: Buffer.from(key),
-      value: Buffer.from(`r${at}`),
-      headers: new RecordHeaders([]),
-    }
-    const raw = { ...place, ...bytes, timestamp: new Date(time) }
+    const bytes = { key: Buffer.from(key), value: Buffer.from(`r${at}`) }
+    const raw = FetchedRecord.of({ ...place, ...bytes, timestamp: new Date(time) }, new RecordHeaders([]))
     const times = { time, lookupTime: time, closedUpTo: queues.closedUpTo, at: 0 }
     await queues.handle(
       { kind: 'record', queue: key, key, raw, ...times, decoded: undefined },

@@ -3,7 +3,7 @@
 //   inputs ──▶ earliest record ──▶ keyBy ──▶ <name>-repartition ──▶ watermark ──▶ closed, timers, process
 //                     └───────────────── without keyBy ────────────────▲
 import { ActorError, messageOf } from '@actorlog/runtime/actors'
-import type { RawRecord } from '../../cluster/plain-bytes.ts'
+import type { FetchedRecord } from '@actorlog/client'
 import { partitionsOf } from '../../cluster/topics.ts'
 import type { Input, Logic, Task } from '../../engine/program/program.ts'
 import { wakeAt } from '../../handlers/timers.ts'
@@ -59,9 +59,8 @@ export class ProcessorLogic implements Logic {
   readonly #reports: SourceReports
   readonly #origins = new OriginReader()
   readonly #repartitioned = new RepartitionReader()
-  /** The steps that are left of the run, and the wall clock as it was last read. */
+  /** The steps that are left of the run. */
   #runSteps = 0
-  #now = NEVER
   #isKeyedTurn = false
   #isDraining = false
 
@@ -191,9 +190,9 @@ export class ProcessorLogic implements Logic {
 
   /** Returns whether that was a step of its own. */
   #beginRun(): boolean {
-    this.#now = this.#task.client.doors.clock.timestamp()
+    const now = this.#effects.readClock()
     if (this.#idleCheck.step()) return true
-    if (this.#timers?.adopt(this.#now)) {
+    if (this.#timers?.adopt(now)) {
       // Otherwise the failure of a key would take its expiry back.
       this.#queues.settle()
       return true
@@ -288,11 +287,12 @@ export class ProcessorLogic implements Logic {
       source.decode(raw)
     }
     // A time before the last reading of the clock is as believable by that as by a new one.
+    let { now } = this.#effects
     for (const { head, streamTime } of this.#sources)
-      if ((head?.time ?? NEVER) > this.#now || streamTime.jump !== undefined)
-        this.#now = this.#task.client.doors.clock.timestamp()
-    const source = this.#nextSource(this.#now + this.#settings.clockSkewMs)
-    return source?.head !== undefined && this.#handleHead(source, source.head, this.#now)
+      if ((head?.time ?? NEVER) > now || streamTime.jump !== undefined)
+        now = this.#effects.readClock()
+    const source = this.#nextSource(now + this.#settings.clockSkewMs)
+    return source?.head !== undefined && this.#handleHead(source, source.head, now)
   }
 
   #nextSource(latest: number): Source | undefined {
@@ -313,7 +313,7 @@ export class ProcessorLogic implements Logic {
     const isJump = streamTime.isJump(time)
     const lookupTime = Math.max(time, source.time)
     const readsAhead = isJump || this.#tables.length + this.#sources.length > 1
-    if (readsAhead && !this.#readAhead.covers(input, raw.offset, lookupTime)) return false
+    if (readsAhead && !this.#readAhead.covers(input, raw.offsetNumber, lookupTime)) return false
     if (record !== undefined) {
       streamTime.see(time, latest)
       if (isJump && raw.offset + 1n >= this.#readAhead.endOf(input))
@@ -368,7 +368,7 @@ export class ProcessorLogic implements Logic {
     }
     const { raw, key, time, streamTime } = carried
     const lookupTime = Math.max(time, streamTime)
-    if (this.#tables.length > 0 && !this.#readAhead.covers(keyed, carrier.offset, lookupTime))
+    if (this.#tables.length > 0 && !this.#readAhead.covers(keyed, carrier.offsetNumber, lookupTime))
       return false
     const queues = this.#queues
     const at = this.#clock?.see(raw, this.#origins.read(raw.headers)) ?? 0
@@ -394,7 +394,7 @@ export class ProcessorLogic implements Logic {
     )
   }
 
-  #foreignStep(raw: RawRecord): RecordStep {
+  #foreignStep(raw: FetchedRecord): RecordStep {
     const times = { time: LATER, lookupTime: NEVER, closedUpTo: NEVER, at: 0 }
     return { kind: 'keyBy', queue: ownQueue(raw), key: null, raw, ...times, decoded: undefined }
   }

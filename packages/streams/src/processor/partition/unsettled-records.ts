@@ -1,7 +1,7 @@
 // The records that have changed a state since the states were last stored, and that a failure of their key must repeat.
 // That is rare, so only their places are kept: objects for each would outlive a garbage collection, which then costs
 // more than their steps.
-import type { RawRecord } from '../../cluster/plain-bytes.ts'
+import type { FetchedRecord } from '@actorlog/client'
 import type { FetchedPlace } from '../../engine/program/program.ts'
 import type { Queue, RecordStep } from '../records/steps.ts'
 
@@ -14,14 +14,14 @@ const NUMBERS = 5
 export class UnsettledRecords {
   /** Of their values. */
   sizeBytes = 0
-  readonly #inputRecordOf: (fetched: RawRecord) => RawRecord
+  readonly #inputRecordOf: (fetched: FetchedRecord) => FetchedRecord
   #keys: Queue[] = []
   /** Undefined for a record that was taken out. */
   #fetches: (Fetch | undefined)[] = []
   #numbers = new Float64Array(NUMBERS)
 
   /** `inputRecordOf` gives the record of a step from the one that was fetched for it. */
-  constructor(inputRecordOf: (fetched: RawRecord) => RawRecord) {
+  constructor(inputRecordOf: (fetched: FetchedRecord) => FetchedRecord) {
     this.#inputRecordOf = inputRecordOf
   }
 
@@ -44,7 +44,7 @@ export class UnsettledRecords {
     numbers[first + 4] = step.at
     this.#keys.push(step.key)
     this.#fetches.push(fetch)
-    this.sizeBytes += step.raw.value?.length ?? 0
+    this.sizeBytes += Math.max(0, step.raw.valueSizeBytes)
   }
 
   /** Removes the records of these keys, and returns their steps. */
@@ -74,7 +74,7 @@ export class UnsettledRecords {
     this.sizeBytes = 0
   }
 
-  #stepAt(index: number, fetched: RawRecord): RecordStep {
+  #stepAt(index: number, fetched: FetchedRecord): RecordStep {
     const [, time = 0, lookupTime = 0, closedUpTo = 0, at = 0] = this.#numbers.subarray(
       NUMBERS * index,
     )

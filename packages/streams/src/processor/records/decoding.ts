@@ -1,5 +1,5 @@
 // From the bytes of a record to what a processor's functions get.
-import { ActorlogError, type AnyTopic, bytesToDecode, type ConsumedRecord } from '@actorlog/client'
+import { ActorlogError, type AnyTopic, bytesToDecode, type ConsumedRecord, decodeKey, decodeValue, type FetchedRecord } from '@actorlog/client'
 import { isThenable, messageOf } from '@actorlog/runtime/actors'
 import type { RawRecord } from '../../cluster/plain-bytes.ts'
 
@@ -23,23 +23,15 @@ export function prepareDecode(
   return (forKey ?? forValue) && Promise.all([forKey, forValue])
 }
 
-export function decoded({ key, value }: AnyTopic, raw: RawRecord): DecodedRecord {
-  return {
-    ...raw,
-    key: key.decode(bytesToDecode(key, raw.key, raw)),
-    value: value.decode(bytesToDecode(value, raw.value, raw)),
-  }
-}
-
 /** Field by field, since adding one to a copy is several times slower. */
 export function rekeyed(
   codecs: AnyTopic,
-  raw: RawRecord,
+  raw: FetchedRecord,
   key: unknown,
 ): DecodedRecord & { readonly inputKey: unknown } {
   const { topic, partition, offset, timestamp, headers, leaderEpoch } = raw
-  const inputKey = codecs.key.decode(bytesToDecode(codecs.key, raw.key, raw))
-  const value = codecs.value.decode(bytesToDecode(codecs.value, raw.value, raw))
+  const inputKey = decodeKey(codecs.key, raw)
+  const value = decodeValue(codecs.value, raw)
   return { topic, partition, offset, timestamp, key, inputKey, value, headers, leaderEpoch }
 }
 
@@ -51,7 +43,7 @@ export function eventTimeOf(given: number | Date): number {
   throw new RangeError(`its event time is ${shown}, not a Date or a number of ms`)
 }
 
-export function invalidRecord(raw: RawRecord, cause: unknown, hint: string): ActorlogError {
+export function invalidRecord(raw: FetchedRecord, cause: unknown, hint: string): ActorlogError {
   const { topic, partition, offset } = raw
   const message = `${topic}-${partition} at offset ${offset}: ${messageOf(cause)}; ${hint}`
   return new ActorlogError('INVALID_RECORD', message, { topic, partition, cause, hint })

@@ -7,9 +7,8 @@
 //
 // All is in the value, and the headers are the input record's. Without a key, a compacted topic refuses them.
 import { assert } from '@actorlog/assert'
-import { bytesSize, Reader, shortLivedBytes, stringSize, Writer } from '@actorlog/bytes'
-import type { TopicPartition } from '@actorlog/client'
-import type { RawRecord } from '../../cluster/plain-bytes.ts'
+import { Reader, stringSize, Writer } from '@actorlog/bytes'
+import { FetchedRecord, type TopicPartition } from '@actorlog/client'
 
 /** What `keyBy` may return. */
 export type RepartitionKey = string | number
@@ -26,7 +25,7 @@ export interface SourceReport {
 
 /** A record of an input, with its new key. */
 export interface Repartitioned {
-  readonly raw: RawRecord
+  readonly raw: FetchedRecord
   /** From `keyText`. */
   readonly key: string
   readonly time: number
@@ -43,7 +42,8 @@ interface Prefix extends TopicPartition {
 const REPORT = 1
 const RECORD = 2
 const COMMON_BYTES = 8 + 8
-const RECORD_BYTES = 8 + 8 + 4
+const RECORD_BYTES = 8 + 8 + 4 + 4 + 4
+const scratch = new Uint8Array(16 * 1024)
 const KEY_LENGTH_MAX = 1000
 /** Needs no escape in JSON. */
 const PLAIN = /^[\w .:/@-]*$/
@@ -67,27 +67,31 @@ export function keyIn(text: string): RepartitionKey {
 }
 
 export function encodeReport(report: SourceReport): Uint8Array {
-  const writer = begin(prefixOf(REPORT, report), report.offset, report.streamTime, 1)
-  writer.int8(Number(report.isWaiting))
-  return writer.bytes
+  const prefix = prefixOf(REPORT, report)
+  const bytes = new Uint8Array(prefix.bytes.length + COMMON_BYTES + 1)
+  begin(bytes, prefix, Number(report.offset), report.streamTime).int8(Number(report.isWaiting))
+  return bytes
 }
 
 /** Encodes records. What they share with the one before is not encoded again. */
 export class RepartitionWriter {
   #last: Prefix | undefined
 
+  /** The bytes are valid until the next call. */
   encode({ raw, key, time, streamTime }: Repartitioned): Uint8Array {
     if (this.#last?.topic !== raw.topic || this.#last.partition !== raw.partition)
       this.#last = prefixOf(RECORD, raw)
-    const size = RECORD_BYTES + stringSize(key) + bytesSize(raw.key) + bytesSize(raw.value)
-    const writer = begin(this.#last, raw.offset, streamTime, size)
+    const ownBytes = Math.max(0, raw.keySizeBytes) + Math.max(0, raw.valueSizeBytes)
+    const size = this.#last.bytes.length + COMMON_BYTES + RECORD_BYTES + stringSize(key) + ownBytes
+    const bytes = size <= scratch.length ? scratch.subarray(0, size) : new Uint8Array(size)
+    const writer = begin(bytes, this.#last, raw.offsetNumber, streamTime)
     writer.float64(time)
-    writer.float64(raw.timestamp.getTime())
+    writer.float64(raw.timestampMs)
     writer.int32(raw.leaderEpoch)
     writer.string(key)
     writer.nullableBytes(raw.key)
     writer.nullableBytes(raw.value)
-    return writer.bytes
+    return bytes
   }
 }
 
@@ -96,39 +100,32 @@ export class RepartitionReader {
   #last: Prefix | undefined
 
   /** Throws for bytes that no processor has written. */
-  decode({ value, headers }: RawRecord): SourceReport | Repartitioned {
-    const bytes = value ?? new Uint8Array()
-    if (this.#last === undefined || !startsWith(bytes, this.#last.bytes))
-      this.#last = prefixIn(bytes)
+  decode(carrier: FetchedRecord): SourceReport | Repartitioned {
+    const { valueBytes: bytes, valueStart, headers } = carrier
+    const end = valueStart + Math.max(0, carrier.valueSizeBytes)
+    if (this.#last === undefined || !startsWith(bytes, valueStart, end, this.#last.bytes))
+      this.#last = prefixIn(bytes.subarray(valueStart, end))
     const { kind, topic, partition } = this.#last
-    const reader = new Reader(bytes, this.#last.bytes.length)
-    const offset = BigInt(reader.int64())
+    const start = valueStart + this.#last.bytes.length
+    const reader = new Reader(bytes, start, end)
+    const offset = reader.int64()
     const streamTime = reader.float64()
     if (kind === REPORT) {
       const isWaiting = reader.remaining > 0 && reader.int8() === 1
-      return { topic, partition, offset, streamTime, isWaiting }
+      return { topic, partition, offset: BigInt(offset), streamTime, isWaiting }
     }
     const time = reader.float64()
-    const timestamp = new Date(reader.float64())
-    const leaderEpoch = reader.int32()
-    const newKey = reader.string()
-    const key = reader.nullableBytesView()
-    const raw = {
-      topic,
-      partition,
-      offset,
-      timestamp,
-      key,
-      value: reader.nullableBytesView(),
-      headers,
-      leaderEpoch,
-    }
-    return { raw, key: newKey, time, streamTime }
+    const timestamp = reader.float64()
+    const raw = new FetchedRecord(topic, partition, offset, timestamp, reader.int32(), headers)
+    const key = reader.string()
+    raw.setKey(bytes, start + reader.position + 4, skipBytes(reader))
+    raw.setValue(bytes, start + reader.position + 4, skipBytes(reader))
+    return { raw, key, time, streamTime }
   }
 }
 
 /** The input's record in one that has been decoded as such before. */
-export function carriedRecord(carrier: RawRecord): RawRecord {
+export function carriedRecord(carrier: FetchedRecord): FetchedRecord {
   const carried = new RepartitionReader().decode(carrier)
   assert('raw' in carried, 'a step is made for a record, not for a report')
   return carried.raw
@@ -150,16 +147,24 @@ function prefixIn(bytes: Uint8Array): Prefix {
   return { kind, topic, partition, bytes: Uint8Array.from(bytes.subarray(0, reader.position)) }
 }
 
-function startsWith(bytes: Uint8Array, prefix: Uint8Array): boolean {
-  for (let at = prefix.length - 1; at >= 0; at--) if (bytes[at] !== prefix[at]) return false
+function startsWith(bytes: Uint8Array, start: number, end: number, prefix: Uint8Array): boolean {
+  if (end - start < prefix.length) return false
+  for (let at = prefix.length - 1; at >= 0; at--) if (bytes[start + at] !== prefix[at]) return false
   return true
 }
 
-function begin(prefix: Prefix, offset: bigint, streamTime: number, moreBytes: number): Writer {
-  const bytes = shortLivedBytes(prefix.bytes.length + COMMON_BYTES + moreBytes)
+/** Returns the size of the field; -1 for null. */
+function skipBytes(reader: Reader): number {
+  const size = reader.int32()
+  if (size < -1 || size > reader.remaining) reader.fail('a key or value is cut off')
+  if (size > 0) reader.skipTo(reader.position + size)
+  return size
+}
+
+function begin(bytes: Uint8Array, prefix: Prefix, offset: number, streamTime: number): Writer {
   bytes.set(prefix.bytes)
   const writer = new Writer(bytes, prefix.bytes.length)
-  writer.int64(Number(offset))
+  writer.int64(offset)
   writer.float64(streamTime)
   return writer
 }

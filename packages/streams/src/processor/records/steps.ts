@@ -1,6 +1,6 @@
 // The pieces of work of a processor's partition. Each belongs to one queue, whose steps keep their order, and which
 // waits by itself if one fails. A queue is a key of the state, unless its name begins with NUL. Pure.
-import type { RawRecord } from '../../cluster/plain-bytes.ts'
+import type { FetchedRecord } from '@actorlog/client'
 import { textIn } from '../../state/byte-strings.ts'
 import type { DecodedRecord } from './decoding.ts'
 import { keyIn } from './repartition-record.ts'
@@ -14,7 +14,7 @@ export interface RecordStep {
   readonly queue: Queue
   /** A character per byte. After `keyBy`, the new one. */
   readonly key: string | null
-  readonly raw: RawRecord
+  readonly raw: FetchedRecord
   /** Its event time, unless it is invalid. */
   readonly time: number
   readonly lookupTime: number
@@ -35,7 +35,7 @@ export interface CloseStep {
   readonly key: string | null
   readonly slot: Slot
   /** In a join: the record that this step passes to `unmatched`. Each has a step of its own. */
-  readonly unmatched: RawRecord | undefined
+  readonly unmatched: FetchedRecord | undefined
 }
 
 /** The first timer of a key is due, or its state expires. */
@@ -60,7 +60,7 @@ export function inputQueue(key: string | null): Queue {
 }
 
 /** A queue for this record alone. */
-export function ownQueue({ topic, offset }: RawRecord): Queue {
+export function ownQueue({ topic, offset }: FetchedRecord): Queue {
   return `\0${topic}/${offset}`
 }
 
@@ -82,7 +82,7 @@ export function placeOf(step: Step): string {
     : `the window ${slot.window?.start} to ${slot.window?.end}`
 }
 
-export function placeOfRecord(record: Pick<RawRecord, 'topic' | 'partition' | 'offset'>): string {
+export function placeOfRecord(record: Pick<FetchedRecord, 'topic' | 'partition' | 'offset'>): string {
   return `${record.topic}-${record.partition} at offset ${record.offset}`
 }
 

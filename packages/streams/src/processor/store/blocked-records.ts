@@ -1,5 +1,5 @@
 // The records that were taken from an input and wait for their key. They are in the store, so they move with it.
-import { RecordHeaders } from '@actorlog/client'
+import { FetchedRecord, RecordHeaders } from '@actorlog/client'
 import type { RawRecord } from '../../cluster/plain-bytes.ts'
 import type { Store } from '../../engine/program/program.ts'
 import { bytesOf, latin1 } from '../../state/byte-strings.ts'
@@ -34,10 +34,12 @@ const PART_BYTES = 256 * 1024
 const DIGITS = 14
 
 /** Copies the bytes, which are part of a whole fetch. */
-export function plainRecord(raw: RawRecord): PlainRecord {
+export function plainRecord(raw: FetchedRecord): PlainRecord {
   const headers: PlainRecord['headers'] = []
   for (const [name, value] of raw.headers) headers.push([name, copy(value)])
-  return { ...raw, key: copy(raw.key), value: copy(raw.value), headers }
+  const { topic, partition, offset, timestamp, leaderEpoch, rare } = raw
+  const [key, value] = [copy(raw.key), copy(raw.value)]
+  return { topic, partition, offset, timestamp, key, value, headers, leaderEpoch, ...rare }
 }
 
 function copy(bytes: Uint8Array | null): Uint8Array | null {
@@ -45,8 +47,8 @@ function copy(bytes: Uint8Array | null): Uint8Array | null {
 }
 
 /** Reverses `plainRecord`. */
-export function rawRecord(plain: PlainRecord): RawRecord {
-  return { ...plain, headers: new RecordHeaders(plain.headers) }
+export function rawRecord(plain: PlainRecord): FetchedRecord {
+  return FetchedRecord.of(plain, new RecordHeaders(plain.headers))
 }
 
 /** A queue has its records in the order of `at`, and then in that of their arrival. */

@@ -7,12 +7,14 @@ import {
   type ConsumedBatch,
   type Consumer,
   encodeToText,
+  FetchedRecord,
+  textDecoderOf,
 } from '@actorlog/client'
 import { codeOf, invalid, messageOf } from '@actorlog/runtime/actors'
 import { warn } from '../../cluster/thread-client.ts'
 import { describeTopic, partitionsOf, type TopicIdentity } from '../../cluster/topics.ts'
-import { bytesOf, latin1, utf8Of } from '../../state/byte-strings.ts'
-import { decoded, eventTimeOf, prepareDecode } from '../records/decoding.ts'
+import { bytesOf, isAscii, latin1, utf8Of } from '../../state/byte-strings.ts'
+import { eventTimeOf, prepareDecode } from '../records/decoding.ts'
 import type { TableSettings } from '../settings.ts'
 import { TableVersions } from './table-versions.ts'
 
@@ -80,7 +82,10 @@ export class TableReader {
     const encoded = key === null || key === undefined ? null : encodeToText(topic.key, key)
     const stored = typeof encoded === 'string' ? utf8Of(encoded) : encoded && latin1(encoded)
     const value = stored === null ? undefined : this.#versions.get(stored, time)
-    if (value !== undefined) return topic.value.decode(bytesOf(value))
+    if (value !== undefined) {
+      const read = isAscii(value) ? textDecoderOf(topic.value) : undefined
+      return read === undefined ? topic.value.decode(bytesOf(value)) : read(value)
+    }
     if (time < this.#earliest && Number.isFinite(this.#earliest))
       this.#warn(
         "has only records that are later than the one being processed, so the lookup finds nothing. For values that hold at all times, give the table 'timestamp: () => 0'.",
@@ -185,7 +190,7 @@ export class TableReader {
         if (settings.timestamp === undefined) time = eventTimeOf(raw.timestamp)
         // A tombstone has no value to take a time from.
         else if (raw.value === null) time = this.#times[partition] ?? Number.NEGATIVE_INFINITY
-        else time = eventTimeOf(settings.timestamp(decoded(settings.topic, raw)))
+        else time = eventTimeOf(settings.timestamp(FetchedRecord.of(raw, raw.headers).decoded(settings.topic)))
       } catch (cause) {
         // If it cannot be decoded either, only the lookups of its key fail.
         time = this.#times[partition] ?? Number.NEGATIVE_INFINITY

@@ -10,7 +10,7 @@ export class ReadAhead {
   /** The ends of the committed records. */
   readonly #ends = new Map<Input, bigint>()
   /** The records before these offsets were written before the last read. */
-  readonly #covered = new Map<Input, bigint>()
+  readonly #covered = new Map<Input, number>()
   #reading: Promise<void> | undefined
 
   constructor(task: Task, tables: readonly TableReader[]) {
@@ -23,8 +23,8 @@ export class ReadAhead {
   }
 
   /** Whether a record can be processed, with lookups at `time`. If not, the task is woken when it may be. */
-  covers(input: Input, offset: bigint, time: number): boolean {
-    return offset < (this.#covered.get(input) ?? 0n) ? this.coversTime(time) : this.#begin(time)
+  covers(input: Input, offset: number, time: number): boolean {
+    return offset < (this.#covered.get(input) ?? 0) ? this.coversTime(time) : this.#begin(time)
   }
 
   /** The same for lookups that belong to no record. */
@@ -60,7 +60,7 @@ export class ReadAhead {
       const end = listed.find(({ topic }) => topic === input.topic.name)?.offset ?? 0n
       const next = fetched[index] ?? 0n
       this.#ends.set(input, end)
-      this.#covered.set(input, end > next ? end : next)
+      this.#covered.set(input, Number(end > next ? end : next))
     }
   }
 }

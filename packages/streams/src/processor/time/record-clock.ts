@@ -1,7 +1,6 @@
 // The time by which timers are due: how far a partition has come in the timestamps of its records. A timer waits for
 // it, so that no timer overtakes a record that was stored in time, however late the process comes to both.
-import { ActorlogError } from '@actorlog/client'
-import type { RawRecord } from '../../cluster/plain-bytes.ts'
+import { ActorlogError, type FetchedRecord } from '@actorlog/client'
 import type { Task } from '../../engine/program/program.ts'
 import type { Origin } from '../records/origin.ts'
 import type { ProcessorSettings } from '../settings.ts'
@@ -56,13 +55,12 @@ export class RecordClock {
   }
 
   /** Takes the next record of a source, and returns its place among timers. Doing so again changes nothing. */
-  see({ topic, partition, timestamp }: RawRecord, origin: Origin | undefined): number {
+  see({ topic, partition, timestampMs: time }: FetchedRecord, origin: Origin | undefined): number {
     let name = sourceName(topic, partition)
     if (origin !== undefined) {
       if (this.#upstream.size < PATHS_MAX) this.#upstream.add(origin.processor)
       name += this.#times.size < PATHS_MAX ? ` ${origin.partition} ${origin.path}` : ' '
     }
-    const time = timestamp.getTime()
     const before = this.#times.get(name) ?? 0
     // A record that was stored long after its timestamp may have others behind it that its timers must wait for.
     this.#reached = Math.min(this.#reached, Math.max(time || 0, before))

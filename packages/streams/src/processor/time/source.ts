@@ -1,11 +1,10 @@
 // A task's own partition of each input: its next record, decoded, and its stream time.
-import { type AnyTopic, bytesToDecode, codec } from '@actorlog/client'
-import type { RawRecord } from '../../cluster/plain-bytes.ts'
+import { type AnyTopic, bytesToDecode, codec, type FetchedRecord } from '@actorlog/client'
 import { warn } from '../../cluster/thread-client.ts'
 import { describeTopic, partitionsOf } from '../../cluster/topics.ts'
 import type { FetchedPlace, Input, Task } from '../../engine/program/program.ts'
 import { latin1 } from '../../state/byte-strings.ts'
-import { type DecodedRecord, decoded, eventTimeOf } from '../records/decoding.ts'
+import { type DecodedRecord, eventTimeOf } from '../records/decoding.ts'
 import { type Origin, OriginReader } from '../records/origin.ts'
 import type { ProcessorSettings } from '../settings.ts'
 import type { Progress, StoredSource } from './progress.ts'
@@ -16,7 +15,7 @@ import { sourceName } from './watermark.ts'
 
 /** The next record of a source. One without `record` is invalid; its time puts it before all others. */
 export interface Head {
-  readonly raw: RawRecord
+  readonly raw: FetchedRecord
   readonly place: FetchedPlace
   /** A character per byte. */
   readonly key: string | null
@@ -92,9 +91,9 @@ export class Source {
   }
 
   /** The codecs must be prepared for the record. */
-  decode(raw: RawRecord): void {
+  decode(raw: FetchedRecord): void {
     try {
-      const record = decoded(this.topic, raw)
+      const record = raw.decoded(this.topic)
       this.#setHead(raw, this.#keyOf(raw, record.key), record, this.#timeOf(record))
     } catch {
       this.leaveEncoded(raw)
@@ -102,7 +101,7 @@ export class Source {
   }
 
   /** The record's step decodes it, and so fails with the error, or finds that it has passed. */
-  leaveEncoded(raw: RawRecord): void {
+  leaveEncoded(raw: FetchedRecord): void {
     this.#setHead(raw, this.#keyOf(raw, undefined), undefined, NEVER)
   }
 
@@ -112,7 +111,7 @@ export class Source {
       const upstream =
         this.upstream.find(({ name }) => name === origin.processor) ??
         this.#add(origin.processor, { time: this.time, hasWindows: false })
-      upstream?.times.see(origin, origin.time ?? raw.timestamp.getTime(), time)
+      upstream?.times.see(origin, origin.time ?? raw.timestampMs, time)
       upstream?.hurry()
     }
     this.update()
@@ -155,16 +154,17 @@ export class Source {
     )
   }
 
-  #setHead(raw: RawRecord, key: Head['key'], record: Head['record'], time: number): void {
+  #setHead(raw: FetchedRecord, key: Head['key'], record: Head['record'], time: number): void {
     const origin = this.#origins.read(raw.headers)
     this.head = { raw, place: this.input.place, key, record, time, origin }
   }
 
-  #keyOf(raw: RawRecord, decodedKey: unknown): string | null {
-    const bytes = bytesToDecode(this.topic.key, raw.key, raw)
+  #keyOf(raw: FetchedRecord, decodedKey: unknown): string | null {
     // Text with as many characters as bytes is ASCII.
     const isText = this.topic.key === codec.string && typeof decodedKey === 'string'
-    return isText && decodedKey.length === bytes?.length ? decodedKey : bytes && latin1(bytes)
+    if (isText && decodedKey.length === raw.keySizeBytes) return decodedKey
+    const bytes = bytesToDecode(this.topic.key, raw.key, raw)
+    return bytes && latin1(bytes)
   }
 
   #timeOf(record: DecodedRecord): number {
