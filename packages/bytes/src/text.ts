@@ -12,16 +12,19 @@ const native: NativeText | undefined =
     ? (Buffer.prototype as unknown as NativeText)
     : undefined
 
+/** The global `Buffer` is a getter, which costs half as much as this call. */
+const byteLength = native && Buffer.byteLength
+
 /** For writing up to this length, a loop over characters is faster than a native call (measured). */
 const SHORT = 24
 
 /** The same for reading. Beyond it the loop would also build a rope, which every Map has to flatten. */
-const SHORT_READ = 10
+const SHORT_READ = 12
 
 /** How many bytes `text` takes as UTF-8; a lone surrogate counts as U+FFFD, three bytes. */
 export function utf8Length(text: string): number {
   const units = text.length
-  if (units > SHORT && native !== undefined) return Buffer.byteLength(text)
+  if (units > SHORT && byteLength !== undefined) return byteLength(text)
   let length = units
   for (let i = 0; i < units; i++) {
     const unit = text.charCodeAt(i)
@@ -55,16 +58,23 @@ export function writeUtf8(bytes: Uint8Array, position: number, text: string): nu
 
 /** The text in `bytes[start, end)`; invalid UTF-8 becomes U+FFFD, as in Java. */
 export function readUtf8(bytes: Uint8Array, start: number, end: number): string {
-  if (end - start <= SHORT_READ) {
-    let text = ''
-    for (let i = start; i < end; i++) {
-      const byte = bytes[i] as number
-      if (byte >= 0x80) return readWide(bytes, start, end)
-      text += String.fromCharCode(byte)
-    }
-    return text
+  if (end - start > SHORT_READ) return readWide(bytes, start, end)
+  let text = ''
+  let at = start
+  for (; at + 4 <= end; at += 4) {
+    const a = bytes[at] as number
+    const b = bytes[at + 1] as number
+    const c = bytes[at + 2] as number
+    const d = bytes[at + 3] as number
+    if ((a | b | c | d) >= 0x80) return readWide(bytes, start, end)
+    text += String.fromCharCode(a, b, c, d)
   }
-  return readWide(bytes, start, end)
+  for (; at < end; at++) {
+    const byte = bytes[at] as number
+    if (byte >= 0x80) return readWide(bytes, start, end)
+    text += String.fromCharCode(byte)
+  }
+  return text
 }
 
 let decoder: InstanceType<typeof TextDecoder> | undefined

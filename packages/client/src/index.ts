@@ -111,7 +111,12 @@ export type {
   RawRecord,
   RecordMetadata,
 } from './producer/producer.ts'
-export { NO_HEADERS, type RecordExtremes, type RecordParts, type RecordWriter } from './producer/record-writer.ts'
+export {
+  NO_HEADERS,
+  type RecordExtremes,
+  type RecordParts,
+  type RecordWriter,
+} from './producer/record-writer.ts'
 export { SendBatchError } from './producer/send-batch-error.ts'
 export { type AnyHeaders, type HeadersInput, lastHeader, RecordHeaders } from './record-headers.ts'
 export { retrying } from './retry.ts'
@@ -146,5 +151,10 @@ export type {
   TransactionOffset,
   TransactionOffsets,
 } from './transactions/transaction.ts'
-export { appenderOf, fenceAndMark, recordWriterOf, sendWritten } from './transactions/transactional-producer.ts'
+export {
+  appenderOf,
+  fenceAndMark,
+  recordWriterOf,
+  sendWritten,
+} from './transactions/transactional-producer.ts'
 export { callOptionNames, type OptionNames, warnOfUnknownOptions } from './unknown-options.ts'

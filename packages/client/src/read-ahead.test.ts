@@ -31,7 +31,7 @@ async function worldWith(...batches: Uint8Array[]) {
   return { ...made, consumer, loop, next }
 }
 
-t.test('a record costs one promise and one property for each of its byte arrays', async (t) => {
+t.test('a record costs one promise and one property each for its key and value', async (t) => {
   const { loop, next, end } = await worldWith(batchOf(range(0, 131)))
   await next()
   const defined = t.capture(Reflect, 'defineProperty', Reflect.defineProperty)
@@ -50,8 +50,8 @@ t.test('a record costs one promise and one property for each of its byte arrays'
   t.strictSame(
     [...made],
     [
-      [65, 65 * 3],
-      [130, 3],
+      [65, 65 * 2],
+      [130, 2],
     ],
     'made with the first of every 65',
   )

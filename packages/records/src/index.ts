@@ -1,5 +1,12 @@
 // Record batches: read, built, validated and patched in place; control records; compression.
-export { BatchBuilder, type BatchFields, encodeHeaders, type HeadersPart, type RecordPart, sizeOfPart } from './batch-builder.ts'
+export {
+  BatchBuilder,
+  type BatchFields,
+  encodeHeaders,
+  type HeadersPart,
+  type RecordPart,
+  sizeOfPart,
+} from './batch-builder.ts'
 export type { BatchRules } from './batch-rules.ts'
 export {
   type BatchFault,
@@ -25,7 +32,13 @@ export {
   endTransactionBatch,
   readEndTransactionMarker,
 } from './control-records.ts'
-export { type LogRecord, RecordCursor, type RecordHeader, readHeaders, readRecords } from './record.ts'
+export {
+  type LogRecord,
+  RecordCursor,
+  type RecordHeader,
+  readHeaders,
+  readRecords,
+} from './record.ts'
 export * as RecordBatch from './record-batch.ts'
 export { type Packing, type Rewritten, rewriteBatch, targetCodec } from './rewrite-batch.ts'
 export { validateBatch } from './validate-batch.ts'

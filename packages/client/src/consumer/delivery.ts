@@ -382,11 +382,7 @@ function takenAt(typed: AnyTopic, chunk: FetchedChunk): TakenRecord {
   }
 }
 
-function decoded(
-  codec: Codec<never, unknown>,
-  part: 'key' | 'value',
-  at: FetchedChunk,
-): unknown {
+function decoded(codec: Codec<never, unknown>, part: 'key' | 'value', at: FetchedChunk): unknown {
   try {
     return part === 'key' ? decodeKey(codec, at) : decodeValue(codec, at)
   } catch (cause) {

@@ -32,7 +32,14 @@ export class FetchedRecord implements EncodedRecord {
   static of(plain: Omit<RawRecord, 'headers'>, headers: RecordHeaders): FetchedRecord {
     const { topic, partition, offset, timestamp, leaderEpoch, key, value } = plain
     const { timestampType, rawTimestamp } = plain
-    const record = new FetchedRecord(topic, partition, Number(offset), timestamp.getTime(), leaderEpoch, headers)
+    const record = new FetchedRecord(
+      topic,
+      partition,
+      Number(offset),
+      timestamp.getTime(),
+      leaderEpoch,
+      headers,
+    )
     if (key !== null) record.setKey(key, 0, key.length)
     if (value !== null) record.setValue(value, 0, value.length)
     if (timestampType !== undefined) record.rare = { timestampType }

@@ -48,7 +48,19 @@ export function outgoingOf(
   const keySize = sizeOfPart(key)
   const valueSize = sizeOfPart(value)
   const sizeBytes = sizeBound(keySize, valueSize, headers)
-  return { key, keySize, value, valueSize, headers, timestamp, partition, sentAt, sizeBytes, delivery, index }
+  return {
+    key,
+    keySize,
+    value,
+    valueSize,
+    headers,
+    timestamp,
+    partition,
+    sentAt,
+    sizeBytes,
+    delivery,
+    index,
+  }
 }
 
 /** Throws what `send` would for a malformed record. Returns it with headers of its own, and a bound of its size. */

@@ -3,7 +3,13 @@
 
 import { assert } from '@actorlog/assert'
 import type { Millis } from '@actorlog/ports'
-import { type BatchBuilder, RecordBatch, type RecordHeader, type RecordPart, sizeOfPart } from '@actorlog/records'
+import {
+  type BatchBuilder,
+  RecordBatch,
+  type RecordHeader,
+  type RecordPart,
+  sizeOfPart,
+} from '@actorlog/records'
 import type { TopicPartition } from '../consumer/consumer.ts'
 import { ActorlogError } from '../errors.ts'
 import { withOutcome } from '../outcome.ts'

@@ -99,7 +99,9 @@ export abstract class TimerContext implements EntityTimers<AnyHandlers, Duration
 
   #after(name: string | undefined, delay: Duration, message: string, args: unknown[]): EntityTimer {
     const delayMs = Math.ceil(delayOf(delay, 'delay'))
-    return this.#timerOf(this.timerHost().setTimer({ name, delayMs, intervalMs: null, message, args }))
+    return this.#timerOf(
+      this.timerHost().setTimer({ name, delayMs, intervalMs: null, message, args }),
+    )
   }
 
   #every(

@@ -117,7 +117,8 @@ export class CommitWriter {
     const records = changelogRecords(commit.changes, { ...commit.progress, ...stored })
     try {
       const result = await appender.append(place, changelog.id, records)
-      if (!this.#follows(result, records.length)) return { outcome: 'not-written', error: this.#lost() }
+      if (!this.#follows(result, records.length))
+        return { outcome: 'not-written', error: this.#lost() }
       const replies = this.#local.deliver(commit.replies)
       if (replies.length > 0) await replyProducerOf(client).sendBatch(program.replies, replies)
       return { outcome: 'committed', result }

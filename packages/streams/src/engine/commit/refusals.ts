@@ -29,11 +29,7 @@ const TIME_MARGIN = 0.99
 const refusals = new WeakMap<Client, Map<string, Refused>>()
 
 /** After a transaction with these records has failed. */
-export function noteRefusal(
-  client: Client,
-  error: unknown,
-  records: RecordWriter,
-): void {
+export function noteRefusal(client: Client, error: unknown, records: RecordWriter): void {
   if (!(error instanceof ActorlogError)) return
   const { code, topic = '' } = error
   const { clock } = client.doors

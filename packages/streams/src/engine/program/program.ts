@@ -3,7 +3,14 @@
 //   inputs ──▶ Logic.step ──▶ store, outputs ──▶ Logic.flush ──▶ one commit ──▶ afterCommit
 //
 // Steps go on while a transaction commits. After any failure a new task starts from what is committed.
-import type { Client, FetchedRecord, ProducerBatch, RawRecord as RawOutput, RecordWriter, Telemetry } from '@actorlog/client'
+import type {
+  Client,
+  FetchedRecord,
+  ProducerBatch,
+  RawRecord as RawOutput,
+  RecordWriter,
+  Telemetry,
+} from '@actorlog/client'
 import type { Thread } from '@actorlog/runtime/actors'
 import type { TopicIdentity } from '../../cluster/topics.ts'
 import type { ProgramSettings } from './program-options.ts'
@@ -41,7 +48,7 @@ export interface Program extends ProgramSettings {
 /** What a program does on one partition. A throw or rejection fails the task. */
 export interface Logic {
   /**
-   * Does one piece of work, such as a record. False: there is none until records arrive or `wake` is called. It sets
+   * Does one piece of work, such as a record, or several if `mayGoOn` allows. False: there is none until records arrive or `wake` is called. It sets
    * its own time limit.
    */
   step(): boolean | Promise<boolean>
@@ -87,6 +94,8 @@ export interface Task {
   readonly unanswered: readonly string[]
   /** How many more bytes the next transaction takes. A logic that keeps changes back passes them on before that. */
   readonly roomBytes: number
+  /** For a step that does many pieces of work: counts one as done, and returns whether it may begin another. */
+  mayGoOn(): boolean
   /** The records of the next transaction. Each `flush` is followed by a new one. */
   readonly outputs: RecordWriter
   /** Adds a record to `outputs`, and returns its place there. */

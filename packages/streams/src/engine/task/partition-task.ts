@@ -80,6 +80,8 @@ export class PartitionTask implements Task, Work {
   #next: NextCommit
   /** The one that is under way, or has ended last. */
   #written: NextCommit
+  /** The steps that are running: how many are done, and when their time is up. */
+  readonly #slice = { steps: 0, endsAt: 0 }
   #alarm: { readonly at: number; readonly cancel: () => void } | undefined
 
   constructor(opened: OpenedPartition) {
@@ -208,6 +210,18 @@ export class PartitionTask implements Task, Work {
     return bytes + changedBytes + (count + changedKeys) * RECORD_OVERHEAD_BYTES
   }
 
+  mayGoOn(): boolean {
+    const slice = this.#slice
+    const steps = ++slice.steps
+    const readsClock = steps < STEPS_PER_CLOCK_READ || steps % STEPS_PER_CLOCK_READ === 0
+    if (readsClock && this.client.doors.clock.now() >= slice.endsAt) slice.steps = SLICE_STEPS
+    return slice.steps < SLICE_STEPS && this.#mayStep
+  }
+
+  get #mayStep(): boolean {
+    return this.#machine.mayStep && !this.isFull
+  }
+
   get outputs(): RecordWriter {
     return this.#next.outputs
   }
@@ -290,16 +304,15 @@ export class PartitionTask implements Task, Work {
     const beganAt = doors.clock.now()
     let hasMore = true
     this.#size.age(beganAt)
+    const slice = Object.assign(this.#slice, { steps: 0, endsAt: beganAt + SLICE_MS })
     try {
-      for (let steps = 1; steps <= SLICE_STEPS && this.#machine.mayStep && !this.isFull; steps++) {
+      for (let goesOn = this.#mayStep; goesOn; ) {
         const stepped = this.#logic.step()
         const isAsync = typeof stepped !== 'boolean'
         hasMore = isAsync ? await stepped : stepped
         if (!hasMore) break
         this.#next.isRequested = true
-        const readsClock =
-          isAsync || steps < STEPS_PER_CLOCK_READ || steps % STEPS_PER_CLOCK_READ === 0
-        if (readsClock && doors.clock.now() >= beganAt + SLICE_MS) break
+        goesOn = this.mayGoOn() && !(isAsync && doors.clock.now() >= slice.endsAt)
       }
     } catch (error) {
       this.fail(error)

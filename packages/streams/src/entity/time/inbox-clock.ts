@@ -36,7 +36,12 @@ export class InboxClock {
   }
 
   /** Between `earliest` and `now`. Undefined while that is found out, after which the task is woken. */
-  timeOf(record: Pick<FetchedRecord, 'timestampMs' | 'rare'>, input: Input, earliest: number, now: number): number | undefined {
+  timeOf(
+    record: Pick<FetchedRecord, 'timestampMs' | 'rare'>,
+    input: Input,
+    earliest: number,
+    now: number,
+  ): number | undefined {
     const stamp = record.timestampMs
     this.hasSenderTimes = record.rare?.timestampType === undefined
     if (this.hasSenderTimes) {

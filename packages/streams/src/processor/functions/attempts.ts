@@ -93,20 +93,32 @@ export class Attempts {
 
   /** Undefined if the step is done at once. If it throws or rejects, call `failed`. `number` counts from 1. */
   attempt(step: Step, number: number): Promise<void> | undefined {
-    const { task, effects } = this.#keyed.host
-    const context = new StepContext(this.#keyed.host, this.#context)
-    this.#context = context
-    context.begin(step, number)
+    const { task } = this.#keyed.host
+    const context = this.#begin(step, number)
     const operation = task.telemetry?.begin(this.#startOf(step, number, context.trace))
     this.#operation = operation
     context.isTraced = operation !== undefined
     const perform = (): unknown => this.#perform(context, step)
-    const origin = new StepOrigin(this.#settings, step)
-    const result = traceHandler(
-      task.thread,
-      origin,
-      operation ? operation.run.bind(operation, perform) : perform,
-    )
+    return this.#run(step, operation ? operation.run.bind(operation, perform) : perform)
+  }
+
+  /** As `attempt`, without telemetry, for the record of a key. */
+  firstAttempt(step: RecordStep, record: DecodedRecord): Promise<void> | undefined {
+    const context = this.#begin(step, 1)
+    return this.#run(step, () => this.#keyed.handle(context, step, record))
+  }
+
+  #begin(step: Step, number: number): StepContext {
+    const context = new StepContext(this.#keyed.host, this.#context)
+    this.#context = context
+    this.#operation = undefined
+    context.begin(step, number)
+    return context
+  }
+
+  #run(step: Step, perform: () => unknown): Promise<void> | undefined {
+    const { task, effects } = this.#keyed.host
+    const result = traceHandler(task.thread, new StepOrigin(this.#settings, step), perform)
     const waiting = isThenable(result)
       ? task.thread
           .inTime(handlerOf(step, this.#settings.steps), result)
@@ -196,8 +208,7 @@ export class Attempts {
   }
 
   #handle(context: StepContext, step: RecordStep, record: DecodedRecord): unknown {
-    if (step.kind === 'record')
-      return this.#keyed.handle(context, { step, record, time: context.time })
+    if (step.kind === 'record') return this.#keyed.handle(context, step, record)
     return context.nextWith(
       this.#settings.steps.keyBy?.call(context, record),
       this.#repartition,

@@ -47,15 +47,16 @@ export class KeyedSteps {
     return isRekeyed ? rekeyed(topic, raw, keyIn(key)) : raw.decoded(topic)
   }
 
-  handle(context: StepContext, handled: Handled): unknown {
+  handle(context: StepContext, step: RecordStep, record: DecodedRecord): unknown {
     const { windowing, steps } = this.settings
-    const { step, record, time } = handled
+    const { time } = context
     const { key, closedUpTo } = step
     context.key = record.key
     if (!this.settings.isStateful && windowing === undefined)
       return steps.process?.call(context, undefined, record)
     if (windowing === undefined)
       return this.#process(context, record, slotOf(windowing, key, undefined))
+    const handled = { step, record, time }
     if ('gapMs' in windowing) {
       const alone = { window: { start: time, end: time }, merged: [] }
       const found = steps.join

@@ -120,7 +120,12 @@ export class StepEffects {
     const valueSize = sizeOfPart(value)
     const { encoded } = this.#originOf(cause, timestamp)
     const sizeBytes = OVERHEAD_BYTES + encoded.length + keySize + valueSize
-    const batchBytes = this.destinations.batchBytesFor(name, sizeBytes, key !== null, timestamp - this.now)
+    const batchBytes = this.destinations.batchBytesFor(
+      name,
+      sizeBytes,
+      key !== null,
+      timestamp - this.now,
+    )
     if (batchBytes === 0) return false
     const writer = this.#task.outputs.topic(name)
     writer.batchBytes = batchBytes
@@ -144,12 +149,14 @@ export class StepEffects {
 
   /** For the repartition topic. Throws if the record is too large, as one can be that its input had compressed. */
   sendOwn(topic: string, partition: number, value: Uint8Array, headers: RecordHeaders): void {
-    const own = headers.size === 0 ? undefined : [...headers].map(([key, it]) => ({ key, value: it }))
+    const own =
+      headers.size === 0 ? undefined : [...headers].map(([key, it]) => ({ key, value: it }))
     let sizeBytes = OVERHEAD_BYTES + value.length
     for (const { key, value } of own ?? [])
       sizeBytes += HEADER_BYTES + sizeOfPart(key) + (value?.length ?? 0)
     const batchBytes = this.destinations.batchBytesFor(topic, sizeBytes, false, 0)
-    if (batchBytes === 0) this.destinations.check({ topic, record: { partition, value }, sizeBytes })
+    if (batchBytes === 0)
+      this.destinations.check({ topic, record: { partition, value }, sizeBytes })
     const writer = this.#task.outputs.topic(topic)
     if (batchBytes > 0) writer.batchBytes = batchBytes
     const timestamp = batchBytes > 0 ? this.now : this.readClock()
@@ -162,7 +169,7 @@ export class StepEffects {
 
   /** Undefined if `apply` can be called now. */
   prepare(): Promise<unknown> | undefined {
-    return this.#outputs.prepare()
+    return this.isPending ? this.#outputs.prepare() : undefined
   }
 
   /** The step has succeeded; without one, a function has sent after it returned. Throws if a topic would refuse a record. */
@@ -217,7 +224,8 @@ export class StepEffects {
       this.#add(this.#task.send(topic, this.#checked(topic, record, cause)))
       this.hasSent = true
     }
-    for (const [inbox, record] of this.#outputs.takeTells()) this.#add(this.#task.send(inbox, record))
+    for (const [inbox, record] of this.#outputs.takeTells())
+      this.#add(this.#task.send(inbox, record))
   }
 
   /** With the header that carries event time. */

@@ -76,7 +76,9 @@ async function run(window: object, seed: number, faults: number) {
     wake() {},
     send: (_: string, record: never) => sent.push(record) - 1,
     outputs: {
-      topic: () => ({ write: (_: number, key: string, value: string) => sent.push({ key, value }) - 1 }),
+      topic: () => ({
+        write: (_: number, key: string, value: string) => sent.push({ key, value }) - 1,
+      }),
       withdraw: (place: number) => sent.splice(place, 1, { key: 'withdrawn', value: '' }),
     },
   } as never
@@ -110,7 +112,10 @@ async function run(window: object, seed: number, faults: number) {
       leaderEpoch: 0,
     }
     const bytes = { key: Buffer.from(key), value: Buffer.from(`r${at}`) }
-    const raw = FetchedRecord.of({ ...place, ...bytes, timestamp: new Date(time) }, new RecordHeaders([]))
+    const raw = FetchedRecord.of(
+      { ...place, ...bytes, timestamp: new Date(time) },
+      new RecordHeaders([]),
+    )
     const times = { time, lookupTime: time, closedUpTo: queues.closedUpTo, at: 0 }
     await queues.handle(
       { kind: 'record', queue: key, key, raw, ...times, decoded: undefined },

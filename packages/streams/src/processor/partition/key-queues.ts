@@ -109,6 +109,22 @@ export class KeyQueues {
     return { held, retrying: failures.length - held }
   }
 
+  get hasBlocked(): boolean {
+    return this.#blocked.size > 0
+  }
+
+  /** Whether so much has changed that it must be settled. */
+  get isLarge(): boolean {
+    const { state, host } = this.#keyed
+    if (state.changedCount === 0 && this.#unsettled.count === 0) return false
+    return (
+      state.changedCount >= CHANGED_MAX ||
+      state.changedBytes >= host.task.roomBytes ||
+      this.#unsettled.sizeBytes >= UNSETTLED_BYTES_MAX ||
+      this.#unsettled.count >= UNSETTLED_MAX
+    )
+  }
+
   /** Whether the partition must take no further record. */
   get isFull(): boolean {
     if (this.#blocked.size === 0) return false
@@ -135,13 +151,36 @@ export class KeyQueues {
     return true
   }
 
-  /** One key of one window, so that a transaction stays small however many close at once. */
-  closeNext(watermark: number): Stepped {
+  /** For a record of a key that is not blocked: its first attempt has returned at once. */
+  succeeded(step: RecordStep, place: FetchedPlace | undefined): void {
+    this.#succeeded(step, undefined, place)
+  }
+
+  /** The same if it has thrown. */
+  failed(step: RecordStep, error: unknown): Stepped {
+    return this.#failed(step, undefined, error)
+  }
+
+  /** The same for any attempt that is still running. */
+  follow(running: Promise<void>, step: Step, place?: FetchedPlace, blocked?: Blocked): Stepped {
+    return running.then(
+      () => this.#succeeded(step, blocked, place),
+      (error: unknown) => this.#failed(step, blocked, error),
+    )
+  }
+
+  /** Moves `closedUpTo`. False if `closeNext` would find nothing. */
+  closeUpTo(watermark: number): boolean {
     const { settings, state } = this.#keyed
     if (settings.windowing === undefined) return false
     this.closedUpTo = Math.max(this.closedUpTo, watermark - settings.windowing.graceMs)
-    const slot = state.windows?.takeClosed(this.closedUpTo)
-    if (slot === undefined) return false
+    return state.windows?.mayHaveClosed(this.closedUpTo) === true
+  }
+
+  /** One key of one window, so that a transaction stays small however many close at once. */
+  closeNext(watermark: number): Stepped {
+    const slot = this.closeUpTo(watermark) && this.#keyed.state.windows?.takeClosed(this.closedUpTo)
+    if (!slot) return false
     const step = this.#keyed.closeStepOf(slot)
     if (!this.#blocked.has(slot.key)) return this.#run(step, undefined)
     this.#block(step)
@@ -176,19 +215,6 @@ export class KeyQueues {
     )
   }
 
-  /** Only between steps. */
-  settleIfLarge(): boolean {
-    const { state, host } = this.#keyed
-    if (state.changedCount === 0 && this.#unsettled.count === 0) return false
-    const isLarge =
-      state.changedCount >= CHANGED_MAX ||
-      state.changedBytes >= host.task.roomBytes ||
-      this.#unsettled.sizeBytes >= UNSETTLED_BYTES_MAX ||
-      this.#unsettled.count >= UNSETTLED_MAX
-    if (isLarge) this.settle()
-    return isLarge
-  }
-
   /** Passes the states to the store. Returns the keys that were rolled back instead, with the reasons. */
   settle(): ReadonlyMap<Queue, unknown> {
     const { state, host } = this.#keyed
@@ -211,10 +237,7 @@ export class KeyQueues {
       return this.#failed(step, blocked, error)
     }
     if (running === undefined) return this.#succeeded(step, blocked, place)
-    return running.then(
-      () => this.#succeeded(step, blocked, place),
-      (error: unknown) => this.#failed(step, blocked, error),
-    )
+    return this.follow(running, step, place, blocked)
   }
 
   /** A record whose join has failed with one other record is still joined with the rest. */

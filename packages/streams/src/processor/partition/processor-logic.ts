@@ -28,6 +28,7 @@ import { SourceReports } from '../time/source-reports.ts'
 import { JUMP_MS } from '../time/stream-time.ts'
 import { sourceName, Watermark } from '../time/watermark.ts'
 import { KeyQueues, type Stepped } from './key-queues.ts'
+import { RecordLoop } from './record-loop.ts'
 
 const NEVER = Number.NEGATIVE_INFINITY
 const LATER = Number.POSITIVE_INFINITY
@@ -56,6 +57,8 @@ export class ProcessorLogic implements Logic {
   readonly #clock: RecordClock | undefined
   readonly #attempts: Attempts
   readonly #queues: KeyQueues
+  /** Undefined if something can be due between any two records. */
+  readonly #loop: RecordLoop | undefined
   readonly #reports: SourceReports
   readonly #origins = new OriginReader()
   readonly #repartitioned = new RepartitionReader()
@@ -116,6 +119,11 @@ export class ProcessorLogic implements Logic {
     const coversTime = (time: number): boolean => readAhead.coversTime(time)
     const host = { keyed, attempts, clock: this.#clock, coversTime }
     this.#queues = new KeyQueues(host, progress.closedUpTo ?? NEVER)
+    const [source] = sources
+    if (source !== undefined && task.inputs.length === 1 && this.#timers === undefined) {
+      const parts = { task, source, watermark, readAhead, effects, attempts, queues: this.#queues }
+      this.#loop = new RecordLoop(settings, parts)
+    }
     this.#reports = new SourceReports(task, sources, () => this.#queues.blockedTimes.beforeKeyBy)
     // So that the group has an offset for the repartition topic, and its lag counts the records there.
     if (this.#keyed !== undefined && task.progress === undefined) this.#task.requestCommit()
@@ -125,13 +133,17 @@ export class ProcessorLogic implements Logic {
     if (this.#effects.isPending) return this.#attempts.complete().then(() => true)
     if (this.#isDraining) return false
     const queues = this.#queues
-    if (queues.settleIfLarge()) return true
+    if (queues.isLarge) {
+      queues.settle()
+      return true
+    }
     const isInRun = this.#runSteps > 0
     if (!isInRun && this.#beginRun()) return true
     const isCovered = this.#readAhead.coversTime(this.#watermark.time)
-    const stepped = isCovered && this.#stepQueues()
-    // Whatever waits ends the run.
-    this.#runSteps = stepped === true ? this.#runSteps - 1 : 0
+    const looped = isCovered && (this.#loop?.run(RUN_STEPS) ?? false)
+    const stepped = looped || (isCovered && this.#stepQueues())
+    // Whatever waits ends the run, and the loop is a run by itself.
+    this.#runSteps = stepped === true && looped === false ? this.#runSteps - 1 : 0
     if (stepped !== false) return stepped
     if (isInRun) return this.step()
     if (!isCovered) return false
@@ -318,10 +330,10 @@ export class ProcessorLogic implements Logic {
       streamTime.see(time, latest)
       if (isJump && raw.offset + 1n >= this.#readAhead.endOf(input))
         streamTime.settle(time, now + Math.min(JUMP_MS, clockSkewMs))
-      source.see(head)
+      source.see(raw, time)
     }
     const kind = this.#keyed === undefined ? 'record' : 'keyBy'
-    const at = kind === 'record' ? (this.#clock?.see(raw, head.origin) ?? 0) : 0
+    const at = kind === 'record' ? (this.#clock?.see(raw, source.originOf(raw)) ?? 0) : 0
     if (kind === 'record') {
       this.#watermark.advance(source.name, source.time)
       // The record stays the head until the windows and timers before it are done.

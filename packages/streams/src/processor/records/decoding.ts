@@ -1,5 +1,13 @@
 // From the bytes of a record to what a processor's functions get.
-import { ActorlogError, type AnyTopic, bytesToDecode, type ConsumedRecord, decodeKey, decodeValue, type FetchedRecord } from '@actorlog/client'
+import {
+  ActorlogError,
+  type AnyTopic,
+  bytesToDecode,
+  type ConsumedRecord,
+  decodeKey,
+  decodeValue,
+  type FetchedRecord,
+} from '@actorlog/client'
 import { isThenable, messageOf } from '@actorlog/runtime/actors'
 import type { RawRecord } from '../../cluster/plain-bytes.ts'
 

@@ -82,7 +82,9 @@ export function placeOf(step: Step): string {
     : `the window ${slot.window?.start} to ${slot.window?.end}`
 }
 
-export function placeOfRecord(record: Pick<FetchedRecord, 'topic' | 'partition' | 'offset'>): string {
+export function placeOfRecord(
+  record: Pick<FetchedRecord, 'topic' | 'partition' | 'offset'>,
+): string {
   return `${record.topic}-${record.partition} at offset ${record.offset}`
 }
 

@@ -1,4 +1,5 @@
 // The records that were taken from an input and wait for their key. They are in the store, so they move with it.
+import { shortLivedBytes } from '@actorlog/bytes'
 import { FetchedRecord, RecordHeaders } from '@actorlog/client'
 import type { RawRecord } from '../../cluster/plain-bytes.ts'
 import type { Store } from '../../engine/program/program.ts'
@@ -39,11 +40,16 @@ export function plainRecord(raw: FetchedRecord): PlainRecord {
   for (const [name, value] of raw.headers) headers.push([name, copy(value)])
   const { topic, partition, offset, timestamp, leaderEpoch, rare } = raw
   const [key, value] = [copy(raw.key), copy(raw.value)]
-  return { topic, partition, offset, timestamp, key, value, headers, leaderEpoch, ...rare }
+  const plain = { topic, partition, offset, timestamp, key, value, headers, leaderEpoch }
+  return rare === undefined ? plain : { ...plain, ...rare }
 }
 
 function copy(bytes: Uint8Array | null): Uint8Array | null {
-  return bytes && new Uint8Array(bytes)
+  if (bytes === null) return null
+  // A join keeps it only until its state is stored.
+  const own = shortLivedBytes(bytes.length)
+  own.set(bytes)
+  return own
 }
 
 /** Reverses `plainRecord`. */

@@ -190,7 +190,10 @@ export class TableReader {
         if (settings.timestamp === undefined) time = eventTimeOf(raw.timestamp)
         // A tombstone has no value to take a time from.
         else if (raw.value === null) time = this.#times[partition] ?? Number.NEGATIVE_INFINITY
-        else time = eventTimeOf(settings.timestamp(FetchedRecord.of(raw, raw.headers).decoded(settings.topic)))
+        else
+          time = eventTimeOf(
+            settings.timestamp(FetchedRecord.of(raw, raw.headers).decoded(settings.topic)),
+          )
       } catch (cause) {
         // If it cannot be decoded either, only the lookups of its key fail.
         time = this.#times[partition] ?? Number.NEGATIVE_INFINITY

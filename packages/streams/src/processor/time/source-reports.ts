@@ -34,8 +34,9 @@ export class SourceReports {
 
   /** How far the task's partition of an input has come. */
   streamTime(input: string): number {
-    const source = this.#sources.find(({ topic }) => topic.name === input)
-    return Math.min(source?.time ?? NOTHING.streamTime, this.#blockedTime())
+    for (const { topic, time } of this.#sources)
+      if (topic.name === input) return Math.min(time, this.#blockedTime())
+    return NOTHING.streamTime
   }
 
   send(repartition: TopicIdentity): void {

@@ -21,7 +21,6 @@ export interface Head {
   readonly key: string | null
   readonly record: DecodedRecord | undefined
   readonly time: number
-  readonly origin: Origin | undefined
 }
 
 const NEVER = Number.NEGATIVE_INFINITY
@@ -94,7 +93,7 @@ export class Source {
   decode(raw: FetchedRecord): void {
     try {
       const record = raw.decoded(this.topic)
-      this.#setHead(raw, this.#keyOf(raw, record.key), record, this.#timeOf(record))
+      this.setHead(raw, this.keyOf(raw, record.key), record, this.timeOf(record))
     } catch {
       this.leaveEncoded(raw)
     }
@@ -102,11 +101,16 @@ export class Source {
 
   /** The record's step decodes it, and so fails with the error, or finds that it has passed. */
   leaveEncoded(raw: FetchedRecord): void {
-    this.#setHead(raw, this.#keyOf(raw, undefined), undefined, NEVER)
+    this.setHead(raw, this.keyOf(raw, undefined), undefined, NEVER)
   }
 
-  /** The stream time has seen the head. Doing so again changes nothing. */
-  see({ raw, time, origin }: Head): void {
+  originOf(raw: FetchedRecord): Origin | undefined {
+    return this.#origins.read(raw.headers)
+  }
+
+  /** The stream time has seen the next record. Doing so again changes nothing. */
+  see(raw: FetchedRecord, time: number): void {
+    const origin = this.originOf(raw)
     if (origin !== undefined && time !== NEVER) {
       const upstream =
         this.upstream.find(({ name }) => name === origin.processor) ??
@@ -154,12 +158,12 @@ export class Source {
     )
   }
 
-  #setHead(raw: FetchedRecord, key: Head['key'], record: Head['record'], time: number): void {
-    const origin = this.#origins.read(raw.headers)
-    this.head = { raw, place: this.input.place, key, record, time, origin }
+  setHead(raw: FetchedRecord, key: Head['key'], record: Head['record'], time: number): void {
+    this.head = { raw, place: this.input.place, key, record, time }
   }
 
-  #keyOf(raw: FetchedRecord, decodedKey: unknown): string | null {
+  /** A character per byte. */
+  keyOf(raw: FetchedRecord, decodedKey: unknown): string | null {
     // Text with as many characters as bytes is ASCII.
     const isText = this.topic.key === codec.string && typeof decodedKey === 'string'
     if (isText && decodedKey.length === raw.keySizeBytes) return decodedKey
@@ -167,7 +171,8 @@ export class Source {
     return bytes && latin1(bytes)
   }
 
-  #timeOf(record: DecodedRecord): number {
+  /** Throws if it is invalid, and the processor needs it. */
+  timeOf(record: DecodedRecord): number {
     const { steps, usesTime } = this.#settings
     try {
       return eventTimeOf(steps.timestamp === undefined ? record.timestamp : steps.timestamp(record))

@@ -30,6 +30,8 @@ export function sourceName(topic: string, partition: number): string {
 export class Watermark {
   time: number
   readonly #sources = new Map<string, Source>()
+  #lastName = ''
+  #last: Source | undefined
 
   constructor(time: number, sources: Iterable<readonly [string, SourceProgress]>) {
     this.time = time
@@ -62,7 +64,8 @@ export class Watermark {
     source.time = time
     if (!wasSlowest) return
     let slowest = time
-    for (const each of this.#sources.values()) if (each.time < slowest) slowest = each.time
+    if (this.#sources.size > 1)
+      for (const each of this.#sources.values()) if (each.time < slowest) slowest = each.time
     if (slowest > this.time) this.time = slowest
   }
 
@@ -97,11 +100,14 @@ export class Watermark {
   }
 
   #source(name: string): Source {
+    if (name === this.#lastName && this.#last !== undefined) return this.#last
     let source = this.#sources.get(name)
     if (source === undefined) {
       source = { time: Number.NEGATIVE_INFINITY, position: 0n, checked: undefined }
       this.#sources.set(name, source)
     }
+    this.#lastName = name
+    this.#last = source
     return source
   }
 }
