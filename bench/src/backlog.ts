@@ -16,6 +16,21 @@ const RUN_MS_MAX = 600_000
 const PADDING = 'x'.repeat(90)
 const text = { key: codec.string, value: codec.string, partitions: PARTITIONS }
 
+const WORDS = 'Größe 42, größer als erwartet: 配送は明日の予定です。'
+const orderOf = (n: number): string =>
+  `{"id":"order-${n}","customer":"customer-${n}","city":"Amsterdam","price":${n},"count":3,"paid":true`
+/** The input and the result of the loads with a topic of their own, by the number of the key. */
+const VALUES = {
+  'not-ascii': {
+    input: (n: number): string => `${n} ${WORDS}`,
+    result: (n: number): string => `${n} ${WORDS} für k${n}`,
+  },
+  json: {
+    input: (n: number): string => `${orderOf(n)}}`,
+    result: (n: number): string => `${orderOf(n)},"total":${3 * n}}`,
+  },
+}
+
 /** What a run has taken. CPU time is that of the application's process, with its start. */
 export interface Taken {
   readonly seconds: number
@@ -55,6 +70,8 @@ export class Backlog implements AsyncDisposable {
       'table',
       names.map((it) => ({ ...it, timestamp })),
     )
+    for (const load of ['not-ascii', 'json'] as const)
+      if (loads.includes(load)) await backlog.#write(load, backlog.#values(VALUES[load].input))
     if (!loads.includes('join')) return backlog
     await backlog.#write('left', backlog.#side(0))
     await backlog.#write('right', backlog.#side(PARTNER_MS))
@@ -114,6 +131,10 @@ export class Backlog implements AsyncDisposable {
       yield { key: 'end', value: 'end ', partition, timestamp: this.#first + SPAN_MS + END_MS }
   }
 
+  *#values(of: (n: number) => string): Generator<{ key: string; value: string }> {
+    for (let at = 0; at < this.records; at++) yield { key: `k${at % KEYS}`, value: of(at % KEYS) }
+  }
+
   /** Each key has one record in each input, as an order and its payment do. */
   *#side(laterMs: number): Generator<{ key: string; value: string; timestamp: number }> {
     const pairs = this.records / 2
@@ -155,19 +176,24 @@ export class Backlog implements AsyncDisposable {
   /** One result for each record, or for each pair. */
   #each(load: Load): Check {
     const upperCase = PADDING.toUpperCase()
-    const expected = (key: string): string => {
+    const resultOf = (key: string): string => {
+      if (load === 'not-ascii' || load === 'json') return VALUES[load].result(Number(key.slice(1)))
       if (load === 'join') return `${key} ${PADDING} ${key} ${PADDING}`
       const number = (Number(key.slice(1)) * 7) % KEYS
       return load === 'map' ? `N${number} ${upperCase}` : `n${number} ${PADDING} name-${key}`
     }
+    // The check shares the cores with what it times.
+    const results =
+      load === 'join' ? [] : Array.from({ length: KEYS }, (_, at) => resultOf(`k${at}`))
     const total = load === 'join' ? this.records / 2 : this.records
     const keys = load === 'join' ? total : KEYS
     const counts = new Uint32Array(keys)
     let count = 0
     return {
       add: (key, value) => {
-        if (value !== expected(key)) throw new Error(`${load} has sent '${value}' for ${key}`)
         const at = Number(key.slice(1))
+        if (value !== (results[at] ?? resultOf(key)))
+          throw new Error(`${load} has sent '${value}' for ${key}`)
         counts[at] = (counts[at] ?? 0) + 1
         return ++count >= total
       },

@@ -1,6 +1,6 @@
 // The loads of the processor benchmarks, as both sides of a comparison know them.
 
-export const LOADS = ['by-key', 'by-new-key', 'map', 'lookup', 'join'] as const
+export const LOADS = ['by-key', 'by-new-key', 'map', 'lookup', 'join', 'not-ascii', 'json'] as const
 export type Load = (typeof LOADS)[number]
 
 export const PARTITIONS = 4
@@ -11,7 +11,7 @@ export const JOIN_MS = 10_000
 export interface Job {
   readonly load: Load
   readonly name: string
-  /** Begins the names of the inputs: `-input` and `-table`, or for the join `-left` and `-right`. */
+  /** Begins the names of the inputs: `-input` and `-table`, `-left` and `-right`, `-not-ascii`, or `-json`. */
   readonly inputs: string
   readonly output: string
   /** Those of a processor's system; with 0 it runs on the main thread. Kafka Streams always has one thread. */

@@ -11,7 +11,12 @@ const { processor }: typeof import('actorlog/actors') = await import(
 )
 
 const text = (name: string) => topic(name, { key: codec.string, value: codec.string })
-const [input, results] = [text(`${inputs}-input`), text(output)]
+const json = (name: string) =>
+  topic(name, {
+    key: codec.string,
+    value: codec.json<Record<'price' | 'count' | 'total', number>>(),
+  })
+const [input, results, orders] = [text(`${inputs}-input`), text(output), json(output)]
 // Compaction would remove records of the changelog before they are counted.
 const topics = { changelog: { 'min.compaction.lag.ms': 3_600_000 } }
 const common = { module: import.meta.url, topics }
@@ -40,6 +45,23 @@ const definitions = {
       input,
       process(_, { key, value }) {
         this.send(results, { key, value: value.toUpperCase() })
+      },
+    }),
+  'not-ascii': () =>
+    processor(name, {
+      ...common,
+      input: text(`${inputs}-not-ascii`),
+      process(_, { key, value }) {
+        this.send(results, { key, value: `${value} für ${key}` })
+      },
+    }),
+  json: () =>
+    processor(name, {
+      ...common,
+      input: json(`${inputs}-json`),
+      process(_, { key, value }) {
+        value.total = value.price * value.count
+        this.send(orders, { key, value })
       },
     }),
   lookup: () =>

@@ -1,5 +1,7 @@
 // java WindowedCount.java BOOTSTRAP FOLDER: the other side of windowed-count.bench.ts. A line
 // `load name inputs output` on its standard input starts an application, an empty one ends it; it answers `done`.
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.*;
 import java.time.Duration;
 import java.util.*;
@@ -28,13 +30,31 @@ public class WindowedCount {
     return Stores.inMemoryWindowStore(name, WITHIN.multipliedBy(2), WITHIN.multipliedBy(2), true);
   }
 
+  static final ObjectMapper JSON = new ObjectMapper();
+
+  static String withTotal(String text) {
+    try {
+      var order = (ObjectNode) JSON.readTree(text);
+      return JSON.writeValueAsString(order.put("total", order.get("price").asInt() * order.get("count").asInt()));
+    } catch (IOException error) {
+      throw new UncheckedIOException(error);
+    }
+  }
+
   static Topology topology(String load, String inputs, String output) {
     var builder = new StreamsBuilder();
-    KStream<String, String> records = builder.stream(inputs + (load.equals("join") ? "-left" : "-input"));
+    var input = switch (load) {
+      case "join" -> "left";
+      case "not-ascii", "json" -> load;
+      default -> "input";
+    };
+    KStream<String, String> records = builder.stream(inputs + "-" + input);
     KStream<String, String> results = switch (load) {
       case "by-key" -> count(records.groupByKey(), Duration.ZERO);
       case "by-new-key" -> count(records.groupBy((key, value) -> value.substring(0, value.indexOf(' '))), GRACE);
       case "map" -> records.mapValues(value -> value.toUpperCase(Locale.ROOT));
+      case "not-ascii" -> records.mapValues((key, value) -> value + " f\u00fcr " + key);
+      case "json" -> records.mapValues(WindowedCount::withTotal);
       case "lookup" -> {
         GlobalKTable<String, String> names =
             builder.globalTable(inputs + "-table", Materialized.as(Stores.inMemoryKeyValueStore("names")));

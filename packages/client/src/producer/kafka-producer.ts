@@ -235,12 +235,20 @@ export class KafkaProducer implements Producer {
   }
 
   /** Sends the writer's records for one topic, and resolves with the place of the last. */
-  async sendWritten(writer: RecordWriter, topic: string): Promise<RecordMetadata | undefined> {
+  async sendWritten(
+    writer: RecordWriter,
+    topic: string,
+    checkOpen: () => void,
+  ): Promise<RecordMetadata | undefined> {
     const tally = new Tally()
     const lane = this.#openLane(topic)
     for (const each of writer.take(topic, tally, this.#cluster.doors.clock.now())) {
       tally.begun += each.builder?.recordCount ?? 1
       this.#admit(lane, lane.view, each)
+      if (this.#waiting < waitingMax / 100) continue
+      await tally.oneDone()
+      if (tally.error !== undefined) break
+      checkOpen()
     }
     await tally.allDone()
     return tally.last

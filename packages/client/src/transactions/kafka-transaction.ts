@@ -117,7 +117,7 @@ export class KafkaTransaction implements Transaction {
 
   /** See `sendWritten`. */
   sendWritten(writer: RecordWriter, topic: string): Promise<RecordMetadata | undefined> {
-    return this.#track(() => this.#producer.sendWritten(writer, topic))
+    return this.#track(() => this.#producer.sendWritten(writer, topic, () => this.checkOpen()))
   }
 
   flush(options?: CallOptions): Promise<void> {
