@@ -2,7 +2,13 @@
 // schemas that transform; the bytes on the wire always encode the input value.
 
 import { Buffer } from 'node:buffer'
-import { isRoundedInteger, parseJsonExactly, readUtf8, stringifyBigints } from '@actorlog/bytes'
+import {
+  isRoundedInteger,
+  parseJsonExactly,
+  readUtf8,
+  shortLivedBytes,
+  stringifyBigints,
+} from '@actorlog/bytes'
 import type { RecordPart } from '@actorlog/records'
 import { ActorlogError } from './errors.ts'
 import { pathOf, withExpectedNumbers } from './expected-numbers.ts'
@@ -88,11 +94,24 @@ function encoding<In>(written: (value: In) => RecordPart): Encode<In> {
   return Object.assign(encode, { [textual]: written })
 }
 
-/** As `of.encode`, but a built-in codec gives the text whose UTF-8 the bytes would be. */
+/**
+ * As `of.encode`, but a built-in codec gives the text whose UTF-8 the bytes would be. Bytes that another codec has made
+ * are copied, as its next call may use the same memory.
+ */
 export function encodeToText<In>(of: Codec<In, unknown>, value: In): RecordPart {
   const encode: Encode<In> = of.encode
   const written = encode[textual]
-  return written === undefined ? of.encode(value) : written(value)
+  if (written !== undefined) return written(value)
+  const bytes = of.encode(value)
+  if (!(bytes instanceof Uint8Array) || bytes === value) return bytes
+  const copy = shortLivedBytes(bytes.length)
+  copy.set(bytes)
+  return copy
+}
+
+/** Whether text from `encodeToText` is meant, and no mistake of the codec. */
+export function givesText({ encode }: Codec<never, unknown>): boolean {
+  return textual in encode
 }
 
 /** What gives the result of `of.decode` from the text of the bytes; undefined if the codec needs the bytes. */

@@ -117,9 +117,6 @@ export class BatchBuilder {
   ): void {
     assert(offsetDelta > this.#lastOffsetDelta, 'offsets grow inside a batch')
     if (this.#count === 0 && !this.#fixedBase) this.#baseTimestamp = timestamp
-    if (timestamp > this.#maxTimestamp) this.#maxTimestamp = timestamp
-    this.#lastOffsetDelta = offsetDelta
-    this.#count += 1
     const timestampDelta = timestamp - this.#baseTimestamp
     const size =
       1 +
@@ -140,7 +137,11 @@ export class BatchBuilder {
     at = writePart(bytes, at, value, valueSize)
     if (headers.length === 0) bytes[at++] = 0
     else at = writeHeaders(bytes, at, headers)
+    // Only now: copying an array whose memory was transferred throws.
     this.#at = at
+    if (timestamp > this.#maxTimestamp) this.#maxTimestamp = timestamp
+    this.#lastOffsetDelta = offsetDelta
+    this.#count += 1
   }
 
   /** Copies the record under `cursor`, offset delta included: both batches must have the same base offset. */

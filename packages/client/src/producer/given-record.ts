@@ -5,7 +5,13 @@ import { Buffer } from 'node:buffer'
 import type { Millis } from '@actorlog/ports'
 import { errorCodes } from '@actorlog/protocol'
 import { BatchBuilder, type RecordHeader, type RecordPart, sizeOfPart } from '@actorlog/records'
-import { type Codec, copyForEncoding, encodeToText, withoutPrefixHeaders } from '../codec.ts'
+import {
+  type Codec,
+  copyForEncoding,
+  encodeToText,
+  givesText,
+  withoutPrefixHeaders,
+} from '../codec.ts'
 import { ActorlogError, detailOf } from '../errors.ts'
 import type { HeadersInput } from '../record-headers.ts'
 import { type TraceHeaders, withTrace } from '../telemetry/trace-headers.ts'
@@ -188,14 +194,26 @@ function invalid(message: string, hint?: string): ActorlogError {
 
 /** The key or value, encoded by the topic's codec. */
 function encoded(topic: AnyTopic, part: 'key' | 'value', given: unknown): RecordPart {
+  const codec = part === 'key' ? topic.key : topic.value
   let bytes: unknown
   try {
-    bytes = encodeToText(part === 'key' ? topic.key : topic.value, given ?? null)
+    bytes = encodeToText(codec, given ?? null)
   } catch (cause) {
     throw refused(topic, part, cause instanceof Error ? cause.message : String(cause), cause)
   }
-  if (typeof bytes === 'string' || bytes === null || isBytes(bytes)) return bytes
+  if ((typeof bytes === 'string' && givesText(codec)) || bytes === null) return bytes
+  if (isBytes(bytes)) return expectAttached(topic, part, bytes)
   throw refused(topic, part, `expected a string or bytes, received ${kind(bytes)}`)
+}
+
+/** Copying an array whose memory was transferred throws, which must not happen among the records of other calls. */
+function expectAttached(topic: AnyTopic, part: string, bytes: Uint8Array): Uint8Array {
+  try {
+    if (bytes.length === 0) bytes.at(0)
+    return bytes
+  } catch (cause) {
+    throw refused(topic, part, 'its memory was transferred', cause)
+  }
 }
 
 function headersOf(

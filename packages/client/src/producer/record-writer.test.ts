@@ -76,11 +76,51 @@ t.test('the result is the place of the last record', async (t) => {
   await end()
 })
 
+t.test('a record that cannot be copied moves no place, and leaves no empty batch', async (t) => {
+  const { cluster, writer, commit, end } = await worldWith(true)
+  const topic = writer.topic('out')
+  const gone = new Uint8Array(100)
+  structuredClone(gone, { transfer: [gone.buffer] })
+  for (const partition of [1, 2])
+    t.throws(() => topic.write(1, 'k', gone, NO_HEADERS, partition), TypeError)
+  t.throws(() => topic.add({ value: gone }), { message: 'out value: its memory was transferred' })
+  writer.withdraw(topic.write(1, 'k', 'failed', NO_HEADERS, 1))
+  topic.write(1, 'k', 'good', NO_HEADERS, 1)
+  await commit()
+  t.strictSame([cluster.log('out', 1).values(), cluster.log('out', 2).values()], [['good'], []])
+  await end()
+})
+
+t.test('a codec may reuse its memory, but not give text', async (t) => {
+  const { cluster, client, until, end } = await worldWith(true)
+  const memory = Buffer.alloc(1)
+  const letter = { name: 'letter', encode: (it: string) => memory.fill(it), decode: String }
+  const records = ['ab', 'cd'].map(([key = '', value = '']) => ({ key, value }))
+  const producer = client.producer()
+  await until(producer.sendBatch({ name: 'known', key: letter, value: letter }, records))
+  const stored = cluster.log('known').records()
+  t.strictSame(
+    stored.map(({ key, value }) => ({ key: textOf(key), value: textOf(value) })),
+    records,
+  )
+  const hex = { ...letter, encode: (it: string) => it as never }
+  const refused = producer.send(
+    { name: 'known', key: letter, value: hex },
+    { key: 'a', value: 'ff' },
+  )
+  await t.rejects(until(refused), { code: 'INVALID_RECORD' })
+  await end()
+})
+
 t.test('a withdrawn record is neither a topic to send nor an extreme', async (t) => {
   const { writer, commit, end } = await worldWith(true)
   writer.withdraw(writer.topic('known').write(1, 'k', 'v', NO_HEADERS, 0))
   writer.withdraw(writer.topic('out').write(9, null, 'x'.repeat(100), NO_HEADERS, 0))
-  writer.topic('out').add({ key: 'k', value: 'vv', partition: 0, headers: { h: 'é' } }, 5)
+  writer
+    .topic('out')
+    .add({ key: 'k', value: 'vv', partition: 0, headers: { h: 'é' }, timestamp: 5 })
+  writer.now = 1
+  writer.topic('out').add({ key: 'k', value: 'v', partition: 0 })
   t.strictSame(writer.topics, ['out'])
   await commit()
   t.match(writer.extremesOf('out'), [

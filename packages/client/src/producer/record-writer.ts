@@ -37,6 +37,7 @@ export interface RecordExtremes {
   /** Of one record's key, value and headers. */
   readonly largestBytes: number
   readonly hasKeyless: boolean
+  /** Of the records that have one of their own. */
   readonly timestampMin: number
   readonly timestampMax: number
 }
@@ -47,6 +48,8 @@ const BATCH_RECORDS = 2 ** 17
 const RECORD_BYTES = 36
 /** In place of a partition, while the topic's partitions are unknown. */
 const UNPLACED = -1
+/** A commit may write a single record to each of hundreds of partitions. */
+const FIRST_BYTES = 1024
 const NO_DELIVERY: Delivery = { delivered() {}, failed() {} }
 const NO_RECORD = { key: null, value: null, headers: [], timestamp: -1 }
 
@@ -68,9 +71,10 @@ class WrittenBatch implements RecordExtremes {
     this.builder = builder
   }
 
-  note(sizeBytes: number, isKeyless: boolean, timestamp: number): void {
+  note(sizeBytes: number, isKeyless: boolean, timestamp: number | undefined): void {
     if (sizeBytes > this.largestBytes) this.largestBytes = sizeBytes
     if (isKeyless) this.hasKeyless = true
+    if (timestamp === undefined) return
     if (timestamp < this.timestampMin) this.timestampMin = timestamp
     if (timestamp > this.timestampMax) this.timestampMax = timestamp
   }
@@ -98,15 +102,23 @@ export class TopicWriter {
   }
 
   /** As `write`, for a record as `send` takes it. Throws for a malformed one. */
-  add(record: RawRecord, defaultTimestamp: number): number {
-    const it = outgoingOf(this.#lane.raw, record, NO_DELIVERY, 0, 0, defaultTimestamp)
+  add(record: RawRecord): number {
+    const it = outgoingOf(this.#lane.raw, record, NO_DELIVERY, 0, 0, -1)
     const { timestamp, key, value, headers, partition, keySize, valueSize } = it
-    return this.write(timestamp, key, value, headers, partition, keySize, valueSize)
+    return this.write(
+      timestamp < 0 ? undefined : timestamp,
+      key,
+      value,
+      headers,
+      partition,
+      keySize,
+      valueSize,
+    )
   }
 
   /** Copies the record, and checks nothing. Returns its place, for `withdraw`. The sizes are `sizeOfPart`. */
   write(
-    timestamp: number,
+    timestamp: number | undefined,
     key: RecordPart,
     value: RecordPart,
     headers: HeadersPart,
@@ -123,7 +135,7 @@ export class TopicWriter {
         : (partition ?? this.#lane.partitioner.partitionFor(key, sizeBytes, view))
     const batch = this.#batchFor(at, sizeBytes)
     const place = batch.firstPlace + batch.builder.recordCount
-    batch.builder.append(timestamp, key, value, headers, keySize, valueSize)
+    batch.builder.append(timestamp ?? this.#writer.now, key, value, headers, keySize, valueSize)
     batch.note(sizeBytes, key === null, timestamp)
     if (at === UNPLACED) batch.given.push(partition)
     this.#writer.count += 1
@@ -134,7 +146,7 @@ export class TopicWriter {
   #batchFor(partition: number, sizeBytes: number): WrittenBatch {
     let batch = this.#last?.partition === partition ? this.#last : this.#open.get(partition)
     if (batch === undefined || !fits(batch.builder, sizeBytes, this.batchBytes)) {
-      batch = this.#writer.newBatch(partition, batch && this.batchBytes)
+      batch = this.#writer.newBatch(partition, batch ? this.batchBytes : FIRST_BYTES)
       this.#open.set(partition, batch)
       this.batches.push(batch)
     }
@@ -145,6 +157,8 @@ export class TopicWriter {
 
 /** The records of one transaction. `sendWritten` sends them, once. */
 export class RecordWriter {
+  /** The timestamp of records without one. Who writes such a record sets it first. */
+  now = 0
   /** Of the records that are not withdrawn. */
   count = 0
   /** Of the keys and values, also of withdrawn records, which stay in memory. */
@@ -185,7 +199,7 @@ export class RecordWriter {
     return this.#topics.get(topic)?.batches ?? []
   }
 
-  newBatch(partition: number, expectedBytes: number | undefined): WrittenBatch {
+  newBatch(partition: number, expectedBytes: number): WrittenBatch {
     const builder = this.#host.acquireBuilder(expectedBytes)
     const batch = new WrittenBatch(this.#batches.length, partition, builder)
     this.#batches.push(batch)
@@ -199,6 +213,8 @@ export class RecordWriter {
     for (const [at, batch] of batches.entries()) {
       const { builder, partition, withdrawn, given } = batch
       const { sizeBytes, recordCount } = builder
+      // Its first record could not be copied.
+      if (recordCount === 0) continue
       if (partition !== UNPLACED && withdrawn === undefined) {
         const whole = outgoingFrom(NO_RECORD, { partition, sentAt, sizeBytes, delivery, index })
         yield { ...whole, builder }
@@ -207,11 +223,14 @@ export class RecordWriter {
       }
       const left = new WrittenBatch(at, partition, builder)
       batches[at] = left
-      for (const [nth, record] of readRecords(builder.view(), 0).records.entries()) {
+      const { records, fault } = readRecords(builder.view(), 0)
+      assert(fault === undefined, 'a written batch can be read', { fault })
+      for (const [nth, record] of records.entries()) {
         if (withdrawn?.has(nth) === true) continue
         const { key, value, headers, timestamp } = record
         const bytes = (key?.length ?? 0) + (value?.length ?? 0) + bytesOfHeaders(headers)
-        left.note(bytes, key === null, timestamp)
+        const isOwn = timestamp >= batch.timestampMin && timestamp <= batch.timestampMax
+        left.note(bytes, key === null, isOwn ? timestamp : undefined)
         yield outgoingFrom(record, {
           partition: partition === UNPLACED ? given[nth] : partition,
           sentAt,

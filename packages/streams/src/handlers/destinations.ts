@@ -20,20 +20,23 @@ export interface SizedRecord {
   readonly sizeBytes: number
 }
 
-interface TopicRules {
+/** What a topic takes. */
+export interface TopicLimits {
+  /** Of a batch. */
+  readonly bytesMax: number
+  readonly needsKey: boolean
+  readonly afterMsMax: number
+}
+
+interface TopicRules extends TopicLimits {
   readonly given: AnyTopic | string
   readonly partitions: number
   /** False without the right to read its settings. */
   readonly isDescribed: boolean
-  readonly bytesMax: number
-  readonly needsKey: boolean
   readonly beforeMsMax: number
-  readonly afterMsMax: number
 }
 
-const BATCH_HEADER_BYTES = 61
-/** Half of a request. */
-const BATCH_BYTES_MAX = 512 * 1024
+export const BATCH_HEADER_BYTES = 61
 const RETRY_MS = 500
 
 /** Looks each kind and topic up once, and creates what is missing. */
@@ -76,19 +79,11 @@ export class Destinations {
     return partitionOf(id, this.#kinds.get(kind) ?? 1)
   }
 
-  /**
-   * The largest batch that the topic takes, if it is known to take such a record; else 0, and `check` decides. `aheadMs`
-   * may count from an earlier reading of the clock.
-   */
-  batchBytesFor(topic: string, sizeBytes: number, hasKey: boolean, aheadMs: number): number {
+  /** Undefined unless the topic is prepared, and takes every record that is within these. */
+  limitsOf(topic: string): TopicLimits | undefined {
     const rules = this.#topics.get(topic)
-    const isTaken =
-      rules?.isDescribed === true &&
-      sizeBytes + BATCH_HEADER_BYTES <= rules.bytesMax &&
-      (hasKey || !rules.needsKey) &&
-      aheadMs <= rules.afterMsMax &&
-      rules.beforeMsMax > Number.MAX_SAFE_INTEGER
-    return isTaken ? Math.min(rules.bytesMax, BATCH_BYTES_MAX) : 0
+    const isSimple = rules?.isDescribed === true && rules.beforeMsMax > Number.MAX_SAFE_INTEGER
+    return isSimple ? rules : undefined
   }
 
   /** Throws if its topic, which must be prepared, would refuse the record. */

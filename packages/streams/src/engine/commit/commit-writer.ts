@@ -149,12 +149,13 @@ export class CommitWriter {
     offsets = [],
   }: Commit): Promise<Transacted<bigint>> {
     const { client, program, partition, changelog } = this.#host
-    const now = client.doors.clock.timestamp()
-    for (const { record } of replies) outputs.topic(program.replies ?? '').add(record, now)
+    outputs.now = client.doors.clock.timestamp()
+    for (const { record } of replies) outputs.topic(program.replies ?? '').add(record)
     const others = outputs.topics.filter((name) => name !== program.changelog)
     const records = changelogRecords(changes, progress)
     const writer = outputs.topic(program.changelog)
-    for (const { key, value, headers } of records) writer.write(now, key, value, headers, partition)
+    for (const { key, value, headers } of records)
+      writer.write(undefined, key, value, headers, partition)
     const count = records.length
     const topics = () => [changelog, ...others.map((name) => ({ name }))]
     const written = await transact(this.#producer, async (transaction) => {

@@ -78,8 +78,8 @@ export class PartitionTask implements Task, Work {
   #logic = NOT_STARTED
   #finish: ((failure: Failure | undefined) => void) | undefined
   #next: NextCommit
-  /** The one that is under way, or has ended last. */
-  #written: NextCommit
+  /** For the commit that is under way. */
+  #waiting: NextCommit['waiting'] = []
   /** The steps that are running: how many are done, and when their time is up. */
   readonly #slice = { steps: 0, endsAt: 0 }
   #alarm: { readonly at: number; readonly cancel: () => void } | undefined
@@ -97,7 +97,6 @@ export class PartitionTask implements Task, Work {
     this.progress = opened.progress
     this.#opened = opened
     this.#next = new NextCommit(recordWriterOf(opened.producer))
-    this.#written = new NextCommit(recordWriterOf(opened.producer))
     this.#machine = new CommitMachine({ ...program, renewsId: opened.renewsId })
     this.#writer = new CommitWriter(this, opened.producer, opened.offset)
     const id = `${program.name}/${partition}`
@@ -227,7 +226,8 @@ export class PartitionTask implements Task, Work {
   }
 
   send(topic: string, record: RawOutput): number {
-    return this.outputs.topic(topic).add(record, this.client.doors.clock.timestamp())
+    this.outputs.now = this.client.doors.clock.timestamp()
+    return this.outputs.topic(topic).add(record)
   }
 
   reply(record: Reply['record'], request?: Reply['request']): void {
@@ -269,7 +269,7 @@ export class PartitionTask implements Task, Work {
       case 'write':
         return void this.#write(effect.withOffsets)
       case 'reply':
-        for (const done of this.#written.waiting.splice(0)) done(effect.outcome)
+        for (const done of this.#waiting.splice(0)) done(effect.outcome)
         return
       case 'save':
         return this.#save()
@@ -376,7 +376,7 @@ export class PartitionTask implements Task, Work {
         )
       : undefined
     const { outputs, replies } = this.#next
-    this.#written = this.#next
+    this.#waiting = this.#next.waiting
     this.#next = new NextCommit(recordWriterOf(this.#opened.producer))
     return { changes, progress, outputs, replies, offsets, sizeBytes }
   }

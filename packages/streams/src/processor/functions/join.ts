@@ -4,7 +4,7 @@
 // `unmatched` is called, and the window is extended by `within`: so a record that is not late finds all its partners.
 
 import { isThenable } from '@actorlog/runtime/actors'
-import type { FetchedRecord } from '@actorlog/client'
+import { type FetchedRecord, textDecoderOf } from '@actorlog/client'
 import { type DecodedRecord, inputNamed, prepareDecode } from '../records/decoding.ts'
 import { placeOfRecord } from '../records/steps.ts'
 import { type SessionWindowing, type Slot, slotOf } from '../records/windows.ts'
@@ -42,7 +42,8 @@ export function joinRecord(
   }
   const end = steps.unmatched === undefined ? time + windowing.gapMs : time
   const slot = slotOf(windowing, key, { start: time, end })
-  const own = { record: plainRecord(raw), isMatched: partners.length > 0 }
+  const isText = textDecoderOf((inputNamed(inputs, raw.topic) ?? inputs[0]).value) !== undefined
+  const own = { record: plainRecord(raw, isText), isMatched: partners.length > 0 }
   const kept = state.find<Kept>(slot)
   kept?.records.push(own)
   state.put(slot, kept ?? { records: [own] })

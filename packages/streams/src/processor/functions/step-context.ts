@@ -143,7 +143,7 @@ export class StepContext extends TimerContext implements Cause {
     const byDefault = isAccepted ? Math.floor(timestamp) : undefined
     const isPlain = this.step !== undefined && !this.isTraced && this.trace === undefined
     if (isPlain && effects.write(topic, record, byDefault, this)) return
-    effects.send(topic, record, byDefault, this.#trace())
+    effects.send(topic, record, byDefault, this.#trace(), this)
     // A function that has returned may have left work behind, which the next step hands over.
     if (this.step === undefined) task.wake()
   }

@@ -15,7 +15,7 @@ import {
 } from '@actorlog/client'
 import type { TraceHeaders } from '../../cluster/tracing.ts'
 import type { Task } from '../../engine/program/program.ts'
-import { Destinations } from '../../handlers/destinations.ts'
+import { BATCH_HEADER_BYTES, Destinations } from '../../handlers/destinations.ts'
 import { Outputs } from '../../handlers/outputs.ts'
 import type { Told } from '../../messages/tells.ts'
 import { hashOf } from '../../state/byte-strings.ts'
@@ -56,6 +56,8 @@ export interface Cause {
 const NEVER = Number.NEGATIVE_INFINITY
 /** At most so much of a record is not its key, value and headers. */
 const OVERHEAD_BYTES = 48
+/** Half of a request. */
+const BATCH_BYTES_MAX = 512 * 1024
 /** The two lengths of a header. */
 const HEADER_BYTES = 10
 
@@ -73,6 +75,8 @@ export class StepEffects {
   readonly #origins = new OriginReader()
   /** Of the step that is running. */
   #outputs: Outputs
+  /** The event time of each of its records, which in a join differs from pair to pair. */
+  readonly #times: number[] = []
   #late: FetchedRecord | undefined
   /** The places in the task's outputs that may be taken back: first those that have a queue, then the running step's. */
   readonly #places: number[] = []
@@ -111,24 +115,20 @@ export class StepEffects {
     if (timestamp === undefined || this.#outputs.records.length > 0 || !isKeyAndValue(record))
       return false
     const isNamed = typeof topic === 'string'
-    if (!(isNamed || isReady(topic, this.#task.signal))) return false
+    const name = isNamed ? topic : topic?.name
+    const limits = this.destinations.limitsOf(name)
+    if (limits === undefined || !(isNamed || isReady(topic, this.#task.signal))) return false
     const key = isNamed ? (record.key ?? null) : encodeToText(topic.key, record.key ?? null)
     const value = isNamed ? record.value : encodeToText(topic.value, record.value ?? null)
     if (!isPart(key) || !isPart(value)) return false
-    const name = isNamed ? topic : topic.name
     const keySize = sizeOfPart(key)
     const valueSize = sizeOfPart(value)
-    const { encoded } = this.#originOf(cause, timestamp)
+    const { encoded } = this.#originOf(cause, cause.time, timestamp)
     const sizeBytes = OVERHEAD_BYTES + encoded.length + keySize + valueSize
-    const batchBytes = this.destinations.batchBytesFor(
-      name,
-      sizeBytes,
-      key !== null,
-      timestamp - this.now,
-    )
-    if (batchBytes === 0) return false
+    if (sizeBytes + BATCH_HEADER_BYTES > limits.bytesMax) return false
+    if ((key === null && limits.needsKey) || timestamp - this.now > limits.afterMsMax) return false
     const writer = this.#task.outputs.topic(name)
-    writer.batchBytes = batchBytes
+    writer.batchBytes = Math.min(limits.bytesMax, BATCH_BYTES_MAX)
     this.#add(writer.write(timestamp, key, value, encoded, undefined, keySize, valueSize))
     this.hasSent = true
     return true
@@ -139,8 +139,10 @@ export class StepEffects {
     record: ProducerRecord<unknown, unknown>,
     timestamp: number | undefined,
     trace: TraceHeaders | undefined,
+    cause: Cause,
   ): void {
     this.#outputs.add(topic, record, timestamp, trace)
+    this.#times[this.#outputs.records.length - 1] = cause.time
   }
 
   tell(told: Told, message: string): void {
@@ -154,13 +156,13 @@ export class StepEffects {
     let sizeBytes = OVERHEAD_BYTES + value.length
     for (const { key, value } of own ?? [])
       sizeBytes += HEADER_BYTES + sizeOfPart(key) + (value?.length ?? 0)
-    const batchBytes = this.destinations.batchBytesFor(topic, sizeBytes, false, 0)
-    if (batchBytes === 0)
-      this.destinations.check({ topic, record: { partition, value }, sizeBytes })
-    const writer = this.#task.outputs.topic(topic)
-    if (batchBytes > 0) writer.batchBytes = batchBytes
-    const timestamp = batchBytes > 0 ? this.now : this.readClock()
-    this.#add(writer.write(timestamp, null, value, own ?? NO_HEADERS, partition))
+    this.destinations.check({ topic, record: { partition, value }, sizeBytes })
+    const { outputs } = this.#task
+    const writer = outputs.topic(topic)
+    const limits = this.destinations.limitsOf(topic)
+    if (limits !== undefined) writer.batchBytes = Math.min(limits.bytesMax, BATCH_BYTES_MAX)
+    outputs.now = limits === undefined ? this.readClock() : this.now
+    this.#add(writer.write(undefined, null, value, own ?? NO_HEADERS, partition))
   }
 
   drop(late: FetchedRecord): void {
@@ -220,8 +222,9 @@ export class StepEffects {
   }
 
   #handOver(cause: Cause): void {
-    for (const [topic, record] of this.#outputs.records.splice(0)) {
-      this.#add(this.#task.send(topic, this.#checked(topic, record, cause)))
+    for (const [at, [topic, record]] of this.#outputs.records.splice(0).entries()) {
+      const origin = this.#originOf(cause, this.#times[at] ?? cause.time, record.timestamp)
+      this.#add(this.#task.send(topic, this.#checked(topic, record, origin)))
       this.hasSent = true
     }
     for (const [inbox, record] of this.#outputs.takeTells())
@@ -229,8 +232,7 @@ export class StepEffects {
   }
 
   /** With the header that carries event time. */
-  #checked(topic: string, given: RawOutput, cause: Cause): RawOutput {
-    const { value, encoded } = this.#originOf(cause, given.timestamp)
+  #checked(topic: string, given: RawOutput, { value, encoded }: OriginHeader): RawOutput {
     const { record, sizeBytes } = checkedRecord(topic, given)
     this.destinations.check({ topic, record, sizeBytes: encoded.length + HEADER_BYTES + sizeBytes })
     // Headers that are passed on have the origin of the input.
@@ -238,7 +240,7 @@ export class StepEffects {
     return { ...record, headers: [...own.filter(([name]) => name !== ORIGIN), [ORIGIN, value]] }
   }
 
-  #originOf({ raw, isClosing, time: given }: Cause, timestamp: unknown): OriginHeader {
+  #originOf({ raw, isClosing }: Cause, given: number, timestamp: unknown): OriginHeader {
     const time = Number(timestamp) === given || !Number.isFinite(given) ? undefined : given
     const from = raw && this.#origins.read(raw.headers)
     const last = this.#last
@@ -294,7 +296,6 @@ function isKeyAndValue(record: ProducerRecord<unknown, unknown>): boolean {
 /** Whether both codecs can encode now. */
 function isReady(topic: AnyTopic, signal: AbortSignal): boolean {
   return (
-    typeof topic?.name === 'string' &&
     topic.key.prepareEncode?.(signal) === undefined &&
     topic.value.prepareEncode?.(signal) === undefined
   )

@@ -87,7 +87,7 @@ async function run(window: object, seed: number, faults: number) {
     Object.assign(effects.destinations, {
       prepareTopic() {},
       // Some records are written at once, and some when their step has succeeded.
-      batchBytesFor: () => (faults > 0 && chance(4) === 0 ? 0 : 1e6),
+      limitsOf: () => (faults > 0 && chance(4) === 0 ? undefined : { bytesMax: 1e6 }),
     })
     const state = new KeyedState(store, settings.windowing, shapeOf(settings), () => {
       if (chance(200) < faults) throw new Error('too large for now')

@@ -34,19 +34,18 @@ interface Entries {
 const PART_BYTES = 256 * 1024
 const DIGITS = 14
 
-/** Copies the bytes, which are part of a whole fetch. */
-export function plainRecord(raw: FetchedRecord): PlainRecord {
+/** Copies the bytes, which are part of a whole fetch. If no function gets the value's bytes, they may share memory. */
+export function plainRecord(raw: FetchedRecord, isValueText = false): PlainRecord {
   const headers: PlainRecord['headers'] = []
   for (const [name, value] of raw.headers) headers.push([name, copy(value)])
   const { topic, partition, offset, timestamp, leaderEpoch, rare } = raw
-  const [key, value] = [copy(raw.key), copy(raw.value)]
+  const [key, value] = [copy(raw.key), copy(raw.value, isValueText)]
   const plain = { topic, partition, offset, timestamp, key, value, headers, leaderEpoch }
   return rare === undefined ? plain : { ...plain, ...rare }
 }
 
-function copy(bytes: Uint8Array | null): Uint8Array | null {
-  if (bytes === null) return null
-  // A join keeps it only until its state is stored.
+function copy(bytes: Uint8Array | null, mayShare = false): Uint8Array | null {
+  if (bytes === null || !mayShare) return bytes && new Uint8Array(bytes)
   const own = shortLivedBytes(bytes.length)
   own.set(bytes)
   return own
