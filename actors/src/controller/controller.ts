@@ -45,7 +45,7 @@ import {
   type Undecided,
 } from './forwarding.ts'
 import { MetadataLog } from './metadata-log.ts'
-import { ParkedDecisions } from './parked-decisions.ts'
+import { NEXT_CONTROLLER_MS, ParkedDecisions } from './parked-decisions.ts'
 import { PendingReplies, type PropagationMessages, undecided } from './pending-replies.ts'
 import { type MemberMessages, QuorumMember, type Sent } from './quorum-member.ts'
 import { quorumTimeouts } from './quorum-timeouts.ts'
@@ -78,6 +78,7 @@ interface Own extends ControllerProtocol, MemberMessages, ForwardMessages, Propa
   lookDue(message: object): void
   bootstrapDue(message: object): void
   parkedDue(message: object): void
+  successorDue(message: object): void
   snapshotDue(message: object): void
   snapshotKept(message: SnapshotKept): void
 }
@@ -149,6 +150,8 @@ export class ControllerActor implements Actor<Own> {
         return this.#writeBootstrap(context)
       case 'parkedDue':
         return this.#decideParked(context)
+      case 'successorDue':
+        return this.#isActive ? undefined : this.#pending.refuseAll(context)
       case 'snapshotDue':
         return this.#snapshot(context)
       case 'snapshotKept':
@@ -160,6 +163,8 @@ export class ControllerActor implements Actor<Own> {
       case 'resign':
         this.#writeBootstrap(context)
         member.resign()
+        // Its node is stopping.
+        this.#pending.refuseAll(context)
         return context.reply(message.replyTo, { done: true })
       default:
         return message satisfies never
@@ -205,7 +210,7 @@ export class ControllerActor implements Actor<Own> {
     this.#snapshots = new SnapshotTaking(log, settings, now, context.device('snapshotKept'))
     const events = {
       committed: (highWatermark: number) => this.#commit(highWatermark, context),
-      restored: (image: MetadataImage) => this.#restore(image),
+      restored: (image: MetadataImage) => this.#restore(image, context),
       activated: () => this.#activate(context),
       roleChanged: (role: RaftEffect<never> & { type: 'changeRole' }) =>
         this.#roleChanged(role, context),
@@ -246,7 +251,8 @@ export class ControllerActor implements Actor<Own> {
     if (records.length > 0 && !this.#append(records, context)) {
       return context.reply(replyTo, undecided(errorCodes.NOT_CONTROLLER))
     }
-    this.#pending.add(replyTo, reply, (this.#log as MetadataLog).endOffset)
+    const { endOffset, lastEpoch: epoch } = this.#log as MetadataLog
+    this.#pending.add({ asked, response: reply, endOffset, epoch })
     this.#answerCommitted(context)
   }
 
@@ -349,7 +355,9 @@ export class ControllerActor implements Actor<Own> {
 
   #answerCommitted(context: Context<Own>): void {
     const { endOffset } = (this.#controller as Controller).committed
-    this.#pending.answer(endOffset, context)
+    const log = this.#log as MetadataLog
+    const endOf = (epoch: number): number => log.endOffsetForEpoch(epoch)?.endOffset ?? 0
+    for (const asked of this.#pending.answer(endOffset, endOf, context)) this.#park(asked, context)
     this.#answerPropagated(context)
   }
 
@@ -384,7 +392,8 @@ export class ControllerActor implements Actor<Own> {
       const controller = this.#controller as Controller
       controller.deactivate()
       this.#replayedTo = controller.image.endOffset
-      this.#pending.refuseAll(context)
+      this.#pending.resigned(context)
+      context.startTimer('successor', NEXT_CONTROLLER_MS, { type: 'successorDue' })
     }
     // A leader may be known now, and requests wait for one.
     context.atTurnEnd({ type: 'publishDue' })
@@ -394,7 +403,9 @@ export class ControllerActor implements Actor<Own> {
   }
 
   /** The leader's snapshot replaces everything that was replayed here. */
-  #restore(image: MetadataImage): void {
+  #restore(image: MetadataImage, context: Context<Own>): void {
+    // A snapshot does not show which decisions it holds.
+    this.#pending.refuseAll(context)
     this.#snapshots?.giveUp()
     ;(this.#controller as Controller).restore(image)
     this.#replayedTo = image.endOffset

@@ -1,10 +1,11 @@
 // Replies of the active controller, in the order of its decisions: each is sent once everything before it is committed.
 // A client's reply also waits a moment for the other brokers, so that its next request finds the change on any of them.
+// After a loss of leadership a client's reply still waits: the log of the next leader shows if the decision stands.
 import type { ControllerRequest, ControllerResponse } from '@actorlog/metadata'
 import { errorCodes } from '@actorlog/protocol'
 import type { BaseContext, Context } from '@actorlog/runtime'
 import type { ControllerAnswer } from '../protocols/controller-protocol.ts'
-import type { DecideReply } from './forwarding.ts'
+import type { Undecided } from './forwarding.ts'
 
 /** Decisions that may wait for the quorum; beyond it new ones are refused. */
 const PENDING_MAX = 10_000
@@ -26,10 +27,11 @@ export interface PropagationMessages {
 }
 
 interface Pending {
-  readonly replyTo: DecideReply
+  readonly asked: Undecided
   readonly response: ControllerResponse
   /** The end of the metadata log right after the decision. */
   readonly endOffset: number
+  readonly epoch: number
 }
 
 /** Replies that wait for the quorum. */
@@ -46,20 +48,28 @@ export class PendingReplies {
     return this.#propagating.length > 0
   }
 
-  add(replyTo: DecideReply, response: ControllerResponse, endOffset: number): void {
-    this.#waiting.push({ replyTo, response, endOffset })
+  add(pending: Pending): void {
+    this.#waiting.push(pending)
   }
 
-  /** Everything below `committed` is on the disks of a majority. */
-  answer(committed: number, context: BaseContext): void {
+  /**
+   * Everything below `committed` is on the disks of a majority. Returns the requests whose decisions a later leader has
+   * dropped from the log.
+   */
+  answer(committed: number, endOf: (epoch: number) => number, context: BaseContext): Undecided[] {
+    const dropped: Undecided[] = []
     let count = 0
     for (const pending of this.#waiting) {
-      if (pending.endOffset > committed) break
-      if (OF_BROKERS.has(pending.response.api)) succeed(pending, context)
+      const epochEnd = endOf(pending.epoch)
+      if (pending.endOffset > Math.min(committed, epochEnd)) {
+        if (committed <= epochEnd) break
+        dropped.push(pending.asked)
+      } else if (OF_BROKERS.has(pending.response.api)) succeed(pending, context)
       else this.#propagating.push({ ...pending, dueAt: context.now + PROPAGATION_MS_MAX })
       count++
     }
     if (count > 0) this.#waiting.splice(0, count)
+    return dropped
   }
 
   /** Every live broker knows that everything below `propagated` is committed. */
@@ -74,17 +84,27 @@ export class PendingReplies {
     else context.startTimer('propagation', next.dueAt - context.now, { type: 'propagationDue' })
   }
 
-  /** This replica is no longer the active controller: its decisions may never be committed. */
-  refuseAll(context: BaseContext): void {
+  /** This replica is no longer the active controller. Brokers do not wait, since they retry. */
+  resigned(context: BaseContext): void {
     for (const pending of this.#propagating.splice(0)) succeed(pending, context)
-    for (const { replyTo } of this.#waiting.splice(0)) {
-      context.reply(replyTo, undecided(errorCodes.NOT_CONTROLLER))
+    for (const pending of this.#waiting.splice(0)) {
+      if (OF_BROKERS.has(pending.response.api)) refuse(pending, context)
+      else this.#waiting.push(pending)
     }
+  }
+
+  /** This replica will not learn whether its decisions are committed. */
+  refuseAll(context: BaseContext): void {
+    for (const pending of this.#waiting.splice(0)) refuse(pending, context)
   }
 }
 
-function succeed({ replyTo, response }: Pending, context: BaseContext): void {
-  context.reply(replyTo, { errorCode: errorCodes.NONE, response })
+function refuse({ asked }: Pending, context: BaseContext): void {
+  context.reply(asked.replyTo, undecided(errorCodes.NOT_CONTROLLER))
+}
+
+function succeed({ asked, response }: Pending, context: BaseContext): void {
+  context.reply(asked.replyTo, { errorCode: errorCodes.NONE, response })
 }
 
 /** The answer to a request that was not decided here. */
