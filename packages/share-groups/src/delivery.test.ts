@@ -224,7 +224,7 @@ t.test('a fetch for few records does not wait if the log has its minBytes', asyn
   t.equal(acquiredOf(send(sizeBytes + 1)), 'waiting')
 })
 
-t.test('a fetch that can take nothing is answered without a wait', async (t) => {
+t.test('a fetch that can take nothing is answered without a wait, as in Kafka', async (t) => {
   for (const [limits, acquired] of [
     [{ maxBytes: 0 }, ''],
     [{ maxRecords: 0 }, ''],
