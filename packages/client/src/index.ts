@@ -94,6 +94,7 @@ export {
   conversionOf,
   explainBigint,
   type JsonCodecOptions,
+  noteBigintGiven,
 } from './large-integers.ts'
 export { nodeDoors } from './node-doors.ts'
 export { onAbort } from './on-abort.ts'

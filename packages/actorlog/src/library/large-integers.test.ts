@@ -130,6 +130,23 @@ t.test('a handler that fails on the bigint is told of the option', async (t) => 
   await t.rejects(run.result(), { message: HINT })
 })
 
+t.test('so is a handler that has the bigint from a registry', async (t) => {
+  // In a process of its own, since no other codec may have given a bigint.
+  const program = `import { Cluster, codec, topic } from '${new URL('../index.js', import.meta.url)}'
+    const cluster = await Cluster.start({ brokers: 1, schemaRegistry: true })
+    const value = codec.json({ registry: cluster.schemaRegistryUrl, schema: { type: 'object' } })
+    const events = topic('events', { value, partitions: 1 })
+    await cluster.admin.createTopics(events)
+    await cluster.producer().send(events, { value: { id: ${DIGITS}n } })
+    await cluster
+      .consumer({ topics: events, group: 'g', from: 'earliest' })
+      .run(({ value }) => process.exit(value.id / 1e6), { retry: { attempts: 1 } })
+      .catch((error) => console.log(error.message))
+    await cluster.close()`
+  const { stdout, stderr } = spawnSync(process.execPath, ['--input-type=module', '-e', program])
+  t.match(String(stdout), HINT, String(stderr))
+})
+
 t.test('so is a program that ends with it', async (t) => {
   const program = `import { codec } from '${import.meta.resolve('@actorlog/client')}'
     codec.json().decode(Buffer.from('${DIGITS}')) / 1e6`

@@ -9,6 +9,7 @@ import {
   type Duration,
   durationMs,
   type JsonCodecOptions,
+  noteBigintGiven,
   type StandardSchemaV1,
 } from '@actorlog/client'
 import type { ParsedSchema, SchemaId, SchemaType } from '@actorlog/record-schemas'
@@ -187,6 +188,8 @@ function registryCodec<T>(
     const { value } = formats.decodeFramed(writer, frame.bytes, 'native', own)
     const root = { value }
     if (convert !== undefined) for (const it of bigintsIn(root)) it.set(convert(`${it.value}`))
+    // Avro and Protobuf have no option that the advice could name.
+    else if (schemaType === 'JSON' && bigintsIn(root).length > 0) noteBigintGiven()
     // The caller has named the type that its schema describes.
     return root.value as T
   }
