@@ -1,5 +1,6 @@
-// In a bundle, this file stands for the package lmdb. A project that has the same version shares our binary, and two
-// copies of the JavaScript would disagree about its read buffer after a value of 16 MiB. So the project's copy is used.
+// In a bundle, this file stands for the package lmdb. A project that has the same version shares our binary, and lmdb
+// lets the first copy of its JavaScript that opens a database open all later ones. Ours lacks the dictionary for
+// compression and the native msgpackr, so the project's copy is used.
 const { dirname, join } = require('node:path')
 
 function isInstalled() {

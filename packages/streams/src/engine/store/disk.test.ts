@@ -1,5 +1,6 @@
 // Damaged files are found before LMDB gets them, and whole ones are not taken for damaged.
 import { deepStrictEqual, equal, throws } from 'node:assert/strict'
+import { execFileSync } from 'node:child_process'
 import { cpSync, mkdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { searchSize } from '@actorlog/assert/long-tests'
@@ -114,3 +115,23 @@ t.test(
     }
   },
 )
+
+// The binary for N-API, which most platforms use, replaces its one read buffer for a value of more than 16 MiB. That is
+// safe only because lmdb lets the first copy of its JavaScript open all databases.
+t.test("an application's lmdb as an ES module leaves our reads right", WITH_LMDB, async (t) => {
+  for (const first of ['ours', 'theirs']) {
+    const program = `Object.defineProperty(process.versions, 'modules', { value: '0' })
+      const lmdb = await import('${import.meta.resolve('lmdb')}')
+      const { LmdbDisk } = await import('${import.meta.resolve('./disk.js')}')
+      const open = () => lmdb.open(process.argv[1] + '-theirs', { encoding: 'binary', noSync: true })
+      const early = ${first === 'theirs'} && open()
+      const disk = new LmdbDisk(process.argv[1], 'token')
+      const theirs = early || open()
+      disk.save(new Map([['a', { value: 'A' }], ['b', { value: 'B' }]]), {})
+      theirs.putSync('large', Buffer.alloc(17 * 2 ** 20, 7))
+      const reads = [disk.get('a').value, theirs.getBinaryFast('large')[0], disk.get('b').value]
+      console.log(lmdb.v8AccelerationEnabled, ...reads)`
+    const words = ['--input-type=module', '-e', program, join(root, `first-${first}`)]
+    t.equal(execFileSync(process.execPath, words, { encoding: 'utf8' }), 'false A 7 B\n')
+  }
+})
