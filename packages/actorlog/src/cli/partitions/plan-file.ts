@@ -3,6 +3,7 @@
 
 import type { TopicPartition } from '@actorlog/client'
 import { usageError } from '../../library/command-error.ts'
+import { withoutJsonComments } from '../../library/input/json-comments.ts'
 import { readTextFile } from '../../library/input/text-file.ts'
 import { jsonLine } from '../../library/output/json.ts'
 import type { Warn } from '../../library/output/warning.ts'
@@ -67,7 +68,9 @@ function valuesIn(text: string, path: string): unknown[] {
       `${path} is the whole output of Kafka's tool: keep only the JSON of the assignment you want`,
     )
   }
-  const lines = text.split('\n').map((line) => line.trim())
+  const lines = withoutJsonComments(text)
+    .split('\n')
+    .map((line) => line.trim())
   const filled = lines.filter((line) => line !== '')
   const isByLine = filled.every((line) => line.startsWith('{') && line.endsWith('}'))
   if (!isByLine) return [parsedJson(text, `${path} is not a plan: it`)]

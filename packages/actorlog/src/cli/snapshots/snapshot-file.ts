@@ -134,6 +134,8 @@ export async function readHead(path: string): Promise<SnapshotHead> {
     )
     if (format !== FORMAT) break
     if (version === VERSION) return checked(path, headSchema, line)
+    if (typeof version !== 'number' || version < VERSION)
+      throw damaged(path, `line ${line.number}: version is not what a snapshot has`)
     throw new CommandError(`${path} is a snapshot of a newer version of actorlog`, {
       code: 'NEWER_FORMAT',
       exitCode: exitCodes.taken,
@@ -164,7 +166,10 @@ export async function* readRecords(path: string): AsyncGenerator<SnapshotRecord[
       const record = usualRecord(line.text) ?? unusual(parsed(path, line))
       if (record === undefined) continue
       if (record.partition >= (partitions.get(record.topic) ?? 0))
-        throw damaged(path, `record ${count + 1} belongs to none of its partitions`)
+        throw damaged(
+          path,
+          `line ${line.number}: the first line lists no partition ${record.partition} of ${JSON.stringify(record.topic.slice(0, 249))}`,
+        )
       count += 1
       records.push(record)
     }
