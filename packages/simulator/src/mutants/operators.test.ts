@@ -46,3 +46,9 @@ t.test(
     t.equal(await outcomeOf(2, 60), 'passed')
   },
 )
+
+t.test('a mutant that waits without using CPU hangs too', async (t) => {
+  const put = 'let last = Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0)'
+  const edit = { in: 'simulator/mutants/fixtures/count', find: 'let last = 0', put }
+  t.equal((await runTests([`${FOLDER}/count.test.js`], [edit], 60, 3)).outcome, 'hung')
+})
