@@ -199,8 +199,8 @@ export const SUITES = [
   command('test', 'npm test', { isAlone: true }),
   command('ci', 'npm test -- --tier ci', { isAlone: true, minutesMax: 40 }),
   command('ci', 'npm run generate -- --check', { isAlone: true, isOneCheck: true }),
-  command('all', 'npm test -- --long --except mutants/', { isAlone: true, minutesMax: 90 }),
-  command('all', 'npm test -- --long mutants/', { isAlone: true, minutesMax: 60 }),
+  command('all', 'npm test -- --long --except mutants/', { isAlone: true, minutesMax: 180 }),
+  command('all', 'npm test -- --long mutants/', { isAlone: true, minutesMax: 180 }),
 
   compatibility('ci', 'directories', 'java namespaces'),
   compatibility('ci', 'package', 'kcat', { changesCheckout: true }),

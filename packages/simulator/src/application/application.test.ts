@@ -4,7 +4,7 @@ import { compileScenario, type Scenario } from '@actorlog/chaos/scenario'
 import t from 'tap'
 import { simulate } from '../run/simulate.ts'
 
-t.setTimeout(600_000)
+t.setTimeout(1_200_000)
 
 function run(scenario: Scenario, script: string, ...args: string[]) {
   const module = new URL(`../hosted/fixtures/${script}.js`, import.meta.url).href

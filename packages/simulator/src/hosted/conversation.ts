@@ -60,14 +60,31 @@ export function newTurn(): Int32Array {
   return new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT)).fill(PROGRAM)
 }
 
-/** The simulation's end: waits for the program. Undefined when it has not responded within this real time. */
+/** A program that has used this much CPU during a wait is neither dead nor blocked. */
+const PROGRESS_MS = 100
+const WAIT_MS_MIN = 5_000
+
+/**
+ * The simulation's end: waits for the program. Undefined when it has not responded within this real time, or, as long as
+ * a busy machine lets it work a little, within as much CPU time.
+ */
 export function heardFrom(
   { port, turn }: Line,
   realMsMax: number,
 ): readonly ProgramRequest[] | undefined {
+  let usedMs = 0
   // A late notification of the previous turn may wake a thread that waits for the next one.
-  while (Atomics.load(turn, 0) === PROGRAM)
-    if (Atomics.wait(turn, 0, PROGRAM, realMsMax) === 'timed-out') return undefined
+  while (Atomics.load(turn, 0) === PROGRAM) {
+    // Most turns are short, and need no look at the CPU time.
+    if (Atomics.wait(turn, 0, PROGRAM, PROGRESS_MS) !== 'timed-out') continue
+    const before = process.cpuUsage()
+    const waitMs = Math.max(WAIT_MS_MIN, realMsMax - usedMs)
+    if (Atomics.wait(turn, 0, PROGRAM, waitMs) !== 'timed-out') continue
+    const { user, system } = process.cpuUsage(before)
+    const progressMs = (user + system) / 1000
+    usedMs += progressMs
+    if (progressMs < PROGRESS_MS || usedMs >= realMsMax) return undefined
+  }
   return receiveMessageOnPort(port)?.message as readonly ProgramRequest[]
 }
 

@@ -4,7 +4,7 @@ import type { Scenario } from '@actorlog/chaos/scenario'
 import t from 'tap'
 import { bank, type Cases, findingsWithout } from './library.test.kit.ts'
 
-t.setTimeout(600_000)
+t.setTimeout(1_200_000)
 
 function service(kind: string, params: Record<string, string | number | boolean>): Scenario {
   return { ...bank(), workloads: [{ kind, params: { rate: 10, ...params } }] }

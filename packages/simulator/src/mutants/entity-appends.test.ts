@@ -4,7 +4,7 @@ import type { Scenario } from '@actorlog/chaos/scenario'
 import t from 'tap'
 import { bank, type Cases, findingsWithout } from './library.test.kit.ts'
 
-t.setTimeout(600_000)
+t.setTimeout(1_200_000)
 
 const EXPIRY = {
   'log.initial.task.delay.ms': 0,

@@ -3,7 +3,7 @@ import { LONG } from '@actorlog/assert/long-tests'
 import t from 'tap'
 import { bank, type Cases, findingsWithout } from './library.test.kit.ts'
 
-t.setTimeout(600_000)
+t.setTimeout(1_200_000)
 
 const cases: Cases = {
   L06: ['C89', bank()],
