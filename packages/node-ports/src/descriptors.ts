@@ -13,6 +13,11 @@ export function descriptorLimit(): number {
   return limit > 0 ? limit : Number.POSITIVE_INFINITY
 }
 
+/** Node has raised its soft limit to the hard one, which `ulimit -n` cannot raise without privileges. */
+export function descriptorRemedy(limit: number = 4096): string {
+  return `start from a shell that has not lowered it, or raise it to ${limit} in /etc/security/limits.conf, with a service's LimitNOFILE or a container's --ulimit nofile`
+}
+
 function fromProc(): number | string | undefined {
   try {
     return /^Max open files +(\d+)/m.exec(fs.readFileSync('/proc/self/limits', 'utf8'))?.[1]

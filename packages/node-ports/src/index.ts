@@ -1,5 +1,5 @@
 export { nodeClock } from './clock.ts'
-export { descriptorLimit } from './descriptors.ts'
+export { descriptorLimit, descriptorRemedy } from './descriptors.ts'
 export { nodeFiles } from './files.ts'
 export { type MachineLimits, machineLimits } from './machine-limits.ts'
 export { makePrivateFolder } from './private-folder.ts'

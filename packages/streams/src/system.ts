@@ -24,6 +24,7 @@ import {
 import { Member, type RunningProcessor } from './engine/group/member.ts'
 import type { RunnableDefinition } from './engine/group/partition-actor.ts'
 import { loadLmdb } from './engine/store/disk.ts'
+import { openFilesWarning } from './engine/store/open-files.ts'
 import { Caller } from './entity/calls/caller.ts'
 import { type EntityIdOptions, type EntityIdPage, listEntityIds } from './entity/tools/ids.ts'
 import { type EntityDefinition, type EntityRef, refOf } from './messages/ref.ts'
@@ -60,6 +61,8 @@ export interface SystemOptions extends ActorSystemOptions {
 /** Actors and the threads they run on. Leaving an `await using` block closes it. */
 export class System extends ActorSystem {
   readonly #members = new Map<string, Member>()
+  /** By member, for a system with a state directory that has not warned of the limit on open files. */
+  #partitionsOnDisk: Map<string, number> | undefined
   #caller: Caller | undefined
   #closeTimeoutMs = CLOSE_TIMEOUT_MS
   readonly #readers = new WeakMap<object, StateReader>()
@@ -88,6 +91,7 @@ export class System extends ActorSystem {
     const system = new System(
       await startParts(options, access, access?.systemId, inheritsPreloads, access?.breakpointMs),
     )
+    if (stateDir !== undefined) system.#partitionsOnDisk = new Map()
     if (connection !== undefined) connectMainThread(system.thread, connection)
     return system
   }
@@ -111,11 +115,23 @@ export class System extends ActorSystem {
       system: this,
       thread: this.thread,
       report: (event) => this.emit(event),
-      closed: () => this.#members.delete(name),
+      divided: (partitions) => this.#checkOpenFiles(name, partitions),
+      closed: () => {
+        this.#members.delete(name)
+        this.#partitionsOnDisk?.delete(name)
+      },
     })
     this.#members.set(name, member)
     await member.start()
     return 'processor' in definition ? Object.assign(member, this.processor(definition)) : member
+  }
+
+  #checkOpenFiles(name: string, partitions: number): void {
+    const counts = this.#partitionsOnDisk?.set(name, partitions)
+    const warning = counts && openFilesWarning([...counts.values()].reduce((a, b) => a + b))
+    if (warning === undefined) return
+    this.#partitionsOnDisk = undefined
+    process.emitWarning(warning, { type: 'ActorWarning', code: 'ACTORLOG_LOW_LIMIT' })
   }
 
   /** Reads the committed state of a processor, wherever it runs, and also if it does not. */

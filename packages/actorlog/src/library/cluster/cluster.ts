@@ -43,7 +43,7 @@ import {
 import { ConnectedCluster } from './connected-cluster.ts'
 import { type ClusterEvent, type EventOptions, EventStreams } from './event-stream.ts'
 import { type HttpAccess, type HttpServer, serveHttp, servesHttp } from './http.ts'
-import { limitWarnings } from './limit-warnings.ts'
+import { type Demand, limitWarnings, whyNoConnection } from './limit-warnings.ts'
 import { withListenerCopies } from './listener-copies.ts'
 import { type SecuredOptions, withListeners } from './listener-options.ts'
 import { nodeIdWarnings } from './node-id-warning.ts'
@@ -157,7 +157,9 @@ export class Cluster extends ConnectedCluster {
       return cluster
     } catch (error) {
       await started.brokers.close({ now: true })
-      throw error
+      const isHungUp = error instanceof ActorlogError && error.code === 'NETWORK_EXCEPTION'
+      const why = isHungUp ? whyNoConnection(demandOf(options, started.startOptions)) : undefined
+      throw why === undefined ? error : new ActorlogError('START_FAILED', why, { cause: error })
     }
   }
 
@@ -409,9 +411,7 @@ async function startBrokers(options: ClusterOptions, command?: CommandOptions): 
     (options.schemaRegistry ?? false) !== false
   // A command has named them in its own way, and a cluster without ports and files meets none.
   if (command === undefined && (isReachable || startOptions.folder !== undefined)) {
-    const { brokers, threadsPerBroker = 1, folder } = startOptions
-    const threads = hasThreads(options) ? brokers * threadsPerBroker : 0
-    for (const message of limitWarnings({ threads, folder }))
+    for (const message of limitWarnings(demandOf(options, startOptions)))
       process.emitWarning(message, { type: 'ActorlogWarning', code: 'ACTORLOG_LOW_LIMIT' })
   }
   try {
@@ -430,6 +430,13 @@ async function startBrokers(options: ClusterOptions, command?: CommandOptions): 
     if (!(cause instanceof StartError)) throw cause
     throw new ActorlogError('START_FAILED', cause.message, { cause, hint: hintOf(cause.reason) })
   }
+}
+
+function demandOf(
+  options: ClusterOptions,
+  { brokers, threadsPerBroker = 1, folder }: BrokerOptions,
+): Demand {
+  return { threads: hasThreads(options) ? brokers * threadsPerBroker : 0, folder }
 }
 
 function hintOf(reason: string): string {

@@ -4,7 +4,13 @@
 import { existsSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { descriptorBudget } from '@actorlog/broker/descriptor-budget'
-import { type MachineLimits, machineLimits, nodeFiles } from '@actorlog/node-ports'
+import {
+  descriptorLimit,
+  descriptorRemedy,
+  type MachineLimits,
+  machineLimits,
+  nodeFiles,
+} from '@actorlog/node-ports'
 
 /** What a cluster asks of the machine. */
 export interface Demand {
@@ -41,21 +47,11 @@ export function limitWarnings(
     groupThreads,
     memoryBytes,
   } = limits
-  const { acceptsBelow } = descriptorBudget(
-    folder === undefined ? 0 : Math.max(1, threads),
-    descriptors,
-  )
-  const connections = acceptsBelow - DESCRIPTORS.process - DESCRIPTORS.thread * threads
-  const room =
-    connections < 1
-      ? 'no connection'
-      : `about ${connections} connections, and a client opens several`
   const threadsNeeded = THREADS_BESIDES + threads
   const memoryNeeded = (128 + 48 * threads) * MIB
-  // Node has raised its soft limit on descriptors to the hard one, which `ulimit -n` cannot raise without privileges.
   return [
-    connections < CONNECTIONS_FEW &&
-      `the hard limit of ${descriptors} open files (ulimit -Hn) leaves room for ${room}: start from a shell that has not lowered it, or raise it to 4096 in /etc/security/limits.conf, with a service's LimitNOFILE or a container's --ulimit nofile`,
+    connectionsLeft({ threads, folder }, descriptors) < CONNECTIONS_FEW &&
+      descriptorText({ threads, folder }, descriptors),
     folder !== undefined &&
       fileBytes < SEGMENT_BYTES &&
       `files are limited to ${sizeOf(fileBytes)}, and a broker fails when a log segment grows beyond that: lift the limit with ulimit -f unlimited`,
@@ -72,6 +68,24 @@ export function limitWarnings(
     memoryBytes < memoryNeeded &&
       `memory is limited to ${sizeOf(memoryBytes)}, and the cluster needs about ${sizeOf(memoryNeeded)}: raise a container's --memory or a service's MemoryMax, or start fewer brokers`,
   ].filter((message) => message !== false)
+}
+
+/** Why the brokers hang up on every client, if that is due to the limit on open files. */
+export function whyNoConnection(demand: Demand): string | undefined {
+  const limit = descriptorLimit()
+  return connectionsLeft(demand, limit) < 1 ? descriptorText(demand, limit) : undefined
+}
+
+function connectionsLeft({ threads, folder }: Demand, limit: number): number {
+  const { acceptsBelow } = descriptorBudget(folder === undefined ? 0 : Math.max(1, threads), limit)
+  return acceptsBelow - DESCRIPTORS.process - DESCRIPTORS.thread * threads
+}
+
+function descriptorText(demand: Demand, limit: number): string {
+  const count = connectionsLeft(demand, limit)
+  const room =
+    count < 1 ? 'no connection' : `about ${count} connections, and a client opens several`
+  return `the hard limit of ${limit} open files (ulimit -Hn) leaves room for ${room}: ${descriptorRemedy()}`
 }
 
 function freeBytesAt(folder: string | undefined): number {

@@ -35,6 +35,8 @@ export interface MemberHost {
   readonly system: System
   readonly thread: Thread
   report(event: ActorEvent): void
+  /** The system may be assigned this many partitions of the program. */
+  divided(partitions: number): void
   closed(): void
 }
 
@@ -112,6 +114,7 @@ export class Member implements RunningProcessor {
     while (!this.#closed.signal.aborted) {
       try {
         const division = await prepareTopics(client, this.#program)
+        this.#host.divided(division.partitions)
         const hasChanged = await this.#join(client, division, () => {
           hasStarted = true
           started()
