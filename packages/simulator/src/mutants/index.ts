@@ -67,6 +67,7 @@ import { earlyTrim } from './planted/l25-early-trim.ts'
 import { replayOrder } from './planted/l26-replay-order.ts'
 import { lostReceive } from './planted/l27-lost-receive.ts'
 import { checkpointAsks } from './planted/l28-checkpoint-asks.ts'
+import { movedKeys } from './planted/l29-moved-keys.ts'
 import { unchangedLeader } from './planted/q01-unchanged-leader.ts'
 import { lateDivergence } from './planted/q02-late-divergence.ts'
 import { lonelyController } from './planted/q07-lonely-controller.ts'
@@ -139,6 +140,7 @@ export const mutants: readonly Mutant[] = [
   replayOrder,
   lostReceive,
   checkpointAsks,
+  movedKeys,
   earlyAnswer,
   noTruncation,
   noComparison,

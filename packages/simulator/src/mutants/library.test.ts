@@ -1,9 +1,9 @@
 // Faults that the library has had, or could have, are found, in runs that have no findings without them.
 import { LONG } from '@actorlog/assert/long-tests'
 import t from 'tap'
-import { type Cases, findingsWithout } from './library.test.kit.ts'
+import { bank, type Cases, findingsWithout } from './library.test.kit.ts'
 
-t.setTimeout(600_000)
+t.setTimeout(1_200_000)
 
 const expiry = {
   'log.initial.task.delay.ms': 0,
@@ -72,6 +72,33 @@ const cases: Cases = {
     {
       cluster: { brokers: 1 },
       workloads: [{ kind: 'processor', params: { state: 'sessions', table: true } }],
+    },
+  ],
+  L29: [
+    'C86',
+    {
+      time: '10s',
+      cluster: bank().cluster ?? {},
+      workloads: [
+        { kind: 'processor', params: { state: 'keys', change: 'add-partitions', partitions: 1 } },
+      ],
+      // Nothing is committed until the processes are killed. The feeder's successor then moves keys to the new partition.
+      // Client 3 is the feeder, and client 5 the processor.
+      faults: [
+        {
+          at: '0s',
+          for: '9s',
+          kind: 'refusal',
+          target: { calls: { api: 'TxnOffsetCommit' } },
+          params: { error: 'COORDINATOR_LOAD_IN_PROGRESS' },
+        },
+        ...[3, 5].map((client) => ({
+          at: '8s' as const,
+          kind: 'crash-client',
+          target: { client },
+          params: { downMs: 100 },
+        })),
+      ],
     },
   ],
 }

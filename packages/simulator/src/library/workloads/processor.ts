@@ -181,8 +181,8 @@ class Processing implements RunningLibraryWorkload {
   /** The input of the version that is deployed. */
   #input: string
   #hasRefused = false
-  /** The partitions of the input at the first operation after the first output. */
-  #partitionsAtOutput: number | undefined
+  /** The partitions of the input when the processor's function was first called: by then it has taken a partition. */
+  #partitionsAtStart: number | undefined
 
   constructor(stage: LibraryStage, params: ProcessorParams) {
     this.#stage = stage
@@ -210,8 +210,6 @@ class Processing implements RunningLibraryWorkload {
   }
 
   operate(ordinal: number, isCalm: boolean): void {
-    if (this.#partitionsAtOutput === undefined && this.#outputs().length > 0)
-      this.#partitionsAtOutput = this.#stage.partitions(this.#input)
     if (this.#table?.fill() !== false) this.#feeder.feed(ordinal, this.#inputs)
     this.#chain?.operate(ordinal)
     this.#deployment.operate(ordinal, isCalm)
@@ -263,8 +261,7 @@ class Processing implements RunningLibraryWorkload {
    */
   #statePartitions(): readonly (number | undefined)[] {
     const { change, keyBy, partitions } = this.#params
-    const used = this.#stage.partitions(`${this.#stage.id}-changelog`)
-    const atStart = Math.min(used, this.#partitionsAtOutput ?? used)
+    const atStart = this.#partitionsAtStart ?? partitions
     if (change !== 'add-partitions' || keyBy !== 'none' || atStart <= partitions) return [undefined]
     return Array.from({ length: this.#stage.partitions(this.#input) }, (_, at) => at)
   }
@@ -324,8 +321,15 @@ class Processing implements RunningLibraryWorkload {
     const system = await startSystem(client, process, failed)
     const { id } = this.#stage
     const chain = this.#chain ? chainOf(id, this.#params, release, TIMEOUTS) : []
+    const watched: Release = {
+      ...release,
+      outsideCall: (...given) => {
+        this.#partitionsAtStart ??= this.#stage.partitions(this.#input)
+        return release.outsideCall(...given)
+      },
+    }
     try {
-      const definitions = [counting(id, this.#input, this.#params, release), ...chain]
+      const definitions = [counting(id, this.#input, this.#params, watched), ...chain]
       await Promise.all(definitions.map((definition) => system.run(definition)))
     } catch (error) {
       this.#hasRefused ||= isRefusal(error)
