@@ -5,23 +5,16 @@
 //   .ci/run --all gallery soak    a part: the suites whose name contains one of the words
 //   .ci/run --all --list          only their names, tiers and needs
 import { spawn, spawnSync } from 'node:child_process'
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  openSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs'
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import process, { chdir, env, exit, stderr, stdout } from 'node:process'
+import process, { chdir, env, exit, stderr } from 'node:process'
 import { rootCertificates } from 'node:tls'
 import { parseArgs } from 'node:util'
 import { NEEDS, SUITES } from './checks.mjs'
 import { missing, reasonOf } from './missing.mjs'
 import { outcomeOf } from './outcome.mjs'
+import { say, sideBySide } from './running.mjs'
 import { ROOT } from './workspaces.mjs'
 
 /** Most suites wait for much of their time. The same on every machine. */
@@ -51,6 +44,8 @@ if (flags.list) {
 chdir(ROOT)
 const startedMs = Date.now()
 const scratch = mkdtempSync(join(tmpdir(), 'actorlog-ci.'))
+/** Made while no suite writes to the checkout. Those that change it get a copy of this. */
+const unchanged = join(scratch, 'checkout')
 const running = new Set()
 const results = []
 process.on('exit', () => {
@@ -59,15 +54,13 @@ process.on('exit', () => {
 })
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => exit(130))
 mkdirSync(LOGS, { recursive: true })
-mkdirSync(join(scratch, 'shared'))
-Object.assign(env, {
-  ACTORLOG_CI_SHARED: join(scratch, 'shared'),
-  npm_config_prefer_offline: 'true',
-})
+const shared = join(scratch, 'shared')
+mkdirSync(shared)
+Object.assign(env, { ACTORLOG_CI_SHARED: shared, npm_config_prefer_offline: 'true' })
 moveCertificatesToNpm()
 
 const needs = [...new Set(chosen.flatMap((suite) => suite.needs))]
-await installPackages()
+const lacking = await installPackages(missing(needs))
 const prepared = execute('prepare', ['nice', '.ci/prepare', ...needs])
 // `npm test` builds the checkout; in a part without it, this does.
 if (chosen[0].tier !== 'test')
@@ -78,18 +71,11 @@ for (const suite of chosen.filter(({ tier, isAlone }) => tier !== 'test' && isAl
   await run(suite)
 const queue = chosen.filter(({ isAlone }) => !isAlone)
 if (queue.some(({ folder }) => folder !== undefined)) {
-  const command = [
-    'npm',
-    'pack',
-    '--silent',
-    '--pack-destination',
-    env.ACTORLOG_CI_SHARED,
-    '-w',
-    'actorlog',
-  ]
+  await run({ name: 'the copy', command: ['cp', '-a', '.', unchanged], isOneCheck: true })
+  const command = ['npm', 'pack', '--silent', '-w', 'actorlog', '--pack-destination', shared]
   await run({ name: 'the tarball', command, isOneCheck: true, changesCheckout: true })
 }
-await Promise.all(Array.from({ length: AT_ONCE }, work))
+await sideBySide(queue, AT_ONCE, run)
 
 const failures = results.filter(({ failed }) => failed > 0).map(({ name }) => name)
 const later = SUITES.filter((suite) => !inTier.includes(suite)).map(({ name }) => name)
@@ -102,24 +88,18 @@ if (failures.length > 0) say(`failed: ${failures.join(', ')}`)
 say(`${total('passed')} passed, ${total('failed')} failed`)
 process.exitCode = failures.length > 0 ? 1 : 0
 
-async function work() {
-  while (queue.length > 0) await run(queue.shift())
-}
-
 /** Runs a suite, and prints its line; its output too if it fails. */
 async function run(/** @type {import('./checks.mjs').Suite} */ suite) {
   const begunMs = Date.now()
-  const lacking = missing(suite.needs ?? [])
-  let cwd = ROOT
-  if (suite.changesCheckout) {
-    cwd = mkdtempSync(join(scratch, 'checkout.'))
-    await execute('copy', ['cp', '-a', '.', cwd])
-  }
+  const reasons = lacking.filter((need) => suite.needs?.includes(need)).map(reasonOf)
+  const copy = mkdtempSync(join(scratch, 'checkout.'))
+  const inCopy = ['sh', '-c', 'cp -a "$0/." "$1" && cd "$1" && shift && exec "$@"', unchanged, copy]
+  const command = [...(suite.changesCheckout ? inCopy : []), ...suite.command]
   const { status, output, cpuSeconds } =
-    lacking.length > 0
-      ? { status: 1, output: lacking.map(reasonOf).join('\n'), cpuSeconds: 0 }
-      : await execute(suite.name, suite.command, { cwd, minutes: suite.minutesMax })
-  if (cwd !== ROOT) rmSync(cwd, { recursive: true, force: true })
+    reasons.length > 0
+      ? { status: 1, output: reasons.join('\n'), cpuSeconds: 0 }
+      : await execute(suite.name, command, suite.minutesMax)
+  rmSync(copy, { recursive: true, force: true })
   const { passed, failed, why } = outcomeOf(suite, status, output)
   results.push({ name: suite.name, passed, failed })
   const times = `${Math.round((Date.now() - begunMs) / 1000)} s, ${Math.round(cpuSeconds)} s of CPU`
@@ -136,18 +116,12 @@ async function run(/** @type {import('./checks.mjs').Suite} */ suite) {
 }
 
 /** The output goes to a file, so that a process that the command leaves behind holds no pipe open. */
-async function execute(name, command, { cwd = ROOT, minutes = 25 } = {}) {
+async function execute(name, command, minutes = 25) {
   const log = join(ROOT, LOGS, `${name.replace(/\W+/g, '-')}.log`)
   const cpu = join(mkdtempSync(join(scratch, 'cpu.')), 'seconds')
-  const script = 'TIMEFORMAT="%U %S"; { time "$@" 2>&1; } 2>"$0"'
-  const child = spawn(
-    'timeout',
-    ['--kill-after=10', `${minutes}m`, 'bash', '-c', script, cpu, ...command],
-    {
-      cwd,
-      stdio: ['ignore', openSync(log, 'w'), 'inherit'],
-    },
-  )
+  const script = 'TIMEFORMAT="%U %S"; exec >"$1"; shift; { time "$@" 2>&1; } 2>"$0"'
+  const words = ['--kill-after=10', `${minutes}m`, 'bash', '-c', script, cpu, log, ...command]
+  const child = spawn('timeout', words, { stdio: ['ignore', 'ignore', 'inherit'] })
   running.add(child)
   const status = await new Promise((resolve) => child.on('close', (code) => resolve(code ?? 137)))
   running.delete(child)
@@ -155,18 +129,14 @@ async function execute(name, command, { cwd = ROOT, minutes = 25 } = {}) {
   return { status, output: readFileSync(log, 'utf8'), cpuSeconds: user + system || 0 }
 }
 
-/** If this fails, each suite that needs a package fails and names it. */
-async function installPackages() {
-  const packages = missing(needs).flatMap((need) => NEEDS[need].debian ?? [])
-  if (packages.length === 0) return
-  const install = `apt-get install -y -qq --no-install-recommends -o DPkg::Lock::Timeout=300 ${packages.join(' ')}`
+/** Resolves to the needs that are still missing: each suite that has one fails and names it. */
+async function installPackages(absent) {
+  const packages = absent.flatMap((need) => NEEDS[need].debian ?? [])
+  if (packages.length === 0) return absent
+  const install = `apt-get update -qq; DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends -o DPkg::Lock::Timeout=300 ${packages.join(' ')}`
   const asRoot = process.getuid() === 0 ? [] : ['sudo', '-n']
-  await execute('apt-get', [
-    ...asRoot,
-    'sh',
-    '-c',
-    `apt-get update -qq; DEBIAN_FRONTEND=noninteractive ${install}`,
-  ])
+  await execute('apt-get', [...asRoot, 'sh', '-c', install])
+  return missing(absent)
 }
 
 /**
@@ -182,8 +152,4 @@ function moveCertificatesToNpm() {
   env.npm_config_cafile = join(scratch, 'certificates.pem')
   writeFileSync(env.npm_config_cafile, [...rootCertificates, ...extra].join('\n'))
   delete env.NODE_EXTRA_CA_CERTS
-}
-
-function say(line) {
-  stdout.write(`${line}\n`)
 }

@@ -9,6 +9,7 @@ import { createInterface } from 'node:readline'
 import { parseArgs } from 'node:util'
 import { SUITES, TESTS } from './checks.mjs'
 import { ready } from './ready.mjs'
+import { say, sideBySide } from './running.mjs'
 import { testFiles, withFiles } from './test-files.mjs'
 import { ROOT } from './workspaces.mjs'
 
@@ -24,10 +25,6 @@ npm test -- --isolate       each file in a process of its own
 npm test -- --processes 2   that many processes at once
 npm test -- --build         only installs and compiles
 `
-/** A test file that takes longer hangs. Tap would say so after 30 s, and a busy machine may need ten times the usual. */
-const TIMEOUT_MS = 1_200_000
-/** Lets tap report a timeout, with the test that hangs, before the process is killed. */
-const KILL_AFTER_MS = TIMEOUT_MS + 30_000
 const OUTPUT_BYTES_MAX = 4_194_304
 /** More than there are cores, as tests of live clusters wait for much of their time. */
 const PROCESSES = availableParallelism() + 2
@@ -46,6 +43,10 @@ const { values: flags, positionals: words } = orUsage(() =>
   }),
 )
 const isFull = flags.full || flags.long
+/** A test file that takes longer hangs. A busy machine may need twenty times the usual, and a full search takes minutes. */
+const TIMEOUT_MS = (isFull ? 60 : 20) * 60_000
+/** Lets tap report a timeout, with the test that hangs, before the process is killed. */
+const KILL_AFTER_MS = TIMEOUT_MS + 30_000
 const tier = flags.tier ?? (isFull || words.length > 0 ? undefined : 'test')
 const rows = orUsage(() => withFiles(TESTS, testFiles()))
 const chosen = rows
@@ -111,12 +112,9 @@ function compiled(/** @type {string} */ source) {
 async function runRows(rows, /** @type {number} */ processes) {
   const groups = rows.map((row) => row.files.filter(isCompiled))
   const queue = flags.isolate || flags.long ? groups.flat().map((file) => [file]) : groups
-  const work = async () => {
-    while (queue.length > 0) {
-      for (let group = queue.shift(); group.length > 0; ) group = await runGroup(group)
-    }
-  }
-  await Promise.all(Array.from({ length: processes }, work))
+  await sideBySide(queue, processes, async (group) => {
+    for (let left = group; left.length > 0; ) left = await runGroup(left)
+  })
 }
 
 /** A file that the compiler has left out fails. */
@@ -207,8 +205,4 @@ function orUsage(read) {
 
 function seconds(ms) {
   return `${(ms / 1000).toFixed(1)} s`
-}
-
-function say(line) {
-  stdout.write(`${line}\n`)
 }
