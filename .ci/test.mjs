@@ -43,7 +43,7 @@ const { values: flags, positionals: words } = orUsage(() =>
   }),
 )
 const isFull = flags.full || flags.long
-/** A test file that takes longer hangs. A busy machine may need twenty times the usual, and a full search takes minutes. */
+/** A test file that takes longer hangs. A busy machine may need twenty times the usual. */
 const TIMEOUT_MS = (isFull ? 60 : 20) * 60_000
 /** Lets tap report a timeout, with the test that hangs, before the process is killed. */
 const KILL_AFTER_MS = TIMEOUT_MS + 30_000

@@ -258,8 +258,8 @@ t.test('a decision that may be in the log is written again, and cannot be revers
   }
 })
 
-// Kafka 4.3.1 checks for an exhausted epoch before it looks for a retry, and answers UNKNOWN_SERVER_ERROR. A retry bumps
-// nothing, so it is safe to answer it as at any other epoch.
+// Kafka 4.3.1 checks for an exhausted epoch before it looks for a retry, and answers UNKNOWN_SERVER_ERROR. A retry
+// bumps nothing, so it is safe to answer it as at any other epoch.
 t.test(
   'a retry gets the last epoch again, but never the one that is kept for markers',
   async (t) => {

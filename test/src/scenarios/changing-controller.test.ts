@@ -1,5 +1,5 @@
-// The controller loses its leadership with a client's change in its log, as on a busy machine. Kafka's brokers hide that
-// from clients, and kafkajs logs every NOT_CONTROLLER as an error.
+// The controller loses its leadership with a client's change in its log, as on a busy machine. Kafka's brokers hide
+// that from clients, and kafkajs logs every NOT_CONTROLLER as an error.
 import { Cluster } from '@actorlog/broker'
 import { Client } from '@actorlog/client'
 import type { SimulatedSystem } from '@actorlog/runtime'

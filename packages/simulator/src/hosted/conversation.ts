@@ -65,8 +65,8 @@ const PROGRESS_MS = 100
 const WAIT_MS_MIN = 5_000
 
 /**
- * The simulation's end: waits for the program. Undefined when it has not responded within this real time, or, as long as
- * a busy machine lets it work a little, within as much CPU time.
+ * The simulation's end: waits for the program. Undefined when it has not responded within this real time, or, as long
+ * as a busy machine lets it work a little, within as much CPU time.
  */
 export function heardFrom(
   { port, turn }: Line,

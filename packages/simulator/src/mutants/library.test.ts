@@ -82,7 +82,7 @@ const cases: Cases = {
       workloads: [
         { kind: 'processor', params: { state: 'keys', change: 'add-partitions', partitions: 1 } },
       ],
-      // Nothing is committed until the processes are killed. The feeder's successor then moves keys to the new partition.
+      // Nothing is committed until the processes are killed. The next feeder moves keys to the new partition.
       // Client 3 is the feeder, and client 5 the processor.
       faults: [
         {
