@@ -98,6 +98,7 @@ export {
   conversionOf,
   explainBigint,
   type JsonCodecOptions,
+  noteBigintGiven,
 } from './large-integers.ts'
 export { nodeDoors } from './node-doors.ts'
 export { onAbort } from './on-abort.ts'
