@@ -258,7 +258,8 @@ export const SUITES = [
     ),
   ),
   compatibility('all', 'platforms arm64', 'debian namespaces qemu'),
-  compatibility('all', 'soak'),
+  // Its transactional ids expire after a minute, which a heap snapshot may take on a busy machine.
+  compatibility('all', 'soak', '', { isAlone: true, minutesMax: 40 }),
   compatibility('all', 'entities full', 'java', { minutesMax: 60 }),
   compatibility('all', 'workflows full', 'java', { minutesMax: 40 }),
   compatibility('all', 'workflow-patterns', 'java'),
