@@ -17,6 +17,8 @@ interface Asks {
   readonly earlier: Map<number, MadeAsk>
   readonly unrepeated: Set<number>
   count: number
+  /** Each is called when `unrepeated` next loses one. */
+  readonly waiting: (() => void)[]
 }
 
 /** The message of the error that refuses a number. The first release with entities knows it by nothing else. */
@@ -70,7 +72,9 @@ export class AskNumbers {
     const { earlier, unrepeated } = this.#asksTo(target)
     for (const number of unrepeated) {
       const made = earlier.get(number)
-      if (made !== undefined && hasArguments(made, args) && unrepeated.delete(number)) return number
+      if (made === undefined || !hasArguments(made, args)) continue
+      this.#remove(target, number)
+      return number
     }
     return undefined
   }
@@ -79,12 +83,16 @@ export class AskNumbers {
     return this.#asksTo(target).unrepeated
   }
 
+  /** Resolves when a further earlier ask is repeated or retired. */
+  whenFewer(target: number): Promise<void> {
+    return new Promise((resolve) => this.#asksTo(target).waiting.push(resolve))
+  }
+
   /** That earlier ask was not applied, and its number is not used again. */
   retire(target: number, number: number): void {
-    const { earlier, unrepeated } = this.#asksTo(target)
-    const made = earlier.get(number)
+    const made = this.#asksTo(target).earlier.get(number)
     if (made !== undefined) made[1] = null
-    unrepeated.delete(number)
+    this.#remove(target, number)
   }
 
   /** No later attempt repeats the asks of this one so far. Returns whether earlier ones may still be repeated. */
@@ -103,11 +111,18 @@ export class AskNumbers {
     return { number: ++this.#asksTo(target).count, isStored }
   }
 
+  #remove(target: number, number: number): void {
+    const { unrepeated, waiting } = this.#asksTo(target)
+    unrepeated.delete(number)
+    for (const wake of waiting.splice(0)) wake()
+  }
+
   #asksTo(target: number): Asks {
     const asks = this.#targets.get(target) ?? {
       earlier: new Map(),
       unrepeated: new Set(),
       count: 0,
+      waiting: [],
     }
     this.#targets.set(target, asks)
     return asks

@@ -1,5 +1,4 @@
 // A stored answer goes only to the same question, in a step and in an entity's handler. In virtual time.
-import { setTimeout as sleep } from 'node:timers/promises'
 import t from 'tap'
 import { entity, type WorkflowStepContext, workflow } from '../actors/index.ts'
 import { withSystem } from '../test/index.ts'
@@ -11,6 +10,7 @@ const ledger = entity('ledger', {
   ...ONE,
   state: () => ({ booked: [] as number[] }),
   on: { book: (s, invoice: number) => s.booked.push(invoice), booked: (s) => s.booked },
+  handlers: { booked: { readOnly: true } },
 })
 const REFUSED = /The ask 'book' to ledger\/\w+ has other arguments .* idempotencyKey/
 
@@ -47,11 +47,22 @@ t.test('the asks of a step that is attempted again', async (t) => {
     ],
     reordered: [
       async (it, book) => {
-        const late = sleep(it.attempt === 1 ? 0 : 2000).then(() => book(1))
+        const late = it
+          .entity(ledger, 'other')
+          .ask.booked()
+          .then(() => book(1))
         await Promise.all([late, it.attempt > 1 && book(2)])
         failFirst(it)
       },
       [1, 2],
+    ],
+    newFirst: [
+      async (it, book) => {
+        for (const invoice of it.attempt === 1 ? [1] : [2, 1]) await book(invoice)
+        failFirst(it)
+      },
+      [1],
+      REFUSED,
     ],
     many: [
       async (it, book) => {

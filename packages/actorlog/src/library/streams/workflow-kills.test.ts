@@ -21,6 +21,13 @@ t.teardown(async () => {
 const file = fileURLToPath(new URL('./fixtures/fatal-workflows.js', import.meta.url))
 const startProcess = () => fork(file, ['--run-job', cluster.bootstrapServers], { execArgv: [] })
 
+/** Resolves when it is committed that the run's step has become a long one for the `count`th time. */
+async function untilLong(id: string, count: number): Promise<void> {
+  const topics = 'entity.workflow.job.changelog'
+  for await (const { key, value } of cluster.consumer({ topics, from: 'earliest' }))
+    if (`${key}`.startsWith(`j:${id}\0k`) && `${value}` === `${count}`) return
+}
+
 t.test('a function that ends its thread fails alone', async (t) => {
   await t.rejects(system.run(hidden()), /does not export the workflow 'hidden'/)
   await system.run(spin)
@@ -36,7 +43,7 @@ t.test('kills from outside cost a long step nothing', LONG, async (t) => {
   const ended = failureOf(run)
   for (let kills = 0; kills <= 6; kills++) {
     const child = startProcess()
-    await Promise.race([once(child, 'message'), ended])
+    await Promise.race([untilLong('healthy', kills + 1), ended])
     if (kills === 6) await Promise.all([child.send('finish'), ended])
     child.kill('SIGKILL')
     await once(child, 'exit')
@@ -48,12 +55,12 @@ t.test('a long step that ends its process fails', LONG, async (t) => {
   const run = system.workflow(job, 'exits')
   await run.start('exits')
   const ended = failureOf(run)
-  let exits = 0
-  for (; ; exits++) {
+  for (let attempt = 1; attempt <= 4; attempt++) {
     const child = startProcess()
+    await Promise.race([untilLong('exits', attempt), ended])
+    child.send('exit')
     const first = await Promise.race([once(child, 'exit'), ended])
     child.kill('SIGKILL')
-    if (!Array.isArray(first)) break
+    t.match(first, attempt < 4 ? [1, null] : { message: /The step has called process\.exit\(\)/ })
   }
-  t.match([exits, await ended], [3, { message: /The step has called process\.exit\(\)/ }])
 })

@@ -1,7 +1,6 @@
 // The asks of one attempt. Each has the same idempotency key whenever the handler runs again (`ask-numbers.ts`), and
 // is not sent at all if the message's log has its answer (`ask-log.ts`).
 import { invalid } from '@actorlog/runtime/actors'
-import { sleep } from '../../cluster/thread-client.ts'
 import type { TraceHeaders } from '../../cluster/tracing.ts'
 import type { Task } from '../../engine/program/program.ts'
 import type { Destinations } from '../../handlers/destinations.ts'
@@ -49,7 +48,6 @@ const SENT_BYTES = 24_000
 const SENT_BYTES_MORE = 64_000
 /** How long an ask with new arguments waits for the next of the earlier ones to be repeated. */
 const REPEAT_MS = 5000
-const LOOK_MS = 50
 
 /** Created at the attempt's first ask. */
 export class HandlerAsks {
@@ -159,11 +157,14 @@ export class HandlerAsks {
 
   /** Parallel branches make their asks in any order, so the earlier ones get some time to be repeated. */
   async #areRepeated(target: number): Promise<boolean> {
+    const { doors } = this.#host.task.client
     const unrepeated = this.#numbers.unrepeated(target)
-    for (let quietMs = 0; unrepeated.size > 0 && quietMs < REPEAT_MS; ) {
-      const { size } = unrepeated
-      await sleep(this.#host.task.client.doors, LOOK_MS)
-      quietMs = unrepeated.size < size ? 0 : quietMs + LOOK_MS
+    for (let isFewer = true; isFewer && unrepeated.size > 0; ) {
+      const fewer = this.#numbers.whenFewer(target)
+      isFewer = await new Promise<boolean>((resolve) => {
+        const cancel = doors.timer(REPEAT_MS, () => resolve(false))
+        void fewer.then(cancel).then(() => resolve(true))
+      })
     }
     return unrepeated.size === 0 && this.#asker.status === 'running'
   }
