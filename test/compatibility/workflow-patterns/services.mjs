@@ -3,6 +3,7 @@ import { appendFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 
 export const CALLS = new URL('calls.ndjson', import.meta.url)
+appendFileSync(CALLS, '')
 
 export const services = {
   async call(what, key) {

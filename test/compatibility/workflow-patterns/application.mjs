@@ -1,0 +1,3 @@
+// What each process runs.
+export { cart } from './cart.js'
+export { nightly } from './nightly.js'
