@@ -76,7 +76,7 @@ export interface Origin {
 export interface CallTaker {
   call(name: string, work: Work): Promise<unknown>
   on(name: string, handler: (value: unknown) => unknown): void
-  continueAsNew(input: Outcome): void
+  continueAsNew(input: Outcome): Promise<never>
   setProgress(progress: Outcome): void
   readNow(): number
   checkDraw(method: string): void
@@ -102,6 +102,11 @@ export function describeCall({ type, name, count }: CallName): string {
 export function keyOf(token: string, use: CallName | string): string {
   const text = `${token}\0${typeof use === 'string' ? use : callId(use)}`
   return createHash('sha256').update(text).digest('hex').slice(0, KEY_LENGTH)
+}
+
+/** Whether the call may depend on a variable without a replay showing it. */
+export function isWork({ type }: Pick<Entry, 'type'>): boolean {
+  return type !== 'receive' && type !== 'condition' && type !== 'handler'
 }
 
 /** The names of the signals that the call waits for. */
@@ -205,10 +210,8 @@ export function contextOf(
           return to.call(name, { ...work, args: encodeValue(args) }).then(() => {})
         },
       }),
-    continueAsNew: (input: unknown) => {
-      to.continueAsNew(copyOf(storedValue(input, 'The input of continueAsNew()')))
-      return new Promise(() => {})
-    },
+    continueAsNew: (input: unknown) =>
+      to.continueAsNew(copyOf(storedValue(input, 'The input of continueAsNew()'))),
   }
 }
 

@@ -1,10 +1,12 @@
-// For `withSystem`: finds a function whose way depends on the clock or on `Math.random`. One that has read either is
-// replayed with other values, and must make the same calls.
+// For `withSystem`: finds a function that a replay would lead elsewhere. One that has read the clock or `Math.random`
+// is replayed with other values, and must make the same calls. One whose step has changed a variable is replayed, and
+// must have the same value in it.
 import { ActorError } from '@actorlog/runtime/actors'
 import type { Changes } from './changes.ts'
 import { overriding } from './overrides.ts'
-import { type LiveRun, replay } from './replay.ts'
-import { storedRunOf } from './turn.ts'
+import { type LiveRun, replay, storedRunOf } from './replay.ts'
+import type { WorkflowSettings } from './settings.ts'
+import { variablesOf } from './step-variables.ts'
 import { currentRaces, type Races } from './waits.ts'
 
 /** 37 days and 13.3 hours, so that the day, the hour and the minute all differ. */
@@ -29,8 +31,58 @@ export const watchChance: () => () => void = overriding([
   ],
 ])
 
+/** By the function of a step: the variables that have changed during its attempts. */
+const changed = new WeakMap<object, string[]>()
+/** By workflow: the sources of steps, each with a variable that a replay has shown to be the same. */
+const cleared = new WeakMap<WorkflowSettings, Set<string>>()
+
+/** Notes the variables that change until its result is called. */
+export function watchVariables(work: object): () => void {
+  const before = variablesOf(work)
+  return () => {
+    const after = before.size === 0 ? before : variablesOf(work)
+    const names = [...after.keys()].filter((name) => after.get(name) !== before.get(name))
+    changed.set(work, [...new Set([...(changed.get(work) ?? []), ...names])])
+  }
+}
+
 /** While `watchChance` holds, and before the function's new calls are taken. Returns the error for the test. */
 export async function checkDeterminism(
+  changes: Changes,
+  live: LiveRun,
+): Promise<ActorError | undefined> {
+  return (await checkChance(changes, live)) ?? (await checkVariables(changes, live))
+}
+
+async function checkVariables(changes: Changes, live: LiveRun): Promise<ActorError | undefined> {
+  const { settings } = changes.run
+  const call = live.execution.delivered
+  if (call?.type !== 'step' || !changed.get(call.work)?.length) return undefined
+  const source = `${call.work}`
+  const known = cleared.get(settings) ?? new Set()
+  const outside = variablesOf(settings.run)
+  const rest = `${settings.run}`.replace(source, '').match(/[\w$]+/g) ?? []
+  const matters = (name: string): boolean => {
+    const isOnlyDeclared = rest.filter((word) => word === name).length === 1
+    const isCache = [`${name} ??=`, `${name} ||=`, `(!${name})`].some((it) => source.includes(it))
+    return !isOnlyDeclared && !isCache && !outside.has(name) && !known.has(name + source)
+  }
+  const names = changed.get(call.work)?.filter(matters) ?? []
+  changed.delete(call.work)
+  if (names.length === 0) return undefined
+  const ours = variablesOf(call.work)
+  // A variable that has decided the way since makes the replay fail, which is the same mistake.
+  const other = (await replay(settings, storedRunOf(changes)).catch(() => {}))?.execution.delivered
+  const its = other?.type === 'step' ? variablesOf(other.work) : undefined
+  const lost = names.find((name) => its?.get(name) !== ours.get(name))
+  for (const name of lost === undefined ? names : [])
+    cleared.set(settings, known.add(name + source))
+  if (lost === undefined) return undefined
+  const text = `The step '${call.name}' of ${changes.label} changes the variable '${lost}'. A replay after a crash or a wait skips the step, and so loses that. Return the value from the step, and set the variable outside it.`
+  return new ActorError('ACTOR_NOT_DETERMINISTIC', text)
+}
+
+async function checkChance(
   changes: Changes,
   { execution }: LiveRun,
 ): Promise<ActorError | undefined> {
@@ -46,10 +98,14 @@ export async function checkDeterminism(
     let reads = 0
     const distort: Races['distort'] = (its, real) =>
       its === source && reads < DISTORTED_MAX ? distorted(real, reads++) : real
-    const other = await replay(changes.run.settings, storedRunOf(changes), distort).catch(() => {})
-    if (other && wayOf(other.execution) === way) continue
+    // A replay that fails has not made the calls of the journal. Its error names the first of them.
+    const cause = await replay(changes.run.settings, storedRunOf(changes), { distort }).then(
+      (other) => wayOf(other.execution) !== way && new Error('The replay has made other calls.'),
+      (error: unknown) => Object(error),
+    )
+    if (cause === false) continue
     const text = `The way of ${changes.label} depends on Date.now(), new Date() or Math.random(), so a replay after a crash can take another one. Use this.now and this.random(), or read the value in a step.`
-    return new ActorError('ACTOR_NOT_DETERMINISTIC', text)
+    return new ActorError('ACTOR_NOT_DETERMINISTIC', text, { cause })
   }
   return undefined
 }

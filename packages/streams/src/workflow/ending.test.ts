@@ -132,3 +132,40 @@ t.test('a random value cannot be drawn where a replay would skip it', async (t) 
   await run.start()
   t.match(run.state, { status: 'failed', error: /Call this\.random\(\) in the function/ })
 })
+
+t.test('a call in a finally around continueAsNew is reported', async (t) => {
+  const awaited: Run = async function () {
+    try {
+      await this.continueAsNew()
+    } finally {
+      await this.step('unlock', nothing)
+    }
+  }
+  const returned: Run = async function () {
+    try {
+      return this.continueAsNew()
+    } finally {
+      await this.step('unlock', nothing)
+    }
+  }
+  for (const way of [awaited, returned]) {
+    const run = storedRun(way)
+    await run.start()
+    t.match(run.mistakes, [{ text: /step 'unlock'.*continueAsNew\(\).* after the try/ }])
+    t.match(run.state, { status: 'running', entries: 0, warnings: [/'unlock'/] })
+  }
+})
+
+t.test('a finally without calls runs at continueAsNew, and the next line does not', async (t) => {
+  const passed: string[] = []
+  const run = storedRun(async function () {
+    try {
+      await this.continueAsNew()
+      passed.push('next line')
+    } finally {
+      passed.push('finally')
+    }
+  })
+  await run.start()
+  t.same([passed, run.mistakes, run.state.continuedAt], [['finally'], [], 1])
+})

@@ -3,7 +3,15 @@
 import { ActorError, invalid, isThenable } from '@actorlog/runtime/actors'
 import { storedValue } from '../messages/workflow-tells.ts'
 import type { Work } from './calls.ts'
-import { type Call, type CallTaker, callId, contextOf, copyOf, type Origin } from './calls.ts'
+import {
+  type Call,
+  type CallTaker,
+  callId,
+  contextOf,
+  copyOf,
+  isWork,
+  type Origin,
+} from './calls.ts'
 import { CALLS_MAX, LIMITS } from './limits.ts'
 import { type Entry, type Outcome, thrownOutcome, unwrap } from './records.ts'
 import type { WorkflowSettings } from './settings.ts'
@@ -41,6 +49,12 @@ export interface Report {
   readonly hasReadNow: boolean
 }
 
+/** What the promise of `continueAsNew` rejects with. */
+export const CONTINUED: ActorError = new ActorError(
+  'ACTOR_CANCELLED',
+  'The function continues as new.',
+)
+
 /** Taken now, before a test's fake timers can replace it. */
 const { nextTick } = process
 
@@ -61,6 +75,12 @@ export class Execution implements CallTaker {
   stepCount = 0
   /** What it has done between two outcomes, which no replay could repeat. */
   strayed: string | undefined
+  /** As it was last set. */
+  progress: Outcome | undefined
+  /** The call that has got the last outcome. */
+  delivered: Call | undefined
+  /** The condition that was met last before its last step, sleep, child or send. */
+  gate: Call | undefined
   /** Called when it has strayed, or a step has set the progress. */
   onChange: () => void = () => {}
   readonly #settings: WorkflowSettings
@@ -72,10 +92,14 @@ export class Execution implements CallTaker {
   readonly #unread = new Unread(this.races)
   #changed: Call[] = []
   #answers: [Entry, Outcome][] = []
-  #progress: Outcome | undefined
+  #reportedProgress: Outcome | undefined
+  #met: Call | undefined
+  /** Rejects the promise of `continueAsNew`. */
+  #leave: ((error: Error) => void) | undefined
   #now = 0
   #hasReadNow = false
-  #isAdvancing = false
+  /** 'leaving': it runs the `catch` and `finally` around its `continueAsNew`. */
+  #phase: 'suspended' | 'advancing' | 'leaving' = 'suspended'
 
   constructor(settings: WorkflowSettings) {
     this.#settings = settings
@@ -110,14 +134,16 @@ export class Execution implements CallTaker {
   async deliver({ entry, calls, outcome, at }: Delivery): Promise<void> {
     const [first] = calls
     const promise = first && this.#promises.get(first)?.[0]
-    const before = [this.calls.size, this.#progress, this.end]
+    const before = [this.calls.size, this.progress, this.end]
+    this.delivered = first
+    if (first?.type === 'condition' && 'value' in outcome) this.#met = first
     this.#now = Math.max(this.#now, at)
     this.races.settled.length = 0
     await this.#advance(() => {
       if (first === undefined) void this.#handle(entry, outcome)
       for (const call of calls) this.#settle(call, outcome)
     })
-    const hasActed = [this.calls.size, this.#progress, this.end].some((it, at) => it !== before[at])
+    const hasActed = [this.calls.size, this.progress, this.end].some((it, at) => it !== before[at])
     if (first && promise) this.#unread.delivered(entry, first, outcome, waitsOf(promise), hasActed)
     this.#unread.advanced()
   }
@@ -125,7 +151,7 @@ export class Execution implements CallTaker {
   /** Drops what a replay has made the function do again. */
   forgetPast(): void {
     this.#answers = []
-    this.#progress = undefined
+    this.#reportedProgress = this.progress
     this.#unread.take(this.end !== undefined)
   }
 
@@ -136,7 +162,7 @@ export class Execution implements CallTaker {
       met: this.#metCondition(),
       answers: this.#answers,
       mistakes: this.#unread.take(this.end !== undefined),
-      progress: this.#progress,
+      progress: this.progress === this.#reportedProgress ? undefined : this.progress,
       end: this.end,
       handlers: this.handlers,
       runningHandlers: this.#runningHandlers,
@@ -146,13 +172,19 @@ export class Execution implements CallTaker {
     this.calls.clear()
     this.#changed = []
     this.#answers = []
-    this.#progress = undefined
+    this.#reportedProgress = this.progress
     return report
   }
 
   call(name: string, work: Work): Promise<unknown> {
     const { type } = work
     this.#checkAdvancing(`the ${type} '${name}'`)
+    if (this.#phase === 'leaving') {
+      const text = `The ${type} '${name}' is not run, as it is in a catch or finally around continueAsNew(), which ends the function at once. Call continueAsNew() after the try.`
+      this.#unread.add({ text, level: 'event' })
+      return new Promise(() => {})
+    }
+    if (isWork(work)) this.gate = this.#met
     if (this.calls.size === CALLS_MAX) throw this.#tooManyError(`the ${type} '${name}'`)
     const count = (this.#counts.get(`${type}\0${name}`) ?? 0) + 1
     this.#counts.set(`${type}\0${name}`, count)
@@ -162,6 +194,7 @@ export class Execution implements CallTaker {
       resolve = its
     })
     const waits = waitsOf(promise)
+    waits.isOfReceive = type === 'receive'
     waits.onChange = () => {
       if (!this.#promises.has(call)) return
       call.hasLost = waits.hasLost
@@ -182,13 +215,18 @@ export class Execution implements CallTaker {
     this.handlers.set(name, { handle, count: this.handlers.get(name)?.count ?? 0 })
   }
 
-  continueAsNew(next: Outcome): void {
+  continueAsNew(next: Outcome): Promise<never> {
     this.#checkAdvancing('continueAsNew()')
+    const left = new Promise<never>((_, reject) => {
+      if (this.end === undefined) this.#leave = reject
+    })
+    left.catch(() => {})
     this.end ??= { next }
+    return left
   }
 
   setProgress(progress: Outcome): void {
-    this.#progress = progress
+    this.progress = progress
     if (!this.#isAdvancing) this.onChange()
   }
 
@@ -209,16 +247,26 @@ export class Execution implements CallTaker {
     return this.#now
   }
 
+  get #isAdvancing(): boolean {
+    return this.#phase !== 'suspended'
+  }
+
   async #advance(resume: () => unknown): Promise<void> {
     const restore = watchCombinators()
     const hadEnded = this.end !== undefined
-    this.#isAdvancing = true
+    this.#phase = 'advancing'
     currentRaces.run(this.races, resume)
     await afterMicrotasks()
-    this.#isAdvancing = false
-    restore()
     const [running] =
       hadEnded || this.end === undefined || 'error' in this.end ? [] : this.#runningHandlers
+    // Not while a handler runs, which could be the one that awaits it.
+    if (this.#leave !== undefined && !hadEnded && running === undefined) {
+      this.#phase = 'leaving'
+      this.#leave(CONTINUED)
+      await afterMicrotasks()
+    }
+    this.#phase = 'suspended'
+    restore()
     if (running === undefined) return
     const text = `The function has ended while its handler '${running.name}' was running, so its result or next input lacks what that handler does afterwards. First await this.condition('idle', () => this.runningHandlers === 0).`
     this.#unread.add({ text, level: 'event' })

@@ -2,6 +2,7 @@
 // guesses: code that does not make the stored calls has the run held. Nothing is stored or performed here.
 import { holdError } from '../handlers/holds.ts'
 import { type Call, describeCall, type Origin } from './calls.ts'
+import type { Changes } from './changes.ts'
 import { Execution } from './execution.ts'
 import { OpenEntries } from './open-entries.ts'
 import type { Entry } from './records.ts'
@@ -19,6 +20,13 @@ export interface StoredRun extends Origin {
   readonly entries: readonly Entry[]
 }
 
+/** For a replay that only finds out what the function would do. */
+export interface Trial {
+  readonly distort?: Races['distort']
+  /** A condition that the journal has as met must be. */
+  readonly testsConditions?: boolean
+}
+
 const FOREIGN =
   "awaiting something other than a method of 'this', such as fetch() or setTimeout(). Move that into a step of its own."
 
@@ -26,7 +34,7 @@ const FOREIGN =
 export async function replay(
   settings: WorkflowSettings,
   stored: StoredRun,
-  distort?: Races['distort'],
+  { distort, testsConditions }: Trial = {},
 ): Promise<LiveRun> {
   const { version, entries } = stored
   if (version > settings.version) {
@@ -43,13 +51,26 @@ export async function replay(
   }
   await execution.begin(stored)
   const ended = entries.flatMap((entry) => (entry.end === undefined ? [] : { entry, ...entry.end }))
-  for (const { entry, outcome, at } of ended.sort((a, b) => a.position - b.position))
-    await execution.deliver({ entry, calls: callsOf(entry), outcome, at })
+  for (const { entry, outcome, at } of ended.sort((a, b) => a.position - b.position)) {
+    const calls = callsOf(entry)
+    const [call] = calls
+    if (testsConditions && call?.type === 'condition' && 'value' in outcome && !call.isMet?.())
+      throw mismatchError(execution, entry)
+    await execution.deliver({ entry, calls, outcome, at })
+  }
   const open = new OpenEntries()
   for (const entry of entries)
     if (entry.end === undefined) for (const call of callsOf(entry)) open.add({ entry, call })
   if (entries.length > 0) execution.forgetPast()
   return { execution, open }
+}
+
+export function storedRunOf(changes: Changes): StoredRun {
+  const { id, state } = changes.run
+  const { token, version, continuedAt, startedAt } = state
+  const input = changes.read<StoredRun['input']>(changes.keys.input)
+  const entries = changes.readEntries()
+  return { id, token, version, startedAt: continuedAt ?? startedAt ?? 0, input, entries }
 }
 
 /** Throws the error of a hold if the function depends on anything but its outcomes. */

@@ -247,7 +247,7 @@ export class RunMachine {
     const first = left.find(({ entry }) => isWork(entry)) ?? left[0]
     if (first !== undefined) {
       const others = left.length > 1 ? ` and ${left.length - 1} more calls` : ''
-      const text = `The function has ended without waiting for ${describeCall(first.entry)}${others}, which it has thereby given up. ${'next' in end ? 'continueAsNew() ends it at once, before any finally. ' : ''}Await each call, as in Promise.all(items.map(…)), or give a step 'cancellable: false'.`
+      const text = `The function has ended without waiting for ${describeCall(first.entry)}${others}, which it has thereby given up. ${'next' in end ? 'continueAsNew() ends it at once, so call that after the try of a finally. ' : ''}Await each call, as in Promise.all(items.map(…)), or give a step 'cancellable: false'.`
       const isMeant = !isWork(first.entry) || (hasLosers && first.entry.after < endedAfter)
       changes.warn(text, isMeant ? 'status' : 'event')
     }

@@ -1,14 +1,21 @@
 // The runs of one partition. For each message it has a turn taken, and performs its changes with the handler's commit.
-import { ActorError, codeOf, invalid } from '@actorlog/runtime/actors'
-import { isKilledByTest, warn } from '../cluster/thread-client.ts'
+import {
+  ActorError,
+  type ActorEvent,
+  codeOf,
+  invalid,
+  traceHandler,
+} from '@actorlog/runtime/actors'
+import { isKilledByTest, sleep, warn } from '../cluster/thread-client.ts'
 import { checkNotRefused, hasRefusals } from '../engine/commit/refusals.ts'
 import type { Extension, ExtensionFigures, ExtensionHost } from '../entity/handler/extension.ts'
 import type { HandlerCall } from '../entity/handler/handler-call.ts'
 import { stateKey } from '../entity/store/records.ts'
 import { firstDelayMs } from '../entity/store/ticks.ts'
 import { holdError, holdReasonOf } from '../handlers/holds.ts'
+import { withoutCredentials } from '../messages/credentials.ts'
 import { labelOf } from '../messages/envelopes.ts'
-import { resultOutcome } from '../messages/outcomes.ts'
+import { resultOutcome, summaryOf } from '../messages/outcomes.ts'
 import { inboxRecordOf } from '../messages/tells.ts'
 import { partitionOf } from '../messages/topics.ts'
 import { recordPartOf, textIn } from '../state/byte-strings.ts'
@@ -17,7 +24,7 @@ import { Changes, CONTINUATION, EXPIRY, type RunInput } from './changes.ts'
 import { answerParent } from './children.ts'
 import { describeRun, type WorkflowRun } from './descriptions.ts'
 import { checkDeterminism, watchChance } from './determinism.ts'
-import { afterMicrotasks } from './execution.ts'
+import { afterMicrotasks, CONTINUED } from './execution.ts'
 import { KeptFunctions } from './kept-functions.ts'
 import type { RunMessage } from './kind.ts'
 import { WAITERS_MAX } from './limits.ts'
@@ -33,7 +40,13 @@ import {
   type Waiter,
 } from './records.ts'
 import { checkReplayable, type LiveRun } from './replay.ts'
-import { SCHEDULE_ID, type ScheduleState, scheduledRunEnded, tick } from './schedule.ts'
+import {
+  SCHEDULE_ID,
+  SCHEDULE_STATE,
+  type ScheduleState,
+  scheduledRunEnded,
+  tick,
+} from './schedule.ts'
 import type { WorkflowSettings } from './settings.ts'
 import { StepQueue } from './step-queue.ts'
 import { type Turn, takeTurn } from './turn.ts'
@@ -49,6 +62,8 @@ export class Runs implements Extension {
   readonly #kept: KeptFunctions
   /** The messages that the partition owes itself, by id. */
   readonly #owed = new Map<string, 'resume' | 'schedule'>()
+  /** By the ids of the runs that are in a turn: the warnings of rejections that nothing has handled. */
+  readonly #strays = new Map<string, string[]>()
   /**
    * The functions that have gone on by themselves. One that was dropped counts too, as a replay would not show that.
    */
@@ -113,7 +128,7 @@ export class Runs implements Extension {
   handle(call: HandlerCall, state: RunState, message: RunMessage): Promise<boolean> | undefined {
     const { id } = call.mail
     if (message.type === 'childEnded' && message.args[0] === '' && id === SCHEDULE_ID)
-      return this.schedule(call, (changes, its) => scheduledRunEnded(changes, its, message.args[1]))
+      return this.schedule(call, state, (to, its) => scheduledRunEnded(to, its, message.args[1]))
     const handled = this.#handle(call, state, message).catch((error: unknown) => {
       // Those become dead letters or errors. Without any other message, a finished step could run again.
       const isMalformed = message.type === 'start' && error instanceof TypeError
@@ -134,6 +149,7 @@ export class Runs implements Extension {
   /** The handler of the schedule's messages. Each brings its timer in line with this code. */
   schedule(
     call: HandlerCall,
+    asRun: RunState,
     decide?: (changes: Changes, state: ScheduleState) => void,
   ): undefined {
     const changes = new Changes(this.#inputOf(SCHEDULE_ID, newRunState(), undefined))
@@ -142,7 +158,8 @@ export class Runs implements Extension {
     const { now } = changes.run
     const timer = JSON.stringify(repetition)
     decide?.(changes, state)
-    if (repetition === undefined) call.cancelTimer('schedule')
+    Object.assign(asRun, SCHEDULE_STATE)
+    if (repetition === undefined) call.delete()
     else if (timer !== state.timer) {
       const request = { name: 'schedule', message: 'tick', args: [], ...repetition }
       call.setTimer({ ...request, delayMs: firstDelayMs(repetition, now) }, now)
@@ -152,8 +169,8 @@ export class Runs implements Extension {
     return undefined
   }
 
-  tick(call: HandlerCall): void {
-    this.schedule(call, (changes, state) => tick(changes, state, call.mail.time ?? call.now))
+  tick(call: HandlerCall, asRun: RunState): void {
+    this.schedule(call, asRun, (changes, state) => tick(changes, state, call.mail.time ?? call.now))
   }
 
   status({ mail: { id } }: HandlerCall, state: RunState): WorkflowRun {
@@ -201,18 +218,37 @@ export class Runs implements Extension {
       const error = await checkDeterminism(changes, live)
       if (error !== undefined) this.#report(call, error)
     }
+    const strays: string[] = []
+    this.#strays.set(id, strays)
+    const origin = { name: this.#host.kind.name, id, handler: message.type, input: '' }
+    const report = (event: ActorEvent): void => this.#strayError(id, event)
     let turn: Turn
     try {
-      turn = await takeTurn(input, message, kept, refusal, restore && check)
+      const take = (): Promise<Turn> => takeTurn(input, message, kept, refusal, restore && check)
+      turn = await (traceHandler({ report }, origin, take) as Promise<Turn>)
+      // Node announces a rejection that nothing handles only afterwards, and its warning belongs in this commit.
+      if (turn.hasFailure) await sleep(task.client.doors, 0)
     } finally {
+      this.#strays.delete(id)
       restore?.()
     }
     const { changes } = turn
+    for (const text of strays) if (!state.warnings?.includes(text)) changes.warn(text)
     const isEmpty =
       state.status === 'notStarted' && state.serial === 0 && state.cancellation === 'none'
     if (changes.isDeleted || isEmpty) call.delete()
     this.#perform(call, turn, kept)
     return changes.hasStarted
+  }
+
+  /** A promise of the function's own has been rejected, and nothing waits for it. Each replay does that again. */
+  #strayError(id: string, event: ActorEvent): void {
+    const { task } = this.#host
+    const { error } = Object(event)
+    if (error === CONTINUED) return
+    task.thread.report(event)
+    const text = `An async function of its own has failed while nothing awaited it: ${summaryOf(withoutCredentials(error))}. Await it, as in Promise.all(items.map(…)) in place of forEach().`
+    if (codeOf(error) !== 'ACTOR_CANCELLED') this.#strays.get(id)?.push(text)
   }
 
   #inputOf(id: string, state: RunState, reply: string | undefined): RunInput {
@@ -266,8 +302,13 @@ export class Runs implements Extension {
     for (const [reply, outcome] of changes.replies) this.#reply(reply, outcome)
     for (const { text, level } of changes.mistakes) {
       const code = level === 'lostSignal' ? 'ACTOR_SIGNAL_LOST' : 'ACTOR_FAILED'
-      task.afterCommit(() => warn(text))
-      if (level !== 'status') task.afterCommit(() => this.#report(call, new ActorError(code, text)))
+      const report = (): void => {
+        warn(text)
+        if (level !== 'status') this.#report(call, new ActorError(code, text))
+      }
+      // With `crashBetweenSteps`, the process is killed before it learns of the commit.
+      if (isKilledByTest(task.thread)) report()
+      else task.afterCommit(report)
     }
     if (result !== undefined) {
       for (const { reply } of this.#waitersOf(keys)) this.#reply(reply, result)

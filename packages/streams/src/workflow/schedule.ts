@@ -7,14 +7,13 @@ import type { TimerSchedule } from '../handlers/timers.ts'
 import { storedValue } from '../messages/workflow-tells.ts'
 import { copyOf, keyOf } from './calls.ts'
 import type { Changes } from './changes.ts'
-import type { Outcome, Parent } from './records.ts'
+import type { Outcome, Parent, RunState } from './records.ts'
 
 /** When runs of a workflow start by themselves. The id of each is its time, such as `2030-01-31T03:00:00.000Z`. */
 export interface WorkflowSchedule<Input = unknown> extends TimerSchedule {
   /**
    * What happens at a time when the run before has not ended. 'skip' starts none, 'queue' starts it afterwards,
-   * 'cancel'
-   * cancels that run and then starts it, and 'allow' starts it at once. Default 'skip'.
+   * 'cancel' cancels that run and then starts it, and 'allow' starts it at once. Default 'skip'.
    */
   readonly overlap?: 'skip' | 'queue' | 'cancel' | 'allow'
   /** The input of each run. */
@@ -37,6 +36,11 @@ export interface ScheduleState {
 }
 
 export const SCHEDULE_ID = 'actorlog.schedule'
+/**
+ * Releases without schedules take the entity for a run. They would delete an empty one, with its queue and its timer,
+ * but they hold one of a later version, and so leave its messages to the next owner.
+ */
+export const SCHEDULE_STATE: Partial<RunState> = { status: 'waiting', version: 2 ** 31 }
 const OVERLAPS = ['skip', 'queue', 'cancel', 'allow']
 const KEYS = ['cron', 'interval', 'timeZone', 'skipMissed', 'overlap', 'input']
 const QUEUED_MAX = 1000

@@ -196,3 +196,99 @@ t.test('the waits for a call go on in the same order as for a native promise', a
   const native = await orderOf(new Promise((resolve) => setImmediate(resolve)))
   t.same((await run.signal('go')).result, { value: native })
 })
+
+t.test('a then that only sets a variable runs after its receive has lost', async (t) => {
+  for (const isKept of [true, false]) {
+    const run = storedRun(
+      async function () {
+        const got: { a?: unknown; b?: unknown; c?: unknown } = {}
+        const stops = [
+          this.receive('a').then(() => {
+            got.a = true
+          }),
+          this.receive('b').then((value) => (got.b = value)),
+          this.receive('c')
+            .then(String)
+            .then(function (value) {
+              if (value !== '') got.c = value
+            }),
+        ]
+        await Promise.race([...stops, this.step('prepare', () => {})])
+        await this.receive('end')
+        return got
+      },
+      { isKept },
+    )
+    await run.start()
+    await run.finish(4)
+    for (const name of ['a', 'b', 'c']) await run.signal(name, name)
+    const { result } = await run.signal('end')
+    t.same([result, run.mistakes], [{ value: { a: true, b: 'b', c: 'c' } }, []])
+  }
+})
+
+t.test('a loop that may overlook such a variable is reported', async (t) => {
+  const { mistakes } = await cartWith(async (run) => {
+    let got: unknown
+    await Promise.race(['add', 'checkout'].map((it) => run.receive(it).then(() => (got = it))))
+    return got
+  }, true)
+  t.match(mistakes, [
+    { text: /'checkout' may be lost: it has only set a variable.*return a value/ },
+  ])
+})
+
+t.test("a handler's queue that continueAsNew leaves behind is reported", async (t) => {
+  type Way = (run: WorkflowContext, queue: unknown[]) => Promise<unknown>
+  const step = (run: WorkflowContext) => run.step('work', () => {})
+  const first = async (run: WorkflowContext, queue: unknown[]): Promise<void> => {
+    await run.condition('job', () => queue.length > 0)
+    queue.shift()
+    await step(run)
+  }
+  const ways: Record<string, [Way, level?: string]> = {
+    dropped: [(run, queue) => first(run, queue), 'lostSignal'],
+    twoSteps: [(run, queue) => first(run, queue).then(() => step(run)), 'lostSignal'],
+    lastStep: [(run) => step(run), 'event'],
+    passed: [(run, queue) => first(run, queue).then(() => queue)],
+    counted: [(run, queue) => first(run, queue).then(() => queue.length)],
+    batch: [(run, queue) => first(run, queue).then(() => queue.splice(0) && step(run))],
+    flag: [(run, queue) => run.condition('all', () => queue.length === 3)],
+  }
+  for (const [name, [way, level]] of Object.entries(ways)) {
+    const run = storedRun(
+      async function () {
+        const queue: unknown[] = []
+        this.on('job', (job) => void queue.push(job))
+        return this.continueAsNew(await way(this, queue))
+      },
+      { isKept: true },
+    )
+    await run.start()
+    for (const job of ['x1', 'x2', 'x3']) await run.signal('job', job)
+    while (run.state.continuedAt === undefined) await run.finish(run.firstOpen())
+    t.match(run.mistakes, level ? [{ level, text: /'job' (is|may be) lost.*input/ }] : [], name)
+  }
+})
+
+t.test('the answers to keyed asks count toward the journal, until they expire', async (t) => {
+  const run = storedRun(async function () {
+    this.on('get', () => 'x'.repeat(800_000))
+    await this.receive('next')
+    return this.continueAsNew()
+  })
+  const goOn = () => run.signal('next').then(() => run.send('resume'))
+  await run.start()
+  for (const key of ['a', 'b']) await run.send('request', 'get', {}, key).then(goOn)
+  t.equal(Math.round(run.state.bytes / 800_000), 2)
+  run.advance(23 * 3_600_000)
+  await run.send('request', 'get', {}, 'c').then(goOn)
+  t.equal(Math.round(run.state.bytes / 800_000), 3)
+  run.advance(2 * 3_600_000)
+  await goOn()
+  t.equal(Math.round(run.state.bytes / 800_000), 1)
+  t.same(
+    [...run.stored.keys()].filter((key) => key.includes('\0q')),
+    ['j:a\0qkc'],
+  )
+})

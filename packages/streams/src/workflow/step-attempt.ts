@@ -1,6 +1,7 @@
 // One attempt at a step: the call of its function, with its key, its signal and its asks.
 import { explainBigint } from '@actorlog/client'
 import { inEmptyContext, invalid, traceHandler } from '@actorlog/runtime/actors'
+import { isKilledByTest } from '../cluster/thread-client.ts'
 import type { TraceHeaders } from '../cluster/tracing.ts'
 import { type Asker, HandlerAsks } from '../entity/handler/asks.ts'
 import type { ExtensionHost } from '../entity/handler/extension.ts'
@@ -13,6 +14,7 @@ import { storedValue } from '../messages/workflow-tells.ts'
 import { decodeValue, encodeValue } from '../state/values.ts'
 import { copyOf, keyOf, type StepWork } from './calls.ts'
 import type { WorkflowStepContext } from './context.ts'
+import { watchVariables } from './determinism.ts'
 import { WATCHED_FROM, withoutExits } from './interruptions.ts'
 import type { EndedAttempt } from './kind.ts'
 import { type Checkpoint, type Entry, RunKeys, thrownOutcome } from './records.ts'
@@ -123,6 +125,7 @@ export class StepAttempt implements Sender, Asker {
       trace: this.trace,
     })
     if (this.mail.trace === undefined) this.#ownTrace = operation?.trace
+    const noteVariables = isKilledByTest(task.thread) ? watchVariables(work.work) : undefined
     let result: unknown
     try {
       const own = (): unknown => work.work.call(undefined, context)
@@ -140,6 +143,8 @@ export class StepAttempt implements Sender, Asker {
       explainBigint(error)
       operation?.fail(error)
       return this.#failed(error)
+    } finally {
+      noteVariables?.()
     }
     operation?.end()
     this.status = 'succeeded'

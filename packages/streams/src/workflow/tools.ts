@@ -23,6 +23,7 @@ import {
 } from './descriptions.ts'
 import { kindOfWorkflow, type RunMessages, workflowOfKind } from './kind.ts'
 import { type Entry, FORMAT_VERSION, newRunState, RunKeys, type RunState } from './records.ts'
+import { SCHEDULE_ID } from './schedule.ts'
 
 /** A run with its journal. */
 export interface WorkflowRunDescription extends WorkflowRun {
@@ -125,6 +126,7 @@ export function listWorkflowRuns(
     for (const partition of partitions) {
       const found = await readKeys(client, workflow, partition, isWanted, signal)
       for (const id of new Set([...found.keys()].map((key) => textIn(key.slice(STATE.length))))) {
+        if (id === SCHEDULE_ID) continue
         const run = runIn(found, workflow, id)
         counts[run.status] = (counts[run.status] ?? 0) + 1
         if (run.status !== (status ?? run.status)) continue

@@ -1,7 +1,8 @@
 // Takes one message through a `RunMachine`, and runs the function whenever that asks for it.
 import type { Changes, RunInput } from './changes.ts'
+import { checkDroppedSignals } from './dropped-signals.ts'
 import type { RunMessage } from './kind.ts'
-import { checkReplayable, type LiveRun, replay, type StoredRun } from './replay.ts'
+import { checkReplayable, type LiveRun, replay, storedRunOf } from './replay.ts'
 import { RunMachine } from './run-machine.ts'
 
 /** What a message has come to. */
@@ -9,6 +10,8 @@ export interface Turn {
   readonly changes: Changes
   /** The function, as far as the changes; undefined if it was not needed, or is over. */
   readonly live: LiveRun | undefined
+  /** The function has got an error from one of its calls. */
+  readonly hasFailure?: boolean
 }
 
 /** `kept` is the run's function if that is in memory. With a `refusal` it is not run, and the run fails. */
@@ -28,10 +31,13 @@ export async function takeTurn(
   }
   const live = kept ?? (await replay(run.settings, storedRunOf(changes)))
   const { execution, open } = live
+  let hasFailure = false
   for (let need: ReturnType<RunMachine['decide']> = 'load'; need !== undefined; ) {
     if (need !== 'load') await execution.deliver(need)
+    hasFailure ||= need !== 'load' && 'error' in need.outcome
     checkReplayable(live)
     if (onAdvanced !== undefined) await onAdvanced(changes, live)
+    if (execution.end !== undefined) await checkDroppedSignals(changes, execution)
     const report = execution.report()
     need = machine.decide(
       need === 'load'
@@ -39,15 +45,5 @@ export async function takeTurn(
         : { type: 'advanced', report },
     )
   }
-  return { changes, live: changes.isFunctionOver ? undefined : live }
-}
-
-export function storedRunOf(changes: Changes): StoredRun {
-  const { id, state } = changes.run
-  const { token, version, continuedAt, startedAt } = state
-  const [input, entries] = [
-    changes.read<StoredRun['input']>(changes.keys.input),
-    changes.readEntries(),
-  ]
-  return { id, token, version, startedAt: continuedAt ?? startedAt ?? 0, input, entries }
+  return { changes, live: changes.isFunctionOver ? undefined : live, hasFailure }
 }

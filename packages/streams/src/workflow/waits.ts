@@ -40,6 +40,8 @@ export class Waits {
   signal: string | undefined
   /** As the result of `catch`, it waits for its sources only while something waits for it. */
   isPassive = false
+  /** It is a receive's, or `then` has made it of one. */
+  isOfReceive = false
   onChange: (() => void) | undefined
   #count = 0
   #sources: Waits[] = []
@@ -145,12 +147,21 @@ export class CallPromise extends Promise<unknown> {
     its.isPassive = user === 'finally' || typeof onValue !== 'function'
     waitsOf(this).isCaught ||= its.isPassive
     its.waitFor(waitsOf(this))
+    its.isOfReceive = waitsOf(this).isOfReceive
+    if (its.isOfReceive && !its.isPassive && onlySetsVariables(`${onValue}`))
+      waitsOf(this).awaited()
     return Object.setPrototypeOf(derived, CallPromise.prototype)
   }
 
   override finally(callback?: (() => void) | null): Promise<unknown> {
     return as('finally', () => super.finally(callback))
   }
+}
+
+/** Such a callback tells a race nothing, so it is there for its effect. It must be known before it is called. */
+function onlySetsVariables(source: string): boolean {
+  const assigns = /^[^{=]*(=>\s*\(?|(=>\s*)?\{(.*[;\n{)])?) *[\w$.]+\s*=[^=>]/s
+  return assigns.test(source) && !/\b(return|throw)\b(?!\s*[;}\n])/.test(source)
 }
 
 /** Has the callbacks called without counting as a wait. */

@@ -1,4 +1,5 @@
 // What `withSystem` finds in a workflow's function, and how much a run is replayed. In virtual time.
+import { setTimeout as sleep } from 'node:timers/promises'
 import t from 'tap'
 import { type WorkflowContext, workflow } from '../actors/index.ts'
 import { withSystem } from '../test/index.ts'
@@ -6,14 +7,14 @@ import { ONE, warningsOf } from './fixtures/workflows.ts'
 
 t.setTimeout(300_000)
 
-function tested(way: (run: WorkflowContext) => unknown): Promise<void> {
+function tested(way: (run: WorkflowContext) => unknown, crashBetweenSteps = false): Promise<void> {
   const flow = workflow('flow', {
     ...ONE,
     async run() {
       await way(this)
     },
   })
-  return withSystem({ run: [flow] }, async ({ system, advance }) => {
+  return withSystem({ run: [flow], crashBetweenSteps }, async ({ system, advance }) => {
     await system.workflow(flow, 'a').start()
     await advance('90m')
     await system.workflow(flow, 'a').signal('answer')
@@ -32,6 +33,13 @@ t.test('a way that depends on the clock or on Math.random fails the test', async
   ]
   for (const way of ways)
     await t.rejects(tested(way), { code: 'ACTOR_NOT_DETERMINISTIC', message: /flow\/a.*this\.now/ })
+  const later = async (run: WorkflowContext): Promise<void> => {
+    const draw = Math.random()
+    await run.step('first', () => {})
+    if (draw < 1e-9) throw new RangeError('never')
+    await run.step('second', () => {})
+  }
+  await t.rejects(tested(later), { code: 'ACTOR_NOT_DETERMINISTIC', cause: { message: /calls/ } })
   const right = async (run: WorkflowContext): Promise<void> => {
     const logged = [Date.now(), Math.random()]
     await run.step('draw', () => [logged, Date.now(), Math.random()])
@@ -49,6 +57,7 @@ t.test('a signal that is lost fails the test', async (t) => {
   const lost = { code: 'ACTOR_SIGNAL_LOST', message: /'answer' is lost/ }
   const warnings = await warningsOf(() => t.rejects(tested(way), lost).then(() => {}))
   t.match(warnings, [lost.message])
+  await warningsOf(() => t.rejects(tested(way, true), lost, 'with crashes too').then(() => {}))
 })
 
 t.test('polling runs are not replayed in each round, however many there are', async (t) => {
@@ -65,4 +74,58 @@ t.test('polling runs are not replayed in each round, however many there are', as
     t.equal((await system.workflowRuns(flow, { status: 'completed' })).total, 80)
   })()
   t.ok(passes <= 80 * (40 + (16 * 15) / 2), 'only the first 16 rounds are')
+})
+
+t.test('a step that changes a variable of the function fails the test', async (t) => {
+  const ways: ((run: WorkflowContext) => unknown)[] = [
+    async (run) => {
+      let lost: string | undefined
+      await run.step('charge', () => {
+        lost = 'ch_1'
+      })
+      await run.sleep('wait', '1h')
+      await run.step('refund', () => `refund ${lost}`)
+    },
+    async (run) => {
+      const lost = { ids: [] as number[] }
+      await run.step('charge', async () => lost.ids.push(await 1))
+      for (const id of lost.ids) await run.step('refund', () => id)
+    },
+  ]
+  const message = /step 'charge' of flow\/a changes the variable 'lost'.*Return the value/
+  for (const way of ways)
+    for (const crashBetweenSteps of [false, true])
+      await t.rejects(tested(way, crashBetweenSteps), { code: 'ACTOR_NOT_DETERMINISTIC', message })
+  const table: string[] = []
+  const right = async (run: WorkflowContext): Promise<void> => {
+    let [token, answers] = ['', 0]
+    const shared = table
+    run.on('answer', () => void answers++)
+    await run.step('insert', () => shared.push((token ||= 'login')))
+    await run.step('long', () => sleep(7_200_000).then(() => answers), { timeout: '3h' })
+  }
+  await t.resolves(tested(right))
+  t.same(table, ['login'])
+})
+
+t.test('a step that fails in forEach is in the status', async (t) => {
+  const flow = workflow('flow', {
+    ...ONE,
+    retry: { attempts: 1 },
+    async run(ms: number) {
+      const fail = () => Promise.reject(new Error('boom'))
+      // biome-ignore lint/suspicious/useIterableCallbackReturn: it is the mistake.
+      ;[1].forEach(async () => await this.step('mail', fail))
+      await this.sleep('later', ms)
+    },
+  })
+  const text = /async function of its own has failed while nothing awaited it: boom.*Promise\.all/
+  for (const crashBetweenSteps of [false, true]) {
+    const test = withSystem({ run: [flow], crashBetweenSteps }, async ({ system, advance }) => {
+      await system.workflow(flow, 'a').start(3_600_000)
+      await advance('2h')
+      t.match(await system.workflow(flow, 'a').status(), { status: 'completed', warnings: [text] })
+    })
+    t.match(await warningsOf(test), [text])
+  }
 })

@@ -114,6 +114,16 @@ t.test('a deployment changes a schedule, or ends it', async (t) => {
   t.throws(() => release('every night'), /cron expression 'every night' is not valid/)
 })
 
+t.test('a release without schedules holds one, as it does a run of a later version', async (t) => {
+  const job = workflow('job', { ...ONE, schedule: { interval: '1h' }, run() {} })
+  await withSystem({ run: [job] }, async ({ system, advance }) => {
+    await advance('90m')
+    const { status, version } = await system.workflow(job, 'actorlog.schedule').status()
+    t.same([status, version], ['waiting', 2 ** 31])
+    t.same((await system.workflowRuns(job)).counts, { completed: 1 }, 'it is not listed')
+  })()
+})
+
 t.test('a timeout names the run, and what to do', async (t) => {
   await withSystem({ run: [sum] }, async ({ system }) => {
     const run = system.workflow(sum, 'a').with({ timeout: '2s' })

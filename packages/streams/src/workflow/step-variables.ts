@@ -1,0 +1,57 @@
+// For `withSystem`: reads the variables that a step's function shares with the code around it. Only the inspector
+// shows those, and where there is none, no variable is found.
+import type { Runtime, Session } from 'node:inspector'
+import { inspect } from 'node:util'
+
+const HOLDER = 'actorlog.variables'
+const holder: { of?: unknown; values?: Record<string, unknown> } = {}
+let session: Session | undefined
+
+/** The variables of enclosing functions and blocks that the source of `work` names, with their values as text. */
+export function variablesOf(work: object): Map<string, string> {
+  const found = new Map<string, string>()
+  if (!process.features.inspector) return found
+  const words = new Set(`${work}`.match(/[\w$]+/g))
+  const values: Record<string, unknown> = Object.create(null)
+  Object.assign(holder, { of: work, values })
+  Reflect.set(globalThis, Symbol.for(HOLDER), holder)
+  const [of, into] = ['of', 'values'].map((key) => {
+    const expression = `globalThis[Symbol.for('${HOLDER}')]?.${key}`
+    return post('evaluate', { expression, objectGroup: HOLDER }).result
+  })
+  Reflect.deleteProperty(globalThis, Symbol.for(HOLDER))
+  const scopes = propertiesOf(of).internalProperties?.find(({ name }) => name === '[[Scopes]]')
+  for (const { value: scope } of propertiesOf(scopes?.value).result ?? []) {
+    if (!/^(Closure|Block|Catch)/.test(scope?.description ?? '')) continue
+    for (const { name, value } of propertiesOf(scope).result ?? []) {
+      if (!words.has(name) || found.has(name) || value?.type === 'function') continue
+      const functionDeclaration = 'function (name, value) { this[name] = value }'
+      const given = { objectId: into?.objectId, arguments: [{ value: name }, value ?? {}] }
+      post('callFunctionOn', { ...given, functionDeclaration })
+      const text = inspect(values[name], { depth: 4, maxArrayLength: 1000, compact: false })
+      // Node marks each promise with ids of its own.
+      found.set(name, text.replace(/.*\[Symbol\(.*/g, ''))
+    }
+  }
+  post('releaseObjectGroup', { objectGroup: HOLDER })
+  return found
+}
+
+function propertiesOf(object?: Runtime.RemoteObject): Partial<Runtime.GetPropertiesReturnType> {
+  const { objectId } = object ?? {}
+  return objectId === undefined ? {} : post('getProperties', { objectId, ownProperties: true })
+}
+
+/** A session in the same thread answers at once. */
+function post<Answer = Runtime.EvaluateReturnType>(method: string, params: object): Answer {
+  if (session === undefined) {
+    session = new (process.getBuiltinModule('node:inspector').Session)()
+    session.connect()
+  }
+  let answer: unknown
+  session.post(`Runtime.${method}`, params, (error, result) => {
+    answer = error ?? result
+  })
+  if (answer instanceof Error) throw answer
+  return Object(answer)
+}
