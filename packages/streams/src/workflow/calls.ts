@@ -105,7 +105,7 @@ export function keyOf(token: string, use: CallName | string): string {
 }
 
 /** Whether the call may depend on a variable without a replay showing it. */
-export function isWork({ type }: Pick<Entry, 'type'>): boolean {
+export function usesVariables({ type }: Pick<Entry, 'type'>): boolean {
   return type !== 'receive' && type !== 'condition' && type !== 'handler'
 }
 

@@ -59,13 +59,16 @@ async function checkVariables(changes: Changes, live: LiveRun): Promise<ActorErr
   const call = live.execution.delivered
   if (call?.type !== 'step' || !changed.get(call.work)?.length) return undefined
   const source = `${call.work}`
+  const packed = source.replace(/\s/g, '')
   const known = cleared.get(settings) ?? new Set()
   const outside = variablesOf(settings.run)
   const rest = `${settings.run}`.replace(source, '').match(/[\w$]+/g) ?? []
   const matters = (name: string): boolean => {
-    const isOnlyDeclared = rest.filter((word) => word === name).length === 1
-    const isCache = [`${name} ??=`, `${name} ||=`, `(!${name})`].some((it) => source.includes(it))
-    return !isOnlyDeclared && !isCache && !outside.has(name) && !known.has(name + source)
+    // One that only the step uses, such as a counter of its attempts, is harmless. A helper's source is not known.
+    const uses = rest.filter((word) => word === name).length
+    const isShared = uses > 1 || (uses === 0 && new RegExp(`\\b${name}=[^=]`).test(packed))
+    const isCache = [`${name}??=`, `${name}||=`, `(!${name})`].some((it) => packed.includes(it))
+    return isShared && !isCache && !outside.has(name) && !known.has(name + source)
   }
   const names = changed.get(call.work)?.filter(matters) ?? []
   changed.delete(call.work)

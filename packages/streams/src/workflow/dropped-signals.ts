@@ -1,7 +1,7 @@
 // Finds signals that a handler has only put into a variable, which `continueAsNew` then leaves behind. A function's
 // variables cannot be seen, so it is replayed without those signals: if it goes the same way, they have had no effect.
 import { encodeValue } from '../state/values.ts'
-import { type Call, callId, isWork } from './calls.ts'
+import { type Call, callId, usesVariables } from './calls.ts'
 import type { Changes } from './changes.ts'
 import type { Execution } from './execution.ts'
 import { replay, storedRunOf } from './replay.ts'
@@ -22,7 +22,7 @@ export async function checkDroppedSignals(changes: Changes, execution: Execution
   // A step may have used any earlier signal, unless the condition that led to it shows that work is left.
   const ways = [
     ['lostSignal', gateEntry ? gateEntry.end?.position : undefined],
-    ['event', entries.findLast(isWork)?.after ?? 0],
+    ['event', entries.findLast(usesVariables)?.after ?? 0],
   ] as const
   for (const name of [...new Set(signals.map((it) => it.name))].slice(-NAMES_MAX)) {
     for (const [level, from = Number.POSITIVE_INFINITY] of ways) {

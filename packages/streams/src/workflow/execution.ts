@@ -9,8 +9,8 @@ import {
   callId,
   contextOf,
   copyOf,
-  isWork,
   type Origin,
+  usesVariables,
 } from './calls.ts'
 import { CALLS_MAX, LIMITS } from './limits.ts'
 import { type Entry, type Outcome, thrownOutcome, unwrap } from './records.ts'
@@ -184,7 +184,7 @@ export class Execution implements CallTaker {
       this.#unread.add({ text, level: 'event' })
       return new Promise(() => {})
     }
-    if (isWork(work)) this.gate = this.#met
+    if (usesVariables(work)) this.gate = this.#met
     if (this.calls.size === CALLS_MAX) throw this.#tooManyError(`the ${type} '${name}'`)
     const count = (this.#counts.get(`${type}\0${name}`) ?? 0) + 1
     this.#counts.set(`${type}\0${name}`, count)

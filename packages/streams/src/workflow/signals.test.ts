@@ -209,7 +209,7 @@ t.test('a then that only sets a variable runs after its receive has lost', async
           this.receive('b').then((value) => (got.b = value)),
           this.receive('c')
             .then(String)
-            .then(function (value) {
+            .then((value) => {
               if (value !== '') got.c = value
             }),
         ]

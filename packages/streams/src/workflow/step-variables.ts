@@ -3,14 +3,19 @@
 import type { Runtime, Session } from 'node:inspector'
 import { inspect } from 'node:util'
 
+/** Bun and Deno have only a part of it, and Node's permission model forbids it. */
+const HAS_INSPECTOR =
+  process.features.inspector &&
+  !(Reflect.has(process, 'permission') || 'bun' in process.versions || 'deno' in process.versions)
 const HOLDER = 'actorlog.variables'
+const SHOWN = { depth: 4, maxArrayLength: 1000, compact: false, customInspect: false }
 const holder: { of?: unknown; values?: Record<string, unknown> } = {}
 let session: Session | undefined
 
 /** The variables of enclosing functions and blocks that the source of `work` names, with their values as text. */
 export function variablesOf(work: object): Map<string, string> {
   const found = new Map<string, string>()
-  if (!process.features.inspector) return found
+  if (!HAS_INSPECTOR) return found
   const words = new Set(`${work}`.match(/[\w$]+/g))
   const values: Record<string, unknown> = Object.create(null)
   Object.assign(holder, { of: work, values })
@@ -28,7 +33,7 @@ export function variablesOf(work: object): Map<string, string> {
       const functionDeclaration = 'function (name, value) { this[name] = value }'
       const given = { objectId: into?.objectId, arguments: [{ value: name }, value ?? {}] }
       post('callFunctionOn', { ...given, functionDeclaration })
-      const text = inspect(values[name], { depth: 4, maxArrayLength: 1000, compact: false })
+      const text = inspect(values[name], SHOWN)
       // Node marks each promise with ids of its own.
       found.set(name, text.replace(/.*\[Symbol\(.*/g, ''))
     }

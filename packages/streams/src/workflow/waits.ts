@@ -160,7 +160,7 @@ export class CallPromise extends Promise<unknown> {
 
 /** Such a callback tells a race nothing, so it is there for its effect. It must be known before it is called. */
 function onlySetsVariables(source: string): boolean {
-  const assigns = /^[^{=]*(=>\s*\(?|(=>\s*)?\{(.*[;\n{)])?) *[\w$.]+\s*=[^=>]/s
+  const assigns = /^[^{=]*(=>\s*\(?|(=>\s*)?\{(.*[;\n{)])?)\s*[\w$.]+\s*[-+|&?]*=[^=>]/s
   return assigns.test(source) && !/\b(return|throw)\b(?!\s*[;}\n])/.test(source)
 }
 

@@ -97,11 +97,19 @@ t.test('a step that changes a variable of the function fails the test', async (t
     for (const crashBetweenSteps of [false, true])
       await t.rejects(tested(way, crashBetweenSteps), { code: 'ACTOR_NOT_DETERMINISTIC', message })
   const table: string[] = []
+  const failingOnce =
+    (calls = 0) =>
+    () =>
+      calls++ > 0 || Promise.reject(new Error('down'))
   const right = async (run: WorkflowContext): Promise<void> => {
     let [token, answers] = ['', 0]
     const shared = table
     run.on('answer', () => void answers++)
-    await run.step('insert', () => shared.push((token ||= 'login')))
+    await run.step('insert', () => {
+      token ||= 'login'
+      shared.push(token)
+    })
+    await run.step('flaky', failingOnce())
     await run.step('long', () => sleep(7_200_000).then(() => answers), { timeout: '3h' })
   }
   await t.resolves(tested(right))
@@ -114,7 +122,6 @@ t.test('a step that fails in forEach is in the status', async (t) => {
     retry: { attempts: 1 },
     async run(ms: number) {
       const fail = () => Promise.reject(new Error('boom'))
-      // biome-ignore lint/suspicious/useIterableCallbackReturn: it is the mistake.
       ;[1].forEach(async () => await this.step('mail', fail))
       await this.sleep('later', ms)
     },
