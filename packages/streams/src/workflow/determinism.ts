@@ -66,7 +66,8 @@ async function checkVariables(changes: Changes, live: LiveRun): Promise<ActorErr
   const matters = (name: string): boolean => {
     // One that only the step uses, such as a counter of its attempts, is harmless. A helper's source is not known.
     const uses = rest.filter((word) => word === name).length
-    const isShared = uses > 1 || (uses === 0 && new RegExp(`\\b${name}=[^=]`).test(packed))
+    const isCounted = [`${name}++`, `++${name}`, `${name}--`].some((it) => packed.includes(it))
+    const isShared = uses > 1 || (uses === 0 && !isCounted)
     const isCache = [`${name}??=`, `${name}||=`, `(!${name})`].some((it) => packed.includes(it))
     return isShared && !isCache && !outside.has(name) && !known.has(name + source)
   }
