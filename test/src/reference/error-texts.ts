@@ -242,7 +242,8 @@ export const ACTOR_ACTIONS: Readonly<Record<string, string>> = {
   ACTOR_CANCELLED: 'Undo what the run has done in a `catch`, and throw the error on.',
   ACTOR_SIGNAL_LOST:
     'Race the calls of `this` themselves, or use `this.receive([names], { timeout })`.',
-  ACTOR_NOT_DETERMINISTIC: 'Use `this.now` and `this.random()`, or read the value in a step.',
+  ACTOR_NOT_DETERMINISTIC:
+    'Use `this.now` and `this.random()`, or read the value in a step. Let a step return it, and set no variable.',
   ACTOR_DEAD: 'Spawn it again. `system.watch` reports why an actor fails.',
   ACTOR_DEADLOCK: 'Use `tell` for one of the calls.',
   ACTOR_FAILED: 'Read `cause`.',
