@@ -24,7 +24,8 @@ function hasWorked({ reads, done }: FedPartition, mark: Mark): boolean {
   return done > (mark.done.get(partitionName(reads)) ?? 0)
 }
 
-function committedOf({ commits }: FedPartition['reads']): number {
+/** The offset of the last commit that was accepted. */
+export function committedOf({ commits }: FedPartition['reads']): number {
   return commits.findLast(({ errorCode }) => errorCode === 0)?.offset ?? 0
 }
 

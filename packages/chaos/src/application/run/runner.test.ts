@@ -117,6 +117,35 @@ t.test(
   },
 )
 
+t.test('a send is held only when the new process has got past the records it repeats', async (t) => {
+  const { runner, signal, pass } = await started()
+  const partition = { reads: { ...input, commits: [] }, endOffset: 9, done: 5 }
+  Object.defineProperty(runner.feeds, 'partitions', { value: [partition] })
+  runner.windows.count('crash', 'first-commit')
+  void runner.windows.open({ action: 'crash', aim: 'held-send', signal, act: () => true })
+  const isHeldAt = async (done: number) => {
+    partition.done = done
+    await pass(200)
+    return runner.context.history.tap.sends.takes(() => ({}), t.pass)
+  }
+  t.same([await isHeldAt(5), await isHeldAt(6)], [false, true])
+})
+
+t.test('a window that is called off before a commit could come has the next turn', async (t) => {
+  const { runner, pass, send } = await started()
+  send()
+  const late = new AbortController()
+  const aim = runner.windows.next('crash') ?? 'work'
+  const opened = runner.windows.open({ action: 'crash', aim, signal: late.signal, act: () => true })
+  const ends: string[] = []
+  await pass(50)
+  runner.context.history.tap.sends.takes(() => ({}), (how) => ends.push(how))
+  await pass(100)
+  late.abort()
+  t.same([await opened, ends], [false, ['release']])
+  t.same([runner.windows.next('crash'), runner.windows.next('crash')], ['held-send', 'send'])
+})
+
 t.test('a crash waits for a commit beyond the fetched records, once there were some', async (t) => {
   const { runner, signal, send, commit } = await started()
   const fetch = (from: number, to: number) =>

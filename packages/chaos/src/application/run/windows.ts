@@ -7,6 +7,7 @@ import type { Gate } from '../tap/gate.ts'
 import type { Commit, PartitionReads } from '../tap/reads.ts'
 import { AIM_WAIT_MS, aimClause, requestAims } from './aim.ts'
 import { Pace } from './pace.ts'
+import { committedOf } from './recovery.ts'
 import type { ApplicationRunner } from './runner.ts'
 
 /** A commit that follows a held send this closely may be that of earlier records. */
@@ -33,8 +34,13 @@ const LATE_MS = 3
 export const ROUND_TRIPS = { search: 3, battery: 5 } as const
 /** Without a call for `quiet`, an application has finished its input. A slow one gets `max` for that. */
 const IDLE_MS = { quiet: 1_500, max: 20_000 }
+/** For a new process to get past the records that the crashed one had finished. */
+const REPEATS_MS = 20_000
 /** Around a SIGTERM: the wait for a send, and how long it is held, which is less than any timeout of a flush. */
 const STOP_MS = { wait: 2_000, hold: 700 }
+
+/** A crash in these windows shows something only by the loss of a record. */
+const LOSING: readonly Aim[] = ['held-send', 'held-call', 'commit']
 
 export type Action = 'crash' | 'pause'
 
@@ -57,7 +63,10 @@ export class Windows {
   readonly #pace = new Pace()
   readonly #tried = new Map<string, number>()
   readonly #turns: Record<Action, number> = { crash: 0, pause: 0 }
-  #hasCrashed = false
+  /** By partition, how far the application had come at the last crash. */
+  #doneAtCrash: ReadonlyMap<PartitionReads, number> | undefined
+  /** The aim of a crash that was called off before its moment. */
+  #calledOff: Aim | undefined
   #hasTriedAhead = false
 
   constructor(runner: ApplicationRunner) {
@@ -71,7 +80,7 @@ export class Windows {
     const { searches, choosesScenario } = this.#runner.policy
     // The battery has a fault for each.
     if (choosesScenario) return []
-    const aims = searches && this.#hasCrashed ? this.#aimsOf('crash') : []
+    const aims = searches && this.#doneAtCrash ? this.#aimsOf('crash') : []
     const names = new Set([...this.#tried.keys(), ...aims.map((aim) => nameOf('crash', aim))])
     return [...names].map((name) => ({ name, tried: this.#tried.get(name) ?? 0 }))
   }
@@ -83,7 +92,8 @@ export class Windows {
 
   count(action: Action, aim: Aim | undefined): void {
     const name = nameOf(action, aim)
-    this.#hasCrashed ||= action === 'crash'
+    if (action === 'crash')
+      this.#doneAtCrash = new Map(this.#runner.feeds.partitions.map((it) => [it.reads, it.done]))
     this.#tried.set(name, (this.#tried.get(name) ?? 0) + 1)
   }
 
@@ -91,6 +101,11 @@ export class Windows {
   next(action: Action): Aim | undefined {
     const { feeds, policy } = this.#runner
     if (action === 'crash' && feeds.isHoldingBack) return 'first-commit'
+    const calledOff = this.#calledOff
+    if (action === 'crash' && calledOff !== undefined) {
+      this.#calledOff = undefined
+      return calledOff
+    }
     if (action === 'crash' && policy.searches && feeds.unsent.wasAhead && !this.#hasTriedAhead) {
       this.#hasTriedAhead = true
       return 'commit'
@@ -107,6 +122,18 @@ export class Windows {
 
   /** Resolves to whether it has acted. */
   async open(attempt: Attempt): Promise<boolean> {
+    const { aim, action, signal } = attempt
+    const { searches, choosesScenario } = this.#runner.policy
+    // The battery has waited before its step.
+    const isTimed = searches && !choosesScenario && action === 'crash' && LOSING.includes(aim)
+    if (isTimed && this.#isRepeating())
+      await this.#runner.context.waits.until(() => !this.#isRepeating(), REPEATS_MS, signal)
+    const hasActed = await this.#open(attempt)
+    if (searches && action === 'crash' && !hasActed && signal.aborted) this.#calledOff = aim
+    return hasActed
+  }
+
+  async #open(attempt: Attempt): Promise<boolean> {
     const { context, feeds, services } = this.#runner
     const { aim, action, act } = attempt
     if (aim === 'first-commit') return act(aim)
@@ -193,6 +220,14 @@ export class Windows {
     )
   }
 
+  /** A record that a new process repeats has its output already, so that no crash can lose it. */
+  #isRepeating(): boolean {
+    return this.#runner.feeds.partitions.some(
+      ({ reads, done, endOffset }) =>
+        done <= (this.#doneAtCrash?.get(reads) ?? -1) && committedOf(reads) < endOffset,
+    )
+  }
+
   /** Only of an application that has nothing in hand is the next call the first one for a record. */
   async #untilIdle({ signal }: Attempt): Promise<void> {
     const { context, feeds, services } = this.#runner
@@ -256,7 +291,9 @@ export class Windows {
       const { commitMs = history.groups.size > 0 ? AIM_WAIT_MS : 0 } = this.#pace
       const limit = { waitMs: Math.min(commitMs, AIM_WAIT_MS) + TIMER_MS_MIN, signal }
       const commit = await this.#at('commit', limit, (origin) => isOwn(origin) && act(aim, held))
-      hasActed = commit !== undefined || (!waits.isOver && !exited.signal.aborted && act(aim, held))
+      // A search that is called off has not shown that no commit comes.
+      const isOver = this.#runner.policy.searches ? signal.aborted : exited.signal.aborted
+      hasActed = commit !== undefined || (!waits.isOver && !isOver && act(aim, held))
     }
     unlisten()
     this.heldSinceMs = undefined
