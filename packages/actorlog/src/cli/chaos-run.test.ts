@@ -81,6 +81,22 @@ t.test('a call without a key is found in one line, and the line to add is printe
   t.match(await run('--step', 'crash'), { code: 2, stderr: /the steps are/ })
 })
 
+t.test("a finding of a file's own faults has a command that repeats them", async (t) => {
+  const own = readFileSync(scenario, 'utf8').replace('10s', '3s')
+  const run = (text: string, name: string, ...flags: string[]) =>
+    home.run('chaos', 'run', file(name, text), '--seed=7', ...flags, '--', node, billing, 'early')
+  const [alone, added] = await Promise.all([
+    run(own, 'own.yaml'),
+    run(`battery: true\n${own}`, 'added.yaml', '--step', 'file-faults'),
+  ])
+  t.match(alone, { code: 4, stdout: /repeat: actorlog chaos run --seed 7 \S*own.yaml'? -- / })
+  t.match(added, {
+    code: 4,
+    stdout: /repeat: actorlog chaos run --step file-faults --seed 7 \S*added.yaml'? -- /,
+  })
+  t.notMatch(added.stderr, /step crash/)
+})
+
 t.test('--quick injects nothing, and reports what the requests show', async (t) => {
   const source = readFileSync(billing, 'utf8')
   const weak = file(

@@ -28,7 +28,7 @@ export {
   feedsOf,
   hasOwnValues,
 } from './facts/feed.ts'
-export { policyOf } from './facts/policy.ts'
+export { FILE_STEP, policyOf } from './facts/policy.ts'
 export { whyKilledAtEnd } from './facts/progress.ts'
 export { eventText, seconds } from './facts/story.ts'
 export { idField } from './facts/unique-field.ts'
@@ -37,6 +37,7 @@ export { conclusiveCase, type JunitCase, junitXml } from './report/junit.ts'
 export { type ApplicationReport, type CheckOutcome, reportOf } from './report/report.ts'
 export { reportHtml, reportJunit } from './report/report-markup.ts'
 export { findingLines, headlineOf, reportLines, scenarioLines } from './report/report-text.ts'
+export { SECRET_NAME, withoutSecrets } from './report/secrets.ts'
 export { type Judged, systemReport } from './report/system-report.ts'
 export { withApplicationDefaults } from './run/application-defaults.ts'
 export type { CommandResults, LogSource, RunWorld, Supervised } from './run/application-world.ts'

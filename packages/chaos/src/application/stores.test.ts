@@ -1,10 +1,24 @@
 // Stores in the place of topics: what a scenario may say of them, and what is found in a model of a whole run.
 import t from 'tap'
-import { compileScenario, parsePlan, type Scenario, serviceAddress } from '../scenario/index.ts'
-import { whyUnconnected, whyUnjudgeable } from './checks/unjudgeable.ts'
+import {
+  compileScenario,
+  parsePlan,
+  type Scenario,
+  serviceAddress,
+  whyNoAddress,
+} from '../scenario/index.ts'
+import { whyBypassed, whyUnconnected, whyUnjudgeable } from './checks/unjudgeable.ts'
 import { fitted } from './facts/fit.ts'
 import { type Handler, modelRun, type Work } from './fixtures/model-run.ts'
-import { ApplicationHistory, feedRecord, feedsOf, idField, reportLines, reportOf } from './index.ts'
+import {
+  ApplicationHistory,
+  feedRecord,
+  feedsOf,
+  idField,
+  livePlan,
+  reportLines,
+  reportOf,
+} from './index.ts'
 
 const to = { stored: 'list' }
 const open: Scenario = { time: '8s', expect: [{ to }] }
@@ -43,7 +57,22 @@ t.test('the address of a service may leave out its port, or be in keywords', asy
   t.same(via('jdbc:mysql://db?ssl=0'), [3306, 'jdbc:mysql://127.0.0.1:7?ssl=0'])
   t.same(via('postgresql+psycopg://db:6/x'), [6, 'postgresql+psycopg://127.0.0.1:7/x'])
   t.same(via('host=db port=6 user=a'), [6, 'host=127.0.0.1 port=7 user=a'])
-  t.equal(serviceAddress('sqlite:///shop.db'), undefined)
+  t.same(via('a:1@tcp(localhost:3306)/x'), [3306, 'a:1@tcp(localhost:7)/x'])
+  t.same(via('host=db dbname=x'), [5432, 'host=127.0.0.1 dbname=x port=7'])
+  t.same(via('Server=localhost;Port=6'), [6, 'Server=localhost;Port=7'])
+  t.same(via('postgresql:///x?host=db&port=6'), [6, 'postgresql:///x?host=127.0.0.1&port=7'])
+  t.same(via('r2dbc:postgresql://localhost/x'), [5432, 'r2dbc:postgresql://localhost:7/x'])
+  t.same(via('localhost:6379,password=x'), [6379, 'localhost:7,password=x'])
+  t.same(via('postgres://a:b,c@localhost:6/x'), [6, 'postgres://a:b,c@localhost:7/x'])
+  for (const [text, why] of [
+    ['sqlite:///shop.db', /SQLite/],
+    ['mongodb+srv://a:b@c.example/x', /SRV/],
+    ['postgres://a:b@h1:5432,h2:5432/x', /several hosts/],
+    ['mongodb://localhost:27017/x?replicaSet=rs0', /directConnection/],
+    ['postgres://localhost/x?port=5433', /second host or port/],
+    ['postgres://a@localhost:5432/x?host=/var/run', /second host or port/],
+  ] as const)
+    t.match([serviceAddress(text), whyNoAddress(text)], [undefined, why], text)
 })
 
 t.test('each bug of a consumer with a store has its own remedy, and its twin passes', async (t) => {
@@ -92,7 +121,10 @@ t.test('each bug of a consumer with a store has its own remedy, and its twin pas
     stated,
     failing((it) => it.send('in.DLT')),
   )
-  t.match(report, { verdict: 'passed', unchecked: [/1 record of in that went to a dead-letter/] })
+  t.match(report, {
+    verdict: 'passed',
+    unchecked: [/a write that fails/, /1 record of in that went to a dead-letter/],
+  })
 })
 
 t.test('a row without its record is found, unless an outbox sends it later', async (t) => {
@@ -102,7 +134,7 @@ t.test('a row without its record is found, unless an outbox sends it later', asy
     (it) => {
       if (it.delivery === 1) it.store()
       if (!isCrashDue(it)) return void [it.delivery === 1 && it.send('out'), it.commit()]
-      if (hasOutbox) it.later(10_000, () => it.send('out'))
+      if (hasOutbox) it.later(45_000, () => it.send('out'))
       return 'crash'
     }
   t.match(found(scenario, sender(false)), [['output-missing', 1, /dual write/]])
@@ -199,4 +231,62 @@ t.test('an accepted finding is listed, and does not fail the run', async (t) => 
   const { report } = modelRun({ ...stated, accept: ['output-duplicated'] }, doubling)
   t.equal(report.verdict, 'passed')
   t.match(reportLines(report).join('\n'), /accepted \(output-duplicated\): 1 record/)
+})
+
+t.test('only the name of a finding can be accepted', async (t) => {
+  t.throws(() => livePlan({ accept: ['nonsense'] }, {}), /accept.*output-missing/)
+  t.same(livePlan({ accept: ['kafkajs-moved-leader'] }, {}).accept, ['kafkajs-moved-leader'])
+})
+
+t.test('no ordinary topic excuses a lost row', async (t) => {
+  const verdict = (topic: string, isSent: (it: Work) => boolean) =>
+    modelRun(stated, (it) => {
+      if (isSent(it)) it.send(topic)
+      it.commit()
+      return isCrashDue(it) ? 'crash' : void it.store()
+    }).report.verdict
+  for (const topic of ['badges', 'deadlines', 'failover'])
+    t.equal(verdict(topic, isCrashDue), 'violated', topic)
+  t.equal(verdict('errors', Boolean), 'violated', 'it gets every record')
+  for (const topic of ['inErrors', 'in_failed', 'dead-letters'])
+    t.equal(verdict(topic, isCrashDue), 'passed', topic)
+})
+
+t.test('a crash is not blamed for a record that the process had got past', async (t) => {
+  const findings = found(stated, (it) => {
+    if (it.n !== 39) it.store()
+    if (it.delivery === 1 || it.n !== 40) it.commit()
+    it.spend(5)
+    return isCrashDue(it) ? 'crash' : undefined
+  })
+  t.same(findings, [['output-missing', 1, undefined]])
+})
+
+t.test('a topic that lacks a record before the faults is not left out in silence', async (t) => {
+  const lossy: Handler = (it) => void [it.store(), it.n === 7 || it.send('out'), it.commit()]
+  const scenario: Scenario = { time: '2s', expect: [{ to, within: '2m' }] }
+  const { evidence } = modelRun(scenario, lossy, { isBattery: true })
+  const plan = fitted(evidence)
+  t.match(plan.expect?.[1], { from: 'the store', to: 'out', within: 120_000 })
+  t.match(whyUnjudgeable({ ...evidence, plan })?.[0], /1 of 20 ids of the store did not reach out/)
+  const { report } = modelRun(stated, lossy, { isBattery: true })
+  t.match(report.inconclusive, [/^out was not checked.*within/])
+})
+
+t.test('a service that the application does not call is named', async (t) => {
+  const plan = compileScenario({ services: [{ env: 'API' }, { env: 'DB' }] })
+  t.match(whyBypassed(plan, ['API']), [/no call to the address in DB/, /--service/])
+  t.equal(whyBypassed(plan, ['DB', 'API']), undefined)
+})
+
+t.test('a PUT to one URL counts once for an id, whatever its body', async (t) => {
+  const verdict = (method: string) =>
+    modelRun(
+      { time: '8s', expect: [{ from: 'in', to: { receiver: 'API' }, as: 'anywhere' }] },
+      (it) => {
+        it.store(`${method} /orders/${it.key}`)
+        return isCrashDue(it) ? 'crash' : void it.commit()
+      },
+    ).report.verdict
+  t.same([verdict('PUT'), verdict('POST')], ['passed', 'violated'])
 })

@@ -1,6 +1,10 @@
 // Correct applications of many shapes are not accused, and buggy ones do not pass: each in a model of a whole run.
+
 import t, { containing } from 'tap'
 import { compileScenario, readScenario, type Scenario } from '../scenario/index.ts'
+import { byCause } from './checks/explain-output.ts'
+import { knownBugOf, withLibraryCause } from './checks/known-bugs.ts'
+import { outputDuplicated } from './checks/output-duplicated.ts'
 import { type Handler, modelRun, type Work } from './fixtures/model-run.ts'
 import {
   ApplicationHistory,
@@ -564,6 +568,13 @@ t.test('offsets in transactions mean exactly-once, however much is doubled', asy
   const fansOut: Handler = (it) =>
     void [it.send('out', it.key, 'a', true), it.send('out', it.key, 'b', true), it.commit(true)]
   t.match(battery(fansOut, { time: '8s' }), { verdict: 'passed' })
+  const doublesEarly: Handler = (it) => {
+    if (it.n === 3 && it.delivery === 1) it.send('out', it.key, it.value, true)
+    return startsOver(it)
+  }
+  const workloads = [{ kind: 'feed', params: { topic: 'in', every: { duplicate: 50 } } }]
+  t.equal(battery(doublesEarly, { time: '8s' }).verdict, 'violated')
+  t.equal(battery(startsOver, { time: '8s', workloads }).verdict, 'violated')
 })
 
 t.test(
@@ -630,7 +641,8 @@ t.test('a transaction that hangs after the loss of a broker is a known bug', asy
       return 'hang'
     })
     evidence.history.tap.clients.add('rdkafka')
-    for (const apiKey of apiKeys) evidence.history.observe({ type: 'other', request: 0, apiKey })
+    for (const apiKey of apiKeys)
+      evidence.history.protocol.observe({ type: 'other', request: 0, apiKey }, 5_000)
     return judge({ ...evidence }).findings[0]?.knownBug
   }
   t.same([bugOf(25), bugOf(25, 28)], ['librdkafka-lost-coordinator', undefined])
@@ -649,4 +661,73 @@ t.test('a record that was committed while its call was held has met that crash',
   t.match(inputStories(evidence, 'key', new Set(['in-2'])), [
     { metFault: true, endedAfterCommit: true },
   ])
+})
+
+t.test(
+  "a hang is librdkafka's only just after a broker was down, and without an error",
+  async (t) => {
+    const bugAfter = (...faults: (readonly [kind: string, text: string, atMs: number])[]) => {
+      const { history } = modelRun({ time: '1s' }, (it) => void it.commit()).evidence
+      history.tap.clients.add('rdkafka')
+      for (const [kind, text, atMs] of faults)
+        history.events.push({ type: 'fault', kind, text, atMs, forMs: 1_000 })
+      const step = {
+        atMs: 84_000,
+        text: 'AddOffsetsToTxn was sent, and no TxnOffsetCommit followed',
+      }
+      return knownBugOf(history, 'consumer-stalled', [step])?.name
+    }
+    const error = ['request-errors', 'AddOffsetsToTxn got NOT_COORDINATOR', 84_000] as const
+    t.same(
+      [
+        bugAfter(['kill', '', 80_000]),
+        bugAfter(['kill', '', 200]),
+        bugAfter(['kill', '', 80_000], error),
+      ],
+      ['librdkafka-lost-coordinator', undefined, undefined],
+    )
+  },
+)
+
+t.test('records that a known bug explains are not grouped with others', async (t) => {
+  const { evidence } = modelRun({ time: '1s' }, (it) => void it.commit())
+  evidence.history.tap.clients.add('aiokafka-0.15.0')
+  const told = ['NOT_COORDINATOR', 'UNSTABLE_OFFSET_COMMIT'].map((error) =>
+    withLibraryCause(evidence, 'output-duplicated', {
+      cause: 'reset',
+      story: [{ atMs: 0, text: `OffsetFetch was answered with ${error}` }],
+    }),
+  )
+  t.match(byCause(told, 2), [
+    { cause: 'library', count: 1 },
+    { cause: 'reset', count: 1 },
+  ])
+})
+
+t.test('an accepted rewind does not hide the duplicates of a crash', async (t) => {
+  const expect = [{ from: 'in', to: 'out', delivery: 'exactly-once' as const }]
+  const others = (crashes: boolean) => {
+    const { evidence } = modelRun({ time: '8s', expect, accept: ['position-rewound'] }, (it) => {
+      it.send('out')
+      if (crashes && isCrashDue(it)) return 'crash'
+      it.commit()
+      return it.n === 5 && it.delivery === 1 ? 'rewind' : undefined
+    })
+    const rewound = {
+      check: 'position-rewound',
+      severity: 'violation',
+      blame: 'application',
+    } as const
+    const known = [{ ...rewound, summary: '', count: 5, story: [] }]
+    return outputDuplicated.find(evidence, known, {}).map(({ count }) => count)
+  }
+  t.same([others(false), others(true)], [[], [1]])
+})
+
+t.test('a suggested file has no password', async (t) => {
+  const { scenario } = stated(
+    { time: '4s', services: [{ env: 'DB', address: 'postgres://app:S3CRET@localhost:5432/x' }] },
+    correct((it) => Number(it.fields['amount']) >= 500 && it.send('out')),
+  )
+  t.match(scenario, containing('postgres://app:PASSWORD@localhost:5432/x'))
 })

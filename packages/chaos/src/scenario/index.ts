@@ -3,7 +3,7 @@ export { type Catalogue, drawParam, drawParams } from './catalogue.ts'
 export { type CompileOptions, compileScenario } from './compile-scenario.ts'
 export { type ParsedFault, parseFault } from './parse-fault.ts'
 export { parsePlan } from './parse-plan.ts'
-export { serviceAddress } from './parse-runner.ts'
+export { serviceAddress, whyNoAddress } from './parse-runner.ts'
 export { readScenario } from './read-scenario.ts'
 export type {
   FaultWords,

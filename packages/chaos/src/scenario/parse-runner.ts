@@ -15,16 +15,35 @@ const INSTANCES_MAX = 16
 const SERVICES_MAX = 16
 const VARIABLE = /^[A-Za-z_]\w*$/
 const PORT_MAX = 65_535
-/** A port alone, or `host:port` at the start, behind `//` or `@`. */
-const ADDRESS = /^(\d+)$|(?<=^|\/\/|@)(\[[\da-f:]+\]|[\w.-]+):(\d+)(?![^/?;]*@)(?=$|[/?;)])/i
+/** A port alone, or `host:port` at the start, behind `//`, `@` or the `tcp(` of Go's MySQL driver. */
+const ADDRESS = /^(\d+)$|(?<=^|\/\/|@|tcp\()(\[[\da-f:]+\]|[\w.-]+):(\d+)(?![^/?;]*@)(?=$|[/?;),])/i
 /** The host of a URL without a port, and the ports that its scheme implies. */
-const PORTLESS = /^((?:jdbc:)?([a-z]+)[\w+]*:\/\/(?:[^/?]*@)?(?:\[[\da-f:]+\]|[\w.-]+))(?=$|[/?;])/i
+const PORTLESS =
+  /^((?:jdbc:|r2dbc:)?([a-z]+)[\w+]*:\/\/(?:[^/?]*@)?(?:\[[\da-f:]+\]|[\w.-]+))(?=$|[/?;])/i
 const USUAL_PORTS: Readonly<Record<string, number>> = {
   ...{ postgres: 5432, postgresql: 5432, mysql: 3306, mariadb: 3306 },
   ...{ redis: 6379, mongodb: 27_017, amqp: 5672, http: 80 },
+  ...{ rediss: 6379, amqps: 5671, https: 443 },
 }
 /** As libpq takes it: `host=localhost port=5432 dbname=shop`. */
-const KEYWORDS = { host: /(?<=^|[\s;])(host=)([\w.-]+)/i, port: /(?<=^|[\s;])(port=)(\d+)/i }
+const KEYWORDS = {
+  host: /(?<=^|[\s;?&])((?:host|server)=)([\w.-]+)(?=$|[\s;&])/i,
+  port: /(?<=^|[\s;?&])(port=)(\d+)/i,
+}
+/** With these, a client would go past the proxy. */
+const BYPASSES: readonly (readonly [RegExp, string])[] = [
+  [/^\w+\+srv:/i, 'is an SRV name; give the host and port of one server'],
+  [
+    /(\/\/|@|^|host=)[\w.:[\]-]+,[\w.[\]-]+(:\d+)?($|[/?,\s])(?![^/?]*@)/i,
+    'lists several hosts; give one',
+  ],
+  [/^(?!.*directConnection=true).*replicaSet=/i, 'names a replica set; add directConnection=true'],
+  [
+    /:\/\/[^/?]*[^/?@](\/[^?]*)?\?(.*&)?(host|port)=|hostaddr=/i,
+    'has a second host or port as a parameter; give one',
+  ],
+  [/host=(\/|%2F)/i, 'names a Unix socket; give a host and port'],
+]
 
 /** Those of the fields that are given. */
 export function runnerFieldsAt(
@@ -108,10 +127,7 @@ function servicesAt(field: Field, catalogue: Catalogue): readonly ServicePlan[] 
     const address = each.of('address').word()
     // Not quoted in the error, since it may hold a password.
     if (serviceAddress(address) === undefined)
-      throw new ScenarioError(
-        each.of('address').path,
-        'must be host:port, a URL with a port, or a port',
-      )
+      throw new ScenarioError(each.of('address').path, whyNoAddress(address))
     return { name, address, env }
   })
 }
@@ -121,11 +137,22 @@ export function variableAt(field: Field): string {
   return field.text()
 }
 
+/** Why `serviceAddress` refuses a text, without quoting it. */
+export function whyNoAddress(given: string): string {
+  return (
+    BYPASSES.find(([pattern]) => pattern.test(given))?.[1] ??
+    'must be host:port, a URL with a port, or a port; a file such as that of SQLite is no service'
+  )
+}
+
 /** Where a service listens, and the same text with a proxy on this machine in its place. */
 export function serviceAddress(
   given: string,
 ): { readonly host: string; readonly port: number; via(port: number): string } | undefined {
   const [name, number] = [KEYWORDS.host.exec(given)?.[2], KEYWORDS.port.exec(given)?.[2]]
+  if (BYPASSES.some(([pattern]) => pattern.test(given))) return undefined
+  if (name && !number && /^\w+=[^;]*$/.test(given))
+    return serviceAddress(`${given} port=${USUAL_PORTS['postgres']}`)
   const plain = name && number && serviceAddress(`${name}:${number}`)
   if (plain) {
     const local =

@@ -2,21 +2,22 @@
 
 import { once } from 'node:events'
 import { createServer } from 'node:http'
-import type { Row } from '@actorlog/chaos/application'
+import type { Row, Step } from '@actorlog/chaos/application'
 
 const CALLS_MAX = 200_000
 /** The id of a record is expected within so much of a body. */
 const BODY_BYTES_MAX = 64 * 1024
 const BYTES_MAX = 64 * 1024 * 1024
+const REUSED_MAX = 3
 const READS = ['GET', 'HEAD', 'OPTIONS']
-/** HTTP defines these to have the same effect however often they are made. */
-const IDEMPOTENT = ['PUT', 'DELETE']
 
 /** A running receiver. */
 export interface Receiver {
   readonly url: string
   /** The calls so far; a text if they are not all known. */
   read(): readonly Row[] | string
+  /** The calls that were refused, since an earlier one had their key and another body. */
+  readonly reused: readonly Step[]
 }
 
 /** Serves until the signal aborts. Of `given`, the URL that the variable had, only the path is kept. */
@@ -26,7 +27,9 @@ export async function startReceiver(
   signal: AbortSignal,
 ): Promise<Receiver> {
   const calls: Row[] = []
-  const seen = new Set<string>()
+  /** The body that came with each key. */
+  const bodies = new Map<string, Buffer>()
+  const reused: Step[] = []
   let bytes = 0
   const isFull = (): boolean => calls.length >= CALLS_MAX || bytes >= BYTES_MAX
   const server = createServer((request, response) => {
@@ -39,15 +42,19 @@ export async function startReceiver(
     request.on('end', () => {
       const line = `${method} ${url}`
       const key = String(headers['idempotency-key'] ?? headers['x-idempotency-key'] ?? '')
-      const same =
-        key !== '' ? `${line} ${key}` : IDEMPOTENT.includes(method) ? `${line} ${value}` : ''
-      if (!READS.includes(method) && !seen.has(same) && !isFull()) {
-        if (same !== '') seen.add(same)
-        bytes += value.length + line.length + same.length
+      const scope = `${line.replace(/\?.*/s, '')} ${key}`
+      const first = bodies.get(scope)
+      const isReused = first !== undefined && !first.equals(value)
+      if (isReused && reused.length < REUSED_MAX)
+        reused.push({ atMs: now(), text: `${line} came with the key ${key} and another body` })
+      if (!READS.includes(method) && first === undefined && !isFull()) {
+        if (key !== '') bodies.set(scope, value)
+        bytes += value.length + line.length + scope.length
         const own = key === '' ? [] : [{ key: 'key', value: Buffer.from(key) }]
         calls.push({ key: Buffer.from(line), value, headers: own, absentMs, seenMs: now() })
       }
-      response.writeHead(200, { 'content-type': 'application/json' }).end('{}')
+      // As the IETF's draft on the header has it.
+      response.writeHead(isReused ? 422 : 200, { 'content-type': 'application/json' }).end('{}')
     })
   })
   // A connection that the server closed would fail a call without any fault.
@@ -59,5 +66,6 @@ export async function startReceiver(
   return {
     url: `http://127.0.0.1:${typeof address === 'object' ? address?.port : ''}${path}`,
     read: () => (isFull() ? 'the receiver has got more calls than it can keep' : calls),
+    reused,
   }
 }

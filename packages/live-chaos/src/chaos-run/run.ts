@@ -233,7 +233,8 @@ export async function runApplication(options: RunOptions): Promise<ApplicationRe
         securityProtocol: cluster.env['KAFKA_SECURITY_PROTOCOL'],
       },
     }))
-    return systemReport(plan, judged)
+    const report = systemReport(plan, judged)
+    return { ...report, findings: [...report.findings, ...stores.notes()] }
   } finally {
     over.abort()
     await Promise.all(started.map((runner) => runner.stop()))

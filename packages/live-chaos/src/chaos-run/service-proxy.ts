@@ -7,7 +7,7 @@ import { pipeline, Transform } from 'node:stream'
 import type { Origin } from '@actorlog/chaos/application'
 import type { ServicePlan } from '@actorlog/chaos/plan'
 import type { ApplicationRunner, ServiceEvent } from '@actorlog/chaos/runner'
-import { ScenarioError, serviceAddress } from '@actorlog/chaos/scenario'
+import { ScenarioError, serviceAddress, whyNoAddress } from '@actorlog/chaos/scenario'
 import type { Environment } from './process-system.ts'
 import { messageOf } from './run-context.ts'
 
@@ -34,10 +34,7 @@ export async function startProxies(
     const target = serviceAddress(text)
     // Not quoted in the error, since it may hold a password.
     if (target === undefined)
-      throw new ScenarioError(
-        `the service ${name}`,
-        `${variable} must hold host:port, a URL with a host, or a port; a file such as that of SQLite is no service`,
-      )
+      throw new ScenarioError(`the service ${name}`, `${variable} ${whyNoAddress(text)}`)
     const { host, port } = target
     const probe = connect({ host, port, signal })
     try {
@@ -84,7 +81,10 @@ function forward(
     new Transform({
       transform(chunk: Buffer, _, next) {
         const pass = (): void => next(null, chunk)
-        if (type === 'call') services.calls += 1
+        if (type === 'call') {
+          services.calls += 1
+          services.called.add(service)
+        }
         if (
           type === 'call' &&
           services.gate.takes(origin, (how) => (how === 'drop' ? cut() : pass()))

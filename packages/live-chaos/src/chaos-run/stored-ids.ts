@@ -4,10 +4,11 @@ import { stripVTControlCharacters } from 'node:util'
 
 /** Above, below or within a table: `-----`, `+---+`, `|---|`, `├───┤`. */
 const RULE = /^[\s+|:┌┐└┘├┤┬┴┼╭╮╰╯╞╡╪]*[-─═]{2,}[-─═\s+|:┌┐└┘├┤┬┴┼╭╮╰╯╞╡╪]*$/
-const COUNT = /^\((\d+) rows?\)$|^(\d+) rows? in set\b/
+const COUNT = /^\((\d+) ?\p{L}+\)$|^(\d+) rows? in set\b/u
 const NOTHING = /^(\(empty (array|set|list or set)\)|\(nil\)|NULL|Empty set\b.*|Time: [\d.]+ ms.*)$/
 /** redis-cli prints an error as a result, and exits with 0. */
-const ERROR = /^(\(error\) |(ERR|WRONGTYPE|NOAUTH|NOPERM|LOADING|MOVED) |ERROR\b)/
+const ERROR =
+  /^(\(error\) |(ERR|WRONGTYPE|NO(AUTH|PERM)|LOADING|MOVED|ASK|BUSY|TRYAGAIN|[A-Z]+DOWN) |ERROR\b)/
 const REFUSED: readonly (readonly [RegExp, string])[] = [
   [ERROR, 'an error'],
   [/^(-\[ RECORD|\*{3,} \d+\. row)/, 'each field on a line of its own'],
@@ -15,11 +16,15 @@ const REFUSED: readonly (readonly [RegExp, string])[] = [
   [/^\(integer\) /, 'a count'],
   [/[\0\uFFFD]/, 'text that is not UTF-8'],
 ]
+/** Its output is a cursor and one page. */
+const SCAN = /redis-cli\s(.*\s)?[shz]?scan\s/i
 const COLUMNS = /[|│\t,]| {2}/
 const SHOWN_MAX = 80
 
 /** Throws if the output is not one id on each line; the message is a clause. */
-export function storedIds(output: string): string[] {
+export function storedIds(output: string, command = ''): string[] {
+  if (SCAN.test(command) && !/\$|\|/.test(command.replace(/.*scan\s/i, '')))
+    throw new Error('SCAN prints only one page of the ids; use --scan, SMEMBERS or HKEYS')
   const all = stripVTControlCharacters(output)
     .split(/\r\n?|\n/)
     .map((line) => line.trim())
@@ -39,10 +44,15 @@ export function storedIds(output: string): string[] {
     .map(cellOf)
   const wide = cells.find((cell) => COLUMNS.test(cell))
   if (wide !== undefined) throw refusal('several columns', wide)
-  // Without a rule, only the count or the lack of any digit tells the name of a column from an id.
+  // Without a rule, only the count, the query or the lack of any digit tells the name of a column from an id.
+  const isAsked = /^[a-z_]/i.test(cells[0] ?? '') && command.split(/\W+/).includes(cells[0] ?? '')
   const isNamed = (cell: string): boolean => !/\d/.test(cell)
   const hasHeader =
-    count === undefined ? cells.findLastIndex(isNamed) === 0 : cells.length === Number(count) + 1
+    count === undefined
+      ? isAsked || cells.findLastIndex(isNamed) === 0
+      : cells.length === Number(count) + 1
+  if (ruleAt < 0 && hasHeader && cells.length === 1 && / .* /.test(cells[0] ?? ''))
+    throw refusal('a message', cells[0] ?? '')
   const ids = ruleAt < 0 && hasHeader ? cells.slice(1) : cells
   if (count !== undefined && ids.length > Number(count))
     throw refusal(`${ids.length} lines for ${count} rows`, ids[0] ?? '')

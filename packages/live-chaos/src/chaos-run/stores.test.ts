@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { FinalLogs } from '@actorlog/chaos/application'
+import { FinalLogs, NO_TABLE } from '@actorlog/chaos/application'
 import type { StorePlan } from '@actorlog/chaos/plan'
 import t from 'tap'
 import { execute } from './expect-command.ts'
@@ -46,8 +46,12 @@ t.test('the usual forms of output give the same ids', async (t) => {
     'sqlite3 -markdown': '| id  |\n|-----|\n| a-1 |\n| 22  |\n',
     'sqlite3 -quote': "'a-1'\n22\n",
     'redis-cli': '1) "a-1"\n2) "22"\n',
+    'psql in German': ' id\n----\n a-1\n 22\n(2 Zeilen)\n',
+    'MariaDB 10.11': 'id2\na-1\n22\nNULL\n',
+    'MariaDB 10.11 -t': '+------+\n| id2  |\n+------+\n| a-1  |\n| 22   |\n| NULL |\n+------+\n',
   }
-  for (const [name, text] of Object.entries(forms)) t.same(storedIds(text), ['a-1', '22'], name)
+  for (const [name, text] of Object.entries(forms))
+    t.same(storedIds(text, 'select id2 from invoices'), ['a-1', '22'], name)
   for (const text of [
     '',
     '\n',
@@ -66,10 +70,27 @@ t.test('other output is refused with its cause', async (t) => {
     ['[{"id":1}]', /JSON/],
     ['-[ RECORD 1 ]\nid | 1\n', /each field on a line/],
     ['WRONGTYPE Operation against a key\n', /an error.*WRONGTYPE/],
+    ['CLUSTERDOWN The cluster is down\n', /an error.*CLUSTERDOWN/],
+    ['Server is not ready\n', /a message/],
     ['(integer) 5\n', /a count/],
     ['a\0-\x001\0', /not UTF-8/],
   ] as const)
     t.throws(() => storedIds(text), cause)
+  t.throws(() => storedIds('17\na-1\n', 'redis-cli -p 1 sscan ids 0'), /one page/)
+  t.same(storedIds('a-1\n', 'redis-cli --scan --pattern a-*'), ['a-1'])
+})
+
+t.test('only a missing table, database or file counts as an empty store', async (t) => {
+  for (const [said, isEmpty] of [
+    ['ERROR:  relation "invoices" does not exist', true],
+    ["ERROR 1146 (42S02) at line 1: Table 't.nope' doesn't exist", true],
+    ["ERROR 1049 (42000): Unknown database 'nodb'", true],
+    ['cat: ids: No such file or directory', true],
+    ['ERROR:  column "orderid" does not exist', false],
+    ['FATAL:  role "x" does not exist', false],
+    ['connection to server on socket "/x" failed: No such file or directory', false],
+  ] as const)
+    t.equal(NO_TABLE.test(said), isEmpty, said)
 })
 
 t.test('rows of earlier runs do not count, and their numbers are not used again', async (t) => {
@@ -102,7 +123,7 @@ t.test('a receiver counts a call once for each key, and no reads', async (t) => 
     ['POST', 'a', 'k'],
     ['POST', 'b'],
     ['POST', 'b'],
-    ['PUT', 'c'],
+    ['POST', 'a?t=2', 'k'],
     ['PUT', 'c'],
     ['GET', 'd'],
   ] as const)
@@ -113,4 +134,14 @@ t.test('a receiver counts a call once for each key, and no reads', async (t) => 
       })
     ).json()
   t.same(await read(), ['POST /v1/a', 'POST /v1/b', 'POST /v1/b', 'PUT /v1/c'])
+})
+
+t.test('a receiver refuses a key that comes with another body, and says so', async (t) => {
+  const { env, read, notes } = await opened({ name: 'the receiver', receiver: 'API' })
+  const call = async (body: string) =>
+    (await fetch(`${env['API']}`, { method: 'POST', body, headers: { 'Idempotency-Key': 'k' } }))
+      .status
+  t.same([await call('o-1'), await call('o-1'), notes()], [200, 200, []])
+  t.same([await call('o-2'), await read()], [422, ['POST /v1']])
+  t.match(notes(), [{ summary: /422/, story: [{ text: /the key k and another body/ }] }])
 })

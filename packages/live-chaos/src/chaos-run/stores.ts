@@ -2,11 +2,16 @@
 // receivers have got.
 
 import { randomInt } from 'node:crypto'
-import { type FinalLogs, NO_TABLE, type Row } from '@actorlog/chaos/application'
+import {
+  type ApplicationFinding,
+  type FinalLogs,
+  NO_TABLE,
+  type Row,
+} from '@actorlog/chaos/application'
 import { FIRST_NUMBER_MAX, type StorePlan } from '@actorlog/chaos/plan'
 import { execute } from './expect-command.ts'
 import type { CommandLine, Environment } from './process-system.ts'
-import { startReceiver } from './receiver.ts'
+import { type Receiver, startReceiver } from './receiver.ts'
 import { messageOf, type RunContext, slept } from './run-context.ts'
 import { storedIds } from './stored-ids.ts'
 
@@ -34,6 +39,8 @@ export interface Stores {
   readonly env: Environment
   /** Undefined if there is no store. */
   readonly firstNumber: number | undefined
+  /** What the receivers have noticed. */
+  notes(): ApplicationFinding[]
   /** Reads them all. Unless it is the final read, a recent result may do. */
   copyTo(logs: FinalLogs, isFinal: boolean): Promise<void>
 }
@@ -42,10 +49,12 @@ export interface Stores {
 export async function openStores(plans: readonly StorePlan[], context: Context): Promise<Stores> {
   const env: Record<string, string> = {}
   const readers = new Map<string, Reader>()
+  const receivers: Receiver[] = []
   const used = new Set<number>()
   for (const plan of plans) {
     if ('receiver' in plan) {
       const receiver = await startReceiver(context.env[plan.receiver], context.now, context.signal)
+      receivers.push(receiver)
       env[plan.receiver] = receiver.url
       readers.set(plan.name, async () => receiver.read())
       continue
@@ -65,12 +74,20 @@ export async function openStores(plans: readonly StorePlan[], context: Context):
   return {
     env,
     firstNumber: plans.length === 0 ? undefined : freeNumber(used),
+    notes: () => receivers.flatMap(reusedKeys),
     copyTo: async (logs, isFinal) => {
       await Promise.all(
         [...readers].map(async ([name, read]) => logs.setRows(name, await read(isFinal))),
       )
     },
   }
+}
+
+function reusedKeys({ reused: story }: Receiver): ApplicationFinding[] {
+  const summary = 'the receiver answered with 422, since an Idempotency-Key came with another body'
+  const remedy = "make the key of the record's id, and send the same body each time"
+  const about = { check: 'output-missing', severity: 'note', blame: 'application' } as const
+  return story.length === 0 ? [] : [{ ...about, summary, remedy, story, count: story.length }]
 }
 
 /** At random, since the application may remember ids in tables that no command reads. */
@@ -137,7 +154,8 @@ async function idsOf(
     for (let tries = 1; ; tries++) {
       const limits = { ms: COMMAND_MS, characters: OUTPUT_CHARACTERS_MAX }
       const { exit, output, stdout, stderr } = await execute(command, context, limits)
-      if (exit.code === 0 && !FAILURE.test(stderr)) return storedIds(stdout)
+      if (exit.code === 0 && !FAILURE.test(stderr))
+        return storedIds(stdout, [command].flat().join(' '))
       const said = stderr.split(/\r?\n/).filter((line) => line.trim() !== '')
       const cause =
         said.findLast((line) => /error|fatal/i.test(line)) ?? said.at(-1) ?? output.at(-1)

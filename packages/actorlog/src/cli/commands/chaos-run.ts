@@ -179,26 +179,13 @@ function wordsAfterDashes(self: Command): number | undefined {
   return raw.includes('--') ? raw.length - raw.indexOf('--') - 1 : undefined
 }
 
-/** The user's command with these options in the place of its `--step`, and without the password of `--sasl`. */
-function commandWith(raw: readonly string[], options: readonly string[]): string {
-  const dashes = raw.includes('--') ? raw.indexOf('--') : raw.length
-  const own = raw
-    .slice(raw.indexOf('run') + 1, dashes)
-    .filter((word, at, all) => !/^--step(=|$)/.test(word) && all[at - 1] !== '--step')
-    .map((word, at, all) =>
-      word.startsWith('--sasl=') || all[at - 1] === '--sasl'
-        ? word.replace(/:.*/s, ':PASSWORD')
-        : word,
-    )
-  return `actorlog chaos run ${[...options, ...own, ...raw.slice(dashes)].map(shellWord).join(' ')}`
-}
-
 async function expectStep(scenario: Scenario, { step, quick }: Flags): Promise<void> {
   if (step === undefined) return
-  const { BATTERY_STEPS } = await import('@actorlog/chaos/application')
+  const { BATTERY_STEPS, FILE_STEP } = await import('@actorlog/chaos/application')
   const { hasBattery } = await import('@actorlog/live-chaos/chaos-run/run')
-  if (!BATTERY_STEPS.some((name) => name === step))
-    throw usageError(`there is no step '${step}'; the steps are ${BATTERY_STEPS.join(', ')}`)
+  const steps = [...BATTERY_STEPS, ...(scenario.faults?.[0] ? [FILE_STEP] : [])]
+  if (!steps.includes(step))
+    throw usageError(`there is no step '${step}'; the steps are ${steps.join(', ')}`)
   if (quick || !hasBattery(scenario))
     throw usageError(
       `--step is for the standard battery, which ${quick ? '--quick' : "the file's faults field"} turns off`,
@@ -362,13 +349,14 @@ async function print(
   raw: readonly string[],
 ): Promise<void> {
   const { reportHtml, reportJunit, reportLines } = await import('@actorlog/chaos/application')
+  const { repeatCommand } = await import('./chaos-repeat.ts')
   if (flags.json === true) io.stdout.write(jsonLine(report))
   else {
     const { green, red, yellow, bold } = stylesFor(io.stdout, io.env)
     const color = { passed: green, violated: red, inconclusive: yellow }[report.verdict]
     const lines = reportLines(report, {
       isBrief: flags.verbose !== true,
-      commandWith: (options) => commandWith(raw, options),
+      commandWith: (options) => repeatCommand(raw, options, io.env),
     }).map(printable)
     io.stdout.write(`\n${lines.slice(0, -1).join('\n')}\n${bold(color(lines.at(-1) ?? ''))}\n`)
   }

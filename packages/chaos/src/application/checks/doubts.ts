@@ -9,10 +9,11 @@ import {
   outputTopics,
   unusedTopics,
 } from '../facts/backlog.ts'
-import { type Comparison, compareAll, DEAD_LETTER, isSetAside } from '../facts/compare.ts'
+import { type Comparison, compareAll, isDeadLetter } from '../facts/compare.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { disturbancesOf, firstFaultMs } from '../facts/exposure.ts'
 import { abortedRecords, feedsOf } from '../facts/feed.ts'
+import { ofTopics } from '../facts/fit.ts'
 import { finalTopics } from '../facts/infer.ts'
 import { swapsOf } from '../facts/order.ts'
 import { finalExit, healedMs, lastProgressMs, lastWorkMs, openWork } from '../facts/progress.ts'
@@ -134,6 +135,7 @@ function ofTraffic(evidence: ApplicationEvidence, notes: readonly ApplicationFin
   }
   return [
     ...unread(evidence),
+    ...lateTopics(evidence),
     ...compareAll(evidence).flatMap((each) => [
       ...weaknesses(evidence, each),
       ...onlySetAside(evidence, each),
@@ -198,6 +200,17 @@ function unread(evidence: ApplicationEvidence): Doubt[] {
     : [{ reason: `the application did not finish: ${count} uncommitted`, needs: 'time' }]
 }
 
+/** Without a file, a topic that gets the ids of a store is checked only if it did so before the faults. */
+function lateTopics(evidence: ApplicationEvidence): Doubt[] {
+  if (evidence.policy.hasFile || evidence.plan.stores === undefined) return []
+  const late = ofTopics(evidence).flatMap(({ to }) => to)
+  return untracedTopics(evidence)
+    .outputs.filter((topic) => late.includes(topic))
+    .map((topic) => ({
+      reason: `${topic} was not checked: it gets the ids too, but had few or none of them before the faults; if an outbox takes that long, write in a file: expect: [{ to: { stored: COMMAND }, within: 2m }]`,
+    }))
+}
+
 /** What keeps a comparison from finding what it is meant to. */
 function weaknesses({ plan, logs }: ApplicationEvidence, comparison: Comparison): Doubt[] {
   const { expectation, matches, aborted, obstacle } = comparison
@@ -228,8 +241,7 @@ export function onlySetAside(
   { expectation, targets, matches }: Comparison,
 ): Doubt[] {
   const used = [...new Set(matches.flatMap(({ outputs }) => outputs.map(({ topic }) => topic)))]
-  const isAside = (topic: string): boolean =>
-    DEAD_LETTER.test(topic.replace(expectation.from ?? '', ''))
+  const isAside = (topic: string): boolean => isDeadLetter(topic, expectation.from)
   // A file with one topic in `to` says that this is the one.
   const isRejecting = evidence.policy.infersExpectations
     ? used.every(isAside)
@@ -320,11 +332,17 @@ export function uncheckedOf(evidence: ApplicationEvidence): readonly string[] {
     ]
   const acted = disturbancesOf(history)
   const [weak] = riskySends(evidence)
+  const receivers = (plan.stores ?? []).filter((each) => 'receiver' in each).length
+  const isUnproxied =
+    (plan.stores ?? []).length > receivers && plan.services?.[receivers] === undefined
   const calm = [
     ...(policy.step === undefined ? [] : [`any step of the battery but ${policy.step}`]),
     ...httpWorkloadsOf(plan).flatMap(({ to }) =>
       to.length === 0 ? 'whether each accepted request is kept, since no output has its id' : [],
     ),
+    ...(isUnproxied
+      ? ['a write that fails; for a database with an address, add --service VARIABLE']
+      : []),
     ...(acted.length === 0 ? ['any fault, since none acted'] : []),
     ...(weak && !acted.some(({ kind }) => kind === 'isolate-leader')
       ? [
@@ -340,10 +358,9 @@ export function uncheckedOf(evidence: ApplicationEvidence): readonly string[] {
     const hasCommand = (plan.expect ?? []).some((each) => 'command' in each)
     const ignored = hasCommand ? [] : untracedTopics(evidence).inputs
     const named = ignored.map((topic) => `what becomes of ${topic}; expect has no from for it`)
-    const aside = comparisons.flatMap(({ matches, expectation }) => {
+    const aside = comparisons.flatMap(({ matches, expectation, isSetAside }) => {
       const own = matches.filter(
-        ({ outputs, attempts }) =>
-          !outputs[0] && attempts.some((it) => isSetAside(expectation, it)),
+        ({ outputs, attempts }) => !outputs[0] && attempts.some(isSetAside),
       )
       const what = `${counted(own.length, 'record')} of ${expectation.from}`
       return own.length === 0
@@ -351,7 +368,7 @@ export function uncheckedOf(evidence: ApplicationEvidence): readonly string[] {
         : `${what} that went to a dead-letter topic, and not to ${expectation.to}`
     })
     const others = plan.stores
-      ? untracedTopics(evidence).outputs.filter((it) => !DEAD_LETTER.test(it))
+      ? untracedTopics(evidence).outputs.filter((it) => !isDeadLetter(it))
       : []
     const unrelated = others.map((topic) => `${topic}, which does not get a record for each id`)
     return [...calm, ...skipped, ...named, ...aside, ...unrelated]

@@ -51,6 +51,7 @@ export type Cause =
   | 'new-group'
   | 'store-error'
   | 'delivered-again'
+  | 'library'
   | 'unknown'
 
 /** The remedies of the other causes depend on the requests, if there is one. */

@@ -91,7 +91,7 @@ export function explainNoRow(
   )?.outputs[0]?.record
   const inHand = earlier.find(({ toMs }) => toMs >= (before?.absentMs ?? 0)) ?? earlier.at(-1)
   if (inHand) return told('taken-as-done', inHand)
-  return end ? told(early, end) : told('unknown', ...suspects.slice(0, 2))
+  return end && !isPassed(end) ? told(early, end) : told('unknown', ...suspects.slice(0, 2))
 }
 
 function held(faults: readonly (Disturbance | undefined)[]): Step[] {

@@ -1,11 +1,13 @@
 // Bugs of client libraries, which a finding names as such; and the findings that the user has accepted.
 
 import type { ApplicationEvidence } from '../facts/evidence.ts'
-import { disturbancesOf } from '../facts/exposure.ts'
-import { retriedRecords } from '../facts/retries.ts'
+import { type Disturbance, disturbancesOf } from '../facts/exposure.ts'
+import { retriedSends } from '../facts/retries.ts'
+import { eventText } from '../facts/story.ts'
 import type { ApplicationHistory } from '../tap/application-history.ts'
-import { partitionName } from '../tap/events.ts'
+import { partitionName, type Step } from '../tap/events.ts'
 import { isAcknowledged, type Send } from '../tap/sends.ts'
+import type { Explanation } from './explain-output.ts'
 import type { ApplicationFinding } from './finding.ts'
 
 interface KnownBug {
@@ -16,12 +18,14 @@ interface KnownBug {
   /** In a step of the story. */
   readonly cause: RegExp
   /** For a cause that an application's own mistake has too: whether the requests at that time show the bug. */
-  isShown?(evidence: ApplicationEvidence, atMs: number): boolean
+  isShown?(history: ApplicationHistory, atMs: number): boolean
   readonly remedy: string
 }
 
 /** The requests that one call of a producer makes to several brokers arrive within this time. */
 const TOGETHER_MS = 500
+/** The first transaction after a broker was down begins within this time, also if its group waits for a member. */
+const NEXT_TRANSACTION_MS = 60_000
 
 export const KNOWN_BUGS: readonly KnownBug[] = [
   {
@@ -37,10 +41,7 @@ export const KNOWN_BUGS: readonly KnownBug[] = [
     library: /rdkafka|confluent-kafka/,
     checks: ['consumer-stalled'],
     cause: /no TxnOffsetCommit followed$/,
-    isShown: ({ history }, atMs) =>
-      disturbancesOf(history).some(
-        ({ kind, fromMs }) => /^(kill|stop|isolate)/.test(kind) && fromMs <= atMs + TOGETHER_MS,
-      ),
+    isShown: isAfterBrokerLoss,
     remedy:
       "librdkafka's send_offsets_to_transaction hangs when the broker that coordinated the group has left the cluster (confluentinc/librdkafka#5511); let a liveness probe restart a process that makes no progress",
   },
@@ -63,10 +64,22 @@ export const KNOWN_BUGS: readonly KnownBug[] = [
   },
 ]
 
+/** Whether a broker had just been down, and no error was injected that the application may have mishandled. */
+function isAfterBrokerLoss(history: ApplicationHistory, atMs: number): boolean {
+  const all = disturbancesOf(history)
+  const isLoss = ({ kind, fromMs, toMs }: Disturbance): boolean =>
+    /^(kill|stop|isolate)/.test(kind) &&
+    fromMs <= atMs + TOGETHER_MS &&
+    atMs <= toMs + NEXT_TRANSACTION_MS
+  const isError = ({ event, fromMs }: Disturbance): boolean =>
+    fromMs >= atMs - TOGETHER_MS && /AddOffsetsToTxn/.test(eventText(event))
+  return all.some(isLoss) && !all.some(isError)
+}
+
 /** Whether a producer that retries has given up the batch refused at this time, whose new leader had taken another. */
-function isMovedToAnswered(evidence: ApplicationEvidence, atMs: number): boolean {
-  const { events, sends } = evidence.history
-  const retried = retriedRecords(evidence)
+function isMovedToAnswered(history: ApplicationHistory, atMs: number): boolean {
+  const { events, sends } = history
+  const retried = retriedSends(history)
   const isMoved = (failed: Send): boolean => {
     const election = events
       .filter((it) => it.type === 'leader')
@@ -92,16 +105,28 @@ function isMovedToAnswered(evidence: ApplicationEvidence, atMs: number): boolean
 
 /** The known bug of the application's client that explains a finding of this check with these steps. */
 export function knownBugOf(
-  { tap }: ApplicationHistory,
+  history: ApplicationHistory,
   check: string,
-  steps: readonly string[],
+  steps: readonly Step[],
 ): KnownBug | undefined {
-  return KNOWN_BUGS.find(
-    ({ library, checks, cause }) =>
+  return KNOWN_BUGS.find(({ library, checks, cause, isShown }) => {
+    const step = steps.findLast(({ text }) => cause.test(text))
+    return (
+      step !== undefined &&
       checks.includes(check) &&
-      steps.some((each) => cause.test(each)) &&
-      [...tap.clients].some((each) => library.test(each)),
-  )
+      [...history.tap.clients].some((each) => library.test(each)) &&
+      isShown?.(history, step.atMs) !== false
+    )
+  })
+}
+
+/** With a cause of its own if a known bug explains it, so that accepting that bug accepts no other record. */
+export function withLibraryCause(
+  { history }: ApplicationEvidence,
+  check: string,
+  told: Explanation,
+): Explanation {
+  return knownBugOf(history, check, told.story) ? { ...told, cause: 'library' } : told
 }
 
 /** The finding with the library's bug, if it is a known one; as a note, if the user has accepted it. */
@@ -110,11 +135,8 @@ export function attributed(
   finding: ApplicationFinding,
 ): ApplicationFinding {
   const { check, story, severity } = finding
-  const steps = story.map(({ text }) => text)
   const { history, plan } = evidence
-  const known = knownBugOf(history, check, steps)
-  const atMs = story.findLast(({ text }) => known?.cause.test(text))?.atMs ?? 0
-  const bug = known?.isShown?.(evidence, atMs) === false ? undefined : known
+  const bug = knownBugOf(history, check, story)
   const isAccepted =
     severity === 'violation' && plan.accept?.some((name) => name === check || name === bug?.name)
   return {

@@ -1,11 +1,18 @@
 // Output that is there more often than its input.
 
-import { type Comparison, compareAll, deliveriesOf, isToStore } from '../facts/compare.ts'
+import {
+  type Comparison,
+  compareAll,
+  deliveriesOf,
+  isToStore,
+  type Match,
+} from '../facts/compare.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { counted } from '../facts/story.ts'
-import { byCause, EXPLAINED_MAX, explainDuplicated } from './explain-output.ts'
+import { byCause, EXPLAINED_MAX, explainDuplicated, traceOf } from './explain-output.ts'
 import { explainRows } from './explain-stored.ts'
 import { type ApplicationFinding, type Check, type Found, hasSent, isReported } from './finding.ts'
+import { attributed, withLibraryCause } from './known-bugs.ts'
 
 export const outputDuplicated: Check = {
   name: 'output-duplicated',
@@ -26,22 +33,30 @@ function checkDuplicated(
   const { expectation, targets, duplicated } = comparison
   const { from, delivery } = expectation
   const isInferred = evidence.policy.infersExpectations
-  const wentBack = known.some(
+  const rewinds = known.filter(
     ({ check, severity }) =>
       severity === 'violation' && (check === 'position-rewound' || check === 'commit-regressed'),
   )
-  const explained = duplicated
-    .slice(0, EXPLAINED_MAX)
-    .map((match) =>
-      (isToStore(expectation) ? explainRows : explainDuplicated)(evidence, comparison, match),
-    )
-    .filter(({ cause }) => cause !== 'retry' || !isReported(known, 'duplicated-by-retry', targets))
-    .filter(
-      ({ cause }) => !wentBack || (cause !== 'no-transaction' && cause !== 'no-revoke-commit'),
-    )
+  // A finding that fails the run may stand for all duplicates; one that is accepted only for its own.
+  const isFailed = rewinds.some((each) => !attributed(evidence, each).isAccepted)
+  const isRewound = ({ inputs }: Match): boolean => {
+    const { fetches, commit } = traceOf(evidence, inputs.at(-1), [])
+    return commit !== undefined && fetches.some(({ atMs }) => atMs > commit.atMs)
+  }
+  const explain = isToStore(expectation) ? explainRows : explainDuplicated
+  const explained = duplicated.slice(0, EXPLAINED_MAX).flatMap((match) => {
+    const told = explain(evidence, comparison, match)
+    const isTold =
+      told.cause === 'retry'
+        ? isReported(known, 'duplicated-by-retry', targets)
+        : (told.cause === 'no-transaction' || told.cause === 'no-revoke-commit') &&
+          (isFailed || (rewinds.length > 0 && isRewound(match)))
+    return isTold ? [] : withLibraryCause(evidence, 'output-duplicated', told)
+  })
   return byCause(explained, duplicated.length).map(({ cause, count, ...rest }): Found => {
     // Only an application that sends its offsets to the transaction has shown that it wants no duplicates.
-    const isAllowed = isInferred && !['repeated-transaction', 'reset', 'new-group'].includes(cause)
+    const isAllowed =
+      isInferred && !['repeated-transaction', 'reset', 'new-group', 'library'].includes(cause)
     return {
       severity: isAllowed ? 'note' : 'violation',
       summary: `${counted(count, 'record')}${from === undefined ? '' : ` of ${from}`} reached ${targets.join(' or ')} more than once${isInferred ? '' : `, which expects ${delivery}`}`,

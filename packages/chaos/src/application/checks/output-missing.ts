@@ -40,6 +40,7 @@ import {
   type Found,
   isReported,
 } from './finding.ts'
+import { withLibraryCause } from './known-bugs.ts'
 import { committedFailures } from './send-abandoned.ts'
 
 /** Output may still come from an application that has made progress within this share of its time. */
@@ -221,7 +222,8 @@ export function checkMissing(
         dropped.has(match) &&
         isControlled &&
         isFollowed(match))
-    return { match, told, isLost: !evidence.policy.infersExpectations || (isAfterFault && isShown) }
+    const isLost = !evidence.policy.infersExpectations || (isAfterFault && isShown)
+    return { match, told: withLibraryCause(evidence, 'output-missing', told), isLost }
   })
   const losses = explained.flatMap(({ told, isLost }) => (isLost ? [told] : []))
   const open = explained.flatMap(({ match, isLost }) => (isLost ? [] : [match]))
@@ -267,7 +269,11 @@ function rowsWithoutRecords(
   lost: readonly Match[],
 ): Found[] {
   const { expectation, targets } = comparison
-  const told = lost.slice(0, EXPLAINED_MAX).map((it) => explainNoRecord(evidence, comparison, it))
+  const told = lost
+    .slice(0, EXPLAINED_MAX)
+    .map((it) =>
+      withLibraryCause(evidence, 'output-missing', explainNoRecord(evidence, comparison, it)),
+    )
   return byCause(told, lost.length).map(({ cause, count, ...rest }) => {
     const own = lost.filter((_, at) => told[at]?.cause === cause)
     const summary = `${counted(count, 'row')} of ${expectation.from} never reached ${targets.join(' or ')} (${inputNames(own, count)})`

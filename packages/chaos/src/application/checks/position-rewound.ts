@@ -5,6 +5,7 @@ import { counted, storyOf } from '../facts/story.ts'
 import { partitionName } from '../tap/events.ts'
 import type { Jump, PartitionReads } from '../tap/reads.ts'
 import { type Check, earliestOfEach } from './finding.ts'
+import { knownBugOf } from './known-bugs.ts'
 import { explainJump } from './remedies.ts'
 
 export const positionRewound: Check = {
@@ -28,7 +29,9 @@ export const positionRewound: Check = {
         }),
       )
     const resets = rewinds.filter(({ remedy }) => remedy !== undefined)
-    return earliestOfEach(resets.length > 0 ? resets : rewinds, ({ reads }) => reads.topic).map(
+    const kindOf = ({ reads, steps }: (typeof rewinds)[number]): string =>
+      `${reads.topic} ${knownBugOf(evidence.history, 'position-rewound', steps)?.name}`
+    return earliestOfEach(resets.length > 0 ? resets : rewinds, kindOf).map(
       ([{ reads, jump, steps, remedy }, count]) => ({
         // It costs only repeated work, which at-least-once allows.
         severity:

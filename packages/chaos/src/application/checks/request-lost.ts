@@ -23,6 +23,7 @@ import { isAcknowledged } from '../tap/sends.ts'
 import { EXPLAINED_MAX } from './explain-output.ts'
 import { ANSWER_AFTER_ACK, unstoredSteps } from './explain-unstored.ts'
 import { type Check, type Doubt, earliestOfEach, type Found, isReported } from './finding.ts'
+import { knownBugOf } from './known-bugs.ts'
 import { IDLE_SHARE } from './output-missing.ts'
 
 /** Records that are made together may leave the client in any order within this time. */
@@ -181,12 +182,15 @@ function explain(
       // The partitions that a fault has spared go on.
       (next !== undefined && within(acting, next.fromMs, next.fromMs).length > 0)
     const end = isInHand ? next : undefined
-    return { ...each, atMs, acting, end, cause: causeOf(each, end, acting) }
+    const cause = causeOf(each, end, acting)
+    const steps = unstoredSteps(each.attempts, each.dropped, end)
+    const kind = `${cause} ${knownBugOf(evidence.history, 'request-lost', steps)?.name}`
+    return { ...each, atMs, acting, end, cause, kind }
   })
   const to = targets.join(' or ')
-  return earliestOfEach(cases, ({ cause }) => cause).map(([first, count]) => {
+  return earliestOfEach(cases, ({ kind }) => kind).map(([first, count]) => {
     const { request, attempts, dropped, acting, end, cause } = first
-    const ids = cases.filter((each) => each.cause === cause).map((each) => each.request.id)
+    const ids = cases.filter((each) => each.kind === first.kind).map((each) => each.request.id)
     const steps = [
       { atMs: request.atMs, text: `${request.line} was sent with the id ${request.id}` },
       { atMs: request.endMs, text: `the application answered with ${request.status}` },

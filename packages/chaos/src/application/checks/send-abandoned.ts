@@ -10,6 +10,7 @@ import { partitionName } from '../tap/events.ts'
 import { isAcknowledged } from '../tap/sends.ts'
 import { REMEDIES, retryStory } from './explain-output.ts'
 import { type Check, earliestOfEach, type Found, hasSent } from './finding.ts'
+import { knownBugOf } from './known-bugs.ts'
 import { sendRemedy } from './remedies.ts'
 
 /** A record that was not sent again within this time, while its instance ran, was given up. */
@@ -27,11 +28,15 @@ export const sendAbandoned: Check = {
       (each) => isAbandoned(evidence, each) && !isReplaced(evidence, each),
     )
     const all = lost.length > 0 ? lost : abandoned
-    return earliestOfEach(all, ({ first }) => first.send.topic).map(([first]) =>
+    const cases = all.map((each) => {
+      const bug = knownBugOf(evidence.history, 'send-abandoned', retryStory(evidence, each).story)
+      return { ...each, kind: `${each.first.send.topic} ${bug?.name}` }
+    })
+    return earliestOfEach(cases, ({ kind }) => kind).map(([first]) =>
       explainAbandoned(
         evidence,
         first,
-        all.filter((it) => it.first.send.topic === first.first.send.topic),
+        cases.filter(({ kind }) => kind === first.kind),
         lost.length > 0,
       ),
     )

@@ -1,6 +1,7 @@
 // What the run without faults shows to be in the way of any verdict, each with the line that removes it.
 
 import { isReceiver, isStore } from '../../plan/application.ts'
+import type { Plan } from '../../plan/plan.ts'
 import { compareAccepted, httpWorkloadsOf } from '../facts/accepted.ts'
 import { unusedTopics } from '../facts/backlog.ts'
 import { type Comparison, compareAll, followedTest, isToStore } from '../facts/compare.ts'
@@ -38,6 +39,20 @@ export function awaitsRequests(port: number): string[] {
     `  add, with its path and body: --http http://localhost:${port}/orders --body '{"id":"{{id}}"}'`,
     '  if it is only slow to start, add: --start-timeout 3m',
   ]
+}
+
+/** For services whose proxies have had no call, so that none of their faults would show anything. */
+export function whyBypassed(
+  { services = [] }: Plan,
+  called: readonly string[],
+): string[] | undefined {
+  const unused = services.find(({ name }) => !called.includes(name))
+  return (
+    unused && [
+      `the application made no call to the address in ${unused.env}, so the faults of that service would not reach it`,
+      '  give --service the variable from which it takes the address, such as SPRING_DATASOURCE_URL',
+    ]
+  )
 }
 
 /** Undefined if faults can show something. */

@@ -22,12 +22,10 @@ import { CHANCE_MAX, chanceAtFaults, chanceInRuns } from './unhandled.ts'
 const RECOVERY_MS = 6_000
 /** Or this many times as long as any output has taken so far. */
 const SLOWDOWN = 2
-/** An outbox or a queue of retries may be worked off by a timer, which gets this share of `heal.within`. */
-const TIMER_SHARE = 0.25
 
-/** How long the application must have gone on without what a timer might still send or store. */
+/** How long the application must have gone on without what the timer of an outbox or a retry might still send or store. */
 export function timerMs({ plan }: ApplicationEvidence): number {
-  return TIMER_SHARE * plan.healing.withinMs
+  return plan.healing.withinMs
 }
 
 /**

@@ -4,6 +4,7 @@ import {
   ANYWHERE,
   type DeliveryExpectation,
   type ExtraKind,
+  isReceiver,
   isStore,
 } from '../../plan/application.ts'
 import { partitionName, type TopicPartition } from '../tap/events.ts'
@@ -14,9 +15,15 @@ import { type ApplicationEvidence, type Located, onceForEach } from './evidence.
 import { abortedRecords, extrasOf } from './feed.ts'
 import { selects } from './where.ts'
 
-/** Without a file, only its name tells such a topic from the output. */
-export const DEAD_LETTER: RegExp =
-  /dlq|dlt|dead|error|invalid|reject|fail|poison|quarantine|parking|parked|bad|malformed/i
+const DEAD_LETTER =
+  /dlq|dlt|dead.?letter|\b(dead|errors?|invalid|reject(s|ed)?|fail(s|ed|ures?)?|poison|quarantined?|parking.?lot|parked|bad|malformed)\b/i
+/** HTTP defines these to have the same effect however often they are made. */
+const IDEMPOTENT_CALL = /^(PUT|DELETE) /
+
+/** Without a file, only the words of its name tell such a topic from the output. */
+export function isDeadLetter(topic: string, from = ''): boolean {
+  return DEAD_LETTER.test(topic.replace(from, '').replace(/[_\d]|(?<=[a-z])(?=[A-Z])/g, ' '))
+}
 
 /** The record at `index` of a batch that was sent. */
 export interface SentRecord {
@@ -48,6 +55,8 @@ export interface Comparison {
   readonly unnamed: number
   /** Why the comparison says nothing, if so. */
   readonly obstacle: string | undefined
+  /** A record that could not be stored is not lost if it is in a dead-letter topic. */
+  isSetAside(sent: SentRecord): boolean
   /** Those whose id is in a record that the application has written. */
   matchesOf(record: RecordSummary): readonly Match[]
 }
@@ -115,8 +124,12 @@ export function compare(
   }
   for (const { topic, partition, records } of written)
     for (const record of records)
-      for (const { outputs } of matchesAt(record, places))
-        outputs.push({ topic, partition, record })
+      for (const { outputs } of matchesAt(record, places)) {
+        const call = isReceiver(topic) ? (record.text?.key ?? '') : ''
+        const isSame = (it: Located): boolean => it.record.text?.key === call
+        if (!IDEMPOTENT_CALL.test(call) || !outputs.some(isSame))
+          outputs.push({ topic, partition, record })
+      }
   for (const send of history.sends.all) {
     // A retry or dead-letter topic usually gets the record as it came.
     const paths = targets.includes(send.topic) ? places : from === undefined ? [] : [...places, by]
@@ -147,9 +160,19 @@ export function compare(
     logs.of(send)?.isCompacted === true &&
     isAcknowledged(send) &&
     !send.isTransactional
+  // A topic that also gets most of the stored records is an output, whatever its name.
+  const stored = judged.filter(({ outputs }) => outputs.length > 0)
+  const aside = (isToStore(expectation) ? history.topics : []).filter(
+    (topic) =>
+      isDeadLetter(topic, from) &&
+      2 * stored.filter((it) => it.attempts.some(({ send }) => send.topic === topic)).length <=
+        stored.length,
+  )
+  const isSetAside = ({ send }: SentRecord): boolean =>
+    isAcknowledged(send) && aside.includes(send.topic)
   const isMissing = ({ inputs, outputs, attempts }: Match): boolean =>
     outputs.length < (isCounted ? inputs.length : 1) &&
-    !attempts.some((each) => isCompactedAway(each) || isSetAside(expectation, each))
+    !attempts.some((each) => isCompactedAway(each) || isSetAside(each))
   const isDuplicated = ({ inputs, extras, outputs }: Match): boolean =>
     outputs.length >
     Math.max(1, inputs.length) + extras.filter(({ kind }) => kind !== 'duplicate').length
@@ -162,6 +185,7 @@ export function compare(
     aborted,
     unnamed,
     obstacle,
+    isSetAside,
     matchesOf: (record) => matchesAt(record, places),
   }
 }
@@ -169,12 +193,6 @@ export function compare(
 /** Whether the main output of an expectation is a store. */
 export function isToStore({ to }: Pick<DeliveryExpectation, 'to'>): boolean {
   return isStore([to].flat()[0])
-}
-
-/** A record that could not be stored is not lost if it is in a dead-letter topic. */
-export function isSetAside(expectation: DeliveryExpectation, { send }: SentRecord): boolean {
-  const suffix = send.topic.replace(expectation.from ?? '', '')
-  return isToStore(expectation) && isAcknowledged(send) && DEAD_LETTER.test(suffix)
 }
 
 /** When a match's output was first sent at or after a time; of a store, when it was first seen there. */

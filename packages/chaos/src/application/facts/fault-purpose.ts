@@ -12,6 +12,15 @@ export function weakSends({ sends, protocol }: ApplicationHistory): readonly Sen
   return sends.all.filter(({ acks, topic }) => acks !== -1 && protocol.replicas.get(topic) !== 1)
 }
 
+/** Whether the fault is there to make a leader take sends that its successor lacks. */
+export function strandsSends(
+  history: ApplicationHistory,
+  { kind, params }: Pick<PlannedFault, 'kind' | 'params'>,
+): boolean {
+  const isIsolation = faultKind(kind)?.name === 'isolate-leader' && params['from'] === 'peers'
+  return isIsolation && weakSends(history).length > 0
+}
+
 /** Why a fault that acted in this span of time has missed its purpose; undefined if it has not, or has none. */
 export function whyMissed(
   history: ApplicationHistory,
@@ -26,8 +35,8 @@ export function whyMissed(
   )
   const name = faultKind(kind)?.name
   if (name === 'transfer-leader') return elections.length > 0 ? undefined : 'no leader changed'
-  const weak = name === 'isolate-leader' && params['from'] === 'peers' ? weakSends(history) : []
-  if (weak.length === 0) return undefined
+  if (!strandsSends(history, { kind, params })) return undefined
+  const weak = weakSends(history)
   if (elections.length === 0) return 'no other leader was elected; give it a longer for'
   // What another broker than the successor took in that time, the successor lacks.
   const isStranded = (send: Send): boolean =>

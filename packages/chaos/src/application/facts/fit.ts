@@ -15,7 +15,7 @@ import { compareAccepted, httpWorkloadsOf } from './accepted.ts'
 import { compare, isToStore } from './compare.ts'
 import type { ApplicationEvidence } from './evidence.ts'
 import { feedsOf } from './feed.ts'
-import { finalTopics, inferFrom } from './infer.ts'
+import { finalTopics, inferFrom, MAIN_SHARE } from './infer.ts'
 
 /** A shorter id is found by chance within other text. */
 const WORD_LENGTH_MIN = 5
@@ -81,13 +81,16 @@ function withIds(evidence: ApplicationEvidence, entry: DeliveryExpectation): Del
   return best === undefined ? [] : [best.expectation]
 }
 
-/** The topics that get a record for each row, or else for each input. One that gets only some is left out. */
-function ofTopics(evidence: ApplicationEvidence): DeliveryExpectation[] {
+/** The topics that get a record for most rows, or else inputs. One that gets only some is left out. */
+export function ofTopics(evidence: ApplicationEvidence): DeliveryExpectation[] {
   const { plan } = evidence
   const stores = (plan.stores ?? []).flatMap(({ name }) => (isReceiver(name) ? [] : name))
   const inputs = new Set(feedsOf(plan).map(({ topic }) => topic))
-  const isWhole = (each: DeliveryExpectation): boolean =>
-    inputs.size === 0 || compare(evidence, each).missing.length === 0
+  const isMain = (each: DeliveryExpectation): boolean => {
+    const { matches, missing } = compare(evidence, each)
+    return inputs.size === 0 || matches.length - missing.length >= MAIN_SHARE * matches.length
+  }
+  const within = Math.max(0, ...(plan.expect ?? []).map((each) => each.within ?? 0))
   const ofRows = stores
     .flatMap((from) => inferFrom(evidence, from))
     .map((each) => ({ ...each, delivery: 'at-least-once' as const }))
@@ -97,7 +100,9 @@ function ofTopics(evidence: ApplicationEvidence): DeliveryExpectation[] {
       ({ to, delivery }) =>
         delivery === 'exactly-once' || !ofRows.some((each) => `${each.to}` === `${to}`),
     )
-  return [...ofRows, ...ofInputs].filter(isWhole)
+  return [...ofRows, ...ofInputs]
+    .filter(isMain)
+    .map((each) => (within ? { ...each, within } : each))
 }
 
 /** Requests without `to` must reach the store in which their ids arrive, or else the topic. */

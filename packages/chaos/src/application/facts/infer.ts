@@ -1,9 +1,10 @@
 // Derives expectations for a run that states none: where the ids of a fed topic appear in others, all of them should.
 import { ANYWHERE, type DeliveryExpectation } from '../../plan/application.ts'
 import type { ApplicationHistory } from '../tap/application-history.ts'
+import { partitionName } from '../tap/events.ts'
 import { fieldOf, idFinder, jsonOf, pathsOf, type RecordText } from '../tap/record-fields.ts'
-import type { Send } from '../tap/sends.ts'
-import { compare, type Match } from './compare.ts'
+import { isAcknowledged, type Send } from '../tap/sends.ts'
+import { compare, type Match, outputAttempts } from './compare.ts'
 import { type ApplicationEvidence, onceForEach } from './evidence.ts'
 import { exposureOf, firstFaultMs } from './exposure.ts'
 import { extrasOf, feedsOf } from './feed.ts'
@@ -15,7 +16,7 @@ const SHAPES_MAX = 10
 /** A field identifies the input if this share of its values differ. */
 const DISTINCT_SHARE = 0.9
 /** A topic with this share of the ids is meant to get them all. */
-const MAIN_SHARE = 0.8
+export const MAIN_SHARE = 0.8
 /** A shorter id, or a number, is found by chance in a field of another name. */
 const DISTINCTIVE = /^(?=.*[^\d.-])(.{5,}|.+-\d+)$|^.{14,}$/s
 
@@ -152,7 +153,8 @@ function routeOf(
 
 /**
  * Exactly-once for an application that writes in transactions. Only one that makes several outputs of a record which it
- * got once, and without a fault, is not held to that: no count would be the right one.
+ * got once, and without a fault, is not held to that: no count would be the right one. But whatever else it does, it
+ * must not commit output for two deliveries of a record.
  */
 function withDelivery(
   evidence: ApplicationEvidence,
@@ -178,5 +180,24 @@ function withDelivery(
   const isOneToOne = exact.matches.every(
     (match) => match.inputs.length === 1 && match.extras.length === 0 && !isFannedOut(match),
   )
-  return isOneToOne ? exact.expectation : expectation
+  const isRedelivered = (match: Match): boolean => {
+    const [input, other] = match.inputs
+    if (input === undefined || other !== undefined) return false
+    const times = outputAttempts(exact, match).flatMap(({ send, index }) => {
+      const offset = (send.result?.baseOffset ?? Number.NaN) + index
+      const isStored = match.outputs.some(
+        (it) => partitionName(it) === partitionName(send) && it.record.offset === offset,
+      )
+      return isStored && isAcknowledged(send) ? send.atMs : []
+    })
+    const { offset } = input.record
+    return (history.readsOf(input)?.fetches ?? []).some(
+      ({ from, to, atMs }) =>
+        from <= offset &&
+        offset < to &&
+        (times[0] ?? Infinity) < atMs &&
+        atMs <= (times.at(-1) ?? 0),
+    )
+  }
+  return isOneToOne || exact.duplicated.some(isRedelivered) ? exact.expectation : expectation
 }

@@ -2,6 +2,9 @@
 // file and a simulation is a field here.
 import type { Plan } from '../../plan/plan.ts'
 
+/** The step after those of the battery, with the faults that a file adds. */
+export const FILE_STEP = 'file-faults'
+
 /** How a run is conducted and judged. */
 export interface Policy {
   /** The standard battery: the faults follow from the traffic. Otherwise a file names them. */

@@ -1,4 +1,5 @@
 // The records whose sends failed or had no response, with their later attempts and their copies in the logs.
+import type { ApplicationHistory } from '../tap/application-history.ts'
 import type { StoredRecord } from '../tap/final-logs.ts'
 import type { RecordSummary } from '../tap/record-summary.ts'
 import type { Send } from '../tap/sends.ts'
@@ -24,10 +25,8 @@ export interface Retried {
  * Some clients give a retry a new timestamp, so equal key and value count as the same record. That does not hold for
  * a topic to which the application sends equal records on purpose: there the timestamp must be equal too.
  */
-export function retriedRecords({ history, logs }: ApplicationEvidence): readonly Retried[] {
-  const sends = history.sends.all.filter(
-    ({ acks, isTransactional }) => acks !== 0 && !isTransactional,
-  )
+export function retriedSends(history: ApplicationHistory): readonly Retried[] {
+  const sends = plainSends(history)
   if (sends.every(({ isConfirmed }) => isConfirmed)) return []
   const repeating = topicsWithRepeats(sends)
   const open = new Map<string, Retried>()
@@ -48,6 +47,14 @@ export function retriedRecords({ history, logs }: ApplicationEvidence): readonly
       }
     }
   }
+  return all
+}
+
+/** The same, each with its copies in the logs. */
+export function retriedRecords({ history, logs }: ApplicationEvidence): readonly Retried[] {
+  const all = retriedSends(history)
+  if (all.length === 0) return all
+  const repeating = topicsWithRepeats(plainSends(history))
   const byDigest = new Map<string, Retried[]>()
   for (const each of all) {
     const name = `${each.first.send.topic} ${each.first.record.digest}`
@@ -62,6 +69,10 @@ export function retriedRecords({ history, logs }: ApplicationEvidence): readonly
     }
   }
   return all
+}
+
+function plainSends({ sends }: ApplicationHistory): readonly Send[] {
+  return sends.all.filter(({ acks, isTransactional }) => acks !== 0 && !isTransactional)
 }
 
 function topicsWithRepeats(sends: readonly Send[]): ReadonlySet<string> {

@@ -35,7 +35,9 @@ export function reportJunit(report: ApplicationReport): string {
     if (status === 'skipped') return { name, outcome: { element: 'skipped' } }
     const findings = report.findings.filter((each) => each.check === check)
     const text = findings
-      .map((each) => [headlineOf(each), ...findingLines(each), ...nextSteps(each)].join('\n'))
+      .map((each) =>
+        [headlineOf(each), ...findingLines(each), ...nextSteps(each, report)].join('\n'),
+      )
       .join('\n\n')
     if (status === 'noted') return { name, outcome: { element: 'system-out', text } }
     const message = findings[0] === undefined ? '' : summaryOf(findings[0])
@@ -57,7 +59,7 @@ function section(title: string, rows: readonly Row[]): string {
   return rows.length === 0 ? '' : `<h2>${title}</h2>${table(rows)}`
 }
 
-function findingHtml(finding: ApplicationFinding): string {
+function findingHtml(finding: ApplicationFinding, report: ApplicationReport): string {
   const { severity, record, story, output = [], printed = [], remedy } = finding
   const style = severity === 'note' ? 'noted' : 'violated'
   return [
@@ -66,7 +68,7 @@ function findingHtml(finding: ApplicationFinding): string {
     table(story.map(({ atMs, text }) => [`${(atMs / 1000).toFixed(3)} s`, text, 'time'])),
     output.length === 0 ? '' : `<pre>${escaped(output.join('\n'))}</pre>`,
     remedy === undefined ? '' : `<p><strong>Remedy:</strong> ${escaped(remedy)}</p>`,
-    ...nextSteps(finding).map((line) => `<p>${escaped(line)}</p>`),
+    ...nextSteps(finding, report).map((line) => `<p>${escaped(line)}</p>`),
     printed.length === 0
       ? ''
       : `<details open><summary>${finding.application === undefined ? "The application's output" : `The output of ${escaped(finding.application)}`} around it</summary><pre>${escaped(printed.map(({ atMs, text }) => `${(atMs / 1000).toFixed(3).padStart(8)} s  ${text}`).join('\n'))}</pre></details>`,
@@ -89,7 +91,7 @@ export function reportHtml(report: ApplicationReport): string {
       : `<p>${scenarioIntroduction(report.scenario)}</p><pre>${escaped(report.scenario)}</pre>`,
     table([...subjectRows(report), ['records', trafficLine(report)], ['seed', report.seed]]),
     chartHtml(report),
-    ...report.findings.map(findingHtml),
+    ...report.findings.map((each) => findingHtml(each, report)),
     section(
       'Checks',
       checks.map(({ status, title }) => [status, title, status]),

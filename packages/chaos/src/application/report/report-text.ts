@@ -3,6 +3,7 @@
 import { type Expectation, isStore } from '../../plan/application.ts'
 import { CHECKS } from '../checks/all.ts'
 import type { ApplicationFinding, ErrorsMet, FaultOutcome } from '../checks/finding.ts'
+import { FILE_STEP } from '../facts/policy.ts'
 import { counted, seconds } from '../facts/story.ts'
 import { whereText } from '../facts/where.ts'
 import { DRAFT_MARK } from './judge.ts'
@@ -42,14 +43,17 @@ export type CommandWith = (options: readonly string[]) => string
 /** How to find a violation again in less time, and how to go on in spite of it. */
 export function nextSteps(
   { severity, check, knownBug, step }: ApplicationFinding,
+  { seed }: Pick<ApplicationReport, 'seed'>,
   commandWith: CommandWith = (options) => `add ${options.join(' ')}`,
 ): string[] {
   if (severity === 'note') return []
   const isSetting =
     check !== 'application-failed' && CHECKS.some((it) => it.name === check && it.isQuick)
-  const repeat = step !== undefined ? ['--step', step] : isSetting ? ['--quick'] : undefined
+  // The seed decides what a file leaves to chance, such as the broker that a fault hits.
+  const seeded = step === undefined || step === FILE_STEP ? ['--seed', seed] : []
+  const repeat = step !== undefined ? ['--step', step, ...seeded] : isSetting ? ['--quick'] : seeded
   return [
-    ...(repeat ? [`repeat: ${commandWith(repeat)}`] : []),
+    `repeat: ${commandWith(repeat)}`,
     `to go on in spite of it: add --accept ${knownBug ?? check}`,
   ]
 }
@@ -184,7 +188,7 @@ export function reportLines(
     return [
       '',
       headlineOf(finding),
-      ...[...shown, ...nextSteps(finding, commandWith)].map((line) => `  ${line}`),
+      ...[...shown, ...nextSteps(finding, report, commandWith)].map((line) => `  ${line}`),
     ]
   })
   return [

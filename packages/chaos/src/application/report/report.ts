@@ -13,6 +13,7 @@ import { httpWorkloadsOf } from '../facts/accepted.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { disturbancesOf } from '../facts/exposure.ts'
 import { withInferredExpectations } from '../facts/infer.ts'
+import { FILE_STEP } from '../facts/policy.ts'
 import { type Sample, samplesOf } from '../facts/samples.ts'
 import { eventText } from '../facts/story.ts'
 import type { Step } from '../tap/events.ts'
@@ -147,10 +148,14 @@ function withStep(
   const set = SURVIVABLE_ERRORS.find(
     (it) => it.api === (error === 'OffsetFetch' ? error : api),
   )?.set
-  const asking = set && steps.find(({ name }) => name === ERROR_STEPS[set])
   const atMs = cause?.fromMs ?? story.at(-2)?.atMs ?? story[0]?.atMs ?? 0
-  const step = (asking ?? steps.findLast((each) => each.atMs <= atMs))?.name
-  return step === undefined ? finding : { ...finding, step }
+  const current = steps.findLast((each) => each.atMs <= atMs)
+  if (current === undefined) return finding
+  const asking = set && steps.find(({ name }) => name === ERROR_STEPS[set])
+  return {
+    ...finding,
+    step: current.name === undefined ? FILE_STEP : (asking?.name ?? current.name),
+  }
 }
 
 /** Of too many lines, those are kept that are nearest to a step. */

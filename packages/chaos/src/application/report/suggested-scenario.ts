@@ -1,6 +1,6 @@
 // The scenario file that would decide an inconclusive run, filled in with what the run saw.
 
-import { Document, isCollection, isMap, isSeq } from 'yaml'
+import { Document, isCollection, isMap, isPair, isSeq, visit } from 'yaml'
 import {
   type DeliveryExpectation,
   FEED_WORKLOAD,
@@ -20,6 +20,7 @@ import { isInternalTopic, mainOutput } from '../facts/infer.ts'
 import { swapsOf } from '../facts/order.ts'
 import { longestWithinMs } from '../facts/progress.ts'
 import { unmetFaults } from '../facts/unmet-faults.ts'
+import { SECRET_NAME, withoutSecrets } from './secrets.ts'
 
 /** Of a feed's file, so many lines are shown. */
 const VALUES_MAX = 20
@@ -85,6 +86,18 @@ export function suggestedScenario(
     },
     { aliasDuplicateObjects: false },
   )
+  visit(document, {
+    Scalar: (key, node, path) => {
+      const parent = path.at(-1)
+      // Records are test data.
+      const names = path.flatMap((each) => (isPair(each) ? String(each.key) : []))
+      if (key === 'key' || typeof node.value !== 'string' || /^values?$/.test(`${names.at(-1)}`))
+        return
+      const isSecret =
+        isPair(parent) && names.at(-2) === 'headers' && SECRET_NAME.test(`${parent.key}`)
+      node.value = isSecret ? 'PASSWORD' : withoutSecrets(node.value)
+    },
+  })
   const comments = {
     topics: [mayLackTopic(evidence) && 'Add the topic that the application writes.'],
     workloads: [

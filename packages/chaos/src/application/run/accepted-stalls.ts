@@ -35,14 +35,7 @@ export async function restartAcceptedStalls(
     const isStalled = [...progress.values()].some(
       ({ atMs }) => world.nowMs - Math.max(atMs, startedMs) >= STALL_SHARE * healing.withinMs,
     )
-    const accepted = [
-      knownBugOf(
-        history,
-        CHECK,
-        unheeded.map(({ text }) => text),
-      )?.name,
-      isStalled && CHECK,
-    ]
+    const accepted = [knownBugOf(history, CHECK, unheeded)?.name, isStalled && CHECK]
       .flatMap((name) => name || [])
       .find((name) => accept.includes(name))
     if (accepted === undefined) continue

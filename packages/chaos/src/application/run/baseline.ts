@@ -11,7 +11,8 @@ import type { ApplicationRunner } from './runner.ts'
 import type { Watcher } from './watcher.ts'
 
 /** How a command says that the application has not created its table, or its file, yet. */
-export const NO_TABLE: RegExp = /no such (table|file)|(does not|doesn't) exist|unable to open/i
+export const NO_TABLE: RegExp =
+  /no such table|\b(relation|table|database) \S+ (does not|doesn't) exist|unknown database|unable to open|^(?!.*socket).*no such file/i
 
 const LOOK_MS = 500
 /** Without any change for so long: a batch may be waiting for more input; and nothing more is going to come. */
@@ -65,8 +66,11 @@ export async function awaitOutput(
   let shown: Shown = { plan: given, unjudgeable: undefined }
   let [state, changedMs, hasBurst] = ['', beginMs, false]
   do {
-    const seen = await watcher.whole(given)
-    if (seen === undefined) continue
+    const seen = await watcher.whole(given).catch((error: unknown) => {
+      const why = error instanceof Error ? error.message : String(error)
+      shown = { ...shown, unjudgeable: [`the topics could not be read before the faults: ${why}`] }
+    })
+    if (!seen) continue
     const evidence = needsFit(given) ? { ...seen, plan: fitted(seen) } : seen
     const { plan, logs } = evidence
     // The way of a record through several applications is known only at the end.
@@ -89,9 +93,10 @@ export async function awaitOutput(
         finalTopics(evidence).every((topic) =>
           comparisons.some((it) => it.targets.includes(topic)),
         ))
-    const restMs = isFed ? QUIET_MS.batch : REQUESTS_MS.max
+    const fedMs = finalTopics(evidence).length > 0 ? QUIET_MS.end : QUIET_MS.batch
+    const restMs = isFed ? fedMs : REQUESTS_MS.max
     const isEarly = !isFed && quietMs < REQUESTS_MS.min
-    if (!shown.unjudgeable && !isEarly && (isWhole || quietMs >= restMs)) break
+    if (!shown.unjudgeable && !isEarly && (isWhole || quietMs >= Math.max(restMs, withinMs))) break
     if (quietMs >= Math.max(withinMs, isFed ? QUIET_MS.end : REQUESTS_MS.max)) break
     const isSilent = outputs.every(({ records }) => records.length === 0)
     if (!isFed || !isSilent || hasBurst || quietMs < QUIET_MS.batch) continue

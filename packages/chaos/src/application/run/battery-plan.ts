@@ -47,6 +47,7 @@ export function batteryOf(
 
 /** The plan with the faults of the battery in the place of its own. */
 export function withBattery({ written }: RunWorld, plan: Plan, { faults, time }: Battery): Plan {
+  if (faults.length === 0) return { ...plan, faults: [], troubleMs: 0 }
   const planned = livePlan({ ...written?.scenario, faults }, { ...written?.options, timeMs: time })
   return { ...plan, faults: planned.faults, troubleMs: time }
 }

@@ -2,12 +2,12 @@
 
 import type { Plan } from '../../plan/plan.ts'
 import type { Scenario, ScenarioFault } from '../../scenario/scenario.ts'
-import { whyUnconnected } from '../checks/unjudgeable.ts'
+import { whyBypassed, whyUnconnected } from '../checks/unjudgeable.ts'
 import { httpWorkloadsOf } from '../facts/accepted.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { feedsOf } from '../facts/feed.ts'
 import { needsFit } from '../facts/fit.ts'
-import type { Policy } from '../facts/policy.ts'
+import { FILE_STEP, type Policy } from '../facts/policy.ts'
 import { hasCommands, type Stages, stopOrder } from '../facts/stages.ts'
 import type { Judged } from '../report/system-report.ts'
 import { restartAcceptedStalls } from './accepted-stalls.ts'
@@ -220,13 +220,16 @@ class Run {
       await waits.until(() => hasEnded() || !runners.some(isCommitting), COMMIT_MS)
     if (hasEnded() || this.#unjudgeable || runners.every((it) => !it.context.history.topics[0]))
       return false
+    const called = runners.flatMap(({ services }) => [...services.called])
+    this.#unjudgeable = whyBypassed(this.#plan, called)
+    if (this.#unjudgeable) return false
     const roundTrips = runners.map(({ services, context }, at) => {
       const inputs = context.history.counts.fetched || history.http.accepted.length - acceptedBefore
       const each = Math.round((services.calls - (before[at] ?? 0)) / Math.max(1, inputs))
       return services.hasCalls ? Math.min(ROUND_TRIPS.battery, Math.max(1, each)) : 0
     })
     const battery = batteryOf(this.#world, this.#runner, roundTrips)
-    if (battery.faults.length === 0) {
+    if (battery.faults.length === 0 && policy.step !== FILE_STEP) {
       this.#unjudgeable = [`the step ${policy.step} does not apply to this application`]
       return false
     }
@@ -272,7 +275,8 @@ class Run {
     })
     const first =
       battery && scheduled(withBattery(this.#world, this.#plan, battery), battery.faults)
-    const hasOwn = !policy.choosesScenario || (first && this.#scenario.faults?.[0] && !policy.step)
+    const isAsked = (policy.step ?? FILE_STEP) === FILE_STEP
+    const hasOwn = !policy.choosesScenario || (first && this.#scenario.faults?.[0] && isAsked)
     const own = hasOwn ? scheduled(this.#plan, this.#scenario.faults) : undefined
     const all = [first, own].flatMap((each) => each ?? [])
     const plan = { ...this.#plan, faults: all.flatMap((each) => each.plan.faults) }

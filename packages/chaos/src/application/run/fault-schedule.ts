@@ -1,7 +1,7 @@
 // The time of faults for an application of unknown speed: it is stretched until every fault has had its effect.
 
 import type { Plan, PlannedFault } from '../../plan/plan.ts'
-import { whyMissed } from '../facts/fault-purpose.ts'
+import { strandsSends, whyMissed } from '../facts/fault-purpose.ts'
 import { seconds } from '../facts/story.ts'
 import { unmetFaults } from '../facts/unmet-faults.ts'
 import type { Origin } from '../tap/events.ts'
@@ -164,7 +164,8 @@ export class FaultSchedule {
             await this.#repeatIfUnmet(fault, gapMs)
         if (own.some(({ after }) => after !== undefined)) await context.waits.sleep(CALM_MS, signal)
         // A further fault would put off the answer to whether a record is lost, and blur its cause.
-        await this.#expecting(REJOIN_MS, context.waits.until(isDecidable, REJOIN_MS, signal))
+        const decisionMs = patienceMs + START_MS
+        await this.#expecting(decisionMs, context.waits.until(isDecidable, decisionMs, signal))
       }
     }
     this.#tasks.push(this.#whileOverdue(run()))
@@ -333,23 +334,29 @@ export class FaultSchedule {
 
   /** Resolves to when it began. */
   async #injectAndHeal(fault: PlannedFault, tally: Tally, broker?: number): Promise<number> {
-    const { world, waits } = this.#runner.context
+    const { context, applications, policy, windows } = this.#runner
+    const { world, waits } = context
     const { when, forMs } = fault
     const kind = nameOf(fault)
     const lasting = forMs === undefined ? '' : `, for ${seconds(forMs)}`
     const acted = (text: string): void =>
-      this.#runner.applications.note({
+      applications.note({
         type: 'fault',
         kind,
         text: `${kind}: ${text}${lasting}`,
         ...(forMs !== undefined && { forMs }),
       })
-    const injected = await this.#whileOverdue(this.#world.inject(fault, acted, broker))
+    const { sender } = applications
+    const inject = (): Promise<InjectedFault> => this.#world.inject(fault, acted, broker)
+    const needsSends = policy.searches && 'atMs' in when && strandsSends(sender, fault)
+    const injected = await this.#whileOverdue(
+      needsSends ? windows.beforeSends(sender.tap.sends, inject) : inject(),
+    )
     const atMs = world.nowMs
     const plannedMs = 'atMs' in when ? this.#plan.troubleMs - when.atMs : 0
     const endMs = world.nowMs + Math.min(forMs ?? plannedMs, plannedMs)
     this.#lastEndMs = Math.max(this.#lastEndMs, endMs)
-    this.#runner.windows.widen()
+    windows.widen()
     if (forMs === undefined) await waits.sleep(Number.POSITIVE_INFINITY, this.#closed.signal)
     else await waits.sleep(forMs, this.#healed.signal)
     if (waits.isOver) return atMs

@@ -5,10 +5,12 @@ import t from 'tap'
 import { compileScenario } from '../../scenario/index.ts'
 import { policyOf } from '../facts/policy.ts'
 import { ApplicationHistory } from '../index.ts'
-import type { ApplicationWorld } from './application-world.ts'
+import type { ApplicationWorld, RunWorld } from './application-world.ts'
+import { awaitOutput } from './baseline.ts'
 import { FaultSchedule } from './fault-schedule.ts'
 import { ApplicationRunner } from './runner.ts'
 import { search } from './search.ts'
+import { Watcher } from './watcher.ts'
 
 const noCluster = { inject: () => Promise.reject(new Error('not used')), failed: t.error }
 const input = { topic: 'in', partition: 0 }
@@ -49,12 +51,12 @@ async function started(missingSignals = {}) {
         await turn()
       }
     },
-    send(key = '') {
+    send(key = '', acks = -1) {
       const records = [{ offset: 0, timestamp: 0, key: Buffer.from(key), value: null, headers: [] }]
       const batches = [
         { topic: 'out', partition: 0, producerId: 1, isTransactional: false, records },
       ]
-      const sender = { broker: 1, connection: 1, acks: -1 }
+      const sender = { broker: 1, connection: 1, acks }
       history.observe({ type: 'produce', request: ++request, ...sender, batches })
     },
     commit(offset: number) {
@@ -117,19 +119,22 @@ t.test(
   },
 )
 
-t.test('a send is held only when the new process has got past the records it repeats', async (t) => {
-  const { runner, signal, pass } = await started()
-  const partition = { reads: { ...input, commits: [] }, endOffset: 9, done: 5 }
-  Object.defineProperty(runner.feeds, 'partitions', { value: [partition] })
-  runner.windows.count('crash', 'first-commit')
-  void runner.windows.open({ action: 'crash', aim: 'held-send', signal, act: () => true })
-  const isHeldAt = async (done: number) => {
-    partition.done = done
-    await pass(200)
-    return runner.context.history.tap.sends.takes(() => ({}), t.pass)
-  }
-  t.same([await isHeldAt(5), await isHeldAt(6)], [false, true])
-})
+t.test(
+  'a send is held only when the new process has got past the records it repeats',
+  async (t) => {
+    const { runner, signal, pass } = await started()
+    const partition = { reads: { ...input, commits: [] }, endOffset: 9, done: 5 }
+    Object.defineProperty(runner.feeds, 'partitions', { value: [partition] })
+    runner.windows.count('crash', 'first-commit')
+    void runner.windows.open({ action: 'crash', aim: 'held-send', signal, act: () => true })
+    const isHeldAt = async (done: number) => {
+      partition.done = done
+      await pass(200)
+      return runner.context.history.tap.sends.takes(() => ({}), t.pass)
+    }
+    t.same([await isHeldAt(5), await isHeldAt(6)], [false, true])
+  },
+)
 
 t.test('a window that is called off before a commit could come has the next turn', async (t) => {
   const { runner, pass, send } = await started()
@@ -139,7 +144,10 @@ t.test('a window that is called off before a commit could come has the next turn
   const opened = runner.windows.open({ action: 'crash', aim, signal: late.signal, act: () => true })
   const ends: string[] = []
   await pass(50)
-  runner.context.history.tap.sends.takes(() => ({}), (how) => ends.push(how))
+  runner.context.history.tap.sends.takes(
+    () => ({}),
+    (how) => ends.push(how),
+  )
   await pass(100)
   late.abort()
   t.same([await opened, ends], [false, ['release']])
@@ -252,6 +260,28 @@ t.test('a fault of the cluster that met no traffic is repeated', async (t) => {
     return schedule.tallyOf(0).fired
   }
   t.same([await fired(500), await fired(2_000), await fired(4_200)], [1, 1, 2])
+})
+
+t.test('a leader is cut off between the input of a record with acks=1 and its send', async (t) => {
+  const { runner, pass, send } = await started()
+  send('', 1)
+  let queued = 0
+  runner.feeds.burst = () => ++queued
+  Object.defineProperty(runner.feeds, 'queued', { get: () => queued })
+  const fault = { at: 0, for: '2s', kind: 'isolate-leader', params: { from: 'peers' } } as const
+  const order: string[] = []
+  const inject = async () => ({ heal: async () => 1, at: order.push('cut') })
+  const plan = compileScenario({ time: '9s', faults: [fault] })
+  new FaultSchedule(runner, plan, { ...noCluster, inject }).begin()
+  await pass(500)
+  runner.context.history.tap.sends.takes(
+    () => ({}),
+    (how) => order.push(how),
+  )
+  order.push('stored')
+  queued = 0
+  await pass(500)
+  t.same(order, ['stored', 'cut', 'release'])
 })
 
 t.test('a fault that met no traffic waits while a group waits for a lost member', async (t) => {
@@ -454,4 +484,13 @@ t.test('a pause whose process ends while it waits is tried with the next one', a
   schedule.begin()
   await pass(1_000)
   t.same([tries, schedule.tallyOf(0).missed], [2, undefined])
+})
+
+t.test('no fault begins if the logs could not be read without faults', async (t) => {
+  const { runner, signal, pass } = await started()
+  const openLogs = () => ({ read: () => Promise.reject(new Error('no leader')) })
+  const watcher = new Watcher({ signal, openLogs } as unknown as RunWorld, runner)
+  const shown = awaitOutput(runner, watcher, compileScenario({}), 1_000)
+  await pass(2_000)
+  t.same((await shown).unjudgeable, ['the topics could not be read before the faults: no leader'])
 })

@@ -24,6 +24,8 @@ export class Services {
   readonly gate: Gate = new Gate()
   /** How many reads of the proxies had a call. */
   calls = 0
+  /** The services that have had one. */
+  readonly called: Set<string> = new Set()
 
   get hasCalls(): boolean {
     return this.calls > 0

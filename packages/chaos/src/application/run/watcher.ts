@@ -63,11 +63,11 @@ export class Watcher {
     if (!this.hasFinding) applications.note({ type: 'faults' })
   }
 
-  /** The plan of the whole run with the history of the first application; undefined if the logs cannot be read. */
-  async whole(plan: Plan): Promise<ApplicationEvidence | undefined> {
+  /** The plan of the whole run with the history of the first application. Rejects if the logs cannot be read. */
+  async whole(plan: Plan): Promise<ApplicationEvidence> {
     const { applications, context, policy } = this.#runner
-    const logs = await this.#source.read(applications.topicsOf(plan), false).catch(() => undefined)
-    return logs && { plan, history: context.history, logs, endMs: this.#world.nowMs, policy }
+    const logs = await this.#source.read(applications.topicsOf(plan), false)
+    return { plan, history: context.history, logs, endMs: this.#world.nowMs, policy }
   }
 
   /** Runs until there is a finding, or until `close`. */
@@ -91,7 +91,10 @@ export class Watcher {
     await this.#source.close?.()
   }
 
-  /** One for each application; none while a fault keeps the logs from being read. */
+  /**
+   * One for each application; none while a fault keeps the logs from being read. That only puts off a finding: the
+   * verdict comes from another read after healing, whose failure ends the run.
+   */
   async #look(plan: Plan): Promise<readonly ApplicationEvidence[]> {
     const { applications } = this.#runner
     const endMs = this.#world.nowMs

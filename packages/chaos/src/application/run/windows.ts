@@ -36,6 +36,8 @@ export const ROUND_TRIPS = { search: 3, battery: 5 } as const
 const IDLE_MS = { quiet: 1_500, max: 20_000 }
 /** For a new process to get past the records that the crashed one had finished. */
 const REPEATS_MS = 20_000
+/** For a burst to be stored; less than any timeout of a send. */
+const FEED_MS = 2_000
 /** Around a SIGTERM: the wait for a send, and how long it is held, which is less than any timeout of a flush. */
 const STOP_MS = { wait: 2_000, hold: 700 }
 
@@ -186,6 +188,18 @@ export class Windows {
     await stopped
     cancel()
     end('drop')
+  }
+
+  /**
+   * Calls `cut` when input is stored and its sends are still to come. A broker that is cut off may also lead the input
+   * of its partition, and then gives the application nothing new to send to it.
+   */
+  async beforeSends<Result>(sends: Gate, cut: () => Promise<Result>): Promise<Result> {
+    const { context, feeds } = this.#runner
+    const end = sends.hold(() => true)
+    if (feeds.burst('window') > 0) await context.waits.until(() => feeds.queued === 0, FEED_MS)
+    // The next turn, so that the sends count as those of the fault.
+    return await cut().finally(() => context.world.later(0, () => end('release')))
   }
 
   get #hasOutput(): boolean {

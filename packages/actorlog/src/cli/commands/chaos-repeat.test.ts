@@ -1,0 +1,34 @@
+// The command that repeats a finding has the new options once, and no password.
+import t from 'tap'
+import { repeatCommand } from './chaos-repeat.ts'
+
+const url = 'postgres://app:S3CRET@db/shop'
+const repeated = (words: string[], options = ['--step', 'backlog']) =>
+  repeatCommand(['chaos', 'run', ...words], options, { DB: url, DB_PASSWORD: 'hunter22' }).replace(
+    'actorlog chaos run ',
+    '',
+  )
+
+t.test('the options take the place of those that were given', async (t) => {
+  t.equal(repeated(['--step=x', '--step', 'y', 'a.yaml']), '--step backlog a.yaml')
+  t.equal(repeated(['--seed', '1', '--', 'a', '--seed'], ['--seed', '7']), '--seed 7 -- a --seed')
+  t.equal(repeated(['--quick', 'a.yaml'], ['--quick']), '--quick a.yaml')
+})
+
+t.test('a secret becomes its variable, or is masked', async (t) => {
+  for (const [given, shown] of [
+    [`psql ${url} -c q`, `psql \${DB} -c q`],
+    [`psql '${url}' -c q`, `psql "\${DB}" -c q`],
+    ['mysql -phunter22 -e q', `mysql -p\${DB_PASSWORD} -e q`],
+    ['mysql -h db -pabc -e q', 'mysql -h db -pPASSWORD -e q'],
+    ['mysql -p"$PW" -e q', 'mysql -p"$PW" -e q'],
+    ['redis-cli -a abc keys', 'redis-cli -a PASSWORD keys'],
+    ['PGPASSWORD=abc psql -p5432', 'PGPASSWORD=PASSWORD psql -p5432'],
+    ['psql postgres://a:b@c@db/x', 'psql postgres://a:PASSWORD@db/x'],
+  ] as const)
+    t.equal(repeated(['--stored', given], []), `--stored '${shown}'`)
+  t.equal(
+    repeated(['--sasl', 'app:abc', '--', 'app', 'root:abc@tcp(db:3306)/x'], []),
+    "--sasl app:PASSWORD -- app 'root:PASSWORD@tcp(db:3306)/x'",
+  )
+})
