@@ -18,7 +18,9 @@ import {
   livePlan,
   reportLines,
   reportOf,
+  standardBattery,
 } from './index.ts'
+import { serviceRule } from './run/services.ts'
 
 const to = { stored: 'list' }
 const open: Scenario = { time: '8s', expect: [{ to }] }
@@ -289,4 +291,101 @@ t.test('a PUT to one URL counts once for an id, whatever its body', async (t) =>
       },
     ).report.verdict
   t.same([verdict('PUT'), verdict('POST')], ['passed', 'violated'])
+})
+
+t.test("the rows of one topic are not taken for another's by their numbers", async (t) => {
+  const { evidence } = modelRun(
+    open,
+    (it) => void [it.store(`order-${50_000 + it.n}`), it.commit()],
+  )
+  const { logs, plan } = evidence
+  const feeds = ['order', 'refund'].map((topic) => {
+    const log = logs.open({ topic, partition: 0, startOffset: 0, endOffset: 9, isCompacted: false })
+    for (let offset = 0; offset < 9; offset++) {
+      const n = 50_001 + offset
+      const [key, value] = [Buffer.from(`${topic}-${n}`), Buffer.from(`{"n":${n}}`)]
+      logs.add(log, { offset, timestamp: 0, key, value, headers: [] })
+    }
+    return { kind: 'feed', params: { topic } }
+  })
+  const { workloads } = compileScenario({ workloads: feeds })
+  const both = fitted({ ...evidence, plan: { ...plan, workloads } })
+  t.match(both.expect, [{ from: 'order' }])
+  const policy = { ...evidence.policy, hasFile: false }
+  t.match(
+    whyUnjudgeable({ ...evidence, plan: both, policy })?.[0],
+    /^no id of refund is in a store/,
+  )
+})
+
+t.test('the battery cuts each call, loses each response, and answers with 503', async (t) => {
+  const { history } = modelRun(stated, (it) => void [it.store(), it.commit()]).evidence
+  const { faults } = standardBattery([{ history, roundTrips: 3, receivers: ['API'] }])
+  const paramsOf = (kind: string) =>
+    faults.flatMap((each) => ('kind' in each && each.kind === kind ? [each.params] : []))
+  t.same(paramsOf('lose-service-response'), [{ skip: 0 }, { skip: 1 }, { skip: 2 }])
+  const cuts = [{}, { skip: 1 }, { skip: 2 }, { service: 'API', status: 503, skip: 0 }]
+  t.same(paramsOf('cut-service'), cuts)
+  const fates = (params: Record<string, string | number>) => {
+    const services = [{ env: 'API' }]
+    const [fault] = compileScenario({
+      services,
+      faults: [{ at: 0, kind: 'cut-service', params }],
+    }).faults
+    const rule = fault && serviceRule('cut-service', fault, () => {})
+    return (['connect', 'call', 'call', 'connect'] as const).map(
+      (type) => rule?.({ service: 'API', type, origin: () => ({}) })?.type,
+    )
+  }
+  t.same(fates({ skip: 1 }), [undefined, undefined, 'reset', 'reset'])
+  t.same(fates({ status: 503 }), [undefined, 'answer', 'answer', undefined])
+})
+
+t.test('a batch that is dropped for a record that came again is no early commit', async (t) => {
+  const findings = found(stated, (it) => {
+    if (it.n < 40 || it.n > 43) it.store()
+    if (isCrashDue(it)) return 'crash'
+    if (it.n < 40 || it.n >= 43) it.commit()
+    if (it.n !== 43 || it.delivery > 1) return undefined
+    it.spend(1_500)
+    return 'crash'
+  })
+  t.match(findings, [['output-missing', 4, /its batch came again/]])
+})
+
+t.test('two rows for each record without any fault are no violation', async (t) => {
+  const { evidence } = modelRun(stated, (it) => void [it.store(), it.store(), it.commit()])
+  const unjudgeable = whyUnjudgeable(evidence)
+  t.match(reportOf({ ...evidence }, { unjudgeable }), { verdict: 'inconclusive', findings: [] })
+})
+
+t.test('a pass says that DISTINCT hides doubled rows', async (t) => {
+  const expect = [{ from: 'in', to: { stored: 'select DISTINCT id' } }]
+  const { report } = modelRun({ time: '1s', expect }, (it) => void [it.store(), it.commit()])
+  t.match(report.unchecked.join(), /doubled rows, which the DISTINCT/)
+})
+
+t.test('an outbox whose sends are all refused is not told to send them again', async (t) => {
+  const { evidence } = modelRun({ time: '2s', expect: [{ from: to, to: 'out' }] }, (it) => {
+    if (it.n === 7) it.fault('refusal')
+    return void [it.store(), it.n === 7 || it.send('out'), it.commit()]
+  })
+  const place = { topic: 'out', partition: 0 }
+  const records = [{ offset: 0, timestamp: 0, key: Buffer.from('in-7'), value: null, headers: [] }]
+  const batches = [{ ...place, producerId: 1, isTransactional: false, records }]
+  const results = [{ ...place, errorCode: 45, baseOffset: -1, isLogAppendTime: false }]
+  for (const request of [-1, -2]) {
+    evidence.history.observe({
+      type: 'produce',
+      request,
+      broker: 1,
+      connection: 1,
+      acks: -1,
+      batches,
+    })
+    evidence.history.observe({ type: 'produced', request, results })
+  }
+  const [finding] = reportOf({ ...evidence }).findings
+  t.match(finding?.remedy, /sent 2 times, and refused with OUT_OF_ORDER.*new producer/)
+  t.match(finding?.story.map(({ text }) => text).join(), /refusal/)
 })

@@ -2,6 +2,7 @@
 
 import t, { containing } from 'tap'
 import { compileScenario, readScenario, type Scenario } from '../scenario/index.ts'
+import { committedUnfetched } from './checks/committed-unfetched.ts'
 import { byCause } from './checks/explain-output.ts'
 import { knownBugOf, withLibraryCause } from './checks/known-bugs.ts'
 import { outputDuplicated } from './checks/output-duplicated.ts'
@@ -730,4 +731,42 @@ t.test('a suggested file has no password', async (t) => {
     correct((it) => Number(it.fields['amount']) >= 500 && it.send('out')),
   )
   t.match(scenario, containing('postgres://app:PASSWORD@localhost:5432/x'))
+})
+
+t.test('a commit past the last record is found, though the reset fetches everything', async (t) => {
+  let [now, request] = [0, 0]
+  const history = new ApplicationHistory({ now: () => now++ })
+  const place = { topic: 'in', partition: 0 }
+  const fetch = (offset: number) =>
+    history.observe({ type: 'fetch', request: ++request, positions: [{ ...place, offset }] })
+  history.note({ type: 'started' })
+  for (const from of [0, 1, 2]) {
+    fetch(from)
+    history.observe({ type: 'fetched', request, ...place, from, to: from + 1 })
+    const offsets = [{ ...place, offset: from + 2 }]
+    history.observe({
+      type: 'commit',
+      request: ++request,
+      group: 'g',
+      isTransactional: false,
+      offsets,
+    })
+    history.observe({ type: 'committed', request, group: 'g', refused: [], accepted: 1 })
+  }
+  history.note({ type: 'crashed', text: '', instance: 1 })
+  history.note({ type: 'started' })
+  fetch(4)
+  fetch(0)
+  const { evidence } = modelRun({ time: '100ms' }, correct())
+  t.match(committedUnfetched.find({ ...evidence, history }, [], {}), [
+    { severity: 'violation', summary: /past the last record/, remedy: /ahead of what was read/ },
+  ])
+})
+
+t.test('a group that never commits gets a note, however little it has repeated', async (t) => {
+  const { findings } = battery((it) => {
+    it.send('out')
+    return it.n === 30 && it.delivery === 1 ? 'crash' : undefined
+  })
+  t.match(findings, [{ check: 'output-repeated', count: 30, remedy: /commits no offsets/ }])
 })

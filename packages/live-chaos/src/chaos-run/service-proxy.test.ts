@@ -62,6 +62,14 @@ async function call(text: string) {
   }
 }
 
+t.test('a call can be answered with an HTTP status, and is then not executed', async (t) => {
+  const answer = { type: 'answer', status: 503 } as const
+  const remove = runner.services.rules.add(({ type }) => (type === 'call' ? answer : undefined))
+  const response = await fetch(`http://127.0.0.1:${ECHO}`, { method: 'POST', body: 'a' })
+  remove()
+  t.same([response.status, executed, [...runner.services.called]], [503, [], ['echo']])
+})
+
 t.test('a call passes, or is executed without a response, or is late', async (t) => {
   t.equal(await call('plain'), 'plain')
   const { rules } = runner.services

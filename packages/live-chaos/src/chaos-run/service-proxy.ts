@@ -77,10 +77,13 @@ function forward(
     reset()
     upstream.destroy()
   }
+  let isAnswered = false
   const faults = (type: ServiceEvent['type']): Transform =>
     new Transform({
       transform(chunk: Buffer, _, next) {
         const pass = (): void => next(null, chunk)
+        // The rest of a request that has had its answer.
+        if (type === 'call' && isAnswered) return next()
         if (type === 'call') {
           services.calls += 1
           services.called.add(service)
@@ -93,7 +96,12 @@ function forward(
         const fate = services.rules.fateOf({ service, type, origin })
         if (fate === undefined) pass()
         else if (fate.type === 'delay') context.world.later(fate.ms, pass)
-        else cut()
+        else if (fate.type === 'reset') cut()
+        else {
+          isAnswered = true
+          own.end(`HTTP/1.1 ${fate.status} Error\r\nconnection: close\r\ncontent-length: 0\r\n\r\n`)
+          next()
+        }
       },
     })
   // The application sees an error of either side as that of its own connection.

@@ -56,6 +56,9 @@ export function storedIds(output: string, command = ''): string[] {
   const ids = ruleAt < 0 && hasHeader ? cells.slice(1) : cells
   if (count !== undefined && ids.length > Number(count))
     throw refusal(`${ids.length} lines for ${count} rows`, ids[0] ?? '')
+  const limit = /\blimit\s+(\d+)[\s;'"]*$/i.exec(command)?.[1]
+  if (ids.length >= Number(limit))
+    throw new Error(`it printed all ${limit} rows that its LIMIT allows, so others may be hidden`)
   return ids.filter((id) => id !== '' && id !== 'NULL')
 }
 

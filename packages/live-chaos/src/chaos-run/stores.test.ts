@@ -77,6 +77,8 @@ t.test('other output is refused with its cause', async (t) => {
   ] as const)
     t.throws(() => storedIds(text), cause)
   t.throws(() => storedIds('17\na-1\n', 'redis-cli -p 1 sscan ids 0'), /one page/)
+  t.throws(() => storedIds('1\n2\n', 'psql -c "select id from t limit 2"'), /LIMIT/)
+  t.same(storedIds('1\n', 'psql -c "select id from t limit 2"'), ['1'])
   t.same(storedIds('a-1\n', 'redis-cli --scan --pattern a-*'), ['a-1'])
 })
 

@@ -51,6 +51,7 @@ function find(evidence: ApplicationEvidence): Found[] {
       }),
     ),
   )
+  if (skipped.length === 0) return pastTheEnd(evidence)
   const kinds = earliestOfEach(skipped, ({ commit, reads }) => `${reads.topic} ${commit.group}`)
   return kinds.map(([{ reads, record, commit }, count]) => {
     const { topic, partition } = reads
@@ -70,4 +71,29 @@ function find(evidence: ApplicationEvidence): Found[] {
       remedy: isRule ? COMMIT_POSITION : 'this is right if the application seeks on purpose',
     }
   })
+}
+
+/** A commit that is ahead of the last record is out of range, and the reset at the next start fetches what was skipped. */
+function pastTheEnd(evidence: ApplicationEvidence): Found[] {
+  const resets = evidence.history.reads.flatMap((reads) =>
+    reads.rewinds.flatMap(({ atMs, from, offset, instance }) => {
+      const commit = reads.commits.findLast((each) => each.offset === from && each.atMs <= atMs)
+      const isAhead = commit && commit.instance !== instance && commit.offset > commit.fetchedEnd
+      return isAhead && commitsAhead(evidence, commit.group) ? { atMs, offset, reads, commit } : []
+    }),
+  )
+  return earliestOfEach(resets, ({ reads }) => reads.topic).map(
+    ([{ atMs, offset, reads, commit }, count]) => {
+      const step = commitStep(reads, commit)
+      const text = `${step.text}, having fetched only the offsets before ${commit.fetchedEnd}`
+      return {
+        severity: 'violation',
+        blame: 'application',
+        summary: `group ${commit.group} committed past the last record of ${reads.topic}, so a start skips the next one, or reads all again`,
+        count,
+        story: storyOf([{ ...step, text }], `the next process went back to offset ${offset}`, atMs),
+        remedy: COMMIT_POSITION,
+      }
+    },
+  )
 }

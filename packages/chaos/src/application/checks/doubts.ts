@@ -340,6 +340,9 @@ export function uncheckedOf(evidence: ApplicationEvidence): readonly string[] {
     ...httpWorkloadsOf(plan).flatMap(({ to }) =>
       to.length === 0 ? 'whether each accepted request is kept, since no output has its id' : [],
     ),
+    ...(plan.stores?.some((each) => 'stored' in each && /\bdistinct\b/i.test(`${each.stored}`))
+      ? ['doubled rows, which the DISTINCT of the query hides']
+      : []),
     ...(isUnproxied
       ? ['a write that fails; for a database with an address, add --service VARIABLE']
       : []),

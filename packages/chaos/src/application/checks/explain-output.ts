@@ -51,6 +51,7 @@ export type Cause =
   | 'new-group'
   | 'store-error'
   | 'delivered-again'
+  | 'refused'
   | 'library'
   | 'unknown'
 
@@ -73,7 +74,7 @@ export const REMEDIES: Readonly<
   diverted: 'if that topic is a right place for it, add it to the list in to',
   'committed-ahead': COMMIT_POSITION,
   latest:
-    'without a committed offset the consumer starts at the end; set auto.offset.reset=earliest',
+    'without a committed offset the consumer starts at the end; set auto.offset.reset=earliest (in kafkajs, fromBeginning: true)',
   'ignores-commit':
     'the consumer starts at the end though its group has a committed offset; start from that offset',
   retry: 'the producer retries without idempotence; set enable.idempotence=true',

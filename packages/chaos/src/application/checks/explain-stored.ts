@@ -1,6 +1,7 @@
 // Finds in the history why a record has no row or several, and why a row has no record. No request shows the write
 // itself, so a cause is named only where the fetches, the commits and the faults leave no other.
 
+import { errorOf } from '@actorlog/protocol'
 import { isReceiver } from '../../plan/application.ts'
 import { attemptedTest, type Comparison, type Match, outputAttempts } from '../facts/compare.ts'
 import type { ApplicationEvidence, Located } from '../facts/evidence.ts'
@@ -13,7 +14,7 @@ import {
   withHolds,
   within,
 } from '../facts/exposure.ts'
-import { commitStep, counted, mayFailSend, storyOf } from '../facts/story.ts'
+import { commitStep, counted, lastFault, mayFailSend, storyOf } from '../facts/story.ts'
 import type { Step } from '../tap/events.ts'
 import { fieldOf } from '../tap/record-fields.ts'
 import { isAcknowledged } from '../tap/sends.ts'
@@ -32,7 +33,7 @@ function remediesOf(store: string): Partial<Record<Cause, string>> {
   return {
     'commit-first': `the offset is committed before the record is processed; commit it only after the ${write} ${done}`,
     'not-flushed': `the process ended with its offset committed and its ${write} not done; at SIGTERM, finish the work before the last commit`,
-    'taken-as-done': `the record came again, and was passed over; if its id is marked as processed before the ${write}, ${isReceiver(store) ? 'mark it afterwards' : MARK}`,
+    'taken-as-done': `the record or its batch came again, and was passed over; if its id is marked as processed before the ${write}, ${isReceiver(store) ? 'mark it afterwards' : `${MARK}; if a duplicate key drops a batch, ignore the conflict of each row`}`,
     'store-error': `the ${write} failed, and the offset was committed all the same; do not swallow the error: repeat the ${write} until it succeeds, or stop before the commit`,
     'delivered-again': isReceiver(store)
       ? "the call is repeated; send the record's id as its Idempotency-Key header"
@@ -91,6 +92,13 @@ export function explainNoRow(
   )?.outputs[0]?.record
   const inHand = earlier.find(({ toMs }) => toMs >= (before?.absentMs ?? 0)) ?? earlier.at(-1)
   if (inHand) return told('taken-as-done', inHand)
+  // It shares its fetch and its commit with records that came again, and a batch may be dropped for one of them.
+  const reads = evidence.history.readsOf(input)
+  const again = reads?.fetches.findLast(
+    ({ from, to, instance }) => instance < first.instance && from <= first.from && first.from < to,
+  )
+  if (again && reads?.commitOf(first.from) === commit)
+    return told('taken-as-done', endAfter(evidence, again.instance, 0))
   return end && !isPassed(end) ? told(early, end) : told('unknown', ...suspects.slice(0, 2))
 }
 
@@ -150,6 +158,20 @@ export function explainNoRecord(
   const dropped = history.dropped.filter((it) => comparison.matchesOf(it.record).includes(match))
   const last = attempts.at(-1)?.send
   const failed = last && !isAcknowledged(last) ? last.result : undefined
+  const ending = `no record of ${comparison.targets.join(' or ')} has its id`
+  const seen = { atMs: timestamp, text: `it was seen in ${row?.topic}` }
+  if (last && failed && attempts.length > 1 && !errorOf(failed.errorCode).retriable) {
+    const first = history.sends.all.find(
+      (it) => it.instance === last.instance && it.result?.errorCode === failed.errorCode,
+    )
+    const steps = [
+      seen,
+      ...lastFault(history, first?.atMs ?? 0),
+      ...unstoredSteps(attempts.slice(0, 2), [], undefined),
+    ]
+    const remedy = `its record was sent ${counted(attempts.length, 'time')}, and refused with ${errorOf(failed.errorCode).name}, which no retry cures; at such an error, create a new producer or exit`
+    return explanation(row, 'refused', storyOf(steps, ending, endMs), remedy)
+  }
   const end = endAfter(evidence, (dropped[0] ?? last)?.instance, absentMs)
   const isEnded =
     end !== undefined && !failed && (dropped[0] || last || end.fromMs <= timestamp + OUTBOX_MS)
@@ -157,11 +179,11 @@ export function explainNoRecord(
     .filter(({ event }) => event.type === 'fault' && mayFailSend(event))
     .slice(-1)
   const steps = [
-    { atMs: timestamp, text: `it was seen in ${row?.topic}` },
+    seen,
     ...unstoredSteps(attempts, dropped, isEnded ? end : undefined),
     ...(isEnded ? [] : stepsOf(acting)),
   ]
-  const story = storyOf(steps, `no record of ${comparison.targets.join(' or ')} has its id`, endMs)
+  const story = storyOf(steps, ending, endMs)
   if (!isEnded && !last && acting.length === 0) return explanation(row, 'dropped', story)
   const id = row?.record.text?.key
   const isTried = attemptedTest(evidence, comparison)(match)

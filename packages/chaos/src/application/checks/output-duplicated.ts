@@ -21,8 +21,11 @@ export const outputDuplicated: Check = {
     deliveriesOf(evidence).some(({ delivery }) => delivery !== 'at-least-once')
       ? hasSent(evidence) || deliveriesOf(evidence).some(isToStore)
       : undefined,
-  find: (evidence, known) =>
-    compareAll(evidence).flatMap((each) => checkDuplicated(evidence, each, known)),
+  // A store that has several rows for each record without any fault cannot be judged by their number.
+  find: (evidence, known, { unjudgeable }) =>
+    compareAll(evidence)
+      .filter(({ expectation }) => !unjudgeable || !isToStore(expectation))
+      .flatMap((each) => checkDuplicated(evidence, each, known)),
 }
 
 function checkDuplicated(

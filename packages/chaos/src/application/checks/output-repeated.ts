@@ -8,6 +8,8 @@ import { type Check, type Found, named } from './finding.ts'
 
 /** One crash may repeat most of a short run. */
 const REPEATS_MIN = 100
+/** More than a consumer that keeps its offsets elsewhere has in hand. */
+const UNCOMMITTED_MIN = 20
 
 /** Why an output was written again. */
 const REMEDIES = {
@@ -40,22 +42,23 @@ function remark(evidence: ApplicationEvidence, comparison: Comparison): Found[] 
   const repeats = matches.flatMap((match) => repeatsOf(evidence, comparison, match))
   const outputs = matches.reduce((sum, match) => sum + match.outputs.length, 0)
   const [input] = matches.toSorted((a, b) => b.outputs.length - a.outputs.length)[0]?.inputs ?? []
-  if (input === undefined || repeats.length < REPEATS_MIN || 2 * repeats.length <= outputs)
-    return []
+  const { counts, groups } = evidence.history
+  const isMost = repeats.length >= REPEATS_MIN && 2 * repeats.length > outputs
+  // How much a start repeats then depends only on how long the application has run.
+  const neverCommits = counts.commits === 0 && groups.size > 0 && repeats.length >= UNCOMMITTED_MIN
+  if (input === undefined || !(isMost || neverCommits)) return []
+  const why = { uncommitted: 'so most of it is repeats', other: 'far more than the faults explain' }
   const countOf = (cause: Cause): number => repeats.filter((each) => each === cause).length
   const cause = [...new Set(repeats)].reduce((a, b) => (countOf(b) > countOf(a) ? b : a))
   return [
     {
       severity: 'note',
       blame: 'application',
-      summary: `${targets.join(' or ')} got ${counted(outputs, 'output')} for ${counted(matches.length, 'record')} of ${expectation.from}, ${cause === 'uncommitted' ? 'so most of it is repeats' : 'far more than the faults explain'}`,
+      summary: `${targets.join(' or ')} got ${counted(outputs, 'output')} for ${counted(matches.length, 'record')} of ${expectation.from}${isMost ? `, ${cause === 'uncommitted' ? why.uncommitted : why.other}` : ''}`,
       count: repeats.length,
       record: named(input),
       story: [],
-      remedy:
-        cause === 'uncommitted' && evidence.history.counts.commits === 0
-          ? NO_COMMITS
-          : REMEDIES[cause],
+      remedy: cause === 'uncommitted' && counts.commits === 0 ? NO_COMMITS : REMEDIES[cause],
     },
   ]
 }

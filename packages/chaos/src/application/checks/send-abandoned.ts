@@ -1,6 +1,7 @@
 // A send that failed, and was given up.
 
 import { errorOf } from '@actorlog/protocol'
+import { isStore } from '../../plan/application.ts'
 import { compareAll, deliveriesOf } from '../facts/compare.ts'
 import { type ApplicationEvidence, type Located, onceForEach } from '../facts/evidence.ts'
 import { isGivenUp } from '../facts/progress.ts'
@@ -80,11 +81,13 @@ function isAbandoned({ history, logs, endMs }: ApplicationEvidence, retried: Ret
 }
 
 /** The application has built the record anew, with the same id. */
-function isReplaced(evidence: ApplicationEvidence, { first }: Retried): boolean {
+function isReplaced(evidence: ApplicationEvidence, { first, attempts: own }: Retried): boolean {
+  const { send: last } = own.at(-1) ?? first
   return compareAll(evidence).some(
     ({ expectation, targets, matchesOf }) =>
       targets.includes(first.send.topic) &&
       matchesOf(first.record).some(({ attempts, outputs }) => {
+        if (isStore(expectation.from) && attempts.at(-1)?.send !== last) return true
         if (expectation.from !== undefined) return outputs.length > 0
         const sent = attempts.filter(({ send }) => targets.includes(send.topic))
         const earlier = sent.filter(({ send }) => send.atMs < first.atMs && isAcknowledged(send))

@@ -13,7 +13,7 @@ import { counted, namesOf } from '../facts/story.ts'
 import { isNamedLikeId } from '../facts/unique-field.ts'
 import type { ApplicationHistory } from '../tap/application-history.ts'
 import { fieldOf, pathsOf } from '../tap/record-fields.ts'
-import { onlySetAside } from './doubts.ts'
+import { onlySetAside, untracedTopics } from './doubts.ts'
 
 const STORED = `--stored 'psql "$DATABASE_URL" -Atc "select order_id from invoices"'`
 /** How clients complain of `host:port,host:port` where they expect one of them. */
@@ -73,6 +73,13 @@ export function whyUnjudgeable(given: ApplicationEvidence): readonly string[] | 
   if (unused !== undefined) return unusedStore(evidence, unused.name)
   const unfit = traced.flatMap((each) => unfitStore(each))
   if (unfit.length > 0) return unfit
+  const [ignored] = plan.stores && !policy.hasFile ? untracedTopics(evidence).inputs : []
+  if (ignored !== undefined)
+    return [
+      `no id of ${ignored} is in a store or in another topic, without any fault`,
+      '  if it has a table of its own, add another --stored; if it needs no output, list the feeds in a file',
+      ...rejection(evidence),
+    ]
   const [sent] = finalTopics(evidence)
   const hasRows = plan.stores?.some(({ name }) => !isReceiver(name)) && !policy.hasFile
   if (
@@ -181,5 +188,6 @@ function unfitStore(comparison: Comparison): string[] {
     : [
         `${start(passed.length)} did not reach ${targets.join(' or ')} (${namesOf(passed.flatMap(({ inputs }) => inputs))})`,
         '  if the application filters, feed it only records that it keeps, or say with where in a file which count; -v shows its output',
+        `  if not, it loses them${isStore(expectation.from) ? ', as an outbox does that goes on from the last id which it has sent' : ''}`,
       ]
 }

@@ -10,6 +10,7 @@ import {
   isStore,
 } from '../../plan/application.ts'
 import type { Plan, WorkloadPlan } from '../../plan/plan.ts'
+import type { StoredRecord } from '../tap/final-logs.ts'
 import { fieldOf, pathsOf } from '../tap/record-fields.ts'
 import { compareAccepted, httpWorkloadsOf } from './accepted.ts'
 import { compare, isToStore } from './compare.ts'
@@ -54,7 +55,14 @@ function fitEntry(
   if (!isToStore(entry)) return [entry]
   const inputs = from ?? [...new Set(feedsOf(evidence.plan).map(({ topic }) => topic))]
   const traced = [inputs].flat().flatMap((topic) => withIds(evidence, { ...entry, from: topic }))
-  if (traced.length > 0) return traced
+  // A row that is the very id of one topic's record may have the number of another's within it.
+  const rowsOf = (each: DeliveryExpectation): StoredRecord[] =>
+    compare(evidence, each).matches.flatMap(({ outputs }) => outputs.map(({ record }) => record))
+  const taken = new Set(traced.filter(({ as }) => as !== ANYWHERE).flatMap(rowsOf))
+  const own = traced.filter(
+    (it) => it.as !== ANYWHERE || !rowsOf(it).every((row) => taken.has(row)),
+  )
+  if (own.length > 0) return own
   // A receiver has no ids of its own whose copies could be counted.
   return from === undefined && [to].flat().some(isReceiver) ? [] : [entry]
 }

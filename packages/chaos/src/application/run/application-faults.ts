@@ -349,20 +349,27 @@ export class ApplicationFaults {
   }
 
   async #disturbService(fault: PlannedFault, fired: Fired): Promise<void> {
-    const { context, services } = this.#runner
+    const { context, services, policy, windows } = this.#runner
     const { forMs = 0, params } = fault
     const kind = nameOf(fault)
-    const text = `${kind}: ${params['service'] ?? 'every service'}, for ${seconds(forMs)}`
+    const how = params['status'] === undefined ? '' : ` answers with ${params['status']}`
+    const text = `${kind}: ${params['service'] ?? 'every service'}${how}, for ${seconds(forMs)}`
+    const note = (): void => context.note({ type: 'fault', kind, forMs, text })
+    // It is meant for a certain call of a record, so the count begins with a record, and the time at that call.
+    const isAimed = policy.choosesScenario && params['skip'] !== undefined
     let hasFired = false
     const rule = serviceRule(kind, fault, (where) => {
+      if (isAimed && !hasFired) note()
       hasFired = true
       fired(where)
     })
     const disturb = async (): Promise<void> => {
       if (!(await this.#awaitWork()) || this.closed.aborted) return
-      context.note({ type: 'fault', kind, forMs, text })
+      if (isAimed) await windows.untilIdle(this.closed)
+      else note()
       const remove = services.rules.add(rule)
-      this.#runner.windows.widen()
+      windows.widen()
+      if (isAimed) await context.waits.until(() => hasFired, AIM_WAIT_MS, this.closed)
       await context.waits.sleep(forMs, this.closed)
       remove()
     }

@@ -3,10 +3,14 @@
 import { FEED_WORKLOAD } from '../../plan/application.ts'
 import type { Plan } from '../../plan/plan.ts'
 import { Field } from '../../scenario/field.ts'
+import { isMadeUp } from '../facts/feed.ts'
 import type { RunWorld } from './application-world.ts'
 import { type Battery, batteryFeeds, standardBattery } from './battery.ts'
 import type { ApplicationRunner } from './runner.ts'
 import { livePlan } from './scenario-plan.ts'
+
+/** Between the first numbers of two feeds, so that no row is taken for that of another topic's record. */
+const FEED_NUMBERS = 100_000
 
 /** Without workloads of a file, or HTTP requests, those topics are fed that this application only reads. */
 export function planWithFeeds(world: RunWorld, runner: ApplicationRunner): Plan {
@@ -17,12 +21,15 @@ export function planWithFeeds(world: RunWorld, runner: ApplicationRunner): Plan 
   return numbered(world, livePlan({ ...scenario, workloads }, options))
 }
 
-/** With feeds whose ids are not those of earlier runs. */
-export function numbered({ firstNumber: first }: RunWorld, plan: Plan): Plan {
-  if (first === undefined) return plan
-  const workloads = plan.workloads.map((each) =>
-    each.kind === FEED_WORKLOAD ? { ...each, params: { first, ...each.params } } : each,
-  )
+/** With feeds whose ids are not those of earlier runs. The user's own values may be joined by their numbers. */
+export function numbered({ firstNumber }: RunWorld, plan: Plan): Plan {
+  if (firstNumber === undefined) return plan
+  const workloads = plan.workloads.map((each, at) => {
+    if (each.kind !== FEED_WORKLOAD) return each
+    const isApart = isMadeUp(plan, String(each.params['topic']))
+    const first = firstNumber + (isApart ? at * FEED_NUMBERS : 0)
+    return { ...each, params: { first, ...each.params } }
+  })
   return { ...plan, workloads }
 }
 
@@ -33,8 +40,11 @@ export function batteryOf(
   roundTrips: readonly number[],
 ): Battery {
   const { time, faults } = written?.scenario ?? {}
-  const subjects = applications.runners.map(({ name, context: { history } }, at) => ({
+  const subjects = applications.runners.map(({ name, services, context: { history } }, at) => ({
     ...{ name, history, roundTrips: roundTrips[at] ?? 0 },
+    receivers: (plan.services ?? [])
+      .filter(({ env }) => plan.stores?.some((it) => 'receiver' in it && it.receiver === env))
+      .flatMap((it) => (services.called.has(it.name) ? it.name : [])),
   }))
   // In a file with faults of its own, the time is theirs.
   const ofFile = time === undefined || faults !== undefined ? undefined : new Field(time).ms()

@@ -74,6 +74,8 @@ export interface Subject {
   readonly history: ApplicationHistory
   /** How many calls to services it makes for one input. */
   readonly roundTrips?: number
+  /** Those of its services that are built-in receivers. */
+  readonly receivers?: readonly string[]
 }
 
 /** What the user has said about the battery. */
@@ -168,7 +170,8 @@ function extraSeconds({ timeMs = USUAL_TIME_MS }: BatteryOptions): number {
 }
 
 /** What is done to each application. */
-function ownMoments({ name, history, roundTrips = 0 }: Subject, options: BatteryOptions): Moment[] {
+function ownMoments(subject: Subject, options: BatteryOptions): Moment[] {
+  const { name, history, roundTrips = 0, receivers = [] } = subject
   const output = mainOutput(history)
   const aims = requestAims(history)
   const [reads, hasGroup, calls] = [
@@ -182,6 +185,10 @@ function ownMoments({ name, history, roundTrips = 0 }: Subject, options: Battery
   })
   const crash = (step: Moment['step'], after: Aim, count: boolean | number): Moment[] =>
     Array.from({ length: Number(count) }, () => moment(step, 1, { ...own('crash-client'), after }))
+  const atEachCall = (step: Moment['step'], kind: string): Moment[] =>
+    Array.from({ length: roundTrips }, (_, skip) =>
+      moment(step, 1, { ...own(kind, { skip }), for: 500 }),
+    )
   // Of several applications, those that send nothing are taken to write the stores.
   const isBlind = options.hasStores === true && !calls && (name === undefined || !output)
   // Longer than the clients with a limited number of retries go on. As when replicas really drop out, the first sends
@@ -211,7 +218,15 @@ function ownMoments({ name, history, roundTrips = 0 }: Subject, options: Battery
     ...crash('crash-during-work', 'work', reads && (isBlind ? BLIND_CRASHES : 1)),
     moment('deployment', 1, own('deployment')),
     moment('service-outage', 3, calls && own('cut-service')),
-    moment('lost-response', 3, calls && own('lose-service-response')),
+    // Code that repeats a failed query may be wrong about a failed commit.
+    ...atEachCall('service-outage', 'cut-service').slice(1),
+    ...receivers.map((service) =>
+      moment('service-outage', 1, {
+        ...own('cut-service', { service, status: 503, skip: 0 }),
+        for: 1_000,
+      }),
+    ),
+    ...atEachCall('lost-response', 'lose-service-response'),
     moment('backlog', 2, reads && backlog),
     moment('more-crashes', extra, extra >= 1 && own('crash-client')),
     moment('refused-sends', 15, refusal),

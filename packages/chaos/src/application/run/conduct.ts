@@ -225,7 +225,8 @@ class Run {
     if (this.#unjudgeable) return false
     const roundTrips = runners.map(({ services, context }, at) => {
       const inputs = context.history.counts.fetched || history.http.accepted.length - acceptedBefore
-      const each = Math.round((services.calls - (before[at] ?? 0)) / Math.max(1, inputs))
+      const calls = services.calls - (before[at] ?? 0)
+      const each = calls < inputs ? ROUND_TRIPS.batch : Math.round(calls / Math.max(1, inputs))
       return services.hasCalls ? Math.min(ROUND_TRIPS.battery, Math.max(1, each)) : 0
     })
     const battery = batteryOf(this.#world, this.#runner, roundTrips)

@@ -26,7 +26,9 @@ export const EXPIRY_PROPERTIES: Readonly<Record<string, string>> = {
 /** For an application that has just crashed. Kafka keeps offsets for 7 days, unless their commits ask for less. */
 export async function expireOffsets(runner: ApplicationRunner): Promise<void> {
   await runner.context.waits.sleep(EXPIRY_DOWN_MS - PASSING_MS - CHECK_MS)
-  await pass(runner, DAY_MS, 'a day passes while the application is down')
+  await runner.instances.beforeRestart(() =>
+    pass(runner, DAY_MS, 'a day passes while the application is down'),
+  )
 }
 
 /**

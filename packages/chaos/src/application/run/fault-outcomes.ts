@@ -12,7 +12,7 @@ export interface Scheduled {
   readonly schedule: FaultSchedule
 }
 
-/** With `mergesRepeats`, crashes that follow each other at the same moment share a line. */
+/** With `mergesRepeats`, faults of one name that follow each other share a line. */
 export function outcomesOf(all: readonly Scheduled[], mergesRepeats: boolean): FaultOutcome[] {
   const outcomes = all.flatMap(({ entries, schedule }) =>
     entries.map((fault, at) => ({ name: entryName(fault), ...schedule.tallyOf(at) })),
@@ -20,7 +20,7 @@ export function outcomesOf(all: readonly Scheduled[], mergesRepeats: boolean): F
   const kept: FaultOutcome[] = []
   for (const each of outcomes) {
     const isRepeat =
-      mergesRepeats && kept.at(-1)?.name === each.name && each.name.includes(' after ')
+      mergesRepeats && kept.at(-1)?.name === each.name && / after |service/.test(each.name)
     const last = isRepeat ? kept.pop() : undefined
     const missed = (last?.missed ?? 0) + (each.missed ?? 0)
     kept.push({

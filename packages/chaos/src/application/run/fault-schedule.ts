@@ -288,7 +288,10 @@ export class FaultSchedule {
       when.atMs + forMs <= this.#plan.troubleMs
     if (!isRepeatable) return void (await attempt())
     const repeated = async (): Promise<void> => {
-      for (let tries = 1; !(await attempt()) && tries < TRIES; tries++) {
+      // A short refusal may fall between two requests of a slow application again and again.
+      const endMs = world.nowMs + OVERDUE_MS.each
+      const isUnseen = (): boolean => tally.fired === 0 && world.nowMs < endMs
+      for (let tries = 1; !(await attempt()) && (tries < TRIES || isUnseen()); tries++) {
         if (!(await this.#nextTraffic())) return
       }
     }

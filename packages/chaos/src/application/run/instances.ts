@@ -53,6 +53,10 @@ export class Instances {
   readonly #supervision: Supervision
   readonly #running = new Set<Instance>()
   readonly #restarts = new Set<Promise<void>>()
+  /** Each ends when what an ended process had left in the cluster is removed. */
+  readonly #removals = new Set<Promise<unknown>>()
+  /** No process starts before its end. */
+  #downtime: Promise<unknown> | undefined
   /** They have had their SIGTERM in a deployment. */
   readonly #leaving = new Set<ApplicationProcess>()
   readonly #exitListeners = new Set<(instance: number) => void>()
@@ -187,6 +191,15 @@ export class Instances {
     this.#leaving.delete(process)
   }
 
+  /** Does `work` when the members of the ended processes have left their groups, and before the next ones start. */
+  async beforeRestart(work: () => Promise<void>): Promise<void> {
+    const done = Promise.all(this.#removals).then(work)
+    this.#downtime = Promise.allSettled([done])
+    await done.finally(() => {
+      this.#downtime = undefined
+    })
+  }
+
   /** Ends pauses, and waits for the restarts that are under way. */
   async recover(): Promise<void> {
     for (const { process } of this.#running) process.resume?.()
@@ -279,12 +292,20 @@ export class Instances {
   #restart({ number, slot }: Instance, ended: Promise<unknown> | undefined, downMs: number): void {
     const { history, waits } = this.#context
     const isStopped = (): boolean => this.#isStopped || waits.isOver
-    const restart = async (): Promise<void> => {
+    let down: Promise<unknown> | undefined
+    const remove = async (): Promise<void> => {
       await ended
       history.tap.doubtConnections()
       await waits.sleep(LAST_REQUEST_MS)
-      const down = waits.until(isStopped, downMs - LAST_REQUEST_MS)
-      await Promise.all([expire(this.#context, (owner) => owner === number), down])
+      down = waits.until(isStopped, downMs - LAST_REQUEST_MS)
+      await expire(this.#context, (owner) => owner === number)
+    }
+    const restart = async (): Promise<void> => {
+      const removal = remove()
+      this.#removals.add(removal)
+      await removal.finally(() => this.#removals.delete(removal))
+      await down
+      if (this.#downtime !== undefined) await this.#downtime
       for (const [id, { instance }] of history.members)
         if (instance === number) history.members.delete(id)
       if (!isStopped()) await this.#start(slot)

@@ -262,6 +262,35 @@ t.test('a fault of the cluster that met no traffic is repeated', async (t) => {
   t.same([await fired(500), await fired(2_000), await fired(4_200)], [1, 1, 2])
 })
 
+t.test('a short fault that has met no request is repeated until it has', async (t) => {
+  const { runner, pass, send } = await started()
+  const plan = compileScenario({ time: '9s', faults: [{ at: 0, for: '1s', kind: 'kill' }] })
+  let tries = 0
+  const inject = async () => ({ heal: async () => Number(++tries === 5) })
+  const schedule = new FaultSchedule(runner, plan, { ...noCluster, inject })
+  schedule.begin()
+  for (let step = 0; step < 24; step++) await pass(500).then(() => send())
+  t.same([tries, schedule.tallyOf(0)], [5, { fired: 1 }])
+})
+
+t.test('time passes after a crashed process has ended, and before the next starts', async (t) => {
+  const { runner, pass } = await started()
+  const { instances, context } = runner
+  const seen: number[] = []
+  for (const each of instances.running) {
+    const kill = () => context.waits.sleep(3_000).then(() => {})
+    Object.assign(each.process, { kill })
+    instances.crash(each, {}, 500)
+  }
+  void instances.beforeRestart(async () => {
+    seen.push(context.world.nowMs)
+    await context.waits.sleep(2_000)
+    seen.push(instances.running.length)
+  })
+  await pass(6_000)
+  t.same([...seen, instances.running.length], [3_250, 0, 1])
+})
+
 t.test('a leader is cut off between the input of a record with acks=1 and its send', async (t) => {
   const { runner, pass, send } = await started()
   send('', 1)

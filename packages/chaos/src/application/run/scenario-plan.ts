@@ -5,11 +5,8 @@ import { whySimulationOnly } from '../../faults/simulation-only.ts'
 import { FEED_WORKLOAD, HTTP_WORKLOAD } from '../../plan/application.ts'
 import type { Plan } from '../../plan/plan.ts'
 import { type CompileOptions, compileScenario } from '../../scenario/compile-scenario.ts'
-import { Field } from '../../scenario/field.ts'
 import type { Scenario } from '../../scenario/scenario.ts'
 import { ScenarioError } from '../../scenario/scenario-error.ts'
-import { CHECKS } from '../checks/all.ts'
-import { KNOWN_BUGS } from '../checks/known-bugs.ts'
 import { withApplicationDefaults } from './application-defaults.ts'
 import { aimOf, isApplicationFault, OPERATIONS } from './application-faults.ts'
 import { entryOf } from './fault-schedule.ts'
@@ -24,10 +21,6 @@ export function livePlan(scenario: Scenario, options: CompileOptions): Plan {
         `${kind} runs only under sim; use feed or http`,
       )
   }
-  const names = [...CHECKS, ...KNOWN_BUGS].map(({ name }) => name)
-  for (const name of plan.accept ?? [])
-    if (!names.includes(name))
-      throw new Field(name, 'accept').wrong(`the name of a finding: ${names.join(', ')}`)
   for (const { id, kind: kindId, when } of plan.faults) {
     const kind = faultKind(kindId)
     const path = `faults[${entryOf(id)}]`

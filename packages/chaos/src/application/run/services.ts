@@ -15,6 +15,7 @@ export interface ServiceEvent {
 /** What a fault makes of it. */
 export type ServiceFate =
   | { readonly type: 'reset' }
+  | { readonly type: 'answer'; readonly status: number }
   | { readonly type: 'delay'; readonly ms: number }
 
 /** Where faults and proxies meet. */
@@ -38,14 +39,18 @@ export function serviceRule(
   { params }: PlannedFault,
   fired: (where: string) => void,
 ): Rule<ServiceEvent, ServiceFate> {
-  let responses = 0
+  const { skip = 0, status } = params
+  let [calls, responses] = [0, 0]
   return ({ service, type }) => {
     if ((params['service'] ?? service) !== service) return undefined
     if (name !== 'cut-service' && type !== 'response') return undefined
     if (name === 'cut-service' && type === 'response') return undefined
-    if (name === 'lose-service-response' && ++responses % (Number(params['skip']) + 1) !== 0)
+    if (name === 'lose-service-response' && ++responses % (Number(skip) + 1) !== 0) return undefined
+    if (type === 'call' && ++calls <= Number(skip)) return undefined
+    if (type === 'connect' && (status !== undefined || (skip !== 0 && calls <= Number(skip))))
       return undefined
     fired(service)
+    if (status !== undefined) return { type: 'answer', status: Number(status) }
     return name === 'slow-service' ? { type: 'delay', ms: Number(params['ms']) } : { type: 'reset' }
   }
 }

@@ -30,8 +30,8 @@ const WORK_SHARE = 0.7
 const ANCHOR_MS = 4_000
 /** An idle machine's timers are this late too. */
 const LATE_MS = 3
-/** One piece of work may take several round trips to a service: each is tried. */
-export const ROUND_TRIPS = { search: 3, battery: 5 } as const
+/** One piece of work may take several round trips to a service: each is tried. A batch is begun, written and committed. */
+export const ROUND_TRIPS = { search: 3, battery: 5, batch: 3 } as const
 /** Without a call for `quiet`, an application has finished its input. A slow one gets `max` for that. */
 const IDLE_MS = { quiet: 1_500, max: 20_000 }
 /** For a new process to get past the records that the crashed one had finished. */
@@ -146,7 +146,7 @@ export class Windows {
     }
     if (aim === 'commit' && this.#runner.policy.searches && !this.#hasOutput)
       await this.#beforeTimerCommit(attempt)
-    if (aim === 'call' && this.#runner.policy.choosesScenario) await this.#untilIdle(attempt)
+    if (aim === 'call' && this.#runner.policy.choosesScenario) await this.untilIdle(attempt.signal)
     this.widen()
     if (aim === 'held-send') return await this.#whileHeld(context.history.tap.sends, attempt)
     if (aim === 'held-call') return await this.#whileHeld(services.gate, attempt)
@@ -243,7 +243,7 @@ export class Windows {
   }
 
   /** Only of an application that has nothing in hand is the next call the first one for a record. */
-  async #untilIdle({ signal }: Attempt): Promise<void> {
+  async untilIdle(signal: AbortSignal): Promise<void> {
     const { context, feeds, services } = this.#runner
     const { waits, world } = context
     let last = { calls: services.calls, atMs: world.nowMs }

@@ -44,8 +44,14 @@ export const applicationFaults: readonly AnyFaultKind[] = [
     ...OF_SERVICE,
     id: 'A03',
     name: 'cut-service',
-    summary: "The application's connections to a service are reset, so no call reaches it.",
+    summary:
+      "The application's connections to a service are reset, so no call reaches it. `skip` calls pass first. With `status`, each call gets that HTTP status instead.",
     params: {},
+    optionalParams: {
+      ...OF_SERVICE.optionalParams,
+      skip: { type: 'number', min: 0, max: 4, mild: 0 },
+      status: { type: 'number', min: 400, max: 599, mild: 503 },
+    },
   },
   {
     ...OF_SERVICE,
