@@ -245,6 +245,7 @@ export const SUITES = [
   compatibility('ci', 'opentelemetry'),
 
   compatibility('all', 'gallery full 1', 'go java python', { minutesMax: 60 }),
+  compatibility('all', 'libraries', 'go java python', { minutesMax: 90 }),
   compatibility('all', 'databases', 'databases go java python', { minutesMax: 90 }),
   ...['test', 'ci'].map((tier) =>
     compatibility(

@@ -1,5 +1,5 @@
 name: partial-batch
-time: 10s
+time: 20s
 search: false
 heal: { within: 10s }
 topics: [{ name: orders }, { name: invoices }]
