@@ -619,18 +619,19 @@ t.test(
 )
 
 t.test("a known bug is the library's, and can be accepted by its name", async (t) => {
-  const judged = (client: string, accept: string[] = []) => {
+  const judged = (client: string, accept: string[] = [], errorCode = 16) => {
     const { evidence } = modelRun({ ...toOut, accept, time: '8s' }, (it) =>
       it.n === 30 ? 'hang' : void [it.send('out'), it.commit()],
     )
     const { tap, protocol } = evidence.history
     tap.clients.add(client)
-    protocol.answers.set('in-0', { api: 'OffsetFetch', errorCode: 16, offset: -1, atMs: 9_000 })
+    protocol.answers.set('in-0', { api: 'OffsetFetch', errorCode, offset: -1, atMs: 9_000 })
     return judge({ ...evidence }).findings
   }
   const knownBug = 'librdkafka-offset-fetch'
   t.match(judged('kafkajs'), [{ blame: 'application' }])
   t.match(judged('rdkafka'), [{ blame: 'library', knownBug, severity: 'violation' }])
+  t.match(judged('rdkafka', [], 15), [{ blame: 'library', knownBug }])
   t.match(judged('rdkafka', [knownBug]), [{ isAccepted: true, severity: 'note' }])
 })
 

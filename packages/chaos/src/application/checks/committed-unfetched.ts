@@ -73,7 +73,7 @@ function find(evidence: ApplicationEvidence): Found[] {
   })
 }
 
-/** A commit that is ahead of the last record is out of range, and the reset at the next start fetches what was skipped. */
+/** A commit past the last record is out of range, and the reset at the next start fetches what was skipped. */
 function pastTheEnd(evidence: ApplicationEvidence): Found[] {
   const resets = evidence.history.reads.flatMap((reads) =>
     reads.rewinds.flatMap(({ atMs, from, offset, instance }) => {

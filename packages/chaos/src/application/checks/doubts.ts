@@ -344,7 +344,9 @@ export function uncheckedOf(evidence: ApplicationEvidence): readonly string[] {
       ? ['doubled rows, which the DISTINCT of the query hides']
       : []),
     ...(isUnproxied
-      ? ['a write that fails; for a database with an address, add --service VARIABLE']
+      ? [
+          'a write that fails, and a crash after each single write; for a database with an address, add --service VARIABLE',
+        ]
       : []),
     ...(acted.length === 0 ? ['any fault, since none acted'] : []),
     ...(weak && !acted.some(({ kind }) => kind === 'isolate-leader')

@@ -32,9 +32,9 @@ export const KNOWN_BUGS: readonly KnownBug[] = [
     name: 'librdkafka-offset-fetch',
     library: /rdkafka|confluent-kafka/,
     checks: ['consumer-stalled'],
-    cause: /^OffsetFetch was answered with NOT_COORDINATOR/,
+    cause: /^OffsetFetch was answered with (NOT_COORDINATOR|COORDINATOR_NOT_AVAILABLE)/,
     remedy:
-      'librdkafka stops a consumer for good when OffsetFetch gets NOT_COORDINATOR (confluentinc/librdkafka#5586); its poll returns that error once, so exit there',
+      'librdkafka stops a consumer for good when OffsetFetch finds no coordinator (confluentinc/librdkafka#5586); its poll returns that error once, so exit there',
   },
   {
     name: 'librdkafka-lost-coordinator',

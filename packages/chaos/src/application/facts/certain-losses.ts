@@ -23,7 +23,7 @@ const RECOVERY_MS = 6_000
 /** Or this many times as long as any output has taken so far. */
 const SLOWDOWN = 2
 
-/** How long the application must have gone on without what the timer of an outbox or a retry might still send or store. */
+/** How long the application must have gone on without what an outbox or a retry might still send or store. */
 export function timerMs({ plan }: ApplicationEvidence): number {
   return plan.healing.withinMs
 }

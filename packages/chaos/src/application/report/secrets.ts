@@ -1,4 +1,4 @@
-// Keeps passwords and tokens out of what a report repeats of the user's input, since reports end up in the logs of a CI.
+// Keeps passwords and tokens out of what a report repeats of the user's input, since reports end up in CI logs.
 
 const SECRETS = [
   // In a URL, and in the address of Go's MySQL driver.

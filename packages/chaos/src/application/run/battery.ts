@@ -15,7 +15,7 @@ const USUAL_TIME_MS = 110_000
 /** `min`: one wait for a window. */
 const SECONDS = { min: 6, records: 30, group: 20 }
 /** A write that no proxy sees cannot be aimed at, so the work is interrupted this often. */
-const BLIND_CRASHES = 6
+const BLIND_CRASHES = 12
 /** A crash that is run alone is repeated, since not each one finds what it can. */
 const STEP_REPEATS = 3
 /** Beside another input, these are written by the application when something fails, in a form of its own. */
@@ -143,7 +143,8 @@ export function standardBattery(
   ]
     .filter(({ step, faults }) => faults.length > 0 && (only ?? step) === step)
     .sort((a, b) => rank(a) - rank(b))
-  const isRepeated = only !== undefined && /^(crash-|redelivery|deployment)/.test(only)
+  const isRepeated =
+    /^(crash-|redelivery|deployment)/.test(only ?? '') && all.length < BLIND_CRASHES
   const moments = Array.from({ length: isRepeated ? STEP_REPEATS : 1 }, () => all).flat()
   const steps = new Map<number, string>()
   let time = 0

@@ -227,6 +227,33 @@ t.test('a pause comes between the response to a commit and the next commit', asy
   t.same([await opened, acts], [true, 1])
 })
 
+t.test(
+  "the battery's crash in the middle of a record comes earlier if that was done",
+  async (t) => {
+    const { runner, signal, pass, commit } = await started()
+    Object.assign(runner.policy, { choosesScenario: true })
+    const { history } = runner.context
+    const answer = (request: number) =>
+      history.observe({ type: 'committed', request, group: 'g', refused: [], accepted: 1 })
+    history.observe({ type: 'fetched', request: 0, ...input, from: 0, to: 9 })
+    for (const offset of [1, 2]) await pass(300).then(() => commit(offset))
+    let acts = 0
+    void runner.windows.open({ action: 'crash', aim: 'work', signal, act: () => ++acts > 0 })
+    history.observe({ type: 'fetched', request: 0, ...input, from: 9, to: 12 })
+    await turn()
+    answer(2)
+    await turn()
+    await pass(100)
+    commit(3)
+    await turn()
+    answer(3)
+    await turn()
+    t.equal(acts, 0)
+    await pass(150)
+    t.equal(acts, 1, 'after half of the 100 ms, and not after half of the usual 300')
+  },
+)
+
 t.test('a fault of a service is repeated until it has met a call', async (t) => {
   const { runner, pass, send } = await started()
   const services = [{ name: 'db', address: '5432', env: 'DB' }]

@@ -26,11 +26,13 @@ const ALONE_MS = 1_500
 const WORK_MS = { unknown: 20, max: 150 }
 /** Past the middle: too early finds the process idle, while too late finds it at the next record of the burst. */
 const WORK_SHARE = 0.7
+/** The battery's crashes come at these shares of the time that a record has taken. */
+const WORK_SHARES = [0.5, 0.7, 0.3]
 /** A few bursts, in which to find a moment between two commits. */
 const ANCHOR_MS = 4_000
 /** An idle machine's timers are this late too. */
 const LATE_MS = 3
-/** One piece of work may take several round trips to a service: each is tried. A batch is begun, written and committed. */
+/** One piece of work may take several round trips to a service: each is tried. A batch takes three. */
 export const ROUND_TRIPS = { search: 3, battery: 5, batch: 3 } as const
 /** Without a call for `quiet`, an application has finished its input. A slow one gets `max` for that. */
 const IDLE_MS = { quiet: 1_500, max: 20_000 }
@@ -346,12 +348,15 @@ export class Windows {
 
   /**
    * A busy machine delays the reading of a response, the brokers and this timer by unknown times. So of an application
-   * that commits in the middle of its fetched records, the moment is `delayMs` after the response to such a commit, and
+   * that commits in the middle of its fetched records, the moment is `firstMs` after the response to such a commit, and
    * it counts only if the timer was in time and the next commit has not come. Undefined if there was no such moment.
    */
-  async #betweenCommits({ signal }: Attempt, delayMs: number): Promise<Origin | undefined> {
-    const { context, instances } = this.#runner
+  async #betweenCommits({ action, signal }: Attempt, firstMs: number): Promise<Origin | undefined> {
+    const { context, instances, policy } = this.#runner
     const { history, world, waits } = context
+    const isSweeping = action === 'crash' && policy.choosesScenario
+    const share = WORK_SHARES[(this.#tried.get(nameOf(action, 'work')) ?? 0) % WORK_SHARES.length]
+    let delayMs = firstMs
     const { commitMs = TIMER_MS_MIN } = this.#pace
     const isAmid = (commit: Commit | undefined): boolean =>
       commit !== undefined && commit.offset < commit.fetchedEnd
@@ -371,10 +376,15 @@ export class Windows {
         this.widen()
         continue
       }
-      const dueMs = world.nowMs + delayMs
+      const beginMs = world.nowMs
+      const dueMs = beginMs + delayMs
       const isOwn = ({ peer }: Origin): boolean => peer === origin.peer
       const next = await this.#at('commit', { waitMs: delayMs, signal }, isOwn)
-      if (next === undefined && world.nowMs - dueMs <= Math.max(LATE_MS, delayMs / 2)) return origin
+      if (isSweeping) {
+        // Timers come before input, so a commit may be waiting in its socket: the work is then over.
+        if (!next && !(await this.#at('commit', { waitMs: 0, signal }, isOwn))) return origin
+        delayMs = Math.min(delayMs, (world.nowMs - beginMs) * (share ?? 0))
+      } else if (!next && world.nowMs - dueMs <= Math.max(LATE_MS, delayMs / 2)) return origin
     }
     return undefined
   }
