@@ -7,7 +7,7 @@ import { pipeline, Transform } from 'node:stream'
 import type { Origin } from '@actorlog/chaos/application'
 import type { ServicePlan } from '@actorlog/chaos/plan'
 import type { ApplicationRunner, ServiceEvent } from '@actorlog/chaos/runner'
-import { ScenarioError, serviceAddress } from '@actorlog/chaos/scenario'
+import { ScenarioError, serviceAddress, whyNoAddress } from '@actorlog/chaos/scenario'
 import type { Environment } from './process-system.ts'
 import { messageOf } from './run-context.ts'
 
@@ -34,10 +34,7 @@ export async function startProxies(
     const target = serviceAddress(text)
     // Not quoted in the error, since it may hold a password.
     if (target === undefined)
-      throw new ScenarioError(
-        `the service ${name}`,
-        `${variable} must hold host:port, a URL with a host, or a port; a file such as that of SQLite is no service`,
-      )
+      throw new ScenarioError(`the service ${name}`, `${variable} ${whyNoAddress(text)}`)
     const { host, port } = target
     const probe = connect({ host, port, signal })
     try {
@@ -80,11 +77,17 @@ function forward(
     reset()
     upstream.destroy()
   }
+  let isAnswered = false
   const faults = (type: ServiceEvent['type']): Transform =>
     new Transform({
       transform(chunk: Buffer, _, next) {
         const pass = (): void => next(null, chunk)
-        if (type === 'call') services.calls += 1
+        // The rest of a request that has had its answer.
+        if (type === 'call' && isAnswered) return next()
+        if (type === 'call') {
+          services.calls += 1
+          services.called.add(service)
+        }
         if (
           type === 'call' &&
           services.gate.takes(origin, (how) => (how === 'drop' ? cut() : pass()))
@@ -93,7 +96,12 @@ function forward(
         const fate = services.rules.fateOf({ service, type, origin })
         if (fate === undefined) pass()
         else if (fate.type === 'delay') context.world.later(fate.ms, pass)
-        else cut()
+        else if (fate.type === 'reset') cut()
+        else {
+          isAnswered = true
+          own.end(`HTTP/1.1 ${fate.status} Error\r\nconnection: close\r\ncontent-length: 0\r\n\r\n`)
+          next()
+        }
       },
     })
   // The application sees an error of either side as that of its own connection.

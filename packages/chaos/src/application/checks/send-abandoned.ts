@@ -1,6 +1,7 @@
 // A send that failed, and was given up.
 
 import { errorOf } from '@actorlog/protocol'
+import { isStore } from '../../plan/application.ts'
 import { compareAll, deliveriesOf } from '../facts/compare.ts'
 import { type ApplicationEvidence, type Located, onceForEach } from '../facts/evidence.ts'
 import { isGivenUp } from '../facts/progress.ts'
@@ -10,6 +11,7 @@ import { partitionName } from '../tap/events.ts'
 import { isAcknowledged } from '../tap/sends.ts'
 import { REMEDIES, retryStory } from './explain-output.ts'
 import { type Check, earliestOfEach, type Found, hasSent } from './finding.ts'
+import { knownBugOf } from './known-bugs.ts'
 import { sendRemedy } from './remedies.ts'
 
 /** A record that was not sent again within this time, while its instance ran, was given up. */
@@ -27,11 +29,15 @@ export const sendAbandoned: Check = {
       (each) => isAbandoned(evidence, each) && !isReplaced(evidence, each),
     )
     const all = lost.length > 0 ? lost : abandoned
-    return earliestOfEach(all, ({ first }) => first.send.topic).map(([first]) =>
+    const cases = all.map((each) => {
+      const bug = knownBugOf(evidence.history, 'send-abandoned', retryStory(evidence, each).story)
+      return { ...each, kind: `${each.first.send.topic} ${bug?.name}` }
+    })
+    return earliestOfEach(cases, ({ kind }) => kind).map(([first]) =>
       explainAbandoned(
         evidence,
         first,
-        all.filter((it) => it.first.send.topic === first.first.send.topic),
+        cases.filter(({ kind }) => kind === first.kind),
         lost.length > 0,
       ),
     )
@@ -75,11 +81,13 @@ function isAbandoned({ history, logs, endMs }: ApplicationEvidence, retried: Ret
 }
 
 /** The application has built the record anew, with the same id. */
-function isReplaced(evidence: ApplicationEvidence, { first }: Retried): boolean {
+function isReplaced(evidence: ApplicationEvidence, { first, attempts: own }: Retried): boolean {
+  const { send: last } = own.at(-1) ?? first
   return compareAll(evidence).some(
     ({ expectation, targets, matchesOf }) =>
       targets.includes(first.send.topic) &&
       matchesOf(first.record).some(({ attempts, outputs }) => {
+        if (isStore(expectation.from) && attempts.at(-1)?.send !== last) return true
         if (expectation.from !== undefined) return outputs.length > 0
         const sent = attempts.filter(({ send }) => targets.includes(send.topic))
         const earlier = sent.filter(({ send }) => send.atMs < first.atMs && isAcknowledged(send))

@@ -5,10 +5,12 @@ import t from 'tap'
 import { compileScenario } from '../../scenario/index.ts'
 import { policyOf } from '../facts/policy.ts'
 import { ApplicationHistory } from '../index.ts'
-import type { ApplicationWorld } from './application-world.ts'
+import type { ApplicationWorld, RunWorld } from './application-world.ts'
+import { awaitOutput } from './baseline.ts'
 import { FaultSchedule } from './fault-schedule.ts'
 import { ApplicationRunner } from './runner.ts'
 import { search } from './search.ts'
+import { Watcher } from './watcher.ts'
 
 const noCluster = { inject: () => Promise.reject(new Error('not used')), failed: t.error }
 const input = { topic: 'in', partition: 0 }
@@ -49,12 +51,12 @@ async function started(missingSignals = {}) {
         await turn()
       }
     },
-    send(key = '') {
+    send(key = '', acks = -1) {
       const records = [{ offset: 0, timestamp: 0, key: Buffer.from(key), value: null, headers: [] }]
       const batches = [
         { topic: 'out', partition: 0, producerId: 1, isTransactional: false, records },
       ]
-      const sender = { broker: 1, connection: 1, acks: -1 }
+      const sender = { broker: 1, connection: 1, acks }
       history.observe({ type: 'produce', request: ++request, ...sender, batches })
     },
     commit(offset: number) {
@@ -116,6 +118,41 @@ t.test(
     t.same([await opened, acts, ends], [true, 1, ['drop']])
   },
 )
+
+t.test(
+  'a send is held only when the new process has got past the records it repeats',
+  async (t) => {
+    const { runner, signal, pass } = await started()
+    const partition = { reads: { ...input, commits: [] }, endOffset: 9, done: 5 }
+    Object.defineProperty(runner.feeds, 'partitions', { value: [partition] })
+    runner.windows.count('crash', 'first-commit')
+    void runner.windows.open({ action: 'crash', aim: 'held-send', signal, act: () => true })
+    const isHeldAt = async (done: number) => {
+      partition.done = done
+      await pass(200)
+      return runner.context.history.tap.sends.takes(() => ({}), t.pass)
+    }
+    t.same([await isHeldAt(5), await isHeldAt(6)], [false, true])
+  },
+)
+
+t.test('a window that is called off before a commit could come has the next turn', async (t) => {
+  const { runner, pass, send } = await started()
+  send()
+  const late = new AbortController()
+  const aim = runner.windows.next('crash') ?? 'work'
+  const opened = runner.windows.open({ action: 'crash', aim, signal: late.signal, act: () => true })
+  const ends: string[] = []
+  await pass(50)
+  runner.context.history.tap.sends.takes(
+    () => ({}),
+    (how) => ends.push(how),
+  )
+  await pass(100)
+  late.abort()
+  t.same([await opened, ends], [false, ['release']])
+  t.same([runner.windows.next('crash'), runner.windows.next('crash')], ['held-send', 'send'])
+})
 
 t.test('a crash waits for a commit beyond the fetched records, once there were some', async (t) => {
   const { runner, signal, send, commit } = await started()
@@ -190,6 +227,33 @@ t.test('a pause comes between the response to a commit and the next commit', asy
   t.same([await opened, acts], [true, 1])
 })
 
+t.test(
+  "the battery's crash in the middle of a record comes earlier if that was done",
+  async (t) => {
+    const { runner, signal, pass, commit } = await started()
+    Object.assign(runner.policy, { choosesScenario: true })
+    const { history } = runner.context
+    const answer = (request: number) =>
+      history.observe({ type: 'committed', request, group: 'g', refused: [], accepted: 1 })
+    history.observe({ type: 'fetched', request: 0, ...input, from: 0, to: 9 })
+    for (const offset of [1, 2]) await pass(300).then(() => commit(offset))
+    let acts = 0
+    void runner.windows.open({ action: 'crash', aim: 'work', signal, act: () => ++acts > 0 })
+    history.observe({ type: 'fetched', request: 0, ...input, from: 9, to: 12 })
+    await turn()
+    answer(2)
+    await turn()
+    await pass(100)
+    commit(3)
+    await turn()
+    answer(3)
+    await turn()
+    t.equal(acts, 0)
+    await pass(150)
+    t.equal(acts, 1, 'after half of the 100 ms, and not after half of the usual 300')
+  },
+)
+
 t.test('a fault of a service is repeated until it has met a call', async (t) => {
   const { runner, pass, send } = await started()
   const services = [{ name: 'db', address: '5432', env: 'DB' }]
@@ -223,6 +287,57 @@ t.test('a fault of the cluster that met no traffic is repeated', async (t) => {
     return schedule.tallyOf(0).fired
   }
   t.same([await fired(500), await fired(2_000), await fired(4_200)], [1, 1, 2])
+})
+
+t.test('a short fault that has met no request is repeated until it has', async (t) => {
+  const { runner, pass, send } = await started()
+  const plan = compileScenario({ time: '9s', faults: [{ at: 0, for: '1s', kind: 'kill' }] })
+  let tries = 0
+  const inject = async () => ({ heal: async () => Number(++tries === 5) })
+  const schedule = new FaultSchedule(runner, plan, { ...noCluster, inject })
+  schedule.begin()
+  for (let step = 0; step < 24; step++) await pass(500).then(() => send())
+  t.same([tries, schedule.tallyOf(0)], [5, { fired: 1 }])
+})
+
+t.test('time passes after a crashed process has ended, and before the next starts', async (t) => {
+  const { runner, pass } = await started()
+  const { instances, context } = runner
+  const seen: number[] = []
+  for (const each of instances.running) {
+    const kill = () => context.waits.sleep(3_000).then(() => {})
+    Object.assign(each.process, { kill })
+    instances.crash(each, {}, 500)
+  }
+  void instances.beforeRestart(async () => {
+    seen.push(context.world.nowMs)
+    await context.waits.sleep(2_000)
+    seen.push(instances.running.length)
+  })
+  await pass(6_000)
+  t.same([...seen, instances.running.length], [3_250, 0, 1])
+})
+
+t.test('a leader is cut off between the input of a record with acks=1 and its send', async (t) => {
+  const { runner, pass, send } = await started()
+  send('', 1)
+  let queued = 0
+  runner.feeds.burst = () => ++queued
+  Object.defineProperty(runner.feeds, 'queued', { get: () => queued })
+  const fault = { at: 0, for: '2s', kind: 'isolate-leader', params: { from: 'peers' } } as const
+  const order: string[] = []
+  const inject = async () => ({ heal: async () => 1, at: order.push('cut') })
+  const plan = compileScenario({ time: '9s', faults: [fault] })
+  new FaultSchedule(runner, plan, { ...noCluster, inject }).begin()
+  await pass(500)
+  runner.context.history.tap.sends.takes(
+    () => ({}),
+    (how) => order.push(how),
+  )
+  order.push('stored')
+  queued = 0
+  await pass(500)
+  t.same(order, ['stored', 'cut', 'release'])
 })
 
 t.test('a fault that met no traffic waits while a group waits for a lost member', async (t) => {
@@ -425,4 +540,13 @@ t.test('a pause whose process ends while it waits is tried with the next one', a
   schedule.begin()
   await pass(1_000)
   t.same([tries, schedule.tallyOf(0).missed], [2, undefined])
+})
+
+t.test('no fault begins if the logs could not be read without faults', async (t) => {
+  const { runner, signal, pass } = await started()
+  const openLogs = () => ({ read: () => Promise.reject(new Error('no leader')) })
+  const watcher = new Watcher({ signal, openLogs } as unknown as RunWorld, runner)
+  const shown = awaitOutput(runner, watcher, compileScenario({}), 1_000)
+  await pass(2_000)
+  t.same((await shown).unjudgeable, ['the topics could not be read before the faults: no leader'])
 })

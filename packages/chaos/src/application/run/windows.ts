@@ -7,6 +7,7 @@ import type { Gate } from '../tap/gate.ts'
 import type { Commit, PartitionReads } from '../tap/reads.ts'
 import { AIM_WAIT_MS, aimClause, requestAims } from './aim.ts'
 import { Pace } from './pace.ts'
+import { committedOf } from './recovery.ts'
 import type { ApplicationRunner } from './runner.ts'
 
 /** A commit that follows a held send this closely may be that of earlier records. */
@@ -25,16 +26,25 @@ const ALONE_MS = 1_500
 const WORK_MS = { unknown: 20, max: 150 }
 /** Past the middle: too early finds the process idle, while too late finds it at the next record of the burst. */
 const WORK_SHARE = 0.7
+/** The battery's crashes come at these shares of the time that a record has taken. */
+const WORK_SHARES = [0.5, 0.7, 0.3]
 /** A few bursts, in which to find a moment between two commits. */
 const ANCHOR_MS = 4_000
 /** An idle machine's timers are this late too. */
 const LATE_MS = 3
-/** One piece of work may take several round trips to a service: each is tried. */
-export const ROUND_TRIPS = { search: 3, battery: 5 } as const
+/** One piece of work may take several round trips to a service: each is tried. A batch takes three. */
+export const ROUND_TRIPS = { search: 3, battery: 5, batch: 3 } as const
 /** Without a call for `quiet`, an application has finished its input. A slow one gets `max` for that. */
 const IDLE_MS = { quiet: 1_500, max: 20_000 }
+/** For a new process to get past the records that the crashed one had finished. */
+const REPEATS_MS = 20_000
+/** For a burst to be stored; less than any timeout of a send. */
+const FEED_MS = 2_000
 /** Around a SIGTERM: the wait for a send, and how long it is held, which is less than any timeout of a flush. */
 const STOP_MS = { wait: 2_000, hold: 700 }
+
+/** A crash in these windows shows something only by the loss of a record. */
+const LOSING: readonly Aim[] = ['held-send', 'held-call', 'commit']
 
 export type Action = 'crash' | 'pause'
 
@@ -57,7 +67,10 @@ export class Windows {
   readonly #pace = new Pace()
   readonly #tried = new Map<string, number>()
   readonly #turns: Record<Action, number> = { crash: 0, pause: 0 }
-  #hasCrashed = false
+  /** By partition, how far the application had come at the last crash. */
+  #doneAtCrash: ReadonlyMap<PartitionReads, number> | undefined
+  /** The aim of a crash that was called off before its moment. */
+  #calledOff: Aim | undefined
   #hasTriedAhead = false
 
   constructor(runner: ApplicationRunner) {
@@ -71,7 +84,7 @@ export class Windows {
     const { searches, choosesScenario } = this.#runner.policy
     // The battery has a fault for each.
     if (choosesScenario) return []
-    const aims = searches && this.#hasCrashed ? this.#aimsOf('crash') : []
+    const aims = searches && this.#doneAtCrash ? this.#aimsOf('crash') : []
     const names = new Set([...this.#tried.keys(), ...aims.map((aim) => nameOf('crash', aim))])
     return [...names].map((name) => ({ name, tried: this.#tried.get(name) ?? 0 }))
   }
@@ -83,7 +96,8 @@ export class Windows {
 
   count(action: Action, aim: Aim | undefined): void {
     const name = nameOf(action, aim)
-    this.#hasCrashed ||= action === 'crash'
+    if (action === 'crash')
+      this.#doneAtCrash = new Map(this.#runner.feeds.partitions.map((it) => [it.reads, it.done]))
     this.#tried.set(name, (this.#tried.get(name) ?? 0) + 1)
   }
 
@@ -91,6 +105,11 @@ export class Windows {
   next(action: Action): Aim | undefined {
     const { feeds, policy } = this.#runner
     if (action === 'crash' && feeds.isHoldingBack) return 'first-commit'
+    const calledOff = this.#calledOff
+    if (action === 'crash' && calledOff !== undefined) {
+      this.#calledOff = undefined
+      return calledOff
+    }
     if (action === 'crash' && policy.searches && feeds.unsent.wasAhead && !this.#hasTriedAhead) {
       this.#hasTriedAhead = true
       return 'commit'
@@ -107,6 +126,18 @@ export class Windows {
 
   /** Resolves to whether it has acted. */
   async open(attempt: Attempt): Promise<boolean> {
+    const { aim, action, signal } = attempt
+    const { searches, choosesScenario } = this.#runner.policy
+    // The battery has waited before its step.
+    const isTimed = searches && !choosesScenario && action === 'crash' && LOSING.includes(aim)
+    if (isTimed && this.#isRepeating())
+      await this.#runner.context.waits.until(() => !this.#isRepeating(), REPEATS_MS, signal)
+    const hasActed = await this.#open(attempt)
+    if (searches && action === 'crash' && !hasActed && signal.aborted) this.#calledOff = aim
+    return hasActed
+  }
+
+  async #open(attempt: Attempt): Promise<boolean> {
     const { context, feeds, services } = this.#runner
     const { aim, action, act } = attempt
     if (aim === 'first-commit') return act(aim)
@@ -117,7 +148,7 @@ export class Windows {
     }
     if (aim === 'commit' && this.#runner.policy.searches && !this.#hasOutput)
       await this.#beforeTimerCommit(attempt)
-    if (aim === 'call' && this.#runner.policy.choosesScenario) await this.#untilIdle(attempt)
+    if (aim === 'call' && this.#runner.policy.choosesScenario) await this.untilIdle(attempt.signal)
     this.widen()
     if (aim === 'held-send') return await this.#whileHeld(context.history.tap.sends, attempt)
     if (aim === 'held-call') return await this.#whileHeld(services.gate, attempt)
@@ -161,6 +192,18 @@ export class Windows {
     end('drop')
   }
 
+  /**
+   * Calls `cut` when input is stored and its sends are still to come. A broker that is cut off may also lead the input
+   * of its partition, and then gives the application nothing new to send to it.
+   */
+  async beforeSends<Result>(sends: Gate, cut: () => Promise<Result>): Promise<Result> {
+    const { context, feeds } = this.#runner
+    const end = sends.hold(() => true)
+    if (feeds.burst('window') > 0) await context.waits.until(() => feeds.queued === 0, FEED_MS)
+    // The next turn, so that the sends count as those of the fault.
+    return await cut().finally(() => context.world.later(0, () => end('release')))
+  }
+
   get #hasOutput(): boolean {
     return this.#runner.context.history.sends.counts.sent > 0 || this.#runner.services.hasCalls
   }
@@ -193,8 +236,16 @@ export class Windows {
     )
   }
 
+  /** A record that a new process repeats has its output already, so that no crash can lose it. */
+  #isRepeating(): boolean {
+    return this.#runner.feeds.partitions.some(
+      ({ reads, done, endOffset }) =>
+        done <= (this.#doneAtCrash?.get(reads) ?? -1) && committedOf(reads) < endOffset,
+    )
+  }
+
   /** Only of an application that has nothing in hand is the next call the first one for a record. */
-  async #untilIdle({ signal }: Attempt): Promise<void> {
+  async untilIdle(signal: AbortSignal): Promise<void> {
     const { context, feeds, services } = this.#runner
     const { waits, world } = context
     let last = { calls: services.calls, atMs: world.nowMs }
@@ -256,7 +307,9 @@ export class Windows {
       const { commitMs = history.groups.size > 0 ? AIM_WAIT_MS : 0 } = this.#pace
       const limit = { waitMs: Math.min(commitMs, AIM_WAIT_MS) + TIMER_MS_MIN, signal }
       const commit = await this.#at('commit', limit, (origin) => isOwn(origin) && act(aim, held))
-      hasActed = commit !== undefined || (!waits.isOver && !exited.signal.aborted && act(aim, held))
+      // A search that is called off has not shown that no commit comes.
+      const isOver = this.#runner.policy.searches ? signal.aborted : exited.signal.aborted
+      hasActed = commit !== undefined || (!waits.isOver && !isOver && act(aim, held))
     }
     unlisten()
     this.heldSinceMs = undefined
@@ -295,12 +348,15 @@ export class Windows {
 
   /**
    * A busy machine delays the reading of a response, the brokers and this timer by unknown times. So of an application
-   * that commits in the middle of its fetched records, the moment is `delayMs` after the response to such a commit, and
+   * that commits in the middle of its fetched records, the moment is `firstMs` after the response to such a commit, and
    * it counts only if the timer was in time and the next commit has not come. Undefined if there was no such moment.
    */
-  async #betweenCommits({ signal }: Attempt, delayMs: number): Promise<Origin | undefined> {
-    const { context, instances } = this.#runner
+  async #betweenCommits({ action, signal }: Attempt, firstMs: number): Promise<Origin | undefined> {
+    const { context, instances, policy } = this.#runner
     const { history, world, waits } = context
+    const isSweeping = action === 'crash' && policy.choosesScenario
+    const share = WORK_SHARES[(this.#tried.get(nameOf(action, 'work')) ?? 0) % WORK_SHARES.length]
+    let delayMs = firstMs
     const { commitMs = TIMER_MS_MIN } = this.#pace
     const isAmid = (commit: Commit | undefined): boolean =>
       commit !== undefined && commit.offset < commit.fetchedEnd
@@ -320,10 +376,15 @@ export class Windows {
         this.widen()
         continue
       }
-      const dueMs = world.nowMs + delayMs
+      const beginMs = world.nowMs
+      const dueMs = beginMs + delayMs
       const isOwn = ({ peer }: Origin): boolean => peer === origin.peer
       const next = await this.#at('commit', { waitMs: delayMs, signal }, isOwn)
-      if (next === undefined && world.nowMs - dueMs <= Math.max(LATE_MS, delayMs / 2)) return origin
+      if (isSweeping) {
+        // Timers come before input, so a commit may be waiting in its socket: the work is then over.
+        if (!next && !(await this.#at('commit', { waitMs: 0, signal }, isOwn))) return origin
+        delayMs = Math.min(delayMs, (world.nowMs - beginMs) * (share ?? 0))
+      } else if (!next && world.nowMs - dueMs <= Math.max(LATE_MS, delayMs / 2)) return origin
     }
     return undefined
   }
