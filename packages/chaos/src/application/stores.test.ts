@@ -7,7 +7,9 @@ import {
   serviceAddress,
   whyNoAddress,
 } from '../scenario/index.ts'
+import { sharedRows } from './checks/doubts.ts'
 import { whyBypassed, whyUnconnected, whyUnjudgeable } from './checks/unjudgeable.ts'
+import { compareAll } from './facts/compare.ts'
 import { fitted } from './facts/fit.ts'
 import { type Handler, modelRun, type Work } from './fixtures/model-run.ts'
 import {
@@ -316,6 +318,27 @@ t.test("the rows of one topic are not taken for another's by their numbers", asy
     whyUnjudgeable({ ...evidence, plan: both, policy })?.[0],
     /^no id of refund is in a store/,
   )
+})
+
+t.test('rows that count for two topics prove nothing', async (t) => {
+  const { evidence } = modelRun(open, (it) => void [it.store(`${50_000 + it.n}`), it.commit()])
+  const doubtsWith = (firstRefund: number) => {
+    const feeds = [50_001, firstRefund].map((first, at) => {
+      const topic = `${at === 0 ? 'order' : 'refund'}-${firstRefund}`
+      const place = { topic, partition: 0, startOffset: 0, endOffset: 9, isCompacted: false }
+      const log = evidence.logs.open(place)
+      for (let offset = 0; offset < 9; offset++) {
+        const [key, value] = [Buffer.from(`${first + offset}`), Buffer.from('{}')]
+        evidence.logs.add(log, { offset, timestamp: 0, key, value, headers: [] })
+      }
+      return { kind: 'feed', params: { topic } }
+    })
+    const { workloads } = compileScenario({ workloads: feeds })
+    const plan = fitted({ ...evidence, plan: { ...evidence.plan, workloads } })
+    return sharedRows(compareAll({ ...evidence, plan }))
+  }
+  t.match(doubtsWith(50_001), [{ reason: /^the same rows of the store count for order-50001 and/ }])
+  t.strictSame(doubtsWith(50_011), [])
 })
 
 t.test('the battery cuts each call, loses each response, and answers with 503', async (t) => {

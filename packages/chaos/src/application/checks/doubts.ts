@@ -1,6 +1,6 @@
 // Why a run without violations is no pass: delivery was not checked, the faults met no traffic, or input is left.
 
-import { EXTRA_KINDS } from '../../plan/application.ts'
+import { EXTRA_KINDS, isStore } from '../../plan/application.ts'
 import { httpWorkloadsOf } from '../facts/accepted.ts'
 import {
   backlogs,
@@ -63,6 +63,7 @@ export function doubtsOf(
     ...ofOutput,
     ...ofChecks,
     ...ofTraffic(evidence, notes),
+    ...sharedRows(compareAll(evidence)),
     ...undisturbedSends(evidence, harness),
     ...reasons.map((reason) => ({ reason })),
   ]
@@ -94,6 +95,23 @@ function unfired(
   return policy.choosesScenario
     ? reasons
     : [...reasons, ...unchecked.map((each) => `not checked: ${each}`)]
+}
+
+/** A row that counts for the records of two topics hides the loss of either. */
+export function sharedRows(comparisons: readonly Comparison[]): Doubt[] {
+  const inputs = new Map<StoredRecord, string>()
+  for (const { expectation, matches } of comparisons) {
+    const { from = '' } = expectation
+    for (const { topic, record } of matches.flatMap(({ outputs }) => outputs)) {
+      if (!isStore(topic) || isStore(from)) continue
+      const other = inputs.get(record) ?? from
+      inputs.set(record, from)
+      if (other === from) continue
+      const reason = `the same rows of ${topic} count for ${other} and for ${from}, so a lost record would not show; give their feeds different ids, such as {{topic}}-{{n}}, or if the application joins them, name only one of them as from`
+      return [{ reason, needs: 'expect' }]
+    }
+  }
+  return []
 }
 
 /** The battery chooses the faults of a producer by its first output, which may have come too late. */
