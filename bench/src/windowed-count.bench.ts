@@ -1,9 +1,10 @@
 // Backlogs, exactly once: a processor beside Kafka Streams, on the same broker, the same topics and one thread each,
 // with the state in memory. The loads are a count by key and minute, the same by a new key, a map, a lookup in a table,
-// a join, and maps of text that is not ASCII and of JSON. Each side is one process, and repeats each load until its rate is level. `backlog.ts` says what is timed.
+// a join, and maps of text that is not ASCII and of JSON. Each side is one process, and repeats each load until
+// its rate is level. `backlog.ts` says what is timed.
 //
-//   node bench/dist/windowed-count.bench.js [--loads by-key,by-new-key,map,lookup,join,not-ascii,json] [--records 1000000]
-//     [--rounds 3] [--warm-up 600] [--against HOST:PORT]
+//   node bench/dist/windowed-count.bench.js [--loads by-key,by-new-key,map,lookup,join,not-ascii,json]
+//     [--records 1000000] [--rounds 3] [--warm-up 600] [--against HOST:PORT]
 //
 // --warm-up is the most seconds for one load on one side.
 import { spawn } from 'node:child_process'

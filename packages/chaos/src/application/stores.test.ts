@@ -121,6 +121,19 @@ t.test('each bug of a consumer with a store has its own remedy, and its twin pas
     ),
     [['output-missing', 1, /do not swallow/]],
   )
+  t.match(
+    found(stated, (it) => {
+      if (isCrashDue(it)) return 'crash'
+      it.spend(it.n === 40 ? 50 : 0)
+      if (it.n !== 40) it.store()
+      it.commit()
+      if (it.n !== 40) return undefined
+      it.spend(60)
+      return void it.fault('cut-service')
+    }),
+    [['output-missing', 1, /write the mark in the same transaction/]],
+    'an outage after the commit is not the cause',
+  )
   const { report } = modelRun(
     stated,
     failing((it) => it.send('in.DLT')),

@@ -76,8 +76,10 @@ export function explainNoRow(
     end !== undefined && end.fromMs - commit.atMs <= AFTER_COMMIT_MS && !isPassed(end)
   const isOwnCommit = 'offset' in commit && commit.offset === input.record.offset + 1
   if (isAtCommit && (earlier.length === 0 || isOwnCommit)) return told(early, end)
+  // A failure after the commit explains the loss only if no earlier process had the record.
+  const failedByMs = commit.atMs + (earlier.length === 0 ? AFTER_COMMIT_MS : 0)
   const failure = suspects.find(
-    (it) => failsCalls(it) && it.fromMs <= commit.atMs + AFTER_COMMIT_MS && it.toMs >= first.atMs,
+    (it) => failsCalls(it) && it.fromMs <= failedByMs && it.toMs >= first.atMs,
   )
   if (failure && last.atMs <= failure.toMs && earlier.every((it) => it.toMs < failure.fromMs))
     return told(

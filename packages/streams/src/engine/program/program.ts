@@ -48,8 +48,8 @@ export interface Program extends ProgramSettings {
 /** What a program does on one partition. A throw or rejection fails the task. */
 export interface Logic {
   /**
-   * Does one piece of work, such as a record, or several if `mayGoOn` allows. False: there is none until records arrive or `wake` is called. It sets
-   * its own time limit.
+   * Does one piece of work, such as a record, or several if `mayGoOn` allows. False: there is none until records
+   * arrive or `wake` is called. It sets its own time limit.
    */
   step(): boolean | Promise<boolean>
   /** Called between steps, before each commit, for last changes. The result's fields are stored as `Task.progress`. */

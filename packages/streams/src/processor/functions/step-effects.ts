@@ -1,5 +1,5 @@
-// What steps send. The usual record is written into the next commit at once; any other waits until its step has succeeded
-// and its topic would take it. Both can be taken back until the state of their key is in the store.
+// What steps send. The usual record is written into the next commit at once; any other waits until its step has
+// succeeded and its topic would take it. Both can be taken back until the state of their key is in the store.
 import {
   type AnyTopic,
   checkedRecord,
@@ -78,7 +78,7 @@ export class StepEffects {
   /** The event time of each of its records, which in a join differs from pair to pair. */
   readonly #times: number[] = []
   #late: FetchedRecord | undefined
-  /** The places in the task's outputs that may be taken back: first those that have a queue, then the running step's. */
+  /** The places of outputs that may be taken back: first those that have a queue, then the running step's. */
   readonly #places: number[] = []
   #placeCount = 0
   #queues: Queue[] = []
@@ -174,7 +174,7 @@ export class StepEffects {
     return this.isPending ? this.#outputs.prepare() : undefined
   }
 
-  /** The step has succeeded; without one, a function has sent after it returned. Throws if a topic would refuse a record. */
+  /** The step has succeeded, or a function has sent after it returned. Throws if a topic would refuse a record. */
   apply(step: Step | undefined, cause: Cause): void {
     if (this.isPending) this.#handOver(cause)
     const queues = this.#queues

@@ -1,6 +1,6 @@
-// Runs the fetched records of a processor that has one input, and neither `keyBy` nor timers, in one loop. It takes only
-// records before which nothing is due, and leaves any other to `ProcessorLogic` as the head of its source. A record
-// goes to the queues only if its function throws or returns a promise.
+// Runs the fetched records of a processor that has one input, and neither `keyBy` nor timers, in one loop. It takes
+// only records before which nothing is due, and leaves any other to `ProcessorLogic` as the head of its source. A
+// record goes to the queues only if its function throws or returns a promise.
 import type { FetchedRecord } from '@actorlog/client'
 import type { Task } from '../../engine/program/program.ts'
 import type { Attempts } from '../functions/attempts.ts'
