@@ -1,6 +1,7 @@
 // The headers of a consumed record: names may repeat, order is kept, values are bytes or null.
 
 const toText = new TextDecoder()
+const noPairs: Pairs = []
 
 /** Headers to send: an object, or pairs if a name occurs more than once. */
 export type HeadersInput =
@@ -15,12 +16,21 @@ export interface UnreadHeaders {
   read(): Pairs
 }
 
+/** Not a parameter of the constructor, which is public. */
+let setUnread: (headers: RecordHeaders, unread: UnreadHeaders) => void
+
 /** A record's headers, in the order they were written. */
 export class RecordHeaders {
   #headers: Pairs | UnreadHeaders
 
-  constructor(pairs: Pairs | UnreadHeaders) {
+  constructor(pairs: readonly (readonly [string, Uint8Array | null])[]) {
     this.#headers = pairs
+  }
+
+  static {
+    setUnread = (headers, unread) => {
+      headers.#headers = unread
+    }
   }
 
   /** The number of headers. A name that occurs twice counts twice. */
@@ -50,6 +60,13 @@ export class RecordHeaders {
   }
 }
 
+/** They are read when the first one is asked for. */
+export function unreadHeaders(unread: UnreadHeaders): RecordHeaders {
+  const headers = new RecordHeaders(noPairs)
+  setUnread(headers, unread)
+  return headers
+}
+
 /** The headers of a consumed record, or of one in a batch. */
 export type AnyHeaders =
   | RecordHeaders
@@ -63,4 +80,4 @@ export function lastHeader(headers: AnyHeaders, name: string): Uint8Array | null
 }
 
 /** The headers of records that have none. */
-export const noHeaders: RecordHeaders = new RecordHeaders([])
+export const noHeaders: RecordHeaders = new RecordHeaders(noPairs)

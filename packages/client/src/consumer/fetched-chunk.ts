@@ -5,7 +5,7 @@
 import { errorCodes } from '@actorlog/protocol'
 import { RecordBatch, RecordCursor, type RecordHeader, stepBatch } from '@actorlog/records'
 import { ActorlogError } from '../errors.ts'
-import { noHeaders, RecordHeaders } from '../record-headers.ts'
+import { noHeaders, type RecordHeaders, unreadHeaders } from '../record-headers.ts'
 import { BatchHeaders, type EncodedRecord } from './encoded-record.ts'
 
 /** An aborted transaction: its producer and its first offset in this partition. */
@@ -131,9 +131,7 @@ export class FetchedChunk implements EncodedRecord {
     const cursor = this.#cursor
     if (cursor.headerCount === 0) return noHeaders
     if (!cursor.hasWholeHeaders()) this.#corrupt('a header is truncated')
-    return new RecordHeaders(
-      new BatchHeaders(cursor.bytes, cursor.headersStart, cursor.headerCount),
-    )
+    return unreadHeaders(new BatchHeaders(cursor.bytes, cursor.headersStart, cursor.headerCount))
   }
 
   /** Whether the application has transferred the memory of this record's batch to another thread. */
