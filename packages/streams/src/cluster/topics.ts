@@ -1,5 +1,11 @@
 // Creates and identifies the topics that hold the state of actors and processors.
-import type { Client, NewTopic, TopicPartition } from '@actorlog/client'
+import {
+  ActorlogError,
+  type Client,
+  type NewTopic,
+  type TopicDescription,
+  type TopicPartition,
+} from '@actorlog/client'
 import { codeOf } from '@actorlog/runtime/actors'
 import { createTopic, type WantedSetting } from './create-topic.ts'
 import { sleep } from './thread-client.ts'
@@ -27,8 +33,7 @@ export async function ensureTopic(
   wanted: readonly WantedSetting[] = [],
 ): Promise<EnsuredTopic> {
   const describe = async (): Promise<Omit<EnsuredTopic, 'isNew'>> => {
-    const [found] = await client.admin.describeTopics([topic.name], { offsets: false })
-    const { id = '', partitions = [] } = found ?? {}
+    const { id, partitions } = await withPartitions(client, topic.name)
     const replicas = Math.min(...partitions.map((each) => each.replicas.length))
     return { name: topic.name, id, partitions: partitions.length, replicas }
   }
@@ -39,8 +44,22 @@ export async function ensureTopic(
 }
 
 export async function describeTopic(client: Client, name: string): Promise<TopicIdentity> {
-  const [topic] = await client.admin.describeTopics([name], { offsets: false })
-  return { name, id: topic?.id ?? '', partitions: topic?.partitions.length ?? 0 }
+  const { id, partitions } = await withPartitions(client, name)
+  return { name, id, partitions: partitions.length }
+}
+
+/** A broker with stale metadata may name a topic without its partitions. That count must never be used or stored. */
+async function withPartitions({ admin, doors }: Client, name: string): Promise<TopicDescription> {
+  const endsAt = doors.clock.now() + KNOWN_WITHIN_MS
+  for (;;) {
+    const [topic] = await admin.describeTopics([name], { offsets: false })
+    if (topic !== undefined && topic.partitions.length > 0) return topic
+    if (doors.clock.now() > endsAt) {
+      const text = `the brokers name no partition of '${name}'`
+      throw new ActorlogError('LEADER_NOT_AVAILABLE', text, { topic: name, retriable: true })
+    }
+    await sleep(doors, RETRY_MS)
+  }
 }
 
 /** Undefined if the topic does not exist. */

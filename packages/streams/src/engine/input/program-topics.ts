@@ -57,7 +57,8 @@ export async function checkPartitions(
 ): Promise<void> {
   if (partitions === undefined) return
   const stored = (progress ?? (await readProgress(client, { topic, partition: 0 })))?.partitions
-  if (stored === undefined || stored === partitions) return
+  // Earlier releases could store 0, from stale metadata.
+  if (stored === undefined || stored === 0 || stored === partitions) return
   throw invalid(
     `The state of ${owner} is spread over ${stored} partitions, but its topics now have ${partitions}, so keys would lose their state. Restore the topics, or use a new name.`,
   )

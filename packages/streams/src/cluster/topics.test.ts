@@ -1,0 +1,30 @@
+// A topic that a broker names without its partitions is asked for again, and never counted as having none.
+import t from 'tap'
+import { describeTopic, ensureTopic, findTopic } from './topics.ts'
+
+function clientWith(staleAnswers: number) {
+  let [now, asked] = [0, 0]
+  const timer = (ms: number, due: () => void) => {
+    now += ms
+    queueMicrotask(due)
+  }
+  const describeTopics = async () => [
+    { id: 'id', partitions: asked++ < staleAnswers ? [] : [{ replicas: [1] }] },
+  ]
+  return { admin: { describeTopics }, doors: { clock: { now: () => now }, timer } } as never
+}
+
+t.test('it is described once it has partitions', async (t) => {
+  const identity = { name: 'a', id: 'id', partitions: 1 }
+  t.strictSame(await describeTopic(clientWith(3), 'a'), identity)
+  t.strictSame(await ensureTopic(clientWith(3), { name: 'a' }), {
+    ...identity,
+    replicas: 1,
+    isNew: false,
+  })
+})
+
+t.test('if that lasts, it is not taken for missing', async (t) => {
+  const found = findTopic(clientWith(Number.POSITIVE_INFINITY), 'a')
+  await t.rejects(found, { code: 'LEADER_NOT_AVAILABLE', retriable: true })
+})
