@@ -73,7 +73,7 @@ export class SimulationPool implements AsyncDisposable {
     await this.#seat()
     const given = signal === undefined ? [] : [signal]
     const outside = AbortSignal.any([this.#failed.signal, ...given])
-    const timeout = new RunTimeout(this.#realMsMax)
+    const timeout = new RunTimeout(this.#realMsMax, () => this.workers - this.#idle)
     try {
       outside.throwIfAborted()
       return await this.#threads.run(

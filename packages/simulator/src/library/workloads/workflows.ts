@@ -48,6 +48,8 @@ const SESSION_MS = 6_000
 const CALL_MS = 8_000
 const RELAY_MS = 100
 const RECHECK_US = 500_000
+/** On a slow cluster the runs take half an hour, and the changelogs grow with the time. */
+const RECHECK_SHARE = 0.01
 const DOWN_MS_MAX = 5_000
 const RATES = { close: 0.04, twice: 0.2, cancel: 0.2, signal: 0.7, early: 0.3 }
 
@@ -154,7 +156,7 @@ class Workflows implements RunningLibraryWorkload {
   unsettled(): readonly string[] {
     const { nowUs } = this.#stage
     const { what, atUs } = this.#unsettled
-    if (what.length === 0 || nowUs >= atUs + RECHECK_US)
+    if (what.length === 0 || nowUs >= atUs + Math.max(RECHECK_US, atUs * RECHECK_SHARE))
       this.#unsettled = { what: this.#findUnsettled(), atUs: nowUs }
     return this.#unsettled.what
   }
