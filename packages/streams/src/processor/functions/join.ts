@@ -3,8 +3,8 @@
 // The records of one key and time share a slot. Its window is that time alone while a partner can come in order. Then
 // `unmatched` is called, and the window is extended by `within`: so a record that is not late finds all its partners.
 
-import { isThenable } from '@actorlog/runtime/actors'
 import { type FetchedRecord, textDecoderOf } from '@actorlog/client'
+import { isThenable } from '@actorlog/runtime/actors'
 import { type DecodedRecord, inputNamed, prepareDecode } from '../records/decoding.ts'
 import { placeOfRecord } from '../records/steps.ts'
 import { type SessionWindowing, type Slot, slotOf } from '../records/windows.ts'

@@ -153,7 +153,7 @@ export class KeyQueues {
 
   /** For a record of a key that is not blocked: its first attempt has returned at once. */
   succeeded(step: RecordStep, place: FetchedPlace | undefined): void {
-    this.#succeeded(step, undefined, place)
+    void this.#succeeded(step, undefined, place)
   }
 
   /** The same if it has thrown. */

@@ -2,8 +2,9 @@
 //
 //   inputs ──▶ earliest record ──▶ keyBy ──▶ <name>-repartition ──▶ watermark ──▶ closed, timers, process
 //                     └───────────────── without keyBy ────────────────▲
-import { ActorError, messageOf } from '@actorlog/runtime/actors'
+
 import type { FetchedRecord } from '@actorlog/client'
+import { ActorError, messageOf } from '@actorlog/runtime/actors'
 import { partitionsOf } from '../../cluster/topics.ts'
 import type { Input, Logic, Task } from '../../engine/program/program.ts'
 import { wakeAt } from '../../handlers/timers.ts'
