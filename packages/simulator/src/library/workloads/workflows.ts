@@ -20,7 +20,7 @@ import type {
   RunningLibraryWorkload,
   Violation,
 } from '../library-workload.ts'
-import { isVisible } from '../logs/committed-log.ts'
+import { type CommittedLog, isVisible } from '../logs/committed-log.ts'
 import { Service } from '../process/service.ts'
 import type { SimProcess } from '../process/sim-process.ts'
 import { startSystem } from './actor-system.ts'
@@ -79,6 +79,19 @@ export const workflows: LibraryKind<WorkflowParams> = {
   start: (stage, params) => new Workflows(stage, params),
 }
 
+/**
+ * When a partition has last taken messages that were stored before `beforeUs`. Its timers wait for them, which on a
+ * slow cluster takes minutes. Later messages do not count, so a run that is stuck is still found.
+ */
+function backlogTakenAtUs({ records }: CommittedLog, beforeUs: number): number {
+  const taken = records
+    .filter((it) => isVisible(it) && it.key.startsWith('p:') && it.value !== '')
+    .map(({ atUs, value }) => ({ atUs, storedUs: 1000 * Number(JSON.parse(value).time) }))
+  // The inbox's times are by the wall clock. What was taken soonest shows how that relates to the simulation's.
+  const shiftUs = taken.reduce((min, it) => Math.min(min, it.atUs - it.storedUs), Infinity)
+  return taken.findLast(({ storedUs }) => storedUs + shiftUs < beforeUs)?.atUs ?? 0
+}
+
 class Workflows implements RunningLibraryWorkload {
   readonly #stage: LibraryStage
   readonly #params: WorkflowParams
@@ -111,7 +124,8 @@ class Workflows implements RunningLibraryWorkload {
     )
     const count = this.#tally()[1].filter((value) => !isOfSchedule(value)).length
     if (count > this.#counted.count) this.#counted = { count, atUs: this.#stage.nowUs }
-    return Math.max(this.#counted.atUs, ...lastAtUs)
+    const atUs = Math.max(this.#counted.atUs, ...lastAtUs)
+    return Math.max(atUs, ...this.#changelog.map((log) => backlogTakenAtUs(log, atUs)))
   }
 
   get #changelog(): ReturnType<LibraryStage['logs']> {
