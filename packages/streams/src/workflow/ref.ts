@@ -42,6 +42,13 @@ type Messages = Record<'start' | 'signal' | 'cancel', (...args: unknown[]) => bo
   result(timeoutMs: number): Outcome
 }
 
+/**
+ * Each ask for a result waits twice as long as the one before, up to this many ask timeouts. Behind a backlog that is
+ * longer than one, every answer would come too late, and the repeated asks would keep the backlog from shrinking.
+ */
+const RESULT_TIMEOUTS_MAX = 8
+const HOUR_MS = 3_600_000
+
 /** The types follow from the definition. */
 export function workflowRefOf<Input, Result, Signals>(
   thread: Thread,
@@ -99,10 +106,12 @@ export function workflowRefOf(
           return late('ended', 'It goes on, and status() tells what it waits for. ')(error)
         }
         // The run forgets a caller that does not ask again.
-        for (;;) {
-          const outcome = await entity.ask
-            .result(timeoutMs ?? thread.askTimeoutMs)
-            .catch(unanswered)
+        for (let times = 1; ; times = Math.min(2 * times, RESULT_TIMEOUTS_MAX)) {
+          const timeout =
+            timeoutMs ??
+            Math.min(times * thread.askTimeoutMs, Math.max(thread.askTimeoutMs, HOUR_MS))
+          const asked = times === 1 ? entity : entity.with({ timeout })
+          const outcome = await asked.ask.result(timeout).catch(unanswered)
           if (outcome !== undefined) return unwrap(outcome)
         }
       },
