@@ -14,7 +14,7 @@ import { SHARE_STATE_TOPIC } from '../protocols/share-protocols.ts'
 import { type BrokerView, OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from '../view/broker-view.ts'
 import { endpointById } from '../view/endpoints.ts'
 import { type ApiHandler, handler } from './api.ts'
-import { createCoordinatorTopic } from './coordinator-topic.ts'
+import { withCoordinatorTopic } from './coordinator-topic.ts'
 
 /** The first version that asks for several keys. */
 const KEYS_FROM = 4
@@ -50,9 +50,8 @@ export const findCoordinatorHandler: ApiHandler = handler({
     const hasValidKey = coordinators.some(
       ({ errorCode }) => errorCode !== errorCodes.INVALID_REQUEST,
     )
-    if (topic === undefined || !hasValidKey || topicByName(view.image, topic) !== undefined)
-      return { answer: answerOf(coordinators, apiVersion) }
-    return createCoordinatorTopic(view, topic, () => ({ answer: answerOf(find(), apiVersion) }))
+    if (topic === undefined || !hasValidKey) return { answer: answerOf(coordinators, apiVersion) }
+    return withCoordinatorTopic(view, topic, () => ({ answer: answerOf(find(), apiVersion) }))
   },
 })
 

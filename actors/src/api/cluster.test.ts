@@ -3,7 +3,8 @@
 import { ZERO_UUID } from '@actorlog/bytes'
 import { BrokerSettings, NO_LAYERS } from '@actorlog/config'
 import { type BrokerImage, PersistentMap, topicByName } from '@actorlog/metadata'
-import { errorCodes } from '@actorlog/protocol'
+import { encodeMessage, errorCodes } from '@actorlog/protocol'
+import { listOffsetsApi } from '@actorlog/protocol/client/02-list-offsets'
 import type { MetadataResponse } from '@actorlog/protocol/client/03-metadata'
 import type { FindCoordinatorResponse } from '@actorlog/protocol/client/10-find-coordinator'
 import type { ApiVersionsResponse } from '@actorlog/protocol/client/18-api-versions'
@@ -263,6 +264,26 @@ t.test("a group's coordinator is the leader of its offsets partition", async (t)
     { key: ELSEWHERE, nodeId: OTHER, host: 'host2', port: 9092, errorCode: 0 },
   ])
   t.match(send(FIND, 0, { key: HERE }).answer, { nodeId: ME, host: 'host1', errorCode: 0 })
+})
+
+t.test('FindCoordinator waits for a topic that another request has just created', async (t) => {
+  const probes = (now: number, refusals: number) => {
+    const view = viewOf({ now, createdAt: new Map([['__consumer_offsets', 1_000]]) })
+    const room = () => {
+      const errorCode = refusals-- > 0 ? errorCodes.UNKNOWN_TOPIC_OR_PARTITION : errorCodes.NONE
+      const topics = [
+        { name: '__consumer_offsets', partitions: [{ partitionIndex: 0, errorCode }] },
+      ]
+      const { response, latestStable } = listOffsetsApi
+      return { errorCode: 0, parts: [encodeMessage(response, { topics }, latestStable)] }
+    }
+    const { asks, answer } = send(FIND, 2, { key: HERE }, { view, room })
+    t.match(answer, { nodeId: ME, errorCode: 0 })
+    return asks.length
+  }
+  t.equal(probes(1_001, 2), 3, 'until its leader serves it')
+  t.equal(probes(3_980, Number.POSITIVE_INFINITY), 3, 'for the rest of three seconds at most')
+  t.equal(probes(4_000, Number.POSITIVE_INFINITY), 0)
 })
 
 t.test('FindCoordinator creates the offsets topic, and makes clients retry', async (t) => {

@@ -15,13 +15,19 @@ const PROBE_TIMEOUT_MS = 2_000
 const EARLIEST = -2
 const CONSUMER = -1
 
-/** Calls `answer` once the leaders of the new topic serve it, or when waiting is of no use. */
-export function createCoordinatorTopic<R>(
+/**
+ * Calls `answer` once the leaders of a new topic serve it, or when waiting is of no use. A topic that another request
+ * has just created is waited for too: this broker may know of it before its leaders do.
+ */
+export function withCoordinatorTopic<R>(
   view: BrokerView,
   name: string,
   answer: () => Outcome<R>,
 ): Outcome<R> {
-  let pauses = 0
+  const exists = topicByName(view.image, name) !== undefined
+  const ageMs = view.now - (view.createdAt.get(name) ?? Number.NEGATIVE_INFINITY)
+  let pauses = exists ? ageMs / PAUSE_MS : 0
+  if (pauses >= PAUSES_MAX) return answer()
   const later = (): Outcome<R> => (++pauses > PAUSES_MAX ? answer() : pause(PAUSE_MS, probe))
   const probe = (): Outcome<R> => {
     const partitions = topicByName(view.image, name)?.partitions
@@ -39,6 +45,7 @@ export function createCoordinatorTopic<R>(
       return replies.every((reply) => isServed(reply?.parts ?? [])) ? answer() : later()
     })
   }
+  if (exists) return probe()
   return askOne(createTopicsAsk(view, [name]), (reply) => {
     const [topic] = createdTopics(reply)
     const code = topic?.errorCode

@@ -51,6 +51,8 @@ export interface BrokerView {
   ): ActorRef<CoordinatorProtocols[Topic]> | undefined
   /** When other brokers began to go down, until they are back. The image may still list them as leaders. */
   readonly failedAt: ReadonlyMap<number, number>
+  /** When this broker learned that an internal topic was created. Other brokers may learn of it later. */
+  readonly createdAt: ReadonlyMap<string, number>
   /** Where another broker takes requests; undefined while it is down. */
   gate(brokerId: number): ActorRef<GateProtocol> | undefined
 }

@@ -18,7 +18,7 @@ import type { HostProtocol } from '../protocols/host-protocol.ts'
 import type { PartitionProtocol } from '../protocols/partition-protocol.ts'
 import type { Rooms } from '../protocols/rooms.ts'
 import { BrokerAccess } from './broker-access.ts'
-import type { BrokerView } from './broker-view.ts'
+import { type BrokerView, INTERNAL_TOPICS } from './broker-view.ts'
 import { targetKey } from './partition-key.ts'
 import { type BrokerThread, ONLY_THREAD } from './placement.ts'
 
@@ -51,6 +51,7 @@ export class LiveView implements BrokerView {
   readonly coordinators: Map<string, ActorRef<CoordinatorProtocol>> = new Map()
   readonly gates: Map<number, ActorRef<GateProtocol>> = new Map()
   readonly failedAt: Map<number, number> = new Map()
+  readonly createdAt: Map<string, number> = new Map()
   readonly thread: BrokerThread
   dataFolders: readonly string[] = []
   hosts: readonly ActorRef<HostProtocol>[] = []
@@ -119,6 +120,10 @@ export class LiveView implements BrokerView {
   /** Switches to another image, and drops cached settings that may have changed. */
   show(image: MetadataImage): void {
     const haveConfigsChanged = image.configs !== this.image.configs
+    for (const name of this.image === EMPTY_IMAGE ? [] : INTERNAL_TOPICS) {
+      if (image.topicIds.has(name) && !this.image.topicIds.has(name))
+        this.createdAt.set(name, this.now)
+    }
     this.image = image
     if (!haveConfigsChanged) return this.#forgetDeleted()
     this.#topicConfigs.clear()
