@@ -10,15 +10,20 @@ import {
   readRecords,
   sizeOfPart,
 } from '@actorlog/records'
+import type { AnyTopic } from '../topic.ts'
 import type { TopicView } from '../wire/cluster-view.ts'
 import { outgoingOf } from './given-record.ts'
 import { type Delivery, type OutgoingRecord, outgoingFrom } from './outgoing-batch.ts'
+import type { Partitioner } from './partitioner.ts'
 import type { RawRecord } from './producer.ts'
-import type { TopicLane } from './topic-lane.ts'
 
 /** What a writer needs of its producer. */
 export interface WriterHost {
-  laneOf(topic: string): Pick<TopicLane, 'raw' | 'view' | 'partitioner'>
+  laneOf(topic: string): {
+    readonly raw: AnyTopic
+    readonly view: TopicView | undefined
+    readonly partitioner: Partitioner
+  }
   acquireBuilder(expectedBytes?: number): BatchBuilder
   readonly batchBytes: number
 }
