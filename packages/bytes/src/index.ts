@@ -9,7 +9,7 @@ export { MalformedError } from './malformed-error.ts'
 export { murmur2, partitionOfKey } from './murmur2.ts'
 export { compileRe2, type Re2Pattern } from './re2.ts'
 export { ELEMENTS_MAX, type FoldRecords, LONG_MAX, Reader } from './reader.ts'
-export { shortLivedBytes } from './short-lived.ts'
+export { shortLivedBytes, shortLivedCopy } from './short-lived.ts'
 export {
   bytesSize,
   compactBytesSize,

@@ -21,3 +21,10 @@ export function shortLivedBytes(sizeBytes: number): Uint8Array {
   used += (sizeBytes + ALIGNMENT - 1) & -ALIGNMENT
   return piece
 }
+
+/** A copy in such memory. */
+export function shortLivedCopy(bytes: Uint8Array): Uint8Array {
+  const copy = shortLivedBytes(bytes.length)
+  copy.set(bytes)
+  return copy
+}

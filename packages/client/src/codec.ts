@@ -6,7 +6,7 @@ import {
   isRoundedInteger,
   parseJsonExactly,
   readUtf8,
-  shortLivedBytes,
+  shortLivedCopy,
   stringifyBigints,
 } from '@actorlog/bytes'
 import type { RecordPart } from '@actorlog/records'
@@ -103,10 +103,7 @@ export function encodeToText<In>(of: Codec<In, unknown>, value: In): RecordPart 
   const written = encode[textual]
   if (written !== undefined) return written(value)
   const bytes = of.encode(value)
-  if (!(bytes instanceof Uint8Array) || bytes === value) return bytes
-  const copy = shortLivedBytes(bytes.length)
-  copy.set(bytes)
-  return copy
+  return bytes instanceof Uint8Array && bytes !== value ? shortLivedCopy(bytes) : bytes
 }
 
 /** Whether text from `encodeToText` is meant, and no mistake of the codec. */

@@ -49,17 +49,14 @@ export async function describeTopic(client: Client, name: string): Promise<Topic
 }
 
 /** A broker with stale metadata may name a topic without its partitions. That count must never be used or stored. */
-async function withPartitions({ admin, doors }: Client, name: string): Promise<TopicDescription> {
-  const endsAt = doors.clock.now() + KNOWN_WITHIN_MS
-  for (;;) {
-    const [topic] = await admin.describeTopics([name], { offsets: false })
+function withPartitions(client: Client, name: string): Promise<TopicDescription> {
+  const describe = async (): Promise<TopicDescription> => {
+    const [topic] = await client.admin.describeTopics([name], { offsets: false })
     if (topic !== undefined && topic.partitions.length > 0) return topic
-    if (doors.clock.now() > endsAt) {
-      const text = `the brokers name no partition of '${name}'`
-      throw new ActorlogError('LEADER_NOT_AVAILABLE', text, { topic: name, retriable: true })
-    }
-    await sleep(doors, RETRY_MS)
+    const text = `the brokers name no partition of '${name}'`
+    throw new ActorlogError('LEADER_NOT_AVAILABLE', text, { topic: name, retriable: true })
   }
+  return onceKnown(client, describe, 'LEADER_NOT_AVAILABLE')
 }
 
 /** Undefined if the topic does not exist. */
@@ -83,13 +80,14 @@ export function partitionsOf({ name, partitions }: TopicIdentity): TopicPartitio
 export async function onceKnown<Result>(
   { doors }: Client,
   call: () => Promise<Result>,
+  notYet = 'UNKNOWN_TOPIC_OR_PARTITION',
 ): Promise<Result> {
   const endsAt = doors.clock.now() + KNOWN_WITHIN_MS
   for (;;) {
     try {
       return await call()
     } catch (error) {
-      if (codeOf(error) !== 'UNKNOWN_TOPIC_OR_PARTITION' || doors.clock.now() > endsAt) throw error
+      if (codeOf(error) !== notYet || doors.clock.now() > endsAt) throw error
     }
     await sleep(doors, RETRY_MS)
   }

@@ -1,5 +1,5 @@
 // The records that were taken from an input and wait for their key. They are in the store, so they move with it.
-import { shortLivedBytes } from '@actorlog/bytes'
+import { shortLivedCopy } from '@actorlog/bytes'
 import { FetchedRecord, RecordHeaders } from '@actorlog/client'
 import type { RawRecord } from '../../cluster/plain-bytes.ts'
 import type { Store } from '../../engine/program/program.ts'
@@ -45,10 +45,7 @@ export function plainRecord(raw: FetchedRecord, isValueText = false): PlainRecor
 }
 
 function copy(bytes: Uint8Array | null, mayShare = false): Uint8Array | null {
-  if (bytes === null || !mayShare) return bytes && new Uint8Array(bytes)
-  const own = shortLivedBytes(bytes.length)
-  own.set(bytes)
-  return own
+  return bytes && (mayShare ? shortLivedCopy(bytes) : new Uint8Array(bytes))
 }
 
 /** Reverses `plainRecord`. */
