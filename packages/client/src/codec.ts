@@ -278,7 +278,8 @@ function parsed(
   try {
     return parseJsonExactly(written, convert, takesZeroFraction)
   } catch (cause) {
-    throw refused('the bytes are not JSON', cause)
+    const why = written.startsWith('\ufeff') ? ': they begin with a byte order mark' : ''
+    throw refused(`the bytes are not JSON${why}`, cause)
   }
 }
 

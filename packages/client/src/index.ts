@@ -72,7 +72,7 @@ export type {
   StartOffset,
   TopicPartition,
 } from './consumer/consumer.ts'
-export { decodeKey, decodeValue } from './consumer/encoded-record.ts'
+export { copiedHeaders, decodeKey, decodeValue } from './consumer/encoded-record.ts'
 export { FetchedRecord } from './consumer/fetched-record.ts'
 export {
   type ProducerBatch,

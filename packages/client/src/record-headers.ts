@@ -1,6 +1,6 @@
 // The headers of a consumed record: names may repeat, order is kept, values are bytes or null.
 
-const toText = new TextDecoder()
+const toText = new TextDecoder('utf-8', { ignoreBOM: true })
 const noPairs: Pairs = []
 
 /** Headers to send: an object, or pairs if a name occurs more than once. */
@@ -31,6 +31,12 @@ export class RecordHeaders {
     setUnread = (headers, unread) => {
       headers.#headers = unread
     }
+    // Not a method, which would be part of the public type.
+    Object.defineProperty(RecordHeaders.prototype, Symbol.for('nodejs.util.inspect.custom'), {
+      value(this: RecordHeaders) {
+        return [...this].map(([name, value]) => [name, value && toText.decode(value)])
+      },
+    })
   }
 
   /** The number of headers. A name that occurs twice counts twice. */

@@ -2,8 +2,11 @@
 // Buffers: a Buffer's `slice()` does not copy, and neither it nor any subclass is strictly equal to a Uint8Array.
 
 import { Buffer } from 'node:buffer'
+import { readUtf8 } from '@actorlog/bytes'
 
 function text(this: Uint8Array, encoding?: BufferEncoding, start?: number, end?: number): string {
+  // To ask a short copy for its `buffer` makes V8 allocate one.
+  if ((encoding ?? start ?? end) === undefined) return readUtf8(this, 0, this.length)
   return Buffer.from(this.buffer, this.byteOffset, this.length).toString(encoding, start, end)
 }
 

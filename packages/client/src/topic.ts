@@ -80,10 +80,11 @@ export function topic<K, KO, V, VO, Name extends string = string>(
   },
 ): Topic<K, V, KO, VO, Name> {
   warnOfUnknownOptions('topic', shape, topicFieldNames)
-  // In plain JavaScript a codec may be missing: keys are then raw, and the first send reports a value's.
+  // In plain JavaScript a codec may be missing: that part is then raw, as in a topic that is named by a string.
   const key = shape?.key?.forTopic?.(name, 'key')
   const value = shape?.value?.forTopic?.(name, 'value')
-  return Object.assign({ name, key: codec.raw }, shape, key && { key }, value && { value })
+  const raw = { name, key: codec.raw, value: codec.raw }
+  return Object.assign(raw, shape, key && { key }, value && { value })
 }
 
 /** The topic for a plain name: text or bytes in, bytes out. */

@@ -53,9 +53,10 @@ export class Attempts {
       const operation = cluster.telemetry?.begin({ ...recordStart(taken.decoded, group), attempt })
       const context = { signal: this.#lost, attempt }
       try {
+        const record = attempt === 1 ? taken.decoded : taken.decodeAgain()
         await (operation === undefined
-          ? handler(taken.decoded, context)
-          : operation.run(handler.bind(undefined, taken.decoded, context)))
+          ? handler(record, context)
+          : operation.run(handler.bind(undefined, record, context)))
         operation?.end()
         return true
       } catch (error) {

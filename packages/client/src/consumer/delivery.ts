@@ -10,11 +10,11 @@ import { RecordHeaders } from '../record-headers.ts'
 import { withText } from '../text-bytes.ts'
 import type { AnyTopic } from '../topic.ts'
 import type { ConsumedBatch, ConsumedRecord } from './consumer.ts'
-import { decodeKey, decodeValue, transferred } from './encoded-record.ts'
+import { copiedHeaders, decodeKey, decodeValue, transferred } from './encoded-record.ts'
 import type { FetchedChunk } from './fetched-chunk.ts'
 import type { PartitionFlow } from './partition-flow.ts'
 import { noteProducerBatches } from './producer-batches.ts'
-import { hasRecordReader, noteRecordReader, RecordReader } from './record-reader.ts'
+import { fetchedAt, hasRecordReader, noteRecordReader, RecordReader } from './record-reader.ts'
 
 type AnyRecord = ConsumedRecord<unknown, unknown>
 type AnyBatch = ConsumedBatch<unknown, unknown>
@@ -85,6 +85,8 @@ export interface TakenRecord {
   readonly raw: StoredRecord
   readonly decoded: AnyRecord | undefined
   readonly error?: unknown
+  /** For a retry: the record as it was before a handler changed it. */
+  decodeAgain(): AnyRecord
 }
 
 /** A step through a partition, which counts as done only when its taker says so. */
@@ -354,15 +356,15 @@ export function lookupAt(
 }
 
 /** The chunk's current record, decoded with its topic's codecs. */
-export function recordAt(typed: AnyTopic, chunk: FetchedChunk): AnyRecord {
-  const headers = chunk.recordHeaders
+export function recordAt(typed: AnyTopic, chunk: FetchedChunk, isCopied = false): AnyRecord {
+  const headers = isCopied ? copiedHeaders(chunk.recordHeaders) : chunk.recordHeaders
   const record = {
     topic: chunk.topic,
     partition: chunk.partition,
     offset: BigInt(chunk.offset),
     timestamp: new Date(chunk.timestamp),
-    key: decoded(typed.key, 'key', chunk),
-    value: decoded(typed.value, 'value', chunk),
+    key: decoded(typed.key, 'key', chunk, isCopied),
+    value: decoded(typed.value, 'value', chunk, isCopied),
     headers,
     leaderEpoch: chunk.leaderEpoch,
   }
@@ -375,16 +377,23 @@ export function recordAt(typed: AnyTopic, chunk: FetchedChunk): AnyRecord {
 function takenAt(typed: AnyTopic, chunk: FetchedChunk): TakenRecord {
   const { topic, partition, offset, timestamp, key, value, headers } = chunk
   const raw = { topic, partition, offset, timestamp, key, value, headers }
+  const fetched = fetchedAt(chunk)
+  const decodeAgain = (): AnyRecord => fetched.decoded(typed)
   try {
-    return { raw, decoded: recordAt(typed, chunk) }
+    return { raw, decoded: recordAt(typed, chunk, true), decodeAgain }
   } catch (error) {
-    return { raw, decoded: undefined, error }
+    return { raw, decoded: undefined, error, decodeAgain }
   }
 }
 
-function decoded(codec: Codec<never, unknown>, part: 'key' | 'value', at: FetchedChunk): unknown {
+function decoded(
+  codec: Codec<never, unknown>,
+  part: 'key' | 'value',
+  at: FetchedChunk,
+  isCopied: boolean,
+): unknown {
   try {
-    return part === 'key' ? decodeKey(codec, at) : decodeValue(codec, at)
+    return part === 'key' ? decodeKey(codec, at) : decodeValue(codec, at, isCopied)
   } catch (cause) {
     const why = cause instanceof Error ? cause.message : String(cause)
     const { topic, partition, offset } = at

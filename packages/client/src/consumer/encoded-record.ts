@@ -5,7 +5,12 @@ import { errorCodes } from '@actorlog/protocol'
 import { readHeaders } from '@actorlog/records'
 import { bytesToDecode, type Codec, textAt, textDecoderOf } from '../codec.ts'
 import { ActorlogError } from '../errors.ts'
-import type { AnyHeaders, UnreadHeaders } from '../record-headers.ts'
+import {
+  type AnyHeaders,
+  type RecordHeaders,
+  type UnreadHeaders,
+  unreadHeaders,
+} from '../record-headers.ts'
 import { withText } from '../text-bytes.ts'
 import type { TopicPartition } from './consumer.ts'
 
@@ -25,18 +30,48 @@ export interface EncodedRecord {
 
 const TRANSFER_HINT = 'records share an ArrayBuffer: transfer a copy, such as value.slice()'
 
+/** A codec gets a copy of the key: keys are often kept, as in a Map, and a view would keep its whole fetch. */
 export function decodeKey<Out>(codec: Codec<never, Out>, record: EncodedRecord): Out {
   const { keyBytes: bytes, keyStart: start, keySizeBytes: size } = record
   const read = size < 0 || bytes.length === 0 ? undefined : textDecoderOf(codec)
   if (read !== undefined) return read(textAt(bytes, start, start + size))
-  return codec.decode(bytesToDecode(codec, record.key, record))
+  return codec.decode(bytesToDecode(codec, copyOf(record.key), record))
 }
 
-export function decodeValue<Out>(codec: Codec<never, Out>, record: EncodedRecord): Out {
+/** `isCopied`: the stored bytes are needed again, for a retry or a dead letter, and a handler may change its own. */
+export function decodeValue<Out>(
+  codec: Codec<never, Out>,
+  record: EncodedRecord,
+  isCopied: boolean,
+): Out {
   const { valueBytes: bytes, valueStart: start, valueSizeBytes: size } = record
   const read = size < 0 || bytes.length === 0 ? undefined : textDecoderOf(codec)
   if (read !== undefined) return read(textAt(bytes, start, start + size))
-  return codec.decode(bytesToDecode(codec, record.value, record))
+  return codec.decode(bytesToDecode(codec, isCopied ? copyOf(record.value) : record.value, record))
+}
+
+/** The same headers, whose values are copied when they are first asked for. */
+export function copiedHeaders(headers: RecordHeaders): RecordHeaders {
+  return headers.size === 0 ? headers : unreadHeaders(new CopiedHeaders(headers))
+}
+
+class CopiedHeaders implements UnreadHeaders {
+  readonly length: number
+  readonly #stored: RecordHeaders
+
+  constructor(stored: RecordHeaders) {
+    this.length = stored.size
+    this.#stored = stored
+  }
+
+  read(): [string, Uint8Array | null][] {
+    return Array.from(this.#stored, ([name, value]) => [name, withText(copyOf(value))])
+  }
+}
+
+/** Of the same class. A Buffer's own `slice` does not copy. */
+function copyOf(bytes: Uint8Array | null): Uint8Array | null {
+  return bytes && Uint8Array.prototype.slice.call(bytes)
 }
 
 /** Headers that a cursor has found to be whole. */

@@ -3,7 +3,13 @@
 import type { RecordHeaders } from '../record-headers.ts'
 import type { AnyTopic } from '../topic.ts'
 import type { ConsumedRecord } from './consumer.ts'
-import { decodeKey, decodeValue, type EncodedRecord, transferred } from './encoded-record.ts'
+import {
+  copiedHeaders,
+  decodeKey,
+  decodeValue,
+  type EncodedRecord,
+  transferred,
+} from './encoded-record.ts'
 
 type RawRecord = ConsumedRecord<Uint8Array | null, Uint8Array | null>
 /** The fields that few records have. */
@@ -93,16 +99,20 @@ export class FetchedRecord implements EncodedRecord {
 
   /** As a consumer of bytes gets it. */
   plain(): RawRecord {
-    return this.#with(this.key, this.value)
+    return this.#with(this.key, this.value, this.headers)
   }
 
-  /** As a consumer of that topic gets it. Throws what its codecs throw. */
+  /** As a consumer of that topic gets it, but with no bytes of this one. Throws what its codecs throw. */
   decoded({ key, value }: Pick<AnyTopic, 'key' | 'value'>): ConsumedRecord<unknown, unknown> {
-    return this.#with(decodeKey(key, this), decodeValue(value, this))
+    return this.#with(
+      decodeKey(key, this),
+      decodeValue(value, this, true),
+      copiedHeaders(this.headers),
+    )
   }
 
-  #with<K, V>(key: K, value: V): ConsumedRecord<K, V> {
-    const { topic, partition, offset, timestamp, headers, leaderEpoch, rare } = this
+  #with<K, V>(key: K, value: V, headers: RecordHeaders): ConsumedRecord<K, V> {
+    const { topic, partition, offset, timestamp, leaderEpoch, rare } = this
     const record = { topic, partition, offset, timestamp, key, value, headers, leaderEpoch }
     return rare === undefined ? record : Object.assign(record, rare)
   }

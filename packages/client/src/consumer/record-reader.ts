@@ -35,13 +35,13 @@ export class RecordReader {
 
   /** That record again; at first the one that the consumed batch has. */
   current(): FetchedRecord {
-    return recordAt(this.#chunk)
+    return fetchedAt(this.#chunk)
   }
 
   /** Undefined after the last. Throws for one that cannot be read. */
   next(): FetchedRecord | undefined {
     const chunk = this.#chunk
-    if (chunk.next()) return recordAt(chunk)
+    if (chunk.next()) return fetchedAt(chunk)
     if (chunk.nextOffset < this.endOffset) throw transferred(chunk, chunk.nextOffset)
     return undefined
   }
@@ -51,13 +51,14 @@ export class RecordReader {
     const chunk = this.#chunk.again(offsets[0] ?? this.endOffset)
     return offsets.map((offset) => {
       chunk.skipTo(offset)
-      if (chunk.next() && chunk.offset === offset) return recordAt(chunk)
+      if (chunk.next() && chunk.offset === offset) return fetchedAt(chunk)
       throw transferred(chunk, offset)
     })
   }
 }
 
-function recordAt(chunk: FetchedChunk): FetchedRecord {
+/** The chunk's current record. */
+export function fetchedAt(chunk: FetchedChunk): FetchedRecord {
   const { topic, partition, offset, leaderEpoch, rawTimestamp, recordHeaders } = chunk
   const timestamp = rawTimestamp === undefined ? chunk.timestamp : Number.NaN
   const record = new FetchedRecord(topic, partition, offset, timestamp, leaderEpoch, recordHeaders)

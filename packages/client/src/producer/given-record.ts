@@ -69,11 +69,13 @@ export function outgoingOf(
   }
 }
 
+type CheckedRecord = RawRecord & { readonly headers: readonly [string, Uint8Array | null][] }
+
 /** Throws what `send` would for a malformed record. Returns it with headers of its own, and a bound of its size. */
 export function checkedRecord(
   name: string,
   given: RawRecord,
-): { readonly record: RawRecord; readonly sizeBytes: number } {
+): { readonly record: CheckedRecord; readonly sizeBytes: number } {
   const topic = rawTopic(name)
   expectRecord(given)
   const [key, value] = [encoded(topic, 'key', given.key), encoded(topic, 'value', given.value)]
@@ -87,6 +89,16 @@ export function checkedRecord(
     ...(timestamp === undefined ? {} : { timestamp }),
   }
   return { record, sizeBytes: sizeBound(sizeOfPart(key), sizeOfPart(value), headers) }
+}
+
+/** For a record that waits, while its caller may use the same arrays for the next. */
+export function withOwnBytes(record: OutgoingRecord): OutgoingRecord {
+  const own = (part: RecordPart): RecordPart => (isBytes(part) ? new Uint8Array(part) : part)
+  const headers = record.headers.map(({ key, value }) => ({
+    key,
+    value: value && new Uint8Array(value),
+  }))
+  return { ...record, key: own(record.key), value: own(record.value), headers }
 }
 
 /** A record whose codecs are not ready. */
@@ -110,7 +122,8 @@ export const deferredOf: (...call: Parameters<typeof outgoingOf>) => DeferredRec
     }
     return { ...topic[part], encode }
   }
-  const record = outgoingOf({ ...topic, key: copying('key'), value: copying('value') }, ...rest)
+  const codecs = { key: copying('key'), value: copying('value') }
+  const record = withOwnBytes(outgoingOf({ ...topic, ...codecs }, ...rest))
   const encode = (): OutgoingRecord => {
     const [key = null, value = null] = (['key', 'value'] as const).map((part) =>
       copies.has(part) ? encoded(topic, part, copies.get(part)) : record[part],
@@ -142,10 +155,6 @@ export function expectArray(given: unknown, lengthMax: number): void {
 /** Throws unless this is a topic's name or the result of `topic()`. */
 export function expectTopic(given: AnyTopic | string): void {
   if (typeof given === 'string' || typeof given?.value?.encode === 'function') return
-  if (typeof given?.name === 'string' && given.value === undefined) {
-    const hint = `describe it as topic('${given.name}', { key: codec.string, value: codec.json() })`
-    throw invalid(`the topic '${given.name}' has no codec for its values`, hint)
-  }
   throw invalid(
     `a topic must be a name or the result of topic(), not ${kind(given)}`,
     "call send('orders', { value: 'text' })",
@@ -234,7 +243,10 @@ function headersOf(
     const [key, value] = pair
     const bytes: unknown = typeof value === 'string' ? Buffer.from(value) : value
     if (typeof key === 'string' && (bytes === null || isBytes(bytes))) return { key, value: bytes }
-    throw refused(topic, `header ${key}`, `expected a string or bytes, received ${kind(value)}`)
+    const received = Array.isArray(value)
+      ? 'a list; to repeat a name, pass [name, value] pairs'
+      : kind(value)
+    throw refused(topic, `header ${key}`, `expected a string or bytes, received ${received}`)
   })
 }
 

@@ -24,6 +24,7 @@ import {
   expectTopic,
   invalidAt,
   outgoingOf,
+  withOwnBytes,
 } from './given-record.ts'
 import type { Delivery, OutgoingRecord } from './outgoing-batch.ts'
 import type {
@@ -80,6 +81,7 @@ export class KafkaProducer implements Producer {
   #usedBytes = 0
   /** The number of sends waiting for memory or for their topic. */
   #waiting = 0
+  #waitingBytes = 0
   /** Topics that wait for memory, served round-robin so that a busy one does not starve the others. */
   readonly #line = new Set<TopicLane>()
   #closed: ActorlogError | undefined
@@ -459,7 +461,10 @@ export class KafkaProducer implements Producer {
   #wait(lane: TopicLane, record: OutgoingRecord): void {
     this.#expectSpaceToWait(lane, 1)
     this.#waiting += 1
-    lane.wait(record)
+    this.#waitingBytes += record.sizeBytes
+    // Beyond the buffer's size, copies would have no bound.
+    const fits = this.#usedBytes + this.#waitingBytes <= this.#bufferBytes
+    lane.wait(fits && record.deferred === undefined ? withOwnBytes(record) : record)
     if (lane.view !== undefined) this.#queue(lane)
     else this.#find(lane)
   }
@@ -511,6 +516,7 @@ export class KafkaProducer implements Producer {
     const notWritten = withOutcome(error, 'not-written')
     for (const record of lane.takeAll()) {
       this.#waiting -= 1
+      this.#waitingBytes -= record.sizeBytes
       failAll(record, notWritten)
     }
   }
@@ -534,6 +540,7 @@ export class KafkaProducer implements Producer {
         }
         lane.takeFirst()
         this.#waiting -= 1
+        this.#waitingBytes -= next.sizeBytes
         if (isRefused) next.delivery.failed(next.index, record)
         else this.#place(lane, view, record)
         if (this.#line.size > 1) break

@@ -74,6 +74,8 @@ export class Outputs {
     if (timestamp !== undefined) output.timestamp = timestamp
     if (output.headers && typeof topic !== 'string')
       output.headers = withoutPrefixHeaders(topic, output.headers)
+    if ((record.headers ?? record.timestamp ?? record.partition) !== undefined)
+      takeFields(name, output)
     const operation = this.#task.telemetry?.begin({
       type: 'create',
       name: 'send',
@@ -136,4 +138,11 @@ export class Outputs {
     for (const encode of this.#deferred) await encode()
     this.#deferred.length = 0
   }
+}
+
+/** Throws for a malformed field, and replaces the headers and the Date, which the caller may use again. */
+function takeFields(topic: string, output: Output): void {
+  const { headers, timestamp } = checkedRecord(topic, output).record
+  output.headers = headers.map(([name, value]) => [name, value && new Uint8Array(value)] as const)
+  if (timestamp !== undefined) output.timestamp = timestamp
 }

@@ -4,6 +4,7 @@ import {
   type AnyTopic,
   bytesToDecode,
   type ConsumedRecord,
+  copiedHeaders,
   decodeKey,
   decodeValue,
   type FetchedRecord,
@@ -37,9 +38,10 @@ export function rekeyed(
   raw: FetchedRecord,
   key: unknown,
 ): DecodedRecord & { readonly inputKey: unknown } {
-  const { topic, partition, offset, timestamp, headers, leaderEpoch } = raw
+  const { topic, partition, offset, timestamp, leaderEpoch } = raw
+  const headers = copiedHeaders(raw.headers)
   const inputKey = decodeKey(codecs.key, raw)
-  const value = decodeValue(codecs.value, raw)
+  const value = decodeValue(codecs.value, raw, true)
   return { topic, partition, offset, timestamp, key, inputKey, value, headers, leaderEpoch }
 }
 
