@@ -1,9 +1,18 @@
 // Makes a checkout ready to run: installs what the lock file says, compiles what changed. Needs
 // Node and npm, nothing else. When all is up to date it looks at file times for some 50 ms.
 import { spawnSync } from 'node:child_process'
-import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs'
 import { join } from 'node:path'
 import { env, execPath, exit, stderr } from 'node:process'
+import { isDeepStrictEqual } from 'node:util'
 import { bundle } from './bundle.mjs'
 import { restoreCheckout } from './restore.mjs'
 import { ROOT, workspaceFolders } from './workspaces.mjs'
@@ -18,7 +27,7 @@ const STAMPS = join(ROOT, 'node_modules/.cache/actorlog')
 export async function ready(...projects) {
   for (const folder of ['', ...workspaceFolders()]) restoreCheckout(folder)
   if (!isInstalled()) install()
-  const inputs = newestInput()
+  const inputs = inputTimes()
   const stale = projects.filter((project) => !isBuilt(project, inputs))
   if (stale.length > 0) build(stale, inputs)
   await bundle()
@@ -68,37 +77,42 @@ function install() {
   run([...npm, 'install', '--no-save', ...flags])
 }
 
-/** How many inputs the compiler has, and when the newest of them was written. */
-function newestInput() {
-  let count = 0
-  let newestMs = 0
+/** When each input of the compiler was written, by its path. */
+function inputTimes() {
+  const times = {}
   for (const folder of workspaceFolders()) {
     const sources = [...filesUnder(`${folder}/src`)].filter((path) => path.endsWith('.ts'))
-    const settings = [`${folder}/tsconfig.json`, `${folder}/package.json`]
-    for (const path of [...sources, ...settings]) {
-      newestMs = Math.max(
-        newestMs,
-        statSync(join(ROOT, path), { throwIfNoEntry: false })?.mtimeMs ?? 0,
-      )
-      count += 1
-    }
+    for (const path of [...sources, `${folder}/tsconfig.json`, `${folder}/package.json`])
+      times[path] = Math.floor(statSync(join(ROOT, path), { throwIfNoEntry: false })?.mtimeMs ?? 0)
   }
-  return { count, newestMs }
+  return times
 }
 
-function isBuilt(project, { count, newestMs }) {
+function isBuilt(project, inputs) {
   if (!existsSync(join(ROOT, project, 'dist/.tsbuildinfo'))) return false
-  const stamp = readJson(stampOf(project))
-  return stamp?.count === count && stamp.startedMs > newestMs
+  return isDeepStrictEqual(readJson(stampOf(project))?.inputs, inputs)
 }
 
-function build(projects, { count }) {
+function build(projects, inputs) {
   say('compiling …')
   const startedMs = Date.now()
+  for (const project of projects) removeStaleOutputs(readJson(stampOf(project)) ?? {}, inputs)
   run([execPath, join(ROOT, 'node_modules/typescript/bin/tsc'), '-b', ...projects])
   mkdirSync(STAMPS, { recursive: true })
   for (const project of projects) {
-    writeFileSync(join(ROOT, stampOf(project)), JSON.stringify({ count, startedMs }))
+    writeFileSync(join(ROOT, stampOf(project)), JSON.stringify({ inputs, startedMs }))
+  }
+}
+
+/** The compiler leaves the output of a deleted source, and overlooks a source that an older file has replaced. */
+function removeStaleOutputs({ inputs: before = {}, startedMs }, inputs) {
+  const remove = (path) => rmSync(join(ROOT, path), { force: true })
+  for (const [path, writtenMs] of Object.entries(before)) {
+    const [, folder, name] = /^(.*?)\/src\/(.*)\.ts$/.exec(path) ?? []
+    if (name === undefined || inputs[path] === writtenMs || inputs[path] > startedMs) continue
+    remove(`${folder}/dist/.tsbuildinfo`)
+    for (const ending of ['js', 'js.map', 'd.ts', 'd.ts.map'])
+      remove(`${folder}/dist/${name}.${ending}`)
   }
 }
 

@@ -21,10 +21,7 @@ import { ROOT } from './workspaces.mjs'
 const AT_ONCE = 3
 const LOGS = '.tap/logs'
 
-const { values: flags, positionals: words } = parseArgs({
-  options: { all: { type: 'boolean' }, list: { type: 'boolean' } },
-  allowPositionals: true,
-})
+const { values: flags, positionals: words } = readArguments()
 const inTier = SUITES.filter(({ tier }) => flags.all || tier !== 'all')
 const chosen = inTier.filter(
   ({ name }) => words.length === 0 || words.some((word) => name.includes(word)),
@@ -152,4 +149,14 @@ function moveCertificatesToNpm() {
   env.npm_config_cafile = join(scratch, 'certificates.pem')
   writeFileSync(env.npm_config_cafile, [...rootCertificates, ...extra].join('\n'))
   delete env.NODE_EXTRA_CA_CERTS
+}
+
+function readArguments() {
+  try {
+    const options = { all: { type: 'boolean' }, list: { type: 'boolean' } }
+    return parseArgs({ options, allowPositionals: true })
+  } catch (error) {
+    stderr.write(`${error.message}\nusage: .ci/run [--all] [--list] [WORD...]\n`)
+    exit(2)
+  }
 }

@@ -2,11 +2,14 @@
 import { filesUnder } from './ready.mjs'
 import { workspaceFolders } from './workspaces.mjs'
 
+/** Only `src` is compiled. A test in one of the others is found, so that it fails. */
+const FOLDERS = ['src', 'test', 'tests', 'web']
+
 /** @returns {string[]} Their sources, from the root. */
 export function testFiles() {
   return workspaceFolders()
-    .flatMap((folder) => [...filesUnder(`${folder}/src`)])
-    .filter((path) => /\.test\.[cm]?[jt]sx?$/.test(path) && !path.includes('/fixtures/'))
+    .flatMap((folder) => FOLDERS.flatMap((name) => [...filesUnder(`${folder}/${name}`)]))
+    .filter((path) => /\.(tests?|spec)\.[\w.]*[jt]sx?$/.test(path) && !path.includes('/fixtures/'))
 }
 
 /**

@@ -5,14 +5,16 @@
 //   node .ci/test-process.mjs FILE...
 import { existsSync, readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
-import { argv, cpuUsage, env, exit, stdout } from 'node:process'
+import process, { argv, cpuUsage, env, exit, getActiveResourcesInfo, stdout } from 'node:process'
 import { pathToFileURL } from 'node:url'
-import root, * as tap from 'tap'
+import root, { boundNames } from 'tap'
 
 /** The methods of tap's root that act on the current file instead: subtests, hooks, fixtures and assertions. */
-const PER_FILE = [...Object.keys(tap), 'teardown', 'setTimeout'].filter(
+const PER_FILE = [...boundNames, 'teardown', 'setTimeout'].filter(
   (name) => typeof root[name] === 'function' && !['end', 'timeout'].includes(name),
 )
+
+const EXIT_WITHIN_MS = 60_000
 
 const timeout = Number(env.TAP_TIMEOUT ?? 0) * 1000
 const subtest = root.test.bind(root)
@@ -41,7 +43,8 @@ for (const file of argv.splice(2)) {
   const isEmpty = (test) => test.count === 0 && (test === own || test.options.cb.length > 0)
   const empty = [...tests].filter((test) => test.passing() && isEmpty(test))
   for (const { name } of empty) stdout.write(`not ok - asserts nothing: ${name}\n`)
-  const isOk = own.passing() && empty.length === 0
+  // The root has what was asserted on the file's own `t`, and after the end of a test.
+  const isOk = own.passing() && root.passing() && !process.exitCode && empty.length === 0
   const fail = [...tests].filter((test) => !test.passing()).length + empty.length
   // A test whose assertions or subtests were all skipped has not passed.
   const pass = [...tests].filter(
@@ -56,6 +59,10 @@ for (const file of argv.splice(2)) {
   await new Promise((written) => stdout.write(`\n# result ${JSON.stringify(result)}\n`, written))
   if (!isOk) exit(1)
 }
+setTimeout(() => {
+  const open = [...new Set(getActiveResourcesInfo())].join(', ')
+  stdout.write(`not ok - a test has left something open; Node waits for: ${open}\n`, () => exit(1))
+}, EXIT_WITHIN_MS).unref()
 
 /** Keeps in `tests` those without subtests, which are what is counted: tap's own counts are of assertions. */
 function collect(test, tests) {

@@ -63,7 +63,8 @@ await ready('test', 'bench')
 if (flags.build) exit(0)
 
 // No test connects to a public host, and reading extra CA certificates takes every process 50 ms.
-const { NODE_EXTRA_CA_CERTS: _, ...testEnv } = env
+// With a filter of tap's, the tests that it leaves out would not be reported.
+const { NODE_EXTRA_CA_CERTS: _, TAP_GREP: __, ...testEnv } = env
 testEnv.TAP_TIMEOUT = `${TIMEOUT_MS / 1000}`
 if (isFull) testEnv.FULL_TESTS = '1'
 const startedMs = Date.now()
@@ -119,9 +120,9 @@ async function runRows(rows, /** @type {number} */ processes) {
 
 /** A file that the compiler has left out fails. */
 function isCompiled(/** @type {string} */ file) {
-  if (existsSync(join(ROOT, compiled(file)))) return true
+  if (file.includes('/src/') && existsSync(join(ROOT, compiled(file)))) return true
   const why =
-    'it was not compiled: its tsconfig.json must include it, and test/tsconfig.json refer to its package\n'
+    'it was not compiled: it must be under src, its tsconfig.json must include it, and test/tsconfig.json refer to its package\n'
   report(file, { isOk: false, ms: 0, cpuMs: 0 }, why)
   return false
 }
@@ -149,7 +150,8 @@ async function runGroup(group) {
   createInterface({ input: child.stdout }).on('line', (line) => {
     if (!line.startsWith(RESULT)) return take(`${line}\n`)
     const result = JSON.parse(line.slice(RESULT.length))
-    report(group[done++], result, output)
+    const hint = `${done} earlier files ran in this process, and a late error may be theirs: try --isolate\n`
+    report(group[done], result, done++ === 0 ? output : output + hint)
     isOk = result.isOk
     output = ''
     sinceMs = Date.now()

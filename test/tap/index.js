@@ -1,8 +1,12 @@
 // Before tap itself, which binds its assertions as it loads.
 import './whole-patterns.js'
+import * as tap from 'node-tap'
 
-export * from 'node-tap'
-export { default } from 'node-tap'
+// Not `test` and the other bound functions, whose tests the runner would neither count nor check.
+export { default, Test } from 'node-tap'
+
+/** For the runner: the names of those functions. */
+export const boundNames = Object.keys(tap)
 
 /** @param {string} text */
 export function containing(text) {

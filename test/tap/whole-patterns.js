@@ -45,7 +45,9 @@ for (const name of Object.getOwnPropertyNames(Assertions.prototype)) {
  * @returns {boolean}
  */
 function isWhole(found, pattern, isField) {
-  if (typeof pattern === 'string') return found === pattern
+  if (typeof pattern === 'string' || typeof pattern === 'boolean') return found === pattern
+  // Tap compares with `==`, by which '' is 0 and [1] is 1.
+  if (isNumeric(pattern)) return isNumeric(found)
   if (typeof pattern !== 'object' || pattern === null) return true
   if (pattern instanceof Set || pattern instanceof Map) return found?.size === pattern.size
   if (isList(pattern)) return isList(found) && found.length === pattern.length
@@ -54,6 +56,11 @@ function isWhole(found, pattern, isField) {
   }
   const isEmpty = pattern.constructor === Object && Object.keys(pattern).length === 0
   return !(isField && isEmpty) || Object.keys(found ?? {}).length === 0
+}
+
+/** @param {unknown} value */
+function isNumeric(value) {
+  return typeof value === 'number' || typeof value === 'bigint'
 }
 
 /** @param {unknown} value */

@@ -26,6 +26,9 @@ t.test('a pattern is no prefix and no part', async (t) => {
     ['unhealthy', 'healthy'],
     [{ state: 'unhealthy' }, { state: 'healthy' }],
     [{ text: 0 }, { text: '' }],
+    [{ count: '' }, { count: 0 }],
+    [{ isr: [1] }, { isr: 1 }],
+    [{ isOpen: 0 }, { isOpen: false }],
     [new Error('not done'), { message: 'done' }],
     [new Error('not done'), new Error('done')],
   ]
