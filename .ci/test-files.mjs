@@ -9,7 +9,7 @@ const FOLDERS = ['src', 'test', 'tests', 'web']
 export function testFiles() {
   return workspaceFolders()
     .flatMap((folder) => FOLDERS.flatMap((name) => [...filesUnder(`${folder}/${name}`)]))
-    .filter((path) => /\.(tests?|spec)\.[\w.]*[jt]sx?$/.test(path) && !path.includes('/fixtures/'))
+    .filter((path) => /\.(tests?|spec)\.[cm]?[jt]sx?$/.test(path) && !path.includes('/fixtures/'))
 }
 
 /**
