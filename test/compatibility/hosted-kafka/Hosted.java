@@ -24,6 +24,8 @@ public class Hosted implements CreateTopicPolicy, AlterConfigPolicy {
   }
 
   public void validate(AlterConfigPolicy.RequestMetadata change) {
+    // Kafka asks this policy too when it creates its own topics, which have a segment.bytes.
+    if (change.resource().name().startsWith("__")) return;
     validate(change.configs());
   }
 
