@@ -15,6 +15,7 @@ import { Clean, Orders, Totals } from './service.mjs'
 
 const PROJECT = fileURLToPath(new URL('../..', import.meta.url))
 export const WAIT_MS = 240_000
+const STALLED_MS = 5000
 
 export class Rollout {
   #options
@@ -60,8 +61,15 @@ export class Rollout {
     const calls = this.members.all[at].options.env.SERVICE_CALLS
     const transfers = () => linesOf(calls).filter((line) => line.startsWith('transfer')).length
     const before = transfers()
-    this.addLoad()
-    await this.members.until('the process makes outside calls', () => transfers() >= before + 10)
+    let last = { count: before, at: Number.NEGATIVE_INFINITY }
+    await this.members.until('the process makes outside calls', () => {
+      const [count, now] = [transfers(), performance.now()]
+      // While releases are mixed, each caller soon meets an account that waits for newer code.
+      if (count === last.count && now - last.at < STALLED_MS) return false
+      if (count === last.count) this.addLoad()
+      last = { count, at: now }
+      return count >= before + 10
+    })
     await this.members.replace(at, 'SIGTERM', this.#member(at, release))
     await this.members.shared()
   }
