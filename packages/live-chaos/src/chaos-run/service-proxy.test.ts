@@ -105,7 +105,7 @@ t.test('only the host and port of an address are replaced', async (t) => {
 
 t.test(
   'a connection is traced to its process',
-  { skip: process.platform !== 'linux' },
+  { skip: process.platform !== 'linux' && 'only on Linux' },
   async (t) => {
     const socket = connect({ host: '127.0.0.1', port })
     await once(socket, 'connect')

@@ -1,7 +1,10 @@
 // The command that repeats a finding has the new options once, and no password.
 import t from 'tap'
+import { shellWord } from '../../library/output/printable.ts'
 import { repeatCommand } from './chaos-repeat.ts'
 
+/** PowerShell needs it in quotes. */
+const end = shellWord('--')
 const url = 'postgres://app:S3CRET@db/shop'
 const repeated = (words: string[], options = ['--step', 'backlog']) =>
   repeatCommand(['chaos', 'run', ...words], options, { DB: url, DB_PASSWORD: 'hunter22' }).replace(
@@ -11,7 +14,10 @@ const repeated = (words: string[], options = ['--step', 'backlog']) =>
 
 t.test('the options take the place of those that were given', async (t) => {
   t.equal(repeated(['--step=x', '--step', 'y', 'a.yaml']), '--step backlog a.yaml')
-  t.equal(repeated(['--seed', '1', '--', 'a', '--seed'], ['--seed', '7']), '--seed 7 -- a --seed')
+  t.equal(
+    repeated(['--seed', '1', '--', 'a', '--seed'], ['--seed', '7']),
+    `--seed 7 ${end} a --seed`,
+  )
   t.equal(repeated(['--quick', 'a.yaml'], ['--quick']), '--quick a.yaml')
 })
 
@@ -29,6 +35,6 @@ t.test('a secret becomes its variable, or is masked', async (t) => {
     t.equal(repeated(['--stored', given], []), `--stored '${shown}'`)
   t.equal(
     repeated(['--sasl', 'app:abc', '--', 'app', 'root:abc@tcp(db:3306)/x'], []),
-    "--sasl app:PASSWORD -- app 'root:PASSWORD@tcp(db:3306)/x'",
+    `--sasl app:PASSWORD ${end} app 'root:PASSWORD@tcp(db:3306)/x'`,
   )
 })

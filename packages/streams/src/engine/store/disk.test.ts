@@ -95,7 +95,7 @@ t.test('files that are cut short or foreign are found', WITH_LMDB, async (t) => 
 // Windows does not shorten a file that is mapped.
 t.test(
   'a file that is damaged while it is open',
-  { skip: process.platform === 'win32' },
+  { skip: process.platform === 'win32' && 'not on Windows' },
   async (t) => {
     for (const file of ['data.mdb', 'lock.mdb']) {
       for (const content of ['', 'garbage'.repeat(3000)]) {
