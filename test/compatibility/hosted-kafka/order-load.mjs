@@ -11,6 +11,8 @@ const STEP_MS = 1000
 const LAST_STEP_MS = 540_000
 const WAIT_MS = 240_000
 
+export const customerOf = (id) => `customer-${id % CUSTOMERS}`
+
 export class OrderLoad {
   #cluster
   #time = Math.floor(Date.now() / 86_400_000 - 2) * 86_400_000
@@ -66,7 +68,7 @@ export class OrderLoad {
 
   #order(partition) {
     const id = this.#records++
-    const value = { id, customer: `customer-${id % CUSTOMERS}` }
+    const value = { id, customer: customerOf(id) }
     // New shops keep coming, so that some have no state of newer code.
     const key = `shop-${partition}-${Math.floor(id / 90)}`
     return { key, partition, timestamp: new Date(this.#time), value }

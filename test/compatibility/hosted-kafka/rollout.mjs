@@ -10,7 +10,7 @@ import { Members } from '../../dist/driver/members.js'
 import { LEDGER } from '../entities/bank.mjs'
 import { judge } from '../entities/judge.mjs'
 import { Load } from '../entities/load.mjs'
-import { OrderLoad } from './order-load.mjs'
+import { customerOf, OrderLoad } from './order-load.mjs'
 import { Clean, Orders, Totals } from './service.mjs'
 
 const PROJECT = fileURLToPath(new URL('../..', import.meta.url))
@@ -113,9 +113,23 @@ export class Rollout {
     ])
   }
 
-  /** The outside calls of all processes that there have been. */
+  /**
+   * The outside calls of all processes that there have been. After a rollback, a window of newer code cannot close.
+   * That is a failure of its key, for whose uncommitted records the same process then runs `count` again.
+   */
   get calls() {
-    return Array.from({ length: this.#started }, (_, at) => linesOf(this.#callsFile(at))).flat()
+    const mayRepeat = (call) => {
+      const [name, id] = call.split(' ')
+      const isOfKey = (it) =>
+        it.includes(` count/${customerOf(id)}: `) && /stored with version/.test(it)
+      return name === 'count' && this.members.failures.some(isOfKey)
+    }
+    return Array.from({ length: this.#started }, (_, at) => {
+      const seen = new Set()
+      return linesOf(this.#callsFile(at)).filter((it) =>
+        seen.has(it) ? !mayRepeat(it) : seen.add(it),
+      )
+    }).flat()
   }
 
   /** The second keeps its state in memory, the others on disk. */
