@@ -6,6 +6,7 @@ import { edited } from './mutant.ts'
 import { ROOT, runTests } from './operator-tests.ts'
 import { drawOperators, operatorChangesIn } from './operators.ts'
 
+const skip = process.platform === 'win32' && 'Windows has no ulimit'
 const FOLDER = 'packages/simulator/dist/mutants/fixtures'
 const PATH = join(ROOT, FOLDER, 'count.js')
 const changes = operatorChangesIn('simulator/mutants/fixtures/count', PATH)
@@ -35,7 +36,7 @@ t.test('a seed decides the sample, and words narrow it', async (t) => {
 
 t.test(
   'a changed operator fails the tests, hangs them, or survives',
-  { timeout: 600_000 },
+  { timeout: 600_000, skip },
   async (t) => {
     const outcomeOf = async (index: number, cpuSecondsMax: number) => {
       const edits = changes.slice(index, index + 1).map(({ edit }) => edit)
@@ -47,7 +48,7 @@ t.test(
   },
 )
 
-t.test('a mutant that waits without using CPU hangs too', async (t) => {
+t.test('a mutant that waits without using CPU hangs too', { skip }, async (t) => {
   const put = 'let last = Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0)'
   const edit = { in: 'simulator/mutants/fixtures/count', find: 'let last = 0', put }
   t.equal((await runTests([`${FOLDER}/count.test.js`], [edit], 60, 3)).outcome, 'hung')

@@ -33,12 +33,12 @@ export function isJob({ state, keyBy, table }: JobShape): boolean {
   return keyBy !== 'none' || table || state === 'hopping' || state === 'sessions'
 }
 
-/** Where partitions are added, the judge needs to know whose state an output is of. */
+/** Where the number of partitions can change, the judge needs to know whose state an output is of. */
 export function originOf(
   { partition }: Pick<Context, 'partition'>,
   change: string,
 ): { readonly partition?: number } {
-  return change === 'add-partitions' ? { partition } : {}
+  return change === 'add-partitions' || change === 'recreate' ? { partition } : {}
 }
 
 export function job(

@@ -257,13 +257,30 @@ class Processing implements RunningLibraryWorkload {
 
   /**
    * A processor that has first started on more partitions than its keys were placed for has a state for each key and
-   * partition, so each partition is judged alone. Otherwise a key has one state, or the processor must refuse.
+   * partition, so each partition is judged alone. Otherwise a key has one state, or the processor must refuse. The same
+   * holds where a producer has put a key into two partitions: it may have created the deleted input with one partition,
+   * and place keys by that count until it has the metadata of the next.
    */
   #statePartitions(): readonly (number | undefined)[] {
     const { change, keyBy, partitions } = this.#params
     const atStart = this.#partitionsAtStart ?? partitions
-    if (change !== 'add-partitions' || keyBy !== 'none' || atStart <= partitions) return [undefined]
-    return Array.from({ length: this.#stage.partitions(this.#input) }, (_, at) => at)
+    const isSplit =
+      change === 'recreate'
+        ? this.#hasSplitKey()
+        : change === 'add-partitions' && atStart > partitions
+    if (keyBy !== 'none' || !isSplit) return [undefined]
+    const length = Math.max(partitions, this.#stage.partitions(this.#input))
+    return Array.from({ length }, (_, at) => at)
+  }
+
+  #hasSplitKey(): boolean {
+    const partitionOf = new Map<unknown, number>()
+    for (const { partition, records } of this.#stage.logs(this.#input))
+      for (const { key } of records) {
+        if ((partitionOf.get(key) ?? partition) !== partition) return true
+        partitionOf.set(key, partition)
+      }
+    return false
   }
 
   #unprocessed(): readonly string[] {
