@@ -4,6 +4,7 @@ import { createRequire } from 'node:module'
 import { dirname, isAbsolute } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { ActorError } from '../errors.ts'
+import { whileImporting } from '../threads/vitals.ts'
 import { type AnyDefinition, isDefinition } from './definition.ts'
 import type { SpawnOrder } from './host.ts'
 import { codeOf, messageOf } from './thrown.ts'
@@ -55,7 +56,7 @@ export class DefinitionLoader {
   }
 
   async load({ module = '', address: { name } }: SpawnOrder): Promise<AnyDefinition> {
-    const loading = this.#modules.get(module) ?? this.#import(module)
+    const loading = this.#modules.get(module) ?? whileImporting(() => this.#import(module))
     this.#modules.set(module, loading)
     const exports = await loading.catch((cause: unknown) => {
       const hint = hintOf(module, cause)

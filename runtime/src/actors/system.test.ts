@@ -3,6 +3,7 @@ import { deepStrictEqual, rejects, throws } from 'node:assert/strict'
 import { setImmediate } from 'node:timers/promises'
 import t from 'tap'
 import { broken, counter, family, gate, hidden, oneShot } from './fixtures/actors.ts'
+import { slow } from './fixtures/slow-import.ts'
 import { type ActorError, type ActorEvent, actor, type Ref, System } from './index.ts'
 
 async function until(isTrue: () => unknown): Promise<void> {
@@ -255,6 +256,11 @@ for (const workers of [2, 0]) {
     })
   })
 }
+
+t.test('a module that blocks while it is imported does not end its thread', async (t) => {
+  await using system = await System.start({ workers: 1, blockedTimeout: '2s' })
+  t.equal(await (await system.spawn(slow, 'a')).ask.ping(), 'pong')
+})
 
 t.test('a dead thread fails its asks at once, and its actors come back', async (t) => {
   await using system = await System.start({ workers: 2, blockedTimeout: '2s' })

@@ -7,6 +7,9 @@ import { cpuTimeOf, cpuWaitOf, ownTaskId } from './cpu-wait.ts'
 const BEATS = 0
 const BLOCKING = 1
 const TASK_ID = 2
+const IMPORTS = 3
+/** A module and all that it imports may load in one turn, and would take as long again after each restart. */
+const IMPORT_MS_MIN = 60_000
 /** A debugger's own work, such as reading all scripts, is done by the thread that it has stopped. */
 const DEBUGGED_CPU_MS_MIN = 10_000
 
@@ -17,12 +20,29 @@ export interface Probes {
   readonly isDebugged: typeof isDebugged
 }
 
+/** Those of this thread. */
+let ownWords: Int32Array | undefined
+
+/** Until the import has ended, the thread may be blocked for longer. */
+export async function whileImporting<Result>(load: () => Promise<Result>): Promise<Result> {
+  const words = ownWords
+  if (words === undefined) return await load()
+  Atomics.add(words, IMPORTS, 1)
+  try {
+    return await load()
+  } finally {
+    Atomics.add(words, BEATS, 1)
+    Atomics.sub(words, IMPORTS, 1)
+  }
+}
+
 /** The worker's side. */
 export class Vitals {
   readonly #words: Int32Array
 
   constructor(words: Int32Array) {
     this.#words = words
+    ownWords = words
     Atomics.store(words, TASK_ID, ownTaskId())
   }
 
@@ -62,6 +82,7 @@ export class Watch {
 
   /** True if the worker has given no heartbeat for the timeout. Call it at least four times per timeout. */
   isStuck(now: Millis): boolean {
+    const isImporting = Atomics.load(this.#words, IMPORTS) > 0
     const beats = Atomics.load(this.#words, BEATS)
     const isBlocking = Atomics.load(this.#words, BLOCKING) !== 0
     // A long gap between calls means that this thread, or the whole process, was suspended.
@@ -79,7 +100,7 @@ export class Watch {
     this.#before ??= { waitedMs, ranMs }
     // On an overloaded machine, a second of work can take ten, which is not the worker's fault.
     const silentMs = now - this.#heartbeatAt - (waitedMs - this.#before.waitedMs)
-    if (silentMs <= this.#timeoutMs) return false
+    if (silentMs <= Math.max(this.#timeoutMs, isImporting ? IMPORT_MS_MIN : 0)) return false
     if (!this.#probes.isDebugged()) return true
     // A thread at a breakpoint uses no CPU, and one in an endless loop does.
     return ranMs - this.#before.ranMs > Math.max(this.#timeoutMs, DEBUGGED_CPU_MS_MIN)
