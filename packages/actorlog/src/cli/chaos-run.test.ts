@@ -89,10 +89,10 @@ t.test("a finding of a file's own faults has a command that repeats them", async
     run(own, 'own.yaml'),
     run(`battery: true\n${own}`, 'added.yaml', '--step', 'file-faults'),
   ])
-  t.match(alone, { code: 4, stdout: /repeat: actorlog chaos run --seed 7 \S*own.yaml'? -- / })
+  t.match(alone, { code: 4, stdout: /repeat: actorlog chaos run --seed 7 \S*own.yaml'? '?--'? / })
   t.match(added, {
     code: 4,
-    stdout: /repeat: actorlog chaos run --step file-faults --seed 7 \S*added.yaml'? -- /,
+    stdout: /repeat: actorlog chaos run --step file-faults --seed 7 \S*added.yaml'? '?--'? /,
   })
   t.notMatch(added.stderr, /step crash/)
 })
