@@ -11,6 +11,8 @@ export const cleanStop: LibraryChecker = {
 /** After a fault, a member may have lost its session and its requests without knowing it yet. */
 const AFTERMATH_US = 15_000_000
 const TIMED_OUT = 'the coordinator has aborted the transaction'
+/** After any failure of a processor's key, its uncommitted records run again. */
+const KEY_HELD = /The state of the processor '.*' was stored with version/
 
 /** The beginning of a handler that does not throw. */
 export interface HandlerRun {
@@ -62,7 +64,13 @@ function repeated(first: HandlerRun, again: HandlerRun, evidence: StopEvidence):
   const failure = failures.find(({ atUs }) => first.atUs <= atUs && atUs <= again.atUs)
   const reported = failure === undefined ? '' : `; it reported: ${failure.message}`
   const sentence = `the handler of ${first.name} ran in client-${first.process}, which ${cause}, and again in client-${again.process}${reported}`
-  const excuse = failure && excuseOf(failure.message, evidence)
+  const isHeld = failures.some(
+    ({ atUs, message }) => first.atUs <= atUs && atUs <= again.atUs && KEY_HELD.test(message),
+  )
+  const excuse =
+    isHeld && first.process === again.process
+      ? 'a key that failed for a state of newer code'
+      : failure && excuseOf(failure.message, evidence)
   return [{ checker: cleanStop, sentence, atUs: again.atUs, excuse }]
 }
 
