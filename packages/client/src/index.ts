@@ -87,6 +87,7 @@ export type {
   RetryOptions,
   RunOptions,
 } from './consumer/run-options.ts'
+export { withSharedFetches } from './consumer/shared-fetch.ts'
 export { Deadline } from './deadline.ts'
 export type { ClientDoors } from './doors.ts'
 export { type CallOptions, type Duration, durationMs } from './duration.ts'

@@ -4,7 +4,11 @@
 
 import { type Uuid, ZERO_UUID } from '@actorlog/bytes'
 import { errorCodes } from '@actorlog/protocol'
-import { type FetchResponsePartitionData, fetchApi } from '@actorlog/protocol/client/01-fetch'
+import {
+  type FetchResponse,
+  type FetchResponsePartitionData,
+  fetchApi,
+} from '@actorlog/protocol/client/01-fetch'
 import { type ActorlogError, bugOf } from '../errors.ts'
 import { groupBy } from '../group-by.ts'
 import { backoffMs } from '../retry.ts'
@@ -28,6 +32,7 @@ import {
 } from './fetch-exchange.ts'
 import { FetchedChunk } from './fetched-chunk.ts'
 import type { LostPosition, PartitionFlow, Reset } from './partition-flow.ts'
+import { EMPTY_RESPONSES_MAX, type SharedFetches } from './shared-fetch.ts'
 
 /** A partition with this many undelivered chunks is not fetched. */
 const bufferedMax = 2
@@ -43,6 +48,8 @@ const nobody = { leaderId: -1, leaderEpoch: -1 }
 export interface FetcherOptions {
   readonly fetch: Omit<FetchOptions, 'maxBytes'>
   readonly lane: Lane
+  /** Undefined if the fetches of this topic are not shared with other consumers. */
+  readonly sharedFetches: (topic: string) => SharedFetches | undefined
   readonly prefetchBytes: number
   /** Where to restart when an offset is out of range. */
   readonly outOfRange: Reset
@@ -62,6 +69,8 @@ export class Fetcher {
   #flows = new Set<PartitionFlow>()
   readonly #fetching = new Set<number>()
   #bufferedBytes = 0
+  /** Since the last one with records. */
+  #emptyResponses = 0
   #isPaused = false
   #isClosed = false
   #cancelPlan: (() => void) | undefined
@@ -146,25 +155,17 @@ export class Fetcher {
   }
 
   #fetch(leader: number, flows: readonly PartitionFlow[]): void {
-    const link = this.#cluster.link(leader, this.#options.lane)
-    if (link === undefined) return
     const { view } = this.#cluster
-    const { fetch, prefetchBytes } = this.#options
+    if (view.broker(leader) === undefined) return
     const asked = flows.map(
       (flow): Asked => ({ flow, round: flow.round, offset: flow.fetchOffset as number }),
     )
-    const hasIds = flows.every((flow) => view.topic(flow.topic)?.hasId === true)
-    const spaceBytes = Math.max(fetch.partitionBytes, prefetchBytes - this.#bufferedBytes)
-    const maxBytes = Math.min(spaceBytes, answerBytesMax)
     this.#fetching.add(leader)
     for (const { topic } of flows) this.#cluster.use(topic)
-    link
-      .call(fetchApi, (version) => fetchRequest(asked, view, { ...fetch, maxBytes, version }), {
-        timeoutMs: this.#cluster.requestTimeoutMs + fetch.maxWaitMs + graceMs,
-        ...(hasIds ? {} : { maxVersion: lastVersionWithNames }),
-      })
+    this.#request(leader, asked)
       .then(
         (answer) => {
+          this.#emptyResponses += 1
           this.#fetching.delete(leader)
           for (const flow of flows) flow.unreachableLeader = -1
           this.#cluster.view.applyEndpoints(answer.nodeEndpoints)
@@ -181,6 +182,31 @@ export class Fetcher {
       )
       .then(() => this.plan())
       .catch((bug: unknown) => this.#options.failed(bugOf('consumer', bug)))
+  }
+
+  #request(leader: number, own: readonly Asked[]): Promise<FetchResponse> {
+    const cluster = this.#cluster
+    const { view } = cluster
+    const { fetch, prefetchBytes, lane, sharedFetches } = this.#options
+    const spaceBytes = Math.max(fetch.partitionBytes, prefetchBytes - this.#bufferedBytes)
+    const send = (asked: readonly Asked[], lane: Lane): Promise<FetchResponse> => {
+      const link = cluster.link(leader, lane)
+      if (link === undefined) return Promise.reject(refused(errorCodes.LEADER_NOT_AVAILABLE, {}))
+      const hasIds = asked.every(({ flow }) => view.topic(flow.topic)?.hasId === true)
+      const maxBytes = Math.min(spaceBytes * (asked.length / own.length), answerBytesMax)
+      const request = (version: number) =>
+        fetchRequest(asked, view, { ...fetch, maxBytes, version })
+      return link.call(fetchApi, request, {
+        timeoutMs: cluster.requestTimeoutMs + fetch.maxWaitMs + graceMs,
+        ...(hasIds ? {} : { maxVersion: lastVersionWithNames }),
+      })
+    }
+    const [asked] = own
+    const emptyResponses = this.#emptyResponses
+    if (asked === undefined || own.length > 1 || emptyResponses > EMPTY_RESPONSES_MAX)
+      return send(own, lane)
+    const shared = sharedFetches(asked.flow.topic)
+    return shared?.fetch({ asked, leader, emptyResponses, send }) ?? send(own, lane)
   }
 
   #fetchFailed(flows: readonly PartitionFlow[], error: ActorlogError): void {
@@ -221,6 +247,7 @@ export class Fetcher {
       return
     }
     flow.fetched(chunk)
+    this.#emptyResponses = 0
     this.#flows.delete(flow)
     this.#flows.add(flow)
     this.#bufferedBytes += chunk.sizeBytes

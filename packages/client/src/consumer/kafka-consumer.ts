@@ -34,6 +34,7 @@ import { PositionWaits } from './position-waits.ts'
 import { Run } from './run.ts'
 import { type RecordHandler, type RunOptions, runSettingsOf } from './run-options.ts'
 import { placeOf, type Settings, settingsOf } from './settings.ts'
+import { sharedFetchesOf } from './shared-fetch.ts'
 import { alone, type Source } from './source.ts'
 import { Subscription } from './subscription.ts'
 
@@ -110,6 +111,7 @@ export class KafkaConsumer implements Consumer<unknown, unknown> {
     this.#fetcher = new Fetcher(cluster, {
       fetch: this.#settings.fetch,
       lane: `${this.#lane}-fetch`,
+      sharedFetches: (name) => sharedFetchesOf(cluster, subscription.typed(name)),
       prefetchBytes: this.#settings.prefetchBytes,
       outOfRange: this.#settings.outOfRange,
       lost: ({ topic, partition }, lost, to) =>

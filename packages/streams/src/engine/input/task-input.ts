@@ -12,6 +12,7 @@ import {
   recordReaderOf,
   withProducerBatches,
   withRecordReader,
+  withSharedFetches,
 } from '@actorlog/client'
 import { invalid } from '@actorlog/runtime/actors'
 import { groupOffsetsOf } from '../../cluster/group-offsets.ts'
@@ -126,6 +127,8 @@ export class TaskInput implements Input {
     this.#leaderEpoch = stored.leaderEpoch
     const isLossless = host.program.lossless?.includes(topic.name) === true
     const plain = withRecordReader(plainTopic(topic.name))
+    // Callers wait for each small commit, so the number of requests decides the rate.
+    if (host.program.replies !== undefined) withSharedFetches(plain)
     this.#consumer = host.client.consumer({
       topics: host.program.trimmed?.includes(topic.name) ? withProducerBatches(plain) : plain,
       partitions: [host.partition],
