@@ -18,6 +18,8 @@ import { restoreCheckout } from './restore.mjs'
 import { ROOT, workspaceFolders } from './workspaces.mjs'
 
 const STAMPS = join(ROOT, 'node_modules/.cache/actorlog')
+/** The stamp of the last run of the compiler, for whichever project: projects share the outputs of packages. */
+const LAST = 'last-build'
 
 /**
  * Installs, compiles and bundles. `projects` are folders with a tsconfig.json; what they refer to is compiled with them.
@@ -90,27 +92,29 @@ function inputTimes() {
 
 function isBuilt(project, inputs) {
   if (!existsSync(join(ROOT, project, 'dist/.tsbuildinfo'))) return false
-  return isDeepStrictEqual(readJson(stampOf(project))?.inputs, inputs)
+  return [project, LAST].every((it) => isDeepStrictEqual(readJson(stampOf(it)), inputs))
 }
 
 function build(projects, inputs) {
   say('compiling …')
-  const startedMs = Date.now()
-  for (const project of projects) removeStaleOutputs(readJson(stampOf(project)) ?? {}, inputs)
-  run([execPath, join(ROOT, 'node_modules/typescript/bin/tsc'), '-b', ...projects])
+  const stamp = (name) => writeFileSync(join(ROOT, stampOf(name)), JSON.stringify(inputs))
   mkdirSync(STAMPS, { recursive: true })
-  for (const project of projects) {
-    writeFileSync(join(ROOT, stampOf(project)), JSON.stringify({ inputs, startedMs }))
-  }
+  removeStaleOutputs(readJson(stampOf(LAST)) ?? {}, inputs)
+  stamp(LAST)
+  for (const project of projects) rmSync(join(ROOT, stampOf(project)), { force: true })
+  run([execPath, join(ROOT, 'node_modules/typescript/bin/tsc'), '-b', ...projects])
+  for (const project of projects) stamp(project)
 }
 
 /** The compiler leaves the output of a deleted source, and overlooks a source that an older file has replaced. */
-function removeStaleOutputs({ inputs: before = {}, startedMs }, inputs) {
+function removeStaleOutputs(before, inputs) {
   const remove = (path) => rmSync(join(ROOT, path), { force: true })
   for (const [path, writtenMs] of Object.entries(before)) {
     const [, folder, name] = /^(.*?)\/src\/(.*)\.ts$/.exec(path) ?? []
-    if (name === undefined || inputs[path] === writtenMs || inputs[path] > startedMs) continue
-    remove(`${folder}/dist/.tsbuildinfo`)
+    if (name === undefined || inputs[path] === writtenMs) continue
+    const info = `${folder}/dist/.tsbuildinfo`
+    if (inputs[path] > statSync(join(ROOT, info), { throwIfNoEntry: false })?.mtimeMs) continue
+    remove(info)
     for (const ending of ['js', 'js.map', 'd.ts', 'd.ts.map'])
       remove(`${folder}/dist/${name}.${ending}`)
   }
