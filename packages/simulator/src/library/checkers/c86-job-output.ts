@@ -44,6 +44,8 @@ export interface JobEvidence {
   readonly shape: JobShape
   readonly outputs: readonly (JobOutput & { readonly atUs: number })[]
   readonly inputs: readonly CommittedLog[]
+  /** Records of the inputs that have no output, but whose timestamps move event time too. */
+  readonly failing?: readonly CommittedLog[]
   /** The value of a row is the time from which it holds. */
   readonly table: readonly CommittedLog[]
   readonly notices: readonly Notice[]
@@ -200,12 +202,18 @@ class JobModel {
 
   /** The most that the watermark can be for a record: its own partition holds it back, unless that counted as idle. */
   #latestTime({ log, record }: Located): number {
-    const { shape, inputs, addsPartitions } = this.#evidence
+    const { shape, inputs, failing = [], addsPartitions } = this.#evidence
     if (shape.keyBy === 'idle' || (shape.keyBy !== 'none' && addsPartitions))
       return Number.POSITIVE_INFINITY
     const earlier = inputs
       .filter(({ topic, partition }) => topic === log.topic && partition === log.partition)
       .flatMap((each) => each.records.filter((it) => each !== log || it.offset <= record.offset))
-    return Math.max(...earlier.filter(isVisible).map(({ value }) => eventTimeOf(value)))
+    const failed = failing
+      .filter(({ partition }) => partition === log.partition)
+      .flatMap(({ records }) => records.filter(({ offset }) => offset < record.offset))
+    return Math.max(
+      ...earlier.filter(isVisible).map(({ value }) => eventTimeOf(value)),
+      ...failed.map(({ timestamp = 0 }) => timestamp),
+    )
   }
 }

@@ -12,12 +12,15 @@ export const cleanStop: LibraryChecker = {
 const AFTERMATH_US = 15_000_000
 const TIMED_OUT = 'the coordinator has aborted the transaction'
 /** After any failure of a processor's key, its uncommitted records run again. */
-const KEY_HELD = /The state of the processor '.*' was stored with version/
+const KEY_HELD =
+  /The state of the processor '.*' was stored with version \d+, and this code has version/
 
 /** The beginning of a handler that does not throw. */
 export interface HandlerRun {
   /** The same for each run for one message or record. */
   readonly name: string
+  /** Of a processor whose state has versions. */
+  readonly key?: string | undefined
   readonly process: number
   readonly atUs: number
 }
@@ -65,7 +68,11 @@ function repeated(first: HandlerRun, again: HandlerRun, evidence: StopEvidence):
   const reported = failure === undefined ? '' : `; it reported: ${failure.message}`
   const sentence = `the handler of ${first.name} ran in client-${first.process}, which ${cause}, and again in client-${again.process}${reported}`
   const isHeld = failures.some(
-    ({ atUs, message }) => first.atUs <= atUs && atUs <= again.atUs && KEY_HELD.test(message),
+    ({ atUs, message }) =>
+      first.atUs <= atUs &&
+      atUs <= again.atUs &&
+      KEY_HELD.test(message) &&
+      message.includes(`the key "${first.key}"`),
   )
   const excuse =
     isHeld && first.process === again.process

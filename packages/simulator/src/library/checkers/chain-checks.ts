@@ -13,6 +13,8 @@ export const MIDDLE_PARTITIONS = 2
 /** The good records of the first processor's input, and the committed outputs of the second. */
 export interface ChainEvidence {
   readonly inputs: readonly CommittedLog[]
+  /** Its other records. Another producer writes them, so they may overtake good ones. */
+  readonly failing?: readonly CommittedLog[]
   /** `input.count` is the first processor's count of the record's key. */
   readonly outputs: readonly (JobOutput & {
     readonly atUs: number
@@ -54,9 +56,9 @@ export function unfinished(evidence: ChainEvidence): string[] {
   })
 }
 
-function jobOf({ inputs, outputs }: ChainEvidence): JobEvidence {
+function jobOf({ inputs, failing = [], outputs }: ChainEvidence): JobEvidence {
   const shape = { state: 'windows', keyBy: 'patient', table: false }
-  return { shape, inputs, outputs, table: [], notices: [], addsPartitions: false }
+  return { shape, inputs, failing, outputs, table: [], notices: [], addsPartitions: false }
 }
 
 /** The first processor's state has come through every migration. */

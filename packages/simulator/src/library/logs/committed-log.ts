@@ -9,6 +9,7 @@ export interface StoredRecord {
   readonly key: string
   /** Without the spaces that pad it. */
   readonly value: string
+  readonly timestamp?: number
   readonly status: RecordStatus
   /** When the high watermark passed it. */
   readonly atUs: number

@@ -120,12 +120,12 @@ export class LogRecorder {
 
   #add(
     copy: Copy,
-    { offset, key, value }: LogRecord,
+    { offset, key, value, timestamp }: LogRecord,
     status: RecordStatus,
   ): { status: RecordStatus } | undefined {
     const atUs = this.#world.kernel.nowUs
     if (copy.topic !== OFFSETS_TOPIC) {
-      const record = { offset, key: textOf(key), value: textOf(value), status, atUs }
+      const record = { offset, key: textOf(key), value: textOf(value), timestamp, status, atUs }
       copy.records.push(record)
       return record
     }

@@ -55,7 +55,7 @@ export interface Release {
   /** Ends each output; under a quota it is long. */
   readonly padding: string
   /** Notes a run of a handler. Gives a promise if the call takes time. */
-  outsideCall(name: string): Promise<void> | undefined
+  outsideCall(name: string, key?: string): Promise<void> | undefined
 }
 
 /** What a deployment needs of its workload. */
@@ -184,9 +184,9 @@ export class Deployment<Parts extends { readonly system: System }> {
     return deployed.start(client, process, {
       version,
       padding: this.#params.quota === 'none' ? '' : PADDING,
-      outsideCall: (name) => {
+      outsideCall: (name, key) => {
         if (!this.isActive) return undefined
-        this.#runs.push({ name, process: process.id, atUs: this.#stage.nowUs })
+        this.#runs.push({ name, key, process: process.id, atUs: this.#stage.nowUs })
         const stop = this.#stops.get(process.id)
         if (stop === undefined) return undefined
         sometimes('deployment.stoppedInHandler')

@@ -16,7 +16,7 @@ import {
   unfinished,
 } from '../checkers/chain-checks.ts'
 import type { LibraryStage, Violation } from '../library-workload.ts'
-import { isVisible, type StoredRecord } from '../logs/committed-log.ts'
+import { type CommittedLog, isVisible, type StoredRecord } from '../logs/committed-log.ts'
 import { textOf } from '../logs/log-recorder.ts'
 import { Service } from '../process/service.ts'
 import { THROWN } from './bank.ts'
@@ -112,7 +112,7 @@ export function chainOf(
     process(state, { topic, partition, offset, key, value }) {
       const span = [this.window?.start ?? 0, this.window?.end ?? 0] as const
       total(this, { key, span, count: counted(state), input: value })
-      return outsideCall(`${topic}-${partition} offset ${offset}`)
+      return outsideCall(`${topic}-${partition} offset ${offset}`, key)
     },
     late({ key, value }, missed) {
       for (const { start, end } of missed)
@@ -215,11 +215,14 @@ export class Chain {
   }
 
   #evidence(): ChainEvidence {
-    const isGood = ({ key }: StoredRecord): boolean => key.startsWith('k')
+    const logsOf = (areGood: boolean): CommittedLog[] =>
+      this.#stage.logs(this.#source).map((log) => ({
+        ...log,
+        records: log.records.filter(({ key }) => key.startsWith('k') === areGood),
+      }))
     return {
-      inputs: this.#stage
-        .logs(this.#source)
-        .map((log) => ({ ...log, records: log.records.filter(isGood) })),
+      inputs: logsOf(true),
+      failing: logsOf(false),
       outputs: this.#committed('totals').map(({ value, atUs }) => ({ ...JSON.parse(value), atUs })),
       holdsTime: this.#params.chain === 'held',
     }
