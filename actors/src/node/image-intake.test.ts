@@ -11,6 +11,7 @@ const image = (endOffset: number): MetadataImage => ({ ...EMPTY_IMAGE, endOffset
 function opened() {
   const told: string[] = []
   const view = {
+    createdAt: new Map(),
     show: ({ endOffset }: MetadataImage) => told.push(`show ${endOffset}`),
   }
   const replicas = {

@@ -54,6 +54,8 @@ export class ImageIntake {
   /** The broker has caught up with the metadata: its replicas may be opened. */
   begin(): void {
     this.hasBegun = true
+    // What it has only replayed is not new.
+    this.#options.view.createdAt.clear()
     this.#take()
   }
 

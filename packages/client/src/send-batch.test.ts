@@ -99,6 +99,10 @@ t.test('one malformed record, or too many, and none is sent', async (t) => {
   await t.rejects(producer.sendBatch(orders, new Array(2)), { code, message: /^records\[0\]/ })
   await t.rejects(producer.sendBatch(orders, new Set() as never), { code, hint: /sendAll/ })
   await t.rejects(producer.sendBatch(orders, new Array(1_000_001)), { code, hint: /sendAll/ })
+  await t.rejects(producer.sendBatch(topic('orders', { value: undefined } as never), []), {
+    code,
+    message: "the topic 'orders' has no codec for its values",
+  })
   const signal = AbortSignal.abort()
   await t.rejects(producer.sendBatch(orders, [{ value: 'a' }], { signal }), { name: 'AbortError' })
   await until(producer.close())

@@ -28,11 +28,20 @@ export async function whileImporting<Result>(load: () => Promise<Result>): Promi
   const words = ownWords
   if (words === undefined) return await load()
   Atomics.add(words, IMPORTS, 1)
+  let hasEnded = false
+  const end = (): void => {
+    if (hasEnded) return
+    hasEnded = true
+    Atomics.add(words, BEATS, 1)
+    Atomics.sub(words, IMPORTS, 1)
+  }
+  // A top-level await may never end.
+  const timer = setTimeout(end, IMPORT_MS_MIN).unref()
   try {
     return await load()
   } finally {
-    Atomics.add(words, BEATS, 1)
-    Atomics.sub(words, IMPORTS, 1)
+    clearTimeout(timer)
+    end()
   }
 }
 

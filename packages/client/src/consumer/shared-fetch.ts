@@ -48,8 +48,8 @@ export class SharedFetches {
   readonly #cluster: Cluster
   /** By leader and topic: the requests that leave with the next turn. */
   readonly #open = new Map<string, OpenRequest>()
-  /** The numbers of the lanes in which a request is held. A consumer's own lane would be closed with it. */
-  readonly #busy = new Set<number>()
+  /** By leader and number: the lanes in which a request is held. A consumer's own lane would be closed with it. */
+  readonly #busy = new Set<string>()
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster
@@ -83,15 +83,16 @@ export class SharedFetches {
     // A broker exceeds the limit of bytes only for the first partition that has records.
     const ordered = fetches.toSorted((a, b) => b.emptyResponses - a.emptyResponses)
     let number = 0
-    while (this.#busy.has(number)) number++
-    this.#busy.add(number)
+    while (this.#busy.has(`${first.leader}/${number}`)) number++
+    const name = `${first.leader}/${number}`
+    this.#busy.add(name)
     try {
       return await first.send(
         ordered.map(({ asked }) => asked),
         `shared-fetch-${number}`,
       )
     } finally {
-      this.#busy.delete(number)
+      this.#busy.delete(name)
     }
   }
 }

@@ -155,6 +155,10 @@ export function expectArray(given: unknown, lengthMax: number): void {
 /** Throws unless this is a topic's name or the result of `topic()`. */
 export function expectTopic(given: AnyTopic | string): void {
   if (typeof given === 'string' || typeof given?.value?.encode === 'function') return
+  if (typeof given?.name === 'string' && given.value === undefined) {
+    const hint = `describe it as topic('${given.name}', { key: codec.string, value: codec.json() })`
+    throw invalid(`the topic '${given.name}' has no codec for its values`, hint)
+  }
   throw invalid(
     `a topic must be a name or the result of topic(), not ${kind(given)}`,
     "call send('orders', { value: 'text' })",
