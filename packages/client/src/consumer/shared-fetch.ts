@@ -1,5 +1,5 @@
-// Consumers of one partition each, as the tasks of a kind of entity are, put the fetches that they make together into one
-// request. Their records then arrive together too, so their commits share a request and the broker's turn.
+// Consumers of one partition each, as the tasks of a kind of entity are, put the fetches that they make together into
+// one request. Their records then arrive together too, so their commits share a request and the broker's turn.
 
 import type { FetchResponse } from '@actorlog/protocol/client/01-fetch'
 import type { AnyTopic } from '../topic.ts'
