@@ -349,6 +349,13 @@ t.test('C95: a chain of processors', async (t) => {
   const checkers = (evidence: ChainEvidence) => checkChain(evidence).map((it) => it.checker.id)
   t.same(checkers(chain(output(0, 1))), [])
   t.same(checkers(chain(output(0, 'late'))), ['C95'])
+  const failingAt = (offset: number) =>
+    inputs.map((log) => ({
+      ...log,
+      records: log.records.map((it) => ({ ...it, offset, timestamp: 20 })),
+    }))
+  t.same(checkers({ ...chain(output(0, 'late')), failing: failingAt(-1) }), [])
+  t.same(checkers({ ...chain(output(0, 'late')), failing: failingAt(1) }), ['C95'])
   t.same(checkers(chain(output(0, 2))), ['C86'])
   t.same(checkers(chain(output(0, 1, -1))), ['C86'], 'a state that was not migrated')
   t.same(unfinished(chain(output(0, 1))), ['in-1 offset 0 has not passed the chain'])
@@ -387,6 +394,11 @@ t.test('C96: clean stops', async (t) => {
   t.match(check(clean), /stopped cleanly, and again in client-2$/)
   t.match(check({}), /went on, and again/, 'after a rebalance')
   t.equal(check(ended), '', 'it was killed')
+  const message = `failed for the key "a": The state of the processor 'p' was stored with version 2, and this code has version 1.`
+  const held = { failures: [{ atUs: 150 * SECOND, message }] }
+  const ofKey = (key: string) => ({ runs: runs.map((it) => ({ ...it, process: 1, key })) })
+  t.equal(check(held, ofKey('a')), 'excused: a key that failed for a state of newer code')
+  t.match(check(held, ofKey('b')), /went on, and again/, 'another key')
   t.equal(check(clean, fault(80, 90)) + check(clean, fault(10)), '')
   t.match(check(clean, fault(10, 80)), /stopped cleanly/, 'a fault long before')
   t.match(check(clean, fault(110, 120)), /stopped cleanly/, 'a fault after the stop')
