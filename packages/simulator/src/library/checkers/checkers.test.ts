@@ -394,8 +394,8 @@ t.test('C96: clean stops', async (t) => {
   t.match(check(clean), /stopped cleanly, and again in client-2$/)
   t.match(check({}), /went on, and again/, 'after a rebalance')
   t.equal(check(ended), '', 'it was killed')
-  const message = `failed for the key "a": The state of the processor 'p' was stored with version 2, and this code has version 1.`
-  const held = { failures: [{ atUs: 150 * SECOND, message }] }
+  const newer = `failed for the key "a": The state of the processor 'p' was stored with version 2, and this code has version 1.`
+  const held = { failures: [{ atUs: 150 * SECOND, message: newer }] }
   const ofKey = (key: string) => ({ runs: runs.map((it) => ({ ...it, process: 1, key })) })
   t.equal(check(held, ofKey('a')), 'excused: a key that failed for a state of newer code')
   t.match(check(held, ofKey('b')), /went on, and again/, 'another key')
