@@ -44,8 +44,9 @@ for (const [seed, window] of windows.entries())
         maxClockSkew: '1h',
         state: () => ({ sum: 0 }),
         ...('gap' in window && {
-          merge: (first: { sum: number }, second: { sum: number }) =>
-            void (first.sum += second.sum),
+          merge(first: { sum: number }, second: { sum: number }) {
+            first.sum += second.sum
+          },
         }),
         process(state, { key, value }) {
           if (key === 'first' && isBlocked) throw new Error('blocked')
