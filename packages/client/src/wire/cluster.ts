@@ -31,7 +31,10 @@ export type Lane = string
 const viewAgeMsMax = 300_000
 /** Topics unused for this long are dropped from refreshes. */
 const topicIdleMsMax = 300_000
-/** The average interval between refreshes, however many answers prove the view stale; short bursts are allowed. */
+/**
+ * The average interval between refreshes, however many answers prove the view stale; short bursts are allowed. The
+ * first attempt of a caller's lookup does not count, and is limited only by being one request at a time.
+ */
 const refreshEveryMsMin = 50
 const refreshBurst = 4
 /**
@@ -103,7 +106,9 @@ export class Cluster {
   readonly #unanswered = new Map<BrokerLink, number>()
   /** Rotates the broker that is asked for metadata. */
   #turn = -1
-  #refreshing: Promise<void> | undefined
+  /** Resolves when the last refresh that was asked for has ended, in any way. */
+  #refreshed: Promise<void> = Promise.resolve()
+  /** The refresh whose request is not sent yet. */
   #next: Promise<void> | undefined
   /** The token bucket for refreshes: when those so far would have ended if spaced evenly; never far ahead of now. */
   #refreshesPaidTo = Number.NEGATIVE_INFINITY
@@ -194,19 +199,19 @@ export class Cluster {
     this.#interest(name, create)
     const known = this.view.topic(name)
     if (known !== undefined && partition < known.count) return known
-    const look = async (): Promise<TopicView> => {
+    const look = async (isPaced: boolean): Promise<TopicView> => {
       this.#interest(name, create)
-      await this.refresh()
+      await this.refresh(isPaced)
       const found = this.view.topic(name)
       if (found !== undefined && partition < found.count) return found
       if (found !== undefined) throw refused(unknownTopic, { topic: name, partition })
       throw this.missing(name)
     }
-    const first = look()
+    const first = look(false)
     await first.catch(() => {
       // The first attempt below reports it.
     })
-    return await retrying(deadline, this, (attempt) => (attempt === 1 ? first : look()))
+    return await retrying(deadline, this, (attempt) => (attempt === 1 ? first : look(true)))
   }
 
   /** The error for a requested topic that is not in the view. */
@@ -234,15 +239,12 @@ export class Cluster {
     this.view.forget(name)
   }
 
-  /** Resolves with a refresh that started after this call; concurrent callers share it. */
-  refresh(): Promise<void> {
-    if (this.#refreshing === undefined) return this.#startRefresh()
-    this.#next ??= this.#refreshing
-      .catch(() => {})
-      .then(() => {
-        this.#next = undefined
-        return this.#startRefresh()
-      })
+  /** Resolves with a refresh whose request is sent after this call. All who call until then share it. */
+  refresh(isPaced = true): Promise<void> {
+    if (this.#next === undefined) {
+      this.#next = this.#refreshed.then(() => this.#refresh(isPaced))
+      this.#refreshed = this.#next.catch(() => {})
+    }
     return this.#next
   }
 
@@ -250,7 +252,7 @@ export class Cluster {
   async refreshWithin(deadline: Deadline): Promise<void> {
     const wasLong = deadline.remainingMs > staggerMs
     try {
-      await retrying(deadline, this, () => this.refresh())
+      await retrying(deadline, this, (attempt) => this.refresh(attempt > 1))
     } catch (error) {
       const [link] = this.#unanswered.keys()
       const isTimeout = error instanceof ActorlogError && error.code === 'TIMED_OUT'
@@ -322,20 +324,15 @@ export class Cluster {
     this.#listeners.clear()
   }
 
-  #startRefresh(): Promise<void> {
-    this.#refreshing ??= this.#refresh().finally(() => {
-      this.#refreshing = undefined
-    })
-    return this.#refreshing
-  }
-
-  async #refresh(): Promise<void> {
-    const credit = refreshEveryMsMin * (refreshBurst - 1)
-    const waitMs = this.#refreshesPaidTo - credit - this.doors.clock.now()
-    if (waitMs > 0) await new Promise<void>((resolve) => this.doors.timer(waitMs, resolve))
+  async #refresh(isPaced: boolean): Promise<void> {
+    if (isPaced) {
+      const now = this.doors.clock.now()
+      const waitMs = this.#refreshesPaidTo - refreshEveryMsMin * (refreshBurst - 1) - now
+      this.#refreshesPaidTo = Math.max(now, this.#refreshesPaidTo) + refreshEveryMsMin
+      if (waitMs > 0) await new Promise<void>((resolve) => this.doors.timer(waitMs, resolve))
+    }
+    this.#next = undefined
     if (this.#closed !== undefined) throw this.#closed
-    const now = this.doors.clock.now()
-    this.#refreshesPaidTo = Math.max(now, this.#refreshesPaidTo) + refreshEveryMsMin
     this.#forgetIdleTopics()
     // Auto-creation applies to a whole request, so topics that are only looked up go in a separate one.
     const interests = [...this.#interests]

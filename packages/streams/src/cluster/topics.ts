@@ -12,6 +12,10 @@ import { sleep } from './thread-client.ts'
 
 const KNOWN_WITHIN_MS = 10_000
 const RETRY_MS = 50
+const TURN_MS = 50
+
+/** For each client: when its last turn was, by the monotonic clock, and the wait for the next. */
+const turns = new WeakMap<Client, { at: number; next: Promise<void> | undefined }>()
 
 /** What a stored position depends on: offsets belong to an id, and the partition of a key to a partition count. */
 export interface TopicIdentity {
@@ -46,6 +50,21 @@ export async function ensureTopic(
 export async function describeTopic(client: Client, name: string): Promise<TopicIdentity> {
   const { id, partitions } = await withPartitions(client, name)
   return { name, id, partitions: partitions.length }
+}
+
+/** For what is asked again and again, as with each fetch: all callers of a client share one request in `TURN_MS`. */
+export async function describeTopicInTurn(client: Client, name: string): Promise<TopicIdentity> {
+  const { doors } = client
+  const turn = turns.get(client) ?? { at: Number.NEGATIVE_INFINITY, next: undefined }
+  turns.set(client, turn)
+  const waitMs = turn.at + TURN_MS - doors.clock.now()
+  if (waitMs > 0) {
+    turn.next ??= sleep(doors, waitMs)
+    await turn.next
+  }
+  turn.at = doors.clock.now()
+  turn.next = undefined
+  return describeTopic(client, name)
 }
 
 /** A broker with stale metadata may name a topic without its partitions. That count must never be used or stored. */

@@ -18,7 +18,7 @@ import { invalid } from '@actorlog/runtime/actors'
 import { groupOffsetsOf } from '../../cluster/group-offsets.ts'
 import { plainTopic, type RawRecord } from '../../cluster/plain-bytes.ts'
 import { warn } from '../../cluster/thread-client.ts'
-import { describeTopic, type TopicIdentity } from '../../cluster/topics.ts'
+import { describeTopic, describeTopicInTurn, type TopicIdentity } from '../../cluster/topics.ts'
 import type { FetchedPlace, Input, Program, Task } from '../program/program.ts'
 import type { InputProgress, StoredInput } from '../store/read-changelog.ts'
 import { InputEnd } from './input-end.ts'
@@ -296,7 +296,7 @@ export class TaskInput implements Input {
   async #checkTopic(): Promise<void> {
     const { client, program, partitions } = this.#host
     const { name, id, partitions: before } = this.topic
-    const now = await describeTopic(client, name)
+    const now = await describeTopicInTurn(client, name)
     if (program.hasState && (partitions ?? now.partitions) > before)
       throw partitionsChanged(program.owner, now, before)
     if (now.id === id) return
