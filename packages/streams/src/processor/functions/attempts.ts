@@ -93,32 +93,16 @@ export class Attempts {
 
   /** Undefined if the step is done at once. If it throws or rejects, call `failed`. `number` counts from 1. */
   attempt(step: Step, number: number): Promise<void> | undefined {
-    const { task } = this.#keyed.host
-    const context = this.#begin(step, number)
+    const { task, effects } = this.#keyed.host
+    const context = new StepContext(this.#keyed.host, this.#context)
+    this.#context = context
+    context.begin(step, number)
     const operation = task.telemetry?.begin(this.#startOf(step, number, context.trace))
     this.#operation = operation
     context.isTraced = operation !== undefined
     const perform = (): unknown => this.#perform(context, step)
-    return this.#run(step, operation ? operation.run.bind(operation, perform) : perform)
-  }
-
-  /** As `attempt`, without telemetry, for the record of a key. */
-  firstAttempt(step: RecordStep, record: DecodedRecord): Promise<void> | undefined {
-    const context = this.#begin(step, 1)
-    return this.#run(step, () => this.#keyed.handle(context, step, record))
-  }
-
-  #begin(step: Step, number: number): StepContext {
-    const context = new StepContext(this.#keyed.host, this.#context)
-    this.#context = context
-    this.#operation = undefined
-    context.begin(step, number)
-    return context
-  }
-
-  #run(step: Step, perform: () => unknown): Promise<void> | undefined {
-    const { task, effects } = this.#keyed.host
-    const result = traceHandler(task.thread, new StepOrigin(this.#settings, step), perform)
+    const work = operation ? operation.run.bind(operation, perform) : perform
+    const result = traceHandler(task.thread, new StepOrigin(this.#settings, step), work)
     const waiting = isThenable(result)
       ? task.thread
           .inTime(handlerOf(step, this.#settings.steps), result)

@@ -137,7 +137,7 @@ export class KeyQueues {
   }
 
   /** Runs a record that was taken from its input, or queues it behind the others of its key. */
-  handle(step: RecordStep, place: FetchedPlace): Stepped {
+  handle(step: RecordStep, place: FetchedPlace | undefined): Stepped {
     const { timers } = this.#keyed.host
     const isBlocked = this.#blocked.size > 0 && this.#blocked.has(step.queue)
     if (!isBlocked && !(step.kind === 'record' && timers && timers.due.dueAt(step.key) <= step.at))
@@ -151,35 +151,12 @@ export class KeyQueues {
     return true
   }
 
-  /** For a record of a key that is not blocked: its first attempt has returned at once. */
-  succeeded(step: RecordStep, place: FetchedPlace | undefined): void {
-    void this.#succeeded(step, undefined, place)
-  }
-
-  /** The same if it has thrown. */
-  failed(step: RecordStep, error: unknown): Stepped {
-    return this.#failed(step, undefined, error)
-  }
-
-  /** The same for any attempt that is still running. */
-  follow(running: Promise<void>, step: Step, place?: FetchedPlace, blocked?: Blocked): Stepped {
-    return running.then(
-      () => this.#succeeded(step, blocked, place),
-      (error: unknown) => this.#failed(step, blocked, error),
-    )
-  }
-
-  /** Moves `closedUpTo`. False if `closeNext` would find nothing. */
-  closeUpTo(watermark: number): boolean {
+  /** One key of one window, so that a transaction stays small however many close at once. */
+  closeNext(watermark: number): Stepped {
     const { settings, state } = this.#keyed
     if (settings.windowing === undefined) return false
     this.closedUpTo = Math.max(this.closedUpTo, watermark - settings.windowing.graceMs)
-    return state.windows?.mayHaveClosed(this.closedUpTo) === true
-  }
-
-  /** One key of one window, so that a transaction stays small however many close at once. */
-  closeNext(watermark: number): Stepped {
-    const slot = this.closeUpTo(watermark) && this.#keyed.state.windows?.takeClosed(this.closedUpTo)
+    const slot = state.windows?.takeClosed(this.closedUpTo)
     if (!slot) return false
     const step = this.#keyed.closeStepOf(slot)
     if (!this.#blocked.has(slot.key)) return this.#run(step, undefined)
@@ -225,7 +202,7 @@ export class KeyQueues {
     return errors
   }
 
-  /** `place` is that of a record that comes from its input. */
+  /** `place` is that of a record that comes from its input, and may change a state. */
   #run(step: Step, blocked: Blocked | undefined, place?: FetchedPlace): Stepped {
     const failure = blocked?.failure
     const attempt =
@@ -237,7 +214,10 @@ export class KeyQueues {
       return this.#failed(step, blocked, error)
     }
     if (running === undefined) return this.#succeeded(step, blocked, place)
-    return this.follow(running, step, place, blocked)
+    return running.then(
+      () => this.#succeeded(step, blocked, place),
+      (error: unknown) => this.#failed(step, blocked, error),
+    )
   }
 
   /** A record whose join has failed with one other record is still joined with the rest. */
@@ -258,8 +238,7 @@ export class KeyQueues {
       return true
     }
     this.#successes++
-    if (step.kind === 'record' && place !== undefined && this.#keyed.settings.isStateful)
-      this.#unsettled.add(step, place)
+    if (step.kind === 'record' && place !== undefined) this.#unsettled.add(step, place)
     return true
   }
 

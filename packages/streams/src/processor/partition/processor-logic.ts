@@ -3,7 +3,6 @@
 //   inputs ──▶ earliest record ──▶ keyBy ──▶ <name>-repartition ──▶ watermark ──▶ closed, timers, process
 //                     └───────────────── without keyBy ────────────────▲
 
-import type { FetchedRecord } from '@actorlog/client'
 import { ActorError, messageOf } from '@actorlog/runtime/actors'
 import { partitionsOf } from '../../cluster/topics.ts'
 import type { Input, Logic, Task } from '../../engine/program/program.ts'
@@ -11,22 +10,17 @@ import { wakeAt } from '../../handlers/timers.ts'
 import { Attempts } from '../functions/attempts.ts'
 import { KeyedSteps } from '../functions/keyed-steps.ts'
 import { StepEffects } from '../functions/step-effects.ts'
-import { prepareDecode } from '../records/decoding.ts'
-import { encodeFrontier, OriginReader } from '../records/origin.ts'
-import { RepartitionReader } from '../records/repartition-record.ts'
-import { inputQueue, ownQueue, type RecordStep } from '../records/steps.ts'
+import { encodeFrontier } from '../records/origin.ts'
 import type { ProcessorSettings } from '../settings.ts'
 import { KeyTimers } from '../store/key-timers.ts'
 import { KeyedState, shapeOf } from '../store/keyed-state.ts'
 import { TableReader } from '../tables/table-reader.ts'
 import { IdleCheck } from '../time/idle-check.ts'
-import { chooseInput, type InputHead } from '../time/input-choice.ts'
 import { checkLayout, type Layout, layoutOf, type Progress } from '../time/progress.ts'
 import { ReadAhead } from '../time/read-ahead.ts'
 import { RecordClock } from '../time/record-clock.ts'
-import { type Head, Source } from '../time/source.ts'
+import { Source } from '../time/source.ts'
 import { SourceReports } from '../time/source-reports.ts'
-import { JUMP_MS } from '../time/stream-time.ts'
 import { sourceName, Watermark } from '../time/watermark.ts'
 import { KeyQueues, type Stepped } from './key-queues.ts'
 import { RecordLoop } from './record-loop.ts'
@@ -58,14 +52,10 @@ export class ProcessorLogic implements Logic {
   readonly #clock: RecordClock | undefined
   readonly #attempts: Attempts
   readonly #queues: KeyQueues
-  /** Undefined if something can be due between any two records. */
-  readonly #loop: RecordLoop | undefined
+  readonly #loop: RecordLoop
   readonly #reports: SourceReports
-  readonly #origins = new OriginReader()
-  readonly #repartitioned = new RepartitionReader()
   /** The steps that are left of the run. */
   #runSteps = 0
-  #isKeyedTurn = false
   #isDraining = false
 
   static async start(settings: ProcessorSettings, task: Task): Promise<ProcessorLogic> {
@@ -120,11 +110,8 @@ export class ProcessorLogic implements Logic {
     const coversTime = (time: number): boolean => readAhead.coversTime(time)
     const host = { keyed, attempts, clock: this.#clock, coversTime }
     this.#queues = new KeyQueues(host, progress.closedUpTo ?? NEVER)
-    const [source] = sources
-    if (source !== undefined && task.inputs.length === 1 && this.#timers === undefined) {
-      const parts = { task, source, watermark, readAhead, effects, attempts, queues: this.#queues }
-      this.#loop = new RecordLoop(settings, parts)
-    }
+    const parts = { task, sources, watermark, readAhead, effects, queues: this.#queues }
+    this.#loop = new RecordLoop(settings, { ...parts, keyed: this.#keyed, clock: this.#clock })
     this.#reports = new SourceReports(task, sources, () => this.#queues.blockedTimes.beforeKeyBy)
     // So that the group has an offset for the repartition topic, and its lag counts the records there.
     if (this.#keyed !== undefined && task.progress === undefined) this.#task.requestCommit()
@@ -141,10 +128,9 @@ export class ProcessorLogic implements Logic {
     const isInRun = this.#runSteps > 0
     if (!isInRun && this.#beginRun()) return true
     const isCovered = this.#readAhead.coversTime(this.#watermark.time)
-    const looped = isCovered && (this.#loop?.run(RUN_STEPS) ?? false)
-    const stepped = looped || (isCovered && this.#stepQueues())
-    // Whatever waits ends the run, and the loop is a run by itself.
-    this.#runSteps = stepped === true && looped === false ? this.#runSteps - 1 : 0
+    const stepped = isCovered && this.#stepQueues()
+    // Whatever waits ends the run.
+    this.#runSteps = stepped === true ? this.#runSteps - 1 : 0
     if (stepped !== false) return stepped
     if (isInRun) return this.step()
     if (!isCovered) return false
@@ -220,9 +206,16 @@ export class ProcessorLogic implements Logic {
     // A key that fails slowly must not take every turn.
     const isRetryFirst = !queues.hasJustFailed
     if (isRetryFirst) stepped ||= queues.retryNext()
-    if (!queues.isFull) stepped ||= this.#stepInputs()
+    if (!queues.isFull) stepped ||= this.#stepRecords()
     if (!isRetryFirst) stepped ||= queues.retryNext()
     return stepped || this.#followUpstream()
+  }
+
+  #stepRecords(): Stepped {
+    // Blocked keys get every other turn. Without any, the loop is the rest of the run.
+    if (this.#queues.hasBlocked) return this.#loop.run(1)
+    this.#runSteps = 1
+    return this.#loop.run(RUN_STEPS)
   }
 
   /** For the processors that read our outputs. */
@@ -275,140 +268,5 @@ export class ProcessorLogic implements Logic {
       return true
     }
     return false
-  }
-
-  #stepInputs(): Stepped {
-    const keyed = this.#keyed
-    if (keyed === undefined) return this.#stepSources()
-    this.#isKeyedTurn = !this.#isKeyedTurn
-    if (this.#isKeyedTurn) return this.#stepKeyed(keyed) || this.#stepSources()
-    return this.#stepSources() || this.#stepKeyed(keyed)
-  }
-
-  #stepSources(): Stepped {
-    for (const source of this.#sources) {
-      const raw = source.head === undefined ? source.input.peek() : undefined
-      if (raw === undefined) continue
-      const lookup = prepareDecode(source.topic, raw, this.#task.signal)
-      if (lookup !== undefined)
-        return lookup
-          .then(
-            () => source.decode(raw),
-            () => source.leaveEncoded(raw),
-          )
-          .then(() => true)
-      source.decode(raw)
-    }
-    // A time before the last reading of the clock is as believable by that as by a new one.
-    let { now } = this.#effects
-    for (const { head, streamTime } of this.#sources)
-      if ((head?.time ?? NEVER) > now || streamTime.jump !== undefined)
-        now = this.#effects.readClock()
-    const source = this.#nextSource(now + this.#settings.clockSkewMs)
-    return source?.head !== undefined && this.#handleHead(source, source.head, now)
-  }
-
-  #nextSource(latest: number): Source | undefined {
-    const sources = this.#sources
-    if (sources.length === 1) return sources[0]
-    const heads = sources.map(({ head, input }): InputHead => {
-      if (head !== undefined) return head.time
-      return input.hasReached(this.#readAhead.endOf(input)) ? 'at-end' : 'behind'
-    })
-    return sources[chooseInput(heads, latest) ?? -1]
-  }
-
-  #handleHead(source: Source, head: Head, now: number): Stepped {
-    const { raw, place, key, record, time } = head
-    const { input, streamTime } = source
-    const { clockSkewMs } = this.#settings
-    const latest = now + clockSkewMs
-    const isJump = streamTime.isJump(time)
-    const lookupTime = Math.max(time, source.time)
-    const readsAhead = isJump || this.#tables.length + this.#sources.length > 1
-    if (readsAhead && !this.#readAhead.covers(input, raw.offsetNumber, lookupTime)) return false
-    if (record !== undefined) {
-      streamTime.see(time, latest)
-      if (isJump && raw.offset + 1n >= this.#readAhead.endOf(input))
-        streamTime.settle(time, now + Math.min(JUMP_MS, clockSkewMs))
-      source.see(raw, time)
-    }
-    const kind = this.#keyed === undefined ? 'record' : 'keyBy'
-    const at = kind === 'record' ? (this.#clock?.see(raw, source.originOf(raw)) ?? 0) : 0
-    if (kind === 'record') {
-      this.#watermark.advance(source.name, source.time)
-      // The record stays the head until the windows and timers before it are done.
-      const before = this.#queues.closeNext(this.#watermark.time) || this.#queues.fireNext()
-      if (before !== false) return before
-    }
-    source.take(head, latest)
-    const queue = kind === 'record' ? key : inputQueue(key)
-    const { closedUpTo } = this.#queues
-    return this.#queues.handle(
-      {
-        kind,
-        queue,
-        key,
-        raw,
-        time,
-        lookupTime,
-        closedUpTo,
-        at,
-        decoded: record,
-      },
-      place,
-    )
-  }
-
-  #stepKeyed(keyed: Input): Stepped {
-    const carrier = keyed.peek()
-    if (carrier === undefined) return false
-    const { place } = keyed
-    let carried: ReturnType<RepartitionReader['decode']>
-    try {
-      carried = this.#repartitioned.decode(carrier)
-    } catch {
-      // As its topic is no input, the step takes it for invalid.
-      keyed.take()
-      return this.#queues.handle(this.#foreignStep(carrier), place)
-    }
-    if (!('raw' in carried)) {
-      const name = sourceName(carried.topic, carried.partition)
-      this.#watermark.moved(name, carried.offset, carried.isWaiting)
-      this.#watermark.advance(name, carried.streamTime)
-      keyed.take()
-      return true
-    }
-    const { raw, key, time, streamTime } = carried
-    const lookupTime = Math.max(time, streamTime)
-    if (this.#tables.length > 0 && !this.#readAhead.covers(keyed, carrier.offsetNumber, lookupTime))
-      return false
-    const queues = this.#queues
-    const at = this.#clock?.see(raw, this.#origins.read(raw.headers)) ?? 0
-    this.#watermark.advance(sourceName(raw.topic, raw.partition), streamTime)
-    const before = queues.closeNext(this.#watermark.time) || queues.fireNext()
-    if (before !== false) return before
-    keyed.take()
-    const { closedUpTo } = queues
-    const kind = 'record'
-    return queues.handle(
-      {
-        kind,
-        queue: key,
-        key,
-        raw,
-        time,
-        lookupTime,
-        closedUpTo,
-        at,
-        decoded: undefined,
-      },
-      place,
-    )
-  }
-
-  #foreignStep(raw: FetchedRecord): RecordStep {
-    const times = { time: LATER, lookupTime: NEVER, closedUpTo: NEVER, at: 0 }
-    return { kind: 'keyBy', queue: ownQueue(raw), key: null, raw, ...times, decoded: undefined }
   }
 }

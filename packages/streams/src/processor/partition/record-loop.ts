@@ -1,104 +1,201 @@
-// Runs the fetched records of a processor that has one input, and neither `keyBy` nor timers, in one loop. It takes
-// only records before which nothing is due, and leaves any other to `ProcessorLogic` as the head of its source. A
-// record goes to the queues only if its function throws or returns a promise.
+// Runs a task's fetched records in one loop: takes the next, moves time to it, lets the windows and timers before it go
+// first, and calls its function. A record stays in the queues only if its key is blocked, or its function throws or
+// returns a promise.
 import type { FetchedRecord } from '@actorlog/client'
-import type { Task } from '../../engine/program/program.ts'
-import type { Attempts } from '../functions/attempts.ts'
+import type { Input, Task } from '../../engine/program/program.ts'
 import type { StepEffects } from '../functions/step-effects.ts'
-import { type DecodedRecord, prepareDecode } from '../records/decoding.ts'
-import type { RecordStep } from '../records/steps.ts'
+import { prepareDecode } from '../records/decoding.ts'
+import { OriginReader } from '../records/origin.ts'
+import { RepartitionReader } from '../records/repartition-record.ts'
+import { ownQueue, type RecordStep } from '../records/steps.ts'
 import type { ProcessorSettings } from '../settings.ts'
+import { chooseInput, type InputHead } from '../time/input-choice.ts'
 import type { ReadAhead } from '../time/read-ahead.ts'
-import type { Source } from '../time/source.ts'
-import type { Watermark } from '../time/watermark.ts'
+import type { RecordClock } from '../time/record-clock.ts'
+import type { Head, Source } from '../time/source.ts'
+import { JUMP_MS } from '../time/stream-time.ts'
+import { sourceName, type Watermark } from '../time/watermark.ts'
 import type { KeyQueues, Stepped } from './key-queues.ts'
 
 /** What the loop shares with the other steps of its task. */
 export interface LoopParts {
   readonly task: Task
-  readonly source: Source
+  readonly sources: readonly Source[]
+  /** The repartition topic; undefined without `keyBy`. */
+  readonly keyed: Input | undefined
   readonly watermark: Watermark
+  /** Undefined without timers. */
+  readonly clock: RecordClock | undefined
   readonly readAhead: ReadAhead
   readonly effects: StepEffects
-  readonly attempts: Attempts
   readonly queues: KeyQueues
 }
 
-/** One for each task of such a processor. */
+const NEVER = Number.NEGATIVE_INFINITY
+const LATER = Number.POSITIVE_INFINITY
+
+/** One for each task. */
 export class RecordLoop {
   readonly #settings: ProcessorSettings
   readonly #parts: LoopParts
+  // The stages that the processor's definition gives it.
+  readonly #readsAhead: boolean
+  readonly #hasWindowsOrTimers: boolean
+  readonly #origins = new OriginReader()
+  readonly #repartitioned = new RepartitionReader()
+  #isKeyedTurn = false
 
   constructor(settings: ProcessorSettings, parts: LoopParts) {
     this.#settings = settings
     this.#parts = parts
+    this.#readsAhead = settings.tables.length + parts.sources.length > 1
+    this.#hasWindowsOrTimers = settings.windowing !== undefined || parts.clock !== undefined
   }
 
-  /** Takes up to `count` records. False if it has taken none. */
+  /** Makes up to `count` steps. With `keyBy`, the records before it and those after it take turns. */
   run(count: number): Stepped {
-    const { task, source, attempts, queues } = this.#parts
-    const { input, topic } = source
+    const { keyed } = this.#parts
+    if (keyed === undefined) return this.#runOf(undefined, count)
+    this.#isKeyedTurn = !this.#isKeyedTurn
+    if (this.#isKeyedTurn) return this.#runOf(keyed, count) || this.#runOf(undefined, count)
+    return this.#runOf(undefined, count) || this.#runOf(keyed, count)
+  }
+
+  #runOf(keyed: Input | undefined, count: number): Stepped {
+    const { task, queues } = this.#parts
     const { isStateful } = this.#settings
-    if (source.head !== undefined || queues.hasBlocked || task.telemetry !== undefined) return false
-    const looksUp = (topic.key.prepareDecode ?? topic.value.prepareDecode) !== undefined
-    for (let taken = 0; ; ) {
-      const raw = input.peek()
-      // The step that follows waits for the same lookup, and reports its failure.
-      if (raw === undefined || (looksUp && prepareDecode(topic, raw, task.signal)?.catch(() => {})))
-        return taken > 0
-      let record: DecodedRecord
-      let time: number
-      try {
-        record = raw.decoded(topic)
-        time = source.timeOf(record)
-      } catch {
-        source.leaveEncoded(raw)
-        return taken > 0
-      }
-      const key = source.keyOf(raw, record.key)
-      const lookupTime = Math.max(time, source.time)
-      if (!this.#advance(raw, time, lookupTime)) {
-        source.setHead(raw, key, record, time)
-        return taken > 0
-      }
-      const place = isStateful ? input.place : undefined
-      input.take()
-      const { closedUpTo } = queues
-      const step: RecordStep = {
-        kind: 'record',
-        queue: key,
-        key,
-        raw,
-        time,
-        lookupTime,
-        closedUpTo,
-        at: 0,
-        decoded: undefined,
-      }
-      let running: Promise<void> | undefined
-      try {
-        running = attempts.firstAttempt(step, record)
-      } catch (error) {
-        return queues.failed(step, error)
-      }
-      if (running !== undefined) return queues.follow(running, step, place)
-      queues.succeeded(step, place)
-      if (++taken === count || (isStateful && queues.isLarge) || !task.mayGoOn()) return true
+    for (let steps = 0; ; ) {
+      const stepped = keyed === undefined ? this.#stepSources() : this.#stepKeyed(keyed)
+      if (stepped !== true) return stepped || steps > 0
+      if (++steps === count || queues.hasBlocked || (isStateful && queues.isLarge)) return true
+      if (!task.mayGoOn()) return true
     }
   }
 
-  /** Moves event time to the record. False if something else must come first; doing it again changes nothing. */
-  #advance(raw: FetchedRecord, time: number, lookupTime: number): boolean {
-    const { source, watermark, readAhead, effects, queues } = this.#parts
-    const { tables, clockSkewMs, windowing } = this.#settings
-    const { streamTime } = source
-    const latest = effects.now + clockSkewMs
-    if (time > latest || streamTime.jump !== undefined || streamTime.isJump(time)) return false
-    if (tables.length > 0 && !readAhead.covers(source.input, raw.offsetNumber, lookupTime))
-      return false
-    streamTime.see(time, latest)
-    source.see(raw, time)
-    watermark.advance(source.name, source.time)
-    return windowing === undefined || !queues.closeUpTo(watermark.time)
+  #stepSources(): Stepped {
+    const { task, sources, effects } = this.#parts
+    let { now } = effects
+    for (const source of sources) {
+      const raw = source.head === undefined ? source.input.peek() : undefined
+      if (raw !== undefined) {
+        const lookup = source.looksUp ? prepareDecode(source.topic, raw, task.signal) : undefined
+        if (lookup !== undefined) return decodeAfter(lookup, source, raw)
+        source.decode(raw)
+      }
+      // A time before the last reading of the clock is as believable by that as by a new one.
+      if ((source.head?.time ?? NEVER) > now || source.streamTime.jump !== undefined)
+        now = effects.readClock()
+    }
+    const source = sources.length === 1 ? sources[0] : this.#earliestSource(now)
+    return source?.head !== undefined && this.#handleHead(source, source.head, now)
   }
+
+  #earliestSource(now: number): Source | undefined {
+    const { sources, readAhead } = this.#parts
+    const heads = sources.map(({ head, input }): InputHead => {
+      if (head !== undefined) return head.time
+      return input.hasReached(readAhead.endOf(input)) ? 'at-end' : 'behind'
+    })
+    return sources[chooseInput(heads, now + this.#settings.clockSkewMs) ?? -1]
+  }
+
+  #handleHead(source: Source, head: Head, now: number): Stepped {
+    const { watermark, clock, readAhead, queues } = this.#parts
+    const { clockSkewMs, isStateful } = this.#settings
+    const { raw, time } = head
+    const { input, streamTime } = source
+    const latest = now + clockSkewMs
+    const isJump = streamTime.isJump(time)
+    const lookupTime = Math.max(time, source.time)
+    if ((isJump || this.#readsAhead) && !readAhead.covers(input, raw.offsetNumber, lookupTime))
+      return false
+    if (head.decoded !== undefined) {
+      streamTime.see(time, latest)
+      if (isJump && raw.offset + 1n >= readAhead.endOf(input))
+        streamTime.settle(time, now + Math.min(JUMP_MS, clockSkewMs))
+      source.see(raw, time)
+    }
+    if (head.kind === 'record') {
+      if (clock !== undefined) head.at = clock.see(raw, source.originOf(raw))
+      watermark.advance(source.name, source.time)
+      // The record stays the head until the windows and timers before it are done.
+      const before = this.#stepDue()
+      if (before !== false) return before
+    }
+    const place = isStateful && head.kind === 'record' ? input.place : undefined
+    source.take(head, latest)
+    head.lookupTime = lookupTime
+    head.closedUpTo = queues.closedUpTo
+    return queues.handle(head, place)
+  }
+
+  #stepKeyed(keyed: Input): Stepped {
+    const carrier = keyed.peek()
+    if (carrier === undefined) return false
+    const { watermark, clock, readAhead, queues } = this.#parts
+    let carried: ReturnType<RepartitionReader['decode']>
+    try {
+      carried = this.#repartitioned.decode(carrier)
+    } catch {
+      // As its topic is no input, the step takes it for invalid.
+      keyed.take()
+      return queues.handle(foreignStep(carrier), undefined)
+    }
+    if (!('raw' in carried)) {
+      const name = sourceName(carried.topic, carried.partition)
+      watermark.moved(name, carried.offset, carried.isWaiting)
+      watermark.advance(name, carried.streamTime)
+      keyed.take()
+      return true
+    }
+    const { raw, key, time, streamTime } = carried
+    const { tables, isStateful } = this.#settings
+    const lookupTime = Math.max(time, streamTime)
+    // A report may have moved the watermark, and the windows that close now look tables up too.
+    const readTo = Math.max(lookupTime, watermark.time)
+    if (tables.length > 0 && !readAhead.covers(keyed, carrier.offsetNumber, readTo)) return false
+    const at = clock?.see(raw, this.#origins.read(raw.headers)) ?? 0
+    watermark.advance(sourceName(raw.topic, raw.partition), streamTime)
+    const before = this.#stepDue()
+    if (before !== false) return before
+    const place = isStateful ? keyed.place : undefined
+    keyed.take()
+    const { closedUpTo } = queues
+    const step: RecordStep = {
+      kind: 'record',
+      queue: key,
+      key,
+      raw,
+      time,
+      lookupTime,
+      closedUpTo,
+      at,
+      decoded: undefined,
+    }
+    return queues.handle(step, place)
+  }
+
+  /** A window or timer that comes before the next record. */
+  #stepDue(): Stepped {
+    if (!this.#hasWindowsOrTimers) return false
+    const { watermark, queues } = this.#parts
+    return queues.closeNext(watermark.time) || queues.fireNext()
+  }
+}
+
+async function decodeAfter(
+  lookup: Promise<unknown>,
+  source: Source,
+  raw: FetchedRecord,
+): Promise<boolean> {
+  await lookup.then(
+    () => source.decode(raw),
+    () => source.leaveEncoded(raw),
+  )
+  return true
+}
+
+function foreignStep(raw: FetchedRecord): RecordStep {
+  const times = { time: LATER, lookupTime: NEVER, closedUpTo: NEVER, at: 0 }
+  return { kind: 'keyBy', queue: ownQueue(raw), key: null, raw, ...times, decoded: undefined }
 }

@@ -90,11 +90,6 @@ export class OpenWindows {
     else if (others !== undefined) this.#sessions.set(key, others)
   }
 
-  /** False if `takeClosed` would find nothing. */
-  mayHaveClosed(closedUpTo: number): boolean {
-    return this.#first < this.#limits.length && (this.#limits[this.#first] ?? 0) <= closedUpTo
-  }
-
   /** Removes the slot that closes first, if no time from `closedUpTo` on can belong to it. */
   takeClosed(closedUpTo: number): Slot | undefined {
     for (;;) {

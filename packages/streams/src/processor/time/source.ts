@@ -2,10 +2,11 @@
 import { type AnyTopic, bytesToDecode, codec, type FetchedRecord } from '@actorlog/client'
 import { warn } from '../../cluster/thread-client.ts'
 import { describeTopic, partitionsOf } from '../../cluster/topics.ts'
-import type { FetchedPlace, Input, Task } from '../../engine/program/program.ts'
+import type { Input, Task } from '../../engine/program/program.ts'
 import { latin1 } from '../../state/byte-strings.ts'
 import { type DecodedRecord, eventTimeOf } from '../records/decoding.ts'
 import { type Origin, OriginReader } from '../records/origin.ts'
+import { inputQueue, type RecordStep } from '../records/steps.ts'
 import type { ProcessorSettings } from '../settings.ts'
 import type { Progress, StoredSource } from './progress.ts'
 import { StreamTime } from './stream-time.ts'
@@ -13,15 +14,11 @@ import { Upstream } from './upstream.ts'
 import type { StoredUpstream } from './upstream-time.ts'
 import { sourceName } from './watermark.ts'
 
-/** The next record of a source. One without `record` is invalid; its time puts it before all others. */
-export interface Head {
-  readonly raw: FetchedRecord
-  readonly place: FetchedPlace
-  /** A character per byte. */
-  readonly key: string | null
-  readonly record: DecodedRecord | undefined
-  readonly time: number
-}
+/**
+ * The step of a source's next record, which is completed when it is taken. One that is not decoded is invalid; its time
+ * puts it before all others.
+ */
+export type Head = { -readonly [Field in keyof RecordStep]: RecordStep[Field] }
 
 const NEVER = Number.NEGATIVE_INFINITY
 /** The records of further processors count like those of any producer. */
@@ -48,6 +45,8 @@ export class Source {
   readonly topic: AnyTopic
   readonly name: string
   readonly streamTime: StreamTime
+  /** Whether a codec may have to look something up before `decode`. */
+  readonly looksUp: boolean
   /** The processors whose records it has had. */
   readonly upstream: Upstream[] = []
   /** The stream time, as far as those processors have come. It never goes back. */
@@ -69,6 +68,7 @@ export class Source {
     this.#task = place.task
     this.input = place.input
     this.topic = place.topic
+    this.looksUp = (place.topic.key.prepareDecode ?? place.topic.value.prepareDecode) !== undefined
     this.name = sourceName(place.topic.name, place.task.partition)
     const [, time = streamTime, jump, upstream = {}] =
       times?.find(([name]) => name === place.topic.name) ?? []
@@ -93,7 +93,7 @@ export class Source {
   decode(raw: FetchedRecord): void {
     try {
       const record = raw.decoded(this.topic)
-      this.setHead(raw, this.keyOf(raw, record.key), record, this.timeOf(record))
+      this.#setHead(raw, this.#keyOf(raw, record.key), record, this.#timeOf(record))
     } catch {
       this.leaveEncoded(raw)
     }
@@ -101,7 +101,7 @@ export class Source {
 
   /** The record's step decodes it, and so fails with the error, or finds that it has passed. */
   leaveEncoded(raw: FetchedRecord): void {
-    this.setHead(raw, this.keyOf(raw, undefined), undefined, NEVER)
+    this.#setHead(raw, this.#keyOf(raw, undefined), undefined, NEVER)
   }
 
   originOf(raw: FetchedRecord): Origin | undefined {
@@ -158,12 +158,14 @@ export class Source {
     )
   }
 
-  setHead(raw: FetchedRecord, key: Head['key'], record: Head['record'], time: number): void {
-    this.head = { raw, place: this.input.place, key, record, time }
+  #setHead(raw: FetchedRecord, key: Head['key'], decoded: Head['decoded'], time: number): void {
+    const kind = this.#settings.repartition === undefined ? 'record' : 'keyBy'
+    const queue = kind === 'record' ? key : inputQueue(key)
+    this.head = { kind, queue, key, raw, time, lookupTime: time, closedUpTo: NEVER, at: 0, decoded }
   }
 
   /** A character per byte. */
-  keyOf(raw: FetchedRecord, decodedKey: unknown): string | null {
+  #keyOf(raw: FetchedRecord, decodedKey: unknown): string | null {
     // Text with as many characters as bytes is ASCII.
     const isText = this.topic.key === codec.string && typeof decodedKey === 'string'
     if (isText && decodedKey.length === raw.keySizeBytes) return decodedKey
@@ -172,7 +174,7 @@ export class Source {
   }
 
   /** Throws if it is invalid, and the processor needs it. */
-  timeOf(record: DecodedRecord): number {
+  #timeOf(record: DecodedRecord): number {
     const { steps, usesTime } = this.#settings
     try {
       return eventTimeOf(steps.timestamp === undefined ? record.timestamp : steps.timestamp(record))
