@@ -103,7 +103,8 @@ export {
 } from './large-integers.ts'
 export { nodeDoors } from './node-doors.ts'
 export { onAbort } from './on-abort.ts'
-export { checkedRecord } from './producer/given-record.ts'
+export { NO_HEADERS } from './producer/given-record.ts'
+export { checkedRecord, copyOfPart } from './producer/record-encoder.ts'
 export type {
   BatchMetadata,
   Compression,
@@ -114,7 +115,6 @@ export type {
   RecordMetadata,
 } from './producer/producer.ts'
 export {
-  NO_HEADERS,
   type RecordExtremes,
   type RecordParts,
   type RecordWriter,

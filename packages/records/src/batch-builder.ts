@@ -4,7 +4,7 @@ import { assert } from '@actorlog/assert'
 import { utf8Length, varintSize, varlongSize, writeUtf8 } from '@actorlog/bytes'
 import type { Codec, CodecName } from './compression/codec.ts'
 import { codecNamed } from './compression/index.ts'
-import type { RecordCursor, RecordHeader } from './record.ts'
+import type { RecordCursor } from './record.ts'
 import * as RecordBatch from './record-batch.ts'
 
 /** Header fields of a batch. The defaults are those of a client's plain batch. */
@@ -32,8 +32,14 @@ export interface BatchFields {
 /** A key or value. Text is written as UTF-8, with no buffer in between. */
 export type RecordPart = Uint8Array | string | null
 
+/** A header to write, whose value may be text. */
+export interface HeaderPart {
+  readonly key: string
+  readonly value: RecordPart
+}
+
 /** A record's headers; bytes are the result of `encodeHeaders`, for those that many records share. */
-export type HeadersPart = readonly RecordHeader[] | Uint8Array
+export type HeadersPart = readonly HeaderPart[] | Uint8Array
 
 /** The size in bytes; -1 for null. */
 export function sizeOfPart(part: RecordPart): number {
@@ -41,7 +47,7 @@ export function sizeOfPart(part: RecordPart): number {
   return typeof part === 'string' ? utf8Length(part) : part.length
 }
 
-export function encodeHeaders(headers: readonly RecordHeader[]): Uint8Array {
+export function encodeHeaders(headers: readonly HeaderPart[]): Uint8Array {
   const bytes = new Uint8Array(headersSize(headers))
   writeHeaders(bytes, 0, headers)
   return bytes
@@ -50,7 +56,7 @@ export function encodeHeaders(headers: readonly RecordHeader[]): Uint8Array {
 /** Maximum size of a record without key, value and headers. */
 const RECORD_OVERHEAD_BYTES = 5 + 1 + 10 + 5 + 5 + 5 + 5
 const INITIAL_BYTES = 16_384
-const NO_HEADERS: readonly RecordHeader[] = []
+const NO_HEADERS: HeadersPart = []
 
 /** Collects records into one batch. */
 export class BatchBuilder {
@@ -252,8 +258,8 @@ function headersSize(headers: HeadersPart): number {
   let size = varintSize(headers.length)
   for (const { key, value } of headers) {
     const keySize = utf8Length(key)
-    size += varintSize(keySize) + keySize
-    size += value === null ? 1 : varintSize(value.length) + value.length
+    const valueSize = sizeOfPart(value)
+    size += varintSize(keySize) + keySize + varintSize(valueSize) + Math.max(0, valueSize)
   }
   return size
 }

@@ -3,6 +3,7 @@ export {
   BatchBuilder,
   type BatchFields,
   encodeHeaders,
+  type HeaderPart,
   type HeadersPart,
   type RecordPart,
   sizeOfPart,

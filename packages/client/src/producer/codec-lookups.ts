@@ -1,11 +1,29 @@
 // Encodes records once their codecs have looked up what they need, such as the id of a schema. Meanwhile the records
 // keep their places in their topic's lane.
 
+import { sizeOfPart } from '@actorlog/records'
+import { type Codec, copyForEncoding } from '../codec.ts'
 import { Deadline } from '../deadline.ts'
 import { ActorlogError } from '../errors.ts'
 import type { AnyTopic } from '../topic.ts'
 import type { Cluster } from '../wire/cluster.ts'
-import { type DeferredRecord, invalidAt } from './given-record.ts'
+import { invalidAt } from './given-record.ts'
+import { type OutgoingRecord, sizeBound } from './outgoing-batch.ts'
+import type { ProducerRecord } from './producer.ts'
+import {
+  copyOfRecord,
+  encodePart,
+  RecordEncoder,
+  RepeatedHeaders,
+  type SendCall,
+} from './record-encoder.ts'
+
+/** A record whose codecs are not ready. */
+export interface DeferredRecord extends OutgoingRecord {
+  readonly deferred: NonNullable<OutgoingRecord['deferred']>
+  /** Call it once they are. */
+  encode(): OutgoingRecord
+}
 
 /** The lookups of one producer. */
 export class CodecLookups {
@@ -37,6 +55,36 @@ export class CodecLookups {
     this.#limited.set(lookup, limited)
     return limited
   }
+}
+
+/** Checks and encodes the record, but a key or value whose codec looks something up is only copied. */
+export function deferredOf(
+  topic: AnyTopic,
+  call: SendCall,
+  given: ProducerRecord<unknown, unknown> | undefined,
+  index: number,
+): DeferredRecord {
+  const copies = new Map<'key' | 'value', unknown>()
+  const copying = (part: 'key' | 'value'): Codec<unknown, unknown> => {
+    if (topic[part]?.prepareEncode === undefined) return topic[part]
+    const encode = (value: unknown): null => {
+      copies.set(part, copyForEncoding(value))
+      return null
+    }
+    return { ...topic[part], encode }
+  }
+  const codecs = { key: copying('key'), value: copying('value') }
+  const encoder = new RecordEncoder({ ...topic, ...codecs }, call, new RepeatedHeaders())
+  const record = copyOfRecord(encoder.encode(given, index), true)
+  const encode = (): OutgoingRecord => {
+    const [key = null, value = null] = (['key', 'value'] as const).map((part) =>
+      copies.has(part) ? encodePart(topic, part, topic[part], copies.get(part)) : record[part],
+    )
+    const [keySize, valueSize] = [sizeOfPart(key), sizeOfPart(value)]
+    const sizeBytes = sizeBound(keySize, valueSize, record.headers)
+    return { ...record, key, keySize, value, valueSize, sizeBytes }
+  }
+  return { ...record, deferred: { result: undefined }, encode }
 }
 
 /** Gives each record of one call its result; if one does not fit, none is sent. */

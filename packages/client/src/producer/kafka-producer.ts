@@ -14,18 +14,9 @@ import { callOptionNames, warnOfUnknownOptions } from '../unknown-options.ts'
 import type { Cluster } from '../wire/cluster.ts'
 import type { TopicView } from '../wire/cluster-view.ts'
 import { wireBytes } from '../wire-number.ts'
-import { CodecLookups, encodeAfter } from './codec-lookups.ts'
+import { CodecLookups, type DeferredRecord, deferredOf, encodeAfter } from './codec-lookups.ts'
 import { BatchDelivery, SendDelivery, Tally } from './deliveries.ts'
-import {
-  type DeferredRecord,
-  deferredOf,
-  expectArray,
-  expectRecords,
-  expectTopic,
-  invalidAt,
-  outgoingOf,
-  withOwnBytes,
-} from './given-record.ts'
+import { expectArray, expectRecords, expectTopic, invalidAt } from './given-record.ts'
 import type { Delivery, OutgoingRecord } from './outgoing-batch.ts'
 import type {
   BatchMetadata,
@@ -36,6 +27,7 @@ import type {
   RecordMetadata,
 } from './producer.ts'
 import { producerOptionNames } from './producer.ts'
+import { copyOfRecord, RecordEncoder, type SendCall } from './record-encoder.ts'
 import { RecordWriter } from './record-writer.ts'
 import { Sender, type SenderOptions, type TransactionalWrites } from './sender.ts'
 import { TopicLane } from './topic-lane.ts'
@@ -199,32 +191,47 @@ export class KafkaProducer implements Producer {
     return new Promise((resolve, reject) => {
       const lane = this.#openLane(topic)
       expectArray(records, waitingMax)
-      const count = records.length
-      const delivery = new BatchDelivery(lane.name, count, resolve, reject)
+      this.#expectSpaceToWait(lane, records.length)
+      const delivery = new BatchDelivery(lane.name, records.length, resolve, reject)
       const typed = typeof topic === 'string' ? lane.raw : topic
-      const { clock } = this.#cluster.doors
-      const now = clock.now()
-      const timestamp = clock.timestamp()
-      // Everything that can refuse the call comes before the first record joins a batch.
-      const outgoing = new Array<OutgoingRecord>(count)
+      const call = this.#callOf(delivery, trace)
       const lookup = this.#lookups.of(typed)
-      const deferred: DeferredRecord[] = []
-      let index = 0
-      try {
-        for (; index < count; index++) {
-          const given = records[index]
-          if (lookup)
-            deferred.push(deferredOf(typed, given, delivery, index, now, timestamp, trace))
-          else outgoing[index] = outgoingOf(typed, given, delivery, index, now, timestamp, trace)
+      if (lookup === undefined) return this.#writeAll(lane, typed, call, records)
+      const deferred = Array.from(records, (given, index) => {
+        try {
+          return deferredOf(typed, call, given, index)
+        } catch (error) {
+          throw invalidAt(index, error)
         }
-      } catch (error) {
-        throw invalidAt(index, error)
-      }
-      this.#expectSpaceToWait(lane, count)
-      const { view } = lane
-      if (lookup) this.#defer(lane, lookup, deferred)
-      else for (const record of outgoing) this.#admit(lane, view, record)
+      })
+      this.#defer(lane, lookup, deferred)
     })
+  }
+
+  /** Encodes the records straight into their partitions' open batches. If one is malformed, all are taken back. */
+  #writeAll(lane: TopicLane, topic: AnyTopic, call: SendCall, records: readonly AnyRecord[]): void {
+    const { view } = lane
+    const encoder = new RecordEncoder(topic, call, lane.repeatedHeaders)
+    /** From the first that cannot join a batch at once. Waiting could not be taken back: it may create the topic. */
+    const rest: OutgoingRecord[] = []
+    let index = 0
+    try {
+      for (const count = records.length; index < count; index++) {
+        const record = encoder.encode(records[index], index)
+        if (view !== undefined && rest.length === 0 && this.#mayPlace(lane, record))
+          this.#place(lane, view, record)
+        else rest.push(copyOfRecord(record, false))
+      }
+    } catch (error) {
+      if (index > rest.length) this.#sender.withdraw(lane.name, call.delivery)
+      throw invalidAt(index, error)
+    }
+    for (const record of rest) this.#admit(lane, record)
+  }
+
+  #callOf(delivery: Delivery, trace: TraceHeaders | undefined): SendCall {
+    const { clock } = this.#cluster.doors
+    return { delivery, sentAt: clock.now(), timestamp: clock.timestamp(), trace }
   }
 
   /** For records that a later call of `sendWritten` sends. */
@@ -246,7 +253,7 @@ export class KafkaProducer implements Producer {
     const lane = this.#openLane(topic)
     for (const each of writer.take(topic, tally, this.#cluster.doors.clock.now())) {
       tally.begun += each.builder?.recordCount ?? 1
-      this.#admit(lane, lane.view, each)
+      this.#admit(lane, each)
       if (this.#waiting < waitingMax / 100) continue
       await tally.oneDone()
       if (tally.error !== undefined) break
@@ -399,23 +406,11 @@ export class KafkaProducer implements Producer {
   ): void {
     const lane = this.#openLane(topic)
     const typed = typeof topic === 'string' ? lane.raw : topic
-    const { clock } = this.#cluster.doors
+    const call = this.#callOf(delivery, trace)
     const lookup = this.#lookups.of(typed)
-    if (lookup) {
-      const record = deferredOf(
-        typed,
-        given,
-        delivery,
-        index,
-        clock.now(),
-        clock.timestamp(),
-        trace,
-      )
-      this.#defer(lane, lookup, [record])
-      return
-    }
-    const record = outgoingOf(typed, given, delivery, index, clock.now(), clock.timestamp(), trace)
-    this.#admit(lane, lane.view, record)
+    if (lookup) this.#defer(lane, lookup, [deferredOf(typed, call, given, index)])
+    else
+      this.#admit(lane, new RecordEncoder(typed, call, lane.repeatedHeaders).encode(given, index))
   }
 
   #defer(lane: TopicLane, lookup: Promise<unknown>, records: readonly DeferredRecord[]): void {
@@ -430,15 +425,16 @@ export class KafkaProducer implements Producer {
     })
   }
 
-  #admit(lane: TopicLane, view: TopicView | undefined, record: OutgoingRecord): void {
-    if (record.sizeBytes > lane.recordBytesMax) {
-      failAll(record, tooLarge(lane.name, this.#requestBytes))
-      return
-    }
+  #admit(lane: TopicLane, record: OutgoingRecord): void {
+    const { view } = lane
+    if (view !== undefined && this.#mayPlace(lane, record)) this.#place(lane, view, record)
+    else if (record.sizeBytes <= lane.recordBytesMax) this.#wait(lane, record)
+    else failAll(record, tooLarge(lane.name, this.#requestBytes))
+  }
+
+  #mayPlace(lane: TopicLane, { sizeBytes }: OutgoingRecord): boolean {
     const isBehindOthers = lane.hasWaiting || this.#line.size > 0
-    if (view === undefined || isBehindOthers || !this.#hasRoom(record.sizeBytes)) {
-      this.#wait(lane, record)
-    } else this.#place(lane, view, record)
+    return sizeBytes <= lane.recordBytesMax && !isBehindOthers && this.#hasRoom(sizeBytes)
   }
 
   /** Appends immediately: the topic is known and the buffer has space. */
@@ -464,7 +460,7 @@ export class KafkaProducer implements Producer {
     this.#waitingBytes += record.sizeBytes
     // Beyond the buffer's size, copies would have no bound.
     const fits = this.#usedBytes + this.#waitingBytes <= this.#bufferBytes
-    lane.wait(fits && record.deferred === undefined ? withOwnBytes(record) : record)
+    lane.wait((record.deferred ?? record.builder) ? record : copyOfRecord(record, fits))
     if (lane.view !== undefined) this.#queue(lane)
     else this.#find(lane)
   }

@@ -4,10 +4,12 @@
 import { assert } from '@actorlog/assert'
 import type { Millis } from '@actorlog/ports'
 import {
-  type BatchBuilder,
+  BatchBuilder,
+  type HeadersPart,
   RecordBatch,
   type RecordHeader,
   type RecordPart,
+  readRecords,
   sizeOfPart,
 } from '@actorlog/records'
 import type { TopicPartition } from '../consumer/consumer.ts'
@@ -39,7 +41,7 @@ export interface OutgoingRecord {
   /** Their `sizeOfPart`. */
   readonly keySize: number
   readonly valueSize: number
-  readonly headers: readonly RecordHeader[]
+  readonly headers: HeadersPart
   readonly timestamp: number
   /** Undefined: the producer chooses. */
   readonly partition: number | undefined
@@ -54,6 +56,16 @@ export interface OutgoingRecord {
   readonly deferred?: { result: OutgoingRecord | ActorlogError | undefined }
   /** Set if it stands for all records of this builder, which become a batch of their own. */
   readonly builder?: BatchBuilder
+}
+
+/** An upper bound on a record's size in a batch. */
+export function sizeBound(keySize: number, valueSize: number, headers: HeadersPart): number {
+  let size = 0
+  if (headers instanceof Uint8Array) size = headers.length
+  else
+    for (const { key, value } of headers)
+      size += 10 + key.length * 3 + Math.max(0, sizeOfPart(value))
+  return BatchBuilder.recordSizeBound(Math.max(0, keySize), Math.max(0, valueSize), size)
 }
 
 /** A record that was read from a batch, to be sent again. */
@@ -172,6 +184,35 @@ export class OutgoingBatch {
     this.#indexes.push(index)
     this.#counts.push(added)
     this.#timestamps.push(timestamp)
+  }
+
+  /** Whether one of the call's records is in it. */
+  has(delivery: Delivery): boolean {
+    return this.#deliveries.includes(delivery)
+  }
+
+  /**
+   * Takes the records of a call out of the open batch, by writing the others again. That is rare, and a mark would not
+   * do: a codec may itself send, between two records of its call.
+   */
+  withdraw(delivery: Delivery): void {
+    const builder = this.#builder
+    assert(builder !== undefined, 'records are withdrawn before their batch is sent')
+    const { records } = readRecords(builder.build(), 0)
+    const origins = this.#origins()
+    builder.reset()
+    for (const runs of [this.#deliveries, this.#indexes, this.#counts, this.#timestamps])
+      runs.length = 0
+    this.#recordCount = 0
+    this.bufferedBytes = 0
+    const { createdAt: sentAt, partition } = this
+    for (const [index, origin] of origins.entries()) {
+      if (origin.delivery === delivery) continue
+      const record = records[index] as SplitRecord
+      const sizeBytes = sizeBound(sizeOfPart(record.key), sizeOfPart(record.value), record.headers)
+      const outgoing = outgoingFrom(record, { ...origin, partition, sentAt, sizeBytes })
+      this.tryAppend(outgoing, Number.POSITIVE_INFINITY)
+    }
   }
 
   /** For each record, its call and its place in that. */

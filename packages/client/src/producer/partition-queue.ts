@@ -13,6 +13,7 @@ import { assert } from '@actorlog/assert'
 import type { Millis } from '@actorlog/ports'
 import type { BatchBuilder } from '@actorlog/records'
 import {
+  type Delivery,
   type Numbering,
   OutgoingBatch,
   type OutgoingRecord,
@@ -113,6 +114,18 @@ export class PartitionQueue {
     const expected = last?.isOpen === true ? Math.min(batchBytes, 2 * last.sizeBytes) : undefined
     this.#begin(record, this.#options.acquireBuilder(expected)).tryAppend(record, batchBytes)
     return true
+  }
+
+  /** Takes back what a call has just appended. Returns the bytes of the buffer that this frees. */
+  withdraw(delivery: Delivery): number {
+    let freedBytes = 0
+    for (const batch of this.#queued.filter((it) => it.has(delivery))) {
+      freedBytes += batch.bufferedBytes
+      batch.withdraw(delivery)
+      freedBytes -= batch.bufferedBytes
+    }
+    this.#queued = this.#queued.filter((batch) => batch.recordCount > 0)
+    return freedBytes
   }
 
   #begin({ sentAt: createdAt }: OutgoingRecord, builder: BatchBuilder): OutgoingBatch {

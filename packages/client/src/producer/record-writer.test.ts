@@ -4,7 +4,7 @@ import { errorCodes } from '@actorlog/protocol'
 import t from 'tap'
 import { clientWorld } from '../testing/client-world.ts'
 import { recordWriterOf, sendWritten } from '../transactions/transactional-producer.ts'
-import { NO_HEADERS } from './record-writer.ts'
+import { NO_HEADERS } from './given-record.ts'
 
 const PARTITIONS = 3
 const TEXTS = ['a', '', 'größer', '配送😀', 'x'.repeat(300), `${'é'.repeat(40)}\ud800`]

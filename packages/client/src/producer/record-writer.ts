@@ -10,20 +10,14 @@ import {
   readRecords,
   sizeOfPart,
 } from '@actorlog/records'
-import type { AnyTopic } from '../topic.ts'
-import type { TopicView } from '../wire/cluster-view.ts'
-import { outgoingOf } from './given-record.ts'
 import { type Delivery, type OutgoingRecord, outgoingFrom } from './outgoing-batch.ts'
-import type { Partitioner } from './partitioner.ts'
 import type { RawRecord } from './producer.ts'
+import { NO_CALL, RecordEncoder } from './record-encoder.ts'
+import type { TopicLane } from './topic-lane.ts'
 
 /** What a writer needs of its producer. */
 export interface WriterHost {
-  laneOf(topic: string): {
-    readonly raw: AnyTopic
-    readonly view: TopicView | undefined
-    readonly partitioner: Partitioner
-  }
+  laneOf(topic: string): TopicLane
   acquireBuilder(expectedBytes?: number): BatchBuilder
   readonly batchBytes: number
 }
@@ -34,8 +28,6 @@ export interface RecordParts {
   readonly value: RecordPart
   readonly headers: HeadersPart
 }
-
-export const NO_HEADERS: HeadersPart = []
 
 /** The records of a topic that a broker would refuse first. */
 export interface RecordExtremes {
@@ -55,7 +47,6 @@ const RECORD_BYTES = 36
 const UNPLACED = -1
 /** A commit may write a single record to each of hundreds of partitions. */
 const FIRST_BYTES = 1024
-const NO_DELIVERY: Delivery = { delivered() {}, failed() {} }
 const NO_RECORD = { key: null, value: null, headers: [], timestamp: -1 }
 
 class WrittenBatch implements RecordExtremes {
@@ -92,8 +83,9 @@ export class TopicWriter {
   batchBytes: number
   readonly batches: WrittenBatch[] = []
   readonly #writer: RecordWriter
-  readonly #lane: ReturnType<WriterHost['laneOf']>
-  readonly #view: TopicView | undefined
+  readonly #lane: TopicLane
+  readonly #view: TopicLane['view']
+  readonly #encoder: RecordEncoder
   /** By partition. */
   readonly #open = new Map<number, WrittenBatch>()
   #last: WrittenBatch | undefined
@@ -104,11 +96,12 @@ export class TopicWriter {
     this.#writer = writer
     this.#lane = host.laneOf(name)
     this.#view = this.#lane.view
+    this.#encoder = new RecordEncoder(this.#lane.raw, NO_CALL, this.#lane.repeatedHeaders)
   }
 
   /** As `write`, for a record as `send` takes it. Throws for a malformed one. */
   add(record: RawRecord): number {
-    const it = outgoingOf(this.#lane.raw, record, NO_DELIVERY, 0, 0, -1)
+    const it = this.#encoder.encode(record, 0)
     const { timestamp, key, value, headers, partition, keySize, valueSize } = it
     return this.write(
       timestamp < 0 ? undefined : timestamp,
@@ -257,6 +250,6 @@ function fits(builder: BatchBuilder, sizeBytes: number, batchBytes: number): boo
 function bytesOfHeaders(headers: HeadersPart): number {
   if (headers instanceof Uint8Array) return headers.length
   let size = 0
-  for (const { key, value } of headers) size += key.length + (value?.length ?? 0)
+  for (const { key, value } of headers) size += key.length + Math.max(0, sizeOfPart(value))
   return size
 }

@@ -12,7 +12,7 @@ import type { Cluster } from '../wire/cluster.ts'
 import { LeaderWatch } from '../wire/leader-watch.ts'
 import { doubtsLeader, movesLeader, refused } from '../wire/refused.ts'
 import { Identity } from './identity.ts'
-import type { OutgoingBatch, OutgoingRecord, ProducerIdentity } from './outgoing-batch.ts'
+import type { Delivery, OutgoingBatch, OutgoingRecord, ProducerIdentity } from './outgoing-batch.ts'
 import { PartitionQueue, type QueueOptions } from './partition-queue.ts'
 import { provesNotWritten } from './produce-errors.ts'
 import {
@@ -93,8 +93,8 @@ export class Sender {
   readonly #spares: BatchBuilder[] = []
   readonly #flushes = new Set<{ left: Set<OutgoingBatch>; resolve: () => void }>()
   readonly #whenIdle: (() => void)[] = []
-  /** The queue of the previous record, which is usually that of the next. */
-  #lastQueue: PartitionQueue | undefined
+  /** The queues of the previous record's topic, which is usually that of the next. */
+  #last: { readonly topic: string; readonly queues: Map<number, PartitionQueue> } | undefined
   #isFlushing = false
   #cancelPump: (() => void) | undefined
   #pumpAt = Number.POSITIVE_INFINITY
@@ -136,10 +136,7 @@ export class Sender {
   }
 
   append(topic: string, partition: number, record: OutgoingRecord): void {
-    const last = this.#lastQueue
-    const isSame = last?.partition === partition && last.topic === topic
-    const queue = isSame ? last : this.#queue(topic, partition)
-    this.#lastQueue = queue
+    const queue = this.#queue(topic, partition)
     // The first record of a batch has set its timers.
     if (!queue.append(record)) return
     this.#active.add(queue)
@@ -149,6 +146,16 @@ export class Sender {
       this.#pumpSoon(readyAt - this.#cluster.doors.clock.now())
     }
     this.#expireAt(record.sentAt + this.#options.deliveryTimeoutMs)
+  }
+
+  /** Takes back what a call has appended in this turn, in which nothing is sent. */
+  withdraw(topic: string, delivery: Delivery): void {
+    let freedBytes = 0
+    for (const queue of this.#queues.get(topic)?.values() ?? []) {
+      freedBytes += queue.withdraw(delivery)
+      if (!queue.hasQueued) this.#active.delete(queue)
+    }
+    this.#options.released(freedBytes)
   }
 
   /** Whether batches are sent without lingering, as while a caller waits for memory or a flush. */
@@ -197,7 +204,7 @@ export class Sender {
     }
     for (const queue of queues) this.#active.delete(queue)
     this.#queues.delete(topic)
-    this.#lastQueue = undefined
+    this.#last = undefined
     return true
   }
 
@@ -220,16 +227,16 @@ export class Sender {
     this.#requests.close()
     for (const batch of this.#unsettled()) this.#settle(batch, () => batch.failed(() => error))
     this.#queues.clear()
-    this.#lastQueue = undefined
+    this.#last = undefined
     this.#active.clear()
   }
 
   #queue(topic: string, partition: number): PartitionQueue {
-    let queues = this.#queues.get(topic)
-    if (queues === undefined) {
-      queues = new Map()
-      this.#queues.set(topic, queues)
+    if (this.#last?.topic !== topic) {
+      this.#last = { topic, queues: this.#queues.get(topic) ?? new Map() }
+      this.#queues.set(topic, this.#last.queues)
     }
+    const { queues } = this.#last
     let queue = queues.get(partition)
     if (queue === undefined) {
       const bytesMax = this.requestSize.batchBytesMax(topic)

@@ -6,9 +6,9 @@ import { clientWorld, outcomes } from '../testing/client-world.ts'
 import { answerers } from '../testing/memory-answers.ts'
 import { numbered } from '../testing/reading.ts'
 import { rawTopic } from '../topic.ts'
-import { outgoingOf } from './given-record.ts'
 import type { OutgoingBatch } from './outgoing-batch.ts'
 import { PartitionQueue } from './partition-queue.ts'
+import { NO_CALL, RecordEncoder, RepeatedHeaders } from './record-encoder.ts'
 
 t.test(
   'a batch that the old leader wrote but never acknowledged is not written twice',
@@ -67,7 +67,9 @@ t.test('a batch behind a gap that a repeated batch has left is not numbered anew
   const take = () => queue.take(0, { producerId: 1, producerEpoch: 0 }, true) as OutgoingBatch
   const send = () => {
     const delivery = { delivered() {}, failed() {} }
-    queue.append(outgoingOf(rawTopic('orders'), { value: 'a' }, delivery, 0, 0, 0))
+    const call = { ...NO_CALL, delivery, timestamp: 0 }
+    const encoder = new RecordEncoder(rawTopic('orders'), call, new RepeatedHeaders())
+    queue.append(encoder.encode({ value: 'a' }, 0))
     return take()
   }
   queue.written(send(), 0)

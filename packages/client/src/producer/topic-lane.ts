@@ -6,6 +6,7 @@ import type { Cluster } from '../wire/cluster.ts'
 import type { TopicView } from '../wire/cluster-view.ts'
 import type { OutgoingRecord } from './outgoing-batch.ts'
 import { Partitioner } from './partitioner.ts'
+import { RepeatedHeaders } from './record-encoder.ts'
 
 /** The records of one topic before they join a batch. */
 export class TopicLane {
@@ -13,6 +14,7 @@ export class TopicLane {
   /** The topic as a caller means it who gives only its name. */
   readonly raw: AnyTopic
   readonly partitioner: Partitioner
+  readonly repeatedHeaders: RepeatedHeaders = new RepeatedHeaders()
   /** A larger record would exceed `requestBytes`. */
   readonly recordBytesMax: number
   /** Whether a lookup of the topic is in flight. */
