@@ -104,7 +104,6 @@ export {
 export { nodeDoors } from './node-doors.ts'
 export { onAbort } from './on-abort.ts'
 export { NO_HEADERS } from './producer/given-record.ts'
-export { checkedRecord, copyOfPart } from './producer/record-encoder.ts'
 export type {
   BatchMetadata,
   Compression,
@@ -114,10 +113,11 @@ export type {
   RawRecord,
   RecordMetadata,
 } from './producer/producer.ts'
-export {
-  type RecordExtremes,
-  type RecordParts,
-  type RecordWriter,
+export { checkedRecord, copyOfPart } from './producer/record-encoder.ts'
+export type {
+  RecordExtremes,
+  RecordParts,
+  RecordWriter,
 } from './producer/record-writer.ts'
 export { SendBatchError } from './producer/send-batch-error.ts'
 export { type AnyHeaders, type HeadersInput, lastHeader, RecordHeaders } from './record-headers.ts'

@@ -353,3 +353,19 @@ t.test('leader epochs are trusted from Kafka 2.4 on', async (t) => {
   }
   await end()
 })
+
+t.test('lookups in a row do not pause, and those of one moment share a request', async (t) => {
+  const { cluster, client, until, world, end } = await clientWorld()
+  cluster.createTopic('orders')
+  const describe = () => client.admin.describeTopics(['orders'], { offsets: false })
+  await until(describe())
+  let requests = 0
+  cluster.intercept = ({ api }) => void (api === 'Metadata' && requests++)
+  const begun = world.now
+  for (let count = 0; count < 40; count++) await until(describe())
+  t.equal(requests, 40)
+  t.ok(world.now - begun < 400, `${world.now - begun} ms of virtual time`)
+  await until(Promise.all(Array.from({ length: 40 }, describe)))
+  t.equal(requests, 41)
+  await end()
+})

@@ -7,7 +7,14 @@ import t from 'tap'
 
 t.setTimeout(600_000)
 
-const BYTES_MAX = { read: 600, 'read-write': 900, map: 2300, 'by-key': 2300, 'by-new-key': 6200 }
+const BYTES_MAX = {
+  read: 600,
+  'read-write': 700,
+  'same-headers': 1150,
+  map: 2300,
+  'by-key': 2300,
+  'by-new-key': 6200,
+}
 
 // What is optimized allocates less, and with this flag that depends on the count of calls, not on the machine.
 const program = fileURLToPath(new URL('fixtures/record-allocation.js', import.meta.url))

@@ -1,6 +1,6 @@
 // A topic that a broker names without its partitions is asked for again, and never counted as having none.
 import t from 'tap'
-import { describeTopic, ensureTopic, findTopic } from './topics.ts'
+import { describeTopic, describeTopicInTurn, ensureTopic, findTopic } from './topics.ts'
 
 function clientWith(staleAnswers: number) {
   let [now, asked] = [0, 0]
@@ -27,4 +27,11 @@ t.test('it is described once it has partitions', async (t) => {
 t.test('if that lasts, it is not taken for missing', async (t) => {
   const found = findTopic(clientWith(Number.POSITIVE_INFINITY), 'a')
   await t.rejects(found, { code: 'LEADER_NOT_AVAILABLE', retriable: true })
+})
+
+t.test('a caller that asks again and again does so once in 50 ms', async (t) => {
+  const client = clientWith(0)
+  for (let count = 0; count < 5; count++) await describeTopicInTurn(client, 'a')
+  const { clock } = (client as { doors: { clock: { now(): number } } }).doors
+  t.equal(clock.now(), 4 * 50)
 })

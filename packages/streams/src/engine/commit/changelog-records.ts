@@ -23,7 +23,7 @@ function encodedHeaders(headers: Readonly<Record<string, string>>): Uint8Array {
   let bytes = headerBytes.get(headers)
   if (bytes === undefined) {
     const pairs = Object.entries(headers)
-    bytes = encodeHeaders(pairs.map(([key, value]) => ({ key, value: Buffer.from(value) })))
+    bytes = encodeHeaders(pairs.map(([key, value]) => ({ key, value })))
     headerBytes.set(headers, bytes)
   }
   return bytes
