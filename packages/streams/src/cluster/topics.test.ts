@@ -2,15 +2,17 @@
 import t from 'tap'
 import { describeTopic, describeTopicInTurn, ensureTopic, findTopic } from './topics.ts'
 
-function clientWith(staleAnswers: number) {
+function clientWith(staleAnswers: number, unknownAnswers = 0) {
   let [now, asked] = [0, 0]
   const timer = (ms: number, due: () => void) => {
     now += ms
     queueMicrotask(due)
   }
-  const describeTopics = async () => [
-    { id: 'id', partitions: asked++ < staleAnswers ? [] : [{ replicas: [1] }] },
-  ]
+  const describeTopics = async () => {
+    if (asked++ < unknownAnswers)
+      throw Object.assign(new Error('unknown'), { code: 'UNKNOWN_TOPIC_OR_PARTITION' })
+    return [{ id: 'id', partitions: asked <= staleAnswers ? [] : [{ replicas: [1] }] }]
+  }
   return { admin: { describeTopics }, doors: { clock: { now: () => now }, timer } } as never
 }
 
@@ -34,4 +36,12 @@ t.test('a caller that asks again and again does so once in 50 ms', async (t) => 
   for (let count = 0; count < 5; count++) await describeTopicInTurn(client, 'a')
   const { clock } = (client as { doors: { clock: { now(): number } } }).doors
   t.equal(clock.now(), 4 * 50)
+})
+
+t.test('a broker that has yet to learn of a topic does not make it missing', async (t) => {
+  const identity = { name: 'a', id: 'id', partitions: 1 }
+  t.strictSame(await describeTopic(clientWith(0, 20), 'a'), identity)
+  t.strictSame(await findTopic(clientWith(0, 2), 'a'), identity)
+  t.equal(await findTopic(clientWith(0, 3), 'a'), undefined)
+  await t.rejects(describeTopic(clientWith(0, 100), 'a'), { code: 'UNKNOWN_TOPIC_OR_PARTITION' })
 })

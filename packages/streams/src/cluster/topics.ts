@@ -12,6 +12,10 @@ import { sleep } from './thread-client.ts'
 
 const KNOWN_WITHIN_MS = 10_000
 const RETRY_MS = 50
+/** Each lookup goes to another broker, which may learn of a new topic this much later than the one before. */
+const LAG_MS = 2000
+const BROKERS_ASKED = 3
+const UNKNOWN = 'UNKNOWN_TOPIC_OR_PARTITION'
 const TURN_MS = 50
 
 /** For each client: when its last turn was, by the monotonic clock, and the wait for the next. */
@@ -47,7 +51,12 @@ export async function ensureTopic(
   return { ...(await onceKnown(client, describe)), isNew }
 }
 
-export async function describeTopic(client: Client, name: string): Promise<TopicIdentity> {
+/** For a topic that should exist. Rejects if it stays unknown. */
+export function describeTopic(client: Client, name: string): Promise<TopicIdentity> {
+  return onceKnown(client, () => identify(client, name), UNKNOWN, LAG_MS)
+}
+
+async function identify(client: Client, name: string): Promise<TopicIdentity> {
   const { id, partitions } = await withPartitions(client, name)
   return { name, id, partitions: partitions.length }
 }
@@ -78,14 +87,17 @@ function withPartitions(client: Client, name: string): Promise<TopicDescription>
   return onceKnown(client, describe, 'LEADER_NOT_AVAILABLE')
 }
 
-/** Undefined if the topic does not exist. */
-export function findTopic(client: Client, name: string): Promise<TopicIdentity | undefined> {
-  return unlessMissing(describeTopic(client, name))
+/** Undefined if the topic does not exist. That is usual, so further brokers are asked, but none is waited for. */
+export async function findTopic(client: Client, name: string): Promise<TopicIdentity | undefined> {
+  for (let asked = 1; ; asked++) {
+    const found = await unlessMissing(identify(client, name))
+    if (found !== undefined || asked === BROKERS_ASKED) return found
+  }
 }
 
 function unlessMissing<Found>(lookUp: Promise<Found>): Promise<Found | undefined> {
   return lookUp.catch((error: unknown) => {
-    if (codeOf(error) === 'UNKNOWN_TOPIC_OR_PARTITION') return undefined
+    if (codeOf(error) === UNKNOWN) return undefined
     throw error
   })
 }
@@ -99,9 +111,10 @@ export function partitionsOf({ name, partitions }: TopicIdentity): TopicPartitio
 export async function onceKnown<Result>(
   { doors }: Client,
   call: () => Promise<Result>,
-  notYet = 'UNKNOWN_TOPIC_OR_PARTITION',
+  notYet: string = UNKNOWN,
+  withinMs: number = KNOWN_WITHIN_MS,
 ): Promise<Result> {
-  const endsAt = doors.clock.now() + KNOWN_WITHIN_MS
+  const endsAt = doors.clock.now() + withinMs
   for (;;) {
     try {
       return await call()

@@ -3,7 +3,6 @@ import {
   type AnyTopic,
   checkedRecord,
   copyForEncoding,
-  copyOfPart,
   encodeToText,
   type ProducerRecord,
   type RawRecord as RawOutput,
@@ -144,6 +143,6 @@ export class Outputs {
 /** Throws for a malformed field, and replaces the headers and the Date, which the caller may use again. */
 function takeFields(topic: string, output: Output): void {
   const { headers, timestamp } = checkedRecord(topic, output).record
-  output.headers = headers.map(([name, value]) => [name, copyOfPart(value)] as const)
+  output.headers = headers.map(([name, value]) => [name, value && new Uint8Array(value)] as const)
   if (timestamp !== undefined) output.timestamp = timestamp
 }

@@ -24,7 +24,7 @@ import type { Queue, Step } from '../records/steps.ts'
 import type { ProcessorSettings } from '../settings.ts'
 import { sourceName } from '../time/watermark.ts'
 
-type Header = readonly [name: string, value: RecordPart]
+type Header = readonly [name: string, value: Uint8Array | null]
 
 /** The header that carries event time, for the outputs of one source and time. */
 interface OriginHeader {
