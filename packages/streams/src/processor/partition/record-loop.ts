@@ -43,7 +43,9 @@ export class RecordLoop {
   readonly #hasWindowsOrTimers: boolean
   readonly #origins = new OriginReader()
   readonly #repartitioned = new RepartitionReader()
-  #isKeyedTurn = false
+  #isKeyedTurn = true
+  /** The steps of this turn. One that waits ends a run, but not the turn. */
+  #turnSteps = 0
 
   constructor(settings: ProcessorSettings, parts: LoopParts) {
     this.#settings = settings
@@ -56,16 +58,25 @@ export class RecordLoop {
   run(count: number): Stepped {
     const { keyed } = this.#parts
     if (keyed === undefined) return this.#runOf(undefined, count)
+    const stepped =
+      this.#turnSteps < count && this.#runOf(this.#isKeyedTurn ? keyed : undefined, count)
+    return stepped || this.#nextTurn(keyed, count) || this.#nextTurn(keyed, count)
+  }
+
+  #nextTurn(keyed: Input, count: number): Stepped {
     this.#isKeyedTurn = !this.#isKeyedTurn
-    if (this.#isKeyedTurn) return this.#runOf(keyed, count) || this.#runOf(undefined, count)
-    return this.#runOf(undefined, count) || this.#runOf(keyed, count)
+    this.#turnSteps = 0
+    return this.#runOf(this.#isKeyedTurn ? keyed : undefined, count)
   }
 
   #runOf(keyed: Input | undefined, count: number): Stepped {
     const { task, queues } = this.#parts
     const { isStateful } = this.#settings
     for (let steps = 0; ; ) {
-      const stepped = keyed === undefined ? this.#stepSources() : this.#stepKeyed(keyed)
+      // Before the clock sees the next record, whose timestamp may set it back.
+      const fired = steps > 0 && queues.fireNext()
+      const stepped = fired || (keyed === undefined ? this.#stepSources() : this.#stepKeyed(keyed))
+      this.#turnSteps++
       if (stepped !== true) return stepped || steps > 0
       if (++steps === count || queues.hasBlocked || (isStateful && queues.isLarge)) return true
       if (!task.mayGoOn()) return true
