@@ -113,7 +113,7 @@ export type {
   RawRecord,
   RecordMetadata,
 } from './producer/producer.ts'
-export { checkedRecord, copyOfPart } from './producer/record-encoder.ts'
+export { checkedRecord } from './producer/record-encoder.ts'
 export type {
   RecordExtremes,
   RecordParts,

@@ -4,7 +4,7 @@ import { assert } from '@actorlog/assert'
 import { utf8Length, varintSize, varlongSize, writeUtf8 } from '@actorlog/bytes'
 import type { Codec, CodecName } from './compression/codec.ts'
 import { codecNamed } from './compression/index.ts'
-import type { RecordCursor } from './record.ts'
+import { RecordCursor } from './record.ts'
 import * as RecordBatch from './record-batch.ts'
 
 /** Header fields of a batch. The defaults are those of a client's plain batch. */
@@ -207,6 +207,22 @@ export class BatchBuilder {
     } else if (!this.#fixedBase) this.#baseTimestamp = -1
   }
 
+  /** Keeps the first `count` records. The result reads the others, from a copy. */
+  truncate(count: number): RecordCursor {
+    const cursor = new RecordCursor()
+    const isOpen = cursor.open(this.build(), 0)
+    assert(isOpen, 'a built batch can be read')
+    this.#at = RecordBatch.HEADER_BYTES
+    this.#lastOffsetDelta = -1
+    this.#maxTimestamp = -1
+    for (this.#count = 0; this.#count < count && cursor.next(); this.#count++) {
+      this.#at = cursor.end
+      this.#lastOffsetDelta = cursor.offsetDelta
+      this.#maxTimestamp = Math.max(this.#maxTimestamp, cursor.timestamp)
+    }
+    return cursor
+  }
+
   /** Copies the record under `cursor` to the next offset. */
   appendCopy(cursor: RecordCursor): void {
     const { bytes, offsetStart, end, timestamp } = cursor
@@ -253,7 +269,8 @@ function attributesOf(codecId: number, fields: BatchFields): number {
   )
 }
 
-function headersSize(headers: HeadersPart): number {
+/** The bytes that they take in a record, with their count. */
+export function headersSize(headers: HeadersPart): number {
   if (headers instanceof Uint8Array) return headers.length
   let size = varintSize(headers.length)
   for (const { key, value } of headers) {

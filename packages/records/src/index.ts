@@ -5,6 +5,7 @@ export {
   encodeHeaders,
   type HeaderPart,
   type HeadersPart,
+  headersSize,
   type RecordPart,
   sizeOfPart,
 } from './batch-builder.ts'

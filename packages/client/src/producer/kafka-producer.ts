@@ -149,7 +149,7 @@ export class KafkaProducer implements Producer {
     trace?: TraceHeaders,
   ): Promise<RecordMetadata> {
     return new Promise((resolve, reject) => {
-      this.#append(topic, record, new SendDelivery(resolve, reject), 0, trace)
+      this.#append(topic, record, this.#callOf(new SendDelivery(resolve, reject), trace), 0)
     })
   }
 
@@ -212,13 +212,14 @@ export class KafkaProducer implements Producer {
   #writeAll(lane: TopicLane, topic: AnyTopic, call: SendCall, records: readonly AnyRecord[]): void {
     const { view } = lane
     const encoder = new RecordEncoder(topic, call, lane.repeatedHeaders)
-    /** From the first that cannot join a batch at once. Waiting could not be taken back: it may create the topic. */
+    /** From the first that cannot join a batch at once. A lookup could not be taken back: it may create the topic. */
     const rest: OutgoingRecord[] = []
     let index = 0
     try {
       for (const count = records.length; index < count; index++) {
         const record = encoder.encode(records[index], index)
-        if (view !== undefined && rest.length === 0 && this.#mayPlace(lane, record))
+        const isKnown = view !== undefined && (record.partition ?? 0) < view.count
+        if (isKnown && rest.length === 0 && this.#mayPlace(lane, record))
           this.#place(lane, view, record)
         else rest.push(copyOfRecord(record, false))
       }
@@ -292,13 +293,17 @@ export class KafkaProducer implements Producer {
     expectRecords(records)
     const isLimited = options.signal !== undefined || options.timeout !== undefined
     const deadline = new Deadline(this.#cluster.doors, options, Number.MAX_SAFE_INTEGER)
+    /** The records of an array share it until one waits. Another iterable may take any time for its next. */
+    let call: SendCall | undefined
     /** False if an earlier record has failed. */
     const send = (record: AnyRecord): boolean => {
       checkOpen?.()
       // The caller has already seen the timeout and may send the rest again.
       if (isLimited) deadline.check()
       if (tally.error !== undefined) return false
-      this.#append(topic, record, tally, tally.begun, trace)
+      call ??= this.#callOf(tally, trace)
+      this.#append(topic, record, call, tally.begun)
+      if (this.#waiting > 0 || !Array.isArray(records)) call = undefined
       tally.begun += 1
       return true
     }
@@ -311,6 +316,7 @@ export class KafkaProducer implements Producer {
       } else {
         // `for await` would cost three promises for each record.
         for (const record of records) {
+          if (isThenable(record)) call = undefined
           if (!send(isThenable(record) ? await record : record)) break
           if (this.#waiting > 0) await tally.oneDone()
         }
@@ -397,16 +403,9 @@ export class KafkaProducer implements Producer {
     return this.#lastLane
   }
 
-  #append(
-    topic: AnyTopic | string,
-    given: AnyRecord,
-    delivery: Delivery,
-    index: number,
-    trace: TraceHeaders | undefined,
-  ): void {
+  #append(topic: AnyTopic | string, given: AnyRecord, call: SendCall, index: number): void {
     const lane = this.#openLane(topic)
     const typed = typeof topic === 'string' ? lane.raw : topic
-    const call = this.#callOf(delivery, trace)
     const lookup = this.#lookups.of(typed)
     if (lookup) this.#defer(lane, lookup, [deferredOf(typed, call, given, index)])
     else

@@ -6,10 +6,10 @@ import type { Millis } from '@actorlog/ports'
 import {
   BatchBuilder,
   type HeadersPart,
+  headersSize,
   RecordBatch,
   type RecordHeader,
   type RecordPart,
-  readRecords,
   sizeOfPart,
 } from '@actorlog/records'
 import type { TopicPartition } from '../consumer/consumer.ts'
@@ -60,11 +60,7 @@ export interface OutgoingRecord {
 
 /** An upper bound on a record's size in a batch. */
 export function sizeBound(keySize: number, valueSize: number, headers: HeadersPart): number {
-  let size = 0
-  if (headers instanceof Uint8Array) size = headers.length
-  else
-    for (const { key, value } of headers)
-      size += 10 + key.length * 3 + Math.max(0, sizeOfPart(value))
+  const size = headers.length === 0 ? 0 : headersSize(headers)
   return BatchBuilder.recordSizeBound(Math.max(0, keySize), Math.max(0, valueSize), size)
 }
 
@@ -191,34 +187,34 @@ export class OutgoingBatch {
     return this.#deliveries.includes(delivery)
   }
 
-  /**
-   * Takes the records of a call out of the open batch, by writing the others again. That is rare, and a mark would not
-   * do: a codec may itself send, between two records of its call.
-   */
+  /** Rewinds the open batch to the call's first record. Later records of others stay: a codec may itself send. */
   withdraw(delivery: Delivery): void {
     const builder = this.#builder
     assert(builder !== undefined, 'records are withdrawn before their batch is sent')
-    const { records } = readRecords(builder.build(), 0)
-    const origins = this.#origins()
-    builder.reset()
+    const firstRun = this.#deliveries.indexOf(delivery)
+    const origins = this.#origins(firstRun)
     for (const runs of [this.#deliveries, this.#indexes, this.#counts, this.#timestamps])
-      runs.length = 0
-    this.#recordCount = 0
-    this.bufferedBytes = 0
+      runs.length = firstRun
+    this.#recordCount -= origins.length
+    const cursor = builder.truncate(this.#recordCount)
     const { createdAt: sentAt, partition } = this
-    for (const [index, origin] of origins.entries()) {
+    for (const origin of origins) {
+      cursor.next()
+      const [key, value, headers] = [cursor.key(), cursor.value(), cursor.headers() ?? []]
+      const sizeBytes = sizeBound(cursor.keySizeBytes, cursor.valueSizeBytes, headers)
+      this.bufferedBytes -= sizeBytes
       if (origin.delivery === delivery) continue
-      const record = records[index] as SplitRecord
-      const sizeBytes = sizeBound(sizeOfPart(record.key), sizeOfPart(record.value), record.headers)
+      const record = { key, value, headers, timestamp: cursor.timestamp }
       const outgoing = outgoingFrom(record, { ...origin, partition, sentAt, sizeBytes })
       this.tryAppend(outgoing, Number.POSITIVE_INFINITY)
     }
   }
 
-  /** For each record, its call and its place in that. */
-  #origins(): Pick<OutgoingRecord, 'delivery' | 'index'>[] {
+  /** For each record from a run on, its call and its place in that. */
+  #origins(firstRun = 0): Pick<OutgoingRecord, 'delivery' | 'index'>[] {
     const origins: Pick<OutgoingRecord, 'delivery' | 'index'>[] = []
     for (const [run, delivery] of this.#deliveries.entries()) {
+      if (run < firstRun) continue
       const first = this.#indexes[run] as number
       const end = first + (this.#counts[run] as number)
       for (let index = first; index < end; index++) origins.push({ delivery, index })

@@ -123,6 +123,7 @@ export class PartitionQueue {
       freedBytes += batch.bufferedBytes
       batch.withdraw(delivery)
       freedBytes -= batch.bufferedBytes
+      batch.isFull &&= batch.sizeBytes > this.#options.batchBytes
     }
     this.#queued = this.#queued.filter((batch) => batch.recordCount > 0)
     return freedBytes

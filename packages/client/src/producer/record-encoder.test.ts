@@ -2,7 +2,7 @@
 import fc from 'fast-check'
 import t from 'tap'
 import { codec, type HeadersInput, topic } from '../index.ts'
-import { clientWorld } from '../testing/client-world.ts'
+import { clientWorld, outcomes } from '../testing/client-world.ts'
 import { textOf } from '../testing/reading.ts'
 
 const PARTITIONS = 3
@@ -142,5 +142,36 @@ t.test('a header whose memory was transferred fails only its own record', async 
   })
   await until(other)
   t.same(cluster.log('orders').values(), ['other'])
+  await end()
+})
+
+t.test('a refused call neither ends the lingering nor looks for a partition', async (t) => {
+  const { client, until, world, cluster, stored, end } = await worldWithOrders()
+  const producer = client.producer({ linger: 5000 })
+  const first = producer.send(orders, { key: 'k', value: 'first' })
+  await world.pass(100)
+  const apis: string[] = []
+  cluster.intercept = ({ api }) => void apis.push(api)
+  const many = Array.from({ length: 2000 }, () => ({ key: 'k', value: 'x'.repeat(100) }))
+  const records = [...many, { key: 'k', value: '', partition: 7 }, malformed]
+  await t.rejects(producer.sendBatch(orders, records), { code: 'INVALID_RECORD' })
+  await world.pass(1000)
+  t.same(apis, ['InitProducerId'])
+  await until(first)
+  t.equal(stored().flat().length, 1)
+  await end()
+})
+
+t.test('whether a record fits does not depend on the one before', async (t) => {
+  const { client, until, end } = await worldWithOrders()
+  const producer = client.producer({ requestBytes: 1000 })
+  const headers = { ['n'.repeat(100)]: 'v' }
+  const seen = new Set<string>()
+  for (let size = 400; size < 1000; size += 50) {
+    const sends = [1, 2, 3].map(() => producer.send('orders', { value: 'x'.repeat(size), headers }))
+    seen.add(`${(await until(outcomes(sends))).map((it) => it ?? 'ok')}`)
+    await until(producer.send('orders', { value: '', headers: { other: '' } }))
+  }
+  t.same([...seen], ['ok,ok,ok', 'MESSAGE_TOO_LARGE,MESSAGE_TOO_LARGE,MESSAGE_TOO_LARGE'])
   await end()
 })

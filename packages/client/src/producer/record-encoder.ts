@@ -1,6 +1,7 @@
 // Turns a caller's records into what a batch takes. Anything malformed is refused here: inside a batch it would fail
 // the records beside it.
 
+import { Buffer } from 'node:buffer'
 import type { Millis } from '@actorlog/ports'
 import {
   encodeHeaders,
@@ -107,9 +108,9 @@ export class RecordEncoder implements OutgoingRecord {
   }
 }
 
-type CheckedRecord = RawRecord & { readonly headers: readonly [string, RecordPart][] }
+type CheckedRecord = RawRecord & { readonly headers: readonly [string, Uint8Array | null][] }
 
-/** Throws what `send` would for a malformed record. Returns it with a new list of headers, and a bound of its size. */
+/** Throws what `send` would for a malformed record. Returns it with headers of its own, and a bound of its size. */
 export function checkedRecord(
   name: string,
   given: RawRecord,
@@ -123,7 +124,10 @@ export function checkedRecord(
   const record = {
     key,
     value,
-    headers: headers.map((each): [string, RecordPart] => [each.key, each.value]),
+    headers: headers.map(({ key, value }): [string, Uint8Array | null] => [
+      key,
+      typeof value === 'string' ? Buffer.from(value) : value,
+    ]),
     ...(partition === undefined ? {} : { partition }),
     ...(timestamp === undefined ? {} : { timestamp }),
   }
@@ -152,7 +156,7 @@ export function copyOfRecord(record: OutgoingRecord, ownsBytes: boolean): Outgoi
   }
 }
 
-export function copyOfPart(part: RecordPart): RecordPart {
+function copyOfPart(part: RecordPart): RecordPart {
   return part === null || typeof part === 'string' ? part : new Uint8Array(part)
 }
 
