@@ -143,6 +143,16 @@ t.test('a refused record is reported with its line, and with what was written', 
   })
 })
 
+t.test('if a refused record ends the reading, the last line that was sent is named', async (t) => {
+  const topic = await newTopic()
+  const { stderr } = await produce(topic, `${'x'.repeat(2_000_000)}\n${'a\n'.repeat(5000)}`, '-q')
+  const [, written, last] =
+    /([\d,]+) records? written.*nothing after line (\d+)/s.exec(stderr) ?? []
+  t.ok(Number(last) < 5000, stderr)
+  t.equal(Number(written?.replace(',', '')), Number(last) - 1)
+  t.equal((await stored(topic)).length, Number(last) - 1)
+})
+
 t.test('produce ends at --timeout and at Ctrl-C, and says what it had done', async (t) => {
   const topic = await newTopic()
   const words = ['produce', topic, '-q', ...at]

@@ -45,6 +45,7 @@ export async function sendRecords(
   const pending: Pending[] = []
   const tally = { written: 0, refused: 0, unknown: 0 }
   let pendingBytes = 0
+  let lastLine = 0
   let reporting: Promise<void> | undefined
   let failure: { readonly error: unknown; readonly line?: number } | undefined
   let isReading = true
@@ -89,6 +90,7 @@ export async function sendRecords(
     )
     const sent: Pending = { line, bytes, settled, outcome: undefined }
     pending.push(sent)
+    lastLine = line
     pendingBytes += bytes
     reporting ??= report()
   }
@@ -103,7 +105,7 @@ export async function sendRecords(
       }
       isReading = true
     }
-    isRead = !cutoff.isReached
+    isRead = !cutoff.isReached && failure === undefined
   } catch (error) {
     // Otherwise the error only tells that the input was closed.
     if (!cutoff.isReached) failure ??= { error }
@@ -116,7 +118,8 @@ export async function sendRecords(
   ].join(', ')
   if (failure !== undefined) {
     const { error, line } = failure
-    throw withReason(error, line === undefined ? done : `first at line ${line}; ${done}`)
+    const rest = isRead ? '' : `; nothing after line ${lastLine} was sent`
+    throw withReason(error, line === undefined ? done : `first at line ${line}; ${done}${rest}`)
   }
   const isComplete = isRead || (wasIdle && !cutoff.isTimedOut)
   if (isComplete && tally.unknown === 0) return
