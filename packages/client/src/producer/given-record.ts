@@ -71,7 +71,7 @@ export function expectRecord(given: unknown): asserts given is object {
     throw invalid(`a record must be an object, not ${kind(given)}`, oneRecord)
   }
   const hasValue = 'value' in given
-  const tag = hasValue ? 'Object' : Object.prototype.toString.call(given).slice(8, -1)
+  const tag = hasValue ? 'Object' : tagOf(given)
   if (tag !== 'Object') {
     const hint = tag === 'Array' || tag === 'Set' ? manyRecords : oneRecord
     throw invalid(`a record must be an object with a value, not of type ${tag}`, hint)
@@ -114,8 +114,14 @@ export function headersOf(
 ): readonly HeaderPart[] {
   if (given === undefined || given === null) return NO_HEADERS
   if (typeof given !== 'object') throw refused(topic, 'headers', headersExpected)
-  if (!(Symbol.iterator in given))
-    return Object.keys(given).map((key) => headerOf(topic, key, given[key]))
+  if (!(Symbol.iterator in given)) {
+    const names = Object.keys(given)
+    // A promise that was not awaited has no names, and so would pass for no headers.
+    const tag = names.length > 0 ? 'Object' : tagOf(given)
+    if (tag === 'Promise' || tag === 'Date')
+      throw refused(topic, 'headers', `${headersExpected}, received a ${tag}`)
+    return names.map((key) => headerOf(topic, key, given[key]))
+  }
   return [...given].map((pair) => {
     // A string would be taken apart into its first two characters.
     if (!Array.isArray(pair)) throw refused(topic, 'headers', headersExpected)
@@ -152,6 +158,10 @@ function isBytes(value: unknown): value is Uint8Array {
   return (
     value instanceof Uint8Array || Object.prototype.toString.call(value) === '[object Uint8Array]'
   )
+}
+
+function tagOf(value: object): string {
+  return Object.prototype.toString.call(value).slice(8, -1)
 }
 
 function kind(value: unknown): string {

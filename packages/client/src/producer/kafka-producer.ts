@@ -467,7 +467,8 @@ export class KafkaProducer implements Producer {
   #find(lane: TopicLane, since: Millis = this.#cluster.doors.clock.now()): void {
     if (lane.isLookingUp) return
     lane.isLookingUp = true
-    const deadline = new Deadline(this.#cluster.doors, {}, findTopicMs)
+    const withinMs = Math.min(findTopicMs, this.#deliveryTimeoutMs)
+    const deadline = new Deadline(this.#cluster.doors, {}, withinMs)
     this.#cluster.findTopic(lane.name, deadline, { create: this.#createsTopics }).then(
       () => {
         lane.isLookingUp = false
@@ -494,7 +495,9 @@ export class KafkaProducer implements Producer {
   #findPartition(lane: TopicLane, partition: number): void {
     if (lane.partitionLookups.has(partition)) return
     lane.partitionLookups.add(partition)
-    const deadline = new Deadline(this.#cluster.doors, {}, findTopicMs)
+    // Before its records expire, as that error would not name the cause.
+    const withinMs = Math.min(findTopicMs, this.#deliveryTimeoutMs / 2)
+    const deadline = new Deadline(this.#cluster.doors, {}, withinMs)
     this.#cluster
       .findTopic(lane.name, deadline, { partition })
       // Before any caller learns the outcome, as it may send the next record immediately.

@@ -175,3 +175,24 @@ t.test('whether a record fits does not depend on the one before', async (t) => {
   t.same([...seen], ['ok,ok,ok', 'MESSAGE_TOO_LARGE,MESSAGE_TOO_LARGE,MESSAGE_TOO_LARGE'])
   await end()
 })
+
+t.test('a promise or a Date is not taken for no headers', async (t) => {
+  const { client, end } = await worldWithOrders()
+  for (const headers of [Promise.resolve({ a: '1' }), new Date()])
+    await t.rejects(client.producer().send('orders', { value: '', headers: headers as never }), {
+      message: /^orders headers: .* received a (Promise|Date)$/,
+    })
+  await end()
+})
+
+t.test('a missing topic or partition is named within the delivery timeout', async (t) => {
+  const { client, until, world, end } = await worldWithOrders()
+  const producer = client.producer({ deliveryTimeout: 1000, allowAutoTopicCreation: false })
+  for (const name of ['missing', 'orders']) {
+    const begun = world.now
+    const error = await until(producer.send(name, { value: '', partition: 9 })).catch((it) => it)
+    t.match(error, { code: 'UNKNOWN_TOPIC_OR_PARTITION', outcome: 'not-written' })
+    t.ok(world.now - begun <= 1100, `${world.now - begun} ms of virtual time`)
+  }
+  await end()
+})
