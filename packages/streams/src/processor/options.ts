@@ -142,7 +142,10 @@ export interface KeyedContext<Tables = unknown, Key = unknown, On = AnyHandlers>
     EntityTimers<On> {
   /** The current key. */
   readonly key: Key
-  /** The record's timestamp, or when the timer was due, in ms since 1970. Timers count from it. */
+  /**
+   * What timers count from, in ms since 1970: the record's timestamp, or a later one that its partition has had before.
+   * In a timer's handler, when that was due.
+   */
   readonly now: number
   /** This key's timer of that name. Setting it replaces the one that was set before. */
   timer(name: string): EntityTimer & EntityTimers<On>
