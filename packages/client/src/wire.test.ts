@@ -1,5 +1,6 @@
 // Frames, API versions, connections and cluster metadata, with misbehaving brokers.
 
+import { ZERO_UUID } from '@actorlog/bytes'
 import { errorCodes } from '@actorlog/protocol'
 import fc from 'fast-check'
 import t from 'tap'
@@ -245,6 +246,23 @@ t.test('leader epochs never go back, except for a recreated topic', (t) => {
   t.equal(leader(), 1)
   t.equal(view.nameOf('a'), undefined)
   t.equal(view.nameOf('b'), 'orders')
+  t.end()
+})
+
+t.test('a stale answer takes no partition away, but a recreated topic may have fewer', (t) => {
+  const view = new ClusterView()
+  const countAfter = (topicId: string, length: number) => {
+    const partitions = Array.from({ length }, (_, partitionIndex) => ({ partitionIndex }))
+    const topics = [{ errorCode: 0, name: 'orders', topicId, partitions }]
+    view.apply({ brokers: [], topics } as never)
+    return view.topic('orders')?.count
+  }
+  t.same([countAfter('a', 3), countAfter('a', 1), countAfter('b', 2)], [3, 3, 2])
+  t.same(
+    [countAfter(ZERO_UUID, 3), countAfter(ZERO_UUID, 1)],
+    [3, 1],
+    'without ids it may be a new one',
+  )
   t.end()
 })
 

@@ -135,7 +135,8 @@ export class ClusterView {
     const known = this.#topics.get(name)
     // A different id under the same name is a new topic, and its epochs restart.
     const before = known !== undefined && known.id === topic.topicId ? known.partitions : []
-    const partitions: PartitionView[] = []
+    // A topic never loses partitions, so an answer with fewer is from a broker that has yet to learn of new ones.
+    const partitions: PartitionView[] = known?.hasId === true ? [...before] : []
     for (const each of topic.partitions) {
       const old = before[each.partitionIndex]
       const leaderEpoch = hasEpochs ? each.leaderEpoch : -1

@@ -1,6 +1,12 @@
 // A topic that a broker names without its partitions is asked for again, and never counted as having none.
 import t from 'tap'
-import { describeTopic, describeTopicInTurn, ensureTopic, findTopic } from './topics.ts'
+import {
+  describeGivenTopic,
+  describeTopic,
+  describeTopicInTurn,
+  ensureTopic,
+  findTopic,
+} from './topics.ts'
 
 function clientWith(staleAnswers: number, unknownAnswers = 0) {
   let [now, asked] = [0, 0]
@@ -45,3 +51,23 @@ t.test('a broker that has yet to learn of a topic does not make it missing', asy
   t.equal(await findTopic(clientWith(0, 3), 'a'), undefined)
   await t.rejects(describeTopic(clientWith(0, 100), 'a'), { code: 'UNKNOWN_TOPIC_OR_PARTITION' })
 })
+
+t.test(
+  "a user's topic has the most partitions that a broker names, or is missing at once",
+  async (t) => {
+    const described = (...counts: number[]) => {
+      const describeTopics = async () => {
+        const length = counts.shift() ?? 0
+        if (length > 0) return [{ id: 'id', partitions: Array.from({ length }) }]
+        throw Object.assign(new Error('unknown'), { code: 'UNKNOWN_TOPIC_OR_PARTITION' })
+      }
+      const client = { admin: { describeTopics }, doors: { clock: { now: () => 0 } } }
+      return describeGivenTopic(client as never, 'a').then((it) => it.partitions)
+    }
+    t.same(
+      await Promise.all([described(1, 1, 2), described(2, 1, 0), described(0, 2, 1)]),
+      [2, 2, 2],
+    )
+    await t.rejects(described(0, 0, 0, 1), { code: 'UNKNOWN_TOPIC_OR_PARTITION' })
+  },
+)

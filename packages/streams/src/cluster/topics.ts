@@ -51,9 +51,29 @@ export async function ensureTopic(
   return { ...(await onceKnown(client, describe)), isNew }
 }
 
-/** For a topic that should exist. Rejects if it stays unknown. */
+/** For a topic that was found or created before. Rejects if it stays unknown. */
 export function describeTopic(client: Client, name: string): Promise<TopicIdentity> {
   return onceKnown(client, () => identify(client, name), UNKNOWN, LAG_MS)
+}
+
+/**
+ * For a topic that a user names, whose partitions may just have been added: takes the highest count of several brokers.
+ * Rejects at once if none of them knows it.
+ */
+export async function describeGivenTopic(client: Client, name: string): Promise<TopicIdentity> {
+  let found: TopicIdentity | undefined
+  let missing: unknown
+  for (let asked = 0; asked < BROKERS_ASKED; asked++) {
+    try {
+      const it = await identify(client, name)
+      if (it.id !== found?.id || it.partitions > found.partitions) found = it
+    } catch (error) {
+      if (codeOf(error) !== UNKNOWN) throw error
+      missing = error
+    }
+  }
+  if (found === undefined) throw missing
+  return found
 }
 
 async function identify(client: Client, name: string): Promise<TopicIdentity> {

@@ -2,7 +2,7 @@
 import type { PartialOptions } from '@actorlog/client'
 import { type CallOptions, type Client, Deadline, type GroupDescription } from '@actorlog/client'
 import { codeOf } from '@actorlog/runtime/actors'
-import { describeTopic } from '../../cluster/topics.ts'
+import { describeGivenTopic } from '../../cluster/topics.ts'
 import type { Stored } from '../../engine/program/program.ts'
 import {
   type InputProgress,
@@ -233,7 +233,7 @@ function totalsOf(parts: readonly (Partial<KnownTotals> | null)[]): KnownTotals 
 export async function partitionCount(client: Client, kind: string): Promise<number> {
   const { inbox, changelog, replies } = namesOf(kind)
   const topics = await Promise.all(
-    [inbox, changelog, replies].map((name) => describeTopic(client, name)),
+    [inbox, changelog, replies].map((name) => describeGivenTopic(client, name)),
   )
   return Math.min(...topics.map(({ partitions }) => partitions))
 }

@@ -4,7 +4,12 @@ import { invalid } from '@actorlog/runtime/actors'
 import { checkOwnTopic, sizeFor } from '../../cluster/own-topics.ts'
 import { SMALL_COMPACTED_SEGMENTS, type TopicNeeds } from '../../cluster/topic-needs.ts'
 import { optionsFor, type TopicOptions } from '../../cluster/topic-options.ts'
-import { describeTopic, findTopic, partitionsOf, type TopicIdentity } from '../../cluster/topics.ts'
+import {
+  describeGivenTopic,
+  findTopic,
+  partitionsOf,
+  type TopicIdentity,
+} from '../../cluster/topics.ts'
 import type { ProcessorSettings } from '../settings.ts'
 
 type Role = 'changelog' | 'repartition' | 'deadLetters'
@@ -47,8 +52,8 @@ export async function prepareTopics(
   options?: TopicOptions,
 ): Promise<void> {
   const { name, changelog, repartition, isStateful } = settings
-  const inputs = await Promise.all(settings.inputs.map((it) => describeTopic(client, it.name)))
-  await Promise.all(settings.tables.map(({ topic }) => describeTopic(client, topic.name)))
+  const inputs = await Promise.all(settings.inputs.map((it) => describeGivenTopic(client, it.name)))
+  await Promise.all(settings.tables.map(({ topic }) => describeGivenTopic(client, topic.name)))
   const check = await checkerOf(client, settings, options)
   const partitions = Math.max(...inputs.map((input) => input.partitions))
   if (repartition !== undefined) {
