@@ -10,14 +10,20 @@ import {
   readRecords,
   sizeOfPart,
 } from '@actorlog/records'
+import type { AnyTopic } from '../topic.ts'
+import type { TopicView } from '../wire/cluster-view.ts'
 import { type Delivery, type OutgoingRecord, outgoingFrom } from './outgoing-batch.ts'
+import type { Partitioner } from './partitioner.ts'
 import type { RawRecord } from './producer.ts'
-import { NO_CALL, RecordEncoder } from './record-encoder.ts'
-import type { TopicLane } from './topic-lane.ts'
+import { NO_CALL, RecordEncoder, RepeatedHeaders } from './record-encoder.ts'
 
 /** What a writer needs of its producer. */
 export interface WriterHost {
-  laneOf(topic: string): TopicLane
+  laneOf(topic: string): {
+    readonly raw: AnyTopic
+    readonly view: TopicView | undefined
+    readonly partitioner: Partitioner
+  }
   acquireBuilder(expectedBytes?: number): BatchBuilder
   readonly batchBytes: number
 }
@@ -83,8 +89,8 @@ export class TopicWriter {
   batchBytes: number
   readonly batches: WrittenBatch[] = []
   readonly #writer: RecordWriter
-  readonly #lane: TopicLane
-  readonly #view: TopicLane['view']
+  readonly #lane: ReturnType<WriterHost['laneOf']>
+  readonly #view: TopicView | undefined
   readonly #encoder: RecordEncoder
   /** By partition. */
   readonly #open = new Map<number, WrittenBatch>()
@@ -96,7 +102,7 @@ export class TopicWriter {
     this.#writer = writer
     this.#lane = host.laneOf(name)
     this.#view = this.#lane.view
-    this.#encoder = new RecordEncoder(this.#lane.raw, NO_CALL, this.#lane.repeatedHeaders)
+    this.#encoder = new RecordEncoder(this.#lane.raw, NO_CALL, new RepeatedHeaders())
   }
 
   /** As `write`, for a record as `send` takes it. Throws for a malformed one. */

@@ -1,4 +1,4 @@
-// A processor's records take a shorter path while no key is blocked. Both paths give the same results.
+// A processor takes its records in runs, but one at a time while a key is blocked. Both give the same results.
 import t from 'tap'
 import { processor } from '../actors/index.ts'
 import { Processing, until } from './fixtures/processing.ts'
