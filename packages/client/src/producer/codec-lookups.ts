@@ -78,7 +78,7 @@ export function deferredOf(
   const record = copyOfRecord(encoder.encode(given, index), true)
   const encode = (): OutgoingRecord => {
     const [key = null, value = null] = (['key', 'value'] as const).map((part) =>
-      copies.has(part) ? encodePart(topic, part, topic[part], copies.get(part)) : record[part],
+      copies.has(part) ? encodePart(topic, part, copies.get(part)) : record[part],
     )
     const [keySize, valueSize] = [sizeOfPart(key), sizeOfPart(value)]
     const sizeBytes = sizeBound(keySize, valueSize, record.headers)

@@ -10,7 +10,7 @@ import {
   type RecordPart,
   sizeOfPart,
 } from '@actorlog/records'
-import { type Codec, encodeToText, givesText, withoutPrefixHeaders } from '../codec.ts'
+import { encodeToText, givesText, withoutPrefixHeaders } from '../codec.ts'
 import { type TraceHeaders, withTrace } from '../telemetry/trace-headers.ts'
 import { type AnyTopic, rawTopic } from '../topic.ts'
 import {
@@ -42,7 +42,7 @@ export const NO_CALL: SendCall = {
   trace: undefined,
 }
 
-/** Encodes the headers that a topic's records repeat only once. */
+/** If a record has the same text headers as the one before, their encoded bytes are used again. */
 export class RepeatedHeaders {
   #last: readonly HeaderPart[] = NO_HEADERS
   #encoded: Uint8Array | undefined
@@ -93,8 +93,8 @@ export class RecordEncoder implements OutgoingRecord {
     expectRecord(given)
     const topic = this.#topic
     const { trace, timestamp } = this.#call
-    this.key = encodePart(topic, 'key', topic.key, given.key)
-    this.value = encodePart(topic, 'value', topic.value, given.value)
+    this.key = encodePart(topic, 'key', given.key)
+    this.value = encodePart(topic, 'value', given.value)
     const own = given.headers && withoutPrefixHeaders(topic, given.headers)
     const headers = headersOf(topic, trace === undefined ? own : withTrace(own, trace))
     this.headers = headers.length === 0 ? NO_HEADERS : this.#repeated.of(headers)
@@ -117,8 +117,8 @@ export function checkedRecord(
 ): { readonly record: CheckedRecord; readonly sizeBytes: number } {
   const topic = rawTopic(name)
   expectRecord(given)
-  const key = encodePart(topic, 'key', topic.key, given.key)
-  const value = encodePart(topic, 'value', topic.value, given.value)
+  const key = encodePart(topic, 'key', given.key)
+  const value = encodePart(topic, 'value', given.value)
   const headers = headersOf(topic, given.headers)
   const [partition, timestamp] = [partitionOf(given.partition), timestampOf(given.timestamp)]
   const record = {
@@ -161,12 +161,8 @@ function copyOfPart(part: RecordPart): RecordPart {
 }
 
 /** A key or value, encoded by its codec. */
-export function encodePart(
-  topic: AnyTopic,
-  part: 'key' | 'value',
-  codec: Codec<unknown, unknown>,
-  given: unknown,
-): RecordPart {
+export function encodePart(topic: AnyTopic, part: 'key' | 'value', given: unknown): RecordPart {
+  const codec = part === 'key' ? topic.key : topic.value
   let encoded: unknown
   try {
     encoded = encodeToText(codec, given ?? null)

@@ -38,9 +38,8 @@ const LATER = Number.POSITIVE_INFINITY
 export class RecordLoop {
   readonly #settings: ProcessorSettings
   readonly #parts: LoopParts
-  // The stages that the processor's definition gives it.
+  /** Tables, and several inputs, must be read up to a record before it runs. */
   readonly #readsAhead: boolean
-  readonly #hasWindowsOrTimers: boolean
   readonly #origins = new OriginReader()
   readonly #repartitioned = new RepartitionReader()
   #isKeyedTurn = true
@@ -51,7 +50,6 @@ export class RecordLoop {
     this.#settings = settings
     this.#parts = parts
     this.#readsAhead = settings.tables.length + parts.sources.length > 1
-    this.#hasWindowsOrTimers = settings.windowing !== undefined || parts.clock !== undefined
   }
 
   /** Makes up to `count` steps. With `keyBy`, the records before it and those after it take turns. */
@@ -188,7 +186,6 @@ export class RecordLoop {
 
   /** A window or timer that comes before the next record. */
   #stepDue(): Stepped {
-    if (!this.#hasWindowsOrTimers) return false
     const { watermark, queues } = this.#parts
     return queues.closeNext(watermark.time) || queues.fireNext()
   }
