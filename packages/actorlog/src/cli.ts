@@ -2,9 +2,9 @@
 // The program `actorlog`: connects `main` to the process's streams and signals.
 
 import { createRequire } from 'node:module'
+import type { Io } from './cli/io.ts'
 import { commandFirst } from './cli/words.ts'
 import { commandLineProgram } from './library/cluster-program.ts'
-import type { Io } from './library/io.ts'
 
 const interrupt = new AbortController()
 const io: Io = {

@@ -54,7 +54,7 @@ export function errorsPage(): string {
     '`actorlog exec` passes on the exit code of its command. All other commands use these:',
     table(
       ['Code', 'Meaning'],
-      commented('packages/actorlog/src/library/exit-codes.ts', '\\w+: (\\d+),'),
+      commented('packages/actorlog/src/cli/exit-codes.ts', '\\w+: (\\d+),'),
     ),
   ])
 }

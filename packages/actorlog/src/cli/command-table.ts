@@ -2,7 +2,7 @@
 // is instant.
 
 import type { Command } from 'commander'
-import type { Io } from '../library/io.ts'
+import type { Io } from './io.ts'
 
 /** The export of a command's file: creates its commander command. The action sets the exit code through `exit`. */
 export type MakeCommand = (io: Io, exit: (code: number) => void, commands: CommandTable) => Command

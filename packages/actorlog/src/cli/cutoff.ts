@@ -1,9 +1,9 @@
 // Ends a command early: at Ctrl-C, or when its time limit is over.
 
 import { startTimer } from '@actorlog/node-ports'
-import { CommandError } from '../library/command-error.ts'
-import { exitCodes } from '../library/exit-codes.ts'
-import type { Io } from '../library/io.ts'
+import { CommandError } from './command-error.ts'
+import { exitCodes } from './exit-codes.ts'
+import type { Io } from './io.ts'
 
 /** One signal for Ctrl-C and the time limit, and the error that says which it was. */
 export class Cutoff {

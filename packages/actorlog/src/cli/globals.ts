@@ -2,7 +2,7 @@
 
 import { durationMs } from '@actorlog/client/duration'
 import { Command, Help, Option } from 'commander'
-import { usageError } from '../library/command-error.ts'
+import { usageError } from './command-error.ts'
 
 const defaultTimeoutMs = 30_000
 const help = new Help()

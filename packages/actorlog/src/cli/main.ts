@@ -1,11 +1,11 @@
 // Runs a command line and returns an exit code. Every error ends up here and is reported in one format.
 
 import type { Command, CommanderError } from 'commander'
-import { exitCodes } from '../library/exit-codes.ts'
-import { type Io, stylesFor } from '../library/io.ts'
 import { version } from '../version.ts'
 import { commandTable } from './command-table.ts'
+import { exitCodes } from './exit-codes.ts'
 import { helpScreen } from './help-screen.ts'
+import { type Io, stylesFor } from './io.ts'
 import { commandFirst } from './words.ts'
 
 /** Runs one command; resolves to its exit code and never rejects. */
@@ -72,7 +72,7 @@ async function unknownCommand(
 ): Promise<Error> {
   const [{ closestName }, { usageError }, { sameCommand }] = await Promise.all([
     import('@actorlog/config'),
-    import('../library/command-error.ts'),
+    import('./command-error.ts'),
     import('./output/suggestion.ts'),
   ])
   const to = closestName(word, known)
@@ -87,7 +87,7 @@ async function unknownCommand(
 async function told(thrown: unknown, words: readonly string[], io: Io): Promise<number> {
   const [{ errorJson, errorText, reportable, withShellHint }, { exitCodeOf }] = await Promise.all([
     import('./output/error-report.ts'),
-    import('../library/exit-code-of.ts'),
+    import('./exit-code-of.ts'),
   ])
   const error = withShellHint(reportable(thrown), io.words ?? [])
   const isVerbose = words.includes('-v') || words.includes('--verbose')
@@ -100,7 +100,7 @@ async function told(thrown: unknown, words: readonly string[], io: Io): Promise<
 
 /** Converts commander's error to ours, with a suggestion of what to type instead or where to find it. */
 async function asUsage(io: Io, error: CommanderError, command: Command): Promise<Error> {
-  const { usageError } = await import('../library/command-error.ts')
+  const { usageError } = await import('./command-error.ts')
   const noun = command.name()
   const [word = ''] = command.args
   const verbs = command.commands.map((each) => each.name())

@@ -2,13 +2,17 @@
 // stderr. An unknown value is `-` or null, with a warning. Missing items have no mark, so they change the exit code.
 
 import type { Client, GroupDescription } from '@actorlog/client'
-import { CommandError } from '../library/command-error.ts'
-import { exitCodes } from '../library/exit-codes.ts'
-import type { Io } from '../library/io.ts'
-import { type PartialAnswer, type PartialCall, Unavailable } from '../library/output/unavailable.ts'
-import { warner } from '../library/output/warning.ts'
+import {
+  type PartialAnswer,
+  type PartialCall,
+  Unavailable,
+} from '../library/operations/unavailable.ts'
+import { CommandError } from './command-error.ts'
 import type { RunFile } from './control/run-file.ts'
+import { exitCodes } from './exit-codes.ts'
 import type { Globals } from './globals.ts'
+import type { Io } from './io.ts'
+import { warner } from './output/warning.ts'
 import { withClient } from './session.ts'
 
 /** As `withClient`. `print` writes the output, after which the missing parts are reported. */

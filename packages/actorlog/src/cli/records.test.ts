@@ -4,7 +4,6 @@ import { Readable } from 'node:stream'
 import { RecordHeaders } from '@actorlog/client'
 import fc from 'fast-check'
 import t from 'tap'
-import { jsonLine } from '../library/output/json.ts'
 import { fromJson, toJson } from '../library/records/bytes-text.ts'
 import { offsetRange, offsetRanges } from '../library/records/offset-range.ts'
 import { recordFilter } from '../library/records/record-filter.ts'
@@ -15,6 +14,7 @@ import {
   type RawConsumedRecord,
   recordFields,
 } from '../library/records/record-line.ts'
+import { jsonLine } from '../library/text/json.ts'
 import { inputRecords } from './records/input-records.ts'
 import { recordFormat } from './records/record-format.ts'
 

@@ -3,16 +3,16 @@
 
 import type { Client } from '@actorlog/client'
 import { startTimer } from '@actorlog/node-ports'
-import { CommandError } from '../library/command-error.ts'
-import { exitCodes } from '../library/exit-codes.ts'
-import type { Io } from '../library/io.ts'
 import { propertiesInVariables } from '../library/listeners/client-variables.ts'
-import { mayBeOutage, outagesText } from '../library/output/unavailable.ts'
-import { warner } from '../library/output/warning.ts'
+import { mayBeOutage, outagesText } from '../library/operations/unavailable.ts'
+import { CommandError } from './command-error.ts'
 import type { ClientSettings } from './connection/client-settings.ts'
 import { expectRunning, findRunning, type RunFile } from './control/run-file.ts'
 import { type Cutoff, withCutoff } from './cutoff.ts'
+import { exitCodes } from './exit-codes.ts'
 import type { Globals } from './globals.ts'
+import type { Io } from './io.ts'
+import { warner } from './output/warning.ts'
 
 const standardAddress = 'localhost:9092'
 const CONNECT_MS = 10_000

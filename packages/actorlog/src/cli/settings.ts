@@ -4,12 +4,13 @@
 import type { ConfigChange, ConfigDescription } from '@actorlog/client'
 import type { Catalogue } from '@actorlog/config'
 import type { SettingOwner } from '@actorlog/config/setting-warnings'
-import { usageError } from '../library/command-error.ts'
-import type { Io } from '../library/io.ts'
-import { jsonLine } from '../library/output/json.ts'
-import { type Warn, warnLoudly } from '../library/output/warning.ts'
+import { jsonLine } from '../library/text/json.ts'
+import type { Warn } from '../library/warn.ts'
+import { usageError } from './command-error.ts'
 import type { Globals } from './globals.ts'
+import type { Io } from './io.ts'
 import { table } from './output/table.ts'
+import { warnLoudly } from './output/warning.ts'
 
 /** Parses `key=value` words. */
 export async function settingsOf(

@@ -6,15 +6,14 @@ import { homedir } from 'node:os'
 import { join, sep } from 'node:path'
 import { makePrivateFolder } from '@actorlog/node-ports'
 import { isDeviceName } from '@actorlog/ports'
-import { usageError } from './command-error.ts'
+import { usageError } from './explained-error.ts'
 import { lengthFault } from './input/length.ts'
-import type { Io } from './io.ts'
 
 const names = /^[A-Za-z0-9][A-Za-z0-9._-]*$/
 const NAME_LENGTH_MAX = 64
 
 /** The one folder for everything, if there is one. On Windows, a folder of an earlier release stays in use. */
-function homeFolder(env: Io['env']): string | undefined {
+function homeFolder(env: Readonly<NodeJS.ProcessEnv>): string | undefined {
   if (env['ACTORLOG_HOME']) return env['ACTORLOG_HOME']
   const local = process.platform === 'win32' ? env['LOCALAPPDATA'] : undefined
   if (!local || env['XDG_DATA_HOME'] || env['XDG_STATE_HOME']) return undefined
@@ -24,7 +23,7 @@ function homeFolder(env: Io['env']): string | undefined {
 }
 
 /** The folder with a file for each running cluster. */
-export function runFolder(env: Io['env']): string {
+export function runFolder(env: Readonly<NodeJS.ProcessEnv>): string {
   const home = homeFolder(env)
   if (home !== undefined) return join(home, 'run')
   const state = env['XDG_STATE_HOME'] || join(homedir(), '.local', 'state')
@@ -32,14 +31,14 @@ export function runFolder(env: Io['env']): string {
 }
 
 /** Creates that folder, for its owner only; returns its path. */
-export function makeRunFolder(env: Io['env']): string {
+export function makeRunFolder(env: Readonly<NodeJS.ProcessEnv>): string {
   const folder = runFolder(env)
   makePrivateFolder(folder)
   return folder
 }
 
 /** The folder of a cluster's data. */
-export function dataFolder(env: Io['env'], name: string): string {
+export function dataFolder(env: Readonly<NodeJS.ProcessEnv>, name: string): string {
   const home = homeFolder(env)
   if (home !== undefined) return join(home, 'data', name)
   const data = env['XDG_DATA_HOME'] || join(homedir(), '.local', 'share')
@@ -47,7 +46,7 @@ export function dataFolder(env: Io['env'], name: string): string {
 }
 
 /** The folder of named snapshots. No cluster's name begins with a dot. */
-export function snapshotFolder(env: Io['env']): string {
+export function snapshotFolder(env: Readonly<NodeJS.ProcessEnv>): string {
   const home = homeFolder(env)
   return home ? join(home, 'snapshots') : dataFolder(env, '.snapshots')
 }
@@ -84,7 +83,7 @@ function metaOf(folder: string): string | undefined {
 }
 
 /** The log file of a cluster in the background. */
-export function logFile(env: Io['env'], name: string): string {
+export function logFile(env: Readonly<NodeJS.ProcessEnv>, name: string): string {
   return join(runFolder(env), `${name}.log`)
 }
 

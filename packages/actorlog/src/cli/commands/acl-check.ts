@@ -9,8 +9,8 @@ import {
   ResourceType,
 } from '@actorlog/access'
 import { type Acl, ActorlogError, type Admin, type CallOptions } from '@actorlog/client'
-import { usageError } from '../../library/command-error.ts'
-import type { Warn } from '../../library/output/warning.ts'
+import type { Warn } from '../../library/warn.ts'
+import { usageError } from '../command-error.ts'
 
 const LITERAL = 3
 const DENY = 2

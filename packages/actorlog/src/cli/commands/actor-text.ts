@@ -1,9 +1,9 @@
 // Formats actors, threads and traced messages for a terminal.
 
 import type { ActorCrash, ActorInfo, ActorState, ThreadInfo, TracedMessage } from '@actorlog/broker'
-import { jsonLine, prettyJson } from '../../library/output/json.ts'
-import { plural } from '../../library/output/plural.ts'
-import { printable } from '../../library/output/printable.ts'
+import { jsonLine, prettyJson } from '../../library/text/json.ts'
+import { plural } from '../../library/text/plural.ts'
+import { printable } from '../../library/text/printable.ts'
 import { table } from '../output/table.ts'
 
 /** Paths are whole, so that they can be pasted; a child follows its parent. */

@@ -8,10 +8,8 @@ import type {
   TracedMessage,
 } from '@actorlog/broker'
 import type { Command } from 'commander'
-import type { Io } from '../../library/io.ts'
-import { jsonLine } from '../../library/output/json.ts'
-import { printable } from '../../library/output/printable.ts'
-import { warner } from '../../library/output/warning.ts'
+import { jsonLine } from '../../library/text/json.ts'
+import { printable } from '../../library/text/printable.ts'
 import { expectControl } from '../control/find-control.ts'
 import { follow, type Operation, operate } from '../control/operations-client.ts'
 import { withCutoff } from '../cutoff.ts'
@@ -24,6 +22,8 @@ import {
   wholeNumber,
   withGlobals,
 } from '../globals.ts'
+import type { Io } from '../io.ts'
+import { warner } from '../output/warning.ts'
 import { actorTable, crashText, stateText, threadTable, traceLine } from './actor-text.ts'
 
 type Options = Record<string, unknown>

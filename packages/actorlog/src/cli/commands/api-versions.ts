@@ -1,9 +1,9 @@
 // `actorlog api-versions`: the API versions that a broker supports.
 
 import type { Command } from 'commander'
-import type { Io } from '../../library/io.ts'
-import { jsonLine } from '../../library/output/json.ts'
+import { jsonLine } from '../../library/text/json.ts'
 import { command, globalsOf, wholeNumber, withGlobals } from '../globals.ts'
+import type { Io } from '../io.ts'
 import { table } from '../output/table.ts'
 import { withClient } from '../session.ts'
 

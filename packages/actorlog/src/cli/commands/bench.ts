@@ -4,12 +4,11 @@ import { randomBytes } from 'node:crypto'
 import { type Client, type ProducerOptions, SendBatchError } from '@actorlog/client'
 import type { Command } from 'commander'
 import { nanoid } from 'nanoid'
-import { usageError } from '../../library/command-error.ts'
-import type { Io } from '../../library/io.ts'
-import { jsonLine } from '../../library/output/json.ts'
-import { plural } from '../../library/output/plural.ts'
 import { partitionName } from '../../library/partitions/partition-name.ts'
 import { watchEnds } from '../../library/records/read-bounds.ts'
+import { jsonLine } from '../../library/text/json.ts'
+import { plural } from '../../library/text/plural.ts'
+import { usageError } from '../command-error.ts'
 import type { Cutoff } from '../cutoff.ts'
 import {
   command,
@@ -19,6 +18,7 @@ import {
   wholeNumber,
   withGlobals,
 } from '../globals.ts'
+import type { Io } from '../io.ts'
 import { kafkaLine, Latencies, type Measured, measuredLine } from '../output/latencies.ts'
 import { refuse } from '../partial-answer.ts'
 import { compressionOf } from '../records/compression-word.ts'

@@ -10,17 +10,17 @@ import {
   movesOf,
   removeBroker,
 } from '../../library/cluster/broker-changes.ts'
-import { usageError } from '../../library/command-error.ts'
-import type { Io } from '../../library/io.ts'
-import { jsonLine } from '../../library/output/json.ts'
-import { plural } from '../../library/output/plural.ts'
-import { warner } from '../../library/output/warning.ts'
+import { jsonLine } from '../../library/text/json.ts'
+import { plural } from '../../library/text/plural.ts'
+import { usageError } from '../command-error.ts'
 import { expectStarted } from '../control/find-control.ts'
 import { operate } from '../control/operations-client.ts'
 import { command, type Globals, globalsOf, wholeNumber, withGlobals } from '../globals.ts'
+import type { Io } from '../io.ts'
 import { ProgressLine } from '../output/progress-line.ts'
 import { sameCommand } from '../output/suggestion.ts'
 import { table } from '../output/table.ts'
+import { warner } from '../output/warning.ts'
 import { withClient } from '../session.ts'
 
 type Options = Record<string, unknown>

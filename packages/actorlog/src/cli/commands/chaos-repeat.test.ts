@@ -1,6 +1,6 @@
 // The command that repeats a finding has the new options once, and no password.
 import t from 'tap'
-import { shellWord } from '../../library/output/printable.ts'
+import { shellWord } from '../../library/text/printable.ts'
 import { repeatCommand } from './chaos-repeat.ts'
 
 /** PowerShell needs it in quotes. */

@@ -1,8 +1,8 @@
 // The command that repeats a finding of `chaos run`.
 
 import { SECRET_NAME, withoutSecrets } from '@actorlog/chaos/application'
-import type { Io } from '../../library/io.ts'
-import { shellWord } from '../../library/output/printable.ts'
+import { shellWord } from '../../library/text/printable.ts'
+import type { Io } from '../io.ts'
 
 /** A shorter value is in a command by chance. */
 const SECRET_LENGTH_MIN = 6

@@ -3,7 +3,7 @@
 import { isRoundedInteger } from '@actorlog/bytes'
 import type { AnyFaultKind } from '@actorlog/chaos/faults'
 import type { FaultSpec } from '@actorlog/live-chaos/live/fault'
-import { usageError } from '../../library/command-error.ts'
+import { usageError } from '../command-error.ts'
 import { wholeNumber } from '../globals.ts'
 
 const UNITS: Readonly<Record<string, number>> = { '': 1, k: 1024, m: 1024 ** 2, g: 1024 ** 3 }

@@ -1,11 +1,11 @@
 // `actorlog completion SHELL` prints a script, which calls the hidden `actorlog __complete` at each Tab.
 
 import { Argument, type Command } from 'commander'
-import type { Io } from '../../library/io.ts'
 import type { CommandTable } from '../command-table.ts'
 import { candidates } from '../completion/candidates.ts'
 import { completionScripts } from '../completion/scripts.ts'
 import { command } from '../globals.ts'
+import type { Io } from '../io.ts'
 
 export function completionCommand(io: Io): Command {
   return command(

@@ -2,11 +2,11 @@
 
 import type { Admin, ConfigResource } from '@actorlog/client'
 import type { Command } from 'commander'
-import { usageError } from '../../library/command-error.ts'
-import type { Io } from '../../library/io.ts'
-import { warner } from '../../library/output/warning.ts'
+import { usageError } from '../command-error.ts'
 import { runningClusters } from '../control/run-file.ts'
 import { command, globalsOf, repeated, wholeNumber, withGlobals } from '../globals.ts'
+import type { Io } from '../io.ts'
+import { warner } from '../output/warning.ts'
 import { withClient } from '../session.ts'
 import { changesOf, showSettings } from '../settings.ts'
 

@@ -1,12 +1,12 @@
 // `actorlog console`: the web console for any Kafka cluster, or the address of the running cluster's own.
 
 import type { Command } from 'commander'
-import type { Io } from '../../library/io.ts'
-import { jsonLine } from '../../library/output/json.ts'
+import { jsonLine } from '../../library/text/json.ts'
 import { ConsoleContext, consoleUrlOf } from '../../server/console/context.ts'
 import { serveConsole } from '../../server/control/control-server.ts'
 import type { RunFile } from '../control/run-file.ts'
 import { command, globalsOf, withGlobals } from '../globals.ts'
+import type { Io } from '../io.ts'
 import { connectionWords, sameCommand } from '../output/suggestion.ts'
 import { findRegistry } from '../schemas/find-registry.ts'
 import { registryUrlOption } from '../schemas/registry-flags.ts'

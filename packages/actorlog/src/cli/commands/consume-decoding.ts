@@ -7,11 +7,6 @@ import {
   type PlainParts,
   RecordDecoder,
 } from '@actorlog/schema-registry/record-decoder'
-import { CommandError, usageError } from '../../library/command-error.ts'
-import { exitCodes } from '../../library/exit-codes.ts'
-import type { Io } from '../../library/io.ts'
-import { plural } from '../../library/output/plural.ts'
-import { type Warn, warner } from '../../library/output/warning.ts'
 import { partitionName } from '../../library/partitions/partition-name.ts'
 import {
   type FilterOptions,
@@ -20,7 +15,13 @@ import {
   recordFilter,
 } from '../../library/records/record-filter.ts'
 import type { RawConsumedRecord } from '../../library/records/record-line.ts'
+import { plural } from '../../library/text/plural.ts'
+import type { Warn } from '../../library/warn.ts'
+import { CommandError, usageError } from '../command-error.ts'
+import { exitCodes } from '../exit-codes.ts'
 import type { Globals } from '../globals.ts'
+import type { Io } from '../io.ts'
+import { warner } from '../output/warning.ts'
 import { expectRegistry, findRegistry } from '../schemas/find-registry.ts'
 import { type ProtoFlags, plainPartsOf } from '../schemas/proto-flags.ts'
 

@@ -2,14 +2,14 @@
 
 import { ActorlogError, type Admin, type Client } from '@actorlog/client'
 import type { DecodedParts } from '@actorlog/schema-registry/record-decoder'
-import { usageError } from '../../library/command-error.ts'
-import { type Io, written } from '../../library/io.ts'
-import { printable, shellWord } from '../../library/output/printable.ts'
-import { type PartialCall, Unavailable } from '../../library/output/unavailable.ts'
-import type { Warn } from '../../library/output/warning.ts'
+import { type PartialCall, Unavailable } from '../../library/operations/unavailable.ts'
 import { partitionName } from '../../library/partitions/partition-name.ts'
 import type { RawConsumedRecord } from '../../library/records/record-line.ts'
+import { printable, shellWord } from '../../library/text/printable.ts'
+import type { Warn } from '../../library/warn.ts'
+import { usageError } from '../command-error.ts'
 import type { Cutoff } from '../cutoff.ts'
+import { type Io, written } from '../io.ts'
 import type { RecordSelector } from './consume-decoding.ts'
 
 /** How often `--exit` asks whether the group has reached the end. */

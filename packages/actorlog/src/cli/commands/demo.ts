@@ -1,9 +1,9 @@
 // `actorlog demo`: a first look. Three brokers in memory, a shop that uses them, and the console.
 
 import type { Command } from 'commander'
-import type { Io } from '../../library/io.ts'
 import { runShop, shopTopics } from '../demo/shop.ts'
 import { command, globalsOf, withGlobals } from '../globals.ts'
+import type { Io } from '../io.ts'
 import { USUAL_REGISTRY_PORT } from '../schemas/registry-flags.ts'
 import { consolePortOption, httpOptions } from '../start/console-flags.ts'
 import { hasKeys } from '../start/keys.ts'

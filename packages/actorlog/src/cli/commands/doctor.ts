@@ -2,11 +2,9 @@
 
 import { dirname } from 'node:path'
 import type { Command } from 'commander'
-import { exitCodes } from '../../library/exit-codes.ts'
-import { type Io, stylesFor } from '../../library/io.ts'
-import { jsonLine } from '../../library/output/json.ts'
-import { printable } from '../../library/output/printable.ts'
 import { checkedName, dataFolder } from '../../library/state-folder.ts'
+import { jsonLine } from '../../library/text/json.ts'
+import { printable } from '../../library/text/printable.ts'
 import { findRunning, runningClusters } from '../control/run-file.ts'
 import { checkCluster } from '../doctor/cluster-checks.ts'
 import { type Finding, failed, warning } from '../doctor/finding.ts'
@@ -18,7 +16,9 @@ import {
   checkPorts,
   checkSendfile,
 } from '../doctor/machine-checks.ts'
+import { exitCodes } from '../exit-codes.ts'
 import { command, globalsOf, wholeNumber, withGlobals } from '../globals.ts'
+import { type Io, stylesFor } from '../io.ts'
 import { onSameCluster } from '../output/suggestion.ts'
 import { brokersInVariables, withClient } from '../session.ts'
 

@@ -2,9 +2,9 @@
 
 import type { CallOptions, Client } from '@actorlog/client'
 import { type EntityDescription, listEntityKinds, readEntity } from '@actorlog/streams'
-import { CommandError } from '../../library/command-error.ts'
-import { exitCodes } from '../../library/exit-codes.ts'
-import { isKnown } from '../../library/output/entity-values.ts'
+import { isKnown } from '../../library/operations/entity-values.ts'
+import { CommandError } from '../command-error.ts'
+import { exitCodes } from '../exit-codes.ts'
 
 /** Throws if nothing is stored for it. */
 export async function knownEntity(

@@ -7,7 +7,6 @@ import {
   listEntityKinds,
 } from '@actorlog/streams'
 import type { Command } from 'commander'
-import type { Io } from '../../library/io.ts'
 import {
   callText,
   ownersOf,
@@ -15,10 +14,11 @@ import {
   scheduleText,
   timeText,
   valueText,
-} from '../../library/output/entity-values.ts'
-import { jsonLine } from '../../library/output/json.ts'
-import { printable, printableLines } from '../../library/output/printable.ts'
+} from '../../library/operations/entity-values.ts'
+import { jsonLine } from '../../library/text/json.ts'
+import { printable, printableLines } from '../../library/text/printable.ts'
 import { command, type Globals, globalsOf, withGlobals } from '../globals.ts'
+import type { Io } from '../io.ts'
 import { table } from '../output/table.ts'
 import { withPartialAnswer } from '../partial-answer.ts'
 import { withClient } from '../session.ts'

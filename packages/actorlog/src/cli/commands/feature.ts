@@ -3,10 +3,10 @@
 
 import type { FeatureDescription } from '@actorlog/client'
 import type { Command } from 'commander'
-import { usageError } from '../../library/command-error.ts'
-import type { Io } from '../../library/io.ts'
-import { jsonLine } from '../../library/output/json.ts'
+import { jsonLine } from '../../library/text/json.ts'
+import { usageError } from '../command-error.ts'
 import { command, type Globals, globalsOf, wholeNumber, withGlobals } from '../globals.ts'
+import type { Io } from '../io.ts'
 import { table } from '../output/table.ts'
 import { withClient } from '../session.ts'
 

@@ -1,8 +1,6 @@
 // `actorlog generate`: files for other programs. Those for Prometheus are JSON, which it reads as YAML.
 
 import type { Command } from 'commander'
-import type { Io } from '../../library/io.ts'
-import { warner } from '../../library/output/warning.ts'
 import {
   alertRules,
   grafanaDashboard,
@@ -10,7 +8,9 @@ import {
 } from '../../server/metrics/monitoring-files.ts'
 import { expectControl } from '../control/find-control.ts'
 import { command, globalsOf, withGlobals } from '../globals.ts'
+import type { Io } from '../io.ts'
 import { writeScripts } from '../kafka-scripts/script-files.ts'
+import { warner } from '../output/warning.ts'
 import { completionCommand } from './completion.ts'
 
 export function generateCommand(io: Io): Command {

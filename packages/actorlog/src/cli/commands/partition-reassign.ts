@@ -5,17 +5,17 @@
 
 import type { Admin, Client, TopicPartition } from '@actorlog/client'
 import type { Command } from 'commander'
-import { usageError } from '../../library/command-error.ts'
-import type { Io } from '../../library/io.ts'
-import { jsonLine } from '../../library/output/json.ts'
-import { plural } from '../../library/output/plural.ts'
-import { warner } from '../../library/output/warning.ts'
 import { type Placed, spread } from '../../library/partitions/spread.ts'
 import { endThrottle, type Move, throttle } from '../../library/partitions/throttling.ts'
+import { jsonLine } from '../../library/text/json.ts'
+import { plural } from '../../library/text/plural.ts'
+import { usageError } from '../command-error.ts'
 import type { Cutoff } from '../cutoff.ts'
 import { command, type Globals, globalsOf, wholeNumber, withGlobals } from '../globals.ts'
+import type { Io } from '../io.ts'
 import { sameCommand } from '../output/suggestion.ts'
 import { table } from '../output/table.ts'
+import { warner } from '../output/warning.ts'
 import {
   expectDirectories,
   misplacedCount,

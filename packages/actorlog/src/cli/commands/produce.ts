@@ -9,12 +9,11 @@ import {
   RecordEncoder,
 } from '@actorlog/schema-registry/record-encoder'
 import type { Command } from 'commander'
-import { usageError } from '../../library/command-error.ts'
 import { unreadable } from '../../library/input/text-file.ts'
-import { type Io, written } from '../../library/io.ts'
-import { jsonLine } from '../../library/output/json.ts'
-import { type Warn, warner } from '../../library/output/warning.ts'
 import { editedRecord, type RecordPlace, recordAt } from '../../library/records/resend.ts'
+import { jsonLine } from '../../library/text/json.ts'
+import type { Warn } from '../../library/warn.ts'
+import { usageError } from '../command-error.ts'
 import {
   command,
   type Globals,
@@ -24,6 +23,8 @@ import {
   wholeNumber,
   withGlobals,
 } from '../globals.ts'
+import { type Io, written } from '../io.ts'
+import { warner } from '../output/warning.ts'
 import { compressionOf } from '../records/compression-word.ts'
 import { inputLayout, type LayoutFlags } from '../records/input-layout.ts'
 import { type InputOptions, type InputRecord, inputRecords } from '../records/input-records.ts'

@@ -2,9 +2,9 @@
 
 import type { QuorumDescription, QuorumReplica } from '@actorlog/client'
 import type { Command } from 'commander'
-import type { Io } from '../../library/io.ts'
-import { jsonLine } from '../../library/output/json.ts'
+import { jsonLine } from '../../library/text/json.ts'
 import { command, type Globals, globalsOf, withGlobals } from '../globals.ts'
+import type { Io } from '../io.ts'
 import { table } from '../output/table.ts'
 import { withClient } from '../session.ts'
 

@@ -1,13 +1,13 @@
 // `actorlog reset`: empties a running cluster, for the next test.
 
 import type { Command } from 'commander'
-import { usageError } from '../../library/command-error.ts'
-import type { Io } from '../../library/io.ts'
-import { jsonLine } from '../../library/output/json.ts'
+import { jsonLine } from '../../library/text/json.ts'
+import { usageError } from '../command-error.ts'
 import { askRoute, type ControlTarget } from '../control/control-client.ts'
 import { controlInVariables } from '../control/find-control.ts'
 import { expectRunning } from '../control/run-file.ts'
 import { command, globalsOf, withGlobals } from '../globals.ts'
+import type { Io } from '../io.ts'
 import { confirmed } from '../output/confirmed.ts'
 
 export function resetCommand(io: Io): Command {

@@ -8,25 +8,25 @@ import {
   type SubjectVersion,
 } from '@actorlog/schema-registry/client'
 import { type Command, Option } from 'commander'
-import { CommandError, usageError } from '../../library/command-error.ts'
-import { exitCodes } from '../../library/exit-codes.ts'
 import { readTextOrStdin } from '../../library/input/text-file.ts'
-import type { Io } from '../../library/io.ts'
-import { jsonLine } from '../../library/output/json.ts'
-import { printable, printableLines } from '../../library/output/printable.ts'
-import { mayBeOutage, outagesText } from '../../library/output/unavailable.ts'
-import { warner } from '../../library/output/warning.ts'
+import { mayBeOutage, outagesText } from '../../library/operations/unavailable.ts'
 import {
   compatibilityOf,
   type GivenSchema,
   schemaIn,
   withVersions,
 } from '../../library/schemas/schema-file.ts'
+import { jsonLine } from '../../library/text/json.ts'
+import { printable, printableLines } from '../../library/text/printable.ts'
+import { CommandError, usageError } from '../command-error.ts'
 import { runningClusters } from '../control/run-file.ts'
 import { withCutoff } from '../cutoff.ts'
+import { exitCodes } from '../exit-codes.ts'
 import { command, type Globals, globalsOf, repeated, wholeNumber, withGlobals } from '../globals.ts'
+import type { Io } from '../io.ts'
 import { confirmed } from '../output/confirmed.ts'
 import { table } from '../output/table.ts'
+import { warner } from '../output/warning.ts'
 import { findRegistry } from '../schemas/find-registry.ts'
 import { registryUrlOption } from '../schemas/registry-flags.ts'
 import { outageSearch, withClient } from '../session.ts'

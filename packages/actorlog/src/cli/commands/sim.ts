@@ -1,10 +1,10 @@
 // `actorlog sim`: simulates thousands of clusters in virtual time, with faults; findings are shrunk and explained.
 
 import type { Command } from 'commander'
-import { usageError } from '../../library/command-error.ts'
-import type { Io } from '../../library/io.ts'
-import { shellWord } from '../../library/output/printable.ts'
+import { shellWord } from '../../library/text/printable.ts'
+import { usageError } from '../command-error.ts'
 import { command, milliseconds, wholeNumber } from '../globals.ts'
+import type { Io } from '../io.ts'
 import { expectWritable } from '../output/report-file.ts'
 import type { SimFlags } from '../sim/sim-flags.ts'
 

@@ -3,15 +3,15 @@
 
 import { fileURLToPath } from 'node:url'
 import { type Command, Option } from 'commander'
-import { CommandError } from '../../library/command-error.ts'
-import { exitCodes } from '../../library/exit-codes.ts'
-import { type Io, signsFor, stylesFor } from '../../library/io.ts'
-import { warner, warnLoudly } from '../../library/output/warning.ts'
+import { CommandError } from '../command-error.ts'
 import { askStatus } from '../control/control-client.ts'
 import { findRunning, readRunFile } from '../control/run-file.ts'
 import { Cutoff } from '../cutoff.ts'
+import { exitCodes } from '../exit-codes.ts'
 import { command, type Globals, globalsOf, withGlobals } from '../globals.ts'
+import { type Io, signsFor, stylesFor } from '../io.ts'
 import { logText } from '../output/log-text.ts'
+import { warner, warnLoudly } from '../output/warning.ts'
 import {
   banner,
   changedBrokersText,

@@ -2,18 +2,18 @@
 
 import type { BrokerState } from '@actorlog/broker'
 import type { Command } from 'commander'
-import { exitCodes } from '../../library/exit-codes.ts'
-import { type Io, type Styles, stylesFor } from '../../library/io.ts'
-import { jsonLine } from '../../library/output/json.ts'
-import { printable } from '../../library/output/printable.ts'
-import { warnLoudly } from '../../library/output/warning.ts'
 import { shortPath } from '../../library/state-folder.ts'
+import { jsonLine } from '../../library/text/json.ts'
+import { printable } from '../../library/text/printable.ts'
 import type { BrokerStatus, ClusterStatus } from '../control/cluster-status.ts'
 import { countsText } from '../control/cluster-status.ts'
 import { askStatus } from '../control/control-client.ts'
 import { expectControl, type FoundCluster } from '../control/find-control.ts'
+import { exitCodes } from '../exit-codes.ts'
 import { command, globalsOf, withGlobals } from '../globals.ts'
+import { type Io, type Styles, stylesFor } from '../io.ts'
 import { table } from '../output/table.ts'
+import { warnLoudly } from '../output/warning.ts'
 
 export function statusCommand(io: Io, exit: (code: number) => void): Command {
   return withGlobals(command('status', 'show where the cluster is running, and its health'), {

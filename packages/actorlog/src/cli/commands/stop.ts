@@ -2,13 +2,13 @@
 
 import { isProcessAlive } from '@actorlog/node-ports'
 import type { Command } from 'commander'
-import type { Io } from '../../library/io.ts'
-import { jsonLine } from '../../library/output/json.ts'
+import { jsonLine } from '../../library/text/json.ts'
 import { askStop } from '../control/control-client.ts'
 import { expectStarted } from '../control/find-control.ts'
 import { type RunFile, readRunFile } from '../control/run-file.ts'
 import { type Cutoff, withCutoff } from '../cutoff.ts'
 import { command, globalsOf, withGlobals } from '../globals.ts'
+import type { Io } from '../io.ts'
 
 const lookEveryMs = 50
 

@@ -1,11 +1,11 @@
 // `actorlog topic alter` and `actorlog topic config`: adds partitions, changes settings, and shows them.
 
 import type { Command } from 'commander'
-import { usageError } from '../../library/command-error.ts'
-import type { Io } from '../../library/io.ts'
-import { warner } from '../../library/output/warning.ts'
+import { usageError } from '../command-error.ts'
 import { command, globalsOf, repeated, wholeNumber, withGlobals } from '../globals.ts'
+import type { Io } from '../io.ts'
 import { eachOf } from '../output/outcomes.ts'
+import { warner } from '../output/warning.ts'
 import { withClient } from '../session.ts'
 import { changesOf, showSettings } from '../settings.ts'
 

@@ -2,11 +2,10 @@
 
 import type { Admin, TransactionDescription } from '@actorlog/client'
 import type { Command } from 'commander'
-import { usageError } from '../../library/command-error.ts'
-import type { Io } from '../../library/io.ts'
-import { jsonLine } from '../../library/output/json.ts'
-import { printable } from '../../library/output/printable.ts'
 import { partitionName } from '../../library/partitions/partition-name.ts'
+import { jsonLine } from '../../library/text/json.ts'
+import { printable } from '../../library/text/printable.ts'
+import { usageError } from '../command-error.ts'
 import {
   command,
   type Globals,
@@ -16,6 +15,7 @@ import {
   wholeNumber,
   withGlobals,
 } from '../globals.ts'
+import type { Io } from '../io.ts'
 import { table } from '../output/table.ts'
 import { withPartialAnswer } from '../partial-answer.ts'
 import { withClient } from '../session.ts'

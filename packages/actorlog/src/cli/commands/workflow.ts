@@ -13,16 +13,20 @@ import {
   type WorkflowStatus,
 } from '@actorlog/streams'
 import { type Command, Option } from 'commander'
-import { CommandError, usageError } from '../../library/command-error.ts'
-import { exitCodes } from '../../library/exit-codes.ts'
-import type { Io } from '../../library/io.ts'
-import { plainOf } from '../../library/output/entity-values.ts'
-import { jsonLine } from '../../library/output/json.ts'
-import { printable } from '../../library/output/printable.ts'
-import { runsWithCounts } from '../../library/output/run-counts.ts'
-import { warner } from '../../library/output/warning.ts'
-import { RUN_STATUSES, type RunAction, runRefusal } from '../../library/output/workflow-values.ts'
+import { plainOf } from '../../library/operations/entity-values.ts'
+import { runsWithCounts } from '../../library/operations/run-counts.ts'
+import {
+  RUN_STATUSES,
+  type RunAction,
+  runRefusal,
+} from '../../library/operations/workflow-values.ts'
+import { jsonLine } from '../../library/text/json.ts'
+import { printable } from '../../library/text/printable.ts'
+import { CommandError, usageError } from '../command-error.ts'
+import { exitCodes } from '../exit-codes.ts'
 import { command, type Globals, globalsOf, wholeNumber, withGlobals } from '../globals.ts'
+import type { Io } from '../io.ts'
+import { warner } from '../output/warning.ts'
 import { runsTable, runText, workflowsTable } from '../output/workflow-runs.ts'
 import { withPartialAnswer } from '../partial-answer.ts'
 import { withClient } from '../session.ts'

@@ -2,10 +2,10 @@
 // topics, groups, kinds of entities and workflows from the cluster.
 
 import type { Command, Option } from 'commander'
-import type { Io } from '../../library/io.ts'
-import { printable } from '../../library/output/printable.ts'
+import { printable } from '../../library/text/printable.ts'
 import type { CommandTable } from '../command-table.ts'
 import { globalsOf } from '../globals.ts'
+import type { Io } from '../io.ts'
 import { withClient } from '../session.ts'
 import { commandFirst } from '../words.ts'
 

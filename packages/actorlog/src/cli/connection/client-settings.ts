@@ -3,8 +3,8 @@
 
 import type { ClientOptions, ConsumerOptions, ProducerOptions } from '@actorlog/client'
 import { closestName } from '@actorlog/config'
-import { usageError } from '../../library/command-error.ts'
-import type { Warn } from '../../library/output/warning.ts'
+import type { Warn } from '../../library/warn.ts'
+import { usageError } from '../command-error.ts'
 import type { ClientFlags } from '../globals.ts'
 import { defined, Properties } from './properties.ts'
 import { readClientProperties } from './properties-file.ts'

@@ -2,8 +2,8 @@
 
 import { fileURLToPath } from 'node:url'
 import { ActorlogError } from '@actorlog/client'
-import { usageError } from '../../library/command-error.ts'
 import { readTextFile } from '../../library/input/text-file.ts'
+import { usageError } from '../command-error.ts'
 
 const requestTimeoutMs = 10_000
 const responseBytesMax = 1024 * 1024

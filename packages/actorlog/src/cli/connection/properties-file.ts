@@ -6,7 +6,7 @@ import { ConfigProviders, isProviderParameter } from '../../library/input/config
 import { warnOfLiteral } from '../../library/input/literal-value.ts'
 import { readTextFile } from '../../library/input/text-file.ts'
 import { Environment } from '../../library/input/variables.ts'
-import type { Warn } from '../../library/output/warning.ts'
+import type { Warn } from '../../library/warn.ts'
 
 const OF_LIBRDKAFKA =
   /^\s*(sasl\.(username|password|mechanisms|oauthbearer\.(config|method|client\.(id|secret)))|ssl\.(ca|key|certificate)\.location|metadata\.broker\.list|enable\.ssl\.)/

@@ -1,6 +1,6 @@
 // Client properties as given: reads values by any of their spellings, and remembers which names nobody has read.
 
-import { usageError } from '../../library/command-error.ts'
+import { usageError } from '../command-error.ts'
 
 /** The properties of one command. Messages never show a value, which may be a secret. */
 export class Properties {

@@ -2,7 +2,7 @@
 
 import type { SaslOptions } from '@actorlog/client'
 import { parseJaas } from '@actorlog/config'
-import { usageError } from '../../library/command-error.ts'
+import { usageError } from '../command-error.ts'
 import { endpointToken, unsignedToken } from './oauth-tokens.ts'
 import type { Properties } from './properties.ts'
 

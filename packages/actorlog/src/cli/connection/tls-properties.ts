@@ -3,9 +3,9 @@
 import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import type { TlsOptions } from '@actorlog/node-ports'
-import { usageError } from '../../library/command-error.ts'
 import { inlinePem } from '../../library/listeners/inline-pem.ts'
-import { shellWord } from '../../library/output/printable.ts'
+import { shellWord } from '../../library/text/printable.ts'
+import { usageError } from '../command-error.ts'
 import { defined, type Properties } from './properties.ts'
 
 /** The options; empty if no property names a certificate or a check. */

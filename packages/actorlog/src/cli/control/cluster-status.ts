@@ -1,7 +1,7 @@
 // The status of a cluster as commands receive it.
 
 import type { ClusterSummary } from '@actorlog/broker'
-import { plural } from '../../library/output/plural.ts'
+import { plural } from '../../library/text/plural.ts'
 
 /** A cluster of an earlier release does not send these. */
 type Newer = 'warnings' | 'disabledFeatures' | 'failures'

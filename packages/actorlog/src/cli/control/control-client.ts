@@ -1,10 +1,10 @@
 // The client of the control channel: sends commands to a cluster in another process.
 
 import { Agent, request as httpRequest, type IncomingMessage } from 'node:http'
-import { CommandError } from '../../library/command-error.ts'
-import { exitCodes } from '../../library/exit-codes.ts'
 import type { ChaosVerb } from '../../server/control/verbs.ts'
+import { CommandError } from '../command-error.ts'
 import { withCutoff } from '../cutoff.ts'
+import { exitCodes } from '../exit-codes.ts'
 import type { ClusterStatus } from './cluster-status.ts'
 import type { RunFile } from './run-file.ts'
 

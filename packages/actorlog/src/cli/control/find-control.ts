@@ -1,9 +1,9 @@
 // Finds the cluster that a command reaches over HTTP. Under `exec` that is the cluster around the command, which has
 // no run file, and never another one that runs on this machine.
 
-import { CommandError, usageError } from '../../library/command-error.ts'
-import type { Io } from '../../library/io.ts'
+import { CommandError, usageError } from '../command-error.ts'
 import type { Globals } from '../globals.ts'
+import type { Io } from '../io.ts'
 import { askStatus, type ControlTarget, isAbsent } from './control-client.ts'
 import { expectRunning, findRunning, type RunFile, runningClusters } from './run-file.ts'
 

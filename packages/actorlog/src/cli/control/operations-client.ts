@@ -4,8 +4,8 @@
 import type { IncomingMessage } from 'node:http'
 import { createInterface } from 'node:readline'
 import { json } from 'node:stream/consumers'
-import { CommandError } from '../../library/command-error.ts'
-import { exitCodes } from '../../library/exit-codes.ts'
+import { CommandError } from '../command-error.ts'
+import { exitCodes } from '../exit-codes.ts'
 import { type ControlTarget, send, silent } from './control-client.ts'
 
 /** A request; values of the query that are undefined are left out. */

@@ -8,10 +8,10 @@ import { join } from 'node:path'
 import type { ListenerAddresses } from '@actorlog/broker'
 import { isProcessAlive } from '@actorlog/node-ports'
 import type { RegistryConnection } from '@actorlog/schema-registry/client'
-import { CommandError } from '../../library/command-error.ts'
-import { exitCodes } from '../../library/exit-codes.ts'
-import type { Io } from '../../library/io.ts'
 import { makeRunFolder, runFolder } from '../../library/state-folder.ts'
+import { CommandError } from '../command-error.ts'
+import { exitCodes } from '../exit-codes.ts'
+import type { Io } from '../io.ts'
 
 /** A refusal on loopback is immediate; a process that does not even refuse is busy. */
 const CONNECT_MS = 3_000

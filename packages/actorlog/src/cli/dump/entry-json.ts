@@ -1,8 +1,8 @@
 // Prints a dump's entries as JSON, one per line. Clients' data is text if it is valid UTF-8; records of coordinators
 // and of the controller are JSON objects.
 
-import { jsonLine } from '../../library/output/json.ts'
 import { toJson } from '../../library/records/bytes-text.ts'
+import { jsonLine } from '../../library/text/json.ts'
 import type { Entry, RecordEntry } from './entry.ts'
 import { firstSequence } from './entry-text.ts'
 

@@ -1,8 +1,8 @@
 // Lists every command and subcommand that people use.
 
 import type { Command } from 'commander'
-import type { Io } from '../../library/io.ts'
 import { commandTable } from '../command-table.ts'
+import type { Io } from '../io.ts'
 
 /** New commands by their words, such as `topic create`; a command comes before its subcommands. */
 export async function allCommands(io: Io): Promise<Map<string, Command>> {

@@ -1,9 +1,9 @@
 // Reads a password from a file, in the same way for every flag and setting that names one.
 
-import { usageError } from '../../library/command-error.ts'
 import { readTextFile } from '../../library/input/text-file.ts'
 import { namesVariable } from '../../library/input/variables.ts'
-import type { Warn } from '../../library/output/warning.ts'
+import type { Warn } from '../../library/warn.ts'
+import { usageError } from '../command-error.ts'
 
 /** The first line that is not blank, without its line end. No message quotes it. */
 export function readPasswordFile(path: string, warn: Warn): string {

@@ -1,7 +1,7 @@
 // Splits a stream of bytes into lines, or at a delimiter. Time is linear in the input, and memory holds one chunk.
 // The pieces that end in a chunk come as one list, since a promise for each would cost more than all the rest.
 
-import { usageError } from '../../library/command-error.ts'
+import { usageError } from '../command-error.ts'
 
 /** A longer piece indicates a wrong delimiter. */
 export const PIECE_BYTES_MAX: number = 64 * 1024 * 1024

@@ -1,7 +1,7 @@
 // `kafka-console-producer`: sends each line of stdin as a record.
 
-import { usageError } from '../../library/command-error.ts'
 import type { RecordToSend } from '../../library/records/record-line.ts'
+import { usageError } from '../command-error.ts'
 import { Properties } from '../connection/properties.ts'
 import { splitLines } from '../input/split.ts'
 import {

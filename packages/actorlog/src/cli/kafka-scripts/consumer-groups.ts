@@ -3,7 +3,7 @@
 
 import { compileRe2 } from '@actorlog/bytes'
 import { ActorlogError, type Admin, type GroupListing } from '@actorlog/client'
-import { usageError } from '../../library/command-error.ts'
+import { usageError } from '../command-error.ts'
 import { refuse } from '../partial-answer.ts'
 import { deleteOffsets, GOAL_SWITCHES, GOAL_VALUES, resetOffsets } from './group-offsets.ts'
 import { type Column, membersTable, offsetsTable, stateTable, table } from './group-tables.ts'

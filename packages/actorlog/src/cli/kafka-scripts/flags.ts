@@ -1,7 +1,7 @@
 // Reads a command line as Kafka's tools do: one dash or two, and a value after `=` or a space.
 
-import { usageError } from '../../library/command-error.ts'
-import type { Warn } from '../../library/output/warning.ts'
+import type { Warn } from '../../library/warn.ts'
+import { usageError } from '../command-error.ts'
 import { wholeNumber } from '../globals.ts'
 
 /** The flags of a script, by their names without dashes. */

@@ -1,7 +1,7 @@
 // `kafka-consumer-groups --reset-offsets` and `--delete-offsets`.
 
 import { ActorlogError, type Admin, type TopicPartition } from '@actorlog/client'
-import { usageError } from '../../library/command-error.ts'
+import { usageError } from '../command-error.ts'
 import { chosenBy, placesOf, seeksOf } from '../commands/group-seek.ts'
 import { readOffsetsFile } from '../partitions/offsets-file.ts'
 import { type Goal, goalOf } from '../partitions/seek-goal.ts'

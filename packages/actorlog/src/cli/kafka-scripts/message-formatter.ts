@@ -1,7 +1,7 @@
 // How `kafka-console-consumer` prints a record: Kafka's default formatter, and the deserializers of its client library.
 
-import { CommandError, usageError } from '../../library/command-error.ts'
 import { exactTimestamp, type RawConsumedRecord } from '../../library/records/record-line.ts'
+import { CommandError, usageError } from '../command-error.ts'
 import { javaDouble, javaFloat } from './java-numbers.ts'
 import { type Call, formatProperties } from './script.ts'
 

@@ -1,10 +1,10 @@
 // `actorlog kafka-topics …` and the like: runs one of Kafka's scripts, and ends with the exit code that it would have.
 
-import { usageError } from '../../library/command-error.ts'
-import { type Io, stylesFor } from '../../library/io.ts'
-import { warner } from '../../library/output/warning.ts'
 import { version } from '../../version.ts'
+import { usageError } from '../command-error.ts'
+import { type Io, stylesFor } from '../io.ts'
 import { errorText } from '../output/error-report.ts'
+import { warner } from '../output/warning.ts'
 import { type FlagNames, Flags } from './flags.ts'
 import { type Call, messageOf, print } from './script.ts'
 import { scriptTable } from './script-table.ts'

@@ -4,8 +4,8 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { delimiter, join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import type { Io } from '../../library/io.ts'
-import type { Warn } from '../../library/output/warning.ts'
+import type { Warn } from '../../library/warn.ts'
+import type { Io } from '../io.ts'
 import { scriptTable } from './script-table.ts'
 
 const program = fileURLToPath(new URL('../../cli.js', import.meta.url))

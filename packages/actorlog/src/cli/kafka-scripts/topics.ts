@@ -11,7 +11,7 @@ import {
   type DescribeTopicPartitionsResponse,
   describeTopicPartitionsApi,
 } from '@actorlog/protocol/client/75-describe-topic-partitions'
-import { CommandError, usageError } from '../../library/command-error.ts'
+import { CommandError, usageError } from '../command-error.ts'
 import type { Flags } from './flags.ts'
 import { type Call, connected, inHashOrder, patternOf, print, type Script } from './script.ts'
 

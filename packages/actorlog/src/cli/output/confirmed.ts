@@ -1,10 +1,10 @@
 // Asks for confirmation before an irreversible action.
 
 import { addAbortSignal } from 'node:stream'
-import { CommandError, usageError } from '../../library/command-error.ts'
-import { exitCodes } from '../../library/exit-codes.ts'
-import type { Io } from '../../library/io.ts'
-import { printable } from '../../library/output/printable.ts'
+import { printable } from '../../library/text/printable.ts'
+import { CommandError, usageError } from '../command-error.ts'
+import { exitCodes } from '../exit-codes.ts'
+import type { Io } from '../io.ts'
 import { sameCommand } from './suggestion.ts'
 
 /** Whether to proceed; `isSure` skips the question. */

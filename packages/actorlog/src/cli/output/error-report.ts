@@ -2,11 +2,12 @@
 
 import { ActorlogError } from '@actorlog/client'
 import { NotStartedError } from '@actorlog/live-chaos/chaos-run/not-started-error'
-import { CommandError } from '../../library/command-error.ts'
-import type { Styles } from '../../library/io.ts'
-import { jsonLine } from '../../library/output/json.ts'
-import { isPowerShell, printable, printableLines } from '../../library/output/printable.ts'
-import { systemErrorText } from '../../library/output/system-error.ts'
+import { ExplainedError } from '../../library/explained-error.ts'
+import { jsonLine } from '../../library/text/json.ts'
+import { isPowerShell, printable, printableLines } from '../../library/text/printable.ts'
+import { systemErrorText } from '../../library/text/system-error.ts'
+import { CommandError } from '../command-error.ts'
+import type { Styles } from '../io.ts'
 import { commandFirst } from '../words.ts'
 import { onSameCluster, type Typed } from './suggestion.ts'
 
@@ -36,7 +37,7 @@ export function reportable(error: unknown): unknown {
 
 /** A usage error may be due to words that PowerShell has changed on their way. */
 export function withShellHint(error: unknown, words: readonly string[]): unknown {
-  if (!isPowerShell() || !(error instanceof CommandError) || error.code !== 'USAGE') return error
+  if (!isPowerShell() || !(error instanceof ExplainedError) || error.code !== 'USAGE') return error
   const takesCommand = /^(sim|chaos run)( |$)/.test(commandFirst(words).join(' '))
   if (takesCommand && !words.includes('--'))
     return withReason(error, "in PowerShell, write '--' with its quotes before a command")
@@ -74,7 +75,7 @@ export function errorJson(error: unknown, typed: Typed = {}): string {
     return jsonLine({ error: { ...error.toJSON(), hint, done, unavailable } })
   }
   const { what, why, tries } = partsOf(error, typed)
-  const code = error instanceof CommandError ? error.code : 'INTERNAL'
+  const code = error instanceof ExplainedError ? error.code : 'INTERNAL'
   const hint = [...why, ...tries].join('; ')
   return jsonLine({
     error: {
@@ -105,7 +106,7 @@ interface Parts {
 }
 
 function partsOf(error: unknown, typed: Typed): Parts {
-  if (error instanceof CommandError) {
+  if (error instanceof ExplainedError) {
     return {
       what: error.message,
       why: error.why,

@@ -1,9 +1,9 @@
 // Formats the brokers' log lines: as text on a terminal, otherwise as JSON.
 
 import { formatLogLine, isEnabled, type LogLine } from '@actorlog/telemetry'
-import type { Io } from '../../library/io.ts'
-import { printable, printableJson } from '../../library/output/printable.ts'
+import { printable, printableJson } from '../../library/text/printable.ts'
 import type { Globals } from '../globals.ts'
+import type { Io } from '../io.ts'
 
 const minuteMs = 60_000
 

@@ -2,11 +2,11 @@
 // the exit code is "partly"; a single item's failure is reported like any other error.
 
 import { ActorlogError } from '@actorlog/client'
-import { exitCodeOf } from '../../library/exit-code-of.ts'
-import { exitCodes } from '../../library/exit-codes.ts'
-import type { Io } from '../../library/io.ts'
-import { jsonLine } from '../../library/output/json.ts'
+import { jsonLine } from '../../library/text/json.ts'
+import { exitCodeOf } from '../exit-code-of.ts'
+import { exitCodes } from '../exit-codes.ts'
 import type { Globals } from '../globals.ts'
+import type { Io } from '../io.ts'
 import { table } from './table.ts'
 
 /** The items, and their column heading in the output. */

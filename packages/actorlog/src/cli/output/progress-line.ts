@@ -1,6 +1,6 @@
 // Shows the progress of a long operation on stderr: on a terminal one line that is redrawn, and removed at the end;
 // elsewhere a line every few seconds.
-import type { Out } from '../../library/io.ts'
+import type { Out } from '../io.ts'
 
 const REDRAW_MS = 100
 const PLAIN_MS = 5_000

@@ -1,7 +1,7 @@
 // The files that a long command writes its report to.
 import { accessSync, constants, existsSync, statSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { usageError } from '../../library/command-error.ts'
+import { usageError } from '../command-error.ts'
 
 /** A run takes a minute, so a mistake in a path is reported before it. */
 export function expectWritable(path: string): void {

@@ -2,8 +2,8 @@
 
 import type { Command } from 'commander'
 import t from 'tap'
-import type { Io } from '../../library/io.ts'
 import { commandTable } from '../command-table.ts'
+import type { Io } from '../io.ts'
 import { runCommand } from '../testing/command-in-process.ts'
 import { onSameCluster, sameCommand } from './suggestion.ts'
 

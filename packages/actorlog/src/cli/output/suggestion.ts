@@ -1,8 +1,8 @@
 // Builds the commands that messages suggest. Pasting one must do what the user asked for, on the cluster that they
 // named, so suggestions are made from the typed words. Secrets are replaced by a placeholder.
 
-import type { Io } from '../../library/io.ts'
-import { shellWord } from '../../library/output/printable.ts'
+import { shellWord } from '../../library/text/printable.ts'
+import type { Io } from '../io.ts'
 import { commandFirst } from '../words.ts'
 
 /** The command that was run. */

@@ -1,6 +1,6 @@
 // Formats tables like Kafka's tools and kubectl: uppercase headings, two spaces between columns, no borders.
 
-import { printable } from '../../library/output/printable.ts'
+import { printable } from '../../library/text/printable.ts'
 
 /** Aligns rows under their headings; truncates lines to `columns`, which is given only for terminals. */
 export function table(

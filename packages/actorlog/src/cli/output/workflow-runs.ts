@@ -1,9 +1,9 @@
 // Workflows and their runs as text. No line is cut to the terminal's width, as errors come last.
 
 import type { WorkflowRun, WorkflowRunDescription, WorkflowStep } from '@actorlog/streams'
-import { timeText, valueText } from '../../library/output/entity-values.ts'
-import { printable } from '../../library/output/printable.ts'
-import { RUN_STATUSES, stepName, waitingText } from '../../library/output/workflow-values.ts'
+import { timeText, valueText } from '../../library/operations/entity-values.ts'
+import { RUN_STATUSES, stepName, waitingText } from '../../library/operations/workflow-values.ts'
+import { printable } from '../../library/text/printable.ts'
 import { table } from './table.ts'
 
 const RESULT_LENGTH_MAX = 80

@@ -1,7 +1,7 @@
 // Carries out the `log_dirs` of a reassignment: puts replicas into certain data directories of their brokers (KIP-113).
 
 import { ActorlogError, type Admin, type ReplicaMove } from '@actorlog/client'
-import { usageError } from '../../library/command-error.ts'
+import { usageError } from '../command-error.ts'
 import type { Cutoff } from '../cutoff.ts'
 import type { Target } from './plan-file.ts'
 

@@ -2,9 +2,9 @@
 // group in front if the file is for several groups.
 
 import type { TopicPartition } from '@actorlog/client'
-import { usageError } from '../../library/command-error.ts'
 import { readTextFile } from '../../library/input/text-file.ts'
-import type { Warn } from '../../library/output/warning.ts'
+import type { Warn } from '../../library/warn.ts'
+import { usageError } from '../command-error.ts'
 
 /** An offset in one partition. */
 export interface PartitionOffset extends TopicPartition {

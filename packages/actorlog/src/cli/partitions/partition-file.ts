@@ -3,10 +3,10 @@
 
 import type { TopicPartition } from '@actorlog/client'
 import { closestName } from '@actorlog/config'
-import { usageError } from '../../library/command-error.ts'
 import { withoutJsonComments } from '../../library/input/json-comments.ts'
 import { readTextFile } from '../../library/input/text-file.ts'
-import type { Warn } from '../../library/output/warning.ts'
+import type { Warn } from '../../library/warn.ts'
+import { usageError } from '../command-error.ts'
 
 const INT_MAX = 2 ** 31 - 1
 

@@ -2,11 +2,11 @@
 // JSON of kafka-reassign-partitions.
 
 import type { TopicPartition } from '@actorlog/client'
-import { usageError } from '../../library/command-error.ts'
 import { withoutJsonComments } from '../../library/input/json-comments.ts'
 import { readTextFile } from '../../library/input/text-file.ts'
-import { jsonLine } from '../../library/output/json.ts'
-import type { Warn } from '../../library/output/warning.ts'
+import { jsonLine } from '../../library/text/json.ts'
+import type { Warn } from '../../library/warn.ts'
+import { usageError } from '../command-error.ts'
 import {
   isFields,
   isId,

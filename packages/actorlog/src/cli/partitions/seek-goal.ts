@@ -1,8 +1,8 @@
 // Where `group seek` moves offsets to, from our flags or those of `kafka-consumer-groups --reset-offsets`.
 
-import { usageError } from '../../library/command-error.ts'
-import type { Warn } from '../../library/output/warning.ts'
 import { logEndOf, misreadTime, timestampOf } from '../../library/records/offset-range.ts'
+import type { Warn } from '../../library/warn.ts'
+import { usageError } from '../command-error.ts'
 import { milliseconds, wholeNumber } from '../globals.ts'
 import { type PartitionOffset, readOffsetsFile } from './offsets-file.ts'
 

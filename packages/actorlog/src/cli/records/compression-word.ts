@@ -1,8 +1,8 @@
 // Parses the compression option, as in `-z gzip`.
 
 import type { Compression } from '@actorlog/client'
-import { CommandError } from '../../library/command-error.ts'
-import { exitCodes } from '../../library/exit-codes.ts'
+import { CommandError } from '../command-error.ts'
+import { exitCodes } from '../exit-codes.ts'
 
 const codecs: readonly string[] = ['none', 'gzip', 'snappy', 'lz4', 'zstd']
 

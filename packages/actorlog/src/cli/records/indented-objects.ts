@@ -1,6 +1,6 @@
 // Joins the lines of an indented JSON object, as `consume` and jq print them.
 
-import { usageError } from '../../library/command-error.ts'
+import { usageError } from '../command-error.ts'
 import { PIECE_BYTES_MAX } from '../input/split.ts'
 
 const [OPENING, CLOSING] = [0x7b, 0x7d]

@@ -1,6 +1,6 @@
 // Where the records and keys of `produce` end: from -D and -K, or from a format of `%k` and `%v`.
 
-import { usageError } from '../../library/command-error.ts'
+import { usageError } from '../command-error.ts'
 import { unescaped } from './escapes.ts'
 import type { InputOptions } from './input-records.ts'
 

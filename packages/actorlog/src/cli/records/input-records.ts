@@ -3,10 +3,10 @@
 
 import { isUtf8 } from 'node:buffer'
 import type { Encoder, Encoders } from '@actorlog/schema-registry/record-encoder'
-import { usageError } from '../../library/command-error.ts'
 import { asUtf8 } from '../../library/input/encoding.ts'
-import type { Warn } from '../../library/output/warning.ts'
 import { atLine, type LineRecord, parseRecordBytes } from '../../library/records/record-line.ts'
+import type { Warn } from '../../library/warn.ts'
+import { usageError } from '../command-error.ts'
 import { splitAt, splitLines, unsplit } from '../input/split.ts'
 import { indentedObjects } from './indented-objects.ts'
 import { opensJson } from './open-json.ts'

@@ -2,11 +2,11 @@
 // the others are read.
 
 import type { Admin, TopicPartition } from '@actorlog/client'
-import { Unavailable } from '../../library/output/unavailable.ts'
-import type { Warn } from '../../library/output/warning.ts'
+import { Unavailable } from '../../library/operations/unavailable.ts'
 import { partitionName } from '../../library/partitions/partition-name.ts'
 import type { OffsetRange } from '../../library/records/offset-range.ts'
 import { endsOf, hasEnd, startsOf } from '../../library/records/read-bounds.ts'
+import type { Warn } from '../../library/warn.ts'
 import type { Cutoff } from '../cutoff.ts'
 
 const LOOK_UP_MS = 30_000

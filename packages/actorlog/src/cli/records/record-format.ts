@@ -4,10 +4,10 @@
 //   %K %V sizes in bytes  %H number of headers  {hex} {base64} {json} after %k and %v  \n \t \\ \xNN  %%
 //   kcat: %s value  %S value's size  %R the same as four bytes  %T timestamp; with these, a null header is NULL
 
-import { usageError } from '../../library/command-error.ts'
-import { jsonLine } from '../../library/output/json.ts'
 import { toJson } from '../../library/records/bytes-text.ts'
 import { exactTimestamp, type RawConsumedRecord } from '../../library/records/record-line.ts'
+import { jsonLine } from '../../library/text/json.ts'
+import { usageError } from '../command-error.ts'
 import { unescaped } from './escapes.ts'
 
 type Piece = (record: RawConsumedRecord) => string | Uint8Array | null

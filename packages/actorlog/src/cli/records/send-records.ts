@@ -2,7 +2,7 @@
 // error says how many records were written.
 
 import { ActorlogError, type Producer, type RawRecord, type RecordMetadata } from '@actorlog/client'
-import { plural } from '../../library/output/plural.ts'
+import { plural } from '../../library/text/plural.ts'
 import type { Cutoff } from '../cutoff.ts'
 import { withReason } from '../output/error-report.ts'
 import type { InputRecord } from './input-records.ts'

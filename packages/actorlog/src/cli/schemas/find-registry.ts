@@ -1,13 +1,13 @@
 // Finds the schema registry that a command means, and the credentials for it.
 
 import type { RegistryConnection } from '@actorlog/schema-registry/client'
-import { usageError } from '../../library/command-error.ts'
 import { readTextFile } from '../../library/input/text-file.ts'
-import type { Io } from '../../library/io.ts'
 import { propertiesInVariables } from '../../library/listeners/client-variables.ts'
-import { warner } from '../../library/output/warning.ts'
+import { usageError } from '../command-error.ts'
 import { expectRunning, findRunning, type RunFile, runningClusters } from '../control/run-file.ts'
 import type { Globals } from '../globals.ts'
+import type { Io } from '../io.ts'
+import { warner } from '../output/warning.ts'
 import { brokersInVariables, mayNameOtherBrokers } from '../session.ts'
 
 /**

@@ -10,9 +10,9 @@ import {
 } from '@actorlog/record-schemas'
 import type { PlainParts } from '@actorlog/schema-registry/record-decoder'
 import type { Command } from 'commander'
-import { usageError } from '../../library/command-error.ts'
 import { readTextFile } from '../../library/input/text-file.ts'
-import type { Warn } from '../../library/output/warning.ts'
+import type { Warn } from '../../library/warn.ts'
+import { usageError } from '../command-error.ts'
 import { repeated } from '../globals.ts'
 
 export type ProtoFlags = {

@@ -1,6 +1,7 @@
 // The values in the file of a feed: one on each line, or JSON that is spread over lines.
-import { usageError } from '../../library/command-error.ts'
-import type { Warn } from '../../library/output/warning.ts'
+
+import type { Warn } from '../../library/warn.ts'
+import { usageError } from '../command-error.ts'
 
 /** A string, a bracket or comma, or the text of a number or word. */
 const JSON_TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|[[\]{},]|[^\s[\]{},"]+|"/g

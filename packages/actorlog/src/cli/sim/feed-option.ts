@@ -2,8 +2,8 @@
 import { idField } from '@actorlog/chaos/application'
 import { FEED_WORKLOAD } from '@actorlog/chaos/plan'
 import type { Scenario, ScenarioWorkload } from '@actorlog/chaos/scenario'
-import { usageError } from '../../library/command-error.ts'
-import type { Warn } from '../../library/output/warning.ts'
+import type { Warn } from '../../library/warn.ts'
+import { usageError } from '../command-error.ts'
 import { feedValues } from './feed-file.ts'
 import { readText } from './scenario-file.ts'
 

@@ -4,8 +4,8 @@
 import type { Document } from 'yaml'
 import { Environment, namesVariable } from '../../library/input/variables.ts'
 import { fillValues, joinLists } from '../../library/input/yaml-as-meant.ts'
-import type { Io } from '../../library/io.ts'
-import type { Warn } from '../../library/output/warning.ts'
+import type { Warn } from '../../library/warn.ts'
+import type { Io } from '../io.ts'
 
 const COMMAND = /^(applications|expect)\/(command|reset)$|\/stored$/
 const RECORDS = /^(workloads\/params\/(key|values?|body|id)|expect\/where)(\/|$)/

@@ -6,9 +6,9 @@ import { withApplicationDefaults } from '@actorlog/chaos/application'
 import { PROGRAM_WORKLOAD } from '@actorlog/chaos/plan'
 import type { CompileOptions } from '@actorlog/chaos/scenario'
 import { simCatalogue } from '@actorlog/simulator/library'
-import { CommandError, usageError } from '../../library/command-error.ts'
-import { exitCodes } from '../../library/exit-codes.ts'
 import type { Subject } from '../../library/sim/subject.ts'
+import { CommandError, usageError } from '../command-error.ts'
+import { exitCodes } from '../exit-codes.ts'
 
 /** The subject with the script of a command; throws unless that is `node SCRIPT ARGS…`. */
 export function withScript(

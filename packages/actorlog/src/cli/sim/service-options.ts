@@ -2,7 +2,7 @@
 
 import { HTTP_WORKLOAD } from '@actorlog/chaos/plan'
 import type { Scenario } from '@actorlog/chaos/scenario'
-import { usageError } from '../../library/command-error.ts'
+import { usageError } from '../command-error.ts'
 
 const DEFAULT_BODY = '{"id":"{{id}}","n":{{n}},"amount":{{random}}}'
 

@@ -8,11 +8,11 @@
 // Before each step, `Settlement` is told what to do if the restore gets no further.
 
 import type { Admin, Client } from '@actorlog/client'
-import { CommandError } from '../../library/command-error.ts'
-import { exitCodes } from '../../library/exit-codes.ts'
-import { someOf } from '../../library/output/plural.ts'
 import { unlessDeleted } from '../../library/partitions/throttling.ts'
+import { someOf } from '../../library/text/plural.ts'
+import { CommandError } from '../command-error.ts'
 import type { Cutoff } from '../cutoff.ts'
+import { exitCodes } from '../exit-codes.ts'
 import { refuse } from '../partial-answer.ts'
 import {
   type MeasuredTopic,

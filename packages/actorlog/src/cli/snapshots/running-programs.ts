@@ -2,8 +2,8 @@
 // partitions, which are saved one after the other, so the file may hold only a part of it.
 
 import type { Admin, GroupDescription, TopicPartition } from '@actorlog/client'
-import { someOf } from '../../library/output/plural.ts'
 import { partitionName } from '../../library/partitions/partition-name.ts'
+import { someOf } from '../../library/text/plural.ts'
 
 const ENTITY_CHANGELOG = /^(entity\..+)\.changelog$/
 

@@ -2,8 +2,8 @@
 
 import { rmSync } from 'node:fs'
 import { ActorlogError, type Client } from '@actorlog/client'
-import { someOf } from '../../library/output/plural.ts'
 import { unlessDeleted } from '../../library/partitions/throttling.ts'
+import { someOf } from '../../library/text/plural.ts'
 import { readContents } from './contents.ts'
 import { eachConcurrently, hasCode, loadOffsets, loadTopics } from './load.ts'
 

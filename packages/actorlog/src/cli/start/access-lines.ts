@@ -4,7 +4,7 @@
 import { ADMIN_LISTENER } from '@actorlog/access'
 import type { ListenerAddresses } from '@actorlog/broker'
 import { isLoopback } from '../../library/listeners/addresses.ts'
-import { printable, shellWord } from '../../library/output/printable.ts'
+import { printable, shellWord } from '../../library/text/printable.ts'
 import type { StartOptions } from './start-options.ts'
 
 /** A listener as it is shown. */

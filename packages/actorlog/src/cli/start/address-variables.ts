@@ -1,7 +1,7 @@
 // `--env` of `exec` and `chaos run`: further variables in which a command gets the brokers' address.
 
 import type { Command } from 'commander'
-import { usageError } from '../../library/command-error.ts'
+import { usageError } from '../command-error.ts'
 import { repeated } from '../globals.ts'
 
 export function withEnvFlag(to: Command): Command {

@@ -1,11 +1,11 @@
 // The output of `start`: a few lines once the cluster is ready, and a line for each event.
 
 import type { ToldEvent } from '@actorlog/broker'
-import type { Signs, Styles } from '../../library/io.ts'
-import { jsonLine } from '../../library/output/json.ts'
-import { printable } from '../../library/output/printable.ts'
 import { shortPath } from '../../library/state-folder.ts'
+import { jsonLine } from '../../library/text/json.ts'
+import { printable } from '../../library/text/printable.ts'
 import { version } from '../../version.ts'
+import type { Signs, Styles } from '../io.ts'
 import { accessLines, clientLines } from './access-lines.ts'
 import type { Ready } from './messages.ts'
 

@@ -3,12 +3,12 @@
 import { extname } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { BROKER_KEYS, TOPIC_KEYS } from '@actorlog/config'
-import { usageError } from '../../library/command-error.ts'
 import { withoutJsonComments } from '../../library/input/json-comments.ts'
 import { readTextFile } from '../../library/input/text-file.ts'
 import { Environment, namesVariable } from '../../library/input/variables.ts'
-import type { Io } from '../../library/io.ts'
-import type { Warn } from '../../library/output/warning.ts'
+import type { Warn } from '../../library/warn.ts'
+import { usageError } from '../command-error.ts'
+import type { Io } from '../io.ts'
 
 /** The keys whose values are numbers or booleans, besides settings. */
 const NOT_TEXT =

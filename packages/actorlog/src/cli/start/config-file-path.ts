@@ -2,7 +2,7 @@
 
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
-import type { Warn } from '../../library/output/warning.ts'
+import type { Warn } from '../../library/warn.ts'
 
 const CONFIG_FILES = ['yaml', 'yml', 'json', 'mjs', 'js'].map((it) => `actorlog.config.${it}`)
 

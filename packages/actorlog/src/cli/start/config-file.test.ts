@@ -3,9 +3,9 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import fc from 'fast-check'
 import t from 'tap'
-import { CommandError } from '../../library/command-error.ts'
-import type { Io } from '../../library/io.ts'
+import { ExplainedError } from '../../library/explained-error.ts'
 import { readClientProperties } from '../connection/properties-file.ts'
+import type { Io } from '../io.ts'
 import { readConfigFile } from './config-file.ts'
 import { readServerProperties } from './server-properties.ts'
 import { startOptions } from './start-flags.ts'
@@ -99,7 +99,7 @@ t.test('a damaged file is read or refused, and its password is not quoted', asyn
     writeFileSync(path, YAML.slice(0, at) + put + YAML.slice(at + cut))
     return await readConfigFile(path, { APP_PASSWORD: 'a' }, () => {}).then(
       () => true,
-      (error: unknown) => error instanceof CommandError && !error.message.includes('hunter2'),
+      (error: unknown) => error instanceof ExplainedError && !error.message.includes('hunter2'),
     )
   })
   await t.resolves(fc.assert(property, { seed: 30, numRuns: 500 }))

@@ -2,7 +2,7 @@
 
 import { isIP } from 'node:net'
 import { Option } from 'commander'
-import { usageError } from '../../library/command-error.ts'
+import { usageError } from '../command-error.ts'
 import { wholeNumber } from '../globals.ts'
 import type { HttpOptions } from './start-options.ts'
 

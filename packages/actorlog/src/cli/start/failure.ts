@@ -1,9 +1,11 @@
 // Describes what can go wrong when a cluster starts, such as a taken port or a locked folder.
 
-import { CommandError } from '../../library/command-error.ts'
-import { exitCodes } from '../../library/exit-codes.ts'
-import { systemErrorText } from '../../library/output/system-error.ts'
+import { ExplainedError } from '../../library/explained-error.ts'
 import { ownCommand } from '../../library/own-command.ts'
+import { systemErrorText } from '../../library/text/system-error.ts'
+import { CommandError } from '../command-error.ts'
+import { exitCodeOf } from '../exit-code-of.ts'
+import { exitCodes } from '../exit-codes.ts'
 import type { Failure } from './messages.ts'
 
 /** The CommandError for a failure. */
@@ -14,9 +16,9 @@ export function failureError(failure: Failure): CommandError {
 
 /** The failure for any error that `startCluster` threw. */
 export function failureOf(error: unknown, folder: string | undefined): Failure {
-  if (error instanceof CommandError) {
-    const { message: what, code, exitCode, why, tries } = error
-    return { what, code, exitCode, why, tries }
+  if (error instanceof ExplainedError) {
+    const { message: what, code, why, tries } = error
+    return { what, code, exitCode: exitCodeOf(error), why, tries }
   }
   const { code, port, hint } = error as { code?: unknown; port?: unknown; hint?: unknown }
   if (code === 'EADDRINUSE' && typeof port === 'number') return portTaken(port, undefined)

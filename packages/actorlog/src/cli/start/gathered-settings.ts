@@ -12,11 +12,11 @@ import {
   unescapeValue,
   whyIgnored,
 } from '@actorlog/config'
-import { usageError } from '../../library/command-error.ts'
 import { ConfigProviders, isProviderParameter } from '../../library/input/config-providers.ts'
-import type { Io } from '../../library/io.ts'
 import { isLoopback } from '../../library/listeners/addresses.ts'
-import type { Warn } from '../../library/output/warning.ts'
+import type { Warn } from '../../library/warn.ts'
+import { usageError } from '../command-error.ts'
+import type { Io } from '../io.ts'
 import type { ConfigFile } from './config-file.ts'
 import { Block } from './image/block.ts'
 import { applyImageVariables, type ImageResult } from './image/image.ts'

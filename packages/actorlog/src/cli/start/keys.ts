@@ -1,10 +1,10 @@
 // Single-letter commands at the terminal of `start`, each confirmed with Enter.
 
 import { createInterface } from 'node:readline'
-import { type Io, type Signs, type Styles, signsFor, stylesFor } from '../../library/io.ts'
 import type { ChaosVerb } from '../../server/control/verbs.ts'
 import type { BrokerStatus, ClusterStatus } from '../control/cluster-status.ts'
 import { countsText } from '../control/cluster-status.ts'
+import { type Io, type Signs, type Styles, signsFor, stylesFor } from '../io.ts'
 
 /** The actions of the keys. */
 export interface KeyActions {

@@ -2,9 +2,9 @@
 
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer } from 'node:net'
-import { CommandError } from '../../library/command-error.ts'
 import { portsFrom } from '../../library/listeners/addresses.ts'
 import { ownCommand } from '../../library/own-command.ts'
+import { CommandError } from '../command-error.ts'
 import { failureError, portTaken } from './failure.ts'
 import { portOwner } from './port-owner.ts'
 import type { StartOptions } from './start-options.ts'

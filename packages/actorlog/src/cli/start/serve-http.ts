@@ -1,8 +1,8 @@
 // Opens the HTTP server of `start` or `console` on the first free one of its ports.
 
-import { CommandError, usageError } from '../../library/command-error.ts'
-import { exitCodes } from '../../library/exit-codes.ts'
 import type { ControlServer } from '../../server/control/control-server.ts'
+import { CommandError, usageError } from '../command-error.ts'
+import { exitCodes } from '../exit-codes.ts'
 
 export async function serveOnFirstFree(
   serve: (port: number) => Promise<ControlServer>,

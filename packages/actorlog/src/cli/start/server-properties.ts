@@ -10,14 +10,14 @@ import {
   propertyEntries,
   settingOfVariable,
 } from '@actorlog/config'
-import { usageError } from '../../library/command-error.ts'
 import { isProviderParameter } from '../../library/input/config-providers.ts'
 import { warnOfLiteral } from '../../library/input/literal-value.ts'
 import { readTextFile } from '../../library/input/text-file.ts'
 import { Environment } from '../../library/input/variables.ts'
-import type { Io } from '../../library/io.ts'
-import { plural } from '../../library/output/plural.ts'
-import type { Warn } from '../../library/output/warning.ts'
+import { plural } from '../../library/text/plural.ts'
+import type { Warn } from '../../library/warn.ts'
+import { usageError } from '../command-error.ts'
+import type { Io } from '../io.ts'
 import { settingNamedBy, type Variables } from './image/variables.ts'
 
 /** The addresses of the former cluster's controllers. */

@@ -1,6 +1,6 @@
 // What `start` makes of its flags where a folder or a file has a say.
 import t from 'tap'
-import type { Io } from '../../library/io.ts'
+import type { Io } from '../io.ts'
 import { startOptions } from './start-flags.ts'
 
 const io = { env: { ACTORLOG_HOME: '/nowhere' } } as unknown as Io

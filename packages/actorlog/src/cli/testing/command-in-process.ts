@@ -1,7 +1,7 @@
 // Test support: runs a command in this process, against any cluster.
 
 import { PassThrough } from 'node:stream'
-import type { Io } from '../../library/io.ts'
+import type { Io } from '../io.ts'
 import { main } from '../main.ts'
 
 /** A command's output and its exit code. */

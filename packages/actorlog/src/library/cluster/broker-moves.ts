@@ -3,9 +3,9 @@
 
 import { setTimeout as pause } from 'node:timers/promises'
 import { ActorlogError, type Admin, type CallOptions, type TopicPartition } from '@actorlog/client'
-import { plural, someOf } from '../output/plural.ts'
 import { type Placed, rebalanced, withoutBroker } from '../partitions/spread.ts'
 import { endThrottle, type Move, throttle, unlessDeleted } from '../partitions/throttling.ts'
+import { plural, someOf } from '../text/plural.ts'
 import { awaitOpenBrokers, type CordonedBroker, runningBrokers, setCordon } from './cordon.ts'
 import { retriedRead } from './retried-read.ts'
 

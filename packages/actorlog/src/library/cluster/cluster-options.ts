@@ -20,7 +20,7 @@ import {
   settingText,
 } from '@actorlog/config'
 import { threadPrograms } from '../cluster-program.ts'
-import { CommandError } from '../command-error.ts'
+import { ExplainedError } from '../explained-error.ts'
 import { ConfigProviders, isProviderParameter } from '../input/config-providers.ts'
 import { checkedName, dataFolder } from '../state-folder.ts'
 import { areRacks, RACKS_FORM } from './racks.ts'
@@ -215,7 +215,7 @@ export function withProviders<T>(
   try {
     return use(new ConfigProviders(texts, env, (it) => warnOfSettings([it])), texts)
   } catch (cause) {
-    if (!(cause instanceof CommandError)) throw cause
+    if (!(cause instanceof ExplainedError)) throw cause
     throw new ActorlogError('INVALID_CONFIG', cause.message, { errno: invalidConfig, cause })
   }
 }

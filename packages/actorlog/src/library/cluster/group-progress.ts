@@ -7,8 +7,8 @@ import {
   type GroupDescription,
   type PartialOptions,
 } from '@actorlog/client'
-import { someOf } from '../output/plural.ts'
 import { partitionName } from '../partitions/partition-name.ts'
+import { someOf } from '../text/plural.ts'
 
 /** A group's description, by default without reading records for its lag; undefined if it does not exist yet. */
 export async function findGroup(

@@ -11,7 +11,7 @@ import {
   onAbort,
   warnOfUnknownOptions,
 } from '@actorlog/client'
-import { plural } from '../output/plural.ts'
+import { plural } from '../text/plural.ts'
 import { findGroup, groupLag } from './group-progress.ts'
 
 const defaultTimeoutMs = 30_000

@@ -3,9 +3,8 @@
 
 import { isAbsolute, join, relative } from 'node:path'
 import { parseProperties } from '@actorlog/config'
-import { CommandError, usageError } from '../command-error.ts'
-import type { Io } from '../io.ts'
-import type { Warn } from '../output/warning.ts'
+import { ExplainedError, usageError } from '../explained-error.ts'
+import type { Warn } from '../warn.ts'
 import { readTextFile } from './text-file.ts'
 
 const PACKAGE = 'org.apache.kafka.common.config.provider'
@@ -31,10 +30,14 @@ export function hasPlaceholder(text: string): boolean {
 /** The providers that some settings declare. */
 export class ConfigProviders {
   readonly #settings: ReadonlyMap<string, string>
-  readonly #env: Io['env']
+  readonly #env: Readonly<NodeJS.ProcessEnv>
   readonly #warn: Warn
 
-  constructor(settings: Iterable<readonly [string, string]>, env: Io['env'], warn: Warn) {
+  constructor(
+    settings: Iterable<readonly [string, string]>,
+    env: Readonly<NodeJS.ProcessEnv>,
+    warn: Warn,
+  ) {
     this.#settings = new Map(settings)
     this.#env = env
     this.#warn = warn
@@ -46,7 +49,7 @@ export class ConfigProviders {
       try {
         return this.#valueOf(provider, rest, SECRET.test(name)) ?? placeholder
       } catch (error) {
-        if (!(error instanceof CommandError)) throw error
+        if (!(error instanceof ExplainedError)) throw error
         throw usageError(`${where}: a placeholder cannot be filled in: ${error.message}`)
       }
     })

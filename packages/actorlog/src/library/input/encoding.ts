@@ -1,7 +1,7 @@
 // Recognizes how text is encoded, for every file and for standard input: UTF-8 unless it shows otherwise. Windows
 // editors add a byte order mark, and PowerShell's `>` writes UTF-16.
 
-import { usageError } from '../command-error.ts'
+import { usageError } from '../explained-error.ts'
 
 /** An encoding, and the length of the byte order mark that announced it. */
 interface Encoding {

@@ -1,6 +1,6 @@
 // A properties file has no quotes, and no comments after a value: Java and librdkafka keep both as a part of it.
 
-import type { Warn } from '../output/warning.ts'
+import type { Warn } from '../warn.ts'
 
 /** The value is not shown, as it may be a password. */
 export function warnOfLiteral(path: string, name: string, value: string, warn: Warn): void {

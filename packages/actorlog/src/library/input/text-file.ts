@@ -2,10 +2,9 @@
 
 import { isUtf8 } from 'node:buffer'
 import { closeSync, openSync, readSync } from 'node:fs'
-import { CommandError, usageError } from '../command-error.ts'
-import { exitCodes } from '../exit-codes.ts'
-import { systemReason } from '../output/system-error.ts'
-import type { Warn } from '../output/warning.ts'
+import { ExplainedError, usageError } from '../explained-error.ts'
+import { systemReason } from '../text/system-error.ts'
+import type { Warn } from '../warn.ts'
 import { wholeAsUtf8 } from './encoding.ts'
 
 /** Enough for a plan that moves 100,000 partitions. */
@@ -70,14 +69,14 @@ function readBounded(path: string): Buffer {
   throw tooLarge(path)
 }
 
-function tooLarge(path: string): CommandError {
+function tooLarge(path: string): ExplainedError {
   return usageError(`${path} is larger than ${FILE_MIB_MAX} MiB`)
 }
 
 /** The error for a file that the system refuses to read. */
-export function unreadable(path: string, cause: unknown): CommandError {
+export function unreadable(path: string, cause: unknown): ExplainedError {
   const { code = String(cause) } = cause as NodeJS.ErrnoException
   const reason = systemReason(code)
   const what = `cannot read ${path}: ${code}${reason === undefined ? '' : `, ${reason}`}`
-  return new CommandError(what, { code: 'USAGE', exitCode: exitCodes.usage, cause })
+  return new ExplainedError(what, { code: 'USAGE', cause })
 }

@@ -1,9 +1,8 @@
 // Fills in variables of the environment as Compose does: `${NAME}`, `${NAME:-default}` and the like. Unlike in Compose,
 // an unset one is an error, and a dollar sign that begins no placeholder is text: passwords have them.
 
-import { usageError } from '../command-error.ts'
-import type { Io } from '../io.ts'
-import type { Warn } from '../output/warning.ts'
+import { usageError } from '../explained-error.ts'
+import type { Warn } from '../warn.ts'
 
 /** What may stand around a `$NAME` without braces. */
 const EDGE = /[\s"'=:;,/\\@._-]/.source
@@ -34,10 +33,10 @@ export function namesVariable(text: string): boolean {
 
 /** The variables from which a file is filled in. No message shows a value, which may be a password. */
 export class Environment {
-  readonly #env: Io['env']
+  readonly #env: Readonly<NodeJS.ProcessEnv>
   readonly #warn: Warn
 
-  constructor(env: Io['env'], warn: Warn) {
+  constructor(env: Readonly<NodeJS.ProcessEnv>, warn: Warn) {
     this.#env = env
     this.#warn = warn
   }

@@ -3,7 +3,7 @@
 
 import { BROKER_KEYS, TOPIC_KEYS } from '@actorlog/config'
 import { type Document, isPair, isScalar, type Pair, type Scalar, visit } from 'yaml'
-import type { Warn } from '../output/warning.ts'
+import type { Warn } from '../warn.ts'
 
 const PLACEHOLDER = /\$\{\w+(?:[:?+-](?:[^{}\n"']|\{[^{}\n"']{0,200}\}){0,1000})?\}/g
 const PASTED = [

@@ -1,8 +1,8 @@
 // Looks up the offsets at which `consume` starts and stops in each partition.
 
 import type { Admin, Consumer, PartialOptions, TopicPartition } from '@actorlog/client'
-import type { Warn } from '../output/warning.ts'
 import { partitionName } from '../partitions/partition-name.ts'
+import type { Warn } from '../warn.ts'
 import type { OffsetRange } from './offset-range.ts'
 
 /** The last records are read to find the first of them, which gets a millisecond more for each. */

@@ -8,8 +8,8 @@ import {
   PARTS,
   type Part,
 } from '@actorlog/schema-registry/record-decoder'
-import { usageError } from '../command-error.ts'
-import type { Warn } from '../output/warning.ts'
+import { usageError } from '../explained-error.ts'
+import type { Warn } from '../warn.ts'
 import type { RawConsumedRecord } from './record-line.ts'
 import { compileWhere, WHERE_EXAMPLE, WHERE_NAMES } from './where-expression.ts'
 

@@ -2,8 +2,8 @@
 // It is the user's own code, from their own command line; records are only its arguments.
 
 import { stringifyBigints } from '@actorlog/bytes'
-import { usageError } from '../command-error.ts'
-import type { Warn } from '../output/warning.ts'
+import { usageError } from '../explained-error.ts'
+import type { Warn } from '../warn.ts'
 import { wrongTimeUnit } from './time-unit.ts'
 
 export const WHERE_NAMES = 'key, value, headers, topic, partition, offset, timestamp'

@@ -4,10 +4,9 @@ import { dirname, resolve } from 'node:path'
 import { ActorlogError } from '@actorlog/client'
 import type { CompatibilityLevel } from '@actorlog/record-schemas'
 import { type RegistryConnection, SchemaRegistryClient } from '@actorlog/schema-registry/client'
-import { CommandError, usageError } from '../command-error.ts'
-import { exitCodeOf } from '../exit-code-of.ts'
+import { ExplainedError, usageError } from '../explained-error.ts'
 import { readTextFile } from '../input/text-file.ts'
-import type { Warn } from '../output/warning.ts'
+import type { Warn } from '../warn.ts'
 import { compatibilityOf, type GivenSchema, schemaIn, withVersions } from './schema-file.ts'
 
 /** A schema that a subject must have. */
@@ -37,7 +36,7 @@ export function readProvidedSchemas(
         compatibility: compatibilityOf(entry.compatibility),
       }
     } catch (error) {
-      throw error instanceof CommandError
+      throw error instanceof ExplainedError
         ? usageError(`${configFile}: schemas.${at}: ${error.message}`)
         : error
     }
@@ -58,8 +57,8 @@ export async function provideSchemas(
       await registry.register(subject, await withVersions(registry, given))
     } catch (cause) {
       if (!(cause instanceof ActorlogError)) throw cause
-      const detail = { code: cause.code, exitCode: exitCodeOf(cause), why: [cause.message], cause }
-      throw new CommandError(`cannot register ${file} as ${subject}`, detail)
+      const detail = { code: cause.code, why: [cause.message], cause }
+      throw new ExplainedError(`cannot register ${file} as ${subject}`, detail)
     }
   }
 }

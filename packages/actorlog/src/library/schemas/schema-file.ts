@@ -12,9 +12,9 @@ import {
 } from '@actorlog/record-schemas'
 import type { NewSchema, SchemaRegistryClient } from '@actorlog/schema-registry/client'
 import * as v from 'valibot'
-import { usageError } from '../command-error.ts'
+import { usageError } from '../explained-error.ts'
 import { withoutJsonComments } from '../input/json-comments.ts'
-import type { Warn } from '../output/warning.ts'
+import type { Warn } from '../warn.ts'
 
 const BY_EXTENSION: Partial<Record<string, SchemaType>> = { '.avsc': 'AVRO', '.proto': 'PROTOBUF' }
 

@@ -13,7 +13,6 @@ import {
   SimulationPool,
 } from '@actorlog/simulator/pool'
 import { findingOf } from '@actorlog/simulator/search'
-import type { Io } from '../io.ts'
 
 /** Whether a second run would begin like the first: no store is left as the first has left it. */
 export function isRepeatable(plan: Pick<Plan, 'expect'>): boolean {
@@ -22,11 +21,11 @@ export function isRepeatable(plan: Pick<Plan, 'expect'>): boolean {
 
 /** A pool in which plans with commands take turns, since they share their stores. */
 export class CheckingPool extends SimulationPool {
-  readonly #env: Io['env']
+  readonly #env: Readonly<NodeJS.ProcessEnv>
   readonly #closed = new AbortController()
   #turn: Promise<unknown> = Promise.resolve()
 
-  constructor(options: PoolOptions, env: Io['env']) {
+  constructor(options: PoolOptions, env: Readonly<NodeJS.ProcessEnv>) {
     super(options)
     this.#env = env
   }

@@ -3,7 +3,7 @@
 import { faultKind } from '@actorlog/chaos'
 import type { TimelineEntry } from '@actorlog/simulator'
 import { storyOf } from '@actorlog/simulator/search'
-import { count, plural } from '../output/plural.ts'
+import { count, plural } from '../text/plural.ts'
 import type { Failure, Hunt } from './hunt.ts'
 
 /** The most names in one line. */

@@ -18,7 +18,6 @@ import {
 } from '@actorlog/simulator/search'
 import { version } from '../../version.ts'
 import { simulationProgram } from '../cluster-program.ts'
-import type { Io } from '../io.ts'
 import { ownCommand } from '../own-command.ts'
 import { CheckingPool, isRepeatable } from './checking-pool.ts'
 import { Inconclusive } from './inconclusive.ts'
@@ -37,7 +36,7 @@ export interface HuntOptions {
   readonly signal?: AbortSignal
   readonly keepsTimeline?: boolean
   /** For the commands of `expect`. Default: that of the process. */
-  readonly env?: Io['env']
+  readonly env?: Readonly<NodeJS.ProcessEnv>
   /** Asks for `page`; gives the command that runs a plan again. */
   readonly commandOf?: (plan: Plan) => string
   /** The plans are of a scenario, whose traffic and faults were asked for. Default false. */

@@ -7,7 +7,7 @@ import {
   type LogStart,
   type RecordDeletion,
 } from '@actorlog/client'
-import { someOf } from '../output/plural.ts'
+import { someOf } from '../text/plural.ts'
 
 export async function deleteRecords(
   admin: Admin,

@@ -1,7 +1,7 @@
 // Finds the groups that read a topic: those with offsets in it, or with a member that is assigned a part of it.
 
 import type { Admin, DescribeGroupsOptions, GroupDescription } from '@actorlog/client'
-import type { PartialAnswer } from '../output/unavailable.ts'
+import type { PartialAnswer } from '../operations/unavailable.ts'
 
 /** A group, with figures for that topic alone. */
 export interface TopicReader

@@ -1,8 +1,8 @@
 // Follows groups over time: their lag in records and in seconds, and their rebalances, for which brokers have no event.
 
 import type { Client, GroupDescription } from '@actorlog/client'
-import { plural } from '../../library/output/plural.ts'
 import { readRanges } from '../../library/records/read-ranges.ts'
+import { plural } from '../../library/text/plural.ts'
 import type { EventHistory } from './event-history.ts'
 import { Series } from './series.ts'
 

@@ -10,8 +10,7 @@ import {
   type PlainParts,
   RecordDecoder,
 } from '@actorlog/schema-registry/record-decoder'
-import { plural } from '../../library/output/plural.ts'
-import { Unavailable } from '../../library/output/unavailable.ts'
+import { Unavailable } from '../../library/operations/unavailable.ts'
 import { noPartition } from '../../library/partitions/no-partition.ts'
 import { partitionName } from '../../library/partitions/partition-name.ts'
 import { toJson } from '../../library/records/bytes-text.ts'
@@ -23,6 +22,7 @@ import {
   recordFilter,
 } from '../../library/records/record-filter.ts'
 import type { RawConsumedRecord } from '../../library/records/record-line.ts'
+import { plural } from '../../library/text/plural.ts'
 import { availableOffsets, type LedPartition, partitionsOf } from './offsets.ts'
 
 const RECORDS_MAX = 100

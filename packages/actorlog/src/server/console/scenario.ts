@@ -1,6 +1,6 @@
 // Turns the events of a cluster into a scenario file that repeats its faults.
 
-import { printable } from '../../library/output/printable.ts'
+import { printable } from '../../library/text/printable.ts'
 import type { ConsoleEvent } from './event-history.ts'
 
 /** Longer than a broker's session, so that a shortened fault still causes its election. */

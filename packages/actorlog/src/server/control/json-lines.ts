@@ -1,6 +1,6 @@
 // A response that streams one JSON value per line for as long as the client reads it.
 
-import { jsonLine } from '../../library/output/json.ts'
+import { jsonLine } from '../../library/text/json.ts'
 
 export const jsonLinesType = 'application/x-ndjson'
 

@@ -4,7 +4,7 @@
 import type { Cluster } from '@actorlog/broker'
 import { faultsOf } from '@actorlog/live-chaos/live/faults'
 import { brokerFault, partitionFault } from '@actorlog/live-chaos/live/short-forms'
-import { plural } from '../../library/output/plural.ts'
+import { plural } from '../../library/text/plural.ts'
 
 /** Injects or heals faults. */
 export const chaosVerbs = ['kill', 'pause', 'resume', 'restart', 'cut', 'heal'] as const

@@ -2,9 +2,10 @@
 // derive settings from variables; the files beside this one do the same to a Block.
 
 import { isListenerSetting } from '@actorlog/config'
-import { CommandError, usageError } from '../../../library/command-error.ts'
+import { ExplainedError } from '../../../library/explained-error.ts'
 import type { ConfigProviders } from '../../../library/input/config-providers.ts'
-import type { Warn } from '../../../library/output/warning.ts'
+import type { Warn } from '../../../library/warn.ts'
+import { usageError } from '../../command-error.ts'
 import { imageVariables, type Variables, whyUnknown } from './variables.ts'
 
 /** A listener for clients, as far as the scripts need to know it. It is validated later. */
@@ -98,7 +99,7 @@ export class Block {
     try {
       return read()
     } catch (error) {
-      throw error instanceof CommandError ? usageError(`${variable}: ${error.message}`) : error
+      throw error instanceof ExplainedError ? usageError(`${variable}: ${error.message}`) : error
     }
   }
 

@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url'
 import { secureContextOptions } from '@actorlog/node-ports'
 import { newAuthority, serverCertificate } from '@actorlog/node-ports/local-authority'
 import t, { containing } from 'tap'
-import type { Io } from '../../../library/io.ts'
+import type { Io } from '../../io.ts'
 import { startOptions } from '../start-flags.ts'
 import type { StartOptions } from '../start-options.ts'
 

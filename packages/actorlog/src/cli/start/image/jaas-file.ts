@@ -2,8 +2,8 @@
 
 import type { StaticUser } from '@actorlog/access'
 import { formatJaas, type JaasEntry, parseJaasFile } from '@actorlog/config'
-import { usageError } from '../../../library/command-error.ts'
 import { readTextFile } from '../../../library/input/text-file.ts'
+import { usageError } from '../../command-error.ts'
 import type { Block } from './block.ts'
 
 /** The variables whose options reach a broker's JVM; of two values for one property, the later counts. */

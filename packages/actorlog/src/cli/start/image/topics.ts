@@ -1,8 +1,8 @@
 // The topics of KAFKA_CREATE_TOPICS, a variable of wurstmeister's image.
 
 import { TOPIC_KEYS } from '@actorlog/config'
-import { usageError } from '../../../library/command-error.ts'
 import { lengthFault, TOPIC_LENGTH_MAX } from '../../../library/input/length.ts'
+import { usageError } from '../../command-error.ts'
 import type { Provision } from '../provision.ts'
 import type { Block } from './block.ts'
 

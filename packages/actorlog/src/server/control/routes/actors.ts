@@ -1,7 +1,7 @@
 // The routes for the actors that the brokers are made of.
 
 import * as v from 'valibot'
-import { jsonLine } from '../../../library/output/json.ts'
+import { jsonLine } from '../../../library/text/json.ts'
 import { jsonLinesType } from '../json-lines.ts'
 import { type Route, route } from '../route.ts'
 

@@ -15,7 +15,7 @@ import {
   ownersOf,
   scheduleText,
   valueText,
-} from '../../../library/output/entity-values.ts'
+} from '../../../library/operations/entity-values.ts'
 import { pageOf } from '../../console/paging.ts'
 import { HttpError } from '../http-error.ts'
 import { type ClientContext, type Route, route } from '../route.ts'

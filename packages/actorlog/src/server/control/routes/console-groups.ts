@@ -9,7 +9,7 @@ import type {
   TransactionView,
 } from '@actorlog/console'
 import * as v from 'valibot'
-import { Unavailable } from '../../../library/output/unavailable.ts'
+import { Unavailable } from '../../../library/operations/unavailable.ts'
 import { partitionName } from '../../../library/partitions/partition-name.ts'
 import { larger, smaller } from '../../../library/records/read-bounds.ts'
 import { wrongTimeUnit } from '../../../library/records/time-unit.ts'

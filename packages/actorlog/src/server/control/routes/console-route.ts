@@ -8,7 +8,7 @@ import {
   type PartialAnswer,
   type PartialCall,
   Unavailable,
-} from '../../../library/output/unavailable.ts'
+} from '../../../library/operations/unavailable.ts'
 import type { ConsoleContext } from '../../console/context.ts'
 import { HttpError } from '../http-error.ts'
 import type { ClientContext } from '../route.ts'

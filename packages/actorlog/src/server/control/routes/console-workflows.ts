@@ -11,14 +11,14 @@ import type {
 } from '@actorlog/console'
 import type { WorkflowRun, WorkflowRunDescription, WorkflowStep } from '@actorlog/streams'
 import * as v from 'valibot'
-import { cutOff, valueText } from '../../../library/output/entity-values.ts'
+import { cutOff, valueText } from '../../../library/operations/entity-values.ts'
 import {
   RUN_STATUSES,
   type RunAction,
   runRefusal,
   stepName,
   waitingText,
-} from '../../../library/output/workflow-values.ts'
+} from '../../../library/operations/workflow-values.ts'
 import { pageOf } from '../../console/paging.ts'
 import { HttpError } from '../http-error.ts'
 import { type ClientContext, type Route, route } from '../route.ts'
@@ -42,7 +42,7 @@ export const consoleWorkflowRoutes: readonly Route<ClientContext>[] = [
     handle: (request) =>
       withConsoleClient(request, async (client, _call, partial): Promise<Page<WorkflowSummary>> => {
         const { listWorkflows } = await import('@actorlog/streams')
-        const { runsWithCounts } = await import('../../../library/output/run-counts.ts')
+        const { runsWithCounts } = await import('../../../library/operations/run-counts.ts')
         const shown = pageOf(
           await listWorkflows(client, partial.values()),
           request.query.page,
@@ -67,7 +67,7 @@ export const consoleWorkflowRoutes: readonly Route<ClientContext>[] = [
     }),
     handle: (request) =>
       withConsoleClient(request, async (client, _call, partial): Promise<WorkflowRunsView> => {
-        const { runsWithCounts } = await import('../../../library/output/run-counts.ts')
+        const { runsWithCounts } = await import('../../../library/operations/run-counts.ts')
         const { workflow, status, page } = request.query
         const limit = RUNS_PER_PAGE
         const read = (at: number) =>

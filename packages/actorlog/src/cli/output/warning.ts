@@ -1,11 +1,9 @@
-// Warnings: something was not taken as it was given, and the command goes on.
+// Writes a command's warnings.
 
+import { jsonLine } from '../../library/text/json.ts'
+import { printable } from '../../library/text/printable.ts'
+import type { Warn } from '../../library/warn.ts'
 import { type Io, stylesFor } from '../io.ts'
-import { jsonLine } from './json.ts'
-import { printable } from './printable.ts'
-
-/** Reports one warning. */
-export type Warn = (message: string) => void
 
 /** Writes warnings of missing protection: in red, and even with `-q`. */
 export function warnLoudly(

@@ -1,7 +1,7 @@
 // Collects what is missing from an answer, and says it in one line.
 
 import type { ActorlogError, Admin, CallOptions } from '@actorlog/client'
-import { someOf } from './plural.ts'
+import { someOf } from '../text/plural.ts'
 
 /** The options of a call that returns what can be had. */
 export interface PartialCall extends CallOptions {

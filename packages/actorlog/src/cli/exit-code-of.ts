@@ -1,6 +1,7 @@
 // Which exit code an error leads to.
 
 import { ActorlogError } from '@actorlog/client'
+import { ExplainedError } from '../library/explained-error.ts'
 import { CommandError } from './command-error.ts'
 import { exitCodes } from './exit-codes.ts'
 
@@ -28,10 +29,12 @@ const unreachable = new Set([
 /** The exit code for any thrown value. */
 export function exitCodeOf(error: unknown): number {
   if (error instanceof CommandError) return error.exitCode
-  if (!(error instanceof ActorlogError)) return exitCodes.clusterError
+  if (!(error instanceof ActorlogError || error instanceof ExplainedError))
+    return exitCodes.clusterError
   if (notFound.has(error.code)) return exitCodes.notFound
   if (unreachable.has(error.code)) return exitCodes.unreachable
-  if (error.code === 'INVALID_ARGUMENT') return exitCodes.usage
+  if (error.code === 'INVALID_ARGUMENT' || error.code === 'USAGE') return exitCodes.usage
+  if (error.code === 'PORT_TAKEN' || error.code === 'CANNOT_LISTEN') return exitCodes.taken
   if (/AUTHORIZATION_FAILED$|SASL_|^TLS_|_UNAUTHORIZED$|_FORBIDDEN$/.test(error.code))
     return exitCodes.accessDenied
   return exitCodes.clusterError
