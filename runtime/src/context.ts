@@ -124,6 +124,8 @@ export interface Context<Self> extends BaseContext {
   startTimer(key: string, afterMs: number, message: Sent<Self, TellOf<Self>>): void
   /** Delivers `message` once this turn has nothing else to run; at most one per message type. */
   atTurnEnd(message: Sent<Self, TellOf<Self>>): void
+  /** Shows other threads what was sent so far, without waiting for the end of the turn. It counts as a heartbeat. */
+  publish(): void
   /**
    * Returns a callback for a door: its argument is delivered as the actor's own message `then`. A call outside a turn
    * runs a turn before it returns. The callback returns false if the actor is dead or far too many messages are

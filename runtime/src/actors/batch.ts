@@ -1,8 +1,9 @@
-// The bytes of a batch of frames. Frames hold only plain data and bytes (values.ts), and repeat the same few strings,
-// so a batch is a list of numbers with a table of strings. V8's serializer takes four times as long for them.
+// The bytes of a batch of frames. Frames hold only primitives and packed values, and repeat the same few strings, so a
+// batch is a list of numbers with a table of strings. A parcel travels beside the batch, which only marks its place.
 //
 //   f64 count of numbers, f64 length of the strings │ the numbers │ the strings, as JSON │ the byte arrays
 import type { Frame } from './frames.ts'
+import type { Parcel } from './values/format.ts'
 
 // A value begins with its tag in the low three bits; the rest is an integer, an index or a length.
 const CONSTANT = 0
@@ -11,13 +12,12 @@ const FLOAT = 2
 const STRING = 3
 const BIGINT = 4
 const ARRAY = 5
-const OBJECT = 6
+const PARCEL = 6
 const BYTES = 7
 const CONSTANTS: readonly unknown[] = [undefined, null, false, true]
 const INTEGER_MAX = 2 ** 27
 const HEADER_NUMBERS = 2
-// Longer strings rarely repeat, and hashing them costs more than it saves.
-const SHARED_CHARACTERS_MAX = 256
+const NONE: readonly string[] = []
 
 /** Collects frames; used for one batch after another. */
 export class BatchWriter {
@@ -28,6 +28,8 @@ export class BatchWriter {
   #characters = 0
   #arrays: Uint8Array[] = []
   #arrayBytes = 0
+  /** The parcels of the frames so far, for the caller to take. */
+  readonly parcels: Parcel[] = []
 
   /** About the size of the batch so far; 0 if it is empty. */
   get sizeBytes(): number {
@@ -40,21 +42,23 @@ export class BatchWriter {
 
   /** Ends the batch. */
   take(): Uint8Array {
-    const text = JSON.stringify(this.#strings)
-    const textBytes = Buffer.byteLength(text)
+    const text = this.#strings.length === 0 ? '' : JSON.stringify(this.#strings)
+    const textBytes = text === '' ? 0 : Buffer.byteLength(text)
     let at = this.#count * 8
     this.#numbers[0] = this.#count
     this.#numbers[1] = textBytes
     const batch = Buffer.allocUnsafe(at + textBytes + this.#arrayBytes)
     batch.set(new Uint8Array(this.#numbers.buffer, 0, at))
-    at += batch.write(text, at)
+    if (text !== '') {
+      at += batch.write(text, at)
+      this.#strings = []
+      this.#indexes = new Map()
+    }
     for (const array of this.#arrays) {
       batch.set(array, at)
       at += array.length
     }
     this.#count = HEADER_NUMBERS
-    this.#strings = []
-    this.#indexes = new Map()
     this.#characters = 0
     this.#arrays = []
     this.#arrayBytes = 0
@@ -79,23 +83,18 @@ export class BatchWriter {
     } else if (ArrayBuffer.isView(value)) {
       this.#push(BYTES)
       this.#push(value.byteLength)
-      this.#arrays.push(new Uint8Array(value.buffer, value.byteOffset, value.byteLength))
+      this.#arrays.push(value as Uint8Array)
       this.#arrayBytes += value.byteLength
     } else {
-      const keys = Object.keys(value)
-      this.#push(keys.length * 8 + OBJECT)
-      for (const key of keys) {
-        this.#push(this.#indexOf(key))
-        this.#write((value as Record<string, unknown>)[key])
-      }
+      this.#push(PARCEL)
+      this.parcels.push(value as Parcel)
     }
   }
 
   #indexOf(text: string): number {
-    const isShared = text.length <= SHARED_CHARACTERS_MAX
-    const known = isShared ? this.#indexes.get(text) : undefined
+    const known = this.#indexes.get(text)
     if (known !== undefined) return known
-    if (isShared) this.#indexes.set(text, this.#strings.length)
+    this.#indexes.set(text, this.#strings.length)
     this.#characters += text.length
     return this.#strings.push(text) - 1
   }
@@ -110,24 +109,32 @@ export class BatchWriter {
   }
 }
 
+/** Has the parcels of a batch, in their order. */
+export interface ParcelSource {
+  nextParcel(): Parcel
+}
+
 /** Reads the frames of one batch. Their byte arrays are views of it. */
 export class BatchReader {
   readonly #batch: Buffer
   readonly #numbers: Float64Array
   readonly #strings: readonly string[]
+  readonly #parcels: ParcelSource
   #at = HEADER_NUMBERS
   #arrayAt: number
 
-  constructor(bytes: Uint8Array) {
+  constructor(bytes: Uint8Array, parcels: ParcelSource) {
+    this.#parcels = parcels
     const { buffer, byteOffset, length } =
       bytes.byteOffset % 8 === 0 ? bytes : new Uint8Array(bytes)
     this.#batch = Buffer.from(buffer, byteOffset, length)
     const header = new Float64Array(buffer, byteOffset, HEADER_NUMBERS)
     this.#numbers = new Float64Array(buffer, byteOffset, header[0])
     this.#arrayAt = this.#numbers.byteLength + (header[1] as number)
-    this.#strings = JSON.parse(
-      this.#batch.toString('utf8', this.#numbers.byteLength, this.#arrayAt),
-    )
+    this.#strings =
+      header[1] === 0
+        ? NONE
+        : JSON.parse(this.#batch.toString('utf8', this.#numbers.byteLength, this.#arrayAt))
   }
 
   /** The next frame; undefined after the last. */
@@ -158,12 +165,8 @@ export class BatchReader {
         for (let i = 0; i < rest; i++) items[i] = this.#read()
         return items
       }
-      case OBJECT: {
-        const fields: Record<string, unknown> = {}
-        for (let i = 0; i < rest; i++)
-          fields[this.#strings[this.#number() | 0] as string] = this.#read()
-        return fields
-      }
+      case PARCEL:
+        return this.#parcels.nextParcel()
       default: {
         const start = this.#arrayAt
         this.#arrayAt += this.#number()

@@ -69,6 +69,8 @@ class Cell implements Actor<CellProtocol> {
       context: handlerContext,
       state: undefined,
       schedule,
+      pause: (delayMs) =>
+        new Promise((resolve) => operations.startTimer('pause', delayMs, resolve)),
       fail: (error) => void context.tell(context.self, { type: 'fail', cell: this, error }),
       stop: () => context.stop(context.self),
       end: () => HandlerContext.end(handlerContext),

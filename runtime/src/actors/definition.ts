@@ -44,6 +44,11 @@ export interface ActorContext<Event = never> {
   readonly worker: number
   /** Aborted when this instance ends, by a stop or a restart. */
   readonly signal: AbortSignal
+  /**
+   * Aborted when the caller of the current ask has aborted it or has reached its timeout. `aborted` and
+   * `throwIfAborted()` see that also in a loop that never awaits.
+   */
+  readonly callerSignal: AbortSignal
   /** Starts a child on this thread. It stops when this actor stops or restarts. */
   spawn<Child, Input>(
     definition: ActorDefinition<Child, Input>,

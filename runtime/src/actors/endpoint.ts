@@ -2,12 +2,16 @@
 import type { Clock, Millis } from '@actorlog/ports'
 import { ActorError } from '../errors.ts'
 import { openSharedClock } from '../threads/shared-clock.ts'
+import { THREADS_MAX } from '../threads/topology.ts'
 import { type ChannelOwner, Channels, type RejectReason } from './channels.ts'
 import type { ActorEvent } from './events.ts'
 import type { Service, Thread } from './extension.ts'
 import type { FatalCalls } from './fatal-calls.ts'
 import {
+  ABORT,
+  ANSWERED,
   CALL,
+  CLAIM,
   CREDIT,
   FAILURE,
   type Frame,
@@ -15,14 +19,15 @@ import {
   type MessageFrame,
   REPLY,
   TERMINATED,
+  WAKE,
   WATCH,
 } from './frames.ts'
 import { withDeadline } from './handler-deadline.ts'
 import { OpenAsks } from './open-asks.ts'
 import { type Peer, Peers } from './peers.ts'
 import { type Address, RefTable, type Target } from './ref.ts'
-import { packThrown, unpackThrown } from './thrown.ts'
-import { type Packed, pack, unpack } from './values.ts'
+import { discard, type Packed, pack, unpack } from './values/packed.ts'
+import { packThrown, type Thrown, unpackThrown } from './values/thrown.ts'
 
 /** The number of the thread that started the system. */
 export const MAIN = 0
@@ -30,26 +35,42 @@ export const MAIN = 0
 /** What all threads of a system share. */
 export interface EndpointOptions {
   readonly askTimeoutMs: Millis
+  /** Whether the user has chosen `askTimeoutMs`. */
+  readonly isAskTimeoutSet: boolean
   readonly handlerTimeoutMs: Millis
   readonly data: unknown
+  /** From `createUnfinishedCounts`. */
+  readonly unfinished: Int32Array
+}
+
+/** Each thread's count has a cache line of its own. */
+const WORDS_PER_COUNT = 16
+
+/** Shared memory for each thread's count of the messages that it has sent, and that are not finished. */
+export function createUnfinishedCounts(): Int32Array {
+  return new Int32Array(new SharedArrayBuffer(THREADS_MAX * WORDS_PER_COUNT * 4))
 }
 
 /** The actors of a thread, as its endpoint sees them. */
 export interface Receiver {
   deliver(from: Peer, frame: MessageFrame): void
   watch(from: Peer, key: string): void
+  abort(from: Peer, key: string, ask: number): void
+  wake(pool: string): void
 }
 
 /** A thread's connection to the actors of all threads. */
 export class Endpoint implements Thread, ChannelOwner {
   readonly index: number
+  readonly options: EndpointOptions
   readonly data: unknown
   readonly askTimeoutMs: Millis
+  readonly isAskTimeoutSet: boolean
   readonly handlerTimeoutMs: Millis
   readonly clock: Clock = openSharedClock()
   readonly peers: Peers
   readonly asks: OpenAsks = new OpenAsks(this.clock)
-  readonly channels: Channels = new Channels(this)
+  readonly channels: Channels
   readonly refs: RefTable = new RefTable((address) => this.channels.outletOf(address))
   /** Undefined on a main thread that has workers. */
   receiver: Receiver | undefined
@@ -63,7 +84,11 @@ export class Endpoint implements Thread, ChannelOwner {
 
   constructor(index: number, options: EndpointOptions) {
     this.index = index
+    this.options = options
     this.data = options.data
+    this.isAskTimeoutSet = options.isAskTimeoutSet
+    const count = index * WORDS_PER_COUNT
+    this.channels = new Channels(this, options.unfinished.subarray(count, count + 1))
     this.askTimeoutMs = options.askTimeoutMs
     this.handlerTimeoutMs = options.handlerTimeoutMs
     this.peers = new Peers(index, {
@@ -136,6 +161,16 @@ export class Endpoint implements Thread, ChannelOwner {
     await Promise.allSettled(this.#closers.splice(0).map((close) => close()))
   }
 
+  /** The messages of all threads that are queued or being handled. */
+  get unfinished(): number {
+    return this.options.unfinished.reduce((sum, count) => sum + count, 0)
+  }
+
+  /** The answer to an ask that has failed. */
+  failureOf(window: number, ask: number, error: unknown): Frame {
+    return [FAILURE, window, ask, pack(packThrown(error, this.refs), this.refs)]
+  }
+
   checkOpen(): void {
     if (this.isClosed) throw closedError()
   }
@@ -155,10 +190,10 @@ export class Endpoint implements Thread, ChannelOwner {
         return this.receiver?.deliver(from, frame)
       case REPLY:
         this.channels.credit(frame[1], 1)
-        return this.#answered(frame[2], frame[3])
+        return this.answered(frame[2], frame[3])
       case FAILURE:
         this.channels.credit(frame[1], 1)
-        return this.asks.take(frame[2])?.reject(unpackThrown(frame[3], this.refs))
+        return this.#failed(frame[2], frame[3])
       case CREDIT:
         return this.channels.credit(frame[1], frame[2])
       case CALL:
@@ -167,14 +202,34 @@ export class Endpoint implements Thread, ChannelOwner {
         return this.receiver?.watch(from, frame[1])
       case TERMINATED:
         return this.#terminated(frame[1])
+      case ABORT:
+        this.receiver?.abort(from, frame[1], frame[2])
+        return from.forgetAbort(frame[2])
+      case WAKE:
+        return this.receiver?.wake(frame[1])
+      case ANSWERED:
+        return this.channels.pools.get(frame[1])?.takeAnswers()
+      case CLAIM:
+        return this.channels.deliverJob(frame[1], { worker: from.index, key: frame[2] })
     }
   }
 
-  #answered(number: number, value: Packed): void {
+  answered(number: number, value: Packed): void {
+    const ask = this.asks.take(number)
+    if (ask === undefined) return discard(value)
+    try {
+      ask.resolve(unpack(value, this.refs))
+    } catch (error) {
+      ask.reject(error)
+    }
+  }
+
+  #failed(number: number, thrown: Packed): void {
     const ask = this.asks.take(number)
     try {
-      ask?.resolve(unpack(value, this.refs))
+      ask?.reject(unpackThrown(unpack(thrown, this.refs) as Thrown, this.refs))
     } catch (error) {
+      // What a worker could write may be too deep for the smaller stack of the main thread.
       ask?.reject(error)
     }
   }
@@ -186,7 +241,7 @@ export class Endpoint implements Thread, ChannelOwner {
       if (ask !== 0) from.send([REPLY, 0, ask, pack(await result, this.refs)])
     } catch (error) {
       if (ask === 0) throw error
-      from.send([FAILURE, 0, ask, packThrown(error, this.refs)])
+      from.send(this.failureOf(0, ask, error))
     }
   }
 
@@ -209,7 +264,7 @@ export class Endpoint implements Thread, ChannelOwner {
 
   #died(thread: number): void {
     this.asks.threadDied(thread, this.#deathReason)
-    this.channels.threadDied(thread)
+    this.channels.threadDied(thread, this.#deathReason)
     // The thread's next start knows which of its actors have come back.
     for (const [key, { worker }] of this.#watches)
       if (worker === thread) this.peers.at(thread).send([WATCH, key])

@@ -59,6 +59,8 @@ export type ActorEvent =
       readonly type: 'closeTimedOut'
       /** How long `close` had waited, in milliseconds. */
       readonly timeoutMs: number
+      /** How many messages were still queued or being handled. */
+      readonly dropped: number
     }
 
 /** The warning for an event that nobody would notice otherwise; undefined for the others. */
@@ -72,6 +74,6 @@ export function warningOf(event: ActorEvent): string | undefined {
   if (event.type === 'workerDied')
     return `Worker ${event.worker} died and restarts: ${event.reason}`
   if (event.type === 'closeTimedOut')
-    return `Actors were still busy ${event.timeoutMs} ms after close(); their messages were dropped.`
+    return `Actors were still busy ${event.timeoutMs} ms after close(), so ${event.dropped} unfinished ${event.dropped === 1 ? 'message was' : 'messages were'} dropped. close({ timeout: Infinity }) waits for all of them.`
   return undefined
 }

@@ -1,6 +1,5 @@
 // What the threads of a system say to each other. Frames are arrays, because a serializer writes no keys for them.
-import type { Thrown } from './thrown.ts'
-import type { Packed } from './values.ts'
+import type { Packed } from './values/packed.ts'
 
 export const MESSAGE = 0
 export const REPLY = 1
@@ -9,6 +8,10 @@ export const CREDIT = 3
 export const CALL = 4
 export const WATCH = 5
 export const TERMINATED = 6
+export const ABORT = 7
+export const WAKE = 8
+export const CLAIM = 9
+export const ANSWERED = 10
 
 /** The `message` that stops its receiver. */
 export const STOP = null
@@ -30,9 +33,17 @@ export type MessageFrame = [
 export type Frame =
   | MessageFrame
   | [type: typeof REPLY, window: number, ask: number, value: Packed]
-  | [type: typeof FAILURE, window: number, ask: number, error: Thrown]
+  | [type: typeof FAILURE, window: number, ask: number, error: Packed]
   | [type: typeof CREDIT, window: number, count: number]
   /** Calls a service of the thread; answered like an ask, with window 0. */
   | [type: typeof CALL, ask: number, service: string, args: Packed]
   | [type: typeof WATCH, key: string]
   | [type: typeof TERMINATED, key: string]
+  /** The caller no longer waits for this ask. `key` is that of an actor or of a pool. */
+  | [type: typeof ABORT, key: string, ask: number]
+  /** The queue of this pool has a job. */
+  | [type: typeof WAKE, pool: string]
+  /** This member has taken a job, and waits for it as a MESSAGE. */
+  | [type: typeof CLAIM, window: number, member: string]
+  /** The list of answered jobs of this queue was empty, and no longer is. */
+  | [type: typeof ANSWERED, queue: number]

@@ -15,7 +15,7 @@ import type { ActorParts, Handler, HostedActor } from './hosted-actor.ts'
 import { actorKey, addressOf } from './keys.ts'
 import { checkKeys, delayOf, invalid, millisOf, type SpawnSettings, settingsOf } from './options.ts'
 import { labelOf, type Ref } from './ref.ts'
-import { copy, type Packed, pack } from './values.ts'
+import { type Packed, pack, packReusable, unpack } from './values/packed.ts'
 
 /** What a context uses of its thread. */
 export interface Spawner {
@@ -87,6 +87,10 @@ export class HandlerContext implements Record<keyof ActorContext, unknown> {
     return this.#controller.signal
   }
 
+  get callerSignal(): AbortSignal {
+    return this.#isOver ? this.signal : this.#actor.callerSignal
+  }
+
   spawn(
     definition: AnyDefinition,
     id: string,
@@ -105,7 +109,7 @@ export class HandlerContext implements Record<keyof ActorContext, unknown> {
     const settings = settingsOf(behavior, options)
     const key = actorKey(parent.parts.key, name, id)
     const address = addressOf(definition, id, settings, [{ worker: endpoint.index, key }])
-    const input = pack(options.input, endpoint.refs)
+    const input = packReusable(options.input, endpoint.refs, 'input')
     const child = this.#host.add({ key, address, settings, input, parent })
     this.#cell.spawn(child, definition)
     return this.#refOf(child)
@@ -141,7 +145,9 @@ export class HandlerContext implements Record<keyof ActorContext, unknown> {
     if (this.#isOver || this.#watches?.has(ref)) return
     const isWatched = (): boolean => this.#watches?.get(ref) === cancel && this.#watches.delete(ref)
     const cancel = endpoint.watch(address, () =>
-      this.#enqueue('terminated', [ref], () => (isWatched() ? terminated : undefined)),
+      this.#enqueue('terminated', pack([ref], endpoint.refs), () =>
+        isWatched() ? terminated : undefined,
+      ),
     )
     this.#watches ??= new Map()
     this.#watches.set(ref, cancel)
@@ -178,7 +184,7 @@ export class HandlerContext implements Record<keyof ActorContext, unknown> {
     if (handler === undefined)
       throw invalid(`The actor '${name}' has no handler '${message}' for the timer.`)
     const { refs } = this.#host.endpoint
-    const args = copy(given, refs)
+    const args = unpack(packReusable(given, refs, 'arguments of a timer'), refs)
     const key = String(++this.#timers)
     let isCanceled = false
     const take = (): Handler | undefined => {

@@ -1,7 +1,7 @@
 // The limit on the wait for an async handler or hook.
 import { ActorError } from '../errors.ts'
 import type { Endpoint } from './endpoint.ts'
-import { codeOf } from './thrown.ts'
+import { codeOf } from './values/thrown.ts'
 
 /** A handler has not settled in time. It is still running, so its instance cannot go on. */
 export class HandlerTimeout extends ActorError {

@@ -8,6 +8,7 @@ import type { Spawner } from './handler-context.ts'
 import { type ActorHost, type ActorParts, HostedActor, refuse } from './hosted-actor.ts'
 import { identityIn } from './keys.ts'
 import type { Peer } from './peers.ts'
+import { PoolIntake, type QueueOffer } from './pools/pool-intake.ts'
 
 /** An actor that the system spawns. */
 export interface SpawnOrder extends Omit<ActorParts, 'parent'> {
@@ -33,6 +34,7 @@ export class Host implements Receiver, ActorHost, Spawner {
   isClosing = false
   readonly #runtime: HostRuntime
   readonly #actors = new Map<string, HostedActor>()
+  readonly #pools = new Map<string, PoolIntake>()
 
   constructor(endpoint: Endpoint, runtime: HostRuntime) {
     this.endpoint = endpoint
@@ -41,6 +43,12 @@ export class Host implements Receiver, ActorHost, Spawner {
     endpoint.serve('kill', (_, key: string) => this.#kill(key))
     endpoint.serve('activity', () => this.#activity())
     endpoint.serve('close', () => this.#close())
+    endpoint.serve('jobs', (from, pool: string, offer: QueueOffer) =>
+      this.#pools.get(pool)?.add(endpoint.peers.at(from), offer),
+    )
+    endpoint.onThreadDied(() => {
+      for (const intake of this.#pools.values()) intake.threadDied()
+    })
   }
 
   /** Resolves when the actor has started. Its messages wait from now on, while the definition loads. */
@@ -70,7 +78,9 @@ export class Host implements Receiver, ActorHost, Spawner {
   }
 
   add(parts: ActorParts): HostedActor {
-    const actor = new HostedActor(this, parts)
+    const intake = parts.pool === undefined ? undefined : this.#intakeOf(parts.pool)
+    const actor = new HostedActor(this, parts, intake)
+    intake?.members.add(actor)
     if (parts.parent?.isStartingAgain === true) actor.hasRun = 'perhaps'
     this.#actors.set(parts.key, actor)
     parts.parent?.children.set(identityOf(parts.address.name, parts.address.id), actor)
@@ -78,8 +88,11 @@ export class Host implements Receiver, ActorHost, Spawner {
   }
 
   remove(actor: HostedActor): void {
-    const { key, parent, address } = actor.parts
+    const { key, parent, address, pool = '' } = actor.parts
     this.#actors.delete(key)
+    const intake = this.#pools.get(pool)
+    intake?.remove(actor)
+    if (intake?.members.size === 0) this.#pools.delete(pool)
     parent?.children.delete(identityOf(address.name, address.id))
     for (const peer of actor.watchers ?? []) peer.send([TERMINATED, key])
   }
@@ -99,6 +112,15 @@ export class Host implements Receiver, ActorHost, Spawner {
     actor.watchers.add(from)
   }
 
+  abort(from: Peer, key: string, ask: number): void {
+    for (const actor of this.#pools.get(key)?.members ?? [this.#actors.get(key)])
+      actor?.abort(from, ask)
+  }
+
+  wake(pool: string): void {
+    this.#pools.get(pool)?.wake()
+  }
+
   yield(resume: () => void): void {
     // Until then the other actors yield too, so that replies leave and the thread's heartbeat continues.
     this.isYielding = true
@@ -106,6 +128,12 @@ export class Host implements Receiver, ActorHost, Spawner {
       this.isYielding = false
       resume()
     })
+  }
+
+  #intakeOf(pool: string): PoolIntake {
+    const intake = this.#pools.get(pool) ?? new PoolIntake(this.endpoint.index)
+    this.#pools.set(pool, intake)
+    return intake
   }
 
   #startWhenLoaded(

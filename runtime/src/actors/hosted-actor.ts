@@ -1,22 +1,24 @@
 // One actor on its thread: its mailbox, and the calls of its handlers. An actor of the runtime (its cell) gives it
 // supervision, children and timers; the mailbox is kept here, because it stays closed while an async handler runs.
-import type { Millis } from '@actorlog/ports'
+import { exponentialBackoffMs, type Millis } from '@actorlog/ports'
 import type { AnyRef } from '../actor.ts'
 import { Fifo } from '../core/fifo.ts'
 import { ActorError } from '../errors.ts'
 import { inEmptyContext } from './async-context.ts'
+import { callerControllerOf } from './caller-signal.ts'
 import type { AnyDefinition } from './definition.ts'
 import type { Endpoint } from './endpoint.ts'
 import type { HasRun, Journal } from './extension.ts'
-import { FAILURE, REPLY, STOP } from './frames.ts'
+import { REPLY, STOP } from './frames.ts'
 import { HandlerTimeout, isThenable, withDeadline } from './handler-deadline.ts'
 import type { Settings } from './options.ts'
 import { type DropReason, Outbox } from './outbox.ts'
 import type { Peer } from './peers.ts'
-import { type Address, labelOf } from './ref.ts'
+import { answerInSlot, type JobOrigin, type Member, type PoolIntake } from './pools/pool-intake.ts'
+import { type Address, labelOf, stoppedError } from './ref.ts'
 import { traceHandler } from './stray-errors.ts'
-import { codeOf, isError, messageOf, packThrown } from './thrown.ts'
-import { copy, type Packed, pack, unpack } from './values.ts'
+import { copy, discard, type Packed, pack, unpack } from './values/packed.ts'
+import { codeOf, isError, messageOf } from './values/thrown.ts'
 
 /** A message in a mailbox. */
 export interface Envelope {
@@ -30,6 +32,10 @@ export interface Envelope {
   readonly args: Packed
   /** For an own message: returns its handler when its turn has come, or undefined if it was canceled. */
   readonly take?: () => Handler | undefined
+  /** For a job that was read from the shared memory of a pool. */
+  readonly job?: JobOrigin
+  /** Its caller has aborted, or has reached its timeout. */
+  isAborted?: boolean
 }
 
 export type Handler = (state: unknown, ...args: unknown[]) => unknown
@@ -41,6 +47,8 @@ export interface Instance {
   state: unknown
   /** Has the cell call `run`. */
   schedule(): void
+  /** Resolves after a delay, unless the instance ends first. */
+  pause(delayMs: Millis): Promise<void>
   /** Hands a failure to the cell's supervision. */
   fail(error: unknown): void
   /** Stops the cell. */
@@ -67,6 +75,8 @@ export interface ActorParts {
   readonly settings: Settings
   readonly input: Packed
   readonly parent: HostedActor | undefined
+  /** The key of the pool that it is a member of. */
+  readonly pool?: string | undefined
 }
 
 /** One message while it is handled and committed. Only a durable actor has an outbox. */
@@ -80,9 +90,11 @@ interface Call {
 const SLICE_MS = 2
 /** After this many failed starts in a row, waiting asks get the cause rather than their deadline. */
 const FAILED_STARTS_MAX = 5
+const START_PAUSE_MS_MIN = 10
+const START_PAUSE_MS_MAX = 1000
 
 /** An actor across its instances. */
-export class HostedActor {
+export class HostedActor implements Member {
   readonly parts: ActorParts
   readonly children: Map<string, HostedActor> = new Map()
   /** The threads that watch this actor. */
@@ -96,6 +108,7 @@ export class HostedActor {
   isGone = false
   hasRun: HasRun = 'no'
   readonly #host: ActorHost
+  readonly #intake: PoolIntake | undefined
   readonly #mailbox = new Fifo<Envelope>()
   #definition: AnyDefinition | undefined
   #instance: Instance | undefined
@@ -107,6 +120,8 @@ export class HostedActor {
   #failedStarts = 0
   #instances = 0
   #current: Envelope | undefined
+  /** Made when a handler reads `callerSignal`. */
+  #caller: { readonly envelope: Envelope; readonly controller: AbortController } | undefined
   /** The commit that the latest answer waits for. */
   #lastCommit: Promise<void> | undefined
   /** The tells of a write with an unknown outcome, until the next recovery shows it. */
@@ -115,8 +130,9 @@ export class HostedActor {
   #cleanup: Promise<unknown> | undefined
   #gone: { promise: Promise<void>; resolve: () => void } | undefined
 
-  constructor(host: ActorHost, parts: ActorParts) {
+  constructor(host: ActorHost, parts: ActorParts, intake: PoolIntake | undefined) {
     this.#host = host
+    this.#intake = intake
     this.parts = parts
   }
 
@@ -142,7 +158,31 @@ export class HostedActor {
       : `${parent.parts.address.name}/${parent.path}/${address.id}`
   }
 
+  /** The signal of the current message. Outside a handler it never aborts. */
+  get callerSignal(): AbortSignal {
+    const envelope = this.#current
+    if (envelope === undefined) return new AbortController().signal
+    if (this.#caller?.envelope !== envelope)
+      this.#caller = { envelope, controller: callerControllerOf(envelope) }
+    return this.#caller.controller.signal
+  }
+
+  abort(from: Peer, ask: number): void {
+    const isIt = (each: Envelope): boolean => each.ask === ask && each.from === from
+    const current = this.#current
+    const envelope = current !== undefined && isIt(current) ? current : this.#mailbox.find(isIt)
+    if (envelope === undefined) return
+    envelope.isAborted = true
+    const caller = this.#caller
+    if (caller?.envelope === envelope) inEmptyContext(() => caller.controller.abort())
+  }
+
+  wake(): void {
+    if (!this.#isHeld && !this.#isScheduled) this.run()
+  }
+
   enqueue(envelope: Envelope): void {
+    this.#intake?.received(this, envelope)
     this.#mailbox.push(envelope)
     if (this.#isHeld || this.#isScheduled) return
     this.#isScheduled = true
@@ -181,6 +221,11 @@ export class HostedActor {
     const { endpoint } = this.#host
     try {
       await this.#cleanup
+      // A member has no back-off after a job that threw, so its failed starts need their own.
+      if (this.#intake !== undefined && this.#failedStarts > 0)
+        await instance.pause(
+          exponentialBackoffMs(START_PAUSE_MS_MIN, this.#failedStarts - 1, START_PAUSE_MS_MAX),
+        )
       if (this.#instance !== instance) return
       // Copied again, so that no instance sees what an earlier one did to its input.
       const input = copy(unpack(this.parts.input, endpoint.refs), endpoint.refs)
@@ -265,7 +310,9 @@ export class HostedActor {
       if (this.isStopRequested) return void this.#stop(instance)
       const now = this.#host.endpoint.clock.now()
       if (now > this.#sliceEndsAt) return this.#yield()
-      const envelope = this.#mailbox.shift()
+      // The answer to a job must not wait for the next job, which may take long or end the thread.
+      if (this.#intake !== undefined) this.#host.endpoint.peers.flush()
+      const envelope = this.#mailbox.shift() ?? this.#intake?.take(this, now)
       if (envelope === undefined) return
       this.#handle(instance, envelope, now)
     }
@@ -274,8 +321,11 @@ export class HostedActor {
   #handle(instance: Instance, envelope: Envelope, now: Millis): void {
     const { message, take } = envelope
     if (message === STOP) this.isStopRequested = true
-    if (message === STOP || (envelope.ask !== 0 && envelope.deadline <= now))
+    if (message === STOP) return
+    if (envelope.ask !== 0 && (envelope.deadline <= now || envelope.isAborted === true)) {
+      discard(envelope.args)
       return envelope.from?.credit(envelope.window)
+    }
     const handler = take === undefined ? this.#handlerOf(message) : take()
     if (handler === undefined) return
     this.#current = envelope
@@ -329,16 +379,17 @@ export class HostedActor {
     let packed: Packed
     let refusal: unknown
     try {
-      if (ask !== 0) packed = pack(value, this.#host.endpoint.refs)
+      if (ask !== 0) packed = pack(value, this.#host.endpoint.refs, 'result')
     } catch (cause) {
       // The handler has done its work, so the state stays.
-      const text = `The result of '${envelope.message}' of ${labelOf(this.parts.address)} cannot be sent: ${messageOf(cause)}`
+      const text = `The result of '${envelope.message}' of ${labelOf(this.parts.address)} was refused: ${messageOf(cause)}`
       refusal = new ActorError('ACTOR_NOT_ENCODABLE', text)
     }
     const answer = (): void => {
       outbox?.send()
-      if (refusal !== undefined) this.#reject(envelope, refusal)
-      else if (ask === 0) from?.credit(window)
+      if (refusal !== undefined) return this.#reject(envelope, refusal)
+      if (answerInSlot(envelope, packed)) return
+      if (ask === 0) from?.credit(window)
       else from?.send([REPLY, window, ask, packed])
     }
     this.#afterCommit(committing, answer, (error) => this.#notDurable(call, error))
@@ -453,6 +504,10 @@ export class HostedActor {
   }
 
   #rejectWaitingAsks(error: unknown): void {
+    // A member takes one job for this, so that the cause reaches a caller.
+    const now = this.#host.endpoint.clock.now()
+    const job = this.#mailbox.count === 0 ? this.#intake?.take(this, now) : undefined
+    if (job !== undefined) this.#mailbox.push(job)
     for (let left = this.#mailbox.count; left > 0; left--) {
       const envelope = this.#mailbox.shift() as Envelope
       if (envelope.message === STOP) this.isStopRequested = true
@@ -487,7 +542,7 @@ export class HostedActor {
 
   #reject({ from, window, ask }: Envelope, error: unknown): void {
     if (ask === 0) from?.credit(window)
-    else from?.send([FAILURE, window, ask, packThrown(error, this.#host.endpoint.refs)])
+    else from?.send(this.#host.endpoint.failureOf(window, ask, error))
   }
 
   #refuse(envelope: Envelope): void {
@@ -523,8 +578,8 @@ export function refuse(
 ): void {
   const { from, window, ask, message } = envelope
   if (from === undefined) return
-  if (ask !== 0)
-    return from.send([FAILURE, window, ask, packThrown(stoppedError(actor), endpoint.refs)])
+  discard(envelope.args)
+  if (ask !== 0) return from.send(endpoint.failureOf(window, ask, stoppedError(actor)))
   from.credit(window)
   if (message === STOP) return
   endpoint.report({
@@ -534,10 +589,6 @@ export function refuse(
     message,
     reason: 'stopped',
   })
-}
-
-function stoppedError(actor: Pick<Address, 'name' | 'id'>): ActorError {
-  return new ActorError('ACTOR_DEAD', `${labelOf(actor)} has stopped.`)
 }
 
 function dropReasonOf(error: unknown): DropReason {

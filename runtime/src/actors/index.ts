@@ -33,6 +33,7 @@ export {
 export type { AskOptions, Asks, Ref, Tells } from './ref.ts'
 export { traceHandler } from './stray-errors.ts'
 export {
+  closeTimeoutOf,
   type PoolOptions,
   type SpawnOptions,
   SYSTEM_OPTIONS,
@@ -41,5 +42,7 @@ export {
   type SystemParts,
   startParts,
 } from './system.ts'
-export { codeOf, messageOf, packThrown, type Thrown, unpackThrown } from './thrown.ts'
-export { checkSerializer, deserialize, serialize } from './values.ts'
+export { isHandle } from './values/classes.ts'
+export { checkSerializer, deserialize, serialize } from './values/serialized.ts'
+export { codeOf, messageOf, packThrown, type Thrown, unpackThrown } from './values/thrown.ts'
+export { transfer } from './values/transfer.ts'

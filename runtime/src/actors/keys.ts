@@ -15,7 +15,7 @@ export function identityIn(key: string): Pick<Address, 'name' | 'id'> {
   return { name, id }
 }
 
-/** The address of an actor or a pool. */
+/** The address of an actor. */
 export function addressOf(
   definition: AnyDefinition,
   id: string,
@@ -23,5 +23,5 @@ export function addressOf(
   targets: readonly Target[],
 ): Address {
   const messages = Object.keys(definition.behavior.on)
-  return { name: definition.name, id, messages, capacity, overflow, targets }
+  return { name: definition.name, id, messages, capacity, overflow, isPool: false, targets }
 }

@@ -7,7 +7,7 @@ import { ActorError } from '../errors.ts'
 import { whileImporting } from '../threads/vitals.ts'
 import { type AnyDefinition, isDefinition } from './definition.ts'
 import type { SpawnOrder } from './host.ts'
-import { codeOf, messageOf } from './thrown.ts'
+import { codeOf, messageOf } from './values/thrown.ts'
 
 type Exports = Readonly<Record<string, unknown>>
 type Import = (url: string) => Promise<Exports>
@@ -34,7 +34,7 @@ export function moduleUrlOf({ name, module }: AnyDefinition): string {
       : `has the 'module' '${module}', which is no file URL or absolute path`
   throw new ActorError(
     'ACTOR_NOT_LOADABLE',
-    `The ${labelOf(name)} ${problem}, so a worker thread cannot load it. Add "module: import.meta.url" (in CommonJS: __filename) and export it, or start the system with "workers: 0".`,
+    `The ${labelOf(name)} ${problem}, so a worker thread cannot load it. Add "module: import.meta.url" (in CommonJS: __filename) and export it, or start the system with "workers: 0". A bundle in CommonJS loses import.meta.url; with esbuild, add --define:import.meta.url=__filename.`,
   )
 }
 
@@ -71,7 +71,7 @@ export class DefinitionLoader {
     throw new ActorError(
       'ACTOR_NOT_LOADABLE',
       definition === undefined
-        ? `${module} does not export the ${labelOf(name)}. Worker threads find it among the exports: write "export" before its "const".`
+        ? `${module} does not export the ${labelOf(name)}. Worker threads find it among the exports: write "export" before its "const". If this file is a bundle, export it from the bundle's entry point too.`
         : `${module} exports ${found.size} definitions of the ${labelOf(name)}. Give each its own name.`,
     )
   }

@@ -1,7 +1,7 @@
 // The asks of one thread that wait for an answer: each ends with its reply, its deadline, its signal, or the death of
 // the thread that it was sent to.
 import { type Clock, Due, type Millis, TimerHeap } from '@actorlog/ports'
-import { ActorError } from '../errors.ts'
+import { ActorError, type ActorOutcome } from '../errors.ts'
 
 // The longest delay of a Node timer.
 const TIMER_MS_MAX = 2 ** 31 - 1
@@ -11,6 +11,14 @@ const SERIALS = 2 ** 28
 
 function slotOf(number: number): number {
   return number & (SLOTS - 1)
+}
+
+/** What has sent an ask. */
+export interface AskRoute {
+  /** The caller has given up. True if the handler has not begun, and never will. */
+  withdraw(ask: OpenAsk): boolean
+  /** From when the default timeout counts, if not from the ask. */
+  countsFrom?(): Millis
 }
 
 /** One ask. */
@@ -23,8 +31,11 @@ export interface OpenAsk {
   readonly due: Due<number>
   readonly resolve: (value: unknown) => void
   readonly reject: (error: unknown) => void
-  /** Undefined until a pool has chosen a member. */
+  /** Whether the user has chosen `timeoutMs`. */
+  isTimeoutSet: boolean
+  /** Undefined for the job of a pool. */
   worker: number | undefined
+  route: AskRoute | undefined
   unlisten: (() => void) | undefined
 }
 
@@ -65,7 +76,9 @@ export class OpenAsks {
       due,
       resolve,
       reject,
+      isTimeoutSet: true,
       worker: undefined,
+      route: undefined,
       unlisten: undefined,
     }
     this.#slots[slot] = ask
@@ -108,14 +121,7 @@ export class OpenAsks {
   /** Rejects the asks to a dead thread. */
   threadDied(worker: number, reason: string | undefined): void {
     for (const ask of [...this.#slots]) {
-      if (ask?.worker !== worker) continue
-      const text = `The worker thread of ${ask.label} died before '${ask.message}' was answered`
-      const error = new ActorError(
-        'ACTOR_DEAD',
-        reason === undefined ? `${text}.` : `${text}: ${reason}`,
-        { outcome: 'unknown' },
-      )
-      this.take(ask.number)?.reject(error)
+      if (ask?.worker === worker) this.take(ask.number)?.reject(deathError(ask, reason))
     }
   }
 
@@ -127,7 +133,12 @@ export class OpenAsks {
   #listenTo(signal: AbortSignal): { asks: Set<number>; abort: () => void } {
     const asks = new Set<number>()
     const abort = (): void => {
-      for (const number of [...asks]) this.take(number)?.reject(signal.reason)
+      const ended = [...asks].flatMap((number) => this.take(number) ?? [])
+      // The latest first, as members take the earliest.
+      const withdrawn = ended.toReversed().map((ask) => ask.route?.withdraw(ask) === true)
+      const isPool = ended.some((ask) => ask.worker === undefined)
+      if (isPool) noteOutcome(signal.reason, withdrawn.includes(false) ? 'unknown' : 'not-written')
+      for (const ask of ended) ask.reject(signal.reason)
     }
     signal.addEventListener('abort', abort)
     this.#bySignal.set(signal, { asks, abort })
@@ -145,10 +156,47 @@ export class OpenAsks {
   #expire(): void {
     const now = this.#clock.now()
     for (let due = this.#deadlines.take(now); due !== undefined; due = this.#deadlines.take(now)) {
-      const ask = this.take(due)
-      const text = `${ask?.label} did not answer '${ask?.message}' within ${ask?.timeoutMs} ms.`
-      ask?.reject(new ActorError('ACTOR_ASK_DEADLINE', text, { outcome: 'unknown' }))
+      const ask = this.#slots[slotOf(due)] as OpenAsk
+      const from = ask.isTimeoutSet ? undefined : ask.route?.countsFrom?.()
+      if (from !== undefined && from + ask.timeoutMs > now) {
+        ask.due.dueAt = from + ask.timeoutMs
+        this.#deadlines.add(ask.due)
+      } else this.take(due)?.reject(deadlineError(ask, ask.route?.withdraw(ask) === true))
     }
     this.#setTimer()
   }
+}
+
+/** The error of an ask whose thread has died. */
+export function deathError({ label, message }: OpenAsk, reason: string | undefined): ActorError {
+  const text = `The worker thread of ${label} died before '${message}' was answered`
+  return new ActorError('ACTOR_DEAD', reason === undefined ? `${text}.` : `${text}: ${reason}`, {
+    outcome: 'unknown',
+  })
+}
+
+function deadlineError(ask: OpenAsk, isWithdrawn: boolean): ActorError {
+  const { label, message, timeoutMs, isTimeoutSet } = ask
+  const text = `${label} did not answer '${message}' within ${timeoutMs} ms.`
+  if (!isWithdrawn) return new ActorError('ACTOR_ASK_DEADLINE', text, { outcome: 'unknown' })
+  const cause = isTimeoutSet ? '' : ' No member of the pool has begun a job in that time.'
+  return new ActorError(
+    'ACTOR_ASK_DEADLINE',
+    `${text} The job was still in the queue, and will never run.${cause}`,
+    { outcome: 'not-written' },
+  )
+}
+
+/** The reasons to which `noteOutcome` has added a field. */
+const noted = new WeakSet<object>()
+
+/**
+ * An aborted ask rejects with the signal's very reason, so the outcome is added to that. Other asks may share the
+ * reason, so 'unknown' is never replaced.
+ */
+function noteOutcome(reason: unknown, outcome: ActorOutcome): void {
+  if (typeof reason !== 'object' || reason === null) return
+  if ('outcome' in reason && (!noted.has(reason) || reason.outcome === 'unknown')) return
+  noted.add(reason)
+  Reflect.defineProperty(reason, 'outcome', { value: outcome, configurable: true, writable: true })
 }

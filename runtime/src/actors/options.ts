@@ -1,4 +1,5 @@
 // The options of one actor, their validation, and their translation into the runtime's supervision.
+import type { ResourceLimits } from 'node:worker_threads'
 import { type Duration, type Millis, parseDuration } from '@actorlog/ports'
 import { ActorError } from '../errors.ts'
 import type { Supervision } from '../system.ts'
@@ -50,6 +51,12 @@ export interface Settings {
 const CAPACITY = 1024
 const DIRECTIVES: readonly unknown[] = ['restart', 'resume', 'stop', 'escalate']
 const RESTART_KEYS: readonly string[] = ['maxRestarts', 'backoff', 'maxBackoff', 'resetAfter']
+const LIMIT_KEYS: readonly string[] = [
+  'maxOldGenerationSizeMb',
+  'maxYoungGenerationSizeMb',
+  'codeRangeSizeMb',
+  'stackSizeMb',
+]
 
 /** The error for a wrong argument. */
 export function invalid(message: string): ActorError {
@@ -113,6 +120,25 @@ export function settingsOf(
     supervise: options.supervise ?? definition.supervise ?? 'restart',
     capacity: options.mailbox?.capacity ?? definition.mailbox?.capacity ?? capacity,
     overflow: options.mailbox?.overflow ?? definition.mailbox?.overflow ?? 'block',
+  }
+}
+
+/** A job that throws must not hold up the others, so a member restarts at once unless the user has chosen a pause. */
+export function memberSupervise(supervise: Supervise): Supervise {
+  const options = supervise === 'restart' ? {} : supervise
+  if (typeof options !== 'object' || (options.backoff ?? options.maxBackoff) !== undefined)
+    return supervise
+  return { ...options, backoff: 0 }
+}
+
+/** Node ignores a limit that is misspelled or is no number. */
+export function checkResourceLimits(limits: ResourceLimits): void {
+  if (typeof limits !== 'object' || limits === null)
+    throw invalid("'resourceLimits' takes an object, such as { maxOldGenerationSizeMb: 512 }.")
+  checkKeys(limits, LIMIT_KEYS, "'resourceLimits'")
+  for (const [key, value] of Object.entries(limits)) {
+    if (value !== undefined && !(Number.isFinite(value) && value > 0))
+      throw invalid(`'${key}' takes a number of megabytes above 0, not '${value}'.`)
   }
 }
 

@@ -1,27 +1,34 @@
 // Carries frames to the other threads, in order and without loss while both ends live. The frames of one tick form a
-// batch; a batch crosses the ring in chunks, so that a value may be larger than any ring or arena.
+// batch, which crosses the ring in chunks. A ring can carry only bytes, so parcels go ahead through a MessagePort, and
+// the receiver takes each from there when the batch reaches its place.
+import { type MessagePort, receiveMessageOnPort } from 'node:worker_threads'
+import { assert } from '@actorlog/assert'
 import type { ActorRef, MessageOf } from '../actor.ts'
 import { Fifo } from '../core/fifo.ts'
 import { inEmptyContext } from './async-context.ts'
-import { BatchReader, BatchWriter } from './batch.ts'
-import { CREDIT, type Frame } from './frames.ts'
+import { BatchReader, BatchWriter, type ParcelSource } from './batch.ts'
+import { ABORT, ANSWERED, CREDIT, type Frame } from './frames.ts'
 import type { RouterProtocol } from './router.protocol.ts'
+import type { Parcel } from './values/format.ts'
+import { discard, isParcel, transferListOf } from './values/packed.ts'
 
 export type Chunk = MessageOf<RouterProtocol>
 
-/** One start of a thread, as the others reach it. */
+/** One start of a thread, as one other thread reaches it. */
 export interface Route {
   readonly from: number
   readonly generation: number
   readonly router: ActorRef<RouterProtocol>
+  readonly port: MessagePort
 }
 
 /** This thread's access to the rings. */
 export interface Rings {
-  readonly route: Route
+  readonly from: number
+  readonly generation: number
   /** False if the link is full, or not connected yet. */
   tell(router: ActorRef<RouterProtocol>, chunk: Chunk): boolean
-  /** Makes what was told visible to the receivers. */
+  /** Makes what was told visible to the receivers now. */
   publish(): void
 }
 
@@ -39,16 +46,21 @@ const BATCH_BYTES = 24 * 1024
 const RETRY_MS = 1
 
 /** One start of a thread, or its next one. Its queues are bounded by the senders' windows. */
-export class Peer {
+export class Peer implements ParcelSource {
   readonly index: number
   route: Route | undefined
   isDead = false
   frames: Frame[] = []
+  /** Changes with each frame that an answer must not overtake. */
+  sentCount = 0
   /** Serialized batches; `sentBytes` of the first have been sent. */
   readonly batches: Fifo<Uint8Array> = new Fifo()
   sending: Uint8Array | undefined
   sentBytes = 0
   received: Uint8Array[] = []
+  /** What has been taken from the port ahead of its frame. */
+  readonly #parcels = new Fifo<Parcel>()
+  readonly #aborted = new Set<number>()
   readonly #flushSoon: () => void
 
   constructor(index: number, flushSoon: () => void) {
@@ -57,15 +69,54 @@ export class Peer {
   }
 
   send(frame: Frame): void {
-    if (this.isDead) return
+    if (this.isDead) return discardIn(frame)
+    if (frame[0] !== ANSWERED) this.sentCount++
     if (this.frames.push(frame) === 1) this.#flushSoon()
   }
 
   /** Returns one credit of a window. */
   credit(window: number): void {
+    if (window === 0) return
     const last = this.frames.at(-1)
     if (last?.[0] === CREDIT && last[1] === window) last[2]++
     else this.send([CREDIT, window, 1])
+  }
+
+  /** Says that the caller of an ask has given up: by the port too, which a handler can read while it computes. */
+  abort(key: string, ask: number): void {
+    this.route?.port.postMessage(ask)
+    this.send([ABORT, key, ask])
+  }
+
+  /** Whether the peer has given up an ask, although the frame that says so has not been handled yet. */
+  hasAborted(ask: number): boolean {
+    while (this.#readPort());
+    return this.#aborted.has(ask)
+  }
+
+  /** The ABORT frame of an ask has arrived. */
+  forgetAbort(ask: number): void {
+    if (this.hasAborted(ask)) this.#aborted.delete(ask)
+  }
+
+  nextParcel(): Parcel {
+    while (this.#parcels.count === 0) assert(this.#readPort(), 'a parcel is ahead of its frame')
+    return this.#parcels.shift() as Parcel
+  }
+
+  /** Frees what is on its way in either direction. */
+  close(): void {
+    this.isDead = true
+    for (const frame of this.frames.splice(0)) discardIn(frame)
+    this.route?.port.close()
+  }
+
+  #readPort(): boolean {
+    const message: Parcel | number | undefined =
+      this.route && receiveMessageOnPort(this.route.port)?.message
+    if (typeof message === 'number') this.#aborted.add(message)
+    else if (message !== undefined) this.#parcels.push(message)
+    return message !== undefined
   }
 }
 
@@ -77,6 +128,8 @@ export class Peers {
   readonly #peers = new Map<number, Peer>()
   // The latest start of each thread that this one has heard of. News arrive from several threads, in any order.
   readonly #generations = new Map<number, number>()
+  /** The chunks of threads whose route has yet to arrive. */
+  readonly #early: Chunk[] = []
   #rings: Rings | undefined
   #isFlushDue = false
   #retry: NodeJS.Timeout | undefined
@@ -106,11 +159,12 @@ export class Peers {
 
   up(route: Route): void {
     const known = this.#generations.get(route.from) ?? 0
-    if (route.generation <= known) return
+    if (route.generation <= known) return route.port.close()
     this.down(route.from, known)
     this.#generations.set(route.from, route.generation)
     this.at(route.from).route = route
     this.#flushSoon()
+    for (const chunk of this.#early.splice(0)) this.arrived(chunk)
   }
 
   down(index: number, generation: number): void {
@@ -118,21 +172,21 @@ export class Peers {
     this.#generations.set(index, generation)
     const peer = this.#peers.get(index)
     if (peer?.route === undefined) return
-    peer.isDead = true
+    peer.close()
     this.#peers.delete(index)
     this.#events.died(index)
   }
 
   arrived(chunk: Chunk): void {
-    const { from, generation, router, bytes } = chunk
-    this.up({ from, generation, router })
+    const { from, generation, bytes } = chunk
+    if (generation > (this.#generations.get(from) ?? 0)) return void this.#early.push(chunk)
     const peer = this.at(from)
     if (this.#isClosed || peer.route?.generation !== generation) return
     peer.received.push(bytes)
     if (!chunk.isLast) return
     const batch = peer.received.length === 1 ? bytes : Buffer.concat(peer.received)
     peer.received = []
-    const reader = new BatchReader(batch)
+    const reader = new BatchReader(batch, peer)
     for (let frame = reader.next(); frame !== undefined; frame = reader.next())
       this.#events.received(peer, frame)
   }
@@ -140,6 +194,7 @@ export class Peers {
   close(): void {
     this.#isClosed = true
     clearTimeout(this.#retry)
+    for (const peer of this.#peers.values()) peer.close()
   }
 
   #loopBack(): void {
@@ -152,20 +207,23 @@ export class Peers {
   #flushSoon(): void {
     if (this.#isFlushDue) return
     this.#isFlushDue = true
-    process.nextTick(() => this.#flush())
+    process.nextTick(() => {
+      this.#isFlushDue = false
+      this.flush()
+    })
   }
 
-  #flush(): void {
-    this.#isFlushDue = false
+  /** Sends the waiting frames now, rather than at the end of the tick. */
+  flush(): void {
     const rings = this.#rings
     if (this.#isClosed || rings === undefined) return
     for (const peer of this.#peers.values()) {
       if (peer.route === undefined) continue
-      if (peer.frames.length > 0) seal(peer, this.#writer)
+      if (peer.frames.length > 0) seal(peer, peer.route, this.#writer)
       if (transmit(peer, peer.route, rings)) continue
       this.#retry ??= setTimeout(() => {
         this.#retry = undefined
-        this.#flush()
+        this.flush()
       }, RETRY_MS)
     }
     rings.publish()
@@ -173,27 +231,33 @@ export class Peers {
 }
 
 /** Turns the waiting frames into batches. */
-function seal(peer: Peer, writer: BatchWriter): void {
+function seal(peer: Peer, { port }: Route, writer: BatchWriter): void {
   for (const frame of peer.frames) {
     writer.add(frame)
     if (writer.sizeBytes >= BATCH_BYTES) peer.batches.push(writer.take())
   }
   if (writer.sizeBytes > 0) peer.batches.push(writer.take())
   peer.frames = []
+  if (writer.parcels.length === 0) return
+  for (const parcel of writer.parcels.splice(0)) port.postMessage(parcel, transferListOf(parcel))
+}
+
+function discardIn(frame: Frame): void {
+  const last = frame.at(-1)
+  if (isParcel(last)) discard(last)
 }
 
 /** Sends chunks while the link takes them; false if some remain. */
 function transmit(peer: Peer, to: Route, rings: Rings): boolean {
-  const { from, generation, router } = rings.route
+  const { from, generation } = rings
   for (;;) {
     peer.sending ??= peer.batches.shift()
     const batch = peer.sending
     if (batch === undefined) return true
     const end = peer.sentBytes + CHUNK_BYTES
-    const bytes = batch.subarray(peer.sentBytes, end)
+    const bytes = batch.length <= CHUNK_BYTES ? batch : batch.subarray(peer.sentBytes, end)
     const isLast = end >= batch.length
-    if (!rings.tell(to.router, { type: 'chunk', from, generation, router, isLast, bytes }))
-      return false
+    if (!rings.tell(to.router, { type: 'chunk', from, generation, isLast, bytes })) return false
     peer.sentBytes = isLast ? 0 : end
     if (isLast) peer.sending = undefined
   }

@@ -1,13 +1,14 @@
 // Refs: the address of an actor or a pool, with a method for each of its messages.
 import { inspect } from 'node:util'
 import type { Duration } from '@actorlog/ports'
+import { ActorError } from '../errors.ts'
 import { checkKeys, invalid, millisOf } from './options.ts'
 
 /** The messages of an actor whose definition is not known. */
 // biome-ignore lint/suspicious/noExplicitAny: such a ref accepts every message.
 export type AnyMessages = any
 
-/** Limits of an ask. Both end only the wait: a handler that has begun runs to its end. */
+/** Limits of an ask. A handler that has begun runs on, and sees them in `this.callerSignal`. */
 export interface AskOptions {
   /** The ask rejects with ACTOR_ASK_DEADLINE after this time. Default: the system's `askTimeout`. */
   readonly timeout?: Duration
@@ -56,6 +57,7 @@ export interface Address {
   readonly messages: readonly string[]
   readonly capacity: number
   readonly overflow: 'block' | 'reject'
+  readonly isPool: boolean
   /** One actor, or the members of a pool. */
   readonly targets: readonly Target[]
 }
@@ -177,6 +179,11 @@ export function labelOf({ name, id }: Pick<Address, 'name' | 'id'>): string {
   return `${name}/${id}`
 }
 
+/** The error of an ask to an actor or a pool that has stopped. */
+export function stoppedError(actor: Pick<Address, 'name' | 'id'>): ActorError {
+  return new ActorError('ACTOR_DEAD', `${labelOf(actor)} has stopped.`)
+}
+
 /** The refs of one thread: one object per address, for as long as it is in use. */
 export class RefTable {
   readonly #refs = new Map<string, WeakRef<ThreadRef>>()
@@ -209,6 +216,6 @@ export class RefTable {
 }
 
 /** Identifies an address within its system. */
-export function keyOf({ targets }: Address): string {
-  return `${targets.length} ${targets[0]?.key}`
+export function keyOf({ isPool, targets }: Address): string {
+  return `${isPool ? 'pool' : 'actor'} ${targets[0]?.key}`
 }

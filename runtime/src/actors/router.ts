@@ -25,11 +25,7 @@ export interface RouterProps extends EndpointOptions {
   readonly deaths: EarlierDeaths | undefined
 }
 
-interface Understood extends RouterProtocol {
-  publish(message: object): void
-}
-
-class Router implements Actor<Understood> {
+class Router implements Actor<RouterProtocol> {
   readonly #props: RouterProps
   readonly #endpoint: Endpoint
 
@@ -39,20 +35,19 @@ class Router implements Actor<Understood> {
     this.#endpoint.fatalCalls = props.deaths && new FatalCalls(props.deaths)
   }
 
-  receive(message: MessageOf<Understood>): void {
-    if (message.type === 'chunk') this.#endpoint.peers.arrived(message)
+  receive(message: MessageOf<RouterProtocol>): void {
+    this.#endpoint.peers.arrived(message)
   }
 
-  signal(signal: Signal<Understood>, context: Context<Understood>): void {
+  signal(signal: Signal<RouterProtocol>, context: Context<RouterProtocol>): void {
     if (signal.type !== 'started') return
     const endpoint = this.#endpoint
     const { index, generation, main, actors, tsx } = this.#props
-    // A device's event runs a turn, and a turn ends by publishing.
-    const publish = context.device('publish')
     endpoint.peers.attach({
-      route: { from: index, generation, router: context.self },
+      from: index,
+      generation,
       tell: (router, chunk) => context.tell(router, chunk),
-      publish: () => publish({}),
+      publish: () => context.publish(),
     })
     endpoint.peers.up(main)
     const loader = new DefinitionLoader(tsx)

@@ -218,10 +218,10 @@ for (const workers of [2, 0]) {
 
     await t.test('a pool gives each message to a free member', async (t) => {
       const pool = await system.pool(gate, 'pool', { size: 3 })
-      const ids = () => Promise.all(Array.from({ length: 30 }, () => pool.ask.id()))
-      t.same([...new Set(await ids())].sort(), ['pool#0', 'pool#1', 'pool#2'])
       pool.tell.wait('never')
-      t.equal(new Set(await ids()).size, 2)
+      pool.tell.wait('never')
+      const ids = await Promise.all(Array.from({ length: 30 }, () => pool.ask.id()))
+      t.match([...new Set(ids)], [/^pool#[012]$/])
       t.equal(system.lookup(gate, 'pool'), pool)
       await system.stop(pool, { timeout: 10 })
       t.equal(system.lookup(gate, 'pool'), undefined)

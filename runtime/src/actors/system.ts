@@ -1,6 +1,7 @@
 // The system of defined actors, as the main thread uses it.
 
 import { availableParallelism } from 'node:os'
+import type { ResourceLimits } from 'node:worker_threads'
 import { breakpointAllowanceMs } from '@actorlog/node-ports/thread-options'
 import type { Duration, Millis } from '@actorlog/ports'
 import { ActorError } from '../errors.ts'
@@ -14,7 +15,7 @@ import {
   type SpawnArguments,
 } from './definition.ts'
 import { Directory } from './directory.ts'
-import { closedError, Endpoint, MAIN } from './endpoint.ts'
+import { closedError, createUnfinishedCounts, Endpoint, MAIN } from './endpoint.ts'
 import { type ActorEvent, warningOf } from './events.ts'
 import type { Thread } from './extension.ts'
 import type { Activity, SpawnOrder } from './host.ts'
@@ -22,27 +23,31 @@ import { actorKey, addressOf } from './keys.ts'
 import {
   checkInteger,
   checkKeys,
+  checkResourceLimits,
   invalid,
+  memberSupervise,
   millisOf,
   type Settings,
   type SpawnSettings,
   settingsOf,
 } from './options.ts'
-import type { Ref } from './ref.ts'
-import { type Thrown, unpackThrown } from './thrown.ts'
-import { pack } from './values.ts'
+import { keyOf, type Ref } from './ref.ts'
+import { packReusable } from './values/packed.ts'
+import { type Thrown, unpackThrown } from './values/thrown.ts'
 import { startInline, type Workers, WorkerThreads } from './workers.ts'
 
 /** Options of `System.start`. */
 export interface SystemOptions {
   /** The number of worker threads; 0 runs the actors on the caller's thread. Default: one per core, at most 8. */
   readonly workers?: number
-  /** The default timeout of asks. Default 30 s. */
+  /** The timeout of asks. Default 30 s, in which a pool does not count the queue while it makes progress. */
   readonly askTimeout?: Duration
   /** An async handler or hook that has not settled after this time fails its actor. Default 5 min. */
   readonly handlerTimeout?: Duration
   /** A worker whose event loop is blocked for this long, as by an endless loop, is restarted. Default 10 s. */
   readonly blockedTimeout?: Duration
+  /** The limits of each worker thread, as for Node's `Worker`. A thread that exceeds its heap is restarted. */
+  readonly resourceLimits?: ResourceLimits
 }
 
 /** Options of `system.spawn`. */
@@ -51,7 +56,7 @@ export interface SpawnOptions extends SpawnSettings {
   readonly worker?: number
 }
 
-/** Options of `system.pool`. `mailbox` is each member's; its default capacity is 1, so a free member gets the work. */
+/** Options of `system.pool`. The pool has room for `mailbox.capacity` (default 1) unfinished jobs for each member. */
 export interface PoolOptions extends SpawnSettings {
   /** The number of members. Default: one per worker thread. */
   readonly size?: number
@@ -127,10 +132,10 @@ export class System implements AsyncDisposable {
     if (isPlaced) checkInteger(worker, 'worker', 1, this.workers)
     const workers = isPlaced ? [worker] : this.#directory.place(this.#workers.indexes, 1)
     const settings = settingsOf(definition.behavior, options)
-    return this.#spawn(definition, id, settings, options.input, workers, () => id)
+    return this.#spawn(definition, id, settings, options.input, workers, false)
   }
 
-  /** Starts several actors behind one ref, spread over the threads. Each message goes to the least busy one. */
+  /** Starts several actors behind one ref, spread over the threads. A free member takes the next message. */
   pool<Messages, Input>(
     definition: ActorDefinition<Messages, Input>,
     id: string,
@@ -151,14 +156,8 @@ export class System implements AsyncDisposable {
         `The members of a pool restart or resume; with '${settings.supervise}' it would lose them.`,
       )
     const workers = this.#directory.place(this.#workers.indexes, size)
-    return this.#spawn(
-      definition,
-      id,
-      settings,
-      options.input,
-      workers,
-      (member) => `${id}#${member}`,
-    )
+    const supervise = memberSupervise(settings.supervise)
+    return this.#spawn(definition, id, { ...settings, supervise }, options.input, workers, true)
   }
 
   /** The living actor or pool that was spawned with this id. */
@@ -238,17 +237,16 @@ export class System implements AsyncDisposable {
 
   /**
    * Lets the actors finish the messages they have, stops them, and ends the threads. What is unfinished after `timeout`
-   * (default 5 s) is dropped. Idempotent.
+   * (default 5 s) is dropped, and counted in the event `closeTimedOut`. Idempotent.
    */
   async close(
     options: {
-      /** How long to wait for actors that are still busy. */
+      /** How long to wait for actors that are still busy. `Infinity` waits for all messages. */
       readonly timeout?: Duration
     } = {},
   ): Promise<void> {
-    const timeoutMs = millisOf(
+    const timeoutMs = closeTimeoutOf(
       options.timeout ?? Math.max(CLOSE_TIMEOUT_MS, this.breakpointMs),
-      'timeout',
     )
     this.#closing ??= this.#close(timeoutMs)
     await this.#closing
@@ -277,25 +275,25 @@ export class System implements AsyncDisposable {
     settings: Settings,
     given: unknown,
     workers: readonly number[],
-    idOf: (member: number) => string,
+    isPool: boolean,
   ): Promise<Ref> {
     this.checkOpen()
     const endpoint = this.#endpoint
     const directory = this.#directory
     const module = this.#workers.moduleOf(definition)
-    const input = pack(given, endpoint.refs)
-    const members = workers.map((worker, i) => {
-      const target = { worker, key: actorKey(++this.#serial, definition.name, idOf(i)) }
-      const address = addressOf(definition, idOf(i), settings, [target])
-      const order: SpawnOrder = { key: target.key, address, settings, input, module }
+    const input = packReusable(given, endpoint.refs, 'input')
+    const idOf = (member: number): string => (isPool ? `${id}#${member}` : id)
+    const targets = workers.map((worker, member) => ({
+      worker,
+      key: actorKey(++this.#serial, definition.name, idOf(member)),
+    }))
+    const address = { ...addressOf(definition, id, settings, targets), isPool }
+    const pool = isPool ? keyOf(address) : undefined
+    const members = targets.map((target, member) => {
+      const own = addressOf(definition, idOf(member), settings, [target])
+      const order: SpawnOrder = { key: target.key, address: own, settings, input, module, pool }
       return { target, order }
     })
-    const address = addressOf(
-      definition,
-      id,
-      settings,
-      members.map(({ target }) => target),
-    )
     directory.add(address)
     const starts = members.map(async ({ target, order }) => {
       let isStopped = false
@@ -323,7 +321,7 @@ export class System implements AsyncDisposable {
 
   async #close(timeoutMs: Millis): Promise<void> {
     const isDone = await isInTime(this.#stopActors(), timeoutMs)
-    if (!isDone) this.emit({ type: 'closeTimedOut', timeoutMs })
+    if (!isDone) this.emit({ type: 'closeTimedOut', timeoutMs, dropped: this.#endpoint.unfinished })
     await this.#endpoint.release()
     this.#endpoint.close()
     await this.#workers.close(!isDone)
@@ -369,7 +367,13 @@ export const SYSTEM_OPTIONS: readonly string[] = [
   'askTimeout',
   'handlerTimeout',
   'blockedTimeout',
+  'resourceLimits',
 ]
+
+/** The `timeout` of `close` in ms. `Infinity` is the longest time that a timer can have. */
+export function closeTimeoutOf(timeout: Duration): Millis {
+  return timeout === Number.POSITIVE_INFINITY ? TIMER_MS_MAX : millisOf(timeout, 'timeout')
+}
 
 /** Starts the threads of a system; each gets `data` as `Thread.data`. `seed` decides the back-offs without workers. */
 export async function startParts(
@@ -383,7 +387,7 @@ export async function startParts(
   if (isActorThread()) {
     throw new ActorError(
       'ACTOR_NOT_LOADABLE',
-      'System.start() was called on a worker thread, which imports the file that defines its actors. Move the definitions to a file of their own, or put the main part in "if (!isActorThread()) { … }" (from \'actorlog/actors\').',
+      'System.start() was called on a worker thread, which imports the file that defines its actors. Move the definitions to a file of their own. In a bundle of one file, put the main part in "if (!isActorThread()) { … }" (from \'actorlog/actors\').',
     )
   }
   checkInteger(count, 'workers', 0, THREADS_MAX - 1)
@@ -398,13 +402,27 @@ export async function startParts(
   )
   if (blockedTimeoutMs < BLOCKED_TIMEOUT_MS_MIN)
     throw invalid(`'blockedTimeout' must be at least ${BLOCKED_TIMEOUT_MS_MIN} ms.`)
-  const endpoint = new Endpoint(MAIN, { askTimeoutMs, handlerTimeoutMs, data })
+  const { resourceLimits } = options
+  if (resourceLimits !== undefined) checkResourceLimits(resourceLimits)
+  const endpoint = new Endpoint(MAIN, {
+    askTimeoutMs,
+    isAskTimeoutSet: options.askTimeout !== undefined,
+    handlerTimeoutMs,
+    data,
+    unfinished: createUnfinishedCounts(),
+  })
   const directory = new Directory()
   const actorsOf = (worker: number): SpawnOrder[] => directory.actorsOf(worker)
   const workers =
     count === 0
       ? await startInline(endpoint, seed)
-      : await WorkerThreads.start(endpoint, { count, blockedTimeoutMs, actorsOf, inheritsPreloads })
+      : await WorkerThreads.start(endpoint, {
+          count,
+          blockedTimeoutMs,
+          resourceLimits,
+          actorsOf,
+          inheritsPreloads,
+        })
   return { endpoint, workers, directory, breakpointMs }
 }
 

@@ -1,7 +1,9 @@
 // Where a system's actors run: on worker threads, which restart when they die, or on the main thread alone.
+import { MessageChannel, type ResourceLimits } from 'node:worker_threads'
 import type { Millis } from '@actorlog/ports'
 import { LocalSystem } from '../local-system.ts'
 import type { SystemEvent } from '../system.ts'
+import { ownFile } from '../threads/own-files.ts'
 import { ThreadSystem } from '../threads/thread-system.ts'
 import { cell, guardian } from './cell.ts'
 import type { AnyDefinition } from './definition.ts'
@@ -13,11 +15,18 @@ import { type InheritedOptions, inheritedOptions } from './node-options.ts'
 import type { Route } from './peers.ts'
 import { labelOf } from './ref.ts'
 import { kinds, router } from './router.ts'
+import { transfer } from './values/transfer.ts'
 
-const THREAD_MODULE = new URL('./actors-thread.js', import.meta.url)
 // Chunks are copied into the rings, so the arenas stay empty.
 const ARENA_BYTES = 1024 * 1024
+/** A worker that loads its modules would take a core from the first messages. */
+const SPARE_DELAY_MS = 1000
+const BLOCKED_ADVICE =
+  ". If a handler computes for that long, raise 'blockedTimeout' in System.start()."
 const RESTART = { onDeath: 'restart', backoffMsMin: 10, backoffMsMax: 1000, quietMs: 5000 } as const
+
+/** A route without the port, of which each pair of threads has its own. */
+type Place = Omit<Route, 'port'>
 
 /** The threads that host actors. */
 export interface Workers {
@@ -54,6 +63,7 @@ export async function startInline(endpoint: Endpoint, seed: string | undefined):
 export interface WorkerThreadsOptions {
   readonly count: number
   readonly blockedTimeoutMs: Millis
+  readonly resourceLimits: ResourceLimits | undefined
   /** The threads run all modules of the process's `--import` and `--require`, and not only the loaders. */
   readonly inheritsPreloads: boolean
   /** The actors that a restarted thread starts with. */
@@ -66,10 +76,10 @@ export class WorkerThreads implements Workers {
   readonly #endpoint: Endpoint
   readonly #system: ThreadSystem
   readonly #options: WorkerThreadsOptions
-  readonly #main: Route
+  readonly #main: Place
   readonly #tsx: string | undefined
   readonly #generations = new Map<number, number>()
-  readonly #routes = new Map<number, Route>()
+  readonly #routes = new Map<number, Place>()
   readonly #deaths: ReadonlyMap<number, DeathRecord>
   readonly #unwatch: () => void
 
@@ -95,16 +105,20 @@ export class WorkerThreads implements Workers {
     options: WorkerThreadsOptions,
     { flags, preloads, tsx }: InheritedOptions,
   ): Promise<WorkerThreads> {
+    const { resourceLimits } = options
     const system = await ThreadSystem.start({
-      kinds: THREAD_MODULE,
+      kinds: ownFile(() => new URL('./actors-thread.js', import.meta.url)),
       outlines: kinds,
       threads: Array.from({ length: options.count }, (_, i) => ({
         name: `${i + 1}`,
         restart: RESTART,
+        ...(resourceLimits && { resourceLimits }),
       })),
       execArgv: [...flags, ...preloads],
       arenaBytes: ARENA_BYTES,
       heartbeatTimeoutMs: options.blockedTimeoutMs,
+      heartbeatAdvice: BLOCKED_ADVICE,
+      spareDelayMs: SPARE_DELAY_MS,
     })
     const workers = new WorkerThreads(endpoint, system, options, tsx)
     try {
@@ -131,9 +145,10 @@ export class WorkerThreads implements Workers {
     const inbox = system.inbox(router, (chunk) => endpoint.peers.arrived(chunk))
     this.#main = { from: MAIN, generation: 1, router: inbox }
     endpoint.peers.attach({
-      route: this.#main,
+      from: MAIN,
+      generation: 1,
       tell: (to, chunk) => system.tell(to, chunk),
-      publish: () => {},
+      publish: () => system.publish(),
     })
     this.#unwatch = system.watch((event) => this.#changed(event))
   }
@@ -174,28 +189,26 @@ export class WorkerThreads implements Workers {
     const endpoint = this.#endpoint
     const generation = (this.#generations.get(index) ?? 0) + 1
     this.#generations.set(index, generation)
-    const { askTimeoutMs, handlerTimeoutMs, data } = endpoint
-    const actors = this.#options.actorsOf(index)
+    const { port1, port2 } = new MessageChannel()
     const props = {
+      ...endpoint.options,
       index,
       generation,
-      main: this.#main,
-      actors,
+      main: { ...this.#main, port: port2 },
+      actors: this.#options.actorsOf(index),
       tsx: this.#tsx,
       deaths: this.#deaths.get(index)?.forNextThread(endpoint.clock.now()),
-      askTimeoutMs,
-      handlerTimeoutMs,
-      data,
     }
-    const ref = await this.#system.spawn(router, props, { on: `${index}` })
+    const ref = await this.#system.spawn(router, props, { on: `${index}`, ports: [port2] })
     if (this.#system.nodeOf(ref) === undefined) return
-    const route = { from: index, generation, router: ref }
-    endpoint.peers.up(route)
+    const place = { from: index, generation, router: ref }
     for (const other of this.#routes.values()) {
-      endpoint.notify(other.from, 'up', route)
-      endpoint.notify(index, 'up', other)
+      const pair = new MessageChannel()
+      endpoint.notify(other.from, 'up', { ...place, port: transfer(pair.port1) })
+      endpoint.notify(index, 'up', { ...other, port: transfer(pair.port2) })
     }
-    this.#routes.set(index, route)
+    this.#routes.set(index, place)
+    endpoint.peers.up({ ...place, port: port1 })
   }
 
   #disconnect(worker: number, reason: string): void {

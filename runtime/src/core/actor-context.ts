@@ -116,6 +116,10 @@ export class ActorContext implements Record<keyof Context<object>, unknown> {
     if (!this.#isOver()) this.#core.scheduler.atTurnEnd(this.#cell, message)
   }
 
+  publish(): void {
+    this.#core.host.publish?.()
+  }
+
   device(then: string): (message: object) => boolean {
     return (message) => {
       const event = { type: then, ...message }

@@ -51,6 +51,8 @@ export interface ThreadHost extends Outbound {
   report?(failure: ActorFailure): void
   /** An actor was spawned, or has received a message: a turn that does much takes long, but is not stuck. */
   progressed?(): void
+  /** Makes what was sent visible to other threads now. */
+  publish?(): void
 }
 
 /** Passes messages through their codecs even where that is not required, so that placement never changes behavior. */

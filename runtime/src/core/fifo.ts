@@ -12,6 +12,14 @@ export class Fifo<Item> {
     return this.#count
   }
 
+  get first(): Item | undefined {
+    return this.#slots[this.#head]
+  }
+
+  find(isWanted: (item: Item) => boolean): Item | undefined {
+    return this.#slots.find((item) => item !== undefined && isWanted(item))
+  }
+
   push(item: Item): void {
     if (this.#count === this.#slots.length) this.#grow()
     this.#slots[(this.#head + this.#count++) & (this.#slots.length - 1)] = item

@@ -101,6 +101,9 @@ export class KitContext implements Record<keyof Context<object>, unknown> {
     this.#parts.record({ type: 'turnEndAsked', message })
   }
 
+  /** A kit has no other threads. */
+  publish(): void {}
+
   device(then: string): (message: object) => boolean {
     return (message) => this.#parts.deviceEvent({ type: then, ...message })
   }

@@ -45,6 +45,8 @@ export interface SupervisorOptions {
     memory: ThreadMemory,
   ) => Omit<WorkerInit, 'port' | 'guard'>
   readonly heartbeatTimeoutMs: number
+  readonly heartbeatAdvice: string
+  readonly spareDelayMs: number
   /** Adds and removes the main thread's own links. */
   readonly joined: (peer: PeerMemory) => void
   readonly left: (index: number, thread: number) => void
@@ -194,7 +196,9 @@ export class Supervisor {
     } finally {
       clearTimeout(timer)
     }
-    this.#keepSpare()
+    const { spareDelayMs } = this.#options
+    if (spareDelayMs === 0) this.#keepSpare()
+    else setTimeout(() => this.#keepSpare(), spareDelayMs).unref()
   }
 
   /** A suitable spare worker, if there is one, or a new one. */
@@ -277,7 +281,8 @@ export class Supervisor {
     const now = performance.now()
     for (const { life, options } of this.#children.values()) {
       if (life?.isReady !== true || !life.watch.isStuck(now)) continue
-      void this.kill(options.name, `no sign of life for ${this.#options.heartbeatTimeoutMs} ms`)
+      const { heartbeatTimeoutMs, heartbeatAdvice } = this.#options
+      void this.kill(options.name, `no sign of life for ${heartbeatTimeoutMs} ms${heartbeatAdvice}`)
     }
   }
 

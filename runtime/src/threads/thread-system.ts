@@ -2,7 +2,9 @@
 // supervisor.ts for the lifecycle of threads and worker-host.ts for their parts.
 
 import { availableParallelism } from 'node:os'
+import type { MessagePort } from 'node:worker_threads'
 import { assert } from '@actorlog/assert'
+import { transfer } from 'comlink'
 import { nanoid } from 'nanoid'
 import type { ActorRef, AnyRef, AskOf, MessageOf, ReplyOf, Sent, TellOf } from '../actor.ts'
 import type { AnyMessage } from '../core/control.ts'
@@ -53,6 +55,10 @@ export interface ThreadSystemOptions extends TopologyOptions, OutboxOptions {
   readonly askTimeoutMs?: number
   /** A thread without a heartbeat for this long is terminated. Default 5 s. */
   readonly heartbeatTimeoutMs?: number
+  /** Follows the reason of such a termination. */
+  readonly heartbeatAdvice?: string
+  /** How long after a start the spare worker for the next restart is begun. Default 0. */
+  readonly spareDelayMs?: number
   /**
    * Empty turns before a thread sleeps: more of them wake it faster but burn CPU. Default 20 with a spare core, else
    * 0.
@@ -132,6 +138,8 @@ export class ThreadSystem implements ActorSystem {
       execArgv: options.execArgv,
       spares: options.spares ?? [],
       heartbeatTimeoutMs,
+      heartbeatAdvice: options.heartbeatAdvice ?? '',
+      spareDelayMs: options.spareDelayMs ?? 0,
       joined: (peer) => this.#main.join(peer),
       left: (index, thread) => this.#main.leave(index, thread),
       onEvent: (event) => this.#tellListeners(event),
@@ -159,17 +167,18 @@ export class ThreadSystem implements ActorSystem {
     return this.#supervisor.names
   }
 
+  /** `ports` are those in `props`, which are transferred. */
   async spawn<P, Props>(
     kind: KindOutline<P, Props>,
     props: Props,
-    options: RootSpawnOptions = {},
+    options: RootSpawnOptions & { readonly ports?: readonly MessagePort[] } = {},
   ): Promise<ActorRef<P>> {
     this.#checkOpen()
     this.#kinds.of(kind)
-    const { on = this.#first, ...spawnOptions } = options
+    const { on = this.#first, ports = [], ...spawnOptions } = options
     const worker = this.#supervisor.worker(on)
     const order = { kind: kind.name, props, options: spawnOptions }
-    const { ref, refusal } = await worker.answer(worker.control.spawn(order))
+    const { ref, refusal } = await worker.answer(worker.control.spawn(transfer(order, [...ports])))
     if (refusal !== undefined) throw new ActorError(refusal.code, refusal.message)
     return ref as ActorRef<P>
   }
@@ -177,6 +186,11 @@ export class ThreadSystem implements ActorSystem {
   tell<P, T extends TellOf<P>>(to: ActorRef<P>, message: Sent<P, T>): boolean {
     this.#checkOpen()
     return this.#main.tell(to, message as AnyMessage)
+  }
+
+  /** Shows the threads what was told so far, instead of in the next turn of the event loop. */
+  publish(): void {
+    this.#main.publish()
   }
 
   async ask<P, T extends AskOf<P>>(

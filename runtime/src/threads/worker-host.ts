@@ -137,6 +137,11 @@ export class WorkerHost implements ThreadHost, WorkerControl {
     this.#vitals.beat()
   }
 
+  publish(): void {
+    this.#vitals.beat()
+    this.#mesh.publish()
+  }
+
   report(failure: ActorFailure): void {
     this.#report({ type: 'event', event: failure })
   }

@@ -12,9 +12,8 @@ import type {
   WorkerReport,
   WorkerSeed,
 } from './control-plane.ts'
+import { ownFile } from './own-files.ts'
 import { TerminationGuard } from './termination-guard.ts'
-
-const WORKER_MAIN = new URL('./worker-main.js', import.meta.url)
 
 /** The options of a worker before it is assigned to a node. */
 export interface WorkerThreadOptions {
@@ -49,11 +48,12 @@ export class WorkerThread {
   /** Not a race with `#exit`, which would retain every answer until the thread ends. */
   readonly #unanswered = new Set<() => void>()
 
-  constructor({ module, entry = WORKER_MAIN, execArgv = [], resourceLimits }: WorkerThreadOptions) {
+  constructor({ module, entry, execArgv = [], resourceLimits }: WorkerThreadOptions) {
+    const program = entry ?? ownFile(() => new URL('./worker-main.js', import.meta.url))
     this.module = module
     const { port1, port2 } = new MessageChannel()
     this.#farPort = port2
-    this.#worker = new Worker(entry, {
+    this.#worker = new Worker(program, {
       workerData: { module } satisfies WorkerSeed,
       ...threadOptions(execArgv),
       ...(resourceLimits === undefined ? {} : { resourceLimits }),

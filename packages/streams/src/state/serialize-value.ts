@@ -1,6 +1,6 @@
 // Writes a value in the format of `value-format.ts`. The bytes depend on the value alone. Pure.
 import { types } from 'node:util'
-import { ActorError, messageOf, serialize } from '@actorlog/runtime/actors'
+import { ActorError, isHandle, messageOf, serialize } from '@actorlog/runtime/actors'
 import { isPlainObject } from './storable.ts'
 import {
   ERROR_CLASSES,
@@ -18,7 +18,7 @@ const FIRST_BYTES = 256
 /** Any reader's stack has room for this depth. */
 const SAFE_DEPTH = 500
 
-/** Throws ACTOR_NOT_ENCODABLE for what `structuredClone` refuses, and for a ref. */
+/** Throws ACTOR_NOT_ENCODABLE for what `structuredClone` refuses, and for a ref, shared memory or a handle. */
 export function serializeValue(value: unknown): Buffer {
   try {
     return new Writer(value).write()
@@ -72,6 +72,7 @@ class Writer {
     if (Array.isArray(value)) return this.#array(value, depth + 1)
     if (!isPlainObject(value)) {
       if (this.#builtIn(value, depth + 1)) return
+      if (isHandle(value)) throw new TypeError(`it holds an instance of ${value.constructor?.name}`)
       this.#checkCloneable()
     }
     this.#byte(TAG.OBJECT)
@@ -142,6 +143,8 @@ class Writer {
     const name = view.constructor === Buffer ? 'Buffer' : Reflect.get(view, Symbol.toStringTag)
     const number = VIEW_CLASSES.indexOf(name)
     if (number < 0) throw new TypeError(`it holds a ${name}`)
+    if (types.isSharedArrayBuffer(view.buffer))
+      throw new TypeError(`it holds a ${name} on a SharedArrayBuffer. Store a copy of it.`)
     this.#tagged(TAG.VIEW, number)
     this.#varint(view.byteLength)
     this.#raw(new Uint8Array(view.buffer, view.byteOffset, view.byteLength))

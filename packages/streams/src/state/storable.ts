@@ -101,6 +101,8 @@ function flawOf(object: object): string | undefined {
   if (isPlainObject(object)) return undefined
   const name: string = Object.getPrototypeOf(object).constructor?.name ?? ''
   if (!BUILT_IN.test(name)) return `is an instance of ${name || 'a class'}`
+  if (ArrayBuffer.isView(object) && types.isSharedArrayBuffer(object.buffer))
+    return 'is a view of a SharedArrayBuffer'
   if (types.isNativeError(object) && Object.keys(object).length > 0)
     return 'is an error with fields of its own'
   return undefined

@@ -7,6 +7,7 @@ import t from 'tap'
 import { deserializeValue, isFromNewerCode } from './deserialize-value.ts'
 import { canonicalHash } from './fingerprint.ts'
 import { serializeValue } from './serialize-value.ts'
+import { checkStorable } from './storable.ts'
 
 const anything = fc.anything({
   withBigInt: true,
@@ -109,4 +110,19 @@ t.test('equal values have one hash, and others another', async (t) => {
     unusual().map(canonicalHash),
     deserializeValue<[]>(serialize(unusual())).map(canonicalHash),
   )
+})
+
+t.test('shared memory and handles are refused by their names', async (t) => {
+  const { Module } = Reflect.get(globalThis, 'WebAssembly')
+  const refused: [unknown, RegExp][] = [
+    [new SharedArrayBuffer(4), /an instance of SharedArrayBuffer/],
+    [new Int32Array(new SharedArrayBuffer(4)), /Int32Array on a SharedArrayBuffer/],
+    [new Module(Uint8Array.of(0, 97, 115, 109, 1, 0, 0, 0)), /an instance of Module/],
+    [new Blob(['a']), /an instance of Blob/],
+    [new MessageChannel().port1, /an instance of MessagePort/],
+  ]
+  for (const [value, message] of refused) {
+    t.throws(() => serializeValue({ value }), { code: 'ACTOR_NOT_ENCODABLE', message })
+    t.throws(() => checkStorable({ value }, 'a'), { code: 'ACTOR_NOT_ENCODABLE' })
+  }
 })

@@ -1,13 +1,14 @@
 // Carries a thrown value to another thread. Structured clone alone would drop an error's name and its own fields,
 // such as `code`, and would refuse the whole error for one field that holds a function.
 import { inspect, types } from 'node:util'
-import { ActorError, type ActorErrorCode } from '../errors.ts'
-import type { RefTable } from './ref.ts'
-import { type Packed, pack, unpack } from './values.ts'
+import { ActorError, type ActorErrorCode } from '../../errors.ts'
+import type { RefTable } from '../ref.ts'
+import { packReusable, unpack } from './packed.ts'
+import { fromStored, toStored } from './serialized.ts'
 
 /** A thrown value as plain data. */
 export type Thrown =
-  | { readonly value: Packed }
+  | { readonly value: unknown }
   | { readonly errors: readonly Thrown[] }
   | {
       readonly name: string
@@ -30,7 +31,7 @@ export function messageOf(thrown: unknown): string {
   return typeof thrown === 'string' ? thrown : inspect(thrown)
 }
 
-/** Never throws: what cannot be cloned is replaced by its description. */
+/** Never throws: what cannot be cloned is replaced by its description. Without `refs`, the result can be stored. */
 export function packThrown(
   thrown: unknown,
   refs?: RefTable,
@@ -40,7 +41,7 @@ export function packThrown(
     if (outer.length === DEPTH_MAX || outer.includes(thrown)) return { value: messageOf(thrown) }
     const inner = (value: unknown): Thrown => packThrown(value, refs, [...outer, thrown])
     if (Array.isArray(thrown) && thrown.some(isError)) return { errors: thrown.map(inner) }
-    if (!isError(thrown)) return { value: pack(thrown, refs) }
+    if (!isError(thrown)) return { value: carried(thrown, refs) }
     const enumerable = Object.keys(thrown)
     const fields = Object.getOwnPropertyNames(thrown)
       .filter((key) => key !== 'stack' && key !== 'message' && key !== 'name')
@@ -52,11 +53,15 @@ export function packThrown(
   }
 }
 
+function carried(value: unknown, refs: RefTable | undefined): unknown {
+  return refs === undefined ? toStored(value) : unpack(packReusable(value, refs, 'error'), refs)
+}
+
 /** A field such as an HTTP client's `response` keeps its `status`, though other members have functions in them. */
-function packMembers(field: unknown, refs: RefTable | undefined): Packed | undefined {
+function packMembers(field: unknown, refs: RefTable | undefined): unknown {
   const cloneable = (member: unknown): unknown => {
     try {
-      pack(member, refs)
+      carried(member, refs)
       return member
     } catch {
       return inspect(member, { depth: 0 })
@@ -65,7 +70,7 @@ function packMembers(field: unknown, refs: RefTable | undefined): Packed | undef
   try {
     if (Object.getPrototypeOf(field) !== Object.prototype) return undefined
     const members = Object.entries(field ?? {}).map(([key, member]) => [key, cloneable(member)])
-    return pack(Object.fromEntries(members), refs)
+    return carried(Object.fromEntries(members), refs)
   } catch {
     return undefined
   }
@@ -93,9 +98,9 @@ export function codeOf(error: unknown): ActorErrorCode | (string & {}) | undefin
 }
 
 /** A value that a worker could write may be too deep for the smaller stack of the main thread. */
-function unpackOrError(value: Packed, refs: RefTable | undefined): unknown {
+function unpackOrError(value: unknown, refs: RefTable | undefined): unknown {
   try {
-    return unpack(value, refs)
+    return refs === undefined ? fromStored(value) : value
   } catch (error) {
     return error
   }

@@ -1,40 +1,23 @@
-// Copies the values of messages when they are sent, by the rules of structured clone. Small plain data is copied as it
-// is and written later with its batch (batch.ts), as a call of V8's serializer costs more than the rest of an ask.
+// Values as V8's serializer writes them, for what is stored: the fields of errors, and the hashes of earlier releases.
 import { types } from 'node:util'
 import { DefaultDeserializer, DefaultSerializer } from 'node:v8'
-import { ActorError } from '../errors.ts'
-import { ADDRESS_KEY, type Address, type RefTable, refsMetBy, ThreadRef } from './ref.ts'
-
-/** A value that its sender can no longer change: plain data, or a Uint8Array of serialized bytes. */
-export type Packed = unknown
+import { ActorError } from '../../errors.ts'
+import { refsMetBy, type ThreadRef } from '../ref.ts'
 
 const PLAIN_OBJECTS_MAX = 32
 const PLAIN_ITEMS_MAX = 64
 const PLAIN_CHARACTERS_MAX = 16 * 1024
 const NOT_PLAIN = Symbol('not plain')
 
-/** Copies a value; throws ACTOR_NOT_ENCODABLE for one that cannot be cloned, such as a function. */
-export function pack(value: unknown, refs: RefTable | undefined): Packed {
+/** A copy of small, plain data, which can be stored as JSON; the bytes of any other value. Throws as `serialize`. */
+export function toStored(value: unknown): unknown {
   const copied = plainCopy(value, undefined)
-  return copied === NOT_PLAIN ? serialize(value, refs) : copied
+  return copied === NOT_PLAIN ? serialize(value) : copied
 }
 
-/** Like `pack`, for an array of arguments that belongs to the callee. */
-export function packArguments(args: unknown[], refs: RefTable): Packed {
-  if (args.every(isPlainPrimitive)) return args
-  const seen: object[] = []
-  const copies = args.map((arg) => plainCopy(arg, seen))
-  return copies.includes(NOT_PLAIN) ? serialize(args, refs) : copies
-}
-
-/** The value again, with this thread's refs. Called once per packed value. */
-export function unpack(packed: Packed, refs: RefTable | undefined): unknown {
-  return isBytes(packed) ? deserialize(packed, refs) : packed
-}
-
-/** A structured clone that keeps refs. */
-export function copy(value: unknown, refs: RefTable): unknown {
-  return unpack(pack(value, refs), refs)
+/** Reads what `toStored` returned. */
+export function fromStored(stored: unknown): unknown {
+  return isBytes(stored) ? deserialize(stored) : stored
 }
 
 let hasSerializer = false
@@ -49,8 +32,8 @@ export function checkSerializer(what: string): void {
   }
 }
 
-/** A value as bytes. Without `refs` the bytes may outlive the system, so a ref in the value is an error. */
-export function serialize(value: unknown, refs?: RefTable): Uint8Array {
+/** A value as bytes. They may outlive the system, so a ref in the value is an error. */
+export function serialize(value: unknown): Uint8Array {
   checkSerializer('A value that is not small, plain data')
   const serializer = new DefaultSerializer()
   serializer.writeHeader()
@@ -59,25 +42,25 @@ export function serialize(value: unknown, refs?: RefTable): Uint8Array {
     met = refsMetBy(() => serializer.writeValue(value))
   } catch (cause) {
     const reason = types.isNativeError(cause) ? cause.message.slice(0, 200) : String(cause)
-    const text = `A value must be one that structuredClone accepts, without functions, symbols or promises: ${reason}`
+    const text = `A stored value must be data, without functions, promises, shared memory or handles: ${reason}`
     throw new ActorError('ACTOR_NOT_ENCODABLE', text, { cause })
   }
-  const foreign = met.find((ref) => refs === undefined || !ThreadRef.partsOf(ref, refs))
+  const [foreign] = met
   if (foreign !== undefined) {
     const text = `The ref of ${foreign} is valid only in its own system. Use its id, and look the actor up.`
     throw new ActorError('ACTOR_NOT_ENCODABLE', text)
   }
-  serializer.writeUint32(met.length)
+  // Stored hashes include this byte.
+  serializer.writeUint32(0)
   return serializer.releaseBuffer()
 }
 
 /** Reads what `serialize` wrote. */
-export function deserialize(bytes: Uint8Array, refs?: RefTable): unknown {
+export function deserialize(bytes: Uint8Array): unknown {
   checkSerializer('A value that is not small, plain data')
   const deserializer = new CopyingDeserializer(bytes)
   deserializer.readHeader()
-  const value: unknown = deserializer.readValue()
-  return refs !== undefined && deserializer.readUint32() > 0 ? withRefs(value, refs) : value
+  return deserializer.readValue()
 }
 
 const { _readHostObject: readView } = DefaultDeserializer.prototype as DefaultDeserializer & {
@@ -95,8 +78,8 @@ class CopyingDeserializer extends DefaultDeserializer {
 }
 
 // Not `instanceof`, which fails across the realms of a test runner.
-function isBytes(packed: Packed): packed is Uint8Array {
-  return ArrayBuffer.isView(packed)
+function isBytes(stored: unknown): stored is Uint8Array {
+  return ArrayBuffer.isView(stored)
 }
 
 function isPlainPrimitive(value: unknown): boolean {
@@ -134,35 +117,4 @@ function plainCopy(value: unknown, outer: object[] | undefined): unknown {
     fields[key] = copied
   }
   return fields
-}
-
-/** Replaces the addresses in a freshly deserialized value by refs, in place. */
-function withRefs(root: unknown, refs: RefTable): unknown {
-  // A Set visits what is added while it is iterated, so depth costs no stack.
-  const objects = new Set<object>()
-  const visit = (value: unknown): unknown => {
-    if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value)) return value
-    if (ADDRESS_KEY in value) return refs.refOf(value[ADDRESS_KEY] as Address)
-    objects.add(value)
-    return value
-  }
-  const result = visit(root)
-  for (const object of objects) {
-    if (types.isMap(object)) {
-      const entries = [...object]
-      object.clear()
-      for (const [key, value] of entries) object.set(visit(key), visit(value))
-    } else if (types.isSet(object)) {
-      const items = [...object]
-      object.clear()
-      for (const item of items) object.add(visit(item))
-    } else {
-      for (const key of Object.getOwnPropertyNames(object)) {
-        const value: unknown = Reflect.get(object, key)
-        const replaced = visit(value)
-        if (!Object.is(replaced, value)) Reflect.set(object, key, replaced)
-      }
-    }
-  }
-  return result
 }

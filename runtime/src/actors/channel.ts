@@ -1,0 +1,127 @@
+// What sending to one actor and sending to a pool have in common: the checks, the asks, and the tells that a durable
+// handler holds back.
+import { ActorError } from '../errors.ts'
+import type { Channels } from './channels.ts'
+import type { OpenAsk } from './open-asks.ts'
+import { Outbox } from './outbox.ts'
+import { type Address, type AskLimits, keyOf, labelOf, type Outlet } from './ref.ts'
+import { UnhandledBytes } from './unhandled-bytes.ts'
+import { discard, type Packed, packArguments } from './values/packed.ts'
+
+/** The most messages that may wait on one thread for space in mailboxes. */
+export const WAITING_MAX = 1_000_000
+
+/** The result of a tell that need not wait. */
+export const ACCEPTED: Promise<void> = Promise.resolve()
+
+/** The messages of one thread to one address. `Args` are arguments that are ready to be sent. */
+export abstract class Channel<Args = unknown> implements Outlet {
+  protected readonly address: Address
+  protected readonly label: string
+  protected readonly key: string
+  protected readonly all: Channels
+  protected readonly unhandled: UnhandledBytes = new UnhandledBytes()
+
+  constructor(address: Address, all: Channels) {
+    this.address = address
+    this.label = labelOf(address)
+    this.key = keyOf(address)
+    this.all = all
+  }
+
+  /** Whether a further message would exceed the capacity. */
+  protected abstract get isFull(): boolean
+
+  protected abstract prepare(given: unknown[]): Args
+
+  /** Resolves when a tell is within the capacity. */
+  protected abstract send(message: string, args: Args | Packed, ask?: OpenAsk): Promise<void>
+
+  protected abstract sendStop(): void
+
+  /** Releases the senders that still wait. */
+  abstract close(): void
+
+  tell(message: string, given: unknown[]): Promise<void> {
+    const { owner } = this.all
+    owner.checkOpen()
+    const outbox = Outbox.current()
+    // The checks come first, so that a refused message leaves its sender what was to be transferred.
+    if (outbox !== undefined) return this.#hold(outbox, message, given)
+    if (this.isFull) {
+      if (this.address.overflow === 'reject') return this.#refuseTell(message)
+      this.#checkBound()
+    }
+    return this.unhandled.after(this.send(message, this.prepare(given)))
+  }
+
+  ask(message: string, given: unknown[], limits: AskLimits): Promise<unknown> {
+    return new Promise((resolve, reject) => {
+      const { owner } = this.all
+      owner.checkOpen()
+      limits.signal?.throwIfAborted()
+      if (this.isFull) {
+        if (this.address.overflow === 'reject') throw this.#fullError()
+        this.#checkBound()
+      }
+      const args = this.prepare(given)
+      const timeoutMs = limits.timeoutMs ?? owner.askTimeoutMs
+      const ask = owner.asks.open(this.label, message, timeoutMs, resolve, reject)
+      ask.isTimeoutSet = limits.timeoutMs !== undefined || owner.isAskTimeoutSet
+      if (limits.signal !== undefined) owner.asks.listen(ask, limits.signal)
+      void this.send(message, args, ask)
+    })
+  }
+
+  stop(): void {
+    const outbox = Outbox.current()
+    // Behind the handler's tells. A stop is no message, so a dropped one is no dead letter.
+    if (outbox === undefined) this.sendStop()
+    else outbox.hold({ send: () => this.#current().sendStop(), drop: () => {} })
+  }
+
+  #hold(outbox: Outbox, message: string, given: unknown[]): Promise<void> {
+    const { owner } = this.all
+    this.#checkBound(outbox.count)
+    const args = packArguments(given, owner.refs)
+    outbox.hold({
+      send: () => this.#current().#sendHeld(message, args),
+      drop: (reason) => {
+        discard(args)
+        owner.rejected(this.address, message, reason)
+      },
+    })
+    // The commit follows the handler, so a handler that awaits its tell cannot wait for more.
+    return ACCEPTED
+  }
+
+  #sendHeld(message: string, args: Packed): void {
+    if (!this.isFull || this.address.overflow === 'block') return void this.send(message, args)
+    discard(args)
+    void this.#refuseTell(message)
+  }
+
+  /** A held message can outlive its ref, and a later ref to the address has a channel of its own. */
+  #current(): Channel {
+    return this.all.active.get(this.key) ?? this
+  }
+
+  #refuseTell(message: string): Promise<void> {
+    this.all.owner.rejected(this.address, message, 'full')
+    const refusal = Promise.reject(this.#fullError())
+    // Most tells are not awaited; for those the dead letter is the report.
+    refusal.catch(() => {})
+    return refusal
+  }
+
+  #checkBound(held = 0): void {
+    if (this.all.waiting + held < WAITING_MAX) return
+    const text = `${WAITING_MAX} messages already wait for space in mailboxes. Await the tells to ${this.label}.`
+    throw new ActorError('ACTOR_OVERLOADED', text)
+  }
+
+  #fullError(): ActorError {
+    const text = `The mailbox of ${this.label} is full: its capacity is ${this.address.capacity}.`
+    return new ActorError('ACTOR_OVERLOADED', text)
+  }
+}

@@ -1,0 +1,84 @@
+// Tells an instance of a user's class, whose fields are copied, from an object that only the platform can clone, such
+// as a Blob or a key. Nothing but `structuredClone` knows which is which, so it is asked once for each class.
+import { types } from 'node:util'
+import { classNameOf, Refusal } from './refusal.ts'
+
+/** 'fields' arrives as a plain object, 'empty' as one that lacks its data, and 'handle' is cloned by the platform. */
+export type CloneKind = 'fields' | 'empty' | 'handle'
+
+const TRANSFER_ONLY = /^(MessagePort|FileHandle|(Readable|Writable|Transform)Stream)$/
+
+const kinds = new WeakMap<object, CloneKind>()
+const warned = new WeakSet<object>()
+
+/** For an object that is neither plain nor of a class that the format knows. Throws a Refusal if it has no clone. */
+export function cloneKindOf(object: object): CloneKind {
+  if (types.isProxy(object)) throw new Refusal(`a Proxy of ${instanceName(object)}`)
+  const prototype: object = Object.getPrototypeOf(object)
+  const known = kinds.get(prototype)
+  if (known !== undefined) return known
+  if (TRANSFER_ONLY.test(platformNameOf(object)))
+    throw new Refusal(instanceName(object), 'It cannot be copied; wrap it in transfer().')
+  let clone: object
+  try {
+    clone = structuredClone(object)
+  } catch {
+    if (hasHiddenSlots(object) || Object.keys(object).length === 0)
+      throw new Refusal(instanceName(object), types.isPromise(object) ? 'Await it first.' : '')
+    // One of its fields is the cause, and is named when its turn comes. It may also be transferred.
+    return 'fields'
+  }
+  const isPlain = isPlainPrototype(Object.getPrototypeOf(clone))
+  const kind = !isPlain ? 'handle' : arrivesEmpty(object) ? 'empty' : 'fields'
+  kinds.set(prototype, kind)
+  return kind
+}
+
+/** Whether only the platform can clone an object that is not plain, so that it cannot be stored. */
+export function isHandle(object: object): boolean {
+  try {
+    return cloneKindOf(object) === 'handle'
+  } catch {
+    return true
+  }
+}
+
+/** Warns once for each class. It is no error, as `structuredClone` accepts it. */
+export function warnOfEmpty(object: object): void {
+  const prototype: object = Object.getPrototypeOf(object)
+  if (warned.has(prototype)) return
+  warned.add(prototype)
+  const text = `An instance of ${classNameOf(object)} in a message arrives as {}, as with structuredClone. Send its data instead, such as url.href.`
+  process.emitWarning(text, 'ActorWarning')
+}
+
+/** Whether it is the prototype of an object literal, in this realm or in that of a test runner. */
+export function isPlainPrototype(prototype: object | null): boolean {
+  if (prototype === Object.prototype || prototype === null) return true
+  return Object.getPrototypeOf(prototype) === null && Object.hasOwn(prototype, 'isPrototypeOf')
+}
+
+/** A user's class may have the name of one of Node's, but is not registered with its workers. */
+function platformNameOf(object: object): string {
+  const name = classNameOf(object)
+  if (name === 'FileHandle') return 'getAsyncId' in object ? name : ''
+  const platformClass: unknown = Reflect.get(globalThis, name)
+  return typeof platformClass === 'function' && object instanceof platformClass ? name : ''
+}
+
+function hasHiddenSlots(object: object): boolean {
+  const { isPromise, isWeakMap, isWeakSet, isGeneratorObject } = types
+  return [isPromise, isWeakMap, isWeakSet, isGeneratorObject].some((is) => is(object))
+}
+
+/** As a URL does: it has no fields, and shows its data through getters or methods. */
+function arrivesEmpty(object: object): boolean {
+  if (Object.keys(object).length > 0) return false
+  if (Symbol.toStringTag in object) return true
+  const members = Object.getOwnPropertyDescriptors(Object.getPrototypeOf(object))
+  return Object.values(members).some((member) => member.get !== undefined)
+}
+
+function instanceName(object: object): string {
+  return `an instance of ${classNameOf(object)}`
+}

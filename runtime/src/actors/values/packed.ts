@@ -1,0 +1,134 @@
+// Copies the values of messages when they are sent. A large buffer is copied once, and that copy is then transferred.
+import { MessagePort, type TransferListItem } from 'node:worker_threads'
+import { ActorError } from '../../errors.ts'
+import type { RefTable } from '../ref.ts'
+import { LARGE_BYTES, ownCopy, type Parcel } from './format.ts'
+import { readValue } from './reader.ts'
+import { Refusal } from './refusal.ts'
+import { type Draft, writeValue } from './writer.ts'
+
+/** A value that its sender can no longer change: a short primitive, arguments that are such, bytes, or a parcel. */
+export type Packed = Primitive | readonly Primitive[] | Uint8Array | Parcel
+
+type Primitive = string | number | bigint | boolean | null | undefined
+
+/** A batch writes strings as JSON, which is slow for long ones. */
+const SHORT_CHARACTERS = 256
+/** Up to this length a loop is faster than a call into Node. */
+const SHORT_BYTES = 64
+const NONE: readonly never[] = []
+
+/** The `root` of the arguments of a message. */
+export const ARGUMENTS = 'arguments'
+
+/** Copies a value; throws ACTOR_NOT_ENCODABLE for one that cannot be sent, naming its place within `root`. */
+export function pack(value: unknown, refs: RefTable | undefined, root = 'value'): Packed {
+  return isShortPrimitive(value) ? value : packDraft(draftOf(value, refs, root))
+}
+
+/** Like `pack`, for an array of arguments that belongs to the callee. */
+export function packArguments(args: unknown[], refs: RefTable): Packed {
+  return args.every(isShortPrimitive) ? args : packDraft(draftOf(args, refs, ARGUMENTS))
+}
+
+/** Like `pack`, for a value that is unpacked more than once, by way of `copy`. */
+export function packReusable(value: unknown, refs: RefTable, root: string): Packed {
+  const draft = draftOf(value, refs, root)
+  if (draft.transferred.length === 0) return packDraft(draft)
+  const text = `transfer() cannot be used in '${root}', which may be needed more than once. Send that part in a message.`
+  throw new ActorError('ACTOR_NOT_ENCODABLE', text)
+}
+
+/** The value again, with this thread's refs. Called once per packed value. */
+export function unpack(packed: Packed, refs: RefTable | undefined): unknown {
+  if (isParcel(packed)) return readValue(packed, refs)
+  // Not `instanceof`, which fails across the realms of a test runner.
+  if (!ArrayBuffer.isView(packed)) return packed
+  return readValue({ bytes: packed, blocks: NONE, handles: NONE }, refs)
+}
+
+/** A structured clone that keeps refs. */
+export function copy(value: unknown, refs: RefTable): unknown {
+  return unpack(pack(value, refs), refs)
+}
+
+/** The first half of `pack`, for a caller that may copy the value to shared memory instead. */
+export function draftOf(value: unknown, refs: RefTable | undefined, root: string): Draft {
+  try {
+    return writeValue(value, refs, root === ARGUMENTS)
+  } catch (cause) {
+    if (cause instanceof Refusal) throw cause.toError(root)
+    // A getter has thrown, or the value is nested more deeply than the stack allows.
+    throw notEncodable(`Reading the ${root} has failed`, cause)
+  }
+}
+
+/** The second half of `pack`. It takes what is transferred from the sender. */
+export function packDraft(draft: Draft): Uint8Array | Parcel {
+  const isSmall = draft.length < LARGE_BYTES
+  if (isSmall && !hasHandles(draft) && draft.blocks.length === 0) return smallCopy(draft)
+  const bytes = ownCopy(draft.bytes)
+  const blocks = draft.blocks.map((block) => (typeof block === 'string' ? block : ownCopy(block)))
+  if (!hasHandles(draft)) return { bytes, blocks, handles: NONE, transferred: NONE }
+  const { handles, transferred } = draft
+  try {
+    const transfer = transferred as TransferListItem[]
+    return { bytes, blocks, ...structuredClone({ handles, transferred }, { transfer }) }
+  } catch (cause) {
+    const what =
+      transferred.length > 0
+        ? 'What was given to transfer() cannot be moved'
+        : 'A value cannot be sent'
+    throw notEncodable(what, cause)
+  }
+}
+
+/** Whether a value has parts that only `postMessage` can carry. */
+export function hasHandles({ handles, transferred }: Parcel): boolean {
+  return handles.length + transferred.length > 0
+}
+
+export function isParcel(packed: unknown): packed is Parcel {
+  if (typeof packed !== 'object' || packed === null) return false
+  return !Array.isArray(packed) && !ArrayBuffer.isView(packed)
+}
+
+/** What `postMessage` must move, so that nothing of a parcel is copied again. */
+export function transferListOf({ bytes, blocks, transferred }: Parcel): TransferListItem[] {
+  const list = [...transferred]
+  if (bytes.length >= LARGE_BYTES) list.push(bytes.buffer)
+  for (const block of blocks) if (typeof block !== 'string') list.push(block.buffer)
+  return list as TransferListItem[]
+}
+
+/** About the memory that a parcel holds. */
+export function sizeOf({ bytes, blocks, transferred }: Parcel): number {
+  let size = bytes.length
+  for (const block of blocks) size += block.length
+  for (const item of transferred) size += Reflect.get(item, 'byteLength') ?? 0
+  return size
+}
+
+/** Closes the ports of a value that nobody will unpack, so that their other ends do not wait for ever. */
+export function discard(packed: Packed): void {
+  if (!isParcel(packed)) return
+  for (const item of packed.transferred) if (item instanceof MessagePort) item.close()
+}
+
+function smallCopy({ buffer, length }: Draft): Uint8Array {
+  const bytes = Buffer.allocUnsafe(length)
+  if (length > SHORT_BYTES) buffer.copy(bytes, 0, 0, length)
+  else for (let at = 0; at < length; at++) bytes[at] = buffer[at] as number
+  return bytes
+}
+
+function isShortPrimitive(value: unknown): value is Primitive {
+  if (typeof value === 'string') return value.length <= SHORT_CHARACTERS
+  if (typeof value === 'object') return value === null
+  return typeof value !== 'function' && typeof value !== 'symbol'
+}
+
+function notEncodable(what: string, cause: unknown): ActorError {
+  const reason = String(Reflect.get(Object(cause), 'message') ?? cause).slice(0, 200)
+  return new ActorError('ACTOR_NOT_ENCODABLE', `${what}: ${reason}`, { cause })
+}
