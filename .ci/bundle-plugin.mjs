@@ -8,6 +8,9 @@ import { packageName, ROOT } from './workspaces.mjs'
 /** The file of a bundle that loads its programs, compiled from packages/actorlog/src/bundle-main.ts. */
 export const LOADER = 'bundle-main.js'
 
+/** A module of this name is loaded when one of its exports is first used, and not when it is imported. */
+export const ON_DEMAND = 'on-demand.js'
+
 /** The name in the bundle of a module that is run by its URL: `runtime-threads-worker-main`. */
 export function programName(module) {
   const parts = relative(ROOT, module).replace(/\.js$/, '').split(/[\\/]/)
@@ -20,23 +23,24 @@ export function programName(module) {
  */
 export function bundlePlugin(programs, dependencies) {
   const emitted = new Set()
-  const urlOf = (context, id) => {
+  const chunkOf = (context, id) => {
     const fileName = `${programName(id)}.js`
     if (!emitted.has(id)) {
       context.emitFile({ type: 'chunk', id, fileName, preserveSignature: 'strict' })
     }
     emitted.add(id)
-    return `new URL('../${fileName}', import.meta.url)`
+    return fileName
   }
+  const urlOf = (context, id) => `new URL('../${chunkOf(context, id)}', import.meta.url)`
   return {
     name: 'actorlog',
     buildStart() {
       for (const id of programs) urlOf(this, id)
     },
     resolveId: {
-      filter: { id: /^[^.]|^\.\.\/bundle-main\.js$/ },
+      filter: { id: /^[^.]|^\.\.\/bundle-main\.js$|^\.\/[\w-]+-on-demand\.js$/ },
       handler(id, importer) {
-        if (id === `../${LOADER}`) return { id, external: true }
+        if (id === `../${LOADER}` || id.endsWith(`-${ON_DEMAND}`)) return { id, external: true }
         if (importer === undefined || isAbsolute(id) || id.startsWith('\0')) return null
         if (isBuiltin(id)) return { id, external: true, moduleSideEffects: false }
         const isInstalled = packageName(id) in dependencies
@@ -44,9 +48,18 @@ export function bundlePlugin(programs, dependencies) {
       },
     },
     transform: {
-      filter: { id: { exclude: /node_modules/ }, code: /import\.meta\.url|import\(/ },
+      filter: {
+        id: { exclude: /node_modules/ },
+        code: /import\.meta\.url|import\(|\/on-demand\.js/,
+      },
       handler(code, id) {
-        const edits = editsOf(this.parse(code), id, (module) => urlOf(this, module))
+        const tree = this.parse(code)
+        const edits = [
+          ...editsOf(tree, id, (module) => urlOf(this, module)),
+          ...tree.body.flatMap((node) =>
+            onDemandEdits(node, id, (module) => chunkOf(this, module)),
+          ),
+        ]
         const edit = (text, { start, end, to }) => text.slice(0, start) + to + text.slice(end)
         return edits.toSorted((a, b) => b.start - a.start).reduce(edit, code)
       },
@@ -94,6 +107,23 @@ function editsOf(node, id, urlOf) {
   // A script that V8 runs from cached code cannot use `import`.
   const to = `require('../${LOADER}').importModule`
   return [{ start, end: start + 'import'.length, to }, ...inner]
+}
+
+/** Replaces a statement that names an on-demand module by code that requires its chunk at the first use. */
+function onDemandEdits({ type, start, end, source, specifiers }, id, chunkOf) {
+  if (source?.value.endsWith(`/${ON_DEMAND}`) !== true) return []
+  const loaded = `require('./${chunkOf(resolve(dirname(id), source.value))}')`
+  if (type === 'ExportNamedDeclaration') {
+    const forward = ({ local, exported }) =>
+      `export function ${exported.name}(...args) { return ${loaded}.${local.name}(...args) }`
+    return [{ start, end, to: specifiers.map(forward).join('\n') }]
+  }
+  const [namespace] = specifiers
+  if (namespace?.type !== 'ImportNamespaceSpecifier')
+    throw new Error(`${id}: write "import * as" for ${source.value}`)
+  const { name } = namespace.local
+  const to = `let ${name}Loaded; const ${name} = new Proxy({}, { get: (_, key) => (${name}Loaded ??= ${loaded})[key] });`
+  return [{ start, end, to }]
 }
 
 function isOwnUrl(node) {

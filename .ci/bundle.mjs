@@ -11,7 +11,7 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync }
 import { join, relative } from 'node:path'
 import { argv, stderr } from 'node:process'
 import { fileURLToPath, pathToFileURL } from 'node:url'
-import { bundlePlugin, LOADER, programName } from './bundle-plugin.mjs'
+import { bundlePlugin, LOADER, ON_DEMAND, programName } from './bundle-plugin.mjs'
 import { buildConsole, CONSOLE_FILES } from './console.mjs'
 import { writeNativePackages } from './native-packages.mjs'
 import { exportsOf, MAIN, neededFolders, ROOT, readManifest, thirdParty } from './workspaces.mjs'
@@ -19,6 +19,10 @@ import { exportsOf, MAIN, neededFolders, ROOT, readManifest, thirdParty } from '
 /** An older Node would fail somewhere within, at the first method that it lacks. */
 const NODE_CHECK =
   "if (parseInt(process.versions.node) < 20) throw new Error('actorlog needs Node 20.20 or later, and this is ' + process.version)"
+
+/** In a user's bundle in the format of ES modules, the chunks would fail at their first `require` or `__filename`. */
+const BUNDLE_CHECK =
+  "if (typeof __filename !== 'string') throw new Error('actorlog cannot be part of this bundle. Leave it outside (esbuild: --external:actorlog), and install it beside the bundle.')"
 
 /** Bundles what `tsc -b` has compiled of the main package, unless that was done. */
 export async function bundle() {
@@ -75,9 +79,9 @@ export async function writeBundle(folder, programs) {
   const chunks = [...output, ...(await writeNativePackages(build, target, output))]
   write('THIRD-PARTY-LICENSES', ...licensesOf(chunks))
   for (const { name, fileName, facadeModuleId, isEntry, exports } of output) {
-    if (!isEntry) continue
+    if (!isEntry || fileName.endsWith(ON_DEMAND)) continue
     if (exported.has(name) && fileName === `${name}.js`) {
-      write(fileName, NODE_CHECK, `module.exports = require('./code/${fileName}')`)
+      write(fileName, NODE_CHECK, BUNDLE_CHECK, `module.exports = require('./code/${fileName}')`)
       write(`${name}.mjs`, `import all from './${fileName}'`, ...exports.map(reexport))
       continue
     }

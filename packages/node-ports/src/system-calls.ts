@@ -52,8 +52,6 @@ const PAGE_BYTES = 4096
 /** There `off_t` and `size_t` have other sizes than those declared below. */
 const ARCHITECTURES_32 = ['arm', 'ia32', 'mips', 'mipsel', 'ppc', 's390']
 
-const require = createRequire(import.meta.url)
-
 /** A thread that is terminated while it loads koffi aborts the process. Only the main thread is safe by itself. */
 let uninterrupted: Uninterrupted = (section) => (isMainThread ? section() : undefined)
 let loaded: SystemCalls | string | undefined
@@ -94,7 +92,7 @@ function fromNode(): SystemCalls | undefined {
   // Node would warn of an experimental feature in every thread, although the user has not asked for it.
   process.emitWarning = () => {}
   try {
-    const { dlopen }: NodeFfi = require('node:ffi')
+    const { dlopen }: NodeFfi = createRequire(import.meta.url)('node:ffi')
     const { functions } = dlopen(null, {
       sendfile: { arguments: ['int32', 'int32', 'buffer', 'uint64'], return: 'int64' },
       fallocate: { arguments: ['int32', 'int32', 'int64', 'int64'], return: 'int32' },
@@ -114,7 +112,7 @@ function fromNode(): SystemCalls | undefined {
 function fromKoffi(): SystemCalls | string {
   try {
     // The package `koffi` adds only an install script, which package managers refuse or warn of.
-    const koffi: Koffi = require(`@koromix/koffi-linux-${process.arch}`)
+    const koffi: Koffi = createRequire(import.meta.url)(`@koromix/koffi-linux-${process.arch}`)
     const libc = koffi.load(null)
     return callsOf('koffi', {
       sendfile: libc.func('int64_t sendfile(int, int, void *, uint64_t)'),

@@ -2,10 +2,11 @@ export { readUpTo } from '@actorlog/client'
 export type { RawRecord } from './cluster/plain-bytes.ts'
 export type { ClusterConnection } from './cluster/thread-client.ts'
 export type { TopicOptions } from './cluster/topic-options.ts'
+export { entity, processor, workflow } from './definitions.ts'
 export { actor, type DurableOptions } from './durable/durable-actor.ts'
 export type { RunningProcessor } from './engine/group/member.ts'
 export { PROGRESS } from './engine/store/read-changelog.ts'
-export { type EntityOptions, entity } from './entity/definition.ts'
+export type { EntityOptions } from './entity/definition.ts'
 export type { EntityContext } from './entity/handler/context.ts'
 export type { EntityFigures } from './entity/store/records.ts'
 export { deleteEntity } from './entity/tools/asking.ts'
@@ -30,7 +31,7 @@ export {
 export type { EntityTimer, EntityTimers, TimerSchedule } from './handlers/timers.ts'
 export type { EntityCallOptions, EntityDefinition, EntityRef } from './messages/ref.ts'
 export type { ToldWorkflow, WorkflowDefinition } from './messages/workflow-tells.ts'
-export { type ProcessorDefinition, processor } from './processor/definition.ts'
+export type { ProcessorDefinition } from './processor/definition.ts'
 export type {
   ClosedWindow,
   KeyedContext,
@@ -48,7 +49,7 @@ export type {
   WorkflowStepContext,
   WorkflowStepOptions,
 } from './workflow/context.ts'
-export { type WorkflowOptions, workflow } from './workflow/definition.ts'
+export type { WorkflowOptions } from './workflow/definition.ts'
 export type { WorkflowRun, WorkflowStatus, WorkflowStep } from './workflow/descriptions.ts'
 export { kindOfWorkflow, workflowOfKind } from './workflow/kind.ts'
 export { isEndedEntry } from './workflow/records.ts'

@@ -2,39 +2,31 @@
 import { accessSync, constants, mkdirSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { type Duration, openTelemetry } from '@actorlog/client'
+import type { Duration } from '@actorlog/client'
 import {
   System as ActorSystem,
   type SystemOptions as ActorSystemOptions,
   checkInteger,
   checkKeys,
+  closeTimeoutOf,
   invalid,
   messageOf,
-  millisOf,
   SYSTEM_OPTIONS,
   startParts,
 } from '@actorlog/runtime/actors'
-import {
-  accessOf,
-  type ClusterConnection,
-  clientOf,
-  connectMainThread,
-  doorsOfThread,
-} from './cluster/thread-client.ts'
-import { Member, type RunningProcessor } from './engine/group/member.ts'
+import type { ClusterConnection } from './cluster/thread-client.ts'
+import type { Member, RunningProcessor } from './engine/group/member.ts'
 import type { RunnableDefinition } from './engine/group/partition-actor.ts'
-import { loadLmdb } from './engine/store/disk.ts'
-import { openFilesWarning } from './engine/store/open-files.ts'
-import { Caller } from './entity/calls/caller.ts'
-import { type EntityIdOptions, type EntityIdPage, listEntityIds } from './entity/tools/ids.ts'
-import { type EntityDefinition, type EntityRef, refOf } from './messages/ref.ts'
-import { prepareKind } from './messages/topics.ts'
-import { checkRun, type WorkflowDefinition } from './messages/workflow-tells.ts'
+import type { Caller } from './entity/calls/caller.ts'
+import type { EntityIdOptions, EntityIdPage } from './entity/tools/ids.ts'
+import type { EntityDefinition, EntityRef } from './messages/ref.ts'
+import type { WorkflowDefinition } from './messages/workflow-tells.ts'
+import * as onDemand from './on-demand.ts'
 import type { ProcessorDefinition } from './processor/definition.ts'
-import { type ProcessorReader, StateReader } from './processor/reading/state-reader.ts'
+import type { ProcessorReader, StateReader } from './processor/reading/state-reader.ts'
 import type { WorkflowStatus } from './workflow/descriptions.ts'
-import { type WorkflowRef, workflowRefOf } from './workflow/ref.ts'
-import { listWorkflowRuns, STATUSES, type WorkflowRuns } from './workflow/tools.ts'
+import type { WorkflowRef } from './workflow/ref.ts'
+import type { WorkflowRuns } from './workflow/tools.ts'
 
 /** How long `close` waits for open calls to entities. Nobody may be there to answer them. */
 const DRAIN_MS = 2000
@@ -83,16 +75,16 @@ export class System extends ActorSystem {
       throw invalid("'cluster' takes what Cluster.start() or Cluster.connect() resolves to.")
     const stateDir = options.stateDir === undefined ? undefined : prepareDirectory(options.stateDir)
     // Or the system would take partitions that it cannot run.
-    if (stateDir !== undefined) loadLmdb()
-    const access = connection && accessOf(connection, options.workers !== 0, stateDir)
+    if (stateDir !== undefined) onDemand.loadLmdb()
+    const access = connection && onDemand.accessOf(connection, options.workers !== 0, stateDir)
     // Each thread needs an SDK of its own, and `node --import` is the usual way to start one.
-    const inheritsPreloads = access?.isTraced === true && openTelemetry()?.hasSdk === true
+    const inheritsPreloads = access?.isTraced === true && onDemand.openTelemetry()?.hasSdk === true
     // The id comes from the connection's random numbers, so a simulation decides the back-offs too.
     const system = new System(
       await startParts(options, access, access?.systemId, inheritsPreloads, access?.breakpointMs),
     )
     if (stateDir !== undefined) system.#partitionsOnDisk = new Map()
-    if (connection !== undefined) connectMainThread(system.thread, connection)
+    if (connection !== undefined) onDemand.connectMainThread(system.thread, connection)
     return system
   }
 
@@ -111,7 +103,7 @@ export class System extends ActorSystem {
       throw invalid('run() takes a definition, as entity(), workflow() or processor() returns it.')
     const { name } = definition
     if (this.#members.has(name)) throw invalid(`'${name}' runs in this system already.`)
-    const member = new Member(definition, {
+    const member = new onDemand.Member(definition, {
       system: this,
       thread: this.thread,
       report: (event) => this.emit(event),
@@ -128,7 +120,8 @@ export class System extends ActorSystem {
 
   #checkOpenFiles(name: string, partitions: number): void {
     const counts = this.#partitionsOnDisk?.set(name, partitions)
-    const warning = counts && openFilesWarning([...counts.values()].reduce((a, b) => a + b))
+    const warning =
+      counts && onDemand.openFilesWarning([...counts.values()].reduce((a, b) => a + b))
     if (warning === undefined) return
     this.#partitionsOnDisk = undefined
     process.emitWarning(warning, { type: 'ActorWarning', code: 'ACTORLOG_LOW_LIMIT' })
@@ -140,7 +133,7 @@ export class System extends ActorSystem {
     if (definition?.processor === undefined)
       throw invalid('processor() of a system takes a definition, as processor() returns it.')
     const reader =
-      this.#readers.get(definition) ?? new StateReader(this.thread, definition.settings)
+      this.#readers.get(definition) ?? new onDemand.StateReader(this.thread, definition.settings)
     this.#readers.set(definition, reader)
     return {
       get: async (key, options) => {
@@ -153,8 +146,8 @@ export class System extends ActorSystem {
   /** The entity with this id. This system need not run its kind. */
   entity<Messages>(definition: EntityDefinition<Messages>, id: string): EntityRef<Messages> {
     this.checkOpen()
-    this.#caller ??= Caller.of(this.thread)
-    return refOf(this.#caller, definition, id)
+    this.#caller ??= onDemand.Caller.of(this.thread)
+    return onDemand.refOf(this.#caller, definition, id)
   }
 
   /** The run of a workflow with this id, whether it was started or not. This system need not run the workflow. */
@@ -163,8 +156,8 @@ export class System extends ActorSystem {
     id: string,
   ): WorkflowRef<Input, Result, Signals> {
     this.checkOpen()
-    this.#caller ??= Caller.of(this.thread)
-    return workflowRefOf(this.thread, this.#caller, definition, id)
+    this.#caller ??= onDemand.Caller.of(this.thread)
+    return onDemand.workflowRefOf(this.thread, this.#caller, definition, id)
   }
 
   /** A page of the committed runs. No process needs to run the workflow. Each call reads its whole changelog. */
@@ -180,16 +173,16 @@ export class System extends ActorSystem {
     } = {},
   ): Promise<WorkflowRuns> {
     this.checkOpen()
-    checkRun(definition)
+    onDemand.checkRun(definition)
     checkKeys(options, ['status', 'from', 'limit'], 'workflowRuns()')
     const { status, from = 0, limit = 100 } = options
-    if (status !== undefined && !STATUSES.includes(status))
-      throw invalid(`'status' takes one of ${STATUSES.join(', ')}.`)
+    if (status !== undefined && !onDemand.STATUSES.includes(status))
+      throw invalid(`'status' takes one of ${onDemand.STATUSES.join(', ')}.`)
     checkInteger(from, 'from', 0)
     checkInteger(limit, 'limit', 0)
-    const client = await clientOf(this.thread)
-    await prepareKind(client, definition.entity)
-    return await listWorkflowRuns(client, definition.workflow, { status, from, limit })
+    const client = await onDemand.clientOf(this.thread)
+    await onDemand.prepareKind(client, definition.entity)
+    return await onDemand.listWorkflowRuns(client, definition.workflow, { status, from, limit })
   }
 
   /**
@@ -203,9 +196,9 @@ export class System extends ActorSystem {
     this.checkOpen()
     if (definition?.entity === undefined)
       throw invalid('entityIds() takes a definition, as entity() returns it.')
-    const client = await clientOf(this.thread)
-    await prepareKind(client, definition.entity)
-    return await listEntityIds(client, definition.name, options)
+    const client = await onDemand.clientOf(this.thread)
+    await onDemand.prepareKind(client, definition.entity)
+    return await onDemand.listEntityIds(client, definition.name, options)
   }
 
   /**
@@ -215,7 +208,7 @@ export class System extends ActorSystem {
    */
   override async close(
     options: {
-      /** How long to wait for the work in progress. */
+      /** How long to wait for the work in progress. `Infinity` waits for all messages to actors and pools. */
       readonly timeout?: Duration
     } = {},
   ): Promise<void> {
@@ -223,18 +216,18 @@ export class System extends ActorSystem {
     const timeout =
       options.timeout ??
       Math.max(CLOSE_TIMEOUT_MS, this.breakpointMs, Math.max(...wanted) + LEAVE_MS_MAX)
-    this.#closeTimeoutMs = millisOf(timeout, 'timeout')
+    this.#closeTimeoutMs = closeTimeoutOf(timeout)
     await super.close({ timeout })
   }
 
   protected override async quiesce(): Promise<void> {
     const timeoutMs = this.#closeTimeoutMs
     if (this.#members.size === 0) return this.#caller?.drain(DRAIN_MS)
-    const { clock } = doorsOfThread(this.thread)
+    const { clock } = onDemand.doorsOfThread(this.thread)
     const leaveMs = Math.min(timeoutMs / 5, LEAVE_MS_MAX)
     const endsAt = clock.now() + timeoutMs - leaveMs
     await this.#caller?.drain(Math.min(DRAIN_MS, timeoutMs / 2))
-    await Member.closeAll([...this.#members.values()], Math.max(0, endsAt - clock.now()))
+    await onDemand.Member.closeAll([...this.#members.values()], Math.max(0, endsAt - clock.now()))
     await this.#caller?.drain(Math.min(REPLIES_MS, leaveMs / 2))
   }
 }

@@ -252,8 +252,9 @@ export const ACTOR_ACTIONS: Readonly<Record<string, string>> = {
   ACTOR_INVALID_ARGUMENT: 'Correct what the message names.',
   ACTOR_NAME_TAKEN: 'Choose another id, or stop the other actor first.',
   ACTOR_NOT_ENCODABLE:
-    'Pass plain data that `structuredClone` accepts, within the [limits](limits.md).',
-  ACTOR_NOT_LOADABLE: 'Export the definition from the module that it names.',
+    'Leave out the part that the message names. See [Values](actors.md#values) and the [limits](limits.md).',
+  ACTOR_NOT_LOADABLE:
+    'Export the definition from the module that it names. For a bundle, see [Bundling](../deploying.md#bundling).',
   ACTOR_OVERLOADED: 'Await your tells, or make the mailbox larger.',
   ACTOR_REAL_WORLD: 'Replace it with a fake, or test on a real cluster with `useCluster`.',
   ACTOR_SYSTEM_CLOSED: 'Finish your calls before you close the system.',

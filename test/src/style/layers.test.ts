@@ -167,7 +167,8 @@ t.test('in streams, no import runs sideways or up', async (t) => {
     'entity/definition processor/functions/',
     'processor/partition/ processor/reading/ processor/options',
     'processor/definition workflow/',
-    'system.ts',
+    'on-demand.ts',
+    'system.ts definitions.ts',
     'index.ts',
   ].map((line) => line.split(' '))
   const partOf = (path: string) => layers.flat().find((part) => path.startsWith(root + part))

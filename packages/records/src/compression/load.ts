@@ -2,11 +2,9 @@
 import { createRequire } from 'node:module'
 import { type CodecName, CodecUnavailableError } from './codec.ts'
 
-const require = createRequire(import.meta.url)
-
 /** The module's exports, loaded now and synchronously. */
 export function load<Exports>(module: string): Exports {
-  return require(module) as Exports
+  return createRequire(import.meta.url)(module) as Exports
 }
 
 /** A function that returns what `start` makes of the library, once. It throws CodecUnavailableError if that fails. */
@@ -28,5 +26,5 @@ export function lazyLibrary<Library>(
 
 /** The path of the module's entry file. */
 export function locate(module: string): string {
-  return require.resolve(module)
+  return createRequire(import.meta.url).resolve(module)
 }

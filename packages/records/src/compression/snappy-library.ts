@@ -14,8 +14,6 @@ export interface SnappyLibrary {
 const AT_HWCAP = 16n
 const HWCAP_ATOMICS = 0x100n
 
-const require = createRequire(import.meta.url)
-
 /** The fastest one for this machine. */
 export function loadSnappy(): SnappyLibrary {
   try {
@@ -23,12 +21,14 @@ export function loadSnappy(): SnappyLibrary {
   } catch {
     // There is no binary for this system, or the system does not say what the processor can do.
   }
-  const { compress, uncompress }: Omit<SnappyLibrary, 'validates'> = require('snappyjs')
+  const { compress, uncompress }: Omit<SnappyLibrary, 'validates'> = createRequire(import.meta.url)(
+    'snappyjs',
+  )
   return { validates: false, compress, uncompress }
 }
 
 function native(): SnappyLibrary {
-  const { compressSync, uncompressSync }: typeof Snappy = require('snappy')
+  const { compressSync, uncompressSync }: typeof Snappy = createRequire(import.meta.url)('snappy')
   return {
     validates: true,
     compress: (bytes) => compressSync(bytes),
@@ -39,7 +39,7 @@ function native(): SnappyLibrary {
 /** The binary for Linux on arm64 uses the atomic instructions of ARMv8.1; without them, loading it ends the process. */
 function canRunNative(): boolean {
   if (process.arch !== 'arm64' || process.platform !== 'linux') return true
-  const { readFileSync }: typeof Fs = require('node:fs')
+  const { readFileSync }: typeof Fs = createRequire(import.meta.url)('node:fs')
   const vector = readFileSync('/proc/self/auxv')
   for (let at = 0; at + 16 <= vector.length; at += 16) {
     if (vector.readBigUInt64LE(at) === AT_HWCAP)

@@ -9,10 +9,9 @@ import {
   type MessagesOf,
   actor as plainActor,
 } from '@actorlog/runtime/actors'
-import { checkTopicOptions, type TopicOptions } from '../cluster/topic-options.ts'
-import { transactionTimeoutOf } from '../cluster/transactions.ts'
-import { type VersionOptions, versioningOf } from '../state/versions.ts'
-import { LogJournal } from './journal.ts'
+import type { TopicOptions } from '../cluster/topic-options.ts'
+import type { VersionOptions } from '../state/versions.ts'
+import * as onDemand from './on-demand.ts'
 
 /** What makes an actor durable. Its state must be an object that structuredClone copies without loss. */
 export interface DurableOptions<State, Event> extends VersionOptions<State> {
@@ -84,16 +83,19 @@ export function actor<State, On extends Handlers<never>, Input = undefined, Even
   if (apply !== undefined && typeof apply !== 'function')
     throw invalid(`'apply' of the actor '${name}' must be a function.`)
   checkInteger(snapshotEvery, 'snapshotEvery', 1)
-  checkTopicOptions(topics, `the actor '${name}'`, ['snapshots'])
-  const versioning = versioningOf(options, `The actor '${name}'`)
+  onDemand.checkTopicOptions(topics, `the actor '${name}'`, ['snapshots'])
+  const versioning = onDemand.versioningOf(options, `The actor '${name}'`)
   const settings = {
     name,
     topic: { ...topic, name: topic.name },
     apply,
     snapshotEvery,
     topics,
-    transactionTimeoutMs: transactionTimeoutOf(transactionTimeout),
+    transactionTimeoutMs: onDemand.transactionTimeoutOf(transactionTimeout),
     ...versioning,
   }
-  return { ...definition, openJournal: (thread, owner) => new LogJournal(thread, owner, settings) }
+  return {
+    ...definition,
+    openJournal: (thread, owner) => new onDemand.LogJournal(thread, owner, settings),
+  }
 }

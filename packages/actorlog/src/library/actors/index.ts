@@ -19,6 +19,7 @@ export {
   type Supervise,
   type Tells,
   type Timer,
+  transfer,
 } from '@actorlog/runtime/actors'
 export {
   actor,

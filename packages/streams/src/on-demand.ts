@@ -1,0 +1,18 @@
+// All that a system of plain actors does not need. In the bundle, this module and its imports are loaded when one of
+// these names is first used (.ci/bundle-plugin.mjs). Import it as a namespace, and pass on only its functions.
+export { openTelemetry } from '@actorlog/client'
+export { accessOf, clientOf, connectMainThread, doorsOfThread } from './cluster/thread-client.ts'
+export { Member } from './engine/group/member.ts'
+export { loadLmdb } from './engine/store/disk.ts'
+export { openFilesWarning } from './engine/store/open-files.ts'
+export { Caller } from './entity/calls/caller.ts'
+export { entity } from './entity/definition.ts'
+export { listEntityIds } from './entity/tools/ids.ts'
+export { refOf } from './messages/ref.ts'
+export { prepareKind } from './messages/topics.ts'
+export { checkRun } from './messages/workflow-tells.ts'
+export { processor } from './processor/definition.ts'
+export { StateReader } from './processor/reading/state-reader.ts'
+export { workflow } from './workflow/definition.ts'
+export { workflowRefOf } from './workflow/ref.ts'
+export { listWorkflowRuns, STATUSES } from './workflow/tools.ts'
