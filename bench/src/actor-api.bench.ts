@@ -1,70 +1,165 @@
-// Asks from the main thread to one worker, without generated codecs: actorlog/actors, comlink and piscina. Each keeps
-// 256 calls outstanding, with a number or with an object as argument and result.
+// The same jobs on worker threads with actorlog/actors, piscina and comlink. `one` is one actor beside one thread of
+// the others, and `pool` has two threads on each side. A load gives all its jobs at once; `numbers` and `objects` keep
+// 256 calls outstanding, and `lone` one. Arguments pick figures by their beginning: `pool`, `one/text`.
+import { argv } from 'node:process'
 import { MessageChannel, Worker } from 'node:worker_threads'
-import { System } from 'actorlog/actors'
-import { wrap } from 'comlink'
+import { transfer, wrap } from 'comlink'
 import { Piscina } from 'piscina'
-import { type Counter, counter, type Order } from './actor-api-thread.ts'
+import { actors, worker } from './actor-api-actor.ts'
+import type * as Jobs from './actor-api-jobs.ts'
 import { bench, type Figure } from './bench.ts'
 
 const OUTSTANDING = 256
 const ROUND_MS = 500
-const FACTOR = 5
+const MIB = 2 ** 20
 
-const module = new URL('./actor-api-thread.js', import.meta.url)
-const system = await System.start({ workers: 1 })
-const ref = await system.spawn(counter, 'bench')
-const { port1, port2 } = new MessageChannel()
-const worker = new Worker(module, { workerData: { comlink: port2 }, transferList: [port2] })
-const proxy = wrap<Counter>(port1)
-// With the default of one task at a time, piscina would not be pipelined.
-const pool = new Piscina({
-  filename: module.href,
-  minThreads: 1,
-  maxThreads: 1,
-  concurrentTasksPerWorker: OUTSTANDING,
-})
+interface Side {
+  add(by: number): Promise<unknown>
+  order(order: Jobs.Order): Promise<unknown>
+  /** `moved` is transferred. */
+  run(job: Jobs.Job, moved?: ArrayBuffer): Promise<unknown>
+  close(): Promise<unknown>
+}
 
-const orderOf = (id: number): Order => ({ id, item: 'keyboard', quantity: 2 })
+const SIDES: Readonly<Record<string, (threads: number) => Promise<Side>>> = {
+  async actorlog(threads) {
+    const system = await actors.System.start({ workers: threads })
+    const { ask } = await (threads === 1 ? system.spawn(worker, 'a') : system.pool(worker, 'a'))
+    return {
+      add: ask.add,
+      order: ask.order,
+      run: (job, moved) => ask.run(moved ? actors.transfer(job, [moved]) : job),
+      close: () => system.close(),
+    }
+  },
+  async piscina(threads) {
+    const pool = new Piscina({
+      filename: new URL('./actor-api-jobs.js', import.meta.url).href,
+      minThreads: threads,
+      maxThreads: threads,
+      // One thread is given many tasks at a time, as a mailbox is. A pool has the default, as ours has.
+      concurrentTasksPerWorker: threads === 1 ? OUTSTANDING : 1,
+    })
+    return {
+      add: (by) => pool.run(by, { name: 'add' }),
+      order: (order) => pool.run(order, { name: 'order' }),
+      run: (job, moved) => pool.run(job, { name: 'run', transferList: moved ? [moved] : [] }),
+      close: () => pool.destroy(),
+    }
+  },
+  // comlink has no pool, so its threads get the jobs in turn.
+  async comlink(threads) {
+    const all = Array.from({ length: threads }, () => {
+      const { port1, port2 } = new MessageChannel()
+      const module = new URL('./actor-api-thread.js', import.meta.url)
+      const thread = new Worker(module, { workerData: port2, transferList: [port2] })
+      return { thread, proxy: wrap<typeof Jobs>(port1) }
+    })
+    let turn = 0
+    const next = () => (all[turn++ % threads] as (typeof all)[number]).proxy
+    return {
+      add: (by) => next().add(by),
+      order: (order) => next().order(order),
+      run: (job, moved) => next().run(moved ? transfer(job, [moved]) : job),
+      close: () => Promise.all(all.map(({ thread }) => thread.terminate())),
+    }
+  },
+}
 
-function calls(call: (n: number) => Promise<unknown>, outstanding = OUTSTANDING): Figure {
-  const round = async (): Promise<number> => {
+type Load = (side: Side) => Promise<number>
+
+/** Jobs a second. The jobs are made before the time is taken, and each result is checked. */
+function atOnce(count: number, jobOf: (index: number) => Jobs.Job, isMoved = false): Load {
+  return async (side) => {
+    const jobs = Array.from({ length: count }, (_, index) => jobOf(index))
+    const length = jobs[0]?.data?.length
+    const begin = performance.now()
+    const results = await Promise.all(
+      jobs.map((job) => side.run(job, isMoved ? Reflect.get(job.data ?? {}, 'buffer') : undefined)),
+    )
+    const rate = (count / (performance.now() - begin)) * 1000
+    const isRight = (result: unknown): boolean =>
+      length === undefined || (Reflect.get(Object(result), 'length') ?? result) === length
+    if (!results.every(isRight)) throw new Error('a job has a wrong result')
+    return rate
+  }
+}
+
+function outstanding(count: number, call: (side: Side, n: number) => Promise<unknown>): Load {
+  return async (side) => {
     const begin = performance.now()
     let done = 0
     let isOver = false
     setTimeout(() => (isOver = true), ROUND_MS)
     const loop = async (): Promise<void> => {
-      for (; !isOver; done++) await call(done)
+      for (; !isOver; done++) await call(side, done)
     }
-    await Promise.all(Array.from({ length: outstanding }, loop))
+    await Promise.all(Array.from({ length: count }, loop))
     return (done / (performance.now() - begin)) * 1000
   }
-  return { unit: `calls/s, ${outstanding} outstanding`, round }
 }
 
-await bench({
-  name: 'actor-api',
-  warmUpRounds: 1,
-  rounds: 5,
-  figures: {
-    actors: calls(() => ref.ask.add(1)),
-    comlink: calls(() => proxy.add(1)),
-    piscina: calls(() => pool.run(1, { name: 'add' })),
-    actorsObjects: calls((n) => ref.ask.order(orderOf(n))),
-    comlinkObjects: calls((n) => proxy.order(orderOf(n))),
-    piscinaObjects: calls((n) => pool.run(orderOf(n), { name: 'order' })),
-    actorsLone: calls(() => ref.ask.add(1), 1),
-    comlinkLone: calls(() => proxy.add(1), 1),
-    piscinaLone: calls(() => pool.run(1, { name: 'add' }), 1),
-  },
-  gates: (readings) =>
-    (['', 'Objects'] as const).flatMap((kind) =>
-      (['comlink', 'piscina'] as const).map((other) => ({
-        name: `actors${kind} / ${other}${kind}`,
-        value: readings[`actors${kind}`].median / readings[`${other}${kind}`].median,
-        atLeast: FACTOR,
-      })),
-    ),
-})
-port1.close()
-await Promise.all([system.close(), worker.terminate(), pool.destroy()])
+const rows = Array.from({ length: 1000 }, (_, id) => ({
+  id,
+  name: `item ${id}`,
+  price: id * 1.5,
+  tags: ['a', 'b'],
+}))
+const bytesOf = (length: number): Uint8Array => new Uint8Array(length).fill(1)
+const sending = (count: number, data: { length: number }, echo = false): Load =>
+  atOnce(count, () => ({ data, echo }))
+
+const LOADS: Readonly<Record<string, Load>> = {
+  numbers: outstanding(OUTSTANDING, (side) => side.add(1)),
+  objects: outstanding(OUTSTANDING, (side, id) =>
+    side.order({ id, item: 'keyboard', quantity: 2 }),
+  ),
+  lone: outstanding(1, (side) => side.add(1)),
+  tiny: atOnce(30_000, () => ({ spin: 1 })),
+  uneven: atOnce(400, (index) => ({ spin: index % 20 === 0 ? 6e7 : 2e5 })),
+  '1000-objects': sending(400, rows),
+  'text-100kB': sending(2000, 'abcdefghij'.repeat(10_000)),
+  'text-10MB': sending(20, 'abcdefghij'.repeat(1_000_000)),
+  'bytes-100kB': sending(2000, bytesOf(100_000)),
+  'bytes-1MiB': sending(300, bytesOf(MIB)),
+  'echo-1MiB': sending(150, bytesOf(MIB), true),
+  'bytes-32MiB': sending(10, bytesOf(32 * MIB)),
+  'transfer-1MiB': atOnce(300, () => ({ data: bytesOf(MIB) }), true),
+}
+
+/** Starts a second: from nothing to the first results. */
+async function starting(
+  open: (threads: number) => Promise<Side>,
+  threads: number,
+): Promise<number> {
+  const begin = performance.now()
+  const side = await open(threads)
+  await Promise.all([side.run({}), side.run({})])
+  const rate = 1000 / (performance.now() - begin)
+  await side.close()
+  return rate
+}
+
+const words = argv.slice(2).filter((word) => !word.startsWith('-'))
+const figures: Record<string, Figure> = {}
+const ratios: Record<string, [string, string]> = {}
+const opened: Side[] = []
+for (const [shape, threads] of Object.entries({ one: 1, pool: 2 })) {
+  const sides = new Map<string, Side>()
+  for (const load of ['start', ...Object.keys(LOADS)]) {
+    const figure = `${shape}/${load}`
+    if (words.length > 0 && !words.some((word) => figure.startsWith(word))) continue
+    for (const [name, open] of Object.entries(SIDES)) {
+      const side = sides.get(name) ?? (await open(threads))
+      sides.set(name, side)
+      const round = (): Promise<number> => LOADS[load]?.(side) ?? starting(open, threads)
+      figures[`${figure} ${name}`] = { unit: load === 'start' ? 'starts/s' : 'jobs/s', round }
+      if (name !== 'actorlog')
+        ratios[`${figure} / ${name}`] = [`${figure} actorlog`, `${figure} ${name}`]
+    }
+  }
+  opened.push(...sides.values())
+}
+
+await bench({ name: 'actor-api', warmUpRounds: 1, rounds: 5, figures, ratios })
+await Promise.all(opened.map((side) => side.close()))

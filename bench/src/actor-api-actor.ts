@@ -1,0 +1,17 @@
+// The jobs of `actor-api` as an actor. It uses the bundle, which is what users install: the checkout's modules take
+// several times as long to load.
+import type * as Actors from 'actorlog/actors'
+import * as jobs from './actor-api-jobs.ts'
+
+export const actors: typeof Actors = await import(
+  new URL('bundle/actors.mjs', import.meta.resolve('actorlog')).href
+)
+
+export const worker: Actors.ActorDefinition<typeof jobs> = actors.actor('worker', {
+  module: import.meta.url,
+  on: {
+    add: (_, by: number) => jobs.add(by),
+    order: (_, order: jobs.Order) => jobs.order(order),
+    run: (_, job: jobs.Job) => jobs.run(job),
+  },
+})
