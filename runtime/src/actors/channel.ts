@@ -20,13 +20,14 @@ export abstract class Channel<Args = unknown> implements Outlet {
   protected readonly label: string
   protected readonly key: string
   protected readonly all: Channels
-  protected readonly unhandled: UnhandledBytes = new UnhandledBytes()
+  protected readonly unhandled: UnhandledBytes
 
   constructor(address: Address, all: Channels) {
     this.address = address
     this.label = labelOf(address)
     this.key = keyOf(address)
     this.all = all
+    this.unhandled = new UnhandledBytes(all.owner.clock)
   }
 
   /** Whether a further message would exceed the capacity. */

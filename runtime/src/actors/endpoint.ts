@@ -95,6 +95,9 @@ export class Endpoint implements Thread, ChannelOwner {
       received: (peer, frame) => this.#received(peer, frame),
       died: (thread) => this.#died(thread),
     })
+    this.serve('cannotStart', (_, queue: number, member: string, error: Thrown) =>
+      this.channels.pools.get(queue)?.cannotStart(member, unpackThrown(error, this.refs)),
+    )
   }
 
   serve(name: string, service: Service): void {

@@ -18,7 +18,7 @@ import { answerInSlot, type JobOrigin, type Member, type PoolIntake } from './po
 import { type Address, labelOf, stoppedError } from './ref.ts'
 import { traceHandler } from './stray-errors.ts'
 import { copy, discard, type Packed, pack, unpack } from './values/packed.ts'
-import { codeOf, isError, messageOf } from './values/thrown.ts'
+import { codeOf, isError, messageOf, packThrown } from './values/thrown.ts'
 
 /** A message in a mailbox. */
 export interface Envelope {
@@ -504,10 +504,15 @@ export class HostedActor implements Member {
   }
 
   #rejectWaitingAsks(error: unknown): void {
-    // A member takes one job for this, so that the cause reaches a caller.
-    const now = this.#host.endpoint.clock.now()
-    const job = this.#mailbox.count === 0 ? this.#intake?.take(this, now) : undefined
-    if (job !== undefined) this.#mailbox.push(job)
+    const { endpoint } = this.#host
+    for (const { from, number } of this.#intake?.senders ?? [])
+      endpoint.notify(
+        from.index,
+        'cannotStart',
+        number,
+        this.parts.key,
+        packThrown(error, endpoint.refs),
+      )
     for (let left = this.#mailbox.count; left > 0; left--) {
       const envelope = this.#mailbox.shift() as Envelope
       if (envelope.message === STOP) this.isStopRequested = true

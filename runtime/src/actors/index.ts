@@ -1,6 +1,7 @@
 export { breakpointAllowanceMs } from '@actorlog/node-ports/thread-options'
 export { ActorError, type ActorErrorCode, type ActorOutcome } from '../errors.ts'
 export { withoutTermination } from '../threads/termination-guard.ts'
+export { noteMayHaveRun } from './abort-outcome.ts'
 export { isActorThread } from './actor-thread.ts'
 export { inEmptyContext } from './async-context.ts'
 export {

@@ -1,7 +1,8 @@
 // The asks of one thread that wait for an answer: each ends with its reply, its deadline, its signal, or the death of
 // the thread that it was sent to.
 import { type Clock, Due, type Millis, TimerHeap } from '@actorlog/ports'
-import { ActorError, type ActorOutcome } from '../errors.ts'
+import { ActorError } from '../errors.ts'
+import { addOutcome, noteMayHaveRun } from './abort-outcome.ts'
 
 // The longest delay of a Node timer.
 const TIMER_MS_MAX = 2 ** 31 - 1
@@ -137,7 +138,8 @@ export class OpenAsks {
       // The latest first, as members take the earliest.
       const withdrawn = ended.toReversed().map((ask) => ask.route?.withdraw(ask) === true)
       const isPool = ended.some((ask) => ask.worker === undefined)
-      if (isPool) noteOutcome(signal.reason, withdrawn.includes(false) ? 'unknown' : 'not-written')
+      if (withdrawn.includes(false)) noteMayHaveRun(signal.reason)
+      if (isPool) addOutcome(signal.reason)
       for (const ask of ended) ask.reject(signal.reason)
     }
     signal.addEventListener('abort', abort)
@@ -185,18 +187,4 @@ function deadlineError(ask: OpenAsk, isWithdrawn: boolean): ActorError {
     `${text} The job was still in the queue, and will never run.${cause}`,
     { outcome: 'not-written' },
   )
-}
-
-/** The reasons to which `noteOutcome` has added a field. */
-const noted = new WeakSet<object>()
-
-/**
- * An aborted ask rejects with the signal's very reason, so the outcome is added to that. Other asks may share the
- * reason, so 'unknown' is never replaced.
- */
-function noteOutcome(reason: unknown, outcome: ActorOutcome): void {
-  if (typeof reason !== 'object' || reason === null) return
-  if ('outcome' in reason && (!noted.has(reason) || reason.outcome === 'unknown')) return
-  noted.add(reason)
-  Reflect.defineProperty(reason, 'outcome', { value: outcome, configurable: true, writable: true })
 }

@@ -16,6 +16,11 @@ export class Fifo<Item> {
     return this.#slots[this.#head]
   }
 
+  *[Symbol.iterator](): Iterator<Item> {
+    for (let index = 0; index < this.#count; index++)
+      yield this.#slots[(this.#head + index) & (this.#slots.length - 1)] as Item
+  }
+
   find(isWanted: (item: Item) => boolean): Item | undefined {
     return this.#slots.find((item) => item !== undefined && isWanted(item))
   }

@@ -9,8 +9,10 @@
 // member takes the job or the sender withdraws it. No thread holds a lock, so any of them may die at any point.
 import type { Millis } from '@actorlog/ports'
 
-/** The most jobs of one sender that are queued or running. Further jobs wait on the sender's thread. */
-export const SLOTS = 1024
+/** A queue has this many slots, and one for each member's running job. Further jobs wait on the sender's thread. */
+const SPARE_SLOTS = 1024
+/** The size of the ring: a power of two above the slots of the largest pool. */
+const POSITIONS = 16_384
 
 const SLOT_BYTES = 256
 // Words of the header, each in a cache line of its own.
@@ -23,7 +25,7 @@ const PROGRESS_AT = 24
 /** The top of the stack, plus 1. */
 const ANSWERED = 64
 const ORDER = 80
-const FIRST_SLOT_BYTE = (ORDER + SLOTS) * 4
+const FIRST_SLOT_BYTE = (ORDER + POSITIONS) * 4
 // Words of a slot.
 const STATE = 0
 const MESSAGE = 1
@@ -63,27 +65,32 @@ export interface JobHeader {
 
 /** The number by which answers and credits name a job. Those of mailboxes are positive. */
 export function windowOf(queue: number, slot: number): number {
-  return -1 - (queue * SLOTS + slot)
+  return -1 - (queue * POSITIONS + slot)
 }
 
 export function queueOfWindow(window: number): number {
-  return Math.floor((-1 - window) / SLOTS)
+  return Math.floor((-1 - window) / POSITIONS)
 }
 
 export function slotOfWindow(window: number): number {
-  return (-1 - window) % SLOTS
+  return (-1 - window) % POSITIONS
 }
 
 /** One thread's view of a queue. */
 export class JobQueue {
   readonly memory: SharedArrayBuffer
+  readonly slots: number
   readonly #bytes: Buffer
   readonly #words: Int32Array
   readonly #doubles: Float64Array
 
-  constructor(
-    memory: SharedArrayBuffer = new SharedArrayBuffer(FIRST_SLOT_BYTE + SLOTS * SLOT_BYTES),
-  ) {
+  static create(members: number): JobQueue {
+    const slots = members + SPARE_SLOTS
+    return new JobQueue(new SharedArrayBuffer(FIRST_SLOT_BYTE + slots * SLOT_BYTES))
+  }
+
+  constructor(memory: SharedArrayBuffer) {
+    this.slots = (memory.byteLength - FIRST_SLOT_BYTE) / SLOT_BYTES
     this.memory = memory
     this.#bytes = Buffer.from(memory)
     this.#words = new Int32Array(memory)
@@ -102,8 +109,8 @@ export class JobQueue {
 
   /** Withdrawn jobs keep their position in the ring until those before them are taken. */
   get hasRoom(): boolean {
-    if (this.#length() === SLOTS) this.#skipEnded()
-    return this.#length() < SLOTS
+    if (this.#length() === POSITIONS) this.#skipEnded()
+    return this.#length() < POSITIONS
   }
 
   get isEmpty(): boolean {
@@ -122,7 +129,7 @@ export class JobQueue {
     this.#doubles[at / 2 + DEADLINE] = deadline
     const tail = words[TAIL] as number
     words[at + STATE] = tail & POSITION_MASK
-    words[ORDER + (tail & (SLOTS - 1))] = slot
+    words[ORDER + (tail & (POSITIONS - 1))] = slot
     Atomics.store(words, TAIL, tail + 1)
     return Atomics.load(words, IDLE_THREADS) === 0 ? 0 : Atomics.exchange(words, IDLE_THREADS, 0)
   }
@@ -190,7 +197,7 @@ export class JobQueue {
     for (;;) {
       const head = Atomics.load(words, HEAD)
       if (head === Atomics.load(words, TAIL)) return -1
-      const slot = words[ORDER + (head & (SLOTS - 1))] as number
+      const slot = words[ORDER + (head & (POSITIONS - 1))] as number
       const at = wordOf(slot)
       const position = head & POSITION_MASK
       // An expired job stays queued for its sender, which then knows that it has not run.
@@ -234,7 +241,7 @@ export class JobQueue {
     for (;;) {
       const head = Atomics.load(words, HEAD)
       if (head === words[TAIL]) return
-      const slot = words[ORDER + (head & (SLOTS - 1))] as number
+      const slot = words[ORDER + (head & (POSITIONS - 1))] as number
       if (Atomics.load(words, wordOf(slot) + STATE) === (head & POSITION_MASK)) return
       Atomics.compareExchange(words, HEAD, head, head + 1)
     }

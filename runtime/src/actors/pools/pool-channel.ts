@@ -19,7 +19,7 @@ import {
   sizeOf,
 } from '../values/packed.ts'
 import { Draft } from '../values/writer.ts'
-import { AT_SENDER, IN_SLOT, INLINE_BYTES_MAX, JobQueue, SLOTS, windowOf } from './job-queue.ts'
+import { AT_SENDER, IN_SLOT, INLINE_BYTES_MAX, JobQueue, windowOf } from './job-queue.ts'
 import type { Extent } from './job-values.ts'
 import type { QueueOffer } from './pool-intake.ts'
 
@@ -73,6 +73,8 @@ export class PoolChannel extends Channel<Args> {
   readonly #uncopied = new Fifo<Job>()
   /** The tells beyond the capacity, each with the count of ended jobs that it waits for. */
   readonly #tells = new Fifo<{ readonly ended: number; readonly accept: () => void }>()
+  /** The members that keep failing to start, each with the pool's last progress when it said so. */
+  readonly #failing = new Map<string, Millis>()
   #sent = 0
   #ended = 0
 
@@ -177,6 +179,21 @@ export class PoolChannel extends Channel<Args> {
     return false
   }
 
+  /** Once no member can start, the asks that wait get the cause rather than their timeout. Tells stay. */
+  cannotStart(member: string, error: unknown): void {
+    const queue = this.#open()
+    const { progressAt } = queue
+    this.#failing.set(member, progressAt)
+    if (this.address.targets.some(({ key }) => this.#failing.get(key) !== progressAt)) return
+    for (const job of [...this.#slots, ...this.#waiting]) {
+      if (job?.ask === undefined || job.slot === ENDED) continue
+      if (job.slot !== WAITING && !queue.withdraw(job.slot)) continue
+      this.#end(job)
+      this.all.owner.asks.take(job.ask.number)?.reject(error)
+    }
+    this.#advance()
+  }
+
   /** The jobs that the thread had taken are lost. Those in the queue stay. */
   threadDied(thread: number, reason: string | undefined): void {
     if (this.#shared === undefined || !this.#threads.has(thread)) return
@@ -207,7 +224,7 @@ export class PoolChannel extends Channel<Args> {
   /** The queue, which the first call offers to the members. */
   #open(): JobQueue {
     if (this.#shared !== undefined) return this.#shared
-    const queue = new JobQueue()
+    const queue = JobQueue.create(this.address.targets.length)
     this.#shared = queue
     for (const thread of this.#threads) this.#offer(queue, thread)
     this.all.owner.peers.flush()
@@ -221,7 +238,8 @@ export class PoolChannel extends Channel<Args> {
   }
 
   #hasSlot(): boolean {
-    return (this.#freeSlots.length > 0 || this.#slots.length < SLOTS) && this.#open().hasRoom
+    const queue = this.#open()
+    return (this.#freeSlots.length > 0 || this.#slots.length < queue.slots) && queue.hasRoom
   }
 
   #push(job: Job, args: Args): void {

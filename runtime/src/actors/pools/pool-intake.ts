@@ -108,6 +108,11 @@ export class PoolIntake {
     return undefined
   }
 
+  /** The senders, each with the number of its queue. */
+  get senders(): readonly Pick<Source, 'from' | 'number'>[] {
+    return this.#sources
+  }
+
   /** A message has reached a member's mailbox. */
   received(member: Member, { from, window }: Envelope): void {
     const claim = this.#claims.get(member)
@@ -154,7 +159,8 @@ export function answerInSlot({ job, window, ask }: Envelope, result: Packed): bo
   const slot = slotOfWindow(window)
   if (ask !== 0) {
     const value = ArrayBuffer.isView(result) ? result : draftOf(result, undefined, 'result')
-    if (value.length > INLINE_BYTES_MAX) return false
+    const hasBlocks = !ArrayBuffer.isView(value) && value.blocks.length > 0
+    if (value.length > INLINE_BYTES_MAX || hasBlocks) return false
     queue.writeInline(slot, ArrayBuffer.isView(value) ? value : value.buffer, value.length)
   }
   if (queue.pushAnswered(slot)) from.send([ANSWERED, number])

@@ -54,7 +54,7 @@ t.test('members take their jobs while the sender and another member are blocked'
 
 t.test('an answer does not wait for the next job of its member', async (t) => {
   await using it = await start({ workers: 1 }, { size: 1 })
-  const large = 'x'.repeat(1000)
+  const large = 2n ** 70_000n
   const quick = [it.pool.ask.run(0), it.pool.ask.echo(large)]
   const long = it.pool.ask.block(1, GATE)
   t.same(await Promise.all(quick), [0, large])
@@ -163,8 +163,41 @@ for (const workers of [2, 0]) {
       await using it = await start({ workers }, { size: 1 })
       it.runs[it.runs.length - 1] = -1
       await errorOf(it.pool.ask.fail('{'))
-      await t.rejects(it.pool.ask.run(0), { message: /'start': cannot start/ })
+      void it.pool.tell.run(0)
+      const errors = await Promise.all(range(1500, 1).map((i) => errorOf(it.pool.ask.run(i))))
+      t.match([...new Set(errors.map(({ message }) => message))], [/'start': cannot start/])
       it.runs[it.runs.length - 1] = 0
+      await it.begun(0)
+    })
+
+    await t.test('a member that cannot restart leaves the jobs to the others', async (t) => {
+      await using it = await start({ workers })
+      it.runs[it.runs.length - 1] = -1
+      const held = it.pool.ask.hold(0, GATE)
+      await errorOf(it.pool.ask.fail('{'))
+      const queued = [it.pool.ask.run(1), it.pool.ask.run(2)]
+      while (it.events.length < 8) await setImmediate()
+      it.open()
+      t.same(await Promise.all([held, ...queued]), [0, 1, 2])
+      it.runs[it.runs.length - 1] = 0
+    })
+
+    await t.test('an ask that may have run is not told the outcome of a queued job', async (t) => {
+      await using it = await start({ workers }, { size: 1 })
+      const one: Ref = await it.system.spawn(jobs, 'one', { input: it.runs })
+      const { signal } = new AbortController()
+      const controller = new AbortController()
+      void it.pool.tell.hold(0, GATE)
+      const errors = [
+        errorOf(it.pool.with({ signal: controller.signal }).ask.run(1)),
+        errorOf(
+          one.with({ signal: AbortSignal.any([signal, controller.signal]) }).ask.hold(2, GATE),
+        ),
+      ]
+      await it.begun(0, 2)
+      controller.abort()
+      t.match(await Promise.all(errors), [{ outcome: 'unknown' }, { outcome: 'unknown' }])
+      it.open()
     })
 
     await t.test('close waits for the queue, or counts what it drops', async (t) => {
@@ -182,6 +215,14 @@ for (const workers of [2, 0]) {
     })
   })
 }
+
+t.test('each member of a large pool gets a job', async (t) => {
+  await using it = await start({ workers: 0 }, { size: 1500 })
+  const held = range(1500).map((index) => it.pool.ask.hold(index, GATE))
+  await it.begun(...range(1500))
+  it.open()
+  t.same(await Promise.all(held), range(1500))
+})
 
 t.test('the default timeout does not count the queue while the pool makes progress', async (t) => {
   let now = 0

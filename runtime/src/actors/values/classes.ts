@@ -3,8 +3,11 @@
 import { types } from 'node:util'
 import { classNameOf, Refusal } from './refusal.ts'
 
-/** 'fields' arrives as a plain object, 'empty' as one that lacks its data, and 'handle' is cloned by the platform. */
-export type CloneKind = 'fields' | 'empty' | 'handle'
+/**
+ * 'fields' arrives as a plain object, and 'empty' as one that lacks its data. A 'handle' is cloned by the platform, and
+ * 'transfer' can only be moved.
+ */
+export type CloneKind = 'fields' | 'empty' | 'handle' | 'transfer'
 
 const TRANSFER_ONLY = /^(MessagePort|FileHandle|(Readable|Writable|Transform)Stream)$/
 
@@ -17,8 +20,7 @@ export function cloneKindOf(object: object): CloneKind {
   const prototype: object = Object.getPrototypeOf(object)
   const known = kinds.get(prototype)
   if (known !== undefined) return known
-  if (TRANSFER_ONLY.test(platformNameOf(object)))
-    throw new Refusal(instanceName(object), 'It cannot be copied; wrap it in transfer().')
+  if (TRANSFER_ONLY.test(platformNameOf(object))) return 'transfer'
   let clone: object
   try {
     clone = structuredClone(object)
@@ -37,7 +39,7 @@ export function cloneKindOf(object: object): CloneKind {
 /** Whether only the platform can clone an object that is not plain, so that it cannot be stored. */
 export function isHandle(object: object): boolean {
   try {
-    return cloneKindOf(object) === 'handle'
+    return ['handle', 'transfer'].includes(cloneKindOf(object))
   } catch {
     return true
   }
@@ -79,6 +81,6 @@ function arrivesEmpty(object: object): boolean {
   return Object.values(members).some((member) => member.get !== undefined)
 }
 
-function instanceName(object: object): string {
+export function instanceName(object: object): string {
   return `an instance of ${classNameOf(object)}`
 }

@@ -5,6 +5,7 @@ import type { RefTable } from '../ref.ts'
 import { LARGE_BYTES, ownCopy, type Parcel } from './format.ts'
 import { readValue } from './reader.ts'
 import { Refusal } from './refusal.ts'
+import { removeMark } from './transfer.ts'
 import { type Draft, writeValue } from './writer.ts'
 
 /** A value that its sender can no longer change: a short primitive, arguments that are such, bytes, or a parcel. */
@@ -73,7 +74,9 @@ export function packDraft(draft: Draft): Uint8Array | Parcel {
   const { handles, transferred } = draft
   try {
     const transfer = transferred as TransferListItem[]
-    return { bytes, blocks, ...structuredClone({ handles, transferred }, { transfer }) }
+    const cloned = structuredClone({ handles, transferred }, { transfer })
+    for (const value of draft.marked) removeMark(value)
+    return { bytes, blocks, ...cloned }
   } catch (cause) {
     const what =
       transferred.length > 0

@@ -30,6 +30,6 @@ export class Refusal {
 /** The name of an object's class. */
 export function classNameOf(object: object): string {
   const name: unknown = Object.getPrototypeOf(object)?.constructor?.name
-  if (typeof name === 'string' && name !== '') return name
+  if (typeof name === 'string' && name !== '' && name !== 'Object') return name
   return Object.prototype.toString.call(object).slice('[object '.length, -1)
 }

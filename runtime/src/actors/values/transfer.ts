@@ -43,6 +43,12 @@ export function transfer<Value extends object>(
   return value
 }
 
+/** A mark counts for one message that is sent. */
+export function removeMark(value: object): void {
+  const all = transferMarks()
+  if (all.lists.delete(value)) all.count--
+}
+
 export function transferMarks(): TransferMarks {
   if (marks !== undefined) return marks
   const shared: TransferMarks = Reflect.get(globalThis, MARKS) ?? { lists: new WeakMap(), count: 0 }

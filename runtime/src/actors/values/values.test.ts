@@ -48,7 +48,16 @@ const { value: anyValue } = fc.letrec((tie) => ({
       return View === undefined ? buffer : new (View as Uint8ArrayConstructor)(buffer)
     }),
     size.map((n) => Array.from({ length: n >> 5 }, (_, id) => ({ id, name: `item ${id}` }))),
-    fc.constantFrom(/a+/giu, 2 ** 31, -1, 2n ** 70n, Object(1n), JSON.parse('{"__proto__":1}')),
+    fc.constantFrom(
+      /a+/giu,
+      2 ** 31,
+      -1,
+      2n ** 70n,
+      -(2n ** 70_000n),
+      Object.setPrototypeOf(new Map([[1, 2]]), null),
+      Object(1n),
+      JSON.parse('{"__proto__":1}'),
+    ),
   ),
   value: fc.oneof(
     { maxDepth: 3 },
@@ -189,6 +198,18 @@ for (const workers of [2, 0]) {
       t.same([`${await one.ask.echo(transfer(small))}`, `${small}`], ['pooled', 'pooled'])
     })
 
+    await t.test('a mark counts wherever it stands, and outlasts a refusal', async (t) => {
+      const { port1, port2 } = new MessageChannel()
+      const mark = transfer({}, [port2])
+      await t.rejects(
+        pool.ask.greet(port2, mark, () => {}),
+        { message: /is a function/ },
+      )
+      await pool.ask.greet(port2, mark)
+      t.same(await once(port1, 'message'), ['hello'])
+      port1.close()
+    })
+
     await t.test('a port whose message is not handled is closed', async (t) => {
       const ref: Ref = await system.spawn(jobs, 'stopped')
       await system.stop(ref)
@@ -208,6 +229,7 @@ for (const workers of [2, 0]) {
         [new Point(Symbol('s')), /\.x is a symbol/],
         [new Map([[1, Promise.resolve()]]), /an instance of Promise.*Await it/],
         [new WeakMap(), /an instance of WeakMap/],
+        [new Map().keys(), /an instance of Map Iterator/],
         [new Intl.Collator(), /an instance of Collator/],
         [new Proxy(new Map(), {}), /a Proxy of an instance of Map/],
         [{ port: port1 }, /\.port is an instance of MessagePort.*transfer\(\)/],

@@ -2,10 +2,10 @@
 // has no way for shared memory, drops a WebAssembly.Module without an error, and copies each buffer into its output.
 import { types } from 'node:util'
 import { type RefTable, ThreadRef } from '../ref.ts'
-import { cloneKindOf, isPlainPrototype, warnOfEmpty } from './classes.ts'
+import { cloneKindOf, instanceName, isPlainPrototype, warnOfEmpty } from './classes.ts'
 import * as format from './format.ts'
 import { Refusal } from './refusal.ts'
-import { transferMarks } from './transfer.ts'
+import { removeMark, transferMarks } from './transfer.ts'
 
 const FIRST_BYTES = 64 * 1024
 /** A buffer that has grown beyond this is not kept for the next value. */
@@ -28,6 +28,8 @@ export class Draft implements format.Parcel {
   blocks: readonly (string | Uint8Array)[] = NONE
   handles: readonly unknown[] = NONE
   transferred: readonly object[] = NONE
+  /** The values whose marks have filled `transferred`. */
+  marked: readonly object[] = NONE
   /** The value is in its first `length` bytes. */
   buffer: Buffer
   length = 0
@@ -70,6 +72,9 @@ class Writer {
   #blocks: (string | Uint8Array)[] | undefined
   #handles: unknown[] | undefined
   #transferred: Set<object> | undefined
+  readonly #marked: object[] = []
+  #early: object[] | undefined
+  #neverMarked: object | undefined
 
   constructor(draft: Draft, refs: RefTable | undefined) {
     this.#draft = draft
@@ -80,12 +85,21 @@ class Writer {
   write(value: unknown, isArguments: boolean): void {
     if (isArguments) this.#arguments = value
     this.#value(value)
+    const unmarked = this.#early?.find((object) => this.#transferred?.has(object) !== true)
+    if (unmarked !== undefined) {
+      // Written again, so that the refusal has the place.
+      const again = new Writer(this.#draft, this.#refs)
+      again.#neverMarked = unmarked
+      again.#value(value)
+    }
     const draft = this.#draft
     draft.buffer = this.#bytes
     draft.length = this.#at
     draft.blocks = this.#blocks ?? NONE
     draft.handles = this.#handles ?? NONE
-    if (this.#transferred !== undefined) draft.transferred = [...this.#transferred]
+    if (this.#transferred === undefined) return
+    draft.transferred = [...this.#transferred]
+    draft.marked = this.#marked
   }
 
   #value(value: unknown): void {
@@ -106,11 +120,12 @@ class Writer {
     const number = this.#numberOf(object)
     if (number >= 0) return this.#counted(format.SEEN, number)
     this.#add(object)
-    if (this.#marks.count > 0) this.#takeMark(object)
+    if (this.#marks.count > 0) this.#readMark(object)
     if (this.#transferred?.has(object) === true) return this.#handle(object)
     if (Array.isArray(object)) return this.#array(object)
     if (ArrayBuffer.isView(object)) return this.#view(object)
-    if (!isPlainPrototype(Object.getPrototypeOf(object)) && this.#instance(object)) return
+    const prototype: object | null = Object.getPrototypeOf(object)
+    if (prototype !== Object.prototype && this.#instance(object, prototype)) return
     this.#tag(format.OBJECT)
     this.#fields(object, Object.keys(object))
   }
@@ -127,14 +142,13 @@ class Writer {
       this.#numbers = new Map(this.#objects.map((each, number) => [each, number]))
   }
 
-  /** A mark counts for one message. */
-  #takeMark(object: object): void {
+  #readMark(object: object): void {
     const list = this.#marks.lists.get(object)
     if (list === undefined) return
-    this.#marks.lists.delete(object)
-    this.#marks.count--
     this.#transferred ??= new Set()
     for (const item of list) this.#transferred.add(item)
+    if (list.length === 0) removeMark(object)
+    else this.#marked.push(object)
   }
 
   #array(array: readonly unknown[]): void {
@@ -176,7 +190,7 @@ class Writer {
   }
 
   /** False for an instance that arrives as a plain object. */
-  #instance(object: object): boolean {
+  #instance(object: object, prototype: object | null): boolean {
     if (object instanceof ThreadRef) this.#ref(object)
     else if (types.isDate(object)) {
       this.#tag(format.DATE)
@@ -196,12 +210,24 @@ class Writer {
     } else if (types.isBoxedPrimitive(object)) {
       this.#tag(format.BOXED)
       this.#value(object.valueOf())
-    } else {
+    } else if (isPlainPrototype(prototype)) return false
+    else {
       const kind = cloneKindOf(object)
+      if (kind === 'transfer') return this.#unmarked(object)
       if (kind === 'empty') warnOfEmpty(object)
       if (kind !== 'handle') return false
       this.#handle(object)
     }
+    return true
+  }
+
+  /** An object that can only be transferred, and whose mark may be on a later part of the value. */
+  #unmarked(object: object): true {
+    if (this.#marks.count === 0 || this.#neverMarked === object)
+      throw new Refusal(instanceName(object), 'It cannot be copied; wrap it in transfer().')
+    this.#early ??= []
+    this.#early.push(object)
+    this.#handle(object)
     return true
   }
 
