@@ -1,6 +1,7 @@
 // What sending to one actor and sending to a pool have in common: the checks, the asks, and the tells that a durable
 // handler holds back.
 import { ActorError } from '../errors.ts'
+import { addOutcome } from './abort-outcome.ts'
 import type { Channels } from './channels.ts'
 import type { OpenAsk } from './open-asks.ts'
 import { Outbox } from './outbox.ts'
@@ -60,6 +61,7 @@ export abstract class Channel<Args = unknown> implements Outlet {
     return new Promise((resolve, reject) => {
       const { owner } = this.all
       owner.checkOpen()
+      if (this.address.isPool && limits.signal?.aborted === true) addOutcome(limits.signal.reason)
       limits.signal?.throwIfAborted()
       if (this.isFull) {
         if (this.address.overflow === 'reject') throw this.#fullError()

@@ -169,6 +169,11 @@ export class Endpoint implements Thread, ChannelOwner {
     return this.options.unfinished.reduce((sum, count) => sum + count, 0)
   }
 
+  /** Returns the count of a dead thread, and clears it. */
+  takeUnfinishedOf(thread: number): number {
+    return Atomics.exchange(this.options.unfinished, thread * WORDS_PER_COUNT, 0)
+  }
+
   /** The answer to an ask that has failed. */
   failureOf(window: number, ask: number, error: unknown): Frame {
     return [FAILURE, window, ask, pack(packThrown(error, this.refs), this.refs)]

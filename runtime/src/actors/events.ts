@@ -45,6 +45,8 @@ export type ActorEvent =
       readonly worker: number
       /** Why it happened. */
       readonly reason: string
+      /** How many messages that its actors had sent were unfinished. They may be lost. */
+      readonly unfinished: number
     }
   /** A worker thread that had died is running again, and its actors are starting. */
   | {
@@ -71,9 +73,17 @@ export function warningOf(event: ActorEvent): string | undefined {
     return `'${event.message}' was not sent to ${labelOf(event)}, though its sender's changes may have been committed.`
   if (event.type === 'deadLetter' && event.reason === 'failed')
     return `'${event.message}' to ${labelOf(event)} is a dead letter: ${describeError(event.error)}`
-  if (event.type === 'workerDied')
-    return `Worker ${event.worker} died and restarts: ${event.reason}`
-  if (event.type === 'closeTimedOut')
-    return `Actors were still busy ${event.timeoutMs} ms after close(), so ${event.dropped} unfinished ${event.dropped === 1 ? 'message was' : 'messages were'} dropped. close({ timeout: Infinity }) waits for all of them.`
-  return undefined
+  if (event.type === 'workerDied') {
+    const lost =
+      event.unfinished > 0 ? `\nIt had sent ${counted(event.unfinished)}, which may be lost.` : ''
+    return `Worker ${event.worker} died and restarts: ${event.reason}${lost}`
+  }
+  if (event.type !== 'closeTimedOut') return undefined
+  if (event.dropped === 0)
+    return `Actors had not stopped ${event.timeoutMs} ms after close(). No message was dropped.`
+  return `Actors were still busy ${event.timeoutMs} ms after close(), which has dropped ${counted(event.dropped)}. close({ timeout: Infinity }) waits for all messages.`
+}
+
+function counted(messages: number): string {
+  return `${messages} unfinished ${messages === 1 ? 'message' : 'messages'}`
 }

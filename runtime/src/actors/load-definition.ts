@@ -71,7 +71,7 @@ export class DefinitionLoader {
     throw new ActorError(
       'ACTOR_NOT_LOADABLE',
       definition === undefined
-        ? `${module} does not export the ${labelOf(name)}. Worker threads find it among the exports: write "export" before its "const". If this file is a bundle, export it from the bundle's entry point too.`
+        ? `${module} does not export the ${labelOf(name)}. Worker threads find it among the exports: write "export" before its "const". If this file is a bundle, export it from the bundle's entry point too. A split bundle needs "type": "module" in package.json.`
         : `${module} exports ${found.size} definitions of the ${labelOf(name)}. Give each its own name.`,
     )
   }

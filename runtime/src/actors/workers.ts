@@ -217,6 +217,7 @@ export class WorkerThreads implements Workers {
     this.#endpoint.threadDown(worker, generation, reason)
     for (const other of this.indexes)
       if (other !== worker) this.#endpoint.notify(other, 'down', worker, generation, reason)
-    this.#endpoint.report({ type: 'workerDied', worker, reason })
+    const unfinished = this.#endpoint.takeUnfinishedOf(worker)
+    this.#endpoint.report({ type: 'workerDied', worker, reason, unfinished })
   }
 }

@@ -92,6 +92,8 @@ for (const workers of [2, 0]) {
       controller.abort()
       t.same(new Set(await Promise.all(aborted)), new Set([controller.signal.reason]))
       t.equal(controller.signal.reason.outcome, 'not-written')
+      const early = it.pool.with({ signal: AbortSignal.abort() }).ask.run(3)
+      t.equal((await errorOf(early)).outcome, 'not-written')
       const next = it.pool.ask.run(2000)
       it.open()
       t.same(await Promise.all([...running, next]), [0, 1, 2000])
@@ -297,6 +299,16 @@ t.test(
     }
   },
 )
+
+t.test('the death of a sender says how many of its jobs may be lost', async (t) => {
+  await using it = await start({ workers: 2 }, { size: 1 })
+  const sender: Ref = await it.system.spawn(jobs, 'sender', { worker: 2 })
+  await sender.ask.tellMany(it.pool, 1100, GATE)
+  await it.system.killWorker(2)
+  it.open()
+  await it.begun(...range(1025))
+  t.match(it.events[0], { type: 'workerDied', worker: 2, unfinished: 1100 })
+})
 
 t.test('awaited tells of large values wait long before the mailbox is full', async (t) => {
   await using it = await start({ workers: 1 })

@@ -66,6 +66,7 @@ const { value: anyValue } = fc.letrec((tie) => ({
     fc.dictionary(fc.string(), tie('value'), { maxKeys: 4 }),
     fc.array(fc.tuple(tie('value'), tie('value')), { maxLength: 2 }).map((all) => new Map(all)),
     fc.array(tie('value'), { maxLength: 3 }).map((all) => new Set(all)),
+    size.map((n) => new Uint8Array(n + 2)).map((all) => [all.subarray(1), all.buffer]),
     tie('value').map((x) => new Point(x)),
     tie('value').map((x) => [x, { again: x }]),
     tie('value').map((x) => Object.assign([1], { named: x })),

@@ -59,6 +59,15 @@ export function writeValue(
   }
 }
 
+/** What later parts of a value have shown about earlier ones. The value is then written a second time. */
+interface Lookahead {
+  /** It cannot be copied and is not transferred; the second time, its refusal gets the place. */
+  readonly unmarked: object | undefined
+  /** The buffers that are sent anyway, so that their views stay on them. */
+  readonly whole: ReadonlySet<object>
+  readonly transferred: Set<object> | undefined
+}
+
 class Writer {
   readonly #draft: Draft
   readonly #refs: RefTable | undefined
@@ -73,10 +82,15 @@ class Writer {
   #handles: unknown[] | undefined
   #transferred: Set<object> | undefined
   readonly #marked: object[] = []
+  /** What can only be transferred, and was met before any mark for it. */
   #early: object[] | undefined
-  #neverMarked: object | undefined
+  /** The buffers of which a view's part was written alone. */
+  #cutBuffers: object[] | undefined
+  readonly #lookahead: Lookahead | undefined
 
-  constructor(draft: Draft, refs: RefTable | undefined) {
+  constructor(draft: Draft, refs: RefTable | undefined, lookahead?: Lookahead) {
+    this.#lookahead = lookahead
+    this.#transferred = lookahead?.transferred
     this.#draft = draft
     this.#bytes = draft.buffer
     this.#refs = refs
@@ -85,13 +99,9 @@ class Writer {
   write(value: unknown, isArguments: boolean): void {
     if (isArguments) this.#arguments = value
     this.#value(value)
-    const unmarked = this.#early?.find((object) => this.#transferred?.has(object) !== true)
-    if (unmarked !== undefined) {
-      // Written again, so that the refusal has the place.
-      const again = new Writer(this.#draft, this.#refs)
-      again.#neverMarked = unmarked
-      again.#value(value)
-    }
+    const lookahead = this.#lookahead === undefined ? this.#lookAhead() : undefined
+    if (lookahead !== undefined)
+      return new Writer(this.#draft, this.#refs, lookahead).write(value, isArguments)
     const draft = this.#draft
     draft.buffer = this.#bytes
     draft.length = this.#at
@@ -100,6 +110,16 @@ class Writer {
     if (this.#transferred === undefined) return
     draft.transferred = [...this.#transferred]
     draft.marked = this.#marked
+  }
+
+  #lookAhead(): Lookahead | undefined {
+    if (this.#early === undefined && this.#cutBuffers === undefined) return undefined
+    const isMoved = (object: object): boolean => this.#transferred?.has(object) === true
+    const unmarked = this.#early?.find((object) => !isMoved(object))
+    const whole =
+      this.#cutBuffers?.filter((each) => isMoved(each) || this.#numberOf(each) >= 0) ?? []
+    if (unmarked === undefined && whole.length === 0) return undefined
+    return { unmarked, whole: new Set(whole), transferred: this.#transferred }
   }
 
   #value(value: unknown): void {
@@ -223,7 +243,7 @@ class Writer {
 
   /** An object that can only be transferred, and whose mark may be on a later part of the value. */
   #unmarked(object: object): true {
-    if (this.#marks.count === 0 || this.#neverMarked === object)
+    if (this.#marks.count === 0 || this.#lookahead?.unmarked === object)
       throw new Refusal(instanceName(object), 'It cannot be copied; wrap it in transfer().')
     this.#early ??= []
     this.#early.push(object)
@@ -282,6 +302,7 @@ class Writer {
     const needsBuffer =
       byteLength === buffer.byteLength ||
       this.#numberOf(buffer) >= 0 ||
+      this.#lookahead?.whole.has(buffer) === true ||
       this.#transferred?.has(buffer) === true ||
       types.isSharedArrayBuffer(buffer)
     this.#counted(format.VIEW, format.VIEW_NAMES.indexOf(name))
@@ -291,6 +312,8 @@ class Writer {
     // The rest of its buffer may be large, or hold the bytes of other Buffers.
     const part = new Uint8Array(buffer, byteOffset, byteLength)
     this.#add(part)
+    this.#cutBuffers ??= []
+    this.#cutBuffers.push(buffer)
     this.#copied(part)
   }
 
