@@ -230,7 +230,7 @@ for (const workers of [2, 0]) {
         [new Point(Symbol('s')), /\.x is a symbol/],
         [new Map([[1, Promise.resolve()]]), /an instance of Promise.*Await it/],
         [new WeakMap(), /an instance of WeakMap/],
-        [new Map().keys(), /an instance of Map Iterator/],
+        [new Map().keys(), /an instance of (Map )?Iterator/],
         [new Intl.Collator(), /an instance of Collator/],
         [new Proxy(new Map(), {}), /a Proxy of an instance of Map/],
         [{ port: port1 }, /\.port is an instance of MessagePort.*transfer\(\)/],
@@ -250,6 +250,12 @@ t.test('an instance that arrives without its data gives one warning', async (t) 
   await using system = await System.start({ workers: 0 })
   const ref: Ref = await system.spawn(jobs, 'a')
   const warnings = t.capture(process, 'emitWarning', () => {})
-  t.same(await ref.ask.echo([new Headers({ a: '1' }), new Headers()]), [{}, {}])
-  t.match(warnings.args(), [[/instance of .?Headers .* arrives as \{\}/, 'ActorWarning']])
+  class Hidden {
+    #amount = 1
+    get amount() {
+      return this.#amount
+    }
+  }
+  t.same(await ref.ask.echo([new Hidden(), new Hidden()]), [{}, {}])
+  t.match(warnings.args(), [[/instance of Hidden .* arrives as \{\}/, 'ActorWarning']])
 })
