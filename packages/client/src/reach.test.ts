@@ -4,6 +4,7 @@ import { endTransactionBatch } from '@actorlog/records'
 import t from 'tap'
 import { clientWorld } from './testing/client-world.ts'
 import { fill, numbered, reading } from './testing/reading.ts'
+import { ClusterView } from './wire/cluster-view.ts'
 
 const place = { topic: 'orders', partition: 0 }
 const marker = () =>
@@ -64,4 +65,23 @@ t.test('a record that the loop holds is not reached, and a wait can end otherwis
   const closed = t.rejects(consumer.reach(first), { code: 'CLOSED' })
   t.equal(await end(), 0)
   await closed
+})
+
+t.test('reading ten times the partitions to their end takes ten times the lookups', async (t) => {
+  const lookups = async (count: number): Promise<number> => {
+    const { cluster, client, until, end } = await clientWorld()
+    cluster.createTopic('orders', count)
+    for (let at = 0; at < count; at++) fill(cluster.log('orders', at), numbered(1))
+    const calls = t.capture(ClusterView.prototype, 'topic', ClusterView.prototype.topic)
+    const consumer = client.consumer({ topics: 'orders', from: 'earliest' })
+    const reached = consumer.reach('latest')
+    const { values } = reading(consumer)
+    await until(reached)
+    t.equal(values.length, count)
+    calls.restore()
+    await end()
+    return calls().length
+  }
+  const [few, many] = [await lookups(20), await lookups(200)]
+  t.ok(many <= 12 * few, `${few} and ${many}`)
 })

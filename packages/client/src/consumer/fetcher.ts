@@ -96,7 +96,9 @@ export class Fetcher {
   /** A chunk has been read to its end, or dropped. */
   released(chunk: FetchedChunk): void {
     this.#bufferedBytes -= chunk.sizeBytes
-    this.plan()
+    // Planning walks all partitions. It is in vain now if a later chunk, or the leader's response, will cause it.
+    const isFull = this.#bufferedBytes > 0 && this.#bufferedBytes >= this.#options.prefetchBytes
+    if (!isFull && !this.#fetching.has(this.#leaderOf(chunk))) this.plan()
   }
 
   /** Sends every request that is due; called after every change of state. */
@@ -137,8 +139,8 @@ export class Fetcher {
     })
   }
 
-  #leaderOf(flow: PartitionFlow): number {
-    return this.#cluster.view.leader(flow.topic, flow.partition)
+  #leaderOf({ topic, partition }: Pick<PartitionFlow, 'topic' | 'partition'>): number {
+    return this.#cluster.view.leader(topic, partition)
   }
 
   /** A back-off is meant for the broker that failed: it ends as soon as the partition has another leader. */

@@ -21,6 +21,8 @@ const lookUpMs = 30_000
 interface Wait {
   /** By partition; undefined for all that are assigned, wherever they are. */
   readonly offsets: ReadonlyMap<string, number> | undefined
+  /** The flows that it still waits for. */
+  behind: Set<PartitionFlow>
   resolve(positions: PartitionPosition[]): void
   reject(error: unknown): void
 }
@@ -60,7 +62,7 @@ export class PositionWaits {
     return await wait(new Map(ends.map((end) => [placeOf(end), end.offset])))
   }
 
-  /** Settles the waits that are over; called when a flow reports, or the assignment has changed. */
+  /** Settles the waits that are over; called when a wait's last flow reports, or the assignment has changed. */
   readonly check = (): void => {
     const { flows } = this.#assigned
     for (const flow of flows) flow.awaitedOffset = Number.POSITIVE_INFINITY
@@ -85,14 +87,27 @@ export class PositionWaits {
     const behind = flows.filter((flow) => isBehind(flow, wait))
     for (const flow of behind) {
       flow.awaitedOffset = Math.min(flow.awaitedOffset, awaitedIn(flow, wait))
-      flow.onReached = this.check
+      flow.onReached = () => this.#reached(flow)
     }
+    wait.behind = new Set(behind)
     if (behind.length > 0) return
     wait.resolve(
       flows.map(({ topic, partition, doneOffset = 0 }) => {
         return { topic, partition, offset: BigInt(doneOffset) }
       }),
     )
+  }
+
+  /** Looks at this flow alone, as each of thousands may report. */
+  #reached(flow: PartitionFlow): void {
+    flow.awaitedOffset = Number.POSITIVE_INFINITY
+    for (const wait of this.#waits) {
+      if (!wait.behind.has(flow)) continue
+      if (isBehind(flow, wait))
+        flow.awaitedOffset = Math.min(flow.awaitedOffset, awaitedIn(flow, wait))
+      else wait.behind.delete(flow)
+    }
+    if ([...this.#waits].some(({ behind }) => behind.size === 0)) this.check()
   }
 
   #flowsOf({ offsets }: Wait): PartitionFlow[] {
@@ -117,7 +132,12 @@ export class PositionWaits {
           unlisten()
           settle(value)
         }
-      const wait: Wait = { offsets, resolve: ending(resolve), reject: ending(reject) }
+      const wait: Wait = {
+        offsets,
+        behind: new Set(),
+        resolve: ending(resolve),
+        reject: ending(reject),
+      }
       const confirmLater = (confirms: number): (() => void) =>
         doors.timer(exponentialBackoffMs(confirmMsMin, confirms, confirmMsMax), () => {
           cancelConfirm = confirmLater(confirms + 1)
