@@ -250,3 +250,11 @@ t.test('deserializers, and what the transcript has no member for', async (t) => 
     /^Topic: n\t/,
   )
 })
+
+t.test('an address without a host means this machine', async (t) => {
+  await using cluster = await Cluster.start({ brokers: 1, port: 'auto' })
+  await cluster.admin.createTopics({ name: 'orders' })
+  const address = `:${cluster.bootstrapServers.split(':').at(-1)}`
+  const { stdout } = await runCommand('kafka-topics', '--bootstrap-server', address, '--list')
+  t.equal(stdout, 'orders\n')
+})

@@ -50,8 +50,10 @@ export async function connected<T>(
   { properties, connectMs = API_TIMEOUT_MS, endsItself = false }: Connection = {},
 ): Promise<T> {
   const servers = flags.one('bootstrap-server') ?? flags.required('bootstrap-server', 'broker-list')
-  // Java's client ignores a listener's name before the address.
-  const brokers = servers.replace(/(^|,)\s*[\w.-]+:\/\//g, '$1')
+  // Java's client ignores a listener's name before the address, and takes an empty host for this machine.
+  const brokers = servers
+    .replace(/(^|,)\s*[\w.-]+:\/\//g, '$1')
+    .replace(/(^|,)\s*(?=:\d+\s*(,|$))/g, '$1localhost')
   await expectResolvable(brokers)
   const globals = globalsOf({
     brokers,
