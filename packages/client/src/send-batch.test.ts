@@ -194,3 +194,13 @@ t.test('unsent batches grow beyond the default size, while brokers take them', a
   t.equal(await largest({ requestBytes: 400 * 1024 }), 200)
   t.equal(await largest({}, 150_000), 128)
 })
+
+t.test('an array in sendAll keeps its place before a later send to a new topic', async (t) => {
+  const { cluster, client, until, end } = await clientWorld()
+  cluster.createTopic('orders')
+  const producer = client.producer()
+  const all = producer.sendAll('orders', [{ value: 'a' }, { value: 'b' }, { value: 'c' }])
+  await until(Promise.all([all, producer.send('orders', { value: 'd' })]))
+  t.same(cluster.log('orders').values(), ['a', 'b', 'c', 'd'])
+  await end()
+})

@@ -318,7 +318,8 @@ export class KafkaProducer implements Producer {
         for (const record of records) {
           if (isThenable(record)) call = undefined
           if (!send(isThenable(record) ? await record : record)) break
-          if (this.#waiting > 0) await tally.oneDone()
+          // An array that fits the buffer is taken at once, so that no later call gets between its records.
+          if (Array.isArray(records) ? this.#isOverfull() : this.#waiting > 0) await tally.oneDone()
         }
       }
       await tally.allDone()
@@ -442,6 +443,13 @@ export class KafkaProducer implements Producer {
     if (at >= view.count) this.#findPartition(lane, at)
     this.#usedBytes += record.sizeBytes
     this.#sender.append(lane.name, at, record)
+  }
+
+  #isOverfull(): boolean {
+    if (this.#waiting === 0) return false
+    return (
+      this.#usedBytes + this.#waitingBytes > this.#bufferBytes || this.#waiting >= waitingMax / 2
+    )
   }
 
   #expectSpaceToWait(lane: TopicLane, count: number): void {

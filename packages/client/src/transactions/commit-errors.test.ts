@@ -27,3 +27,24 @@ for (const [first, outcome] of [
     await end()
   })
 }
+
+t.test("a call after a failed sendBatch does not get that call's results", async (t) => {
+  const { cluster, client, until, end } = await clientWorld()
+  cluster.createTopic('orders')
+  cluster.intercept = ({ api }) =>
+    api === 'AddPartitionsToTxn' || api === 'EndTxn'
+      ? { answer: { throttleTimeMs: 0, errorCode: 0 } }
+      : undefined
+  const tx = await until(client.producer({ transactionalId: 'id' }).transaction())
+  const records = [{ value: 'a' }, { value: 'b', partition: 9 }]
+  const first = await until(tx.sendBatch('orders', records).catch((error) => error))
+  t.equal(first.results.length, 2)
+  for (const call of [
+    tx.sendBatch('orders', [{ value: 'c' }]),
+    tx.send('orders', { value: 'd' }),
+  ]) {
+    const error = await until(call.catch((error) => error))
+    t.same([error.code, error.outcome, error.results], [first.code, 'aborted', undefined])
+  }
+  await end()
+})

@@ -11,11 +11,12 @@ import { errorCodes } from '@actorlog/protocol'
 import type { Consumer, TopicPartition } from '../consumer/consumer.ts'
 import { Deadline } from '../deadline.ts'
 import type { CallOptions } from '../duration.ts'
-import { ActorlogError, type Outcome } from '../errors.ts'
+import { ActorlogError, detailOf, type Outcome } from '../errors.ts'
 import { outcomeUnknown, withOutcome } from '../outcome.ts'
 import type { KafkaProducer } from '../producer/kafka-producer.ts'
 import type { BatchMetadata, ProducerRecord, RecordMetadata } from '../producer/producer.ts'
 import type { RecordWriter } from '../producer/record-writer.ts'
+import { SendBatchError } from '../producer/send-batch-error.ts'
 import type { AnyTopic } from '../topic.ts'
 import { callOptionNames, warnOfUnknownOptions } from '../unknown-options.ts'
 import type { Cluster } from '../wire/cluster.ts'
@@ -210,7 +211,7 @@ export class KafkaTransaction implements Transaction {
   /** Throws unless records may be added. */
   checkOpen(): void {
     if (this.isOpen) return
-    throw this.#error ?? endedError()
+    throw forOtherCalls(this.#error) ?? endedError()
   }
 
   /** Whether batches may be sent to the partition; if not, the producer is woken when they may. */
@@ -255,7 +256,7 @@ export class KafkaTransaction implements Transaction {
       return reportedByCommit(outcome)
     }
     if (this.outcome !== 'aborted') return Promise.reject(endedError())
-    const error = withOutcome(this.#session.fenced ?? this.#error, 'aborted')
+    const error = withOutcome(this.#session.fenced ?? forOtherCalls(this.#error), 'aborted')
     return reportedByCommit(Promise.reject(error))
   }
 
@@ -269,7 +270,7 @@ export class KafkaTransaction implements Transaction {
     if (!this.isOpen) return
     this.#state = 'aborting'
     this.#error = error
-    const reason = error instanceof ActorlogError ? error : abortedError(error)
+    const reason = error instanceof ActorlogError ? forOtherCalls(error) : abortedError(error)
     // Only the old protocol keeps the epoch, and with it the gaps that unsent batches leave in the sequence numbers.
     this.needsNewEpoch = !this.#session.hasEpochPerTransaction && this.#pendingCalls > 0
     this.#extending?.abort(reason)
@@ -330,12 +331,23 @@ export class KafkaTransaction implements Transaction {
 
   #untilAbort(timeout: number): Deadline {
     this.#extending ??= new AbortController()
-    if (!this.isOpen) this.#extending.abort(this.#error)
+    if (!this.isOpen) this.#extending.abort(forOtherCalls(this.#error))
     return this.#deadline({ timeout, signal: this.#extending.signal })
   }
 }
 
 const runAgain = 'the transaction is aborted; run it again from its beginning'
+
+/** The error that has failed a transaction, without the `results` of the call that got it. */
+function forOtherCalls<Failure>(error: Failure): Failure | ActorlogError {
+  if (!(error instanceof SendBatchError)) return error
+  const message = `another call has failed the transaction: ${error.message}`
+  return new ActorlogError(error.code, message, {
+    ...detailOf(error),
+    hint: runAgain,
+    cause: error,
+  })
+}
 
 /** The promise, which is no unhandled rejection if the caller only awaits `commit`. */
 function reportedByCommit<T>(outcome: Promise<T>): Promise<T> {
