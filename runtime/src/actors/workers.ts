@@ -112,7 +112,7 @@ export class WorkerThreads implements Workers {
       threads: Array.from({ length: options.count }, (_, i) => ({
         name: `${i + 1}`,
         restart: RESTART,
-        ...(resourceLimits && { resourceLimits: withSmallYoungGeneration(resourceLimits) }),
+        ...(resourceLimits && { resourceLimits }),
       })),
       execArgv: [...flags, ...preloads],
       arenaBytes: ARENA_BYTES,
@@ -220,13 +220,4 @@ export class WorkerThreads implements Workers {
     const unfinished = this.#endpoint.takeUnfinishedOf(worker)
     this.#endpoint.report({ type: 'workerDied', worker, reason, unfinished })
   }
-}
-
-/**
- * Node lets a full heap grow by 16 MB while it ends the thread. If a collection moves more than that out of the young
- * generation, V8 aborts the whole process.
- */
-function withSmallYoungGeneration(limits: ResourceLimits): ResourceLimits {
-  if (limits.maxOldGenerationSizeMb === undefined) return limits
-  return { ...limits, maxYoungGenerationSizeMb: limits.maxYoungGenerationSizeMb ?? 16 }
 }
