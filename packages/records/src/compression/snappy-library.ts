@@ -21,14 +21,14 @@ export function loadSnappy(): SnappyLibrary {
   } catch {
     // There is no binary for this system, or the system does not say what the processor can do.
   }
-  const { compress, uncompress }: Omit<SnappyLibrary, 'validates'> = createRequire(import.meta.url)(
-    'snappyjs',
-  )
+  const require = createRequire(import.meta.url)
+  const { compress, uncompress }: Omit<SnappyLibrary, 'validates'> = require('snappyjs')
   return { validates: false, compress, uncompress }
 }
 
 function native(): SnappyLibrary {
-  const { compressSync, uncompressSync }: typeof Snappy = createRequire(import.meta.url)('snappy')
+  const require = createRequire(import.meta.url)
+  const { compressSync, uncompressSync }: typeof Snappy = require('snappy')
   return {
     validates: true,
     compress: (bytes) => compressSync(bytes),
