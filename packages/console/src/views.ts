@@ -44,6 +44,8 @@ export interface Overview {
   readonly partitions: Known
   readonly underReplicated: Known
   readonly offline: Known
+  /** False: nothing has been measured yet, so each `recordsPerSecond` is unknown, and given as 0. */
+  readonly hasRates: boolean
   /** Records per second. */
   readonly throughput: readonly Sample[]
 }
@@ -73,7 +75,7 @@ export interface TopicCountView extends CountView {
 
 /** The groups that read a topic, with their members and their lag in it. */
 export interface TopicGroupsView {
-  readonly groups: Page<GroupSummary & { readonly isLagUpperBound?: true }>
+  readonly groups: Page<GroupSummary>
   /** The groups that could not be described, as text; empty if there are none. */
   readonly unknown: string
 }
@@ -133,6 +135,8 @@ export type DecodedView =
   | {
       readonly schemaId: number | string | undefined
       readonly message: string | undefined
+      /** The format that the user has chosen, such as `int64`; `json` is then plain text. */
+      readonly format?: string | undefined
       readonly json: string
     }
   | { readonly error: string }
@@ -164,6 +168,8 @@ export interface RecordView {
   readonly decodedKey?: DecodedView
   readonly decodedValue?: DecodedView
   readonly headers: readonly { readonly key: string; readonly value: Bytes }[]
+  /** Left out: it is committed, or of no transaction. */
+  readonly transaction?: 'aborted' | 'open' | 'unknown'
 }
 
 /** The result of one bounded read, oldest record first. */
@@ -178,6 +184,75 @@ export interface RecordPage {
   readonly notes: readonly string[]
 }
 
+/** One line of a search's response. Its figures count from the start of the request. */
+export interface SearchUpdate extends Omit<RecordPage, 'hasMore'> {
+  /** `full`: a page of matches was found. `stopped`: no records came. `partial`: a partition has no leader. */
+  readonly state: 'searching' | 'full' | 'stopped' | 'partial' | 'complete'
+  /** `records` has those since the last line, at most the newest 100. */
+  readonly matched: number
+  /** Records whose key or value the filter could not decode, or not read as JSON. */
+  readonly unparsed: number
+  readonly partitions: number
+  /** The offsets to search, and those of them that are left. */
+  readonly offsets: number
+  readonly offsetsLeft: number
+}
+
+/** How a group's offsets move. */
+export interface SeekView {
+  readonly partitions: number
+  readonly moves: readonly {
+    readonly topic: string
+    readonly partition: number
+    readonly from: Offset | undefined
+    readonly to: Offset
+    readonly skipped?: Offset
+    readonly readAgain?: Offset
+    readonly isUpperBound?: true
+  }[]
+  readonly warnings: readonly string[]
+}
+
+/** Bytes on disk. */
+export interface SizeView {
+  readonly sizeBytes: Known
+  readonly isSizeLowerBound?: true
+}
+
+/** What fills the disks. */
+export interface SizesView {
+  readonly brokers: readonly (SizeView & { readonly id: number; readonly freeBytes: Known })[]
+  readonly topics: readonly (SizeView & { readonly name: string })[]
+}
+
+/** One setting of a broker. */
+export interface BrokerSettingView {
+  readonly name: string
+  readonly value: string | null
+  readonly source: string
+  readonly sensitive: boolean
+}
+
+/** As a line of `acl list --json`. */
+export type AclView = Readonly<
+  Record<
+    'principal' | 'permission' | 'operation' | 'resourceType' | 'resourceName' | 'pattern' | 'host',
+    string
+  >
+>
+
+/** As a line of `user list --json`. */
+export interface UserView {
+  readonly user: string
+  readonly credentials: readonly { readonly mechanism: string; readonly iterations: number }[]
+}
+
+/** As a line of `quota list --json`; null is the default for all. */
+export interface QuotaView {
+  readonly entity: Readonly<Partial<Record<'user' | 'clientId' | 'ip', string | null>>>
+  readonly values: Readonly<Record<string, number>>
+}
+
 /** One line of the list of groups; it has no numbers while its coordinator does not respond. */
 export interface GroupSummary {
   readonly group: string
@@ -185,6 +260,7 @@ export interface GroupSummary {
   readonly state: string
   readonly members: number | undefined
   readonly lag: Offset | undefined | null
+  readonly isLagUpperBound?: true
 }
 
 /** A group with its members, its offsets and the history of its lag. */
@@ -193,6 +269,10 @@ export interface GroupView {
   readonly state: string
   readonly coordinator: number
   readonly lag: Offset | null
+  readonly isLagUpperBound?: true
+  readonly topics: readonly string[]
+  /** The number of partitions without a committed offset. */
+  readonly uncommitted: number
   readonly memberCount: number
   /** The first of them. */
   readonly members: readonly {
@@ -207,6 +287,7 @@ export interface GroupView {
     readonly committed: Offset | undefined
     readonly logEndOffset: Offset | undefined
     readonly lag: Offset | undefined
+    readonly isLagUpperBound?: true
   }>
   readonly lagRecords: readonly Sample[]
   readonly lagSeconds: readonly Sample[]

@@ -50,7 +50,9 @@ export function Action({ label, command, run, isDangerous, children }: ActionPro
 }
 
 /** Asks for values or a confirmation first. */
-export function ActionDialog(props: ActionProps & { title: string; onClose: () => void }): VNode {
+export function ActionDialog(
+  props: ActionProps & { title: string; isDisabled?: boolean; onClose: () => void },
+): VNode {
   const dialog = useRef<HTMLDialogElement>(null)
   const close = (): void => dialog.current?.close()
   const { isBusy, error, submit } = useAction(props.run, close)
@@ -66,7 +68,12 @@ export function ActionDialog(props: ActionProps & { title: string; onClose: () =
           <button type="button" onClick={close}>
             Cancel
           </button>
-          <button type="submit" class={props.isDangerous ? 'danger' : 'primary'} aria-busy={isBusy}>
+          <button
+            type="submit"
+            class={props.isDangerous ? 'danger' : 'primary'}
+            aria-busy={isBusy}
+            disabled={props.isDisabled}
+          >
             {props.label}
           </button>
         </div>

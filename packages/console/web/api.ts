@@ -8,6 +8,7 @@ export class ApiError extends Error {
     readonly status: number,
     message: string,
     readonly hint?: string,
+    readonly code?: string,
   ) {
     super(message)
   }
@@ -18,12 +19,34 @@ export function takeToken(): void {
   const [, token] = /^#token=([\w-]+)$/.exec(location.hash) ?? []
   if (token === undefined) return
   localStorage.setItem('token', token)
-  history.replaceState(null, '', '#/')
+  history.replaceState(null, '', localStorage.getItem('wanted') ?? '#/')
+  localStorage.removeItem('wanted')
 }
 
 export function withQuery(path: string, query: Record<string, string | number | boolean>): string {
   const pairs = Object.entries(query).map(([name, value]) => [name, String(value)])
   return `${path}?${new URLSearchParams(pairs)}`
+}
+
+async function respond(
+  method: string,
+  path: string,
+  body: object | string | undefined,
+  signal: AbortSignal,
+): Promise<Response> {
+  const response = await fetch(path, {
+    method,
+    headers: { authorization: `Bearer ${localStorage.getItem('token')}` },
+    body: typeof body === 'object' ? JSON.stringify(body) : (body ?? null),
+    signal,
+  }).catch(lost)
+  if (response.ok) return response
+  const { error, hint, code } = await response.json()
+  throw new ApiError(response.status, error, hint, code)
+}
+
+function lost(): never {
+  throw new ApiError(0, 'The cluster does not respond.')
 }
 
 /** A `body` that is a string is JSON already. */
@@ -32,17 +55,28 @@ export async function request<Result>(
   path: string,
   body?: object | string,
 ): Promise<Result> {
-  const response = await fetch(path, {
-    method,
-    headers: { authorization: `Bearer ${localStorage.getItem('token')}` },
-    body: typeof body === 'object' ? JSON.stringify(body) : (body ?? null),
-    signal: AbortSignal.timeout(TIMEOUT_MS),
-  }).catch(() => {
-    throw new ApiError(0, 'The cluster does not respond.')
-  })
-  const json = await response.json()
-  if (!response.ok) throw new ApiError(response.status, json.error, json.hint)
-  return json
+  return await (await respond(method, path, body, AbortSignal.timeout(TIMEOUT_MS))).json()
+}
+
+/** Posts `body`, and yields the lines of the response as they arrive. */
+export async function* requestLines<Line>(
+  path: string,
+  body: object,
+  signal: AbortSignal,
+): AsyncGenerator<Line> {
+  const response = await respond('POST', path, body, signal)
+  const reader = response.body?.pipeThrough(new TextDecoderStream()).getReader()
+  for (let begun = ''; reader !== undefined; ) {
+    const { value } = await reader.read().catch(lost)
+    if (value === undefined) return
+    const [first, ...others] = value.split('\n')
+    const lines = [begun + first, ...others]
+    begun = lines.pop() ?? ''
+    for (const line of lines.map((it) => JSON.parse(it))) {
+      if ('error' in line) throw new ApiError(500, line.error, line.hint)
+      yield line
+    }
+  }
 }
 
 export function apiErrorOf(error: unknown): ApiError {

@@ -13,11 +13,17 @@ export function bytesText(bytes: Bytes, view: string, max: number, isWide: boole
   return view === 'JSON' && isWide ? indented(bytes) : bytes
 }
 
+/** The bytes themselves. */
+export function exactBytes(bytes: NonNullable<Bytes>): Uint8Array<ArrayBuffer> {
+  return typeof bytes === 'string'
+    ? new TextEncoder().encode(bytes)
+    : Uint8Array.from(atob(bytes.base64), (char) => char.charCodeAt(0))
+}
+
 function hexText(bytes: NonNullable<Bytes>, max: number, isWide: boolean): string {
-  const all =
-    typeof bytes === 'string'
-      ? new TextEncoder().encode(bytes.slice(0, max))
-      : Uint8Array.from(atob(bytes.base64.slice(0, max * 4)), (char) => char.charCodeAt(0))
+  const all = exactBytes(
+    typeof bytes === 'string' ? bytes.slice(0, max) : { base64: bytes.base64.slice(0, max * 4) },
+  )
   const shown = all.subarray(0, max / 3)
   const digits = [...shown].map((byte, at) => {
     const separator = isWide && at % BYTES_PER_LINE === BYTES_PER_LINE - 1 ? '\n' : ' '

@@ -1,16 +1,28 @@
 // Text for numbers, times, links and shell commands.
 
-import type { Offset } from '@actorlog/console'
+import type { Offset, SizeView } from '@actorlog/console'
 import { ApiError } from './api.ts'
 
 export function count(value: Offset | undefined | null): string {
   if (value === undefined || value === null) return '–'
+  if (typeof value === 'string' && !/^-?\d+$/.test(value)) return value
   return (typeof value === 'number' ? Math.round(value) : BigInt(value)).toLocaleString('en-US')
 }
 
 /** A number that may be only an upper bound. */
 export function atMost(value: Offset | undefined | null, isUpperBound = false): string {
   return `${isUpperBound ? '≤ ' : ''}${count(value)}`
+}
+
+/** Bytes, in the largest unit of which they have one. */
+export function size({ sizeBytes, isSizeLowerBound }: Partial<SizeView> = {}): string {
+  if (sizeBytes === undefined || sizeBytes === null) return '–'
+  const power = Math.min(5, Math.floor(Math.log2(Math.max(1, sizeBytes)) / 10))
+  const amount =
+    power === 0
+      ? `${sizeBytes} B`
+      : `${(sizeBytes / 1024 ** power).toFixed(1)} ${' KMGTP'[power]}iB`
+  return `${isSizeLowerBound ? '≥ ' : ''}${amount}`
 }
 
 export function plural(amount: number | null, noun: string): string {
@@ -74,8 +86,8 @@ export function expectHeaders(text: string): void {
     )
 }
 
-export function download(name: string, text: string): void {
-  const href = URL.createObjectURL(new Blob([text], { type: 'application/octet-stream' }))
+export function download(name: string, content: BlobPart): void {
+  const href = URL.createObjectURL(new Blob([content], { type: 'application/octet-stream' }))
   Object.assign(document.createElement('a'), { href, download: name }).click()
   setTimeout(() => URL.revokeObjectURL(href), 10_000)
 }

@@ -7,7 +7,9 @@ import { takeToken } from './api.ts'
 import { ClusterContext } from './cluster.ts'
 import { link } from './format.ts'
 import icon from './icon.svg'
+import { AccessPage } from './pages/access.tsx'
 import { ActorsPage } from './pages/actors.tsx'
+import { BrokersPage } from './pages/brokers.tsx'
 import { EntitiesPage } from './pages/entities.tsx'
 import { GroupsPage } from './pages/groups.tsx'
 import { MapPage } from './pages/map.tsx'
@@ -30,15 +32,17 @@ const pages: readonly (readonly [string, (props: { name?: string }) => VNode])[]
   ['Schemas', SchemasPage],
   ['Entities', EntitiesPage],
   ['Workflows', WorkflowsPage],
+  ['Brokers', BrokersPage],
+  ['Access', AccessPage],
 ]
 
 /** These show what only the process of a cluster knows. */
 const OWN_CLUSTER_PAGES = new Set(['Map', 'Actors', 'Timeline'])
 
 function App(): VNode {
-  const hash = useHash()
+  const visit = useVisit()
   const overview = usePolled<Overview>('/v1/console/overview')
-  const [, wanted, name] = hash.split('/')
+  const [, wanted, name] = location.hash.replace(/\?.*/s, '').split('/')
   const isExternal = overview.data?.externalFlags !== undefined
   const isOffered = (page: string): boolean => !(isExternal && OWN_CLUSTER_PAGES.has(page))
   const [title, Page] =
@@ -48,9 +52,14 @@ function App(): VNode {
   useEffect(() => {
     document.title = `${title} · actorlog`
     retry()
-  }, [hash, title])
+  }, [visit, title])
   const { data, error } = overview
   const isLost = error?.status === 0
+  useEffect(() => {
+    // A shared address has no token. Its page is opened once the token has come.
+    if (error?.status === 401 && location.hash.length > 2)
+      localStorage.setItem('wanted', location.hash)
+  }, [error?.status, visit])
   const content = (): VNode => {
     if (error?.status === 401)
       return (
@@ -68,7 +77,7 @@ function App(): VNode {
       )
     return (
       <Loaded of={overview}>
-        {() => <Page key={hash} name={name === undefined ? undefined : decoded(name)} />}
+        {() => <Page key={visit} name={name === undefined ? undefined : decoded(name)} />}
       </Loaded>
     )
   }
@@ -86,7 +95,7 @@ function App(): VNode {
                 <a
                   key={each}
                   href={link(each.toLowerCase())}
-                  title={`Key ${index + 1}`}
+                  title={index < 9 ? `Key ${index + 1}` : undefined}
                   aria-current={each === title ? 'page' : undefined}
                 >
                   {each}
@@ -124,16 +133,17 @@ function Health({ of }: { of: Overview }): VNode {
   return isDegraded ? <Badge tone="warn">Degraded</Badge> : <Badge tone="good">Healthy</Badge>
 }
 
-function useHash(): string {
-  const [hash, setHash] = useState(location.hash)
+/** Counts the changes of the address that the page has not made itself. */
+function useVisit(): number {
+  const [visit, setVisit] = useState(0)
   useEffect(() => {
     addEventListener('hashchange', () => {
       takeToken()
-      setHash(location.hash)
+      setVisit((it) => it + 1)
       refreshAll()
     })
   }, [])
-  return hash
+  return visit
 }
 
 function decoded(name: string): string {

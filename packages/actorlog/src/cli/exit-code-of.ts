@@ -16,6 +16,8 @@ const notFound = new Set([
   'VERSION_NOT_FOUND',
   'SCHEMA_NOT_FOUND',
   'RECORD_NOT_FOUND',
+  'UNKNOWN_ENTITY',
+  'UNKNOWN_ENTITY_KIND',
 ])
 const unreachable = new Set([
   'BROKER_UNREACHABLE',

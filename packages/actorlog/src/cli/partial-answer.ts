@@ -1,7 +1,7 @@
 // How a command answers while a part of the cluster is unavailable: it prints what can be had, and names the rest on
 // stderr. An unknown value is `-` or null, with a warning. Missing items have no mark, so they change the exit code.
 
-import type { Client, GroupDescription } from '@actorlog/client'
+import type { Client } from '@actorlog/client'
 import {
   type PartialAnswer,
   type PartialCall,
@@ -36,22 +36,6 @@ export async function withPartialAnswer(
 /** For `onUnavailable`, where a part is of no use. */
 export function refuse(error: Error): never {
   throw error
-}
-
-/** A start offset of a share group that cannot be read looks like none, so nothing may be saved or moved by it. */
-export function expectStartOffsets(
-  { group, type, offsets, isLagPartial }: GroupDescription,
-  topics: readonly string[] | undefined,
-): void {
-  const unknown = offsets.find(
-    ({ topic, committed }) => committed === undefined && (topics?.includes(topic) ?? true),
-  )
-  if (type !== 'share' || isLagPartial !== true || unknown === undefined) return
-  const place = `${unknown.topic}-${unknown.partition}`
-  throw new CommandError(
-    `the start offset of share group ${group} in ${place} cannot be read, so nothing was done`,
-    { code: 'INCOMPLETE', exitCode: exitCodes.clusterError },
-  )
 }
 
 /** The error that ends a command whose output lacks rows or records. */

@@ -1,7 +1,7 @@
 // The admin interface: topics, groups, the cluster. Calls go to any broker; those that a particular broker must answer
 // (groups, quorum) are routed to it.
 
-import type { TopicPartition } from '../consumer/consumer.ts'
+import type { PartitionPosition, TopicPartition } from '../consumer/consumer.ts'
 import type { CallOptions } from '../duration.ts'
 import type { ActorlogError } from '../errors.ts'
 import type { AnyTopic } from '../topic.ts'
@@ -86,6 +86,23 @@ export interface RecordTotal {
   readonly records: bigint | undefined
   /** Present if there may be fewer: the log was too long to read it all, or a transaction is open. */
   readonly isRecordsUpperBound?: true
+}
+
+/** The offsets of a partition from `from` to before `to`, all within its log. @internal */
+export interface RecordRange extends TopicPartition {
+  readonly from: bigint
+  readonly to: bigint
+}
+
+/** Of the offsets from `from` to before `to`, those whose transaction was aborted or is open. @internal */
+export interface TransactionStates {
+  readonly from: bigint
+  readonly to: bigint
+  readonly runs: readonly {
+    readonly from: bigint
+    readonly to: bigint
+    readonly state: 'aborted' | 'open'
+  }[]
 }
 
 /** The result of `countRecords` for one topic. */
@@ -263,7 +280,7 @@ export interface GroupDescription {
   readonly offsets: readonly GroupOffset[]
   /** Total lag over the partitions where it is known. */
   readonly lag: bigint
-  /** Set if the lag of a partition is unknown and so is missing from `lag`, as when it has no leader. */
+  /** Set if the lag of a partition is unknown and so is missing from `lag`: it has no leader, or records but no commit. */
   readonly isLagPartial?: true
 }
 
@@ -440,6 +457,10 @@ export interface Admin extends SecurityAdmin, TransactionAdmin {
    * away. It reads up to about 16 MiB from each broker; an offset that it has not read counts as a record.
    */
   countRecords(topics: readonly string[], options?: PartialOptions): Promise<TopicRecordCount[]>
+  /** As `countRecords`, for at most one range of each partition. @internal */
+  countRanges(ranges: readonly RecordRange[], options?: CallOptions): Promise<RecordTotal[]>
+  /** For the record at a position, and some after it. @internal */
+  transactionStates(position: PartitionPosition, options?: CallOptions): Promise<TransactionStates>
   /** Returns the id of the cluster, its brokers and its controller. */
   describeCluster(options?: CallOptions): Promise<ClusterDescription>
   /** Returns the settings of a topic, a broker or a group, and where each value comes from. */

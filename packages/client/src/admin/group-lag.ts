@@ -110,6 +110,9 @@ export async function describeGroups(
       if (exists && failure !== undefined && log !== undefined) onUnavailable?.(failure)
       if (exists && (failure !== undefined || (log === undefined && start !== undefined)))
         isKnown = false
+      // A share group begins where its settings say, and only then has a start offset.
+      const isUnread = start === undefined && log !== undefined && log.end > log.logStart
+      if (isUnread && found.type !== 'share') isKnown = false
       offsets.push(offsetOf(position, start, log, unit, finished.get(position)))
     }
     const { stored: _, ...described } = found

@@ -1,7 +1,7 @@
 // Implements the Admin interface: gives each call its deadline; the calls themselves are in the files beside this one.
 
 import { apiKeyOf, errorCodes } from '@actorlog/protocol'
-import type { TopicPartition } from '../consumer/consumer.ts'
+import type { PartitionPosition, TopicPartition } from '../consumer/consumer.ts'
 import type { CallOptions } from '../duration.ts'
 import type { AnyTopic } from '../topic.ts'
 import type { Cluster } from '../wire/cluster.ts'
@@ -29,10 +29,13 @@ import type {
   PartitionTarget,
   QuorumDescription,
   RecordDeletion,
+  RecordRange,
+  RecordTotal,
   ReplicaMove,
   TopicDescription,
   TopicListing,
   TopicRecordCount,
+  TransactionStates,
 } from './admin.ts'
 import {
   expectChanges,
@@ -70,7 +73,7 @@ import {
   describeTopics,
   listTopics,
 } from './topic-calls.ts'
-import { countTopics } from './topic-counts.ts'
+import { countRanges, countTopics } from './topic-counts.ts'
 import type {
   ProducerDescription,
   TransactionDescription,
@@ -84,6 +87,7 @@ import {
   describeTransaction,
   listTransactions,
 } from './transaction-calls.ts'
+import { transactionStates } from './transaction-states.ts'
 
 /** An admin over a cluster. */
 export class KafkaAdmin extends KafkaSecurityAdmin implements Admin {
@@ -140,6 +144,20 @@ export class KafkaAdmin extends KafkaSecurityAdmin implements Admin {
     options: PartialOptions = {},
   ): Promise<TopicRecordCount[]> {
     return await countTopics(this.#calls(options, { onUnavailable: true }), listOf(topics))
+  }
+
+  async countRanges(
+    ranges: readonly RecordRange[],
+    options: CallOptions = {},
+  ): Promise<RecordTotal[]> {
+    return await countRanges(this.#calls(options), ranges)
+  }
+
+  async transactionStates(
+    position: PartitionPosition,
+    options: CallOptions = {},
+  ): Promise<TransactionStates> {
+    return await transactionStates(this.#calls(options), position)
   }
 
   async describeCluster(options: CallOptions = {}): Promise<ClusterDescription> {

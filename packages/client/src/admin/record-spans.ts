@@ -6,7 +6,7 @@ import { fetchApi } from '@actorlog/protocol/client/01-fetch'
 import { placeOf } from '../consumer/assigned.ts'
 import type { TopicPartition } from '../consumer/consumer.ts'
 import { lastVersionWithNames } from '../consumer/fetch-exchange.ts'
-import { FetchedChunk } from '../consumer/fetched-chunk.ts'
+import { type AbortedTransaction, FetchedChunk } from '../consumer/fetched-chunk.ts'
 import { groupBy } from '../group-by.ts'
 import type { BrokerLink } from '../wire/broker-link.ts'
 import type { LeaderAnswer } from '../wire/leader-calls.ts'
@@ -34,12 +34,33 @@ export interface RecordSpan extends TopicPartition, OffsetRun {
   readonly sizeBytes: number
 }
 
-/** One Fetch from the partitions' leader, which does not wait. */
+/** The batches that a read has returned. */
+export interface FetchedSpan extends SpanRead {
+  readonly bytes: Uint8Array
+  /** Null for a read of uncommitted records. */
+  readonly aborted: readonly AbortedTransaction[] | null
+  readonly lastStableOffset: number
+}
+
+/** As `fetchSpans`, with the offsets that hold records. */
 export async function readSpans(
   link: BrokerLink,
   reads: readonly SpanRead[],
   isolation: 'read_committed' | 'read_uncommitted',
 ): Promise<LeaderAnswer<RecordSpan>[]> {
+  return (await fetchSpans(link, reads, isolation)).map(({ bytes, aborted, ...span }) => {
+    const chunk = new FetchedChunk({ ...span, bytes, aborted, end: span.to })
+    const runs = runsIn(chunk)
+    return { ...span, to: Math.min(span.to, chunk.nextOffset), runs, sizeBytes: bytes.length }
+  })
+}
+
+/** One Fetch from the partitions' leader, which does not wait. */
+export async function fetchSpans(
+  link: BrokerLink,
+  reads: readonly SpanRead[],
+  isolation: 'read_committed' | 'read_uncommitted',
+): Promise<LeaderAnswer<FetchedSpan>[]> {
   const isCommitted = isolation === 'read_committed'
   const request = () => ({
     maxWaitMs: 0,
@@ -60,22 +81,10 @@ export async function readSpans(
       const { partitionIndex: partition, errorCode, lastStableOffset } = data
       const read = asked.get(placeOf({ topic, partition }))
       if (read === undefined) return []
-      const { from, to: end } = read
+      const { from, to, bytesMax } = read
       const bytes = (errorCode === errorCodes.NONE ? data.records : null) ?? new Uint8Array(0)
       const aborted = isCommitted ? (data.abortedTransactions ?? []) : null
-      const chunk = new FetchedChunk({ topic, partition, bytes, from, end, aborted })
-      const runs = runsIn(chunk)
-      const to = Math.min(end, chunk.nextOffset)
-      return {
-        topic,
-        partition,
-        errorCode,
-        from,
-        to,
-        runs,
-        lastStableOffset,
-        sizeBytes: bytes.length,
-      }
+      return { topic, partition, errorCode, from, to, bytesMax, bytes, aborted, lastStableOffset }
     }),
   )
 }

@@ -1,7 +1,7 @@
 // Counts the records of whole topics, the way that a group's lag is counted.
 
 import { placeOf } from '../consumer/assigned.ts'
-import type { RecordTotal, TopicRecordCount } from './admin.ts'
+import type { RecordRange, RecordTotal, TopicRecordCount } from './admin.ts'
 import type { Calls } from './calls.ts'
 import { logsOf } from './group-lag.ts'
 import { countRecords, RecordCount } from './record-counts.ts'
@@ -28,6 +28,21 @@ export async function countTopics(
       return totalOf(BigInt(count), count > 0 && (!isExact || log.hasOpenTransaction))
     })
     return { topic, ...sumOf(partitions), partitions }
+  })
+}
+
+/** The records in each range, in the order given. */
+export async function countRanges(
+  calls: Calls,
+  ranges: readonly RecordRange[],
+): Promise<RecordTotal[]> {
+  await calls.find(ranges)
+  const counts = ranges.map((it) => new RecordCount(it, Number(it.from), Number(it.to)))
+  for (const count of counts) count.want(0)
+  await countRecords(calls.cluster, counts, calls.half())
+  return counts.map((log) => {
+    const { count, isExact } = log.from(0)
+    return totalOf(BigInt(count), count > 0 && (!isExact || log.hasOpenTransaction))
   })
 }
 

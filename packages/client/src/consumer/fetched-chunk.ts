@@ -31,6 +31,15 @@ export interface ChunkFields {
 const abortMarker = 0
 const dateMsMax = 8.64e15
 
+/** Whether the control batch at `at` aborts a transaction. */
+export function isAbortMarker(bytes: Uint8Array, at: number): boolean {
+  const marker = new RecordCursor()
+  if (!marker.open(bytes, at) || !marker.next()) return false
+  // int16 version, int16 type
+  const key = marker.key()
+  return key !== null && key.length >= 4 && key[2] === 0 && key[3] === abortMarker
+}
+
 /** A record reader over fetched batches. */
 export class FetchedChunk implements EncodedRecord {
   readonly topic: string
@@ -273,7 +282,7 @@ export class FetchedChunk implements EncodedRecord {
     if (this.#filters) this.#openTransactions(RecordBatch.lastOffset(bytes, at))
     const producerId = RecordBatch.producerId(bytes, at)
     if (RecordBatch.isControl(bytes, at)) {
-      if (this.#filters && this.#isAbort(at)) this.#abortedNow.delete(producerId)
+      if (this.#filters && isAbortMarker(bytes, at)) this.#abortedNow.delete(producerId)
       return true
     }
     return RecordBatch.isTransactional(bytes, at) && this.#abortedNow.has(producerId)
@@ -287,14 +296,6 @@ export class FetchedChunk implements EncodedRecord {
       this.#abortedNow.add(next.producerId)
       this.#abortedSeen += 1
     }
-  }
-
-  #isAbort(at: number): boolean {
-    const marker = new RecordCursor()
-    if (!marker.open(this.#bytes, at) || !marker.next()) return false
-    // int16 version, int16 type
-    const key = marker.key()
-    return key !== null && key.length >= 4 && key[2] === 0 && key[3] === abortMarker
   }
 
   /** A batch that cannot be decompressed here need not be corrupt. */

@@ -10,31 +10,21 @@ import type {
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { ActionDialog, Opener } from '../actions.tsx'
+import { useAddressed } from '../address.ts'
 import { request, withQuery } from '../api.ts'
 import { Chart } from '../chart.tsx'
 import { useCommand } from '../cluster.ts'
-import { atMost, count, link, time } from '../format.ts'
-import {
-  Badge,
-  Card,
-  Empty,
-  Field,
-  Heading,
-  Loaded,
-  Pager,
-  Search,
-  Stats,
-  Table,
-  useFields,
-} from '../parts.tsx'
+import { atMost, count, link, plural, time } from '../format.ts'
+import { Badge, Card, Empty, Heading, Loaded, Pager, Search, Stats, Table } from '../parts.tsx'
 import { usePolled } from '../polling.ts'
+import { Reset } from './group-reset.tsx'
 
 export function GroupsPage({ name }: { name?: string }): VNode {
   return name === undefined ? <GroupList /> : <Group group={name} />
 }
 
 function GroupList(): VNode {
-  const [search, setSearch] = useState('')
+  const [search, setSearch] = useAddressed('search')
   const [page, setPage] = useState(0)
   const groups = usePolled<Page<GroupSummary>>(
     withQuery('/v1/console/groups', { search, page }),
@@ -65,7 +55,7 @@ function GroupList(): VNode {
                       </td>
                       <td>{it.type}</td>
                       <td class="number">{count(it.members)}</td>
-                      <td class="number">{count(it.lag)}</td>
+                      <td class="number">{atMost(it.lag, it.isLagUpperBound)}</td>
                     </tr>
                   ))}
                 </Table>
@@ -167,7 +157,7 @@ function Transactions(): VNode {
 function Group({ group }: { group: string }): VNode {
   const [page, setPage] = useState(0)
   const polled = usePolled<GroupView>(withQuery('/v1/console/group', { group, page }), 2000)
-  const topics = [...new Set(polled.data?.offsets.items.map(({ topic }) => topic))]
+  const topics = polled.data?.topics ?? []
   return (
     <>
       <Heading
@@ -195,7 +185,10 @@ function Group({ group }: { group: string }): VNode {
                 ['State', it.state],
                 ['Type', it.type],
                 ['Coordinator', `Broker ${it.coordinator}`],
-                ['Lag in records', count(it.lag)],
+                [
+                  'Lag in records',
+                  it.lag === null ? 'unknown' : atMost(it.lag, it.isLagUpperBound),
+                ],
                 ['Lag in seconds', count(it.lag === null ? null : it.lagSeconds.at(-1)?.[1])],
               ]}
             />
@@ -230,7 +223,13 @@ function Group({ group }: { group: string }): VNode {
               )}
             </Card>
             <Card title="Offsets">
-              <Table columns={['Topic', '#Partition', '#Committed', '#End', '#Lag']}>
+              {it.uncommitted > 0 && (
+                <p>
+                  Nothing is committed in {plural(it.uncommitted, 'partition')}, so all records
+                  there count as lag.
+                </p>
+              )}
+              <Table columns={['Topic', '#Partition', '#Committed', '#End', '#Lag', '']}>
                 {it.offsets.items.map((offset) => (
                   <tr key={`${offset.topic}/${offset.partition}`}>
                     <td class="text">
@@ -239,7 +238,16 @@ function Group({ group }: { group: string }): VNode {
                     <td class="number">{offset.partition}</td>
                     <td class="number">{count(offset.committed)}</td>
                     <td class="number">{count(offset.logEndOffset)}</td>
-                    <td class="number">{count(offset.lag)}</td>
+                    <td class="number">{atMost(offset.lag, offset.isLagUpperBound)}</td>
+                    <td class="number">
+                      <Opener
+                        label="Move"
+                        class="quiet"
+                        dialog={(close) => (
+                          <Reset group={group} topics={topics} only={offset} onClose={close} />
+                        )}
+                      />
+                    </td>
                   </tr>
                 ))}
               </Table>
@@ -249,54 +257,6 @@ function Group({ group }: { group: string }): VNode {
         )}
       </Loaded>
     </>
-  )
-}
-
-function Reset({
-  group,
-  topics,
-  onClose,
-}: {
-  group: string
-  topics: readonly string[]
-  onClose: () => void
-}): VNode {
-  const [form, field] = useFields({ topic: '', to: 'Start', offset: '0', time: '' })
-  const date = new Date(form.time)
-  const places: Record<string, [unknown, ...string[]]> = {
-    End: ['latest', '--to', 'end'],
-    Offset: [{ offset: form.offset }, '--to-offset', form.offset],
-    Time: [{ timestamp: date.getTime() }, '--to', date.toJSON() ?? 'TIME'],
-  }
-  const [to, ...flags] = places[form.to] ?? ['earliest', '--to', 'start']
-  const command = useCommand()(
-    'group seek',
-    [group],
-    [...flags, ...(form.topic ? ['--topics', form.topic] : []), '--execute'],
-  )
-  const run = (): Promise<unknown> =>
-    request('POST', '/v1/console/group/seek', { group, to, topic: form.topic || undefined })
-  return (
-    <ActionDialog
-      title="Reset offsets"
-      label="Reset"
-      isDangerous
-      onClose={onClose}
-      command={command}
-      run={run}
-    >
-      <Field label="Topic" placeholder="all" suggestions={topics} {...field('topic')} />
-      <div class="row">
-        <Field label="Move to" choices={['Start', 'End', 'Offset', 'Time']} {...field('to')} />
-        {form.to === 'Offset' && (
-          <Field label="Offset" kind="number" required {...field('offset')} />
-        )}
-        {form.to === 'Time' && (
-          <Field label="Local time" kind="datetime-local" required {...field('time')} />
-        )}
-      </div>
-      <p>The group must have no members.</p>
-    </ActionDialog>
   )
 }
 

@@ -43,7 +43,12 @@ export function MapPage(): VNode {
           ['Partitions', count(cluster.partitions)],
           ['Under-replicated', count(underReplicated), underReplicated ? 'warn' : 'plain'],
           ['Offline', count(offline), offline ? 'bad' : 'plain'],
-          ['Records/s', count(brokers.reduce((sum, it) => sum + it.recordsPerSecond, 0))],
+          [
+            'Records/s',
+            count(
+              cluster.hasRates ? brokers.reduce((sum, it) => sum + it.recordsPerSecond, 0) : null,
+            ),
+          ],
         ]}
       />
       <div class="split">
@@ -78,7 +83,7 @@ function Diagram(props: {
   selected: readonly number[]
   onSelect: (ids: number[]) => void
 }): VNode {
-  const { brokers, controllerId } = useCluster()
+  const { brokers, controllerId, hasRates } = useCluster()
   const size = brokers.length
   const scale = Math.min(1, 5.5 / size)
   const nodes = brokers.map((broker, index) => {
@@ -159,7 +164,9 @@ function Diagram(props: {
           </text>
           <text y={12}>leads {count(broker.leads)}</text>
           <text y={28} class="state">
-            {broker.state === 'running' ? `${count(broker.recordsPerSecond)}/s` : broker.state}
+            {broker.state === 'running'
+              ? `${count(hasRates ? broker.recordsPerSecond : null)}/s`
+              : broker.state}
           </text>
         </g>
       ))}

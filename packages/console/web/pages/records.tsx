@@ -1,44 +1,43 @@
-// Records: tail, seek, filter, produce and export.
+// Records: tail, seek, search, produce and export.
 
-import type { DecodedView, Page, RecordPage, RecordView } from '@actorlog/console'
+import type { RecordPage, RecordView } from '@actorlog/console'
 import type { VNode } from 'preact'
 import { useMemo, useState } from 'preact/hooks'
-import { ActionDialog, Opener } from '../actions.tsx'
-import { request, withQuery } from '../api.ts'
-import { bytesText } from '../bytes.ts'
+import { Opener } from '../actions.tsx'
+import { addressed, setAddress, useAddressed } from '../address.ts'
+import { request } from '../api.ts'
 import { useCommand } from '../cluster.ts'
-import {
-  count,
-  download,
-  expectHeaders,
-  link,
-  pairsOf,
-  plural,
-  shellWord,
-  time,
-} from '../format.ts'
-import { Card, Check, Command, Empty, Field, Heading, Loaded, Table, useFields } from '../parts.tsx'
+import { count, download, link, plural, time } from '../format.ts'
+import { Card, Check, Command, Empty, Field, Heading, Loaded, useFields } from '../parts.tsx'
 import { useLoaded, usePolled } from '../polling.ts'
+import { Produce } from './produce.tsx'
 import { ChooseProto, protoFlags, storedProto } from './protobuf.tsx'
+import {
+  addressedForm,
+  addressOf,
+  FORMATS,
+  type Form,
+  formatFlags,
+  queryOf,
+  STARTS,
+  TAIL_MAX,
+  TRANSACTIONS,
+} from './record-query.ts'
+import { SearchStatus, useSearch } from './record-search.tsx'
+import { RecordDetail, RecordTable, type Showing, useCurrentStates } from './record-table.tsx'
 import { Resend } from './resend.tsx'
 
 /** The topics of the schema registry, of other tools, and of entities, workflows and processors. */
 const INTERNAL =
   /^_|^entity\..+\.(inbox|changelog|replies|dead-letters(-done)?)$|-(changelog|repartition)$/
-const TAIL_MAX = 100
-const CELL_CHARACTERS = 300
-const DETAIL_CHARACTERS = 60_000
-const blank = {
-  partition: '',
-  from: 'Newest',
-  offset: '0',
-  time: '',
-  key: '',
-  value: '',
-  header: '',
+const NO_MATCH = {
+  searching: 'No match yet',
+  stopped: 'No match so far',
+  full: 'No match so far',
+  partial: 'No match in the partitions that respond',
+  complete: 'No match',
 }
-
-type Form = typeof blank & { topic: string }
+const VIEWS = ['JSON', 'Text', 'Hex']
 
 export function RecordsPage({ name }: { name?: string }): VNode {
   const topics = usePolled<string[]>(
@@ -65,22 +64,35 @@ export function RecordsPage({ name }: { name?: string }): VNode {
 }
 
 function Browser({ first, names }: { first: string; names: readonly string[] }): VNode {
-  const [form, field] = useFields<keyof Form>({ ...blank, topic: first })
+  const [form, field] = useFields<keyof Form>(addressedForm(first))
   const [applied, apply] = useState(form)
+  const [linked, setLinked] = useState(addressed('record'))
   const [cursors, setCursors] = useState<readonly RecordPage['cursor'][]>([])
   const [isLive, setLive] = useState(true)
   const [frozen, setFrozen] = useState<RecordPage>()
-  const [view, setView] = useState('JSON')
+  const [view, setView] = useAddressed('view', VIEWS)
+  const [keysAs, setKeysAs] = useAddressed('keys', FORMATS)
+  const [valuesAs, setValuesAs] = useAddressed('values', FORMATS)
   const [resent, setResent] = useState<RecordView>()
-  const [choices, setChoices] = useState(0)
-  const proto = useMemo(() => storedProto(applied.topic), [applied.topic, choices])
-  const { body, flags } = queryOf(applied)
+  const [attempt, setAttempt] = useState(0)
+  const proto = useMemo(() => storedProto(applied.topic), [applied.topic, attempt])
+  const [keyFormat, valueFormat] = [keysAs, valuesAs].map((it) =>
+    it === FORMATS[0] ? undefined : it,
+  )
+  const decoding = { proto, keyFormat, valueFormat }
+  const { body, flags, isSearch } = queryOf(applied)
   const isNewest = applied.from === 'Newest'
+  const canFollow = isNewest && applied.until === ''
   const cursor = cursors.at(-1)
-  const read = async (previous?: RecordPage): Promise<RecordPage> => {
+  const asked = useMemo(
+    () => JSON.stringify({ ...body, ...decoding, cursor }),
+    [applied, proto, keysAs, valuesAs, cursor],
+  )
+  const read = async (previous?: RecordPage): Promise<RecordPage | undefined> => {
+    if (isSearch) return undefined
     const page = await request<RecordPage>('POST', '/v1/console/records/read', {
       ...body,
-      proto,
+      ...decoding,
       cursor: isNewest ? previous?.cursor : cursor,
     })
     if (!isNewest || previous === undefined) return page
@@ -90,22 +102,41 @@ function Browser({ first, names }: { first: string; names: readonly string[] }):
       scanned: previous.scanned + page.scanned,
     }
   }
-  const loaded = useLoaded(
-    JSON.stringify([body, cursor, choices]),
+  const browsed = useLoaded<RecordPage | undefined>(
+    `${attempt} ${asked}`,
     read,
-    isNewest && isLive ? 1000 : Infinity,
+    isNewest && isLive && !isSearch ? 1000 : Infinity,
   )
-  const page = frozen ?? loaded.data
+  const search = useSearch(isSearch ? asked : undefined, attempt, isNewest, canFollow && isLive)
+  const page = isSearch
+    ? search.data && { ...search.data, hasMore: search.data.state === 'full' }
+    : (frozen ?? browsed.data)
   const follow = (on: boolean): void => {
     setLive(on)
     setFrozen(on ? undefined : page)
   }
+  const path = link('records', applied.topic)
+  /** A choice that takes effect at once. */
+  const choose =
+    (set: (value: string) => void) =>
+    (value: string): void => {
+      setAddress({}, { path })
+      set(value)
+      if (set !== setView) follow(true)
+    }
   const submit = (event: Event): void => {
     event.preventDefault()
+    setAddress(
+      { ...addressOf(form), record: '' },
+      { path: link('records', form.topic), isNewEntry: true },
+    )
     apply(form)
+    setLinked(undefined)
     setCursors([])
+    setAttempt(attempt + 1)
     follow(true)
   }
+  const showing: Showing = { view, decoding, onResend: setResent }
   const save = (): void =>
     download(
       `${applied.topic}.ndjson`,
@@ -132,7 +163,7 @@ function Browser({ first, names }: { first: string; names: readonly string[] }):
               topic={applied.topic}
               onClose={close}
               onChosen={() => {
-                setChoices(choices + 1)
+                setAttempt(attempt + 1)
                 follow(true)
               }}
             />
@@ -154,39 +185,58 @@ function Browser({ first, names }: { first: string; names: readonly string[] }):
           <div class="row wrap">
             <Field label="Topic" required suggestions={names} {...field('topic')} />
             <Field label="Partition" kind="number" placeholder="all" {...field('partition')} />
-            <Field
-              label="From"
-              choices={['Newest', 'Oldest', 'Offset', 'Time']}
-              {...field('from')}
-            />
+            <Field label="From" choices={STARTS} {...field('from')} />
             {form.from === 'Offset' && (
               <Field label="Offset" kind="number" required {...field('offset')} />
             )}
             {form.from === 'Time' && (
               <Field label="Local time" kind="datetime-local" required {...field('time')} />
             )}
+            <Field label="Until" kind="datetime-local" {...field('until')} />
+            <Field label="Transactions" choices={TRANSACTIONS} {...field('transactions')} />
+          </div>
+          <div class="row wrap">
+            <Field label="Any text" placeholder="in key, value or header" {...field('text')} />
             <Field label="Key matches" placeholder="cart-*" {...field('key')} />
             <Field label="Value contains" {...field('value')} />
             <Field label="Header" placeholder="name=glob" {...field('header')} />
+            <Field label="Field" placeholder="customer.id=42" {...field('field')} />
             <button type="submit">Read</button>
           </div>
           <Command
-            text={useCommand()('consume', [applied.topic], [...flags, ...protoFlags(proto)])}
+            text={useCommand()(
+              'consume',
+              [applied.topic],
+              [...flags, ...formatFlags(decoding), ...protoFlags(proto)],
+            )}
           />
         </form>
       </Card>
+      {linked !== undefined && <Linked topic={applied.topic} place={linked} showing={showing} />}
       <Card
         title={<bdi>{applied.topic}</bdi>}
         tools={
           <>
-            {isNewest && <Check label="Live" value={isLive} onValue={follow} />}
+            {canFollow && <Check label="Live" value={isLive} onValue={follow} />}
+            <Field
+              label="Show keys as"
+              choices={FORMATS}
+              value={keysAs}
+              onValue={choose(setKeysAs)}
+            />
+            <Field
+              label="Show values as"
+              choices={FORMATS}
+              value={valuesAs}
+              onValue={choose(setValuesAs)}
+            />
             <span class="segments">
-              {['JSON', 'Text', 'Hex'].map((it) => (
+              {VIEWS.map((it) => (
                 <button
                   key={it}
                   type="button"
                   aria-pressed={it === view}
-                  onClick={() => setView(it)}
+                  onClick={() => choose(setView)(it)}
                 >
                   {it}
                 </button>
@@ -195,7 +245,10 @@ function Browser({ first, names }: { first: string; names: readonly string[] }):
           </>
         }
       >
-        <Loaded of={{ ...loaded, data: page }}>
+        {isSearch && (
+          <SearchStatus search={search} form={applied} isLaterPage={cursor !== undefined} />
+        )}
+        <Loaded of={{ error: (isSearch ? search : browsed).error, data: page }}>
           {({ records, notes, scanned, hasMore, cursor: next }) => (
             <>
               {notes.map((note) => (
@@ -205,26 +258,21 @@ function Browser({ first, names }: { first: string; names: readonly string[] }):
               ))}
               {records.length === 0 ? (
                 <Empty
-                  title={
-                    scanned > 0 ? `None of ${plural(scanned, 'record')} matches` : 'No records here'
-                  }
+                  title={isSearch ? NO_MATCH[search.data?.state ?? 'searching'] : 'No records here'}
                 >
-                  {isNewest
-                    ? 'New records appear as they arrive.'
-                    : hasMore && 'Next searches further.'}
+                  {canFollow &&
+                    isLive &&
+                    search.data?.state !== 'stopped' &&
+                    'New records appear as they arrive.'}
+                  {applied.until !== '' &&
+                    ' If records were written out of the order of their times, search without Until.'}
                 </Empty>
               ) : (
-                <Table columns={['Time', '#Partition', '#Offset', 'Key', 'Value']}>
-                  {(isNewest ? records.toReversed() : records).map((it) => (
-                    <Row
-                      key={`${it.partition}/${it.offset}`}
-                      record={it}
-                      view={view}
-                      onOpen={() => isNewest && follow(false)}
-                      onResend={() => setResent(it)}
-                    />
-                  ))}
-                </Table>
+                <RecordTable
+                  records={isNewest ? records.toReversed() : records}
+                  showing={showing}
+                  onOpen={() => isNewest && follow(false)}
+                />
               )}
               <div class="footer">
                 <span>
@@ -257,197 +305,36 @@ function Browser({ first, names }: { first: string; names: readonly string[] }):
   )
 }
 
-/** The request, and the flags of `consume` that read the same. */
-function queryOf(form: Form): { body: object; flags: string[] } {
-  const { topic, partition, offset, key, header } = form
-  const timestamp = new Date(form.time).getTime()
-  const places: Record<string, [unknown, ...string[]]> = {
-    Oldest: ['oldest'],
-    Offset: [{ offset }, '-o', offset],
-    Time: [{ timestamp }, '-o', `@${timestamp}`],
-  }
-  const [from, ...flags] = places[form.from] ?? ['newest', '--tail', String(TAIL_MAX)]
-  const value = form.value && `*${form.value.replace(/[*?\\]/g, '\\$&')}*`
-  const given = {
-    '-p': partition,
-    '--filter-key': key,
-    '--filter-value': value,
-    '--filter-header': header,
-  }
-  const filter = {
-    filterKey: key || undefined,
-    filterValue: value || undefined,
-    filterHeader: header ? [header] : undefined,
-  }
-  return {
-    body: { topic, from, filter, partition: partition === '' ? undefined : Number(partition) },
-    flags: [
-      ...flags,
-      ...Object.entries(given)
-        .filter(([, word]) => word !== '')
-        .flat(),
-    ],
-  }
-}
-
-function Row({
-  record,
-  view,
-  onOpen,
-  onResend,
-}: {
-  record: RecordView
-  view: string
-  onOpen: () => void
-  onResend: () => void
-}): VNode {
-  const [isOpen, setOpen] = useState(false)
-  const toggle = (): void => {
-    if (!isOpen) onOpen()
-    setOpen(!isOpen)
-  }
-  const whole = (bytes: RecordView['key']): string =>
-    bytesText(bytes, view, DETAIL_CHARACTERS, true)
-  const shown = (bytes: RecordView['key'], decoded?: DecodedView): RecordView['key'] =>
-    view === 'JSON' && decoded && 'json' in decoded ? decoded.json : bytes
-  const [key, value] = [
-    shown(record.key, record.decodedKey),
-    shown(record.value, record.decodedValue),
-  ]
-  const origin = (decoded?: DecodedView): string | undefined =>
-    decoded &&
-    ('error' in decoded
-      ? ` · not decoded: ${decoded.error}`
-      : ` · ${decoded.schemaId === undefined ? decoded.message : `schema ${decoded.schemaId}`}`)
-  return (
-    <>
-      <tr>
-        <td>
-          <button type="button" class="plain" aria-expanded={isOpen} onClick={toggle}>
-            {time(record.timestamp)}
-          </button>
-        </td>
-        <td class="number">{record.partition}</td>
-        <td class="number">{count(record.offset)}</td>
-        <td class={`mono clip key ${record.key === null ? 'muted' : ''}`}>
-          {bytesText(key, view, CELL_CHARACTERS, false)}
-        </td>
-        <td class={`mono clip ${record.value === null ? 'muted' : ''}`}>
-          {bytesText(value, view, CELL_CHARACTERS, false)}
-        </td>
-      </tr>
-      {isOpen && (
-        <tr class="detail">
-          <td colSpan={5}>
-            <h3>Key{origin(record.decodedKey)}</h3>
-            <pre>{whole(key)}</pre>
-            <h3>Value{origin(record.decodedValue)}</h3>
-            <pre>{whole(value)}</pre>
-            {record.headers.length > 0 && <h3>Headers</h3>}
-            {record.headers.slice(0, 100).map(({ key, value }, at) => (
-              <pre key={at}>
-                {key}: {whole(value)}
-              </pre>
-            ))}
-            <p>
-              <button type="button" class="primary" onClick={onResend}>
-                Send again
-              </button>
-            </p>
-          </td>
-        </tr>
-      )}
-    </>
-  )
-}
-
-function Produce({
+/** The record that the address names, wherever it is in the topic. */
+function Linked({
   topic,
-  onClose,
-  onSent,
+  place,
+  showing,
 }: {
   topic: string
-  onClose: () => void
-  onSent: () => void
+  place: string
+  showing: Showing
 }): VNode {
-  const [form, field] = useFields({ key: '', value: '', headers: '', partition: '' })
-  const [isTombstone, setTombstone] = useState(false)
-  const search = `${topic}-`
-  const subjects = useLoaded<Page<string> | undefined>(
-    search,
-    // Without a registry that answers, there are no subjects to offer.
-    () =>
-      request<Page<string>>('GET', withQuery('/v1/console/subjects', { search })).catch(
-        () => undefined,
-      ),
+  const [partition, offset] = place.split(':')
+  const body = { topic, partition: Number(partition), offset, ...showing.decoding }
+  const loaded = useLoaded<RecordView>(
+    JSON.stringify(body),
+    () => request('POST', '/v1/console/records/get', body),
     Infinity,
-  ).data?.items
-  const [typed, setTyped] = useState<{ key?: string; value?: string }>({})
-  const subjectOf = (part: 'key' | 'value'): string | undefined =>
-    (typed[part] ?? subjects?.find((it) => it === search + part)) || undefined
-  const [keySubject, valueSubject] = [subjectOf('key'), subjectOf('value')]
-  const headers = pairsOf(form.headers)
-  const record = {
-    key: form.key || null,
-    value: isTombstone ? null : form.value,
-    partition: form.partition ? Number(form.partition) : undefined,
-  }
-  const line = valueSubject ? record.value?.replace(/\s*[\r\n]\s*/g, ' ') : record.value
-  const isOneLine = /^[^\r\n]+$/.test(line ?? '')
-  const input = isOneLine ? (line ?? '') : JSON.stringify({ key: record.key, value: record.value })
-  const flags = [
-    ...(isOneLine ? (form.key ? ['-k', form.key] : []) : ['--ndjson']),
-    ...(keySubject ? ['--key-schema', keySubject] : []),
-    ...(valueSubject ? ['--schema', valueSubject] : []),
-    ...(form.partition ? ['-p', form.partition] : []),
-    ...headers.flatMap((pair) => ['-H', pair.join(':')]),
-  ]
-  const command = `printf '%s\\n' ${shellWord(input)} | ${useCommand()('produce', [topic], flags)}`
-  const run = async (): Promise<void> => {
-    expectHeaders(form.headers)
-    await request('POST', '/v1/console/records', {
-      topic,
-      ...record,
-      headers,
-      keySubject,
-      valueSubject,
-    })
-    onSent()
-  }
+  )
+  const [record] = useCurrentStates(loaded.data ? [loaded.data] : [])
   return (
-    <ActionDialog
-      title="Produce a record"
-      label="Send"
-      onClose={onClose}
-      command={command}
-      run={run}
+    <Card
+      title={`Partition ${partition}, offset ${offset}`}
+      tools={record && <span class="muted">{time(record.timestamp)}</span>}
     >
-      <div class="row">
-        <Field label="Key" placeholder="none" {...field('key')} />
-        <Field label="Partition" kind="number" placeholder="by key" {...field('partition')} />
-      </div>
-      {subjects && (
-        <div class="row">
-          {(['key', 'value'] as const).map((part) => (
-            <Field
-              key={part}
-              label={`Subject of the ${part}`}
-              placeholder="none"
-              suggestions={subjects}
-              value={subjectOf(part) ?? ''}
-              onValue={(it) => setTyped({ ...typed, [part]: it })}
-            />
-          ))}
-        </div>
-      )}
-      {!isTombstone && <Field label="Value" kind="lines" {...field('value')} />}
-      <Check label="Tombstone (null value)" value={isTombstone} onValue={setTombstone} />
-      <Field
-        label="Headers, one per line"
-        kind="lines"
-        placeholder="name=value"
-        {...field('headers')}
-      />
-    </ActionDialog>
+      <Loaded of={{ ...loaded, data: record }}>
+        {(it) => (
+          <div class="detail linked">
+            <RecordDetail record={it} showing={showing} />
+          </div>
+        )}
+      </Loaded>
+    </Card>
   )
 }

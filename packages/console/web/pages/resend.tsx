@@ -26,7 +26,7 @@ const NOTES = { text: '', base64: ' in base64', subject: ' as JSON', proto: ' as
 
 function editable(record: RecordView, part: Part): Editable {
   const [bytes, decoded] = [record[part], part === 'key' ? record.decodedKey : record.decodedValue]
-  if (decoded && 'json' in decoded)
+  if (decoded && 'json' in decoded && decoded.format === undefined)
     return {
       form: decoded.schemaId === undefined ? 'proto' : 'subject',
       text: decoded.json,

@@ -5,15 +5,17 @@ import type {
   Page,
   PartitionView,
   SettingView,
+  SizesView,
   TopicCountView,
   TopicSummary,
 } from '@actorlog/console'
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { ActionDialog, Opener } from '../actions.tsx'
+import { useAddressed } from '../address.ts'
 import { request, withQuery } from '../api.ts'
 import { useCluster, useCommand } from '../cluster.ts'
-import { atMost, count, link, pairsOf } from '../format.ts'
+import { atMost, count, link, pairsOf, size } from '../format.ts'
 import {
   Badge,
   Card,
@@ -49,6 +51,12 @@ function useCounts(topics: readonly string[]): Polled<TopicCountView[]> {
   )
 }
 
+/** The size of a topic with all its replicas, as text. */
+function useTopicSizes(): (topic: string) => string {
+  const { data, error } = usePolled<SizesView>('/v1/console/sizes', 5000)
+  return (topic) => size(error ? undefined : data?.topics.find(({ name }) => name === topic))
+}
+
 function Records({ of }: { of: CountView | undefined }): VNode {
   const why = 'There may be fewer: the log is too long to read it all, or a transaction is open.'
   return (
@@ -59,12 +67,14 @@ function Records({ of }: { of: CountView | undefined }): VNode {
 }
 
 function TopicList(): VNode {
-  const [search, setSearch] = useState('')
+  const [search, setSearch] = useAddressed('search')
   const [internal, setInternal] = useState(false)
   const [page, setPage] = useState(0)
   const topics = usePolled<Page<TopicSummary>>(withQuery(PATH, { search, internal, page }), 2000)
   const counts = useCounts(topics.data?.items.map(({ name }) => name) ?? [])
-  const hasRates = useCluster().externalFlags === undefined
+  const { externalFlags, hasRates } = useCluster()
+  const isOwn = externalFlags === undefined
+  const sizeOf = useTopicSizes()
   return (
     <>
       <Heading title="Topics">
@@ -98,10 +108,11 @@ function TopicList(): VNode {
                   columns={[
                     'Name',
                     'Health',
+                    '#Size',
                     '#Partitions',
                     '#Replicas',
                     '#Records',
-                    ...(hasRates ? ['#Records/s'] : []),
+                    ...(isOwn ? ['#Records/s'] : []),
                   ]}
                 >
                   {shown.items.map((it) => (
@@ -118,12 +129,15 @@ function TopicList(): VNode {
                           <Badge tone="good">in sync</Badge>
                         )}
                       </td>
+                      <td class="number">{sizeOf(it.name)}</td>
                       <td class="number">{count(it.partitions)}</td>
                       <td class="number">{it.replicas}</td>
                       <td class="number">
                         <Records of={counts.data?.find(({ topic }) => topic === it.name)} />
                       </td>
-                      {hasRates && <td class="number">{count(it.recordsPerSecond)}</td>}
+                      {isOwn && (
+                        <td class="number">{count(hasRates ? it.recordsPerSecond : null)}</td>
+                      )}
                     </tr>
                   ))}
                 </Table>
@@ -143,6 +157,7 @@ function Topic({ topic }: { topic: string }): VNode {
     withQuery('/v1/console/partitions', { topic, page }),
   )
   const total = partitions.data?.total ?? 0
+  const sizeOf = useTopicSizes()
   const [counted] = useCounts([topic]).data ?? []
   return (
     <>
@@ -175,7 +190,7 @@ function Topic({ topic }: { topic: string }): VNode {
         title="Partitions"
         tools={
           <span class="muted">
-            Records: <Records of={counted} /> · Filled replicas are in sync
+            Records: <Records of={counted} /> · Size: {sizeOf(topic)} · Filled replicas are in sync
           </span>
         }
       >

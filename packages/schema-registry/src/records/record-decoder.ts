@@ -38,6 +38,8 @@ interface DecoderOptions {
   /** Called for the first framed record. Undefined: there is no registry, so only JSON can be read. */
   readonly registry: () => Promise<RegistryConnection | undefined>
   readonly plain?: PlainParts | undefined
+  /** They read a part instead of any schema: a large number can look framed. */
+  readonly readers?: { readonly [Name in Part]?: ((bytes: Uint8Array) => Decoded) | undefined }
   readonly timeoutMs: number
   readonly signal?: AbortSignal
   /** Makes a failure of the registry the error of that record and of later ones. Left out: it is thrown. */
@@ -64,10 +66,13 @@ export class RecordDecoder {
   decode(record: Content, parts: readonly Part[] = PARTS): DecodedParts | Promise<DecodedParts> {
     const decoded: { [Name in Part]?: Decoded } = {}
     for (const part of parts) {
-      const frame = frameIn(record, part)
+      const [reader, bytes] = [this.#options.readers?.[part], record[part]]
+      if (bytes === null) continue
+      const frame = reader === undefined ? frameIn(record, part) : undefined
       if (frame === undefined) {
-        const [plain, bytes] = [this.#options.plain?.[part], record[part]]
-        if (plain !== undefined && bytes !== null) decoded[part] = decodedPlain(plain, bytes)
+        const plain = this.#options.plain?.[part]
+        if (reader !== undefined) decoded[part] = reader(bytes)
+        else if (plain !== undefined) decoded[part] = decodedPlain(plain, bytes)
         continue
       }
       if (frame === 'malformed') {

@@ -8,10 +8,17 @@ import type {
 } from '@actorlog/client'
 import { ActorlogError } from '@actorlog/client'
 import type { Command } from 'commander'
+import { sizesOf } from '../../library/operations/sizes.ts'
+import {
+  livenessOf,
+  warnIfStale,
+  withoutUnfenced,
+} from '../../library/operations/stale-metadata.ts'
 import { mayBeOutage, type PartialAnswer } from '../../library/operations/unavailable.ts'
 import { jsonLine } from '../../library/text/json.ts'
 import { plural } from '../../library/text/plural.ts'
 import { printable } from '../../library/text/printable.ts'
+import { allTopics } from '../../library/topics/all-topics.ts'
 import type { Warn } from '../../library/warn.ts'
 import { CommandError } from '../command-error.ts'
 import type { RunFile } from '../control/run-file.ts'
@@ -19,11 +26,10 @@ import { exitCodes } from '../exit-codes.ts'
 import { command, type Globals, globalsOf, wholeNumber, withGlobals } from '../globals.ts'
 import type { Io } from '../io.ts'
 import { type Endpoint, endpointsOf } from '../listeners/endpoints.ts'
-import { table } from '../output/table.ts'
+import { sizeCell, table } from '../output/table.ts'
 import { warner } from '../output/warning.ts'
 import { withPartialAnswer } from '../partial-answer.ts'
 import { withClient } from '../session.ts'
-import { livenessOf, warnIfStale, withoutUnfenced } from '../stale-metadata.ts'
 import { brokerChangeCommands } from './broker-changes.ts'
 
 const SETTINGS_MS = 5_000
@@ -42,9 +48,11 @@ interface BrokerShare extends BrokerDescription {
 export function brokerCommand(io: Io): Command {
   const broker = withGlobals(command('broker', 'brokers: list, describe, add, drain, remove'))
   broker.action((options: Record<string, unknown>) => list(io, globalsOf(options)))
-  const listing = withGlobals(command('list', 'list brokers')).action(
-    (_own: object, its: Command) => list(io, globalsOf(its.optsWithGlobals())),
-  )
+  const listing = withGlobals(command('list', 'list brokers'))
+    .option('--sizes', 'show the size of their logs instead, and the free space')
+    .action((own: { sizes?: true }, its: Command) =>
+      (own.sizes ? listSizes : list)(io, globalsOf(its.optsWithGlobals())),
+    )
   const describing = withGlobals(
     command('describe', 'show the partitions of a broker, and settings that are not defaults'),
   )
@@ -86,6 +94,23 @@ async function list(io: Io, globals: Globals): Promise<void> {
     ])
     const heads = ['ID', 'ADDRESS', 'RACK', 'LEADS', 'REPLICAS', 'BEHIND', 'CONTROLLER']
     io.stdout.write(table(heads, rows, io.stdout.columns))
+  })
+}
+
+async function listSizes(io: Io, globals: Globals): Promise<void> {
+  await withPartialAnswer(io, globals, async ({ admin }, partial) => {
+    const { brokers } = await sizesOf(admin, partial.values())
+    const all = [...brokers].map(([id, it]) => ({
+      id,
+      ...it,
+      topics: Object.fromEntries(it.topics),
+    }))
+    const rows = all.map((it) => [it.id, sizeCell(it), it.freeBytes ?? '-'])
+    io.stdout.write(
+      globals.json
+        ? all.map((it) => jsonLine(it)).join('')
+        : table(['ID', 'BYTES', 'FREE-BYTES'], rows),
+    )
   })
 }
 
@@ -149,9 +174,7 @@ async function shares(
 ): Promise<{ brokers: BrokerShare[]; topics: TopicDescription[] }> {
   const endsAt = performance.now() + timeout
   const { brokers, controllerId } = await admin.describeCluster({ timeout })
-  const names = (await admin.listTopics({ internal: true, timeout })).map(({ name }) => name)
-  const described =
-    names.length === 0 ? [] : await admin.describeTopics(names, { timeout, offsets: false })
+  const described = await allTopics(admin, { internal: true, timeout })
   const liveness = await livenessOf(admin, endsAt - performance.now())
   warnIfStale(warn, liveness)
   const topics = described.map((topic) => ({

@@ -2,13 +2,14 @@
 
 import type { Admin, ConfigResource } from '@actorlog/client'
 import type { Command } from 'commander'
+import { changesOf } from '../../library/operations/settings.ts'
 import { usageError } from '../command-error.ts'
 import { runningClusters } from '../control/run-file.ts'
 import { command, globalsOf, repeated, wholeNumber, withGlobals } from '../globals.ts'
 import type { Io } from '../io.ts'
+import { showSettings } from '../output/settings-table.ts'
 import { warner } from '../output/warning.ts'
 import { withClient } from '../session.ts'
-import { changesOf, showSettings } from '../settings.ts'
 
 type Options = Record<string, unknown>
 

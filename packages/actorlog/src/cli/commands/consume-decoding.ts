@@ -8,11 +8,13 @@ import {
   RecordDecoder,
 } from '@actorlog/schema-registry/record-decoder'
 import { partitionName } from '../../library/partitions/partition-name.ts'
+import { type Formats, readersOf } from '../../library/records/deserializers.ts'
 import {
   type FilterOptions,
   filteredParts,
   type RecordFilter,
   recordFilter,
+  Unparsed,
 } from '../../library/records/record-filter.ts'
 import type { RawConsumedRecord } from '../../library/records/record-line.ts'
 import { plural } from '../../library/text/plural.ts'
@@ -30,6 +32,7 @@ const OPTIONAL_LOOKUP_MS = 5_000
 
 /** The flags of `consume` that decide about decoding. */
 export type DecodingFlags = FilterOptions &
+  Formats &
   ProtoFlags & {
     readonly schemaRegistry?: string
     readonly decode?: true
@@ -50,12 +53,14 @@ export class RecordSelector {
   readonly #findRegistry: () => ReturnType<typeof findRegistry>
   readonly #timeoutMs: number
   readonly #isRequired: boolean
-  readonly #printsDecoded: boolean
+  /** The parts that are printed decoded, and those of them that a format reads. */
+  readonly #printed: readonly Part[]
+  readonly #formatted: readonly Part[]
   readonly #plain: PlainParts | undefined
   /** Whether decoding was asked for, so that a record that stays bytes is a failure. */
   readonly #mustDecode: boolean
   readonly #parts: readonly Part[]
-  readonly #unparsed = { count: 0, first: '' }
+  readonly #unparsed = new Unparsed()
   #undecoded = 0
   #decoder: RecordDecoder | undefined
 
@@ -66,16 +71,16 @@ export class RecordSelector {
     this.#flags = flags
     this.#warn = warner(io, globals)
     this.#plain = plainPartsOf(flags, this.#warn)
-    this.#mustDecode = decode || this.#plain !== undefined
-    let last: RawConsumedRecord | undefined
-    this.#filter = recordFilter(flags, this.#warn, (record, reason) => {
-      if (record !== last) this.#unparsed.count += 1
-      this.#unparsed.first ||= `${placeOf(record)}: ${reason}`
-      last = record
-    })
+    const formatted = PARTS.filter((part) => flags[`${part}Format`] !== undefined)
+    if (flags.raw && formatted.length > 0)
+      throw usageError(`choose either --raw or --${formatted[0]}-format`)
+    const decodesAll = decode || this.#plain !== undefined
+    this.#mustDecode = decodesAll || formatted.length > 0
+    this.#filter = recordFilter(flags, this.#warn, this.#unparsed)
     const isExact = flags.raw || globals.json || flags.envelope || flags.format !== undefined
-    this.#printsDecoded = !flags.metaOnly && (this.#mustDecode || !isExact)
-    this.#parts = this.#printsDecoded ? PARTS : filteredParts(flags)
+    this.#formatted = formatted
+    this.#printed = flags.metaOnly ? [] : decodesAll || !isExact ? PARTS : formatted
+    this.#parts = [...new Set([...this.#printed, ...filteredParts(flags)])]
     this.#isRequired = decode || url !== undefined || filteredParts(flags).length > 0
     this.#timeoutMs = this.#isRequired ? globals.timeoutMs : OPTIONAL_LOOKUP_MS
     this.#findRegistry = () =>
@@ -91,6 +96,7 @@ export class RecordSelector {
     this.#decoder = new RecordDecoder({
       registry: async () => found ?? (await this.#findRegistry()),
       plain: this.#plain,
+      readers: readersOf(this.#flags),
       timeoutMs: this.#timeoutMs,
       signal,
       failed: this.#isRequired
@@ -109,8 +115,8 @@ export class RecordSelector {
 
   #selected(record: RawConsumedRecord, decoded: DecodedParts): Selection {
     if (this.#filter?.(record, decoded) === false) return undefined
-    if (!this.#printsDecoded) return {}
-    for (const part of PARTS) {
+    if (this.#printed.length === 0) return {}
+    for (const part of this.#printed) {
       const it = decoded[part]
       if (it === undefined || !('error' in it)) continue
       if (this.#undecoded++ === 0) {
@@ -124,14 +130,13 @@ export class RecordSelector {
       }
       break
     }
-    return this.#decoder?.hasRegistry || this.#plain ? decoded : {}
+    const shown = this.#decoder?.hasRegistry || this.#plain ? this.#printed : this.#formatted
+    return Object.fromEntries(shown.map((part) => [part, decoded[part]]))
   }
 
   /** Says what could not be read, however the command ends. */
   report(): void {
-    const { count, first } = this.#unparsed
-    if (count > 0)
-      this.#warn(`the filter could not parse ${plural(count, 'record')}, first ${first}`)
+    if (this.#unparsed.text !== undefined) this.#warn(this.#unparsed.text)
     if (this.#undecoded > 1 && !this.#mustDecode) this.#warn(this.#undecodedText())
   }
 
@@ -145,7 +150,7 @@ export class RecordSelector {
   }
 
   #undecodedText(): string {
-    return `${plural(this.#undecoded, 'record')} ${this.#plain ? '' : 'looked framed and '}could not be decoded`
+    return `${plural(this.#undecoded, 'record')} ${this.#plain || this.#formatted.length > 0 ? '' : 'looked framed and '}could not be decoded`
   }
 }
 

@@ -1,19 +1,23 @@
-// `actorlog consume`: prints a topic's records, for people or for programs.
-
-import { setTimeout } from 'node:timers/promises'
-import { ActorlogError, type Client, type Consumer, type TopicPartition } from '@actorlog/client'
-import { type DecodedParts, decodedJson, withText } from '@actorlog/schema-registry/record-decoder'
+import type { Client } from '@actorlog/client'
+import {
+  type DecodedParts,
+  decodedJson,
+  decodedText,
+  withText,
+} from '@actorlog/schema-registry/record-decoder'
 import { type Command, Option } from 'commander'
-import { noPartition } from '../../library/partitions/no-partition.ts'
 import { partitionName } from '../../library/partitions/partition-name.ts'
+import { FORMATS } from '../../library/records/deserializers.ts'
 import { type OffsetRange, offsetRanges } from '../../library/records/offset-range.ts'
-import { isEmptyRange, watchEnds } from '../../library/records/read-bounds.ts'
+import { PartitionBounds } from '../../library/records/partition-bounds.ts'
+import { placesOf, readRecords } from '../../library/records/read-records.ts'
 import {
   kcatLine,
   printDecoded,
   type RawConsumedRecord,
   recordFields,
 } from '../../library/records/record-line.ts'
+import { type TransactionMark, transactionMarks } from '../../library/records/transaction-marks.ts'
 import { jsonLine, prettyJson } from '../../library/text/json.ts'
 import { count as counted, plural } from '../../library/text/plural.ts'
 import { printableJson } from '../../library/text/printable.ts'
@@ -24,7 +28,6 @@ import { command, type Globals, globalsOf, repeated, wholeNumber, withGlobals } 
 import { type Io, written } from '../io.ts'
 import { warner } from '../output/warning.ts'
 import { incomplete } from '../partial-answer.ts'
-import { PartitionBounds } from '../records/partition-bounds.ts'
 import { recordFormat } from '../records/record-format.ts'
 import { withProtoFlags } from '../schemas/proto-flags.ts'
 import { registryUrlOption } from '../schemas/registry-flags.ts'
@@ -49,13 +52,12 @@ type Options = DecodingFlags &
     readonly tail?: string
     readonly regex?: true
     readonly readCommitted?: true
+    readonly markTransactions?: true
     readonly isolationLevel?: Isolation
   }
-type RawConsumer = Consumer<Uint8Array | null, Uint8Array | null>
 
 /** How long a command with an end waits for a missing leader. By then the controller has fenced a silent broker. */
 const LEADER_WAIT_MS = 10_000
-const LOOK_AGAIN_MS = 250
 
 export function consumeCommand(io: Io): Command {
   const made = withGlobals(command('consume', 'read records from topics'), { isEndless: true })
@@ -86,11 +88,18 @@ export function consumeCommand(io: Io): Command {
     .option('-e, --exit', 'stop at the current end of the topics')
     .option('--tail <count>', 'start this many records before the end of each partition')
     .option('-r, --regex', 'the topics are regular expressions, matched once at the start')
+    .option('--filter-text <text>', 'only records with this text in the key, the value or a header')
     .option('--filter-key <glob>', "only records whose whole key matches, such as 'cart-*'")
     .option('--filter-value <glob>', "only records whose whole value matches, such as '*error*'")
     .option(
       '--filter-header <name=glob>',
       'only records with such a header (repeatable)',
+      repeated,
+      [],
+    )
+    .option(
+      '--filter-field <path=glob>',
+      "only records whose value has such a field: 'customer.id=42' (repeatable)",
       repeated,
       [],
     )
@@ -102,8 +111,20 @@ export function consumeCommand(io: Io): Command {
     .option('-J, --envelope', "print kcat's JSON, one record per line")
     .option('--decode', 'decode Avro, Protobuf and framed JSON also with --json, -J and -f')
     .option('--raw', 'print keys and values without decoding them')
+    .addOption(
+      new Option('--key-format <format>', "read keys as Java's serializers write them").choices(
+        FORMATS,
+      ),
+    )
+    .addOption(new Option('--value-format <format>', 'the same for values').choices(FORMATS))
     .addOption(registryUrlOption())
     .option('--meta-only', 'omit keys, values and headers')
+    .addOption(
+      new Option(
+        '--mark-transactions',
+        'add the field "transaction" to records of aborted and open transactions',
+      ).conflicts(['format', 'envelope', 'share']),
+    )
     .option('--read-committed', 'omit records of open and aborted transactions')
     .addOption(
       new Option('--isolation-level <level>', "Kafka's spelling of --read-committed").choices([
@@ -138,12 +159,14 @@ interface Job {
   readonly exits: boolean
   readonly selector: RecordSelector
   readonly isolation: Isolation
+  readonly marksTransactions: boolean
   readonly globals: Globals
   /** `broker` is the leader of the record's partition, if known. */
   readonly print: (
     record: RawConsumedRecord,
     decoded: DecodedParts,
     broker?: number,
+    transaction?: TransactionMark,
   ) => string | Uint8Array
 }
 
@@ -188,15 +211,16 @@ function jobFor(io: Io, named: readonly string[], options: Options): Job {
     isolation: options.readCommitted
       ? 'read_committed'
       : (options.isolationLevel ?? 'read_uncommitted'),
+    marksTransactions: options.markTransactions === true,
     globals,
     print: printer(globals, options),
   }
 }
 
 async function consume(io: Io, client: Client, job: Job, cutoff: Cutoff): Promise<void> {
-  const { topics, range, group, partitions, limit, globals } = job
+  const { group, groupProtocol, limit, globals } = job
   if (limit === 0) return
-  const places = await placesOf(client, job)
+  const places = await placesOf(client.admin, job.topics, job.partitions)
   const warn = warner(io, globals)
   if (job.share !== undefined) {
     const read = await consumeShared(io, client, { ...job, ...job.share }, places, cutoff, warn)
@@ -204,67 +228,44 @@ async function consume(io: Io, client: Client, job: Job, cutoff: Cutoff): Promis
   }
   const giveUpAt = performance.now() + LEADER_WAIT_MS
   const bounds = new PartitionBounds(places, job)
-  const { starts, ends, hasEnd } = bounds
-  await bounds.lookUp(client.admin, cutoff, warn)
+  await bounds.lookUp(client.admin, cutoff.remainingMs, warn)
   if (bounds.missing !== undefined) warn(`not read until a leader responds: ${bounds.missing}`)
-  else if (range !== undefined && hasEnd && isEmptyRange(starts, ends)) return
   const stop = new AbortController()
-  let [isComplete, isAssigned] = [false, false]
-  const end = (): void => {
-    isComplete = true
-    stop.abort()
-  }
   cutoff.onReached(() => stop.abort())
-  const consumer: RawConsumer = client.consumer({
-    topics,
-    ...(group === undefined ? {} : { group, groupProtocol: job.groupProtocol }),
-    ...(partitions === undefined ? {} : { partitions }),
-    // Without a group this applies only if records are deleted before they are read: what is left is not skipped.
-    from: group === undefined ? 'earliest' : 'committed',
-    isolation: job.isolation,
-    signal: stop.signal,
-    onAssigned: (assigned) => {
-      isAssigned = true
-      seek(assigned)
-    },
-  })
-  const sought = new Set<string>()
-  const seek = (assigned: readonly TopicPartition[]): void => {
-    for (const place of range === undefined ? [] : assigned) {
-      const name = partitionName(place)
-      const start = bounds.isMissing(name) ? 'latest' : starts.get(name)
-      if (start !== undefined && !sought.has(name)) consumer.seek(place, start)
-      if (start !== 'latest') sought.add(name)
-    }
-  }
-  const follow = async (): Promise<void> => {
-    while (bounds.missing !== undefined && !(hasEnd && performance.now() > giveUpAt)) {
-      await setTimeout(LOOK_AGAIN_MS, undefined, { signal: stop.signal })
-      await bounds.lookUp(client.admin, cutoff, warn, stop.signal).catch((error: unknown) => {
-        if (!(error instanceof ActorlogError && error.retriable)) throw error
-      })
-      seek(consumer.assignment())
-    }
-    if (hasEnd) watchEnds(consumer, ends, end)
-  }
-  let failure: unknown
-  const following = follow().catch((error: unknown) => {
-    if (!stop.signal.aborted) failure = error
-    stop.abort()
-  })
   const leaders = new Map(places.map((place) => [partitionName(place), place.leader]))
+  const markOf = job.marksTransactions && transactionMarks(client.admin, { signal: cutoff.signal })
   let count = 0
-  try {
-    count = await print(io, consumer, job, { bounds, end, leaders, cutoff })
-  } finally {
-    stop.abort()
-    await following
-    await consumer.close()
+  const print = async (
+    record: RawConsumedRecord,
+    selected: ReturnType<RecordSelector['select']>,
+  ): Promise<'enough' | 'more'> => {
+    let line: string | Uint8Array
+    try {
+      const decoded = selected instanceof Promise ? await selected : selected
+      if (decoded === undefined) return 'more'
+      const transaction = markOf ? await markOf(record) : undefined
+      line = job.print(record, decoded, leaders.get(partitionName(record)), transaction)
+    } catch (error) {
+      if (cutoff.isReached) return 'enough'
+      throw error
+    }
+    await written(io.stdout, line)
+    count += 1
+    // Ends the consumer even if no further record arrives.
+    if (count === limit) setImmediate(() => stop.abort())
+    return 'more'
   }
-  if (failure !== undefined) throw failure
+  const consumer = group === undefined ? {} : { group, groupProtocol }
+  const reading = { ...job, bounds, giveUpAt, consumer, warn, signal: stop.signal }
+  const { isComplete, isAssigned } = await readRecords(client, reading, (record) => {
+    // This record is not printed, but asking for it has marked the previous one as done.
+    if (count === limit) return 'enough'
+    const selected = job.selector.select(record)
+    return selected === undefined ? 'more' : print(record, selected)
+  })
   if (group !== undefined && !isAssigned && cutoff.isTimedOut)
     warn(`group ${group} has assigned no partition: it is rebalancing, or has no coordinator`)
-  report(io, job, { count, isComplete, hasEnd, missing: bounds.missing }, cutoff)
+  report(io, job, { count, isComplete, hasEnd: bounds.hasEnd, missing: bounds.missing }, cutoff)
 }
 
 interface Progress {
@@ -294,61 +295,23 @@ function report(
   if (!globals.quiet && !globals.json) io.stderr.write(`${plural(count, 'record')} read\n`)
 }
 
-interface Reading {
-  readonly cutoff: Cutoff
-  readonly bounds: PartitionBounds
-  readonly end: () => void
-  readonly leaders: ReadonlyMap<string, number>
-}
-
-/**
- * Prints until the consumer ends; returns the number of records. Every printed record counts as done, the last one
- * too.
- */
-async function print(io: Io, consumer: RawConsumer, job: Job, reading: Reading): Promise<number> {
-  const until = job.range?.untilTimestamp
-  let count = 0
-  for await (const record of consumer) {
-    const name = partitionName(record)
-    // Its partition is read from the right offset once that is known.
-    if (job.range !== undefined && reading.bounds.isMissing(name)) continue
-    const end = reading.bounds.ends.get(name)
-    const isBeyond = end !== undefined && record.offset >= end
-    const isLate = until !== undefined && record.timestamp.getTime() >= until
-    // This record is not printed, but asking for it has marked the previous one as done.
-    if (count === job.limit) break
-    // A group commits every record it has passed, so it prints those that arrived after the start as well.
-    if ((isBeyond && job.group === undefined) || isLate) continue
-    let decoded = job.selector.select(record)
-    if (decoded instanceof Promise) {
-      try {
-        decoded = await decoded
-      } catch (error) {
-        // Leaving the loop keeps the record from being committed.
-        if (reading.cutoff.isReached) break
-        throw error
-      }
-    }
-    if (decoded === undefined) continue
-    await written(io.stdout, job.print(record, decoded, reading.leaders.get(name)))
-    count += 1
-    // Ends the consumer even if no further record arrives.
-    if (count === job.limit) setImmediate(reading.end)
-  }
-  return count
-}
-
 function printer(globals: Globals, options: Options): Job['print'] {
   const metaOnly = options.metaOnly === true
   if (options.format !== undefined) {
     const format = recordFormat(options.format)
-    if (!options.decode && options.proto === undefined) return format
-    return (record, decoded) =>
-      format(withText(record, decoded, (it) => printableJson(decodedJson(it))))
+    if (!(options.decode ?? options.proto ?? options.keyFormat ?? options.valueFormat))
+      return format
+    // What no schema has decoded is a number or a UUID, which needs no quotes.
+    const textOf = (it: Parameters<typeof decodedText>[0]): string =>
+      'id' in it || 'message' in it ? printableJson(decodedJson(it)) : decodedText(it)
+    return (record, decoded) => format(withText(record, decoded, textOf))
   }
   if (options.envelope) return (record, decoded, broker) => kcatLine(record, broker, decoded)
   const json = globals.json ? jsonLine : prettyJson
-  return (record, decoded) => printDecoded(recordFields(record, metaOnly), decoded, json)
+  return (record, decoded, _broker, transaction) => {
+    const fields = recordFields(record, metaOnly)
+    return printDecoded(transaction ? { ...fields, transaction } : fields, decoded, json)
+  }
 }
 
 async function topicsMatching(client: Client, patterns: readonly string[]): Promise<string[]> {
@@ -366,19 +329,5 @@ async function topicsMatching(client: Client, patterns: readonly string[]): Prom
     code: 'UNKNOWN_TOPIC_OR_PARTITION',
     exitCode: exitCodes.notFound,
     tries: ['actorlog topic list'],
-  })
-}
-
-async function placesOf(
-  client: Client,
-  { topics, partitions: only }: Job,
-): Promise<(TopicPartition & { readonly leader: number })[]> {
-  const described = await client.admin.describeTopics(topics, { offsets: false })
-  return described.flatMap(({ name: topic, partitions }) => {
-    const missing = only?.find((partition) => partition >= partitions.length)
-    if (missing !== undefined) throw noPartition(topic, missing, partitions.length)
-    return partitions
-      .filter(({ partition }) => only?.includes(partition) ?? true)
-      .map(({ partition, leader }) => ({ topic, partition, leader }))
   })
 }

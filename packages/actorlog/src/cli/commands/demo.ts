@@ -17,6 +17,9 @@ const settings = [
   'offsets.topic.num.partitions=3',
   'log.retention.bytes=16777216',
   'log.segment.bytes=4194304',
+  'transaction.state.log.num.partitions=3',
+  // The shop's ACLs are there to be looked at: a client without a password may do everything.
+  'super.users=User:ANONYMOUS',
 ]
 
 export function demoCommand(io: Io, exit: (code: number) => void): Command {
@@ -29,6 +32,7 @@ export function demoCommand(io: Io, exit: (code: number) => void): Command {
       const globals = globalsOf(flags)
       const fixed = {
         memory: true,
+        acl: true,
         config: false,
         topic: shopTopics,
         set: settings,
@@ -51,9 +55,9 @@ export function demoCommand(io: Io, exit: (code: number) => void): Command {
       const running = attended(io, globals, { ...options, ...served }, (message) => {
         if (message.type === 'stopping' || message.type === 'ready') traffic.abort()
         if (message.type !== 'ready') return
-        const { bootstrapServers, consoleUrl } = message.ready
+        const { consoleUrl } = message.ready
         traffic = new AbortController()
-        void runShop(bootstrapServers, traffic.signal)
+        void runShop(message.ready, traffic.signal)
         if (opens && consoleUrl !== undefined) openInBrowser(consoleUrl)
         opens = false
       })

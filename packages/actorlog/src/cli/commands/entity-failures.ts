@@ -11,6 +11,7 @@ import {
 } from '@actorlog/streams'
 import type { Command } from 'commander'
 import { callText, plainOf, timeText } from '../../library/operations/entity-values.ts'
+import { ofKnownKind } from '../../library/operations/known-entity.ts'
 import { jsonLine } from '../../library/text/json.ts'
 import { plural } from '../../library/text/plural.ts'
 import { CommandError, usageError } from '../command-error.ts'
@@ -22,7 +23,6 @@ import { table } from '../output/table.ts'
 import { warner } from '../output/warning.ts'
 import { withPartialAnswer } from '../partial-answer.ts'
 import { withClient } from '../session.ts'
-import { ofKnownKind } from './entity-kind.ts'
 
 type Verb = 'retry' | 'skip'
 

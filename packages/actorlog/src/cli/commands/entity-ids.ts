@@ -2,6 +2,7 @@
 
 import { deleteEntity, listEntityIds } from '@actorlog/streams'
 import type { Command } from 'commander'
+import { knownEntity, ofKnownKind } from '../../library/operations/known-entity.ts'
 import { jsonLine } from '../../library/text/json.ts'
 import { printable } from '../../library/text/printable.ts'
 import { command, globalsOf, wholeNumber, withGlobals } from '../globals.ts'
@@ -10,7 +11,6 @@ import { confirmed } from '../output/confirmed.ts'
 import { warner } from '../output/warning.ts'
 import { withPartialAnswer } from '../partial-answer.ts'
 import { withClient } from '../session.ts'
-import { knownEntity, ofKnownKind } from './entity-kind.ts'
 
 interface IdOptions {
   readonly after?: string

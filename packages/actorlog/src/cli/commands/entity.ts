@@ -15,6 +15,7 @@ import {
   timeText,
   valueText,
 } from '../../library/operations/entity-values.ts'
+import { knownEntity, ofKnownKind } from '../../library/operations/known-entity.ts'
 import { jsonLine } from '../../library/text/json.ts'
 import { printable, printableLines } from '../../library/text/printable.ts'
 import { command, type Globals, globalsOf, withGlobals } from '../globals.ts'
@@ -24,7 +25,6 @@ import { withPartialAnswer } from '../partial-answer.ts'
 import { withClient } from '../session.ts'
 import { deadLettersCommand, settleCommand } from './entity-failures.ts'
 import { deleteCommand, idsCommand } from './entity-ids.ts'
-import { knownEntity, ofKnownKind } from './entity-kind.ts'
 
 type Options = Record<string, unknown>
 type Figures = Omit<EntityKindDescription, 'name' | 'partitions'>

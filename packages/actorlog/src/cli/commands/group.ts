@@ -2,11 +2,12 @@
 
 import type { ActorlogError, GroupDescription, MemberDescription } from '@actorlog/client'
 import type { Command } from 'commander'
+import { lagOf, WHOLE_LAG } from '../../library/groups/lag.ts'
+import { readersOf } from '../../library/groups/topic-readers.ts'
 import { partitionName } from '../../library/partitions/partition-name.ts'
 import { jsonLine } from '../../library/text/json.ts'
 import { plural } from '../../library/text/plural.ts'
 import { printable } from '../../library/text/printable.ts'
-import { readersOf } from '../../library/topics/topic-readers.ts'
 import { command, type Globals, globalsOf, withGlobals } from '../globals.ts'
 import { type Io, type Styles, stylesFor } from '../io.ts'
 import { countCell, table } from '../output/table.ts'
@@ -35,7 +36,11 @@ export function groupCommand(io: Io, exit: (code: number) => void): Command {
         const [values, items] = [partial.values(), partial.items()]
         const onUnavailable = (error: ActorlogError): void =>
           (error.group === undefined ? values : items).onUnavailable(error)
-        for (const described of await admin.describeGroups(groups, { ...values, onUnavailable })) {
+        for (const described of await admin.describeGroups(groups, {
+          ...values,
+          ...WHOLE_LAG,
+          onUnavailable,
+        })) {
           if (globals.json) io.stdout.write(jsonLine(withNulls(described)))
           else io.stdout.write(text(described, stylesFor(io.stdout, io.env), io.stdout.columns))
         }
@@ -81,13 +86,11 @@ async function listReaders(io: Io, globals: Globals, topic: string): Promise<voi
   })
 }
 
-/** The lag of a partition without a committed offset is not unknown: it has none. */
 function withNulls({ isLagPartial, ...group }: GroupDescription): unknown {
-  if (!isLagPartial) return group
   const offsets = group.offsets.map((it) =>
-    it.logEndOffset === undefined ? { ...it, logEndOffset: null, lag: null } : it,
+    isLagPartial && it.logEndOffset === undefined ? { ...it, logEndOffset: null, lag: null } : it,
   )
-  return { ...group, offsets, lag: null }
+  return { ...group, offsets, ...lagOf(group.offsets) }
 }
 
 function text(group: GroupDescription, styles: Styles, columns: number | undefined): string {
@@ -98,18 +101,20 @@ function text(group: GroupDescription, styles: Styles, columns: number | undefin
       owners.set(name, [...(owners.get(name) ?? []), member])
     }
   }
-  const rows = group.offsets.map(({ topic, partition, committed, logEndOffset, lag }) => {
-    const members = owners.get(partitionName({ topic, partition }))
-    return [
-      topic,
-      partition,
-      committed ?? '-',
-      logEndOffset ?? '-',
-      lag ?? '-',
-      members?.map(({ memberId }) => memberId).join() ?? '-',
-      members?.map(({ clientHost }) => clientHost).join() ?? '-',
-    ]
-  })
+  const rows = group.offsets.map(
+    ({ topic, partition, committed, logEndOffset, lag, isLagUpperBound }) => {
+      const members = owners.get(partitionName({ topic, partition }))
+      return [
+        topic,
+        partition,
+        committed ?? '-',
+        logEndOffset ?? '-',
+        countCell(lag, isLagUpperBound),
+        members?.map(({ memberId }) => memberId).join() ?? '-',
+        members?.map(({ clientHost }) => clientHost).join() ?? '-',
+      ]
+    },
+  )
   for (const { memberId, clientHost, assignment } of group.members) {
     if (assignment.length === 0) rows.push(['-', '-', '-', '-', '-', memberId, clientHost])
   }
@@ -123,9 +128,10 @@ function text(group: GroupDescription, styles: Styles, columns: number | undefin
     'HOST',
   ]
   const type = group.type === 'classic' ? '' : `${group.type} group  `
+  const { lag, isLagUpperBound } = lagOf(group.offsets)
   const head = [
     `${styles.bold(printable(group.group))}  ${group.state}  ${type}${printable(group.protocol || 'no protocol')}`,
-    `coordinator ${group.coordinator}  ${plural(group.members.length, 'member')}  lag ${group.isLagPartial ? 'unknown' : group.lag}`,
+    `coordinator ${group.coordinator}  ${plural(group.members.length, 'member')}  lag ${lag === null ? 'unknown' : countCell(lag, isLagUpperBound)}`,
   ].join('  ')
   return `${head}\n\n${table(heads, rows, columns)}`
 }

@@ -2,6 +2,11 @@
 
 import type { Admin, TopicPartition } from '@actorlog/client'
 import type { Command } from 'commander'
+import {
+  livenessOf,
+  warnIfStale,
+  withoutUnfenced,
+} from '../../library/operations/stale-metadata.ts'
 import { jsonLine } from '../../library/text/json.ts'
 import { usageError } from '../command-error.ts'
 import { command, type Globals, globalsOf, wholeNumber, withGlobals } from '../globals.ts'
@@ -12,7 +17,6 @@ import { table } from '../output/table.ts'
 import { warner } from '../output/warning.ts'
 import { readPartitionFile } from '../partitions/partition-file.ts'
 import { withClient } from '../session.ts'
-import { livenessOf, warnIfStale, withoutUnfenced } from '../stale-metadata.ts'
 import { reassignCommand } from './partition-reassign.ts'
 
 type Options = Record<string, unknown>

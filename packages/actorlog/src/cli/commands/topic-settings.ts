@@ -1,13 +1,15 @@
 // `actorlog topic alter` and `actorlog topic config`: adds partitions, changes settings, and shows them.
 
 import type { Command } from 'commander'
+import { changesOf } from '../../library/operations/settings.ts'
+import { alterTopic } from '../../library/topics/alter-topic.ts'
 import { usageError } from '../command-error.ts'
 import { command, globalsOf, repeated, wholeNumber, withGlobals } from '../globals.ts'
 import type { Io } from '../io.ts'
 import { eachOf } from '../output/outcomes.ts'
+import { showSettings } from '../output/settings-table.ts'
 import { warner } from '../output/warning.ts'
 import { withClient } from '../session.ts'
-import { changesOf, showSettings } from '../settings.ts'
 
 type Options = Record<string, unknown>
 
@@ -30,10 +32,7 @@ export function topicAlterCommand(io: Io, exit: (code: number) => void): Command
       }
       await withClient(io, globals, ({ admin }) =>
         eachOf(io, exit, globals, { head: 'topic', names }, async (name) => {
-          if (changes.length > 0) {
-            await admin.alterConfigs({ type: 'topic', name }, changes, { timeout })
-          }
-          if (partitions !== undefined) await admin.createPartitions(name, partitions, { timeout })
+          await alterTopic(admin, name, { changes, partitions }, { timeout })
           return 'OK'
         }),
       )
@@ -54,7 +53,7 @@ export function topicConfigCommand(io: Io): Command {
       const changes = await changesOf('topic', sets, options['delete'], warner(io, globals))
       await withClient(io, globals, async ({ admin }) => {
         const resource = { type: 'topic', name } as const
-        if (changes.length > 0) await admin.alterConfigs(resource, changes, { timeout })
+        await alterTopic(admin, name, { changes }, { timeout })
         await showSettings(io, globals, await admin.describeConfigs(resource, { timeout }), {
           names: words.filter((word) => !word.includes('=')),
           all: options['all'] === true,

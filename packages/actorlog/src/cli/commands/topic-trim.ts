@@ -1,14 +1,11 @@
 // `actorlog topic trim`: permanently deletes a topic's oldest records.
 
-import type { Admin, RecordDeletion } from '@actorlog/client'
 import type { Command } from 'commander'
-import { noPartition } from '../../library/partitions/no-partition.ts'
 import { jsonLine } from '../../library/text/json.ts'
 import { plural } from '../../library/text/plural.ts'
-import { deleteRecords } from '../../library/topics/deletions.ts'
+import { type Trim, trimTopics } from '../../library/topics/deletions.ts'
 import type { Warn } from '../../library/warn.ts'
-import { CommandError, usageError } from '../command-error.ts'
-import { exitCodes } from '../exit-codes.ts'
+import { usageError } from '../command-error.ts'
 import { command, globalsOf, wholeNumber, withGlobals } from '../globals.ts'
 import type { Io } from '../io.ts'
 import { confirmed } from '../output/confirmed.ts'
@@ -40,10 +37,7 @@ export function trimCommand(io: Io): Command {
         typeof file === 'string' ? listedIn(file, warner(io, globals)) : named(io, topic, options)
       if (!(await confirmed(io, options['yes'] === true, what))) return
       await withClient(io, globals, async ({ admin }) => {
-        const timeout = globals.timeoutMs
-        const starts = await deleteRecords(admin, await deletionsOf(admin, trims, timeout), {
-          timeout,
-        })
+        const starts = await trimTopics(admin, trims, { timeout: globals.timeoutMs })
         if (globals.json) {
           for (const start of starts) io.stdout.write(jsonLine(start))
           return
@@ -57,13 +51,6 @@ export function trimCommand(io: Io): Command {
         io.stdout.write(table(heads, rows, io.stdout.columns))
       })
     })
-}
-
-/** Without `partition`, every partition; without `before`, every record. */
-interface Trim {
-  readonly topic: string
-  readonly partition: number | undefined
-  readonly before: number | undefined
 }
 
 /** What to delete, and the question for its confirmation. */
@@ -100,34 +87,6 @@ function listedIn(file: string, warn: Warn): Request {
   )
   if (trims.length === 0) throw usageError(`${file} lists no partitions`)
   return { trims, what: `delete records from ${plural(trims.length, 'partition')}` }
-}
-
-async function deletionsOf(
-  admin: Admin,
-  trims: readonly Trim[],
-  timeout: number,
-): Promise<RecordDeletion[]> {
-  const names = [...new Set(trims.map(({ topic }) => topic))]
-  const described = await admin.describeTopics(names, { timeout, offsets: false })
-  const topics = new Map(described.map(({ name, partitions }) => [name, partitions]))
-  return trims.flatMap(({ topic, partition, before }) => {
-    const all = topics.get(topic) ?? []
-    const partitions = all.filter((each) => each.partition === (partition ?? each.partition))
-    if (partitions.length === 0) throw noPartition(topic, partition ?? 0, all.length)
-    const dead = partitions.find(({ leader }) => leader < 0)
-    if (dead !== undefined) throw withoutLeader(topic, dead.partition)
-    const limit = before === undefined ? {} : { before: BigInt(before) }
-    return partitions.map((each) => ({ topic, partition: each.partition, ...limit }))
-  })
-}
-
-/** Checked before anything is deleted. To trim the other partitions anyway, name them explicitly. */
-function withoutLeader(topic: string, partition: number): CommandError {
-  return new CommandError(`${topic}-${partition} has no leader: nothing was deleted`, {
-    code: 'LEADER_NOT_AVAILABLE',
-    exitCode: exitCodes.clusterError,
-    tries: [`actorlog partition list ${topic}`],
-  })
 }
 
 type Options = Record<string, unknown>

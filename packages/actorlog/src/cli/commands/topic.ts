@@ -8,6 +8,13 @@ import {
   type TopicRecordCount,
 } from '@actorlog/client'
 import type { Command } from 'commander'
+import { settingsOf } from '../../library/operations/settings.ts'
+import { sizesOf } from '../../library/operations/sizes.ts'
+import {
+  livenessOf,
+  warnIfStale,
+  withoutUnfenced,
+} from '../../library/operations/stale-metadata.ts'
 import type { PartialAnswer } from '../../library/operations/unavailable.ts'
 import { jsonLine } from '../../library/text/json.ts'
 import { plural } from '../../library/text/plural.ts'
@@ -15,12 +22,10 @@ import { printable } from '../../library/text/printable.ts'
 import { command, type Globals, globalsOf, repeated, wholeNumber, withGlobals } from '../globals.ts'
 import type { Io } from '../io.ts'
 import { eachOf } from '../output/outcomes.ts'
-import { countCell, table } from '../output/table.ts'
+import { countCell, sizeCell, table } from '../output/table.ts'
 import { warner } from '../output/warning.ts'
 import { withPartialAnswer } from '../partial-answer.ts'
 import { withClient } from '../session.ts'
-import { settingsOf } from '../settings.ts'
-import { livenessOf, warnIfStale, withoutUnfenced } from '../stale-metadata.ts'
 import { topicDeleteCommand } from './topic-delete.ts'
 import { topicAlterCommand, topicConfigCommand } from './topic-settings.ts'
 import { trimCommand } from './topic-trim.ts'
@@ -37,6 +42,7 @@ export function topicCommand(io: Io, exit: (code: number) => void): Command {
   topic.action((options: Options) => list(io, globalsOf(options), options))
   const listing = withGlobals(command('list', 'list topics, with their numbers of records'))
     .option('--internal', "include Kafka's internal topics")
+    .option('--sizes', 'add the bytes that all replicas take on the disks')
     .option('--no-counts', 'do not read records to count them')
     .action((_own: Options, its: Command) => {
       const options = its.optsWithGlobals()
@@ -124,15 +130,35 @@ async function list(io: Io, globals: Globals, options: Options): Promise<void> {
     const listed = await client.admin.listTopics({ internal, timeout: globals.timeoutMs })
     const names = options['counts'] === false ? [] : listed.map(({ name }) => name)
     const counts = await countsOf(client, partial, names)
-    const topics = listed.map((it) => ({ ...it, ...totalOf(counts.get(it.name)) }))
+    const sizes = options['sizes']
+      ? (await sizesOf(client.admin, partial.values())).topics
+      : undefined
+    const topics = listed.map((it) => ({
+      ...it,
+      ...totalOf(counts.get(it.name)),
+      ...sizes?.get(it.name),
+    }))
     if (globals.json) {
       const unknown = names.length === 0 ? undefined : null
       for (const topic of topics)
         io.stdout.write(jsonLine({ ...topic, records: topic.records ?? unknown }))
       return
     }
-    const rows = topics.map((it) => [it.name, it.partitions, it.replicas, recordsCell(it)])
-    io.stdout.write(table(['NAME', 'PARTITIONS', 'REPLICAS', 'RECORDS'], rows, io.stdout.columns))
+    const rows = topics.map((it) => [
+      it.name,
+      it.partitions,
+      it.replicas,
+      recordsCell(it),
+      sizeCell(it),
+    ])
+    const heads = ['NAME', 'PARTITIONS', 'REPLICAS', 'RECORDS', ...(sizes ? ['BYTES'] : [])]
+    io.stdout.write(
+      table(
+        heads,
+        rows.map((row) => row.slice(0, heads.length)),
+        io.stdout.columns,
+      ),
+    )
   })
 }
 

@@ -2,7 +2,8 @@
 
 import type { Client, PartialOptions, TopicDescription } from '@actorlog/client'
 import { type Command, Option } from 'commander'
-import { findGroup, groupLag } from '../../library/cluster/group-progress.ts'
+import { findGroup, groupLag } from '../../library/groups/lag.ts'
+import { livenessOf, withoutUnfenced } from '../../library/operations/stale-metadata.ts'
 import { plural } from '../../library/text/plural.ts'
 import { CommandError, usageError } from '../command-error.ts'
 import { askStatus } from '../control/control-client.ts'
@@ -12,7 +13,6 @@ import { exitCodes } from '../exit-codes.ts'
 import { command, type Globals, globalsOf, wholeNumber, withGlobals } from '../globals.ts'
 import type { Io } from '../io.ts'
 import { withClient } from '../session.ts'
-import { livenessOf, withoutUnfenced } from '../stale-metadata.ts'
 import { healthOf, isDown } from './status.ts'
 
 const lookEveryMs = 50

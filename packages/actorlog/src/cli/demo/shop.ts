@@ -2,6 +2,7 @@
 
 import { setTimeout } from 'node:timers/promises'
 import { Client, type Producer } from '@actorlog/client'
+import { runOffice } from './office.ts'
 
 const ORDERS_PER_TICK = 20
 const TICK_MS = 100
@@ -11,11 +12,22 @@ const RETRY_MS = 1_000
 const items = ['coffee', 'tea', 'cocoa', 'mug', 'grinder', 'kettle', 'filter']
 
 /** As in `--topic`. */
-export const shopTopics: readonly string[] = ['orders:6', 'payments:3']
+export const shopTopics: readonly string[] = ['orders:6', 'payments:3', 'refunds:1']
 
 /** Runs until `signal` aborts. Each part starts again after an error, since breaking the cluster is the point. */
-export async function runShop(bootstrapServers: string, signal: AbortSignal): Promise<void> {
-  const parts = { shop: takeOrders, billing: bill, analytics: analyze }
+export async function runShop(
+  {
+    bootstrapServers,
+    schemaRegistryUrl,
+  }: { readonly bootstrapServers: string; readonly schemaRegistryUrl?: string | undefined },
+  signal: AbortSignal,
+): Promise<void> {
+  const parts = {
+    shop: takeOrders,
+    billing: bill,
+    analytics: analyze,
+    office: (client: Client) => runOffice(client, schemaRegistryUrl, signal),
+  }
   await Promise.all(
     Object.entries(parts).map(async ([clientId, part]) => {
       while (!signal.aborted) {

@@ -2,9 +2,13 @@
 // that the brokers advertise, which is the usual trouble with containers.
 
 import type { Admin, BrokerDescription } from '@actorlog/client'
+import {
+  type Liveness,
+  livenessOf,
+  withoutUnfenced,
+} from '../../library/operations/stale-metadata.ts'
 import { plural } from '../../library/text/plural.ts'
 import type { RunFile } from '../control/run-file.ts'
-import { type Liveness, livenessOf, withoutUnfenced } from '../stale-metadata.ts'
 import { type Finding, failed, ok, warning } from './finding.ts'
 
 const REACH_MS = 3000

@@ -5,11 +5,11 @@ import type { Admin, Client, ConfigChange, QuotaEntity, ScramMechanism } from '@
 import { errorCodes } from '@actorlog/protocol'
 import { listConfigResourcesApi } from '@actorlog/protocol/client/74-list-config-resources'
 import { warnOfLiteral } from '../../library/input/literal-value.ts'
+import { javaDouble } from '../../library/records/deserializers.ts'
 import { CommandError, usageError } from '../command-error.ts'
 import { readJavaProperties } from '../connection/properties-file.ts'
 import { wholeNumber } from '../globals.ts'
 import { type Flags, pairOf } from './flags.ts'
-import { javaDouble } from './java-numbers.ts'
 import { type Call, connected, inHashOrder, print, type Script } from './script.ts'
 
 const TYPES = ['topic', 'broker', 'group', 'client-metrics', 'user', 'client', 'ip'] as const

@@ -3,6 +3,7 @@
 
 import { compileRe2 } from '@actorlog/bytes'
 import { ActorlogError, type Admin, type GroupListing } from '@actorlog/client'
+import { deleteGroup } from '../../library/topics/deletions.ts'
 import { usageError } from '../command-error.ts'
 import { refuse } from '../partial-answer.ts'
 import { deleteOffsets, GOAL_SWITCHES, GOAL_VALUES, resetOffsets } from './group-offsets.ts'
@@ -158,7 +159,7 @@ const remove: Action = async (call, admin) => {
   const failures: string[] = []
   for (const group of inHashOrder(await named(call, admin), (it) => it)) {
     try {
-      await admin.deleteGroups([group])
+      await deleteGroup(admin, group, {})
       deleted.push(group)
     } catch (error) {
       if (!(error instanceof ActorlogError)) throw error

@@ -1,10 +1,11 @@
 // `kafka-consumer-groups --reset-offsets` and `--delete-offsets`.
 
 import { ActorlogError, type Admin, type TopicPartition } from '@actorlog/client'
+import { type Goal, seekGroup } from '../../library/groups/seek.ts'
 import { usageError } from '../command-error.ts'
-import { chosenBy, placesOf, seeksOf } from '../commands/group-seek.ts'
+import { chosenBy } from '../commands/group-seek.ts'
 import { readOffsetsFile } from '../partitions/offsets-file.ts'
-import { type Goal, goalOf } from '../partitions/seek-goal.ts'
+import { goalOf } from '../partitions/seek-goal.ts'
 import { GROUP, type Row, TOPIC, table } from './group-tables.ts'
 import { API_TIMEOUT_MS, type Call, print } from './script.ts'
 
@@ -46,14 +47,9 @@ export async function resetOffsets(
       continue
     }
     if (chosen === undefined && !found?.offsets.length) continue
-    const places = await placesOf(admin, group, { chosen, only: undefined }, API_TIMEOUT_MS)
-    const seeks = await seeksOf(admin, places, goal, {
-      call: () => ({ timeout: API_TIMEOUT_MS }),
-      warn,
-    })
-    const offsets = seeks.map(({ topic, partition, to }) => ({ topic, partition, offset: to }))
-    if (flags.has('execute')) await admin.alterGroupOffsets(group, offsets)
-    rows.push(...offsets.map(({ topic, partition, offset }) => [group, topic, partition, offset]))
+    const request = { group, goal, chosen, executes: flags.has('execute') }
+    const seeks = await seekGroup(admin, request, { timeout: API_TIMEOUT_MS, warn })
+    rows.push(...seeks.map(({ topic, partition, to }) => [group, topic, partition, to]))
   }
   if (!flags.has('export'))
     return print(call, '', ...table([GROUP, TOPIC, ['PARTITION', 10], ['NEW-OFFSET', 0]], rows))

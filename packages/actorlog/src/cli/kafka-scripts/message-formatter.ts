@@ -1,12 +1,11 @@
 // How `kafka-console-consumer` prints a record: Kafka's default formatter, and the deserializers of its client library.
 
+import { DESERIALIZERS } from '../../library/records/deserializers.ts'
 import { exactTimestamp, type RawConsumedRecord } from '../../library/records/record-line.ts'
 import { CommandError, usageError } from '../command-error.ts'
-import { javaDouble, javaFloat } from './java-numbers.ts'
 import { type Call, formatProperties } from './script.ts'
 
 type Part = string | Uint8Array | null
-type Deserializer = (bytes: Buffer) => Part
 
 /** In their package of today, and in that before Kafka 3.8. */
 const FORMATTER =
@@ -14,19 +13,6 @@ const FORMATTER =
 const DESERIALIZER = /^org\.apache\.kafka\.common\.serialization\.(\w+)Deserializer$/
 const FIELDS = ['timestamp', 'partition', 'offset', 'delivery', 'epoch', 'headers', 'key', 'value']
 const SEPARATORS = ['key.separator', 'line.separator', 'headers.separator', 'null.literal']
-
-const DESERIALIZERS: ReadonlyMap<string, Deserializer> = new Map([
-  ['String', (bytes) => bytes.toString()],
-  ['UUID', (bytes) => bytes.toString().toLowerCase()],
-  ['ByteArray', (bytes) => bytes],
-  ['Bytes', (bytes) => bytes.toString('latin1').replace(/[^ -[\]-~]/g, escaped)],
-  ['Boolean', sized(1, (bytes) => ['false', 'true'][bytes.readUInt8()])],
-  ['Short', sized(2, (bytes) => `${bytes.readInt16BE()}`)],
-  ['Integer', sized(4, (bytes) => `${bytes.readInt32BE()}`)],
-  ['Long', sized(8, (bytes) => `${bytes.readBigInt64BE()}`)],
-  ['Float', sized(4, (bytes) => javaFloat(bytes.readFloatBE()))],
-  ['Double', sized(8, (bytes) => javaDouble(bytes.readDoubleBE()))],
-])
 
 /** The returned function throws for a record that its deserializer cannot read. */
 export function messageFormatter(call: Call): (record: RawConsumedRecord) => Uint8Array {
@@ -94,17 +80,4 @@ function deserializerNamed(name: string | undefined): (bytes: Uint8Array | null)
 
 function notLoadable(what: string): Error {
   return usageError(`${what} is a Java class, which cannot be loaded`, 'actorlog consume --help')
-}
-
-function sized(size: number, read: (bytes: Buffer) => string | undefined): Deserializer {
-  return (bytes) => {
-    if (bytes.length !== size) throw new Error(`its size is ${bytes.length}, not ${size}`)
-    const text = read(bytes)
-    if (text === undefined) throw new Error('it is no value of that type')
-    return text
-  }
-}
-
-function escaped(character: string): string {
-  return `\\x${character.charCodeAt(0).toString(16).toUpperCase().padStart(2, '0')}`
 }

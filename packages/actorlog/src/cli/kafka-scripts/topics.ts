@@ -11,6 +11,7 @@ import {
   type DescribeTopicPartitionsResponse,
   describeTopicPartitionsApi,
 } from '@actorlog/protocol/client/75-describe-topic-partitions'
+import { alterTopic } from '../../library/topics/alter-topic.ts'
 import { CommandError, usageError } from '../command-error.ts'
 import type { Flags } from './flags.ts'
 import { type Call, connected, inHashOrder, patternOf, print, type Script } from './script.ts'
@@ -124,7 +125,7 @@ const alter: Action = async (call, client) => {
     // The flag lists the existing partitions too, and Kafka's tool passes over those.
     const [topic] = all ? await admin.describeTopics([name], { offsets: false }) : []
     const assignment = all?.slice(topic?.partitions.length)
-    await admin.createPartitions(name, count, assignment && { assignment })
+    await alterTopic(admin, name, { partitions: count, assignment })
   }
 }
 

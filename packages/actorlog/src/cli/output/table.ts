@@ -1,5 +1,6 @@
 // Formats tables like Kafka's tools and kubectl: uppercase headings, two spaces between columns, no borders.
 
+import type { Size } from '../../library/operations/sizes.ts'
 import { printable } from '../../library/text/printable.ts'
 
 /** Aligns rows under their headings; truncates lines to `columns`, which is given only for terminals. */
@@ -22,6 +23,11 @@ export function table(
 /** A number of records that may be unknown, or only an upper bound. */
 export function countCell(count: bigint | undefined, isUpperBound = false): string {
   return count === undefined ? '-' : `${isUpperBound ? '<=' : ''}${count}`
+}
+
+/** A number of bytes that may be unknown, or only a lower bound. */
+export function sizeCell({ sizeBytes, isSizeLowerBound }: Partial<Size>): string {
+  return `${isSizeLowerBound ? '>=' : ''}${sizeBytes ?? '-'}`
 }
 
 function cut(line: string, columns: number | undefined): string {

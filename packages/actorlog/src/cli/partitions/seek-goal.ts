@@ -1,17 +1,11 @@
 // Where `group seek` moves offsets to, from our flags or those of `kafka-consumer-groups --reset-offsets`.
 
+import type { Goal } from '../../library/groups/seek.ts'
 import { logEndOf, misreadTime, timestampOf } from '../../library/records/offset-range.ts'
 import type { Warn } from '../../library/warn.ts'
 import { usageError } from '../command-error.ts'
 import { milliseconds, wholeNumber } from '../globals.ts'
-import { type PartitionOffset, readOffsetsFile } from './offsets-file.ts'
-
-/** The target: an end of the log or a time, an offset, a shift from the committed offset, or offsets from a file. */
-export type Goal =
-  | { readonly kind: 'place'; readonly at: 'earliest' | 'latest' | Date }
-  | { readonly kind: 'offset' | 'shift'; readonly by: bigint }
-  | { readonly kind: 'current' }
-  | { readonly kind: 'listed'; readonly offsets: readonly PartitionOffset[] }
+import { readOffsetsFile } from './offsets-file.ts'
 
 /** The flags that name a goal. */
 export interface GoalFlags {

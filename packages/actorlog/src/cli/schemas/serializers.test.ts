@@ -5,7 +5,7 @@ import { RunSchemas } from '@actorlog/live-chaos/chaos-run/run-schemas'
 import { SchemaRegistryClient } from '@actorlog/schema-registry/client'
 import t from 'tap'
 import { Client, Cluster, codec, topic } from '../../index.ts'
-import { readRecords } from '../../server/console/records.ts'
+import { readPage } from '../../server/console/records.ts'
 import { runAttended } from '../testing/command-in-process.ts'
 
 t.setTimeout(200_000)
@@ -391,7 +391,7 @@ t.test('an id or a GUID in a header is read wherever records are', async (t) => 
 
   await using reader = await Client.connect(cluster.bootstrapServers)
   const query = { topic: 'headed', registry: { url }, from: 'oldest', filter: {} } as const
-  t.match((await readRecords(reader, query, {}, never)).records, [
+  t.match((await readPage(reader, query, { signal: never, timeout: 30_000 })).records, [
     { decodedKey: { schemaId: id }, decodedValue: { schemaId: guid, json: '{"n":7}' } },
   ])
 

@@ -12,12 +12,13 @@ import {
   topic as typedTopic,
   withRecordReader,
 } from '@actorlog/client'
+import { expectStartOffsets } from '../../library/groups/seek.ts'
 import { partitionName } from '../../library/partitions/partition-name.ts'
 import type { Offsets } from '../../library/records/read-bounds.ts'
 import type { RawConsumedRecord } from '../../library/records/record-line.ts'
 import { plural, someOf } from '../../library/text/plural.ts'
 import type { Cutoff } from '../cutoff.ts'
-import { expectStartOffsets, refuse } from '../partial-answer.ts'
+import { refuse } from '../partial-answer.ts'
 import { watchPrograms } from './running-programs.ts'
 import { SavedOffsets } from './saved-offsets.ts'
 import {

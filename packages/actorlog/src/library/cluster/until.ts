@@ -11,8 +11,8 @@ import {
   onAbort,
   warnOfUnknownOptions,
 } from '@actorlog/client'
+import { findGroup, groupLag } from '../groups/lag.ts'
 import { plural } from '../text/plural.ts'
-import { findGroup, groupLag } from './group-progress.ts'
 
 const defaultTimeoutMs = 30_000
 /** The interval of checks without events, and the time that a check may take at first. */

@@ -1,4 +1,4 @@
-// Looks up the offsets at which `consume` starts and stops in each partition.
+// Looks up the offsets at which a read starts and stops in each partition.
 
 import type { Admin, Consumer, PartialOptions, TopicPartition } from '@actorlog/client'
 import { partitionName } from '../partitions/partition-name.ts'

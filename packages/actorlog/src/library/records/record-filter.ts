@@ -1,22 +1,27 @@
 // Selects records by their key, value or headers: `consume --filter-key 'cart-*' --where 'value.total > 9'`.
 
-import { parseJsonExactly } from '@actorlog/bytes'
+import { parseJsonExactly, stringifyBigints } from '@actorlog/bytes'
 import {
-  type Decoded,
   type DecodedParts,
   decodedText,
   PARTS,
   type Part,
 } from '@actorlog/schema-registry/record-decoder'
 import { usageError } from '../explained-error.ts'
+import { partitionName } from '../partitions/partition-name.ts'
+import { plural } from '../text/plural.ts'
 import type { Warn } from '../warn.ts'
 import type { RawConsumedRecord } from './record-line.ts'
 import { compileWhere, WHERE_EXAMPLE, WHERE_NAMES } from './where-expression.ts'
 
 /** A record must meet all that are given. */
 export type FilterOptions = {
+  /** Found in the key, the value or a header, in upper or lower case. */
+  readonly filterText?: string
   readonly filterKey?: string
   readonly filterValue?: string
+  /** Each `PATH` or `PATH=GLOB`, for a field of the value. */
+  readonly filterField?: readonly string[]
   /** Each `NAME` or `NAME=GLOB`. */
   readonly filterHeader?: readonly string[]
   readonly where?: string
@@ -24,12 +29,32 @@ export type FilterOptions = {
 
 export type RecordFilter = (record: RawConsumedRecord, decoded?: DecodedParts) => boolean
 
-/** Told of a key or value that a filter sees only as text. */
-type Unparsed = (record: RawConsumedRecord, reason: string) => void
+/** Counts the records whose key or value a filter sees only as text. */
+export class Unparsed {
+  count = 0
+  #first = ''
+  #last: RawConsumedRecord | undefined
+
+  add(record: RawConsumedRecord, reason: string): void {
+    if (record !== this.#last) this.count += 1
+    this.#first ||= `${partitionName(record)} at ${record.offset}: ${reason}`
+    this.#last = record
+  }
+
+  /** Undefined if there are none. */
+  get text(): string | undefined {
+    if (this.count === 0) return undefined
+    return `the filter could not parse ${plural(this.count, 'record')}, first ${this.#first}`
+  }
+}
 
 /** The parts whose contents the filters may look at. */
-export function filteredParts({ filterKey, filterValue, where = '' }: FilterOptions): Part[] {
-  const globs = { key: filterKey, value: filterValue }
+export function filteredParts(options: FilterOptions): Part[] {
+  const { filterText, filterKey, filterValue, filterField, where = '' } = options
+  const globs = {
+    key: filterText ?? filterKey,
+    value: filterText ?? filterValue ?? filterField?.[0],
+  }
   return PARTS.filter((part) => globs[part] !== undefined || where.includes(part))
 }
 
@@ -39,34 +64,102 @@ const toText = new TextDecoder()
 export function recordFilter(
   options: FilterOptions,
   warn: Warn,
-  unparsed: Unparsed = () => {},
+  unparsed: Unparsed = new Unparsed(),
 ): RecordFilter | undefined {
-  const { filterKey, filterValue, filterHeader = [], where } = options
+  const { filterText, filterKey, filterValue, filterHeader = [], filterField = [], where } = options
   const filters: RecordFilter[] = filterHeader.map(headerFilter)
-  if (filterKey !== undefined)
-    filters.push(({ key }, decoded) => matchesPart(filterKey, key, decoded?.key))
-  if (filterValue !== undefined)
-    filters.push(({ value }, decoded) => matchesPart(filterValue, value, decoded?.value))
+  if (filterKey !== undefined) filters.push(partFilter('key', matcherOf(filterKey)))
+  if (filterValue !== undefined) filters.push(partFilter('value', matcherOf(filterValue)))
+  if (filterText !== undefined) filters.push(textFilter(filterText))
+  filters.push(...filterField.map((word) => fieldFilter(word, unparsed)))
   if (where !== undefined) filters.push(expressionFilter(where, warn, unparsed))
   if (filters.length === 0) return undefined
   const parts = filteredParts(options)
   return (record, decoded) => {
     for (const part of parts) {
       const it = decoded?.[part]
-      if (it !== undefined && 'error' in it) unparsed(record, `${part}: ${it.error}`)
+      if (it !== undefined && 'error' in it) unparsed.add(record, `${part}: ${it.error}`)
     }
     return filters.every((filter) => filter(record, decoded))
   }
 }
 
-function matchesPart(
-  glob: string,
-  bytes: Uint8Array | null,
-  decoded: Decoded | undefined,
-): boolean {
-  return decoded && 'value' in decoded
-    ? matchesGlob(glob, decodedText(decoded))
-    : matchesBytes(glob, bytes)
+function partFilter(part: Part, matches: (text: string) => boolean): RecordFilter {
+  return (record, decoded) => {
+    const it = decoded?.[part]
+    const text = it && 'value' in it ? decodedText(it) : textOf(record[part])
+    return text !== null && matches(text)
+  }
+}
+
+function textFilter(wanted: string): RecordFilter {
+  const pattern = new RegExp(wanted.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'), 'iu')
+  const matches = (text: string): boolean => pattern.test(text)
+  const parts = PARTS.map((part) => partFilter(part, matches))
+  return (record, decoded) =>
+    parts.some((filter) => filter(record, decoded)) ||
+    (record.headers.size > 0 &&
+      [...record.headers].some(([name, value]) => matches(name) || matches(textOf(value) ?? '')))
+}
+
+function fieldFilter(word: string, unparsed: Unparsed): RecordFilter {
+  const [typed = '', ...rest] = word.split('=')
+  const path = typed
+    .trim()
+    .replace(/\[(\d+)\]/g, '.$1')
+    .replace(/^\$?\./, '')
+  if (
+    path === '' ||
+    (rest[0] === '' && rest.length > 1) ||
+    /[<>!]$/.test(path) ||
+    (rest.length === 0 && /[<>]/.test(path))
+  )
+    throw usageError(
+      `invalid field filter '${word}': expected path=glob, such as customer.id=42`,
+      WHERE_EXAMPLE,
+    )
+  const glob = rest.length === 0 ? '*' : rest.join('=').trim()
+  const matches = matcherOf(glob)
+  // 9.50 is the number 9.5.
+  const number = /^-?\d{1,15}(\.\d+)?$/.test(glob) ? Number(glob) : Number.NaN
+  const isMatch = (it: unknown): boolean =>
+    it === number ||
+    (Array.isArray(it) && it.some(isMatch)) ||
+    matches(typeof it === 'object' ? stringifyBigints(it) : String(it))
+  return (record, decoded) => {
+    const own = decoded?.value
+    const notJson = (): void => unparsed.add(record, 'the value is not JSON')
+    return hasField(
+      own && 'value' in own ? own.value : parsed(record.value, notJson),
+      path,
+      isMatch,
+    )
+  }
+}
+
+/** A name may contain dots itself, and an array stands for each of its items. */
+function hasField(value: unknown, path: string, isMatch: (it: unknown) => boolean): boolean {
+  if (typeof value !== 'object' || value === null) return false
+  if (Object.prototype.propertyIsEnumerable.call(value, path) && isMatch(Reflect.get(value, path)))
+    return true
+  for (let dot = path.indexOf('.'); dot >= 0; dot = path.indexOf('.', dot + 1)) {
+    const name = path.slice(0, dot)
+    if (
+      Object.hasOwn(value, name) &&
+      hasField(Reflect.get(value, name), path.slice(dot + 1), isMatch)
+    )
+      return true
+  }
+  return Array.isArray(value) && value.some((it) => hasField(it, path, isMatch))
+}
+
+/** As `matchesGlob`; the usual globs need no loop of ours over the text. */
+function matcherOf(glob: string): (text: string) => boolean {
+  const [, before, escaped, after] = /^(\*?)((?:[^*?\\]|\\.)*)(\*?)$/s.exec(glob) ?? []
+  const literal = escaped?.replace(/\\(.)/gs, '$1')
+  if (literal === undefined) return (text) => matchesGlob(glob, text)
+  if (before) return after ? (text) => text.includes(literal) : (text) => text.endsWith(literal)
+  return after ? (text) => text.startsWith(literal) : (text) => text === literal
 }
 
 /**
@@ -116,7 +209,8 @@ function expressionFilter(expression: string, warn: Warn, unparsed: Unparsed): R
   return (record, { key: ownKey, value: ownValue } = {}) => {
     const { headers, topic, partition, offset, timestamp } = record
     const key = ownKey && 'value' in ownKey ? ownKey.value : textOf(record.key)
-    const notJson = (): void => (readsValue ? unparsed(record, 'the value is not JSON') : undefined)
+    const notJson = (): void =>
+      readsValue ? unparsed.add(record, 'the value is not JSON') : undefined
     const value = ownValue && 'value' in ownValue ? ownValue.value : parsed(record.value, notJson)
     const texts = Object.fromEntries([...headers].map(([name, bytes]) => [name, textOf(bytes)]))
     try {

@@ -100,6 +100,7 @@ export function printDecoded(
     const token = it.exactText && nanoid()
     if (token) exact.push([`"${token}"`, printableJson(it.exactText ?? '')])
     fields[part in fields ? part : 'payload'] = token ?? it.value
+    if (it.id === undefined && it.message === undefined) continue
     fields[`${part}Schema`] = {
       [typeof it.id === 'string' ? 'guid' : 'id']: it.id,
       message: it.message,

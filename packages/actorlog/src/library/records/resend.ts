@@ -1,9 +1,8 @@
 // Reads one record and makes a new one of it. What is not edited keeps its exact bytes.
 
-import { ActorlogError, type Client } from '@actorlog/client'
+import { ActorlogError, batchesUpTo, type Client, onAbort } from '@actorlog/client'
 import { PARTS, type Part, SCHEMA_ID_HEADERS } from '@actorlog/schema-registry/record-decoder'
 import { partitionName } from '../partitions/partition-name.ts'
-import { readRanges } from './read-ranges.ts'
 import type { RawConsumedRecord, RecordToSend } from './record-line.ts'
 
 /** Where a record is. */
@@ -46,17 +45,37 @@ export async function recordAt(
   if (offset < start) throw missing(`the records before ${start} were deleted`)
   if (end === 0n) throw missing('the partition is empty')
   if (offset >= end) throw missing(`the log ends before ${end}`)
-  let found: RawConsumedRecord | undefined
-  const range = { partition, start: offset, end: offset + 1n }
-  const take = (record: RawConsumedRecord): 'enough' => {
-    found = record
-    return 'enough'
-  }
-  const isRead = await readRanges(client, topic, [range], call.signal, take, call.timeout)
+  const found = await firstRecord(client, { topic, partition, offset }, offset + 1n, call)
   if (found !== undefined) return found
-  if (isRead) throw missing('it was compacted away, or the offset is that of a transaction marker')
-  call.signal.throwIfAborted()
-  throw new ActorlogError('TIMED_OUT', `${name} was not read in time, and nothing was sent`)
+  throw missing('it was compacted away, or the offset is that of a transaction marker')
+}
+
+/** The first record from a place on, and before `end`. */
+export async function firstRecord(
+  client: Client,
+  { topic, partition, offset }: RecordPlace,
+  end: bigint,
+  { signal, timeout }: { readonly signal: AbortSignal; readonly timeout: number },
+): Promise<RawConsumedRecord | undefined> {
+  const stop = new AbortController()
+  const timer = setTimeout(() => stop.abort(), timeout)
+  const unlisten = onAbort(signal, () => stop.abort())
+  const consumer = client.consumer({
+    topics: topic,
+    partitions: [partition],
+    from: offset === 0n ? 'earliest' : offset,
+    maxWait: 50,
+    partitionBytes: 65_536,
+    signal: stop.signal,
+  })
+  try {
+    const range = { topic, partition, from: offset, end }
+    for await (const { records } of batchesUpTo(consumer, [range], signal)) return records[0]
+    return undefined
+  } finally {
+    clearTimeout(timer)
+    unlisten()
+  }
 }
 
 /** It has no timestamp: with the old one, retention might delete it at once. */

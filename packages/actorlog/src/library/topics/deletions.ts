@@ -7,13 +7,23 @@ import {
   type LogStart,
   type RecordDeletion,
 } from '@actorlog/client'
+import { ExplainedError } from '../explained-error.ts'
+import { noPartition } from '../partitions/no-partition.ts'
 import { someOf } from '../text/plural.ts'
 
-export async function deleteRecords(
+/** Without `partition`, every partition; without `before`, every record. */
+export interface Trim {
+  readonly topic: string
+  readonly partition?: number | undefined
+  readonly before?: number | undefined
+}
+
+export async function trimTopics(
   admin: Admin,
-  deletions: readonly RecordDeletion[],
+  trims: readonly Trim[],
   call: CallOptions,
 ): Promise<LogStart[]> {
+  const deletions = await deletionsOf(admin, trims, call)
   try {
     return await admin.deleteRecords(deletions, call)
   } catch (error) {
@@ -29,6 +39,33 @@ export async function deleteRecords(
       throw explained(error, `${topic} is an internal topic`, 'only the brokers delete its records')
     throw error
   }
+}
+
+async function deletionsOf(
+  admin: Admin,
+  trims: readonly Trim[],
+  call: CallOptions,
+): Promise<RecordDeletion[]> {
+  const names = [...new Set(trims.map(({ topic }) => topic))]
+  const described = await admin.describeTopics(names, { ...call, offsets: false })
+  const topics = new Map(described.map(({ name, partitions }) => [name, partitions]))
+  return trims.flatMap(({ topic, partition, before }) => {
+    const all = topics.get(topic) ?? []
+    const partitions = all.filter((each) => each.partition === (partition ?? each.partition))
+    if (partitions.length === 0) throw noPartition(topic, partition ?? 0, all.length)
+    const dead = partitions.find(({ leader }) => leader < 0)
+    if (dead !== undefined) throw withoutLeader(topic, dead.partition)
+    const limit = before === undefined ? {} : { before: BigInt(before) }
+    return partitions.map((each) => ({ topic, partition: each.partition, ...limit }))
+  })
+}
+
+/** Checked before anything is deleted. To trim the other partitions anyway, name them explicitly. */
+function withoutLeader(topic: string, partition: number): ExplainedError {
+  return new ExplainedError(`${topic}-${partition} has no leader: nothing was deleted`, {
+    code: 'LEADER_NOT_AVAILABLE',
+    tries: [`actorlog partition list ${topic}`],
+  })
 }
 
 export async function deleteGroup(admin: Admin, group: string, call: CallOptions): Promise<void> {

@@ -1,17 +1,11 @@
 // Sums up any Kafka cluster from its metadata, as a cluster of our own does from its brokers.
 
-import {
-  ActorlogError,
-  type Admin,
-  type CallOptions,
-  type TopicDescription,
-} from '@actorlog/client'
+import type { Admin, CallOptions } from '@actorlog/client'
 import type { BrokerView, Overview } from '@actorlog/console'
-
-const ATTEMPTS_MAX = 5
+import { allTopics } from '../../library/topics/all-topics.ts'
 
 /** The overview without what is measured. */
-export type Summary = Omit<Overview, 'name' | 'brokers' | 'throughput'> & {
+export type Summary = Omit<Overview, 'name' | 'hasRates' | 'brokers' | 'throughput'> & {
   readonly brokers: readonly Omit<BrokerView, 'recordsPerSecond'>[]
 }
 
@@ -31,18 +25,5 @@ export async function externalSummary(admin: Admin, call: CallOptions): Promise<
     partitions: partitions.length,
     underReplicated: partitions.filter((it) => it.isr.length < it.replicas.length).length,
     offline: partitions.filter(({ leader }) => leader < 0).length,
-  }
-}
-
-/** A topic may be deleted between the two requests; then they are repeated. */
-async function allTopics(admin: Admin, call: CallOptions): Promise<TopicDescription[]> {
-  for (let attempt = 1; ; attempt++) {
-    const names = (await admin.listTopics(call)).map(({ name }) => name)
-    try {
-      return await admin.describeTopics(names, { ...call, offsets: false })
-    } catch (error) {
-      const isGone = error instanceof ActorlogError && error.code === 'UNKNOWN_TOPIC_OR_PARTITION'
-      if (!isGone || attempt === ATTEMPTS_MAX) throw error
-    }
   }
 }

@@ -1,7 +1,8 @@
 // Follows groups over time: their lag in records and in seconds, and their rebalances, for which brokers have no event.
 
 import type { Client, GroupDescription } from '@actorlog/client'
-import { readRanges } from '../../library/records/read-ranges.ts'
+import { lagOf, WHOLE_LAG } from '../../library/groups/lag.ts'
+import { firstRecord } from '../../library/records/resend.ts'
 import { plural } from '../../library/text/plural.ts'
 import type { EventHistory } from './event-history.ts'
 import { Series } from './series.ts'
@@ -58,7 +59,11 @@ export class GroupSampler {
     const reportsNew = this.#hasMeasured && all.size <= GROUPS_MAX
     let partitions = 0
     // A group that cannot be described, or whose lag is unknown, has a gap in its history.
-    const groups = await client.admin.describeGroups(chosen, { ...call, onError: () => {} })
+    const groups = await client.admin.describeGroups(chosen, {
+      ...call,
+      ...WHOLE_LAG,
+      onError: () => {},
+    })
     await Promise.allSettled(
       groups.map(async (described) => {
         const { group } = described
@@ -67,9 +72,10 @@ export class GroupSampler {
         this.#groups.set(group, history)
         this.#noteRebalance(described, history, reportsNew)
         history.topics = [...new Set(described.offsets.map(({ topic }) => topic))]
-        if (described.isLagPartial) return
+        const { lag } = lagOf(described.offsets)
+        if (lag === null) return
         const at = Date.now()
-        history.records.add(at, Number(described.lag))
+        history.records.add(at, Number(lag))
         const since = await waitingSince(client, described, history, signal)
         if (since !== undefined) history.seconds.add(at, Math.max(0, at - since) / 1000)
       }),
@@ -98,14 +104,15 @@ async function waitingSince(
 ): Promise<number | undefined> {
   const [worst] = offsets.toSorted((a, b) => Number((b.lag ?? 0n) - (a.lag ?? 0n)))
   if (worst === undefined || (worst.lag ?? 0n) === 0n) return Date.now()
-  const { topic, partition, committed: start, logEndOffset: end } = worst
-  if (start === undefined || end === undefined) return undefined
-  const place = `${topic}-${partition}@${start}`
+  const { topic, partition, committed: offset = 0n, logEndOffset: end } = worst
+  if (end === undefined) return undefined
+  const place = `${topic}-${partition}@${offset}`
   if (history.next?.place !== place) {
-    await readRanges(client, topic, [{ partition, start, end }], signal, (record) => {
-      history.next = { place, timestamp: record.timestamp.getTime() }
-      return 'enough'
+    const record = await firstRecord(client, { topic, partition, offset }, end, {
+      signal,
+      timeout: TIMEOUT_MS,
     })
+    if (record !== undefined) history.next = { place, timestamp: record.timestamp.getTime() }
   }
   return history.next?.place === place ? history.next.timestamp : undefined
 }

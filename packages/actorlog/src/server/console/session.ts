@@ -1,9 +1,10 @@
 // What the console's routes share: a client of the cluster, and measurements that run only while a page asks for them.
 
 import { setTimeout } from 'node:timers/promises'
-import { type CallOptions, Client, type TopicListing } from '@actorlog/client'
+import { Client, type TopicListing } from '@actorlog/client'
 import type { Overview } from '@actorlog/console'
 import { ownConnection } from '../../library/listeners/own-client.ts'
+import type { Liveness } from '../../library/operations/stale-metadata.ts'
 import type { ConsoleContext } from './context.ts'
 import { isExternal } from './external-cluster.ts'
 import { externalSummary, type Summary } from './external-summary.ts'
@@ -25,6 +26,8 @@ type Measure = (signal: AbortSignal) => Promise<number>
 export class ConsoleSession {
   readonly traffic: TrafficSampler = new TrafficSampler()
   readonly groups: GroupSampler
+  /** The number of those that run. */
+  searches = 0
   readonly #context: ConsoleContext
   readonly #closed = new AbortController()
   readonly #measures: readonly Measure[]
@@ -56,7 +59,7 @@ export class ConsoleSession {
   /** The shared client, and the options for the calls of one request. */
   async use(
     signal: AbortSignal,
-  ): Promise<{ client: Client; call: CallOptions & { timeout: number } }> {
+  ): Promise<{ client: Client; call: { signal: AbortSignal; timeout: number } }> {
     return { client: await this.#shared(), call: { signal, timeout: CALL_TIMEOUT_MS } }
   }
 
@@ -97,18 +100,16 @@ export class ConsoleSession {
         ...{ id, host, port, state, leads, replicas },
         recordsPerSecond: state === 'running' ? this.traffic.rateOfBroker(id) : 0,
       })),
+      hasRates: this.traffic.hasRates,
       throughput: this.traffic.throughput.list(),
     }
   }
 
-  /** The brokers that are down while no controller can take their partitions from them. */
-  async unfencedBrokers(): Promise<number[]> {
-    if (isExternal(this.#context.cluster)) return []
+  /** As `livenessOf`, from what the overview knows already. */
+  async liveness(): Promise<Liveness> {
     const { brokers, controllerId } = await this.#recentStatus()
-    if (controllerId >= 0) return []
-    return brokers.flatMap(({ id, state }) =>
-      state === 'running' || state === 'starting' ? [] : id,
-    )
+    const silent = brokers.filter(({ state }) => state !== 'running' && state !== 'starting')
+    return { hasController: controllerId >= 0, silent: silent.map(({ id }) => id) }
   }
 
   async close(): Promise<void> {

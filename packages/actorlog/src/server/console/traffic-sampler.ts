@@ -34,7 +34,13 @@ export class TrafficSampler {
   #byBroker = new Map<number, number>()
   #byTopic = new Map<string, number>()
   #intervalMs = INTERVAL_MS
+  #hasPair = false
   #at = Number.NEGATIVE_INFINITY
+
+  /** A rate needs two recent samples; until then the rates are 0. */
+  get hasRates(): boolean {
+    return this.#hasPair && Date.now() - this.#at <= INTERVALS_MAX * this.#intervalMs
+  }
 
   rateOfBroker(id: number): number {
     return this.#byBroker.get(id) ?? 0
@@ -52,6 +58,7 @@ export class TrafficSampler {
     const isFirst = at - this.#at > INTERVALS_MAX * this.#intervalMs
     if (isFirst) this.#counted.clear()
     this.#at = at
+    this.#hasPair = !isFirst
     this.#byBroker = new Map()
     this.#byTopic = new Map()
     const times: HistogramSnapshot[] = []

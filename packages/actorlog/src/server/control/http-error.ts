@@ -1,5 +1,6 @@
 // The errors of the HTTP API, and which status the errors of a cluster's operations get.
 
+import { ExplainedError } from '../../library/explained-error.ts'
 import { VerbRefused } from './verbs.ts'
 
 type ErrorStatus = 400 | 401 | 403 | 404 | 409 | 413 | 429 | 500 | 503 | 504
@@ -40,6 +41,16 @@ export function httpErrorOf(error: unknown): HttpError {
     return error.reason === 'notFound'
       ? new HttpError(404, 'UNKNOWN_BROKER', error.message)
       : new HttpError(400, 'INVALID_ARGUMENT', error.message)
+  }
+  if (error instanceof ExplainedError) {
+    const code = error.code === 'USAGE' ? 'INVALID_ARGUMENT' : error.code
+    const hint = [...error.why, ...error.tries].join(' ') || undefined
+    return new HttpError(
+      statuses[code] ?? (code.startsWith('UNKNOWN_') ? 404 : 503),
+      code,
+      error.message,
+      hint,
+    )
   }
   if (!(error instanceof Error)) return new HttpError(500, 'INTERNAL', String(error))
   const code = 'code' in error && typeof error.code === 'string' ? error.code : 'INTERNAL'

@@ -1,8 +1,12 @@
 // A response that streams one JSON value per line for as long as the client reads it.
 
+import { onAbort } from '@actorlog/client'
 import { jsonLine } from '../../library/text/json.ts'
+import { httpErrorOf } from './http-error.ts'
 
 export const jsonLinesType = 'application/x-ndjson'
+
+const headers = { 'content-type': jsonLinesType, 'transfer-encoding': 'chunked' }
 
 /** A client with more unread data than this is disconnected. */
 const unreadBytesMax = 1024 * 1024
@@ -37,6 +41,32 @@ export function jsonLines(
     { start, cancel: () => finish() },
     new ByteLengthQueuingStrategy({ highWaterMark: unreadBytesMax }),
   )
-  const headers = { 'content-type': jsonLinesType, 'transfer-encoding': 'chunked' }
   return new Response(body, { headers })
+}
+
+/** The lines that `write` sends, each when the client has room for it. A failure is the last line, as `{ error }`. */
+export function jsonLinesFrom(
+  signal: AbortSignal,
+  write: (send: (value: unknown) => Promise<void>) => Promise<void>,
+): Response {
+  const { readable, writable } = new TransformStream<Uint8Array, Uint8Array>()
+  const writer = writable.getWriter()
+  const send = (value: unknown): Promise<void> =>
+    new Promise((resolve, reject) => {
+      signal.throwIfAborted()
+      const unlisten = onAbort(signal, () => reject(signal.reason))
+      writer
+        .write(Buffer.from(jsonLine(value)))
+        .then(resolve, reject)
+        .finally(unlisten)
+    })
+  write(send)
+    .catch((cause: unknown) => {
+      const { message, code, hint } = httpErrorOf(cause)
+      return send({ error: message, code, hint })
+    })
+    .then(() => writer.close())
+    // The client has gone.
+    .catch(() => {})
+  return new Response(readable, { headers })
 }

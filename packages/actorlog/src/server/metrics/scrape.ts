@@ -3,6 +3,7 @@
 import { Client, type GroupDescription } from '@actorlog/client'
 import { faultsOf } from '@actorlog/live-chaos/live/faults'
 import { describeEntityKind, type EntityKindDescription, listEntityKinds } from '@actorlog/streams'
+import { WHOLE_LAG } from '../../library/groups/lag.ts'
 import { ownConnection } from '../../library/listeners/own-client.ts'
 import { addActorMetrics, addFaultMetrics } from './actor-metrics.ts'
 import { addBrokerMetrics, addClusterMetrics, addQuorumMetrics } from './broker-metrics.ts'
@@ -118,6 +119,7 @@ export class Scraper {
         listed.map(({ group }) => group),
         {
           ...options,
+          ...WHOLE_LAG,
           timeout: DESCRIBE_MS + listed.length * DESCRIBE_MS_PER_GROUP,
           onError: () => {},
           onUnavailable: () => {},

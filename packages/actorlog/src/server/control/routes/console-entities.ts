@@ -114,6 +114,8 @@ export const consoleEntityRoutes: readonly Route<ClientContext>[] = [
     handle: (request) =>
       withConsoleClient(request, async (client, call) => {
         const { deleteEntity } = await import('@actorlog/streams')
+        const { knownEntity } = await import('../../../library/operations/known-entity.ts')
+        await knownEntity(client, request.body.kind, request.body.id, call)
         const { isAnswered } = await deleteEntity(client, request.body.kind, request.body.id, call)
         return { done: isAnswered }
       }),

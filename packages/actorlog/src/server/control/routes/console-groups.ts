@@ -5,23 +5,33 @@ import type {
   GroupSummary,
   GroupView,
   Page,
+  SeekView,
   TopicGroupsView,
   TransactionView,
 } from '@actorlog/console'
 import * as v from 'valibot'
+import { lagOf, WHOLE_LAG } from '../../../library/groups/lag.ts'
+import { type Goal, seekGroup } from '../../../library/groups/seek.ts'
+import { readersOf } from '../../../library/groups/topic-readers.ts'
 import { Unavailable } from '../../../library/operations/unavailable.ts'
 import { partitionName } from '../../../library/partitions/partition-name.ts'
-import { larger, smaller } from '../../../library/records/read-bounds.ts'
 import { wrongTimeUnit } from '../../../library/records/time-unit.ts'
 import { deleteGroup } from '../../../library/topics/deletions.ts'
-import { readersOf } from '../../../library/topics/topic-readers.ts'
 import { pageOf } from '../../console/paging.ts'
 import { HttpError } from '../http-error.ts'
 import { type ClientContext, type Route, route } from '../route.ts'
-import { consoleOf, pageNumber, position, topicName, withConsoleClient } from './console-route.ts'
+import {
+  consoleOf,
+  int32,
+  pageNumber,
+  position,
+  topicName,
+  withConsoleClient,
+} from './console-route.ts'
 
 const GROUPS_PER_PAGE = 25
 const MEMBERS_MAX = 100
+const WARNINGS_MAX = 3
 const NAMED_PARTITIONS_MAX = 24
 
 export const consoleGroupRoutes: readonly Route<ClientContext>[] = [
@@ -39,7 +49,7 @@ export const consoleGroupRoutes: readonly Route<ClientContext>[] = [
         const shown = pageOf(all, page, GROUPS_PER_PAGE)
         const names = shown.items.map(({ group }) => group)
         // A group that cannot be described is shown without members and lag.
-        const options = { ...partial.values(), timeout: 6_000, onError: () => {} }
+        const options = { ...partial.values(), ...WHOLE_LAG, timeout: 6_000, onError: () => {} }
         const described = await admin.describeGroups(names, options).catch(() => [])
         const items = shown.items.map(({ group, type, state }) => {
           const it = described.find((each) => each.group === group)
@@ -48,7 +58,7 @@ export const consoleGroupRoutes: readonly Route<ClientContext>[] = [
             type,
             state,
             members: it?.members.length,
-            lag: it?.isLagPartial ? null : it?.lag,
+            ...(it ? lagOf(it.offsets) : { lag: undefined }),
           }
         })
         return { ...shown, items }
@@ -62,13 +72,18 @@ export const consoleGroupRoutes: readonly Route<ClientContext>[] = [
     handle: (request) =>
       withConsoleClient(request, async ({ admin }, _call, partial): Promise<GroupView> => {
         const { group, page } = request.query
-        const [described] = await admin.describeGroups([group], partial.values())
+        const [described] = await admin.describeGroups([group], {
+          ...partial.values(),
+          ...WHOLE_LAG,
+        })
         if (described === undefined) throw new HttpError(404, 'UNKNOWN_GROUP', 'unknown group')
         const { type, state, coordinator, members, offsets } = described
-        const lag = described.isLagPartial ? null : described.lag
         const history = (await consoleOf(request).session()).groups.view(group)
         return {
-          ...{ type, state, coordinator, lag, memberCount: members.length },
+          ...{ type, state, coordinator, memberCount: members.length },
+          ...lagOf(offsets),
+          topics: [...new Set(offsets.map(({ topic }) => topic))],
+          uncommitted: offsets.filter(({ committed }) => committed === undefined).length,
           members: members
             .slice(0, MEMBERS_MAX)
             .map((member) => ({ ...member, assignment: partitionsText(member.assignment) })),
@@ -106,50 +121,34 @@ export const consoleGroupRoutes: readonly Route<ClientContext>[] = [
   route({
     method: 'POST',
     path: '/v1/console/group/seek',
-    summary: 'Console: reset the offsets of a group without members',
+    summary: 'Console: reset the offsets of a group without members; `dryRun` only shows the moves',
     body: v.strictObject({
       group: v.string(),
       topic: v.optional(v.string()),
-      to: v.union([v.picklist(['earliest', 'latest']), position]),
+      partitions: v.optional(v.pipe(v.array(int32), v.nonEmpty())),
+      to: v.union([
+        v.picklist(['earliest', 'latest']),
+        position,
+        v.strictObject({ shift: v.pipe(v.number(), v.safeInteger()) }),
+      ]),
+      dryRun: v.optional(v.boolean(), false),
     }),
     handle: (request) =>
-      withConsoleClient(request, async ({ admin }, call) => {
-        const { group, topic, to } = request.body
-        const fault =
-          typeof to === 'object' && 'timestamp' in to && wrongTimeUnit(`${to.timestamp}`)
-        if (fault) throw new HttpError(400, 'INVALID_ARGUMENT', fault)
-        const [described] = await admin.describeGroups([group], {
-          ...call,
-          lag: 'offsets',
-          onUnavailable: () => {},
-        })
-        if (described !== undefined && described.members.length > 0)
-          throw new HttpError(409, 'NON_EMPTY_GROUP', 'the group has members', 'stop them first')
-        const partitions = (described?.offsets ?? []).filter(
-          (it) => it.topic === (topic ?? it.topic),
+      withConsoleClient(request, async ({ admin }, call, partial): Promise<SeekView> => {
+        const { group, topic, partitions: only, to, dryRun } = request.body
+        // A mistyped group is not created.
+        if (topic !== undefined)
+          await admin.describeGroups([group], { ...call, lag: 'offsets', onUnavailable: () => {} })
+        const chosen = topic === undefined ? undefined : new Map([[topic, undefined]])
+        const warnings: string[] = []
+        const moves = await seekGroup(
+          admin,
+          { group, goal: goalOf(to), chosen, only, executes: !dryRun },
+          { timeout: call.timeout, partial, warn: (it) => warnings.push(it) },
         )
-        if (partitions.length === 0)
-          throw new HttpError(404, 'UNKNOWN_TOPIC_OR_PARTITION', 'the group has no such offsets')
-        const isOffset = typeof to === 'object' && 'offset' in to
-        const at = typeof to === 'string' ? to : isOffset ? 'earliest' : new Date(to.timestamp)
-        const [found, latest] = await Promise.all([
-          admin.listOffsets(partitions, at, call),
-          admin.listOffsets(partitions, 'latest', call),
-        ])
-        const ends = new Map(latest.map((each) => [partitionName(each), each.offset]))
-        const offsets = found.map((each) => {
-          const end = ends.get(partitionName(each)) ?? 0n
-          const first = each.offset ?? end
-          const wanted = isOffset ? larger(to.offset, first) : first
-          return {
-            topic: each.topic,
-            partition: each.partition,
-            offset: smaller(wanted, end),
-          }
-        })
-        if (described?.type === 'share') await admin.alterShareGroupOffsets(group, offsets, call)
-        else await admin.alterGroupOffsets(group, offsets, call)
-        return { partitions: offsets.length }
+        const more = warnings.splice(WARNINGS_MAX).length
+        if (more > 0) warnings.push(`likewise in ${more} more`)
+        return { partitions: moves.length, moves, warnings }
       }),
   }),
   route({
@@ -177,6 +176,17 @@ export const consoleGroupRoutes: readonly Route<ClientContext>[] = [
       ),
   }),
 ]
+
+function goalOf(
+  to: 'earliest' | 'latest' | { offset: bigint } | { timestamp: number } | { shift: number },
+): Goal {
+  if (typeof to === 'string') return { kind: 'place', at: to }
+  if ('offset' in to) return { kind: 'offset', by: to.offset }
+  if ('shift' in to) return { kind: 'shift', by: BigInt(to.shift) }
+  const fault = wrongTimeUnit(`${to.timestamp}`)
+  if (fault) throw new HttpError(400, 'INVALID_ARGUMENT', fault)
+  return { kind: 'place', at: new Date(to.timestamp) }
+}
 
 function partitionsText(partitions: readonly TopicPartition[]): string {
   const named = partitions.slice(0, NAMED_PARTITIONS_MAX).map(partitionName).join(', ')

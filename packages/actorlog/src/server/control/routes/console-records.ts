@@ -1,20 +1,26 @@
 // The console's routes for records.
 
 import type { CallOptions, Client, RecordMetadata } from '@actorlog/client'
+import type { ProtoChoice } from '@actorlog/console'
 import * as v from 'valibot'
+import { FORMATS } from '../../../library/records/deserializers.ts'
+import { HttpError } from '../http-error.ts'
+import { jsonLinesFrom, jsonLinesType } from '../json-lines.ts'
 import { type ClientContext, type Route, route } from '../route.ts'
 import {
   consoleOf,
   int32,
   offsetText,
   position,
+  timestamp,
   topicName as topic,
   withConsoleClient,
 } from './console-route.ts'
 
 const BODY_BYTES_MAX = 2 * 1024 * 1024
+const SEARCHES_MAX = 8
 
-const glob = v.pipe(v.string(), v.maxLength(200))
+const glob = v.pipe(v.string(), v.maxLength(2_000))
 const headers = v.optional(v.array(v.strictTuple([v.string(), v.string()])), [])
 const protoFiles = v.pipe(
   v.array(v.strictObject({ name: v.string(), text: v.string() })),
@@ -43,38 +49,100 @@ const edit = v.optional(
   ),
 )
 
+const format = v.optional(v.picklist(FORMATS))
+const decoding = { proto, keyFormat: format, valueFormat: format }
+const globs = v.exactOptional(v.pipe(v.array(glob), v.maxLength(10)))
+const reading = {
+  topic,
+  partition: v.optional(int32),
+  from: v.union([v.picklist(['newest', 'oldest']), position]),
+  readCommitted: v.optional(v.boolean()),
+  ...decoding,
+  cursor: v.optional(v.record(v.string(), offsetText)),
+  filter: v.optional(
+    v.strictObject({
+      filterText: v.exactOptional(glob),
+      filterKey: v.exactOptional(glob),
+      filterValue: v.exactOptional(glob),
+      filterHeader: globs,
+      filterField: globs,
+    }),
+    {},
+  ),
+}
+
 export const consoleRecordRoutes: readonly Route<ClientContext>[] = [
   route({
     method: 'POST',
     path: '/v1/console/records/read',
     summary: 'Console: a page of records',
     bodyBytesMax: BODY_BYTES_MAX,
+    body: v.strictObject(reading),
+    handle: (request) =>
+      withConsoleClient(request, async (client, call) => {
+        const { readPage } = await import('../../console/records.ts')
+        return await readPage(client, await withSchemas(request, request.body), call)
+      }),
+  }),
+  route({
+    method: 'POST',
+    path: '/v1/console/records/search',
+    summary:
+      'Console: search a topic; lines with its progress and matches, until the request is closed',
+    bodyBytesMax: BODY_BYTES_MAX,
+    body: v.strictObject({ ...reading, until: v.optional(timestamp) }),
+    mediaType: jsonLinesType,
+    handle: (request) =>
+      withConsoleClient(request, async (client, call) => {
+        const { prepareSearch } = await import('../../console/search.ts')
+        const session = await consoleOf(request).session()
+        const search = await prepareSearch(client, await withSchemas(request, request.body), call)
+        if (session.searches >= SEARCHES_MAX)
+          throw new HttpError(
+            429,
+            'LIMIT_REACHED',
+            `${SEARCHES_MAX} searches are running`,
+            'stop one',
+          )
+        session.searches += 1
+        return jsonLinesFrom(request.signal, (send) =>
+          search(send).finally(() => session.searches--),
+        )
+      }),
+  }),
+  route({
+    method: 'POST',
+    path: '/v1/console/records/get',
+    summary: 'Console: one record, with nothing cut off',
+    bodyBytesMax: BODY_BYTES_MAX,
+    body: v.strictObject({ topic, partition: int32, offset: offsetText, ...decoding }),
+    handle: (request) =>
+      withConsoleClient(request, async (client, call) => {
+        const { readOne } = await import('../../console/records.ts')
+        return await readOne(client, await withSchemas(request, request.body), call)
+      }),
+  }),
+  route({
+    method: 'POST',
+    path: '/v1/console/records/transactions',
+    summary: 'Console: for each record `aborted`, `open`, `unknown` or null',
+    bodyBytesMax: BODY_BYTES_MAX,
     body: v.strictObject({
       topic,
-      partition: v.optional(int32),
-      from: v.union([v.picklist(['newest', 'oldest']), position]),
-      proto,
-      cursor: v.optional(v.record(v.string(), offsetText)),
-      filter: v.optional(
-        v.strictObject({
-          filterKey: v.exactOptional(glob),
-          filterValue: v.exactOptional(glob),
-          filterHeader: v.exactOptional(v.pipe(v.array(glob), v.maxLength(10))),
-        }),
-        {},
+      records: v.pipe(
+        v.array(v.strictObject({ partition: int32, offset: offsetText })),
+        v.maxLength(100),
       ),
     }),
     handle: (request) =>
-      withConsoleClient(request, async (client, call) => {
-        const { readRecords } = await import('../../console/records.ts')
-        const { registryFor } = await import('../../console/schemas.ts')
-        const { plainPartsOf } = await import('../../console/proto-files.ts')
-        const query = {
-          ...request.body,
-          plain: plainPartsOf(request.body.proto),
-          registry: registryFor(consoleOf(request)),
-        }
-        return await readRecords(client, query, call, request.signal)
+      withConsoleClient(request, async (client) => {
+        const { statesOf } = await import('../../console/topic-read.ts')
+        const { topic, records } = request.body
+        return await statesOf(
+          client,
+          records.map((it) => ({ topic, ...it })),
+          request.signal,
+        )
       }),
   }),
   route({
@@ -142,6 +210,15 @@ export const consoleRecordRoutes: readonly Route<ClientContext>[] = [
     },
   }),
 ]
+
+async function withSchemas<Body extends { readonly proto?: ProtoChoice | undefined }>(
+  request: ClientContext,
+  body: Body,
+) {
+  const { registryFor } = await import('../../console/schemas.ts')
+  const { plainPartsOf } = await import('../../console/proto-files.ts')
+  return { ...body, plain: plainPartsOf(body.proto), registry: registryFor(consoleOf(request)) }
+}
 
 async function send(
   request: ClientContext,

@@ -42,14 +42,20 @@ export const offsetText: v.GenericSchema<string, bigint> = v.pipe(
   v.transform((text) => BigInt(text)),
 )
 
+/** Milliseconds since 1970. */
+export const timestamp: v.GenericSchema<number> = v.pipe(
+  v.number(),
+  v.integer(),
+  v.minValue(0),
+  v.maxValue(8.64e15),
+)
+
 /** A place in a log. */
 export const position: v.GenericSchema<unknown, { offset: bigint } | { timestamp: number }> =
-  v.union([
-    v.strictObject({ offset: offsetText }),
-    v.strictObject({
-      timestamp: v.pipe(v.number(), v.integer(), v.minValue(0), v.maxValue(8.64e15)),
-    }),
-  ])
+  v.union([v.strictObject({ offset: offsetText }), v.strictObject({ timestamp })])
+
+/** The options for the calls of one request. */
+type ConsoleCall = { readonly signal: AbortSignal; readonly timeout: number }
 
 export function consoleOf(request: ClientContext): ConsoleContext {
   if (request.console !== undefined) return request.console
@@ -63,7 +69,7 @@ export function consoleOf(request: ClientContext): ConsoleContext {
  */
 export async function withConsoleClient<Result>(
   request: ClientContext & { readonly signal: AbortSignal },
-  work: (client: Client, call: CallOptions, partial: PartialAnswer) => Promise<Result>,
+  work: (client: Client, call: ConsoleCall, partial: PartialAnswer) => Promise<Result>,
 ): Promise<Result> {
   const session = await consoleOf(request).session()
   const { client, call } = await session.use(request.signal).catch((error: unknown) => {

@@ -1,6 +1,5 @@
 // The console's routes for topics.
 
-import type { ConfigChange } from '@actorlog/client'
 import type {
   Page,
   PartitionView,
@@ -9,9 +8,11 @@ import type {
   TopicSummary,
 } from '@actorlog/console'
 import * as v from 'valibot'
-import { partitionName } from '../../../library/partitions/partition-name.ts'
-import { deleteRecords } from '../../../library/topics/deletions.ts'
-import { availableOffsets, partitionsOf } from '../../console/offsets.ts'
+import { ExplainedError } from '../../../library/explained-error.ts'
+import { changesOf, settingsOf } from '../../../library/operations/settings.ts'
+import { withoutUnfenced } from '../../../library/operations/stale-metadata.ts'
+import { alterTopic } from '../../../library/topics/alter-topic.ts'
+import { trimTopics } from '../../../library/topics/deletions.ts'
 import { pageOf } from '../../console/paging.ts'
 import { HttpError } from '../http-error.ts'
 import { type ClientContext, type Route, route } from '../route.ts'
@@ -23,6 +24,9 @@ import {
   withConsoleClient,
   withOwnClient,
 } from './console-route.ts'
+
+/** A leader gets half of it. */
+const OFFSETS_MS = 4_000
 
 const settings = v.record(v.string(), v.string())
 
@@ -40,7 +44,7 @@ export const consoleTopicRoutes: readonly Route<ClientContext>[] = [
       withConsoleClient(request, async ({ admin }, call): Promise<Page<TopicSummary>> => {
         const { search, internal, page } = request.query
         const session = await consoleOf(request).session()
-        const unfenced = await session.unfencedBrokers()
+        const liveness = await session.liveness()
         const all = await admin.listTopics({ ...call, internal: internal === 'true' })
         const shown = pageOf(
           all.filter(({ name }) => name.includes(search)),
@@ -48,16 +52,18 @@ export const consoleTopicRoutes: readonly Route<ClientContext>[] = [
         )
         const names = shown.items.map(({ name }) => name)
         const described = await admin.describeTopics(names, { ...call, offsets: false })
-        const items = described.map(({ name, internal, partitions }) => ({
-          name,
-          internal,
-          partitions: partitions.length,
-          replicas: partitions[0]?.replicas.length ?? 0,
-          underReplicated: partitions.filter((it) => it.isr.length < it.replicas.length).length,
-          offline: partitions.filter(({ leader }) => leader < 0 || unfenced.includes(leader))
-            .length,
-          recordsPerSecond: session.traffic.rateOfTopic(name),
-        }))
+        const items = described.map(({ name, internal, partitions: listed }) => {
+          const partitions = listed.map((it) => withoutUnfenced(it, liveness))
+          return {
+            name,
+            internal,
+            partitions: partitions.length,
+            replicas: partitions[0]?.replicas.length ?? 0,
+            underReplicated: partitions.filter((it) => it.isr.length < it.replicas.length).length,
+            offline: partitions.filter(({ leader }) => leader < 0).length,
+            recordsPerSecond: session.traffic.rateOfTopic(name),
+          }
+        })
         return { ...shown, items }
       }),
   }),
@@ -71,22 +77,18 @@ export const consoleTopicRoutes: readonly Route<ClientContext>[] = [
         const { query } = request
         const described = await admin.describeTopics([query.topic], { ...call, offsets: false })
         const shown = pageOf(described[0]?.partitions ?? [], query.page)
-        const led = pageOf(described.flatMap(partitionsOf), query.page).items
-        const [starts, ends] = await Promise.all([
-          availableOffsets(admin, led, 'earliest', partial.values()),
-          availableOffsets(admin, led, 'latest', partial.values()),
-        ])
-        const unfenced = await (await consoleOf(request).session()).unfencedBrokers()
-        const items = shown.items.map((each) => {
-          const leader = unfenced.includes(each.leader) ? -1 : each.leader
-          const name = partitionName({ topic: query.topic, partition: each.partition })
-          return {
-            ...each,
-            leader,
-            logStartOffset: starts.get(name),
-            highWatermark: ends.get(name),
-          }
-        })
+        const places = shown.items.map(({ partition }) => ({ topic: query.topic, partition }))
+        const [starts, ends] = await Promise.all(
+          (['earliest', 'latest'] as const).map((at) =>
+            admin.listOffsets(places, at, { ...partial.values(), timeout: OFFSETS_MS }),
+          ),
+        )
+        const liveness = await (await consoleOf(request).session()).liveness()
+        const items = shown.items.map((each) => ({
+          ...withoutUnfenced(each, liveness),
+          logStartOffset: starts?.find((it) => it.partition === each.partition)?.offset,
+          highWatermark: ends?.find((it) => it.partition === each.partition)?.offset,
+        }))
         return { ...shown, items }
       }),
   }),
@@ -112,7 +114,10 @@ export const consoleTopicRoutes: readonly Route<ClientContext>[] = [
       config: v.optional(settings, {}),
     }),
     handle: (request) =>
-      withOwnClient(request, ({ admin }, call) => admin.createTopics(request.body, call)),
+      withOwnClient(request, async ({ admin }, call) => {
+        const config = await settingsOf('topic', wordsOf(request.body.config)).catch(invalidConfig)
+        return await admin.createTopics({ ...request.body, config }, call)
+      }),
   }),
   route({
     method: 'PUT',
@@ -126,12 +131,13 @@ export const consoleTopicRoutes: readonly Route<ClientContext>[] = [
     handle: (request) =>
       withOwnClient(request, async ({ admin }, call) => {
         const { topic: name, partitions, config } = request.body
-        const changes = Object.entries(config).map(
-          ([name, value]): ConfigChange =>
-            value === null ? { name, operation: 'delete' } : { name, operation: 'set', value },
-        )
-        if (changes.length > 0) await admin.alterConfigs({ type: 'topic', name }, changes, call)
-        if (partitions !== undefined) await admin.createPartitions(name, partitions, call)
+        const deleted = Object.keys(config).filter((it) => config[it] === null)
+        const warnings: string[] = []
+        const changes = await changesOf('topic', wordsOf(config), deleted, (it) =>
+          warnings.push(it),
+        ).catch(invalidConfig)
+        await alterTopic(admin, name, { changes, partitions }, call)
+        if (warnings.length > 0) return { done: true, warnings }
         return { done: true }
       }),
   }),
@@ -176,24 +182,21 @@ export const consoleTopicRoutes: readonly Route<ClientContext>[] = [
     body: v.strictObject({ topic }),
     handle: (request) =>
       withConsoleClient(request, async ({ admin }, call) => {
-        const described = await admin.describeTopics([request.body.topic], {
-          ...call,
-          offsets: false,
-        })
-        const partitions = described.flatMap(partitionsOf)
-        const dead = partitions.find(({ leader }) => leader < 0)
-        if (dead !== undefined)
-          throw new HttpError(
-            503,
-            'LEADER_NOT_AVAILABLE',
-            `${partitionName(dead)} has no leader: nothing was deleted`,
-          )
-        await deleteRecords(
-          admin,
-          partitions.map(({ topic, partition }) => ({ topic, partition })),
-          call,
-        )
+        await trimTopics(admin, [request.body], call)
         return { done: true }
       }),
   }),
 ]
+
+function wordsOf(config: Readonly<Record<string, string | null>>): string[] {
+  return Object.entries(config).flatMap(([name, value]) =>
+    value === null ? [] : `${name}=${value}`,
+  )
+}
+
+/** With the code that the cluster has for such a setting. */
+function invalidConfig(error: unknown): never {
+  throw error instanceof ExplainedError
+    ? new HttpError(400, 'INVALID_CONFIG', error.message)
+    : error
+}

@@ -4,6 +4,7 @@ import type { TimelineView } from '@actorlog/console'
 import { scenarioText } from '../../console/scenario.ts'
 import { HttpError } from '../http-error.ts'
 import { type ClientContext, type Route, route } from '../route.ts'
+import { consoleBrokerRoutes } from './console-brokers.ts'
 import { consoleEntityRoutes } from './console-entities.ts'
 import { consoleGroupRoutes } from './console-groups.ts'
 import { consoleRecordRoutes } from './console-records.ts'
@@ -60,6 +61,7 @@ export const consoleClientRoutes: readonly Route<ClientContext>[] = [
   }),
   ...consoleRecordRoutes,
   ...consoleTopicRoutes,
+  ...consoleBrokerRoutes,
   ...consoleSchemaRoutes,
   ...consoleGroupRoutes,
   ...consoleEntityRoutes,

@@ -1,10 +1,9 @@
-// The errors of the `entity` commands for a kind or an entity that does not exist.
+// The errors for a kind or an entity that does not exist.
 
 import type { CallOptions, Client } from '@actorlog/client'
 import { type EntityDescription, listEntityKinds, readEntity } from '@actorlog/streams'
-import { isKnown } from '../../library/operations/entity-values.ts'
-import { CommandError } from '../command-error.ts'
-import { exitCodes } from '../exit-codes.ts'
+import { ExplainedError } from '../explained-error.ts'
+import { isKnown } from './entity-values.ts'
 
 /** Throws if nothing is stored for it. */
 export async function knownEntity(
@@ -15,9 +14,8 @@ export async function knownEntity(
 ): Promise<EntityDescription> {
   const entity = await ofKnownKind(client, kind, readEntity(client, kind, id, call))
   if (isKnown(entity)) return entity
-  throw new CommandError(`the entity ${kind}/${id} has no state and no timer`, {
+  throw new ExplainedError(`the entity ${kind}/${id} has no state and no timer`, {
     code: 'UNKNOWN_ENTITY',
-    exitCode: exitCodes.notFound,
     why: ['no message has changed it yet, or it was deleted'],
   })
 }
@@ -34,9 +32,8 @@ export async function ofKnownKind<Result>(
     // If the cluster cannot list the kinds either, the first error says why.
     const kinds = await listEntityKinds(client).catch(() => [kind])
     if (kinds.includes(kind)) throw cause
-    throw new CommandError(`there is no kind of entity '${kind}'`, {
+    throw new ExplainedError(`there is no kind of entity '${kind}'`, {
       code: 'UNKNOWN_ENTITY_KIND',
-      exitCode: exitCodes.notFound,
       tries: ['actorlog entity list'],
       cause,
     })

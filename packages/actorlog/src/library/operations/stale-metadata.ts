@@ -2,7 +2,7 @@
 // stays so. Commands that show or judge leaders therefore ask the brokers too.
 
 import type { Admin, TopicDescription } from '@actorlog/client'
-import type { Warn } from '../library/warn.ts'
+import type { Warn } from '../warn.ts'
 
 const BROKER_MS = 5_000
 

@@ -2,14 +2,13 @@
 
 import type { Admin, DescribeGroupsOptions, GroupDescription } from '@actorlog/client'
 import type { PartialAnswer } from '../operations/unavailable.ts'
+import { type Lag, lagOf, WHOLE_LAG } from './lag.ts'
 
 /** A group, with figures for that topic alone. */
 export interface TopicReader
-  extends Pick<GroupDescription, 'group' | 'type' | 'state' | 'protocolType'> {
+  extends Lag,
+    Pick<GroupDescription, 'group' | 'type' | 'state' | 'protocolType'> {
   readonly members: number
-  /** Undefined if nothing is committed; null if that of a partition is unknown. */
-  readonly lag: bigint | undefined | null
-  readonly isLagUpperBound?: true
 }
 
 /** A group that cannot be described may read the topic too, and is reported as a missing item. */
@@ -38,17 +37,11 @@ export async function readersOf(
   const names = (await admin.describeGroups(all, { ...options(), lag: 'offsets' }))
     .filter(({ offsets }) => offsets.some(isOfTopic))
     .map(({ group }) => group)
-  return (await admin.describeGroups(names, options())).map(
-    ({ group, type, state, protocolType, members, offsets, isLagPartial }): TopicReader => {
-      const own = offsets.filter(isOfTopic)
-      const known = own.flatMap(({ lag }) => lag ?? [])
-      const sum = known.length === 0 ? undefined : known.reduce((a, b) => a + b)
-      return {
-        ...{ group, type, state, protocolType },
-        members: members.filter(({ assignment }) => assignment.some(isOfTopic)).length,
-        lag: isLagPartial && known.length < own.length ? null : sum,
-        ...(own.some((it) => it.isLagUpperBound) && { isLagUpperBound: true }),
-      }
-    },
+  return (await admin.describeGroups(names, { ...options(), ...WHOLE_LAG })).map(
+    ({ group, type, state, protocolType, members, offsets }): TopicReader => ({
+      ...{ group, type, state, protocolType },
+      members: members.filter(({ assignment }) => assignment.some(isOfTopic)).length,
+      ...lagOf(offsets.filter(isOfTopic)),
+    }),
   )
 }

@@ -1,18 +1,17 @@
-// Where `consume` starts and stops in each partition. A partition whose leader is unavailable is looked up again while
+// Where a read starts and stops in each partition. A partition whose leader is unavailable is looked up again while
 // the others are read.
 
 import type { Admin, TopicPartition } from '@actorlog/client'
-import { Unavailable } from '../../library/operations/unavailable.ts'
-import { partitionName } from '../../library/partitions/partition-name.ts'
-import type { OffsetRange } from '../../library/records/offset-range.ts'
-import { endsOf, hasEnd, startsOf } from '../../library/records/read-bounds.ts'
-import type { Warn } from '../../library/warn.ts'
-import type { Cutoff } from '../cutoff.ts'
+import { Unavailable } from '../operations/unavailable.ts'
+import { partitionName } from '../partitions/partition-name.ts'
+import type { Warn } from '../warn.ts'
+import type { OffsetRange } from './offset-range.ts'
+import { endsOf, hasEnd, startsOf } from './read-bounds.ts'
 
 const LOOK_UP_MS = 30_000
 
 /** What decides the bounds. */
-interface Wanted {
+export interface Wanted {
   /** Undefined in a group, which knows its starts. */
   readonly range: OffsetRange | undefined
   readonly exits: boolean
@@ -45,12 +44,13 @@ export class PartitionBounds {
   }
 
   /** Looks up the bounds that are missing. */
-  async lookUp(admin: Admin, cutoff: Cutoff, warn: Warn, signal?: AbortSignal): Promise<void> {
+  async lookUp(admin: Admin, remainingMs: number, warn: Warn, signal?: AbortSignal): Promise<void> {
     const { range, isolation } = this.#wanted
+    const endsAt = performance.now() + remainingMs
     const unavailable = new Unavailable()
     const call = () => ({
       // The rest of the time is for reading.
-      timeout: Math.min(LOOK_UP_MS, Math.ceil(cutoff.remainingMs / 2) + 1),
+      timeout: Math.min(LOOK_UP_MS, Math.ceil(Math.max(0, endsAt - performance.now()) / 2) + 1),
       onUnavailable: unavailable.add,
       ...(signal && { signal }),
     })

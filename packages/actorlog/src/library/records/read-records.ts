@@ -1,0 +1,149 @@
+// Reads records between bounds, for `consume`, the console and `produce --resend`.
+
+import { setTimeout } from 'node:timers/promises'
+import {
+  ActorlogError,
+  type Admin,
+  type CallOptions,
+  type Client,
+  type ConsumerOptions,
+  onAbort,
+  type TopicPartition,
+} from '@actorlog/client'
+import { noPartition } from '../partitions/no-partition.ts'
+import { partitionName } from '../partitions/partition-name.ts'
+import type { Warn } from '../warn.ts'
+import type { PartitionBounds, Wanted } from './partition-bounds.ts'
+import { isEmptyRange, watchEnds } from './read-bounds.ts'
+import type { RawConsumedRecord } from './record-line.ts'
+
+const LOOK_AGAIN_MS = 250
+
+/** What to read. */
+export interface Reading extends Wanted {
+  readonly topics: readonly string[]
+  readonly partitions: readonly number[] | undefined
+  /** They have been looked up once. Lowering an end ends that partition early. */
+  readonly bounds: PartitionBounds
+  /** Until when, by `performance.now()`, a read with an end waits for a missing leader. */
+  readonly giveUpAt: number
+  readonly consumer?: Pick<
+    ConsumerOptions,
+    'group' | 'groupProtocol' | 'maxWait' | 'partitionBytes' | 'prefetchBytes'
+  >
+  /** Ends the read. */
+  readonly signal: AbortSignal
+  readonly warn: Warn
+}
+
+/** With 'enough' the read ends, and a group does not commit that record. */
+export type Take = (record: RawConsumedRecord) => 'enough' | 'more' | Promise<'enough' | 'more'>
+
+/** The partitions of the topics, or only some of each. */
+export async function placesOf(
+  admin: Admin,
+  topics: readonly string[],
+  only: readonly number[] | undefined,
+  call: CallOptions = {},
+): Promise<(TopicPartition & { readonly leader: number })[]> {
+  const described = await admin.describeTopics(topics, { ...call, offsets: false })
+  return described.flatMap(({ name: topic, partitions }) => {
+    const missing = only?.find((partition) => partition >= partitions.length)
+    if (missing !== undefined) throw noPartition(topic, missing, partitions.length)
+    return partitions
+      .filter(({ partition }) => only?.includes(partition) ?? true)
+      .map(({ partition, leader }) => ({ topic, partition, leader }))
+  })
+}
+
+/** `isComplete`: all partitions with bounds were read to their ends. */
+export async function readRecords(
+  client: Client,
+  reading: Reading,
+  take: Take,
+): Promise<{ isComplete: boolean; isAssigned: boolean }> {
+  const { topics, partitions, range, bounds, giveUpAt, isolation, warn } = reading
+  const { starts, ends, hasEnd } = bounds
+  const mayComeBack = (): boolean =>
+    bounds.missing !== undefined && !(hasEnd && performance.now() > giveUpAt)
+  let [isComplete, isAssigned] = [false, false]
+  if (range !== undefined && hasEnd && !mayComeBack() && isEmptyRange(starts, ends))
+    return { isComplete: true, isAssigned }
+  const stop = new AbortController()
+  const unlisten = onAbort(reading.signal, () => stop.abort())
+  if (reading.signal.aborted) stop.abort()
+  const consumer = client.consumer({
+    ...reading.consumer,
+    topics,
+    ...(partitions === undefined ? {} : { partitions }),
+    // Without a group this applies only if records are deleted before they are read: what is left is not skipped.
+    from: range === undefined ? 'committed' : 'earliest',
+    isolation,
+    signal: stop.signal,
+    onAssigned: (assigned) => {
+      isAssigned = true
+      seek(assigned)
+    },
+  })
+  const sought = new Set<string>()
+  const seek = (assigned: readonly TopicPartition[]): void => {
+    for (const place of range === undefined ? [] : assigned) {
+      const name = partitionName(place)
+      const start = bounds.isMissing(name) ? 'latest' : starts.get(name)
+      if (start !== undefined && !sought.has(name)) consumer.seek(place, start)
+      if (start !== 'latest') sought.add(name)
+    }
+  }
+  const follow = async (): Promise<void> => {
+    while (mayComeBack()) {
+      await setTimeout(LOOK_AGAIN_MS, undefined, { signal: stop.signal })
+      const remainingMs = hasEnd ? Math.max(giveUpAt - performance.now(), 2_000) : Infinity
+      await bounds.lookUp(client.admin, remainingMs, warn, stop.signal).catch((error: unknown) => {
+        if (!(error instanceof ActorlogError && error.retriable)) throw error
+      })
+      seek(consumer.assignment())
+    }
+    if (hasEnd)
+      watchEnds(consumer, ends, () => {
+        isComplete = true
+        stop.abort()
+      })
+  }
+  let failure: unknown
+  const following = follow().catch((error: unknown) => {
+    if (!stop.signal.aborted) failure = error
+    stop.abort()
+  })
+  const until = range?.untilTimestamp
+  const left = new Set<string>()
+  let [last, name]: [TopicPartition | undefined, string] = [undefined, '']
+  try {
+    for await (const record of consumer) {
+      if (record.partition !== last?.partition || record.topic !== last.topic)
+        [last, name] = [record, partitionName(record)]
+      // A group commits every record it has passed, so it takes those that arrived after the start as well.
+      if (range !== undefined) {
+        // Its partition is read from the right offset once that is known.
+        if (bounds.isMissing(name)) continue
+        const end = ends.get(name)
+        if (end !== undefined && record.offset >= end) {
+          // Or it would read on through the rest of this partition while it waits for the others.
+          if (!left.has(name))
+            consumer.seek({ topic: record.topic, partition: record.partition }, 'latest')
+          left.add(name)
+          continue
+        }
+        if (until !== undefined && record.timestamp.getTime() >= until) continue
+      }
+      const taken = take(record)
+      if ((taken instanceof Promise ? await taken : taken) === 'enough') break
+    }
+  } finally {
+    stop.abort()
+    unlisten()
+    await following
+    await consumer.close()
+  }
+  if (failure !== undefined) throw failure
+  return { isComplete, isAssigned }
+}

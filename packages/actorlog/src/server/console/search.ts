@@ -1,0 +1,151 @@
+// Searches a topic, and reports as it goes. It holds a page of matches at most, and reads no faster than they are taken.
+
+import { setImmediate } from 'node:timers/promises'
+import { type CallOptions, type Client, onAbort } from '@actorlog/client'
+import type { SearchUpdate } from '@actorlog/console'
+import { placesOf } from '../../library/records/read-records.ts'
+import type { RawConsumedRecord } from '../../library/records/record-line.ts'
+import { someOf } from '../../library/text/plural.ts'
+import { type RecordQuery, sizeOf, TopicRead } from './topic-read.ts'
+
+const MATCHES_MAX = 100
+const PENDING_BYTES_MAX = 4 * 1024 * 1024
+const PARTITION_BYTES = 1024 * 1024
+const UPDATE_MS = 200
+/** The thread also serves the other pages, so it is given back this often. */
+const TURN_MS = 10
+const CHECKED_BYTES = 64 * 1024
+const STALL_MS = 10_000
+
+type Send = (update: SearchUpdate) => Promise<void>
+
+/**
+ * Looks up the bounds, and returns the search. From `newest` it reads the whole topic, and each update has its newest
+ * matches. Otherwise it has all, and ends after a page of them.
+ */
+export async function prepareSearch(
+  client: Client,
+  query: RecordQuery,
+  call: CallOptions & { readonly timeout: number; readonly signal: AbortSignal },
+): Promise<(send: Send) => Promise<void>> {
+  const only = query.partition === undefined ? undefined : [query.partition]
+  const read = new TopicRead(
+    client,
+    query,
+    await placesOf(client.admin, [query.topic], only, call),
+    call.signal,
+  )
+  await read.lookUp(call)
+  return (send) => search(read, query.from === 'newest', call.signal, send)
+}
+
+async function search(
+  read: TopicRead,
+  keepsNewest: boolean,
+  signal: AbortSignal,
+  send: Send,
+): Promise<void> {
+  const offsetsLeft = (): number =>
+    read.left.reduce((sum, { start, end }) => sum + Number(end - start), 0)
+  const offsets = offsetsLeft()
+  const stop = new AbortController()
+  let pending: RawConsumedRecord[] = []
+  let [scanned, matched, pendingBytes, uncheckedBytes] = [0, 0, 0, 0]
+  let activeAt = performance.now()
+  let sending: Promise<void> | undefined
+  const update = async (state: SearchUpdate['state']): Promise<void> => {
+    const records = newestOf(pending)
+    pending = []
+    pendingBytes = 0
+    const figures = {
+      state,
+      scanned,
+      matched,
+      offsets,
+      offsetsLeft: offsetsLeft(),
+      cursor: read.cursor,
+    }
+    await send({
+      ...figures,
+      partitions: read.next.size,
+      unparsed: read.unparsed.count,
+      records: await read.viewsOf(records),
+      notes: read.notes,
+    })
+  }
+  const flush = (): Promise<void> => {
+    sending ??= update('searching').finally(() => {
+      sending = undefined
+    })
+    return sending
+  }
+  const pause = async (): Promise<'more'> => {
+    while (pendingBytes > PENDING_BYTES_MAX) await flush()
+    await setImmediate()
+    activeAt = performance.now()
+    return 'more'
+  }
+  const note = (
+    record: RawConsumedRecord,
+    isMatch: boolean,
+  ): 'enough' | 'more' | Promise<'more'> => {
+    const size = sizeOf(record)
+    scanned += 1
+    read.next.set(record.partition, record.offset + 1n)
+    if (isMatch) {
+      matched += 1
+      pendingBytes += size
+      if (pending.push(record) >= 4 * MATCHES_MAX) {
+        pending = newestOf(pending)
+        pendingBytes = pending.reduce((sum, it) => sum + sizeOf(it), 0)
+      }
+      if (matched === MATCHES_MAX && !keepsNewest) return 'enough'
+    }
+    uncheckedBytes += size + 100
+    if (uncheckedBytes < CHECKED_BYTES) return 'more'
+    uncheckedBytes = 0
+    return performance.now() - activeAt > TURN_MS || pendingBytes > PENDING_BYTES_MAX
+      ? pause()
+      : 'more'
+  }
+  let last = { scanned, at: activeAt }
+  const timer = setInterval(() => {
+    if (scanned > last.scanned || sending !== undefined) last = { scanned, at: performance.now() }
+    if (performance.now() - last.at > STALL_MS) stop.abort()
+    flush().catch(() => stop.abort())
+  }, UPDATE_MS)
+  const unlisten = onAbort(signal, () => stop.abort())
+  try {
+    await flush()
+    await read.run(stop.signal, PARTITION_BYTES, (record) => {
+      const isMatch = read.matches(record)
+      return isMatch instanceof Promise
+        ? isMatch.then((it) => note(record, it))
+        : note(record, isMatch)
+    })
+  } finally {
+    clearInterval(timer)
+    unlisten()
+    await sending
+  }
+  const unread = read.left.filter(({ start, end }) => start < end).map(({ name }) => name)
+  const isFull = matched === MATCHES_MAX && !keepsNewest
+  if (unread.length > 0 && !isFull)
+    read.note(
+      `The rest of ${someOf(unread)} was not searched: no record has come for ${STALL_MS / 1000} s.`,
+    )
+  if (unread.length > 0) await update(isFull ? 'full' : 'stopped')
+  else await update(read.bounds.missing === undefined ? 'complete' : 'partial')
+}
+
+/** The newest page of them, oldest first. */
+function newestOf(records: RawConsumedRecord[]): RawConsumedRecord[] {
+  const timeOf = (it: RawConsumedRecord): number =>
+    it.timestamp.getTime() || Number(it.rawTimestamp ?? 0)
+  return records
+    .sort(
+      (a, b) =>
+        timeOf(a) - timeOf(b) || a.partition - b.partition || (a.offset < b.offset ? -1 : 1),
+    )
+    .slice(-MATCHES_MAX)
+}

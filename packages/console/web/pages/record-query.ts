@@ -1,0 +1,113 @@
+// The form of the Records page as a request, as the flags of `consume` that read the same, and in the address.
+
+import { addressed } from '../address.ts'
+
+export const TAIL_MAX = 100
+export const STARTS = ['Newest', 'Oldest', 'Offset', 'Time']
+export const TRANSACTIONS = ['Mark aborted', 'Only committed']
+export const FORMATS = ['stored', 'int32', 'int64', 'float32', 'float64', 'uuid']
+
+const BLANK = {
+  partition: '',
+  from: 'Newest',
+  offset: '0',
+  time: '',
+  until: '',
+  transactions: 'Mark aborted',
+  text: '',
+  key: '',
+  value: '',
+  header: '',
+  field: '',
+}
+
+export type Form = typeof BLANK & { topic: string }
+
+/** How keys and values are read. */
+export interface Formats {
+  readonly keyFormat: string | undefined
+  readonly valueFormat: string | undefined
+}
+
+export function addressedForm(topic: string): Form {
+  const form = { ...BLANK, topic }
+  for (const name of Object.keys(BLANK) as (keyof typeof BLANK)[])
+    form[name] = addressed(name) ?? BLANK[name]
+  if (!STARTS.includes(form.from)) form.from = BLANK.from
+  if (!TRANSACTIONS.includes(form.transactions)) form.transactions = BLANK.transactions
+  return { ...form, time: localTime(form.time), until: localTime(form.until) }
+}
+
+/** Times are in UTC, as the address may be opened in another zone. */
+export function addressOf(form: Form): Record<string, string> {
+  const values = {
+    ...form,
+    offset: form.from === 'Offset' ? form.offset : '',
+    time: form.from === 'Time' ? (new Date(form.time).toJSON() ?? '') : '',
+    until: new Date(form.until).toJSON() ?? '',
+  }
+  const names = Object.keys(BLANK) as (keyof typeof BLANK)[]
+  return Object.fromEntries(
+    names.map((name) => [name, values[name] === BLANK[name] ? '' : values[name]]),
+  )
+}
+
+function localTime(text: string): string {
+  const date = new Date(text)
+  return Number.isNaN(date.getTime()) ? '' : date.toLocaleString('sv').replace(' ', 'T')
+}
+
+export function formatFlags({ keyFormat, valueFormat }: Formats): string[] {
+  return [
+    ...(keyFormat ? ['--key-format', keyFormat] : []),
+    ...(valueFormat ? ['--value-format', valueFormat] : []),
+  ]
+}
+
+/** `isSearch`: it has a filter or an end, and reads as far as it has to. */
+export function queryOf(form: Form): { body: object; flags: string[]; isSearch: boolean } {
+  const { topic, partition, offset, text, key, header, field } = form
+  const timestamp = new Date(form.time).getTime()
+  const until = form.until === '' ? undefined : new Date(form.until).getTime()
+  const value = form.value && `*${form.value.replace(/[*?\\]/g, '\\$&')}*`
+  const filters = Object.entries({ text, key, value, header, field }).filter(
+    ([, word]) => word !== '',
+  )
+  const isSearch = filters.length > 0 || until !== undefined
+  const places: Record<string, [unknown, ...string[]]> = {
+    Oldest: ['oldest'],
+    Offset: [{ offset }, '-o', offset],
+    Time: [{ timestamp }, '-o', `@${timestamp}`],
+  }
+  const [from, ...flags] = places[form.from] ?? [
+    'newest',
+    ...(isSearch ? [] : ['--tail', String(TAIL_MAX)]),
+  ]
+  const readCommitted = form.transactions === 'Only committed'
+  const filter = {
+    filterText: text || undefined,
+    filterKey: key || undefined,
+    filterValue: value || undefined,
+    filterHeader: header ? [header] : undefined,
+    filterField: field ? [field] : undefined,
+  }
+  return {
+    isSearch,
+    body: {
+      topic,
+      from,
+      until,
+      readCommitted,
+      filter,
+      partition: partition === '' ? undefined : Number(partition),
+    },
+    flags: [
+      ...flags,
+      ...(until === undefined ? [] : ['-o', `e@${until}`]),
+      ...(partition === '' ? [] : ['-p', partition]),
+      ...filters.flatMap(([name, word]) => [`--filter-${name}`, word]),
+      readCommitted ? '--read-committed' : '--mark-transactions',
+      ...(isSearch ? ['-e'] : []),
+    ],
+  }
+}
