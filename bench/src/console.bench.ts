@@ -1,7 +1,7 @@
 // What the console and the metrics cost: the time to answer each page at 10,000 partitions and 10 million records, the
 // throughput with a page open, and the start. Pages are the requests that the browser sends; it draws nothing here.
 //
-//   node bench/dist/console.bench.js [pages] [throughput] [polling] [start] [--disk]
+//   node bench/dist/console.bench.js [pages] [search] [throughput] [polling] [start] [--disk]
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -155,6 +155,49 @@ async function benchPages(): Promise<void> {
   }
 }
 
+/** Searches of a million small records that find nothing, beside a consumer that only reads them. */
+async function benchSearch(): Promise<void> {
+  const cluster = await start('--memory')
+  try {
+    await using client = await Client.connect(cluster.bootstrapServers)
+    const batch = batchOf(500)
+    const records = await (await createTopic(client, 6)).fillWith(batch, 2000 * batch.length, 1)
+    const rate = (work: () => Promise<unknown>): Figure => {
+      return { unit: 'k records/s', round: async () => records / (await timed(work)) }
+    }
+    const search = (filter: object): Figure =>
+      rate(async () => {
+        const body = { topic: TOPIC, from: 'newest', filter }
+        const lines = await request(cluster, ['/v1/console/records/search', 0, body])
+        if (!lines.includes(`"state":"complete","scanned":${records},`))
+          throw new Error(lines.slice(-300))
+      })
+    await bench({
+      name: 'console search',
+      figures: {
+        consumer: rate(async () => {
+          let left = records
+          for await (const _ of client.consumer({ topics: TOPIC, from: 'earliest' }))
+            if (--left === 0) break
+        }),
+        value: search({ filterValue: '*missing*' }),
+        text: search({ filterText: 'missing' }),
+        field: search({ filterField: ['total=1'] }),
+        everyRecord: search({ filterValue: '*' }),
+      },
+      ratios: {
+        'value over consumer': ['value', 'consumer'],
+        'field over consumer': ['field', 'consumer'],
+      },
+      warmUpRounds: 1,
+      rounds: 5,
+      details: { records },
+    })
+  } finally {
+    await cluster.stop()
+  }
+}
+
 /** Two equal clusters, so that the measurements of the one that was looked at never run in the other. */
 async function benchThroughput(): Promise<void> {
   const clusters = [await start(), await start()] as const
@@ -239,6 +282,7 @@ async function benchStart(): Promise<void> {
 
 const parts = {
   pages: benchPages,
+  search: benchSearch,
   throughput: benchThroughput,
   polling: benchPolling,
   start: benchStart,

@@ -96,7 +96,16 @@ await check('a client shows its pages only, and counts records without markers',
   // Its health depends on whether the checks before these have killed a broker.
   await row(/^sales .* 1 \d 1$/)
   const links = await page.getByRole('navigation').getByRole('link').allTextContents()
-  assert.deepEqual(links, ['Topics', 'Records', 'Groups', 'Schemas', 'Entities', 'Workflows'])
+  assert.deepEqual(links, [
+    'Topics',
+    'Records',
+    'Groups',
+    'Schemas',
+    'Entities',
+    'Workflows',
+    'Brokers',
+    'Access',
+  ])
   await picture('topics')
   await page.keyboard.press('1')
   await see('Map needs a cluster that actorlog runs')

@@ -42,14 +42,21 @@ export function Produce({
     partition: form.partition ? Number(form.partition) : undefined,
   }
   const line = valueSubject ? record.value?.replace(/\s*[\r\n]\s*/g, ' ') : record.value
-  const isOneLine = /^[^\r\n]+$/.test(line ?? '')
-  const input = isOneLine ? (line ?? '') : JSON.stringify({ key: record.key, value: record.value })
+  // -H ends a name at its first colon.
+  const isOneLine = /^[^\r\n]+$/.test(line ?? '') && !headers.some(([name]) => name.includes(':'))
+  const input = isOneLine
+    ? (line ?? '')
+    : JSON.stringify({
+        key: record.key,
+        value: record.value,
+        headers: headers.length === 0 ? undefined : headers.map(([key, value]) => ({ key, value })),
+      })
   const flags = [
     ...(isOneLine ? (form.key ? ['-k', form.key] : []) : ['--ndjson']),
     ...(keySubject ? ['--key-schema', keySubject] : []),
     ...(valueSubject ? ['--schema', valueSubject] : []),
     ...(form.partition ? ['-p', form.partition] : []),
-    ...headers.flatMap((pair) => ['-H', pair.join(':')]),
+    ...(isOneLine ? headers : []).flatMap((pair) => ['-H', pair.join(':')]),
   ]
   const command = `printf '%s\\n' ${shellWord(input)} | ${useCommand()('produce', [topic], flags)}`
   const run = async (): Promise<void> => {

@@ -196,7 +196,7 @@ function Browser({ first, names }: { first: string; names: readonly string[] }):
             <Field label="Transactions" choices={TRANSACTIONS} {...field('transactions')} />
           </div>
           <div class="row wrap">
-            <Field label="Any text" placeholder="in key, value or header" {...field('text')} />
+            <Field label="Any text" placeholder="anywhere" {...field('text')} />
             <Field label="Key matches" placeholder="cart-*" {...field('key')} />
             <Field label="Value contains" {...field('value')} />
             <Field label="Header" placeholder="name=glob" {...field('header')} />

@@ -141,7 +141,9 @@ export function Resend(props: {
       label="Send"
       onClose={props.onClose}
       command={
-        key && 'base64' in key ? '# For a binary key, use actorlog produce --ndjson' : command
+        (key && 'base64' in key) || headers.some(([name]) => name.includes(':'))
+          ? '# For a binary key, or a colon in the name of a header, use actorlog produce --ndjson'
+          : command
       }
       run={run}
     >

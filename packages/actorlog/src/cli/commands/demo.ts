@@ -46,6 +46,8 @@ export function demoCommand(io: Io, exit: (code: number) => void): Command {
         if (flags['port'] !== undefined) throw error
         options = await startOptions(io, { ...flags, ...fixed, port: 'auto' })
       }
+      // The shop's entities warn when their cluster breaks or stops, which is no news to whoever causes it.
+      process.removeAllListeners('warning')
       let traffic = new AbortController()
       let opens = flags['open'] !== false && hasKeys(io) && !globals.json
       const served = {
