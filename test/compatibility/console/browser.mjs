@@ -8,12 +8,16 @@ import { setTimeout } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 
 const { chromium } = createRequire(join(process.env.CLIENT_FOLDER, 'x.js'))('playwright-core')
-const cli = fileURLToPath(new URL('../../../packages/actorlog/dist/cli.js', import.meta.url))
+const cli = fileURLToPath(
+  new URL('../../../packages/actorlog/dist/bundle/actorlog-cli.js', import.meta.url),
+)
 
 export const browser = await chromium.launch({ executablePath: process.env.CHROMIUM })
 export const page = await browser.newPage({ viewport: { width: 1280, height: 800 } })
 export const dialog = page.getByRole('dialog')
 export const problems = []
+// So that what it has started ends with it.
+process.on('SIGTERM', () => process.exit(1))
 page.setDefaultTimeout(40_000)
 page.on('pageerror', (error) => problems.push(String(error)))
 page.on('console', (line) => /Content Security/.test(line.text()) && problems.push(line.text()))

@@ -29,7 +29,7 @@ const RUNS = ['signalled', 'cancelled', 'retried']
 async function start(name) {
   const env = { ACTORLOG_HOME: join(process.argv[2], name) }
   const settings = [
-    ...['log.cleaner.backoff.ms=20', 'log.initial.task.delay.ms=0', 'super.users=User:ANONYMOUS'],
+    ...['log.cleaner.backoff.ms=1000', 'log.initial.task.delay.ms=0', 'super.users=User:ANONYMOUS'],
     ...['offsets.topic.num.partitions=2', 'transaction.state.log.num.partitions=2'],
     'share.coordinator.state.topic.num.partitions=2',
   ].flatMap((it) => ['--set', it])
@@ -422,7 +422,7 @@ const card = (title) => page.locator('section', { has: page.getByRole('heading',
 async function act({ at, select, id, button, fields = {}, stateOf = dataOf, ...action }) {
   const before = await stateOf(typed)
   await open(`#/${at}`)
-  let [command, isRefused] = ['', false]
+  let [command, refusals] = ['', []]
   if (at === 'map') {
     if (select) await page.getByRole('button', { name: select }).press('Enter')
     const form = page.locator('form', {
@@ -454,12 +454,16 @@ async function act({ at, select, id, button, fields = {}, stateOf = dataOf, ...a
     await eventually(async () => assert.ok((await submit.isEnabled()) || (await alert.count())))
     if (await submit.isEnabled()) await submit.click()
     await eventually(async () => assert.ok(!(await dialog.count()) || (await alert.count())))
-    isRefused = (await dialog.count()) > 0
+    refusals = await alert.allTextContents()
   }
   const flags = `${action.asks ? ' --yes' : ''}${action.timeout ? ' --timeout 3s' : ''}`
   const { code, stderr } = await shell(command + flags, typed.env)
   const expected = action.isRefused === true
-  assert.deepEqual([isRefused, code !== 0], [expected, expected], `${command}\n${stderr}`)
+  assert.deepEqual(
+    [refusals.length > 0, code !== 0],
+    [expected, expected],
+    `${command}\n${refusals}\n${stderr}`,
+  )
   await eventually(async () => {
     const [left, right] = await Promise.all([stateOf(clicked), stateOf(typed)])
     assert.deepEqual(left, right)

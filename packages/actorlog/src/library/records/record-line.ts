@@ -122,7 +122,7 @@ export function kcatLine(
 /** The fields that `consume` and kcat print; those that say where a record was are ignored. */
 const KNOWN_FIELDS = new Set([
   ...['topic', 'partition', 'key', 'value', 'headers', 'timestamp', 'offset'],
-  ...['payload', 'ts', 'tstype', 'broker', 'deliveryCount'],
+  ...['payload', 'ts', 'tstype', 'broker', 'deliveryCount', 'transaction'],
   ...['keySchema', 'valueSchema', 'keyError', 'valueError'],
 ])
 const FIELDS_SHOWN_MAX = 5

@@ -30,8 +30,9 @@ import { exactTimestamp, type RawConsumedRecord } from '../../library/records/re
 import { transactionMarks } from '../../library/records/transaction-marks.ts'
 import { someOf } from '../../library/text/plural.ts'
 
-/** For a schema's lookup, and again for decoding a page, and for its transactions. */
+/** For a schema's lookup, and again for decoding a page. */
 const STEP_MS = 3_000
+const STATES_MS = 6_000
 /** A little more than the page shows. */
 const DECODED_CHARACTERS_MAX = 64_000
 
@@ -195,8 +196,6 @@ export class TopicRead {
     const states = this.#query.readCommitted
       ? []
       : await statesOf(this.#client, records, this.#signal)
-    if (states.includes('unknown'))
-      this.note('For some records it is unknown whether their transaction was aborted.')
     const endMs = performance.now() + STEP_MS
     const views: RecordView[] = []
     for (const [at, record] of records.entries()) {
@@ -226,7 +225,7 @@ export async function statesOf(
   records: readonly Pick<RawConsumedRecord, 'topic' | 'partition' | 'offset'>[],
   signal: AbortSignal,
 ): Promise<RecordView['transaction'][]> {
-  const markOf = transactionMarks(admin, { signal, timeout: STEP_MS })
+  const markOf = transactionMarks(admin, { signal, timeout: STATES_MS })
   // A partition's records take turns, as one lookup serves several; after a failure the others are not tried.
   const turns = new Map<number, Promise<RecordView['transaction']>>()
   return await Promise.all(
