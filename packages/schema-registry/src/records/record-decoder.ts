@@ -68,7 +68,7 @@ export class RecordDecoder {
     for (const part of parts) {
       const [reader, bytes] = [this.#options.readers?.[part], record[part]]
       if (bytes === null) continue
-      const frame = reader === undefined ? frameIn(record, part) : undefined
+      const frame = reader === undefined ? frameIn(record, part, bytes) : undefined
       if (frame === undefined) {
         const plain = this.#options.plain?.[part]
         if (reader !== undefined) decoded[part] = reader(bytes)
@@ -146,8 +146,11 @@ export function namesSchema(record: Content): boolean {
 }
 
 /** A header comes before a prefix, as for Confluent's deserializers. Too many values begin with a one to try those. */
-function frameIn(record: Content, part: Part): Frame | 'malformed' | undefined {
-  const bytes = record[part]
+function frameIn(
+  record: Content,
+  part: Part,
+  bytes = record[part],
+): Frame | 'malformed' | undefined {
   if (bytes === null) return undefined
   const header = record.headers && lastHeader(record.headers, SCHEMA_ID_HEADERS[part])
   if (header) return (frameOf(header) && frameOf(Buffer.concat([header, bytes]))) ?? 'malformed'

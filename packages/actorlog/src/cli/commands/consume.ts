@@ -10,7 +10,7 @@ import { partitionName } from '../../library/partitions/partition-name.ts'
 import { FORMATS } from '../../library/records/deserializers.ts'
 import { type OffsetRange, offsetRanges } from '../../library/records/offset-range.ts'
 import { PartitionBounds } from '../../library/records/partition-bounds.ts'
-import { placesOf, readRecords } from '../../library/records/read-records.ts'
+import { placesOf, readRecords, whole } from '../../library/records/read-records.ts'
 import {
   kcatLine,
   printDecoded,
@@ -261,7 +261,7 @@ async function consume(io: Io, client: Client, job: Job, cutoff: Cutoff): Promis
     // This record is not printed, but asking for it has marked the previous one as done.
     if (count === limit) return 'enough'
     const selected = job.selector.select(record)
-    return selected === undefined ? 'more' : print(record, selected)
+    return selected === undefined ? 'more' : print(whole(record), selected)
   })
   if (group !== undefined && !isAssigned && cutoff.isTimedOut)
     warn(`group ${group} has assigned no partition: it is rebalancing, or has no coordinator`)

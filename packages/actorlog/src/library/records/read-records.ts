@@ -7,8 +7,13 @@ import {
   type CallOptions,
   type Client,
   type ConsumerOptions,
+  codec,
+  FetchedRecord,
   onAbort,
+  recordReaderOf,
   type TopicPartition,
+  topic,
+  withRecordReader,
 } from '@actorlog/client'
 import { noPartition } from '../partitions/no-partition.ts'
 import { partitionName } from '../partitions/partition-name.ts'
@@ -36,8 +41,13 @@ export interface Reading extends Wanted {
   readonly warn: Warn
 }
 
-/** With 'enough' the read ends, and a group does not commit that record. */
+/** With 'enough' the read ends, and a group does not commit that record. One that is kept or printed needs `whole`. */
 export type Take = (record: RawConsumedRecord) => 'enough' | 'more' | Promise<'enough' | 'more'>
+
+/** With all its fields. Until then a record makes only those that a filter asks for, which is several times faster. */
+export function whole(record: RawConsumedRecord): RawConsumedRecord {
+  return record instanceof FetchedRecord ? record.plain() : record
+}
 
 /** The partitions of the topics, or only some of each. */
 export async function placesOf(
@@ -74,7 +84,10 @@ export async function readRecords(
   if (reading.signal.aborted) stop.abort()
   const consumer = client.consumer({
     ...reading.consumer,
-    topics,
+    topics: topics.map((name) => {
+      const raw = topic(name, { key: codec.raw, value: codec.raw })
+      return range === undefined ? raw : withRecordReader(raw)
+    }),
     ...(partitions === undefined ? {} : { partitions }),
     // Without a group this applies only if records are deleted before they are read: what is left is not skipped.
     from: range === undefined ? 'committed' : 'earliest',
@@ -114,29 +127,34 @@ export async function readRecords(
     if (!stop.signal.aborted) failure = error
     stop.abort()
   })
-  const until = range?.untilTimestamp
+  const until = range?.untilTimestamp ?? Infinity
   const left = new Set<string>()
-  let [last, name]: [TopicPartition | undefined, string] = [undefined, '']
-  try {
-    for await (const record of consumer) {
-      if (record.partition !== last?.partition || record.topic !== last.topic)
-        [last, name] = [record, partitionName(record)]
-      // A group commits every record it has passed, so it takes those that arrived after the start as well.
-      if (range !== undefined) {
-        // Its partition is read from the right offset once that is known.
-        if (bounds.isMissing(name)) continue
-        const end = ends.get(name)
-        if (end !== undefined && record.offset >= end) {
-          // Or it would read on through the rest of this partition while it waits for the others.
-          if (!left.has(name))
-            consumer.seek({ topic: record.topic, partition: record.partition }, 'latest')
-          left.add(name)
-          continue
-        }
-        if (until !== undefined && record.timestamp.getTime() >= until) continue
+  const takeBatch = async (batch: TopicPartition): Promise<'enough' | 'more'> => {
+    const name = partitionName(batch)
+    // Its partition is read from the right offset once that is known.
+    if (bounds.isMissing(name)) return 'more'
+    const reader = recordReaderOf(batch)
+    for (let record: FetchedRecord | undefined = reader.current(); record; record = reader.next()) {
+      if (record.offsetNumber >= (ends.get(name) ?? Infinity)) {
+        // Or it would read on through the rest of this partition while it waits for the others.
+        if (!left.has(name))
+          consumer.seek({ topic: batch.topic, partition: batch.partition }, 'latest')
+        left.add(name)
+        return 'more'
       }
+      if (record.timestampMs >= until) continue
       const taken = take(record)
-      if ((taken instanceof Promise ? await taken : taken) === 'enough') break
+      if (taken === 'more') continue
+      if ((await taken) === 'enough' || stop.signal.aborted) return 'enough'
+    }
+    return 'more'
+  }
+  try {
+    if (range === undefined) {
+      // A group commits record by record. It takes those that arrived after the start too, as it passes them.
+      for await (const record of consumer) if ((await take(record)) === 'enough') break
+    } else {
+      for await (const batch of consumer.batches()) if ((await takeBatch(batch)) === 'enough') break
     }
   } finally {
     stop.abort()

@@ -1,6 +1,6 @@
 // Selects records by their key, value or headers: `consume --filter-key 'cart-*' --where 'value.total > 9'`.
 
-import { parseJsonExactly, stringifyBigints } from '@actorlog/bytes'
+import { parseJsonExactly, readUtf8, stringifyBigints } from '@actorlog/bytes'
 import {
   type DecodedParts,
   decodedText,
@@ -57,8 +57,6 @@ export function filteredParts(options: FilterOptions): Part[] {
   }
   return PARTS.filter((part) => globs[part] !== undefined || where.includes(part))
 }
-
-const toText = new TextDecoder()
 
 /** Undefined if the options select every record. */
 export function recordFilter(
@@ -191,14 +189,17 @@ export function matchesGlob(glob: string, text: string): boolean {
 }
 
 function matchesBytes(glob: string, bytes: Uint8Array | null): boolean {
-  return bytes !== null && matchesGlob(glob, toText.decode(bytes))
+  return bytes !== null && matchesGlob(glob, textOf(bytes) ?? '')
 }
 
 function headerFilter(word: string): RecordFilter {
   const at = word.search(/[=:]/)
-  if (at < 0) return ({ headers }) => [...headers].some(([name]) => matchesGlob(word, name))
+  if (at < 0)
+    return ({ headers }) =>
+      headers.size > 0 && [...headers].some(([name]) => matchesGlob(word, name))
   const [names, values] = [word.slice(0, at), word.slice(at + 1)]
   return ({ headers }) =>
+    headers.size > 0 &&
     [...headers].some(([name, value]) => matchesGlob(names, name) && matchesBytes(values, value))
 }
 
@@ -231,7 +232,9 @@ function expressionFilter(expression: string, warn: Warn, unparsed: Unparsed): R
 }
 
 function textOf(bytes: Uint8Array | null): string | null {
-  return bytes === null ? null : toText.decode(bytes)
+  if (bytes === null) return null
+  const hasByteOrderMark = bytes[0] === 0xef && bytes[1] === 0xbb && bytes[2] === 0xbf
+  return readUtf8(bytes, hasByteOrderMark ? 3 : 0, bytes.length)
 }
 
 function parsed(bytes: Uint8Array | null, notJson: () => void): unknown {

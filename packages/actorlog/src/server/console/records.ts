@@ -4,7 +4,7 @@ import type { CallOptions, Client } from '@actorlog/client'
 import type { RecordPage, RecordView } from '@actorlog/console'
 import { partitionName } from '../../library/partitions/partition-name.ts'
 import { larger, smaller } from '../../library/records/read-bounds.ts'
-import { placesOf } from '../../library/records/read-records.ts'
+import { placesOf, whole } from '../../library/records/read-records.ts'
 import type { RawConsumedRecord } from '../../library/records/record-line.ts'
 import { type RecordPlace, recordAt } from '../../library/records/resend.ts'
 import { count, plural } from '../../library/text/plural.ts'
@@ -59,7 +59,7 @@ export async function readPage(
       if (its && ++its.scanned === span && !isNewest)
         read.bounds.ends.set(partitionName(record), record.offset + 1n)
       if (!(await read.matches(record))) return 'more'
-      its?.records.push(record)
+      its?.records.push(whole(record))
       bytes += sizeOf(record)
       return bytes > KEPT_BYTES_MAX ? 'enough' : 'more'
     })

@@ -1,10 +1,10 @@
 // Searches a topic, and reports as it goes. It holds a page of matches at most, and reads no faster than they are taken.
 
 import { setImmediate } from 'node:timers/promises'
-import { type CallOptions, type Client, onAbort } from '@actorlog/client'
+import { type CallOptions, type Client, FetchedRecord, onAbort } from '@actorlog/client'
 import type { SearchUpdate } from '@actorlog/console'
-import { placesOf } from '../../library/records/read-records.ts'
-import type { RawConsumedRecord } from '../../library/records/record-line.ts'
+import { placesOf, whole } from '../../library/records/read-records.ts'
+import { exactTimestamp, type RawConsumedRecord } from '../../library/records/record-line.ts'
 import { someOf } from '../../library/text/plural.ts'
 import { type RecordQuery, sizeOf, TopicRead } from './topic-read.ts'
 
@@ -54,7 +54,7 @@ async function search(
   let activeAt = performance.now()
   let sending: Promise<void> | undefined
   const update = async (state: SearchUpdate['state']): Promise<void> => {
-    const records = newestOf(pending)
+    const records = newestOf(pending).map(whole)
     pending = []
     pendingBytes = 0
     const figures = {
@@ -141,7 +141,7 @@ async function search(
 /** The newest page of them, oldest first. */
 function newestOf(records: RawConsumedRecord[]): RawConsumedRecord[] {
   const timeOf = (it: RawConsumedRecord): number =>
-    it.timestamp.getTime() || Number(it.rawTimestamp ?? 0)
+    (it instanceof FetchedRecord && it.timestampMs) || Number(exactTimestamp(whole(it)))
   return records
     .sort(
       (a, b) =>

@@ -1,6 +1,6 @@
 // What a page of records and a search have in common: their bounds, their filter, and the records as pages show them.
 
-import type { CallOptions, Client, TopicPartition } from '@actorlog/client'
+import { type CallOptions, type Client, FetchedRecord, type TopicPartition } from '@actorlog/client'
 import type { DecodedView, RecordView } from '@actorlog/console'
 import type { RegistryConnection } from '@actorlog/schema-registry/client'
 import {
@@ -239,8 +239,12 @@ export async function statesOf(
   )
 }
 
-export function sizeOf({ key, value, headers }: RawConsumedRecord): number {
-  let size = (key?.length ?? 0) + (value?.length ?? 0)
+export function sizeOf(record: RawConsumedRecord): number {
+  const { headers } = record
+  let size =
+    record instanceof FetchedRecord
+      ? record.keySizeBytes + record.valueSizeBytes + 2
+      : (record.key?.length ?? 0) + (record.value?.length ?? 0)
   if (headers.size > 0) for (const [, bytes] of headers) size += bytes?.length ?? 0
   return size
 }
