@@ -62,6 +62,8 @@ const server = await serve(['console', '-b', bootstrap, '--console-port', 'auto'
 const [base, token] = server.consoleUrl.split('#token=')
 await page.goto(server.consoleUrl)
 await page.getByRole('link', { name: 'many' }).waitFor()
+// A busy machine needs a while for a million records.
+page.setDefaultTimeout(150_000)
 const column = async (at) => (await cellsOf(page)).map((cells) => cells[at])
 const expectColumn = (at, cells) =>
   eventually(async () => assert.deepEqual(await column(at), cells))

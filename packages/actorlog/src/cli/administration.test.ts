@@ -206,7 +206,7 @@ t.test(
     while (!/^fresh .*\n- /m.test(described)) {
       described = (await run('group', 'describe', 'newcomers')).stdout
     }
-    t.match(described, /^fresh +0 +- +0 +- +\S+-\S+ +\/\S+$/m)
+    t.match(described, /^fresh +0 +- +0 +0 +\S+-\S+ +\/\S+$/m)
     t.match(described, /^- +- +- +- +- +\S+-\S+ +\/\S+$/m)
     await Promise.all(members.map((member) => member.close()))
     await Promise.all(loops)
@@ -228,13 +228,18 @@ t.test('group seek moves the offsets of a group without members', async (t) => {
     (await seek(...words, '--json')).json().map((each) => (each as { to: number }).to)
   t.match(await seek('--to', 'end'), { code: 9, stderr: /the group does not exist/ })
   t.match(await seek('--to', 'end', '--topics', 'moved'), {
-    stdout: /^TOPIC +PARTITION +CURRENT-OFFSET +NEW-OFFSET\nmoved +0 +- +5\nmoved +1 +- +5\n$/,
+    stdout:
+      /^TOPIC +PARTITION +CURRENT-OFFSET +NEW-OFFSET +SKIPPED +READ-AGAIN\nmoved +0 +- +5 +<=5 +0\nmoved +1 +- +5 +<=5 +0\n$/,
     stderr: 'nothing changed yet: add --execute\n',
   })
   t.equal((await seek('--to', 'end')).code, 9, 'the preview committed nothing')
   t.same(await to('--to', 'end', '--topics', 'moved', '--partitions', '1', '--execute'), [5])
 
-  t.match((await seek('--to', 'start')).stdout, /\nmoved +1 +5 +0\n$/, 'only committed partitions')
+  t.match(
+    (await seek('--to', 'start')).stdout,
+    /\nmoved +1 +5 +0 +0 +5\n$/,
+    'only committed partitions',
+  )
   t.same(await to('--to-offset', '3'), [3])
   t.same(await to('--to-offset', '99'), [5], 'clamped to the log end')
   t.same(await to('--shift-by', '-2'), [3])

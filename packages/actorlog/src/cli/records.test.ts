@@ -210,7 +210,7 @@ t.test('--where and -o warn of a time that they do not read as it was meant', (t
 
 t.test('lines that are no record say why', (t) => {
   const refused = (line: string, message: RegExp) =>
-    t.throws(() => parseRecordLine(line, 3), { exitCode: 2, message })
+    t.throws(() => parseRecordLine(line, 3), { code: 'USAGE', message })
   refused('x', /line 3: not a JSON object/)
   refused('[]', /not a JSON object/)
   refused('{"value":7}', /line 3: value must be a string, null or/)

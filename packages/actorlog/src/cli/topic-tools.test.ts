@@ -128,7 +128,7 @@ t.test('the groups of a topic, and why one cannot be deleted', async (t) => {
   await member[Symbol.asyncIterator]().next()
   t.match(
     (await run('group', 'list', '--topic', 'read')).stdout,
-    /LAG\nboth +Empty +classic +0 +3\nlive +Stable +\w+ +1 +-\n$/,
+    /LAG\nboth +Empty +classic +0 +3\nlive +Stable +\w+ +1 +5\n$/,
   )
   t.match(await run('group', 'list', '--topic', 'none'), { code: 9 })
   t.match(await run('group', 'delete', 'live', '-y'), {

@@ -56,7 +56,7 @@ t.test('bytes are never replaced in silence', async (t) => {
   }
   t.equal(read(Buffer.from('a=1\n# für\n', 'latin1')), 'a=1\n# für\n')
   t.same(warnings, [`${path}: line 2 is not UTF-8; the file is read as ISO 8859-1`])
-  t.throws(() => read(wide('\ufeffa\ud800b')), { exitCode: 2, message: /not valid UTF-16/ })
+  t.throws(() => read(wide('\ufeffa\ud800b')), { code: 'USAGE', message: /not valid UTF-16/ })
   t.throws(() => read(Buffer.from('\xff\xfe\0\0a\0\0\0', 'latin1')), { message: /UTF-32/ })
   t.throws(() => read(Buffer.from('PK\x03\x04\0\0')), { message: /not a text file/ })
   t.throws(() => read(Buffer.alloc(17 * 2 ** 20, 'a')), { message: /larger than 16 MiB/ })

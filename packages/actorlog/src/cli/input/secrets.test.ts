@@ -49,7 +49,7 @@ t.test('a placeholder is filled in or refused, and never becomes a password', as
     ['set config.providers=dir', 'dir', folder, 'pw'],
     ['does not declare', 'other', 'a'],
   ])
-    t.throws(() => fill(...parts), { exitCode: 2, message: containing(why) })
+    t.throws(() => fill(...parts), { code: 'USAGE', message: containing(why) })
   t.equal(providers.resolve('broker.rack', placeholder('a', 'b')), placeholder('a', 'b'))
 })
 

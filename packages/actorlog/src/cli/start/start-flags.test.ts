@@ -25,7 +25,7 @@ t.test('a folder says how many brokers start', async (t) => {
 t.test('an empty text is no folder, least of all the present one', async (t) => {
   for (const dir of ['', '/data,', ',/data'])
     await t.rejects(startOptions(io, { dir }), {
-      exitCode: 2,
+      code: 'USAGE',
       message: /--dir contains an empty path/,
     })
 })
