@@ -260,6 +260,8 @@ export interface GroupSummary {
   readonly state: string
   readonly members: number | undefined
   readonly lag: Offset | undefined | null
+  /** The group has neither members nor offsets, so its lag of 0 says nothing. */
+  readonly isLagUnknown?: true
   readonly isLagUpperBound?: true
 }
 
@@ -269,6 +271,7 @@ export interface GroupView {
   readonly state: string
   readonly coordinator: number
   readonly lag: Offset | null
+  readonly isLagUnknown?: true
   readonly isLagUpperBound?: true
   readonly topics: readonly string[]
   /** The number of partitions without a committed offset. */

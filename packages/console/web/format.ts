@@ -50,6 +50,14 @@ export function link(page: string, name?: string): string {
 }
 
 export function shellWord(word: string): string {
+  // A terminal would act on a control character that is pasted into it.
+  if (/[^\P{Cc}\n]/u.test(word)) {
+    const hex = (it: string): string =>
+      [...new TextEncoder().encode(it)]
+        .map((byte) => `\\x${byte.toString(16).padStart(2, '0')}`)
+        .join('')
+    return `$'${word.replace(/[\p{Cc}'\\]/gu, hex)}'`
+  }
   return /^[\w.,:/@%+-][\w.,:/@%+=-]*$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`
 }
 

@@ -59,7 +59,8 @@ async function addRecords({ client, admin }) {
   const producer = client.producer()
   const orders = Array.from({ length: 240 }, (_, n) => ({
     partition: n % 3,
-    timestamp: BEGIN + n * 1000,
+    // Two are out of order, and each lies beyond the other end of a range that is searched.
+    timestamp: BEGIN + ({ 70: 200, 200: 70 }[n] ?? n) * 1000,
     key: `cart-${n}`,
     value: JSON.stringify({ n, customer: { id: n % 7 }, tags: [`t${n % 5}`] }),
     headers: { source: n % 4 ? 'web' : 'Phone' },
@@ -450,7 +451,10 @@ async function act({ at, select, id, button, fields = {}, stateOf = dataOf, ...a
       assert.deepEqual(moves, action.moves ?? moves)
       await eventually(async () => assert.deepEqual((await cellsOf(dialog)).map(plain), moves))
     }
-    const [submit, alert] = [dialog.locator('[type=submit]'), dialog.getByRole('alert')]
+    const [submit, alert] = [
+      dialog.locator('[type=submit]'),
+      dialog.getByRole('alert').or(dialog.getByText('This is incomplete')),
+    ]
     await eventually(async () => assert.ok((await submit.isEnabled()) || (await alert.count())))
     if (await submit.isEnabled()) await submit.click()
     await eventually(async () => assert.ok(!(await dialog.count()) || (await alert.count())))

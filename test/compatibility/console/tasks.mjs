@@ -59,7 +59,7 @@ await admin.alterGroupOffsets(
 )
 
 const server = await serve(['console', '-b', bootstrap, '--console-port', 'auto'])
-const [base, token] = server.consoleUrl.split('#token=')
+const [, token] = server.consoleUrl.split('#token=')
 await page.goto(server.consoleUrl)
 await page.getByRole('link', { name: 'many' }).waitFor()
 // A busy machine needs a while for a million records.
@@ -95,7 +95,7 @@ await check('find a record among a million by text, key, header, field and time'
     'Key matches': 'order-42',
   })
   await see(
-    /Searched 4 partitions of many, from .*:00.000 to the first record of .*: 0 of 60,000 records match/,
+    /Searched 4 partitions of many, from .*:00.000 to the end, for records before .*: 0 of 940,000 records match/,
   )
   await see('No match')
   await search('wide', { 'Key matches': 'far' })
@@ -138,35 +138,19 @@ await check(
   },
 )
 
-await check('a search waits for its reader, and ends with its request or its page', async () => {
-  const body = JSON.stringify({
-    topic: 'many',
-    from: 'newest',
-    filter: { filterField: ['id=none'] },
-  })
-  const post = (signal) =>
-    fetch(`${base}v1/console/records/search`, {
-      method: 'POST',
-      body,
-      signal,
-      headers: { authorization: `Bearer ${token}` },
-    })
-  const other = await browser.newPage()
-  await other.goto(server.consoleUrl)
-  await other.goto(`${base}#/records/many?field=id%3Dnone`)
-  await other.getByRole('progressbar').waitFor()
-  await other.close()
-  // Eight may run at a time, so each of these rounds needs the searches before it to have ended.
-  for (let round = 0; round < 2; round++) {
-    const stop = new AbortController()
-    const statuses = (await Promise.all(Array.from({ length: 9 }, () => post(stop.signal)))).map(
-      (it) => it.status,
-    )
-    stop.abort()
-    assert.deepEqual(statuses.sort(), [...Array(8).fill(200), 429])
-    await fetch(base)
-    await page.reload()
-  }
+await check("those searches have kept the server's memory bounded", () => {
+  const [, peak] = /VmHWM:\s+(\d+)/.exec(readFileSync(`/proc/${server.pid}/status`, 'utf8'))
+  console.log(`peak of the server: ${Math.round(peak / 1024)} MiB`)
+  // The million records would take more than this as objects.
+  assert.ok(peak < 400 * 1024, `${peak} KiB`)
+})
+
+await check('a search ends when its page is left', async () => {
+  await search('many', { Field: 'id=none' })
+  await page.getByRole('progressbar').waitFor()
+  const ended = page.waitForEvent('requestfailed', (it) => it.url().endsWith('/records/search'))
+  await open('#/topics')
+  await ended
 })
 
 await check('keys and values as numbers and UUIDs; a long value whole', async () => {

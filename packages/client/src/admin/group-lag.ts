@@ -113,7 +113,10 @@ export async function describeGroups(
       // A share group begins where its settings say, and only then has a start offset.
       const isUnread = start === undefined && log !== undefined && log.end > log.logStart
       if (isUnread && found.type !== 'share') isKnown = false
-      offsets.push(offsetOf(position, start, log, unit, finished.get(position)))
+      const its = offsetOf(position, start, log, unit, finished.get(position))
+      // By default a share group begins at the end, and so never gets these records.
+      const mayBeSkipped = found.type === 'share' && its.committed === undefined && Boolean(its.lag)
+      offsets.push(mayBeSkipped ? { ...its, isLagUpperBound: true } : its)
     }
     const { stored: _, ...described } = found
     const lag = offsets.reduce((sum, it) => sum + (it.lag ?? 0n), 0n)

@@ -50,9 +50,18 @@ export function Reset(props: {
   }
   const preview = useLoaded<SeekView | undefined>(
     JSON.stringify([body, isValid]),
-    async () => (isValid ? await request('POST', PATH, { ...body, dryRun: true }) : undefined),
+    async () =>
+      isValid
+        ? await request('POST', PATH, { ...body, allPartitions: true, dryRun: true })
+        : undefined,
     2000,
   )
+  // Exactly what the preview shows, even if the logs have grown since.
+  const offsets = preview.data?.moves.map(({ topic, partition, to }) => ({
+    topic,
+    partition,
+    offset: String(to),
+  }))
   const command = useCommand()(
     'group seek',
     [group],
@@ -68,10 +77,12 @@ export function Reset(props: {
       title="Reset offsets"
       label="Reset"
       isDangerous
-      isDisabled={preview.data === undefined || preview.error !== undefined}
+      isDisabled={
+        preview.data === undefined || preview.error !== undefined || 'unavailable' in preview.data
+      }
       onClose={props.onClose}
       command={command}
-      run={() => request('POST', PATH, body)}
+      run={() => request('POST', PATH, { group, to: { offsets } })}
     >
       <div class="row">
         <Field
@@ -109,7 +120,8 @@ export function Reset(props: {
   )
 }
 
-function Preview({ of: { moves, warnings } }: { of: SeekView }): VNode {
+function Preview({ of }: { of: SeekView }): VNode {
+  const { moves, warnings } = of
   const total = (name: 'skipped' | 'readAgain'): string => {
     const moving = moves.filter((it) => Number(it[name]) > 0)
     const sum = moving.reduce((all, it) => all + BigInt(it[name] ?? 0), 0n)
@@ -135,11 +147,15 @@ function Preview({ of: { moves, warnings } }: { of: SeekView }): VNode {
           ))}
         </Table>
       </div>
-      <p class={skips ? 'bad' : undefined} role="status">
-        In {plural(moves.length, 'partition')}, {total('skipped')} will be skipped, and{' '}
-        {total('readAgain')} read again.
-        {moves.length > ROWS_MAX && ` The table has the first ${ROWS_MAX}.`}
-      </p>
+      {'unavailable' in of ? (
+        <p>The total is unknown. To move the group, choose partitions that have a leader.</p>
+      ) : (
+        <p class={skips ? 'bad' : undefined} role="status">
+          In {plural(moves.length, 'partition')}, {total('skipped')} will be skipped, and{' '}
+          {total('readAgain')} read again.
+          {moves.length > ROWS_MAX && ` The table has the first ${ROWS_MAX}.`}
+        </p>
+      )}
     </>
   )
 }

@@ -55,7 +55,9 @@ function GroupList(): VNode {
                       </td>
                       <td>{it.type}</td>
                       <td class="number">{count(it.members)}</td>
-                      <td class="number">{atMost(it.lag, it.isLagUpperBound)}</td>
+                      <td class="number">
+                        {atMost(it.isLagUnknown ? null : it.lag, it.isLagUpperBound)}
+                      </td>
                     </tr>
                   ))}
                 </Table>
@@ -105,7 +107,9 @@ export function TopicGroups({ topic }: { topic: string }): VNode {
                     </td>
                     <td>{it.type}</td>
                     <td class="number">{count(it.members)}</td>
-                    <td class="number">{atMost(it.lag, it.isLagUpperBound)}</td>
+                    <td class="number">
+                      {atMost(it.isLagUnknown ? null : it.lag, it.isLagUpperBound)}
+                    </td>
                   </tr>
                 ))}
               </Table>
@@ -187,7 +191,9 @@ function Group({ group }: { group: string }): VNode {
                 ['Coordinator', `Broker ${it.coordinator}`],
                 [
                   'Lag in records',
-                  it.lag === null ? 'unknown' : atMost(it.lag, it.isLagUpperBound),
+                  it.lag === null || it.isLagUnknown
+                    ? 'unknown'
+                    : atMost(it.lag, it.isLagUpperBound),
                 ],
                 ['Lag in seconds', count(it.lag === null ? null : it.lagSeconds.at(-1)?.[1])],
               ]}

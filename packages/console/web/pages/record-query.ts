@@ -68,12 +68,14 @@ export function formatFlags({ keyFormat, valueFormat }: Formats): string[] {
 export function queryOf(form: Form): { body: object; flags: string[]; isSearch: boolean } {
   const { topic, partition, offset, text, key, header, field } = form
   const timestamp = new Date(form.time).getTime()
-  const until = form.until === '' ? undefined : new Date(form.until).getTime()
+  const until = new Date(form.until).toJSON() ?? ''
   const value = form.value && `*${form.value.replace(/[*?\\]/g, '\\$&')}*`
-  const filters = Object.entries({ text, key, value, header, field }).filter(
+  const filters = Object.entries({ text, key, value, header, field, until }).filter(
     ([, word]) => word !== '',
   )
-  const isSearch = filters.length > 0 || until !== undefined
+  const isSearch = filters.length > 0
+  // Behind the first record of that time, there may be older ones.
+  const since = (isSearch && form.from === 'Time' && new Date(timestamp).toJSON()) || undefined
   const places: Record<string, [unknown, ...string[]]> = {
     Oldest: ['oldest'],
     Offset: [{ offset }, '-o', offset],
@@ -90,20 +92,21 @@ export function queryOf(form: Form): { body: object; flags: string[]; isSearch: 
     filterValue: value || undefined,
     filterHeader: header ? [header] : undefined,
     filterField: field ? [field] : undefined,
+    filterSince: since,
+    filterUntil: until || undefined,
   }
   return {
     isSearch,
     body: {
       topic,
       from,
-      until,
       readCommitted,
       filter,
       partition: partition === '' ? undefined : Number(partition),
     },
     flags: [
       ...flags,
-      ...(until === undefined ? [] : ['-o', `e@${until}`]),
+      ...(since === undefined ? [] : ['--filter-since', since]),
       ...(partition === '' ? [] : ['-p', partition]),
       ...filters.flatMap(([name, word]) => [`--filter-${name}`, word]),
       readCommitted ? '--read-committed' : '--mark-transactions',

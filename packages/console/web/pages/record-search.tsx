@@ -114,11 +114,9 @@ export function SearchStatus({
   const where =
     form.partition === '' ? plural(partitions, 'partition') : `partition ${form.partition}`
   const from = isLaterPage ? 'the end of the page before' : (starts[form.from] ?? 'the start')
-  const to =
-    form.until === ''
-      ? 'the end'
-      : `the first record of ${time(new Date(form.until).getTime())} or later`
-  const scope = `${where} of ${form.topic}, from ${from} to ${to}`
+  const before =
+    form.until === '' ? '' : `, for records before ${time(new Date(form.until).getTime())}`
+  const scope = `${where} of ${form.topic}, from ${from} to the end${before}`
   const found = `${count(matched)} of ${plural(scanned, 'record')} match${matched === 1 ? 'es' : ''}`
   const texts = {
     searching: `Searching ${scope}: ${percent}. So far ${found}.`,

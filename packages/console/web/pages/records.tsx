@@ -264,8 +264,6 @@ function Browser({ first, names }: { first: string; names: readonly string[] }):
                     isLive &&
                     search.data?.state !== 'stopped' &&
                     'New records appear as they arrive.'}
-                  {applied.until !== '' &&
-                    ' If records were written out of the order of their times, search without Until.'}
                 </Empty>
               ) : (
                 <RecordTable

@@ -104,6 +104,11 @@ export function consumeCommand(io: Io): Command {
       [],
     )
     .option(
+      '--filter-since <time>',
+      'only records of this time or later: 2026-12-24T10:00Z, or -2h',
+    )
+    .option('--filter-until <time>', 'only records from before this time')
+    .option(
       '--where <expression>',
       "only records for which this JavaScript is true: 'value.total > 9'",
     )

@@ -2,7 +2,7 @@
 
 import type { ActorlogError, GroupDescription, MemberDescription } from '@actorlog/client'
 import type { Command } from 'commander'
-import { lagOf, WHOLE_LAG } from '../../library/groups/lag.ts'
+import { groupLagFields, lagOf, WHOLE_LAG } from '../../library/groups/lag.ts'
 import { readersOf } from '../../library/groups/topic-readers.ts'
 import { partitionName } from '../../library/partitions/partition-name.ts'
 import { jsonLine } from '../../library/text/json.ts'
@@ -90,7 +90,7 @@ function withNulls({ isLagPartial, ...group }: GroupDescription): unknown {
   const offsets = group.offsets.map((it) =>
     isLagPartial && it.logEndOffset === undefined ? { ...it, logEndOffset: null, lag: null } : it,
   )
-  return { ...group, offsets, ...lagOf(group.offsets) }
+  return { ...group, offsets, ...groupLagFields(group) }
 }
 
 function text(group: GroupDescription, styles: Styles, columns: number | undefined): string {

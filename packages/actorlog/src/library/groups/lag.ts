@@ -41,6 +41,14 @@ export function lagOf(offsets: readonly GroupOffset[]): Lag {
   return offsets.some((it) => it.isLagUpperBound) ? { lag, isLagUpperBound: true } : { lag }
 }
 
+/** As `lagOf`, for JSON. A group without members and offsets keeps a number there, and has a flag. */
+export function groupLagFields({
+  members,
+  offsets,
+}: GroupDescription): Lag & { readonly isLagUnknown?: true } {
+  return members.length + offsets.length === 0 ? { lag: 0n, isLagUnknown: true } : lagOf(offsets)
+}
+
 /** The records in a group's topics that it has yet to process; while that is unknown, words that say why. */
 export async function groupLag(
   admin: Admin,

@@ -1,4 +1,4 @@
-// Reads records between bounds, for `consume`, the console and `produce --resend`.
+// Reads records between bounds, for `consume` and the console.
 
 import { setTimeout } from 'node:timers/promises'
 import {
@@ -6,6 +6,7 @@ import {
   type Admin,
   type CallOptions,
   type Client,
+  type Consumer,
   type ConsumerOptions,
   codec,
   FetchedRecord,
@@ -39,6 +40,7 @@ export interface Reading extends Wanted {
   /** Ends the read. */
   readonly signal: AbortSignal
   readonly warn: Warn
+  readonly onConsumer?: (consumer: Pick<Consumer<unknown, unknown>, 'position'>) => void
 }
 
 /** With 'enough' the read ends, and a group does not commit that record. One that is kept or printed needs `whole`. */
@@ -98,6 +100,7 @@ export async function readRecords(
       seek(assigned)
     },
   })
+  reading.onConsumer?.(consumer)
   const sought = new Set<string>()
   const seek = (assigned: readonly TopicPartition[]): void => {
     for (const place of range === undefined ? [] : assigned) {

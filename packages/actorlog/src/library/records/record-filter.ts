@@ -11,6 +11,7 @@ import { usageError } from '../explained-error.ts'
 import { partitionName } from '../partitions/partition-name.ts'
 import { plural } from '../text/plural.ts'
 import type { Warn } from '../warn.ts'
+import { misreadTime, timestampOf } from './offset-range.ts'
 import type { RawConsumedRecord } from './record-line.ts'
 import { compileWhere, WHERE_EXAMPLE, WHERE_NAMES } from './where-expression.ts'
 
@@ -24,6 +25,9 @@ export type FilterOptions = {
   readonly filterField?: readonly string[]
   /** Each `NAME` or `NAME=GLOB`. */
   readonly filterHeader?: readonly string[]
+  /** Times as in `-o @TIME`. Unlike an offset, they judge each record, so timestamps may be out of order. */
+  readonly filterSince?: string
+  readonly filterUntil?: string
   readonly where?: string
 }
 
@@ -66,6 +70,7 @@ export function recordFilter(
 ): RecordFilter | undefined {
   const { filterText, filterKey, filterValue, filterHeader = [], filterField = [], where } = options
   const filters: RecordFilter[] = filterHeader.map(headerFilter)
+  if ((options.filterSince ?? options.filterUntil) !== undefined) filters.push(timeFilter(options))
   if (filterKey !== undefined) filters.push(partFilter('key', matcherOf(filterKey)))
   if (filterValue !== undefined) filters.push(partFilter('value', matcherOf(filterValue)))
   if (filterText !== undefined) filters.push(textFilter(filterText))
@@ -90,8 +95,30 @@ function partFilter(part: Part, matches: (text: string) => boolean): RecordFilte
   }
 }
 
+function timeFilter({ filterSince, filterUntil }: FilterOptions): RecordFilter {
+  const [since = -Infinity, until = Infinity] = [filterSince, filterUntil].map((word) => {
+    if (word === undefined) return undefined
+    const [fault, time] = [misreadTime(word), timestampOf(word, Date.now())]
+    if (fault === undefined && time !== undefined) return time
+    throw usageError(`invalid time '${word}': ${fault ?? 'expected 2026-12-24T10:00Z or -2h'}`)
+  })
+  if (until <= since) throw usageError('the range of time must end after its start')
+  return (record) => {
+    const time = record.timestamp.getTime()
+    return time >= since && time < until
+  }
+}
+
 function textFilter(wanted: string): RecordFilter {
-  const pattern = new RegExp(wanted.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'), 'iu')
+  // Python's JSON has an escape for each character beyond ASCII.
+  const escaped = wanted.replace(
+    /[\u0080-\uffff]/g,
+    (it) => `\\u${it.charCodeAt(0).toString(16).padStart(4, '0')}`,
+  )
+  const spellings = [...new Set([wanted, escaped])].map((it) =>
+    it.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'),
+  )
+  const pattern = new RegExp(spellings.join('|'), 'iu')
   const matches = (text: string): boolean => pattern.test(text)
   const parts = PARTS.map((part) => partFilter(part, matches))
   return (record, decoded) =>

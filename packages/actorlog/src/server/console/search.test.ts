@@ -186,3 +186,57 @@ t.test('a member that has committed nothing has all records as its lag', async (
   t.match(await get('/metrics'), /lag_sum{consumergroup="stuck",topic="waiting"} 3\n/)
   t.match(await admin.describeGroups(['stuck']), [{ isLagPartial: true }])
 })
+
+t.test('a search waits for its reader, and ends with its request', async (t) => {
+  await admin.createTopics({ name: 'large', partitions: 1 })
+  await cluster.producer().sendAll('large', Array(120).fill({ value: 'x'.repeat(500_000) }))
+  const start = (signal: AbortSignal) =>
+    fetch(`${cluster.http.url}/v1/console/records/search`, {
+      method: 'POST',
+      headers: { authorization: `Bearer ${cluster.http.token}` },
+      body: JSON.stringify({ topic: 'large', from: 'newest' }),
+      signal,
+    })
+  const stop = new AbortController()
+  // Nobody reads these responses, so none of the searches can finish.
+  const unread = await Promise.all(Array.from({ length: 8 }, () => start(stop.signal)))
+  t.equal((await start(stop.signal)).status, 429)
+  t.same(
+    unread.map((it) => it.status),
+    Array(8).fill(200),
+  )
+  stop.abort()
+  const query = { topic: 'large', from: { offset: '119' } }
+  while ((await search(query)).code === 'LIMIT_REACHED') await setTimeout(20)
+  t.match(await search(query), { state: 'complete', matched: 1 })
+})
+
+t.test('a range of time has its records, in whatever order they were written', async (t) => {
+  await admin.createTopics({ name: 'timed', partitions: 1 })
+  const at = (minute: number) => Date.UTC(2020, 0, 1, 0, minute)
+  const records = [10, 50, 11, 1, 20, 19].map((minute) => ({
+    value: 'Jos\\u00e9',
+    timestamp: at(minute),
+  }))
+  await cluster.producer().sendAll('timed', records)
+  const [filterSince = '', filterUntil = ''] = [10, 20].map((it) => new Date(at(it)).toJSON())
+  const filter = { filterSince, filterUntil, filterText: 'josé' }
+  t.match(await search({ topic: 'timed', from: { timestamp: at(10) }, filter }), {
+    records: [{ offset: 0 }, { offset: 2 }, { offset: 5 }],
+  })
+  const flags = ['--filter-since', filterSince, '--filter-until', filterUntil, '-f', '%o']
+  t.equal((await consume('timed', ...flags)).stdout, '025')
+  t.match(await search({ topic: 'timed', filter: { ...filter, filterSince: filterUntil } }), {
+    code: 'INVALID_ARGUMENT',
+  })
+})
+
+t.test('the route moves partitions without a commit only if asked to', async (t) => {
+  await admin.alterGroupOffsets('partly', [{ topic: 'waiting', partition: 0, offset: 0n }])
+  const seek = (body: object) => post('group/seek', { group: 'partly', to: 'latest', ...body })
+  t.match(await seek({ topic: 'waiting' }), [{ partitions: 1 }])
+  t.match(await seek({ topic: 'timed' }), [{ code: 'UNKNOWN_TOPIC_OR_PARTITION' }])
+  t.match(await seek({ topic: 'waiting', allPartitions: true, dryRun: true }), [{ partitions: 2 }])
+  const offsets = [{ topic: 'waiting', partition: 1, offset: '1' }]
+  t.match(await seek({ to: { offsets } }), [{ moves: [{ partition: 1, to: 1, skipped: 1 }] }])
+})

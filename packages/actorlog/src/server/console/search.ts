@@ -108,9 +108,11 @@ async function search(
       ? pause()
       : 'more'
   }
-  let last = { scanned, at: activeAt }
+  let last = { progress: 0n, at: activeAt }
   const timer = setInterval(() => {
-    if (scanned > last.scanned || sending !== undefined) last = { scanned, at: performance.now() }
+    const progress = BigInt(scanned) + read.fetched
+    if (progress !== last.progress || sending !== undefined)
+      last = { progress, at: performance.now() }
     if (performance.now() - last.at > STALL_MS) stop.abort()
     flush().catch(() => stop.abort())
   }, UPDATE_MS)

@@ -1,6 +1,12 @@
 // What a page of records and a search have in common: their bounds, their filter, and the records as pages show them.
 
-import { type CallOptions, type Client, FetchedRecord, type TopicPartition } from '@actorlog/client'
+import {
+  type CallOptions,
+  type Client,
+  type Consumer,
+  FetchedRecord,
+  type TopicPartition,
+} from '@actorlog/client'
 import type { DecodedView, RecordView } from '@actorlog/console'
 import type { RegistryConnection } from '@actorlog/schema-registry/client'
 import {
@@ -43,8 +49,6 @@ export interface RecordQuery extends Formats {
   readonly plain?: PlainParts
   readonly partition?: number | undefined
   readonly from: 'newest' | 'oldest' | { offset: bigint } | { timestamp: number }
-  /** A partition is read up to its first record of this time or later. */
-  readonly until?: number | undefined
   readonly readCommitted?: boolean | undefined
   /** From the page before: nothing earlier is read. */
   readonly cursor?: Readonly<Record<string, bigint>> | undefined
@@ -69,6 +73,7 @@ export class TopicRead {
   readonly #filter: RecordFilter | undefined
   readonly #parts: readonly Part[]
   readonly #decoder: RecordDecoder
+  #consumer: Pick<Consumer<unknown, unknown>, 'position'> | undefined
 
   constructor(
     client: Client,
@@ -121,6 +126,11 @@ export class TopicRead {
     })
   }
 
+  /** Grows while the read advances, also through offsets without a record for it. */
+  get fetched(): bigint {
+    return this.#places.reduce((sum, it) => sum + (this.#consumer?.position(it) ?? 0n), 0n)
+  }
+
   async lookUp(call: CallOptions & { readonly timeout: number }): Promise<void> {
     const { bounds } = this
     const { admin } = this.#client
@@ -136,8 +146,14 @@ export class TopicRead {
     if (bounds.missing !== undefined) this.note(`Records are missing from ${bounds.missing}.`)
     for (const place of this.#places) {
       const start = bounds.starts.get(partitionName(place))
-      const resumed = this.#query.cursor?.[place.partition] ?? 0n
-      if (start !== undefined) this.next.set(place.partition, larger(start, resumed))
+      if (start === undefined) continue
+      const resumed = this.#query.cursor?.[place.partition] ?? start
+      const isGone =
+        resumed > (bounds.ends.get(partitionName(place)) ?? 0n) && !this.#query.readCommitted
+      if (resumed < start) this.note('Some records were deleted before they were read.')
+      if (isGone && resumed > start)
+        this.note('A log is shorter than before, so it is read from its start.')
+      this.next.set(place.partition, isGone ? start : larger(start, resumed))
     }
     if (!this.#query.readCommitted) return
     const [all, stable] = await Promise.all(
@@ -171,6 +187,9 @@ export class TopicRead {
         ...{ range: this.#range, exits: true, isolation, bounds, giveUpAt: 0, signal },
         consumer: { maxWait: 50, partitionBytes },
         warn: this.note,
+        onConsumer: (it) => {
+          this.#consumer = it
+        },
       },
       take,
     )
@@ -249,13 +268,9 @@ export function sizeOf(record: RawConsumedRecord): number {
   return size
 }
 
-function rangeOf({ from, until }: RecordQuery): OffsetRange {
-  const end = until === undefined ? {} : { untilTimestamp: until }
-  if (typeof from === 'string') return { from: { kind: 'start', plus: 0 }, ...end }
-  return {
-    from: 'offset' in from ? { kind: 'offset', ...from } : { kind: 'time', ...from },
-    ...end,
-  }
+function rangeOf({ from }: RecordQuery): OffsetRange {
+  if (typeof from === 'string') return { from: { kind: 'start', plus: 0 } }
+  return { from: 'offset' in from ? { kind: 'offset', ...from } : { kind: 'time', ...from } }
 }
 
 function decodedView(

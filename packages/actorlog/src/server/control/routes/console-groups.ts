@@ -1,6 +1,6 @@
 // The console's routes for groups and open transactions.
 
-import type { TopicPartition } from '@actorlog/client'
+import type { PartitionPosition, TopicPartition } from '@actorlog/client'
 import type {
   GroupSummary,
   GroupView,
@@ -10,8 +10,8 @@ import type {
   TransactionView,
 } from '@actorlog/console'
 import * as v from 'valibot'
-import { lagOf, WHOLE_LAG } from '../../../library/groups/lag.ts'
-import { type Goal, seekGroup } from '../../../library/groups/seek.ts'
+import { groupLagFields, WHOLE_LAG } from '../../../library/groups/lag.ts'
+import { type Chosen, type Goal, seekGroup } from '../../../library/groups/seek.ts'
 import { readersOf } from '../../../library/groups/topic-readers.ts'
 import { Unavailable } from '../../../library/operations/unavailable.ts'
 import { partitionName } from '../../../library/partitions/partition-name.ts'
@@ -23,6 +23,7 @@ import { type ClientContext, type Route, route } from '../route.ts'
 import {
   consoleOf,
   int32,
+  offsetText,
   pageNumber,
   position,
   topicName,
@@ -58,7 +59,7 @@ export const consoleGroupRoutes: readonly Route<ClientContext>[] = [
             type,
             state,
             members: it?.members.length,
-            ...(it ? lagOf(it.offsets) : { lag: undefined }),
+            ...(it ? groupLagFields(it) : { lag: undefined }),
           }
         })
         return { ...shown, items }
@@ -81,7 +82,7 @@ export const consoleGroupRoutes: readonly Route<ClientContext>[] = [
         const history = (await consoleOf(request).session()).groups.view(group)
         return {
           ...{ type, state, coordinator, memberCount: members.length },
-          ...lagOf(offsets),
+          ...groupLagFields(described),
           topics: [...new Set(offsets.map(({ topic }) => topic))],
           uncommitted: offsets.filter(({ committed }) => committed === undefined).length,
           members: members
@@ -122,6 +123,7 @@ export const consoleGroupRoutes: readonly Route<ClientContext>[] = [
     method: 'POST',
     path: '/v1/console/group/seek',
     summary: 'Console: reset the offsets of a group without members; `dryRun` only shows the moves',
+    bodyBytesMax: 2 * 1024 * 1024,
     body: v.strictObject({
       group: v.string(),
       topic: v.optional(v.string()),
@@ -130,20 +132,37 @@ export const consoleGroupRoutes: readonly Route<ClientContext>[] = [
         v.picklist(['earliest', 'latest']),
         position,
         v.strictObject({ shift: v.pipe(v.number(), v.safeInteger()) }),
+        v.strictObject({
+          offsets: v.array(
+            v.strictObject({ topic: topicName, partition: int32, offset: offsetText }),
+          ),
+        }),
       ]),
+      /** Also those of `topic` in which the group has no offset, as with `group seek --topics`. */
+      allPartitions: v.optional(v.boolean()),
       dryRun: v.optional(v.boolean(), false),
     }),
     handle: (request) =>
       withConsoleClient(request, async ({ admin }, call, partial): Promise<SeekView> => {
-        const { group, topic, partitions: only, to, dryRun } = request.body
+        const { group, topic, partitions: only, allPartitions, to, dryRun } = request.body
         // A mistyped group is not created.
-        if (topic !== undefined)
-          await admin.describeGroups([group], { ...call, lag: 'offsets', onUnavailable: () => {} })
-        const chosen = topic === undefined ? undefined : new Map([[topic, undefined]])
+        const [known] = await admin.describeGroups([group], {
+          ...call,
+          lag: 'offsets',
+          onUnavailable: () => {},
+        })
+        const goal = goalOf(to)
+        let chosen: Chosen | undefined =
+          topic === undefined ? undefined : new Map([[topic, undefined]])
+        if (goal.kind === 'listed') chosen = chosenOf(goal.offsets)
+        else if (!allPartitions && only === undefined)
+          chosen = chosenOf(known?.offsets.filter((it) => it.topic === (topic ?? it.topic)) ?? [])
+        if (chosen?.size === 0 && known?.members.length === 0)
+          throw new HttpError(404, 'UNKNOWN_TOPIC_OR_PARTITION', 'the group has no such offsets')
         const warnings: string[] = []
         const moves = await seekGroup(
           admin,
-          { group, goal: goalOf(to), chosen, only, executes: !dryRun },
+          { group, goal, chosen, only, executes: !dryRun },
           { timeout: call.timeout, partial, warn: (it) => warnings.push(it) },
         )
         const more = warnings.splice(WARNINGS_MAX).length
@@ -178,14 +197,27 @@ export const consoleGroupRoutes: readonly Route<ClientContext>[] = [
 ]
 
 function goalOf(
-  to: 'earliest' | 'latest' | { offset: bigint } | { timestamp: number } | { shift: number },
+  to:
+    | 'earliest'
+    | 'latest'
+    | { offset: bigint }
+    | { timestamp: number }
+    | { shift: number }
+    | { offsets: PartitionPosition[] },
 ): Goal {
   if (typeof to === 'string') return { kind: 'place', at: to }
   if ('offset' in to) return { kind: 'offset', by: to.offset }
+  if ('offsets' in to) return { kind: 'listed', ...to }
   if ('shift' in to) return { kind: 'shift', by: BigInt(to.shift) }
   const fault = wrongTimeUnit(`${to.timestamp}`)
   if (fault) throw new HttpError(400, 'INVALID_ARGUMENT', fault)
   return { kind: 'place', at: new Date(to.timestamp) }
+}
+
+function chosenOf(places: readonly TopicPartition[]): Chosen {
+  const chosen = new Map(places.map(({ topic }): [string, number[]] => [topic, []]))
+  for (const { topic, partition } of places) chosen.get(topic)?.push(partition)
+  return chosen
 }
 
 function partitionsText(partitions: readonly TopicPartition[]): string {

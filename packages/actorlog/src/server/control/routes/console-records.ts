@@ -12,7 +12,6 @@ import {
   int32,
   offsetText,
   position,
-  timestamp,
   topicName as topic,
   withConsoleClient,
 } from './console-route.ts'
@@ -66,6 +65,8 @@ const reading = {
       filterValue: v.exactOptional(glob),
       filterHeader: globs,
       filterField: globs,
+      filterSince: v.exactOptional(glob),
+      filterUntil: v.exactOptional(glob),
     }),
     {},
   ),
@@ -90,7 +91,7 @@ export const consoleRecordRoutes: readonly Route<ClientContext>[] = [
     summary:
       'Console: search a topic; lines with its progress and matches, until the request is closed',
     bodyBytesMax: BODY_BYTES_MAX,
-    body: v.strictObject({ ...reading, until: v.optional(timestamp) }),
+    body: v.strictObject(reading),
     mediaType: jsonLinesType,
     handle: (request) =>
       withConsoleClient(request, async (client, call) => {

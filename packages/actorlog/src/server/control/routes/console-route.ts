@@ -43,7 +43,7 @@ export const offsetText: v.GenericSchema<string, bigint> = v.pipe(
 )
 
 /** Milliseconds since 1970. */
-export const timestamp: v.GenericSchema<number> = v.pipe(
+const timestamp: v.GenericSchema<number> = v.pipe(
   v.number(),
   v.integer(),
   v.minValue(0),
