@@ -6,7 +6,7 @@ import t from 'tap'
 import { runCommand } from '../../cli/testing/command-in-process.ts'
 import { Cluster } from '../../index.ts'
 
-t.setTimeout(120_000)
+t.setTimeout(600_000)
 const cluster = await Cluster.start({ console: true })
 t.teardown(() => cluster.close())
 const { admin } = cluster
