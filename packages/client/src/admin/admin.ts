@@ -280,7 +280,7 @@ export interface GroupDescription {
   readonly offsets: readonly GroupOffset[]
   /** Total lag over the partitions where it is known. */
   readonly lag: bigint
-  /** Set if the lag of a partition is unknown and so is missing from `lag`: it has no leader, or records but no commit. */
+  /** Set if `lag` lacks that of a partition, which has no leader, or has records but no commit. */
   readonly isLagPartial?: true
 }
 

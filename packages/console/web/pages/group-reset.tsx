@@ -15,6 +15,8 @@ const ROWS_MAX = 200
 export function Reset(props: {
   group: string
   topics: readonly string[]
+  /** The number of the group's partitions without a commit. */
+  uncommitted?: number | undefined
   /** The partition whose row has opened the dialog. */
   only?: {
     readonly topic: string
@@ -109,6 +111,11 @@ export function Reset(props: {
           <Field label="Local time" kind="datetime-local" required {...field('time')} />
         )}
       </div>
+      {form.topic === '' && Boolean(props.uncommitted) && (
+        <p class="notice warn">
+          Partitions without a commit stay as they are. To move them too, enter their topic.
+        </p>
+      )}
       {isValid ? (
         <Loaded of={preview.error ? { error: preview.error } : preview}>
           {(it) => it && <Preview of={it} />}

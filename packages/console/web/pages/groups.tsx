@@ -173,7 +173,14 @@ function Group({ group }: { group: string }): VNode {
       >
         <Opener
           label="Reset offsets"
-          dialog={(close) => <Reset group={group} topics={topics} onClose={close} />}
+          dialog={(close) => (
+            <Reset
+              group={group}
+              topics={topics}
+              uncommitted={polled.data?.uncommitted}
+              onClose={close}
+            />
+          )}
         />
         <Opener
           label="Delete group"

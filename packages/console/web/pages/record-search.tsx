@@ -129,6 +129,9 @@ export function SearchStatus({
     <div class="search-status">
       <span role="status">
         {texts[state]}
+        {partitions > 1 &&
+          (state === 'full' || isLaterPage) &&
+          ' Pages follow the order of reading, so a later page may have earlier times.'}
         {data.unparsed > 0 && ` The filter could not parse ${plural(data.unparsed, 'record')}.`}
         {matched > records.length &&
           ` The newest ${records.length} are shown; read from Oldest to page through all.`}

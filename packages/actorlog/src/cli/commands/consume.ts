@@ -1,3 +1,5 @@
+// `actorlog consume`: prints a topic's records, for people or for programs.
+
 import type { Client } from '@actorlog/client'
 import {
   type DecodedParts,

@@ -31,7 +31,7 @@ export interface Lag {
   readonly isLagUpperBound?: true
 }
 
-/** With these, partitions without a commit count with all their records, or a group that has not begun would have no lag. */
+/** Partitions without a commit count with all their records, or a group that has not begun would have no lag. */
 export const WHOLE_LAG = { lag: 'records', allPartitions: true } as const
 
 /** The sum for offsets that were described with `WHOLE_LAG`. Without any, nothing says which topics the group reads. */

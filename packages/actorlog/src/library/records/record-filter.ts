@@ -110,12 +110,12 @@ function timeFilter({ filterSince, filterUntil }: FilterOptions): RecordFilter {
 }
 
 function textFilter(wanted: string): RecordFilter {
-  // Python's JSON has an escape for each character beyond ASCII.
+  // Python's JSON has an escape for each character beyond ASCII, and PHP's also for a slash.
   const escaped = wanted.replace(
     /[\u0080-\uffff]/g,
     (it) => `\\u${it.charCodeAt(0).toString(16).padStart(4, '0')}`,
   )
-  const spellings = [...new Set([wanted, escaped])].map((it) =>
+  const spellings = [...new Set([wanted, escaped, escaped.replaceAll('/', '\\/')])].map((it) =>
     it.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'),
   )
   const pattern = new RegExp(spellings.join('|'), 'iu')
@@ -145,10 +145,12 @@ function fieldFilter(word: string, unparsed: Unparsed): RecordFilter {
     )
   const glob = rest.length === 0 ? '*' : rest.join('=').trim()
   const matches = matcherOf(glob)
+  const matchesQuoted = matcherOf(/^"(.*)"$/s.exec(glob)?.[1] ?? glob)
   // 9.50 is the number 9.5.
   const number = /^-?\d{1,15}(\.\d+)?$/.test(glob) ? Number(glob) : Number.NaN
   const isMatch = (it: unknown): boolean =>
     it === number ||
+    (typeof it === 'string' && matchesQuoted(it)) ||
     (Array.isArray(it) && it.some(isMatch)) ||
     matches(typeof it === 'object' ? stringifyBigints(it) : String(it))
   return (record, decoded) => {
@@ -225,9 +227,13 @@ function headerFilter(word: string): RecordFilter {
     return ({ headers }) =>
       headers.size > 0 && [...headers].some(([name]) => matchesGlob(word, name))
   const [names, values] = [word.slice(0, at), word.slice(at + 1)]
+  // A header is often written `name: value`.
+  const globs = [...new Set([values, values.trimStart()])]
   return ({ headers }) =>
     headers.size > 0 &&
-    [...headers].some(([name, value]) => matchesGlob(names, name) && matchesBytes(values, value))
+    [...headers].some(
+      ([name, value]) => matchesGlob(names, name) && globs.some((it) => matchesBytes(it, value)),
+    )
 }
 
 function expressionFilter(expression: string, warn: Warn, unparsed: Unparsed): RecordFilter {

@@ -98,6 +98,7 @@ t.test('a field is found by its path, in the console as by consume', async (t) =
     'total=9.50': [0],
     'total = 9.5': [0, 2],
     'items.sku=b': [0],
+    'items.sku="b"': [0],
     '$.items[0].sku=b': [],
     'items[1].sku=b': [0],
     'user.name=A*': [1, 2],
@@ -162,7 +163,8 @@ t.test('a page with a filter says that it has left older records out', async (t)
     Array.from({ length: 20_001 }, (_, n) => ({ value: `${n}` })),
   )
   const query = { topic: 'long', from: 'newest', filter: { filterValue: '0' } }
-  t.match(await post('records/read', query), [{ records: [], notes: [/no older ones/] }])
+  const [page] = await post('records/read', query)
+  t.match([page.records, page.notes[0]], [[], /no older ones/])
   t.match(await search(query), { records: [{ offset: 0 }], scanned: 20_001, offsetsLeft: 0 })
 })
 

@@ -1,4 +1,4 @@
-// Searches a topic, and reports as it goes. It holds a page of matches at most, and reads no faster than they are taken.
+// Searches a topic, and reports as it goes. It holds few matches, and reads no faster than they are taken.
 
 import { setImmediate } from 'node:timers/promises'
 import { type CallOptions, type Client, FetchedRecord, onAbort } from '@actorlog/client'
