@@ -8,6 +8,7 @@ import { nanoid } from 'nanoid'
 import { codec } from '../../library/schemas/codec.ts'
 
 const TICK_MS = 2_000
+const CLOSE_MS = 500
 const CUSTOMERS = ['ada', 'bob', 'eve', 'kim', 'lee']
 const FIELDS = [
   { name: 'customer', type: 'string' },
@@ -63,7 +64,9 @@ export async function runOffice(
   await versionWith(FIELDS.slice(0, 2)).prepareEncode?.()
   const refunds = topic('refunds', { key: codec.string, value: versionWith(FIELDS) })
   const producer = client.producer({ transactionalId: 'refunds' })
-  await using system = await System.start({ workers: 0, cluster: client })
+  const system = await System.start({ workers: 0, cluster: client })
+  // The cluster may be gone by then, so it does not wait for its last commits.
+  await using _closing = { [Symbol.asyncDispose]: () => system.close({ timeout: CLOSE_MS }) }
   // Its failures are there to be looked at in the console.
   system.watch(() => {})
   await Promise.all([system.run(customer), system.run(delivery)])
