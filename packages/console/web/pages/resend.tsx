@@ -26,7 +26,7 @@ const NOTES = { text: '', base64: ' in base64', subject: ' as JSON', proto: ' as
 
 function editable(record: RecordView, part: Part): Editable {
   const [bytes, decoded] = [record[part], part === 'key' ? record.decodedKey : record.decodedValue]
-  if (decoded && 'json' in decoded)
+  if (decoded && 'json' in decoded && decoded.format === undefined)
     return {
       form: decoded.schemaId === undefined ? 'proto' : 'subject',
       text: decoded.json,
@@ -141,7 +141,9 @@ export function Resend(props: {
       label="Send"
       onClose={props.onClose}
       command={
-        key && 'base64' in key ? '# For a binary key, use actorlog produce --ndjson' : command
+        (key && 'base64' in key) || headers.some(([name]) => name.includes(':'))
+          ? '# For a binary key, or a colon in the name of a header, use actorlog produce --ndjson'
+          : command
       }
       run={run}
     >

@@ -100,6 +100,7 @@ export function printDecoded(
     const token = it.exactText && nanoid()
     if (token) exact.push([`"${token}"`, printableJson(it.exactText ?? '')])
     fields[part in fields ? part : 'payload'] = token ?? it.value
+    if (it.id === undefined && it.message === undefined) continue
     fields[`${part}Schema`] = {
       [typeof it.id === 'string' ? 'guid' : 'id']: it.id,
       message: it.message,
@@ -121,7 +122,7 @@ export function kcatLine(
 /** The fields that `consume` and kcat print; those that say where a record was are ignored. */
 const KNOWN_FIELDS = new Set([
   ...['topic', 'partition', 'key', 'value', 'headers', 'timestamp', 'offset'],
-  ...['payload', 'ts', 'tstype', 'broker', 'deliveryCount'],
+  ...['payload', 'ts', 'tstype', 'broker', 'deliveryCount', 'transaction'],
   ...['keySchema', 'valueSchema', 'keyError', 'valueError'],
 ])
 const FIELDS_SHOWN_MAX = 5
