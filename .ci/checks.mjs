@@ -41,6 +41,7 @@ export const NEEDS = {
   kcat: { what: 'kcat', probe: 'hash kcat', debian: 'kcat' },
   curl: { what: 'curl', probe: 'hash curl', debian: 'curl' },
   pgrep: { what: 'pgrep', probe: 'hash pgrep', debian: 'procps' },
+  lsof: { what: 'lsof', probe: 'hash lsof', debian: 'lsof' },
   openssl: { what: 'openssl', probe: 'hash openssl', debian: 'openssl' },
   strace: { what: 'a working strace', probe: 'strace -qq -o /dev/null true', debian: 'strace' },
   shells: { what: 'zsh and fish', probe: 'hash zsh fish', debian: 'zsh fish' },
@@ -247,6 +248,7 @@ export const SUITES = [
   compatibility('all', 'gallery full 1', 'go java python', { minutesMax: 60 }),
   compatibility('all', 'libraries', 'go java python', { minutesMax: 90 }),
   compatibility('all', 'databases', 'databases go java python', { minutesMax: 90 }),
+  compatibility('all', 'verdicts', 'databases lsof', { minutesMax: 90 }),
   ...['test', 'ci'].map((tier) =>
     compatibility(
       'all',

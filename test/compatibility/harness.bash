@@ -10,6 +10,7 @@
 #   npm_install PACKAGE...         into $folder/client
 #   need_apache_kafka POM          sets $jars
 #   start_apache_kafka [KEY=VALUE] one node; sets $kafka_bootstrap
+#   start_postgres                 with the user `app`; sets $postgres_port
 #   add_tarball                    puts the packed actorlog into $folder
 #   free_ports COUNT               prints the first of that many ports in a row
 #   skipped WHY                    counts a skip, which fails `.ci/run`
@@ -207,6 +208,26 @@ launch_apache_kafka() {
     sleep 0.1
   done
   kafka_bootstrap=127.0.0.1:$port
+}
+
+start_postgres() {
+  local as=() data=$folder/postgres postgres_bin postgres_pid
+  postgres_bin=$(printf '%s\n' /usr/lib/postgresql/*/bin | sort -V | tail -n 1)
+  mkdir "$data"
+  # PostgreSQL refuses to run as root.
+  if ((EUID == 0)); then
+    as=(setpriv --reuid postgres --regid postgres --clear-groups)
+    chmod o+x "$folder" && chown postgres "$data"
+  fi
+  (cd "$data" && "${as[@]}" "$postgres_bin/initdb" --no-sync -A trust -U app -D "$data") || return
+  postgres_port=$(free_ports 1)
+  (cd "$data" && exec "${as[@]}" "$postgres_bin/postgres" -D "$data" -h 127.0.0.1 -p "$postgres_port" -k '' -c fsync=off) \
+    >"$folder/postgres.out" 2>&1 &
+  postgres_pid=$!
+  until "$postgres_bin/pg_isready" -q -h 127.0.0.1 -p "$postgres_port"; do
+    kill -0 "$postgres_pid" || return
+    sleep 0.1
+  done
 }
 
 skipped() {

@@ -117,7 +117,13 @@ function run(scenario: Scenario = {}, isQuick = false) {
           logs.add(log, record(key, offset, Number(timestamp)))
         }
       }
-      return { plan, history, logs, endMs: now + 60_000, policy: policyOf(plan, 'file', isQuick) }
+      return {
+        plan,
+        history,
+        logs,
+        endMs: now + 60_000,
+        policy: policyOf(plan, 'file', isQuick ? 'settings' : undefined),
+      }
     },
     /** Most of these producers have no idempotence, which is a note of its own. */
     report(inputs: string[], outputs: string[]) {
@@ -759,22 +765,25 @@ t.test('the battery begins with a crash at each moment, and can run one step alo
   const subjects = [{ ...it, roundTrips: 2 }]
   t.same(
     standardBattery(subjects)
-      .faults.slice(0, 11)
+      .faults.filter((each) => !('kind' in each) || each.kind !== 'request-errors')
+      .slice(0, 11)
       .map((each) => each.after ?? ('kind' in each && each.kind)),
     'first-commit held-send held-call commit processing send call call work deployment cut-service'.split(
       ' ',
     ),
   )
-  const { faults, steps } = standardBattery(subjects, { step: 'redelivery' })
+  const { faults, moments } = standardBattery(subjects, { step: 'redelivery' })
   t.same(
-    new Set([...faults.map(({ after }) => after), ...steps.values()]),
+    new Set([...faults.map(({ after }) => after), ...moments.map(({ step }) => step)]),
     new Set(['processing', 'redelivery']),
   )
   const named = ['a', 'b'].map((name) => ({ ...it, name }))
-  t.match(standardBattery(named).faults.slice(0, 2), [
-    { params: { application: 'a' } },
-    { params: { application: 'b' } },
-  ])
+  t.match(
+    standardBattery(named)
+      .faults.filter(({ after }) => after)
+      .slice(0, 2),
+    [{ params: { application: 'a' } }, { params: { application: 'b' } }],
+  )
 })
 
 t.test('the battery ends with an outage, and a restart of the coordinator', async (t) => {
@@ -1265,4 +1274,21 @@ t.test('of several offsets for one partition in a commit, the last counts', asyn
   const refused = [{ ...input, errorCode: errorCodes.UNKNOWN_MEMBER_ID }]
   history.observe({ type: 'committed', request: 1, group: 'g', refused, accepted: 0 })
   t.match(history.readsOf(input)?.commits, [{ offset: 3, isRefused: true }])
+})
+
+t.test('each of several applications has the trials that it has alone', async (t) => {
+  const [relay, sink] = [run(), run()]
+  relay.send('a', 0)
+  sink.fetch(0, 1)
+  sink.history.groups.add('g')
+  const subjects = [
+    { ...relay, name: 'relay' },
+    { ...sink, name: 'sink', roundTrips: 9 },
+  ]
+  const trialsOf = (all: typeof subjects, name: string) =>
+    standardBattery(all)
+      .moments.filter(({ applications }) => applications.includes(name))
+      .map((each) => each.name)
+  for (const each of subjects) t.same(trialsOf(subjects, each.name), trialsOf([each], each.name))
+  t.ok(trialsOf(subjects, 'sink').includes('a crash after call 9 of 9'))
 })

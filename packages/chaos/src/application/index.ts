@@ -28,7 +28,7 @@ export {
   feedsOf,
   hasOwnValues,
 } from './facts/feed.ts'
-export { FILE_STEP, policyOf } from './facts/policy.ts'
+export { BATTERY_STEPS, FILE_STEP, policyOf, type RunStep } from './facts/policy.ts'
 export { whyKilledAtEnd } from './facts/progress.ts'
 export { eventText, seconds } from './facts/story.ts'
 export { idField } from './facts/unique-field.ts'
@@ -37,14 +37,13 @@ export { conclusiveCase, type JunitCase, junitXml } from './report/junit.ts'
 export { type ApplicationReport, type CheckOutcome, reportOf } from './report/report.ts'
 export { reportHtml, reportJunit } from './report/report-markup.ts'
 export { findingLines, headlineOf, reportLines, scenarioLines } from './report/report-text.ts'
-export { SECRET_NAME, withoutSecrets } from './report/secrets.ts'
+export { SECRET_LENGTH_MIN, SECRET_NAME, Secrets, withoutSecrets } from './report/secrets.ts'
 export { type Judged, systemReport } from './report/system-report.ts'
 export { withApplicationDefaults } from './run/application-defaults.ts'
 export type { CommandResults, LogSource, RunWorld, Supervised } from './run/application-world.ts'
 export { NO_TABLE } from './run/baseline.ts'
 export {
   BATTERY_PROPERTIES,
-  BATTERY_STEPS,
   batteryFeeds,
   standardBattery,
   withAbortedRecords,
@@ -65,5 +64,6 @@ export { ApplicationHistory, type HistoryOptions } from './tap/application-histo
 export type { Origin, RunEvent, Step, TopicPartition, WireEvent } from './tap/events.ts'
 export { type FinalLog, FinalLogs, type LogBounds, type Row } from './tap/final-logs.ts'
 export type { HttpOutcome } from './tap/http-ledger.ts'
+export { jsonOf } from './tap/record-fields.ts'
 export type { ContentDecoder } from './tap/record-summary.ts'
 export { HARNESS_CLIENT_ID, type TappedConnection, WireTap } from './tap/wire-tap.ts'

@@ -18,6 +18,7 @@ import {
   feedsOf,
   idField,
   livePlan,
+  policyOf,
   reportLines,
   reportOf,
   standardBattery,
@@ -140,7 +141,7 @@ t.test('each bug of a consumer with a store has its own remedy, and its twin pas
   )
   t.match(report, {
     verdict: 'passed',
-    unchecked: [/a write that fails/, /1 record of in that went to a dead-letter/],
+    unchecked: [/1 record of in that went to a dead-letter/],
   })
 })
 
@@ -216,9 +217,11 @@ t.test('what cannot be judged is said before any fault, with the line to add', a
   )
   const history = new ApplicationHistory({ now: () => 0 })
   history.printed(1, 'bootstrap.servers = [127.0.0.1:1,127.0.0.1:2]')
-  t.equal(whyUnconnected(history), undefined)
+  const policy = policyOf(compileScenario({}), 'battery')
+  t.equal(whyUnconnected(history, policy), undefined)
   history.printed(1, 'dial tcp: address 127.0.0.1:1,127.0.0.1:2: too many colons in address')
-  t.match(whyUnconnected(history), [/takes? one address/, /--one-address/])
+  t.match(whyUnconnected(history, policy), [/takes? one address/, /--one-address/])
+  t.equal(whyUnconnected(history, { ...policy, givenOptions: ['--one-address'] }), undefined)
 })
 
 t.test('a store that cannot be read has no missing rows', async (t) => {
@@ -292,7 +295,11 @@ t.test('a topic that lacks a record before the faults is not left out in silence
 
 t.test('a service that the application does not call is named', async (t) => {
   const plan = compileScenario({ services: [{ env: 'API' }, { env: 'DB' }] })
-  t.match(whyBypassed(plan, ['API']), [/no call to the address in DB/, /--service/])
+  t.match(whyBypassed(plan, ['API']), [
+    /past the proxy.* the address in DB/,
+    /name the variable/,
+    /5432=/,
+  ])
   t.equal(whyBypassed(plan, ['DB', 'API']), undefined)
 })
 

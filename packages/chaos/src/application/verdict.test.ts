@@ -22,6 +22,7 @@ import {
   suspectsLoss,
   withAbortedRecords,
 } from './index.ts'
+import { fileTrials } from './run/fault-outcomes.ts'
 
 t.setTimeout(300_000)
 
@@ -374,14 +375,6 @@ t.test('a fault that meets no traffic proves nothing', async (t) => {
   })
 })
 
-t.test('the battery passes no producer whose sends never failed', async (t) => {
-  const { evidence } = modelRun({}, correct(), { isBattery: true })
-  const reasons = (name: string) =>
-    judge({ ...evidence }, { faults: [{ name, fired: 1 }] }).inconclusive
-  t.match(reasons('kill'), [/no send was made to fail/])
-  t.same(reasons('refusal'), [])
-})
-
 t.test('records that wait for a full batch are not called filtered', async (t) => {
   const { report } = modelRun(
     feeding({ count: 50 }),
@@ -479,20 +472,24 @@ t.test('output that a shutdown might have sent is not missed after a kill', asyn
 
 t.test('no battery passes with a fault that never fired, or showed nothing', async (t) => {
   const { evidence } = modelRun({}, (it) => void [it.send('out'), it.commit()], { isBattery: true })
-  const judged = (fault: object, unchecked: string[] = []) =>
-    judge(evidence, {
-      unchecked,
-      faults: [
-        { name: 'refusal', fired: 1 },
-        { name: 'other', fired: 1, ...fault },
-      ],
-    })
+  const judged = (fault: object) =>
+    judge(evidence, { trials: fileTrials([{ name: 'other', fired: 1, ...fault }], '') })
   t.equal(judged({}).verdict, 'passed')
   t.same(judged({ fired: 0 }).inconclusive, ['other never fired'])
   t.same(judged({ ineffective: 'no leader changed' }).inconclusive, [
     'other showed nothing: no leader changed',
   ])
-  t.equal(judged({ fired: 0, error: 'X' }, ['other, since X']).verdict, 'passed')
+  const gap = {
+    step: 'rebalance',
+    name: 'a',
+    state: 'inapplicable',
+    reason: 'X',
+    gap: 'pauses',
+  } as const
+  t.match(
+    reportLines(reportOf(evidence, { trials: [gap] })).at(-1),
+    /^PASSED .*; not tried: pauses$/,
+  )
 })
 
 t.test(
@@ -533,7 +530,7 @@ t.test('records that were held for long and lost in a crash are not called filte
 t.test('a quick run does not pass an application that has failed at made-up values', async (t) => {
   const { evidence } = modelRun({}, () => 'hang', { isBattery: true })
   evidence.history.note({ type: 'exited', isFailure: true, text: 'exited with code 1' })
-  const policy = { ...evidence.policy, isQuick: true }
+  const policy = { ...evidence.policy, steps: ['discover', 'settings'] as const }
   t.match(judge({ ...evidence, policy }), { verdict: 'inconclusive', inconclusive: [/code 1/] })
 })
 

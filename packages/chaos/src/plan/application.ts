@@ -16,7 +16,7 @@ export type FeedParams = {
   readonly count?: number
   /** The first value of `{{n}}`. The default is 1, or with a store a number that earlier runs have not used. */
   readonly first?: number
-  /** The template of the key. The default is `{{topic}}-{{n}}`. */
+  /** The template of the key, with `{{n}}`, `{{topic}}` or `{{uuid}}`. The default is `{{topic}}-{{n}}`. */
   readonly key: string
   /** The number of different keys: in the key, `{{n}}` begins again after it. */
   readonly keys?: number
@@ -107,14 +107,25 @@ export type ServicePlan = {
   /** `host:port`, a URL, or a port; absent: what the variable holds. */
   readonly address?: string
   /** The variable in which the application gets the address, with the proxy in the service's place. */
-  readonly env: string
+  readonly env?: string
+  /** The port of the proxy, for an application that has the address written into it. */
+  readonly listen?: number
+}
+
+/** A number outside the cluster to which each input adds. */
+export type TotalPlan = {
+  /** Prints the number. */
+  readonly command: string | readonly string[]
+  /** `count`, or the field whose sum it is; absent: the run without faults shows which. */
+  readonly of?: string
 }
 
 /** An output outside the cluster. Its ids are judged as the keys of a topic with its name. */
-export type StorePlan = { readonly name: string } & (
-  | { readonly stored: string | readonly string[] }
-  | { readonly receiver: string }
-)
+export type StorePlan = {
+  readonly name: string
+  /** Of several applications, the one that writes it, once the run without faults has shown that. */
+  readonly writer?: string
+} & ({ readonly stored: string | readonly string[] } | { readonly receiver: string })
 
 /** The name of a store has a space, which that of a topic cannot have. */
 export function isStore(name: string | undefined): name is `${string} ${string}` {
@@ -161,6 +172,8 @@ export const DELIVERIES = ['at-least-once', 'exactly-once', 'at-most-once'] as c
 export interface DeliveryExpectation {
   /** Absent: the records that the application sends to `to`. */
   readonly from?: string
+  /** Of several applications, the one that owes it, if the run without faults has shown that. */
+  readonly application?: string
   /** Of several topics, any will do. */
   readonly to: string | readonly string[]
   /** `key`, `value`, `key.FIELD`, `value.FIELD` or `header.NAME`. */

@@ -1,6 +1,13 @@
 // A plan is everything a run depends on, as plain data: the same plan always gives the same run. It is drawn from a
 // seed, written by a person in YAML or TypeScript, or reduced from a longer one by the shrinker.
-import type { Aim, ApplicationPlan, Expectation, ServicePlan, StorePlan } from './application.ts'
+import type {
+  Aim,
+  ApplicationPlan,
+  Expectation,
+  ServicePlan,
+  StorePlan,
+  TotalPlan,
+} from './application.ts'
 import type { JsonFields } from './json.ts'
 import type { Target } from './target.ts'
 
@@ -34,6 +41,7 @@ export interface Plan {
   readonly services?: readonly ServicePlan[]
   /** Those that `expect` and the `http` workloads name. */
   readonly stores?: readonly StorePlan[]
+  readonly totals?: readonly TotalPlan[]
   /** The names of findings that do not fail the run. */
   readonly accept?: readonly string[]
   /** Whether its crashes and pauses are repeated in widened windows; absent: live, and not in a simulation. */

@@ -11,5 +11,5 @@ export { FaultTriggers, type Occurrence } from '../application/run/fault-trigger
 export type { MadeRecord } from '../application/run/feeds.ts'
 export { ApplicationRunner } from '../application/run/runner.ts'
 export { search } from '../application/run/search.ts'
-export type { ServiceEvent } from '../application/run/services.ts'
+export { RoundTrips } from '../application/run/services.ts'
 export { Waits } from '../application/run/waits.ts'

@@ -23,9 +23,9 @@ const RATE = { min: 0.01, max: 10_000 }
 const DEFAULT_RATE = 10
 const DEFAULT_KEY = '{{topic}}-{{n}}'
 export const DEFAULT_VALUE = '{"id":"{{key}}","n":{{n}},"amount":{{random}}}'
-const COUNTER = /\{\{\s*n\s*\}\}/
-const KEY_PLACEHOLDERS = ['n', 'topic']
-const PLACEHOLDERS = [...KEY_PLACEHOLDERS, 'key', 'random', 'timestamp', 'uuid']
+const COUNTER = /\{\{\s*(n|uuid)\s*\}\}/
+const KEY_PLACEHOLDERS = ['n', 'topic', 'uuid']
+const PLACEHOLDERS = ['n', 'topic', 'key', 'random', 'timestamp', 'uuid']
 
 /** The `expect` field of a plan; empty if there is none. */
 export function expectationsAt(field: Field): { readonly expect?: readonly Expectation[] } {
@@ -153,7 +153,7 @@ export function feedAt(field: Field): FeedParams {
     throw field.of('file').wrong('a path in a YAML or JSON scenario; a module passes values')
   const key = field.has('key') ? templateAt(field.of('key'), KEY_PLACEHOLDERS) : DEFAULT_KEY
   if (field.has('keys') && !COUNTER.test(key))
-    throw field.of('key').wrong('a template with {{n}}, since keys is given')
+    throw field.of('key').wrong('a template with {{n}} or {{uuid}}, since keys is given')
   if (field.has('unique') && !/^value\..+/.test(field.of('unique').text()))
     throw field.of('unique').wrong('a field of the value, such as value.id')
   const headers = field.of('headers').entries()

@@ -1,18 +1,31 @@
-// Parses how scenarios and plans have the user's application run: `applications`, `instances`, `services`, `search` and
-// `accept`.
+// Parses how scenarios and plans have the user's application run: `applications`, `instances`, `services`, `totals`,
+// `search` and `accept`.
 import { faultKind, isServiceFault } from '../faults/index.ts'
-import type { ApplicationPlan, ServicePlan } from '../plan/application.ts'
+import type { ApplicationPlan, ServicePlan, TotalPlan } from '../plan/application.ts'
 import type { Plan } from '../plan/plan.ts'
 import type { Catalogue } from './catalogue.ts'
 import { Field } from './field.ts'
-import { commandAt } from './parse-application.ts'
+import { commandAt, pathAt } from './parse-application.ts'
 import { ScenarioError } from './scenario-error.ts'
 
-export const RUNNER_FIELDS = ['applications', 'instances', 'services', 'search', 'accept'] as const
+export const RUNNER_FIELDS = [
+  'applications',
+  'instances',
+  'services',
+  'totals',
+  'search',
+  'accept',
+] as const
 
 const APPLICATIONS_MAX = 8
 const INSTANCES_MAX = 16
 const SERVICES_MAX = 16
+const TOTALS_MAX = 8
+const NOUNS: Readonly<Record<string, string>> = {
+  name: 'a name',
+  env: 'a variable',
+  listen: 'a port',
+}
 const VARIABLE = /^[A-Za-z_]\w*$/
 const PORT_MAX = 65_535
 /** A port alone, or `host:port` at the start, behind `//`, `@` or the `tcp(` of Go's MySQL driver. */
@@ -58,6 +71,7 @@ export function runnerFieldsAt(
     ...(applications.isAbsent ? {} : { applications: applicationsAt(applications, catalogue) }),
     ...(instances.isAbsent ? {} : { instances: instances.integer({ min: 1, max: INSTANCES_MAX }) }),
     ...(field.has('services') ? { services: servicesAt(field.of('services'), catalogue) } : {}),
+    ...(field.has('totals') && { totals: totalsAt(field.of('totals'), catalogue) }),
     ...(field.has('search') ? { search: field.of('search').flag() } : {}),
     ...(field.has('accept') && {
       accept: field
@@ -117,18 +131,36 @@ function servicesAt(field: Field, catalogue: Catalogue): readonly ServicePlan[] 
   if (field.list().length > SERVICES_MAX) throw field.wrong(`a list of at most ${SERVICES_MAX}`)
   const taken = new Set<string>()
   return field.list().map((each) => {
-    each.fields('name', 'address', 'env')
-    const env = variableAt(each.of('env'))
-    const name = each.of('name').text(env)
-    if (taken.has(`name ${name}`)) throw each.of('name').wrong('a name that no other service has')
-    if (taken.has(`env ${env}`)) throw each.of('env').wrong('a variable that no other service has')
-    taken.add(`name ${name}`).add(`env ${env}`)
-    if (!each.has('address')) return { name, env }
+    each.fields('name', 'address', 'env', 'listen')
+    const listen = each.has('listen') && each.of('listen').integer({ min: 1, max: PORT_MAX })
+    const env = (!listen || each.has('env')) && variableAt(each.of('env'))
+    const name = each.of('name').text(env || `port ${listen}`)
+    for (const [what, value] of Object.entries({ name, env, listen })) {
+      if (value && taken.has(`${what} ${value}`))
+        throw each.of(what).wrong(`${NOUNS[what]} that no other service has`)
+      taken.add(`${what} ${value}`)
+    }
+    const service = { name, ...(env && { env }), ...(listen && { listen }) }
+    if (env && !each.has('address')) return service
     const address = each.of('address').word()
     // Not quoted in the error, since it may hold a password.
     if (serviceAddress(address) === undefined)
       throw new ScenarioError(each.of('address').path, whyNoAddress(address))
-    return { name, address, env }
+    return { ...service, address }
+  })
+}
+
+function totalsAt(field: Field, catalogue: Catalogue): readonly TotalPlan[] {
+  if (!catalogue.faults.some(isServiceFault))
+    throw new ScenarioError(field.path, 'are for `chaos run`: a simulation reaches no store')
+  if (field.list().length === 0 || field.list().length > TOTALS_MAX)
+    throw field.wrong(`a list of 1 to ${TOTALS_MAX}`)
+  return field.list().map((each) => {
+    const of = each.fields('command', 'of').of('of')
+    return {
+      command: commandAt(each.of('command')),
+      ...(!of.isAbsent && { of: of.value === 'count' ? 'count' : pathAt(of) }),
+    }
   })
 }
 

@@ -50,12 +50,24 @@ export interface Scenario {
   }[]
   /** The databases and other TCP services that `chaos run` puts a proxy in front of. You start them before the run. */
   readonly services?: readonly {
-    /** The name by which faults choose the service. The default is `env`. */
+    /** The name by which faults choose the service. The default is `env`, or else the port. */
     readonly name?: string
     /** Where the service listens: `host:port`, a URL, or a port alone. The default is what `env` holds. */
     readonly address?: string | number
     /** The variable in which the application gets that address, with the proxy in place of the host and port. */
-    readonly env: string
+    readonly env?: string
+    /**
+     * For an application that has the address written into it: the port on this machine at which the proxy listens.
+     * The service itself must then run at another `address`.
+     */
+    readonly listen?: number
+  }[]
+  /** Numbers outside the cluster to which each input adds, such as a balance. `chaos run` checks them after each fault. */
+  readonly totals?: readonly {
+    /** A line for the shell, or a list of words, that prints the number. */
+    readonly command: string | readonly string[]
+    /** `count`, or the field whose sum it is, such as `value.amount`. By default the run without faults shows which. */
+    readonly of?: string
   }[]
   /**
    * Whether crashes and pauses are repeated at the moments when work is half done. The default is true for `chaos run`,

@@ -1,12 +1,16 @@
-// Finds the process at the other end of a connection on this machine. Only Linux tells that, in /proc.
+// Finds the process at the other end of a connection on this machine. Linux tells that in /proc, and
+// macOS through lsof.
 
+import { spawnSync } from 'node:child_process'
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs'
 
 /** The state of a socket that listens. */
 const LISTEN = '0A'
+const PROGRAM_MS = 5_000
 
 /** The process of this group that has a TCP connection from this port; undefined if none has, or it is unknown. */
 export function ownerOfPort(port: number, group: number): number | undefined {
+  if (!hasProc()) return socketsOf(group).find((it) => it.port === port && !it.isListening)?.pid
   const suffix = `:${port.toString(16).toUpperCase().padStart(4, '0')}`
   const own = socketsWith(suffix).filter((fields) => fields[1]?.endsWith(suffix))
   return ownerOf(own, group)
@@ -14,6 +18,10 @@ export function ownerOfPort(port: number, group: number): number | undefined {
 
 /** The lowest port at which a process of this group listens. */
 export function listeningPort(group: number): number | undefined {
+  if (!hasProc())
+    return socketsOf(group)
+      .flatMap(({ port, isListening }) => (isListening ? port : []))
+      .sort((a, b) => a - b)[0]
   const held = new Set(
     (ifThere(() => readdirSync('/proc')) ?? [])
       .filter((pid) => /^\d+$/.test(pid) && groupOf(pid) === group)
@@ -23,6 +31,26 @@ export function listeningPort(group: number): number | undefined {
     .filter((fields) => fields[3] === LISTEN && held.has(`socket:[${fields[9]}]`))
     .map((fields) => Number.parseInt(fields[1]?.split(':')[1] ?? '', 16))
   return ports.sort((a, b) => a - b)[0]
+}
+
+function hasProc(): boolean {
+  return ifThere(() => readFileSync('/proc/self/stat')) !== undefined
+}
+
+/** The TCP sockets of a group's processes, each with its own port. */
+function socketsOf(group: number): { pid: number; port: number; isListening: boolean }[] {
+  let pid = 0
+  return linesOf('lsof', '-nPw', '-a', `-g${group}`, '-iTCP', '-Fpn').flatMap((line) => {
+    if (line.startsWith('p')) pid = Number(line.slice(1))
+    const [, port, arrow] = /^n.*?:(\d+)(->|$)/.exec(line) ?? []
+    return port === undefined ? [] : { pid, port: Number(port), isListening: !arrow }
+  })
+}
+
+/** Nothing on a system that lacks the program. */
+function linesOf(program: string, ...words: string[]): string[] {
+  const { stdout } = spawnSync(program, words, { encoding: 'utf8', timeout: PROGRAM_MS })
+  return stdout ? stdout.split('\n') : []
 }
 
 /** The fields of each line in the tables of TCP sockets that has this text. */
@@ -52,6 +80,7 @@ function ownerOf(lines: readonly string[][], group: number): number | undefined 
 
 /** The process group of a process; NaN if it has ended. */
 export function groupOf(pid: string | number): number {
+  if (!hasProc()) return Number(linesOf('ps', '-o', 'pgid=', '-p', String(pid))[0])
   const stat = ifThere(() => readFileSync(`/proc/${pid}/stat`, 'utf8')) ?? ''
   // The name in parentheses may hold anything; the state, the parent and the group follow it.
   return Number(stat.slice(stat.lastIndexOf(')') + 2).split(' ')[2])

@@ -1,5 +1,5 @@
-// The user's programs in a live run. Each of several gets a listener of its own on every broker, so that its
-// connections are known by their ports, on any operating system and wherever its processes run.
+// The user's programs in a live run. Where there are several processes, each gets a listener of its own on every
+// broker, so that its connections are known by their ports, on any operating system and wherever it runs.
 
 import type { ApplicationHistory } from '@actorlog/chaos/application'
 import type { ApplicationPlan, Plan } from '@actorlog/chaos/plan'
@@ -15,7 +15,7 @@ export function programsOf(
 ): readonly [Program, ...Program[]] {
   const [first = { command, instances }, ...others] = applications
   const programOf = (entry: Entry, at: number): Program =>
-    new Program(entry, newHistory(), others.length === 0 ? undefined : `APPLICATION_${at + 1}`)
+    new Program(entry, newHistory(), others.length === 0 ? undefined : at + 1)
   return [programOf(first, 0), ...others.map((each, at) => programOf(each, at + 1))]
 }
 
@@ -27,38 +27,48 @@ export class Program {
   readonly command: CommandLine
   readonly slots: number
   readonly history: ApplicationHistory
-  /** Undefined: it is alone, and all traffic is its own. */
-  readonly listener: string | undefined
+  /** By slot; none if the run has one process. */
+  readonly listeners: readonly string[]
+  /** All traffic is its own, also that of a port which is written into it. */
+  readonly #isAlone: boolean
   readonly #env: Environment
-  /** The address of the cluster's first listener, and that of its own. */
-  #servers = { shared: '', own: '' }
+  /** The addresses of the cluster's first listener, and those of each slot. */
+  #servers: { readonly shared: string; readonly own: readonly string[] } = { shared: '', own: [] }
 
-  constructor(entry: Entry, history: ApplicationHistory, listener: string | undefined) {
+  /** `number` is its place among several applications. */
+  constructor(entry: Entry, history: ApplicationHistory, number: number | undefined) {
     this.name = entry.name
     this.command = entry.command
     this.slots = entry.instances
     this.history = history
-    this.listener = listener
+    this.#isAlone = number === undefined
+    const length = this.#isAlone && this.slots === 1 ? 0 : this.slots
+    this.listeners = Array.from({ length }, (_, slot) => `APPLICATION_${number ?? 1}_${slot + 1}`)
     this.#env = entry.env ?? {}
   }
 
   /** The sockets of a broker, with its connections shown to its tap. */
   tapped(broker: number, sockets: Sockets): Sockets {
-    const isOwn = (port: number): boolean =>
-      this.listener === undefined || `${this.#servers.own},`.includes(`:${port},`)
-    return this.history.tap.sockets(broker, sockets, isOwn)
+    const slotAt = (port: number): number | undefined => {
+      const slot = this.#servers.own.findIndex((each) => `${each},`.includes(`:${port},`))
+      return slot < 0 ? undefined : slot
+    }
+    const isOwn = (port: number): boolean => this.#isAlone || slotAt(port) !== undefined
+    return this.history.tap.sockets(broker, sockets, isOwn, slotAt)
   }
 
   /** The cluster has started, and its listeners have their ports. */
   connect({ listeners, bootstrapServers: shared }: RunCluster): void {
-    const own = listeners.find(({ name }) => name === this.listener)?.bootstrapServers
-    this.#servers = { shared, own: own ?? shared }
+    const serversOf = (name: string): string =>
+      listeners.find((each) => each.name === name)?.bootstrapServers ?? shared
+    this.#servers = { shared, own: this.listeners.map(serversOf) }
   }
 
-  /** These variables, with its own addresses of the brokers or only the first, and those of its entry. */
-  envOf(env: Environment, isOneAddress = false): Environment {
+  /** These variables, with a slot's addresses of the brokers or only the first, and those of its entry. */
+  envOf(env: Environment, slot = 0, isOneAddress = false): Environment {
     const { shared } = this.#servers
-    const own = isOneAddress ? this.#servers.own.split(',')[0] : this.#servers.own
+    const list = this.#servers.own[slot] ?? shared
+    const own = isOneAddress ? list.split(',')[0] : list
     const all = Object.entries(env).map(([name, it]) => [name, it === shared ? own : it])
     return { ...Object.fromEntries(all), ...this.#env }
   }

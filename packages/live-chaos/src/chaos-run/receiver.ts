@@ -2,7 +2,7 @@
 
 import { once } from 'node:events'
 import { createServer } from 'node:http'
-import type { Row, Step } from '@actorlog/chaos/application'
+import { jsonOf, type Row, type Step } from '@actorlog/chaos/application'
 
 const CALLS_MAX = 200_000
 /** The id of a record is expected within so much of a body. */
@@ -28,7 +28,7 @@ export async function startReceiver(
 ): Promise<Receiver> {
   const calls: Row[] = []
   /** The body that came with each key. */
-  const bodies = new Map<string, Buffer>()
+  const bodies = new Map<string, string>()
   const reused: Step[] = []
   let bytes = 0
   const isFull = (): boolean => calls.length >= CALLS_MAX || bytes >= BYTES_MAX
@@ -43,12 +43,13 @@ export async function startReceiver(
       const line = `${method} ${url}`
       const key = String(headers['idempotency-key'] ?? headers['x-idempotency-key'] ?? '')
       const scope = `${line.replace(/\?.*/s, '')} ${key}`
+      const body = key === '' ? '' : canonical(value, headers['content-type'] ?? '')
       const first = bodies.get(scope)
-      const isReused = first !== undefined && !first.equals(value)
+      const isReused = first !== undefined && first !== body
       if (isReused && reused.length < REUSED_MAX)
         reused.push({ atMs: now(), text: `${line} came with the key ${key} and another body` })
       if (!READS.includes(method) && first === undefined && !isFull()) {
-        if (key !== '') bodies.set(scope, value)
+        if (key !== '') bodies.set(scope, body)
         bytes += value.length + line.length + scope.length
         const own = key === '' ? [] : [{ key: 'key', value: Buffer.from(key) }]
         calls.push({ key: Buffer.from(line), value, headers: own, absentMs, seenMs: now() })
@@ -68,4 +69,22 @@ export async function startReceiver(
     read: () => (isFull() ? 'the receiver has got more calls than it can keep' : calls),
     reused,
   }
+}
+
+/** One text for all bodies that have the same JSON or the same form, in whatever order their fields are. */
+export function canonical(body: Buffer, type: string): string {
+  const text = body.toString('latin1')
+  const boundary = /^multipart\/form-data.*boundary="?([^";]+)/i.exec(type)?.[1]
+  if (boundary !== undefined) return JSON.stringify(text.split(`--${boundary}`).sort())
+  const json = jsonOf({ key: null, value: body.toString(), headers: [] }, 'value')
+  if (json !== undefined) return JSON.stringify(json, withSortedFields)
+  if (!/x-www-form-urlencoded/i.test(type)) return text
+  const form = new URLSearchParams(text)
+  form.sort()
+  return form.toString()
+}
+
+function withSortedFields(_: string, value: unknown): unknown {
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) return value
+  return Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)))
 }

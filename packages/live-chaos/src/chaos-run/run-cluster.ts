@@ -40,7 +40,7 @@ export interface RunClusterOptions extends Pick<LocalClusterOptions, 'wrapSocket
   readonly config: Readonly<Record<string, string>>
   /** The plan has faults of the schema registry. */
   readonly needsRegistry: boolean
-  /** The names of further listeners like the first, one for each of several applications. */
+  /** The names of further listeners like the first, one for each of several processes. */
   readonly listenerCopies: readonly string[]
   /** For the cluster's own client. */
   readonly client: ClientOptions

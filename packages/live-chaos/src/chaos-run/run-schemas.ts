@@ -93,7 +93,7 @@ export class RunSchemas {
         const isRaw = value === null || rest.kind === 'malformed'
         return {
           ...rest,
-          key: encoded(keys, key, /^[{["\d]/.test(key)),
+          key: encoded(keys, key, /^([{["]|[\d.]+$)/.test(key)),
           value: isRaw ? value : encoded(values, value, hasOwnValues(feed)),
         }
       })

@@ -14,7 +14,9 @@ import {
   livePlan,
   policyOf,
   type RunEvent,
+  type RunStep,
   type RunWorld,
+  Secrets,
   type Supervised,
   systemReport,
   whyKilledAtEnd,
@@ -22,7 +24,7 @@ import {
 import { faultKind } from '@actorlog/chaos/faults'
 import type { Plan } from '@actorlog/chaos/plan'
 import type { ApplicationRunner } from '@actorlog/chaos/runner'
-import type { CompileOptions, Scenario } from '@actorlog/chaos/scenario'
+import { type CompileOptions, type Scenario, ScenarioError } from '@actorlog/chaos/scenario'
 import { advanceClocks, injectFault } from './cluster-faults.ts'
 import { commandWorld } from './command-world.ts'
 import { resetStores, runExpectCommands } from './expect-command.ts'
@@ -34,13 +36,15 @@ import { type Program, programsOf } from './programs.ts'
 import type { RunCluster, RunClusterOptions } from './run-cluster.ts'
 import { messageOf, type RunContext } from './run-context.ts'
 import { RunSchemas } from './run-schemas.ts'
-import { startProxies } from './service-proxy.ts'
+import { startFixedProxies, startProxies } from './service-proxy.ts'
 import { openStores } from './stores.ts'
 
 /** Half of the shortest time for which an application must be quiet. */
 const LOOK_MS = 500
 const FAILURE_REMEDY =
   'handle the error; or pass --restart, if a supervisor starts the application again'
+/** The end of advice that `-v` makes needless. */
+const SEE_OUTPUT = '; -v shows its output'
 /** Elections and the catching up of replicas take seconds; the rest is for a busy machine. */
 const HEALTHY_MS = 60_000
 
@@ -50,7 +54,9 @@ export interface RunOptions {
   readonly scenario: Scenario
   readonly hasFile: boolean
   /** The only step of the battery to run. */
-  readonly step?: string | undefined
+  readonly step?: RunStep | undefined
+  /** Those that no advice may name, such as `--feed`. */
+  readonly givenOptions?: readonly string[]
   /** The application gets the address of one broker instead of the list. */
   readonly oneAddress?: boolean
   /** Progress has every event, and not only the steps. */
@@ -83,7 +89,28 @@ export function hasBattery({ battery, faults }: Scenario): boolean {
 
 /** Runs and judges. However it ends, the application's processes and the cluster have ended too. */
 export async function runApplication(options: RunOptions): Promise<ApplicationReport> {
-  const { scenario: written, hasFile, step } = options
+  const { env, scenario, command, warn, progress, copyOutput, verbose } = options
+  const secrets = new Secrets()
+  secrets.add([env, scenario, command])
+  try {
+    const report = await runAndJudge(
+      {
+        ...options,
+        warn: (message) => warn(secrets.masked(message)),
+        progress: (atMs, text) => progress(atMs, secrets.masked(text)),
+        copyOutput: copyOutput && ((text) => copyOutput(secrets.masked(text))),
+      },
+      secrets,
+    )
+    return secrets.maskedIn(report, (text) => (verbose ? text.replaceAll(SEE_OUTPUT, '') : text))
+  } catch (error) {
+    if (error instanceof ScenarioError) error.message = secrets.masked(error.message)
+    throw error
+  }
+}
+
+async function runAndJudge(options: RunOptions, secrets: Secrets): Promise<ApplicationReport> {
+  const { scenario: written, hasFile, givenOptions } = options
   const isBattery = hasBattery(written) && !(hasFile && options.quick)
   const properties = { ...BATTERY_PROPERTIES, ...written.cluster?.properties }
   // Mistakes are reported for what the user wrote.
@@ -99,7 +126,11 @@ export async function runApplication(options: RunOptions): Promise<ApplicationRe
   const topics = [...(given.topics ?? []), ...added.map((name) => ({ name, partitions: 3 }))]
   const scenario = added.length === 0 ? given : { ...given, topics }
   const plan = livePlan(scenario, options.compile)
-  const policy = { ...policyOf(plan, isBattery ? 'battery' : 'file', options.quick), hasFile, step }
+  const policy = {
+    ...policyOf(plan, isBattery ? 'battery' : 'file', options.quick ? 'settings' : options.step),
+    hasFile,
+    givenOptions,
+  }
   let startMs = performance.now()
   const now = (): number => Math.round(performance.now() - startMs)
   const over = new AbortController()
@@ -114,16 +145,17 @@ export async function runApplication(options: RunOptions): Promise<ApplicationRe
     needsRegistry: plan.faults.some(({ kind }) => faultKind(kind)?.family === 'registry'),
     // The faults cause retries and offset resets, and the checkers judge their effects.
     client: { clientId: HARNESS_CLIENT_ID, onEvent: () => {} },
-    listenerCopies: programs.flatMap(({ listener }) => listener ?? []),
+    listenerCopies: programs.flatMap(({ listeners }) => listeners),
     wrapSockets: (id, sockets) => programs.reduce((inner, each) => each.tapped(id, inner), sockets),
   })
   for (const each of programs) each.connect(cluster)
+  secrets.add(cluster.env)
   if (cluster.ownRegistry !== undefined) cluster.ownRegistry.sparesOwner = true
   schemas.connection = cluster.ownRegistry?.connection
   setMaxListeners(0, signal)
   // The user's checks reach the services directly.
   const direct = (plan.services ?? []).flatMap(({ env, address }) =>
-    address === undefined ? [] : [[env, address] as const],
+    address === undefined || env === undefined ? [] : [[env, address] as const],
   )
   const addresses = (options.addressVariables ?? []).map(
     (name) => [name, cluster.bootstrapServers] as const,
@@ -131,7 +163,7 @@ export async function runApplication(options: RunOptions): Promise<ApplicationRe
   const known = { ...options.env, ...cluster.env, ...Object.fromEntries([...addresses, ...direct]) }
   // Also a run that fails before it has begun must close its receivers.
   using _ = { [Symbol.dispose]: () => over.abort() }
-  const stores = await openStores(plan.stores ?? [], { env: known, signal, now })
+  const stores = await openStores(plan, { env: known, signal, now })
   const env = { ...known, ...stores.env }
   const [first, ...others] = programs
   const context = { cluster, history: first.history, schemas, env, signal, now, warn: options.warn }
@@ -146,28 +178,29 @@ export async function runApplication(options: RunOptions): Promise<ApplicationRe
     ...{ name, slots, history, isReplicated: slots > 1 },
     restarts: ({ isFailure }) => {
       const isEarlyFailure = isFailure && firstFaultMs(history) > now()
-      if ((policy.choosesScenario || isEarlyFailure) && missing[at]?.isRecent) return true
+      if ((isBattery || isEarlyFailure) && missing[at]?.isRecent) return true
       const hasWorked = history.sends.counts.sent + history.counts.fetched > 0
       const hasMetFault = firstFaultMs(history) <= now()
       const isHealed = history.events.some(({ type }) => type === 'healed')
       if (!hasWorked || (isHealed && !isFailure)) return false
       const isAccepted = isFailure && plan.accept?.includes('application-failed') === true
-      return (
-        options.restart || isAccepted || (policy.choosesScenario && (!isFailure || hasMetFault))
-      )
+      return options.restart || isAccepted || (isBattery && (!isFailure || hasMetFault))
     },
   })
   const http = await httpClient(plan, signal)
-  const proxied = new Map<string | undefined, Environment>()
+  const proxied = new Map<string, Environment>()
   const processes = await commandWorld(cluster, {
     ...options,
     startOf: (slot, name) => {
       const program = others.find((each) => each.name === name) ?? first
       const port = program === first ? http.portOf(slot) : undefined
-      const own = { ...proxied.get(name), ...(port !== undefined && { PORT: String(port) }) }
+      const own = {
+        ...proxied.get(`${name} ${slot}`),
+        ...(port !== undefined && { PORT: String(port) }),
+      }
       return {
         command: program.command,
-        env: { ...program.envOf(env, options.oneAddress), ...own },
+        env: { ...program.envOf(env, slot, options.oneAddress), ...own },
       }
     },
     seed: plan.seed,
@@ -190,9 +223,15 @@ export async function runApplication(options: RunOptions): Promise<ApplicationRe
       void recordElections(cluster, programs)
       // Loaded now, so that the first fault is not late.
       await Promise.all([createTopics(context, plan), import('../live/injector.ts')])
+      const { services = [] } = plan
+      await startFixedProxies(runners, services, signal, env)
       for (const [at, runner] of runners.entries()) {
         const own = { ...programs[at]?.envOf(env), ...stores.env }
-        proxied.set(runner.name, await startProxies(runner, plan.services ?? [], signal, own))
+        for (let slot = 0; slot < runner.instances.slots; slot++)
+          proxied.set(
+            `${runner.name} ${slot}`,
+            await startProxies(runner, services, signal, own, slot),
+          )
       }
       await resetStores(context, plan)
       startMs = performance.now()
@@ -207,6 +246,7 @@ export async function runApplication(options: RunOptions): Promise<ApplicationRe
     advanceClocks: (ms) => advanceClocks(context, ms),
     openLogs: (signal) => new LogReader({ ...context, signal }, stores),
     heal: () => heal(context),
+    readTotal: stores.readTotal,
     runCommands: (evidence, isFinished) =>
       runExpectCommands(
         context,
@@ -228,7 +268,7 @@ export async function runApplication(options: RunOptions): Promise<ApplicationRe
       harness: {
         ...harness,
         inconclusive: [...(harness.inconclusive ?? []), ...schemas.inconclusive],
-        failureRemedy: FAILURE_REMEDY,
+        failureRemedy: options.restart ? 'handle the error' : FAILURE_REMEDY,
         scenario: options.scenario,
         securityProtocol: cluster.env['KAFKA_SECURITY_PROTOCOL'],
       },

@@ -2,7 +2,7 @@
 import { once } from 'node:events'
 import { connect, createServer } from 'node:net'
 import { ApplicationHistory, policyOf } from '@actorlog/chaos/application'
-import { ApplicationRunner } from '@actorlog/chaos/runner'
+import { ApplicationRunner, RoundTrips } from '@actorlog/chaos/runner'
 import { compileScenario, serviceAddress } from '@actorlog/chaos/scenario'
 import { RandomKey } from '@actorlog/runtime'
 import t from 'tap'
@@ -113,3 +113,19 @@ t.test(
     socket.destroy()
   },
 )
+
+t.test('the round trips of a connection are counted after the login of PostgreSQL', async (t) => {
+  const counts = (...chunks: string[]) => {
+    const trips = new RoundTrips()
+    return chunks
+      .map((it) =>
+        Number(trips.counts(it[0] === '>' ? 'call' : 'response', Buffer.from(it.slice(1), 'hex'))),
+      )
+      .join('')
+  }
+  t.equal(
+    counts('>0000000804d2162f', '<4e', '>0000000900030000', '<5a0000000549', '>51', '<43'),
+    '000011',
+  )
+  t.equal(counts('<01', '>02', '>03', '<04', '<05', '>06'), '010101')
+})

@@ -1,4 +1,4 @@
-// TCP proxies between the application and the services of its scenario. Each direction holds one read at most: while
+// TCP proxies between the applications and the services of their scenario. Each direction holds one read at most: while
 // that is delayed, held or not taken, nothing more is read.
 
 import { once } from 'node:events'
@@ -6,7 +6,7 @@ import { connect, createServer, type Socket } from 'node:net'
 import { pipeline, Transform } from 'node:stream'
 import type { Origin } from '@actorlog/chaos/application'
 import type { ServicePlan } from '@actorlog/chaos/plan'
-import type { ApplicationRunner, ServiceEvent } from '@actorlog/chaos/runner'
+import { type ApplicationRunner, RoundTrips } from '@actorlog/chaos/runner'
 import { ScenarioError, serviceAddress, whyNoAddress } from '@actorlog/chaos/scenario'
 import type { Environment } from './process-system.ts'
 import { messageOf } from './run-context.ts'
@@ -14,86 +14,142 @@ import { messageOf } from './run-context.ts'
 const HOST = '127.0.0.1'
 const CONNECTIONS_MAX = 1_024
 const CONNECT_MS = 10_000
+const OPTIONS = { allowHalfOpen: true, noDelay: true }
 
-type Runner = Pick<ApplicationRunner, 'context' | 'services'>
+type Runner = Pick<ApplicationRunner, 'context' | 'services' | 'instances'>
+type Target = NonNullable<ReturnType<typeof serviceAddress>> & { open(): Socket }
 
 /**
- * Starts a proxy for each service, until the signal aborts; resolves to the application's variables. Throws a
- * ScenarioError if a service does not accept a connection. One without an address has it in `given`.
+ * Starts a proxy for each service that has no `listen`, for the processes of one slot, until the signal aborts; resolves
+ * to their variables. Throws a ScenarioError if a service does not accept a connection. One without an address has it
+ * in `given`.
  */
 export async function startProxies(
   runner: Runner,
   services: readonly ServicePlan[],
   signal: AbortSignal,
   given: Environment = {},
+  slot = 0,
 ): Promise<Record<string, string>> {
   const env: Record<string, string> = {}
-  for (const [at, { name, address, env: variable }] of services.entries()) {
-    const text = address ?? given[variable]
-    if (!text) throw new ScenarioError(`the service ${name}`, `the variable ${variable} is not set`)
-    const target = serviceAddress(text)
-    // Not quoted in the error, since it may hold a password.
-    if (target === undefined)
-      throw new ScenarioError(`the service ${name}`, `${variable} ${whyNoAddress(text)}`)
-    const { host, port } = target
-    const probe = connect({ host, port, signal })
-    try {
-      await once(probe, 'connect', { signal: AbortSignal.timeout(CONNECT_MS) })
-    } catch (error) {
-      signal.throwIfAborted()
-      const why = error instanceof Error && 'code' in error ? error.code : messageOf(error)
-      throw new ScenarioError(
-        `services[${at}]`,
-        `${name} is not running at ${host}:${port}: ${why}`,
-      )
-    } finally {
-      probe.destroy()
-    }
-    const options = { allowHalfOpen: true, noDelay: true }
-    const server = createServer(options, (socket) =>
-      forward(runner, name, socket, () => connect({ ...options, host, port, signal })),
-    )
-    server.maxConnections = CONNECTIONS_MAX
-    await once(server.listen({ host: HOST, port: 0, signal }), 'listening')
-    const own = server.address()
-    if (typeof own === 'object' && own !== null) env[variable] = target.via(own.port)
+  for (const [at, service] of services.entries()) {
+    const target = await reached(service, at, given, signal)
+    const accept = (socket: Socket): void => forward(runner, slot, service.name, socket, target)
+    const port = service.listen ?? (await serve(HOST, 0, signal, accept))
+    if (service.env !== undefined) env[service.env] = target.via(port)
   }
   return env
 }
 
+/** Starts the proxies with `listen`. All processes share such a port, and so may the user's commands, which pass. */
+export async function startFixedProxies(
+  runners: readonly Runner[],
+  services: readonly ServicePlan[],
+  signal: AbortSignal,
+  given: Environment,
+): Promise<void> {
+  for (const [at, service] of services.entries()) {
+    const { name, listen } = service
+    if (listen === undefined) continue
+    const target = await reached(service, at, given, signal)
+    const accept = (socket: Socket): void => {
+      const peer = { host: HOST, port: socket.remotePort ?? 0 }
+      for (const runner of runners) {
+        // Windows does not tell the process of a connection.
+        const own = runner.instances.alive.find(
+          (each) => process.platform === 'win32' || each.process.owns(peer),
+        )
+        if (own !== undefined) return forward(runner, own.slot, name, socket, target)
+      }
+      pipeline(socket, target.open(), socket, () => {})
+    }
+    await serve(HOST, listen, signal, accept).catch((error: unknown) => {
+      const why = `the proxy cannot listen at port ${listen} (${codeOf(error)}); run the service itself at another port, so that only the proxy has this one`
+      throw new ScenarioError(`services[${at}].listen`, why)
+    })
+    // `localhost` may mean either address. A machine without IPv6 has only the first.
+    await serve('::1', listen, signal, accept).catch(() => {})
+  }
+}
+
+async function reached(
+  { name, address, env = '' }: ServicePlan,
+  at: number,
+  given: Environment,
+  signal: AbortSignal,
+): Promise<Target> {
+  const text = address ?? given[env]
+  if (!text) throw new ScenarioError(`the service ${name}`, `the variable ${env} is not set`)
+  const target = serviceAddress(text)
+  // Not quoted in the error, since it may hold a password.
+  if (target === undefined)
+    throw new ScenarioError(`the service ${name}`, `${env} ${whyNoAddress(text)}`)
+  const { host, port } = target
+  const open = (): Socket => connect({ ...OPTIONS, host, port, signal })
+  const probe = open()
+  try {
+    await once(probe, 'connect', { signal: AbortSignal.timeout(CONNECT_MS) })
+  } catch (error) {
+    signal.throwIfAborted()
+    const why = `${name} is not running at ${host}:${port}: ${codeOf(error)}`
+    throw new ScenarioError(`services[${at}]`, why)
+  } finally {
+    probe.destroy()
+  }
+  return { ...target, open }
+}
+
+function codeOf(error: unknown): unknown {
+  return error instanceof Error && 'code' in error ? error.code : messageOf(error)
+}
+
+/** Resolves to the port. */
+async function serve(
+  host: string,
+  port: number,
+  signal: AbortSignal,
+  accept: (socket: Socket) => void,
+): Promise<number> {
+  const server = createServer(OPTIONS, accept)
+  server.maxConnections = CONNECTIONS_MAX
+  await once(server.listen({ host, port, signal }), 'listening')
+  const own = server.address()
+  return typeof own === 'object' && own !== null ? own.port : port
+}
+
 function forward(
-  { context, services }: Runner,
+  { context, services, instances }: Runner,
+  slot: number,
   service: string,
   own: Socket,
-  open: () => Socket,
+  target: Target,
 ): void {
   const peer = { host: HOST, port: own.remotePort ?? 0 }
-  let known: Origin | undefined
-  const origin = (): Origin => (known ??= { peer, instance: context.history.tap.instanceOf(peer) })
+  const known: Origin = { peer, instance: instances.lastIn(slot) }
+  const origin = (): Origin => known
   const reset = (): void => void (own.destroyed || own.resetAndDestroy())
   if (services.rules.fateOf({ service, type: 'connect', origin })?.type === 'reset') return reset()
-  const upstream = open()
+  const upstream = target.open()
   const cut = (): void => {
     reset()
     upstream.destroy()
   }
+  const trips = new RoundTrips()
   let isAnswered = false
-  const faults = (type: ServiceEvent['type']): Transform =>
+  const faults = (type: 'call' | 'response'): Transform =>
     new Transform({
       transform(chunk: Buffer, _, next) {
         const pass = (): void => next(null, chunk)
         // The rest of a request that has had its answer.
         if (type === 'call' && isAnswered) return next()
-        if (type === 'call') {
-          services.calls += 1
-          services.called.add(service)
-        }
+        const event = { service, type, origin, isUncounted: !trips.counts(type, chunk) }
+        services.saw(event)
         if (
           type === 'call' &&
           services.gate.takes(origin, (how) => (how === 'drop' ? cut() : pass()))
         )
           return
-        const fate = services.rules.fateOf({ service, type, origin })
+        const fate = services.rules.fateOf(event)
         if (fate === undefined) pass()
         else if (fate.type === 'delay') context.world.later(fate.ms, pass)
         else if (fate.type === 'reset') cut()

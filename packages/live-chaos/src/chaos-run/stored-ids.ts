@@ -1,4 +1,4 @@
-// Reads the ids in what a database's client prints: psql, sqlite3, mysql and redis-cli, plain or as a table.
+// Reads the ids, or the total, in what a database's client prints: psql, sqlite3, mysql and redis-cli, plain or as a table.
 
 import { stripVTControlCharacters } from 'node:util'
 
@@ -60,6 +60,27 @@ export function storedIds(output: string, command = ''): string[] {
   if (ids.length >= Number(limit))
     throw new Error(`it printed all ${limit} rows that its LIMIT allows, so others may be hidden`)
   return ids.filter((id) => id !== '' && id !== 'NULL')
+}
+
+/** Throws if the output is not one number; the message is a clause. The sum of no rows is 0. */
+export function storedTotal(output: string): number {
+  const cells = stripVTControlCharacters(output)
+    .split(/\r\n?|\n/)
+    .map((line) => line.trim())
+    .filter((line) => !RULE.test(line) && !COUNT.test(line))
+    .map((line) => cellOf(line.replace(/^\((integer|double)\) /, '')))
+    .filter((cell) => cell !== '' && !NOTHING.test(cell))
+  const isHeader =
+    /^[a-z_?]([^\s(]*|\w*\(.*\))$/i.test(cells[0] ?? '') &&
+    !/^(nan|undefined|infinity)$/i.test(cells[0] ?? '')
+  const [cell = '0', more] = cells.slice(isHeader ? 1 : 0)
+  const digits = cell.replace(/^(-?)[$€£]/, '$1').replace(/,(?=\d{3}(,|\.|$))/g, '')
+  const shown = JSON.stringify(cells.join('\n').slice(0, SHOWN_MAX))
+  if (more !== undefined || !/^[+-]?(\d+\.?\d*|\.\d+)(e[+-]?\d+)?$/i.test(digits))
+    throw new Error(`it printed ${shown}, and not one number`)
+  if (Math.abs(Number(digits)) > Number.MAX_SAFE_INTEGER)
+    throw new Error(`it printed ${shown}, which is too large to be compared exactly`)
+  return Number(digits)
 }
 
 function cellOf(line: string): string {

@@ -6,7 +6,8 @@ import { FinalLogs, NO_TABLE } from '@actorlog/chaos/application'
 import type { StorePlan } from '@actorlog/chaos/plan'
 import t from 'tap'
 import { execute } from './expect-command.ts'
-import { storedIds } from './stored-ids.ts'
+import { canonical } from './receiver.ts'
+import { storedIds, storedTotal } from './stored-ids.ts'
 import { openStores } from './stores.ts'
 
 const over = new AbortController()
@@ -23,7 +24,7 @@ const context = {
 const node = (script: string) => [process.execPath, '-e', script]
 
 async function opened(plan: StorePlan) {
-  const stores = await openStores([plan], context)
+  const stores = await openStores({ stores: [plan] }, context)
   const read = async () => {
     const logs = new FinalLogs(['key'])
     await stores.copyTo(logs, true)
@@ -146,4 +147,28 @@ t.test('a receiver refuses a key that comes with another body, and says so', asy
   t.same([await call('o-1'), await call('o-1'), notes()], [200, 200, []])
   t.same([await call('o-2'), await read()], [422, ['POST /v1']])
   t.match(notes(), [{ summary: /422/, story: [{ text: /the key k and another body/ }] }])
+})
+
+t.test('a total is read as the clients of databases print it', async (t) => {
+  const printed = [
+    ' sum \n-----\n 12.5\n(1 row)\n',
+    '(integer) 12',
+    '"12"',
+    '$1,200.50',
+    ' sum\n---\n\n(1 row)',
+    'SUM(balance)\nNULL',
+    '-3',
+  ]
+  t.same(printed.map(storedTotal), [12.5, 12, 12, 1200.5, 0, 0, -3])
+  for (const text of ['1\n2', '1|2', 'ERR wrong type', 'NaN', '9007199254740993'])
+    t.throws(() => storedTotal(text), /it printed/)
+})
+
+t.test('bodies with the same fields in another order are the same call', async (t) => {
+  const isSame = (a: string, b: string, type = '') =>
+    canonical(Buffer.from(a), type) === canonical(Buffer.from(b), type)
+  t.ok(isSame('{"a":1,"b":{"c":2,"d":3}}', '{ "b": {"d":3,"c":2}, "a":1 }'))
+  t.ok(isSame('a=1&b=x+y', 'b=x%20y&a=1', 'application/x-www-form-urlencoded'))
+  t.notOk(isSame('[1,2]', '[2,1]'))
+  t.notOk(isSame('{"id":9007199254740993}', '{"id":9007199254740992}'))
 })

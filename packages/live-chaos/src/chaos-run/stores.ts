@@ -8,12 +8,12 @@ import {
   NO_TABLE,
   type Row,
 } from '@actorlog/chaos/application'
-import { FIRST_NUMBER_MAX, type StorePlan } from '@actorlog/chaos/plan'
+import { FIRST_NUMBER_MAX, type Plan, type TotalPlan } from '@actorlog/chaos/plan'
 import { execute } from './expect-command.ts'
 import type { CommandLine, Environment } from './process-system.ts'
 import { type Receiver, startReceiver } from './receiver.ts'
 import { messageOf, type RunContext, slept } from './run-context.ts'
-import { storedIds } from './stored-ids.ts'
+import { storedIds, storedTotal } from './stored-ids.ts'
 
 /** A query of a local database takes a fraction of this, also on a busy machine. */
 const COMMAND_MS = 15_000
@@ -37,8 +37,10 @@ type Context = Pick<RunContext, 'env' | 'signal' | 'now'>
 export interface Stores {
   /** The variables with the URLs of the receivers. */
   readonly env: Environment
-  /** Undefined if there is no store. */
+  /** Undefined if there is no store and no total. */
   readonly firstNumber: number | undefined
+  /** What the command of a total prints now; a text is the reason why that is unknown. */
+  readTotal(total: TotalPlan): Promise<number | string>
   /** What the receivers have noticed. */
   notes(): ApplicationFinding[]
   /** Reads them all. Unless it is the final read, a recent result may do. */
@@ -46,7 +48,10 @@ export interface Stores {
 }
 
 /** Starts the receivers, and reads what the others hold before the application starts. */
-export async function openStores(plans: readonly StorePlan[], context: Context): Promise<Stores> {
+export async function openStores(
+  { stores: plans = [], totals }: Pick<Plan, 'stores' | 'totals'>,
+  context: Context,
+): Promise<Stores> {
   const env: Record<string, string> = {}
   const readers = new Map<string, Reader>()
   const receivers: Receiver[] = []
@@ -59,21 +64,21 @@ export async function openStores(plans: readonly StorePlan[], context: Context):
       readers.set(plan.name, async () => receiver.read())
       continue
     }
-    const earlier = await idsOf(plan.name, plan.stored, context)
+    const ids = (): Promise<readonly string[] | string> =>
+      printedBy(plan.name, plan.stored, context, storedIds)
+    const earlier = await ids()
     if (typeof earlier === 'string' && !NO_TABLE.test(earlier)) {
       readers.set(plan.name, async () => earlier)
       continue
     }
-    const ids = typeof earlier === 'string' ? [] : earlier
-    for (const id of ids) used.add(Math.floor(Number(/\d+$/.exec(id)?.[0]) / BLOCK))
-    readers.set(
-      plan.name,
-      follow(ids, () => idsOf(plan.name, plan.stored, context), context.now),
-    )
+    const old = typeof earlier === 'string' ? [] : earlier
+    for (const id of old) used.add(Math.floor(Number(/\d+$/.exec(id)?.[0]) / BLOCK))
+    readers.set(plan.name, follow(old, ids, context.now))
   }
   return {
     env,
-    firstNumber: plans.length === 0 ? undefined : freeNumber(used),
+    firstNumber: plans.length === 0 && totals === undefined ? undefined : freeNumber(used),
+    readTotal: ({ command }) => printedBy('the total', command, context, storedTotal),
     notes: () => receivers.flatMap(reusedKeys),
     copyTo: async (logs, isFinal) => {
       await Promise.all(
@@ -144,18 +149,18 @@ function countsOf(ids: readonly string[]): ReadonlyMap<string, number> {
   return counts
 }
 
-/** The ids, or why they are unknown. */
-async function idsOf(
+/** What `read` makes of the output of a command, or why that is unknown. */
+async function printedBy<Result>(
   name: string,
   command: CommandLine,
   context: Context,
-): Promise<readonly string[] | string> {
+  read: (output: string, command: string) => Result,
+): Promise<Result | string> {
   try {
     for (let tries = 1; ; tries++) {
       const limits = { ms: COMMAND_MS, characters: OUTPUT_CHARACTERS_MAX }
       const { exit, output, stdout, stderr } = await execute(command, context, limits)
-      if (exit.code === 0 && !FAILURE.test(stderr))
-        return storedIds(stdout, [command].flat().join(' '))
+      if (exit.code === 0 && !FAILURE.test(stderr)) return read(stdout, [command].flat().join(' '))
       const said = stderr.split(/\r?\n/).filter((line) => line.trim() !== '')
       const cause =
         said.findLast((line) => /error|fatal/i.test(line)) ?? said.at(-1) ?? output.at(-1)

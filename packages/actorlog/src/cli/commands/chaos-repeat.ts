@@ -1,11 +1,8 @@
 // The command that repeats a finding of `chaos run`.
 
-import { SECRET_NAME, withoutSecrets } from '@actorlog/chaos/application'
+import { SECRET_LENGTH_MIN, SECRET_NAME, withoutSecrets } from '@actorlog/chaos/application'
 import { shellWord } from '../../library/text/printable.ts'
 import type { Io } from '../io.ts'
-
-/** A shorter value is in a command by chance. */
-const SECRET_LENGTH_MIN = 6
 
 /** The user's words with these options in the place of its own and its `--step`, and without passwords. */
 export function repeatCommand(
@@ -24,7 +21,9 @@ export function repeatCommand(
     const flag = flagOf(at)
     if (flag === '--step' || (flag.startsWith('--') && options.includes(flag))) return []
     if (flag === '--sasl') return word.replace(/:.*/s, ':PASSWORD')
-    return flag === '--stored' ? withVariables(word, env) : word
+    if (flag === '--header' && SECRET_NAME.test(word.replace(/:.*/s, '')))
+      return word.replace(/:.*/s, ': PASSWORD')
+    return flag === '--stored' || flag === '--total' ? withVariables(word, env) : word
   })
   const words = [...options, ...own, ...raw.slice(dashes)]
   return `actorlog chaos run ${words.map(withoutSecrets).map(shellWord).join(' ')}`

@@ -1,7 +1,7 @@
 // `actorlog chaos run`: runs the user's application against a cluster with faults, and judges what it did.
 
 import { writeFileSync } from 'node:fs'
-import type { ApplicationReport } from '@actorlog/chaos/application'
+import type { ApplicationReport, RunStep } from '@actorlog/chaos/application'
 import type { Scenario } from '@actorlog/chaos/scenario'
 import type { RunCluster, RunClusterOptions } from '@actorlog/live-chaos/chaos-run/run-cluster'
 import type { Command } from 'commander'
@@ -27,6 +27,16 @@ const EXIT_CODES: Readonly<Record<ApplicationReport['verdict'], number>> = {
   violated: exitCodes.foundWanting,
   inconclusive: exitCodes.partly,
 }
+/** The options that a report may advise. */
+const GIVEN = [
+  ['feed', '--feed'],
+  ['topic', '--topic'],
+  ['body', '--body'],
+  ['time', '--time'],
+  ['restart', '--restart'],
+  ['oneAddress', '--one-address'],
+  ['startTimeout', '--start-timeout'],
+] as const
 
 interface Flags extends ServiceFlags {
   readonly step?: string
@@ -34,6 +44,7 @@ interface Flags extends ServiceFlags {
   readonly seed?: string
   readonly time?: string
   readonly feed: readonly string[]
+  readonly key?: string
   readonly topic: readonly string[]
   readonly restart?: boolean
   readonly quick?: boolean
@@ -72,14 +83,24 @@ export function chaosRunCommand(io: Io, exit: (code: number) => void): Command {
       [],
     )
     .option(
+      '--key <template>',
+      'the key of those records, such as {{uuid}}; the values may have it as {{key}}',
+    )
+    .option(
       '--stored <command>',
       'a command that prints the ids in a database, one on each line (repeatable)',
       repeated,
       [],
     )
     .option(
+      '--total <command>',
+      'a command that prints a number to which each input adds, such as a balance (repeatable)',
+      repeated,
+      [],
+    )
+    .option(
       '--service <variable>',
-      'also disturb the calls to the address in this variable (repeatable)',
+      'also disturb the calls to the address in this variable; for a fixed address, PORT=ADDRESS (repeatable)',
       repeated,
       [],
     )
@@ -91,6 +112,12 @@ export function chaosRunCommand(io: Io, exit: (code: number) => void): Command {
     )
     .option('--http <url>', 'send the application POST requests, instead of feeding its topics')
     .option('--body <template>', 'the body of those requests, with {{id}} in it')
+    .option(
+      '--header <header>',
+      "a header of those requests, such as 'Idempotency-Key: {{id}}' (repeatable)",
+      repeated,
+      [],
+    )
     .option('--step <name>', 'run only this step of the standard battery')
     .option(
       '--accept <name>',
@@ -180,17 +207,25 @@ function wordsAfterDashes(self: Command): number | undefined {
   return raw.includes('--') ? raw.length - raw.indexOf('--') - 1 : undefined
 }
 
-async function expectStep(scenario: Scenario, { step, quick }: Flags): Promise<void> {
-  if (step === undefined) return
+async function expectStep(
+  scenario: Scenario,
+  { step, quick }: Flags,
+): Promise<RunStep | undefined> {
+  if (step === undefined) return undefined
   const { BATTERY_STEPS, FILE_STEP } = await import('@actorlog/chaos/application')
   const { hasBattery } = await import('@actorlog/live-chaos/chaos-run/run')
-  const steps = [...BATTERY_STEPS, ...(scenario.faults?.[0] ? [FILE_STEP] : [])]
-  if (!steps.includes(step))
+  const steps: RunStep[] = [
+    ...BATTERY_STEPS,
+    ...(scenario.faults?.[0] ? ([FILE_STEP] as const) : []),
+  ]
+  const found = steps.find((each) => each === step)
+  if (found === undefined)
     throw usageError(`there is no step '${step}'; the steps are ${steps.join(', ')}`)
   if (quick || !hasBattery(scenario))
     throw usageError(
       `--step is for the standard battery, which ${quick ? '--quick' : "the file's faults field"} turns off`,
     )
+  return found
 }
 
 async function run(
@@ -217,19 +252,22 @@ async function run(
   const signal = AbortSignal.any([io.interrupted, limit.signal])
   try {
     const { feedsOfOption, withFeeds } = await import('../sim/feed-option.ts')
-    const feeds = feedsOfOption(flags.feed, warn)
+    const feeds = feedsOfOption(flags.feed, warn, flags.key)
     const { withServiceFlags } = await import('../sim/service-options.ts')
     const written = file === undefined ? {} : await scenarioOf(file, warn)
     const scenario = withServiceFlags(withFeeds(written, feeds), flags)
     expectCommands(file, scenario, words, flags)
-    await expectStep(scenario, flags)
+    const step = await expectStep(scenario, flags)
     const schemas = await schemasOf(io, flags, warn)
     return await runApplication({
       scenario,
       hasFile: file !== undefined,
-      step: flags.step,
+      step,
       oneAddress: flags.oneAddress === true,
       verbose: flags.verbose === true,
+      givenOptions: GIVEN.flatMap(([name, option]) =>
+        [flags[name] ?? []].flat().length > 0 ? option : [],
+      ),
       topics: flags.topic,
       compile: {
         // So that the simulator's workloads are refused as such, not as unknown.

@@ -11,6 +11,7 @@ export const chaosHelp: HelpSection = {
         'actorlog chaos run --quick -- node billing.js  # no faults, only unsafe settings',
         'actorlog chaos run --feed orders=orders.jsonl -- node billing.js  # with your records',
         `actorlog chaos run --service DB --stored 'psql "$DB" -Atc "select order_id from invoices"' -- node app.js`,
+        `actorlog chaos run --service DB --total 'psql "$DB" -Atc "select sum(balance) from accounts"' -- node app.js`,
         'actorlog chaos run --receiver PAYMENTS_URL -- node app.js  # it calls an HTTP API',
         'actorlog chaos run --tls --sasl app:secret --port 9092 -- ./billing',
         'actorlog chaos run billing.yaml -- java -jar billing.jar',

@@ -7,8 +7,14 @@ import { usageError } from '../command-error.ts'
 import { feedValues } from './feed-file.ts'
 import { readText } from './scenario-file.ts'
 
-/** One feed for each use of the option. */
-export function feedsOfOption(options: readonly string[], warn: Warn): readonly ScenarioWorkload[] {
+/** One feed for each use of the option. `key` is the template of their keys. */
+export function feedsOfOption(
+  options: readonly string[],
+  warn: Warn,
+  key?: string,
+): readonly ScenarioWorkload[] {
+  if (key !== undefined && options.length === 0)
+    throw usageError('--key needs --feed, the topic and its values')
   const topics = new Set<string>()
   return options.map((option) => {
     const [, topic, path] = /^([\w.-]+)=(.+)$/s.exec(option) ?? []
@@ -23,7 +29,10 @@ export function feedsOfOption(options: readonly string[], warn: Warn): readonly 
     const values = feedValues(readText(path, warn), path, warn)
     const hasOwnIds = values.some((value) => /\{\{\s*(n|key|uuid)\s*\}\}/.test(value))
     const unique = hasOwnIds ? undefined : idField(topic, values)
-    return { kind: FEED_WORKLOAD, params: { topic, values, ...(unique && { unique }) } }
+    return {
+      kind: FEED_WORKLOAD,
+      params: { topic, values, ...(unique && { unique }), ...(key !== undefined && { key }) },
+    }
   })
 }
 

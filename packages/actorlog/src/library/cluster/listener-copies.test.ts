@@ -14,7 +14,7 @@ t.test('the listener that a client began at tells whose its requests are', async
     { brokers: 2, port: 'auto' },
     {
       client: { clientId: HARNESS_CLIENT_ID },
-      listenerCopies: programs.flatMap(({ listener }) => listener ?? []),
+      listenerCopies: programs.flatMap(({ listeners }) => listeners),
       wrapSockets: (id, sockets) => programs.reduce((inner, it) => it.tapped(id, inner), sockets),
     },
   )

@@ -1,7 +1,7 @@
 // The checks, in the order of the report.
 
 import type { ApplicationEvidence } from '../facts/evidence.ts'
-import type { Policy } from '../facts/policy.ts'
+import { isQuick, type Policy } from '../facts/policy.ts'
 import { abortedDelivered } from './aborted-delivered.ts'
 import { acknowledgedLost } from './acknowledged-lost.ts'
 import { applicationFailed } from './application-failed.ts'
@@ -28,6 +28,7 @@ import { reorderedByRetry } from './reordered-by-retry.ts'
 import { requestLost } from './request-lost.ts'
 import { sendAbandoned } from './send-abandoned.ts'
 import { sequenceReused } from './sequence-reused.ts'
+import { totalWrong } from './total-wrong.ts'
 import { versionRefused } from './version-refused.ts'
 import { weakAcks } from './weak-acks.ts'
 
@@ -51,6 +52,7 @@ export const CHECKS: readonly Check[] = [
   outputDuplicated,
   outputRepeated,
   outputReordered,
+  totalWrong,
   commandFailed,
   sequenceReused,
   commitsRefused,
@@ -61,8 +63,8 @@ export const CHECKS: readonly Check[] = [
 ]
 
 /** Those that a run has. */
-export function checksOf({ isQuick }: Policy): readonly Check[] {
-  return CHECKS.filter((check) => !isQuick || check.isQuick)
+export function checksOf(policy: Policy): readonly Check[] {
+  return CHECKS.filter((check) => !isQuick(policy) || check.isQuick)
 }
 
 /** The findings of these checks. */

@@ -5,6 +5,7 @@ import { mayLackTopic } from '../facts/backlog.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { disturbancesOf, firstFaultMs, within } from '../facts/exposure.ts'
 import { extrasOf, isMadeUp } from '../facts/feed.ts'
+import { isBattery } from '../facts/policy.ts'
 import { finalExit, healedMs, lastProgressMs, openWork } from '../facts/progress.ts'
 import { eventText, storyOf } from '../facts/story.ts'
 import { isRejected } from '../facts/stuck.ts'
@@ -84,7 +85,9 @@ function unprovoked(evidence: ApplicationEvidence, { failureRemedy }: HarnessRes
   const suspected = history.reads.filter(({ topic, fetches }) =>
     inHand ? topic === inHand.topic : isBeforeFaults && fetches.length > 0,
   )
-  const isGuessed = suspected.some(({ topic }) => isMadeUp(plan, topic))
+  // The file has asked for its tombstones and malformed records, whatever the ordinary values are.
+  const isAskedFor = work?.first !== undefined && extrasOf(plan, work.log).has(work.first)
+  const isGuessed = !isAskedFor && suspected.some(({ topic }) => isMadeUp(plan, topic))
   const steps = inHand
     ? traceOf(evidence, inHand, [], shown.atMs).steps.slice(-2)
     : causesOf(history, shown)
@@ -101,11 +104,10 @@ function unprovoked(evidence: ApplicationEvidence, { failureRemedy }: HarnessRes
     !policy.followsApplication ||
     (policy.hasFile &&
       ((suspected.length > 0 && !isGuessed) ||
-        (work?.first !== undefined && extrasOf(plan, work.log).has(work.first)) ||
-        (!policy.choosesScenario &&
+        (!isBattery(policy) &&
           plan.faults.length === 0 &&
           history.sends.counts.sent + history.counts.fetched > 0)))
-  const isBlamed = isBeforeFaults ? isTested : !(isGuessed && policy.choosesScenario)
+  const isBlamed = isBeforeFaults ? isTested : !(isGuessed && isBattery(policy))
   const times = failures.length > 1 ? `, ${failures.length} times in all` : ''
   return [
     {

@@ -7,7 +7,7 @@ import { counted, namesOf } from '../facts/story.ts'
 import { unhandledRecords } from '../facts/unhandled.ts'
 import { explainMissing } from './explain-output.ts'
 import type { Check, Found } from './finding.ts'
-import { checkMissing } from './output-missing.ts'
+import { inputsWith, ledgerOf } from './ledger/ledger.ts'
 
 export const committedUnhandled: Check = {
   name: 'committed-unhandled',
@@ -18,9 +18,9 @@ export const committedUnhandled: Check = {
       compareAll(evidence).length > 0 &&
       compareAll(evidence).every(({ missing }) => missing.length === 0)) ||
     undefined,
-  find: (evidence, known) =>
-    compareAll(evidence).flatMap((each) =>
-      explain(evidence, each, checkMissing(evidence, each, known).undecided),
+  find: (evidence) =>
+    ledgerOf(evidence).records.flatMap((hop) =>
+      explain(evidence, hop.comparison, inputsWith(hop, 'undecided')),
     ),
 }
 
@@ -30,6 +30,7 @@ function explain(
   undecided: readonly Match[],
 ): Found[] {
   const { expectation, targets } = comparison
+  if (undecided.length === 0) return []
   const unhandled = unhandledRecords(evidence, comparison)
   const lost = undecided.filter((match) => unhandled.has(match))
   const [first] = lost

@@ -3,6 +3,7 @@
 import { compareAll, deliveriesOf } from '../facts/compare.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { type Overlap, overlapOf, producerSwaps } from '../facts/order.ts'
+import { isQuick } from '../facts/policy.ts'
 import { sendSteps } from '../facts/story.ts'
 import { partitionName } from '../tap/events.ts'
 import type { Send } from '../tap/sends.ts'
@@ -16,7 +17,7 @@ export const concurrentBatches: Check = {
   isQuick: true,
   applies: ({ history }) => history.sends.all.some(isUnnumbered) || undefined,
   find: (evidence, known) => {
-    const swaps = (evidence.policy.isQuick ? [] : compareAll(evidence))
+    const swaps = (isQuick(evidence.policy) ? [] : compareAll(evidence))
       .filter(({ targets }) => !isReported(known, 'reordered-by-retry', targets))
       .flatMap((each) => producerSwaps(evidence, each))
       .filter(({ later }) => later.attempts.every(({ send }) => isUnnumbered(send)))

@@ -16,10 +16,12 @@ import { abortedRecords, feedsOf } from '../facts/feed.ts'
 import { ofTopics } from '../facts/fit.ts'
 import { finalTopics } from '../facts/infer.ts'
 import { swapsOf } from '../facts/order.ts'
+import { FILE_STEP, isBattery, isQuick, onlyStep, unlessGiven } from '../facts/policy.ts'
 import { finalExit, healedMs, lastProgressMs, lastWorkMs, openWork } from '../facts/progress.ts'
 import { samplesOf } from '../facts/samples.ts'
-import { counted, eventText, firstOf, seconds } from '../facts/story.ts'
+import { counted, eventText, firstOf } from '../facts/story.ts'
 import { isRejected } from '../facts/stuck.ts'
+import { openReasons } from '../facts/trials.ts'
 import { unmetFaults } from '../facts/unmet-faults.ts'
 import { partitionName } from '../tap/events.ts'
 import type { StoredRecord } from '../tap/final-logs.ts'
@@ -32,69 +34,38 @@ import { riskySends } from './weak-acks.ts'
 const AGAIN_MS = 10_000
 
 const UNNAMED_TOPIC =
-  'the application lists all topics, and has sent nothing: if its output topic is missing, no request shows the name; create it with --topic NAME'
+  'the application lists all topics, and has sent nothing: if its output topic is missing, no request shows the name'
 
 /** Why a run whose commands did not count proves nothing. */
 export const COMMANDS_SKIPPED =
   'the commands of expect could not decide: the application did not finish its input'
 
-/** Every reason why a run without violations proves nothing. `ofOutput` are those about missing output. */
+/** Every reason why a run without violations proves nothing. */
 export function doubtsOf(
   evidence: ApplicationEvidence,
   harness: HarnessResults,
   notes: readonly ApplicationFinding[],
-  ofOutput: readonly Doubt[],
 ): Doubt[] {
   if (harness.unjudgeable) return harness.unjudgeable.map((reason) => ({ reason }))
   const silence = silenceOf(evidence)
   const { securityProtocol } = harness
-  const secured = `the cluster requires ${securityProtocol}; check that the application is set up for that, with -v`
-  const ofChecks = CHECKS.flatMap((check) => check.doubts?.(evidence) ?? [])
+  const secured = `the cluster requires ${securityProtocol}; check that the application is set up for that; -v shows its output`
+  const ofChecks = CHECKS.flatMap((check) => check.doubts?.(evidence, harness) ?? [])
   if (silence !== undefined)
     return [...ofChecks, silence, ...(securityProtocol ? [{ reason: secured }] : [])]
-  if (evidence.policy.isQuick)
+  if (isQuick(evidence.policy))
     return [...ofChecks, ...(harness.inconclusive ?? []).map((reason) => ({ reason }))]
   const reasons = [
     ...(harness.inconclusive ?? []),
-    ...unfired(evidence, harness),
+    ...openReasons(harness.trials ?? []),
     ...(harness.skipsCommands === true ? [COMMANDS_SKIPPED] : []),
   ]
   return [
-    ...ofOutput,
     ...ofChecks,
     ...ofTraffic(evidence, notes),
     ...sharedRows(compareAll(evidence)),
-    ...undisturbedSends(evidence, harness),
     ...reasons.map((reason) => ({ reason })),
   ]
-}
-
-/** Each fault must fire, and meet what it is for. The battery leaves out only what the platform cannot do. */
-function unfired(
-  { policy, history }: ApplicationEvidence,
-  { faults = [], exit, unchecked = [] }: HarnessResults,
-): string[] {
-  const { sinceMs } = history.events.findLast((event) => event.type === 'healed') ?? {}
-  const left = faults.flatMap(({ name, fired }) => (fired === 0 ? name : []))
-  if (sinceMs !== undefined && left.length > 0)
-    return [
-      `${counted(left.length, 'fault')} never fired (${firstOf(left)}): the application took too long to resume after the fault at ${seconds(sinceMs)}; -v shows its output, and a file with a longer heal.within gives it more time`,
-    ]
-  const ended = exit === undefined ? '' : `: the application ${exit}`
-  const reasons = faults.flatMap(({ name, fired, error, ineffective }) => {
-    if (fired > 0) return ineffective === undefined ? [] : `${name} showed nothing: ${ineffective}`
-    // The report lists the errors that were not met.
-    if (policy.choosesScenario && name.startsWith('request-errors') && exit === undefined) return []
-    // An application that keeps its offsets elsewhere has no such moment.
-    const isAtCommit = /after (commit|processing)/.test(name) && exit === undefined
-    if (policy.choosesScenario && isAtCommit && history.counts.commits === 0) return []
-    if (policy.choosesScenario && unchecked.some((each) => each.endsWith(`, since ${error}`)))
-      return []
-    return `${name} never fired${error === undefined ? ended : `: ${error}`}`
-  })
-  return policy.choosesScenario
-    ? reasons
-    : [...reasons, ...unchecked.map((each) => `not checked: ${each}`)]
 }
 
 /** A row that counts for the records of two topics hides the loss of either. */
@@ -114,15 +85,6 @@ export function sharedRows(comparisons: readonly Comparison[]): Doubt[] {
   return []
 }
 
-/** The battery chooses the faults of a producer by its first output, which may have come too late. */
-function undisturbedSends(evidence: ApplicationEvidence, { faults = [] }: HarnessResults): Doubt[] {
-  const isLeftOut = faults.length > 0 && !faults.some(({ name }) => name === 'refusal')
-  const { choosesScenario, step } = evidence.policy
-  if (!choosesScenario || step !== undefined || !isLeftOut || !hasSent(evidence)) return []
-  const reason = 'no send was made to fail: the first one came after the faults had been chosen'
-  return [{ reason, needs: 'faults' }]
-}
-
 /** For a run in which the application neither sent nor received a record. */
 function silenceOf({ history, policy }: ApplicationEvidence): Doubt | undefined {
   const { requests, fetched } = history.counts
@@ -136,10 +98,10 @@ function silenceOf({ history, policy }: ApplicationEvidence): Doubt | undefined 
   if (group !== undefined && history.reads.length === 0)
     return {
       reason: `no traffic: the application joined group ${group}, but never fetched: it got no partition, or its client is too old for the API versions of Kafka 4; -v shows its output`,
-      ...(policy.choosesScenario && { needs: 'expect' }),
+      ...(isBattery(policy) && { needs: 'expect' }),
     }
   const reason = 'no traffic: the application connected, but neither sent nor received a record'
-  return policy.choosesScenario
+  return isBattery(policy)
     ? { reason: `${reason}; name its topics and feeds in a file`, needs: 'expect' }
     : { reason }
 }
@@ -174,7 +136,9 @@ function ofTraffic(evidence: ApplicationEvidence, notes: readonly ApplicationFin
 export function hintsOf(evidence: ApplicationEvidence, doubts: readonly Doubt[]): string[] {
   const { history, plan, endMs } = evidence
   const line = history.lines.between(0, endMs).at(-1)
-  const unnamed = mayLackTopic(evidence) ? [UNNAMED_TOPIC] : []
+  const unnamed = mayLackTopic(evidence)
+    ? [UNNAMED_TOPIC + unlessGiven(evidence.policy, '--topic', '; create it with --topic NAME')]
+    : []
   if (line !== undefined && [...inputTopics(evidence)].some((topic) => isRejected(evidence, topic)))
     return [`the application's last line was: ${line.text}`, ...unnamed]
   if (!doubts.some(({ needs }) => needs === 'time')) return unnamed
@@ -220,7 +184,9 @@ function unread(evidence: ApplicationEvidence): Doubt[] {
 
 /** Without a file, a topic that gets the ids of a store is checked only if it did so before the faults. */
 function lateTopics(evidence: ApplicationEvidence): Doubt[] {
-  if (evidence.policy.hasFile || evidence.plan.stores === undefined) return []
+  const { plan, policy } = evidence
+  const isChained = plan.expect?.some((each) => 'to' in each && each.application)
+  if ((policy.hasFile && !isChained) || plan.stores === undefined) return []
   const late = ofTopics(evidence).flatMap(({ to }) => to)
   return untracedTopics(evidence)
     .outputs.filter((topic) => late.includes(topic))
@@ -297,6 +263,8 @@ export function untracedTopics(
 
 /** Without `expect`, a file may be about a mere consumer or producer. Without a file that is unknown. */
 function untraced(evidence: ApplicationEvidence): Doubt[] {
+  // A total stands for the output.
+  if (evidence.plan.totals !== undefined) return []
   const isChosen = !evidence.policy.hasFile && httpWorkloadsOf(evidence.plan).length === 0
   const { inputs, outputs } = untracedTopics(evidence)
   const doubt = (text: string): Doubt[] => [
@@ -317,7 +285,7 @@ function untraced(evidence: ApplicationEvidence): Doubt[] {
   const unused = unusedTopics(evidence)
   if (!isChosen && unused.length === 0) return []
   return doubt(
-    `the application read ${inputs.join(', ')} and wrote ${unused.length > 0 ? `nothing to ${unused.join(', ')}` : 'to no topic but those that it reads'}; it may reject the values (see --feed), or keep them in an outside store (see --stored)`,
+    `the application read ${inputs.join(', ')} and wrote ${unused.length > 0 ? `nothing to ${unused.join(', ')}` : 'to no topic but those that it reads'}; it may reject the values${unlessGiven(evidence.policy, '--feed', ' (see --feed)')}, or keep them in an outside store${evidence.plan.stores ? '' : ' (see --stored and --total)'}`,
   )
 }
 
@@ -343,27 +311,29 @@ function undecided(evidence: ApplicationEvidence, notes: readonly ApplicationFin
 /** What a pass does not cover, and a user might take it to. */
 export function uncheckedOf(evidence: ApplicationEvidence): readonly string[] {
   const { history, plan, policy } = evidence
-  if (policy.isQuick)
+  if (isQuick(policy))
     return [
       ...(hasSent(evidence) ? [] : ['the producer, since the application sent nothing']),
       'delivery, and any fault; run without --quick',
     ]
   const acted = disturbancesOf(history)
   const [weak] = riskySends(evidence)
-  const receivers = (plan.stores ?? []).filter((each) => 'receiver' in each).length
-  const isUnproxied =
-    (plan.stores ?? []).length > receivers && plan.services?.[receivers] === undefined
+  const step = onlyStep(policy)
+  const addStore =
+    plan.stores || plan.totals ? '' : '; add --stored or --total, or a command to expect'
   const calm = [
-    ...(policy.step === undefined ? [] : [`any step of the battery but ${policy.step}`]),
+    ...(step === undefined ? [] : [`any step of the battery but ${step}`]),
     ...httpWorkloadsOf(plan).flatMap(({ to }) =>
-      to.length === 0 ? 'whether each accepted request is kept, since no output has its id' : [],
+      to.length === 0 && !plan.totals
+        ? 'whether each accepted request is kept, since no output has its id'
+        : [],
     ),
     ...(plan.stores?.some((each) => 'stored' in each && /\bdistinct\b/i.test(`${each.stored}`))
       ? ['doubled rows, which the DISTINCT of the query hides']
       : []),
-    ...(isUnproxied
+    ...(plan.totals && policy.steps.includes(FILE_STEP) && acted.length > 1
       ? [
-          'a write that fails, and a crash after each single write; for a database with an address, add --service VARIABLE',
+          'whether a loss and a double cancel out in a total, which is compared once for the faults of a file',
         ]
       : []),
     ...(acted.length === 0 ? ['any fault, since none acted'] : []),
@@ -379,7 +349,7 @@ export function uncheckedOf(evidence: ApplicationEvidence): readonly string[] {
   )
   if (!policy.infersExpectations) {
     const hasCommand = (plan.expect ?? []).some((each) => 'command' in each)
-    const ignored = hasCommand ? [] : untracedTopics(evidence).inputs
+    const ignored = hasCommand || plan.totals ? [] : untracedTopics(evidence).inputs
     const named = ignored.map((topic) => `what becomes of ${topic}; expect has no from for it`)
     const aside = comparisons.flatMap(({ matches, expectation, isSetAside }) => {
       const own = matches.filter(
@@ -396,17 +366,24 @@ export function uncheckedOf(evidence: ApplicationEvidence): readonly string[] {
     const unrelated = others.map((topic) => `${topic}, which does not get a record for each id`)
     return [...calm, ...skipped, ...named, ...aside, ...unrelated]
   }
+  if (comparisons.length === 0 && plan.totals)
+    return [
+      ...calm,
+      ...untracedTopics(evidence).outputs.map((it) => `${it}, which has no id of the input`),
+    ]
   if (comparisons.length === 0 && httpWorkloadsOf(plan).length > 0)
     return [
       ...calm,
-      'doubled records, and whether each row of a database has its record; add --stored',
+      plan.stores
+        ? 'doubled records'
+        : 'doubled records, and whether each row of a database has its record; add --stored',
     ]
   if (comparisons.length === 0) {
     const what =
       history.counts.fetched > 0
         ? 'what the application does with the records that it got'
         : 'records that the application never sent'
-    return [...calm, `${what}; add --stored, or a command to expect`]
+    return [...calm, what + addStore]
   }
   const allowsCopies = comparisons.some(
     ({ expectation }) => expectation.delivery === 'at-least-once',
@@ -419,7 +396,9 @@ export function uncheckedOf(evidence: ApplicationEvidence): readonly string[] {
     ...(allowsCopies
       ? ['doubled output, which at-least-once allows; say delivery: exactly-once in a file']
       : []),
-    'the content of the output, and outside stores; add --stored, or a command to expect',
+    plan.stores || plan.totals
+      ? 'the content of the output'
+      : `the content of the output, and outside stores${addStore}`,
     ...(unfed.length > 0 ? [`${unfed.join(', ')} records in the input; give the feed every`] : []),
     ...(isAlone ? ['several instances at once; say instances: 2 in a file'] : []),
   ]

@@ -2,6 +2,9 @@
 
 import type { Scenario } from '../../scenario/scenario.ts'
 import type { ApplicationEvidence, Located } from '../facts/evidence.ts'
+import { isQuick } from '../facts/policy.ts'
+import type { TotalMismatch } from '../facts/totals.ts'
+import type { Trial } from '../facts/trials.ts'
 import type { Step } from '../tap/events.ts'
 
 /** The `name` of a check. */
@@ -23,7 +26,7 @@ export interface Check {
     harness: HarnessResults,
   ): readonly Found[]
   /** Why a run in which nothing was found does not show that the promise is kept. */
-  doubts?(evidence: ApplicationEvidence): readonly Doubt[]
+  doubts?(evidence: ApplicationEvidence, harness: HarnessResults): readonly Doubt[]
 }
 
 /** A finding, before it has the name of its check. */
@@ -74,8 +77,9 @@ export function named({
   topic,
   partition,
   record,
+  label = record.label,
 }: Located): NonNullable<ApplicationFinding['record']> {
-  return { label: record.label, topic, partition, offset: record.offset }
+  return { label, topic, partition, offset: record.offset }
 }
 
 /** Whether a check has found a violation in one of these topics. */
@@ -107,16 +111,20 @@ export function earliestOfEach<Case extends { readonly atMs: number }>(
 /** What only the harness knows. */
 export interface HarnessResults {
   readonly faults?: readonly FaultOutcome[]
-  /** How the application ended by itself, as a clause. */
-  readonly exit?: string | undefined
   /** The findings of `expect` commands. */
   readonly findings?: readonly ApplicationFinding[]
   /** What went wrong around the application: with the cluster, a feed or a command. */
   readonly inconclusive?: readonly string[]
   /** Why the run ended before its faults, and what to add; no other reason then matters. */
   readonly unjudgeable?: readonly string[] | undefined
-  /** The faults that could not be performed, each with the cause. */
-  readonly unchecked?: readonly string[]
+  /** What the run owed this application, and what became of it. */
+  readonly trials?: readonly Trial[]
+  /** The comparisons of totals that found no match. */
+  readonly totals?: readonly TotalMismatch[]
+  /** What each total adds up, in words. */
+  readonly measures?: readonly string[]
+  /** A finding has ended the faults, so more records may have been on their way to the same fate. */
+  readonly isCutShort?: boolean
   /** For an application that has failed under a fault, and was not started again. */
   readonly failureRemedy?: string | undefined
   /** That of the cluster, unless it is PLAINTEXT. */
@@ -161,5 +169,5 @@ export function hasSent({ history }: ApplicationEvidence): boolean {
 
 /** A setting that can lose or double records. A run with faults goes on to show whether it does. */
 export function riskSeverity({ policy }: ApplicationEvidence): ApplicationFinding['severity'] {
-  return policy.isQuick ? 'violation' : 'note'
+  return isQuick(policy) ? 'violation' : 'note'
 }

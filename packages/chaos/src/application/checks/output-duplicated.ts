@@ -1,18 +1,13 @@
 // Output that is there more often than its input.
 
-import {
-  type Comparison,
-  compareAll,
-  deliveriesOf,
-  isToStore,
-  type Match,
-} from '../facts/compare.ts'
+import { deliveriesOf, isToStore, type Match } from '../facts/compare.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { counted } from '../facts/story.ts'
 import { byCause, EXPLAINED_MAX, explainDuplicated, traceOf } from './explain-output.ts'
 import { explainRows } from './explain-stored.ts'
 import { type ApplicationFinding, type Check, type Found, hasSent, isReported } from './finding.ts'
 import { attributed, withLibraryCause } from './known-bugs.ts'
+import { inputsWith, ledgerOf, type RecordHop } from './ledger/ledger.ts'
 
 export const outputDuplicated: Check = {
   name: 'output-duplicated',
@@ -23,17 +18,19 @@ export const outputDuplicated: Check = {
       : undefined,
   // A store that has several rows for each record without any fault cannot be judged by their number.
   find: (evidence, known, { unjudgeable }) =>
-    compareAll(evidence)
-      .filter(({ expectation }) => !unjudgeable || !isToStore(expectation))
+    ledgerOf(evidence)
+      .records.filter(({ comparison }) => !unjudgeable || !isToStore(comparison.expectation))
       .flatMap((each) => checkDuplicated(evidence, each, known)),
 }
 
 function checkDuplicated(
   evidence: ApplicationEvidence,
-  comparison: Comparison,
+  hop: RecordHop,
   known: readonly ApplicationFinding[],
 ): Found[] {
-  const { expectation, targets, duplicated } = comparison
+  const { comparison } = hop
+  const { expectation, targets } = comparison
+  const duplicated = inputsWith(hop, 'doubled')
   const { from, delivery } = expectation
   const isInferred = evidence.policy.infersExpectations
   const rewinds = known.filter(

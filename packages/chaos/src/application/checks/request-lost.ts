@@ -1,33 +1,23 @@
 // A request of an `http` workload that got a 2xx response, and whose id is in no record.
 
 import { isStore } from '../../plan/application.ts'
-import {
-  type Accepted,
-  compareAccepted,
-  type HttpComparison,
-  lastDeliveryMs,
-} from '../facts/accepted.ts'
-import { longestWorkAfter, timerMs } from '../facts/certain-losses.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
-import {
-  type Disturbance,
-  disturbancesOf,
-  endAfter,
-  failsCalls,
-  within,
-} from '../facts/exposure.ts'
+import { isQuick } from '../facts/policy.ts'
 import { finalExit, healedMs, whyKilledAtEnd } from '../facts/progress.ts'
-import { counted, eventText, firstOf, storyOf } from '../facts/story.ts'
-import { LOOK_MS } from '../facts/stuck.ts'
+import { counted, firstOf, storyOf } from '../facts/story.ts'
 import { isAcknowledged } from '../tap/sends.ts'
-import { EXPLAINED_MAX } from './explain-output.ts'
+import { stepsOf } from './explain-output.ts'
 import { ANSWER_AFTER_ACK, unstoredSteps } from './explain-unstored.ts'
-import { type Check, type Doubt, earliestOfEach, type Found, isReported } from './finding.ts'
+import {
+  type ApplicationFinding,
+  type Check,
+  type Doubt,
+  earliestOfEach,
+  type Found,
+  isReported,
+} from './finding.ts'
 import { knownBugOf } from './known-bugs.ts'
-import { IDLE_SHARE } from './output-missing.ts'
-
-/** Records that are made together may leave the client in any order within this time. */
-const IN_FLIGHT_MS = 1_000
+import { inputsWith, ledgerOf, type RequestHop } from './ledger/ledger.ts'
 
 const REMEDIES = {
   ended: ANSWER_AFTER_ACK,
@@ -53,39 +43,31 @@ export const requestLost: Check = {
   name: 'request-lost',
   promise: 'every accepted request has its record',
   applies: (evidence) => {
-    const all = compareAccepted(evidence).filter(({ targets }) => targets.length > 0)
-    const isShown = ({ accepted, missing, obstacle }: HttpComparison): boolean =>
-      accepted.length > 0 && missing.length === 0 && obstacle === undefined
+    const all = ledgerOf(evidence).requests.filter(({ comparison }) => comparison.targets[0])
+    const isShown = ({ rows }: RequestHop): boolean =>
+      rows.length > 0 && rows.every(({ fate }) => fate === 'delivered')
     return all.length === 0 ? undefined : all.every(isShown)
   },
   find: (evidence, known) =>
-    compareAccepted(evidence).flatMap((comparison) => {
-      const isTold = (['acknowledged-lost', 'sequence-reused'] as const).some((check) =>
-        isReported(known, check, comparison.targets),
-      )
-      const lost = overdue(evidence, comparison).filter(
-        ({ attempts }) =>
-          !isTold || !attempts.some(({ send }) => send.acks === 0 || isAcknowledged(send)),
-      )
-      return explain(evidence, comparison, lost)
-    }),
+    ledgerOf(evidence).requests.flatMap((hop) => explain(evidence, hop, known)),
   doubts,
 }
 
 /** Why the `http` workloads prove nothing, in a run without violations. */
 function doubts(evidence: ApplicationEvidence): Doubt[] {
   const { history, policy } = evidence
-  return compareAccepted(evidence).flatMap((comparison, at): Doubt[] => {
-    const { params, targets, accepted, missing, obstacle } = comparison
+  return ledgerOf(evidence).requests.flatMap((hop, at): Doubt[] => {
+    const { params, targets, accepted, obstacle } = hop.comparison
     const last = history.http.lastFailures.get(at) ?? `${params.url} got no response`
     if (accepted.length === 0) return [{ reason: `the application accepted no request: ${last}` }]
-    if (policy.isQuick || targets.length === 0) return []
+    if (isQuick(policy) || targets.length === 0) return []
     if (obstacle !== undefined) return [{ reason: obstacle }]
     const to = targets.join(' or ')
-    if (isSilent(comparison)) {
+    if (inputsWith(hop, 'pending', 'silent')[0]) {
       const reason = `the id of no accepted request reached ${to}, with or without faults; check to and as, and that the record has {{id}}`
       return [{ reason }]
     }
+    const missing = inputsWith(hop, 'pending')
     if (missing.length > 0) {
       const killed = whyKilledAtEnd(history)
       const reason = `the application did not finish: ${counted(missing.length, 'accepted request')} may yet reach ${to}`
@@ -98,104 +80,33 @@ function doubts(evidence: ApplicationEvidence): Doubt[] {
   })
 }
 
-/** Whether a process has ended with an accepted request whose record has not come for this long since. */
-export function suspectsLostRequest(evidence: ApplicationEvidence, quietMs: number): boolean {
-  const { history, endMs } = evidence
-  return compareAccepted(evidence).some(({ missing }) =>
-    missing.some(({ request, attempts }) => {
-      const end = attempts.length === 0 && endAfter(evidence, request.instance, request.atMs)
-      // A slow start does not count.
-      const next = end && history.http.accepted.find(({ atMs }) => atMs > end.fromMs)
-      return next ? endMs - next.endMs >= quietMs && lastDeliveryMs(evidence) > next.atMs : false
-    }),
-  )
-}
-
-/**
- * For the battery, the requests whose process has ended, and which the next one has passed. `lost`: that has also had
- * the time of an outbox.
- */
-export function passedRequests(
-  evidence: ApplicationEvidence,
-): Record<'passed' | 'lost', readonly Accepted[]> {
-  const all = evidence.policy.choosesScenario ? compareAccepted(evidence) : []
-  const ended = all.flatMap(({ accepted, missing }) => {
-    const lastMs = accepted.findLast(({ isStored }) => isStored)?.request.atMs ?? 0
-    return missing.slice(0, EXPLAINED_MAX).flatMap((each) => {
-      const end = endAfter(evidence, each.request.instance, each.request.atMs)
-      return end && lastMs > end.toMs ? { each, end } : []
-    })
-  })
-  const lost = ended.filter(({ end }) => longestWorkAfter(evidence, end.event) >= timerMs(evidence))
-  return { passed: ended.map(({ each }) => each), lost: lost.map(({ each }) => each) }
-}
-
-function isSilent({ accepted }: HttpComparison): boolean {
-  return accepted.every(({ isStored, attempts }) => !isStored && attempts.length === 0)
-}
-
-/** An outbox may deliver at any time, so only a long wait makes a record late. */
-function overdue(evidence: ApplicationEvidence, comparison: HttpComparison): readonly Accepted[] {
-  const { history, plan, endMs } = evidence
-  const { withinMs } = plan.healing
-  const exit = finalExit(history)
-  const isOver = exit
-    ? !exit.isFailure
-    : endMs + LOOK_MS >= healedMs(evidence) + withinMs &&
-      endMs - lastDeliveryMs(evidence) >= IDLE_SHARE * withinMs
-  if (isSilent(comparison)) return []
-  if (!isOver) return passedRequests(evidence).lost.filter((it) => comparison.missing.includes(it))
-  // An application may hold its last records back until it shuts down.
-  return comparison.missing.filter(
-    ({ request }) =>
-      !whyKilledAtEnd(history) || endAfter(evidence, request.instance, request.atMs) !== undefined,
-  )
-}
-
 function explain(
   evidence: ApplicationEvidence,
-  { accepted, targets }: HttpComparison,
-  lost: readonly Accepted[],
+  { comparison: { targets }, rows }: RequestHop,
+  known: readonly ApplicationFinding[],
 ): Found[] {
   const isStored = isStore(targets[0])
-  const faults = disturbancesOf(evidence.history).filter(
-    (each) => each.event.type === 'fault' && (isStored || !failsCalls(each)),
+  const isTold = ['acknowledged-lost', 'sequence-reused'].some((it) =>
+    isReported(known, it, targets),
   )
-  // For each process, the last request whose record it has got through itself.
-  const passedMs = new Map<number | undefined, number>()
-  for (const { request, attempts, seenMs = Infinity } of accepted) {
-    const isOwn = ({ send }: Accepted['attempts'][number]): boolean =>
-      isAcknowledged(send) && send.instance === request.instance
-    const endMs = isStored ? endAfter(evidence, request.instance, request.atMs)?.toMs : 0
-    if (attempts.some(isOwn) || seenMs < (endMs ?? Infinity))
-      passedMs.set(request.instance, request.atMs)
-  }
-  const cases = lost.map((each) => {
-    const { atMs, endMs, instance } = each.request
-    const acting = within(faults, atMs, endMs + IN_FLIGHT_MS)
-    const next = endAfter(evidence, each.dropped[0]?.instance ?? instance, atMs)
-    const isInHand =
-      each.dropped.length > 0 ||
-      (instance === undefined
-        ? next !== undefined && heldFromMs(next) <= endMs + IN_FLIGHT_MS
-        : (passedMs.get(instance) ?? 0) <= endMs + IN_FLIGHT_MS) ||
-      // The partitions that a fault has spared go on.
-      (next !== undefined && within(acting, next.fromMs, next.fromMs).length > 0)
-    const end = isInHand ? next : undefined
-    const cause = causeOf(each, end, acting)
-    const steps = unstoredSteps(each.attempts, each.dropped, end)
-    const kind = `${cause} ${knownBugOf(evidence.history, 'request-lost', steps)?.name}`
-    return { ...each, atMs, acting, end, cause, kind }
+  const cases = rows.flatMap((row) => {
+    const { request, attempts, dropped } = row.input
+    const isOfBroker =
+      isTold && attempts.some(({ send }) => send.acks === 0 || isAcknowledged(send))
+    if (row.fate !== 'lost' || row.loss === undefined || isOfBroker) return []
+    const steps = unstoredSteps(attempts, dropped, row.loss.end)
+    const kind = `${row.loss.cause} ${knownBugOf(evidence.history, 'request-lost', steps)?.name}`
+    return { ...row.loss, request, atMs: request.atMs, steps, kind }
   })
   const to = targets.join(' or ')
   return earliestOfEach(cases, ({ kind }) => kind).map(([first, count]) => {
-    const { request, attempts, dropped, acting, end, cause } = first
+    const { request, acting, cause } = first
     const ids = cases.filter((each) => each.kind === first.kind).map((each) => each.request.id)
     const steps = [
       { atMs: request.atMs, text: `${request.line} was sent with the id ${request.id}` },
       { atMs: request.endMs, text: `the application answered with ${request.status}` },
-      ...acting.map(({ event }) => ({ atMs: event.atMs, text: eventText(event) })),
-      ...unstoredSteps(attempts, dropped, end),
+      ...stepsOf(acting),
+      ...first.steps,
     ]
     return {
       severity: 'violation',
@@ -210,20 +121,4 @@ function explain(
       remedy: (isStored && OF_STORE[cause]) || REMEDIES[cause],
     }
   })
-}
-
-function heldFromMs({ event, fromMs }: Disturbance): number {
-  return (event.type === 'crashed' ? event.heldSinceMs : undefined) ?? fromMs
-}
-
-function causeOf(
-  { attempts }: Accepted,
-  end: Disturbance | undefined,
-  acting: readonly Disturbance[],
-): keyof typeof REMEDIES {
-  if (end !== undefined) return end.event.type === 'terminated' ? 'not-flushed' : 'ended'
-  const last = attempts.at(-1)?.send
-  if (last !== undefined)
-    return last.isTransactional && isAcknowledged(last) ? 'aborted' : 'send-failed'
-  return acting.length > 0 ? 'in-fault' : 'dropped'
 }

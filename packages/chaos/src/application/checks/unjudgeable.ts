@@ -3,11 +3,18 @@
 import { isReceiver, isStore } from '../../plan/application.ts'
 import type { Plan } from '../../plan/plan.ts'
 import { compareAccepted, httpWorkloadsOf } from '../facts/accepted.ts'
-import { unusedTopics } from '../facts/backlog.ts'
-import { type Comparison, compareAll, followedTest, isToStore } from '../facts/compare.ts'
+import { fedCount, unusedTopics } from '../facts/backlog.ts'
+import {
+  type Comparison,
+  compareAll,
+  followedTest,
+  isDeadLetter,
+  isToStore,
+} from '../facts/compare.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { feedsOf, isMadeUp } from '../facts/feed.ts'
 import { finalTopics, withInferredExpectations } from '../facts/infer.ts'
+import { type Policy, unlessGiven } from '../facts/policy.ts'
 import { hasCommands } from '../facts/stages.ts'
 import { counted, namesOf } from '../facts/story.ts'
 import { isNamedLikeId } from '../facts/unique-field.ts'
@@ -16,13 +23,20 @@ import { fieldOf, pathsOf } from '../tap/record-fields.ts'
 import { onlySetAside, untracedTopics } from './doubts.ts'
 
 const STORED = `--stored 'psql "$DATABASE_URL" -Atc "select order_id from invoices"'`
+const TOTAL = `--total 'psql "$DATABASE_URL" -Atc "select sum(balance) from accounts"'`
+/** How applications complain of a record. */
+const COMPLAINT =
+  /error|exception|invalid|reject|fail|skip|ignor|unknown|missing|cannot|could not|unable|malformed/i
 /** How clients complain of `host:port,host:port` where they expect one of them. */
 const LIST_ERROR =
   /too many colons|(invalid|bad) port|port should be|^(?=.*(error|fail|invalid|unknown|ENOTFOUND)).*:\d+,\S+:\d+/i
 
 /** For an application that has made no request, and has printed such a complaint. */
-export function whyUnconnected({ counts, lines }: ApplicationHistory): string[] | undefined {
-  if (counts.requests > 0) return undefined
+export function whyUnconnected(
+  { counts, lines }: ApplicationHistory,
+  policy: Policy,
+): string[] | undefined {
+  if (counts.requests > 0 || policy.givenOptions?.includes('--one-address')) return undefined
   const line = lines.between(0, Infinity).find(({ text }) => LIST_ERROR.test(text))
   return (
     line && [
@@ -33,11 +47,11 @@ export function whyUnconnected({ counts, lines }: ApplicationHistory): string[] 
 }
 
 /** For an application that listens at a port, and neither reads nor sends. */
-export function awaitsRequests(port: number): string[] {
+export function awaitsRequests(port: number, policy: Policy): string[] {
   return [
     `no traffic: the application listens at port ${port}, and seems to wait for HTTP requests`,
     `  add, with its path and body: --http http://localhost:${port}/orders --body '{"id":"{{id}}"}'`,
-    '  if it is only slow to start, add: --start-timeout 3m',
+    `  if it is only slow to start, give it more time${unlessGiven(policy, '--start-timeout', ': --start-timeout 3m')}`,
   ]
 }
 
@@ -49,8 +63,13 @@ export function whyBypassed(
   const unused = services.find(({ name }) => !called.includes(name))
   return (
     unused && [
-      `the application made no call to the address in ${unused.env}, so the faults of that service would not reach it`,
-      '  give --service the variable from which it takes the address, such as SPRING_DATASOURCE_URL',
+      `the application's queries go past the proxy: it made no call to ${unused.env ? `the address in ${unused.env}` : unused.name} for its input, so the faults of that service would not reach it`,
+      '  name the variable from which it takes the address, such as SPRING_DATASOURCE_URL',
+      ...(unused.listen
+        ? []
+        : [
+            '  if the address is written into it, move the service to another port, and write both in the place of the variable: 5432=localhost:5433',
+          ]),
     ]
   )
 }
@@ -73,11 +92,12 @@ export function whyUnjudgeable(given: ApplicationEvidence): readonly string[] | 
   if (unused !== undefined) return unusedStore(evidence, unused.name)
   const unfit = traced.flatMap((each) => unfitStore(each))
   if (unfit.length > 0) return unfit
-  const [ignored] = plan.stores && !policy.hasFile ? untracedTopics(evidence).inputs : []
+  const [ignored] =
+    plan.stores && !plan.totals && !policy.hasFile ? untracedTopics(evidence).inputs : []
   if (ignored !== undefined)
     return [
       `no id of ${ignored} is in a store or in another topic, without any fault`,
-      '  if it has a table of its own, add another --stored; if it needs no output, list the feeds in a file',
+      '  if it has a table of its own, add a command for that table; if it needs no output, list the feeds in a file',
       ...rejection(evidence),
     ]
   const [sent] = finalTopics(evidence)
@@ -93,14 +113,15 @@ export function whyUnjudgeable(given: ApplicationEvidence): readonly string[] | 
       `no id of the store is in ${sent}; make the command print an id that those records have`,
     ]
   if (httpWorkloadsOf(plan).length > 0)
-    return used.length > 0 || hasCommands(evidence)
+    return used.length > 0 || hasCommands(evidence) || plan.totals
       ? undefined
       : [
           'the id of no accepted request is in any topic',
           `  if it goes to a database, add: ${STORED}`,
-          '  otherwise put {{id}} into a field that the application copies: --body JSON',
+          `  if it adds to a balance or a counter, add: ${TOTAL}`,
+          `  otherwise put {{id}} into a field that the application copies${unlessGiven(policy, '--body', ': --body JSON')}`,
         ]
-  if (plan.stores !== undefined || hasCommands(evidence)) return undefined
+  if (plan.stores || plan.totals || hasCommands(evidence)) return undefined
   const [aside] = compareAll(evidence).flatMap((each) => onlySetAside(evidence, each))
   if (aside !== undefined) return [aside.reason, ...rejection(evidence)]
   const constant = traced.length === 0 && history.sends.counts.sent > 0 && constantId(evidence)
@@ -109,16 +130,51 @@ export function whyUnjudgeable(given: ApplicationEvidence): readonly string[] | 
   const isMeant =
     policy.hasFile && !plan.services && !plan.expect?.[0] && !unusedTopics(evidence)[0]
   if (history.sends.counts.sent > 0 || isMeant || feedsOf(plan).length === 0) return undefined
-  return [
-    `no output was seen: the application ${history.counts.fetched > 0 ? 'read' : 'did not read'} ${fedTopics(evidence).join(', ')}, and sent no record`,
-    `  if it writes to a database, add: ${plan.services ? '' : '--service DATABASE_URL '}${STORED}`,
-    '  if it calls an HTTP API, add the variable of its URL: --receiver API_URL',
-    ...rejection(evidence),
-  ]
+  return (
+    whyRejected(evidence) ?? [
+      `no output was seen: the application ${history.counts.fetched > 0 ? 'read' : 'did not read'} ${fedTopics(evidence).join(', ')}, and sent no record`,
+      `  if it writes to a database, add: ${plan.services ? '' : '--service DATABASE_URL '}${STORED}`,
+      `  if it adds to a balance or a counter, add: ${TOTAL}`,
+      '  if it calls an HTTP API, add the variable of its URL: --receiver API_URL',
+      ...rejection(evidence),
+    ]
+  )
 }
 
 function fedTopics({ plan }: ApplicationEvidence): string[] {
   return [...new Set(feedsOf(plan).map(({ topic }) => topic))]
+}
+
+/** For an application without output that has set its records aside, or has complained of most of them. */
+function whyRejected(evidence: ApplicationEvidence): string[] | undefined {
+  const { history, endMs } = evidence
+  const aside = history.sends.all.find(({ topic }) => isDeadLetter(topic))?.topic
+  const fetchedMs = Math.min(...history.reads.map(({ fetches }) => fetches[0]?.atMs ?? Infinity))
+  const complaints = history.lines.between(fetchedMs, endMs).filter((it) => COMPLAINT.test(it.text))
+  const isOfMost =
+    complaints.length > 0 &&
+    2 * complaints.length >= Math.min(fedCount(evidence), history.counts.fetched)
+  if (aside === undefined && !isOfMost) return undefined
+  const how = aside ? `it sent them to ${aside}` : `it printed: ${complaints[0]?.text.trim()}`
+  const fed = fedTopics(evidence)
+  return [
+    `the application rejected the records of ${fed.join(', ')}, without any fault; ${how}`,
+    ...(fed.some((it) => isMadeUp(evidence.plan, it))
+      ? []
+      : ['  correct the values of the feed, or create what they refer to']),
+    ...rejection(evidence),
+  ]
+}
+
+/** For a total that the first inputs have not changed. */
+export function whyNoGrowth(evidence: ApplicationEvidence, total: string): string[] {
+  return (
+    whyRejected(evidence) ?? [
+      `no output was seen: ${total} has not changed, without any fault`,
+      '  check that the application writes where the command reads; if it only moves amounts, sum one side of them',
+      ...rejection(evidence),
+    ]
+  )
 }
 
 function rejection(evidence: ApplicationEvidence): string[] {
@@ -155,16 +211,21 @@ function unusedStore(evidence: ApplicationEvidence, store: string): readonly str
   const constant = constantId(evidence)
   if (constant !== undefined) return constant
   if (rows.length === 0)
-    return [
-      `no output was seen: ${store} has got no ${noun}${isReceiver(store) ? ' other than GET' : ''}, without any fault`,
-      `  check that the application ${isReceiver(store) ? 'takes its URL from that variable' : 'writes where the command reads'}; -v shows its output`,
-      ...rejection(evidence),
-    ]
+    return (
+      whyRejected(evidence) ?? [
+        `no output was seen: ${store} has got no ${noun}${isReceiver(store) ? ' other than GET' : ''}, without any fault`,
+        `  check that the application ${isReceiver(store) ? 'takes its URL from that variable' : 'writes where the command reads'}; -v shows its output`,
+        ...rejection(evidence),
+      ]
+    )
   return [
     `${store} has got ${counted(rows.length, noun)}, such as ${JSON.stringify(rows[0]?.text?.key)}, and none has the id of ${what}`,
     isReceiver(store)
       ? '  the id must be in the URL or the body of the call'
       : '  make the command print the column to which the application copies the id',
+    ...(isReceiver(store) || evidence.plan.totals
+      ? []
+      : ['  if it prints a balance or a counter, give the same command to --total instead']),
     ...(fed === ''
       ? []
       : ['  if that field is the same in each record of the feed, write {{n}} into it']),

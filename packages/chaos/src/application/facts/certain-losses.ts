@@ -60,12 +60,12 @@ function skippedAtStart(evidence: ApplicationEvidence, { missing }: Comparison):
   return missing.filter(({ inputs }) => inputs.length > 0 && inputs.every(isSkipped))
 }
 
-/** Whether a loss would be certain if the running instance were given its time to recover. */
-export function awaitsRecovery(evidence: ApplicationEvidence, comparison: Comparison): boolean {
-  return (
-    missingAfter(evidence, comparison, () => Number.POSITIVE_INFINITY).size > 0 &&
-    certainlyMissing(evidence, comparison).size === 0
-  )
+/** The losses that would be certain if the running instance were given its time to recover. */
+export function missingAfterEnds(
+  evidence: ApplicationEvidence,
+  comparison: Comparison,
+): ReadonlySet<Match> {
+  return missingAfter(evidence, comparison, () => Number.POSITIVE_INFINITY)
 }
 
 /**

@@ -17,6 +17,8 @@ import { selects } from './where.ts'
 
 const DEAD_LETTER =
   /dlq|dlt|dead.?letter|\b(dead|errors?|invalid|reject(s|ed)?|fail(s|ed|ures?)?|poison|quarantined?|parking.?lot|parked|bad|malformed)\b/i
+/** Room for two UUIDs. */
+const LABEL_MAX = 80
 /** HTTP defines these to have the same effect however often they are made. */
 const IDEMPOTENT_CALL = /^(PUT|DELETE) /
 
@@ -99,7 +101,9 @@ export function compare(
       const isExcluded =
         (where && !selects(where, record.text)) || (record.absentMs ?? 0) > healedMs
       const kind = extras.get(record) ?? (isExcluded ? 'excluded' : undefined)
-      const located = { topic: log.topic, partition: log.partition, record }
+      const id = isToStore(expectation) && by !== 'key' ? fieldOf(record.text, by) : undefined
+      const label = id !== undefined && { label: `id ${JSON.stringify(id.slice(0, LABEL_MAX))}` }
+      const located = { topic: log.topic, partition: log.partition, record, ...label }
       if (identity === undefined) unnamed += kind === undefined ? 1 : 0
       else if (kind === undefined) matchOf(identity).inputs.push(located)
       else matchOf(identity).extras.push({ ...located, kind })
@@ -170,12 +174,15 @@ export function compare(
   )
   const isSetAside = ({ send }: SentRecord): boolean =>
     isAcknowledged(send) && aside.includes(send.topic)
+  // A store must have one row for an id, however often the application before has sent it.
+  const isOnce = isToStore(expectation) && evidence.relayed?.includes(from ?? '')
   const isMissing = ({ inputs, outputs, attempts }: Match): boolean =>
-    outputs.length < (isCounted ? inputs.length : 1) &&
+    outputs.length < (isCounted && !isOnce ? inputs.length : 1) &&
     !attempts.some((each) => isCompactedAway(each) || isSetAside(each))
   const isDuplicated = ({ inputs, extras, outputs }: Match): boolean =>
     outputs.length >
-    Math.max(1, inputs.length) + extras.filter(({ kind }) => kind !== 'duplicate').length
+    Math.max(1, isOnce ? 1 : inputs.length) +
+      extras.filter(({ kind }) => kind !== 'duplicate').length
   return {
     expectation,
     targets,

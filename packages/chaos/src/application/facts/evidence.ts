@@ -14,11 +14,15 @@ export interface ApplicationEvidence {
   /** When the harness stopped waiting for the application. */
   readonly endMs: number
   readonly policy: Policy
+  /** The topics that other applications write for it, in which a record may be several times. */
+  readonly relayed?: readonly string[]
 }
 
 /** A record of a log, and its partition. */
 export interface Located extends TopicPartition {
   readonly record: StoredRecord
+  /** Its id in the user's store, if that is not its key. */
+  readonly label?: string
 }
 
 /** Computes a function of the evidence once. */

@@ -9,7 +9,7 @@ import type { Plan } from '../../plan/plan.ts'
 import { Field } from '../../scenario/field.ts'
 import { DEFAULT_VALUE, feedAt } from '../../scenario/parse-application.ts'
 import type { FinalLog, StoredRecord } from '../tap/final-logs.ts'
-import { digestOf } from '../tap/record-summary.ts'
+import { identityOfText } from '../tap/record-summary.ts'
 import { withNewId } from './unique-field.ts'
 
 /** `{{random}}` stands for an amount or a count, which applications expect to be small. */
@@ -94,16 +94,13 @@ export function feedRecord(
   timestamp: number,
 ): FeedRecord & { readonly value: string } {
   const n = first + step - 1
-  const key = filled(keyTemplate, {
-    n: keys === undefined ? n : first + ((step - 1) % keys),
-    topic,
-  })
-  const isUnique = keys === undefined && filled(keyTemplate, { n: 0, topic }) !== key
-  const digest = (salt: string): number =>
-    digestOf(new TextEncoder().encode(`${key}${isUnique ? '' : n}${salt}`))
-  const hex = ['a', 'b', 'c'].map((salt) => digest(salt).toString(16).padStart(14, '0').slice(2))
-  const uuid = hex.join('').replace(/^(.{8})(.{4})(.{3})(.{3})(.{12}).*/, '$1-$2-4$3-8$4-$5')
-  const fields = { n, topic, key, random: 1 + (digest('') % RANDOM_MAX), timestamp, uuid }
+  const keyNumber = keys === undefined ? n : first + ((step - 1) % keys)
+  const keyUuid = uuidOf(`${topic} ${keyNumber}`)
+  const key = filled(keyTemplate, { n: keyNumber, topic, uuid: keyUuid })
+  const isUnique = keys === undefined && filled(keyTemplate, { n: 0, topic, uuid: '' }) !== key
+  const seed = `${key}${isUnique ? '' : n}`
+  const uuid = isUnique && key.includes(keyUuid) ? keyUuid : uuidOf(seed)
+  const fields = { n, topic, key, random: 1 + (identityOfText(seed) % RANDOM_MAX), timestamp, uuid }
   const value = filled(values[(step - 1) % values.length] ?? '', fields)
   const renewal = first === 1 ? { round: Math.floor((step - 1) / values.length) } : { n }
   return {
@@ -114,6 +111,18 @@ export function feedRecord(
       value: filled(it, fields),
     })),
   }
+}
+
+function uuidOf(seed: string): string {
+  return ['a', 'b', 'c']
+    .map((salt) =>
+      identityOfText(seed + salt)
+        .toString(16)
+        .padStart(14, '0')
+        .slice(2),
+    )
+    .join('')
+    .replace(/^(.{8})(.{4})(.{3})(.{3})(.{12}).*/, '$1-$2-4$3-8$4-$5')
 }
 
 /** What step `n` of a feed writes: its ordinary record, and the extra ones that are due after it. */

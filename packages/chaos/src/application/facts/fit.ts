@@ -17,30 +17,61 @@ import { compare, isToStore } from './compare.ts'
 import type { ApplicationEvidence } from './evidence.ts'
 import { feedsOf } from './feed.ts'
 import { finalTopics, inferFrom, MAIN_SHARE } from './infer.ts'
+import { stageOf } from './stages.ts'
 
 /** A shorter id is found by chance within other text. */
 const WORD_LENGTH_MIN = 5
 
 /** Whether a plan leaves anything for the run without faults to complete. */
 export function needsFit(plan: Plan): boolean {
-  return plan.stores !== undefined || httpWorkloadsOf(plan).some(({ to }) => to.length === 0)
+  return (
+    (plan.stores ?? plan.totals) !== undefined ||
+    httpWorkloadsOf(plan).some(({ to }) => to.length === 0)
+  )
 }
 
-/** The plan, completed as far as the evidence goes. That has the history of the first application. */
-export function fitted(evidence: ApplicationEvidence): Plan {
+/** Whether a plan names its stores, and nothing else about what must reach them. */
+export function hasOnlyOpenStores({ expect = [] }: Plan): boolean {
+  return expect.length > 0 && expect.every((it) => 'to' in it && !it.from && isToStore(it))
+}
+
+/** The plan, completed as far as the evidence of its first application goes. `wholes` are those of all. */
+export function fitted(
+  evidence: ApplicationEvidence,
+  wholes: readonly ApplicationEvidence[] = [evidence],
+): Plan {
   const { plan } = evidence
-  const given = plan.expect ?? []
-  const isOpen = (each: Expectation): boolean =>
-    'to' in each && each.from === undefined && isToStore(each)
-  // Of several applications, it is not known whose records belong to the rows.
-  const isAllOpen = given.length > 0 && given.every(isOpen) && plan.applications === undefined
-  const expect = [
-    ...given.flatMap((each): readonly Expectation[] =>
+  const hasWriters = plan.stores?.some(({ writer }) => writer !== undefined)
+  const expect = hasWriters
+    ? wholes.flatMap((each, at) => ofWriter(each, wholes, plan.applications?.[at]?.name ?? ''))
+    : ofOne(evidence, wholes.length === 1)
+  const workloads = plan.workloads.map((each) => fitRequests(evidence, each))
+  return { ...plan, ...(plan.expect && { expect }), workloads }
+}
+
+function ofOne(evidence: ApplicationEvidence, ownsRows: boolean): Expectation[] {
+  const { plan } = evidence
+  return [
+    ...(plan.expect ?? []).flatMap((each): readonly Expectation[] =>
       'to' in each ? fitEntry(evidence, each) : [each],
     ),
-    ...(isAllOpen ? ofTopics(evidence) : []),
+    ...(ownsRows && hasOnlyOpenStores(plan) ? ofTopics(evidence) : []),
   ]
-  return { ...plan, expect, workloads: plan.workloads.map((each) => fitRequests(evidence, each)) }
+}
+
+/** The writer of a store owes what it would owe alone, with the output of the others as its feed. */
+function ofWriter(
+  whole: ApplicationEvidence,
+  wholes: readonly ApplicationEvidence[],
+  application: string,
+): Expectation[] {
+  const stores = (whole.plan.stores ?? []).filter(({ writer }) => writer === application)
+  const expect = (whole.plan.expect ?? []).filter(
+    (each) => 'to' in each && stores.some(({ name }) => [each.to].flat()[0] === name),
+  )
+  const { evidence } = stageOf(whole, wholes)
+  const alone = { ...evidence, plan: { ...evidence.plan, stores, expect } }
+  return ofOne(alone, true).map((each) => ({ ...each, application }))
 }
 
 function fitEntry(

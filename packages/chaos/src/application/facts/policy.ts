@@ -1,16 +1,48 @@
-// What a run decides by itself, and what it leaves to its scenario. Every difference between the standard battery, a
-// file and a simulation is a field here.
+// What a run is to do, as a list of steps, and what it decides by itself. The standard battery, a file, `--step` and
+// `--quick` differ only in their steps.
 import type { Plan } from '../../plan/plan.ts'
 
-/** The step after those of the battery, with the faults that a file adds. */
+/** The steps of the battery, in their order: first what applications most often get wrong. */
+export const BATTERY_STEPS = [
+  'crash-before-first-commit',
+  'crash-before-send',
+  'crash-before-call',
+  'crash-after-commit',
+  'redelivery',
+  'crash-after-send',
+  'crash-after-transaction',
+  'crash-after-call',
+  'crash-during-work',
+  'deployment',
+  'service-outage',
+  'lost-response',
+  'backlog',
+  'more-crashes',
+  'start-errors',
+  'record-errors',
+  'refused-sends',
+  'isolated-leader',
+  'leader-transfer',
+  'broker-crash',
+  'group-errors',
+  'rebalance',
+  'transaction-timeout',
+  'producer-expiry',
+  'cluster-outage',
+  'coordinator-restart',
+] as const
+
+export type BatteryStep = (typeof BATTERY_STEPS)[number]
+
+/** The step after those of the battery, with the faults that a file lists. */
 export const FILE_STEP = 'file-faults'
+
+/** `discover`: the feeds and the faults follow from the traffic. `settings`: the requests are observed without faults. */
+export type RunStep = 'discover' | 'settings' | BatteryStep | typeof FILE_STEP
 
 /** How a run is conducted and judged. */
 export interface Policy {
-  /** The standard battery: the faults follow from the traffic. Otherwise a file names them. */
-  readonly choosesScenario: boolean
-  /** The only step of the battery that is run. */
-  readonly step?: string | undefined
+  readonly steps: readonly RunStep[]
   /** A file describes the application, so what it leaves out is meant to be left out. */
   readonly hasFile: boolean
   /** The expectations follow from the traffic. What they forbid may be meant, so a violation needs more evidence. */
@@ -19,22 +51,43 @@ export interface Policy {
   readonly searches: boolean
   /** Real time: faults wait for the application, and end at the first finding. Otherwise they keep the plan's times. */
   readonly followsApplication: boolean
-  /** No fault is injected, and the verdict is about the settings that the requests show. */
-  readonly isQuick: boolean
+  /** The options of the command line that no advice may name, such as `--feed`. */
+  readonly givenOptions?: readonly string[] | undefined
 }
 
-/** The policy for a plan. */
+/** The policy for a plan. `only` is its single step, such as `settings` for `--quick`. */
 export function policyOf(
   plan: Plan,
   mode: 'battery' | 'file' | 'simulation',
-  isQuick = false,
+  only?: RunStep,
 ): Policy {
+  const ofFile: RunStep[] = mode !== 'battery' || plan.faults.length > 0 ? [FILE_STEP] : []
+  const all = mode === 'battery' ? [...BATTERY_STEPS, ...ofFile] : ofFile
   return {
-    choosesScenario: mode === 'battery',
+    steps: [...(mode === 'battery' ? ['discover' as const] : []), ...(only ? [only] : all)],
     hasFile: mode !== 'battery',
     infersExpectations: (plan.expect ?? []).length === 0,
     searches: plan.search ?? mode !== 'simulation',
     followsApplication: mode !== 'simulation',
-    isQuick,
   }
+}
+
+/** Whether the feeds and the faults follow from the traffic. Otherwise a file names them. */
+export function isBattery({ steps }: Policy): boolean {
+  return steps.includes('discover')
+}
+
+/** Whether no fault is injected, and the verdict is about the settings that the requests show. */
+export function isQuick({ steps }: Policy): boolean {
+  return steps.includes('settings')
+}
+
+/** The step of `--step`. */
+export function onlyStep(policy: Policy): RunStep | undefined {
+  return isBattery(policy) && policy.steps.length === 2 ? policy.steps[1] : undefined
+}
+
+/** The advice, unless the option that it names was given. */
+export function unlessGiven({ givenOptions }: Policy, option: string, advice: string): string {
+  return givenOptions?.includes(option) ? '' : advice
 }

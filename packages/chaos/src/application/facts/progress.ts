@@ -263,8 +263,10 @@ export function workInHandMs(evidence: ApplicationEvidence): number {
   const inHand = openWork(evidence).flatMap(({ reads, waiting }) =>
     waiting.filter(({ offset }) => offset < reads.next),
   )
-  // Whoever is in the middle of a commit has finished the work.
-  if (inHand.length === 0 || evidence.history.protocol.unsentOffsets !== undefined) return 0
+  const { unsentOffsets, answers } = evidence.history.protocol
+  // Whoever is in the middle of a commit has finished the work, and whoever asks where to begin has given it up.
+  const isBeginning = [...answers.values()].some((it) => it.api === 'OffsetFetch' && it.errorCode)
+  if (inHand.length === 0 || unsentOffsets !== undefined || isBeginning) return 0
   // Most records also wait for earlier ones; the quickest show the work alone.
   return latencies.length === 0
     ? Number.POSITIVE_INFINITY

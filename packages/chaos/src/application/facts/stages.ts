@@ -50,7 +50,9 @@ export function stagesOf(wholes: readonly ApplicationEvidence[]): Stages {
   const [whole] = wholes
   if (whole === undefined || wholes.length === 1) return { stages: wholes, unrouted: [] }
   const all = whole.plan.expect ?? []
-  const stated = all.filter((each): each is DeliveryExpectation => 'to' in each)
+  const stated = all.filter(
+    (each): each is DeliveryExpectation => 'to' in each && !each.application,
+  )
   const stages = withStores(
     wholes.map((each) => stageOf(each, wholes)),
     whole,
@@ -67,10 +69,12 @@ export function stagesOf(wholes: readonly ApplicationEvidence[]): Stages {
     const isOwn = (each: Expectation): boolean =>
       'command' in each
         ? checked.includes(stage)
-        : each.from === undefined &&
-          [...history.sends.all.map(({ topic }) => topic), ...stage.writes].some((it) =>
-            isTo(each, it),
-          )
+        : each.application
+          ? each.application === plan.applications?.[at]?.name
+          : each.from === undefined &&
+            [...history.sends.all.map(({ topic }) => topic), ...stage.writes].some((it) =>
+              isTo(each, it),
+            )
     const given = all.filter(isOwn)
     const infersExpectations = routed.length + given.length === 0
     const derived = hops.filter((hop) => hop.stage === stage && (infersExpectations || routed[0]))
@@ -101,7 +105,8 @@ function sharedTopics(writer: ApplicationHistory, reader: ApplicationHistory): s
   return [...read].filter((topic) => written.has(topic) && !isInternalTopic(topic))
 }
 
-function stageOf(own: ApplicationEvidence, wholes: readonly ApplicationEvidence[]): Stage {
+/** One application, with the output of the others as its feed. */
+export function stageOf(own: ApplicationEvidence, wholes: readonly ApplicationEvidence[]): Stage {
   const { plan, history } = own
   const others = wholes.filter((each) => each !== own).map((each) => each.history)
   const reads = new Set(history.reads.map(({ topic }) => topic))
@@ -114,7 +119,12 @@ function stageOf(own: ApplicationEvidence, wholes: readonly ApplicationEvidence[
   const topics = plan.topics.filter(
     ({ name }) => history.topics.includes(name) || !others.some((it) => it.topics.includes(name)),
   )
-  const evidence = { ...own, plan: { ...plan, topics, workloads: [...fed, ...passed], expect: [] } }
+  const relayed = passed.map(({ id }) => id)
+  const evidence = {
+    ...own,
+    relayed,
+    plan: { ...plan, topics, workloads: [...fed, ...passed], expect: [] },
+  }
   return { evidence, reads, writes: finalTopics(evidence) }
 }
 
@@ -125,8 +135,12 @@ function withStores(
   stated: readonly DeliveryExpectation[],
 ): readonly Stage[] {
   const writers = checkedByCommands(stages)
+  const isWriter = (stage: Stage, at: number, store: string): boolean => {
+    const { writer } = plan.stores?.find(({ name }) => name === store) ?? {}
+    return writer ? writer === plan.applications?.[at]?.name : writers.includes(stage)
+  }
   const written = outputTopics(plan).filter(isStore)
-  return stages.map((stage) => ({
+  return stages.map((stage, at) => ({
     ...stage,
     reads: new Set([
       ...stage.reads,
@@ -134,7 +148,7 @@ function withStores(
         isStore(each.from) && stage.writes.some((topic) => isTo(each, topic)) ? each.from : [],
       ),
     ]),
-    writes: [...stage.writes, ...(writers.includes(stage) ? written : [])],
+    writes: [...stage.writes, ...written.filter((store) => isWriter(stage, at, store))],
   }))
 }
 

@@ -25,10 +25,10 @@ export function firstOf(items: readonly string[]): string {
 
 /** `key "orders-3", key "orders-7" and 12 more`. */
 export function namesOf(
-  records: readonly { readonly record: RecordSummary }[],
+  records: readonly { readonly record: RecordSummary; readonly label?: string }[],
   count: number = records.length,
 ): string {
-  const names = records.slice(0, NAMES_MAX).map(({ record }) => record.label)
+  const names = records.slice(0, NAMES_MAX).map(({ record, label }) => label ?? record.label)
   return `${names.join(', ')}${count > names.length ? ` and ${count - names.length} more` : ''}`
 }
 
@@ -128,7 +128,7 @@ export function eventSteps(
 /** Whether an event can make a send fail or be lost. An error of another request, or of a service, cannot. */
 export function mayFailSend(event: RunEvent): boolean {
   if (event.type !== 'fault') return true
-  if (event.kind === 'request-errors') return / (Produce|\w+Txn) got /.test(event.text)
+  if (event.kind === 'request-errors') return /^(Produce|\w+Txn)$/.test(event.api ?? '')
   return event.kind?.includes('service') !== true
 }
 

@@ -5,11 +5,12 @@ import { compileScenario, readScenario, ScenarioError } from '../../scenario/ind
 import { findingsOf } from '../checks/all.ts'
 import { doubtsOf, hintsOf, uncheckedOf } from '../checks/doubts.ts'
 import type { ApplicationFinding, HarnessResults } from '../checks/finding.ts'
-import { checkMissing } from '../checks/output-missing.ts'
-import { compareAll } from '../facts/compare.ts'
+import { fittingExpectations } from '../checks/output-missing.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { withInferredExpectations } from '../facts/infer.ts'
-import { COMMAND, type Suggestions, suggestedScenario } from './suggested-scenario.ts'
+import { FILE_STEP, isBattery, isQuick, unlessGiven } from '../facts/policy.ts'
+import { gapsOf } from '../facts/trials.ts'
+import { COMMAND, suggestedScenario } from './suggested-scenario.ts'
 
 /** Begins a suggested file that does not decide the run as it is. */
 export const DRAFT_MARK = '# This file does not decide the run yet:'
@@ -47,21 +48,26 @@ export function judge(
   const findings = [...violations, ...notes]
   if (violations.length > 0)
     return { verdict: 'violated', findings, inconclusive: [], unchecked: [] }
-  const { doubts, delivery } = doubted(evidence, harness, all, notes)
+  const doubts = doubtsOf(evidence, harness, notes)
   const inconclusive = [...new Set(doubts.map(({ reason }) => reason))]
   if (inconclusive.length === 0) {
     const untried = (harness.windows ?? []).filter(({ tried }) => tried === 0).length
-    const windows = untried === 0 ? [] : [`${untried} of the windows for a crash; give more --time`]
-    const unmet = (harness.errors ?? []).flatMap((each) => each.unmet).length
-    const errors = unmet === 0 ? [] : [`${unmet} of the errors of requests; give more --time`]
+    const longer = `; give the faults more time${unlessGiven(evidence.policy, '--time', ' with --time')}`
+    const windows = untried === 0 ? [] : [`${untried} of the windows for a crash${longer}`]
+    // The battery has a trial for each error.
+    const unmet = (isBattery(evidence.policy) ? [] : (harness.errors ?? [])).flatMap(
+      (it) => it.unmet,
+    )
+    const errors = unmet.length === 0 ? [] : [`${unmet.length} of the errors of requests${longer}`]
     const unchecked = [
-      ...(harness.unchecked ?? []),
+      ...gapsOf(harness.trials ?? []),
       ...uncheckedOf(evidence),
       ...windows,
       ...errors,
     ]
     return { verdict: 'passed', findings, inconclusive, unchecked }
   }
+  const delivery = isQuick(evidence.policy) ? [] : fittingExpectations(evidence)
   const scenario = suggestedScenario(evidence, { doubts, delivery, written: harness.scenario })
   return {
     verdict: 'inconclusive',
@@ -69,27 +75,6 @@ export function judge(
     inconclusive: [...new Set([...inconclusive, ...hintsOf(evidence, doubts)])],
     unchecked: [],
     ...(scenario && { scenario: checked(evidence, harness, scenario) }),
-  }
-}
-
-/** The doubts of a run without violations, and the expectations that fit it. */
-function doubted(
-  evidence: ApplicationEvidence,
-  harness: HarnessResults,
-  all: readonly ApplicationFinding[],
-  notes: readonly ApplicationFinding[],
-): Pick<Suggestions, 'doubts' | 'delivery'> {
-  const missing = (evidence.policy.isQuick ? [] : compareAll(evidence)).map((each) =>
-    checkMissing(evidence, each, all),
-  )
-  return {
-    doubts: doubtsOf(
-      evidence,
-      harness,
-      notes,
-      missing.flatMap((each) => each.doubts),
-    ),
-    delivery: missing.flatMap(({ suggested }) => suggested),
   }
 }
 
@@ -108,7 +93,7 @@ function checked(evidence: ApplicationEvidence, harness: HarnessResults, scenari
     return draft(`${COMMAND} has to be written`)
   const policy = {
     ...evidence.policy,
-    choosesScenario: false,
+    steps: [FILE_STEP] as const,
     hasFile: true,
     infersExpectations: expect.length === 0,
   }
@@ -120,12 +105,8 @@ function checked(evidence: ApplicationEvidence, harness: HarnessResults, scenari
   const all = findingsOf(again, harness)
   if (all.some(({ severity }) => severity === 'violation')) return scenario
   // The faults of the battery are not those of the file.
-  const ofFile = evidence.policy.choosesScenario
-    ? { ...harness, faults: [], unchecked: [] }
-    : harness
+  const ofFile = isBattery(evidence.policy) ? { ...harness, trials: [] } : harness
   // Only another run can show what more time, or other moments for the faults, settle.
-  const left = doubted(again, ofFile, all, all).doubts.find(
-    ({ needs = 'expect' }) => needs === 'expect',
-  )
+  const left = doubtsOf(again, ofFile, all).find(({ needs = 'expect' }) => needs === 'expect')
   return left === undefined ? scenario : draft(left.reason)
 }

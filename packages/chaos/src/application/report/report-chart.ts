@@ -6,12 +6,12 @@ import { escaped } from './junit.ts'
 import type { ApplicationReport } from './report.ts'
 import { summaryOf } from './report-text.ts'
 
-const [WIDTH, LEFT, RIGHT] = [960, 150, 20]
+const [WIDTH, LEFT, RIGHT] = [960, 220, 20]
 const [ROW, PLOT, GAP] = [20, 80, 20]
 /** More labels of the time axis would crowd each other. */
 const TICKS_MAX = 10
 /** The characters that fit into `LEFT`. */
-const LABEL_MAX = 20
+const LABEL_MAX = 30
 
 export const CHART_STYLE = `
 svg{width:100%;font-size:13px}svg text{fill:CanvasText}.grid{stroke:#8884}.fault{fill:var(--doubt)}.finding{fill:var(--bad)}
@@ -28,7 +28,7 @@ export function chartHtml({ samples, spans, findings, durationMs }: ApplicationR
   const label = (y: number, text: string, style = ''): string =>
     `<text x="0" y="${y}" class="${style}">${escaped(text.slice(0, LABEL_MAX))}</text>`
   const marks = [
-    ...spans.map((each) => ({ ...each, style: 'fault' })),
+    ...spans.map((each) => ({ ...each, kind: each.label, style: 'fault' })),
     ...findings.flatMap((finding) => {
       const { severity, story } = finding
       const [fromMs, toMs] = [story[0]?.atMs, story.at(-1)?.atMs ?? 0]

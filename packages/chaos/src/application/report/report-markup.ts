@@ -15,6 +15,7 @@ import {
   subjectRows,
   summaryOf,
   trafficLine,
+  trialRows,
   triedText,
   verdictLine,
 } from './report-text.ts'
@@ -96,6 +97,7 @@ export function reportHtml(report: ApplicationReport): string {
       'Checks',
       checks.map(({ status, title }) => [status, title, status]),
     ),
+    section('Trials', trialRows(report)),
     section(
       'Faults',
       faults.map((each) => [each.name, firedText(each)]),

@@ -4,7 +4,8 @@ import { type Expectation, isStore } from '../../plan/application.ts'
 import { CHECKS } from '../checks/all.ts'
 import type { ApplicationFinding, ErrorsMet, FaultOutcome } from '../checks/finding.ts'
 import { FILE_STEP } from '../facts/policy.ts'
-import { counted, seconds } from '../facts/story.ts'
+import { counted, firstOf, seconds } from '../facts/story.ts'
+import type { Trial } from '../facts/trials.ts'
 import { whereText } from '../facts/where.ts'
 import { DRAFT_MARK } from './judge.ts'
 import type { ApplicationReport } from './report.ts'
@@ -122,12 +123,15 @@ export function subjectRows({
   groups,
   expect,
   requests,
+  totals = [],
+  ledger,
   applications = [],
 }: ApplicationReport): (readonly [name: string, text: string])[] {
   const rows: (readonly [string, string])[] = [
     ['topics', topics.join(', ')],
     ['groups', groups.join(', ')],
     ...expect.map((each) => ['expect', expectationText(each)] as const),
+    ...totals.map((each) => ['expect', each] as const),
     ...applications.flatMap(({ name, reads, writes, expect, traffic }) =>
       [
         `reads ${reads.join(', ') || 'nothing'}; writes ${writes.join(', ') || 'nothing'}`,
@@ -135,6 +139,10 @@ export function subjectRows({
         trafficLine({ traffic }),
       ].map((text) => [name, text] as const),
     ),
+    ...ledger.map(({ from, to, fates }) => {
+      const counts = Object.entries(fates).map(([fate, count]) => `${count} ${fate}`)
+      return ['inputs', `${from} to ${to.join(' or ')}: ${counts.join(', ')}`] as const
+    }),
     [
       'requests',
       Object.entries(requests ?? {})
@@ -171,10 +179,39 @@ export function recordLine(record: ApplicationFinding['record']): string[] {
 export function verdictLine(report: ApplicationReport): string {
   const violations = report.findings.filter(({ severity }) => severity === 'violation')
   const count = violations.length > 0 ? `, ${counted(violations.length, 'violation')}` : ''
-  return `${report.verdict.toUpperCase()}  ${report.name}${count}, ${seconds(report.durationMs)}`
+  const { verdict, untried } = report
+  const gaps =
+    verdict === 'passed' && untried.length > 0 ? `; not tried: ${untried.join('; ')}` : ''
+  return `${verdict.toUpperCase()}  ${report.name}${count}, ${seconds(report.durationMs)}${gaps}`
 }
 
-/** The whole report: the card, the findings, the verdict. With `isBrief`, without the errors of requests. */
+/** What was tried, and where the time went: a row for each step, and one for those of each reason that do not apply. */
+export function trialRows({
+  trials,
+  times,
+}: ApplicationReport): (readonly [name: string, text: string])[] {
+  if (trials.every(({ step }) => step === FILE_STEP)) return []
+  const timed = times.map(({ step, ms }) => {
+    const own = trials.filter((each) => each.step === step)
+    const count = (state: Trial['state']): number => own.filter((it) => it.state === state).length
+    const owed = count('done') + count('open')
+    const tried = owed === 0 ? '' : `${count('done')} of ${owed}`
+    return [step, `${seconds(ms).padStart(7)}  ${tried}`.trimEnd()] as const
+  })
+  const unreached = trials.filter(
+    (it) => it.state === 'open' && !times.some(({ step }) => step === it.step),
+  )
+  const inapplicable = trials.filter((each) => each.state === 'inapplicable')
+  const reasons = [...new Set(inapplicable.map(({ reason }) => reason))].map((reason) => {
+    const own = inapplicable.filter((each) => each.reason === reason)
+    const names = own.map(({ application: it, name }) => (it ? `${name} of ${it}` : name))
+    return ['does not apply', `${firstOf([...new Set(names)])}: ${reason}`] as const
+  })
+  const steps = [...new Set(unreached.map(({ step }) => step))]
+  return [...timed, ...(steps[0] ? [['not reached', firstOf(steps)] as const] : []), ...reasons]
+}
+
+/** The whole report: the card, the findings, the verdict. With `isBrief`, without the errors of requests and the battery's faults. */
 export function reportLines(
   report: ApplicationReport,
   { isBrief = false, commandWith }: { isBrief?: boolean; commandWith?: CommandWith } = {},
@@ -191,8 +228,15 @@ export function reportLines(
       ...[...shown, ...nextSteps(finding, report, commandWith)].map((line) => `  ${line}`),
     ]
   })
+  const trials = trialRows(report)
+  const stepWidth = Math.max(0, ...trials.map(([name]) => name.length))
   return [
-    ...report.faults.map((each) => `fault     ${each.name.padEnd(width)}  ${firedText(each)}`),
+    ...(trials[0] ? [`${'step'.padEnd(stepWidth)}     time  trials done`] : []),
+    ...trials.map(([name, text]) => `${name.padEnd(stepWidth)}  ${text}`),
+    ...(trials[0] ? [''] : []),
+    ...(isBrief && trials[0] ? [] : report.faults).map(
+      (each) => `fault     ${each.name.padEnd(width)}  ${firedText(each)}`,
+    ),
     ...report.windows.map(
       ({ name, tried }) => `window    ${name.padEnd(width)}  ${triedText(tried)}`,
     ),

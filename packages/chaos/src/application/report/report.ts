@@ -1,7 +1,7 @@
 // The report of a run with an application, as plain data; it is the JSON output, and the other formats render it.
 
 import { ERROR_STEPS, SURVIVABLE_ERRORS } from '../../faults/application/survivable-errors.ts'
-import type { Expectation } from '../../plan/application.ts'
+import type { Aim, Expectation } from '../../plan/application.ts'
 import { checksOf, findingsOf } from '../checks/all.ts'
 import type {
   ApplicationFinding,
@@ -9,13 +9,15 @@ import type {
   FaultOutcome,
   HarnessResults,
 } from '../checks/finding.ts'
+import { type Fate, ledgerOf } from '../checks/ledger/ledger.ts'
 import { httpWorkloadsOf } from '../facts/accepted.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { disturbancesOf } from '../facts/exposure.ts'
 import { withInferredExpectations } from '../facts/infer.ts'
-import { FILE_STEP } from '../facts/policy.ts'
+import { FILE_STEP, isQuick } from '../facts/policy.ts'
 import { type Sample, samplesOf } from '../facts/samples.ts'
-import { eventText } from '../facts/story.ts'
+import { counted, eventText } from '../facts/story.ts'
+import { gapsOf, type Trial } from '../facts/trials.ts'
 import type { Step } from '../tap/events.ts'
 import { type Judgement, judge } from './judge.ts'
 
@@ -23,6 +25,7 @@ import { type Judgement, judge } from './judge.ts'
 const AROUND_MS = 1_000
 /** About one screen, so that the story stays in view. */
 const AROUND_LINES_MAX = 40
+const NO_OUTPUT = 'what becomes of the records that are read'
 
 /** One line of the report card. */
 export interface CheckOutcome {
@@ -53,6 +56,21 @@ export interface ApplicationReport extends Judgement {
   /** As stated, or as derived from the traffic of a run without a file. */
   readonly expect: readonly Expectation[]
   readonly faults: readonly FaultOutcome[]
+  /** For each hop, how many inputs have had each fate. */
+  readonly ledger: readonly {
+    readonly application?: string
+    readonly from: string
+    readonly to: readonly string[]
+    readonly fates: Readonly<Partial<Record<Fate<unknown>['fate'], number>>>
+  }[]
+  /** What the run owed: a pass has none that is open. */
+  readonly trials: readonly Trial[]
+  /** The kinds of failure, or of output, that the run could not try at all. */
+  readonly untried: readonly string[]
+  /** Where the time went: the start, the run without faults, each step, and the wait after healing. */
+  readonly times: readonly { readonly step: string; readonly ms: number }[]
+  /** What each total adds up, if there are any. */
+  readonly totals?: readonly string[]
   readonly checks: readonly CheckOutcome[]
   /** Faults, and the starts and ends of the application. */
   readonly timeline: readonly Step[]
@@ -63,6 +81,8 @@ export interface ApplicationReport extends Judgement {
   /** When each fault acted. */
   readonly spans: readonly {
     readonly kind: string
+    /** The kind, or for a crash or pause its moment. */
+    readonly label: string
     readonly text: string
     readonly fromMs: number
     readonly toMs: number
@@ -96,7 +116,9 @@ export function reportOf(
     name: plan.name,
     seed: plan.seed,
     ...judgement,
-    findings: judgement.findings.map((each) => withStep(evidence, withPrinted(evidence, each))),
+    findings: judgement.findings.map((each) =>
+      withStep(evidence, withPrinted(evidence, harness.isCutShort ? asLowerBound(each) : each)),
+    ),
     durationMs: Math.round(endMs),
     traffic: { sent, acknowledged, fetched, commits, forgotten: dropped },
     ...(httpWorkloadsOf(plan).length > 0 && {
@@ -106,6 +128,11 @@ export function reportOf(
     groups: [...new Set([...groups, ...history.groups])].sort(),
     expect: plan.expect ?? [],
     faults: harness.faults ?? [],
+    ledger: isQuick(evidence.policy) ? [] : ledgerSummary(evidence),
+    trials: harness.trials ?? [],
+    untried: [...gapsOf(harness.trials ?? []), ...(isOutputUnchecked(evidence) ? [NO_OUTPUT] : [])],
+    times: timesOf(evidence),
+    ...(harness.measures?.[0] && { totals: harness.measures }),
     checks: checksOf(evidence.policy).flatMap(
       ({ name: check, promise: title, applies }): CheckOutcome[] => {
         // A note that a violation repeats is not printed, but its promise is broken all the same.
@@ -125,10 +152,56 @@ export function reportOf(
     errors: harness.errors ?? [],
     spans: disturbancesOf(history).map(({ event, ...span }) => ({
       ...span,
+      label: 'window' in event && event.window ? windowLabel(event.type, event.window) : span.kind,
       text: eventText(event),
     })),
     samples: samplesOf(evidence),
   }
+}
+
+function ledgerSummary(evidence: ApplicationEvidence): ApplicationReport['ledger'] {
+  const { records, requests } = ledgerOf(evidence)
+  return [...requests, ...records].flatMap(({ comparison, rows }) => {
+    const from = 'expectation' in comparison ? comparison.expectation.from : 'accepted requests'
+    const fates: Partial<Record<Fate<unknown>['fate'], number>> = {}
+    for (const { fate } of rows) fates[fate] = 1 + (fates[fate] ?? 0)
+    return from === undefined || rows.length === 0 ? [] : { from, to: comparison.targets, fates }
+  })
+}
+
+function windowLabel(type: string, window: Aim): string {
+  return `${type === 'crashed' ? 'crash' : 'pause'}: ${window}`
+}
+
+/** Whether nothing shows what became of the records that the application has read. */
+function isOutputUnchecked({ plan, history, policy }: ApplicationEvidence): boolean {
+  return !isQuick(policy) && !plan.expect?.[0] && !plan.totals && history.counts.fetched > 0
+}
+
+function timesOf({ history, endMs }: ApplicationEvidence): ApplicationReport['times'] {
+  const names = { baseline: 'no-faults', faults: FILE_STEP, healed: 'catch-up' }
+  const hasSteps = history.events.some(({ type }) => type === 'step')
+  const starts = history.events.flatMap((event) => {
+    const { type, atMs } = event
+    if (event.type === 'step') return { step: event.name ?? FILE_STEP, atMs }
+    const isNamed = type === 'baseline' || type === 'healed' || (type === 'faults' && !hasSteps)
+    return isNamed ? { step: names[type], atMs } : []
+  })
+  const all = [{ step: 'start', atMs: 0 }, ...starts]
+  return all.map(({ step, atMs }, at) => ({
+    step,
+    ms: Math.round((all[at + 1]?.atMs ?? endMs) - atMs),
+  }))
+}
+
+/** For a run that has ended at its first finding, and has not waited for the fate of later records. */
+function asLowerBound(finding: ApplicationFinding): ApplicationFinding {
+  const { severity, count, summary } = finding
+  if (severity !== 'violation' || count === 0) return finding
+  const number = new RegExp(
+    `(?<=^| )${counted(count, '').split(' ')[0]} (?=(aborted )?(record|row|request))`,
+  )
+  return { ...finding, summary: summary.replace(number, 'at least $&') }
 }
 
 /** That of the last fault in its story. An error of a request belongs to the step that has asked for it. */
@@ -136,6 +209,7 @@ function withStep(
   { history }: ApplicationEvidence,
   finding: ApplicationFinding,
 ): ApplicationFinding {
+  if (finding.step !== undefined) return finding
   const { story } = finding
   const steps = history.events.filter((event) => event.type === 'step')
   const told = disturbancesOf(history).filter(({ event }) =>
@@ -143,15 +217,15 @@ function withStep(
   )
   const cause = told.findLast(({ kind }) => kind !== 'exit') ?? told[0]
   const error = /(\w+) was answered with/.exec(story.map(({ text }) => text).join('\n'))?.[1]
-  const api =
-    cause?.kind === 'request-errors' ? /(\w+) got /.exec(eventText(cause.event))?.[1] : undefined
+  const api = cause?.event.type === 'fault' ? cause.event.api : undefined
   const set = SURVIVABLE_ERRORS.find(
     (it) => it.api === (error === 'OffsetFetch' ? error : api),
   )?.set
   const atMs = cause?.fromMs ?? story.at(-2)?.atMs ?? story[0]?.atMs ?? 0
   const current = steps.findLast((each) => each.atMs <= atMs)
   if (current === undefined) return finding
-  const asking = set && steps.find(({ name }) => name === ERROR_STEPS[set])
+  const asking =
+    set && steps.find((it) => it.name === ERROR_STEPS[set] && (error || it.atMs <= atMs))
   return {
     ...finding,
     step: current.name === undefined ? FILE_STEP : (asking?.name ?? current.name),

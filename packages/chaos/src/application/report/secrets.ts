@@ -16,3 +16,62 @@ export const SECRET_NAME: RegExp = /pass|(^|_)pw($|_)|_pwd|secret|token|auth|coo
 export function withoutSecrets(text: string): string {
   return SECRETS.reduce((masked, pattern) => masked.replace(pattern, '$1PASSWORD'), text)
 }
+
+/** A shorter value is in a text by chance. */
+export const SECRET_LENGTH_MIN = 6
+/** Their values are the report's own words. */
+const FIXED_FIELDS = ['verdict', 'status', 'state', 'check', 'severity', 'blame', 'step', 'kind']
+
+/** Hides the secrets of one run, also where a program has quoted one alone, or has cut it short. */
+export class Secrets {
+  readonly #values = new Set<string>()
+  /** Each is a user, a colon and a password. */
+  readonly #logins = new Set<string>()
+
+  /** Learns the secrets among variables, commands or a scenario. */
+  add(value: unknown, name = ''): void {
+    // Records are test data.
+    if (/^values?$/.test(name)) return
+    if (typeof value === 'object' && value !== null)
+      for (const [key, each] of Object.entries(value)) this.add(each, key)
+    if (typeof value !== 'string') return
+    // SSH_AUTH_SOCK and GIT_AUTHOR_NAME hold none.
+    if (SECRET_NAME.test(name) && !value.startsWith('/') && !/author(?!iz)/i.test(name))
+      for (const each of [value, value.replace(/^(Bearer|Basic) /i, '')]) this.#values.add(each)
+    for (const [, login = ''] of value.matchAll(/:\/\/([^\s:/@]*:[^\s$][^\s/]*)@/g))
+      this.#logins.add(login)
+    for (const pattern of SECRETS)
+      for (const [whole, before = ''] of value.matchAll(pattern)) {
+        const secret = whole.slice(before.length)
+        // As in postgres://postgres:postgres@localhost, where hiding each one would only tell it.
+        if (withoutSecrets(value).includes(secret)) continue
+        this.#values.add(secret).add(new URLSearchParams(`s=${secret}`).get('s') ?? secret)
+      }
+  }
+
+  /** The text with `PASSWORD` in the place of each secret. */
+  masked(text: string): string {
+    return this.#withoutKnown(withoutSecrets(text))
+  }
+
+  /** The same for each text within plain data, after `change`. */
+  maskedIn<Data>(data: Data, change: (text: string) => string = (text) => text): Data {
+    const mask = (name: string, value: unknown): unknown => {
+      if (typeof value !== 'string' || FIXED_FIELDS.includes(name)) return value
+      return name === 'scenario' ? this.#withoutKnown(value) : this.masked(change(value))
+    }
+    return JSON.parse(JSON.stringify(data, mask))
+  }
+
+  #withoutKnown(given: string): string {
+    let text = given
+    for (const value of [...this.#values].sort((a, b) => b.length - a.length))
+      if (value.length >= SECRET_LENGTH_MIN) text = text.replaceAll(value, 'PASSWORD')
+    for (const login of this.#logins) {
+      const user = login.slice(0, login.indexOf(':') + 1)
+      for (let length = login.length; length > user.length + 1; length--)
+        text = text.replaceAll(`//${login.slice(0, length)}`, `//${user}PASSWORD`)
+    }
+    return text
+  }
+}

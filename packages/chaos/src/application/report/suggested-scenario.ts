@@ -46,7 +46,7 @@ export function suggestedScenario(
   const { doubts, written } = suggestions
   const needs = new Set(doubts.flatMap((each) => each.needs ?? []))
   // The plan has only the names of its stores.
-  if (needs.size === 0 || plan.stores !== undefined) return undefined
+  if (needs.size === 0 || plan.stores !== undefined || plan.totals !== undefined) return undefined
   const feeds = feedsOf(plan)
   const expect = expectationsOf(evidence, suggestions.delivery)
   const created = [...evidence.history.createdTopics.keys(), ...plan.topics.map(({ name }) => name)]

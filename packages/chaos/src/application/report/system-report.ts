@@ -78,6 +78,15 @@ export function systemReport(plan: Plan, judged: readonly Judged[]): Application
     topics: [...new Set(reports.flatMap(({ topics }) => topics))].sort(),
     groups: [...new Set(reports.flatMap(({ groups }) => groups))].sort(),
     expect: plan.expect ?? [],
+    ledger: parts.flatMap(({ name, report }) =>
+      report.ledger.map((each) => ({ application: name, ...each })),
+    ),
+    // The faults of a file are those of all.
+    trials: [...new Set(reports.flatMap(({ trials }) => trials))],
+    untried: linesOf(parts, ({ report }) => report.untried),
+    times: first.report.times.map((each, at, all) =>
+      at + 1 < all.length ? each : { ...each, ms: each.ms + durationMs - first.report.durationMs },
+    ),
     checks: checksOf(reports),
     timeline: merged(reports.map(({ timeline }) => timeline)),
     windows: parts.flatMap(({ name, report }) =>
@@ -87,7 +96,12 @@ export function systemReport(plan: Plan, judged: readonly Judged[]): Application
       report.errors.map((each) => ({ ...each, application: name })),
     ),
     spans: merged(
-      reports.map(({ spans }) => spans.map((each) => ({ ...each, atMs: each.fromMs }))),
+      parts.map(({ name, report }) =>
+        report.spans.map((each) => {
+          const label = each.label === each.kind ? each.label : `${name} ${each.label}`
+          return { ...each, label, atMs: each.fromMs }
+        }),
+      ),
     ).map(({ atMs: _, ...span }) => span),
     samples: (samples[0] ?? []).map(({ atMs }, at) => {
       const sum = (name: 'fetched' | 'sent' | 'lag'): number =>

@@ -1,10 +1,12 @@
 // The faults that act on the application: crashes and pauses inside its windows, deployments, rebalances, new
 // partitions, errors of its requests, expiry, and those of its services.
+
 import { errorCodes, errorOf } from '@actorlog/protocol'
 import { createPartitionsApi } from '@actorlog/protocol/client/37-create-partitions'
 import { faultKind } from '../../faults/index.ts'
 import type { Aim } from '../../plan/application.ts'
 import type { PlannedFault } from '../../plan/plan.ts'
+import { isBattery } from '../facts/policy.ts'
 import { seconds } from '../facts/story.ts'
 import type { Origin } from '../tap/events.ts'
 import { AIM_WAIT_MS } from './aim.ts'
@@ -14,6 +16,7 @@ import { withClient } from './harness-client.ts'
 import { RequestErrors } from './request-errors.ts'
 import type { ApplicationRunner } from './runner.ts'
 import { serviceRule } from './services.ts'
+import { atNextInput } from './single-inputs.ts'
 import type { Action } from './windows.ts'
 
 /** The requests that `on` can count. */
@@ -153,7 +156,7 @@ export class ApplicationFaults {
       return hasActed
     }
     if (after !== undefined) {
-      const waitMs = policy.choosesScenario ? MOMENT_MS : undefined
+      const waitMs = isBattery(policy) ? MOMENT_MS : undefined
       const open = (): Promise<boolean> => windows.open({ ...attempt, aim: after, waitMs })
       return await lasting(await this.#despiteRestarts(open))
     }
@@ -312,7 +315,7 @@ export class ApplicationFaults {
   /** Without `for` it goes on beside the later faults, since some requests are made only after those. */
   async #requestErrors({ params, forMs }: PlannedFault, fired: Fired): Promise<void> {
     if (this.closed.aborted) return
-    const { isDone, end } = this.errors.begin(params, fired)
+    const { isDone, end } = this.errors.begin(params, fired, isBattery(this.#runner.policy))
     if (forMs === undefined) return this.closed.addEventListener('abort', end)
     await this.#runner.context.waits.until(isDone, forMs, this.closed)
     end()
@@ -356,7 +359,7 @@ export class ApplicationFaults {
     const text = `${kind}: ${params['service'] ?? 'every service'}${how}, for ${seconds(forMs)}`
     const note = (): void => context.note({ type: 'fault', kind, forMs, text })
     // It is meant for a certain call of a record, so the count begins with a record, and the time at that call.
-    const isAimed = policy.choosesScenario && params['skip'] !== undefined
+    const isAimed = isBattery(policy) && params['skip'] !== undefined
     let hasFired = false
     const rule = serviceRule(kind, fault, (where) => {
       if (isAimed && !hasFired) note()
@@ -365,11 +368,16 @@ export class ApplicationFaults {
     })
     const disturb = async (): Promise<void> => {
       if (!(await this.#awaitWork()) || this.closed.aborted) return
-      if (isAimed) await windows.untilIdle(this.closed)
-      else note()
-      const remove = services.rules.add(rule)
-      windows.widen()
-      if (isAimed) await context.waits.until(() => hasFired, AIM_WAIT_MS, this.closed)
+      let remove = (): unknown => undefined
+      const arm = (): void => {
+        remove = services.rules.add(rule)
+      }
+      if (isAimed) await atNextInput(this.#runner, arm, () => hasFired, this.closed)
+      else {
+        note()
+        arm()
+        windows.widen()
+      }
       await context.waits.sleep(forMs, this.closed)
       remove()
     }

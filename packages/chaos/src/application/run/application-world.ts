@@ -2,7 +2,7 @@
 
 import type { Peer } from '@actorlog/ports'
 import type { ClientParts } from '../../clients/caller.ts'
-import type { FeedParams } from '../../plan/application.ts'
+import type { FeedParams, TotalPlan } from '../../plan/application.ts'
 import type { Plan } from '../../plan/plan.ts'
 import type { CompileOptions } from '../../scenario/compile-scenario.ts'
 import type { Scenario } from '../../scenario/scenario.ts'
@@ -114,6 +114,8 @@ export interface RunWorld extends ApplicationWorld, FaultWorld {
   heal(): Promise<string | undefined>
   /** Absent where the commands run after the run. Of an application that has not finished, only doubled ids count. */
   runCommands?(evidence: ApplicationEvidence, isFinished: boolean): Promise<CommandResults>
+  /** What the command of a total prints now; a text is the reason why that is unknown. */
+  readTotal?(total: TotalPlan): Promise<number | string>
   /** Shows an event. */
   told?(event: RunEvent): void
   /** Shows what the requests have revealed, long before the report. */

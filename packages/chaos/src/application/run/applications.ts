@@ -3,8 +3,8 @@
 import { faultKind, isServiceFault } from '../../faults/index.ts'
 import type { Plan, PlannedFault } from '../../plan/plan.ts'
 import { judgedTopics } from '../facts/backlog.ts'
+import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { weakSends } from '../facts/fault-purpose.ts'
-import { type Stages, stagesOf } from '../facts/stages.ts'
 import type { ApplicationHistory } from '../tap/application-history.ts'
 import type { Origin, RunEvent } from '../tap/events.ts'
 import type { FinalLogs } from '../tap/final-logs.ts'
@@ -16,6 +16,8 @@ import { search } from './search.ts'
 
 /** How long one application is awaited for the sake of the others: it may have no input, and never get to work. */
 const OTHERS_MS = 20_000
+/** As many as a feed has in a burst. */
+const REQUESTS_BURST = 20
 
 /** Those of one run. Most runs have one, which never waits for its turn. */
 export class Applications {
@@ -46,6 +48,16 @@ export class Applications {
     return this.runners.every(({ feeds }) => feeds.queued === 0)
   }
 
+  /** No request waits for its response, and the input of each application is known to be finished. */
+  get hasFinishedInput(): boolean {
+    return this.runners.every(
+      ({ feeds, requests }) =>
+        requests.inFlight === 0 &&
+        !feeds.isWriting &&
+        feeds.partitions.every(({ done, endOffset }) => done >= endOffset),
+    )
+  }
+
   get eventCount(): number {
     return this.#histories.reduce((sum, { events }) => sum + events.length, 0)
   }
@@ -65,6 +77,20 @@ export class Applications {
       const { fetched, sent } = context.history.activity.between(fromMs, toMs)
       return fetched + sent > 0
     })
+  }
+
+  /** No input becomes due by its rate until the result is called, once. */
+  pauseInput(): () => void {
+    const resumes = this.runners.flatMap(({ feeds, requests }) => [feeds.pause(), requests.pause()])
+    return () => {
+      for (const resume of resumes) resume()
+    }
+  }
+
+  /** Each workload makes one input at once, or a burst of them. */
+  giveInput(size: 'single' | 'window'): void {
+    this.runners[0]?.feeds.burst(size)
+    this.runners[0]?.requests.burst(size === 'single' ? 1 : REQUESTS_BURST)
   }
 
   /** Records an event of the whole run, and shows it once. */
@@ -108,15 +134,17 @@ export class Applications {
     return new Set(this.#histories.flatMap((history) => [...judgedTopics(plan, history)]))
   }
 
-  /** The evidence of each, in their order. */
-  stagesOf(plan: Plan, logs: FinalLogs, endOf: (runner: ApplicationRunner) => number): Stages {
+  /** For each, in their order: the plan of the whole run with its own history. */
+  wholesOf(
+    plan: Plan,
+    logs: FinalLogs,
+    endOf: (runner: ApplicationRunner) => number,
+  ): ApplicationEvidence[] {
     for (const { feeds } of this.runners) feeds.recordInput()
-    return stagesOf(
-      this.runners.map((runner) => {
-        const { context, policy } = runner
-        return { plan, history: context.history, logs, endMs: endOf(runner), policy }
-      }),
-    )
+    return this.runners.map((runner) => {
+      const { context, policy } = runner
+      return { plan, history: context.history, logs, endMs: endOf(runner), policy }
+    })
   }
 
   /** Performs a fault on the application that it names, whose request has made it due, or whose turn it is. */

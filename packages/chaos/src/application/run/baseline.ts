@@ -4,9 +4,12 @@ import type { Plan } from '../../plan/plan.ts'
 import { awaitsRequests, whyUnconnected, whyUnjudgeable } from '../checks/unjudgeable.ts'
 import { fedCount } from '../facts/backlog.ts'
 import { compareAll } from '../facts/compare.ts'
+import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { feedsOf } from '../facts/feed.ts'
 import { fitted, needsFit } from '../facts/fit.ts'
 import { finalTopics } from '../facts/infer.ts'
+import { stopOrder } from '../facts/stages.ts'
+import type { StoredRecord } from '../tap/final-logs.ts'
 import type { ApplicationRunner } from './runner.ts'
 import type { Watcher } from './watcher.ts'
 
@@ -21,12 +24,14 @@ const QUIET_MS = { batch: 4_000, end: 8_000 }
 const REQUESTS_MS = { min: 1_500, max: 12_000 }
 /** Of the time for a start: after so much with an open port and no sign of Kafka, it is waiting for requests. */
 const LISTENING_SHARE = 0.2
+/** An application is frozen this long to see whether a store still grows: less than the shortest session of a group. */
+const FROZEN_MS = 4_500
 /** A client may complain of one address, and go on to the next. */
 const COMPLAINT_MS = 3_000
 
 /** Resolves to the reasons why no traffic is going to come, or to undefined once the signal has aborted. */
 export async function whyNoTraffic(
-  { context, instances, requests }: ApplicationRunner,
+  { context, instances, requests, policy }: ApplicationRunner,
   startMs: number,
   signal: AbortSignal,
 ): Promise<readonly string[] | undefined> {
@@ -36,11 +41,11 @@ export async function whyNoTraffic(
     const isIdle = history.topics.length + history.joins.length + history.groups.size === 0
     const port =
       isIdle && !requests.isUsed ? instances.running[0]?.process.listensAt?.() : undefined
-    const unconnected = whyUnconnected(history)
+    const unconnected = whyUnconnected(history, policy)
     lasted.complaint = unconnected ? lasted.complaint + LOOK_MS : 0
     lasted.listening = port ? lasted.listening + LOOK_MS : 0
     if (lasted.complaint >= COMPLAINT_MS) return unconnected
-    if (port && lasted.listening >= LISTENING_SHARE * startMs) return awaitsRequests(port)
+    if (port && lasted.listening >= LISTENING_SHARE * startMs) return awaitsRequests(port, policy)
   }
   return undefined
 }
@@ -49,6 +54,13 @@ export async function whyNoTraffic(
 export interface Shown {
   readonly plan: Plan
   readonly unjudgeable: readonly string[] | undefined
+}
+
+/** Whether an application has yet to get to the records that another one, or a request, has made for it. */
+function isStarting({ history, logs, plan }: ApplicationEvidence): boolean {
+  const isIdle = plan.applications !== undefined && history.topics.length === 0
+  const isUnread = history.reads.some((it) => it.fetchedEnd === 0 && logs.of(it)?.records[0])
+  return isIdle || history.isJoining || (history.counts.fetched === 0 && isUnread)
 }
 
 /** After the first input: waits until its output can be followed, or until nothing more comes. */
@@ -66,12 +78,17 @@ export async function awaitOutput(
   let shown: Shown = { plan: given, unjudgeable: undefined }
   let [state, changedMs, hasBurst] = ['', beginMs, false]
   do {
-    const seen = await watcher.whole(given).catch((error: unknown) => {
+    const seen = await watcher.wholes(given).catch((error: unknown) => {
       const why = error instanceof Error ? error.message : String(error)
       shown = { ...shown, unjudgeable: [`the topics could not be read before the faults: ${why}`] }
     })
-    if (!seen) continue
-    const evidence = needsFit(given) ? { ...seen, plan: fitted(seen) } : seen
+    const [first] = seen ?? []
+    if (!seen || !first) continue
+    const evidence = needsFit(given) ? { ...first, plan: fitted(first, seen) } : first
+    const writers = seen.filter((_, at) =>
+      given.stores?.some(({ writer }) => writer === applications.runners[at]?.name),
+    )
+    const finals = writers.flatMap(finalTopics)
     const { plan, logs } = evidence
     // The way of a record through several applications is known only at the end.
     const isAsked = plan.applications === undefined || plan.stores !== undefined
@@ -84,16 +101,15 @@ export async function awaitOutput(
     const now = `${outputs.map(({ records }) => records.length).filter(Boolean)} ${[fetched, commits].map((it) => Math.min(it, fed))}`
     const isUnread = fetched === 0 && history.reads.length > 0
     if (isFed && (now !== state || isUnread)) [state, changedMs] = [now, world.nowMs]
+    if (shown.unjudgeable && seen.some(isStarting)) changedMs = world.nowMs
     const quietMs = world.nowMs - changedMs
     // A record that follows its row may come from an outbox, and take longer.
     const isWhole =
       !plan.stores ||
       (comparisons.every(({ missing }) => !isFed || missing.length === 0) &&
-        finalTopics(evidence).length > 0 &&
-        finalTopics(evidence).every((topic) =>
-          comparisons.some((it) => it.targets.includes(topic)),
-        ))
-    const fedMs = finalTopics(evidence).length > 0 ? QUIET_MS.end : QUIET_MS.batch
+        (finals.length > 0 || writers.length === 0) &&
+        finals.every((topic) => comparisons.some((it) => it.targets.includes(topic))))
+    const fedMs = finals.length > 0 ? QUIET_MS.end : QUIET_MS.batch
     const restMs = isFed ? fedMs : REQUESTS_MS.max
     const isEarly = !isFed && quietMs < REQUESTS_MS.min
     if (!shown.unjudgeable && !isEarly && (isWhole || quietMs >= Math.max(restMs, withinMs))) break
@@ -108,4 +124,40 @@ export async function awaitOutput(
     (await waits.sleep(LOOK_MS))
   )
   return shown
+}
+
+/**
+ * The plan with the application that writes each store. No request shows that, so each application is frozen in turn:
+ * the writer is the last one on the way without which the store gets no row.
+ */
+export async function withWriters(
+  runner: ApplicationRunner,
+  watcher: Watcher,
+  plan: Plan,
+): Promise<Plan> {
+  const { applications, context, requests } = runner
+  const { waits, world } = context
+  const order = stopOrder(applications.runners, (each) => each.context.history).flat()
+  const names = (plan.stores ?? []).map(({ name }) => name)
+  const canFreeze = world.missingSignals?.SIGSTOP === undefined
+  const usual = order.at(canFreeze || requests.isUsed ? 0 : -1)?.name
+  const writers = new Map(names.map((name) => [name, usual]))
+  for (const { name, instances } of canFreeze ? order.slice(1) : []) {
+    for (const { process } of instances.running) process.pause(2 * FROZEN_MS)
+    const sinceMs = world.nowMs
+    let idle = names
+    while (idle.length > 0 && world.nowMs < sinceMs + FROZEN_MS && (await waits.sleep(LOOK_MS))) {
+      applications.giveInput('window')
+      const [seen] = await watcher.wholes(plan)
+      const isNew = ({ absentMs = 0 }: StoredRecord): boolean => absentMs > sinceMs
+      idle = idle.filter((it) => !seen?.logs.ofTopic(it).some(({ records }) => records.some(isNew)))
+    }
+    await instances.recover()
+    for (const store of idle) writers.set(store, name)
+  }
+  const stores = (plan.stores ?? []).map((each) => ({
+    ...each,
+    writer: writers.get(each.name) ?? '',
+  }))
+  return { ...plan, stores }
 }

@@ -4,6 +4,7 @@ import { FEED_WORKLOAD } from '../../plan/application.ts'
 import type { Plan } from '../../plan/plan.ts'
 import { Field } from '../../scenario/field.ts'
 import { isMadeUp } from '../facts/feed.ts'
+import { onlyStep } from '../facts/policy.ts'
 import type { RunWorld } from './application-world.ts'
 import { type Battery, batteryFeeds, standardBattery } from './battery.ts'
 import type { ApplicationRunner } from './runner.ts'
@@ -33,25 +34,38 @@ export function numbered({ firstNumber }: RunWorld, plan: Plan): Plan {
   return { ...plan, workloads }
 }
 
-/** `roundTrips` are those of each application. */
+/** Whether an application, or any, may write a store or a total, while only receivers have proxies. */
+export function hasUnproxiedDatabase(
+  { stores = [], services = [], totals }: Plan,
+  application?: string,
+): boolean {
+  const isOwn = (writer = application): boolean => writer === (application ?? writer)
+  const hasDatabase =
+    totals !== undefined || stores.some((it) => 'stored' in it && isOwn(it.writer))
+  return hasDatabase && services.length === stores.filter((it) => 'receiver' in it).length
+}
+
+/** For the applications as they have shown themselves so far. */
 export function batteryOf(
-  { written, plan }: RunWorld,
+  { written }: RunWorld,
   { applications, policy }: ApplicationRunner,
-  roundTrips: readonly number[],
+  plan: Plan,
 ): Battery {
+  const { stores = [], services = [] } = plan
   const { time, faults } = written?.scenario ?? {}
-  const subjects = applications.runners.map(({ name, services, context: { history } }, at) => ({
-    ...{ name, history, roundTrips: roundTrips[at] ?? 0 },
-    receivers: (plan.services ?? [])
-      .filter(({ env }) => plan.stores?.some((it) => 'receiver' in it && it.receiver === env))
-      .flatMap((it) => (services.called.has(it.name) ? it.name : [])),
+  const receivers = services
+    .filter(({ env }) => stores.some((it) => 'receiver' in it && it.receiver === env))
+    .map(({ name }) => name)
+  const subjects = applications.runners.map(({ name, services: own, context: { history } }) => ({
+    ...{ name, history, roundTrips: own.callsPerInput },
+    receivers: receivers.filter((each) => own.called.has(each)),
+    isUnproxied: hasUnproxiedDatabase(plan, name),
   }))
   // In a file with faults of its own, the time is theirs.
   const ofFile = time === undefined || faults !== undefined ? undefined : new Field(time).ms()
   return standardBattery(subjects, {
     timeMs: written?.options.timeMs ?? ofFile,
-    step: policy.step,
-    hasStores: plan.stores !== undefined,
+    step: onlyStep(policy),
   })
 }
 

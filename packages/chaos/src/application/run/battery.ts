@@ -1,19 +1,20 @@
-// The feeds and steps of the standard battery, chosen by what the applications have been seen to do.
+// The feeds and trials of the standard battery, chosen by what the applications have been seen to do.
 
-import { ERROR_STEPS, type RequestSet } from '../../faults/application/survivable-errors.ts'
+import type { RequestSet } from '../../faults/application/survivable-errors.ts'
 import { type Aim, FEED_WORKLOAD } from '../../plan/application.ts'
 import type { FaultWords, ScenarioFault, ScenarioWorkload } from '../../scenario/scenario.ts'
 import { weakSends } from '../facts/fault-purpose.ts'
 import { isInternalTopic, mainOutput } from '../facts/infer.ts'
+import { BATTERY_STEPS, type BatteryStep, type RunStep } from '../facts/policy.ts'
+import type { Trial } from '../facts/trials.ts'
 import type { ApplicationHistory } from '../tap/application-history.ts'
 import type { TopicPartition } from '../tap/events.ts'
-import { requestAims } from './aim.ts'
+import { aimClause, requestAims } from './aim.ts'
 import { EXPIRY_PROPERTIES } from './expiry.ts'
+import { CALLS_MAX } from './single-inputs.ts'
 
-/** The default of `--time`. What is given beyond it goes to further crashes and to the errors of requests. */
+/** The default of `--time`. What is given beyond it goes to further crashes. */
 const USUAL_TIME_MS = 110_000
-/** `min`: one wait for a window. */
-const SECONDS = { min: 6, records: 30, group: 20 }
 /** A write that no proxy sees cannot be aimed at, so the work is interrupted this often. */
 const BLIND_CRASHES = 12
 /** A crash that is run alone is repeated, since not each one finds what it can. */
@@ -30,42 +31,26 @@ export const BATTERY_PROPERTIES: Readonly<Record<string, string>> = {
   ...EXPIRY_PROPERTIES,
 }
 
-/** The steps, in their order: first what applications most often get wrong. */
-export const BATTERY_STEPS = [
-  'crash-before-first-commit',
-  'crash-before-send',
-  'crash-before-call',
-  'crash-after-commit',
-  'redelivery',
-  'crash-after-send',
-  'crash-after-transaction',
-  'crash-after-call',
-  'crash-during-work',
-  'deployment',
-  'service-outage',
-  'lost-response',
-  'backlog',
-  'more-crashes',
-  'start-errors',
-  'record-errors',
-  'refused-sends',
-  'isolated-leader',
-  'leader-transfer',
-  'broker-crash',
-  'group-errors',
-  'rebalance',
-  'transaction-timeout',
-  'producer-expiry',
-  'cluster-outage',
-  'coordinator-restart',
-] as const
+/** Why the calls to a database are not tried. */
+export const UNPROXIED = {
+  reason: 'no proxy is in front of the database',
+  gap: 'failures of the database, which need --service',
+} as const
 
-/** Faults that act together, and the most seconds that they take. */
-interface Moment {
-  readonly step: (typeof BATTERY_STEPS)[number]
+/** One trial as it is planned: faults that act together, and the most seconds that they take. */
+export interface Moment {
+  readonly step: BatteryStep
+  readonly name: string
+  /** Those that it is a trial of. One that is alone has no name. */
+  readonly applications: readonly (string | undefined)[]
   readonly seconds: number
   readonly faults: readonly ScenarioFault[]
+  /** It lasts until the requests of these sets have got all their errors. */
+  readonly exhausts?: readonly RequestSet[]
 }
+
+/** Why a step does not apply; with the kind of failure that stays untried, if the user could have it tried. */
+type Obstacle = string | { readonly reason: string; readonly gap: string }
 
 /** One application, as it has shown itself without faults. */
 export interface Subject {
@@ -76,20 +61,22 @@ export interface Subject {
   readonly roundTrips?: number
   /** Those of its services that are built-in receivers. */
   readonly receivers?: readonly string[]
+  /** It may write a database that no proxy stands in front of. */
+  readonly isUnproxied?: boolean
 }
 
 /** What the user has said about the battery. */
 export interface BatteryOptions {
   readonly timeMs?: number | undefined
-  readonly step?: string | undefined
-  readonly hasStores?: boolean
+  readonly step?: RunStep | undefined
 }
 
-/** The `faults` and `time` of a scenario. Faults with one time act together; `steps` has their step by that time. */
+/** The moments, and the same as the `faults` and `time` of a scenario, in which each moment has a time of its own. */
 export interface Battery {
+  readonly moments: readonly (Moment & { readonly atMs: number })[]
+  readonly inapplicable: readonly Trial[]
   readonly faults: readonly ScenarioFault[]
   readonly time: number
-  readonly steps: ReadonlyMap<number, string>
 }
 
 /** These feeds, and a default one for each other topic that the application only reads. */
@@ -131,67 +118,90 @@ export function standardBattery(
   options: BatteryOptions = {},
 ): Battery {
   const { step: only } = options
-  const histories = subjects.map(({ history }) => history)
-  const weak = histories.find((each) => weakSends(each).length > 0)
-  const [main] = [weak, ...histories.filter(mainOutput), ...histories].flatMap((it) => it ?? [])
+  const isWeak = subjects.some(({ history }) => weakSends(history).length > 0)
   // With acks below all, the requests show that the isolation of a leader will find something.
   const rank = ({ step }: Moment): number =>
-    weak && step === 'isolated-leader' ? -1 : BATTERY_STEPS.indexOf(step)
-  const all = [
-    ...subjects.flatMap((each) => ownMoments(each, options)),
-    ...(main ? sharedMoments(main, options) : []),
-  ]
-    .filter(({ step, faults }) => faults.length > 0 && (only ?? step) === step)
-    .sort((a, b) => rank(a) - rank(b))
+    isWeak && step === 'isolated-leader' ? -1 : BATTERY_STEPS.indexOf(step)
+  const planned = subjects
+    .flatMap((each) => plannedFor(each, { ...options, isWeak }))
+    .filter(({ step }) => (only ?? step) === step)
+  // What is done to the cluster, or to all applications at once, is a trial of each.
+  const merged = new Map<unknown, Moment>()
+  for (const each of planned.filter((it) => 'faults' in it)) {
+    const isShared = each.faults.every((it) => 'kind' in it && !it.params?.['application'])
+    const key = isShared && subjects[1] ? JSON.stringify([each.step, each.faults]) : each
+    const applications = [...(merged.get(key)?.applications ?? []), ...each.applications]
+    merged.set(key, { ...each, applications })
+  }
+  const all = [...merged.values()].sort((a, b) => rank(a) - rank(b))
   const isRepeated =
-    /^(crash-|redelivery|deployment)/.test(only ?? '') && all.length < BLIND_CRASHES
-  const moments = Array.from({ length: isRepeated ? STEP_REPEATS : 1 }, () => all).flat()
-  const steps = new Map<number, string>()
+    /^(crash-(?!after-call)|redelivery|deployment)/.test(only ?? '') && all.length < BLIND_CRASHES
   let time = 0
-  const faults = moments.flatMap(({ step, seconds, faults }) => {
-    const at = time
-    steps.set(at, step)
-    time += Math.round(1_000 * seconds)
-    return faults.map((fault) => ({ ...fault, at }))
-  })
-  return { faults, time, steps }
+  const moments = Array.from({ length: isRepeated ? STEP_REPEATS : 1 }, () => all)
+    .flat()
+    .map((each) => {
+      const atMs = time
+      time += Math.round(1_000 * each.seconds)
+      return { ...each, atMs }
+    })
+  const faults = moments.flatMap(({ faults, atMs: at }) => faults.map((it) => ({ ...it, at })))
+  return { moments, inapplicable: planned.filter((it) => 'state' in it), faults, time }
 }
 
-function moment(
-  step: Moment['step'],
-  seconds: number,
-  ...faults: readonly (ScenarioFault | false | undefined)[]
-): Moment {
-  return { step, seconds, faults: faults.flatMap((each) => each || []) }
-}
-
-/** For further crashes, and for each of the two sweeps of errors. */
-function extraSeconds({ timeMs = USUAL_TIME_MS }: BatteryOptions): number {
-  return (timeMs - USUAL_TIME_MS) / 1_000 / 3
-}
-
-/** What is done to each application. */
-function ownMoments(subject: Subject, options: BatteryOptions): Moment[] {
-  const { name, history, roundTrips = 0, receivers = [] } = subject
+/** Every step of the battery for one application: its moments, or why it does not apply. */
+function plannedFor(
+  { name: application, history, roundTrips = 0, receivers = [], isUnproxied }: Subject,
+  { timeMs = USUAL_TIME_MS, step: only, isWeak }: BatteryOptions & { readonly isWeak: boolean },
+): (Moment | Trial)[] {
   const output = mainOutput(history)
-  const aims = requestAims(history)
-  const [reads, hasGroup, calls] = [
-    history.reads.length > 0,
-    history.groups.size > 0,
-    roundTrips > 0,
-  ]
+  const [aims, [input], [group]] = [requestAims(history), history.reads, history.groups]
+  const unless = (applies: unknown, obstacle: Obstacle): Obstacle | undefined =>
+    applies ? undefined : obstacle
+  const isReplicated = ({ topic }: TopicPartition): boolean =>
+    history.protocol.replicas.get(topic) !== 1
+  const replicated = [output, input].flatMap((each) => (each && isReplicated(each) ? each : []))
+  const no = {
+    input: unless(input, 'the application reads no topic'),
+    output: unless(output, 'the application sends no record'),
+    group: unless(group, 'the application is in no group'),
+    commit: unless(aims.includes('commit'), 'the application commits no offsets'),
+    transaction: unless(aims.includes('transaction'), 'the application uses no transactions'),
+    call: unless(roundTrips, isUnproxied ? UNPROXIED : 'the application calls no service'),
+    replica: unless(replicated[0], 'its topics have one replica'),
+  }
+  const step = (
+    step: BatteryStep,
+    obstacle: Obstacle | undefined,
+    ...moments: readonly Omit<Moment, 'step' | 'applications'>[]
+  ): (Moment | Trial)[] => {
+    if (obstacle === undefined)
+      return moments.map((each) => ({ ...each, step, applications: [application] }))
+    const why = typeof obstacle === 'string' ? { reason: obstacle } : obstacle
+    return [{ application, step, name: step, state: 'inapplicable', ...why }]
+  }
+  const moment = (
+    name: string,
+    seconds: number,
+    ...faults: readonly (ScenarioFault | false | undefined)[]
+  ): Pick<Moment, 'name' | 'seconds' | 'faults'> => ({
+    ...{ name, seconds, faults: faults.flatMap((each) => each || []) },
+  })
   const own = (kind: string, params: FaultWords['params'] = {}): ScenarioFault => ({
     kind,
-    params: { ...params, ...(name !== undefined && { application: name }) },
+    params: { ...params, ...(application !== undefined && { application }) },
   })
-  const crash = (step: Moment['step'], after: Aim, count: boolean | number): Moment[] =>
-    Array.from({ length: Number(count) }, () => moment(step, 1, { ...own('crash-client'), after }))
-  const atEachCall = (step: Moment['step'], kind: string): Moment[] =>
-    Array.from({ length: roundTrips }, (_, skip) =>
-      moment(step, 1, { ...own(kind, { skip }), for: 500 }),
-    )
-  // Of several applications, those that send nothing are taken to write the stores.
-  const isBlind = options.hasStores === true && !calls && (name === undefined || !output)
+  const crash = (after: Aim, name = `a crash ${aimClause(after)}`): ReturnType<typeof moment> =>
+    moment(name, 1, { ...own('crash-client'), after })
+  const calls = Array.from({ length: Math.min(roundTrips, CALLS_MAX) }, (_, skip) => ({
+    ...{ skip, call: `call ${skip + 1} of ${roundTrips}` },
+  }))
+  const errors = (requests: RequestSet): ScenarioFault => ({
+    kind: 'request-errors',
+    params: { requests },
+  })
+  const leaderOf = ({ topic, partition }: TopicPartition): Pick<FaultWords, 'target'> => ({
+    target: { leaderOf: [topic, partition] },
+  })
   // Longer than the clients with a limited number of retries go on. As when replicas really drop out, the first sends
   // are stored before they fail: an idempotent producer that gives those up must not use their sequence numbers
   // again. For any other, that would only hide that it has given them up.
@@ -200,103 +210,156 @@ function ownMoments(subject: Subject, options: BatteryOptions): Moment[] {
     ...{ kind: 'refusal', target: { calls: { api: 'Produce', topic: output.topic } } },
     ...{ params: { error: 'NOT_ENOUGH_REPLICAS', ...first }, for: 15_000 },
   }
-  const backlog = aims.includes('commit')
-    ? own('expiry', { of: 'offsets' })
-    : { ...own('crash-client'), after: 'backlog' as const }
+  const backlog = no.commit
+    ? { ...own('crash-client'), after: 'backlog' as const }
+    : own('expiry', { of: 'offsets' })
   const storm = { ...own('rebalance-storm', { gapMs: 10_000 }), for: 1_000 }
-  const extra = extraSeconds(options)
+  const isolate = { kind: 'isolate-leader', params: { from: 'peers' } }
+  const extra = (timeMs - USUAL_TIME_MS) / 1_000
+  const place = input ?? output
+  // Only a consumer without a committed offset asks where to begin.
+  const firstCommit = crash('first-commit')
+  const listOffsets = own('request-errors', { api: 'ListOffsets' })
   // Whatever starts the application anew comes while the cluster is calm: a commit that is refused would hide what a
   // crash behind it does.
   return [
-    ...crash('crash-before-first-commit', 'first-commit', hasGroup),
-    ...crash('crash-before-send', 'held-send', output !== undefined),
-    ...crash('crash-before-call', 'held-call', calls),
-    ...crash('crash-after-commit', 'commit', aims.includes('commit')),
-    ...crash('redelivery', 'processing', aims.includes('processing')),
-    ...crash('crash-after-send', 'send', output !== undefined),
-    ...crash('crash-after-transaction', 'transaction', aims.includes('transaction')),
-    ...crash('crash-after-call', 'call', roundTrips),
-    ...crash('crash-during-work', 'work', reads && (isBlind ? BLIND_CRASHES : 1)),
-    moment('deployment', 1, own('deployment')),
-    moment('service-outage', 3, calls && own('cut-service')),
-    // Code that repeats a failed query may be wrong about a failed commit.
-    ...atEachCall('service-outage', 'cut-service').slice(1),
-    ...receivers.map((service) =>
-      moment('service-outage', 1, {
-        ...own('cut-service', { service, status: 503, skip: 0 }),
-        for: 1_000,
-      }),
+    step('crash-before-first-commit', no.group, {
+      ...firstCommit,
+      faults: [...firstCommit.faults, listOffsets],
+    }),
+    step('crash-before-send', no.output, crash('held-send')),
+    step('crash-before-call', no.call, crash('held-call')),
+    step('crash-after-commit', no.commit, crash('commit')),
+    step(
+      'redelivery',
+      no.commit ?? unless(aims.includes('processing'), 'the application commits in transactions'),
+      crash('processing'),
     ),
-    ...atEachCall('lost-response', 'lose-service-response'),
-    moment('backlog', 2, reads && backlog),
-    moment('more-crashes', extra, extra >= 1 && own('crash-client')),
-    moment('refused-sends', 15, refusal),
-    moment('rebalance', 3, own('pause-client', { ms: 2_000 }), hasGroup && storm),
-    moment(
-      'transaction-timeout',
-      2,
-      aims.includes('transaction') && own('expiry', { of: 'transactions' }),
+    step('crash-after-send', no.output, crash('send')),
+    step('crash-after-transaction', no.transaction, crash('transaction')),
+    step(
+      'crash-after-call',
+      no.call,
+      ...calls.map((it) => crash('call', `a crash after ${it.call}`)),
     ),
-  ]
-}
-
-/** What is done once. Where that needs a partition or a group, it is one of this application. */
-function sharedMoments(history: ApplicationHistory, options: BatteryOptions): Moment[] {
-  const output = mainOutput(history)
-  const [[input], [group]] = [history.reads, history.groups]
-  const commits = group !== undefined || history.counts.commits > 0
-  const errors = (requests: RequestSet): ScenarioFault => ({
-    kind: 'request-errors',
-    params: { requests },
-  })
-  // These end when every error has been met, so more time costs only a slow application anything.
-  const sweep = (set: RequestSet, usual: number, ...others: (ScenarioFault | false)[]): Moment => {
-    const seconds = Math.max(SECONDS.min, usual + extraSeconds(options))
-    return moment(ERROR_STEPS[set], seconds, { ...errors(set), for: 1_000 * seconds }, ...others)
-  }
-  // Only a start brings about the requests of a start, and all those of joining a group.
-  const restarts = (step: Moment['step'], count: number): Moment[] =>
-    Array.from({ length: count }, () => moment(step, 1, { kind: 'deployment' }))
-  const leaderOf = ({ topic, partition }: TopicPartition): Pick<FaultWords, 'target'> => ({
-    target: { leaderOf: [topic, partition] },
-  })
-  const isReplicated = ({ topic }: TopicPartition): boolean =>
-    history.protocol.replicas.get(topic) !== 1
-  const isolate = { kind: 'isolate-leader', params: { from: 'peers' } }
-  const place = input ?? output
-  const isIdempotent = history.sends.all.some((each) => each.isIdempotent)
-  return [
-    moment('start-errors', 1, errors('start'), { kind: 'deployment' }),
-    ...restarts('start-errors', options.step === undefined ? 0 : STEP_REPEATS),
-    // Errors of the group wait, since a rebalance would deliver a record again whose send was given up.
-    sweep('records', SECONDS.records),
-    weakSends(history).length > 0
-      ? moment('isolated-leader', 8, { ...isolate, for: '8s' })
-      : moment(
-          'isolated-leader',
-          6,
-          output && isReplicated(output) && { ...isolate, ...leaderOf(output), for: '6s' },
+    roundTrips <= CALLS_MAX
+      ? []
+      : step('crash-after-call', {
+          reason: `the application makes ${roundTrips} calls for one input`,
+          gap: `the calls for an input after the first ${CALLS_MAX}`,
+        }),
+    step(
+      'crash-during-work',
+      no.input,
+      ...Array.from({ length: isUnproxied ? BLIND_CRASHES : 1 }, () => crash('work')),
+    ),
+    step('deployment', undefined, moment('a deployment', 1, own('deployment'))),
+    step(
+      'service-outage',
+      no.call,
+      moment('an outage of its services', 3, own('cut-service')),
+      // Code that repeats a failed query may be wrong about a failed commit.
+      ...calls
+        .slice(1)
+        .map(({ skip, call }) =>
+          moment(`an outage at ${call}`, 1, { ...own('cut-service', { skip }), for: 500 }),
         ),
-    // Producers and consumers each have their own code for a leader that moves while its broker stays.
-    moment(
-      'leader-transfer',
-      2,
-      ...[output, input].map(
-        (each) =>
-          each && isReplicated(each) && { kind: 'transfer-leader', ...leaderOf(each), for: 2_000 },
+      ...receivers.map((service) =>
+        moment(`status 503 from ${service}`, 1, {
+          ...own('cut-service', { service, status: 503, skip: 0 }),
+          for: 1_000,
+        }),
       ),
     ),
-    moment('broker-crash', 4, place && { kind: 'kill', ...leaderOf(place), for: '4s' }),
-    ...(commits ? [sweep('group', SECONDS.group, group !== undefined && errors('join'))] : []),
-    ...restarts('group-errors', options.step === undefined || !commits ? 0 : STEP_REPEATS),
-    moment('producer-expiry', 2, isIdempotent && { kind: 'expiry', params: { of: 'producers' } }),
-    // Clients have their own code for the time in which no broker can be reached.
-    moment('cluster-outage', 3, { kind: 'kill', target: { all: 'brokers' }, for: '3s' }),
-    // The broker comes back without the group, as in a rolling restart, and answers NOT_COORDINATOR.
-    moment(
-      'coordinator-restart',
-      2,
-      group !== undefined && { kind: 'stop', target: { coordinatorOf: { group } }, for: '2s' },
+    step(
+      'lost-response',
+      no.call,
+      ...calls.map(({ skip, call }) =>
+        moment(`a lost response to ${call}`, 1, {
+          ...own('lose-service-response', { skip }),
+          for: 500,
+        }),
+      ),
     ),
-  ]
+    step('backlog', no.input, moment('a backlog after a crash', 2, backlog)),
+    extra < 1
+      ? []
+      : step('more-crashes', undefined, moment('more crashes', extra, own('crash-client'))),
+    step('start-errors', undefined, {
+      ...moment('a start with errors', 1, errors('start'), own('deployment')),
+      // The restarts that the errors of a group need bring the remaining ones about too.
+      exhausts: no.commit || only ? ['start'] : [],
+    }),
+    // Errors of the group wait, since a rebalance would deliver a record again whose send was given up.
+    step('record-errors', undefined, {
+      ...moment('errors of sends and fetches', 1, errors('records')),
+      exhausts: ['records'],
+    }),
+    step('refused-sends', no.output, moment('refused sends', 15, refusal)),
+    step(
+      'isolated-leader',
+      no.output ?? unless(output && isReplicated(output), 'its topics have one replica'),
+      isWeak
+        ? moment('an isolated leader', 8, { ...isolate, for: '8s' })
+        : moment('an isolated leader', 6, output && { ...isolate, ...leaderOf(output), for: '6s' }),
+    ),
+    // Producers and consumers each have their own code for a leader that moves while its broker stays.
+    step(
+      'leader-transfer',
+      no.replica,
+      moment(
+        'a transfer of leaders',
+        2,
+        ...replicated.map((each) => ({ kind: 'transfer-leader', ...leaderOf(each), for: 2_000 })),
+      ),
+    ),
+    step(
+      'broker-crash',
+      no.input && no.output,
+      moment('a crash of a broker', 4, place && { kind: 'kill', ...leaderOf(place), for: '4s' }),
+    ),
+    step('group-errors', no.commit, {
+      ...moment('errors of the group', 1, errors('group'), errors('join')),
+      exhausts: ['group', 'join', 'start'],
+    }),
+    step(
+      'rebalance',
+      undefined,
+      moment('a pause', 3, own('pause-client', { ms: 2_000 }), !no.group && storm),
+    ),
+    step(
+      'transaction-timeout',
+      no.transaction,
+      moment('a transaction that times out', 2, own('expiry', { of: 'transactions' })),
+    ),
+    step(
+      'producer-expiry',
+      no.output ??
+        unless(
+          history.sends.all.some((it) => it.isIdempotent),
+          'no producer is idempotent',
+        ),
+      moment('a producer that expires', 2, { kind: 'expiry', params: { of: 'producers' } }),
+    ),
+    // Clients have their own code for the time in which no broker can be reached.
+    step(
+      'cluster-outage',
+      undefined,
+      moment('an outage of all brokers', 3, {
+        kind: 'kill',
+        target: { all: 'brokers' },
+        for: '3s',
+      }),
+    ),
+    // The broker comes back without the group, as in a rolling restart, and answers NOT_COORDINATOR.
+    step(
+      'coordinator-restart',
+      no.group,
+      moment(
+        'a restart of the coordinator',
+        2,
+        group !== undefined && { kind: 'stop', target: { coordinatorOf: { group } }, for: '2s' },
+      ),
+    ),
+  ].flat()
 }

@@ -1,39 +1,46 @@
-// One run of the applications, in any world: start, run without faults, inject, heal, wait until they have caught up.
+// One run of the applications, in any world: performs the phases that `RunMachine` names, and gathers what there is to
+// judge.
 
 import type { Plan } from '../../plan/plan.ts'
-import type { Scenario, ScenarioFault } from '../../scenario/scenario.ts'
-import { whyBypassed, whyUnconnected } from '../checks/unjudgeable.ts'
+import type { ScenarioFault } from '../../scenario/scenario.ts'
+import { whyUnconnected } from '../checks/unjudgeable.ts'
 import { httpWorkloadsOf } from '../facts/accepted.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { feedsOf } from '../facts/feed.ts'
-import { needsFit } from '../facts/fit.ts'
-import { FILE_STEP, type Policy } from '../facts/policy.ts'
-import { hasCommands, type Stages, stopOrder } from '../facts/stages.ts'
+import { FILE_STEP, isBattery, isQuick, type Policy } from '../facts/policy.ts'
+import { hasCommands, type Stages, stagesOf, stopOrder } from '../facts/stages.ts'
 import type { Judged } from '../report/system-report.ts'
 import { restartAcceptedStalls } from './accepted-stalls.ts'
 import { nameOf } from './application-faults.ts'
 import type { RunWorld } from './application-world.ts'
 import { Applications } from './applications.ts'
-import { awaitOutput, whyNoTraffic } from './baseline.ts'
-import { type Battery, withAbortedRecords } from './battery.ts'
-import { batteryOf, numbered, planWithFeeds, withBattery } from './battery-plan.ts'
-import { outcomesOf, type Scheduled } from './fault-outcomes.ts'
-import { FaultSchedule } from './fault-schedule.ts'
+import { type Battery, UNPROXIED } from './battery.ts'
+import { hasUnproxiedDatabase, numbered, planWithFeeds, withBattery } from './battery-plan.ts'
+import {
+  batteryTrials,
+  fileTrials,
+  outcomesOf,
+  type Scheduled,
+  whyEnded,
+} from './fault-outcomes.ts'
+import { FaultSchedule, patienceOf } from './fault-schedule.ts'
+import { COMMIT_MS, prepareFeeds, runWithoutFaults, SETTLE_MS } from './first-inputs.ts'
+import { injectRemainingErrors } from './remaining-errors.ts'
+import { type Phase, type PhaseEnd, RunMachine } from './run-machine.ts'
 import { ApplicationRunner } from './runner.ts'
+import { type Look, type Occasion, Total } from './total.ts'
 import { commandsWaitEndMs, hasCaughtUp, hasFinding, hasFinished, waitEndMs } from './waiting.ts'
 import { Watcher } from './watcher.ts'
-import { ROUND_TRIPS } from './windows.ts'
 
-/** For the other topics, after the first fetch or send. */
-const SETTLE_MS = 1_000
 /** For the first output, which may follow the commit. */
 const OUTPUT_MS = 3_000
-/** For the first commit of an application with transactions, which shows whether its offsets are in them. */
-const COMMIT_MS = 6_000
 /** For the records that the feeds could not write during the faults. */
 const FEED_MS = 60_000
 /** A command of `expect` is a process, and may query a database. */
 const COMMANDS_EVERY_MS = 3_000
+/** A fault of the battery may be tried three times, and wait for a start or a group each time. */
+const MOMENT_PATIENCES = 4
+const DONE = { type: 'done' } as const
 
 /** Resolves when the applications have been stopped. */
 export function conduct(world: RunWorld, policy: Policy): Promise<readonly Judged[]> {
@@ -42,19 +49,25 @@ export function conduct(world: RunWorld, policy: Policy): Promise<readonly Judge
 
 class Run {
   readonly #world: RunWorld
+  readonly #machine: RunMachine
   readonly #applications: Applications
   /** The first application, which gets the HTTP requests. A simulation has no other. */
   readonly #runner: ApplicationRunner
   readonly #watcher: Watcher
-  /** As the user has written it. */
-  readonly #scenario: Scenario
-  /** Until the battery is chosen, it has the faults of the file. */
+  readonly #totals: readonly Total[]
+  /** Aborts when no further fault can change the verdict. */
+  readonly #decided = new AbortController()
+  /** Until the run without faults is over, it has only the faults of the file. */
   #plan: Plan
-  #battery: Battery | undefined
-  #unjudgeable: readonly string[] | undefined
+  #battery: (Scheduled & Battery) | undefined
+  #file: Scheduled | undefined
+  /** The last faults that have begun, and when they end as planned. */
+  #last: Occasion & { readonly endMs?: number } = { step: undefined, application: undefined }
+  #judged: readonly Judged[] = []
 
   constructor(world: RunWorld, policy: Policy) {
     this.#world = world
+    this.#machine = new RunMachine(policy.steps)
     const { signal, told } = world
     const [first, ...others] = world.applications
     const applications = new Applications(told)
@@ -64,91 +77,62 @@ class Run {
     for (const each of others) new ApplicationRunner(world, { ...each, ...shared })
     this.#watcher = new Watcher(world, this.#runner)
     this.#plan = numbered(world, world.plan)
-    this.#scenario = world.written?.scenario ?? {}
+    const totals = isQuick(policy) ? [] : (world.plan.totals ?? [])
+    this.#totals = totals.map((each, at) => new Total(world, this.#runner, each, at))
   }
 
   async toTheEnd(): Promise<readonly Judged[]> {
-    const [world, runner, applications] = [this.#world, this.#runner, this.#applications]
-    const { requests, policy, context } = runner
-    const { runners } = applications
+    const machine = this.#machine
+    try {
+      while (machine.phase.name !== 'ended') {
+        machine.ended(await this.#perform(machine.phase))
+        this.#world.signal.throwIfAborted()
+      }
+      return this.#judged
+    } finally {
+      await this.#watcher.close()
+    }
+  }
+
+  async #perform(phase: Phase): Promise<PhaseEnd> {
+    if (!('at' in phase)) {
+      if (phase.name === 'start') return await this.#start()
+      if (phase.name === 'observe') return await this.#observe()
+      if (phase.name === 'baseline') return await this.#baseline()
+      return await (phase.name === 'file-faults' ? this.#fileFaults() : this.#heal())
+    }
+    const stuckMs = await this.#atMoment(phase.name, phase.at)
+    if (this.#isDecided()) return { type: 'decided' }
+    return stuckMs === undefined ? DONE : { type: 'stuck', sinceMs: stuckMs }
+  }
+
+  async #start(): Promise<PhaseEnd> {
+    const [world, { requests, policy }] = [this.#world, this.#runner]
+    const { runners } = this.#applications
     await world.prepare?.(runners)
     const hasErrors = this.#plan.faults.some((fault) => nameOf(fault) === 'request-errors')
-    if (hasErrors || (policy.choosesScenario && !policy.isQuick))
+    if (hasErrors || (isBattery(policy) && !isQuick(policy)))
       for (const { faults } of runners) faults.errors.intercept()
-    await applications.start()
+    for (const total of this.#totals) await total.markStart()
+    await this.#applications.start()
     requests.run(httpWorkloadsOf(this.#plan), world.firstNumber).catch(world.failed)
     const isServing = !requests.isUsed || (await requests.awaitAccepted(world.startMs))
-    if (policy.isQuick) return await this.#observe(isServing)
-    const isAtWork = isServing && (await this.#begin())
-    const schedules = await this.#disturb(isAtWork).finally(() => this.#watcher.close())
-    const [unhealthy] = await Promise.all([
-      world.heal(),
-      ...runners.map(({ instances }) => instances.recover()),
-    ])
-    const sinceMs = schedules[0]?.schedule.stuckSinceMs
-    if (isAtWork) applications.note({ type: 'healed', ...(sinceMs !== undefined && { sinceMs }) })
-    if (requests.isUsed) await this.#endRequests(isAtWork && !unhealthy)
-    await context.waits.until(() => applications.isFed, Math.max(FEED_MS, world.catchUpMs ?? 0))
-    const source = world.openLogs(world.signal)
-    const waitedMs = new Map<ApplicationRunner, number>()
-    const look = async (isFinal: boolean): Promise<Stages> => {
-      const logs = await source.read(unhealthy ? [] : applications.topicsOf(this.#plan), isFinal)
-      world.signal.throwIfAborted()
-      return applications.stagesOf(this.#plan, logs, (each) => waitedMs.get(each) ?? world.nowMs)
-    }
-    // An application has all its input only when those before it have stopped: they may send until their last moment.
-    for (const group of stopOrder(runners, ({ context }) => context.history)) {
-      if (waitedMs.size > 0) await context.waits.sleep(SETTLE_MS)
-      if (isAtWork && !unhealthy) await this.#awaitCatchUp(group, () => look(false))
-      for (const each of group) waitedMs.set(each, world.nowMs)
-      await Promise.all(group.map((each) => each.stop()))
-    }
-    const { stages, unrouted } = await look(true)
-    const hasWorked = isAtWork && applications.exit?.isFailure !== true
-    const isFinished = hasWorked && stages.every(hasFinished)
-    const checked = stages.findLast(hasCommands)
-    const commands =
-      hasWorked && checked ? await world.runCommands?.(checked, isFinished) : undefined
-    world.signal.throwIfAborted()
-    const harness = {
-      faults: outcomesOf(schedules, policy.choosesScenario),
-      exit: applications.exit?.text,
-      unjudgeable: this.#unjudgeable ?? whyUnconnected(context.history),
-      inconclusive: [
-        ...(unhealthy ? [unhealthy] : []),
-        ...runners.flatMap(({ feeds }) => feeds.problems),
-        ...requests.problems,
-        ...(commands?.inconclusive ?? []),
-        ...(isAtWork ? unrouted : []),
-      ],
-      unchecked: schedules.flatMap(({ schedule }) => schedule.unchecked),
-      skipsCommands: !isFinished && world.runCommands !== undefined && checked !== undefined,
-    }
-    return stages.map((evidence, at) => ({
-      application: runners[at]?.name,
-      evidence,
-      harness: {
-        ...harness,
-        windows: runners[at]?.windows.tried ?? [],
-        errors: runners[at]?.faults.errors.report ?? [],
-        findings: (evidence === checked && commands?.findings) || [],
-      },
-    }))
+    return isServing ? DONE : { type: 'unjudgeable' }
   }
 
   /** Without faults: feeds the applications until their requests have shown their settings. */
-  async #observe(isServing: boolean): Promise<readonly Judged[]> {
+  async #observe(): Promise<PhaseEnd> {
     const [world, runner, applications] = [this.#world, this.#runner, this.#applications]
     const { waits } = runner.context
     const { runners } = applications
     const hasEnded = (): boolean => applications.exit !== undefined
     const topics = feedsOf(this.#plan).map(({ topic }) => topic)
-    if (isServing && (await applications.awaitTraffic(topics, world.startMs))) {
-      if (runner.policy.choosesScenario) {
+    if (!this.#machine.earlyEnd && (await applications.awaitTraffic(topics, world.startMs))) {
+      if (isBattery(runner.policy)) {
         await waits.until(hasEnded, SETTLE_MS)
         this.#plan = planWithFeeds(this.#world, this.#runner)
       }
-      await this.#prepareWorkloads({ ...this.#plan, faults: [] })
+      await prepareFeeds(world, runner, { ...this.#plan, faults: [] })
       // Many records at once show what only concurrent sends do.
       runner.feeds.burst('window')
       for (const { feeds } of runners) feeds.run().catch(world.failed)
@@ -165,158 +149,227 @@ class Run {
     await Promise.all(runners.map((each) => each.stop()))
     const logs = await world.openLogs(world.signal).read(applications.topicsOf(plan), true)
     const harness = { inconclusive: runners.flatMap(({ feeds }) => feeds.problems) }
-    const { stages } = applications.stagesOf(plan, logs, () => endMs)
-    return stages.map((evidence, at) => ({ application: runners[at]?.name, evidence, harness }))
-  }
-
-  /** Up to the first fault. False if the application never connected, or has ended. */
-  async #begin(): Promise<boolean> {
-    const [runner, plan] = [this.#runner, this.#plan]
-    const topics = feedsOf(plan).map(({ topic }) => topic)
-    const traffic = (): Promise<boolean> =>
-      this.#applications.awaitTraffic(topics, this.#world.startMs)
-    if (!runner.policy.followsApplication) {
-      // Faults keep their times. The workloads wait, so that a consumer which starts at the end misses nothing.
-      const feed = async (): Promise<void> => {
-        if (runner.instances.slots > 0) await traffic()
-        await this.#prepareWorkloads(plan)
-        await runner.feeds.run()
-      }
-      if (topics.length > 0) feed().catch(this.#world.failed)
-      return true
-    }
-    const started = new AbortController()
-    const isAsked = runner.policy.choosesScenario && plan.applications === undefined
-    const hopeless = isAsked ? [whyNoTraffic(runner, this.#world.startMs, started.signal)] : []
-    const hasTraffic = await Promise.race([traffic(), ...hopeless]).finally(() => started.abort())
-    if (hasTraffic !== true) {
-      this.#unjudgeable = hasTraffic || undefined
-      return false
-    }
-    if (runner.policy.choosesScenario) return await this.#chooseScenario()
-    await this.#prepareWorkloads(plan)
-    if (needsFit(plan)) await this.#showOutput()
-    else if (plan.faults.length > 0) await this.#watcher.baseline(plan)
-    return this.#unjudgeable === undefined
-  }
-
-  /** The battery's feeds follow from what the application reads, and its faults from what it does with them. */
-  async #chooseScenario(): Promise<boolean> {
-    const { context, policy, requests } = this.#runner
-    const { history, waits } = context
-    const { runners } = this.#applications
-    const hasEnded = (): boolean => this.#applications.exit !== undefined
-    await waits.until(hasEnded, SETTLE_MS)
-    this.#plan = planWithFeeds(this.#world, this.#runner)
-    await this.#prepareWorkloads(
-      withBattery(this.#world, this.#plan, batteryOf(this.#world, this.#runner, [])),
-    )
-    const before = runners.map(({ services }) => services.calls)
-    const acceptedBefore = history.http.accepted.length
-    if (this.#plan.workloads.length > 0 || needsFit(this.#plan)) await this.#showOutput()
-    const isCommitting = ({ context }: ApplicationRunner): boolean =>
-      context.history.transactionalIds.size > 0 && context.history.counts.commits === 0
-    if (!requests.isUsed)
-      await waits.until(() => hasEnded() || !runners.some(isCommitting), COMMIT_MS)
-    if (hasEnded() || this.#unjudgeable || runners.every((it) => !it.context.history.topics[0]))
-      return false
-    const called = runners.flatMap(({ services }) => [...services.called])
-    this.#unjudgeable = whyBypassed(this.#plan, called)
-    if (this.#unjudgeable) return false
-    const roundTrips = runners.map(({ services, context }, at) => {
-      const inputs = context.history.counts.fetched || history.http.accepted.length - acceptedBefore
-      const calls = services.calls - (before[at] ?? 0)
-      const each = calls < inputs ? ROUND_TRIPS.batch : Math.round(calls / Math.max(1, inputs))
-      return services.hasCalls ? Math.min(ROUND_TRIPS.battery, Math.max(1, each)) : 0
-    })
-    const battery = batteryOf(this.#world, this.#runner, roundTrips)
-    if (battery.faults.length === 0 && policy.step !== FILE_STEP) {
-      this.#unjudgeable = [`the step ${policy.step} does not apply to this application`]
-      return false
-    }
-    this.#battery = battery
-    if (!policy.hasFile || this.#scenario.workloads === undefined)
-      this.#plan = { ...this.#plan, workloads: withAbortedRecords(history, this.#plan.workloads) }
-    await this.#prepareWorkloads(withBattery(this.#world, this.#plan, battery))
-    return true
-  }
-
-  /** The run without faults. */
-  async #showOutput(): Promise<void> {
-    const [runner, watcher, plan] = [this.#runner, this.#watcher, this.#plan]
-    const isFitted = needsFit(plan)
-    if (isFitted) {
-      this.#applications.note({ type: 'baseline' })
-      await watcher.feedFirst()
-    } else await watcher.baseline(plan)
-    if (watcher.hasFinding) return
-    const shown = await awaitOutput(runner, watcher, plan, this.#world.startMs)
-    this.#plan = shown.plan
-    // An exit says more.
-    if (this.#applications.exit === undefined) this.#unjudgeable = shown.unjudgeable
-    if (isFitted) this.#applications.note({ type: 'faults' })
-  }
-
-  /** Each kind of workload gets its records here; `#disturb` runs and ends them. */
-  async #prepareWorkloads(plan: Plan): Promise<void> {
-    const sources = feedsOf(plan).map(async (feed) => ({
-      feed,
-      make: await this.#world.feedMaker?.(feed),
+    const { stages } = stagesOf(applications.wholesOf(plan, logs, () => endMs))
+    this.#judged = stages.map((evidence, at) => ({
+      application: runners[at]?.name,
+      evidence,
+      harness,
     }))
-    this.#applications.prepareFeeds(await Promise.all(sources), plan.faults)
+    return DONE
   }
 
-  /** Resolves when the workloads and the faults have ended: those of the battery, and then those of the file. */
-  async #disturb(isAtWork: boolean): Promise<readonly Scheduled[]> {
-    const [world, watcher, battery] = [this.#world, this.#watcher, this.#battery]
-    const { faults, policy, context } = this.#runner
-    const applications = this.#applications
-    const scheduled = (plan: Plan, entries: readonly ScenarioFault[] = []): Scheduled => ({
-      ...{ plan, entries, schedule: new FaultSchedule(this.#runner, plan, world) },
-    })
-    const first =
-      battery && scheduled(withBattery(this.#world, this.#plan, battery), battery.faults)
-    const isAsked = (policy.step ?? FILE_STEP) === FILE_STEP
-    const hasOwn = !policy.choosesScenario || (first && this.#scenario.faults?.[0] && isAsked)
-    const own = hasOwn ? scheduled(this.#plan, this.#scenario.faults) : undefined
-    const all = [first, own].flatMap((each) => each ?? [])
-    const plan = { ...this.#plan, faults: all.flatMap((each) => each.plan.faults) }
+  /** Up to the first fault. */
+  async #baseline(): Promise<PhaseEnd> {
+    const [world, runner, watcher] = [this.#world, this.#runner, this.#watcher]
+    const { policy, context } = runner
+    const shown = await runWithoutFaults(
+      { world, runner, watcher, totals: this.#totals },
+      this.#plan,
+    )
+    const { plan, battery, end } = shown
     this.#plan = plan
-    const troubleMs = all.reduce((sum, each) => sum + each.plan.troubleMs, 0)
-    const isDecided = (): boolean =>
-      applications.exit !== undefined ||
-      watcher.hasFinding ||
-      (watcher.suspectsLoss && outcomesOf(all, false).every(({ fired }) => fired > 0))
-    const endMs = world.nowMs + (isAtWork ? troubleMs : 0)
-    world.signal.throwIfAborted()
-    if (!policy.followsApplication) {
-      // A fault that names no moment acts before healing, aimed or not.
-      world.later(troubleMs - 1, () => faults.close())
-      own?.schedule.begin()
-      await context.waits.sleep(troubleMs)
-    } else if (isAtWork && !isDecided()) {
-      for (const runner of applications.runners) {
-        runner.feeds.run(policy.choosesScenario, troubleMs).catch(world.failed)
-        if (plan.accept !== undefined) restartAcceptedStalls(runner, plan).catch(world.failed)
-      }
-      // The watcher would miss the records of new partitions.
-      if (plan.faults.every((fault) => nameOf(fault) !== 'add-partitions'))
-        watcher.watch(plan).catch(world.failed)
-      first?.schedule.beginInTurn(battery?.steps)
-      await first?.schedule.awaitOverdue(world.startMs, isDecided)
-      if (own !== undefined && !isDecided() && first?.schedule.stuckSinceMs === undefined) {
-        if (first !== undefined) applications.note({ type: 'step' })
-        own.schedule.begin()
-        await context.waits.until(isDecided, own.plan.troubleMs)
-        await own.schedule.awaitOverdue(world.startMs, isDecided)
-      }
+    const scheduled = (own: Plan, entries: readonly ScenarioFault[] = []): Scheduled => ({
+      ...{ plan: own, entries, schedule: new FaultSchedule(runner, own, world) },
+    })
+    if (policy.steps.includes(FILE_STEP))
+      this.#file = scheduled(plan, world.written?.scenario.faults)
+    if (end !== undefined) return end
+    this.#battery = battery && {
+      ...battery,
+      ...scheduled(withBattery(world, plan, battery), battery.faults),
     }
-    world.signal.throwIfAborted()
-    for (const { feeds } of applications.runners) feeds.end()
+    this.#plan = { ...plan, faults: this.#schedules.flatMap((each) => each.plan.faults) }
+    if (!policy.followsApplication) return DONE
+    if (this.#isDecided()) return { type: 'decided' }
+    const troubleMs = this.#schedules.reduce((sum, each) => sum + each.plan.troubleMs, 0)
+    for (const each of this.#applications.runners) {
+      each.feeds.run(isBattery(policy), battery ? Infinity : troubleMs).catch(world.failed)
+      if (plan.accept !== undefined) restartAcceptedStalls(each, plan).catch(world.failed)
+    }
+    // The watcher would miss the records of new partitions.
+    if (this.#plan.faults.every((fault) => nameOf(fault) !== 'add-partitions'))
+      watcher.watch(this.#plan).catch(world.failed)
+    void context.waits.until(() => this.#isDecided()).then(() => this.#decided.abort())
+    return { ...DONE, moments: battery?.moments.length ?? 0 }
+  }
+
+  get #schedules(): readonly Scheduled[] {
+    return [this.#battery, this.#file].flatMap((each) => each ?? [])
+  }
+
+  get #hasWrongTotal(): boolean {
+    const isWrong = ({ mismatches }: Total): boolean =>
+      mismatches.some((it) => it.type !== 'unknown')
+    return !this.#plan.accept?.includes('total-wrong') && this.#totals.some(isWrong)
+  }
+
+  #isDecided(): boolean {
+    const { hasFinding, suspectsLoss } = this.#watcher
+    // The battery is not cut short for a suspicion: its later trials would stay open.
+    const hasTried = (): boolean =>
+      !this.#battery?.moments[0] &&
+      outcomesOf(this.#schedules, false).every(({ fired }) => fired > 0)
+    return (
+      this.#applications.exit !== undefined ||
+      hasFinding ||
+      this.#hasWrongTotal ||
+      (suspectsLoss && hasTried())
+    )
+  }
+
+  /** One phase of one moment of the battery. Resolves to the time of the last fault, if an application is stuck. */
+  async #atMoment(phase: 'try' | 'recover' | 'compare', at: number): Promise<number | undefined> {
+    const [battery, { waits, world }] = [this.#battery, this.#runner.context]
+    const moment = battery?.moments[at]
+    if (battery === undefined || moment === undefined) return undefined
+    const { step, atMs, seconds, applications, exhausts = [] } = moment
+    const { signal } = this.#decided
+    if (phase === 'recover')
+      return await battery.schedule.recoverFrom(atMs, 1_000 * seconds, signal)
+    if (phase === 'compare')
+      return void (await this.#compareTotals(() => this.#watcher.wholes(this.#plan)))
+    if (step !== this.#last.step) this.#applications.note({ type: 'step', name: step })
+    this.#last = { step, application: applications[1] ? undefined : applications[0] }
+    const [startMs, patienceMs] = [world.nowMs, patienceOf(this.#plan)]
+    const performing = battery.schedule.performAt(atMs, 1_000 * seconds, signal)
+    const isPerformed = await waits.event<true>(
+      (done) => void performing.then(() => done(true), this.#world.failed),
+      2_000 * seconds + MOMENT_PATIENCES * patienceMs,
+      signal,
+    )
+    if (!isPerformed) return startMs
+    const stuck = this.#applications.runners
+      .filter(({ name }) => exhausts.length > 0 && applications.includes(name))
+      .map((runner) => injectRemainingErrors(runner, exhausts, patienceMs, signal))
+    return (await Promise.all(stuck)).find((each) => each !== undefined)
+  }
+
+  async #compareTotals(look: Look, isFinal = false): Promise<void> {
+    await Promise.all(
+      this.#totals.map((it) => it.compare(look, this.#plan, { ...this.#last, isFinal })),
+    )
+  }
+
+  async #fileFaults(): Promise<PhaseEnd> {
+    const [world, { faults, policy, context }] = [this.#world, this.#runner]
+    if (this.#file === undefined) return DONE
+    const { schedule, plan } = this.#file
+    const step = isBattery(policy) ? FILE_STEP : undefined
+    this.#last = { step, application: undefined, endMs: world.nowMs + plan.troubleMs }
+    if (step !== undefined) this.#applications.note({ type: 'step' })
+    // A fault that names no moment acts before healing, aimed or not.
+    if (!policy.followsApplication) world.later(plan.troubleMs - 1, () => faults.close())
+    schedule.begin()
+    await context.waits.sleep(plan.troubleMs, this.#decided.signal)
+    if (policy.followsApplication)
+      await schedule.awaitOverdue(world.startMs, () => this.#isDecided())
+    return this.#isDecided() && policy.followsApplication ? { type: 'decided' } : DONE
+  }
+
+  /** Ends the faults, waits until the applications have caught up, and stops them. */
+  async #heal(): Promise<PhaseEnd> {
+    const [world, applications] = [this.#world, this.#applications]
+    const { requests, context } = this.#runner
+    const { runners } = applications
+    const { earlyEnd } = this.#machine
+    const isAtWork = earlyEnd?.type !== 'unjudgeable'
+    for (const { feeds } of runners) feeds.end()
     // What an application lost just before it finished shows only when the fault has had its effect.
-    const restMs = applications.exit?.isFailure === false ? endMs - world.nowMs : 0
-    await Promise.all(all.map(({ schedule }) => schedule.end(restMs)))
-    return all
+    const restMs =
+      applications.exit?.isFailure === false ? (this.#last.endMs ?? 0) - world.nowMs : 0
+    await Promise.all(this.#schedules.map(({ schedule }) => schedule.end(restMs)))
+    await this.#watcher.close()
+    const [unhealthy] = await Promise.all([
+      world.heal(),
+      ...runners.map(({ instances }) => instances.recover()),
+    ])
+    if (isAtWork)
+      applications.note({
+        type: 'healed',
+        ...(earlyEnd?.type === 'stuck' && { sinceMs: earlyEnd.sinceMs }),
+      })
+    const isAwaited = (): boolean => isAtWork && !unhealthy && !this.#hasWrongTotal
+    if (requests.isUsed) await this.#endRequests(isAwaited())
+    await context.waits.until(() => applications.isFed, Math.max(FEED_MS, world.catchUpMs ?? 0))
+    const source = world.openLogs(world.signal)
+    const waitedMs = new Map<ApplicationRunner, number>()
+    const look = async (isFinal: boolean): Promise<readonly ApplicationEvidence[]> => {
+      const logs = await source.read(unhealthy ? [] : applications.topicsOf(this.#plan), isFinal)
+      world.signal.throwIfAborted()
+      return applications.wholesOf(this.#plan, logs, (each) => waitedMs.get(each) ?? world.nowMs)
+    }
+    const isCompared = (): boolean =>
+      isAwaited() &&
+      !this.#watcher.hasFinding &&
+      earlyEnd?.type !== 'stuck' &&
+      !applications.exit?.isFailure
+    if (isCompared()) await this.#compareTotals(() => look(false))
+    // An application has all its input only when those before it have stopped: they may send until their last moment.
+    for (const group of stopOrder(runners, ({ context }) => context.history)) {
+      if (waitedMs.size > 0) await context.waits.sleep(SETTLE_MS)
+      if (isAwaited()) await this.#awaitCatchUp(group, async () => stagesOf(await look(false)))
+      for (const each of group) waitedMs.set(each, world.nowMs)
+      await Promise.all(group.map((each) => each.stop()))
+    }
+    const wholes = await look(true)
+    if (isCompared()) await this.#compareTotals(async () => wholes, true)
+    await this.#gather(stagesOf(wholes), unhealthy)
+    return DONE
+  }
+
+  async #gather({ stages, unrouted }: Stages, unhealthy: string | undefined): Promise<void> {
+    const [world, applications, battery] = [this.#world, this.#applications, this.#battery]
+    const { requests, policy, context } = this.#runner
+    const { runners, exit } = applications
+    const { earlyEnd } = this.#machine
+    const isAtWork = earlyEnd?.type !== 'unjudgeable'
+    const hasWorked = isAtWork && exit?.isFailure !== true
+    const isFinished = hasWorked && stages.every(hasFinished)
+    const checked = stages.findLast(hasCommands)
+    const commands =
+      hasWorked && checked ? await world.runCommands?.(checked, isFinished) : undefined
+    const ended = whyEnded(earlyEnd, exit?.text)
+    const ofFile = [
+      ...fileTrials(outcomesOf(this.#file ? [this.#file] : [], false), ended),
+      ...(!isBattery(policy) && hasUnproxiedDatabase(this.#plan)
+        ? [{ step: FILE_STEP, name: 'cut-service', state: 'inapplicable', ...UNPROXIED } as const]
+        : []),
+    ]
+    const harness = {
+      faults: outcomesOf(this.#schedules, isBattery(policy)),
+      unjudgeable: (!isAtWork && earlyEnd.reasons) || whyUnconnected(context.history, policy),
+      inconclusive: [
+        ...(unhealthy ? [unhealthy] : []),
+        ...runners.flatMap(({ feeds }) => feeds.problems),
+        ...requests.problems,
+        ...(commands?.inconclusive ?? []),
+        ...(isAtWork ? unrouted : []),
+      ],
+      measures: this.#totals.flatMap(({ text }) => text ?? []),
+      isCutShort: earlyEnd?.type === 'decided',
+      skipsCommands: !isFinished && world.runCommands !== undefined && checked !== undefined,
+    }
+    // A total that is wrong after a fault of the cluster is put down to the last application on the way.
+    const last = stopOrder(runners, (each) => each.context.history)
+      .flat()
+      .at(-1)?.name
+    const mismatches = this.#totals.flatMap((each) => each.mismatches)
+    this.#judged = runners.flatMap((runner, at) => {
+      const [evidence, application] = [stages[at], runner.name]
+      const own = {
+        windows: runner.windows.tried,
+        errors: runner.faults.errors.report,
+        trials: [
+          ...(battery ? batteryTrials(battery, battery.schedule, runner, ended) : []),
+          ...ofFile,
+        ],
+        totals: mismatches.filter(
+          (it) => ((it.type === 'lost' && it.application) || last) === application,
+        ),
+        findings: (evidence === checked && commands?.findings) || [],
+      }
+      return evidence ? { application, evidence, harness: { ...harness, ...own } } : []
+    })
   }
 
   /** The requests go on until the application has shown that it serves again. */

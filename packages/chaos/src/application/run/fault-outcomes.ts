@@ -1,9 +1,16 @@
-// What became of the faults of a run, under the names that its report gives them.
+// What became of the faults of a run, under the names that its report gives them, and of its trials.
 
 import type { Plan } from '../../plan/plan.ts'
 import type { ScenarioFault } from '../../scenario/scenario.ts'
 import type { FaultOutcome } from '../checks/finding.ts'
+import { isDeadLetter } from '../facts/compare.ts'
+import { FILE_STEP } from '../facts/policy.ts'
+import { seconds } from '../facts/story.ts'
+import type { Trial, TrialState } from '../facts/trials.ts'
+import type { Battery } from './battery.ts'
 import type { FaultSchedule } from './fault-schedule.ts'
+import type { EarlyEnd } from './run-machine.ts'
+import type { ApplicationRunner } from './runner.ts'
 
 /** Faults as they were written, and as they are run. */
 export interface Scheduled {
@@ -31,6 +38,69 @@ export function outcomesOf(all: readonly Scheduled[], mergesRepeats: boolean): F
     })
   }
   return kept
+}
+
+/** Why a fault that has not fired is open, if the run has ended before its turn. */
+export function whyEnded(end: EarlyEnd | undefined, exit: string | undefined): string {
+  if (end?.type === 'stuck')
+    return `: the application took too long to resume after the fault at ${seconds(end.sinceMs)}; a file with a longer heal.within gives it more time; -v shows its output`
+  return exit === undefined ? '' : `: the application ${exit}`
+}
+
+function stateOf(
+  { fired, error, ineffective }: Omit<FaultOutcome, 'name'>,
+  ended: string,
+): TrialState {
+  if (fired === 0) return { state: 'open', reason: `never fired${error ? `: ${error}` : ended}` }
+  return ineffective
+    ? { state: 'open', reason: `showed nothing: ${ineffective}` }
+    : { state: 'done' }
+}
+
+/** A file owes each fault that it lists. */
+export function fileTrials(faults: readonly FaultOutcome[], ended: string): Trial[] {
+  return faults.map((each) => ({ step: FILE_STEP, name: each.name, ...stateOf(each, ended) }))
+}
+
+/** Those of one application. The battery leaves out only what the application or the system does not allow. */
+export function batteryTrials(
+  { moments, inapplicable, faults }: Battery,
+  schedule: FaultSchedule,
+  { name: application, context: { history }, faults: { errors } }: ApplicationRunner,
+  ended: string,
+): Trial[] {
+  const stateOfEntry = (fault: ScenarioFault, entry: number): TrialState => {
+    const tally = schedule.tallyOf(entry)
+    const reason = tally.error ?? ''
+    if (schedule.impossible.has(entry) && tally.fired === 0)
+      return { state: 'inapplicable', reason, gap: `${entryName(fault)}, since ${reason}` }
+    const isAtCommit = fault.after === 'commit' || fault.after === 'processing'
+    return isAtCommit && history.counts.commits === 0 && ended === ''
+      ? { state: 'inapplicable', reason: 'the application commits no offsets' }
+      : stateOf(tally, ended)
+  }
+  const tried = moments.flatMap(({ step, name, atMs, applications }): Trial[] => {
+    // Each error of a request is a trial of its own.
+    const states = faults.flatMap((fault, entry) =>
+      fault.at === atMs && 'kind' in fault && fault.kind !== 'request-errors'
+        ? stateOfEntry(fault, entry)
+        : [],
+    )
+    const state = ['open', 'inapplicable', 'done'].flatMap((it) =>
+      states.filter((each) => each.state === it),
+    )[0]
+    return state && applications.includes(application) ? [{ step, name, ...state }] : []
+  })
+  // The trials of a producer are chosen by its first output, which may have come too late.
+  const hasSent = history.sends.all.some(({ topic }) => !isDeadLetter(topic))
+  const late = 'never fired: the first send came after the faults had been chosen'
+  const left = inapplicable
+    .filter((each) => each.application === application)
+    .map(
+      (each): Trial =>
+        hasSent && each.step === 'refused-sends' ? { ...each, state: 'open', reason: late } : each,
+    )
+  return [...tried, ...errors.trials, ...left].map((each) => ({ ...each, application }))
 }
 
 function entryName(fault: ScenarioFault): string {

@@ -63,10 +63,15 @@ export function entryOf(id: string): number {
   return Number.parseInt(id.slice(1), 10) - 1
 }
 
+/** How long an application may make no progress after a fault. The verdict on a stuck one takes this long anyway. */
+export function patienceOf({ healing }: Plan): number {
+  return Math.max(REJOIN_MS, healing.withinMs)
+}
+
 /** The faults of one run. */
 export class FaultSchedule {
-  /** When the last fault ended, if no further one was begun because the application was stuck. */
-  stuckSinceMs: number | undefined
+  /** The entries that this system or this application does not allow. */
+  readonly impossible: Set<number> = new Set()
   readonly #runner: ApplicationRunner
   readonly #plan: Plan
   readonly #world: FaultWorld
@@ -97,8 +102,10 @@ export class FaultSchedule {
   /** Whether the world cannot perform the fault, whose tally then has the cause. */
   #leavesOut(fault: PlannedFault): boolean {
     const why = this.#runner.faults.whyImpossible(fault)
-    if (why !== undefined) this.tallyOf(entryOf(fault.id)).error = why
-    return why !== undefined
+    if (why === undefined) return false
+    this.tallyOf(entryOf(fault.id)).error = why
+    this.impossible.add(entryOf(fault.id))
+    return true
   }
 
   /** Begins each fault when it is due. */
@@ -120,55 +127,46 @@ export class FaultSchedule {
     })
   }
 
+  /** Instead of `begin`: performs the faults that have this time, once the applications are at work. */
+  async performAt(atMs: number, gapMs: number, signal: AbortSignal): Promise<void> {
+    const { context, applications } = this.#runner
+    await context.waits.until(() => applications.isAtWork, START_MS, signal)
+    if (signal.aborted) return
+    const own = this.#faultsAt(atMs)
+    const searched = own.filter((fault) => fault.after === undefined)
+    const acting = [...own.map((fault) => this.#perform(fault)), this.#search(searched, gapMs)]
+    this.#tasks.push(...acting)
+    await Promise.all(acting)
+    for (const { recovery } of applications.runners) recovery.disturbed()
+  }
+
   /**
-   * Instead of `begin`: faults with the same time act together, when the applications have got over the earlier ones.
-   * `steps` names them by that time.
+   * Waits until the applications have got over the faults of this time. Resolves to the time of the last fault if one
+   * of them has not resumed.
    */
-  beginInTurn(steps: ReadonlyMap<number, string> = new Map()): void {
+  async recoverFrom(atMs: number, gapMs: number, signal: AbortSignal): Promise<number | undefined> {
     const { context, applications } = this.#runner
     const { runners } = applications
-    const { faults, troubleMs } = this.#plan
-    const { signal } = this.#closed
-    const timeOf = ({ when }: PlannedFault): number => ('atMs' in when ? when.atMs : 0)
+    const patienceMs = patienceOf(this.#plan)
+    const stuck = await Promise.all(runners.map((it) => it.recovery.stuckSince(signal, patienceMs)))
+    const sinceMs = stuck.find((each) => each !== undefined)
+    if (sinceMs !== undefined || signal.aborted) return sinceMs
+    const own = this.#faultsAt(atMs)
     const kindOf = (fault: PlannedFault): string => `${fault.kind} ${fault.params['application']}`
-    const times = [...new Set(faults.map(timeOf))]
-    // The verdict on a consumer that is stuck takes this long anyway.
-    const patienceMs = Math.max(REJOIN_MS, this.#plan.healing.withinMs)
+    for (const fault of own.filter(isApplicationFault))
+      if (this.#plan.faults.findLast((each) => kindOf(each) === kindOf(fault)) === fault)
+        await this.#repeatIfUnmet(fault, gapMs)
+    // Without `expect`, only records that have met no fault tell a loss from a filter.
+    if (own.some(({ after }) => after !== undefined) && !this.#plan.expect && !this.#plan.totals)
+      await context.waits.sleep(CALM_MS, signal)
+    // A further fault would put off the answer to whether a record is lost, and blur its cause.
     const isDecidable = (): boolean => !runners.some(({ isRecovering }) => isRecovering)
-    const run = async (): Promise<void> => {
-      for (const [at, atMs] of times.entries()) {
-        await context.waits.until(() => applications.isAtWork, START_MS, signal)
-        if (signal.aborted) return
-        const name = steps.get(atMs)
-        if (name !== undefined && name !== steps.get(times[at - 1] ?? -1))
-          applications.note({ type: 'step', name })
-        const own = faults.filter((fault) => timeOf(fault) === atMs)
-        const gapMs = (times[at + 1] ?? troubleMs) - atMs
-        const searched = own.filter((fault) => fault.after === undefined)
-        const acting = [...own.map((fault) => this.#perform(fault)), this.#search(searched, gapMs)]
-        // A fault may wait for requests without any event, and the search may be stretched.
-        await this.#expecting(2 * (gapMs + REJOIN_MS), Promise.all(acting))
-        for (const { recovery } of runners) recovery.disturbed()
-        // After the last one, the applications are waited for without further errors.
-        if (at + 1 < times.length) {
-          const stuck = Promise.all(
-            runners.map(({ recovery }) => recovery.stuckSince(signal, patienceMs)),
-          )
-          this.stuckSinceMs = (await this.#expecting(Infinity, stuck)).find(
-            (it) => it !== undefined,
-          )
-        }
-        if (this.stuckSinceMs !== undefined || signal.aborted) return
-        for (const fault of own.filter(isApplicationFault))
-          if (faults.findLast((each) => kindOf(each) === kindOf(fault)) === fault)
-            await this.#repeatIfUnmet(fault, gapMs)
-        if (own.some(({ after }) => after !== undefined)) await context.waits.sleep(CALM_MS, signal)
-        // A further fault would put off the answer to whether a record is lost, and blur its cause.
-        const decisionMs = patienceMs + START_MS
-        await this.#expecting(decisionMs, context.waits.until(isDecidable, decisionMs, signal))
-      }
-    }
-    this.#tasks.push(this.#whileOverdue(run()))
+    await context.waits.until(isDecidable, patienceMs + START_MS, signal)
+    return undefined
+  }
+
+  #faultsAt(atMs: number): readonly PlannedFault[] {
+    return this.#plan.faults.filter(({ when }) => 'atMs' in when && when.atMs === atMs)
   }
 
   /** Waits for the faults that a slow application or machine has delayed. A start may take `startMs`. */
@@ -180,10 +178,7 @@ export class FaultSchedule {
     const isOverdue = (): boolean =>
       this.#overdue > 0 || this.#triggers.isWaiting || world.nowMs < this.#lastEndMs
     const isOver = (): boolean => isDecided() || !isOverdue()
-    // Faults that take turns all wait for one that is late.
-    const turns = this.#runner.policy.choosesScenario ? this.#plan.faults.length : 0
-    const plannedMs = turns > 0 ? this.#plan.troubleMs + turns * OVERDUE_MS.each : 0
-    const endMs = world.nowMs + OVERDUE_MS.all + plannedMs
+    const endMs = world.nowMs + OVERDUE_MS.all
     while (!isOver() && world.nowMs < endMs) {
       const state = stateOf()
       const silenceMs = applications.isAtWork ? OVERDUE_MS.each : startMs
@@ -193,15 +188,6 @@ export class FaultSchedule {
       )
       if (!(await waits.until(() => isOver() || stateOf() !== state, ms))) return
     }
-  }
-
-  /** The faults of the plan that are left out, each with the cause. */
-  get unchecked(): readonly string[] {
-    const lines = this.#plan.faults.flatMap((fault) => {
-      const why = this.#runner.faults.whyImpossible(fault)
-      return why === undefined ? [] : `${nameOf(fault)}, since ${why}`
-    })
-    return [...new Set(lines)]
   }
 
   tallyOf(entry: number): Tally {

@@ -15,6 +15,7 @@ const TICK_MS = 20
 const QUEUED_MAX = 10_000
 /** A burst is the records of some seconds, so that it suits the speed which the scenario expects. */
 const BURSTS = {
+  single: { seconds: 0, min: 1, max: 1 },
   baseline: { seconds: 7, min: 5, max: 20 },
   window: { seconds: 5, min: 3, max: 20 },
   backlog: { seconds: 20, min: 5, max: 2_000 },
@@ -22,9 +23,11 @@ const BURSTS = {
 /** The share of a feed with `count` that the run without faults may use. */
 const BASELINE_SHARE = 0.25
 /** In seconds of input: longer than the usual interval of automatic commits, and than a backlog. */
-const LAG_SECONDS = { usual: 6, paced: 22, working: 2 }
+const LAG_SECONDS = { usual: 6, paced: 22, working: 2, busy: 1 }
 /** Whoever has finished a record within this time, which may include a start, is not waiting for a full batch. */
 const WORKING_MS = 15_000
+/** Whoever has finished one within this time is still at the next ones. */
+const BUSY_MS = 2_500
 
 /** A record of a feed, perhaps encoded. */
 export interface MadeRecord extends Pick<FeedRecord, 'headers' | 'kind'> {
@@ -50,6 +53,8 @@ export interface FedPartition {
 
 interface FeedState extends FeedSource {
   made: number
+  /** The steps that its rate has made due. */
+  byRate: number
   /** The steps that bursts have added to those of its rate. */
   extra: number
 }
@@ -102,6 +107,11 @@ export class Feeds {
     return [...this.#writers.values()].some(({ place }) => this.#isHeldBack(place))
   }
 
+  /** Records are on their way to a broker. */
+  get isWriting(): boolean {
+    return [...this.#writers.values()].some((it) => it.records[0] && !this.#isHeldBack(it.place))
+  }
+
   /** A feed with `count` would only end sooner. */
   get canBurst(): boolean {
     return this.#states.some(({ feed }) => feed.count === undefined)
@@ -113,12 +123,19 @@ export class Feeds {
   }
 
   get partitions(): readonly FedPartition[] {
+    return this.progressOf([...this.#writers.values()])
+  }
+
+  /** How far the application has come with partitions that have these ends. */
+  protected progressOf(
+    ends: readonly { readonly place: TopicPartition; readonly endOffset: number }[],
+  ): readonly FedPartition[] {
     const { history } = this.#context
     // Another topic may be a table, which is read without commits.
     const committed = new Set(
       history.reads.flatMap((it) => (it.commits.length > 0 ? it.topic : [])),
     )
-    return [...this.#writers.values()].flatMap(({ place, endOffset }) => {
+    return ends.flatMap(({ place, endOffset }) => {
       const reads = history.readsOf(place)
       if (reads === undefined) return []
       // Real programs commit every 30 s or more, so their output counts too.
@@ -133,9 +150,14 @@ export class Feeds {
     })
   }
 
-  #lagsBy(seconds: number): boolean {
-    const lag = this.partitions.reduce((sum, { endOffset, done }) => sum + endOffset - done, 0)
-    const allowed = this.#states.map(({ feed }) => feed.rate * seconds + sizeOf(feed, 'window'))
+  #lagsBy(seconds: number, allowsBurst = true): boolean {
+    const lag = this.progressOf([...this.#writers.values()]).reduce(
+      (sum, { endOffset, done }) => sum + endOffset - done,
+      0,
+    )
+    const allowed = this.#states.map(
+      ({ feed }) => feed.rate * seconds + (allowsBurst ? sizeOf(feed, 'window') : 1),
+    )
     return lag > allowed.reduce((sum, each) => sum + each, 0)
   }
 
@@ -154,6 +176,7 @@ export class Feeds {
   prepare(sources: readonly FeedSource[], holdsBack: boolean): void {
     this.#states = sources.map((source, at) => ({
       made: 0,
+      byRate: 0,
       extra: 0,
       ...this.#states[at],
       ...source,
@@ -181,7 +204,9 @@ export class Feeds {
       // Each step waits for a slow application to work off its lag, so that is kept short.
       const isWorking = atMs - progress.atMs < WORKING_MS && partitions.some((it) => it.hasOutput)
       const seconds = isWorking ? LAG_SECONDS.working : LAG_SECONDS.paced
-      const isWaiting = (atMs >= stretchedMs && this.isBehind) || (isPaced && this.#lagsBy(seconds))
+      const isBusy = atMs - progress.atMs < BUSY_MS && this.#lagsBy(LAG_SECONDS.busy, false)
+      const isWaiting =
+        (atMs >= stretchedMs && this.isBehind) || (isPaced && (isBusy || this.#lagsBy(seconds)))
       if (isWaiting || this.#pauses > 0) this.#startMs += world.nowMs - atMs
     }
   }
@@ -195,9 +220,28 @@ export class Feeds {
   /** Writes some records of each feed at once; returns how many. */
   burst(purpose: keyof typeof BURSTS): number {
     if (this.#isEnded) return 0
+    let count = this.#burst(purpose)
+    // A record for the partition that is kept empty gives the application no work.
+    while (
+      purpose === 'single' &&
+      this.#holdsBack &&
+      !this.isWriting &&
+      count > 0 &&
+      count < BURSTS.window.max
+    )
+      count += this.#burst(purpose) || BURSTS.window.max
+    return count
+  }
+
+  #burst(purpose: keyof typeof BURSTS): number {
     const sizes = this.#states.map((state) => {
       const { count } = state.feed
-      const most = purpose === 'baseline' ? Math.floor((count ?? 0) * BASELINE_SHARE) : 0
+      const most = {
+        baseline: Math.floor((count ?? 0) * BASELINE_SHARE),
+        single: 1,
+        window: 0,
+        backlog: 0,
+      }[purpose]
       const size = Math.min(sizeOf(state.feed, purpose), count === undefined ? Infinity : most)
       state.extra += size
       return size
@@ -238,10 +282,10 @@ export class Feeds {
       const { feed, make, extra } = state
       const { topic, count = Infinity } = feed
       const partitions = this.partitionCountOf(topic)
-      const byRate =
-        startMs === undefined ? 0 : feedCount(feed, this.#context.world.nowMs - startMs)
+      if (startMs !== undefined && this.#pauses === 0)
+        state.byRate = feedCount(feed, this.#context.world.nowMs - startMs)
       const room = partitions === 0 ? 0 : QUEUED_MAX - this.queued
-      const due = Math.min(count, byRate + extra, state.made + room)
+      const due = Math.min(count, state.byRate + extra, state.made + room)
       while (state.made < due) {
         const n = ++state.made
         const timestamp = this.#opened.parts.doors.clock.timestamp()

@@ -14,7 +14,7 @@ const IN_FLIGHT_MAX = 256
 /** As many as the history keeps of the records that were sent. */
 const ACCEPTED_MAX = 400_000
 /** An application that has answered so many requests with a 4xx, and none with a 2xx, is not merely starting. */
-const REJECTED_MAX = 100
+const REJECTED_MAX = 30
 
 /** A request, ready to be sent. */
 export interface HttpRequest {
@@ -44,6 +44,7 @@ export class HttpRequests {
   /** Counts over all workloads, so that their ids differ. */
   #made = 0
   #inFlight = 0
+  #pauses = 0
   #isEnded = false
 
   constructor(context: RunnerContext, instances: Instances) {
@@ -54,6 +55,11 @@ export class HttpRequests {
   /** Whether the run has such a workload. */
   get isUsed(): boolean {
     return this.#workloads.length > 0
+  }
+
+  /** The requests that wait for their response. */
+  get inFlight(): number {
+    return this.#inFlight
   }
 
   /** Why the requests are not what the scenario says. */
@@ -73,13 +79,28 @@ export class HttpRequests {
       const tickMs = Math.max(TICK_MS, 1000 / params.rate)
       let [due, turn] = [0, 0]
       while (!this.#isEnded && this.problems.length === 0) {
-        for (due += Math.max(1, (params.rate * tickMs) / 1000); due >= 1; due--)
+        if (this.#pauses === 0) due += Math.max(1, (params.rate * tickMs) / 1000)
+        for (; due >= 1; due--)
           if (this.#inFlight < IN_FLIGHT_MAX) void this.#send(http, params, workload, turn++)
           else history.http.counts.omitted += 1
         if (!(await waits.sleep(tickMs))) return
       }
     }
     await Promise.all(workloads.map(sendAll))
+  }
+
+  /** No request becomes due by its rate until the result is called, once. */
+  pause(): () => void {
+    this.#pauses += 1
+    return () => this.#pauses--
+  }
+
+  /** Sends so many requests of each workload at once. */
+  burst(count: number): void {
+    const { http } = this.#context.world
+    for (const [workload, params] of this.#workloads.entries())
+      for (let sent = 0; http && !this.#isEnded && sent < count; sent++)
+        void this.#send(http, params, workload, this.#made)
   }
 
   /** Waits at most `ms` until each workload has had a 2xx response from now on; resolves to whether it has. */
@@ -125,6 +146,6 @@ export class HttpRequests {
     this.#inFlight += 1
     const outcome = await http.send({ method, url, headers, body, timeoutMs })
     this.#inFlight -= 1
-    history.http.add({ workload, id, line, atMs, instance, endMs: world.nowMs }, outcome)
+    history.http.add({ workload, id, line, body, atMs, instance, endMs: world.nowMs }, outcome)
   }
 }

@@ -58,7 +58,7 @@ export class Instances {
   /** No process starts before its end. */
   #downtime: Promise<unknown> | undefined
   /** They have had their SIGTERM in a deployment. */
-  readonly #leaving = new Set<ApplicationProcess>()
+  readonly #leaving = new Set<Instance>()
   readonly #exitListeners = new Set<(instance: number) => void>()
   /** The instances that were asked to stop. */
   readonly #asked = new Set<number>()
@@ -72,7 +72,7 @@ export class Instances {
   constructor(context: RunnerContext, supervision: Supervision) {
     this.#context = context
     this.#supervision = supervision
-    context.history.tap.instanceOf = (peer) => this.#numberOf(peer)
+    context.history.tap.instanceOf = (peer, slot) => this.#numberOf(peer, slot)
     context.history.tap.isRunning = (number) => this.running.some((each) => each.number === number)
     context.history.onAim((_, { instance }) => {
       for (const each of this.#running) {
@@ -89,6 +89,11 @@ export class Instances {
 
   get running(): readonly Instance[] {
     return [...this.#running]
+  }
+
+  /** Those that run, and those that are shutting down for a deployment. */
+  get alive(): readonly Instance[] {
+    return [...this.#running, ...this.#leaving]
   }
 
   /** A process waits for its restart. */
@@ -110,10 +115,10 @@ export class Instances {
     return this.#lastStarts[slot]
   }
 
-  /** Has the world look up the process of this connection, which it remembers; false if its instance has ended. */
-  locate({ instance, peer }: Origin): boolean {
+  /** False if the instance of this connection has ended. For a pause, the world looks up its process, and remembers it. */
+  locate({ instance, peer }: Origin, isPause: boolean): boolean {
     const own = this.running.filter(({ number }) => (instance ?? number) === number)
-    if (peer !== undefined) for (const { process } of own) process.owns(peer)
+    if (isPause && peer !== undefined) for (const { process } of own) process.owns(peer)
     return own.length > 0
   }
 
@@ -182,13 +187,13 @@ export class Instances {
   async replace(instance: Instance, text: string, graceMs: number): Promise<void> {
     const { process, number } = instance
     this.#running.delete(instance)
-    this.#leaving.add(process)
+    this.#leaving.add(instance)
     this.#asked.add(number)
     this.#note(instance.slot, { type: 'terminated', text, instance: number })
     const ended = process.stop(graceMs)
     this.#restart(instance, ended, 0)
     await ended
-    this.#leaving.delete(process)
+    this.#leaving.delete(instance)
   }
 
   /** Does `work` when the members of the ended processes have left their groups, and before the next ones start. */
@@ -213,7 +218,7 @@ export class Instances {
   /** Asks all to stop, so that they can flush and commit; kills those that do not. Idempotent. */
   async stop(graceMs: number): Promise<void> {
     this.#isStopped = true
-    if (this.#context.waits.isOver) for (const process of this.#leaving) void process.kill()
+    if (this.#context.waits.isOver) for (const { process } of this.#leaving) void process.kill()
     await this.recover()
     const { running } = this
     this.#running.clear()
@@ -243,7 +248,8 @@ export class Instances {
     history.provokedExits.push({ atMs: world.nowMs, text: `${text} ${when}`, output })
   }
 
-  #numberOf(peer: Peer): number | undefined {
+  #numberOf(peer: Peer, slot: number | undefined): number | undefined {
+    if (slot !== undefined) return this.lastIn(slot)
     if (this.#supervision.slots === 1) return this.#starts
     return this.running.find(({ process }) => process.owns(peer))?.number
   }

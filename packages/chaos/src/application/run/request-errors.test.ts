@@ -223,3 +223,16 @@ t.test('a file that asks for an error which its API does not have is refused', a
   t.throws(plan({ api: 'Produce', error: 'ILLEGAL_GENERATION' }), /faults\[0\].params.*no request/)
   t.throws(plan({ api: 'Produce', requests: 'group' }), /no request/)
 })
+
+t.test('an error that the battery owes stays open until its request has got it', async (t) => {
+  const { errors, send } = started()
+  const states = () => errors.trials.map(({ state }) => state[0]).join('')
+  const fetchOffsets = () => send(askedOf('OffsetFetch', 5), { errorCode: 0, topics: [] })
+  errors.begin({ requests: 'join' }, () => {}, true)
+  for (let count = 0; count < 3; count++) fetchOffsets()
+  t.same([states(), errors.nextErrorMs(['join'])], ['ddoiioo', 0])
+  errors.excuse(['join'], 0)
+  t.equal(states(), 'ddoiioo', 'the request is still made')
+  for (let count = 0; count < 4; count++) fetchOffsets()
+  t.same([states(), errors.nextErrorMs(['join'])], ['dddiidd', undefined])
+})

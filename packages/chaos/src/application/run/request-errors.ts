@@ -5,14 +5,17 @@ import { apiKeyOf, errorCodes, errorOf } from '@actorlog/protocol'
 import { forEachBatch, RecordBatch } from '@actorlog/records'
 import {
   type ApiOutcomes,
+  ERROR_STEPS,
   type Outcome,
   outcomesOf,
   type RequestFields,
+  type RequestSet,
   SURVIVABLE_ERRORS,
 } from '../../faults/application/survivable-errors.ts'
 import type { JsonFields } from '../../plan/json.ts'
 import type { CallFate } from '../../world/calls.ts'
 import type { ErrorsMet } from '../checks/finding.ts'
+import type { Trial, TrialState } from '../facts/trials.ts'
 import { HARNESS_CLIENT_ID } from '../tap/wire-tap.ts'
 import { AbandonedMembers } from './abandoned-members.ts'
 import type { RunnerContext } from './context.ts'
@@ -31,15 +34,19 @@ const OUTAGE_MS = 8_000
 const RARE = ['ListOffsets', 'OffsetForLeaderEpoch']
 /** What most clients need to get over an error of a commit. */
 const RECOVERY_MS = 1_500
+/** How long a request that is made all the time is awaited, besides its longest gap. Kafka Streams commits every 30 s. */
+const STEADY_MS = { min: 6_000, max: 45_000 }
 /** The coordinator must really forget the member, or the group would wait a session for it. */
 const FORGOTTEN = ['UNKNOWN_MEMBER_ID', 'ILLEGAL_GENERATION']
 
 /** What is known of one API that the application uses. */
 interface UsedApi {
   readonly row: ApiOutcomes
-  /** The outcomes that Kafka could have given to one of its requests. */
-  readonly possible: Set<Outcome>
+  /** The outcomes that Kafka could have given to one of its requests, each with the time of the last such request. */
+  readonly possible: Map<Outcome, number>
   readonly met: Set<string>
+  /** The outcomes that are no longer owed: they were injected, or there is a reason why not. */
+  readonly settled: Map<Outcome, TrialState>
   /** The errors since its last success. */
   inARow: number
   /** Its last error. */
@@ -47,6 +54,7 @@ interface UsedApi {
   /** Its last request, and the time since the one before. */
   requestedAtMs: number
   gapMs: number
+  gapMsMax: number
 }
 
 /** One occurrence of the fault. */
@@ -65,14 +73,20 @@ export interface BegunErrors {
 
 /** Stands between the tap of one application and the brokers. */
 export class RequestErrors {
+  /** How many errors it has injected. */
+  count = 0
   readonly #context: RunnerContext
   readonly #recovery: Recovery
   readonly #instances: number
   readonly #used = new Map<ApiOutcomes, UsedApi>()
   readonly #sweeps = new Set<Sweep>()
+  /** The sets whose errors the battery has asked for; true once it has stopped waiting for their requests. */
+  readonly #asked = new Map<RequestSet, boolean>()
   #abandoned: AbandonedMembers | undefined
   /** The first error from which the application has not recovered. */
   #outageMs: number | undefined
+  /** The last request by which the application took up its partitions. */
+  #joinedMs = Number.NEGATIVE_INFINITY
 
   constructor(context: RunnerContext, recovery: Recovery, instances: number) {
     this.#instances = instances
@@ -93,19 +107,84 @@ export class RequestErrors {
     })
   }
 
+  /** One for each error of each request of the sets that the battery has asked for. */
+  get trials(): readonly Trial[] {
+    return [...this.#used.values()].flatMap(({ row, possible, met, settled }) => {
+      const isOver = this.#asked.get(row.set)
+      return (isOver === undefined ? [] : [...possible.keys()]).map((outcome): Trial => {
+        const about = { step: ERROR_STEPS[row.set], name: `${row.api} gets ${outcome.name}` }
+        const state = settled.get(outcome)
+        if (state !== undefined) return { ...about, ...state }
+        if (outcome.how !== 'real' && !isOver)
+          return { ...about, state: 'open', reason: 'never fired: the faults ended before that' }
+        if (met.has(outcome.name)) return { ...about, state: 'done' }
+        const reason =
+          outcome.how === 'real'
+            ? 'only a real change of an epoch causes this error'
+            : 'the request came only after a later fault'
+        return { ...about, state: 'inapplicable', reason }
+      })
+    })
+  }
+
+  /**
+   * How long the next error of these sets may take to come by itself: 0 if only a restart brings its request about.
+   * Undefined if none is owed.
+   */
+  nextErrorMs(sets: readonly RequestSet[]): number | undefined {
+    const times = this.#owed(sets).map(([{ row, gapMsMax }]) =>
+      isSteady(row) ? Math.min(STEADY_MS.max, STEADY_MS.min + gapMsMax) : 0,
+    )
+    return times.length === 0 ? undefined : Math.max(...times)
+  }
+
+  /** The application is started again: the new process has all its retries. */
+  restarted(): void {
+    for (const used of this.#used.values()) used.inARow = 0
+  }
+
+  /** The errors of requests that the application has not made since this time, in spite of a restart, are not owed. */
+  excuse(sets: readonly RequestSet[], sinceMs: number): void {
+    const reason = 'the request is not made again, even after a restart'
+    for (const [{ possible, settled }, outcome] of this.#owed(sets))
+      if ((possible.get(outcome) ?? 0) < sinceMs)
+        settled.set(outcome, { state: 'inapplicable', reason })
+  }
+
+  /** The battery stops waiting for the requests of these sets. What they still owe stays open. */
+  leave(sets: readonly RequestSet[]): void {
+    const reason = 'never fired: the application made the request too seldom'
+    for (const [{ settled }, outcome] of this.#owed(sets))
+      settled.set(outcome, { state: 'open', reason })
+    for (const set of sets) if (this.#asked.has(set)) this.#asked.set(set, true)
+  }
+
+  #owed(sets: readonly RequestSet[]): (readonly [UsedApi, Outcome])[] {
+    return [...this.#used.values()]
+      .filter(({ row }) => sets.includes(row.set) && this.#asked.has(row.set))
+      .flatMap((used) => [...used.possible.keys()].map((each) => [used, each] as const))
+      .filter(([{ settled }, each]) => each.how !== 'real' && !settled.has(each))
+  }
+
   /** Must be called before the application connects. A run without the fault does not pay for it. */
   intercept(): void {
     const { history, world } = this.#context
-    history.tap.intercept = (socket) =>
+    history.tap.intercept = (socket, instance) =>
       new CallSocket({
         socket,
-        fateOf: (asked) => this.fateOf(asked),
+        fateOf: (asked) => this.fateOf(asked, instance),
         later: (ms, event) => void world.later(ms, event),
       })
   }
 
-  begin(params: JsonFields, fired: Sweep['fired']): BegunErrors {
+  /** `isOwed`: each error is a trial of the battery, which needs it once in the whole run. */
+  begin(params: JsonFields, fired: Sweep['fired'], isOwed = false): BegunErrors {
     const sweep = { left: outcomesOf(params), fired }
+    for (const [row, left] of isOwed ? sweep.left : []) {
+      for (const each of this.#used.get(row)?.settled.keys() ?? []) left.delete(each)
+      if (params['requests'] !== undefined && !this.#asked.has(row.set))
+        this.#asked.set(row.set, false)
+    }
     this.#sweeps.add(sweep)
     this.#abandoned ??= new AbandonedMembers(this.#context, this.#instances)
     return {
@@ -117,7 +196,7 @@ export class RequestErrors {
   }
 
   /** What becomes of a request. */
-  fateOf(asked: Asked): CallFate | undefined {
+  fateOf(asked: Asked, instance?: () => number | undefined): CallFate | undefined {
     const name = apiKeyOf(asked.apiKey)?.name
     const row = SURVIVABLE_ERRORS.find(({ api }) => api === name)
     if (row === undefined || !asked.isAnswered || asked.clientId?.() === HARNESS_CLIENT_ID)
@@ -127,13 +206,13 @@ export class RequestErrors {
     if (request === undefined) return undefined
     const used = this.#requested(row)
     if (row.api === 'JoinGroup' && request.memberId === '' && this.#sweeps.size > 0)
-      this.#abandoned?.replaced(request.groupId ?? '')
+      this.#abandoned?.replaced(request.groupId ?? '', instance?.())
     const member = this.#context.history.members.get(request.memberId ?? '')
     const fields = { ...request, isClassic: member?.groupType === 'classic' }
     const outcomes = row.outcomes.filter((each) => each.applies(fields, asked.apiVersion))
-    for (const each of outcomes) used.possible.add(each)
-    const [outcome, sweep] =
-      (beginsSequence(request) ? undefined : this.#next(used, outcomes)) ?? []
+    const isSpared = beginsSequence(request)
+    for (const each of isSpared ? [] : outcomes) used.possible.set(each, used.requestedAtMs)
+    const [outcome, sweep] = (isSpared ? undefined : this.#next(used, outcomes)) ?? []
     if (outcome === undefined || sweep === undefined || outcome.how === 'executed')
       return { type: 'reframe', change: (frame) => this.#responded(used, outcomes, asked, frame) }
     this.#injected(used, outcome, sweep)
@@ -150,10 +229,17 @@ export class RequestErrors {
   #requested(row: ApiOutcomes): UsedApi {
     const { nowMs } = this.#context.world
     if (this.#outageMs !== undefined && this.#recovery.isComplete) this.#outageMs = undefined
-    const first = { row, inARow: 0, requestedAtMs: nowMs, gapMs: 0 }
-    const used = this.#used.get(row) ?? { ...first, possible: new Set(), met: new Set() }
+    if (row.set === 'join' && row.api !== 'FindCoordinator') this.#joinedMs = nowMs
+    const first = { row, inARow: 0, requestedAtMs: nowMs, gapMs: 0, gapMsMax: 0 }
+    const used = this.#used.get(row) ?? {
+      ...first,
+      possible: new Map(),
+      met: new Set(),
+      settled: new Map(),
+    }
     this.#used.set(row, used)
     used.gapMs = nowMs - used.requestedAtMs
+    used.gapMsMax = Math.max(used.gapMsMax, used.gapMs)
     used.requestedAtMs = nowMs
     return used
   }
@@ -196,7 +282,9 @@ export class RequestErrors {
     if (RARE.includes(row.api)) return true
     if (!isSteady(row)) return inARow < IN_A_ROW && (outageMs < OUTAGE_MS || sinceMs > outageMs)
     // Commits and heartbeats are seconds apart, so a retry is used too: it shows that the client has not stopped.
-    if (row.set === 'group' && inARow > 0 && sinceMs < RECOVERY_MS) return inARow <= IN_A_ROW
+    // After a join it is no retry, and a further join would cure a consumer that an error of this one has stopped.
+    const isRetry = inARow > 0 && sinceMs < RECOVERY_MS && this.#joinedMs < (last?.atMs ?? 0)
+    if (row.set === 'group' && isRetry) return inARow <= IN_A_ROW
     // Many clients join their group again after any of these errors.
     if (row.set === 'group')
       return inARow === 0 && this.#recovery.isComplete && !this.#yieldsToHeartbeat(used)
@@ -208,13 +296,15 @@ export class RequestErrors {
   #injected(used: UsedApi, outcome: Outcome, sweep: Sweep): void {
     const { api } = used.row
     sweep.left.get(used.row)?.delete(outcome)
+    used.settled.set(outcome, { state: 'done' })
+    this.count += 1
     used.met.add(outcome.name)
     used.inARow += 1
     used.last = this.#recovery.disturbed()
     this.#outageMs ??= used.last.atMs
     const forMs = outcome.how === 'late' ? LATE_MS : 0
     const text = `request-errors: ${api} got ${outcome.how === 'late' ? 'a ' : ''}${outcome.name}`
-    this.#context.note({ type: 'fault', kind: 'request-errors', forMs, text })
+    this.#context.note({ type: 'fault', kind: 'request-errors', api, forMs, text })
     sweep.fired(api)
   }
 
@@ -228,7 +318,7 @@ export class RequestErrors {
 }
 
 function isLeft({ left }: Sweep, { row, possible }: UsedApi): boolean {
-  return [...possible].some((each) => left.get(row)?.has(each))
+  return [...possible.keys()].some((each) => left.get(row)?.has(each))
 }
 
 /**

@@ -15,6 +15,9 @@ import { Watcher } from './watcher.ts'
 const noCluster = { inject: () => Promise.reject(new Error('not used')), failed: t.error }
 const input = { topic: 'in', partition: 0 }
 
+const inTurn = (schedule: FaultSchedule, signal: AbortSignal) =>
+  schedule.performAt(0, 2_000, signal).then(() => schedule.recoverFrom(0, 2_000, signal))
+
 async function started(missingSignals = {}) {
   let [nowMs, request] = [0, 0]
   const timers = new Set<{ atMs: number; due: () => void }>()
@@ -231,7 +234,7 @@ t.test(
   "the battery's crash in the middle of a record comes earlier if that was done",
   async (t) => {
     const { runner, signal, pass, commit } = await started()
-    Object.assign(runner.policy, { choosesScenario: true })
+    Object.assign(runner.policy, { steps: ['discover'] })
     const { history } = runner.context
     const answer = (request: number) =>
       history.observe({ type: 'committed', request, group: 'g', refused: [], accepted: 1 })
@@ -362,9 +365,9 @@ t.test('a fault that met no traffic waits while a group waits for a lost member'
   )
 })
 
-t.test('in turn, no fault follows one that has left a partition stuck', async (t) => {
+t.test('in turn, a fault that has left a partition stuck is known by its time', async (t) => {
   const outcome = async (goesOn: boolean) => {
-    const { runner, pass, send } = await started()
+    const { runner, signal, pass, send } = await started()
     const reads = { ...input, lastNewAtMs: 0, next: 1, commits: [] }
     const partition = { reads, endOffset: 9, done: 1 }
     Object.defineProperty(runner.feeds, 'partitions', { get: () => [{ ...partition }] })
@@ -372,32 +375,15 @@ t.test('in turn, no fault follows one that has left a partition stuck', async (t
     const faults = [0, 0, 1_000].map((at) => ({ at, kind: 'deployment' }))
     const schedule = new FaultSchedule(runner, compileScenario({ time: '2s', faults }), noCluster)
     send()
-    schedule.beginInTurn()
+    const stuck = inTurn(schedule, signal)
     await pass(10_000)
-    const together = perform().length
     if (goesOn) Object.assign(partition, { done: 2, reads: { ...reads, lastNewAtMs: 10_000 } })
     await pass(55_000)
-    return [together, perform().length, schedule.stuckSinceMs]
+    return [perform().length, await stuck]
   }
-  t.same(await outcome(true), [2, 1, undefined])
-  t.same(await outcome(false), [2, 0, 0])
+  t.same(await outcome(true), [2, undefined])
+  t.same(await outcome(false), [2, 0])
 })
-
-t.test(
-  'in turn, a fault that lasts as long as planned without an event is waited for',
-  async (t) => {
-    const { runner, pass, send } = await started()
-    const perform = t.capture(runner.faults, 'perform', () => runner.context.waits.sleep(30_100))
-    const faults = [0, 30_000].map((at) => ({ at, kind: 'deployment' }))
-    const schedule = new FaultSchedule(runner, compileScenario({ time: '60s', faults }), noCluster)
-    send()
-    schedule.beginInTurn()
-    let isOver = false
-    void schedule.awaitOverdue(0, () => false).then(() => (isOver = true))
-    await pass(35_000)
-    t.same([perform().length, isOver], [2, false])
-  },
-)
 
 t.test('a slow application that works off another partition has recovered', async (t) => {
   const { runner, pass, send } = await started()
@@ -434,7 +420,7 @@ t.test('the time in which a partition counts as stuck begins anew at each error'
 
 t.test('in turn, a fault of the application that met no traffic is repeated', async (t) => {
   const acts = async (fault: { kind: string }, sendAtMs: number[]) => {
-    const { runner, pass, send } = await started()
+    const { runner, signal, pass, send } = await started()
     const { history, note, world } = runner.context
     history.groups.add('g')
     const perform = t.capture(runner.faults, 'perform', async () => {
@@ -443,7 +429,7 @@ t.test('in turn, a fault of the application that met no traffic is repeated', as
     })
     const plan = compileScenario({ time: '2s', faults: [{ at: 0, ...fault }] })
     Object.defineProperty(runner.instances, 'isAtWork', { value: true })
-    new FaultSchedule(runner, plan, noCluster).beginInTurn()
+    void inTurn(new FaultSchedule(runner, plan, noCluster), signal)
     for (const atMs of [...sendAtMs, 45_000]) {
       await pass(atMs - world.nowMs)
       send()
@@ -473,7 +459,7 @@ t.test(
       send()
       await pass(30_000)
       t.same(schedule.tallyOf(0), { fired: 0, error: 'no job' })
-      t.same(schedule.unchecked, ['pause-client, since no job'])
+      t.same([...schedule.impossible], [0])
     }
   },
 )
@@ -488,11 +474,7 @@ t.test('a fault whose signal is missing is left out, and named as not checked', 
   await pass(10_000)
   t.same(schedule.tallyOf(0), { fired: 0, error: 'no SIGTERM' })
   t.same(schedule.tallyOf(1), { fired: 0, error: 'no SIGSTOP' })
-  t.same(schedule.unchecked.toSorted(), [
-    'add-partitions, since no SIGTERM',
-    'deployment, since no SIGTERM',
-    'pause-client, since no SIGSTOP',
-  ])
+  t.same([...schedule.impossible], [0, 1, 2])
   t.match(runner.context.history.events, { length: 1, 0: { type: 'started' } })
 })
 

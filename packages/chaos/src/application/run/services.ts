@@ -9,6 +9,8 @@ import { Gate } from '../tap/gate.ts'
 export interface ServiceEvent {
   readonly service: string
   readonly type: 'connect' | 'call' | 'response'
+  /** The bytes belong to a login, or continue a call or a response that has begun. */
+  readonly isUncounted?: boolean
   origin(): Origin
 }
 
@@ -25,11 +27,52 @@ export class Services {
   readonly gate: Gate = new Gate()
   /** How many reads of the proxies had a call. */
   calls = 0
-  /** The services that have had one. */
+  /** How many calls have had a response, without those of logins. */
+  roundTrips = 0
+  /** How many round trips the application makes for one input, once the run without faults has shown that. */
+  callsPerInput = 0
+  /** How long the first of them may take to come. */
+  firstCallMs = 0
+  /** The services that have had a call. */
   readonly called: Set<string> = new Set()
 
   get hasCalls(): boolean {
     return this.calls > 0
+  }
+
+  /** A proxy has read bytes. */
+  saw({ service, type, isUncounted }: ServiceEvent): void {
+    if (type === 'response' && !isUncounted) this.roundTrips += 1
+    if (type !== 'call') return
+    this.calls += 1
+    this.called.add(service)
+  }
+}
+
+/** How the first message of a PostgreSQL client goes on after its length: a startup, or a request for GSS or TLS. */
+const POSTGRES_START = /^(00030{3}[02]|04d216(2f|30))$/
+/** ReadyForQuery, without its last byte. */
+const POSTGRES_READY = '5a00000005'
+
+/**
+ * Divides the bytes of one connection into round trips. Only the login of PostgreSQL without TLS is recognized. That of
+ * any other service counts as calls, which costs time and leaves nothing out.
+ */
+export class RoundTrips {
+  #state: 'new' | 'login' | 'idle' | 'called' = 'new'
+
+  /** Whether these bytes begin a call or its response. */
+  counts(type: 'call' | 'response', bytes: Buffer): boolean {
+    const before = this.#state
+    if (before === 'new' && type === 'call' && POSTGRES_START.test(bytes.toString('hex', 4, 8)))
+      this.#state = 'login'
+    else if (before !== 'login') this.#state = type === 'call' ? 'called' : 'idle'
+    else if (type === 'response') {
+      const isEncrypted = bytes.length === 1 && bytes.toString() !== 'N'
+      const isReady = bytes.subarray(-6, -1).toString('hex') === POSTGRES_READY
+      if (isEncrypted || isReady) this.#state = 'idle'
+    }
+    return (before === 'called') !== (this.#state === 'called')
   }
 }
 
@@ -41,12 +84,14 @@ export function serviceRule(
 ): Rule<ServiceEvent, ServiceFate> {
   const { skip = 0, status } = params
   let [calls, responses] = [0, 0]
-  return ({ service, type }) => {
+  return ({ service, type, isUncounted }) => {
     if ((params['service'] ?? service) !== service) return undefined
     if (name !== 'cut-service' && type !== 'response') return undefined
     if (name === 'cut-service' && type === 'response') return undefined
-    if (name === 'lose-service-response' && ++responses % (Number(skip) + 1) !== 0) return undefined
-    if (type === 'call' && ++calls <= Number(skip)) return undefined
+    if (name === 'lose-service-response' && (isUncounted || ++responses % (Number(skip) + 1) !== 0))
+      return undefined
+    if (type === 'call' && !isUncounted) calls += 1
+    if (type === 'call' && skip !== 0 && calls <= Number(skip)) return undefined
     if (type === 'connect' && (status !== undefined || (skip !== 0 && calls <= Number(skip))))
       return undefined
     fired(service)

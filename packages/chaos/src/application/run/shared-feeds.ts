@@ -1,12 +1,12 @@
 // The feeds as one of several applications sees them. Each writes those of the topics that it is the first to read;
 // but a burst gives work to all of them, and so must wait for all.
 
-import { partitionName } from '../tap/events.ts'
+import { partitionName, type TopicPartition } from '../tap/events.ts'
 import type { PartitionReads } from '../tap/reads.ts'
 import { isAcknowledged } from '../tap/sends.ts'
 import type { Applications } from './applications.ts'
 import type { RunnerContext } from './context.ts'
-import { Feeds } from './feeds.ts'
+import { type FedPartition, Feeds } from './feeds.ts'
 
 /** Longer than the usual interval of automatic commits, and than the age of what `recordInput` knows. */
 const LAG_MS = 8_000
@@ -28,6 +28,16 @@ export class SharedFeeds extends Feeds {
 
   override get isBehind(): boolean {
     return this.#all.some((each) => each.#isOwnBehind())
+  }
+
+  /** With those that other applications write: a step must not end before this one has resumed them too. */
+  override get partitions(): readonly FedPartition[] {
+    const others = this.#all.filter((each) => each !== this)
+    const ends = (others.length === 0 ? [] : this.#readsOfOthers).flatMap((place) => {
+      const endOffset = Math.max(...others.map((other) => other.#writtenEndOf(place)))
+      return endOffset > 0 ? { place, endOffset } : []
+    })
+    return [...super.partitions, ...this.progressOf(ends)]
   }
 
   override burst(purpose: Parameters<Feeds['burst']>[0]): number {
@@ -73,6 +83,14 @@ export class SharedFeeds extends Feeds {
   get #readsOfOthers(): readonly PartitionReads[] {
     const { topics } = this
     return this.#context.history.reads.filter(({ topic }) => !topics.includes(topic))
+  }
+
+  /** Behind the last record that this application, or its feed, has written to a partition. */
+  #writtenEndOf(place: TopicPartition): number {
+    const { feedEnds, sends } = this.#context.history
+    const name = partitionName(place)
+    if (this.topics.includes(place.topic)) return feedEnds.get(name)?.at(-1)?.endOffset ?? 0
+    return sends.ends.get(name) ?? 0
   }
 
   #canBurstOwn(): boolean {

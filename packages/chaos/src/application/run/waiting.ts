@@ -8,20 +8,20 @@ import { commitsRefused, refusedForVersion } from '../checks/commits-refused.ts'
 import { committedUnhandled } from '../checks/committed-unhandled.ts'
 import { concurrentBatches } from '../checks/concurrent-batches.ts'
 import type { Check } from '../checks/finding.ts'
+import { ledgerOf } from '../checks/ledger/ledger.ts'
 import { outputDuplicated } from '../checks/output-duplicated.ts'
 import { outputMissing } from '../checks/output-missing.ts'
 import { outputReordered } from '../checks/output-reordered.ts'
 import { positionRewound } from '../checks/position-rewound.ts'
 import { positionSkipped } from '../checks/position-skipped.ts'
-import { passedRequests, requestLost, suspectsLostRequest } from '../checks/request-lost.ts'
+import { requestLost } from '../checks/request-lost.ts'
 import { committedFailures, sendAbandoned } from '../checks/send-abandoned.ts'
 import { sequenceReused } from '../checks/sequence-reused.ts'
 import { compareAccepted } from '../facts/accepted.ts'
 import { backlogs, inputTopics } from '../facts/backlog.ts'
-import { awaitsRecovery, certainlyMissing, hasCertainlyLost } from '../facts/certain-losses.ts'
-import { compareAll, followedTest } from '../facts/compare.ts'
+import { hasCertainlyLost } from '../facts/certain-losses.ts'
+import { compareAll } from '../facts/compare.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
-import { exposureOf } from '../facts/exposure.ts'
 import { feedsOf } from '../facts/feed.ts'
 import { withInferredExpectations } from '../facts/infer.ts'
 import { producerSwaps } from '../facts/order.ts'
@@ -58,11 +58,10 @@ export function hasFinding(evidence: ApplicationEvidence): boolean {
     violates(inferred, commitRegressed, positionSkipped, positionRewound) ||
     (inferred !== evidence && violates(inferred, outputDuplicated)) ||
     (committedFailures(inferred).length > 0 && violates(inferred, sendAbandoned)) ||
-    (passedRequests(evidence).lost.length > 0 && violates(evidence, requestLost)) ||
     (compareAll(inferred).some((each) => producerSwaps(inferred, each).length > 0) &&
       violates(inferred, concurrentBatches, outputReordered)) ||
-    (compareAll(inferred).some((each) => certainlyMissing(inferred, each).size > 0) &&
-      violates(inferred, outputMissing, committedUnhandled))
+    (ledgerOf(inferred).rows.some((row) => 'isCertain' in row && row.isCertain) &&
+      violates(inferred, outputMissing, committedUnhandled, requestLost))
   )
 }
 
@@ -71,32 +70,18 @@ export function hasFinding(evidence: ApplicationEvidence): boolean {
  * tries of the same faults would only delay the verdict.
  */
 export function suspectsLoss(evidence: ApplicationEvidence): boolean {
-  const { history, endMs } = evidence
-  if (suspectsLostRequest(evidence, QUIET_MS.one)) return true
-  return compareAll(evidence).some((comparison) => {
-    const unsent = comparison.missing.filter(
-      ({ inputs, attempts }) =>
-        attempts.length === 0 &&
-        inputs.every((input) => {
-          const commit = history.readsOf(input)?.commitOf(input.record.offset)
-          return commit !== undefined && endMs - commit.atMs >= QUIET_MS.one
-        }),
-    )
-    if (unsent.length === 0) return false
-    const [exposure, isFollowed] = [exposureOf(evidence, comparison), followedTest(comparison)]
-    // If others are late too, the application filters or takes its time.
-    return unsent.every((match) => exposure.has(match)) && unsent.some(isFollowed)
-  })
+  return hasPending(evidence, 'suspected', 'recovering')
 }
 
 /** Whether a further crash would only put off the answer to whether the last ones have lost a record. */
 export function isRecovering(given: ApplicationEvidence): boolean {
   const evidence = withInferredExpectations(given)
-  const { passed, lost } = passedRequests(evidence)
-  return (
-    (passed.length > 0 && lost.length === 0) ||
-    compareAll(evidence).some((each) => awaitsRecovery(evidence, each))
-  )
+  const isDecided = ledgerOf(evidence).rows.some((row) => 'isCertain' in row && row.isCertain)
+  return !isDecided && hasPending(evidence, 'recovering')
+}
+
+function hasPending(evidence: ApplicationEvidence, ...causes: readonly string[]): boolean {
+  return ledgerOf(evidence).rows.some((row) => row.fate === 'pending' && causes.includes(row.cause))
 }
 
 /** Whether the application has shown what it does without faults. */
@@ -166,8 +151,8 @@ export function hasCaughtUp(given: ApplicationEvidence): boolean {
   if (finalExit(history) || hasFinding(given) || stuckWork(evidence).length > 0) return true
   const sinceMs = readyMs(evidence)
   if (sinceMs === undefined || backlogs(evidence).length > 0) return false
-  const requests = compareAccepted(evidence)
-  if (requests.some(({ missing }) => missing.length > 0)) return false
+  const { requests } = ledgerOf(evidence)
+  if (requests.some(({ rows }) => rows.some(({ fate }) => fate !== 'delivered'))) return false
   const inputs = inputTopics(evidence)
   const reads = history.reads.filter(({ topic }) => inputs.has(topic))
   const isUnread = [...inputs].some((topic) =>

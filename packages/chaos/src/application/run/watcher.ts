@@ -6,6 +6,7 @@ import { applicationFailed } from '../checks/application-failed.ts'
 import { compareAll } from '../facts/compare.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { withInferredExpectations } from '../facts/infer.ts'
+import { stagesOf } from '../facts/stages.ts'
 import type { LogSource, RunWorld } from './application-world.ts'
 import type { ApplicationRunner } from './runner.ts'
 import { baselineState, hasFinding, isRecovering, suspectsLoss } from './waiting.ts'
@@ -13,7 +14,9 @@ import { baselineState, hasFinding, isRecovering, suspectsLoss } from './waiting
 /** The most is two intervals of automatic commits. */
 const BASELINE_MS = { look: 250, max: 10_000 }
 /** Each look asks every leader for its offsets. */
-const LOOK_MS = 2_000
+const LOOK_MS = 1_000
+/** For the feeds to learn the partitions of their topics. */
+const TOPICS_MS = 2_000
 /** The brokers share this thread, so judging a large run takes at most this share of it. */
 const BUSY_SHARE = 0.05
 
@@ -40,7 +43,7 @@ export class Watcher {
     const { feeds, applications, context } = this.#runner
     const isKnown = ({ feeds }: ApplicationRunner): boolean =>
       feeds.topics.every((it) => feeds.partitionCountOf(it) > 0)
-    await context.waits.until(() => applications.runners.every(isKnown), LOOK_MS)
+    await context.waits.until(() => applications.runners.every(isKnown), TOPICS_MS)
     return feeds.burst('baseline') > 0
   }
 
@@ -63,11 +66,11 @@ export class Watcher {
     if (!this.hasFinding) applications.note({ type: 'faults' })
   }
 
-  /** The plan of the whole run with the history of the first application. Rejects if the logs cannot be read. */
-  async whole(plan: Plan): Promise<ApplicationEvidence> {
-    const { applications, context, policy } = this.#runner
+  /** For each application, the plan of the whole run with its history. Rejects if the logs cannot be read. */
+  async wholes(plan: Plan): Promise<readonly ApplicationEvidence[]> {
+    const { applications } = this.#runner
     const logs = await this.#source.read(applications.topicsOf(plan), false)
-    return { plan, history: context.history, logs, endMs: this.#world.nowMs, policy }
+    return applications.wholesOf(plan, logs, () => this.#world.nowMs)
   }
 
   /** Runs until there is a finding, or until `close`. */
@@ -100,7 +103,7 @@ export class Watcher {
     const endMs = this.#world.nowMs
     const logs = await this.#source.read(applications.topicsOf(plan), false).catch(() => undefined)
     if (logs === undefined || this.#closed.signal.aborted) return []
-    const { stages } = applications.stagesOf(plan, logs, () => endMs)
+    const { stages } = stagesOf(applications.wholesOf(plan, logs, () => endMs))
     for (const [at, runner] of applications.runners.entries())
       if (stages[at] !== undefined) this.#learn(runner, stages[at])
     return stages

@@ -2,6 +2,7 @@
 // committed but not sent, stored but not published, fetched by an instance that is about to lose its partition.
 
 import type { Aim } from '../../plan/application.ts'
+import { isBattery } from '../facts/policy.ts'
 import type { Origin } from '../tap/events.ts'
 import type { Gate } from '../tap/gate.ts'
 import type { Commit, PartitionReads } from '../tap/reads.ts'
@@ -9,11 +10,14 @@ import { AIM_WAIT_MS, aimClause, requestAims } from './aim.ts'
 import { Pace } from './pace.ts'
 import { committedOf } from './recovery.ts'
 import type { ApplicationRunner } from './runner.ts'
+import { atNextInput, CALLS_MAX } from './single-inputs.ts'
 
 /** A commit that follows a held send this closely may be that of earlier records. */
 const EARLIER_COMMIT_MS = 300
 /** Commits that are further apart come from a timer. */
 const TIMER_MS_MIN = 1_000
+/** More than one round of a timer has, with a commit for each partition. */
+const UNTIMED_COMMITS = 10
 /** A burst comes this long before the timer's next commit, so that the application is at work then. */
 const BURST_LEAD_MS = 250
 /** How long commits that follow their output are passed over, if others have been ahead of it. */
@@ -32,10 +36,8 @@ const WORK_SHARES = [0.5, 0.7, 0.3]
 const ANCHOR_MS = 4_000
 /** An idle machine's timers are this late too. */
 const LATE_MS = 3
-/** One piece of work may take several round trips to a service: each is tried. A batch takes three. */
-export const ROUND_TRIPS = { search: 3, battery: 5, batch: 3 } as const
-/** Without a call for `quiet`, an application has finished its input. A slow one gets `max` for that. */
-const IDLE_MS = { quiet: 1_500, max: 20_000 }
+/** One piece of work may take several round trips to a service: a search tries so many in turn. */
+const SEARCHED_CALLS = 3
 /** For a new process to get past the records that the crashed one had finished. */
 const REPEATS_MS = 20_000
 /** For a burst to be stored; less than any timeout of a send. */
@@ -81,10 +83,10 @@ export class Windows {
 
   /** How often each window was tried; with a search also those of a crash that it did not get to. */
   get tried(): readonly { readonly name: string; readonly tried: number }[] {
-    const { searches, choosesScenario } = this.#runner.policy
-    // The battery has a fault for each.
-    if (choosesScenario) return []
-    const aims = searches && this.#doneAtCrash ? this.#aimsOf('crash') : []
+    const { policy } = this.#runner
+    // The battery has a trial for each.
+    if (isBattery(policy)) return []
+    const aims = policy.searches && this.#doneAtCrash ? this.#aimsOf('crash') : []
     const names = new Set([...this.#tried.keys(), ...aims.map((aim) => nameOf('crash', aim))])
     return [...names].map((name) => ({ name, tried: this.#tried.get(name) ?? 0 }))
   }
@@ -127,9 +129,10 @@ export class Windows {
   /** Resolves to whether it has acted. */
   async open(attempt: Attempt): Promise<boolean> {
     const { aim, action, signal } = attempt
-    const { searches, choosesScenario } = this.#runner.policy
+    const { policy } = this.#runner
+    const { searches } = policy
     // The battery has waited before its step.
-    const isTimed = searches && !choosesScenario && action === 'crash' && LOSING.includes(aim)
+    const isTimed = searches && !isBattery(policy) && action === 'crash' && LOSING.includes(aim)
     if (isTimed && this.#isRepeating())
       await this.#runner.context.waits.until(() => !this.#isRepeating(), REPEATS_MS, signal)
     const hasActed = await this.#open(attempt)
@@ -148,11 +151,10 @@ export class Windows {
     }
     if (aim === 'commit' && this.#runner.policy.searches && !this.#hasOutput)
       await this.#beforeTimerCommit(attempt)
-    if (aim === 'call' && this.#runner.policy.choosesScenario) await this.untilIdle(attempt.signal)
+    if (aim === 'call') return await this.#atResponse(attempt)
     this.widen()
     if (aim === 'held-send') return await this.#whileHeld(context.history.tap.sends, attempt)
     if (aim === 'held-call') return await this.#whileHeld(services.gate, attempt)
-    if (aim === 'call') return await this.#atResponse(attempt)
     // Clients discard a response that they read after losing the partition; a zombie has begun its work.
     if (aim === 'work' || (aim === 'fetch' && action === 'pause'))
       return await this.#amidWork(attempt)
@@ -244,21 +246,6 @@ export class Windows {
     )
   }
 
-  /** Only of an application that has nothing in hand is the next call the first one for a record. */
-  async untilIdle(signal: AbortSignal): Promise<void> {
-    const { context, feeds, services } = this.#runner
-    const { waits, world } = context
-    let last = { calls: services.calls, atMs: world.nowMs }
-    const isIdle = (): boolean => {
-      if (services.calls !== last.calls) last = { calls: services.calls, atMs: world.nowMs }
-      const isDone = feeds.queued === 0 && feeds.partitions.every((it) => it.done >= it.endOffset)
-      return isDone || world.nowMs - last.atMs >= IDLE_MS.quiet
-    }
-    const resume = feeds.pause()
-    await waits.until(isIdle, IDLE_MS.max, signal)
-    resume()
-  }
-
   /** Work that shows in no request cannot be held back, so the input is timed instead. */
   async #beforeTimerCommit({ signal }: Attempt): Promise<void> {
     const { context, instances } = this.#runner
@@ -304,7 +291,9 @@ export class Windows {
     isAlone = false
     if (isHolding && !hasActed) {
       await waits.sleep(EARLIER_COMMIT_MS, signal)
-      const { commitMs = history.groups.size > 0 ? AIM_WAIT_MS : 0 } = this.#pace
+      // Several commits without any gap between them come from no timer.
+      const mayHaveTimer = history.groups.size > 0 && history.counts.commits < UNTIMED_COMMITS
+      const { commitMs = mayHaveTimer ? AIM_WAIT_MS : 0 } = this.#pace
       const limit = { waitMs: Math.min(commitMs, AIM_WAIT_MS) + TIMER_MS_MIN, signal }
       const commit = await this.#at('commit', limit, (origin) => isOwn(origin) && act(aim, held))
       // A search that is called off has not shown that no commit comes.
@@ -320,26 +309,33 @@ export class Windows {
 
   async #atResponse({ aim, action, act, waitMs, signal }: Attempt): Promise<boolean> {
     const { context, services, policy } = this.#runner
-    const count = policy.choosesScenario ? ROUND_TRIPS.battery : ROUND_TRIPS.search
+    const count = Math.min(CALLS_MAX, services.callsPerInput) || SEARCHED_CALLS
     let skip = (this.#tried.get(nameOf(action, aim)) ?? 0) % count
-    const hasActed = await context.waits.event<true>(
-      (done) =>
-        services.rules.add(({ type, origin }) => {
-          if (type !== 'response' || skip-- > 0 || !act(aim, origin())) return undefined
-          done(true)
-          return action === 'crash' ? { type: 'reset' } : undefined
-        }),
-      waitMs,
-      signal,
-    )
-    return hasActed ?? false
+    let [hasActed, remove] = [false, (): unknown => undefined]
+    const arm = (): void => {
+      remove = services.rules.add(({ type, origin, isUncounted }) => {
+        if (hasActed || type !== 'response' || isUncounted || skip-- > 0) return undefined
+        hasActed = act(aim, origin())
+        return hasActed && action === 'crash' ? { type: 'reset' } : undefined
+      })
+    }
+    if (isBattery(policy)) await atNextInput(this.#runner, arm, () => hasActed, signal)
+    else {
+      this.widen()
+      arm()
+      await context.waits.until(() => hasActed, waitMs, signal)
+    }
+    remove()
+    return hasActed
   }
 
   async #amidWork(attempt: Attempt): Promise<boolean> {
     const { context, instances } = this.#runner
     const { workMs = WORK_MS.unknown } = this.#pace
     // Finding the process of a connection takes time, so that is done before the response leaves.
-    const fetched = await this.#at('fetch', attempt, (from) => instances.locate(from))
+    const fetched = await this.#at('fetch', attempt, (from) =>
+      instances.locate(from, attempt.action === 'pause'),
+    )
     if (fetched === undefined) return false
     const origin = await this.#betweenCommits(attempt, Math.min(workMs / 2, WORK_MS.max))
     if (origin === undefined) await context.waits.sleep(Math.min(workMs * WORK_SHARE, WORK_MS.max))
@@ -354,7 +350,7 @@ export class Windows {
   async #betweenCommits({ action, signal }: Attempt, firstMs: number): Promise<Origin | undefined> {
     const { context, instances, policy } = this.#runner
     const { history, world, waits } = context
-    const isSweeping = action === 'crash' && policy.choosesScenario
+    const isSweeping = action === 'crash' && isBattery(policy)
     const share = WORK_SHARES[(this.#tried.get(nameOf(action, 'work')) ?? 0) % WORK_SHARES.length]
     let delayMs = firstMs
     const { commitMs = TIMER_MS_MIN } = this.#pace
@@ -367,7 +363,7 @@ export class Windows {
       const origin = await waits.event<Origin>(
         (done) =>
           history.onCommitted((from, commits) => {
-            if (commits.some(isAmid) && instances.locate(from)) done(from)
+            if (commits.some(isAmid) && instances.locate(from, action === 'pause')) done(from)
           }),
         TIMER_MS_MIN,
         signal,

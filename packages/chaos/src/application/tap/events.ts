@@ -172,6 +172,8 @@ type PlainRunEvent =
       readonly type: 'fault'
       readonly text: string
       readonly kind?: string
+      /** Of `request-errors`: that of the request. */
+      readonly api?: string
       readonly forMs?: number
     }
   /** `sinceMs`: the last fault ended earlier, and the application was waited for since then. */

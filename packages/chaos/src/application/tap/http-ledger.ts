@@ -1,6 +1,7 @@
 // The requests that the `http` workloads have sent to the application, and what it answered.
 
 const UNANSWERED_MAX = 10_000
+const UNKNOWN_MAX = 400_000
 
 /** `refused`: no connection was made, so the application cannot have the request. */
 export type HttpOutcome =
@@ -14,6 +15,7 @@ export interface HttpExchange {
   readonly id: string
   /** `POST /orders`. */
   readonly line: string
+  readonly body?: string | undefined
   readonly atMs: number
   /** Undefined where several instances share an address. */
   readonly instance: number | undefined
@@ -33,6 +35,8 @@ export class HttpLedger {
   }
   /** The ids of the requests that the application had, and never answered. */
   readonly unanswered: Set<string> = new Set()
+  /** The requests that may have had their effect or not: without a response, or with a status of 500 or more. */
+  readonly unknown: Omit<HttpExchange, 'status'>[] = []
   /** The rejected ones whose status is below 500. */
   clientErrors = 0
   /** By workload: what became of the last request that was not accepted, as a clause. */
@@ -45,6 +49,8 @@ export class HttpLedger {
     if (outcome.type === 'unanswered' && this.unanswered.size < UNANSWERED_MAX)
       this.unanswered.add(request.id)
     if (outcome.type === 'response' && outcome.status < 500) this.clientErrors += 1
+    else if (outcome.type !== 'refused' && this.unknown.length < UNKNOWN_MAX)
+      this.unknown.push(request)
     const result =
       outcome.type === 'response'
         ? `was answered with ${outcome.status} ${outcome.body}`.trimEnd()

@@ -35,6 +35,8 @@ export class Sends {
   readonly #pending = new Map<number, readonly Send[]>()
   #sends: Send[] = []
   #records = 0
+  /** By the name of a partition: behind the last record that was acknowledged. */
+  readonly ends: Map<string, number> = new Map()
   /** Totals of the whole run, in records. */
   readonly counts: { sent: number; acknowledged: number; dropped: number } = {
     sent: 0,
@@ -67,7 +69,9 @@ export class Sends {
     for (const send of sends) {
       const result = byPartition.get(partitionName(send))
       if (result !== undefined) send.result = { ...result, atMs }
-      if (isAcknowledged(send)) this.counts.acknowledged += send.records.length
+      if (result === undefined || !isAcknowledged(send)) continue
+      this.counts.acknowledged += send.records.length
+      this.ends.set(partitionName(send), result.baseOffset + send.records.length)
     }
     const isConfirmed = sends.every(isAcknowledged)
     for (const send of sends) send.isConfirmed = isConfirmed

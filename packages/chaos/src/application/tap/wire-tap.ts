@@ -35,8 +35,8 @@ export interface TappedConnection {
 
 /** Decodes the traffic of clients into events. */
 export class WireTap {
-  /** Asked once for each connection of the application. */
-  instanceOf: (peer: Peer) => number | undefined = () => undefined
+  /** Asked once for each connection of the application; with the slot whose port has accepted it, if slots have ports. */
+  instanceOf: (peer: Peer, slot?: number) => number | undefined = () => undefined
   /** The connections of an instance that is known to run are not doubted. */
   isRunning: (instance: number | undefined) => boolean = () => false
   /** Holds Produce requests back. What it drops does not count as sent: no broker has seen it. */
@@ -44,7 +44,7 @@ export class WireTap {
   /** The ids of the application's clients, and the names that they give their software. */
   readonly clients: Set<string> = new Set()
   /** What stands between an observed connection and its broker. */
-  intercept: (socket: Socket) => Socket = (socket) => socket
+  intercept: (socket: Socket, instance: () => number | undefined) => Socket = (socket) => socket
   /** The application has ended: new connections are those of the user's checks. */
   isClosed = false
   readonly #emit: (event: WireEvent, origin: Origin) => void
@@ -80,6 +80,7 @@ export class WireTap {
     broker: number,
     sockets: Sockets,
     isOwn: (port: number) => boolean = () => true,
+    slotAt: (port: number) => number | undefined = () => undefined,
   ): Sockets {
     return {
       connect: (to, events) => sockets.connect(to, events),
@@ -94,9 +95,7 @@ export class WireTap {
           refused: (peer, reason) => events.refused?.(peer, reason),
           accepted: (socket) =>
             events.accepted(
-              this.isClosed || !isOwn(port)
-                ? socket
-                : this.intercept(tapped(socket, this.connection(broker, socket.remote))),
+              this.isClosed || !isOwn(port) ? socket : this.#observed(broker, socket, slotAt(port)),
             ),
         })
       },
@@ -104,11 +103,12 @@ export class WireTap {
   }
 
   /** Observes one connection to a broker, for callers that have its bytes. */
-  connection(broker: number, peer?: Peer): TappedConnection {
+  connection(broker: number, peer?: Peer, slot?: number): TappedConnection {
     const connection = ++this.#connections
     const pending = new Map<number, { headerVersion: number; decode: ResponseDecoder }>()
     let origin: Origin | undefined
-    const originOf = (): Origin => (origin ??= { peer, instance: peer && this.instanceOf(peer) })
+    const originOf = (): Origin =>
+      (origin ??= { peer, instance: peer && this.instanceOf(peer, slot) })
     const emit = this.#emitterOf(connection, originOf)
     const shared = {
       broker,
@@ -167,6 +167,11 @@ export class WireTap {
       return isSend && requests.isEmpty && !isOfHarness && this.sends.takes(originOf, ended)
     }
     return { request, response, isHeld, dropped: (chunks) => readDropped(chunks, shared) }
+  }
+
+  #observed(broker: number, socket: Socket, slot: number | undefined): Socket {
+    const connection = this.connection(broker, socket.remote, slot)
+    return this.intercept(tapped(socket, connection), () => this.instanceOf(socket.remote, slot))
   }
 
   #emitterOf(connection: number, originOf: () => Origin): (event: WireEvent) => void {

@@ -1,0 +1,87 @@
+// What became of each input at each hop. The early stop, the findings, the advice and the report all read these rows.
+
+import type { DeliveryExpectation } from '../../../plan/application.ts'
+import { type Accepted, compareAccepted, type HttpComparison } from '../../facts/accepted.ts'
+import { type Comparison, compareAll, type Match } from '../../facts/compare.ts'
+import { type ApplicationEvidence, onceForEach } from '../../facts/evidence.ts'
+import type { Explanation } from '../explain-output.ts'
+import { recordHop } from './record-fates.ts'
+import { type RequestLoss, requestHop } from './request-fates.ts'
+
+/** What became of one input. `Loss` tells how it was lost. */
+export type Fate<Loss> =
+  /** `set-aside`: it is in a dead-letter topic, or the scenario allows its loss. */
+  | { readonly fate: 'delivered' | 'doubled' | 'set-aside' }
+  /**
+   * Its output may yet come. `recovering`: its process has ended, and the next one has passed it. `suspected`: it has
+   * met a fault, and nothing has come of it for long. `shutdown`: the application could not be asked to stop.
+   * `silent`: no input of its hop has any output.
+   */
+  | {
+      readonly fate: 'pending'
+      readonly cause: 'in-time' | 'recovering' | 'suspected' | 'shutdown' | 'silent'
+    }
+  /** Its time is over, and the application may have meant to drop it. `unfit`: it drops others without any fault. */
+  | {
+      readonly fate: 'undecided'
+      readonly cause: 'unfit' | 'unexplained'
+      readonly isCertain: boolean
+    }
+  /**
+   * `isCertain`: no waiting can undo it. `requests`: a check of the requests has its story. Only the first inputs that
+   * the application has lost have a `loss`, and stand for the rest.
+   */
+  | {
+      readonly fate: 'lost'
+      readonly cause: 'application' | 'requests'
+      readonly isCertain: boolean
+      readonly loss?: Loss
+    }
+
+/** The records of a topic, or the rows of a store, on their way to the output of one expectation. */
+export interface RecordHop {
+  readonly comparison: Comparison
+  readonly rows: readonly (Fate<Explanation> & { readonly input: Match })[]
+  /** How many inputs that met no fault were dropped. */
+  readonly droppedWithoutFault: number
+  /** How the application departs from the expectation without any fault, and the one that would fit. */
+  readonly unfit?: { readonly reason: string; readonly suggested: DeliveryExpectation } | undefined
+}
+
+/** The accepted requests of one workload on their way to its output. */
+export interface RequestHop {
+  readonly comparison: HttpComparison
+  readonly rows: readonly (Fate<RequestLoss> & { readonly input: Accepted })[]
+}
+
+/** The hops of one application. */
+export interface Ledger {
+  readonly records: readonly RecordHop[]
+  readonly requests: readonly RequestHop[]
+  /** Those of all hops. */
+  readonly rows: readonly Fate<unknown>[]
+}
+
+/** The ledger as it stands at the end of this evidence. */
+export const ledgerOf: (evidence: ApplicationEvidence) => Ledger = onceForEach((evidence) => {
+  const records = compareAll(evidence).map((each) => recordHop(evidence, each))
+  const requests = compareAccepted(evidence).map((each) => requestHop(evidence, each))
+  return {
+    records,
+    requests,
+    rows: [...records, ...requests].flatMap((hop): readonly Fate<unknown>[] => hop.rows),
+  }
+})
+
+/** The inputs of a hop with this fate, and with one of these causes if any are given. */
+export function inputsWith<Input>(
+  { rows }: { readonly rows: readonly (Fate<unknown> & { readonly input: Input })[] },
+  fate: Fate<unknown>['fate'],
+  ...causes: readonly Extract<Fate<unknown>, { cause: string }>['cause'][]
+): Input[] {
+  return rows
+    .filter(
+      (row) => row.fate === fate && (!causes[0] || ('cause' in row && causes.includes(row.cause))),
+    )
+    .map(({ input }) => input)
+}

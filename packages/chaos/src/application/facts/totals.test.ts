@@ -1,0 +1,44 @@
+// What a total adds up, and whether it is right.
+
+import t from 'tap'
+import { type Addend, balanceOf, measuresOf, measureText } from './totals.ts'
+
+const addend = (amount: number, state: Addend['state'] = 'due', source = 'in'): Addend => ({
+  ...{ name: `${amount}`, source, state },
+  text: { key: 'k', value: JSON.stringify({ n: 1_000, amount }), headers: [] },
+})
+
+function fitting(addends: Addend[], change: number) {
+  const found = measuresOf(addends, undefined).find(
+    (each) => balanceOf(each, addends, change).type === 'complete',
+  )
+  return found && measureText(found)
+}
+
+t.test('the first inputs show what a total adds up', async (t) => {
+  const addends = [addend(0.1), addend(0.2), addend(7)]
+  t.equal(fitting(addends, 3), 'the count of in')
+  t.equal(fitting(addends, 7.3), 'the sum of value.amount of in')
+  t.equal(fitting(addends, -730), 'minus 100 times the sum of value.amount of in')
+  t.equal(fitting(addends, 7.2), undefined)
+  t.equal(
+    fitting([addend(50), addend(20, 'due', 'out')], 30),
+    'the sum of value.amount of in minus the sum of value.amount of out',
+  )
+})
+
+t.test('only inputs that are committed or accepted must be in a total', async (t) => {
+  const measure = { of: 'value.amount', factors: new Map([['in', 1]]) }
+  const addends = [addend(100), addend(10, 'uncommitted'), addend(20, 'uncommitted')]
+  const at = (change: number, all = addends) =>
+    Object.values(balanceOf(measure, all, change)).join()
+  t.same(
+    [130, 100, 110, 30, 140].map((each) => at(each)),
+    ['complete', 'committed', 'pending,-20', 'lost,-100', 'doubled,10'],
+  )
+  const unanswered = [addend(100), addend(7, 'unknown')]
+  t.same(
+    [100, 107, 114, 7].map((each) => at(each, unanswered)),
+    ['complete', 'complete', 'doubled,7', 'lost,-93'],
+  )
+})

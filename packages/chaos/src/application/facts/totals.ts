@@ -1,0 +1,205 @@
+// Compares a total, such as the sum of all balances, with the inputs that add to it.
+
+import { fieldOf, pathsOf, type RecordText } from '../tap/record-fields.ts'
+import { isAcknowledged } from '../tap/sends.ts'
+import { isDeadLetter } from './compare.ts'
+import type { ApplicationEvidence, Located } from './evidence.ts'
+import { extrasOf, feedsOf } from './feed.ts'
+import { isGivenUp } from './progress.ts'
+
+/** A total may also go down with its inputs, and may be kept in cents. */
+const FACTORS = [1, -1, 100, -100, 0.01, -0.01]
+/** Of so many topics, each may add, subtract or do nothing. More must all add. */
+const SOURCES_MAX = 4
+/** The sums of more inputs of unknown fate leave no gaps worth looking for. */
+const SUBSET_MAX = 12
+/** Of the smallest amount: what a column of floating-point numbers may be off by. */
+const TOLERANCE = 0.01
+const REQUESTS = 'the requests'
+
+/** One input. */
+export interface Addend {
+  /** The same in every look at the run. */
+  readonly name: string
+  /** Its topic, or the requests. */
+  readonly source: string
+  readonly text: RecordText | undefined
+  readonly located?: Located
+  /**
+   * `due`: committed, or accepted. `uncommitted`: it may still wait in a batch. `unknown`: a request without a
+   * response, or a record in a dead-letter topic, which may have been added or not.
+   */
+  readonly state: 'due' | 'uncommitted' | 'unknown'
+}
+
+/** What a total adds up: `count` or a field, times a factor for each source. */
+export interface Measure {
+  readonly of: string
+  readonly factors: ReadonlyMap<string, number>
+}
+
+/** How the change of a total compares with its inputs. */
+export type Balance =
+  /** `complete`: it has all of them. `committed`: it has just those that are committed. */
+  | { readonly type: 'complete' | 'committed' }
+  /** `difference` is what it has beyond the nearest right value. `pending`: uncommitted inputs may explain that. */
+  | { readonly type: 'doubled' | 'lost' | 'pending'; readonly difference: number }
+
+/** A comparison of a total that found no match. */
+export type TotalMismatch = {
+  readonly total: string
+  readonly application: string | undefined
+} & (
+  | { readonly type: 'unknown'; readonly reason: string }
+  | {
+      readonly type: 'doubled' | 'lost'
+      /** `the sum of value.amount`. */
+      readonly measure: string
+      readonly step: string | undefined
+      /** When it was last right, and when it was found wrong. */
+      readonly sinceMs: number
+      readonly atMs: number
+      readonly value: number
+      readonly difference: number
+      /** The only input since then whose amount is the difference. */
+      readonly input: Located | undefined
+    }
+)
+
+/** The inputs of a run. Each of `wholes` has the history of one application. */
+export function addendsOf(wholes: readonly ApplicationEvidence[]): Addend[] {
+  const [first] = wholes
+  if (first === undefined) return []
+  const { plan, logs, history } = first
+  const setAside = wholes
+    .flatMap((each) => each.history.sends.all)
+    .filter((send) => isDeadLetter(send.topic) && isAcknowledged(send))
+    .flatMap(({ records }) => records)
+  const aside = new Set(setAside.flatMap(({ text }) => [text?.key ?? [], text?.value ?? []].flat()))
+  const isSetAside = (text: RecordText | undefined): boolean =>
+    aside.has(text?.key ?? '') || aside.has(text?.value ?? '')
+  const fed = [...new Set(feedsOf(plan).map(({ topic }) => topic))].flatMap((it) =>
+    logs.ofTopic(it),
+  )
+  const records = fed.flatMap((log) => {
+    const { topic, partition } = log
+    const extras = extrasOf(plan, log)
+    const readers = wholes.flatMap((each) =>
+      each.history.reads
+        .filter((it) => it === each.history.readsOf(log))
+        .map((reads) => ({ each, reads })),
+    )
+    return log.records.flatMap((record): Addend[] => {
+      if (extras.has(record)) return []
+      const { text, offset } = record
+      const isDue =
+        readers.length > 0 && readers.every(({ each, reads }) => isGivenUp(each, reads, offset))
+      const state = isSetAside(text) ? 'unknown' : isDue ? 'due' : 'uncommitted'
+      const located = { topic, partition, record }
+      return [{ name: `${topic} ${partition} ${offset}`, source: topic, text, located, state }]
+    })
+  })
+  const { accepted, unknown } = history.http
+  const requests = [...accepted, ...unknown].map(({ id, body = null }, at): Addend => {
+    const text = { key: id, value: body, headers: [] }
+    const state = at < accepted.length && !isSetAside(text) ? 'due' : 'unknown'
+    return { name: id, source: REQUESTS, text, state }
+  })
+  return [...records, ...requests]
+}
+
+/** Whether an application has yet to commit records that it, or another application, has written. */
+export function hasRelayedWork(wholes: readonly ApplicationEvidence[]): boolean {
+  return wholes.some((each) =>
+    each.history.reads.some((reads) => {
+      const last = each.logs.of(reads)?.records.at(-1)
+      const isFed = feedsOf(each.plan).some(({ topic }) => topic === reads.topic)
+      return !isFed && last && reads.commits.length > 0 && !isGivenUp(each, reads, last.offset)
+    }),
+  )
+}
+
+/** What an input adds. */
+export function amountOf({ of, factors }: Measure, { source, text }: Addend): number {
+  return (factors.get(source) ?? 0) * (of === 'count' ? 1 : Number(fieldOf(text, of)) || 0)
+}
+
+/** `count`, and the fields that hold numbers. */
+export function fieldsOf(addends: readonly Addend[]): string[] {
+  const paths = new Set(
+    addends
+      .slice(0, SUBSET_MAX)
+      .concat(addends.slice(-SUBSET_MAX))
+      .flatMap(({ text }) => pathsOf(text)),
+  )
+  return [
+    'count',
+    ...[...paths].filter((it) => addends.some(({ text }) => Number(fieldOf(text, it)))),
+  ]
+}
+
+/** The measures that a total may have, the plainest first. */
+export function measuresOf(addends: readonly Addend[], of: string | undefined): Measure[] {
+  const sources = [...new Set(addends.map(({ source }) => source))]
+  const choices = sources.length > SOURCES_MAX ? [1] : [1, -1, 0]
+  const signs = sources
+    .reduce<number[][]>((all) => all.flatMap((it) => choices.map((sign) => [...it, sign])), [[]])
+    .filter((each) => each.find((sign) => sign !== 0) === 1)
+  return FACTORS.flatMap((factor) =>
+    signs.flatMap((each) => {
+      const factors = new Map(sources.map((source, at) => [source, factor * (each[at] ?? 0)]))
+      return (of ? [of] : fieldsOf(addends)).map((field) => ({ of: field, factors }))
+    }),
+  )
+}
+
+/** `the sum of value.amount of deposits`. */
+export function measureText({ of, factors }: Measure): string {
+  const parts = [...factors]
+    .filter(([, factor]) => factor !== 0)
+    .map(([source, factor], at) => {
+      const sign = factor < 0 ? 'minus ' : at > 0 ? 'plus ' : ''
+      const times = Math.abs(factor) === 1 ? '' : `${Math.abs(factor)} times `
+      return `${sign}${times}${of === 'count' ? 'the count' : `the sum of ${of}`} of ${source}`
+    })
+  return parts.join(' ')
+}
+
+/** Compares the change of a total with the inputs since it was last known. */
+export function balanceOf(measure: Measure, addends: readonly Addend[], change: number): Balance {
+  const amounts = (state?: Addend['state']): number[] =>
+    addends.flatMap((each) => ((state ?? each.state) === each.state ? amountOf(measure, each) : []))
+  const [uncommitted, unknown] = [amounts('uncommitted'), amounts('unknown')]
+  const smallest = amounts().reduce((least, it) => (it ? Math.min(least, Math.abs(it)) : least), 1)
+  const tolerance = TOLERANCE * smallest
+  const beyond = change - sumOf(amounts('due'))
+  const rest = beyond - sumOf(uncommitted)
+  if (isSubsetSum(unknown, rest, tolerance)) return { type: 'complete' }
+  if (isSubsetSum(unknown, beyond, tolerance)) return { type: 'committed' }
+  const outside = outsideOf([...uncommitted, ...unknown], beyond)
+  const difference = outsideOf(unknown, rest) || rest
+  if (Math.abs(outside) <= tolerance && uncommitted.length > 0)
+    return { type: 'pending', difference }
+  return { type: difference * sumOf(amounts()) > 0 ? 'doubled' : 'lost', difference }
+}
+
+export function sumOf(amounts: readonly number[]): number {
+  return amounts.reduce((sum, each) => sum + each, 0)
+}
+
+/** How far a sum lies outside of all that some of these amounts could add up to. */
+function outsideOf(amounts: readonly number[], sum: number): number {
+  const [low, high] = [sumOf(amounts.filter((it) => it < 0)), sumOf(amounts.filter((it) => it > 0))]
+  return sum - Math.min(high, Math.max(low, sum))
+}
+
+function isSubsetSum(amounts: readonly number[], sum: number, tolerance: number): boolean {
+  if (amounts.length > SUBSET_MAX) return Math.abs(outsideOf(amounts, sum)) <= tolerance
+  const sums = amounts.reduce((all, each) => all.flatMap((it) => [it, it + each]), [0])
+  return sums.some((each) => Math.abs(each - sum) <= tolerance)
+}
+
+/** Without the noise of floating-point sums. */
+export function numberText(value: number): string {
+  return String(Number.isInteger(value) ? value : Number(value.toFixed(6)))
+}

@@ -1,0 +1,158 @@
+// The run without faults. It shows whether the applications can be judged, what they owe, and which trials apply to them.
+
+import type { Plan } from '../../plan/plan.ts'
+import { whyBypassed } from '../checks/unjudgeable.ts'
+import { feedsOf } from '../facts/feed.ts'
+import { hasOnlyOpenStores, needsFit } from '../facts/fit.ts'
+import { FILE_STEP, isBattery, onlyStep } from '../facts/policy.ts'
+import type { RunWorld } from './application-world.ts'
+import { awaitOutput, type Shown, whyNoTraffic, withWriters } from './baseline.ts'
+import { type Battery, withAbortedRecords } from './battery.ts'
+import { batteryOf, planWithFeeds, withBattery } from './battery-plan.ts'
+import type { EarlyEnd } from './run-machine.ts'
+import type { ApplicationRunner } from './runner.ts'
+import { countCalls } from './single-inputs.ts'
+import type { Total } from './total.ts'
+import type { Watcher } from './watcher.ts'
+
+/** For the other topics, after the first fetch or send. */
+export const SETTLE_MS = 1_000
+/** For the first commit of an application with transactions, which shows whether its offsets are in them. */
+export const COMMIT_MS = 6_000
+
+/** The parts of a run. `runner` is its first application. */
+export interface RunParts {
+  readonly world: RunWorld
+  readonly runner: ApplicationRunner
+  readonly watcher: Watcher
+  readonly totals: readonly Total[]
+}
+
+/** The plan with what the applications have shown, and their battery; or why no fault may begin. */
+export interface Baseline {
+  readonly plan: Plan
+  readonly battery?: Battery
+  readonly end?: EarlyEnd
+}
+
+/** Gives each feed of a plan its records. */
+export async function prepareFeeds(
+  world: RunWorld,
+  { applications }: ApplicationRunner,
+  plan: Plan,
+): Promise<void> {
+  const sources = feedsOf(plan).map(async (feed) => ({ feed, make: await world.feedMaker?.(feed) }))
+  applications.prepareFeeds(await Promise.all(sources), plan.faults)
+}
+
+/** Up to the first fault. */
+export async function runWithoutFaults(parts: RunParts, plan: Plan): Promise<Baseline> {
+  const { world, runner, watcher } = parts
+  const { policy, applications } = runner
+  const topics = feedsOf(plan).map(({ topic }) => topic)
+  const traffic = (): Promise<boolean> => applications.awaitTraffic(topics, world.startMs)
+  if (!policy.followsApplication) {
+    // Faults keep their times. The workloads wait, so that a consumer which starts at the end misses nothing.
+    const feed = async (): Promise<void> => {
+      if (runner.instances.slots > 0) await traffic()
+      await prepareFeeds(world, runner, plan)
+      await runner.feeds.run()
+    }
+    if (topics.length > 0) feed().catch(world.failed)
+    return { plan }
+  }
+  const started = new AbortController()
+  const isAsked = isBattery(policy) && plan.applications === undefined
+  const hopeless = isAsked ? [whyNoTraffic(runner, world.startMs, started.signal)] : []
+  const hasTraffic = await Promise.race([traffic(), ...hopeless]).finally(() => started.abort())
+  if (hasTraffic !== true) return unjudgeable(plan, hasTraffic || undefined)
+  if (isBattery(policy)) return await discover(parts)
+  await prepareFeeds(world, runner, plan)
+  if (needsFit(plan)) {
+    const shown = await showOutput(parts, plan)
+    return shown.unjudgeable ? unjudgeable(shown.plan, shown.unjudgeable) : shown
+  }
+  if (plan.faults.length > 0) await watcher.baseline(plan)
+  return { plan }
+}
+
+function unjudgeable(plan: Plan, reasons: readonly string[] | undefined): Baseline {
+  return { plan, end: { type: 'unjudgeable', reasons } }
+}
+
+/** The battery's feeds follow from what the application reads, and its faults from what it does with them. */
+async function discover(parts: RunParts): Promise<Baseline> {
+  const { world, runner, watcher } = parts
+  const { context, policy, requests, applications } = runner
+  const { history, waits } = context
+  const { runners } = applications
+  const hasEnded = (): boolean => applications.exit !== undefined
+  await waits.until(hasEnded, SETTLE_MS)
+  const fed = planWithFeeds(world, runner)
+  await prepareFeeds(world, runner, withBattery(world, fed, batteryOf(world, runner, fed)))
+  // The calls of a start, such as a migration, do not show that those for an input pass the proxy.
+  for (const { services } of runners) services.called.clear()
+  const before = runners.map(({ services }) => services.roundTrips)
+  const acceptedBefore = history.http.accepted.length
+  const hasInput = fed.workloads.length > 0 || needsFit(fed)
+  const shown = hasInput ? await showOutput(parts, fed) : { plan: fed, unjudgeable: undefined }
+  const isCommitting = ({ context }: ApplicationRunner): boolean =>
+    context.history.transactionalIds.size > 0 && context.history.counts.commits === 0
+  if (!requests.isUsed && !shown.unjudgeable)
+    await waits.until(() => hasEnded() || !runners.some(isCommitting), COMMIT_MS)
+  const isSilent = runners.every((it) => !it.context.history.topics[0])
+  if (hasEnded() || shown.unjudgeable || isSilent) return unjudgeable(shown.plan, shown.unjudgeable)
+  const bypassed = whyBypassed(
+    shown.plan,
+    runners.flatMap(({ services }) => [...services.called]),
+  )
+  if (bypassed) return unjudgeable(shown.plan, bypassed)
+  const averages = runners.map(({ services, context }, at) => {
+    const inputs = context.history.counts.fetched || history.http.accepted.length - acceptedBefore
+    return (services.roundTrips - (before[at] ?? 0)) / (inputs || Number.POSITIVE_INFINITY)
+  })
+  if (!watcher.hasFinding) await countCalls(runner, averages)
+  const [battery, step] = [batteryOf(world, runner, shown.plan), onlyStep(policy)]
+  if (battery.faults.length === 0 && step !== FILE_STEP) {
+    const why = battery.inapplicable.flatMap((each) => ('reason' in each ? `: ${each.reason}` : []))
+    return unjudgeable(shown.plan, [
+      `the step ${step} does not apply to this application${why[0] ?? ''}`,
+    ])
+  }
+  const isChosen = !policy.hasFile || world.written?.scenario.workloads === undefined
+  const { workloads } = shown.plan
+  const plan = {
+    ...shown.plan,
+    workloads: isChosen ? withAbortedRecords(history, workloads) : workloads,
+  }
+  await prepareFeeds(world, runner, withBattery(world, plan, battery))
+  return { plan, battery }
+}
+
+/** Feeds the first records, and follows them into the topics, the stores and the totals. */
+async function showOutput(
+  { world, runner, watcher, totals }: RunParts,
+  given: Plan,
+): Promise<Shown> {
+  const { applications } = runner
+  const isFitted = needsFit(given)
+  if (isFitted) {
+    applications.note({ type: 'baseline' })
+    for (const total of totals) await total.markStart()
+    await watcher.feedFirst()
+  } else await watcher.baseline(given)
+  if (watcher.hasFinding) return { plan: given, unjudgeable: undefined }
+  let shown = await awaitOutput(runner, watcher, given, world.startMs)
+  if (!shown.unjudgeable && applications.runners[1] && hasOnlyOpenStores(given))
+    shown = await awaitOutput(
+      runner,
+      watcher,
+      await withWriters(runner, watcher, given),
+      world.startMs,
+    )
+  let { plan, unjudgeable } = shown
+  for (const total of totals) unjudgeable ??= await total.fit(() => watcher.wholes(plan), plan)
+  if (isFitted) applications.note({ type: 'faults' })
+  // An exit says more.
+  return { plan, unjudgeable: applications.exit === undefined ? unjudgeable : undefined }
+}

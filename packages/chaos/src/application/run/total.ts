@@ -1,0 +1,234 @@
+// Follows one total through a run. It is compared with its inputs after each fault, while no further input comes, so that
+// a loss at one fault and a double at another cannot cancel out.
+
+import type { TotalPlan } from '../../plan/application.ts'
+import type { Plan } from '../../plan/plan.ts'
+import { whyNoGrowth } from '../checks/unjudgeable.ts'
+import type { ApplicationEvidence } from '../facts/evidence.ts'
+import { disturbancesOf, isEnd } from '../facts/exposure.ts'
+import {
+  type Addend,
+  addendsOf,
+  amountOf,
+  type Balance,
+  balanceOf,
+  fieldsOf,
+  hasRelayedWork,
+  type Measure,
+  measuresOf,
+  measureText,
+  numberText,
+  sumOf,
+  type TotalMismatch,
+} from '../facts/totals.ts'
+import type { RunWorld } from './application-world.ts'
+import { NO_TABLE } from './baseline.ts'
+import type { ApplicationRunner } from './runner.ts'
+
+/** Between two reads: the first, which confirms a match, and later ones. */
+const GAP_MS = { first: 150, later: 400 }
+/** How long a total must stand still before it counts. */
+const STEADY_MS = {
+  /** A batch may be waiting for more input. */
+  burst: 4_000,
+  /** Longer than the usual interval of automatic commits. */
+  committed: 6_000,
+  doubled: 1_000,
+  /** For the next process to add what it finds in its state. */
+  crashed: 10_000,
+  /** Nothing more is going to come of the first inputs. */
+  unfit: 8_000,
+}
+/** A total that keeps changing without input gets this many times `heal.within`. */
+const EXTENSION = 3
+
+/** The evidence of each application, with the logs as they are now. */
+export type Look = () => Promise<readonly ApplicationEvidence[]>
+
+/** A value of the total, and the inputs that it has or that can no longer change it. */
+interface Known {
+  readonly value: number
+  readonly inputs: ReadonlySet<string>
+}
+
+interface Reading {
+  readonly value: number
+  readonly addends: readonly Addend[]
+  readonly wholes: readonly ApplicationEvidence[]
+  /** For how long the value and the inputs have been the same; 0 at their first read. */
+  readonly steadyMs: number
+}
+
+/** The fault after which a total is compared. */
+export interface Occasion {
+  readonly step: string | undefined
+  readonly application: string | undefined
+  /** The applications have been stopped, so the total cannot change any more. */
+  readonly isFinal?: boolean
+}
+
+/** One total of a run. */
+export class Total {
+  readonly mismatches: TotalMismatch[] = []
+  readonly #total: TotalPlan
+  readonly #name: string
+  readonly #world: RunWorld
+  readonly #runner: ApplicationRunner
+  /** Before the start, and before the first feed: an application may fill or empty its tables when it starts. */
+  #starts: Known[] = []
+  #fit: { readonly measure: Measure; known: Known; rightMs: number } | undefined
+
+  constructor(world: RunWorld, runner: ApplicationRunner, total: TotalPlan, at: number) {
+    this.#world = world
+    this.#runner = runner
+    this.#total = total
+    this.#name = at === 0 ? 'the total' : `total ${at + 1}`
+  }
+
+  /** `the total is the count of orders`; undefined until the run without faults has shown that. */
+  get text(): string | undefined {
+    return this.#fit && `${this.#name} is ${measureText(this.#fit.measure)}`
+  }
+
+  /** Reads a value from which the inputs after the present ones may count. */
+  async markStart(): Promise<void> {
+    const { accepted, unknown } = this.#runner.context.history.http
+    const inputs = new Set([...accepted, ...unknown].map(({ id }) => id))
+    const value = await this.#read()
+    if (typeof value === 'number') this.#starts = [{ value, inputs }, ...this.#starts]
+  }
+
+  /** After the first inputs: finds what the total adds up. Resolves to the reasons if nothing fits. */
+  async fit(look: Look, plan: Plan): Promise<readonly string[] | undefined> {
+    let hasBurst = false
+    const end = await this.#watch(look, plan, (reading): readonly string[] | undefined => {
+      const { value, addends, steadyMs, wholes } = reading
+      const [start] = this.#starts
+      const types = steadyMs < STEADY_MS.committed ? ['complete'] : ['complete', 'committed']
+      for (const known of steadyMs > 0 ? this.#starts : []) {
+        const own = addends.filter(({ name }) => !known.inputs.has(name))
+        const fits = (each: Measure): boolean =>
+          types.includes(balanceOf(each, own, value - known.value).type)
+        const measure = value !== known.value && measuresOf(own, this.#total.of).find(fits)
+        if (!measure) continue
+        this.#fit = { measure, known, rightMs: this.#world.nowMs }
+        return []
+      }
+      const change = value - (start?.value ?? value)
+      if (change === 0 && !hasBurst && steadyMs >= STEADY_MS.burst)
+        hasBurst = this.#runner.feeds.burst('backlog') >= 0
+      if (steadyMs < STEADY_MS.unfit || !wholes[0]) return undefined
+      if (change === 0) return whyNoGrowth(wholes[0], this.#name)
+      const own = addends.filter(({ name }) => !start?.inputs.has(name))
+      const factors = new Map(own.map(({ source }) => [source, 1]))
+      const sums = fieldsOf(own).map(
+        (of) => `${of} ${numberText(sumOf(own.map((each) => amountOf({ of, factors }, each))))}`,
+      )
+      return [
+        `without any fault, ${this.#name} changed by ${numberText(change)}, which fits neither the count of the inputs nor the sum of a field (${sums.join(', ')})`,
+        '  if the application rejects or subtracts some inputs, feed it only ones that it adds; if not, it loses updates',
+      ]
+    })
+    return this.#fit ? undefined : [end].flat()
+  }
+
+  /** Waits until the total is right, or until it is certain that it is not. */
+  async compare(look: Look, plan: Plan, occasion: Occasion): Promise<void> {
+    const fit = this.#fit
+    if (fit === undefined) return
+    const { measure, known, rightMs } = fit
+    const { step, application, isFinal } = occasion
+    const end = await this.#watch(look, plan, (reading) => {
+      const own = reading.addends.filter(({ name }) => !known.inputs.has(name))
+      const balance = balanceOf(measure, own, reading.value - known.value)
+      const neededMs = isFinal ? 0 : this.#steadyMsFor(balance, own, reading.wholes, plan)
+      return reading.steadyMs >= neededMs ? { ...reading, own, balance } : undefined
+    })
+    const about = { total: this.#name, application }
+    if (typeof end === 'string')
+      return void this.mismatches.push({ ...about, type: 'unknown', reason: end })
+    const { value, own, addends, balance, wholes } = end
+    const isOpen = ({ state }: Addend): boolean =>
+      balance.type === 'committed' && state === 'uncommitted'
+    fit.known = { value, inputs: new Set(addends.filter((it) => !isOpen(it)).map((it) => it.name)) }
+    fit.rightMs = this.#world.nowMs
+    if (!('difference' in balance)) return
+    const { difference } = balance
+    if (balance.type === 'pending' || (balance.type === 'lost' && hasRelayedWork(wholes))) {
+      const reason = `${this.#name} was off by ${numberText(difference)}${step ? ` after the step ${step}` : ''}, while inputs were not committed and might yet have come`
+      return void this.mismatches.push({ ...about, type: 'unknown', reason })
+    }
+    const alike = own.filter(
+      (it) => numberText(Math.abs(amountOf(measure, it))) === numberText(Math.abs(difference)),
+    )
+    const [input] = alike.length === 1 ? alike : []
+    const isDoubled = input ? amountOf(measure, input) * difference > 0 : balance.type === 'doubled'
+    this.mismatches.push({
+      ...{ ...about, type: isDoubled ? 'doubled' : 'lost', measure: measureText(measure), step },
+      ...{ sinceMs: rightMs, atMs: fit.rightMs, value, difference, input: input?.located },
+    })
+  }
+
+  #steadyMsFor(
+    { type }: Balance,
+    own: readonly Addend[],
+    wholes: readonly ApplicationEvidence[],
+    plan: Plan,
+  ): number {
+    if (type === 'complete') return 1
+    if (type === 'committed') return STEADY_MS.committed
+    const { measure, rightMs = 0 } = this.#fit ?? {}
+    const signs = new Set(
+      own.map((each) => measure && Math.sign(amountOf(measure, each))).filter(Boolean),
+    )
+    if (type === 'doubled' && signs.size === 1) return STEADY_MS.doubled
+    // After any other fault, or on a way through an outbox, a retry may have a long timer.
+    const faults = disturbancesOf(this.#runner.context.history).filter((it) => it.fromMs >= rightMs)
+    const isDirect = wholes.length === 1 && !this.#runner.requests.isUsed && !hasRelayedWork(wholes)
+    const isCrashed = type !== 'pending' && isDirect && faults.length > 0 && faults.every(isEnd)
+    return Math.min(isCrashed ? STEADY_MS.crashed : Infinity, plan.healing.withinMs)
+  }
+
+  /** Reads the total, without further input, until `decide` has a result; a text is the reason why there is none. */
+  async #watch<Result extends object>(
+    look: Look,
+    plan: Plan,
+    decide: (reading: Reading) => Result | undefined,
+  ): Promise<Result | string> {
+    const [world, { applications, context }] = [this.#world, this.#runner]
+    const resume = applications.pauseInput()
+    const endMs = world.nowMs + EXTENSION * Math.max(plan.healing.withinMs, STEADY_MS.crashed)
+    const isSent = (): boolean =>
+      applications.runners.every(
+        ({ feeds, requests }) => !feeds.isWriting && requests.inFlight === 0,
+      )
+    let [last, gapMs] = [{ state: '', sinceMs: 0 }, GAP_MS.first]
+    try {
+      do {
+        await context.waits.until(isSent, endMs - world.nowMs)
+        const wholes = await look()
+        const value = await this.#read()
+        if (typeof value === 'string') return value
+        const addends = addendsOf(wholes)
+        const state = `${value} ${addends.length}`
+        if (state !== last.state) last = { state, sinceMs: world.nowMs }
+        const result = decide({ value, addends, wholes, steadyMs: world.nowMs - last.sinceMs })
+        if (result !== undefined) return result
+        gapMs = world.nowMs - last.sinceMs > GAP_MS.later ? GAP_MS.later : GAP_MS.first
+      } while (world.nowMs < endMs && (await context.waits.sleep(gapMs)))
+      return `${this.#name} kept changing while there was no input`
+    } catch (error) {
+      world.signal.throwIfAborted()
+      return `${this.#name} was not compared: ${error instanceof Error ? error.message : error}`
+    } finally {
+      resume()
+    }
+  }
+
+  /** A table that does not exist yet counts as 0. */
+  async #read(): Promise<number | string> {
+    const value = (await this.#world.readTotal?.(this.#total)) ?? 'no command can be run here'
+    const isEarly = this.#fit === undefined && this.#starts.length < 2
+    return typeof value === 'string' && isEarly && NO_TABLE.test(value) ? 0 : value
+  }
+}

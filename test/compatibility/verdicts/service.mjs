@@ -1,0 +1,162 @@
+// One service whose shape is chosen by SHAPE, and that has at most one planted bug. It exits at any error, and relies on
+// being started again. It writes what it gets and what it achieves to files, from which the suite counts the outcome.
+//
+//   node service.mjs [front | back]      without a word, the whole service in one process
+import { randomUUID } from 'node:crypto'
+import { appendFileSync } from 'node:fs'
+import { Agent, createServer, request } from 'node:http'
+import { json } from 'node:stream/consumers'
+import { Kafka, Partitioners } from 'kafkajs'
+import pg from 'pg'
+
+const { input, output, connections, work, layout, bug } = JSON.parse(process.env.SHAPE)
+const role = process.argv[2]
+const kafka = new Kafka({ brokers: process.env.KAFKA_BROKERS.split(','), logLevel: 0 })
+const log = (file, line) => appendFileSync(file, `${line}\n`)
+const fail = (error) => {
+  console.error(String(error))
+  process.exit(1)
+}
+
+async function sender(topic) {
+  const producer = kafka.producer({ createPartitioner: Partitioners.DefaultPartitioner })
+  await producer.connect()
+  // One record in each send: kafkajs may drop a part of a send to several partitions.
+  return (order) =>
+    producer.send({ topic, messages: [{ key: order.id, value: JSON.stringify(order) }] })
+}
+
+function database() {
+  const options = { connectionString: process.env.DATABASE_URL }
+  const open = async () => {
+    const client = new pg.Client(options).on('error', () => {})
+    await client.connect()
+    return client
+  }
+  const pool = new pg.Pool({ ...options, max: 4 }).on('error', () => {})
+  pool.on('connect', (client) => client.on('error', () => {}))
+  let lasting
+  return async (use) => {
+    const client = await (connections === 'pooled' ? pool.connect() : (lasting ?? open()))
+    if (connections === 'lasting') lasting = client
+    let isBroken = true
+    try {
+      await use((text, ...values) => client.query(text, values))
+      isBroken = false
+    } finally {
+      if (isBroken) lasting = undefined
+      if (connections === 'pooled') client.release(isBroken)
+      else if (lasting === undefined) client.end().catch(() => {})
+    }
+  }
+}
+
+function store() {
+  const withConnection = database()
+  const write = (query, { id, amount }) =>
+    output === 'rows'
+      ? query('insert into invoices values ($1)', id)
+      : query('update account set balance = balance + $1', amount)
+  return (orders) =>
+    withConnection(async (query) => {
+      const fresh = []
+      await query('begin')
+      for (const order of orders) {
+        const mark = () =>
+          query('insert into processed values ($1) on conflict do nothing', order.id)
+        if (bug === 'repeats' || (await mark()).rowCount === 1) fresh.push(order)
+      }
+      if (bug === 'marks-first') for (const text of ['commit', 'begin']) await query(text)
+      for (const order of fresh) await write(query, order)
+      await query('commit')
+    })
+}
+
+function api() {
+  const maxSockets = connections === 'lasting' ? 1 : 4
+  const agent = new Agent({ keepAlive: connections !== 'each', maxSockets })
+  return async (orders) => {
+    for (const { id, amount } of orders) {
+      const key = bug === 'repeats' ? randomUUID() : id
+      log('calls.txt', `${id} ${key}`)
+      await new Promise((resolve, reject) => {
+        const options = { method: 'POST', agent, headers: { 'idempotency-key': key } }
+        request(process.env.PAYMENTS_URL, options, (response) => {
+          response.resume()
+          if (response.statusCode === 200) resolve()
+          else reject(new Error(`status ${response.statusCode}`))
+        })
+          .on('error', reject)
+          .end(JSON.stringify({ id, amount }))
+      })
+      log('done.txt', id)
+    }
+  }
+}
+
+async function toTopic(topic, file) {
+  const send = await sender(topic)
+  return async (orders) => {
+    for (const order of orders) {
+      await send(order)
+      if (file) log(file, order.id)
+    }
+  }
+}
+
+/** `isBuggy`: this is the part that has the bug. */
+async function consume(topic, handle, isBuggy) {
+  const consumer = kafka.consumer({
+    groupId: topic,
+    heartbeatInterval: 1000,
+    maxWaitTimeInMs: 400,
+    retry: { initialRetryTime: 100, maxRetryTime: 500 },
+  })
+  consumer.on(consumer.events.CRASH, ({ payload }) => fail(payload.error))
+  process.on('SIGTERM', () => consumer.disconnect().then(() => process.exit(0), fail))
+  await consumer.subscribe({ topic, fromBeginning: true })
+  const finish = async (partition, messages) => {
+    const orders = messages.map(({ value }) => JSON.parse(value))
+    if (topic === 'orders')
+      for (const each of orders) log('inputs.txt', `${each.id} ${each.amount}`)
+    const offset = String(BigInt(messages.at(-1).offset) + 1n)
+    const commit = () => consumer.commitOffsets([{ topic, partition, offset }])
+    if (isBuggy && bug === 'early') await commit()
+    await handle(orders).catch(isBuggy && bug === 'swallows' ? () => {} : fail)
+    await commit()
+  }
+  await consumer.run({
+    autoCommit: false,
+    partitionsConsumedConcurrently: connections === 'pooled' ? 3 : 1,
+    ...(work === 'single'
+      ? { eachMessage: ({ partition, message }) => finish(partition, [message]) }
+      : { eachBatch: ({ batch }) => finish(batch.partition, batch.messages) }),
+  })
+}
+
+function serve(handle, isBuggy) {
+  createServer(async (incoming, response) => {
+    const order = await json(incoming)
+    log('tried.txt', `${order.id} ${order.amount}`)
+    const accept = () => {
+      log('inputs.txt', `${order.id} ${order.amount}`)
+      response.end()
+    }
+    const isEarly = isBuggy && bug === 'early'
+    if (isEarly) accept()
+    await handle([order]).catch(isBuggy && bug === 'swallows' ? () => {} : fail)
+    if (!isEarly) accept()
+  }).listen(process.env.PORT, '127.0.0.1')
+}
+
+const take = (handle, isBuggy) =>
+  input === 'http' ? serve(handle, isBuggy) : consume('orders', handle, isBuggy)
+const last = () =>
+  output === 'topic' ? toTopic('invoices', 'done.txt') : output === 'api' ? api() : store()
+
+// A web API reaches a database or another API through a topic, so that it has to do with Kafka.
+if (layout === 'alone' && (input === 'topic' || output === 'topic')) await take(await last(), true)
+else {
+  if (role !== 'front') await consume('accepted', await last(), true)
+  if (role !== 'back') await take(await toTopic('accepted'), false)
+}
