@@ -60,7 +60,10 @@ export interface Shown {
 function isStarting({ history, logs, plan }: ApplicationEvidence): boolean {
   const isIdle = plan.applications !== undefined && history.topics.length === 0
   const isUnread = history.reads.some((it) => it.fetchedEnd === 0 && logs.of(it)?.records[0])
-  return isIdle || history.isJoining || (history.counts.fetched === 0 && isUnread)
+  const { fetched, commits } = history.counts
+  // A busy machine may take long over the first records that requests have made.
+  const isAtFirstRecords = feedsOf(plan).length === 0 && fetched > 0 && commits === 0
+  return isIdle || isAtFirstRecords || history.isJoining || (fetched === 0 && isUnread)
 }
 
 /** After the first input: waits until its output can be followed, or until nothing more comes. */

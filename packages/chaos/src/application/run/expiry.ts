@@ -43,7 +43,7 @@ export async function expireProducers(runner: ApplicationRunner): Promise<boolea
     const sentMs = [history.sends.all.at(-1)?.atMs ?? 0, history.transactionCommits.at(-1) ?? 0]
     return world.nowMs - Math.max(startMs, ...sentMs) >= QUIET_MS.since
   }
-  const resumes = runners.map(({ feeds }) => feeds.pause())
+  const resume = runner.applications.pauseInput()
   try {
     const isIdle = await waits.until(
       () => runners.every(isQuiet),
@@ -58,7 +58,7 @@ export async function expireProducers(runner: ApplicationRunner): Promise<boolea
     if (isIdle) await pass(runner, days * DAY_MS, `${days} days pass without input`)
     return isIdle
   } finally {
-    for (const resume of resumes) resume()
+    resume()
   }
 }
 

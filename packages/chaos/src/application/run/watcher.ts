@@ -16,7 +16,7 @@ const BASELINE_MS = { look: 250, max: 10_000 }
 /** Each look asks every leader for its offsets. */
 const LOOK_MS = 1_000
 /** For the feeds to learn the partitions of their topics. */
-const TOPICS_MS = 2_000
+const TOPICS_MS = 30_000
 /** The brokers share this thread, so judging a large run takes at most this share of it. */
 const BUSY_SHARE = 0.05
 
@@ -43,7 +43,10 @@ export class Watcher {
     const { feeds, applications, context } = this.#runner
     const isKnown = ({ feeds }: ApplicationRunner): boolean =>
       feeds.topics.every((it) => feeds.partitionCountOf(it) > 0)
-    await context.waits.until(() => applications.runners.every(isKnown), TOPICS_MS)
+    await context.waits.until(
+      () => applications.exit !== undefined || applications.runners.every(isKnown),
+      TOPICS_MS,
+    )
     return feeds.burst('baseline') > 0
   }
 
