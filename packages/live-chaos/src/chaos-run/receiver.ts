@@ -79,9 +79,13 @@ export function canonical(body: Buffer, type: string): string {
   const json = jsonOf({ key: null, value: body.toString(), headers: [] }, 'value')
   if (json !== undefined) return JSON.stringify(json, withSortedFields)
   if (!/x-www-form-urlencoded/i.test(type)) return text
-  const form = new URLSearchParams(text)
-  form.sort()
-  return form.toString()
+  // As bytes, since the form may not be in UTF-8.
+  const decoded = (part: string): string =>
+    part
+      .replaceAll('+', ' ')
+      .replace(/%([\da-f]{2})/gi, (_, hex: string) => String.fromCharCode(Number.parseInt(hex, 16)))
+  const fields = text.split('&').map((field) => field.split('=').map(decoded))
+  return JSON.stringify(fields.sort(([a = ''], [b = '']) => Number(a > b) - Number(a < b)))
 }
 
 function withSortedFields(_: string, value: unknown): unknown {

@@ -102,6 +102,7 @@ export async function runApplication(options: RunOptions): Promise<ApplicationRe
       },
       secrets,
     )
+    secrets.spare([...report.topics, ...report.groups])
     return secrets.maskedIn(report, (text) => (verbose ? text.replaceAll(SEE_OUTPUT, '') : text))
   } catch (error) {
     if (error instanceof ScenarioError) error.message = secrets.masked(error.message)

@@ -70,7 +70,9 @@ export function storedTotal(output: string): number {
     .filter((line) => !RULE.test(line) && !COUNT.test(line))
     .map((line) => cellOf(line.replace(/^\((integer|double)\) /, '')))
     .filter((cell) => cell !== '' && !NOTHING.test(cell))
+  // A word alone, such as ERROR, heads nothing.
   const isHeader =
+    /\n./s.test(output) &&
     /^[a-z_?]([^\s(]*|\w*\(.*\))$/i.test(cells[0] ?? '') &&
     !/^(nan|undefined|infinity)$/i.test(cells[0] ?? '')
   const [cell = '0', more] = cells.slice(isHeader ? 1 : 0)

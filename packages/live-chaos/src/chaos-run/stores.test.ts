@@ -160,7 +160,7 @@ t.test('a total is read as the clients of databases print it', async (t) => {
     '-3',
   ]
   t.same(printed.map(storedTotal), [12.5, 12, 12, 1200.5, 0, 0, -3])
-  for (const text of ['1\n2', '1|2', 'ERR wrong type', 'NaN', '9007199254740993'])
+  for (const text of ['1\n2', '1|2', 'ERR wrong type', 'NaN', 'ERROR\n', '9007199254740993'])
     t.throws(() => storedTotal(text), /it printed/)
 })
 
@@ -169,6 +169,7 @@ t.test('bodies with the same fields in another order are the same call', async (
     canonical(Buffer.from(a), type) === canonical(Buffer.from(b), type)
   t.ok(isSame('{"a":1,"b":{"c":2,"d":3}}', '{ "b": {"d":3,"c":2}, "a":1 }'))
   t.ok(isSame('a=1&b=x+y', 'b=x%20y&a=1', 'application/x-www-form-urlencoded'))
+  t.notOk(isSame('a=%E4', 'a=%F6', 'application/x-www-form-urlencoded'))
   t.notOk(isSame('[1,2]', '[2,1]'))
   t.notOk(isSame('{"id":9007199254740993}', '{"id":9007199254740992}'))
 })

@@ -123,6 +123,10 @@ export interface HarnessResults {
   readonly totals?: readonly TotalMismatch[]
   /** What each total adds up, in words. */
   readonly measures?: readonly string[]
+  /** The fed topics whose records change no total. */
+  readonly uncounted?: readonly string[]
+  /** How many inputs a total may have or not. */
+  readonly unknownInputs?: number
   /** A finding has ended the faults, so more records may have been on their way to the same fate. */
   readonly isCutShort?: boolean
   /** For an application that has failed under a fault, and was not started again. */

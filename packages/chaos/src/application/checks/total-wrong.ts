@@ -1,11 +1,13 @@
 // A total that does not fit its inputs.
 
+import { inputTopics } from '../facts/backlog.ts'
+import { compareAll } from '../facts/compare.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { disturbancesOf, failsCalls } from '../facts/exposure.ts'
-import { commitStep, storyOf } from '../facts/story.ts'
+import { commitStep, counted, storyOf } from '../facts/story.ts'
 import { numberText, type TotalMismatch } from '../facts/totals.ts'
 import { stepsOf, traceOf } from './explain-output.ts'
-import { type Check, type Found, named } from './finding.ts'
+import { type Check, type Found, type HarnessResults, named } from './finding.ts'
 
 const REMEDIES = {
   doubled:
@@ -18,12 +20,33 @@ const REMEDIES = {
 export const totalWrong: Check = {
   name: 'total-wrong',
   promise: 'each total fits its inputs',
-  applies: ({ plan }, { totals = [], unjudgeable }) =>
-    plan.totals && !unjudgeable && totals.length === 0,
+  applies: (_, { totals = [], measures = [], unjudgeable, isCutShort }) =>
+    measures.length > 0 && !unjudgeable && !isCutShort && totals.length === 0,
   find: (evidence, _, { totals = [] }) =>
     totals.flatMap((each) => (each.type === 'unknown' ? [] : explain(evidence, each))),
-  doubts: (_, { totals = [] }) =>
-    totals.flatMap((each) => (each.type === 'unknown' ? { reason: each.reason } : [])),
+  doubts: (evidence, harness) => [
+    ...(harness.totals ?? []).flatMap((each) =>
+      each.type === 'unknown' ? { reason: each.reason } : [],
+    ),
+    ...(evidence.policy.hasFile ? [] : untraced(evidence, harness)).map((topic) => ({
+      reason: `delivery was not checked: the records of ${topic} do not change the total; if they are not meant to, name the feeds and the totals in a file`,
+    })),
+  ],
+}
+
+/** What the totals of a run that has passed leave open. */
+export function uncheckedByTotals(evidence: ApplicationEvidence, harness: HarnessResults): string[] {
+  const { unknownInputs = 0 } = harness
+  const unknown = `whether a total has ${counted(unknownInputs, 'input')} that failed or went to a dead-letter topic; each may hide a lost or doubled input of the same amount`
+  return [
+    ...untraced(evidence, harness).map((it) => `what becomes of ${it}, which changes no total`),
+    ...(unknownInputs > 0 ? [unknown] : []),
+  ]
+}
+
+function untraced(evidence: ApplicationEvidence, { uncounted = [] }: HarnessResults): string[] {
+  const traced = compareAll(evidence).map(({ expectation }) => expectation.from)
+  return uncounted.filter((it) => inputTopics(evidence).has(it) && !traced.includes(it))
 }
 
 function explain(

@@ -1,7 +1,14 @@
 // What a total adds up, and whether it is right.
 
 import t from 'tap'
-import { type Addend, balanceOf, measuresOf, measureText } from './totals.ts'
+import {
+  type Addend,
+  balanceOf,
+  measuresOf,
+  measureText,
+  shownAmong,
+  withSetAside,
+} from './totals.ts'
 
 const addend = (amount: number, state: Addend['state'] = 'due', source = 'in'): Addend => ({
   ...{ name: `${amount}`, source, state },
@@ -42,3 +49,18 @@ t.test('only inputs that are committed or accepted must be in a total', async (t
     ['complete', 'complete', 'doubled,7', 'lost,-93'],
   )
 })
+
+t.test(
+  'a dead letter excuses one input, and a total shows which unknown ones it has',
+  async (t) => {
+    const clicks = [addend(1), addend(1), addend(1)]
+    const states = withSetAside(clicks, [addend(1).text]).map(({ state }) => state)
+    t.same(states, ['unknown', 'due', 'due'])
+    const measure = { of: 'value.amount', factors: new Map([['in', 1]]) }
+    const shown = (all: Addend[], sum: number) =>
+      shownAmong(measure, all, sum)?.map((it) => it.name)
+    t.same(shown([addend(3), addend(5), addend(9)], 12), ['3', '9'])
+    t.same(shown(clicks, 2), ['1', '1'])
+    t.equal(balanceOf(measure, [addend(0.01)], 5e12 + 0.11 - (5e12 + 0.1), 5e12).type, 'complete')
+  },
+)

@@ -71,13 +71,6 @@ export function addendsOf(wholes: readonly ApplicationEvidence[]): Addend[] {
   const [first] = wholes
   if (first === undefined) return []
   const { plan, logs, history } = first
-  const setAside = wholes
-    .flatMap((each) => each.history.sends.all)
-    .filter((send) => isDeadLetter(send.topic) && isAcknowledged(send))
-    .flatMap(({ records }) => records)
-  const aside = new Set(setAside.flatMap(({ text }) => [text?.key ?? [], text?.value ?? []].flat()))
-  const isSetAside = (text: RecordText | undefined): boolean =>
-    aside.has(text?.key ?? '') || aside.has(text?.value ?? '')
   const fed = [...new Set(feedsOf(plan).map(({ topic }) => topic))].flatMap((it) =>
     logs.ofTopic(it),
   )
@@ -94,7 +87,7 @@ export function addendsOf(wholes: readonly ApplicationEvidence[]): Addend[] {
       const { text, offset } = record
       const isDue =
         readers.length > 0 && readers.every(({ each, reads }) => isGivenUp(each, reads, offset))
-      const state = isSetAside(text) ? 'unknown' : isDue ? 'due' : 'uncommitted'
+      const state = isDue ? 'due' : 'uncommitted'
       const located = { topic, partition, record }
       return [{ name: `${topic} ${partition} ${offset}`, source: topic, text, located, state }]
     })
@@ -102,10 +95,54 @@ export function addendsOf(wholes: readonly ApplicationEvidence[]): Addend[] {
   const { accepted, unknown } = history.http
   const requests = [...accepted, ...unknown].map(({ id, body = null }, at): Addend => {
     const text = { key: id, value: body, headers: [] }
-    const state = at < accepted.length && !isSetAside(text) ? 'due' : 'unknown'
+    const state = at < accepted.length ? 'due' : 'unknown'
     return { name: id, source: REQUESTS, text, state }
   })
   return [...records, ...requests]
+}
+
+/** What the applications have written to dead-letter topics since this time. */
+export function deadLettersOf(
+  wholes: readonly ApplicationEvidence[],
+  sinceMs: number,
+): (RecordText | undefined)[] {
+  return wholes
+    .flatMap((each) => each.history.sends.all)
+    .filter((send) => send.atMs >= sinceMs && isDeadLetter(send.topic) && isAcknowledged(send))
+    .flatMap(({ records }) => records.map(({ text }) => text))
+}
+
+/** Each dead letter makes the fate of one input with its value unknown. With only its key, it may stand for any of them. */
+export function withSetAside(
+  addends: readonly Addend[],
+  letters: readonly (RecordText | undefined)[],
+): Addend[] {
+  const aside = new Set<Addend>()
+  for (const letter of letters) {
+    const alike = (field: 'key' | 'value'): Addend[] =>
+      addends.filter(({ text }) => letter?.[field] && text?.[field] === letter[field])
+    const [byKey, byValue] = [alike('key'), alike('value')]
+    const both = byValue.filter((it) => byKey.includes(it))
+    const input = (both[0] ? both : byValue).find((it) => !aside.has(it))
+    for (const each of input ? [input] : byValue[0] ? [] : byKey) aside.add(each)
+  }
+  return addends.map((each) => (aside.has(each) ? { ...each, state: 'unknown' } : each))
+}
+
+/** The inputs of unknown fate that make up this sum; undefined if there are too many to tell. */
+export function shownAmong(
+  measure: Measure,
+  unknown: readonly Addend[],
+  sum: number,
+): readonly Addend[] | undefined {
+  const amount = (addend: Addend): number => amountOf(measure, addend)
+  const [only, other] = new Set(unknown.map(amount))
+  if (other === undefined) return unknown.slice(0, only ? Math.round(sum / only) : undefined)
+  if (unknown.length > SUBSET_MAX) return undefined
+  const distance = (subset: readonly Addend[]): number => Math.abs(sumOf(subset.map(amount)) - sum)
+  return unknown
+    .reduce<Addend[][]>((all, each) => all.flatMap((it) => [it, [...it, each]]), [[]])
+    .reduce((best, each) => (distance(each) < distance(best) ? each : best))
 }
 
 /** Whether an application has yet to commit records that it, or another application, has written. */
@@ -165,13 +202,13 @@ export function measureText({ of, factors }: Measure): string {
   return parts.join(' ')
 }
 
-/** Compares the change of a total with the inputs since it was last known. */
-export function balanceOf(measure: Measure, addends: readonly Addend[], change: number): Balance {
+/** Compares the change of a total from the value `from` with the inputs since then. */
+export function balanceOf(measure: Measure, addends: readonly Addend[], change: number, from = 0): Balance {
   const amounts = (state?: Addend['state']): number[] =>
     addends.flatMap((each) => ((state ?? each.state) === each.state ? amountOf(measure, each) : []))
   const [uncommitted, unknown] = [amounts('uncommitted'), amounts('unknown')]
   const smallest = amounts().reduce((least, it) => (it ? Math.min(least, Math.abs(it)) : least), 1)
-  const tolerance = TOLERANCE * smallest
+  const tolerance = TOLERANCE * smallest + 2 * Number.EPSILON * Math.abs(from)
   const beyond = change - sumOf(amounts('due'))
   const rest = beyond - sumOf(uncommitted)
   if (isSubsetSum(unknown, rest, tolerance)) return { type: 'complete' }

@@ -6,6 +6,7 @@ import { findingsOf } from '../checks/all.ts'
 import { doubtsOf, hintsOf, uncheckedOf } from '../checks/doubts.ts'
 import type { ApplicationFinding, HarnessResults } from '../checks/finding.ts'
 import { fittingExpectations } from '../checks/output-missing.ts'
+import { uncheckedByTotals } from '../checks/total-wrong.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { withInferredExpectations } from '../facts/infer.ts'
 import { FILE_STEP, isBattery, isQuick, unlessGiven } from '../facts/policy.ts'
@@ -62,6 +63,7 @@ export function judge(
     const unchecked = [
       ...gapsOf(harness.trials ?? []),
       ...uncheckedOf(evidence),
+      ...uncheckedByTotals(evidence, harness),
       ...windows,
       ...errors,
     ]

@@ -4,7 +4,13 @@ const SECRETS = [
   // In a URL, and in the address of Go's MySQL driver.
   /(:\/\/[^\s:/@]*:)[^\s$][^\s/]*(?=@)/g,
   /(\w:)[^\s$/]\S*(?=@tcp\()/g,
-  /((?:password|passwd|pwd|secret|token|api[_-]?key)=['"]?)[^\s$&;'"][^\s&;'"]*/gi,
+  /((?:password|passwd|pwd|secret|token|_auth|api[_-]?key)=')[^$'][^']*(?=')/gi,
+  /((?:password|passwd|pwd|secret|token|_auth|api[_-]?key)=")[^$"][^"]*(?=")/gi,
+  /((?:password|passwd|pwd|secret|token|_auth|api[_-]?key)(?:=| = )['"]?)[^\s$&;'"][^\s&;'"]*/gi,
+  /(\s--(?:password|token)\s+['"]?)[^\s$'"-][^\s'"]*/g,
+  /(\b(?:(?:mongosh|mongo|cqlsh)\s(?:.*?\s)?-p|sqlcmd\s(?:.*?\s)?-P)\s*['"]?)[^\s$'"][^\s'"]*/g,
+  /(\bcurl\s(?:.*?\s)?(?:-u|--user)\s+['"]?[^\s:]*:)[^\s$'"][^\s'"]*/g,
+  /(\bauthorization:\s*(?:Bearer|Basic|Token)\s+)[^\s$'"][^\s'"]*/gi,
   /(\b(?:mysql|mariadb)\s(?:.*?\s)?-p['"]?)[^\s$'"][^\s'"]*/g,
   /(\bredis-cli\s(?:.*?\s)?(?:-a|--pass)\s+['"]?)[^\s$'"][^\s'"]*/g,
 ]
@@ -47,6 +53,12 @@ export class Secrets {
         if (withoutSecrets(value).includes(secret)) continue
         this.#values.add(secret).add(new URLSearchParams(`s=${secret}`).get('s') ?? secret)
       }
+  }
+
+  /** A password that is also the name of a topic or group would be told by hiding each such name. */
+  spare(names: readonly string[]): void {
+    for (const value of this.#values)
+      if (names.some((name) => name.includes(value))) this.#values.delete(value)
   }
 
   /** The text with `PASSWORD` in the place of each secret. */

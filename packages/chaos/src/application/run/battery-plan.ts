@@ -59,7 +59,11 @@ export function batteryOf(
   const subjects = applications.runners.map(({ name, services: own, context: { history } }) => ({
     ...{ name, history, roundTrips: own.callsPerInput },
     receivers: receivers.filter((each) => own.called.has(each)),
-    isUnproxied: hasUnproxiedDatabase(plan, name),
+    // Another application may be the one that uses the proxy.
+    isUnproxied:
+      hasUnproxiedDatabase(plan, name) ||
+      (own.called.size === 0 && stores.some((it) => 'stored' in it && it.writer === name)),
+    isCheckedOutside: (plan.expect ?? []).some((it) => 'command' in it) && services.length === 0,
   }))
   // In a file with faults of its own, the time is theirs.
   const ofFile = time === undefined || faults !== undefined ? undefined : new Field(time).ms()

@@ -63,6 +63,8 @@ export interface Subject {
   readonly receivers?: readonly string[]
   /** It may write a database that no proxy stands in front of. */
   readonly isUnproxied?: boolean
+  /** A command checks what it writes outside the cluster, and no service has a proxy. */
+  readonly isCheckedOutside?: boolean
 }
 
 /** What the user has said about the battery. */
@@ -150,7 +152,14 @@ export function standardBattery(
 
 /** Every step of the battery for one application: its moments, or why it does not apply. */
 function plannedFor(
-  { name: application, history, roundTrips = 0, receivers = [], isUnproxied }: Subject,
+  {
+    name: application,
+    history,
+    roundTrips = 0,
+    receivers = [],
+    isUnproxied,
+    isCheckedOutside,
+  }: Subject,
   { timeMs = USUAL_TIME_MS, step: only, isWeak }: BatteryOptions & { readonly isWeak: boolean },
 ): (Moment | Trial)[] {
   const output = mainOutput(history)
@@ -166,7 +175,10 @@ function plannedFor(
     group: unless(group, 'the application is in no group'),
     commit: unless(aims.includes('commit'), 'the application commits no offsets'),
     transaction: unless(aims.includes('transaction'), 'the application uses no transactions'),
-    call: unless(roundTrips, isUnproxied ? UNPROXIED : 'the application calls no service'),
+    call: unless(
+      roundTrips,
+      isUnproxied || isCheckedOutside ? UNPROXIED : 'the application calls no service',
+    ),
     replica: unless(replicated[0], 'its topics have one replica'),
   }
   const step = (

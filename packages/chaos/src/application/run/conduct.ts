@@ -346,6 +346,10 @@ class Run {
         ...(isAtWork ? unrouted : []),
       ],
       measures: this.#totals.flatMap(({ text }) => text ?? []),
+      uncounted: feedsOf(this.#plan)
+        .map(({ topic }) => topic)
+        .filter((topic) => this.#totals[0] && !this.#totals.some((it) => it.follows(topic))),
+      unknownInputs: Math.max(0, ...this.#totals.map(({ unknown }) => unknown.size)),
       isCutShort: earlyEnd?.type === 'decided',
       skipsCommands: !isFinished && world.runCommands !== undefined && checked !== undefined,
     }

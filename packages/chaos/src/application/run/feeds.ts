@@ -234,7 +234,7 @@ export class Feeds {
   }
 
   #burst(purpose: keyof typeof BURSTS): number {
-    const sizes = this.#states.map((state) => {
+    const sizes = this.#states.map((state, at) => {
       const { count } = state.feed
       const most = {
         baseline: Math.floor((count ?? 0) * BASELINE_SHARE),
@@ -242,7 +242,9 @@ export class Feeds {
         window: 0,
         backlog: 0,
       }[purpose]
-      const size = Math.min(sizeOf(state.feed, purpose), count === undefined ? Infinity : most)
+      // Equal counts would not show which of the topics a total counts.
+      const usual = sizeOf(state.feed, purpose) + (purpose === 'baseline' ? at : 0)
+      const size = Math.min(usual, count === undefined ? Infinity : most)
       state.extra += size
       return size
     })

@@ -12,6 +12,8 @@ const IDLE_MS = 1_500
 const BACKLOG_MIN = 30
 /** Longer than the usual interval of automatic commits. */
 const COMMIT_MS = 6_000
+/** Of each partition, enough to show how the application commits. */
+const RECENT_COMMITS = 16
 
 /** How far the application had come at some time. */
 export interface Mark {
@@ -100,10 +102,21 @@ export class Recovery {
     )
   }
 
+  /** Its commits show at once whether it works, while its client may go on fetching in the background. */
+  get #commitsEachRecord(): boolean {
+    const { reads } = this.#context.history
+    const steps = reads.flatMap(({ commits }) =>
+      commits.slice(-RECENT_COMMITS).map((it, at, all) => it.offset - (all[at - 1]?.offset ?? 0)),
+    )
+    const single = steps.filter((step) => step === 1).length
+    return single >= RECENT_COMMITS / 2 && single > steps.length / 2
+  }
+
   #goesOn(partition: FedPartition, mark: Mark): boolean {
     const { done, endOffset, hasOutput } = partition
     // Its work shows only in commits, which may be minutes apart.
-    const isHidden = !hasOutput && this.#context.world.nowMs - mark.atMs >= COMMIT_MS
+    const isHidden =
+      !hasOutput && !this.#commitsEachRecord && this.#context.world.nowMs - mark.atMs >= COMMIT_MS
     const hasFinished = done >= endOffset && this.#isIdle(mark)
     return this.#fetches(partition, mark) && (hasWorked(partition, mark) || hasFinished || isHidden)
   }

@@ -109,8 +109,13 @@ export class RequestErrors {
 
   /** One for each error of each request of the sets that the battery has asked for. */
   get trials(): readonly Trial[] {
-    return [...this.#used.values()].flatMap(({ row, possible, met, settled }) => {
+    return [...this.#used.values()].flatMap(({ row, possible, met, settled }): Trial | Trial[] => {
       const isOver = this.#asked.get(row.set)
+      if (isOver !== undefined && row.api === 'Produce' && possible.size === 0) {
+        const reason = 'each send is the first of an idempotent producer, which is never refused'
+        const gap = 'errors of sends, since each has a new producer'
+        return { step: ERROR_STEPS[row.set], name: row.api, state: 'inapplicable', reason, gap }
+      }
       return (isOver === undefined ? [] : [...possible.keys()]).map((outcome): Trial => {
         const about = { step: ERROR_STEPS[row.set], name: `${row.api} gets ${outcome.name}` }
         const state = settled.get(outcome)

@@ -12,14 +12,17 @@ import {
   amountOf,
   type Balance,
   balanceOf,
+  deadLettersOf,
   fieldsOf,
   hasRelayedWork,
   type Measure,
   measuresOf,
   measureText,
   numberText,
+  shownAmong,
   sumOf,
   type TotalMismatch,
+  withSetAside,
 } from '../facts/totals.ts'
 import type { RunWorld } from './application-world.ts'
 import { NO_TABLE } from './baseline.ts'
@@ -51,6 +54,14 @@ interface Known {
   readonly inputs: ReadonlySet<string>
 }
 
+/** What a total adds up, and when it was last right. Dead letters before `knownMs` are accounted for. */
+interface Fit {
+  readonly measure: Measure
+  known: Known
+  knownMs: number
+  rightMs: number
+}
+
 interface Reading {
   readonly value: number
   readonly addends: readonly Addend[]
@@ -70,13 +81,15 @@ export interface Occasion {
 /** One total of a run. */
 export class Total {
   readonly mismatches: TotalMismatch[] = []
+  /** The inputs that it may have or not, each with the time at which that was first so. */
+  readonly unknown: Map<string, number> = new Map()
   readonly #total: TotalPlan
   readonly #name: string
   readonly #world: RunWorld
   readonly #runner: ApplicationRunner
   /** Before the start, and before the first feed: an application may fill or empty its tables when it starts. */
   #starts: Known[] = []
-  #fit: { readonly measure: Measure; known: Known; rightMs: number } | undefined
+  #fit: Fit | undefined
 
   constructor(world: RunWorld, runner: ApplicationRunner, total: TotalPlan, at: number) {
     this.#world = world
@@ -88,6 +101,11 @@ export class Total {
   /** `the total is the count of orders`; undefined until the run without faults has shown that. */
   get text(): string | undefined {
     return this.#fit && `${this.#name} is ${measureText(this.#fit.measure)}`
+  }
+
+  /** Whether the run without faults has shown that the records of this topic change the total. */
+  follows(topic: string): boolean {
+    return this.#fit?.measure.factors.get(topic) !== 0
   }
 
   /** Reads a value from which the inputs after the present ones may count. */
@@ -106,12 +124,12 @@ export class Total {
       const [start] = this.#starts
       const types = steadyMs < STEADY_MS.committed ? ['complete'] : ['complete', 'committed']
       for (const known of steadyMs > 0 ? this.#starts : []) {
-        const own = addends.filter(({ name }) => !known.inputs.has(name))
+        const own = this.#since(known, reading, 0)
         const fits = (each: Measure): boolean =>
-          types.includes(balanceOf(each, own, value - known.value).type)
+          types.includes(balanceOf(each, own, value - known.value, value).type)
         const measure = value !== known.value && measuresOf(own, this.#total.of).find(fits)
         if (!measure) continue
-        this.#fit = { measure, known, rightMs: this.#world.nowMs }
+        this.#fit = { measure, known, rightMs: this.#world.nowMs, knownMs: 0 }
         return []
       }
       const change = value - (start?.value ?? value)
@@ -136,26 +154,29 @@ export class Total {
   async compare(look: Look, plan: Plan, occasion: Occasion): Promise<void> {
     const fit = this.#fit
     if (fit === undefined) return
-    const { measure, known, rightMs } = fit
+    const { measure, known, knownMs, rightMs } = fit
     const { step, application, isFinal } = occasion
     const end = await this.#watch(look, plan, (reading) => {
-      const own = reading.addends.filter(({ name }) => !known.inputs.has(name))
-      const balance = balanceOf(measure, own, reading.value - known.value)
+      const own = this.#since(known, reading, knownMs)
+      const balance = balanceOf(measure, own, reading.value - known.value, known.value)
       const neededMs = isFinal ? 0 : this.#steadyMsFor(balance, own, reading.wholes, plan)
       return reading.steadyMs >= neededMs ? { ...reading, own, balance } : undefined
     })
     const about = { total: this.#name, application }
     if (typeof end === 'string')
       return void this.mismatches.push({ ...about, type: 'unknown', reason: end })
-    const { value, own, addends, balance, wholes } = end
-    const isOpen = ({ state }: Addend): boolean =>
-      balance.type === 'committed' && state === 'uncommitted'
-    fit.known = { value, inputs: new Set(addends.filter((it) => !isOpen(it)).map((it) => it.name)) }
-    fit.rightMs = this.#world.nowMs
+    const { value, own, balance, wholes } = end
+    fit.known = this.#knownAfter(fit, own, end, plan.healing.withinMs)
+    fit.rightMs = fit.knownMs = this.#world.nowMs
     if (!('difference' in balance)) return
     const { difference } = balance
     if (balance.type === 'pending' || (balance.type === 'lost' && hasRelayedWork(wholes))) {
       const reason = `${this.#name} was off by ${numberText(difference)}${step ? ` after the step ${step}` : ''}, while inputs were not committed and might yet have come`
+      return void this.mismatches.push({ ...about, type: 'unknown', reason })
+    }
+    const sizes = own.map((it) => Math.abs(amountOf(measure, it))).filter(Boolean)
+    if (sizes[0] && sizes.every((size) => Math.abs(difference) < size / 2)) {
+      const reason = `${this.#name} was off by ${numberText(difference)}, which is less than any input; if it is a floating-point number, feed whole amounts or sum an exact column`
       return void this.mismatches.push({ ...about, type: 'unknown', reason })
     }
     const alike = own.filter(
@@ -167,6 +188,38 @@ export class Total {
       ...{ ...about, type: isDoubled ? 'doubled' : 'lost', measure: measureText(measure), step },
       ...{ sinceMs: rightMs, atMs: fit.rightMs, value, difference, input: input?.located },
     })
+  }
+
+  /** The inputs that a known value does not account for. */
+  #since(known: Known, { addends, wholes }: Reading, knownMs: number): Addend[] {
+    const own = addends
+      .filter(({ name }) => !known.inputs.has(name))
+      .map((each): Addend => (this.unknown.has(each.name) ? { ...each, state: 'unknown' } : each))
+    return withSetAside(own, deadLettersOf(wholes, knownMs))
+  }
+
+  /** An input of unknown fate may still be on its way, as through an outbox, so it stays open for `withinMs`. */
+  #knownAfter(
+    { measure, known }: Fit,
+    own: readonly Addend[],
+    { value, balance }: { readonly value: number; readonly balance: Balance },
+    withinMs: number,
+  ): Known {
+    const { nowMs } = this.#world
+    const unknown = own.filter(({ state }) => state === 'unknown')
+    for (const { name } of unknown) this.unknown.set(name, this.unknown.get(name) ?? nowMs)
+    const added = own.filter(
+      ({ state }) => state === 'due' || (state === 'uncommitted' && balance.type !== 'committed'),
+    )
+    const sure = known.value + sumOf(added.map((each) => amountOf(measure, each)))
+    const shown = 'difference' in balance ? [] : shownAmong(measure, unknown, value - sure)
+    const old = unknown.filter(({ name }) => nowMs - (this.unknown.get(name) ?? 0) > withinMs)
+    const isTold = shown !== undefined || old.length === unknown.length
+    const closed = isTold ? [...added, ...(shown ?? []), ...old] : added
+    return {
+      value: isTold ? value : sure,
+      inputs: new Set([...known.inputs, ...closed.map(({ name }) => name)]),
+    }
   }
 
   #steadyMsFor(
