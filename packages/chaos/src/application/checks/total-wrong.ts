@@ -4,6 +4,7 @@ import { inputTopics } from '../facts/backlog.ts'
 import { compareAll } from '../facts/compare.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { disturbancesOf, failsCalls } from '../facts/exposure.ts'
+import { isQuick } from '../facts/policy.ts'
 import { commitStep, counted, storyOf } from '../facts/story.ts'
 import { numberText, type TotalMismatch } from '../facts/totals.ts'
 import { stepsOf, traceOf } from './explain-output.ts'
@@ -12,6 +13,8 @@ import { type Check, type Found, type HarnessResults, named } from './finding.ts
 const REMEDIES = {
   doubled:
     "an input that comes again is added again; store each input's id under a unique index in the same transaction as the update, and skip an input whose id is there",
+  unfetched:
+    'committed records were never fetched; without a committed offset, begin at the earliest one (auto.offset.reset=earliest, or fromBeginning), and commit and seek no further than the next record',
   swallowed:
     'the update failed, and the input counted as done all the same; do not swallow the error: repeat the update until it succeeds, and if processed ids are marked, write the mark in the same transaction',
   lost: 'the input counted as done before its update was committed; commit the offset, or answer the request, only after that, and if processed ids are marked, write the mark in the same transaction as the update',
@@ -35,12 +38,16 @@ export const totalWrong: Check = {
 }
 
 /** What the totals of a run that has passed leave open. */
-export function uncheckedByTotals(evidence: ApplicationEvidence, harness: HarnessResults): string[] {
+export function uncheckedByTotals(
+  evidence: ApplicationEvidence,
+  harness: HarnessResults,
+): string[] {
   const { unknownInputs = 0 } = harness
   const unknown = `whether a total has ${counted(unknownInputs, 'input')} that failed or went to a dead-letter topic; each may hide a lost or doubled input of the same amount`
   return [
     ...untraced(evidence, harness).map((it) => `what becomes of ${it}, which changes no total`),
     ...(unknownInputs > 0 ? [unknown] : []),
+    ...(evidence.plan.totals && isQuick(evidence.policy) ? ['totals, which --quick ignores'] : []),
   ]
 }
 
@@ -53,7 +60,8 @@ function explain(
   evidence: ApplicationEvidence,
   mismatch: Exclude<TotalMismatch, { type: 'unknown' }>,
 ): Found {
-  const { total, type, measure, step, sinceMs, atMs, value, difference, input } = mismatch
+  const { total, type, measure, step, sinceMs, atMs, value, difference, input, unfetched } = mismatch
+  const cause = unfetched > 0 ? 'unfetched' : undefined
   const faults = disturbancesOf(evidence.history).filter(
     (it) => it.fromMs >= sinceMs && it.fromMs <= atMs,
   )
@@ -77,6 +85,6 @@ function explain(
       `${total} is ${numberText(value)}, and not ${numberText(value - difference)}`,
       atMs,
     ),
-    remedy: REMEDIES[type === 'lost' && faults.some(failsCalls) ? 'swallowed' : type],
+    remedy: REMEDIES[type === 'lost' ? (cause ?? (faults.some(failsCalls) ? 'swallowed' : type)) : type],
   }
 }

@@ -63,6 +63,8 @@ export type TotalMismatch = {
       readonly difference: number
       /** The only input since then whose amount is the difference. */
       readonly input: Located | undefined
+      /** How many committed records since then no application has fetched. */
+      readonly unfetched: number
     }
 )
 
@@ -203,7 +205,12 @@ export function measureText({ of, factors }: Measure): string {
 }
 
 /** Compares the change of a total from the value `from` with the inputs since then. */
-export function balanceOf(measure: Measure, addends: readonly Addend[], change: number, from = 0): Balance {
+export function balanceOf(
+  measure: Measure,
+  addends: readonly Addend[],
+  change: number,
+  from = 0,
+): Balance {
   const amounts = (state?: Addend['state']): number[] =>
     addends.flatMap((each) => ((state ?? each.state) === each.state ? amountOf(measure, each) : []))
   const [uncommitted, unknown] = [amounts('uncommitted'), amounts('unknown')]

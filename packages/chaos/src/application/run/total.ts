@@ -5,7 +5,6 @@ import type { TotalPlan } from '../../plan/application.ts'
 import type { Plan } from '../../plan/plan.ts'
 import { whyNoGrowth } from '../checks/unjudgeable.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
-import { disturbancesOf, isEnd } from '../facts/exposure.ts'
 import {
   type Addend,
   addendsOf,
@@ -37,8 +36,6 @@ const STEADY_MS = {
   /** Longer than the usual interval of automatic commits. */
   committed: 6_000,
   doubled: 1_000,
-  /** For the next process to add what it finds in its state. */
-  crashed: 10_000,
   /** Nothing more is going to come of the first inputs. */
   unfit: 8_000,
 }
@@ -159,7 +156,7 @@ export class Total {
     const end = await this.#watch(look, plan, (reading) => {
       const own = this.#since(known, reading, knownMs)
       const balance = balanceOf(measure, own, reading.value - known.value, known.value)
-      const neededMs = isFinal ? 0 : this.#steadyMsFor(balance, own, reading.wholes, plan)
+      const neededMs = isFinal ? 0 : this.#steadyMsFor(balance, own, plan)
       return reading.steadyMs >= neededMs ? { ...reading, own, balance } : undefined
     })
     const about = { total: this.#name, application }
@@ -184,7 +181,12 @@ export class Total {
     )
     const [input] = alike.length === 1 ? alike : []
     const isDoubled = input ? amountOf(measure, input) * difference > 0 : balance.type === 'doubled'
+    const isSkipped = ({ located, state }: Addend): boolean =>
+      located !== undefined &&
+      state === 'due' &&
+      !wholes.some(({ history }) => history.readsOf(located)?.wasFetched(located.record.offset))
     this.mismatches.push({
+      unfetched: own.filter(isSkipped).length,
       ...{ ...about, type: isDoubled ? 'doubled' : 'lost', measure: measureText(measure), step },
       ...{ sinceMs: rightMs, atMs: fit.rightMs, value, difference, input: input?.located },
     })
@@ -222,24 +224,16 @@ export class Total {
     }
   }
 
-  #steadyMsFor(
-    { type }: Balance,
-    own: readonly Addend[],
-    wholes: readonly ApplicationEvidence[],
-    plan: Plan,
-  ): number {
+  #steadyMsFor({ type }: Balance, own: readonly Addend[], plan: Plan): number {
     if (type === 'complete') return 1
     if (type === 'committed') return STEADY_MS.committed
-    const { measure, rightMs = 0 } = this.#fit ?? {}
+    const measure = this.#fit?.measure
     const signs = new Set(
       own.map((each) => measure && Math.sign(amountOf(measure, each))).filter(Boolean),
     )
     if (type === 'doubled' && signs.size === 1) return STEADY_MS.doubled
-    // After any other fault, or on a way through an outbox, a retry may have a long timer.
-    const faults = disturbancesOf(this.#runner.context.history).filter((it) => it.fromMs >= rightMs)
-    const isDirect = wholes.length === 1 && !this.#runner.requests.isUsed && !hasRelayedWork(wholes)
-    const isCrashed = type !== 'pending' && isDirect && faults.length > 0 && faults.every(isEnd)
-    return Math.min(isCrashed ? STEADY_MS.crashed : Infinity, plan.healing.withinMs)
+    // A retry, or a job that updates the total, may have a long timer.
+    return plan.healing.withinMs
   }
 
   /** Reads the total, without further input, until `decide` has a result; a text is the reason why there is none. */
@@ -250,7 +244,7 @@ export class Total {
   ): Promise<Result | string> {
     const [world, { applications, context }] = [this.#world, this.#runner]
     const resume = applications.pauseInput()
-    const endMs = world.nowMs + EXTENSION * Math.max(plan.healing.withinMs, STEADY_MS.crashed)
+    const endMs = world.nowMs + EXTENSION * Math.max(plan.healing.withinMs, STEADY_MS.unfit)
     const isSent = (): boolean =>
       applications.runners.every(
         ({ feeds, requests }) => !feeds.isWriting && requests.inFlight === 0,
