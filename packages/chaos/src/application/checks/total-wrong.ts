@@ -60,7 +60,8 @@ function explain(
   evidence: ApplicationEvidence,
   mismatch: Exclude<TotalMismatch, { type: 'unknown' }>,
 ): Found {
-  const { total, type, measure, step, sinceMs, atMs, value, difference, input, unfetched } = mismatch
+  const { total, type, measure, step, sinceMs, atMs, value, difference, input, unfetched } =
+    mismatch
   const cause = unfetched > 0 ? 'unfetched' : undefined
   const faults = disturbancesOf(evidence.history).filter(
     (it) => it.fromMs >= sinceMs && it.fromMs <= atMs,
@@ -85,6 +86,7 @@ function explain(
       `${total} is ${numberText(value)}, and not ${numberText(value - difference)}`,
       atMs,
     ),
-    remedy: REMEDIES[type === 'lost' ? (cause ?? (faults.some(failsCalls) ? 'swallowed' : type)) : type],
+    remedy:
+      REMEDIES[type === 'lost' ? (cause ?? (faults.some(failsCalls) ? 'swallowed' : type)) : type],
   }
 }

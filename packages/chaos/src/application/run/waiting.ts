@@ -70,7 +70,12 @@ export function hasFinding(evidence: ApplicationEvidence): boolean {
  * tries of the same faults would only delay the verdict.
  */
 export function suspectsLoss(evidence: ApplicationEvidence): boolean {
-  return hasPending(evidence, 'suspected', 'recovering')
+  const { records, requests } = ledgerOf(evidence)
+  return (
+    records.some(({ isSuspected }) => isSuspected) ||
+    requests.some(({ rows }) => rows.some(({ fate }) => fate === 'lost')) ||
+    hasPending(evidence, 'suspected', 'recovering')
+  )
 }
 
 /** Whether a further crash would only put off the answer to whether the last ones have lost a record. */

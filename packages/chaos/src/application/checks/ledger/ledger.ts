@@ -44,6 +44,8 @@ export interface RecordHop {
   readonly rows: readonly (Fate<Explanation> & { readonly input: Match })[]
   /** How many inputs that met no fault were dropped. */
   readonly droppedWithoutFault: number
+  /** Only inputs that met a fault have long been without output, whatever their fate is by now. */
+  readonly isSuspected: boolean
   /** How the application departs from the expectation without any fault, and the one that would fit. */
   readonly unfit?: { readonly reason: string; readonly suggested: DeliveryExpectation } | undefined
 }

@@ -69,12 +69,13 @@ type Fates = Map<Match, Fate<Explanation>>
 /** Gives each input of a comparison its fate. */
 export function recordHop(evidence: ApplicationEvidence, comparison: Comparison): RecordHop {
   const fates: Fates = new Map(comparison.duplicated.map((match) => [match, { fate: 'doubled' }]))
-  const judged = comparison.missing[0] && judgeMissing(evidence, comparison, fates)
+  const suspected = suspectedOf(evidence, comparison)
+  const judged = comparison.missing[0] && judgeMissing(evidence, comparison, suspected, fates)
   const rows = comparison.matches.map((input) => ({
     input,
     ...(fates.get(input) ?? ({ fate: input.outputs[0] ? 'delivered' : 'set-aside' } as const)),
   }))
-  return { comparison, rows, droppedWithoutFault: 0, ...judged }
+  return { comparison, rows, droppedWithoutFault: 0, isSuspected: suspected.size > 0, ...judged }
 }
 
 function wasFetched({ history }: ApplicationEvidence, { inputs }: Match): boolean {
@@ -115,13 +116,13 @@ function lostInRequests(evidence: ApplicationEvidence, comparison: Comparison): 
 function judgeMissing(
   evidence: ApplicationEvidence,
   comparison: Comparison,
+  suspected: ReadonlySet<Match>,
   fates: Fates,
 ): Partial<RecordHop> {
   const { expectation } = comparison
   const lost = lostInRequests(evidence, comparison)
   const certain = certainlyMissing(evidence, comparison)
   const recovering = certain.size > 0 ? certain : missingAfterEnds(evidence, comparison)
-  const suspected = suspectedOf(evidence, comparison)
   const [isOverdue, isFollowed] = [overdueTest(evidence, expectation), followedTest(comparison)]
   const isMute = isSilent(evidence, comparison)
   const isKilled = whyKilledAtEnd(evidence.history) !== undefined
