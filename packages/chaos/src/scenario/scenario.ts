@@ -62,7 +62,7 @@ export interface Scenario {
      */
     readonly listen?: number
   }[]
-  /** Numbers outside the cluster to which each input adds, such as a balance. `chaos run` checks them after each fault. */
+  /** Numbers outside the cluster that inputs add to, such as a balance. `chaos run` checks them after each fault. */
   readonly totals?: readonly {
     /** A line for the shell, or a list of words, that prints the number. */
     readonly command: string | readonly string[]

@@ -20,7 +20,7 @@ type Runner = Pick<ApplicationRunner, 'context' | 'services' | 'instances'>
 type Target = NonNullable<ReturnType<typeof serviceAddress>> & { open(): Socket }
 
 /**
- * Starts a proxy for each service that has no `listen`, for the processes of one slot, until the signal aborts; resolves
+ * Starts a proxy for each service without `listen`, for the processes of one slot, until the signal aborts; resolves
  * to their variables. Throws a ScenarioError if a service does not accept a connection. One without an address has it
  * in `given`.
  */

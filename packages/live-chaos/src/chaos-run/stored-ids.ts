@@ -1,4 +1,4 @@
-// Reads the ids, or the total, in what a database's client prints: psql, sqlite3, mysql and redis-cli, plain or as a table.
+// Reads ids or a total in what a database's client prints: psql, sqlite3, mysql and redis-cli, plain or as a table.
 
 import { stripVTControlCharacters } from 'node:util'
 

@@ -37,7 +37,7 @@ export type BatteryStep = (typeof BATTERY_STEPS)[number]
 /** The step after those of the battery, with the faults that a file lists. */
 export const FILE_STEP = 'file-faults'
 
-/** `discover`: the feeds and the faults follow from the traffic. `settings`: the requests are observed without faults. */
+/** `discover`: feeds and faults follow from the traffic. `settings`: the requests are observed without faults. */
 export type RunStep = 'discover' | 'settings' | BatteryStep | typeof FILE_STEP
 
 /** How a run is conducted and judged. */

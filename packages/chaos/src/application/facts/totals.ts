@@ -114,7 +114,7 @@ export function deadLettersOf(
     .flatMap(({ records }) => records.map(({ text }) => text))
 }
 
-/** Each dead letter makes the fate of one input with its value unknown. With only its key, it may stand for any of them. */
+/** Each dead letter makes the fate of one input with its value unknown. With only a key, it may stand for any. */
 export function withSetAside(
   addends: readonly Addend[],
   letters: readonly (RecordText | undefined)[],

@@ -211,7 +211,7 @@ export function trialRows({
   return [...timed, ...(steps[0] ? [['not reached', firstOf(steps)] as const] : []), ...reasons]
 }
 
-/** The whole report: the card, the findings, the verdict. With `isBrief`, without the errors of requests and the battery's faults. */
+/** The card, the findings, the verdict. With `isBrief`, without the errors of requests and the battery's faults. */
 export function reportLines(
   report: ApplicationReport,
   { isBrief = false, commandWith }: { isBrief?: boolean; commandWith?: CommandWith } = {},

@@ -1,4 +1,4 @@
-// The run without faults. It shows whether the applications can be judged, what they owe, and which trials apply to them.
+// The run without faults. It shows whether the applications can be judged, what they owe, and which trials apply.
 
 import type { Plan } from '../../plan/plan.ts'
 import { whyBypassed } from '../checks/unjudgeable.ts'

@@ -115,7 +115,7 @@ export class Instances {
     return this.#lastStarts[slot]
   }
 
-  /** False if the instance of this connection has ended. For a pause, the world looks up its process, and remembers it. */
+  /** False if the instance of this connection has ended. For a pause, the world looks up and keeps its process. */
   locate({ instance, peer }: Origin, isPause: boolean): boolean {
     const own = this.running.filter(({ number }) => (instance ?? number) === number)
     if (isPause && peer !== undefined) for (const { process } of own) process.owns(peer)

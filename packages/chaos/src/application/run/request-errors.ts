@@ -34,7 +34,7 @@ const OUTAGE_MS = 8_000
 const RARE = ['ListOffsets', 'OffsetForLeaderEpoch']
 /** What most clients need to get over an error of a commit. */
 const RECOVERY_MS = 1_500
-/** How long a request that is made all the time is awaited, besides its longest gap. Kafka Streams commits every 30 s. */
+/** How long a steady request is awaited, besides its longest gap. Kafka Streams commits every 30 s. */
 const STEADY_MS = { min: 6_000, max: 45_000 }
 /** The coordinator must really forget the member, or the group would wait a session for it. */
 const FORGOTTEN = ['UNKNOWN_MEMBER_ID', 'ILLEGAL_GENERATION']

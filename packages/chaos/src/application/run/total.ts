@@ -1,4 +1,4 @@
-// Follows one total through a run. It is compared with its inputs after each fault, while no further input comes, so that
+// Follows one total through a run. It is compared with its inputs after each fault, while no input comes, so that
 // a loss at one fault and a double at another cannot cancel out.
 
 import type { TotalPlan } from '../../plan/application.ts'

@@ -35,7 +35,7 @@ export interface TappedConnection {
 
 /** Decodes the traffic of clients into events. */
 export class WireTap {
-  /** Asked once for each connection of the application; with the slot whose port has accepted it, if slots have ports. */
+  /** Asked once for each connection of the application; with the slot whose port accepted it, if slots have ports. */
   instanceOf: (peer: Peer, slot?: number) => number | undefined = () => undefined
   /** The connections of an instance that is known to run are not doubted. */
   isRunning: (instance: number | undefined) => boolean = () => false

@@ -1,4 +1,4 @@
-// The fate of each record, or stored row, at one hop: which are lost, and which show only that the expectation does not fit.
+// The fate of each record, or stored row, at one hop: which are lost, and which only do not fit the expectation.
 
 import { type DeliveryExpectation, isStore } from '../../../plan/application.ts'
 import { certainlyMissing, missingAfterEnds } from '../../facts/certain-losses.ts'
