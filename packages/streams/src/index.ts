@@ -49,12 +49,12 @@ export type {
   WorkflowStepContext,
   WorkflowStepOptions,
 } from './workflow/context.ts'
+export type { WorkflowSchedule } from './workflow/decisions/schedule.ts'
 export type { WorkflowOptions } from './workflow/definition.ts'
-export type { WorkflowRun, WorkflowStatus, WorkflowStep } from './workflow/descriptions.ts'
-export { kindOfWorkflow, workflowOfKind } from './workflow/kind.ts'
-export { isEndedEntry } from './workflow/records.ts'
 export type { WorkflowRef } from './workflow/ref.ts'
-export type { WorkflowSchedule } from './workflow/schedule.ts'
+export { kindOfWorkflow, workflowOfKind } from './workflow/store/kind.ts'
+export { isEndedEntry } from './workflow/store/records.ts'
+export type { WorkflowRun, WorkflowStatus, WorkflowStep } from './workflow/tools/descriptions.ts'
 export {
   cancelWorkflowRun,
   listWorkflowRuns,
@@ -64,4 +64,4 @@ export {
   signalWorkflowRun,
   type WorkflowRunDescription,
   type WorkflowRuns,
-} from './workflow/tools.ts'
+} from './workflow/tools/stored-runs.ts'

@@ -24,9 +24,9 @@ import type { WorkflowDefinition } from './messages/workflow-tells.ts'
 import * as onDemand from './on-demand.ts'
 import type { ProcessorDefinition } from './processor/definition.ts'
 import type { ProcessorReader, StateReader } from './processor/reading/state-reader.ts'
-import type { WorkflowStatus } from './workflow/descriptions.ts'
 import type { WorkflowRef } from './workflow/ref.ts'
-import type { WorkflowRuns } from './workflow/tools.ts'
+import type { WorkflowStatus } from './workflow/tools/descriptions.ts'
+import type { WorkflowRuns } from './workflow/tools/stored-runs.ts'
 
 /** How long `close` waits for open calls to entities. Nobody may be there to answer them. */
 const DRAIN_MS = 2000

@@ -16,11 +16,11 @@ import { type EntityRetryOptions, retryOf } from '../handlers/retry.ts'
 import { WAITING_MAX } from '../messages/limits.ts'
 import type { WorkflowDefinition } from '../messages/workflow-tells.ts'
 import type { WorkflowContext } from './context.ts'
-import { CHANGES, kindOfWorkflow, type RunMessage } from './kind.ts'
-import { FORMAT_VERSION, newRunState, type RunState } from './records.ts'
-import { isPermanent, Runs } from './runs.ts'
-import { scheduleOf, type WorkflowSchedule } from './schedule.ts'
+import { scheduleOf, type WorkflowSchedule } from './decisions/schedule.ts'
+import { isPermanent, Runs } from './partition/runs.ts'
 import type { WorkflowSettings } from './settings.ts'
+import { CHANGES, kindOfWorkflow, type RunMessage } from './store/kind.ts'
+import { FORMAT_VERSION, newRunState, type RunState } from './store/records.ts'
 
 /** The parts of a workflow. */
 export interface WorkflowOptions<Input, Result, Signals = Record<string, unknown>>

@@ -3,8 +3,8 @@ import { ActorError } from '@actorlog/runtime/actors'
 import t from 'tap'
 import type { Target } from '../messages/ref.ts'
 import { workflow } from './definition.ts'
-import { thrownOutcome } from './records.ts'
 import { workflowRefOf } from './ref.ts'
+import { thrownOutcome } from './store/records.ts'
 
 t.test('each ask for a result waits twice as long, up to eight ask timeouts', async (t) => {
   const waits: unknown[] = []

@@ -13,8 +13,8 @@ import {
   type WorkflowDefinition,
 } from '../messages/workflow-tells.ts'
 import type { SignalAnswer } from './context.ts'
-import type { WorkflowRun } from './descriptions.ts'
-import { type Outcome, unwrap } from './records.ts'
+import { type Outcome, unwrap } from './store/records.ts'
+import type { WorkflowRun } from './tools/descriptions.ts'
 
 /** A run of a workflow, wherever it runs. `start`, `signal` and `cancel` resolve when the cluster has stored them. */
 export interface WorkflowRef<Input = unknown, Result = unknown, Signals = Record<string, unknown>>

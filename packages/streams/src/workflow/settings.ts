@@ -1,7 +1,7 @@
 // The options of a workflow as its partitions use them.
 import type { Retry } from '../handlers/retry.ts'
 import type { WorkflowContext } from './context.ts'
-import type { Schedule } from './schedule.ts'
+import type { Schedule } from './decisions/schedule.ts'
 
 /** What the partitions of one workflow share. */
 export interface WorkflowSettings {

@@ -1,6 +1,6 @@
 // The entries of a run that have not ended, in sets that spare a message going through them all. Pure.
-import { type Call, signalsOf } from './calls.ts'
-import type { Entry } from './records.ts'
+import { type Call, signalsOf } from '../function/calls.ts'
+import type { Entry } from '../store/records.ts'
 
 /** An entry that has not ended, and the call that waits for it. */
 export interface OpenEntry {

@@ -1,7 +1,7 @@
 // What a function has called is run or reported. Without a cluster.
 import t from 'tap'
-import { type Run, storedRun } from './fixtures/stored-run.ts'
-import { thrownOutcome } from './records.ts'
+import { type Run, storedRun } from '../fixtures/stored-run.ts'
+import { thrownOutcome } from '../store/records.ts'
 
 const nothing = (): void => {}
 const always = { cancellable: false }

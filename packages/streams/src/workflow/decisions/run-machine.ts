@@ -8,16 +8,16 @@
 //   working ──cancel──▶ cancelling ──nothing runs: the error is thrown──▶ working
 //      └──the function ends, and no handler needs a step──▶ ending ──no uncancellable step is left──▶ over
 import { ActorError, unpackThrown } from '@actorlog/runtime/actors'
-import { summaryOf } from '../messages/outcomes.ts'
-import { type Call, describeCall, type StepWork, signalsOf } from './calls.ts'
+import { summaryOf } from '../../messages/outcomes.ts'
+import { type Call, describeCall, type StepWork, signalsOf } from '../function/calls.ts'
+import type { Delivery, End, Report } from '../function/execution.ts'
+import { OpenEntries, type OpenEntry } from '../replay/open-entries.ts'
+import type { EndedAttempt, RunMessage } from '../store/kind.ts'
+import { type Entry, type Outcome, type RunState, thrownOutcome } from '../store/records.ts'
 import { Changes, type RunInput } from './changes.ts'
 import { callRun, cancelChild, cancelledOutcome } from './children.ts'
-import type { Delivery, End, Report } from './execution.ts'
 import { addEntries, endEntry, fullError, isReserveUsed } from './journal.ts'
-import type { EndedAttempt, RunMessage } from './kind.ts'
 import { abandon, accept, finish } from './lifecycle.ts'
-import { OpenEntries, type OpenEntry } from './open-entries.ts'
-import { type Entry, type Outcome, type RunState, thrownOutcome } from './records.ts'
 import { checkRoom, handlerAbandoned, handlerEnded, isUnanswered, takeSignal } from './signals.ts'
 
 /** What the machine is told. */

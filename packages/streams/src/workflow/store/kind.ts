@@ -1,6 +1,6 @@
 // A workflow is a kind of entity, and each of its runs an entity with these messages. Pure.
-import type { TopicOptions } from '../cluster/topic-options.ts'
-import type { Kind } from '../messages/topics.ts'
+import type { TopicOptions } from '../../cluster/topic-options.ts'
+import type { Kind } from '../../messages/topics.ts'
 import type { Outcome, Parent } from './records.ts'
 
 /** An attempt at a step, when it has ended. */

@@ -1,8 +1,8 @@
 // A signal is handled, still stored, or reported, however a race is written. Without a cluster.
 import t from 'tap'
-import type { WorkflowContext } from './context.ts'
-import { storedRun } from './fixtures/stored-run.ts'
-import { unwrap } from './records.ts'
+import type { WorkflowContext } from '../context.ts'
+import { storedRun } from '../fixtures/stored-run.ts'
+import { unwrap } from '../store/records.ts'
 
 type Race = (run: WorkflowContext) => Promise<unknown>
 

@@ -1,20 +1,20 @@
 // The signals and asks that a run has stored, and the answers to the asks. Pure.
 import { ActorError, invalid, messageOf, unpackThrown } from '@actorlog/runtime/actors'
-import { summaryOf } from '../messages/outcomes.ts'
-import { canonicalHash } from '../state/fingerprint.ts'
-import { encodeValue } from '../state/values.ts'
-import type { Changes } from './changes.ts'
-import type { Delivery, Report } from './execution.ts'
-import { endEntry, newEntry } from './journal.ts'
-import { JOURNAL_BYTES_MAX, SIGNALS_MAX } from './limits.ts'
-import type { OpenEntries } from './open-entries.ts'
+import { summaryOf } from '../../messages/outcomes.ts'
+import { canonicalHash } from '../../state/fingerprint.ts'
+import { encodeValue } from '../../state/values.ts'
+import type { Delivery, Report } from '../function/execution.ts'
+import type { OpenEntries } from '../replay/open-entries.ts'
+import { JOURNAL_BYTES_MAX, SIGNALS_MAX } from '../store/limits.ts'
 import {
   type BufferedSignal,
   type Entry,
   type Outcome,
   type Request,
   thrownOutcome,
-} from './records.ts'
+} from '../store/records.ts'
+import type { Changes } from './changes.ts'
+import { endEntry, newEntry } from './journal.ts'
 
 /** Begins the id of an ask with an idempotency key. */
 const KEYED = 'k'

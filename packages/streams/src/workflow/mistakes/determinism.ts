@@ -2,12 +2,12 @@
 // is replayed with other values, and must make the same calls. One whose step has changed a variable is replayed, and
 // must have the same value in it.
 import { ActorError } from '@actorlog/runtime/actors'
-import type { Changes } from './changes.ts'
-import { overriding } from './overrides.ts'
-import { type LiveRun, replay, storedRunOf } from './replay.ts'
-import type { WorkflowSettings } from './settings.ts'
+import type { Changes } from '../decisions/changes.ts'
+import { overriding } from '../function/overrides.ts'
+import { currentRaces, type Races } from '../function/waits.ts'
+import { type LiveRun, replay, storedRunOf } from '../replay/replay.ts'
+import type { WorkflowSettings } from '../settings.ts'
 import { variablesOf } from './step-variables.ts'
-import { currentRaces, type Races } from './waits.ts'
 
 /** 37 days and 13.3 hours, so that the day, the hour and the minute all differ. */
 const SHIFT_MS = 3_244_687_000

@@ -1,7 +1,10 @@
 // One call of a workflow's function. It goes on only when it is given an outcome, and then as far as it can, so the
 // same outcomes in the same order lead it the same way. Nothing is stored or performed here.
 import { ActorError, invalid, isThenable } from '@actorlog/runtime/actors'
-import { storedValue } from '../messages/workflow-tells.ts'
+import { storedValue } from '../../messages/workflow-tells.ts'
+import type { WorkflowSettings } from '../settings.ts'
+import { CALLS_MAX, LIMITS } from '../store/limits.ts'
+import { type Entry, type Outcome, thrownOutcome, unwrap } from '../store/records.ts'
 import type { Work } from './calls.ts'
 import {
   type Call,
@@ -12,9 +15,6 @@ import {
   type Origin,
   usesVariables,
 } from './calls.ts'
-import { CALLS_MAX, LIMITS } from './limits.ts'
-import { type Entry, type Outcome, thrownOutcome, unwrap } from './records.ts'
-import type { WorkflowSettings } from './settings.ts'
 import { type Mistake, Unread } from './unread.ts'
 import { CallPromise, currentRaces, observe, Races, waitsOf, watchCombinators } from './waits.ts'
 

@@ -6,28 +6,36 @@ import {
   invalid,
   traceHandler,
 } from '@actorlog/runtime/actors'
-import { isKilledByTest, sleep, warn } from '../cluster/thread-client.ts'
-import { checkNotRefused, hasRefusals } from '../engine/commit/refusals.ts'
-import type { Extension, ExtensionFigures, ExtensionHost } from '../entity/handler/extension.ts'
-import type { HandlerCall } from '../entity/handler/handler-call.ts'
-import { stateKey } from '../entity/store/records.ts'
-import { firstDelayMs } from '../entity/store/ticks.ts'
-import { holdError, holdReasonOf } from '../handlers/holds.ts'
-import { withoutCredentials } from '../messages/credentials.ts'
-import { labelOf } from '../messages/envelopes.ts'
-import { resultOutcome, summaryOf } from '../messages/outcomes.ts'
-import { inboxRecordOf } from '../messages/tells.ts'
-import { partitionOf } from '../messages/topics.ts'
-import { recordPartOf, textIn } from '../state/byte-strings.ts'
-import { decodeValue, encodeValue } from '../state/values.ts'
-import { Changes, CONTINUATION, EXPIRY, type RunInput } from './changes.ts'
-import { answerParent } from './children.ts'
-import { describeRun, type WorkflowRun } from './descriptions.ts'
-import { checkDeterminism, watchChance } from './determinism.ts'
-import { afterMicrotasks, CONTINUED } from './execution.ts'
-import { KeptFunctions } from './kept-functions.ts'
-import type { RunMessage } from './kind.ts'
-import { WAITERS_MAX } from './limits.ts'
+import { isKilledByTest, sleep, warn } from '../../cluster/thread-client.ts'
+import { checkNotRefused, hasRefusals } from '../../engine/commit/refusals.ts'
+import type { Extension, ExtensionFigures, ExtensionHost } from '../../entity/handler/extension.ts'
+import type { HandlerCall } from '../../entity/handler/handler-call.ts'
+import { stateKey } from '../../entity/store/records.ts'
+import { firstDelayMs } from '../../entity/store/ticks.ts'
+import { holdError, holdReasonOf } from '../../handlers/holds.ts'
+import { withoutCredentials } from '../../messages/credentials.ts'
+import { labelOf } from '../../messages/envelopes.ts'
+import { resultOutcome, summaryOf } from '../../messages/outcomes.ts'
+import { inboxRecordOf } from '../../messages/tells.ts'
+import { partitionOf } from '../../messages/topics.ts'
+import { recordPartOf, textIn } from '../../state/byte-strings.ts'
+import { decodeValue, encodeValue } from '../../state/values.ts'
+import { Changes, CONTINUATION, EXPIRY, type RunInput } from '../decisions/changes.ts'
+import { answerParent } from '../decisions/children.ts'
+import {
+  SCHEDULE_ID,
+  SCHEDULE_STATE,
+  type ScheduleState,
+  scheduledRunEnded,
+  tick,
+} from '../decisions/schedule.ts'
+import { afterMicrotasks, CONTINUED } from '../function/execution.ts'
+import { checkDeterminism, watchChance } from '../mistakes/determinism.ts'
+import { checkReplayable, type LiveRun } from '../replay/replay.ts'
+import type { WorkflowSettings } from '../settings.ts'
+import { StepQueue } from '../steps/step-queue.ts'
+import type { RunMessage } from '../store/kind.ts'
+import { WAITERS_MAX } from '../store/limits.ts'
 import {
   newRunState,
   type Outcome,
@@ -38,17 +46,9 @@ import {
   type RunState,
   thrownOutcome,
   type Waiter,
-} from './records.ts'
-import { checkReplayable, type LiveRun } from './replay.ts'
-import {
-  SCHEDULE_ID,
-  SCHEDULE_STATE,
-  type ScheduleState,
-  scheduledRunEnded,
-  tick,
-} from './schedule.ts'
-import type { WorkflowSettings } from './settings.ts'
-import { StepQueue } from './step-queue.ts'
+} from '../store/records.ts'
+import { describeRun, type WorkflowRun } from '../tools/descriptions.ts'
+import { KeptFunctions } from './kept-functions.ts'
 import { type Turn, takeTurn } from './turn.ts'
 
 const SCHEDULE_KEY = `${new RunKeys(SCHEDULE_ID).prefix}t`

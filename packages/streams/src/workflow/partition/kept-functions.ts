@@ -1,8 +1,8 @@
 // The functions of one partition that stay in memory between messages. Each is as far as the store. One is suspended by
 // dropping it, since a throw would run its compensation.
 import { getHeapStatistics } from 'node:v8'
-import type { RunState } from './records.ts'
-import type { LiveRun } from './replay.ts'
+import type { LiveRun } from '../replay/replay.ts'
+import type { RunState } from '../store/records.ts'
 
 /** A replay of fewer outcomes costs about as much as a message does, so only the latest of such runs are kept. */
 const LONG_OUTCOMES = 16

@@ -1,10 +1,10 @@
 // Finds signals that a handler has only put into a variable, which `continueAsNew` then leaves behind. A function's
 // variables cannot be seen, so it is replayed without those signals: if it goes the same way, they have had no effect.
-import { encodeValue } from '../state/values.ts'
-import { type Call, callId, usesVariables } from './calls.ts'
-import type { Changes } from './changes.ts'
-import type { Execution } from './execution.ts'
-import { replay, storedRunOf } from './replay.ts'
+import { encodeValue } from '../../state/values.ts'
+import type { Changes } from '../decisions/changes.ts'
+import { type Call, callId, usesVariables } from '../function/calls.ts'
+import type { Execution } from '../function/execution.ts'
+import { replay, storedRunOf } from '../replay/replay.ts'
 
 /** Each costs up to two replays. */
 const NAMES_MAX = 4

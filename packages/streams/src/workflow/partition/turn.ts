@@ -1,9 +1,9 @@
 // Takes one message through a `RunMachine`, and runs the function whenever that asks for it.
-import type { Changes, RunInput } from './changes.ts'
-import { checkDroppedSignals } from './dropped-signals.ts'
-import type { RunMessage } from './kind.ts'
-import { checkReplayable, type LiveRun, replay, storedRunOf } from './replay.ts'
-import { RunMachine } from './run-machine.ts'
+import type { Changes, RunInput } from '../decisions/changes.ts'
+import { RunMachine } from '../decisions/run-machine.ts'
+import { checkDroppedSignals } from '../mistakes/dropped-signals.ts'
+import { checkReplayable, type LiveRun, replay, storedRunOf } from '../replay/replay.ts'
+import type { RunMessage } from '../store/kind.ts'
 
 /** What a message has come to. */
 export interface Turn {

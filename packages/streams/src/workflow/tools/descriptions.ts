@@ -1,8 +1,8 @@
 // Runs and their steps as callers and tools see them. Pure.
 import { codeOf, unpackThrown } from '@actorlog/runtime/actors'
-import type { Hold } from '../entity/store/records.ts'
-import { summaryOf } from '../messages/outcomes.ts'
-import type { Entry, RunState, WorkflowAttemptError, WorkflowStepType } from './records.ts'
+import type { Hold } from '../../entity/store/records.ts'
+import { summaryOf } from '../../messages/outcomes.ts'
+import type { Entry, RunState, WorkflowAttemptError, WorkflowStepType } from '../store/records.ts'
 
 /**
  * A run is 'running' while it has a step to finish, and 'waiting' while it only sleeps, or waits for a signal or a

@@ -1,8 +1,8 @@
 // Finds the signals and errors that a function was given, and has not looked at. Pure.
 import { codeOf, unpackThrown } from '@actorlog/runtime/actors'
-import { summaryOf } from '../messages/outcomes.ts'
+import { summaryOf } from '../../messages/outcomes.ts'
+import type { Entry, Outcome } from '../store/records.ts'
 import { type Call, describeCall, signalsOf } from './calls.ts'
-import type { Entry, Outcome } from './records.ts'
 import type { Races, Waits } from './waits.ts'
 
 /**

@@ -3,24 +3,24 @@ import { createHash } from 'node:crypto'
 import { types } from 'node:util'
 import type { Duration } from '@actorlog/client'
 import { delayOf, invalid, millisOf } from '@actorlog/runtime/actors'
-import { checkObject, type Retry, retryOf } from '../handlers/retry.ts'
-import { checkName, ID_BYTES_MAX, NAME_BYTES_MAX } from '../messages/limits.ts'
+import { checkObject, type Retry, retryOf } from '../../handlers/retry.ts'
+import { checkName, ID_BYTES_MAX, NAME_BYTES_MAX } from '../../messages/limits.ts'
 import {
   checkRun,
   storedValue,
   toldWorkflowOf,
   type WorkflowDefinition,
-} from '../messages/workflow-tells.ts'
-import { decodeValue, encodeValue } from '../state/values.ts'
+} from '../../messages/workflow-tells.ts'
+import { decodeValue, encodeValue } from '../../state/values.ts'
 import type {
   ReceiveOptions,
   WorkflowContext,
   WorkflowStepContext,
   WorkflowStepOptions,
-} from './context.ts'
-import { PROGRESS_BYTES_MAX } from './limits.ts'
-import type { Entry, Outcome } from './records.ts'
-import type { WorkflowSettings } from './settings.ts'
+} from '../context.ts'
+import type { WorkflowSettings } from '../settings.ts'
+import { PROGRESS_BYTES_MAX } from '../store/limits.ts'
+import type { Entry, Outcome } from '../store/records.ts'
 
 /** A step's function, with its options. */
 export interface StepWork {

@@ -1,13 +1,13 @@
 // The option `schedule`. It is an entity of the workflow's kind with a repeating timer, and the parent of the runs that
 // it starts, so it learns when each has ended. Pure.
 import { invalid } from '@actorlog/runtime/actors'
-import { firstDelayMs, type Repetition, repetitionOf } from '../entity/store/ticks.ts'
-import { checkObject } from '../handlers/retry.ts'
-import type { TimerSchedule } from '../handlers/timers.ts'
-import { storedValue } from '../messages/workflow-tells.ts'
-import { copyOf, keyOf } from './calls.ts'
+import { firstDelayMs, type Repetition, repetitionOf } from '../../entity/store/ticks.ts'
+import { checkObject } from '../../handlers/retry.ts'
+import type { TimerSchedule } from '../../handlers/timers.ts'
+import { storedValue } from '../../messages/workflow-tells.ts'
+import { copyOf, keyOf } from '../function/calls.ts'
+import type { Outcome, Parent, RunState } from '../store/records.ts'
 import type { Changes } from './changes.ts'
-import type { Outcome, Parent, RunState } from './records.ts'
 
 /** When runs of a workflow start by themselves. The id of each is its time, such as `2030-01-31T03:00:00.000Z`. */
 export interface WorkflowSchedule<Input = unknown> extends TimerSchedule {

@@ -2,12 +2,12 @@
 //
 //   small ──half of a limit──▶ warned ──a limit──▶ full (the function gets an error) ──the reserve──▶ the run fails
 import { ActorError } from '@actorlog/runtime/actors'
-import { decodeValue, encodeValue } from '../state/values.ts'
-import { type Call, describeCall } from './calls.ts'
+import { decodeValue, encodeValue } from '../../state/values.ts'
+import { type Call, describeCall } from '../function/calls.ts'
+import type { Delivery } from '../function/execution.ts'
+import { ENTRIES_MAX, JOURNAL_BYTES_MAX, LIMITS, RESERVE } from '../store/limits.ts'
+import { type Entry, type Outcome, type RunState, thrownOutcome } from '../store/records.ts'
 import type { Changes } from './changes.ts'
-import type { Delivery } from './execution.ts'
-import { ENTRIES_MAX, JOURNAL_BYTES_MAX, LIMITS, RESERVE } from './limits.ts'
-import { type Entry, type Outcome, type RunState, thrownOutcome } from './records.ts'
 
 /** A full journal still takes such results: one for each entry fits its reserve. */
 const SMALL_RESULT_BYTES = 100

@@ -5,14 +5,14 @@
 //                          │   └─continue─┘                    │
 //                          └───────────────retry───────────────┘ (only failed)
 import { ActorError, codeOf, messageOf, unpackThrown } from '@actorlog/runtime/actors'
-import { summaryOf } from '../messages/outcomes.ts'
-import { keyOf } from './calls.ts'
+import { summaryOf } from '../../messages/outcomes.ts'
+import { keyOf } from '../function/calls.ts'
+import type { End } from '../function/execution.ts'
+import type { RunMessage } from '../store/kind.ts'
+import { type Entry, type Outcome, type RunState, thrownOutcome } from '../store/records.ts'
 import { type Changes, CONTINUATION, EXPIRY } from './changes.ts'
 import { addParent, answerParent, cancelChild, mayCancel } from './children.ts'
-import type { End } from './execution.ts'
 import { clearJournal, reopenFailedStep } from './journal.ts'
-import type { RunMessage } from './kind.ts'
-import { type Entry, type Outcome, type RunState, thrownOutcome } from './records.ts'
 import {
   carrySignalsOver,
   checkRoom,

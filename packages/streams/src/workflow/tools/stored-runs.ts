@@ -2,18 +2,27 @@
 // nor a process that runs it. An unknown workflow rejects with UNKNOWN_TOPIC_OR_PARTITION.
 import type { CallOptions, Client, PartialOptions } from '@actorlog/client'
 import { invalid } from '@actorlog/runtime/actors'
-import type { Stored } from '../engine/program/program.ts'
-import { readChangelog } from '../engine/store/read-changelog.ts'
-import { HELD, type Hold, holdKey, stateKey } from '../entity/store/records.ts'
-import { availablePartitions, lookUpOptions } from '../entity/tools/availability.ts'
-import { settleEntityFailures } from '../entity/tools/failures.ts'
-import { listEntityKinds, partitionCount, withinLimits } from '../entity/tools/reading.ts'
-import { checkName, ID_BYTES_MAX } from '../messages/limits.ts'
-import { namesOf, partitionOf } from '../messages/topics.ts'
-import { signalMessage } from '../messages/workflow-tells.ts'
-import { recordPartOf, textIn } from '../state/byte-strings.ts'
-import { decodeValue, encodeValue } from '../state/values.ts'
-import { storedShape } from '../state/versions.ts'
+import type { Stored } from '../../engine/program/program.ts'
+import { readChangelog } from '../../engine/store/read-changelog.ts'
+import { HELD, type Hold, holdKey, stateKey } from '../../entity/store/records.ts'
+import { availablePartitions, lookUpOptions } from '../../entity/tools/availability.ts'
+import { settleEntityFailures } from '../../entity/tools/failures.ts'
+import { listEntityKinds, partitionCount, withinLimits } from '../../entity/tools/reading.ts'
+import { checkName, ID_BYTES_MAX } from '../../messages/limits.ts'
+import { namesOf, partitionOf } from '../../messages/topics.ts'
+import { signalMessage } from '../../messages/workflow-tells.ts'
+import { recordPartOf, textIn } from '../../state/byte-strings.ts'
+import { decodeValue, encodeValue } from '../../state/values.ts'
+import { storedShape } from '../../state/versions.ts'
+import { SCHEDULE_ID } from '../decisions/schedule.ts'
+import { kindOfWorkflow, type RunMessages, workflowOfKind } from '../store/kind.ts'
+import {
+  type Entry,
+  FORMAT_VERSION,
+  newRunState,
+  RunKeys,
+  type RunState,
+} from '../store/records.ts'
 import {
   describeRun,
   describeStep,
@@ -21,9 +30,6 @@ import {
   type WorkflowStatus,
   type WorkflowStep,
 } from './descriptions.ts'
-import { kindOfWorkflow, type RunMessages, workflowOfKind } from './kind.ts'
-import { type Entry, FORMAT_VERSION, newRunState, RunKeys, type RunState } from './records.ts'
-import { SCHEDULE_ID } from './schedule.ts'
 
 /** A run with its journal. */
 export interface WorkflowRunDescription extends WorkflowRun {

@@ -1,13 +1,19 @@
 // The effects of one message to a run, as data. Reads see the store with these changes. Pure.
-import type { Store } from '../engine/program/program.ts'
-import { labelOf } from '../messages/envelopes.ts'
-import type { Kind } from '../messages/topics.ts'
-import { decodeValue, encodeValue } from '../state/values.ts'
-import type { StepWork } from './calls.ts'
-import { kindOf, type RunMessages } from './kind.ts'
-import { type Entry, type Outcome, type RunAddress, RunKeys, type RunState } from './records.ts'
-import type { WorkflowSettings } from './settings.ts'
-import type { Mistake } from './unread.ts'
+import type { Store } from '../../engine/program/program.ts'
+import { labelOf } from '../../messages/envelopes.ts'
+import type { Kind } from '../../messages/topics.ts'
+import { decodeValue, encodeValue } from '../../state/values.ts'
+import type { StepWork } from '../function/calls.ts'
+import type { Mistake } from '../function/unread.ts'
+import type { WorkflowSettings } from '../settings.ts'
+import { kindOf, type RunMessages } from '../store/kind.ts'
+import {
+  type Entry,
+  type Outcome,
+  type RunAddress,
+  RunKeys,
+  type RunState,
+} from '../store/records.ts'
 
 /** A run when a message arrives. */
 export interface RunInput {

@@ -1,11 +1,11 @@
 // The decisions about a run, without a cluster.
 import { EventEmitter } from 'node:events'
 import t from 'tap'
-import { encodeValue } from '../state/values.ts'
-import type { WorkflowContext } from './context.ts'
-import { workflow } from './definition.ts'
-import { type Run, storedRun } from './fixtures/stored-run.ts'
-import { thrownOutcome, unwrap } from './records.ts'
+import { encodeValue } from '../../state/values.ts'
+import type { WorkflowContext } from '../context.ts'
+import { workflow } from '../definition.ts'
+import { type Run, storedRun } from '../fixtures/stored-run.ts'
+import { thrownOutcome, unwrap } from '../store/records.ts'
 
 /** Runs the function to its end. Each step gives `value`. */
 async function endOf(body: Run, value: unknown) {

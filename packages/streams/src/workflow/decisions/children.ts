@@ -1,11 +1,11 @@
 // The messages between a run and its children, its parents, and the other runs that it calls. Pure.
 import { ActorError } from '@actorlog/runtime/actors'
-import { ID_BYTES_MAX } from '../messages/limits.ts'
-import { decodeValue } from '../state/values.ts'
-import { type Call, keyOf } from './calls.ts'
+import { ID_BYTES_MAX } from '../../messages/limits.ts'
+import { decodeValue } from '../../state/values.ts'
+import { type Call, keyOf } from '../function/calls.ts'
+import { PARENTS_MAX } from '../store/limits.ts'
+import { type Entry, type Outcome, type Parent, thrownOutcome } from '../store/records.ts'
 import type { Changes } from './changes.ts'
-import { PARENTS_MAX } from './limits.ts'
-import { type Entry, type Outcome, type Parent, thrownOutcome } from './records.ts'
 
 /** Of the token, in the id of a child. */
 const SUFFIX_LENGTH = 16

@@ -1,13 +1,13 @@
 // Brings a new call of the function to where its run is, by giving it the stored outcomes in their order. It never
 // guesses: code that does not make the stored calls has the run held. Nothing is stored or performed here.
-import { holdError } from '../handlers/holds.ts'
-import { type Call, describeCall, type Origin } from './calls.ts'
-import type { Changes } from './changes.ts'
-import { Execution } from './execution.ts'
+import { holdError } from '../../handlers/holds.ts'
+import type { Changes } from '../decisions/changes.ts'
+import { type Call, describeCall, type Origin } from '../function/calls.ts'
+import { Execution } from '../function/execution.ts'
+import type { Races } from '../function/waits.ts'
+import type { WorkflowSettings } from '../settings.ts'
+import type { Entry } from '../store/records.ts'
 import { OpenEntries } from './open-entries.ts'
-import type { Entry } from './records.ts'
-import type { WorkflowSettings } from './settings.ts'
-import type { Races } from './waits.ts'
 
 /** A run whose function is in memory. */
 export interface LiveRun {

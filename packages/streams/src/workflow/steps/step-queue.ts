@@ -4,16 +4,20 @@
 //
 // A step begins only when all that has led to it is committed, so a crash repeats only steps that have not finished.
 import { ActorError } from '@actorlog/runtime/actors'
-import { isKilledByTest } from '../cluster/thread-client.ts'
-import type { ExtensionFigures, ExtensionHost, GuardedQueue } from '../entity/handler/extension.ts'
-import { Queue } from '../entity/mailbox/queue.ts'
-import { DueKeys } from '../handlers/due-keys.ts'
-import { wakeAt } from '../handlers/timers.ts'
-import { afterMicrotasks } from './execution.ts'
+import { isKilledByTest } from '../../cluster/thread-client.ts'
+import type {
+  ExtensionFigures,
+  ExtensionHost,
+  GuardedQueue,
+} from '../../entity/handler/extension.ts'
+import { Queue } from '../../entity/mailbox/queue.ts'
+import { DueKeys } from '../../handlers/due-keys.ts'
+import { wakeAt } from '../../handlers/timers.ts'
+import { afterMicrotasks } from '../function/execution.ts'
+import type { WorkflowSettings } from '../settings.ts'
+import type { RunMessages } from '../store/kind.ts'
+import { thrownOutcome } from '../store/records.ts'
 import { INTERRUPTIONS_MAX } from './interruptions.ts'
-import type { RunMessages } from './kind.ts'
-import { thrownOutcome } from './records.ts'
-import type { WorkflowSettings } from './settings.ts'
 import { type AttemptEnd, type RunnableStep, StepAttempt } from './step-attempt.ts'
 
 /** For so long after a commit has begun, its owner is taken to have the partition still. */
