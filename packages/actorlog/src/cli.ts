@@ -7,12 +7,16 @@ import { commandFirst } from './cli/words.ts'
 import { commandLineProgram } from './library/cluster-program.ts'
 
 const interrupt = new AbortController()
+let exitsWhenDone = false
 const io: Io = {
   env: process.env,
   stdin: process.stdin,
   stdout: process.stdout,
   stderr: process.stderr,
   interrupted: interrupt.signal,
+  exitWhenDone: () => {
+    exitsWhenDone = true
+  },
 }
 
 const words = process.argv.slice(2)
@@ -44,6 +48,7 @@ for (const [signal, number] of [
 process.exitCode = 1
 void loadMain(commandWord).then(async ({ main }) => {
   process.exitCode = await main(words, io)
+  if (exitsWhenDone) process.stdout.write('', () => process.stderr.write('', () => process.exit()))
 })
 
 /** In a checkout a user's scenario imports the modules, so `sim` must run from them too and not from the bundle. */

@@ -54,8 +54,14 @@ export type { WorkflowOptions } from './workflow/definition.ts'
 export type { WorkflowRef } from './workflow/ref.ts'
 export { kindOfWorkflow, workflowOfKind } from './workflow/store/kind.ts'
 export { isEndedEntry } from './workflow/store/records.ts'
+export {
+  checkWorkflow,
+  type WorkflowCheck,
+  type WorkflowCheckOptions,
+} from './workflow/tools/check.ts'
 export type { WorkflowRun, WorkflowStatus, WorkflowStep } from './workflow/tools/descriptions.ts'
 export {
+  acceptWorkflowRuns,
   cancelWorkflowRun,
   listWorkflowRuns,
   listWorkflows,

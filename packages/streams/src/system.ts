@@ -25,6 +25,7 @@ import * as onDemand from './on-demand.ts'
 import type { ProcessorDefinition } from './processor/definition.ts'
 import type { ProcessorReader, StateReader } from './processor/reading/state-reader.ts'
 import type { WorkflowRef } from './workflow/ref.ts'
+import type { WorkflowCheck, WorkflowCheckOptions } from './workflow/tools/check.ts'
 import type { WorkflowStatus } from './workflow/tools/descriptions.ts'
 import type { WorkflowRuns } from './workflow/tools/stored-runs.ts'
 
@@ -183,6 +184,18 @@ export class System extends ActorSystem {
     const client = await onDemand.clientOf(this.thread)
     await onDemand.prepareKind(client, definition.entity)
     return await onDemand.listWorkflowRuns(client, definition.workflow, { status, from, limit })
+  }
+
+  /**
+   * Replays each open run against this code, and tells which would be held. It runs no step and writes nothing, so it
+   * can check a release before that runs anywhere.
+   */
+  async checkWorkflow(
+    definition: WorkflowDefinition<unknown, unknown, unknown>,
+    options: WorkflowCheckOptions = {},
+  ): Promise<WorkflowCheck> {
+    this.checkOpen()
+    return await onDemand.checkWorkflow(await onDemand.clientOf(this.thread), definition, options)
   }
 
   /**

@@ -38,6 +38,17 @@ export type ActorEvent =
       /** What the handler threw. */
       readonly error?: unknown
     }
+  /** A run of a workflow has failed while no caller waited for its result, or has done what was probably not meant. */
+  | {
+      /** What happened. */
+      readonly type: 'workflowFailed' | 'workflowWarning'
+      /** The name of the workflow's kind of entity, such as `workflow.order`. */
+      readonly name: string
+      /** The id of the run. */
+      readonly id: string
+      /** What `result()` rejects with, or the warning. */
+      readonly error: unknown
+    }
   | {
       /** What happened. */
       readonly type: 'workerDied'
@@ -73,6 +84,8 @@ export function warningOf(event: ActorEvent): string | undefined {
     return `'${event.message}' was not sent to ${labelOf(event)}, though its sender's changes may have been committed.`
   if (event.type === 'deadLetter' && event.reason === 'failed')
     return `'${event.message}' to ${labelOf(event)} is a dead letter: ${describeError(event.error)}`
+  if (event.type === 'workflowFailed' || event.type === 'workflowWarning')
+    return event.error instanceof Error ? event.error.message : describeError(event.error)
   if (event.type === 'workerDied') {
     const lost =
       event.unfinished > 0 ? `\nIt had sent ${counted(event.unfinished)}, which may be lost.` : ''

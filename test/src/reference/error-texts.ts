@@ -161,7 +161,14 @@ export const COMMAND_ERRORS: Explanations = {
     'No process has taken the start of this run, or it was deleted.',
     'Check its id, and that a process runs the workflow.',
   ],
-  WRONG_RUN_STATUS: ['The run has ended, or has nothing to retry.', 'See `actorlog workflow get`.'],
+  RUNS_DO_NOT_FIT: [
+    '`workflow check` has found runs that this code would hold.',
+    "Raise the workflow's `version`, and keep the old way for older runs.",
+  ],
+  WRONG_RUN_STATUS: [
+    'The run has ended, or has nothing to retry or accept.',
+    'See `actorlog workflow get`.',
+  ],
   UNREACHABLE: [
     'The local cluster does not answer.',
     'Run `actorlog status` or `actorlog doctor`.',

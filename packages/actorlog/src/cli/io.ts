@@ -21,6 +21,8 @@ export interface Io {
   readonly interrupted: AbortSignal
   /** The command line as it was typed, for suggestions. */
   readonly words?: readonly string[]
+  /** Has the process end with the command. A user's module may have opened connections or set timers. */
+  exitWhenDone?(): void
 }
 
 type Style = (text: string) => string

@@ -12,6 +12,13 @@ const COUNTERS = {
   ],
   retries: ['actorlog.retries', '{attempt}', 'Calls of a handler or step after a failed one.'],
   deadLetters: ['actorlog.dead_letters', '{message}', 'Dead letters that were written.'],
+  runsFailed: ['actorlog.workflow.runs.failed', '{run}', 'Runs of workflows that have failed.'],
+  runsHeld: ['actorlog.workflow.runs.held', '{run}', 'Replays that have held their run.'],
+  signalsUnreceived: [
+    'actorlog.workflow.signals.unreceived',
+    '{signal}',
+    'Signals that a run has left at its end, or that came after it.',
+  ],
 } as const
 const HISTOGRAMS = {
   operation: ['messaging.client.operation.duration', 's', 'The time of a send, call or commit.'],

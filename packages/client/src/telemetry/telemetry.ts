@@ -119,8 +119,8 @@ export class Telemetry implements OperationHost {
     return new Operation(this, start)
   }
 
-  count(name: CounterName, attributes: Attributes): void {
-    this.metrics?.add(name, 1, attributes)
+  count(name: CounterName, attributes: Attributes, by = 1): void {
+    this.metrics?.add(name, by, attributes)
   }
 
   /** Calls `work` with that context as the active one. */

@@ -68,6 +68,15 @@ import { replayOrder } from './planted/l26-replay-order.ts'
 import { lostReceive } from './planted/l27-lost-receive.ts'
 import { checkpointAsks } from './planted/l28-checkpoint-asks.ts'
 import { movedKeys } from './planted/l29-moved-keys.ts'
+import { otherTarget } from './planted/l30-other-target.ts'
+import { otherValue } from './planted/l31-other-value.ts'
+import { otherAnswer } from './planted/l32-other-answer.ts'
+import { newRefusal } from './planted/l33-new-refusal.ts'
+import { lostRefusal } from './planted/l34-lost-refusal.ts'
+import { shiftedDraws } from './planted/l35-shifted-draws.ts'
+import { addedCall } from './planted/l36-added-call.ts'
+import { missingCall } from './planted/l37-missing-call.ts'
+import { blindCheck } from './planted/l38-blind-check.ts'
 import { unchangedLeader } from './planted/q01-unchanged-leader.ts'
 import { lateDivergence } from './planted/q02-late-divergence.ts'
 import { lonelyController } from './planted/q07-lonely-controller.ts'
@@ -141,6 +150,15 @@ export const mutants: readonly Mutant[] = [
   lostReceive,
   checkpointAsks,
   movedKeys,
+  otherTarget,
+  otherValue,
+  otherAnswer,
+  newRefusal,
+  lostRefusal,
+  shiftedDraws,
+  addedCall,
+  missingCall,
+  blindCheck,
   earlyAnswer,
   noTruncation,
   noComparison,

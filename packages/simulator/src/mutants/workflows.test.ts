@@ -1,4 +1,4 @@
-// A wrong replay of a workflow, a lost signal and a lost ask are found.
+// A wrong replay of a workflow, a lost signal, a lost ask and each comparison that a replay omits are found.
 import { LONG } from '@actorlog/assert/long-tests'
 import t from 'tap'
 import { bank, findingsWithout } from './library.test.kit.ts'
@@ -16,4 +16,15 @@ const scenario: ReturnType<typeof bank> = {
 for (const mutant of ['L26', 'L27', 'L28'])
   t.test(`C98 finds ${mutant}`, LONG, async (t) => {
     t.same(await findingsWithout(mutant, ['C98', scenario]), [])
+  })
+
+const releases: ReturnType<typeof bank> = {
+  ...bank(),
+  time: '2s',
+  workloads: [{ kind: 'workflow-releases', params: { runs: 30, members: 1, partitions: 1 } }],
+}
+
+for (const mutant of ['L30', 'L31', 'L32', 'L33', 'L34', 'L35', 'L36', 'L37', 'L38'])
+  t.test(`C99 finds ${mutant}`, LONG, async (t) => {
+    t.same(await findingsWithout(mutant, ['C99', releases]), [])
   })

@@ -83,20 +83,21 @@ export async function backlogOfProcessors(
 
 /** Watches the changelogs of workflows for the outcomes of their steps and waits. */
 export class CommittedOutcomes {
-  readonly #topics: readonly string[]
+  readonly #run: () => readonly Runnable[]
   readonly #logs: Logs
   /** The number of records that were looked at. */
   readonly #seen = new Map<CommittedLog, number>()
 
-  constructor(run: readonly Runnable[], logs: Logs) {
-    this.#topics = run.flatMap((each) => ('workflow' in each ? each.program.changelog : []))
+  constructor(run: () => readonly Runnable[], logs: Logs) {
+    this.#run = run
     this.#logs = logs
   }
 
   /** Since the last call. */
   hasNew(): boolean {
     let hasNew = false
-    for (const log of this.#topics.flatMap(this.#logs)) {
+    const topics = this.#run().flatMap((it) => ('workflow' in it ? it.program.changelog : []))
+    for (const log of topics.flatMap(this.#logs)) {
       const unseen = log.records.slice(this.#seen.get(log) ?? 0)
       const open = unseen.findIndex(({ status }) => status === 'open')
       const settled = open === -1 ? unseen : unseen.slice(0, open)

@@ -6,6 +6,7 @@ import { checkKeys, invalid, messageOf, millisOf } from '@actorlog/runtime/actor
 import { drawFaults, TEST_FAULTS } from './draw-faults.ts'
 import type { SystemTest, SystemTestOptions } from './system-test.ts'
 import { type RunResult, type RunSettings, TestRun } from './test-run.ts'
+import { definitionsOf } from './test-system.ts'
 
 const KEYS = [
   'run',
@@ -46,7 +47,7 @@ async function runSeeds(options: SystemTestOptions, body: SystemTest): Promise<v
   if (typeof crashBetweenSteps !== 'boolean')
     throw invalid("'crashBetweenSteps' takes true or false.")
   const settings: RunSettings = {
-    run: [options.run ?? []].flat(),
+    run: definitionsOf(options.run ?? []),
     topics: [options.topics ?? []].flat(),
     processes: whole(options.processes ?? (hasFaults ? 2 : 1), "'processes'", 1, NODES_MAX),
     brokers: whole(options.brokers ?? (hasFaults ? 3 : 1), "'brokers'", 1, NODES_MAX),
@@ -58,8 +59,6 @@ async function runSeeds(options: SystemTestOptions, body: SystemTest): Promise<v
     handlerTimeoutMs: timeoutOf(options, 'handlerTimeout'),
     stateDir: options.stateDir === undefined ? undefined : directoryOf(options.stateDir),
   }
-  if (!settings.run.every((each) => each?.program !== undefined))
-    throw invalid("'run' takes definitions, as entity(), workflow() and processor() return them.")
   if (crashBetweenSteps && !settings.run.some((each) => 'workflow' in each))
     throw invalid("'crashBetweenSteps' needs a workflow in 'run'.")
   const calm = await TestRun.run(settings, body)

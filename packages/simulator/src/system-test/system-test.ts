@@ -76,6 +76,8 @@ export interface TestSystem {
   restart(options?: {
     /** The time that passes while no process runs. */
     readonly downFor?: Duration
+    /** What the new processes run in place of the earlier definitions, as after a release or a rollback. */
+    readonly run?: readonly Runnable[]
   }): Promise<void>
 }
 

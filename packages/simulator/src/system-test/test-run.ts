@@ -18,7 +18,7 @@ import { WRITE } from './draw-faults.ts'
 import { GuardedTurns, resumedOutside } from './guarded-turns.ts'
 import { CommittedOutcomes, type Logs, showsProgress } from './progress.ts'
 import { SkippingClock } from './skipping-clock.ts'
-import type { SystemTest, SystemTestOptions } from './system-test.ts'
+import type { Runnable, SystemTest, SystemTestOptions } from './system-test.ts'
 import { type RunState, testSystemOf } from './test-system.ts'
 
 const BOOT_MS = 60_000
@@ -79,6 +79,8 @@ export class TestRun implements RunState {
   readonly clock: SkippingClock
   readonly logs: Logs
   writes = 0
+  /** What a process that starts now runs. */
+  definitions: readonly Runnable[]
   readonly #world: SimWorld
   readonly #settings: RunSettings
   readonly #turns: GuardedTurns
@@ -116,11 +118,12 @@ export class TestRun implements RunState {
     this.#world = world
     this.#settings = settings
     this.#turns = turns
+    this.definitions = settings.run
     this.clock = new SkippingClock(world)
-    const recorder = new LogRecorder(world, (topic) => showsProgress(settings.run, topic))
+    const recorder = new LogRecorder(world, (topic) => showsProgress(this.definitions, topic))
     this.logs = (topic) => recorder.of(topic)
     if (settings.crashesBetweenSteps)
-      this.#outcomes = new CommittedOutcomes(settings.run, this.logs)
+      this.#outcomes = new CommittedOutcomes(() => this.definitions, this.logs)
     for (const broker of world.cluster.brokers) this.#showSkips(`broker-${broker}`)
     this.#stage = this.#openStage()
     this.#scheduleFaults()
@@ -153,9 +156,11 @@ export class TestRun implements RunState {
     this.#steppedAtMs = this.#world.nowMs
   }
 
-  restart(downMs: number): void {
+  restart(downMs: number, run: readonly Runnable[] = this.definitions): void {
+    this.definitions = run
     this.clock.hold(RECOVERY_MS)
     for (const host of this.#hosts) host.restart()
+    this.#startHosts()
     if (downMs > 0) this.clock.skip(downMs)
   }
 
@@ -190,7 +195,7 @@ export class TestRun implements RunState {
   }
 
   async #test(own: SimProcess, body: SystemTest): Promise<void> {
-    const { run, processes, brokers } = this.#settings
+    const { brokers } = this.#settings
     const client = await own.connect()
     const replicas = Math.min(3, brokers)
     const topics = this.#settings.topics.map((it) => (typeof it === 'string' ? { name: it } : it))
@@ -198,12 +203,9 @@ export class TestRun implements RunState {
       await client.admin.createTopics(
         topics.map((it) => ({ ...it, replicas: it.replicas ?? replicas })),
       )
-    this.#hosts = Array.from(
-      { length: run.length === 0 ? 0 : processes },
-      () => new Service(this.#stage, (its) => this.#host(its)),
-    )
+    this.#startHosts()
     const system = await this.#startSystem(client)
-    const test = testSystemOf({ system, client, run, state: this })
+    const test = testSystemOf({ system, client, state: this })
     await test.advance(0)
     this.writes = 0
     this.#hasBegun = true
@@ -211,12 +213,18 @@ export class TestRun implements RunState {
     this.#end ??= { failure: this.#mistake }
   }
 
+  #startHosts(): void {
+    if (this.#hosts.length > 0 || this.definitions.length === 0) return
+    const start = (): Service<System> => new Service(this.#stage, (its) => this.#host(its))
+    this.#hosts = Array.from({ length: this.#settings.processes }, start)
+  }
+
   async #host(client: Client): Promise<System> {
     const { stateDir } = this.#settings
     // A killed process keeps its files open, and runs of one seed have the same topic ids.
     const own = stateDir === undefined ? undefined : mkdtempSync(join(stateDir, 'process-'))
     const system = await this.#startSystem(client, own)
-    await Promise.all(this.#settings.run.map((definition) => system.run(definition)))
+    await Promise.all(this.definitions.map((definition) => system.run(definition)))
     return system
   }
 

@@ -42,7 +42,9 @@ export interface RunState {
   readonly busyMsMax: number
   /** The test has got further. */
   stepped(): void
-  restart(downMs: number): void
+  /** What the processes run. */
+  readonly definitions: readonly Runnable[]
+  restart(downMs: number, run?: readonly Runnable[]): void
   /** The new processes have taken over. */
   restarted(): void
 }
@@ -50,8 +52,14 @@ export interface RunState {
 interface Parts {
   readonly system: System
   readonly client: Client
-  readonly run: readonly Runnable[]
   readonly state: RunState
+}
+
+/** Checks the option `run`. */
+export function definitionsOf(given: readonly Runnable[]): readonly Runnable[] {
+  const run = [given].flat()
+  if (run.every((each) => each?.program !== undefined)) return run
+  throw invalid("'run' takes definitions, as entity(), workflow() and processor() return them.")
 }
 
 /** The argument of a test. */
@@ -86,14 +94,15 @@ export function testSystemOf(parts: Parts): TestSystem {
     async restart(options = {}) {
       if (typeof options !== 'object')
         throw invalid("restart() takes an object: { downFor: '1h' }.")
-      checkKeys(options, ['downFor'], 'restart()')
+      checkKeys(options, ['downFor', 'run'], 'restart()')
       const downMs = durationMs(options.downFor ?? 0)
+      const run = options.run === undefined ? undefined : definitionsOf(options.run)
       // Or what was sent just before would begin only afterwards.
-      if (downMs > 0) await untilIdle(parts)
-      state.restart(downMs)
+      if (downMs > 0 || run !== undefined) await untilIdle(parts)
+      state.restart(downMs, run)
       await untilIdle(parts)
       // Until a new owner has written, the logs show a long step of the old one as still running.
-      if (parts.run.some((it) => 'workflow' in it)) {
+      if (state.definitions.some((it) => 'workflow' in it)) {
         await sleep(client, TAKE_OVER_MS)
         await untilIdle(parts)
       }
@@ -104,7 +113,11 @@ export function testSystemOf(parts: Parts): TestSystem {
 }
 
 /** Skips from one timer or retry to the next, so that each has its own time and what it causes is done by then. */
-async function advance(parts: Parts, ms: number, tailMs = tailOf(parts.run)): Promise<Progress> {
+async function advance(
+  parts: Parts,
+  ms: number,
+  tailMs = tailOf(parts.state.definitions),
+): Promise<Progress> {
   const { client, state } = parts
   const { clock } = client.doors
   let progress = await untilIdle(parts)
@@ -157,7 +170,8 @@ async function throughRetries(parts: Parts): Promise<void> {
 }
 
 /** Waits until nothing is left to do at this time. */
-async function untilIdle({ client, run, state }: Parts): Promise<Progress> {
+async function untilIdle({ client, state }: Parts): Promise<Progress> {
+  const run = state.definitions
   const { clock } = client.doors
   const beganAt = clock.now()
   let before = state.events.at(-1)

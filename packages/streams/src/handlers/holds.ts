@@ -10,12 +10,18 @@ import { isFromNewerCode } from '../state/deserialize-value.ts'
 export type HoldReason = 'handler' | 'version' | 'encoding' | 'journal'
 
 const reasons = new WeakMap<object, HoldReason>()
+const fingerprints = new WeakMap<object, number>()
 
-/** Marks an error that another version of the code would not have. */
-export function holdError(reason: HoldReason, cause: unknown): Error {
+/** Marks an error that another version of the code would not have. With a `fingerprint`, a person can accept it. */
+export function holdError(reason: HoldReason, cause: unknown, fingerprint?: number): Error {
   const error = cause instanceof Error ? cause : invalid(messageOf(cause))
   reasons.set(error, reason)
+  if (fingerprint !== undefined) fingerprints.set(error, fingerprint)
   return error
+}
+
+export function holdFingerprintOf(error: unknown): number | undefined {
+  return error instanceof Error ? fingerprints.get(error) : undefined
 }
 
 /** Undefined for an ordinary failure. */

@@ -47,6 +47,8 @@ export interface Command {
   readonly command: 'retry' | 'skip'
   /** That of the message. If another one is first by now, nothing happens. */
   readonly sequence: number
+  /** With 'retry': the `fingerprint` of the hold, whose differences are accepted. */
+  readonly accepts?: number
 }
 
 /** An entity, and where its messages go. */
@@ -69,8 +71,8 @@ export function labelOf(kind: string, id: string): string {
 }
 
 /** The value of an inbox record. To releases without commands it is a Deadlock about no message, which they ignore. */
-export function encodeCommand({ command, sequence }: Command): string {
-  return encodeValue({ deadlock: 0, cycle: [], command, sequence })
+export function encodeCommand(command: Command): string {
+  return encodeValue({ deadlock: 0, cycle: [], ...command })
 }
 
 /** The envelope in a record of the inbox, which anybody may have written; throws if it is none. */
@@ -80,7 +82,7 @@ export function decodeEnvelope(encoded: string): Invocation | Probe | Deadlock |
   const { message, args, reply = '', idempotencyKey = '', chain = NO_LABELS } = envelope
   const { attempt = 0, causedAt = 0, probe, visited, deadlock, cycle, command, sequence } = envelope
   const hasTexts = typeof reply === 'string' && typeof idempotencyKey === 'string'
-  const { sentAt = 0, askLog, waiting, followed } = envelope
+  const { sentAt = 0, askLog, waiting, followed, accepts } = envelope
   const hasNumbers =
     Number.isSafeInteger(attempt) && Number.isFinite(causedAt) && Number.isFinite(sentAt)
   const isShort = hasTexts && reply.length + idempotencyKey.length <= NAMES_LENGTH_MAX
@@ -89,7 +91,7 @@ export function decodeEnvelope(encoded: string): Invocation | Probe | Deadlock |
     if (isProbeOrigin(probe) && areLabels(visited) && areLabels([waiting ?? '', followed ?? '']))
       return { probe, chain, visited, waiting, followed }
     if ((command === 'retry' || command === 'skip') && typeof sequence === 'number')
-      return { command, sequence }
+      return { command, sequence, ...(typeof accepts === 'number' && { accepts }) }
     if (typeof deadlock === 'number' && Number.isSafeInteger(deadlock) && areLabels(cycle))
       return { deadlock, cycle }
   }

@@ -2,7 +2,12 @@
 import type { Duration } from '@actorlog/client'
 import type { EntityRetryOptions } from '../handlers/retry.ts'
 import type { EntityDefinition, EntityRef } from '../messages/ref.ts'
-import type { SignalValue, ToldWorkflow, WorkflowDefinition } from '../messages/workflow-tells.ts'
+import type {
+  SignalValue,
+  ToldWorkflow,
+  ValueArgument,
+  WorkflowDefinition,
+} from '../messages/workflow-tells.ts'
 
 /** The argument of a step's function. */
 export interface WorkflowStepContext {
@@ -99,8 +104,9 @@ export interface StepResultCannotBeStored {
   then(advice: 'Return plain data from the step, such as response.json() or url.href'): never
 }
 
-/** `this` in the function of a workflow, which may await nothing else. `Signals` has the value of each signal. */
-export interface WorkflowContext<Signals = Record<string, unknown>> {
+/** `this` in the function of a workflow, which may await nothing else. `Signals` has the value of each signal, and `Input` is that of the function. */
+// biome-ignore lint/suspicious/noExplicitAny: a context that names no input must fit a function with any input.
+export interface WorkflowContext<Signals = Record<string, unknown>, Input = any> {
   /** The id of this run. */
   readonly id: string
   /** The workflow's `version` when this run started. Newer code takes the old way for older runs by it. */
@@ -160,5 +166,5 @@ export interface WorkflowContext<Signals = Record<string, unknown>> {
     id: string,
   ): ToldWorkflow<Input, Others>
   /** Ends the function, and calls it again with this input and an empty journal. The stored signals are kept. */
-  continueAsNew(input?: unknown): Promise<never>
+  continueAsNew(...input: ValueArgument<Input>): Promise<never>
 }

@@ -13,12 +13,12 @@ import { HandlerContext } from '../entity/handler/context.ts'
 import type { HandlerCall } from '../entity/handler/handler-call.ts'
 import { RETRY } from '../entity/settings.ts'
 import { type EntityRetryOptions, retryOf } from '../handlers/retry.ts'
-import { WAITING_MAX } from '../messages/limits.ts'
+import { checkName, NAME_BYTES_MAX, WAITING_MAX } from '../messages/limits.ts'
 import type { WorkflowDefinition } from '../messages/workflow-tells.ts'
 import type { WorkflowContext } from './context.ts'
 import { scheduleOf, type WorkflowSchedule } from './decisions/schedule.ts'
 import { isPermanent, Runs } from './partition/runs.ts'
-import type { WorkflowSettings } from './settings.ts'
+import { SETTINGS, type WorkflowSettings } from './settings.ts'
 import { CHANGES, kindOfWorkflow, type RunMessage } from './store/kind.ts'
 import { FORMAT_VERSION, newRunState, type RunState } from './store/records.ts'
 
@@ -28,7 +28,7 @@ export interface WorkflowOptions<Input, Result, Signals = Record<string, unknown
   /** The file that exports the definition, as `import.meta.url` or `__filename`. Worker threads import it. */
   readonly module?: string | URL
   /** It is replayed after a wait or a crash, so all that has an effect or can differ belongs in `this.step`. */
-  run(this: WorkflowContext<Signals>, input: Input): Result
+  run(this: WorkflowContext<Signals, NoInfer<Input>>, input: Input): Result
   /** How a step that throws is tried again. Default: 3 attempts, with a pause of 100 ms that doubles up to 30 s. */
   readonly retry?: EntityRetryOptions
   /** The limit on each attempt at a step. Default 5 min. */
@@ -42,11 +42,16 @@ export interface WorkflowOptions<Input, Result, Signals = Record<string, unknown
   /** The most steps of one partition that run at once. Default 1,000. */
   readonly concurrency?: number
   /** Starts runs by a cron expression or an interval, from when a process first runs the workflow. */
-  readonly schedule?: WorkflowSchedule<Input>
+  readonly schedule?: WorkflowSchedule<Input> &
+    (undefined extends NoInfer<Input> ? unknown : { readonly input: unknown })
+  /** The signals that start a run, without an input, if their id has none that is open. It replaces one that has ended. */
+  readonly startOn?: undefined extends NoInfer<Input>
+    ? readonly NoInfer<keyof Signals & string>[]
+    : never
 }
 
 const OWN_KEYS = ['run', 'retry', 'stepTimeout', 'keep', 'version', 'concurrency', 'schedule']
-const KEYS = ['module', ...OWN_KEYS, 'partitions', ...PROGRAM_OPTIONS]
+const KEYS = ['module', ...OWN_KEYS, 'startOn', 'partitions', ...PROGRAM_OPTIONS]
 const CONCURRENCY = 1000
 
 /**
@@ -83,10 +88,12 @@ export function workflow(
   if (typeof options?.run !== 'function') throw invalid(`${owner} needs 'run', an async function.`)
   checkKeys(options, KEYS, owner)
   const { run, retry, stepTimeout = '5m', keep = '7d', version = 1, ...others } = options
-  const { concurrency = CONCURRENCY, schedule, ...ofKind } = others
+  const { concurrency = CONCURRENCY, schedule, startOn = [], ...ofKind } = others
   checkNoGenerator(run, `${owner} has a 'run' that`)
   checkInteger(version, 'version', 1)
   checkInteger(concurrency, 'concurrency', 1, WAITING_MAX)
+  if (!Array.isArray(startOn)) throw invalid("'startOn' takes a list of names, such as ['event'].")
+  for (const signal of startOn) checkName(signal, 'The name of a signal', NAME_BYTES_MAX)
   const settings: WorkflowSettings = {
     name,
     run,
@@ -96,6 +103,7 @@ export function workflow(
     keepMs: keep === Number.POSITIVE_INFINITY ? keep : millisOf(keep, 'keep'),
     concurrency,
     partitions: options.partitions ?? PARTITIONS,
+    startOn: [...startOn],
     schedule: schedule === undefined ? undefined : scheduleOf(schedule),
   }
   const definition = defineKind(
@@ -106,7 +114,7 @@ export function workflow(
     // A caller asks for the result again after each timeout, which is no error.
     ['attempted', 'resume', 'expire', 'result', 'schedule'],
   )
-  return { ...definition, workflow: name }
+  return Object.assign({ ...definition, workflow: name }, { [SETTINGS]: settings })
 }
 
 function handlerOf(

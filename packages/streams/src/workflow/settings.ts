@@ -14,5 +14,9 @@ export interface WorkflowSettings {
   readonly keepMs: number
   readonly concurrency: number
   readonly partitions: number
+  readonly startOn: readonly string[]
   readonly schedule?: Schedule | undefined
 }
+
+/** The key of a definition's settings. The command line and the module that it checks may each have a copy of this file. */
+export const SETTINGS: symbol = Symbol.for('actorlog.workflow.settings')

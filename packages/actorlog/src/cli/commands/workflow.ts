@@ -3,6 +3,7 @@
 import { parseJsonExactly } from '@actorlog/bytes'
 import type { Client } from '@actorlog/client'
 import {
+  acceptWorkflowRuns,
   cancelWorkflowRun,
   listWorkflowRuns,
   listWorkflows,
@@ -30,6 +31,7 @@ import { warner } from '../output/warning.ts'
 import { runsTable, runText, workflowsTable } from '../output/workflow-runs.ts'
 import { withPartialAnswer } from '../partial-answer.ts'
 import { withClient } from '../session.ts'
+import { checkRelease } from './workflow-check.ts'
 
 interface ListOptions {
   readonly status?: WorkflowStatus
@@ -46,10 +48,14 @@ interface Decision {
 }
 
 const LIMIT = 100
+const IDS_LIMIT = 20
 
 export function workflowCommand(io: Io): Command {
   const root = withGlobals(
-    command('workflow', "the workflows of 'actorlog/actors': list, get, signal, cancel, retry"),
+    command(
+      'workflow',
+      "the workflows of 'actorlog/actors': list, get, signal, cancel, retry, check, accept",
+    ),
   )
   root.action((options: Record<string, unknown>) => listAll(io, globalsOf(options)))
   const globals = (its: Command): Globals => globalsOf(its.optsWithGlobals())
@@ -117,7 +123,31 @@ export function workflowCommand(io: Io): Command {
       send: (client, call) => retryWorkflowRun(client, workflow, id, call),
     }),
   )
-  for (const each of [listing, getting, signalling, cancelling, retrying]) root.addCommand(each)
+  const checking = withGlobals(
+    command('check', 'list the open runs that the code of a release would hold'),
+  )
+    .argument('<module...>')
+    .option('--limit <count>', `the most ids that are shown for each cause; default: ${IDS_LIMIT}`)
+    .action((files: string[], own: ListOptions, its: Command) => {
+      const limit = wholeNumber(own.limit, '--limit', { min: 1 }) ?? IDS_LIMIT
+      return checkRelease(io, globals(its), files, limit)
+    })
+  const accepting = withGlobals(
+    command('accept', 'let a held run go on with the code that differs'),
+  )
+    .argument('<workflow>')
+    .argument('[id]')
+    .option('--all', 'all runs of the workflow that are held now')
+    .action((workflow: string, id: string | undefined, own: { all?: true }, its: Command) => {
+      if ((id === undefined) === (own.all === undefined))
+        throw usageError(
+          'give either the id of a run or --all',
+          `actorlog workflow list ${workflow} --status held`,
+        )
+      return accept(io, globals(its), workflow, id)
+    })
+  const all = [listing, getting, signalling, cancelling, retrying, checking, accepting]
+  for (const each of all) root.addCommand(each)
   return root
 }
 
@@ -164,6 +194,39 @@ async function decide(io: Io, globals: Globals, decision: Decision): Promise<voi
   const text = `${workflow}/${id} will ${effect}; follow it with 'workflow get'`
   if (globals.json) io.stdout.write(jsonLine({ workflow, id, action }))
   else if (!globals.quiet) io.stdout.write(`${printable(text)}\n`)
+}
+
+async function accept(
+  io: Io,
+  globals: Globals,
+  workflow: string,
+  id: string | undefined,
+): Promise<void> {
+  const { accepted, refused } = await withClient(io, globals, async (client) => {
+    if (id !== undefined) await knownRun(client, globals, workflow, id)
+    const told = acceptWorkflowRuns(client, workflow, id, { timeout: globals.timeoutMs })
+    return await ofKnownWorkflow(client, workflow, told)
+  })
+  for (const its of accepted) {
+    const text = `${workflow}/${its} will go on; follow it with 'workflow get'`
+    if (globals.json) io.stdout.write(jsonLine({ workflow, id: its, action: 'accept' }))
+    else if (!globals.quiet) io.stdout.write(`${printable(text)}\n`)
+  }
+  const code = 'WRONG_RUN_STATUS'
+  const [first] = refused
+  if (first === undefined && accepted.length > 0) return
+  if (first === undefined) {
+    const text =
+      id === undefined ? `no run of ${workflow} is held` : `${workflow}/${id} is not held`
+    throw new CommandError(text, { code, exitCode: exitCodes.foundWanting })
+  }
+  const others = refused.length > 1 ? ` and ${refused.length - 1} more` : ''
+  throw new CommandError(`the hold of ${workflow}/${first}${others} cannot be accepted`, {
+    code,
+    exitCode: accepted.length > 0 ? exitCodes.partly : exitCodes.foundWanting,
+    why: ['this code cannot bring the run to where it was, so deploy code that does'],
+    tries: [`actorlog workflow list ${workflow} --status held`],
+  })
 }
 
 /** Throws if there is no such run, or the action would do nothing to it. */

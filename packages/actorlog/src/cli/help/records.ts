@@ -225,5 +225,19 @@ export const workflowsHelp: HelpSection = {
         `${OF_DECISION} has nothing to retry.`,
       ],
     },
+    'workflow check': {
+      examples: ['actorlog workflow check ./dist/order.js -b kafka:9092'],
+      notes: [
+        'It imports each module, and replays the open runs of the workflows that it exports. No step is run, and nothing is written. The runs that would be held are grouped by their first difference.',
+        'The exit code is 4 if any run would be held. There is no time limit unless you give `--timeout`.',
+      ],
+    },
+    'workflow accept': {
+      examples: ['actorlog workflow accept order o-17', 'actorlog workflow accept order --all'],
+      notes: [
+        'It accepts the differences that `workflow get` shows for the run. Any later difference holds the run again.',
+        'The exit code is 4 if the run is not held, or if its hold cannot be accepted, as when the code throws. With `--all` it is 6 if only some holds can.',
+      ],
+    },
   },
 }

@@ -50,6 +50,8 @@ export {
   type ToldEntity,
   type ToldWorkflow,
   type WindowState,
+  type WorkflowCheck,
+  type WorkflowCheckOptions,
   type WorkflowContext,
   type WorkflowDefinition,
   type WorkflowOptions,

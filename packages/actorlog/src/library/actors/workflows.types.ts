@@ -67,3 +67,74 @@ expectTypeOf(await system.workflow(cart, 'a').ask('add', 'tea')).toEqualTypeOf<n
 await system.workflow(cart, 'a').signal('done')
 // @ts-expect-error: the value has another type
 await system.workflow(cart, 'a').ask('add', 1)
+
+const cron = '0 3 * * *'
+workflow('months', {
+  async run(input: { month: number }) {
+    // @ts-expect-error: the input has another type
+    if (input.month > 1) await this.continueAsNew(input.month + 1)
+    // @ts-expect-error: the input is missing
+    if (input.month > 2) await this.continueAsNew()
+    return this.continueAsNew({ month: input.month + 1 })
+  },
+})
+workflow('optional', {
+  async run(month?: number) {
+    return month === undefined ? this.continueAsNew(1) : this.continueAsNew()
+  },
+})
+const waitForQuit = (run: WorkflowContext): Promise<unknown> => run.receive('quit')
+workflow('helped', {
+  async run(month: number) {
+    await waitForQuit(this)
+    return this.continueAsNew(month + 1)
+  },
+})
+workflow('named', {
+  async run(this: WorkflowContext<{ quit: boolean }, number>, month: number) {
+    // @ts-expect-error: the input has another type
+    if (month > 1) await this.continueAsNew('1')
+    return this.continueAsNew(month + 1)
+  },
+})
+const region = async (input: { region: string; day?: number }): Promise<string> => input.region
+workflow('given', { schedule: { cron, input: { region: 'eu' } }, run: region })
+// @ts-expect-error: the input is missing
+workflow('missing', { schedule: { cron }, run: region })
+// @ts-expect-error: the input has another type
+workflow('other', { schedule: { cron, input: 5 }, run: region })
+// @ts-expect-error: the input lacks a field
+workflow('partly', { schedule: { cron, input: {} }, run: region })
+workflow('partly', {
+  // @ts-expect-error: the input lacks a field
+  schedule: { cron, input: { day: 1 } },
+  async run(input: { region: string; day: number }) {
+    return this.id + input.region
+  },
+})
+workflow('wide', {
+  schedule: { cron, input: { region: 'eu' } },
+  async run(input: { region: string; day?: number }) {
+    return this.continueAsNew({ ...input, day: 2 })
+  },
+})
+workflow('union', {
+  schedule: { cron, input: 'eu' },
+  async run(input: 'eu' | 'us') {
+    return this.continueAsNew(input === 'eu' ? 'us' : 'eu')
+  },
+})
+workflow('inferred', {
+  schedule: { cron, input: 5 },
+  async run(input) {
+    expectTypeOf(input).toEqualTypeOf<number>()
+  },
+})
+// @ts-expect-error: a signal gives no input
+workflow('digest', { startOn: ['event'], run: region })
+workflow('digest', {
+  startOn: ['event'],
+  async run(this: WorkflowContext<{ event: string }>) {
+    return await this.receive('event')
+  },
+})

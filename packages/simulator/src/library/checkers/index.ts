@@ -19,6 +19,7 @@ import { downtime } from './c95-downtime.ts'
 import { cleanStop } from './c96-clean-stop.ts'
 import { otherKeys } from './c97-other-keys.ts'
 import { workflowRuns } from './c98-workflow-runs.ts'
+import { workflowReleases } from './c99-workflow-releases.ts'
 
 /** Every checker, by id. */
 export const libraryCheckers: readonly LibraryChecker[] = [
@@ -41,4 +42,5 @@ export const libraryCheckers: readonly LibraryChecker[] = [
   cleanStop,
   otherKeys,
   workflowRuns,
+  workflowReleases,
 ]

@@ -7,6 +7,7 @@ import { processors } from './processor.ts'
 import { producer } from './producer.ts'
 import { shareConsumer } from './share-consumer.ts'
 import { transactionalProducer } from './transactional-producer.ts'
+import { workflowReleases } from './workflow-releases.ts'
 import { workflows } from './workflows.ts'
 
 /** All kinds. */
@@ -19,6 +20,7 @@ export const libraryKinds: readonly LibraryKind[] = [
   processors,
   entities,
   workflows,
+  workflowReleases,
 ]
 
 /** The kind with this name; undefined for any other workload. */

@@ -46,6 +46,8 @@ export interface Extension {
   readonly settling: Promise<unknown> | undefined
   /** Does one piece of work, and returns whether there is something to commit. In a stop it begins nothing. */
   step(isStopping: boolean): boolean | Promise<boolean>
+  /** A person has accepted the differences of a hold. */
+  accept(id: string, fingerprint: number): void
   /** The entity's state is about to be deleted. */
   deleted(id: string): void
 }

@@ -90,7 +90,7 @@ export class Attempts {
     let isCalled = false
     const work = (): unknown => {
       isCalled = true
-      states.prepare(loaded, message, handler.isReadOnly)
+      states.prepare(loaded, handler.isReadOnly)
       const handle = (): unknown => handler.handle.call(context, loaded.state, ...args)
       if (call.operation !== undefined) return call.operation.run(handle)
       return telemetry === undefined ? handle() : telemetry.within(call.mail.trace, handle)

@@ -103,7 +103,10 @@ function assemble(task: Task, settings: EntitySettings, extend: Extend | undefin
   const dispatcher = new Dispatcher({ ...messages, timers, order, failures, deletions })
   const backpressure = new Backpressure({ task, kind, mailboxes, budget, grace, openAsks })
   const listener: AdmissionListener = {
-    command: (id, command) => failures.obey(id, command),
+    command(id, command) {
+      if (command.accepts !== undefined) extension?.accept(id, command.accepts)
+      failures.obey(id, command)
+    },
     added(mail, invocation) {
       dispatcher.decoded = { mail, invocation }
       if (invocation.chain !== undefined) backpressure.foundAsk()

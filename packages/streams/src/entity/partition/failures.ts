@@ -2,7 +2,7 @@
 // given up, or a person decides about it.
 import { ActorError, messageOf } from '@actorlog/runtime/actors'
 import type { Task } from '../../engine/program/program.ts'
-import { holdReasonOf } from '../../handlers/holds.ts'
+import { holdFingerprintOf, holdReasonOf } from '../../handlers/holds.ts'
 import type { Retry } from '../../handlers/retry.ts'
 import { RetryPauses } from '../../handlers/retry-pauses.ts'
 import { type Command, type Invocation, labelOf } from '../../messages/envelopes.ts'
@@ -89,7 +89,9 @@ export class Failures {
     }
     const message = name.slice(0, ID_BYTES_MAX)
     mail.heldSince = since
-    holds.add(mailbox, { id, reason, sequence, message, error: summaryOf(cause), since, until })
+    const hold = { id, reason, sequence, message, error: summaryOf(cause), since, until }
+    const fingerprint = holdFingerprintOf(cause)
+    holds.add(mailbox, fingerprint === undefined ? hold : { ...hold, fingerprint })
     const limit = until === null ? '' : `, for ${Math.ceil((until - now) / 1000)} s at most`
     const text = `${labelOf(kind.name, id)} waits for other code${limit}: ${summaryOf(messageOf(cause))}`
     const error = new ActorError('ACTOR_FAILED', text, { cause })

@@ -50,8 +50,7 @@ export class Results {
     const { task, states, timers } = this.#parts
     const { id, isRepeat = false } = call.mail
     if (handler.isReadOnly) states.checkUnchanged(loaded, invocation.message)
-    const changed =
-      handler.isReadOnly || call.isDeleted ? undefined : states.encode(loaded, invocation.message)
+    const changed = handler.isReadOnly || call.isDeleted ? undefined : states.encode(loaded)
     const state = call.isDeleted ? null : changed
     const hasChanged = state !== undefined || (call.hasEffects && !handler.isReadOnly)
     if (hasChanged && isRepeat) throw lostReplyError()

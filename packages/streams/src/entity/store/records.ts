@@ -39,6 +39,8 @@ export interface Hold {
   /** In ms since 1970. At `until` the message is given up; null if it never is. */
   readonly since: number
   readonly until: number | null
+  /** Of the differences between a workflow's code and its run, if a person can accept them. */
+  readonly fingerprint?: number
 }
 
 /** What is stored with the envelope of a message that is not done. */

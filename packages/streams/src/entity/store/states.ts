@@ -41,8 +41,6 @@ export class States {
   readonly #headers: Record<string, string>
   /** An entity needs no entry while its state is this one, and nothing has been assigned to it. */
   readonly #initial: string
-  /** The handlers that have changed a new state. They are taken to do so again, as watching them is slow. */
-  readonly #writers = new Set<string>()
 
   constructor(
     store: Store,
@@ -111,13 +109,13 @@ export class States {
   }
 
   /** Makes the state what a handler expects. This runs the user's `state` or `migrate`. */
-  prepare(loaded: LoadedState, handler: string, isReadOnly: boolean): void {
+  prepare(loaded: LoadedState, isReadOnly: boolean): void {
     const { stored } = loaded
     if (stored === undefined) {
       loaded.given = encodeValue(this.#shape.initial())
       // A copy too, as `state()` may return objects that it shares.
       loaded.state = decodeValue(loaded.given)
-      if (!isReadOnly && !this.#writers.has(handler)) loaded.watch = new WriteWatch(loaded.state)
+      if (!isReadOnly) loaded.watch = new WriteWatch(loaded.state)
       return
     }
     if (!this.#isCurrent(stored))
@@ -133,12 +131,11 @@ export class States {
   }
 
   /** What to store after a handler; undefined if nothing has changed. Throws if the state cannot be stored. */
-  encode({ id, stored, state, watch }: LoadedState, handler: string): string | undefined {
+  encode({ id, stored, state, watch }: LoadedState): string | undefined {
     const label = labelOf(this.#kind, id)
     checkStorable(state, label)
     const value = encodeValue(state)
     checkSize(value.length, `The state of ${label}`)
-    if (stored === undefined && value !== this.#initial) this.#writers.add(handler)
     const isSame =
       stored === undefined
         ? value === this.#initial && watch?.mayBeWritten === false

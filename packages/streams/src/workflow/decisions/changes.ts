@@ -53,6 +53,8 @@ export class Changes {
   readonly tells: Tell[] = []
   readonly replies: [reply: string, outcome: Outcome][] = []
   readonly mistakes: Mistake[] = []
+  /** About signals that the run will not receive, as it has ended: their number, and a sentence. */
+  unreceived: [count: number, text: string] | undefined
   /** The numbers of the entries that were written. */
   readonly entries: Set<number> = new Set()
   readonly run: RunInput
@@ -105,6 +107,12 @@ export class Changes {
   save(entry: Entry): void {
     this.entries.add(entry.number)
     this.write(this.keys.entry(entry.number), entry)
+  }
+
+  /** Adds fields to the entry as it is stored. The function may have changed the outcome of the given one. */
+  amend({ number }: Entry, fields: Partial<Entry>): void {
+    const key = this.keys.entry(number)
+    this.write(key, { ...this.read<Entry>(key), ...fields })
   }
 
   setDue(entry: Entry, dueAt: number | undefined): void {

@@ -1,14 +1,11 @@
 // The messages between a run and its children, its parents, and the other runs that it calls. Pure.
 import { ActorError } from '@actorlog/runtime/actors'
-import { ID_BYTES_MAX } from '../../messages/limits.ts'
 import { decodeValue } from '../../state/values.ts'
-import { type Call, keyOf } from '../function/calls.ts'
+import { type Call, keyOf, targetOf } from '../function/calls.ts'
+import { sentDigestOf } from '../replay/differences.ts'
 import { PARENTS_MAX } from '../store/limits.ts'
 import { type Entry, type Outcome, type Parent, thrownOutcome } from '../store/records.ts'
 import type { Changes } from './changes.ts'
-
-/** Of the token, in the id of a child. */
-const SUFFIX_LENGTH = 16
 
 /** Starts a child, or makes a send. */
 export function callRun(
@@ -17,14 +14,14 @@ export function callRun(
   call: Extract<Call, { args: string }>,
 ): void {
   const { workflow, entity: kind } = call.definition
-  const token = keyOf(changes.run.state.token, entry)
-  const readable = `${changes.run.id}/${entry.name}-${token.slice(0, SUFFIX_LENGTH)}`
-  const id = call.id ?? (Buffer.byteLength(readable) > ID_BYTES_MAX ? token : readable)
+  const { token } = changes.run.state
+  const id = targetOf({ id: changes.run.id, token }, call)
   entry.child ??= { workflow, id, partitions: kind.partitions }
+  entry.sent ??= sentDigestOf(call)
   if (call.type === 'send')
     changes.tells.push({ kind, id, message: call.message, args: decodeValue(call.args) })
   else {
-    const args = [token, decodeValue(call.args), asParent(changes, entry)]
+    const args = [keyOf(token, entry), decodeValue(call.args), asParent(changes, entry)]
     changes.tells.push({ kind, id: entry.child.id, message: 'start', args })
   }
 }

@@ -14,10 +14,19 @@ const SMALL_RESULT_BYTES = 100
 
 export function newEntry(
   { run }: Changes,
-  { type, name, count }: Pick<Entry, keyof Entry & keyof Call>,
+  { type, name, count, drawn }: Pick<Entry, 'type' | 'name' | 'count'> & Pick<Call, 'drawn'>,
 ): Entry {
   const { state, now } = run
-  return { number: ++state.entries, type, name, count, after: state.outcomes, startedAt: now }
+  const number = ++state.entries
+  return {
+    number,
+    type,
+    name,
+    count,
+    after: state.outcomes,
+    startedAt: now,
+    ...(drawn && { drawn }),
+  }
 }
 
 /** Calls `begin` for each new entry. If the calls would pass a limit, it returns one error for them all. */

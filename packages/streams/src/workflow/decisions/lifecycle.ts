@@ -4,12 +4,20 @@
 //                          ▲   ▲          │                    │
 //                          │   └─continue─┘                    │
 //                          └───────────────retry───────────────┘ (only failed)
+//
+// With `startOn`, a signal also leads from `notStarted` and from each end to a new run.
 import { ActorError, codeOf, messageOf, unpackThrown } from '@actorlog/runtime/actors'
 import { summaryOf } from '../../messages/outcomes.ts'
 import { keyOf } from '../function/calls.ts'
 import type { End } from '../function/execution.ts'
 import type { RunMessage } from '../store/kind.ts'
-import { type Entry, type Outcome, type RunState, thrownOutcome } from '../store/records.ts'
+import {
+  type BufferedSignal,
+  type Entry,
+  type Outcome,
+  type RunState,
+  thrownOutcome,
+} from '../store/records.ts'
 import { type Changes, CONTINUATION, EXPIRY } from './changes.ts'
 import { addParent, answerParent, cancelChild, mayCancel } from './children.ts'
 import { clearJournal, reopenFailedStep } from './journal.ts'
@@ -20,6 +28,8 @@ import {
   storeRequest,
   storeSignal,
 } from './signals.ts'
+
+const ADVICE = "To have such a signal start the next run, name it in the option 'startOn'."
 
 /** Stores what the message brings. Returns whether the function has to learn of it. */
 export function accept(changes: Changes, message: RunMessage): boolean {
@@ -41,8 +51,17 @@ export function accept(changes: Changes, message: RunMessage): boolean {
     }
     case 'signal':
       storeSignal(changes, message.args[0], message.args[1])
-      if (!isActive(state)) checkRoom(changes)
-      if (state.status === 'notStarted') expireLater(changes)
+      if (isActive(state)) break
+      checkRoom(changes)
+      if (settings.startOn.includes(message.args[0])) startBySignal(changes)
+      else if (state.status === 'notStarted') expireLater(changes)
+      else {
+        const text = `The signal '${message.args[0]}' has come after the run's end, so nothing receives it. ${ADVICE}`
+        changes.unreceived = [1, text]
+      }
+      break
+    case 'resume':
+      if (state.endedAt !== null && hasNextRun(changes)) startBySignal(changes)
       break
     case 'request':
       return storeRequest(changes, ...message.args)
@@ -90,6 +109,41 @@ export function finish(changes: Changes, end: End, open: Iterable<Entry>): void 
   state.endedAt = now
   refuseRequests(changes)
   expireLater(changes)
+  const [first] = state.signals
+  if (hasNextRun(changes)) changes.timers.set(CONTINUATION, now)
+  else if (first !== undefined) {
+    const others = state.signals.length > 1 ? ` and ${state.signals.length - 1} more` : ''
+    const text = `The run has ended without receiving the signal '${first.name}'${others}.`
+    changes.unreceived = [
+      state.signals.length,
+      startsRun(changes, first) ? text : `${text} ${ADVICE}`,
+    ]
+  }
+}
+
+export function startsRun({ run }: Changes, { name, request }: BufferedSignal): boolean {
+  return request === undefined && run.settings.startOn.includes(name)
+}
+
+/** Not if the run has left the very signal that has started it, or runs would follow each other without end. */
+function hasNextRun(changes: Changes): boolean {
+  const { signals, startedBy } = changes.run.state
+  const next = signals.find((it) => startsRun(changes, it))
+  return next !== undefined && next.serial !== startedBy
+}
+
+/** The new run takes the place of one that has ended, and keeps its signals. */
+function startBySignal(changes: Changes): void {
+  const { state, now, nextSequence } = changes.run
+  if (state.endedAt !== null) state.cancellation = 'none'
+  state.token = keyOf(state.token, `${changes.label} ${now} ${nextSequence()}`)
+  state.startedBy = state.signals.find((it) => startsRun(changes, it))?.serial ?? 0
+  beginAgain(changes, {})
+  Object.assign(state, { startedAt: now, endedAt: null, error: null })
+  delete state.progress
+  delete state.warnings
+  changes.writes.set(changes.keys.result, null)
+  changes.timers.set(EXPIRY, null)
 }
 
 /** The function will not get this entry's outcome. */
@@ -104,6 +158,11 @@ function isActive({ status }: RunState): boolean {
 
 /** A timer begins the function, so that one which only continues cannot keep its partition busy. */
 function continueAsNew(changes: Changes, input: Outcome): void {
+  beginAgain(changes, input)
+  changes.timers.set(CONTINUATION, changes.run.now)
+}
+
+function beginAgain(changes: Changes, input: Outcome): void {
   const { state, settings, now } = changes.run
   clearJournal(changes)
   state.bytes = changes.write(changes.keys.input, input) + carrySignalsOver(changes)
@@ -112,7 +171,6 @@ function continueAsNew(changes: Changes, input: Outcome): void {
   Object.assign(state, { status: 'running', token, version: settings.version, continuedAt: now })
   if (state.cancellation === 'thrown') state.cancellation = 'none'
   delete state.endedAfter
-  changes.timers.set(CONTINUATION, now)
 }
 
 function reopen(changes: Changes): void {
@@ -120,6 +178,8 @@ function reopen(changes: Changes): void {
   reopenFailedStep(changes)
   Object.assign(state, { status: 'running', endedAt: null, error: null })
   delete state.endedAfter
+  // Code that no longer fails goes further.
+  delete state.drawn
   changes.writes.set(changes.keys.result, null)
   changes.timers.set(EXPIRY, null)
 }

@@ -17,8 +17,16 @@ import { type Entry, type Outcome, type RunState, thrownOutcome } from '../store
 import { Changes, type RunInput } from './changes.ts'
 import { callRun, cancelChild, cancelledOutcome } from './children.ts'
 import { addEntries, endEntry, fullError, isReserveUsed } from './journal.ts'
-import { abandon, accept, finish } from './lifecycle.ts'
-import { checkRoom, handlerAbandoned, handlerEnded, isUnanswered, takeSignal } from './signals.ts'
+import { abandon, accept, finish, startsRun } from './lifecycle.ts'
+import {
+  checkRoom,
+  handlerAbandoned,
+  handlerEnded,
+  hasEarlierSignal,
+  isUnanswered,
+  markLeftSignals,
+  takeSignal,
+} from './signals.ts'
 
 /** What the machine is told. */
 export type RunEvent =
@@ -119,8 +127,11 @@ export class RunMachine {
     return this.#finish(cancelledOutcome(changes), report)
   }
 
-  #note({ changed, progress, answers, mistakes }: Report): void {
+  #note({ changed, progress, answers, mistakes, drawn }: Report): void {
     const { changes } = this
+    const state = this.#state
+    if (drawn !== undefined) state.drawn = { ...drawn, token: state.token, after: state.outcomes }
+    else if (state.drawn !== undefined) delete state.drawn
     for (const call of changed) this.#open.update(call)
     if (progress !== undefined) this.#state.progress = Object(progress).value
     for (const [entry, outcome] of answers) handlerEnded(changes, entry, outcome)
@@ -145,8 +156,16 @@ export class RunMachine {
     } else if (type === 'due') {
       const open = find(args[0], this.#state.token)
       if (open?.entry.type === 'step') changes.setDue(open.entry, undefined)
-      else if (open !== undefined && this.#goesOn(open)) this.#due.push([open, {}])
+      else if (open !== undefined && this.#goesOn(open)) this.#timeUp(open)
     }
+  }
+
+  /** A lost receive whose signal has come in time does not time out. It gets that signal if it is waited for again. */
+  #timeUp(open: OpenEntry): void {
+    if (!hasEarlierSignal(this.changes, open)) return void this.#due.push([open, {}])
+    open.entry.lastSerial ??= this.#state.serial
+    this.changes.save(open.entry)
+    this.#open.overdue.add(open)
   }
 
   #attempted(open: OpenEntry, { startedAt, outcome, pauseMs }: EndedAttempt): void {
@@ -201,6 +220,9 @@ export class RunMachine {
   }
 
   #conditionOrSignal(report: Report): Delivery | undefined {
+    // Another receive or a handler has taken its signal.
+    for (const open of this.#open.overdue)
+      if (!hasEarlierSignal(this.changes, open)) return this.#deliver(open, {})
     const [call, outcome] = report.met ?? []
     const met = call && this.#open.of(call)
     if (met !== undefined && outcome !== undefined) {
@@ -252,7 +274,10 @@ export class RunMachine {
       changes.warn(text, isMeant ? 'status' : 'event')
     }
     const parked = new Set(open.flatMap(({ call }) => (call.hasLost ? signalsOf(call) : [])))
-    const missed = 'next' in end ? undefined : this.#state.signals.find((it) => parked.has(it.name))
+    const missed =
+      'next' in end
+        ? undefined
+        : this.#state.signals.find((it) => parked.has(it.name) && !startsRun(changes, it))
     if (missed !== undefined)
       changes.warn(
         `The signal '${missed.name}' was not handled, as its receive had lost a race, and no callback of that receive has run. To set a flag whenever it comes, use this.on().`,
@@ -283,6 +308,7 @@ export class RunMachine {
     }
     for (const name of isEnding ? [] : handlers.keys()) state.open.push({ type: 'handler', name })
     state.open.splice(OPEN_SHOWN)
+    markLeftSignals(changes, this.#open)
     changes.hasSteps = this.#hasStep((open) => this.#workOf(open) !== undefined)
     changes.isAtStart = state.outcomes === 0 && state.continuedAt === undefined && !hasReadNow
     for (const number of changes.entries) {

@@ -3,8 +3,10 @@ import { ActorError, invalid, messageOf, unpackThrown } from '@actorlog/runtime/
 import { summaryOf } from '../../messages/outcomes.ts'
 import { canonicalHash } from '../../state/fingerprint.ts'
 import { encodeValue } from '../../state/values.ts'
+import { signalsOf } from '../function/calls.ts'
 import type { Delivery, Report } from '../function/execution.ts'
-import type { OpenEntries } from '../replay/open-entries.ts'
+import { handledOf } from '../replay/differences.ts'
+import type { OpenEntries, OpenEntry } from '../replay/open-entries.ts'
 import { JOURNAL_BYTES_MAX, SIGNALS_MAX } from '../store/limits.ts'
 import {
   type BufferedSignal,
@@ -58,13 +60,31 @@ export function takeSignal(
   const receive = request === undefined ? open.receiveOf(name) : undefined
   if (receive === undefined) {
     const count = (report.handlers.get(name)?.count ?? 0) + 1
-    const entry = newEntry(changes, { type: 'handler', name, count })
+    const entry = newEntry(changes, { type: 'handler', name, count, drawn: report.drawn })
     return endEntry(changes, { ...entry, ...(request && { request }) }, [], value)
   }
   const { entry, call } = receive
   open.delete(receive)
   changes.setDue(entry, undefined)
   return endEntry(changes, entry, [call], 'names' in call ? { value: { name, ...value } } : value)
+}
+
+/** Whether a signal that came before the receive's timeout is stored. */
+export function hasEarlierSignal({ run }: Changes, { entry, call }: OpenEntry): boolean {
+  const [names, last] = [signalsOf(call), entry.lastSerial ?? run.state.serial]
+  return run.state.signals.some((it) => !it.request && it.serial <= last && names.includes(it.name))
+}
+
+/** The function waits for something else. Marks the signals that its lost receives with callbacks would take. */
+export function markLeftSignals({ run }: Changes, open: OpenEntries): void {
+  const { signals } = run.state
+  const hasLost = signals.length > 0 && open.all.size > open.active.size
+  const lost = hasLost ? [...open.all.values()].filter(({ call }) => call.hasLost) : []
+  const names = new Set(lost.flatMap(({ call }) => (call.hasCallback ? signalsOf(call) : [])))
+  for (const signal of signals) {
+    if (signal.request === undefined && names.has(signal.name)) signal.isLeft = true
+    else if (signal.isLeft) delete signal.isLeft
+  }
 }
 
 /**
@@ -98,7 +118,9 @@ export function storeRequest(
 }
 
 /** A handler has ended. The error of one without a caller is a warning. */
-export function handlerEnded(changes: Changes, { name, request }: Entry, outcome: Outcome): void {
+export function handlerEnded(changes: Changes, entry: Entry, outcome: Outcome): void {
+  const { name, request } = entry
+  changes.amend(entry, { handled: handledOf(entry, outcome, changes.run.state.outcomes) })
   const cause = 'error' in outcome ? unpackThrown(outcome.error) : undefined
   if (request === undefined) {
     if ('error' in outcome)

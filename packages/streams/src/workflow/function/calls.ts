@@ -20,7 +20,7 @@ import type {
 } from '../context.ts'
 import type { WorkflowSettings } from '../settings.ts'
 import { PROGRESS_BYTES_MAX } from '../store/limits.ts'
-import type { Entry, Outcome } from '../store/records.ts'
+import type { Draws, Entry, Outcome } from '../store/records.ts'
 
 /** A step's function, with its options. */
 export interface StepWork {
@@ -61,6 +61,11 @@ export type Call = Work & {
   readonly count: number
   /** It has lost a race, and nothing else waits for it. */
   hasLost: boolean
+  /** It has a `then` with a callback. Known once it has lost. */
+  hasCallback?: boolean
+  /** The function's outcomes and draws when it made the call. */
+  readonly after: number
+  readonly drawn: Draws | undefined
 }
 
 /** What a function is begun with. */
@@ -79,7 +84,8 @@ export interface CallTaker {
   continueAsNew(input: Outcome): Promise<never>
   setProgress(progress: Outcome): void
   readNow(): number
-  checkDraw(method: string): void
+  /** Returns the number of the draw. */
+  draw(method: keyof Draws): number
   readonly runningHandlers: number
   readonly stepCount: number
 }
@@ -87,6 +93,8 @@ export interface CallTaker {
 type CallName = Pick<Entry, 'type' | 'name' | 'count'>
 
 const KEY_LENGTH = 32
+/** Of the token, in the id of a child. */
+const SUFFIX_LENGTH = 16
 
 /** Tells the calls of one run apart. No name has a NUL. */
 export function callId({ type, name, count }: CallName): string {
@@ -102,6 +110,17 @@ export function describeCall({ type, name, count }: CallName): string {
 export function keyOf(token: string, use: CallName | string): string {
   const text = `${token}\0${typeof use === 'string' ? use : callId(use)}`
   return createHash('sha256').update(text).digest('hex').slice(0, KEY_LENGTH)
+}
+
+/** The id of the run that a child or a send goes to. */
+export function targetOf(
+  { id, token }: Pick<Origin, 'id' | 'token'>,
+  call: Extract<Call, { args: string }>,
+): string {
+  if (call.id !== undefined) return call.id
+  const own = keyOf(token, call)
+  const readable = `${id}/${call.name}-${own.slice(0, SUFFIX_LENGTH)}`
+  return Buffer.byteLength(readable) > ID_BYTES_MAX ? own : readable
 }
 
 /** Whether the call may depend on a variable without a replay showing it. */
@@ -128,11 +147,8 @@ export function contextOf(
   { id, version, token }: Origin,
   to: CallTaker,
 ): Record<keyof WorkflowContext, unknown> {
-  const drawn = { random: 0, uuid: 0, token: 0 }
-  const draw = (use: keyof typeof drawn): string => {
-    if (use !== 'token') to.checkDraw(use)
-    return keyOf(token, `${use} ${++drawn[use]}`)
-  }
+  let tokens = 0
+  const draw = (method: keyof Draws): string => keyOf(token, `${method} ${to.draw(method)}`)
   const call = (name: string, work: Work): Promise<unknown> => {
     checkName(name, `The name of a ${work.type}`, NAME_BYTES_MAX)
     return to.call(name, work)
@@ -203,7 +219,7 @@ export function contextOf(
     },
     workflow: (definition: WorkflowDefinition, its: string) =>
       toldWorkflowOf(definition, its, {
-        newToken: () => draw('token'),
+        newToken: () => keyOf(token, `token ${++tokens}`),
         tell: (message, args) => {
           const work = { type: 'send', definition, id: its, message } as const
           const name = message === 'signal' ? `signal ${args[0]}` : message

@@ -4,7 +4,7 @@ import { ActorError, invalid, isThenable } from '@actorlog/runtime/actors'
 import { storedValue } from '../../messages/workflow-tells.ts'
 import type { WorkflowSettings } from '../settings.ts'
 import { CALLS_MAX, LIMITS } from '../store/limits.ts'
-import { type Entry, type Outcome, thrownOutcome, unwrap } from '../store/records.ts'
+import { type Draws, type Entry, type Outcome, thrownOutcome, unwrap } from '../store/records.ts'
 import type { Work } from './calls.ts'
 import {
   type Call,
@@ -47,6 +47,16 @@ export interface Report {
   /** An async function of the user's has lost a race and still runs, so any open call may be its. */
   readonly hasLosers: boolean
   readonly hasReadNow: boolean
+  readonly drawn: Draws | undefined
+}
+
+/** For a test: sees the function's calls and outcomes. */
+export interface Observer {
+  called(call: Call): void
+  /** The function is about to go on, with the outcome of these calls. */
+  resuming(calls: readonly Call[]): void
+  /** It has gone as far as it can. */
+  suspended(): readonly Mistake[]
 }
 
 /** What the promise of `continueAsNew` rejects with. */
@@ -81,6 +91,9 @@ export class Execution implements CallTaker {
   delivered: Call | undefined
   /** The condition that was met last before its last step, sleep, child or send. */
   gate: Call | undefined
+  /** Undefined before the first draw. Each one replaces the object. */
+  drawn: Draws | undefined
+  observer: Observer | undefined
   /** Called when it has strayed, or a step has set the progress. */
   onChange: () => void = () => {}
   readonly #settings: WorkflowSettings
@@ -97,6 +110,8 @@ export class Execution implements CallTaker {
   /** Rejects the promise of `continueAsNew`. */
   #leave: ((error: Error) => void) | undefined
   #now = 0
+  /** That of its last outcome. */
+  #position = 0
   #hasReadNow = false
   /** 'leaving': it runs the `catch` and `finally` around its `continueAsNew`. */
   #phase: 'suspended' | 'advancing' | 'leaving' = 'suspended'
@@ -120,6 +135,10 @@ export class Execution implements CallTaker {
     return this.#advance(() => run().then(ended, (error: unknown) => ended(thrownOutcome(error))))
   }
 
+  has(entry: Entry): boolean {
+    return this.calls.has(callId(entry))
+  }
+
   /** For a replay. With `isRest`, all later calls are taken too. */
   take(entry: Entry, isRest = false): Call[] {
     const first = this.calls.get(callId(entry))
@@ -138,7 +157,9 @@ export class Execution implements CallTaker {
     this.delivered = first
     if (first?.type === 'condition' && 'value' in outcome) this.#met = first
     this.#now = Math.max(this.#now, at)
+    this.#position = entry.end?.position ?? 0
     this.races.settled.length = 0
+    this.observer?.resuming(calls)
     await this.#advance(() => {
       if (first === undefined) void this.#handle(entry, outcome)
       for (const call of calls) this.#settle(call, outcome)
@@ -148,9 +169,13 @@ export class Execution implements CallTaker {
     this.#unread.advanced()
   }
 
-  /** Drops what a replay has made the function do again. */
-  forgetPast(): void {
-    this.#answers = []
+  takeAnswers(): [Entry, Outcome][] {
+    return this.#answers.splice(0)
+  }
+
+  /** Drops what a replay has made the function do again, but for these answers. */
+  forgetPast(answers: [Entry, Outcome][]): void {
+    this.#answers = answers
     this.#reportedProgress = this.progress
     this.#unread.take(this.end !== undefined)
   }
@@ -168,6 +193,7 @@ export class Execution implements CallTaker {
       runningHandlers: this.#runningHandlers,
       hasLosers: this.races.losers.size > 0,
       hasReadNow: this.#hasReadNow,
+      drawn: this.drawn,
     }
     this.calls.clear()
     this.#changed = []
@@ -188,16 +214,24 @@ export class Execution implements CallTaker {
     if (this.calls.size === CALLS_MAX) throw this.#tooManyError(`the ${type} '${name}'`)
     const count = (this.#counts.get(`${type}\0${name}`) ?? 0) + 1
     this.#counts.set(`${type}\0${name}`, count)
-    const call: Call = { ...work, name, count, hasLost: false }
+    const call: Call = {
+      ...work,
+      name,
+      count,
+      hasLost: false,
+      after: this.#position,
+      drawn: this.drawn,
+    }
     let resolve: (value: unknown) => void = () => {}
     const promise = new CallPromise((its) => {
       resolve = its
     })
     const waits = waitsOf(promise)
-    waits.isOfReceive = type === 'receive'
+    if (type === 'receive') waits.receive = waits
     waits.onChange = () => {
       if (!this.#promises.has(call)) return
       call.hasLost = waits.hasLost
+      call.hasCallback = waits.hasCallback
       this.#changed.push(call)
       if (call.hasLost) this.#conditions.delete(call)
       else if (type === 'condition') this.#conditions.add(call)
@@ -207,6 +241,7 @@ export class Execution implements CallTaker {
     if (type === 'condition') this.#conditions.add(call)
     this.stepCount++
     this.#unread.called(call)
+    this.observer?.called(call)
     return promise
   }
 
@@ -234,12 +269,18 @@ export class Execution implements CallTaker {
     return this.#runningHandlers.size
   }
 
+  get unendedHandlers(): ReadonlySet<Entry> {
+    return this.#runningHandlers
+  }
+
   /** A replay skips steps and the tests of conditions, so the values that follow would be others. */
-  checkDraw(method: string): void {
-    if (this.#isAdvancing && currentRaces.getStore() === this.races) return
-    throw invalid(
-      `Call this.${method}() in the function, before the step or condition that uses it.`,
-    )
+  draw(method: keyof Draws): number {
+    if (!this.#isAdvancing || currentRaces.getStore() !== this.races)
+      throw invalid(
+        `Call this.${method}() in the function, before the step or condition that uses it.`,
+      )
+    this.drawn = { random: 0, uuid: 0, ...this.drawn, [method]: (this.drawn?.[method] ?? 0) + 1 }
+    return this.drawn[method]
   }
 
   readNow(): number {
@@ -267,6 +308,7 @@ export class Execution implements CallTaker {
     }
     this.#phase = 'suspended'
     restore()
+    for (const mistake of this.observer?.suspended() ?? []) this.#unread.add(mistake)
     if (running === undefined) return
     const text = `The function has ended while its handler '${running.name}' was running, so its result or next input lacks what that handler does afterwards. First await this.condition('idle', () => this.runningHandlers === 0).`
     this.#unread.add({ text, level: 'event' })
@@ -276,6 +318,7 @@ export class Execution implements CallTaker {
     const [promise, resolve] = this.#promises.get(call) ?? []
     this.#promises.delete(call)
     this.#conditions.delete(call)
+    if (promise !== undefined) waitsOf(promise).hasOutcome = true
     // The function may await it only after something else.
     if (promise !== undefined && 'error' in outcome) void observe(promise, undefined, () => {})
     const isMet = (): boolean => unwrap(outcome) === true

@@ -6,12 +6,13 @@ import { type Call, describeCall, signalsOf } from './calls.ts'
 import type { Races, Waits } from './waits.ts'
 
 /**
- * Something that the function has probably not meant. Its run's status has the text. From 'event' on, `system.watch`
- * and a warning of the process have it too, and 'lostSignal' also fails a test.
+ * Something that the function has probably not meant. Its run's status has the text. 'warning' is also a
+ * `workflowWarning` event. From 'event' on, it is an `actorFailed` event and a warning of the process, and 'lostSignal'
+ * also fails a test.
  */
 export interface Mistake {
   readonly text: string
-  readonly level: 'status' | 'event' | 'lostSignal'
+  readonly level: 'status' | 'warning' | 'event' | 'lostSignal'
 }
 
 interface Suspicion extends Mistake {
@@ -73,7 +74,7 @@ export class Unread {
     }
     if (hasActed) return
     const loser = settled.find((it) => it.wasLoser)
-    if (loser?.isOfReceive) {
+    if (loser?.receive !== undefined) {
       const text = `The signal '${name}' may be lost: it has only set a variable, in the then of a receive that had lost a race. Let that callback return a value, so that it waits with its receive, or use this.on().`
       this.#signals.set(name, { text, level: 'event', isCleared: () => false })
     } else if (loser !== undefined) {

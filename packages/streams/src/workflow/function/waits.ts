@@ -3,6 +3,7 @@
 // The promises of its calls settle in the same order as native ones, and report each `await` and `then`. While the
 // function runs, `Promise.race` and its three siblings report their arguments, and wait for them until they settle.
 import { AsyncLocalStorage } from 'node:async_hooks'
+import { applyException } from './deprecated-then.ts'
 import { overriding } from './overrides.ts'
 
 type Callback<Value, Result> = ((value: Value) => Result | PromiseLike<Result>) | null | undefined
@@ -20,6 +21,8 @@ export class Races {
   readonly rejected: [Waits, error: unknown][] = []
   /** Whether the function has read the clock or `Math.random`. Only a test looks. */
   hasReadChance = false
+  /** Set by `deprecated-then.ts`. */
+  usesException = false
   /** In a test's own replay: the value that the function gets in place of the real one. */
   distort: ((source: 'clock' | 'random', real: number) => number) | undefined
 }
@@ -40,8 +43,12 @@ export class Waits {
   signal: string | undefined
   /** As the result of `catch`, it waits for its sources only while something waits for it. */
   isPassive = false
-  /** It is a receive's, or `then` has made it of one. */
-  isOfReceive = false
+  /** Those of the receive whose promise it is, or that `then` has made it of. */
+  receive: Waits | undefined
+  /** Of a receive: a `then` waits with a callback for its signal. */
+  hasCallback = false
+  /** Of a call: the function has been given its outcome. */
+  hasOutcome = false
   onChange: (() => void) | undefined
   #count = 0
   #sources: Waits[] = []
@@ -147,21 +154,17 @@ export class CallPromise extends Promise<unknown> {
     its.isPassive = user === 'finally' || typeof onValue !== 'function'
     waitsOf(this).isCaught ||= its.isPassive
     its.waitFor(waitsOf(this))
-    its.isOfReceive = waitsOf(this).isOfReceive
-    if (its.isOfReceive && !its.isPassive && onlySetsVariables(`${onValue}`))
-      waitsOf(this).awaited()
+    its.receive = waitsOf(this).receive
+    if (its.receive !== undefined && !its.isPassive) {
+      its.receive.hasCallback = true
+      applyException(onValue, waitsOf(this), its, currentRaces.getStore())
+    }
     return Object.setPrototypeOf(derived, CallPromise.prototype)
   }
 
   override finally(callback?: (() => void) | null): Promise<unknown> {
     return as('finally', () => super.finally(callback))
   }
-}
-
-/** Such a callback tells a race nothing, so it is there for its effect. It must be known before it is called. */
-function onlySetsVariables(source: string): boolean {
-  const assigns = /^[^{=]*(=>\s*\(?|(=>\s*)?\{(.*[;\n{)])?)\s*[\w$.]+\s*[-+|&?]*=[^=>]/s
-  return assigns.test(source) && !/\b(return|throw)\b(?!\s*[;}\n])/.test(source)
 }
 
 /** Has the callbacks called without counting as a wait. */

@@ -3,33 +3,14 @@
 // must have the same value in it.
 import { ActorError } from '@actorlog/runtime/actors'
 import type { Changes } from '../decisions/changes.ts'
-import { overriding } from '../function/overrides.ts'
-import { currentRaces, type Races } from '../function/waits.ts'
-import { type LiveRun, replay, storedRunOf } from '../replay/replay.ts'
+import { SHIFT_MS } from '../function/chance.ts'
+import type { Races } from '../function/waits.ts'
+import { type LiveRun, replay, replayCalls, storedRunOf } from '../replay/replay.ts'
 import type { WorkflowSettings } from '../settings.ts'
 import { variablesOf } from './step-variables.ts'
 
-/** 37 days and 13.3 hours, so that the day, the hour and the minute all differ. */
-const SHIFT_MS = 3_244_687_000
 /** Later values are real, or a loop that draws until it gets a certain one would never end. */
 const DISTORTED_MAX = 100
-
-/** Lets the reads be seen, until its result is called. */
-export const watchChance: () => () => void = overriding([
-  [Math, 'random', (random: () => number) => () => read('random', random())],
-  [
-    globalThis,
-    'Date',
-    (real: DateConstructor) => {
-      const now = (): number => read('clock', real.now())
-      return new Proxy(real, {
-        get: (_, key) => (key === 'now' ? now : Reflect.get(real, key)),
-        construct: (_, args, target) =>
-          Reflect.construct(real, args.length > 0 ? args : [now()], target),
-      })
-    },
-  ],
-])
 
 /** By the function of a step: the variables that have changed during its attempts. */
 const changed = new WeakMap<object, string[]>()
@@ -76,7 +57,7 @@ async function checkVariables(changes: Changes, live: LiveRun): Promise<ActorErr
   if (names.length === 0) return undefined
   const ours = variablesOf(call.work)
   // A variable that has decided the way since makes the replay fail, which is the same mistake.
-  const other = (await replay(settings, storedRunOf(changes)).catch(() => {}))?.execution.delivered
+  const other = (await replayCalls(settings, storedRunOf(changes)))?.execution.delivered
   const its = other?.type === 'step' ? variablesOf(other.work) : undefined
   const lost = names.find((name) => its?.get(name) !== ours.get(name))
   for (const name of lost === undefined ? names : [])
@@ -102,12 +83,10 @@ async function checkChance(
     let reads = 0
     const distort: Races['distort'] = (its, real) =>
       its === source && reads < DISTORTED_MAX ? distorted(real, reads++) : real
-    // A replay that fails has not made the calls of the journal. Its error names the first of them.
-    const cause = await replay(changes.run.settings, storedRunOf(changes), { distort }).then(
-      (other) => wayOf(other.execution) !== way && new Error('The replay has made other calls.'),
-      (error: unknown) => Object(error),
-    )
-    if (cause === false) continue
+    const other = await replay(changes.run.settings, storedRunOf(changes), { distort })
+    const missing = other.differences.find(({ kind }) => kind === 'call')
+    if (missing === undefined && wayOf(other.execution) === way) continue
+    const cause = new Error(`${missing?.cause ?? 'The replay has made other calls'}.`)
     const text = `The way of ${changes.label} depends on Date.now(), new Date() or Math.random(), so a replay after a crash can take another one. Use this.now and this.random(), or read the value in a step.`
     return new ActorError('ACTOR_NOT_DETERMINISTIC', text, { cause })
   }
@@ -120,10 +99,3 @@ const DISTORTIONS: readonly [string, (real: number, reads: number) => number][] 
   ['random', () => 0],
   ['random', () => 1 - Number.EPSILON],
 ]
-
-function read(source: 'clock' | 'random', real: number): number {
-  const races = currentRaces.getStore()
-  if (races === undefined) return real
-  races.hasReadChance = true
-  return races.distort?.(source, real) ?? real
-}

@@ -4,7 +4,7 @@ import { encodeValue } from '../../state/values.ts'
 import type { Changes } from '../decisions/changes.ts'
 import { type Call, callId, usesVariables } from '../function/calls.ts'
 import type { Execution } from '../function/execution.ts'
-import { replay, storedRunOf } from '../replay/replay.ts'
+import { replayCalls, storedRunOf } from '../replay/replay.ts'
 
 /** Each costs up to two replays. */
 const NAMES_MAX = 4
@@ -34,7 +34,7 @@ export async function checkDroppedSignals(changes: Changes, execution: Execution
       const numbers = new Set(last.map(({ number }) => number))
       const without = { ...stored, entries: stored.entries.filter((it) => !numbers.has(it.number)) }
       // If the function cannot get there without them, they have had an effect.
-      const other = await replay(settings, without, { testsConditions: true }).catch(() => {})
+      const other = await replayCalls(settings, without, { testsConditions: true }).catch(() => {})
       if (!other || encodeValue(other.execution.end) !== next) continue
       const isSame = encodeValue(other.execution.progress) === encodeValue(progress)
       if (level === 'event' ? !isSame : isMet(other.execution.gate)) continue

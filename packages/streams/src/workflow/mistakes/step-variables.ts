@@ -14,7 +14,17 @@ let session: Session | undefined
 
 /** The variables of enclosing functions and blocks that the source of `work` names, with their values as text. */
 export function variablesOf(work: object): Map<string, string> {
-  const found = new Map<string, string>()
+  return new Map([...valuesOf(work)].map(([name, value]) => [name, textOf(value)]))
+}
+
+export function textOf(value: unknown): string {
+  // Node marks each promise with ids of its own.
+  return inspect(value, SHOWN).replace(/.*\[Symbol\(.*/g, '')
+}
+
+/** As `variablesOf`, with the values themselves. */
+export function valuesOf(work: object): Map<string, unknown> {
+  const found = new Map<string, unknown>()
   if (!HAS_INSPECTOR) return found
   const words = new Set(`${work}`.match(/[\w$]+/g))
   const values: Record<string, unknown> = Object.create(null)
@@ -33,9 +43,7 @@ export function variablesOf(work: object): Map<string, string> {
       const functionDeclaration = 'function (name, value) { this[name] = value }'
       const given = { objectId: into?.objectId, arguments: [{ value: name }, value ?? {}] }
       post('callFunctionOn', { ...given, functionDeclaration })
-      const text = inspect(values[name], SHOWN)
-      // Node marks each promise with ids of its own.
-      found.set(name, text.replace(/.*\[Symbol\(.*/g, ''))
+      found.set(name, values[name])
     }
   }
   post('releaseObjectGroup', { objectGroup: HOLDER })

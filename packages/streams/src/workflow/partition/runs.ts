@@ -6,7 +6,7 @@ import {
   invalid,
   traceHandler,
 } from '@actorlog/runtime/actors'
-import { isKilledByTest, sleep, warn } from '../../cluster/thread-client.ts'
+import { isKilledByTest, sleep } from '../../cluster/thread-client.ts'
 import { checkNotRefused, hasRefusals } from '../../engine/commit/refusals.ts'
 import type { Extension, ExtensionFigures, ExtensionHost } from '../../entity/handler/extension.ts'
 import type { HandlerCall } from '../../entity/handler/handler-call.ts'
@@ -29,8 +29,10 @@ import {
   scheduledRunEnded,
   tick,
 } from '../decisions/schedule.ts'
+import { watchChance } from '../function/chance.ts'
 import { afterMicrotasks, CONTINUED } from '../function/execution.ts'
-import { checkDeterminism, watchChance } from '../mistakes/determinism.ts'
+import { checkDeterminism } from '../mistakes/determinism.ts'
+import { LateVariables } from '../mistakes/late-variables.ts'
 import { checkReplayable, type LiveRun } from '../replay/replay.ts'
 import type { WorkflowSettings } from '../settings.ts'
 import { StepQueue } from '../steps/step-queue.ts'
@@ -49,7 +51,8 @@ import {
 } from '../store/records.ts'
 import { describeRun, type WorkflowRun } from '../tools/descriptions.ts'
 import { KeptFunctions } from './kept-functions.ts'
-import { type Turn, takeTurn } from './turn.ts'
+import { count, reportMistake, reportTurn } from './reports.ts'
+import { type TestChecks, type Turn, takeTurn } from './turn.ts'
 
 const SCHEDULE_KEY = `${new RunKeys(SCHEDULE_ID).prefix}t`
 
@@ -60,6 +63,8 @@ export class Runs implements Extension {
   readonly #settings: WorkflowSettings
   readonly #steps: StepQueue
   readonly #kept: KeptFunctions
+  /** Tells this owner of the partition from earlier ones. */
+  readonly #owner: number
   /** The messages that the partition owes itself, by id. */
   readonly #owed = new Map<string, 'resume' | 'schedule'>()
   /** By the ids of the runs that are in a turn: the warnings of rejections that nothing has handled. */
@@ -76,6 +81,7 @@ export class Runs implements Extension {
     const partitions = inputs[0]?.topic.partitions ?? 1
     this.#host = host
     this.#settings = settings
+    this.#owner = Math.floor(host.task.client.doors.clock.timestamp())
     this.#steps = new StepQueue(host, settings)
     this.#kept = new KeptFunctions(partitions)
     const isScheduled = settings.schedule !== undefined || store.get(SCHEDULE_KEY) !== undefined
@@ -124,6 +130,12 @@ export class Runs implements Extension {
     this.#steps.abort(id, () => this.#abortError(id, 'was deleted'))
   }
 
+  accept(id: string, fingerprint: number): void {
+    const { store } = this.#host.task
+    if (store.get(stateKey(id)) !== undefined)
+      store.put(new RunKeys(id).acceptance, { value: encodeValue(fingerprint) })
+  }
+
   /** The handler of each message that changes a run. A start resolves with whether it is the first. */
   handle(call: HandlerCall, state: RunState, message: RunMessage): Promise<boolean> | undefined {
     const { id } = call.mail
@@ -136,6 +148,7 @@ export class Runs implements Extension {
       const mustStay = isPermanent(error) && !mayGo
       if (!mustStay && holdReasonOf(error) === undefined) throw error
       this.#steps.abort(id, () => this.#abortError(id, 'is held'))
+      count(this.#host, 'runsHeld')
       throw holdError('journal', error)
     })
     const settled = async (): Promise<void> => {
@@ -198,7 +211,9 @@ export class Runs implements Extension {
     call.applied = () => {
       call.isReplyDeferred = true
       if (until > now)
-        store.put(keys.waiters, { value: encodeValue([...waiters, { reply, until }]) })
+        store.put(keys.waiters, {
+          value: encodeValue([...waiters, { reply, until, owner: this.#owner }]),
+        })
     }
     return undefined
   }
@@ -214,9 +229,12 @@ export class Runs implements Extension {
     const input = this.#inputOf(id, state, call.attempt.invocation.reply)
     const refusal = call.isRefused ? fatalError() : undefined
     const restore = isKilledByTest(task.thread) ? watchChance() : undefined
-    const check = async (changes: Changes, live: LiveRun): Promise<void> => {
-      const error = await checkDeterminism(changes, live)
-      if (error !== undefined) this.#report(call, error)
+    const test: TestChecks | undefined = restore && {
+      newObserver: () => new LateVariables(),
+      advanced: async (changes, live) => {
+        const error = await checkDeterminism(changes, live)
+        if (error !== undefined) reportMistake(this.#host, id, error)
+      },
     }
     const strays: string[] = []
     this.#strays.set(id, strays)
@@ -224,7 +242,7 @@ export class Runs implements Extension {
     const report = (event: ActorEvent): void => this.#strayError(id, event)
     let turn: Turn
     try {
-      const take = (): Promise<Turn> => takeTurn(input, message, kept, refusal, restore && check)
+      const take = (): Promise<Turn> => takeTurn(input, message, kept, refusal, test)
       turn = await (traceHandler({ report }, origin, take) as Promise<Turn>)
       // Node announces a rejection that nothing handles only afterwards, and its warning belongs in this commit.
       if (turn.hasFailure) await sleep(task.client.doors, 0)
@@ -288,7 +306,8 @@ export class Runs implements Extension {
     call.applied = () => this.#apply(call, turn, kept)
   }
 
-  #apply(call: HandlerCall, { changes, live }: Turn, kept: LiveRun | undefined): void {
+  #apply(call: HandlerCall, turn: Turn, kept: LiveRun | undefined): void {
+    const { changes, live } = turn
     const { task } = this.#host
     const { store } = task
     const { keys, result, run, hasSteps } = changes
@@ -300,20 +319,14 @@ export class Runs implements Extension {
     }
     call.isReplyDeferred = message === 'request'
     for (const [reply, outcome] of changes.replies) this.#reply(reply, outcome)
-    for (const { text, level } of changes.mistakes) {
-      const code = level === 'lostSignal' ? 'ACTOR_SIGNAL_LOST' : 'ACTOR_FAILED'
-      const report = (): void => {
-        warn(text)
-        if (level !== 'status') this.#report(call, new ActorError(code, text))
-      }
-      // With `crashBetweenSteps`, the process is killed before it learns of the commit.
-      if (isKilledByTest(task.thread)) report()
-      else task.afterCommit(report)
-    }
+    const waiters = result === undefined ? [] : this.#waitersOf(keys)
     if (result !== undefined) {
-      for (const { reply } of this.#waitersOf(keys)) this.#reply(reply, result)
+      for (const { reply } of waiters) this.#reply(reply, result)
       store.delete(keys.waiters)
     }
+    // A caller that has asked an earlier owner may have ended with that process.
+    const isAwaited = waiters.some(({ until, owner }) => until > run.now && owner === this.#owner)
+    reportTurn(this.#host, turn, isAwaited)
     if (changes.isFunctionOver) {
       store.delete(keys.runnable)
       return this.#steps.abort(id, () => this.#abortError(id, 'has ended'))
@@ -372,12 +385,6 @@ export class Runs implements Extension {
   #reply(key: string, outcome: Outcome): void {
     const { task } = this.#host
     task.reply({ partition: task.partition, key, value: recordPartOf(resultOutcome(outcome)) })
-  }
-
-  #report({ mail: { id } }: HandlerCall, error: ActorError): void {
-    const { task, kind } = this.#host
-    const origin = { name: kind.name, id, handler: 'run' }
-    task.thread.report({ type: 'actorFailed', ...origin, error, isAsk: false })
   }
 
   #labelOf(id: string): string {

@@ -1,8 +1,10 @@
 // Takes one message through a `RunMachine`, and runs the function whenever that asks for it.
 import type { Changes, RunInput } from '../decisions/changes.ts'
 import { RunMachine } from '../decisions/run-machine.ts'
+import type { Observer } from '../function/execution.ts'
 import { checkDroppedSignals } from '../mistakes/dropped-signals.ts'
-import { checkReplayable, type LiveRun, replay, storedRunOf } from '../replay/replay.ts'
+import { load } from '../replay/fitting.ts'
+import { checkReplayable, type LiveRun } from '../replay/replay.ts'
 import type { RunMessage } from '../store/kind.ts'
 
 /** What a message has come to. */
@@ -12,6 +14,14 @@ export interface Turn {
   readonly live: LiveRun | undefined
   /** The function has got an error from one of its calls. */
   readonly hasFailure?: boolean
+  /** It relies on `deprecated-then.ts`. */
+  readonly usesException?: boolean
+}
+
+/** What `withSystem` adds to a turn. */
+export interface TestChecks {
+  newObserver(): Observer
+  advanced(changes: Changes, live: LiveRun): Promise<void>
 }
 
 /** `kept` is the run's function if that is in memory. With a `refusal` it is not run, and the run fails. */
@@ -20,23 +30,24 @@ export async function takeTurn(
   message: RunMessage,
   kept: LiveRun | undefined,
   refusal?: unknown,
-  onAdvanced?: (changes: Changes, live: LiveRun) => Promise<void>,
+  test?: TestChecks,
 ): Promise<Turn> {
   const machine = new RunMachine(run)
   const { changes } = machine
+  const hadFailed = run.state.status === 'failed'
   if (machine.decide(message) === undefined) return { changes, live: undefined }
   if (refusal !== undefined) {
     machine.decide({ type: 'refused', error: refusal })
     return { changes, live: undefined }
   }
-  const live = kept ?? (await replay(run.settings, storedRunOf(changes)))
+  const live = kept ?? (await load(changes, hadFailed, test?.newObserver()))
   const { execution, open } = live
   let hasFailure = false
   for (let need: ReturnType<RunMachine['decide']> = 'load'; need !== undefined; ) {
     if (need !== 'load') await execution.deliver(need)
     hasFailure ||= need !== 'load' && 'error' in need.outcome
     checkReplayable(live)
-    if (onAdvanced !== undefined) await onAdvanced(changes, live)
+    if (test !== undefined) await test.advanced(changes, live)
     if (execution.end !== undefined) await checkDroppedSignals(changes, execution)
     const report = execution.report()
     need = machine.decide(
@@ -45,5 +56,6 @@ export async function takeTurn(
         : { type: 'advanced', report },
     )
   }
-  return { changes, live: changes.isFunctionOver ? undefined : live, hasFailure }
+  const { usesException } = execution.races
+  return { changes, live: changes.isFunctionOver ? undefined : live, hasFailure, usesException }
 }

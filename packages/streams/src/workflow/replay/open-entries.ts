@@ -15,6 +15,8 @@ export class OpenEntries {
   readonly steps: Set<OpenEntry> = new Set()
   /** All but the receives and conditions that have lost a race. */
   readonly active: Set<OpenEntry> = new Set()
+  /** The receives with a `lastSerial`. */
+  readonly overdue: Set<OpenEntry> = new Set()
   /** The active receives, by the names of their signals. */
   readonly #receives = new Map<string, Set<OpenEntry>>()
   readonly #byCall = new Map<Call, OpenEntry>()
@@ -27,6 +29,7 @@ export class OpenEntries {
     this.all.set(open.entry.number, open)
     this.#byCall.set(open.call, open)
     if (open.call.type === 'step') this.steps.add(open)
+    if (open.entry.lastSerial !== undefined) this.overdue.add(open)
     this.update(open.call)
   }
 
@@ -34,6 +37,7 @@ export class OpenEntries {
     this.all.delete(open.entry.number)
     this.#byCall.delete(open.call)
     this.steps.delete(open)
+    this.overdue.delete(open)
     this.#setActive(open, false)
   }
 

@@ -11,6 +11,7 @@
 //   j:<id>NULs<serial>      a signal that was not received yet, as an Outcome
 //   j:<id>NULr              the Outcome of the run
 //   j:<id>NULw              the callers that wait for it, as Waiter[]
+//   j:<id>NULo              the fingerprint of the differences that a person has accepted, until the next replay
 //   j:<id>NULt              the ScheduleState, under the id of the schedule
 //   r:<id>                  the run has a step to attempt, so a new owner must replay it
 import { messageOf, packThrown, type Thrown, unpackThrown } from '@actorlog/runtime/actors'
@@ -65,6 +66,22 @@ export interface Parent extends RunAddress {
   readonly isStarter?: boolean
 }
 
+/** How often the function has called `this.random()` and `this.uuid()`. */
+export interface Draws {
+  readonly random: number
+  readonly uuid: number
+}
+
+/** Stands for a value that has left the run: its hash, or its text if it is a number, a boolean or the like. */
+export type Digest = number | string
+
+/** How a call of a handler has ended. `after` is the number of outcomes by then. */
+export interface Handled {
+  readonly after?: number
+  readonly isRefused?: true
+  readonly answer?: Digest
+}
+
 /**
  * A call of the function, or of one of its handlers. It is written when the function calls it, and again when it
  * changes.
@@ -94,6 +111,14 @@ export interface Entry {
   child?: RunAddress
   /** The ask that a handler answers. */
   readonly request?: string | undefined
+  /** These three are what a replay is compared with. Earlier releases have not stored them, and ignore them. */
+  readonly drawn?: Draws
+  sent?: Digest
+  readonly handled?: Handled
+  /** The differences from those that a person has accepted. */
+  accepted?: string[]
+  /** Of a lost receive whose timeout has passed: the serial of the last signal that came before it. */
+  lastSerial?: number
   /** The child was told to cancel, or has ended since. */
   cancellation?: 'sent' | 'done'
   /** Once it has ended. `position` counts the outcomes in the order in which the function has got them, from 1. */
@@ -107,6 +132,8 @@ export interface BufferedSignal {
   readonly serial: number
   /** If it is an ask, which only a handler takes. */
   readonly request?: string
+  /** A receive with a callback has asked for it, and has lost a race. */
+  isLeft?: true
 }
 
 /** An ask until it is answered. One with an idempotency key is kept afterwards. */
@@ -129,6 +156,8 @@ export interface Checkpoint {
 export interface Waiter {
   readonly reply: string
   readonly until: number
+  /** When the owner of the partition that has taken the ask began. */
+  readonly owner?: number
 }
 
 /** All of a run that is small. */
@@ -164,6 +193,10 @@ export interface RunState {
   /** The answers that are kept for idempotency keys, and when the old ones were last dropped. */
   answerBytes?: number
   answersDroppedAt?: number
+  /** The draws up to the latest outcome. An earlier release leaves them as they are, so they say when they were made. */
+  drawn?: Draws & { readonly token: string; readonly after: number }
+  /** The serial of the signal that has started the run, with `startOn`. */
+  startedBy?: number
   progress?: unknown
   /** The last few. */
   warnings?: string[]
@@ -197,6 +230,7 @@ export class RunKeys {
   readonly requests: string
   readonly result: string
   readonly waiters: string
+  readonly acceptance: string
   readonly runnable: string
 
   constructor(id: string) {
@@ -207,6 +241,7 @@ export class RunKeys {
     this.requests = `${this.prefix}q`
     this.result = `${this.prefix}r`
     this.waiters = `${this.prefix}w`
+    this.acceptance = `${this.prefix}o`
     this.runnable = RUNNABLE + bytes
   }
 

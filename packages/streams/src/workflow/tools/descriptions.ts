@@ -109,9 +109,18 @@ export function describeRun(
     stepCount: state.entries,
     waitingFor: state.open,
     progress: state.progress,
-    warnings: state.warnings ?? [],
+    warnings: [...(state.warnings ?? []), ...leftSignalWarnings(state)],
     signals: state.signals.map(({ name, at }) => ({ name, at })),
   }
+}
+
+/** They last for as long as the signal waits, since the function may yet ask for it again. */
+function leftSignalWarnings({ signals, endedAt }: RunState): string[] {
+  const names = new Set(signals.flatMap(({ name, isLeft }) => (isLeft && !endedAt ? name : [])))
+  return [...names].map(
+    (name) =>
+      `The signal '${name}' waits: its receive has lost a race, so the callback of that receive does not run. To act on the signal whenever it comes, use this.on('${name}', …).`,
+  )
 }
 
 export function describeStep(entry: Entry, run: RunState, checkpoint: unknown): WorkflowStep {

@@ -8,6 +8,7 @@ import { HELD, type Hold, holdKey, stateKey } from '../../entity/store/records.t
 import { availablePartitions, lookUpOptions } from '../../entity/tools/availability.ts'
 import { settleEntityFailures } from '../../entity/tools/failures.ts'
 import { listEntityKinds, partitionCount, withinLimits } from '../../entity/tools/reading.ts'
+import { encodeCommand } from '../../messages/envelopes.ts'
 import { checkName, ID_BYTES_MAX } from '../../messages/limits.ts'
 import { namesOf, partitionOf } from '../../messages/topics.ts'
 import { signalMessage } from '../../messages/workflow-tells.ts'
@@ -209,6 +210,38 @@ export async function retryWorkflowRun(
   if (blocked === 0) await tell(client, workflow, id, 'retry', [], options)
 }
 
+/**
+ * Lets a held run go on despite the differences that its status names, or without an id all held runs. Resolves with
+ * the ids of those that were told, and of those whose hold cannot be accepted.
+ */
+export function acceptWorkflowRuns(
+  client: Client,
+  workflow: string,
+  id: string | undefined,
+  options: CallOptions = {},
+): Promise<{ accepted: string[]; refused: string[] }> {
+  return withinLimits(client, options, async (signal) => {
+    const kind = kindOfWorkflow(workflow)
+    const [accepted, refused]: [string[], string[]] = [[], []]
+    const all = [...Array(await partitionCount(client, kind)).keys()]
+    const isWanted = (key: string): boolean => (id ? key === holdKey(id) : key.startsWith(HELD))
+    await using producer = client.producer()
+    for (const partition of id === undefined ? all : [await partitionOfRun(client, workflow, id)]) {
+      const found = await readKeys(client, workflow, partition, isWanted, signal)
+      const records = [...found.values()].flatMap(({ value }) => {
+        const { id: key, sequence, fingerprint: accepts } = decodeValue<Hold>(value)
+        const list = accepts === undefined ? refused : accepted
+        list.push(key)
+        if (accepts === undefined) return []
+        const command = encodeCommand({ command: 'retry', sequence, accepts })
+        return { partition, key, value: recordPartOf(command) }
+      })
+      if (records.length > 0) await producer.sendAll(namesOf(kind).inbox, records, { signal })
+    }
+    return { accepted, refused }
+  })
+}
+
 function tell<Message extends keyof RunMessages>(
   client: Client,
   workflow: string,
@@ -247,7 +280,11 @@ async function readKeys(
   return found
 }
 
-function stateIn(found: ReadonlyMap<string, Stored>, workflow: string, id: string): RunState {
+export function stateIn(
+  found: ReadonlyMap<string, Stored>,
+  workflow: string,
+  id: string,
+): RunState {
   const stored = found.get(stateKey(id))
   if (stored === undefined) return newRunState()
   if (!isRunState(stored))

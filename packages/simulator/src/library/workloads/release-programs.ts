@@ -1,0 +1,191 @@
+// Draws a function with an edit of it, and runs either as a user's function would.
+import { pick } from '@actorlog/chaos/plan'
+import type { Random } from '@actorlog/ports'
+import type { WorkflowContext, WorkflowDefinition, WorkflowStepContext } from '@actorlog/streams'
+import type { Beliefs, Code, ReleasedRun, Statement } from '../checkers/c99-workflow-releases.ts'
+
+const TYPES = [
+  'uuid',
+  'uuid',
+  'random',
+  'step',
+  'step',
+  'step',
+  'signal',
+  'start',
+  'child',
+] as const
+const EDITS = [
+  'add',
+  'add',
+  'twin',
+  'twin',
+  'remove',
+  'swap',
+  'target',
+  'value',
+  'most',
+  'weight',
+  'throw',
+  'none',
+] as const
+/** Few, so that calls share a name. */
+const NAMES = ['mail', 'charge']
+const AMOUNTS = [1, 5, 50]
+const LIMITS = [3, 10, 100]
+
+/** What a function needs beside `this`. */
+export interface CodeHost {
+  readonly definition: WorkflowDefinition<string | undefined, Beliefs>
+  /** A step has run, and could read these drawn values. */
+  performed(tag: string, step: WorkflowStepContext, drawn: Beliefs): void
+  /** Resolves when the run may go on. */
+  pause(step: WorkflowStepContext): Promise<void>
+}
+
+export function drawRun(id: string, random: Random): ReleasedRun {
+  let count = 0
+  const statement = (like?: Statement): Statement => {
+    const [type, tag] = [like?.type ?? pick(TYPES, random), `t${++count}`]
+    const isAwaited = like === undefined && random.next() < 1 / 2
+    if (type === 'uuid' || type === 'random') return { type, tag }
+    if (type === 'signal' || type === 'start' || type === 'child')
+      return { type, tag, isAwaited, target: tag, value: 1 }
+    return {
+      type: 'step',
+      tag,
+      isAwaited,
+      name: like?.type === 'step' ? like.name : pick(NAMES, random),
+    }
+  }
+  const some = (most: number): Statement[] =>
+    Array.from({ length: 1 + random.below(most) }, () => statement())
+  const reached = some(6)
+  const pause: Statement = { type: 'pause', tag: 'pause', isStep: random.next() < 1 / 3 }
+  const handler = { most: pick(LIMITS, random), weight: 1, hasStep: random.next() < 1 / 3 }
+  const before: Code = { statements: [...reached, pause, ...some(3)], handler }
+  const messages = Array.from({ length: random.below(4) }, (_, at) => ({
+    tag: `m${at}`,
+    amount: pick(AMOUNTS, random),
+    isAsk: random.next() < 1 / 2,
+  }))
+  for (;;) {
+    const edit = pick(EDITS, random)
+    const at = random.below(before.statements.length)
+    const after = edited(before, edit, at, statement, random)
+    if (after === undefined) continue
+    const isOfHandler = edit === 'most' || edit === 'weight'
+    const isUnreached =
+      edit === 'none' || (isOfHandler ? messages.length === 0 : at > reached.length)
+    const seen = { seen: [], keys: new Map() }
+    return {
+      id,
+      codes: [before, after],
+      edit: `has the edit '${edit}' at ${at}`,
+      isUnreached,
+      messages,
+      ...seen,
+    }
+  }
+}
+
+/** Undefined if the edit does not apply there. */
+function edited(
+  code: Code,
+  edit: (typeof EDITS)[number],
+  at: number,
+  statement: (like?: Statement) => Statement,
+  random: Random,
+): Code | undefined {
+  const [it, next] = code.statements.slice(at)
+  const replaced = (count: number, ...put: Statement[]): Code => ({
+    ...code,
+    statements: code.statements.toSpliced(at, count, ...put),
+  })
+  if (it === undefined) return undefined
+  switch (edit) {
+    case 'add':
+      return replaced(0, statement())
+    case 'twin':
+      return replaced(0, statement(it))
+    case 'throw':
+      // Behind the pause it would fail the run, and rightly so.
+      return code.statements.slice(at).some(({ type }) => type === 'pause')
+        ? replaced(0, { type: 'throw', tag: 'throw' })
+        : undefined
+    case 'remove':
+      return it.type === 'pause' ? undefined : replaced(1)
+    case 'swap':
+      return next === undefined || areAlike(it, next) ? undefined : replaced(2, next, it)
+    case 'target':
+      return 'target' in it ? replaced(1, { ...it, target: `${it.target}-other` }) : undefined
+    case 'value':
+      return 'value' in it ? replaced(1, { ...it, value: 2 }) : undefined
+    case 'most':
+      return { ...code, handler: { ...code.handler, most: pick(LIMITS, random) } }
+    case 'weight':
+      return { ...code, handler: { ...code.handler, weight: 2 } }
+    case 'none':
+      return code
+  }
+}
+
+/** To swap these only renames variables, as far as anything outside the function can see. The manual says so. */
+function areAlike(a: Statement, b: Statement): boolean {
+  if (a.type === 'step' && b.type === 'step') return a.name === b.name
+  return a.type === b.type && (a.type === 'uuid' || a.type === 'random')
+}
+
+export async function runCode(run: WorkflowContext, code: Code, host: CodeHost): Promise<Beliefs> {
+  const [beliefs, drawn]: [Beliefs, Beliefs] = [{}, {}]
+  const open: Promise<unknown>[] = []
+  /** Shows the operator which signals were taken. */
+  const progress: Beliefs = {}
+  let handled = 0
+  let total = 0
+  run.on('add', async ({ tag, amount, isAsk }: ReleasedRun['messages'][number]) => {
+    const { most, weight, hasStep } = code.handler
+    if (hasStep) await run.step('weigh', () => {})
+    beliefs[tag] = amount > most ? 'refused' : 'taken'
+    if (!isAsk) progress[tag] = beliefs[tag]
+    run.setProgress({ ...progress, handled: ++handled })
+    if (amount > most) throw new RangeError('too much')
+    total += weight * amount
+    if (isAsk) beliefs[tag] = `${total}`
+    return total
+  })
+  for (const it of code.statements) {
+    const { tag } = it
+    let call: Promise<unknown> | undefined
+    switch (it.type) {
+      case 'throw':
+        throw new TypeError('the release is broken')
+      case 'uuid':
+      case 'random':
+        drawn[tag] = `${run[it.type]()}`
+        break
+      case 'pause':
+        await (it.isStep ? run.step('pause', host.pause) : run.receive('go'))
+        break
+      case 'step': {
+        const work = (step: WorkflowStepContext): string => {
+          host.performed(tag, step, drawn)
+          return tag
+        }
+        call = run.step(it.name, work).then((its) => Object.assign(beliefs, { [tag]: its }))
+        break
+      }
+      default: {
+        const [id, value] = [`${run.id}.${it.target}`, `${run.id} ${tag} ${it.value}`]
+        const other = run.workflow(host.definition, id)
+        beliefs[tag] = `${id} ${it.value}`
+        if (it.type === 'child') call = run.child('other', host.definition, value, { id })
+        else call = it.type === 'start' ? other.start(value) : other.signal('note', value)
+      }
+    }
+    if ('isAwaited' in it && it.isAwaited) await call
+    else if (call !== undefined) open.push(call)
+  }
+  await Promise.all(open)
+  return { ...beliefs, ...drawn }
+}

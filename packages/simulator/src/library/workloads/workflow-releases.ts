@@ -1,0 +1,267 @@
+// Generated workflows whose code is edited in the middle of their runs. An operator takes batches of runs through:
+//
+//   start ──▶ check ──▶ release ──▶ look ──▶ finish those that fit ──▶ roll back ──▶ finish those that were held
+import { OFFSETS_TOPIC } from '@actorlog/chaos/plan'
+import type { Client } from '@actorlog/client'
+import { codeOf, messageOf } from '@actorlog/runtime/actors'
+import { type System, type WorkflowRef, workflow } from '@actorlog/streams'
+import { type Beliefs, checkReleases, type ReleasedRun } from '../checkers/c99-workflow-releases.ts'
+import type {
+  LibraryKind,
+  LibraryStage,
+  RunningLibraryWorkload,
+  Violation,
+} from '../library-workload.ts'
+import { isVisible } from '../logs/committed-log.ts'
+import { Service } from '../process/service.ts'
+import type { SimProcess } from '../process/sim-process.ts'
+import { startSystem } from './actor-system.ts'
+import {
+  deposedLeader,
+  KILLED_PROCESS,
+  lostAnswers,
+  PARTITIONS,
+  PAUSED_PROCESS,
+  PROCESSES,
+  TRANSACTIONS_TOPIC,
+} from './choices.ts'
+import { type CodeHost, drawRun, runCode } from './release-programs.ts'
+
+type ReleaseParams = {
+  readonly rate: number
+  readonly members: number
+  readonly partitions: number
+  readonly runs: number
+}
+
+/** One thing that the operator does. It is repeated after an error or a crash, until it has succeeded. */
+type Task = (system: System, process: SimProcess) => Promise<unknown>
+
+const SESSION_MS = 6_000
+const CALL_MS = 8_000
+const LOOK_MS = 300
+const FOREVER = Number.POSITIVE_INFINITY
+
+export const workflowReleases: LibraryKind<ReleaseParams> = {
+  name: 'workflow-releases',
+  summary:
+    'generated workflows whose code is edited, checked, released and rolled back during their runs',
+  isOnlyByName: true,
+  params: {
+    rate: { type: 'number', min: 1, max: 1, mild: 1 },
+    members: PROCESSES,
+    partitions: PARTITIONS,
+    runs: { type: 'number', min: 10, max: 30, mild: 10 },
+  },
+  calls: {
+    often: ['Produce', 'EndTxn', 'Fetch', 'TxnOffsetCommit', 'Heartbeat'],
+    seldom: ['InitProducerId', 'FindCoordinator', 'JoinGroup', 'SyncGroup', 'ListOffsets'],
+  },
+  stateTopics: [TRANSACTIONS_TOPIC, OFFSETS_TOPIC],
+  topics: () => [],
+  aimedFaults: (id) => [
+    deposedLeader(`entity.workflow.${id}.changelog`),
+    lostAnswers('EndTxn'),
+    lostAnswers('Produce'),
+    KILLED_PROCESS,
+    PAUSED_PROCESS,
+  ],
+  start: (stage, params) => new Releases(stage, params),
+}
+
+class Releases implements RunningLibraryWorkload {
+  progressAtUs = 0
+  readonly #stage: LibraryStage
+  readonly #params: ReleaseParams
+  readonly #members: readonly Service<System>[]
+  readonly #runs = new Map<string, ReleasedRun>()
+  /** The runs whose step may end its pause. */
+  readonly #freed = new Set<string>()
+  readonly #tasks: [what: string, Task][] = []
+  /** The runs that a process which starts now has the edited code for. */
+  #edited: ReadonlySet<string> = new Set()
+
+  constructor(stage: LibraryStage, params: ReleaseParams) {
+    this.#stage = stage
+    this.#params = params
+    const join = (client: Client, process: SimProcess) => this.#join(client, process)
+    this.#members = Array.from({ length: params.members }, () => new Service(stage, join))
+    void new Service(stage, async (client, process) => {
+      const system = await startSystem(client, process, stage.caught)
+      process.run(() => this.#work(system, process))
+      return system
+    })
+  }
+
+  operate(ordinal: number): void {
+    if (this.#tasks.length > 0) return
+    const random = this.#stage.random(`op/${ordinal}`)
+    const runs = Array.from({ length: this.#params.runs }, (_, at) =>
+      drawRun(`r${ordinal}-${at}`, random),
+    )
+    for (const run of runs) this.#runs.set(run.id, run)
+    const ids = new Set(runs.map(({ id }) => id))
+    const each =
+      (
+        act: (
+          run: ReleasedRun,
+          ref: WorkflowRef<string | undefined, Beliefs>,
+          process: SimProcess,
+        ) => Promise<unknown>,
+      ): Task =>
+      async (system, process) => {
+        const definition = this.#define(new Set())
+        const refOf = (id: string) => system.workflow(definition, id).with({ timeout: CALL_MS })
+        // All must have ended before the task is repeated.
+        for (const it of await Promise.allSettled(
+          runs.map((run) => act(run, refOf(run.id), process)),
+        ))
+          if (it.status === 'rejected') throw it.reason
+      }
+    this.#tasks.push(
+      ['start its runs', each((run, ref, process) => this.#start(run, ref, process))],
+      ['check the release', (system) => this.#check(system, runs, ids)],
+      ['release', async () => this.#deploy(ids)],
+      ['see which runs are held', each((run, ref, process) => this.#look(run, ref, process))],
+      ['finish the runs that fit', each(async (run, ref) => run.isHeld || this.#finish(run, ref))],
+      ['roll back', async () => this.#deploy(new Set())],
+      ['finish the held runs', each((run, ref) => this.#finish(run, ref))],
+    )
+  }
+
+  unsettled(): readonly string[] {
+    const { faultSpans, id } = this.#stage
+    // A wrong clock puts the timers of a process beyond the end of the simulation.
+    if (faultSpans.some(({ kind, where }) => kind.startsWith('T') && where.includes('client')))
+      return []
+    return this.#tasks.slice(0, 1).map(([what]) => `the operator of ${id} cannot ${what}`)
+  }
+
+  check(): readonly Violation[] {
+    const { id, nowUs } = this.#stage
+    const sent = new Map<string, [string, string][]>()
+    for (const { records } of this.#stage.logs(`entity.workflow.${id}.inbox`))
+      for (const { key, value } of records.filter(isVisible)) {
+        const [, run = '', tag = '', number] = /"value":"(r\S+) (t\d+) (\d)"/.exec(value) ?? []
+        if (number !== undefined)
+          sent.set(run, [...(sent.get(run) ?? []), [tag, `${key} ${number}`]])
+      }
+    return checkReleases([...this.#runs.values()], sent, nowUs)
+  }
+
+  async #work(system: System, process: SimProcess): Promise<never> {
+    for (; ; await process.sleep(LOOK_MS)) {
+      const [what, task] = this.#tasks[0] ?? []
+      if (task === undefined) continue
+      try {
+        await task(system, process)
+        process.tell(`is done: ${what}`)
+        this.#tasks.shift()
+        this.progressAtUs = this.#stage.nowUs
+        this.#stage.ended('send', 'ok', 1)
+      } catch (error) {
+        process.tell(`cannot ${what} yet: ${messageOf(error)}`)
+        this.#stage.caught(error)
+      }
+    }
+  }
+
+  /** Until the run is at its pause, and nothing else of it is open. */
+  async #start(
+    run: ReleasedRun,
+    ref: WorkflowRef<string | undefined>,
+    process: SimProcess,
+  ): Promise<void> {
+    await ref.start()
+    for (const message of run.messages) {
+      const keyed = ref.with({ idempotencyKey: message.tag })
+      if (!message.isAsk) await keyed.signal('add', message)
+      else run.seen.push([message.tag, await keyed.ask('add', message).then(String, refusalOf)])
+    }
+    for (; ; await process.sleep(LOOK_MS)) {
+      const { waitingFor, progress } = await ref.status()
+      const open = waitingFor.flatMap(({ type, name }) => (type === 'handler' ? [] : name))
+      const { handled = 0 } = Object(progress)
+      if (handled === run.messages.length && ['go', 'pause'].includes(`${open}`)) break
+    }
+    for (const [tag, end] of Object.entries(Object((await ref.status()).progress)))
+      if (tag !== 'handled') run.seen.push([tag, `${end}`])
+  }
+
+  async #check(system: System, runs: readonly ReleasedRun[], ids: Set<string>): Promise<void> {
+    const { causes } = await system.checkWorkflow(this.#define(ids), { timeout: 4 * CALL_MS })
+    for (const run of runs) run.isPredicted = causes.some((it) => it.ids.includes(run.id))
+  }
+
+  #deploy(edited: ReadonlySet<string>): void {
+    this.#edited = edited
+    for (const member of this.#members) member.restart()
+  }
+
+  /** Any message has the run replayed. The function has no receive for this one, so the status lists it. */
+  async #look(
+    run: ReleasedRun,
+    ref: WorkflowRef<string | undefined>,
+    process: SimProcess,
+  ): Promise<void> {
+    if (run.isHeld !== undefined) return
+    await ref.with({ idempotencyKey: 'look' }).signal('look')
+    for (; ; await process.sleep(LOOK_MS)) {
+      const { status, signals } = await ref.status()
+      if (status !== 'held' && !signals.some(({ name }) => name === 'look')) continue
+      run.isHeld = status === 'held'
+      return
+    }
+  }
+
+  async #finish(run: ReleasedRun, ref: WorkflowRef<string | undefined, Beliefs>): Promise<void> {
+    if (run.result !== undefined) return
+    this.#freed.add(run.id)
+    await ref.with({ idempotencyKey: 'go' }).signal('go')
+    run.result = await ref.result().catch((error: unknown) => {
+      if (!/ has failed: /.test(messageOf(error))) throw error
+      return messageOf(error)
+    })
+  }
+
+  #define(edited: ReadonlySet<string>): CodeHost['definition'] {
+    const [runs, freed] = [this.#runs, this.#freed]
+    const definition: CodeHost['definition'] = workflow(this.#stage.id, {
+      ...{ partitions: this.#params.partitions, sessionTimeout: SESSION_MS, keep: FOREVER },
+      retry: { attempts: FOREVER, backoff: LOOK_MS },
+      async run(_value: string | undefined): Promise<Beliefs> {
+        const run = runs.get(this.id)
+        if (run === undefined) return {}
+        return await runCode(this, run.codes[edited.has(run.id) ? 1 : 0], {
+          definition,
+          performed(tag, { key }, drawn) {
+            run.keys.set(tag, (run.keys.get(tag) ?? new Set()).add(key))
+            run.seen.push(...Object.entries(drawn))
+          },
+          async pause({ signal }) {
+            while (!freed.has(run.id) && !signal.aborted)
+              await new Promise((resolve) => setTimeout(resolve, LOOK_MS))
+          },
+        })
+      },
+    })
+    return definition
+  }
+
+  async #join(client: Client, process: SimProcess): Promise<System> {
+    const definition = this.#define(this.#edited)
+    const system = await startSystem(client, process, (error) => {
+      // Holds and refused signals are the subject here, and the judge reads them from the runs.
+      if (!/waits for other code|The handler of the signal/.test(messageOf(error)))
+        this.#stage.caught(error)
+    })
+    await system.run(definition)
+    return system
+  }
+}
+
+function refusalOf(error: unknown): string {
+  if (codeOf(error) === 'ACTOR_FAILED' && Object(Object(error).cause).name === 'RangeError')
+    return 'refused'
+  throw error
+}

@@ -1,0 +1,16 @@
+// A replay may send another value.
+import type { Mutant } from '../mutant.ts'
+
+export const otherValue: Mutant = {
+  id: 'L31',
+  class: 'medium',
+  summary: 'a replay may send another value',
+  workloads: ['workflow-releases'],
+  edits: [
+    {
+      in: 'streams/workflow/replay/differences',
+      find: 'entry.sent, sentDigestOf(call)',
+      put: 'undefined, 0',
+    },
+  ],
+}

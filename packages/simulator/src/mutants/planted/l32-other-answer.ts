@@ -1,0 +1,16 @@
+// A replay may give another answer to an ask.
+import type { Mutant } from '../mutant.ts'
+
+export const otherAnswer: Mutant = {
+  id: 'L32',
+  class: 'medium',
+  summary: 'a replay may give another answer to an ask',
+  workloads: ['workflow-releases'],
+  edits: [
+    {
+      in: 'streams/workflow/replay/differences',
+      find: 'entry, stored.answer, answer',
+      put: 'entry, undefined, answer',
+    },
+  ],
+}

@@ -1,0 +1,12 @@
+// A replay may refuse a message that the handler had taken.
+import type { Mutant } from '../mutant.ts'
+
+export const newRefusal: Mutant = {
+  id: 'L33',
+  class: 'medium',
+  summary: 'a replay may refuse a message that the handler had taken',
+  workloads: ['workflow-releases'],
+  edits: [
+    { in: 'streams/workflow/replay/differences', find: 'stored.isRefused ? []', put: 'true ? []' },
+  ],
+}

@@ -1,0 +1,12 @@
+// An added step may get the outcome of one with its name.
+import type { Mutant } from '../mutant.ts'
+
+export const addedCall: Mutant = {
+  id: 'L36',
+  class: 'medium',
+  summary: 'an added step may get the outcome of one with its name',
+  workloads: ['workflow-releases'],
+  edits: [
+    { in: 'streams/workflow/replay/differences', find: 'entry.sent !== undefined', put: 'true' },
+  ],
+}

@@ -1,0 +1,63 @@
+// Tells `system.watch`, the process and the metrics what a turn has come to, once that is committed.
+import { ActorError, unpackThrown } from '@actorlog/runtime/actors'
+import { isKilledByTest, warn } from '../../cluster/thread-client.ts'
+import type { ExtensionHost } from '../../entity/handler/extension.ts'
+import { DEPRECATION } from '../function/deprecated-then.ts'
+import type { WorkflowSettings } from '../settings.ts'
+import type { Turn } from './turn.ts'
+
+/** The workflows that this thread has given the deprecation warning for. */
+const deprecated = new WeakSet<WorkflowSettings>()
+
+/** `isAwaited`: a caller gets the run's result. */
+export function reportTurn(host: ExtensionHost, turn: Turn, isAwaited: boolean): void {
+  const { task, kind } = host
+  const { mistakes, unreceived, result, label, run } = turn.changes
+  const { id, state, settings } = run
+  if (turn.usesException && !deprecated.has(settings)) {
+    deprecated.add(settings)
+    const options = { type: 'DeprecationWarning', code: 'ACTORLOG_RECEIVE_THEN' }
+    process.emitWarning(`${label}: ${DEPRECATION}`, options)
+  }
+  const failure = state.status === 'failed' && result && 'error' in result ? result : undefined
+  if (mistakes.length === 0 && unreceived === undefined && failure === undefined) return
+  const emit = (type: 'workflowFailed' | 'workflowWarning', error: Error): void =>
+    task.thread.report({ type, name: kind.name, id, error })
+  const report = (): void => {
+    for (const { text, level } of mistakes) {
+      const error = new ActorError(
+        level === 'lostSignal' ? 'ACTOR_SIGNAL_LOST' : 'ACTOR_FAILED',
+        text,
+      )
+      if (level === 'warning') emit('workflowWarning', error)
+      else warn(text)
+      if (level === 'event' || level === 'lostSignal') reportMistake(host, id, error)
+    }
+    if (failure !== undefined) count(host, 'runsFailed')
+    if (failure !== undefined && !isAwaited)
+      emit('workflowFailed', Object(unpackThrown(failure.error)))
+    if (unreceived === undefined) return
+    count(host, 'signalsUnreceived', unreceived[0])
+    emit('workflowWarning', new ActorError('ACTOR_SIGNAL_LOST', `${label}: ${unreceived[1]}`))
+  }
+  // With `crashBetweenSteps`, the process is killed before it learns of the commit.
+  if (isKilledByTest(task.thread)) report()
+  else task.afterCommit(report)
+}
+
+export function reportMistake({ task, kind }: ExtensionHost, id: string, error: Error): void {
+  const origin = { name: kind.name, id, handler: 'run' }
+  task.thread.report({ type: 'actorFailed', ...origin, error, isAsk: false })
+}
+
+export function count(
+  { task }: ExtensionHost,
+  counter: 'runsFailed' | 'runsHeld' | 'signalsUnreceived',
+  by = 1,
+): void {
+  const attributes = {
+    'messaging.consumer.group.name': task.program.name,
+    'messaging.destination.partition.id': `${task.partition}`,
+  }
+  task.telemetry?.count(counter, attributes, by)
+}

@@ -1,0 +1,144 @@
+// Compares what a replay does with what has left the run: its calls with their targets and values, the ends of its
+// handlers, and its draws. Pure.
+import { unpackThrown } from '@actorlog/runtime/actors'
+import { summaryOf } from '../../messages/outcomes.ts'
+import { canonicalHash } from '../../state/fingerprint.ts'
+import { decodeValue } from '../../state/values.ts'
+import { type Call, callId, type Origin, targetOf } from '../function/calls.ts'
+import type { Execution } from '../function/execution.ts'
+import type { Digest, Draws, Entry, Handled, Outcome } from '../store/records.ts'
+
+/** One way in which the code does not fit a run. */
+export interface Difference {
+  readonly kind: 'call' | 'target' | 'value' | 'refusal' | 'draws' | 'addedCall' | 'end'
+  readonly entry: Entry | undefined
+  /** What the replay has in place of the journal's. With `kind`, it is stored when a person accepts it. */
+  readonly found?: string
+  /** A sentence without its period. It is the same for all runs that differ in this way. */
+  readonly cause: string
+  /** What is particular to this run. */
+  readonly detail?: string | undefined
+  /** What the code has thrown. */
+  readonly error?: unknown
+}
+
+export function signatureOf({ kind, found = '' }: Pick<Difference, 'kind' | 'found'>): string {
+  return `${kind} ${found}`
+}
+
+/** A number, a boolean and the like stay readable, so that a hold can show them. */
+export function digestOf(value: unknown): Digest {
+  const isPlain = value === null || !['object', 'string', 'bigint'].includes(typeof value)
+  return isPlain ? String(value) : canonicalHash(value)
+}
+
+/** Of the input of a child or a start, or the value of a signal. Not of a start's token, which is ours. */
+export function sentDigestOf({ type, args }: Extract<Call, { args: string }>): Digest {
+  const decoded = decodeValue<Outcome[]>(args)
+  return digestOf(Object(type === 'child' ? decoded : decoded[1]).value)
+}
+
+export function handledOf({ request }: Entry, outcome: Outcome, after: number): Handled {
+  if ('error' in outcome) return { after, isRefused: true }
+  return request === undefined ? { after } : { after, answer: digestOf(outcome.value) }
+}
+
+/** The journal has the entry, and the code has not called it by then. */
+export function missingCall({ calls, end }: Execution, entry: Entry, thrown?: Outcome): Difference {
+  const last = [...calls.values()].at(-1)
+  const has = `The journal has ${nameOf(entry)}, but this code`
+  const failure = end !== undefined && 'error' in end ? end : thrown
+  if (failure !== undefined) return throwing('call', entry, `${has} throws before that`, failure)
+  const waits = last === undefined ? 'does not get there' : `calls ${nameOf(last)}`
+  return { kind: 'call', entry, cause: `${has} ${end === undefined ? waits : 'ends before that'}` }
+}
+
+export function compareCall(origin: Origin, entry: Entry, call: Call): Difference[] {
+  const draws = compareDraws(entry, entry.drawn, call.drawn)
+  if (!('args' in call) || entry.child === undefined) return draws
+  const stored = `${entry.child.workflow}/${entry.child.id}`
+  const found = `${call.definition.workflow}/${targetOf(origin, call)}`
+  if (found !== stored) {
+    const cause = `This code gives ${nameOf(entry)} another target`
+    const detail = `${found} in place of ${stored}`
+    return [...draws, { kind: 'target', entry, found, cause, detail }]
+  }
+  const cause = `This code sends another value with ${nameOf(entry)}`
+  return [...draws, ...compareValues(entry, entry.sent, sentDigestOf(call), cause)]
+}
+
+/** `outcome` is undefined if the handler has not ended in the replay. */
+export function compareHandler(entry: Entry, stored: Handled, outcome?: Outcome): Difference[] {
+  const what = `the ${entry.request === undefined ? 'signal' : 'ask'} '${entry.name}'`
+  if (outcome === undefined) {
+    const cause = `The handler has finished with ${what}, but in this code it still waits`
+    return [{ kind: 'refusal', entry, found: 'waits', cause }]
+  }
+  if ('error' in outcome) {
+    const cause = `The handler has not refused ${what}, but in this code it throws`
+    return stored.isRefused ? [] : [throwing('refusal', entry, cause, outcome)]
+  }
+  const cause = `The handler has refused ${what}, but in this code it takes it`
+  if (stored.isRefused) return [{ kind: 'refusal', entry, found: 'taken', cause }]
+  const answer = digestOf(outcome.value)
+  return compareValues(entry, stored.answer, answer, `This code gives another answer to ${what}`)
+}
+
+/** A value follows from the number of earlier draws, so with the same numbers each place has the same values. */
+export function compareDraws(entry: Entry | undefined, stored?: Draws, now?: Draws): Difference[] {
+  return (['uuid', 'random'] as const).flatMap((method): Difference[] => {
+    const [before, count] = [stored?.[method] ?? 0, now?.[method] ?? 0]
+    // Before the first draw, no value can have left the run.
+    if (before === 0 || before === count) return []
+    const cause = `This code calls this.${method}() ${count > before ? 'more' : 'less'} often, which changes values that the run has drawn`
+    const detail = `${count} calls in place of ${before}${entry ? ` before ${nameOf(entry)}` : ''}`
+    return [{ kind: 'draws', entry, found: `${method} ${count}`, cause, detail }]
+  })
+}
+
+/**
+ * Calls of one name are told apart by their order. So a new one may as well be the journal's last, whose outcome an
+ * added call has got. Not so if a failed run is retried, and goes on from where it has failed.
+ */
+export function compareAddedCalls(
+  { calls }: Execution,
+  entries: readonly Entry[],
+  isRetried: boolean,
+): Difference[] {
+  const byId = new Map(calls.size === 0 ? [] : entries.map((it) => [callId(it), it]))
+  return [...calls.values()].flatMap((call): Difference[] => {
+    const entry = byId.get(callId({ ...call, count: call.count - 1 }))
+    // The target and the value of a send or a child show which one it is.
+    if (entry === undefined || entry.sent !== undefined) return []
+    if (isRetried && entry.after < call.after) return []
+    const cause = `This code calls ${nameOf(call)} once more, so the journal's could be either call`
+    return [{ kind: 'addedCall', entry, cause }]
+  })
+}
+
+export function throwing(
+  kind: Difference['kind'],
+  entry: Entry | undefined,
+  text: string,
+  outcome: Outcome,
+): Difference {
+  const error = 'error' in outcome ? unpackThrown(outcome.error) : undefined
+  const name = error instanceof Error ? `${error.name}: ` : ''
+  return { kind, entry, found: 'throws', cause: `${text}: ${name}${summaryOf(error)}`, error }
+}
+
+function compareValues(
+  entry: Entry,
+  stored: Digest | undefined,
+  found: Digest,
+  cause: string,
+): Difference[] {
+  if (stored === undefined || stored === found) return []
+  const isPlain = typeof stored === 'string' && typeof found === 'string'
+  const detail = isPlain ? `${found} in place of ${stored}` : undefined
+  return [{ kind: 'value', entry, found: `${found}`, cause, detail }]
+}
+
+function nameOf({ type, name }: Pick<Entry, 'type' | 'name'>): string {
+  return `the ${type} '${name}'`
+}
