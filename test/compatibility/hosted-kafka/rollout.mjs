@@ -113,23 +113,13 @@ export class Rollout {
     ])
   }
 
-  /**
-   * The outside calls of all processes that there have been. After a rollback, a window of newer code cannot close.
-   * That is a failure of its key, for whose uncommitted records the same process then runs `count` again.
-   */
+  /** The outside calls of all processes that there have been, without the repeats that the manual allows. */
   get calls() {
-    const mayRepeat = (call) => {
-      const [name, id] = call.split(' ')
-      const isOfKey = (it) =>
-        it.includes(` count/${customerOf(id)}: `) && /stored with version/.test(it)
-      return name === 'count' && this.members.failures.some(isOfKey)
-    }
-    return Array.from({ length: this.#started }, (_, at) => {
-      const seen = new Set()
-      return linesOf(this.#callsFile(at)).filter((it) =>
-        seen.has(it) ? !mayRepeat(it) : seen.add(it),
-      )
-    }).flat()
+    return this.members.started.flatMap(({ options, failures }) => {
+      const isHeld = (key) =>
+        failures.some((it) => it.includes(` count/${key}: `) && /stored with version/.test(it))
+      return withoutAllowedRepeats(linesOf(options.env.SERVICE_CALLS), isHeld)
+    })
   }
 
   /** The second keeps its state in memory, the others on disk. */
@@ -150,6 +140,32 @@ export class Rollout {
   #callsFile(number) {
     return join(this.#options.folder, `calls-${number}`)
   }
+}
+
+/**
+ * After a rollback, a window of newer code cannot close. That is a failure of its key, after which "functions run again
+ * for the records that were not committed". So the process that has reported it may repeat that key's latest calls of
+ * `count`, once and in their order.
+ */
+function withoutAllowedRepeats(calls, isHeld) {
+  const byKey = new Map()
+  for (const [at, call] of calls.entries()) {
+    const [name, id] = call.split(' ')
+    const key = customerOf(id)
+    if (name === 'count' && isHeld(key)) byKey.set(key, [...(byKey.get(key) ?? []), at])
+  }
+  const allowed = new Set()
+  for (const places of byKey.values()) {
+    const own = places.map((at) => calls[at])
+    const again = own.findIndex((call, at) => own.indexOf(call) < at)
+    if (again === -1) continue
+    const latest = own.slice(own.indexOf(own[again]), again)
+    for (const [at, call] of latest.entries()) {
+      if (own[again + at] !== call) break
+      allowed.add(places[again + at])
+    }
+  }
+  return calls.filter((_, at) => !allowed.has(at))
 }
 
 function linesOf(file) {

@@ -25,6 +25,8 @@ type Member = Child & { readonly options: MemberOptions; held: readonly (readonl
 
 export class Members {
   readonly all: Member[] = []
+  /** Every process that there has been, with its own share of `failures`. */
+  readonly started: { readonly options: MemberOptions; readonly failures: string[] }[] = []
   /** The errors that the processes have seen in `system.watch`, as `type name/id: message`. */
   readonly failures: string[] = []
   readonly #waitMs: number
@@ -39,8 +41,10 @@ export class Members {
     const options = { ...this.all[at]?.options, ...changes } as MemberOptions
     const program = `${options.project ?? PROJECT}/dist/driver/member-main.js`
     const member = Object.assign(new Child(program, options, options.env), { options, held: [] })
+    const failures: string[] = []
+    this.started.push({ options, failures })
     member.process.on('message', ({ failure, held }: { failure?: string; held?: [] }) => {
-      if (failure !== undefined) this.failures.push(failure)
+      if (failure !== undefined) for (const list of [failures, this.failures]) list.push(failure)
       member.held = held ?? member.held
     })
     this.all[at] = member

@@ -1,7 +1,8 @@
 // A signal is handled, still stored, or reported, however a race is written. Without a cluster.
 import t from 'tap'
 import type { WorkflowContext } from '../context.ts'
-import { storedRun } from '../fixtures/stored-run.ts'
+import { describeRun } from '../tools/descriptions.ts'
+import { type Run, storedRun } from '../fixtures/stored-run.ts'
 import { unwrap } from '../store/records.ts'
 
 type Race = (run: WorkflowContext) => Promise<unknown>
@@ -291,4 +292,59 @@ t.test('the answers to keyed asks count toward the journal, until they expire', 
     [...run.stored.keys()].filter((key) => key.includes('\0q')),
     ['j:a\0qkc'],
   )
+})
+
+t.test('a lost receive gets a signal that came before its timeout, and no later one', async (t) => {
+  const cases = { early: 'yes', late: 'no reply', takenByAnother: 'no reply' }
+  for (const isKept of [true, false])
+    for (const [name, expected] of Object.entries(cases)) {
+      const run = storedRun(
+        async function () {
+          const reply = this.receive('reply', { timeout: '2d' })
+          await Promise.race([reply, this.sleep('patience', '1d')])
+          await this.sleep('until the event', '2d')
+          if (name === 'takenByAnother') await this.receive('reply')
+          return (await reply) ?? 'no reply'
+        },
+        { isKept },
+      )
+      await run.start()
+      await run.send('due', 2)
+      if (name !== 'late') await run.signal('reply', 'yes')
+      await run.send('due', 1)
+      await run.signal('reply', 'too late')
+      t.same((await run.send('due', 3)).result, { value: expected }, name)
+    }
+})
+
+t.test('the status names a signal while only a lost callback has asked for it', async (t) => {
+  const run = storedRun(async function () {
+    let stops = 0
+    await Promise.race([this.receive('quit').then(() => stops++), this.sleep('trial', '7d')])
+    await this.sleep('month', '30d')
+    await this.receive('quit')
+    await this.receive('end')
+  })
+  const warnings = () => describeRun('flow', 'a', run.state, undefined).warnings
+  await run.start()
+  await run.send('due', 2)
+  await run.signal('quit')
+  t.match(warnings(), [/'quit' waits.*this\.on\('quit'/])
+  await run.send('due', 3)
+  t.same(warnings(), [])
+})
+
+t.test('the exception is deprecated only where a receive goes on by it', async (t) => {
+  for (const isLost of [true, false]) {
+    const body: Run = async function () {
+      let got: unknown
+      const stop = this.receive('stop').then((value) => (got = value))
+      await Promise.race([stop, this.receive('other')])
+      return [await this.receive('end'), got]
+    }
+    const run = storedRun(body, { isKept: true })
+    await run.start()
+    await run.signal(isLost ? 'other' : 'stop')
+    t.equal(run.usesException(), isLost)
+  }
 })

@@ -1,0 +1,175 @@
+// New code keeps all that has left a run, or the run is held. Without a cluster.
+import t from 'tap'
+import { holdFingerprintOf } from '../../handlers/holds.ts'
+import type { WorkflowDefinition } from '../../messages/workflow-tells.ts'
+import type { WorkflowContext } from '../context.ts'
+import { workflow } from '../definition.ts'
+import { type Run, type StoredRun, storedRun } from '../fixtures/stored-run.ts'
+
+type Code = (run: WorkflowContext) => unknown
+
+const other: WorkflowDefinition<unknown> = workflow('other', { run: (_: unknown) => {} })
+const nothing = () => {}
+
+/** A run that has had its first steps finished, and waits for 'end' behind the code. */
+async function released(before: Code, after: Code, prepare = async (_: StoredRun) => {}) {
+  let code = before
+  const body: Run = async function () {
+    const result = await code(this)
+    await this.receive('end')
+    return result
+  }
+  const run = storedRun(body)
+  await run.start()
+  for (let step = run.firstStep(); step !== undefined; step = run.firstStep())
+    await run.finish(step, { value: step })
+  await prepare(run)
+  code = after
+  const end = () => run.signal('end').then(({ result }) => result)
+  const hold = async () => await end().then(nothing, (error: Error) => error)
+  const accept = async () => run.accept(holdFingerprintOf(await hold()))
+  return { ...run, end, hold, accept, deploy: (next: Code) => (code = next) }
+}
+
+const cart =
+  (most: number, weight = 1): Code =>
+  (run) => {
+    const got = { count: 0 }
+    run.on('add', (count) => {
+      if (count > most) throw new RangeError('too many')
+      return (got.count += weight * count)
+    })
+    return got
+  }
+const asked = async (run: StoredRun) => {
+  for (const value of [50, 2]) await run.send('request', 'add', { value }, null)
+}
+const signalled = async (run: StoredRun) => void (await run.signal('add', 50))
+const steps =
+  (...names: string[]): Code =>
+  async (run) => {
+    for (const name of names) await run.step(name, nothing)
+  }
+const notify =
+  (...sends: [id: string, value: unknown][]): Code =>
+  (run) =>
+    Promise.all(sends.map(([id, value]) => run.workflow(other, id).signal('note', value)))
+const drawing =
+  (method: 'uuid' | 'random', first: number, second: number): Code =>
+  async (run) => {
+    for (let i = 0; i < first; i++) run[method]()
+    await run.step('validate', nothing)
+    for (let i = 0; i < second; i++) run[method]()
+  }
+
+t.test('each difference holds the run, is named, and is gone after a rollback', async (t) => {
+  const child = (id: string, input: number): Code => (run) => void run.child('c', other, input, { id })
+  const late: Code = (run) => void run.on('add', () => run.step('price', nothing))
+  const cases: Record<string, [Code, Code, RegExp, ((run: StoredRun) => Promise<void>)?]> = {
+    stricter: [cart(100), cart(10), /has not refused the ask 'add'.*RangeError: too many/, asked],
+    looser: [cart(10), cart(100), /has refused the ask 'add', but in this code it takes it/, asked],
+    answer: [cart(100), cart(100, 2), /another answer to the ask 'add' \(100 in place of 50\)/, asked],
+    signal: [cart(100), cart(10), /has not refused the signal 'add'/, signalled],
+    refusedSignal: [cart(10), cart(100), /has refused the signal 'add'/, signalled],
+    slower: [cart(100), late, /has finished with the ask 'add'.*still waits/, asked],
+    uuid: [drawing('uuid', 0, 1), drawing('uuid', 1, 1), /this\.uuid\(\) more often.*2 calls in place of 1/],
+    random: [drawing('random', 2, 0), drawing('random', 1, 0), /this\.random\(\) less often/],
+    moved: [drawing('uuid', 1, 0), drawing('uuid', 0, 1), /this\.uuid\(\) less often/],
+    inHandler: [(run) => run.on('add', () => run.uuid()), (run) => run.on('add', () => run.uuid() + run.uuid()), /uuid\(\) more often/, signalled],
+    added: [notify(['a', 1]), notify(['b', 1], ['a', 1]), /another target \(other\/b in place of other\/a\)/],
+    value: [notify(['a', { n: 1 }]), notify(['a', { n: 2 }]), /another value with the send 'signal note'/],
+    child: [child('a', 1), child('b', 1), /the child 'c' another target/],
+    input: [child('a', 1), child('a', 2), /another value with the child 'c' \(2 in place of 1\)/],
+    sameName: [steps('mail'), (run) => Promise.all([steps('mail')(run), steps('mail')(run)]), /calls the step 'mail' once more/],
+    throws: [steps('a'), () => Object(null).address.postcode, /throws before that: TypeError.*'postcode'/],
+  }
+  for (const [name, [before, after, text, prepare]] of Object.entries(cases)) {
+    const run = await released(before, after, prepare)
+    t.match((await run.hold())?.message, text, name)
+    run.deploy(before)
+    t.notMatch((await run.end()) ?? { error: 'open' }, { error: Object }, name)
+  }
+})
+
+t.test('code that throws after it has made all calls holds the run too', async (t) => {
+  let isBroken = false
+  const run = storedRun(async function () {
+    const end = this.receive('end')
+    if (isBroken) throw new TypeError('broken')
+    return await end
+  })
+  await run.start()
+  isBroken = true
+  await t.rejects(run.signal('end'), /throws where the run waits: TypeError: broken/)
+})
+
+t.test('edits that change nothing which has left the run hold nothing', async (t) => {
+  const cases: Record<string, [Code, Code, ((run: StoredRun) => Promise<void>)?]> = {
+    firstDraw: [drawing('uuid', 0, 0), drawing('uuid', 1, 1)],
+    appended: [notify(['a', 1]), (run) => void notify(['a', 1], ['b', 1])(run)],
+    fieldOrder: [notify(['a', { x: 1, y: 2 }]), notify(['a', { y: 2, x: 1 }])],
+    sameChecks: [cart(60), cart(70), asked],
+  }
+  for (const [name, [before, after, prepare]] of Object.entries(cases))
+    t.equal(await (await released(before, after, prepare)).hold(), undefined, name)
+})
+
+t.test('a value that differs in each replay gives a warning, as programs rely on it', async (t) => {
+  for (const value of [() => Date.now(), () => new Date(), Math.random, () => crypto.randomUUID()]) {
+    const code: Code = (run) => run.on('add', () => ({ at: value() }))
+    const run = await released(code, code, asked)
+    // The clock may not have moved yet.
+    for (const since = Date.now(); Date.now() === since; );
+    t.equal(await run.hold(), undefined)
+    t.match(run.state.warnings, [/another answer to the ask 'add' in each replay.*this\.now/])
+  }
+})
+
+t.test('accepted differences stay accepted, and further ones do not', async (t) => {
+  const cases: Record<string, [Code, Code, ((run: StoredRun) => Promise<void>)?]> = {
+    answer: [cart(100), cart(100, 2), asked],
+    refusal: [cart(100), cart(10), asked],
+    draws: [drawing('uuid', 1, 1), drawing('uuid', 2, 1)],
+    target: [notify(['a', 1]), notify(['b', 1])],
+    removed: [steps('a', 'log', 'b'), steps('a', 'b')],
+    swapped: [steps('a', 'b'), steps('b', 'a')],
+    removedWait: [(run) => void run.sleep('idle', '1d'), nothing],
+  }
+  for (const [name, [before, after, prepare]] of Object.entries(cases)) {
+    const run = await released(before, after, prepare)
+    await run.accept()
+    const { attempts, tells } = await run.signal('other')
+    t.same([[...attempts.values()].filter(Boolean), tells], [[], []], `${name}: nothing is repeated`)
+    t.equal(await run.hold(), undefined, name)
+    t.equal(run.state.status, 'completed', name)
+  }
+  const run = await released(cart(100), cart(100, 2), asked)
+  await run.accept()
+  run.deploy(cart(100, 3))
+  t.match((await run.hold())?.message, /150 in place of 50/)
+})
+
+t.test('a hold cannot be accepted if finished steps would run again, or the code throws', async (t) => {
+  for (const after of [steps('check', 'a'), () => Object(null).a.b]) {
+    const error = await (await released(steps('a'), after)).hold()
+    t.match(error?.message, /The journal has the step 'a'/)
+    t.equal(holdFingerprintOf(error), undefined)
+  }
+})
+
+t.test('a failed run goes on with mended code, which draws and calls more', async (t) => {
+  let isBroken = true
+  const run = storedRun(async function () {
+    for (let i = 0; i < 2; i++) {
+      this.uuid()
+      if (i === 1 && isBroken) throw new TypeError('broken')
+      await this.step('mail', nothing)
+    }
+    return this.uuid().length
+  })
+  await run.start()
+  await run.finish(1)
+  isBroken = false
+  await run.send('retry')
+  t.same((await run.finish(2)).result, { value: 36 })
+})
