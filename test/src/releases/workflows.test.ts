@@ -45,24 +45,27 @@ t.test('the runs that were left after a race end as they did in their release', 
   t.strictSame(JSON.parse(JSON.stringify(results)), expected)
 })
 
-t.test('runs with handlers are checked as far as their journals allow, and end alike', async (t) => {
-  await using cluster = await clusterOf('handlers.tar.gz', temporaryFolder(t))
-  await using system = await System.start({ workers: 0, cluster })
-  system.watch(() => {})
-  const causes = async (edit: Parameters<typeof shopOf>[1]): Promise<string> => {
-    const check = await system.checkWorkflow(shopOf(workflow, edit))
-    return check.causes.map(({ cause, ids }) => `${ids}: ${cause}`).join('\n')
-  }
-  t.equal(await causes({}), '')
-  t.match(await causes({ weight: 2 }), /^keyed: .*another answer to the ask 'add'$/)
-  t.match(await causes({ most: 1000 }), /^keyed: .*has refused the ask 'add'.*$/)
-  t.match(await causes({ most: 1 }), /^signalled: .*has not refused the signal 'add'.*too many$/m)
-  t.match(await causes({ target: 'other' }), /^asked,keyed,refused,signalled: .*another target$/)
-  const shop = shopOf(workflow, {})
-  await system.run(shop)
-  const expected = JSON.parse(readFileSync(join(folder, 'handlers.expected.json'), 'utf8'))
-  t.strictSame(await finishShops(system, shop), expected)
-})
+t.test(
+  'runs with handlers are checked as far as their journals allow, and end alike',
+  async (t) => {
+    await using cluster = await clusterOf('handlers.tar.gz', temporaryFolder(t))
+    await using system = await System.start({ workers: 0, cluster })
+    system.watch(() => {})
+    const causes = async (edit: Parameters<typeof shopOf>[1]): Promise<string> => {
+      const check = await system.checkWorkflow(shopOf(workflow, edit))
+      return check.causes.map(({ cause, ids }) => `${ids}: ${cause}`).join('\n')
+    }
+    t.equal(await causes({}), '')
+    t.match(await causes({ weight: 2 }), /^keyed: .*another answer to the ask 'add'$/)
+    t.match(await causes({ most: 1000 }), /^keyed: .*has refused the ask 'add'.*$/)
+    t.match(await causes({ most: 1 }), /^signalled: .*has not refused the signal 'add'.*too many$/m)
+    t.match(await causes({ target: 'other' }), /^asked,keyed,refused,signalled: .*another target$/)
+    const shop = shopOf(workflow, {})
+    await system.run(shop)
+    const expected = JSON.parse(readFileSync(join(folder, 'handlers.expected.json'), 'utf8'))
+    t.strictSame(await finishShops(system, shop), expected)
+  },
+)
 
 t.test('the runs of format 1', async (t) => {
   const { key } = JSON.parse(readFileSync(join(folder, 'workflows.expected.json'), 'utf8'))

@@ -32,6 +32,7 @@ for (const [at, checkout] of [first, last].entries()) {
   const neutral = ['--sort=name', '--owner=0', '--group=0', '--numeric-owner', '--sparse']
   if (at === 0)
     execFileSync('tar', [...neutral, '-czf', join(target, 'handlers.tar.gz'), '-C', parent, 'data'])
-  else writeFileSync(join(target, 'handlers.expected.json'), `${JSON.stringify(results, null, 2)}\n`)
+  else
+    writeFileSync(join(target, 'handlers.expected.json'), `${JSON.stringify(results, null, 2)}\n`)
 }
 rmSync(parent, { recursive: true })

@@ -37,9 +37,13 @@ const release = (name: string, answer: string, first = '') =>
       this.on('add', (count) => ${answer})
       return await this.receive('checkout') } })`,
   )
-const [old, doubled] = [release('old', 'count'), release('doubled', 'count > 19 ? 2 * count : count')]
+const [old, doubled] = [
+  release('old', 'count'),
+  release('doubled', 'count > 19 ? 2 * count : count'),
+]
 const broken = release('broken', 'count', "void Promise.reject(new Error('stray')); this.id.a.b")
-const definitionOf = async (file: string): Promise<WorkflowDefinition> => (await import(`${pathToFileURL(file)}`)).cart
+const definitionOf = async (file: string): Promise<WorkflowDefinition> =>
+  (await import(`${pathToFileURL(file)}`)).cart
 
 t.test('a module that cannot be checked is refused, and a new workflow passes', async (t) => {
   t.match(await run('check', join(folder, 'none.js')), { code: 2, stderr: /there is no file/ })
@@ -62,7 +66,8 @@ t.test('the runs that would be held are listed by cause', async (t) => {
   t.match(await run('check', old), { code: 0, stdout: /^cart: 30 open runs replayed, none would/ })
   t.match(await run('check', doubled, '--limit', '2'), {
     code: 4,
-    stdout: /10 would be held\n\n10 runs: .*another answer to the ask 'add'\n {2}c-2\d, c-2\d and 8 more\n$/,
+    stdout:
+      /10 would be held\n\n10 runs: .*another answer to the ask 'add'\n {2}c-2\d, c-2\d and 8 more\n$/,
   })
   const { stdout } = await run('check', broken, '--json')
   t.match(JSON.parse(stdout), { checked: 30, causes: [{ count: 30, cause: /TypeError.*'b'/ }] })

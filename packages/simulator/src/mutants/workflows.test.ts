@@ -21,7 +21,7 @@ for (const mutant of ['L26', 'L27', 'L28'])
 const releases: ReturnType<typeof bank> = {
   ...bank(),
   time: '2s',
-  workloads: [{ kind: 'workflow-releases', params: { runs: 30, members: 1, partitions: 1 } }],
+  workloads: [{ kind: 'workflow-releases', params: { runs: 16, members: 1, partitions: 1 } }],
 }
 
 for (const mutant of ['L30', 'L31', 'L32', 'L33', 'L34', 'L35', 'L36', 'L37', 'L38'])

@@ -257,6 +257,22 @@ t.test('entities report held ids and dead letters', async (t) => {
   t.match(await sdk.gauges('entity.desk'), { 'actorlog.keys.held/0': 1 })
 })
 
+t.test('workflows count failed and held runs, and signals that nothing receives', async (t) => {
+  const job = workflow('job', {
+    partitions: 1,
+    run() {
+      return this.id === 'held' ? new Promise(() => {}) : Promise.reject(new Error('no'))
+    },
+  })
+  await using system = await processing.system()
+  await system.run(job)
+  for (const id of ['held', 'failed']) await system.workflow(job, id).start()
+  for (const name of ['late', 'later']) await system.workflow(job, 'failed').signal(name)
+  const counted = (name: string) => sum(`actorlog.workflow.${name}`, 'entity.workflow.job')
+  await until(() => counted('signals.unreceived') === 2)
+  t.same([counted('runs.failed'), counted('runs.held')], [1, 1])
+})
+
 t.test(
   'a simulation makes no span, as its ids would be random, but passes contexts on',
   async (t) => {

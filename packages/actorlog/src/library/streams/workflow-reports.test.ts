@@ -51,7 +51,8 @@ t.test('a signal that is left at the end, or comes after it, is reported then', 
   await withSystem({ run: [digest] }, async ({ system, advance, events }) => {
     const run = system.workflow(digest, 'ada')
     await run.start()
-    for (const pause of ['12m', '1h', '1s'] as const) await run.signal('event', 1).then(() => advance(pause))
+    for (const pause of ['12m', '1h', '1s'] as const)
+      await run.signal('event', 1).then(() => advance(pause))
     t.match(told(events), [
       /^workflowWarning: digest\/ada: The run has ended without receiving the signal 'event'/,
       /^workflowWarning: digest\/ada: The signal 'event' has come after the run's end.*'startOn'/,
@@ -65,7 +66,10 @@ t.test('with startOn, each event is in exactly one run', async (t) => {
   await withSystem({ run: [digest] }, async ({ system, advance, events }) => {
     // The third comes just before an end, and the fifth long after one.
     for (const [at, pause] of (['1m', '12m', '5m', '1h', '8d', '1h'] as const).entries())
-      await system.workflow(digest, 'ada').signal('event', at).then(() => advance(pause))
+      await system
+        .workflow(digest, 'ada')
+        .signal('event', at)
+        .then(() => advance(pause))
     t.same([mailed, events], [[[0, 1], [2, 3], [4], [5]], []])
   })()
 })
@@ -110,7 +114,9 @@ t.test('a test can check, release and roll back other code', async (t) => {
 
 t.test('a step whose variable the function changes afterwards is reported', async (t) => {
   let sent = 0
-  const send = (rows: number[]) => void (sent += rows.length)
+  const send = (rows: number[]) => {
+    sent += rows.length
+  }
   const ways: Record<string, (run: WorkflowContext) => Promise<unknown>> = {
     assigned(run) {
       let batch = [1]
@@ -156,7 +162,11 @@ t.test("whether an entity's state is stored does not depend on another entity", 
   const counter = entity('counter', {
     partitions: 1,
     state: () => ({ n: 0 }),
-    on: { add: (state, n: number) => (n > 0 ? (state.n += n) : state.n) },
+    on: {
+      add(state, n: number) {
+        if (n > 0) state.n += n
+      },
+    },
   })
   await withSystem({ run: [counter] }, async ({ system }) => {
     for (const [id, n] of Object.entries({ before: 0, writer: 1, after: 0 }))

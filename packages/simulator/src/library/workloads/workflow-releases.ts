@@ -12,7 +12,7 @@ import type {
   RunningLibraryWorkload,
   Violation,
 } from '../library-workload.ts'
-import { isVisible } from '../logs/committed-log.ts'
+import { isVisible, type StoredRecord } from '../logs/committed-log.ts'
 import { Service } from '../process/service.ts'
 import type { SimProcess } from '../process/sim-process.ts'
 import { startSystem } from './actor-system.ts'
@@ -36,10 +36,18 @@ type ReleaseParams = {
 
 /** One thing that the operator does. It is repeated after an error or a crash, until it has succeeded. */
 type Task = (system: System, process: SimProcess) => Promise<unknown>
+/** Its part for one run. */
+type Act = (
+  run: ReleasedRun,
+  ref: WorkflowRef<string | undefined, Beliefs>,
+  process: SimProcess,
+) => Promise<unknown>
 
 const SESSION_MS = 6_000
-const CALL_MS = 8_000
+const CALL_MS = 30_000
 const LOOK_MS = 300
+const STOP_MS = 1000
+const CLEAN_SHARE = 0.75
 const FOREVER = Number.POSITIVE_INFINITY
 
 export const workflowReleases: LibraryKind<ReleaseParams> = {
@@ -51,7 +59,7 @@ export const workflowReleases: LibraryKind<ReleaseParams> = {
     rate: { type: 'number', min: 1, max: 1, mild: 1 },
     members: PROCESSES,
     partitions: PARTITIONS,
-    runs: { type: 'number', min: 10, max: 30, mild: 10 },
+    runs: { type: 'number', min: 8, max: 16, mild: 8 },
   },
   calls: {
     often: ['Produce', 'EndTxn', 'Fetch', 'TxnOffsetCommit', 'Heartbeat'],
@@ -70,7 +78,6 @@ export const workflowReleases: LibraryKind<ReleaseParams> = {
 }
 
 class Releases implements RunningLibraryWorkload {
-  progressAtUs = 0
   readonly #stage: LibraryStage
   readonly #params: ReleaseParams
   readonly #members: readonly Service<System>[]
@@ -80,6 +87,7 @@ class Releases implements RunningLibraryWorkload {
   readonly #tasks: [what: string, Task][] = []
   /** The runs that a process which starts now has the edited code for. */
   #edited: ReadonlySet<string> = new Set()
+  #doneAtUs = 0
 
   constructor(stage: LibraryStage, params: ReleaseParams) {
     this.#stage = stage
@@ -93,6 +101,16 @@ class Releases implements RunningLibraryWorkload {
     })
   }
 
+  /** On a slow cluster a task takes minutes, in which its runs get further one by one. */
+  get progressAtUs(): number {
+    const logs = this.#stage.logs(`entity.workflow.${this.#stage.id}.changelog`)
+    const isEntry = (it: StoredRecord): boolean => isVisible(it) && it.key.includes('\0e')
+    return Math.max(
+      this.#doneAtUs,
+      ...logs.map(({ records }) => records.findLast(isEntry)?.atUs ?? 0),
+    )
+  }
+
   operate(ordinal: number): void {
     if (this.#tasks.length > 0) return
     const random = this.#stage.random(`op/${ordinal}`)
@@ -101,30 +119,27 @@ class Releases implements RunningLibraryWorkload {
     )
     for (const run of runs) this.#runs.set(run.id, run)
     const ids = new Set(runs.map(({ id }) => id))
-    const each =
-      (
-        act: (
-          run: ReleasedRun,
-          ref: WorkflowRef<string | undefined, Beliefs>,
-          process: SimProcess,
-        ) => Promise<unknown>,
-      ): Task =>
-      async (system, process) => {
+    const each = (act: Act): Task => {
+      const left = new Set(runs)
+      return async (system, process) => {
         const definition = this.#define(new Set())
-        const refOf = (id: string) => system.workflow(definition, id).with({ timeout: CALL_MS })
+        const perform = async (run: ReleasedRun): Promise<void> => {
+          await act(run, system.workflow(definition, run.id).with({ timeout: CALL_MS }), process)
+          left.delete(run)
+          this.#doneAtUs = this.#stage.nowUs
+        }
         // All must have ended before the task is repeated.
-        for (const it of await Promise.allSettled(
-          runs.map((run) => act(run, refOf(run.id), process)),
-        ))
+        for (const it of await Promise.allSettled([...left].map(perform)))
           if (it.status === 'rejected') throw it.reason
       }
+    }
     this.#tasks.push(
       ['start its runs', each((run, ref, process) => this.#start(run, ref, process))],
       ['check the release', (system) => this.#check(system, runs, ids)],
-      ['release', async () => this.#deploy(ids)],
+      ['release', (_, process) => this.#deploy(ids, process, random.next() < CLEAN_SHARE)],
       ['see which runs are held', each((run, ref, process) => this.#look(run, ref, process))],
       ['finish the runs that fit', each(async (run, ref) => run.isHeld || this.#finish(run, ref))],
-      ['roll back', async () => this.#deploy(new Set())],
+      ['roll back', (_, process) => this.#deploy(new Set(), process, random.next() < CLEAN_SHARE)],
       ['finish the held runs', each((run, ref) => this.#finish(run, ref))],
     )
   }
@@ -157,7 +172,7 @@ class Releases implements RunningLibraryWorkload {
         await task(system, process)
         process.tell(`is done: ${what}`)
         this.#tasks.shift()
-        this.progressAtUs = this.#stage.nowUs
+        this.#doneAtUs = this.#stage.nowUs
         this.#stage.ended('send', 'ok', 1)
       } catch (error) {
         process.tell(`cannot ${what} yet: ${messageOf(error)}`)
@@ -189,13 +204,23 @@ class Releases implements RunningLibraryWorkload {
   }
 
   async #check(system: System, runs: readonly ReleasedRun[], ids: Set<string>): Promise<void> {
-    const { causes } = await system.checkWorkflow(this.#define(ids), { timeout: 4 * CALL_MS })
+    const { causes } = await system.checkWorkflow(this.#define(ids), { timeout: CALL_MS })
     for (const run of runs) run.isPredicted = causes.some((it) => it.ids.includes(run.id))
   }
 
-  #deploy(edited: ReadonlySet<string>): void {
+  /** All processes are replaced. Those that have not stopped cleanly by then are killed. */
+  async #deploy(
+    edited: ReadonlySet<string>,
+    operator: SimProcess,
+    isClean: boolean,
+  ): Promise<void> {
+    const old = this.#members.map(({ client }) => client)
     this.#edited = edited
-    for (const member of this.#members) member.restart()
+    for (const member of isClean ? this.#members : [])
+      member.use((system, process) => system.close().then(() => process.kill(0)))
+    if (isClean) await operator.sleep(STOP_MS)
+    for (const [at, member] of this.#members.entries())
+      if (member.client === old[at]) member.restart()
   }
 
   /** Any message has the run replayed. The function has no receive for this one, so the status lists it. */
@@ -204,7 +229,6 @@ class Releases implements RunningLibraryWorkload {
     ref: WorkflowRef<string | undefined>,
     process: SimProcess,
   ): Promise<void> {
-    if (run.isHeld !== undefined) return
     await ref.with({ idempotencyKey: 'look' }).signal('look')
     for (; ; await process.sleep(LOOK_MS)) {
       const { status, signals } = await ref.status()

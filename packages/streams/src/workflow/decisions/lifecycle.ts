@@ -52,9 +52,12 @@ export function accept(changes: Changes, message: RunMessage): boolean {
     case 'signal':
       storeSignal(changes, message.args[0], message.args[1])
       if (isActive(state)) break
+      if (settings.startOn.includes(message.args[0])) {
+        startBySignal(changes)
+        break
+      }
       checkRoom(changes)
-      if (settings.startOn.includes(message.args[0])) startBySignal(changes)
-      else if (state.status === 'notStarted') expireLater(changes)
+      if (state.status === 'notStarted') expireLater(changes)
       else {
         const text = `The signal '${message.args[0]}' has come after the run's end, so nothing receives it. ${ADVICE}`
         changes.unreceived = [1, text]

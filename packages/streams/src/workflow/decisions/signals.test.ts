@@ -1,9 +1,9 @@
 // A signal is handled, still stored, or reported, however a race is written. Without a cluster.
 import t from 'tap'
 import type { WorkflowContext } from '../context.ts'
-import { describeRun } from '../tools/descriptions.ts'
 import { type Run, storedRun } from '../fixtures/stored-run.ts'
 import { unwrap } from '../store/records.ts'
+import { describeRun } from '../tools/descriptions.ts'
 
 type Race = (run: WorkflowContext) => Promise<unknown>
 

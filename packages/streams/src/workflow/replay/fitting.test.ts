@@ -37,7 +37,8 @@ const cart =
     const got = { count: 0 }
     run.on('add', (count) => {
       if (count > most) throw new RangeError('too many')
-      return (got.count += weight * count)
+      got.count += weight * count
+      return got.count
     })
     return got
   }
@@ -63,25 +64,58 @@ const drawing =
   }
 
 t.test('each difference holds the run, is named, and is gone after a rollback', async (t) => {
-  const child = (id: string, input: number): Code => (run) => void run.child('c', other, input, { id })
+  const child =
+    (id: string, input: number): Code =>
+    (run) =>
+      void run.child('c', other, input, { id })
   const late: Code = (run) => void run.on('add', () => run.step('price', nothing))
   const cases: Record<string, [Code, Code, RegExp, ((run: StoredRun) => Promise<void>)?]> = {
     stricter: [cart(100), cart(10), /has not refused the ask 'add'.*RangeError: too many/, asked],
     looser: [cart(10), cart(100), /has refused the ask 'add', but in this code it takes it/, asked],
-    answer: [cart(100), cart(100, 2), /another answer to the ask 'add' \(100 in place of 50\)/, asked],
+    answer: [
+      cart(100),
+      cart(100, 2),
+      /another answer to the ask 'add' \(100 in place of 50\)/,
+      asked,
+    ],
     signal: [cart(100), cart(10), /has not refused the signal 'add'/, signalled],
     refusedSignal: [cart(10), cart(100), /has refused the signal 'add'/, signalled],
     slower: [cart(100), late, /has finished with the ask 'add'.*still waits/, asked],
-    uuid: [drawing('uuid', 0, 1), drawing('uuid', 1, 1), /this\.uuid\(\) more often.*2 calls in place of 1/],
+    uuid: [
+      drawing('uuid', 0, 1),
+      drawing('uuid', 1, 1),
+      /this\.uuid\(\) more often.*2 calls in place of 1/,
+    ],
     random: [drawing('random', 2, 0), drawing('random', 1, 0), /this\.random\(\) less often/],
     moved: [drawing('uuid', 1, 0), drawing('uuid', 0, 1), /this\.uuid\(\) less often/],
-    inHandler: [(run) => run.on('add', () => run.uuid()), (run) => run.on('add', () => run.uuid() + run.uuid()), /uuid\(\) more often/, signalled],
-    added: [notify(['a', 1]), notify(['b', 1], ['a', 1]), /another target \(other\/b in place of other\/a\)/],
-    value: [notify(['a', { n: 1 }]), notify(['a', { n: 2 }]), /another value with the send 'signal note'/],
+    inHandler: [
+      (run) => run.on('add', () => run.uuid()),
+      (run) => run.on('add', () => run.uuid() + run.uuid()),
+      /uuid\(\) more often/,
+      signalled,
+    ],
+    added: [
+      notify(['a', 1]),
+      notify(['b', 1], ['a', 1]),
+      /another target \(other\/b in place of other\/a\)/,
+    ],
+    value: [
+      notify(['a', { n: 1 }]),
+      notify(['a', { n: 2 }]),
+      /another value with the send 'signal note'/,
+    ],
     child: [child('a', 1), child('b', 1), /the child 'c' another target/],
     input: [child('a', 1), child('a', 2), /another value with the child 'c' \(2 in place of 1\)/],
-    sameName: [steps('mail'), (run) => Promise.all([steps('mail')(run), steps('mail')(run)]), /calls the step 'mail' once more/],
-    throws: [steps('a'), () => Object(null).address.postcode, /throws before that: TypeError.*'postcode'/],
+    sameName: [
+      steps('mail'),
+      (run) => Promise.all([steps('mail')(run), steps('mail')(run)]),
+      /calls the step 'mail' once more/,
+    ],
+    throws: [
+      steps('a'),
+      () => Object(null).address.postcode,
+      /throws before that: TypeError.*'postcode'/,
+    ],
   }
   for (const [name, [before, after, text, prepare]] of Object.entries(cases)) {
     const run = await released(before, after, prepare)
@@ -115,7 +149,12 @@ t.test('edits that change nothing which has left the run hold nothing', async (t
 })
 
 t.test('a value that differs in each replay gives a warning, as programs rely on it', async (t) => {
-  for (const value of [() => Date.now(), () => new Date(), Math.random, () => crypto.randomUUID()]) {
+  for (const value of [
+    () => Date.now(),
+    () => new Date(),
+    Math.random,
+    () => crypto.randomUUID(),
+  ]) {
     const code: Code = (run) => run.on('add', () => ({ at: value() }))
     const run = await released(code, code, asked)
     // The clock may not have moved yet.
@@ -139,7 +178,11 @@ t.test('accepted differences stay accepted, and further ones do not', async (t) 
     const run = await released(before, after, prepare)
     await run.accept()
     const { attempts, tells } = await run.signal('other')
-    t.same([[...attempts.values()].filter(Boolean), tells], [[], []], `${name}: nothing is repeated`)
+    t.same(
+      [[...attempts.values()].filter(Boolean), tells],
+      [[], []],
+      `${name}: nothing is repeated`,
+    )
     t.equal(await run.hold(), undefined, name)
     t.equal(run.state.status, 'completed', name)
   }
@@ -149,13 +192,16 @@ t.test('accepted differences stay accepted, and further ones do not', async (t) 
   t.match((await run.hold())?.message, /150 in place of 50/)
 })
 
-t.test('a hold cannot be accepted if finished steps would run again, or the code throws', async (t) => {
-  for (const after of [steps('check', 'a'), () => Object(null).a.b]) {
-    const error = await (await released(steps('a'), after)).hold()
-    t.match(error?.message, /The journal has the step 'a'/)
-    t.equal(holdFingerprintOf(error), undefined)
-  }
-})
+t.test(
+  'a hold cannot be accepted if finished steps would run again, or the code throws',
+  async (t) => {
+    for (const after of [steps('check', 'a'), () => Object(null).a.b]) {
+      const error = await (await released(steps('a'), after)).hold()
+      t.match(error?.message, /The journal has the step 'a'/)
+      t.equal(holdFingerprintOf(error), undefined)
+    }
+  },
+)
 
 t.test('a failed run goes on with mended code, which draws and calls more', async (t) => {
   let isBroken = true

@@ -45,7 +45,9 @@ export async function load(
   if (accepted !== undefined) changes.writes.set(changes.keys.acceptance, null)
   if (differences.length === 0) return replayed
   // The code may be waiting for a new call before it makes those, and they would then be made again.
-  const mayRepeat = execution.calls.size > 0 && uncalled.some(({ type, end }) => end !== undefined || type === 'child')
+  const mayRepeat =
+    execution.calls.size > 0 &&
+    uncalled.some(({ type, end }) => end !== undefined || type === 'child')
   const isAcceptable =
     !mayRepeat &&
     !differences.some(({ kind, error }) => kind === 'end' || (kind === 'call' && error))
