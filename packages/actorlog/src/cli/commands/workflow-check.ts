@@ -35,6 +35,10 @@ export async function checkRelease(
       held += check.held
       if (check.partitions === 0)
         warner(io, globals)(`the workflow '${check.workflow}' has never run on this cluster`)
+      if (check.unchecked > 0)
+        warner(io, globals)(
+          `${runsText(check.unchecked)} of '${check.workflow}' could not be checked in full: an answer, a value or a target differs in each replay, as Date.now() does`,
+        )
       if (globals.json) io.stdout.write(jsonLine(check))
       else if (!globals.quiet || check.held > 0) io.stdout.write(checkText(check))
     }

@@ -80,6 +80,8 @@ function faultsOf(run: ReleasedRun, sent: readonly [string, string][]): string[]
   for (const [tag, value] of [...run.seen, ...sent])
     if (tag in result ? result[tag] !== value : isHeld === true)
       faults.push(`has ${tag} as '${result[tag]}', though '${value}' has left it`)
+  for (const tag of [...run.keys.keys(), ...sent.map(([its]) => its)])
+    if (!(tag in result)) faults.push(`has gone on without ${tag}, which it had made`)
   for (const { tag, type } of run.codes[isHeld ? 0 : 1].statements) {
     const isMessage = type === 'signal' || type === 'start' || type === 'child'
     const times = isMessage ? sent.filter(([its]) => its === tag).length : run.keys.get(tag)?.size

@@ -22,6 +22,8 @@ const EDITS = [
   'twin',
   'remove',
   'swap',
+  'move',
+  'move',
   'target',
   'value',
   'most',
@@ -80,7 +82,7 @@ export function drawRun(id: string, random: Random): ReleasedRun {
     const seen = { seen: [], keys: new Map() }
     return {
       id,
-      codes: [before, after],
+      codes: edit === 'move' && random.next() < 1 / 2 ? [after, before] : [before, after],
       edit: `has the edit '${edit}' at ${at}`,
       isUnreached,
       messages,
@@ -117,6 +119,13 @@ function edited(
       return it.type === 'pause' ? undefined : replaced(1)
     case 'swap':
       return next === undefined || areAlike(it, next) ? undefined : replaced(2, next, it)
+    case 'move': {
+      // Further down. Since either code may be the new one, it also moves up.
+      const passed = code.statements.slice(at + 1, at + 3 + random.below(3))
+      const isSeen = it.type !== 'step' && passed.some((its) => its.type !== 'uuid' && its.type !== 'random')
+      if (!isSeen && passed.some((its) => areAlike(it, its))) return undefined
+      return replaced(passed.length + 1, ...passed, it)
+    }
     case 'target':
       return 'target' in it ? replaced(1, { ...it, target: `${it.target}-other` }) : undefined
     case 'value':

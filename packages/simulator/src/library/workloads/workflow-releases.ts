@@ -59,7 +59,7 @@ export const workflowReleases: LibraryKind<ReleaseParams> = {
     rate: { type: 'number', min: 1, max: 1, mild: 1 },
     members: PROCESSES,
     partitions: PARTITIONS,
-    runs: { type: 'number', min: 8, max: 16, mild: 8 },
+    runs: { type: 'number', min: 4, max: 16, mild: 8 },
   },
   calls: {
     often: ['Produce', 'EndTxn', 'Fetch', 'TxnOffsetCommit', 'Heartbeat'],

@@ -9,7 +9,7 @@ export const shiftedDraws: Mutant = {
   edits: [
     {
       in: 'streams/workflow/replay/differences',
-      find: 'before === 0 || before === count',
+      find: 'before === count',
       put: 'true',
     },
   ],

@@ -25,7 +25,7 @@ export function newEntry(
     count,
     after: state.outcomes,
     startedAt: now,
-    ...(drawn && { drawn }),
+    drawn: drawn ?? 0,
   }
 }
 

@@ -3,7 +3,15 @@ import { overriding } from './overrides.ts'
 import { currentRaces } from './waits.ts'
 
 /** 37 days and 13.3 hours, so that the day, the hour and the minute all differ. */
-export const SHIFT_MS = 3_244_687_000
+const SHIFT_MS = 3_244_687_000
+
+/** Other values for a replay: what is read, and what it gives in place of the real value. */
+export const DISTORTIONS: readonly [string, (real: number, reads: number) => number][] = [
+  ['clock', (real) => real - 11 * SHIFT_MS],
+  ['clock', (real, reads) => real + (reads + 1) * SHIFT_MS],
+  ['random', () => 0],
+  ['random', () => 1 - Number.EPSILON],
+]
 
 /** Lets the reads be seen, until its result is called. */
 export const watchChance: () => () => void = overriding([

@@ -3,7 +3,7 @@
 // must have the same value in it.
 import { ActorError } from '@actorlog/runtime/actors'
 import type { Changes } from '../decisions/changes.ts'
-import { SHIFT_MS } from '../function/chance.ts'
+import { DISTORTIONS } from '../function/chance.ts'
 import type { Races } from '../function/waits.ts'
 import { type LiveRun, replay, replayCalls, storedRunOf } from '../replay/replay.ts'
 import type { WorkflowSettings } from '../settings.ts'
@@ -92,10 +92,3 @@ async function checkChance(
   }
   return undefined
 }
-
-const DISTORTIONS: readonly [string, (real: number, reads: number) => number][] = [
-  ['clock', (real) => real - 11 * SHIFT_MS],
-  ['clock', (real, reads) => real + (reads + 1) * SHIFT_MS],
-  ['random', () => 0],
-  ['random', () => 1 - Number.EPSILON],
-]

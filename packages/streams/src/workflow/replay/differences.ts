@@ -3,6 +3,7 @@
 import { unpackThrown } from '@actorlog/runtime/actors'
 import { summaryOf } from '../../messages/outcomes.ts'
 import { canonicalHash } from '../../state/fingerprint.ts'
+import { isPlainObject } from '../../state/storable.ts'
 import { decodeValue } from '../../state/values.ts'
 import { type Call, callId, type Origin, targetOf } from '../function/calls.ts'
 import type { Execution } from '../function/execution.ts'
@@ -12,6 +13,8 @@ import type { Digest, Draws, Entry, Handled, Outcome } from '../store/records.ts
 export interface Difference {
   readonly kind: 'call' | 'target' | 'value' | 'refusal' | 'draws' | 'addedCall' | 'end'
   readonly entry: Entry | undefined
+  /** The field of a value, or the method of a draw. */
+  readonly field?: string
   /** What the replay has in place of the journal's. With `kind`, it is stored when a person accepts it. */
   readonly found?: string
   /** A sentence without its period. It is the same for all runs that differ in this way. */
@@ -22,12 +25,24 @@ export interface Difference {
   readonly error?: unknown
 }
 
+const FIELDS_MAX = 20
+const NAMES_LENGTH_MAX = 400
+
 export function signatureOf({ kind, found = '' }: Pick<Difference, 'kind' | 'found'>): string {
   return `${kind} ${found}`
 }
 
-/** A number, a boolean and the like stay readable, so that a hold can show them. */
+/** By fields, so that a time in one field does not keep the others from being checked. */
 export function digestOf(value: unknown): Digest {
+  const fields = isPlainObject(value) ? Object.entries(value) : []
+  const namesLength = fields.reduce((sum, [name]) => sum + name.length, 0)
+  if (fields.length === 0 || fields.length > FIELDS_MAX || namesLength > NAMES_LENGTH_MAX)
+    return wholeDigestOf(value)
+  return Object.fromEntries(fields.map(([name, its]) => [name, wholeDigestOf(its)]))
+}
+
+/** A number, a boolean and the like stay readable, so that a hold can show them. */
+function wholeDigestOf(value: unknown): number | string {
   const isPlain = value === null || !['object', 'string', 'bigint'].includes(typeof value)
   return isPlain ? String(value) : canonicalHash(value)
 }
@@ -85,14 +100,18 @@ export function compareHandler(entry: Entry, stored: Handled, outcome?: Outcome)
 }
 
 /** A value follows from the number of earlier draws, so with the same numbers each place has the same values. */
-export function compareDraws(entry: Entry | undefined, stored?: Draws, now?: Draws): Difference[] {
+export function compareDraws(
+  entry: Entry | undefined,
+  stored: Entry['drawn'],
+  now: Draws | undefined,
+): Difference[] {
+  if (stored === undefined) return []
   return (['uuid', 'random'] as const).flatMap((method): Difference[] => {
-    const [before, count] = [stored?.[method] ?? 0, now?.[method] ?? 0]
-    // Before the first draw, no value can have left the run.
-    if (before === 0 || before === count) return []
+    const [before, count] = [stored === 0 ? 0 : stored[method], now?.[method] ?? 0]
+    if (before === count) return []
     const cause = `This code calls this.${method}() ${count > before ? 'more' : 'less'} often, which changes values that the run has drawn`
     const detail = `${count} calls in place of ${before}${entry ? ` before ${nameOf(entry)}` : ''}`
-    return [{ kind: 'draws', entry, found: `${method} ${count}`, cause, detail }]
+    return [{ kind: 'draws', entry, field: method, found: `${method} ${count}`, cause, detail }]
   })
 }
 
@@ -104,16 +123,24 @@ export function compareAddedCalls(
   { calls }: Execution,
   entries: readonly Entry[],
   isRetried: boolean,
+  differences: readonly Difference[],
 ): Difference[] {
   const byId = new Map(calls.size === 0 ? [] : entries.map((it) => [callId(it), it]))
   return [...calls.values()].flatMap((call): Difference[] => {
     const entry = byId.get(callId({ ...call, count: call.count - 1 }))
-    // The target and the value of a send or a child show which one it is.
-    if (entry === undefined || entry.sent !== undefined) return []
+    if (entry === undefined) return []
+    // The target and the value of a send or a child show which one it is, if they are the same.
+    const isOther = (it: Difference): boolean =>
+      isOfValue(it) && it.entry?.type === call.type && it.entry.name === call.name
+    if (entry.sent !== undefined && !differences.some(isOther)) return []
     if (isRetried && entry.after < call.after) return []
     const cause = `This code calls ${nameOf(call)} once more, so the journal's could be either call`
-    return [{ kind: 'addedCall', entry, cause }]
+    return [{ kind: 'addedCall', entry, cause, detail: 'if the run goes on, it makes the last one' }]
   })
+}
+
+export function isOfValue({ kind }: Difference): boolean {
+  return kind === 'value' || kind === 'target'
 }
 
 export function throwing(
@@ -133,10 +160,18 @@ function compareValues(
   found: Digest,
   cause: string,
 ): Difference[] {
-  if (stored === undefined || stored === found) return []
-  const isPlain = typeof stored === 'string' && typeof found === 'string'
-  const detail = isPlain ? `${found} in place of ${stored}` : undefined
-  return [{ kind: 'value', entry, found: `${found}`, cause, detail }]
+  if (stored === undefined) return []
+  const [before, now] = [stored, found].map(
+    (it) => new Map(typeof it === 'object' ? Object.entries(it) : [['', it]]),
+  )
+  const fields = new Set([...(before?.keys() ?? []), ...(now?.keys() ?? [])])
+  return [...fields].flatMap((field): Difference[] => {
+    const [was, is] = [before?.get(field), now?.get(field)]
+    if (was === is) return []
+    const values = typeof was === 'string' && typeof is === 'string' && `${is} in place of ${was}`
+    const detail = [field && `the field '${field}'`, values].filter(Boolean).join(': ')
+    return [{ kind: 'value', entry, field, found: `${field} ${is}`, cause, detail }]
+  })
 }
 
 function nameOf({ type, name }: Pick<Entry, 'type' | 'name'>): string {

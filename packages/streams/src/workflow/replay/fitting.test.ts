@@ -164,6 +164,47 @@ t.test('a value that differs in each replay gives a warning, as programs rely on
   }
 })
 
+t.test('a value that depends on the clock or on chance only now and then holds nothing', async (t) => {
+  const due = Date.now()
+  let isOver = false
+  const answers = [
+    () => Math.max(0, due + (isOver ? 0 : 60_000) - Date.now()),
+    () => Math.random() < 0.5,
+  ]
+  for (const answer of Array.from({ length: 10 }, () => answers).flat()) {
+    isOver = false
+    const code: Code = (run) => run.on('add', answer)
+    const run = await released(code, code, asked)
+    isOver = true
+    t.equal(await run.hold(), undefined)
+  }
+})
+
+t.test('a time in one field hides no other difference', async (t) => {
+  const total = (it: number): Code => (run) => run.on('add', () => ({ total: it, at: Date.now() }))
+  const run = await released(total(52), total(0), asked)
+  t.match((await run.hold())?.message, /the field 'total': 0 in place of 52/)
+})
+
+t.test('a draw that moves before another one holds the run', async (t) => {
+  const run = await released(drawing('uuid', 0, 2), drawing('uuid', 1, 1))
+  t.match((await run.hold())?.message, /1 calls in place of 0 before the step 'validate'/)
+})
+
+t.test('the first draws of a run can be added, and then count', async (t) => {
+  const run = await released(drawing('uuid', 0, 0), drawing('uuid', 1, 0))
+  for (const name of ['once', 'twice']) await t.resolves(run.signal(name))
+  run.deploy(drawing('uuid', 2, 0))
+  t.match((await run.hold())?.message, /uuid\(\) more often/)
+})
+
+t.test('a hold cannot be accepted if a message would be sent twice', async (t) => {
+  const after: Code = (run) => void notify(['audit', 1], ['stock', 2])(run)
+  const error = await (await released(notify(['stock', 2]), after)).hold()
+  t.match(error?.message, /another target/)
+  t.equal(holdFingerprintOf(error), undefined)
+})
+
 t.test('accepted differences stay accepted, and further ones do not', async (t) => {
   const cases: Record<string, [Code, Code, ((run: StoredRun) => Promise<void>)?]> = {
     answer: [cart(100), cart(100, 2), asked],

@@ -5,32 +5,44 @@ import { hashOf } from '../../state/byte-strings.ts'
 import type { Changes } from '../decisions/changes.ts'
 import { abandon } from '../decisions/lifecycle.ts'
 import { handlerAbandoned, isUnanswered } from '../decisions/signals.ts'
-import { SHIFT_MS, watchChance } from '../function/chance.ts'
+import { DISTORTIONS, watchChance } from '../function/chance.ts'
 import type { Observer } from '../function/execution.ts'
-import type { Entry } from '../store/records.ts'
-import { compareAddedCalls, type Difference, signatureOf, throwing } from './differences.ts'
+import { compareAddedCalls, type Difference, isOfValue, signatureOf, throwing } from './differences.ts'
 import { type LiveRun, type Replayed, replay, storedRunOf } from './replay.ts'
 
 const CAUSES_SHOWN = 3
+/** Later values are real, or a loop that draws until it gets a certain one would never end. */
+const DISTORTED_MAX = 20_000
 
-/** A replay, with all the differences that hold its run. */
-export async function fit(
-  changes: Changes,
-  isRetried = false,
-  observer?: Observer,
-): Promise<Replayed> {
+/** A replay, with the differences that hold its run, and those that do not. */
+export interface Fit extends Replayed {
+  /** Values that differ in each replay. */
+  readonly unchecked: readonly Difference[]
+  /** Draws that are added to a run which has made none, so that no value has changed. */
+  readonly harmless: readonly Difference[]
+}
+
+export async function fit(changes: Changes, isRetried = false, observer?: Observer): Promise<Fit> {
   const { settings, state } = changes.run
   const replayed = await replay(settings, storedRunOf(changes), { observer })
-  const { end } = replayed.execution
-  const differences = await withoutChance(changes, replayed.differences)
-  differences.push(...compareAddedCalls(replayed.execution, replayed.entries, isRetried))
+  const { execution, entries, differences: all } = replayed
+  const { end } = execution
+  const unchecked = await ofChance(changes, all.filter(isOfValue))
+  const recorded = [state.drawn?.token === state.token && state.drawn, ...entries.map((it) => it.drawn)]
+  const drawn = new Set<unknown>(
+    all.length === 0 ? [] : ['uuid', 'random'].filter((it) => recorded.some((its) => Object(its)[it] > 0)),
+  )
+  const harmless = all.filter(({ kind, field }) => kind === 'draws' && !drawn.has(field))
+  const excused = new Set([...unchecked, ...harmless])
+  const differences = all.filter((it) => !excused.has(it))
+  differences.push(...compareAddedCalls(execution, entries, isRetried, all))
   const hasWaited = !isRetried && (state.entries > 0 || state.status === 'waiting')
   if (state.endedAfter !== undefined && end === undefined) {
     const cause = 'The function has ended, but this code goes on'
     differences.push({ kind: 'end', entry: undefined, cause })
   } else if (state.endedAfter === undefined && hasWaited && end !== undefined && 'error' in end)
     differences.push(throwing('end', undefined, 'This code throws where the run waits', end))
-  return { ...replayed, differences }
+  return { ...replayed, differences, unchecked, harmless }
 }
 
 /** Rejects with the error of a hold, unless the code fits, or a person has accepted exactly these differences. */
@@ -43,13 +55,20 @@ export async function load(
   const { differences, uncalled, execution } = replayed
   const accepted = changes.read<number | undefined>(changes.keys.acceptance)
   if (accepted !== undefined) changes.writes.set(changes.keys.acceptance, null)
+  for (const difference of replayed.harmless) accept(changes, difference)
+  for (const cause of new Set(replayed.unchecked.map((it) => it.cause))) {
+    const text = `${cause} in each replay, so that cannot be checked. Use this.now, this.random() and this.uuid(), or get the value from a step.`
+    if (!changes.run.state.warnings?.includes(text)) changes.warn(text, 'warning')
+  }
   if (differences.length === 0) return replayed
-  // The code may be waiting for a new call before it makes those, and they would then be made again.
+  // The code may be waiting for a new call before it makes those, and they would then be made again. So might
+  // a send or a child that an added one has displaced.
   const mayRepeat =
     execution.calls.size > 0 &&
     uncalled.some(({ type, end }) => end !== undefined || type === 'child')
   const isAcceptable =
     !mayRepeat &&
+    !differences.some(({ kind, entry }) => kind === 'addedCall' && entry?.child !== undefined) &&
     !differences.some(({ kind, error }) => kind === 'end' || (kind === 'call' && error))
   const all = differences.map((it) => `${it.entry?.number} ${signatureOf(it)}`)
   const fingerprint = isAcceptable ? hashOf(`${changes.run.state.token} ${all}`) : undefined
@@ -73,25 +92,28 @@ function accept(changes: Changes, difference: Difference): void {
 
 /**
  * A value that is made of the clock or of chance differs in each replay, also with unchanged code. Released programs
- * send such values, so they get a warning. A second replay tells them from values that other code has changed.
+ * send such values, so they get a warning. Replays with other times and numbers tell them from what code has changed.
  */
-async function withoutChance(changes: Changes, all: readonly Difference[]): Promise<Difference[]> {
-  const isValue = ({ kind }: Difference): boolean => kind === 'value' || kind === 'target'
-  if (!all.some(isValue)) return [...all]
-  const { settings, state } = changes.run
-  const distort = (source: string, real: number): number =>
-    source === 'clock' ? real + SHIFT_MS : real
-  const restore = watchChance()
-  const again = await replay(settings, storedRunOf(changes), { distort }).finally(restore)
-  const placeOf = (entry: Entry | undefined, kind: string): string => `${entry?.number} ${kind}`
-  const others = new Map(again.differences.map((it) => [placeOf(it.entry, it.kind), it.found]))
-  return all.filter((it) => {
-    const other = others.get(placeOf(it.entry, it.kind)) ?? it.found
-    if (!isValue(it) || other === it.found) return true
-    const text = `${it.cause} in each replay, so that cannot be checked. Use this.now, this.random() and this.uuid(), or get the value from a step.`
-    if (!state.warnings?.includes(text)) changes.warn(text, 'warning')
-    return false
-  })
+async function ofChance(changes: Changes, values: readonly Difference[]): Promise<Difference[]> {
+  const placeOf = ({ entry, kind, field }: Difference): string => `${entry?.number} ${kind} ${field}`
+  const varying = new Set<Difference>()
+  for (const [source, distorted] of DISTORTIONS) {
+    if (varying.size === values.length) break
+    let reads = 0
+    const distort = (its: string, real: number): number =>
+      its === source && reads < DISTORTED_MAX ? distorted(real, reads++) : real
+    const restore = watchChance()
+    const again = await replay(changes.run.settings, storedRunOf(changes), { distort }).finally(restore)
+    const others = new Map(again.differences.map((it) => [placeOf(it), it.found]))
+    // A replay that has gone another way may not have come to the value.
+    const isWhole = !again.differences.some(({ kind }) => kind === 'call' || kind === 'refusal')
+    for (const it of values) {
+      const other = others.get(placeOf(it))
+      if (other !== it.found && (other !== undefined || isWhole)) varying.add(it)
+    }
+    if (!again.execution.races.hasReadChance) break
+  }
+  return [...varying]
 }
 
 function misfitError(differences: readonly Difference[], isAcceptable: boolean): Error {

@@ -72,8 +72,11 @@ export interface Draws {
   readonly uuid: number
 }
 
-/** Stands for a value that has left the run: its hash, or its text if it is a number, a boolean or the like. */
-export type Digest = number | string
+/**
+ * Stands for a value that has left the run: its hash, or its text if it is a number, a boolean or the like. A small
+ * object has one for each field.
+ */
+export type Digest = number | string | Readonly<Record<string, number | string>>
 
 /** How a call of a handler has ended. `after` is the number of outcomes by then. */
 export interface Handled {
@@ -112,7 +115,7 @@ export interface Entry {
   /** The ask that a handler answers. */
   readonly request?: string | undefined
   /** These three are what a replay is compared with. Earlier releases have not stored them, and ignore them. */
-  readonly drawn?: Draws
+  readonly drawn?: Draws | 0
   sent?: Digest
   readonly handled?: Handled
   /** The differences from those that a person has accepted. */

@@ -20,6 +20,7 @@ import { fit } from '../replay/fitting.ts'
 import { checkReplayable } from '../replay/replay.ts'
 import { SETTINGS, type WorkflowSettings } from '../settings.ts'
 import { kindOfWorkflow } from '../store/kind.ts'
+import { RunKeys } from '../store/records.ts'
 import { type RunRecords, readRuns } from './open-runs.ts'
 import { stateIn } from './stored-runs.ts'
 
@@ -35,6 +36,8 @@ export interface WorkflowCheck {
   readonly checked: number
   /** Those of them that this code would hold. */
   readonly held: number
+  /** Those that go on with a value which cannot be compared, as it differs in each replay. */
+  readonly unchecked: number
   /** The held runs by their first difference, the most frequent first. */
   readonly causes: readonly {
     /** The difference, or the error that the code has thrown. */
@@ -79,7 +82,7 @@ export async function checkWorkflow(
   return await withinLimits(client, options, async (signal) => {
     const topic = namesOf(kindOfWorkflow(workflow)).changelog
     const partitions = await partitionsOf(client, topic)
-    const counts = { partitions, partitionsDone: 0, checked: 0, held: 0 }
+    const counts = { partitions, partitionsDone: 0, checked: 0, held: 0, unchecked: 0 }
     const causes = new Map<string, { cause: string; count: number; ids: string[] }>()
     const soFar = (): WorkflowCheck => {
       const all = [...causes.values()].map((it) => ({ ...it, ids: it.ids.toSorted() }))
@@ -87,7 +90,7 @@ export async function checkWorkflow(
     }
     for (let partition = 0; partition < partitions; partition++) {
       for await (const [id, records] of readRuns(client, { topic, partition }, bytesMax, signal)) {
-        const found = await causeOf(settings, id, records)
+        const found = await causeOf(settings, id, records, () => counts.unchecked++)
         if (found === undefined) continue
         if (found !== null) {
           const cause = causes.has(found) || causes.size < CAUSES_MAX ? found : OTHER_CAUSES
@@ -113,11 +116,15 @@ async function causeOf(
   settings: WorkflowSettings,
   id: string,
   records: RunRecords,
+  onUnchecked: () => void,
 ): Promise<string | null | undefined> {
   const find = async (): Promise<string | null | undefined> => {
     const state = stateIn(records, settings.name, id)
     if (id === SCHEDULE_ID || state.status === 'notStarted' || state.endedAt !== null)
       return undefined
+    const keys = new RunKeys(id)
+    for (let number = 1; number <= state.entries; number++)
+      if (!records.has(keys.entry(number))) return 'Compaction has removed records during the check: check again'
     const store = { get: (key: string) => records.get(key), range: () => [] }
     const idle = { now: 0, partition: 0, isAttempting: () => false, nextSequence: () => 0 }
     // The changes are never performed.
@@ -126,6 +133,7 @@ async function causeOf(
     )
     const [first] = replayed.differences
     if (first === undefined) checkReplayable(replayed)
+    if (first === undefined && replayed.unchecked.length > 0) onUnchecked()
     return first?.cause ?? null
   }
   try {
