@@ -84,7 +84,7 @@ t.test('each difference holds the run, is named, and is gone after a rollback', 
     uuid: [
       drawing('uuid', 0, 1),
       drawing('uuid', 1, 1),
-      /this\.uuid\(\) more often.*2 calls in place of 1/,
+      /this\.uuid\(\) more often.*1 calls in place of 0/,
     ],
     random: [drawing('random', 2, 0), drawing('random', 1, 0), /this\.random\(\) less often/],
     moved: [drawing('uuid', 1, 0), drawing('uuid', 0, 1), /this\.uuid\(\) less often/],
