@@ -55,7 +55,7 @@ t.test(
       const check = await system.checkWorkflow(shopOf(workflow, edit))
       return check.causes.map(({ cause, ids }) => `${ids}: ${cause}`).join('\n')
     }
-    t.equal(await causes({}), '')
+    t.match(await system.checkWorkflow(shopOf(workflow, {})), { held: 0, partlyChecked: 4 })
     t.match(await causes({ weight: 2 }), /^keyed: .*another answer to the ask 'add'$/)
     t.match(await causes({ most: 1000 }), /^keyed: .*has refused the ask 'add'.*$/)
     t.match(await causes({ most: 1 }), /^signalled: .*has not refused the signal 'add'.*too many$/m)

@@ -39,6 +39,10 @@ export async function checkRelease(
         warner(io, globals)(
           `${runsText(check.unchecked)} of '${check.workflow}' could not be checked in full: an answer, a value or a target differs in each replay, as Date.now() does`,
         )
+      if (check.partlyChecked > 0)
+        warner(io, globals)(
+          `${runsText(check.partlyChecked)} of '${check.workflow}' could not be checked in full: an earlier release of actorlog has not stored their draws, values and most answers`,
+        )
       if (globals.json) io.stdout.write(jsonLine(check))
       else if (!globals.quiet || check.held > 0) io.stdout.write(checkText(check))
     }

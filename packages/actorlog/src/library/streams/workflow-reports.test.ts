@@ -74,6 +74,26 @@ t.test('with startOn, each event is in exactly one run', async (t) => {
   })()
 })
 
+t.test('with startOn, an event that a handler takes too late is reported', async (t) => {
+  const digest = workflow('digest', {
+    partitions: 1,
+    startOn: ['event'],
+    async run() {
+      this.on('event', () => {})
+      await this.sleep('collect', '10m')
+      await this.step('mail', () => {})
+      await this.sleep('rest', '10m')
+    },
+  })
+  await withSystem({ run: [digest] }, async ({ system, advance, events }) => {
+    for (const pause of ['15m', '1h'] as const) {
+      await system.workflow(digest, 'ada').signal('event')
+      await advance(pause)
+    }
+    t.match(told(events), [/^workflowWarning: .*'event' may be lost.*after the step 'mail'/])
+  })()
+})
+
 t.test('a run that leaves the signal which has started it starts no other', async (t) => {
   let runs = 0
   const deaf = workflow('deaf', { partitions: 1, startOn: ['event'], run: () => void runs++ })

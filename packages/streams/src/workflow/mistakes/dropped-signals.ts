@@ -2,12 +2,28 @@
 // variables cannot be seen, so it is replayed without those signals: if it goes the same way, they have had no effect.
 import { encodeValue } from '../../state/values.ts'
 import type { Changes } from '../decisions/changes.ts'
-import { type Call, callId, usesVariables } from '../function/calls.ts'
+import { type Call, callId, describeCall, usesVariables } from '../function/calls.ts'
 import type { Execution } from '../function/execution.ts'
 import { replayCalls, storedRunOf } from '../replay/replay.ts'
+import type { Entry } from '../store/records.ts'
 
 /** Each costs up to two replays. */
 const NAMES_MAX = 4
+
+/** With `startOn`, each event is meant to be in some run. A handler that takes one after the last step leaves it in none. */
+export function checkLateEvents(changes: Changes, { end, handlers }: Execution): void {
+  const { settings, state } = changes.run
+  if (end === undefined || 'next' in end || state.endedAfter !== undefined) return
+  if (!settings.startOn.some((name) => handlers.has(name))) return
+  const entries = changes.readEntries()
+  const last = entries.findLast(({ type }) => usesVariables({ type }) && type !== 'sleep')
+  const isEvent = ({ type, name, request }: Entry): boolean =>
+    type === 'handler' && request === undefined && settings.startOn.includes(name)
+  const late = last && entries.find((it) => it.number > last.number && isEvent(it))
+  if (last === undefined || late === undefined) return
+  const text = `The signal '${late.name}' may be lost: its handler has taken it after ${describeCall(last)} was called, and the run has ended. Take such signals with this.receive(), which leaves late ones to the next run.`
+  changes.warn(text, 'warning')
+}
 
 /** Warns if the function has just called `continueAsNew`, and has dropped such signals. */
 export async function checkDroppedSignals(changes: Changes, execution: Execution): Promise<void> {

@@ -2,7 +2,7 @@
 import type { Changes, RunInput } from '../decisions/changes.ts'
 import { RunMachine } from '../decisions/run-machine.ts'
 import type { Observer } from '../function/execution.ts'
-import { checkDroppedSignals } from '../mistakes/dropped-signals.ts'
+import { checkDroppedSignals, checkLateEvents } from '../mistakes/dropped-signals.ts'
 import { load } from '../replay/fitting.ts'
 import { checkReplayable, type LiveRun } from '../replay/replay.ts'
 import type { RunMessage } from '../store/kind.ts'
@@ -49,6 +49,7 @@ export async function takeTurn(
     checkReplayable(live)
     if (test !== undefined) await test.advanced(changes, live)
     if (execution.end !== undefined) await checkDroppedSignals(changes, execution)
+    checkLateEvents(changes, execution)
     const report = execution.report()
     need = machine.decide(
       need === 'load'

@@ -34,7 +34,7 @@ export function signatureOf({ kind, found = '' }: Pick<Difference, 'kind' | 'fou
 
 /** By fields, so that a time in one field does not keep the others from being checked. */
 export function digestOf(value: unknown): Digest {
-  const fields = isPlainObject(value) ? Object.entries(value) : []
+  const fields = isPlainObject(value) ? Object.entries(value).filter(([, it]) => it !== undefined) : []
   const namesLength = fields.reduce((sum, [name]) => sum + name.length, 0)
   if (fields.length === 0 || fields.length > FIELDS_MAX || namesLength > NAMES_LENGTH_MAX)
     return wholeDigestOf(value)

@@ -57,7 +57,7 @@ export async function load(
   if (accepted !== undefined) changes.writes.set(changes.keys.acceptance, null)
   for (const difference of replayed.harmless) accept(changes, difference)
   for (const cause of new Set(replayed.unchecked.map((it) => it.cause))) {
-    const text = `${cause} in each replay, so that cannot be checked. Use this.now, this.random() and this.uuid(), or get the value from a step.`
+    const text = `${cause} in each replay, so that cannot be checked. Use this.now, this.random() and this.uuid(), or get the value from a step. Put that change behind 'this.version'.`
     if (!changes.run.state.warnings?.includes(text)) changes.warn(text, 'warning')
   }
   if (differences.length === 0) return replayed

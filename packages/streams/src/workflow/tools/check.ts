@@ -38,6 +38,8 @@ export interface WorkflowCheck {
   readonly held: number
   /** Those that go on with a value which cannot be compared, as it differs in each replay. */
   readonly unchecked: number
+  /** Those that go on with entries of an earlier release of actorlog, which has stored less to compare with. */
+  readonly partlyChecked: number
   /** The held runs by their first difference, the most frequent first. */
   readonly causes: readonly {
     /** The difference, or the error that the code has thrown. */
@@ -82,7 +84,7 @@ export async function checkWorkflow(
   return await withinLimits(client, options, async (signal) => {
     const topic = namesOf(kindOfWorkflow(workflow)).changelog
     const partitions = await partitionsOf(client, topic)
-    const counts = { partitions, partitionsDone: 0, checked: 0, held: 0, unchecked: 0 }
+    const counts = { partitions, partitionsDone: 0, checked: 0, held: 0, unchecked: 0, partlyChecked: 0 }
     const causes = new Map<string, { cause: string; count: number; ids: string[] }>()
     const soFar = (): WorkflowCheck => {
       const all = [...causes.values()].map((it) => ({ ...it, ids: it.ids.toSorted() }))
@@ -90,7 +92,7 @@ export async function checkWorkflow(
     }
     for (let partition = 0; partition < partitions; partition++) {
       for await (const [id, records] of readRuns(client, { topic, partition }, bytesMax, signal)) {
-        const found = await causeOf(settings, id, records, () => counts.unchecked++)
+        const found = await causeOf(settings, id, records, counts)
         if (found === undefined) continue
         if (found !== null) {
           const cause = causes.has(found) || causes.size < CAUSES_MAX ? found : OTHER_CAUSES
@@ -116,7 +118,7 @@ async function causeOf(
   settings: WorkflowSettings,
   id: string,
   records: RunRecords,
-  onUnchecked: () => void,
+  counts: { unchecked: number; partlyChecked: number },
 ): Promise<string | null | undefined> {
   const find = async (): Promise<string | null | undefined> => {
     const state = stateIn(records, settings.name, id)
@@ -132,9 +134,11 @@ async function causeOf(
       new Changes({ settings, id, state, store, reply: undefined, ...idle }),
     )
     const [first] = replayed.differences
-    if (first === undefined) checkReplayable(replayed)
-    if (first === undefined && replayed.unchecked.length > 0) onUnchecked()
-    return first?.cause ?? null
+    if (first !== undefined) return first.cause
+    checkReplayable(replayed)
+    if (replayed.unchecked.length > 0) counts.unchecked++
+    if (replayed.entries.some(({ drawn }) => drawn === undefined)) counts.partlyChecked++
+    return null
   }
   try {
     // A rejection that the function leaves unhandled holds no run, and must not end this process.
