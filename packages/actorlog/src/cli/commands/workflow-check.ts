@@ -36,11 +36,17 @@ export async function checkRelease(
       if (check.partitions === 0)
         warner(io, globals)(`the workflow '${check.workflow}' has never run on this cluster`)
       if (check.unchecked > 0)
-        warner(io, globals)(
+        warner(
+          io,
+          globals,
+        )(
           `${runsText(check.unchecked)} of '${check.workflow}' could not be checked in full: an answer, a value or a target differs in each replay, as Date.now() does`,
         )
       if (check.partlyChecked > 0)
-        warner(io, globals)(
+        warner(
+          io,
+          globals,
+        )(
           `${runsText(check.partlyChecked)} of '${check.workflow}' could not be checked in full: an earlier release of actorlog has not stored their draws, values and most answers`,
         )
       if (globals.json) io.stdout.write(jsonLine(check))

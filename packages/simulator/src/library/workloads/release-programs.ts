@@ -122,7 +122,8 @@ function edited(
     case 'move': {
       // Further down. Since either code may be the new one, it also moves up.
       const passed = code.statements.slice(at + 1, at + 3 + random.below(3))
-      const isSeen = it.type !== 'step' && passed.some((its) => its.type !== 'uuid' && its.type !== 'random')
+      const isSeen =
+        it.type !== 'step' && passed.some((its) => its.type !== 'uuid' && its.type !== 'random')
       if (!isSeen && passed.some((its) => areAlike(it, its))) return undefined
       return replaced(passed.length + 1, ...passed, it)
     }

@@ -34,7 +34,9 @@ export function signatureOf({ kind, found = '' }: Pick<Difference, 'kind' | 'fou
 
 /** By fields, so that a time in one field does not keep the others from being checked. */
 export function digestOf(value: unknown): Digest {
-  const fields = isPlainObject(value) ? Object.entries(value).filter(([, it]) => it !== undefined) : []
+  const fields = isPlainObject(value)
+    ? Object.entries(value).filter(([, it]) => it !== undefined)
+    : []
   const namesLength = fields.reduce((sum, [name]) => sum + name.length, 0)
   if (fields.length === 0 || fields.length > FIELDS_MAX || namesLength > NAMES_LENGTH_MAX)
     return wholeDigestOf(value)
@@ -135,7 +137,9 @@ export function compareAddedCalls(
     if (entry.sent !== undefined && !differences.some(isOther)) return []
     if (isRetried && entry.after < call.after) return []
     const cause = `This code calls ${nameOf(call)} once more, so the journal's could be either call`
-    return [{ kind: 'addedCall', entry, cause, detail: 'if the run goes on, it makes the last one' }]
+    return [
+      { kind: 'addedCall', entry, cause, detail: 'if the run goes on, it makes the last one' },
+    ]
   })
 }
 

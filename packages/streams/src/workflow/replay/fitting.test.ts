@@ -164,24 +164,30 @@ t.test('a value that differs in each replay gives a warning, as programs rely on
   }
 })
 
-t.test('a value that depends on the clock or on chance only now and then holds nothing', async (t) => {
-  const due = Date.now()
-  let isOver = false
-  const answers = [
-    () => Math.max(0, due + (isOver ? 0 : 60_000) - Date.now()),
-    () => Math.random() < 0.5,
-  ]
-  for (const answer of Array.from({ length: 10 }, () => answers).flat()) {
-    isOver = false
-    const code: Code = (run) => run.on('add', answer)
-    const run = await released(code, code, asked)
-    isOver = true
-    t.equal(await run.hold(), undefined)
-  }
-})
+t.test(
+  'a value that depends on the clock or on chance only now and then holds nothing',
+  async (t) => {
+    const due = Date.now()
+    let isOver = false
+    const answers = [
+      () => Math.max(0, due + (isOver ? 0 : 60_000) - Date.now()),
+      () => Math.random() < 0.5,
+    ]
+    for (const answer of Array.from({ length: 10 }, () => answers).flat()) {
+      isOver = false
+      const code: Code = (run) => run.on('add', answer)
+      const run = await released(code, code, asked)
+      isOver = true
+      t.equal(await run.hold(), undefined)
+    }
+  },
+)
 
 t.test('a time in one field hides no other difference', async (t) => {
-  const total = (it: number): Code => (run) => run.on('add', () => ({ total: it, at: Date.now() }))
+  const total =
+    (it: number): Code =>
+    (run) =>
+      run.on('add', () => ({ total: it, at: Date.now() }))
   const run = await released(total(52), total(0), asked)
   t.match((await run.hold())?.message, /the field 'total': 0 in place of 52/)
 })

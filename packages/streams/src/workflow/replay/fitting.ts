@@ -7,7 +7,13 @@ import { abandon } from '../decisions/lifecycle.ts'
 import { handlerAbandoned, isUnanswered } from '../decisions/signals.ts'
 import { DISTORTIONS, watchChance } from '../function/chance.ts'
 import type { Observer } from '../function/execution.ts'
-import { compareAddedCalls, type Difference, isOfValue, signatureOf, throwing } from './differences.ts'
+import {
+  compareAddedCalls,
+  type Difference,
+  isOfValue,
+  signatureOf,
+  throwing,
+} from './differences.ts'
 import { type LiveRun, type Replayed, replay, storedRunOf } from './replay.ts'
 
 const CAUSES_SHOWN = 3
@@ -28,9 +34,14 @@ export async function fit(changes: Changes, isRetried = false, observer?: Observ
   const { execution, entries, differences: all } = replayed
   const { end } = execution
   const unchecked = await ofChance(changes, all.filter(isOfValue))
-  const recorded = [state.drawn?.token === state.token && state.drawn, ...entries.map((it) => it.drawn)]
+  const recorded = [
+    state.drawn?.token === state.token && state.drawn,
+    ...entries.map((it) => it.drawn),
+  ]
   const drawn = new Set<unknown>(
-    all.length === 0 ? [] : ['uuid', 'random'].filter((it) => recorded.some((its) => Object(its)[it] > 0)),
+    all.length === 0
+      ? []
+      : ['uuid', 'random'].filter((it) => recorded.some((its) => Object(its)[it] > 0)),
   )
   const harmless = all.filter(({ kind, field }) => kind === 'draws' && !drawn.has(field))
   const excused = new Set([...unchecked, ...harmless])
@@ -95,7 +106,8 @@ function accept(changes: Changes, difference: Difference): void {
  * send such values, so they get a warning. Replays with other times and numbers tell them from what code has changed.
  */
 async function ofChance(changes: Changes, values: readonly Difference[]): Promise<Difference[]> {
-  const placeOf = ({ entry, kind, field }: Difference): string => `${entry?.number} ${kind} ${field}`
+  const placeOf = ({ entry, kind, field }: Difference): string =>
+    `${entry?.number} ${kind} ${field}`
   const varying = new Set<Difference>()
   for (const [source, distorted] of DISTORTIONS) {
     if (varying.size === values.length) break
@@ -103,7 +115,9 @@ async function ofChance(changes: Changes, values: readonly Difference[]): Promis
     const distort = (its: string, real: number): number =>
       its === source && reads < DISTORTED_MAX ? distorted(real, reads++) : real
     const restore = watchChance()
-    const again = await replay(changes.run.settings, storedRunOf(changes), { distort }).finally(restore)
+    const again = await replay(changes.run.settings, storedRunOf(changes), { distort }).finally(
+      restore,
+    )
     const others = new Map(again.differences.map((it) => [placeOf(it), it.found]))
     // A replay that has gone another way may not have come to the value.
     const isWhole = !again.differences.some(({ kind }) => kind === 'call' || kind === 'refusal')

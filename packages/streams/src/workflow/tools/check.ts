@@ -84,7 +84,14 @@ export async function checkWorkflow(
   return await withinLimits(client, options, async (signal) => {
     const topic = namesOf(kindOfWorkflow(workflow)).changelog
     const partitions = await partitionsOf(client, topic)
-    const counts = { partitions, partitionsDone: 0, checked: 0, held: 0, unchecked: 0, partlyChecked: 0 }
+    const counts = {
+      partitions,
+      partitionsDone: 0,
+      checked: 0,
+      held: 0,
+      unchecked: 0,
+      partlyChecked: 0,
+    }
     const causes = new Map<string, { cause: string; count: number; ids: string[] }>()
     const soFar = (): WorkflowCheck => {
       const all = [...causes.values()].map((it) => ({ ...it, ids: it.ids.toSorted() }))
@@ -126,7 +133,8 @@ async function causeOf(
       return undefined
     const keys = new RunKeys(id)
     for (let number = 1; number <= state.entries; number++)
-      if (!records.has(keys.entry(number))) return 'Compaction has removed records during the check: check again'
+      if (!records.has(keys.entry(number)))
+        return 'Compaction has removed records during the check: check again'
     const store = { get: (key: string) => records.get(key), range: () => [] }
     const idle = { now: 0, partition: 0, isAttempting: () => false, nextSequence: () => 0 }
     // The changes are never performed.
