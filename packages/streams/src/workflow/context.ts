@@ -104,9 +104,15 @@ export interface StepResultCannotBeStored {
   then(advice: 'Return plain data from the step, such as response.json() or url.href'): never
 }
 
-/** `this` in the function of a workflow, which may await nothing else. `Signals` has the value of each signal, and `Input` is that of the function. */
-// biome-ignore lint/suspicious/noExplicitAny: a context that names no input must fit a function with any input.
-export interface WorkflowContext<Signals = Record<string, unknown>, Input = any> {
+/**
+ * `this` in the function of a workflow, which may await nothing else. `Signals` has the value of each signal, and
+ * `Input` is that of the function.
+ */
+export interface WorkflowContext<
+  Signals = Record<string, unknown>,
+  // biome-ignore lint/suspicious/noExplicitAny: a context that names no input must fit a function with any input.
+  Input = any,
+> {
   /** The id of this run. */
   readonly id: string
   /** The workflow's `version` when this run started. Newer code takes the old way for older runs by it. */

@@ -44,7 +44,9 @@ export interface WorkflowOptions<Input, Result, Signals = Record<string, unknown
   /** Starts runs by a cron expression or an interval, from when a process first runs the workflow. */
   readonly schedule?: WorkflowSchedule<Input> &
     (undefined extends NoInfer<Input> ? unknown : { readonly input: unknown })
-  /** The signals that start a run, without an input, if their id has none that is open. It replaces one that has ended. */
+  /**
+   * The signals that start a run, without an input, if their id has none that is open. It replaces one that has ended.
+   */
   readonly startOn?: undefined extends NoInfer<Input>
     ? readonly NoInfer<keyof Signals & string>[]
     : never

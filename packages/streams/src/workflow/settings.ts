@@ -18,5 +18,8 @@ export interface WorkflowSettings {
   readonly schedule?: Schedule | undefined
 }
 
-/** The key of a definition's settings. The command line and the module that it checks may each have a copy of this file. */
+/**
+ * The key of a definition's settings. The command line and the module that it checks may each have a copy of this
+ * file.
+ */
 export const SETTINGS: symbol = Symbol.for('actorlog.workflow.settings')

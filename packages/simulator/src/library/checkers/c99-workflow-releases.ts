@@ -23,7 +23,9 @@ export type Statement = { readonly tag: string } & (
   | { readonly type: 'pause'; readonly isStep: boolean }
 )
 
-/** A generated function. Its handler refuses amounts above `most`, and adds `weight` times each other one to a total. */
+/**
+ * A generated function. Its handler refuses amounts above `most`, and adds `weight` times each other one to a total.
+ */
 export interface Code {
   readonly statements: readonly Statement[]
   readonly handler: { readonly most: number; readonly weight: number; readonly hasStep: boolean }

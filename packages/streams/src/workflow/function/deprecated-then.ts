@@ -1,7 +1,8 @@
 // DEPRECATED, and kept only for released programs: the one exception to the rule for signals (decision 0013).
 //
 // A receive that has lost a race takes nothing. But release 0.3.0 has promised that a `then` whose callback only
-// assigns to a variable still runs, and it has told such a callback by its source text. No other result may rest on that, and
+// assigns to a variable still runs, and it has told such a callback by its source text. No other result may rest on
+// that, and
 // the pattern must stay as it is: a wider one would change other programs, and a narrower one would break these.
 import type { Races, Waits } from './waits.ts'
 

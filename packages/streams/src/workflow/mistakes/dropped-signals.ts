@@ -10,7 +10,10 @@ import type { Entry } from '../store/records.ts'
 /** Each costs up to two replays. */
 const NAMES_MAX = 4
 
-/** With `startOn`, each event is meant to be in some run. A handler that takes one after the last step leaves it in none. */
+/**
+ * With `startOn`, each event is meant to be in some run. A handler that takes one after the last step leaves it in
+ * none.
+ */
 export function checkLateEvents(changes: Changes, { end, handlers }: Execution): void {
   const { settings, state } = changes.run
   if (end === undefined || 'next' in end || state.endedAfter !== undefined) return

@@ -196,7 +196,9 @@ export interface RunState {
   /** The answers that are kept for idempotency keys, and when the old ones were last dropped. */
   answerBytes?: number
   answersDroppedAt?: number
-  /** The draws up to the latest outcome. An earlier release leaves them as they are, so they say when they were made. */
+  /**
+   * The draws up to the latest outcome. An earlier release leaves them as they are, so they say when they were made.
+   */
   drawn?: Draws & { readonly token: string; readonly after: number }
   /** The serial of the signal that has started the run, with `startOn`. */
   startedBy?: number
