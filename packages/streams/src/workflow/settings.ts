@@ -1,7 +1,7 @@
 // The options of a workflow as its partitions use them.
 import type { Retry } from '../handlers/retry.ts'
 import type { WorkflowContext } from './context.ts'
-import type { Schedule } from './schedule.ts'
+import type { Schedule } from './decisions/schedule.ts'
 
 /** What the partitions of one workflow share. */
 export interface WorkflowSettings {
@@ -14,5 +14,12 @@ export interface WorkflowSettings {
   readonly keepMs: number
   readonly concurrency: number
   readonly partitions: number
+  readonly startOn: readonly string[]
   readonly schedule?: Schedule | undefined
 }
+
+/**
+ * The key of a definition's settings. The command line and the module that it checks may each have a copy of this
+ * file.
+ */
+export const SETTINGS: symbol = Symbol.for('actorlog.workflow.settings')

@@ -1,0 +1,302 @@
+// What a workflow adds to the changelog of its kind (`entity/store/records.ts`). Values are encoded by
+// `state/values.ts`. Pure.
+//
+//   s:<id>                  a RunState: the state of the run's entity, whose version is FORMAT_VERSION
+//   j:<id>NULi              its input, as an Outcome
+//   j:<id>NULe<number>      an Entry of its journal
+//   j:<id>NULa<number>      the log of that step's asks, until the step has succeeded
+//   j:<id>NULc<number>      that step's Checkpoint, likewise
+//   j:<id>NULk<number>      how many of that step's long attempts in a row have not ended
+//   j:<id>NULq<request>     a Request
+//   j:<id>NULs<serial>      a signal that was not received yet, as an Outcome
+//   j:<id>NULr              the Outcome of the run
+//   j:<id>NULw              the callers that wait for it, as Waiter[]
+//   j:<id>NULo              the fingerprint of the differences that a person has accepted, until the next replay
+//   j:<id>NULt              the ScheduleState, under the id of the schedule
+//   r:<id>                  the run has a step to attempt, so a new owner must replay it
+import { messageOf, packThrown, type Thrown, unpackThrown } from '@actorlog/runtime/actors'
+import { numberedKey } from '../../entity/store/records.ts'
+import { withoutCredentials } from '../../messages/credentials.ts'
+import { summaryOf } from '../../messages/outcomes.ts'
+import { RESULT_BYTES_MAX } from '../../messages/workflow-tells.ts'
+import { utf8Of } from '../../state/byte-strings.ts'
+import { encodeValue } from '../../state/values.ts'
+
+/** A release holds the runs that are stored in a later format than its own. */
+export const FORMAT_VERSION = 1
+export const RUNNABLE = 'r:'
+
+/** A value, or what was thrown. */
+export type Outcome = { readonly value?: unknown } | { readonly error: Thrown }
+
+/** What a journal has. A 'send' starts, signals or cancels another run, and a 'handler' is one call of `this.on`'s. */
+export type WorkflowStepType =
+  | 'step'
+  | 'sleep'
+  | 'receive'
+  | 'child'
+  | 'condition'
+  | 'send'
+  | 'handler'
+
+/** An attempt at a step that has failed. */
+export interface WorkflowAttemptError {
+  /** Counted from 1. */
+  readonly attempt: number
+  /** When it began and failed, in ms since 1970. */
+  readonly startedAt: number
+  readonly endedAt: number
+  readonly error: string
+}
+
+/** A run of any workflow. `partitions` is for topics that do not exist yet. */
+export interface RunAddress {
+  readonly workflow: string
+  readonly id: string
+  readonly partitions: number
+}
+
+/** The entry of another run that waits for this one. */
+export interface Parent extends RunAddress {
+  readonly token: string
+  readonly number: number
+  /** That of its id, so that a deletion can tell it without a lookup. */
+  readonly partition: number
+  /** Its message has started this run, so it may cancel it. */
+  readonly isStarter?: boolean
+}
+
+/** How often the function has called `this.random()` and `this.uuid()`. */
+export interface Draws {
+  readonly random: number
+  readonly uuid: number
+}
+
+/**
+ * Stands for a value that has left the run: its hash, or its text if it is a number, a boolean or the like. A small
+ * object has one for each field.
+ */
+export type Digest = number | string | Readonly<Record<string, number | string>>
+
+/** How a call of a handler has ended. `after` is the number of outcomes by then. */
+export interface Handled {
+  readonly after?: number
+  readonly isRefused?: true
+  readonly answer?: Digest
+}
+
+/**
+ * A call of the function, or of one of its handlers. It is written when the function calls it, and again when it
+ * changes.
+ */
+export interface Entry {
+  /** Counts the entries of the run from 1. */
+  readonly number: number
+  /** A replay matches it by these three. `count` counts the calls with this type and name from 1. */
+  readonly type: WorkflowStepType
+  readonly name: string
+  readonly count: number
+  /** How many outcomes the function had got when it made the call. */
+  readonly after: number
+  readonly startedAt: number
+  /** It stands for all calls that were made with it, which did not fit the journal. */
+  readonly isRefused?: true
+  /** When its sleep, timeout or pause between attempts ends. */
+  dueAt?: number
+  /** The attempts that have ended, and those of them before a person's `retry` of the failed run. */
+  attempts?: number
+  attemptsBefore?: number
+  /** The last few. */
+  errors?: WorkflowAttemptError[]
+  /** For the guard against a step that ends its process. */
+  sequence?: number
+  /** Also the run that a send goes to. */
+  child?: RunAddress
+  /** The ask that a handler answers. */
+  readonly request?: string | undefined
+  /** These three are what a replay is compared with. Earlier releases have not stored them, and ignore them. */
+  readonly drawn?: Draws | 0
+  sent?: Digest
+  readonly handled?: Handled
+  /** The differences from those that a person has accepted. */
+  accepted?: string[]
+  /** Of a lost receive whose timeout has passed: the serial of the last signal that came before it. */
+  lastSerial?: number
+  /** The child was told to cancel, or has ended since. */
+  cancellation?: 'sent' | 'done'
+  /** Once it has ended. `position` counts the outcomes in the order in which the function has got them, from 1. */
+  end?: { readonly position: number; readonly at: number; readonly outcome: Outcome }
+}
+
+/** A signal whose value is stored under `serial`. */
+export interface BufferedSignal {
+  readonly name: string
+  readonly at: number
+  readonly serial: number
+  /** If it is an ask, which only a handler takes. */
+  readonly request?: string
+  /** A receive with a callback has asked for it, and has lost a race. */
+  isLeft?: true
+}
+
+/** An ask until it is answered. One with an idempotency key is kept afterwards. */
+export interface Request {
+  readonly name: string
+  /** Of the name and the value. */
+  readonly hash: number
+  readonly at: number
+  readonly replies: readonly string[]
+  readonly answer?: Outcome
+}
+
+/** What a step has saved last. `serial` counts its checkpoints. */
+export interface Checkpoint {
+  readonly serial: number
+  readonly value?: unknown
+}
+
+/** An ask for the result, whose caller has asked again or left by `until`. */
+export interface Waiter {
+  readonly reply: string
+  readonly until: number
+  /** When the owner of the partition that has taken the ask began. */
+  readonly owner?: number
+}
+
+/** All of a run that is small. */
+export interface RunState {
+  status: 'notStarted' | 'running' | 'waiting' | 'completed' | 'failed' | 'cancelled'
+  /** From its start message. It tells the run from an earlier one with its id. */
+  token: string
+  /** The user's `version` at its start. */
+  version: number
+  startedAt: number | null
+  endedAt: number | null
+  error: string | null
+  /** The numbers of entries, of those that have ended, and of all signals so far. */
+  entries: number
+  outcomes: number
+  serial: number
+  /** Of the input, the inputs of children, the outcomes and the buffered signals. */
+  bytes: number
+  /** 'warned': half of a limit is used. 'full': the function has got the error. */
+  size: 'small' | 'warned' | 'full'
+  /** The number of entries at that error. */
+  fullAt?: number
+  /** 'requested' until the function has got the error. */
+  cancellation: 'none' | 'requested' | 'thrown'
+  /** The first few entries that have not ended. */
+  open: { readonly type: WorkflowStepType; readonly name: string; readonly error?: string }[]
+  signals: BufferedSignal[]
+  parents: Parent[]
+  /** Once the function has ended: the number of outcomes that it had got by then. */
+  endedAfter?: number
+  /** When the function was last begun again with a new input. */
+  continuedAt?: number
+  /** The answers that are kept for idempotency keys, and when the old ones were last dropped. */
+  answerBytes?: number
+  answersDroppedAt?: number
+  /**
+   * The draws up to the latest outcome. An earlier release leaves them as they are, so they say when they were made.
+   */
+  drawn?: Draws & { readonly token: string; readonly after: number }
+  /** The serial of the signal that has started the run, with `startOn`. */
+  startedBy?: number
+  progress?: unknown
+  /** The last few. */
+  warnings?: string[]
+}
+
+export function newRunState(): RunState {
+  return {
+    status: 'notStarted',
+    token: '',
+    version: 1,
+    startedAt: null,
+    endedAt: null,
+    error: null,
+    entries: 0,
+    outcomes: 0,
+    serial: 0,
+    bytes: 0,
+    size: 'small',
+    cancellation: 'none',
+    open: [],
+    signals: [],
+    parents: [],
+  }
+}
+
+/** The keys of one run. */
+export class RunKeys {
+  readonly prefix: string
+  readonly input: string
+  readonly entries: string
+  readonly requests: string
+  readonly result: string
+  readonly waiters: string
+  readonly acceptance: string
+  readonly runnable: string
+
+  constructor(id: string) {
+    const bytes = utf8Of(id)
+    this.prefix = `j:${bytes}\0`
+    this.input = `${this.prefix}i`
+    this.entries = `${this.prefix}e`
+    this.requests = `${this.prefix}q`
+    this.result = `${this.prefix}r`
+    this.waiters = `${this.prefix}w`
+    this.acceptance = `${this.prefix}o`
+    this.runnable = RUNNABLE + bytes
+  }
+
+  entry(number: number): string {
+    return numberedKey(this.entries, number)
+  }
+
+  askLog(number: number): string {
+    return numberedKey(`${this.prefix}a`, number)
+  }
+
+  checkpoint(number: number): string {
+    return numberedKey(`${this.prefix}c`, number)
+  }
+
+  interruptions(number: number): string {
+    return numberedKey(`${this.prefix}k`, number)
+  }
+
+  request(request: string): string {
+    return this.requests + utf8Of(request)
+  }
+
+  signal(serial: number): string {
+    return numberedKey(`${this.prefix}s`, serial)
+  }
+}
+
+const SMALL_FIELD_BYTES = 1000
+const SMALL_FIELDS_MAX = 100
+
+/** An error that is too large keeps its name, the beginning of its message, and its small fields. */
+export function thrownOutcome(thrown: unknown): Outcome {
+  const outcome = { error: packThrown(withoutCredentials(thrown)) }
+  if (encodeValue(outcome).length <= RESULT_BYTES_MAX) return outcome
+  const { error } = outcome
+  const message = summaryOf(messageOf(thrown))
+  if (!('fields' in error)) return { error: packThrown(new Error(message)) }
+  const isSmall = (part: unknown): boolean => encodeValue(part).length <= SMALL_FIELD_BYTES
+  const fields = error.fields.filter(isSmall).slice(0, SMALL_FIELDS_MAX)
+  return { error: { name: summaryOf(error.name), message, stack: undefined, fields } }
+}
+
+/** Returns the value, or throws the error. */
+export function unwrap(outcome: Outcome): unknown {
+  if ('error' in outcome) throw unpackThrown(outcome.error)
+  return outcome.value
+}
+
+/** Whether a record of the changelog is an entry that has ended. Its value may be text that has lost some bytes. */
+export function isEndedEntry(key: string, value: string): boolean {
+  return key.startsWith('j:') && key.includes('\0e') && value.includes('position')
+}
