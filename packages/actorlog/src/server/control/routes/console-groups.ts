@@ -145,13 +145,13 @@ export const consoleGroupRoutes: readonly Route<ClientContext>[] = [
     handle: (request) =>
       withConsoleClient(request, async ({ admin }, call, partial): Promise<SeekView> => {
         const { group, topic, partitions: only, allPartitions, to, dryRun } = request.body
+        const goal = goalOf(to)
         // A mistyped group is not created.
         const [known] = await admin.describeGroups([group], {
           ...call,
           lag: 'offsets',
           onUnavailable: () => {},
         })
-        const goal = goalOf(to)
         let chosen: Chosen | undefined =
           topic === undefined ? undefined : new Map([[topic, undefined]])
         if (goal.kind === 'listed') chosen = chosenOf(goal.offsets)
