@@ -161,5 +161,5 @@ for (const [shape, threads] of Object.entries({ one: 1, pool: 2 })) {
   opened.push(...sides.values())
 }
 
-await bench({ name: 'actor-api', warmUpRounds: 1, rounds: 5, figures, ratios })
+await bench({ name: 'actor-api', warmUpRounds: 1, rounds: 3, figures, ratios })
 await Promise.all(opened.map((side) => side.close()))
