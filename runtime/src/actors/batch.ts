@@ -1,9 +1,10 @@
-// The bytes of a batch of frames. Frames hold only primitives and packed values, and repeat the same few strings, so a
+// The bytes of a batch of frames. Frames hold only plain data and packed values, and repeat the same few strings, so a
 // batch is a list of numbers with a table of strings. A parcel travels beside the batch, which only marks its place.
 //
 //   f64 count of numbers, f64 length of the strings │ the numbers │ the strings, as JSON │ the byte arrays
 import type { Frame } from './frames.ts'
 import type { Parcel } from './values/format.ts'
+import { isParcel } from './values/packed.ts'
 
 // A value begins with its tag in the low three bits; the rest is an integer, an index or a length.
 const CONSTANT = 0
@@ -12,9 +13,11 @@ const FLOAT = 2
 const STRING = 3
 const BIGINT = 4
 const ARRAY = 5
-const PARCEL = 6
+const OBJECT = 6
 const BYTES = 7
 const CONSTANTS: readonly unknown[] = [undefined, null, false, true]
+/** Follows the constants. */
+const PARCEL = CONSTANTS.length
 const INTEGER_MAX = 2 ** 27
 const HEADER_NUMBERS = 2
 const NONE: readonly string[] = []
@@ -85,9 +88,16 @@ export class BatchWriter {
       this.#push(value.byteLength)
       this.#arrays.push(value as Uint8Array)
       this.#arrayBytes += value.byteLength
+    } else if (isParcel(value)) {
+      this.#push(PARCEL * 8 + CONSTANT)
+      this.parcels.push(value)
     } else {
-      this.#push(PARCEL)
-      this.parcels.push(value as Parcel)
+      const keys = Object.keys(value)
+      this.#push(keys.length * 8 + OBJECT)
+      for (const key of keys) {
+        this.#push(this.#indexOf(key))
+        this.#write((value as Record<string, unknown>)[key])
+      }
     }
   }
 
@@ -151,7 +161,7 @@ export class BatchReader {
     const rest = head >>> 3
     switch (head & 7) {
       case CONSTANT:
-        return CONSTANTS[rest]
+        return rest === PARCEL ? this.#parcels.nextParcel() : CONSTANTS[rest]
       case INTEGER:
         return rest
       case FLOAT:
@@ -165,8 +175,12 @@ export class BatchReader {
         for (let i = 0; i < rest; i++) items[i] = this.#read()
         return items
       }
-      case PARCEL:
-        return this.#parcels.nextParcel()
+      case OBJECT: {
+        const fields: Record<string, unknown> = {}
+        for (let i = 0; i < rest; i++)
+          fields[this.#strings[this.#number() | 0] as string] = this.#read()
+        return fields
+      }
       default: {
         const start = this.#arrayAt
         this.#arrayAt += this.#number()

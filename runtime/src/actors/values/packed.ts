@@ -3,15 +3,17 @@ import { MessagePort, type TransferListItem } from 'node:worker_threads'
 import { ActorError } from '../../errors.ts'
 import type { RefTable } from '../ref.ts'
 import { LARGE_BYTES, ownCopy, type Parcel } from './format.ts'
+import { NOT_PLAIN, plainCopy } from './plain-copy.ts'
 import { readValue } from './reader.ts'
 import { Refusal } from './refusal.ts'
-import { removeMark } from './transfer.ts'
+import { removeMark, transferMarks } from './transfer.ts'
 import { type Draft, writeValue } from './writer.ts'
 
-/** A value that its sender can no longer change: a short primitive, arguments that are such, bytes, or a parcel. */
-export type Packed = Primitive | readonly Primitive[] | Uint8Array | Parcel
+/** A value that its sender can no longer change: small, plain data, or its bytes, or a parcel. */
+export type Packed = Plain | Uint8Array | Parcel
 
 type Primitive = string | number | bigint | boolean | null | undefined
+type Plain = Primitive | readonly Plain[] | { readonly [key: string]: Plain }
 
 /** A batch writes strings as JSON, which is slow for long ones. */
 const SHORT_CHARACTERS = 256
@@ -24,12 +26,20 @@ export const ARGUMENTS = 'arguments'
 
 /** Copies a value; throws ACTOR_NOT_ENCODABLE for one that cannot be sent, naming its place within `root`. */
 export function pack(value: unknown, refs: RefTable | undefined, root = 'value'): Packed {
-  return isShortPrimitive(value) ? value : packDraft(draftOf(value, refs, root))
+  if (isShortPrimitive(value)) return value
+  const copied = transferMarks().count > 0 ? NOT_PLAIN : plainCopy(value, SHORT_CHARACTERS)
+  return copied === NOT_PLAIN ? packDraft(draftOf(value, refs, root)) : (copied as Plain)
 }
 
 /** Like `pack`, for an array of arguments that belongs to the callee. */
 export function packArguments(args: unknown[], refs: RefTable): Packed {
-  return args.every(isShortPrimitive) ? args : packDraft(draftOf(args, refs, ARGUMENTS))
+  if (args.every(isShortPrimitive)) return args
+  if (transferMarks().count === 0) {
+    const seen: object[] = []
+    const copies = args.map((arg) => plainCopy(arg, SHORT_CHARACTERS, seen))
+    if (!copies.includes(NOT_PLAIN)) return copies as Plain[]
+  }
+  return packDraft(draftOf(args, refs, ARGUMENTS))
 }
 
 /** Like `pack`, for a value that is unpacked more than once, by way of `copy`. */
@@ -93,7 +103,8 @@ export function hasHandles({ handles, transferred }: Parcel): boolean {
 
 export function isParcel(packed: unknown): packed is Parcel {
   if (typeof packed !== 'object' || packed === null) return false
-  return !Array.isArray(packed) && !ArrayBuffer.isView(packed)
+  // Plain data holds no bytes.
+  return 'bytes' in packed && ArrayBuffer.isView(packed.bytes)
 }
 
 /** What `postMessage` must move, so that nothing of a parcel is copied again. */

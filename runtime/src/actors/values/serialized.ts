@@ -3,15 +3,13 @@ import { types } from 'node:util'
 import { DefaultDeserializer, DefaultSerializer } from 'node:v8'
 import { ActorError } from '../../errors.ts'
 import { refsMetBy, type ThreadRef } from '../ref.ts'
+import { NOT_PLAIN, plainCopy } from './plain-copy.ts'
 
-const PLAIN_OBJECTS_MAX = 32
-const PLAIN_ITEMS_MAX = 64
 const PLAIN_CHARACTERS_MAX = 16 * 1024
-const NOT_PLAIN = Symbol('not plain')
 
 /** A copy of small, plain data, which can be stored as JSON; the bytes of any other value. Throws as `serialize`. */
 export function toStored(value: unknown): unknown {
-  const copied = plainCopy(value, undefined)
+  const copied = plainCopy(value, PLAIN_CHARACTERS_MAX)
   return copied === NOT_PLAIN ? serialize(value) : copied
 }
 
@@ -80,41 +78,4 @@ class CopyingDeserializer extends DefaultDeserializer {
 // Not `instanceof`, which fails across the realms of a test runner.
 function isBytes(stored: unknown): stored is Uint8Array {
   return ArrayBuffer.isView(stored)
-}
-
-function isPlainPrimitive(value: unknown): boolean {
-  if (typeof value === 'string') return value.length <= PLAIN_CHARACTERS_MAX
-  if (typeof value === 'object') return value === null
-  return typeof value !== 'function' && typeof value !== 'symbol'
-}
-
-/** A copy of a small tree of objects, arrays and primitives; otherwise NOT_PLAIN. */
-function plainCopy(value: unknown, outer: object[] | undefined): unknown {
-  if (isPlainPrimitive(value)) return value
-  if (typeof value !== 'object' || value === null) return NOT_PLAIN
-  const seen = outer ?? []
-  if (seen.length === PLAIN_OBJECTS_MAX || seen.includes(value)) return NOT_PLAIN
-  seen.push(value)
-  const prototype: unknown = Object.getPrototypeOf(value)
-  if (prototype === Array.prototype && Array.isArray(value)) {
-    if (value.length > PLAIN_ITEMS_MAX || Object.keys(value).length !== value.length)
-      return NOT_PLAIN
-    const items: unknown[] = []
-    for (const item of value) {
-      const copied = plainCopy(item, seen)
-      if (copied === NOT_PLAIN) return NOT_PLAIN
-      items.push(copied)
-    }
-    return items
-  }
-  if (prototype !== Object.prototype) return NOT_PLAIN
-  const keys = Object.keys(value)
-  if (keys.length > PLAIN_ITEMS_MAX) return NOT_PLAIN
-  const fields: Record<string, unknown> = {}
-  for (const key of keys) {
-    const copied = plainCopy((value as Record<string, unknown>)[key], seen)
-    if (copied === NOT_PLAIN || key === '__proto__') return NOT_PLAIN
-    fields[key] = copied
-  }
-  return fields
 }
