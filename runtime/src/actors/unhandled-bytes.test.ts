@@ -18,7 +18,7 @@ async function mostInFlight(t: Test, everyMs: number): Promise<number> {
   const bytes = new UnhandledBytes({ now: () => now, timestamp: () => now })
   let [inFlight, most] = [0, 0]
   const send = async () => {
-    for (;;) {
+    while (now < 60_000) {
       bytes.add(MIB)
       most = Math.max(most, ++inFlight)
       await bytes.after(Promise.resolve())
@@ -34,6 +34,8 @@ async function mostInFlight(t: Test, everyMs: number): Promise<number> {
     }
     if (timer !== undefined && timer.at <= now) timer.due()
   }
+  bytes.release()
+  await setImmediate()
   set.restore()
   clear.restore()
   return most
