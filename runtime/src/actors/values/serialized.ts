@@ -40,7 +40,7 @@ export function serialize(value: unknown): Uint8Array {
     met = refsMetBy(() => serializer.writeValue(value))
   } catch (cause) {
     const reason = types.isNativeError(cause) ? cause.message.slice(0, 200) : String(cause)
-    const text = `A stored value must be data, without functions, promises, shared memory or handles: ${reason}`
+    const text = `A stored value must be one that structuredClone accepts, without shared memory or handles: ${reason}`
     throw new ActorError('ACTOR_NOT_ENCODABLE', text, { cause })
   }
   const [foreign] = met
