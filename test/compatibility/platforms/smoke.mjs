@@ -139,7 +139,7 @@ if (isWindows) {
     assert.equal(status, 6, said)
     const { faults, findings, inconclusive } = JSON.parse(stdout)
     assert.deepEqual([faults.map(({ fired }) => fired), findings], [[1, 0, 1], []], said)
-    assert.ok(inconclusive.includes('not checked: deployment, since Windows has no SIGTERM'), said)
+    assert.deepEqual(inconclusive, ['deployment never fired: Windows has no SIGTERM'], said)
     const files = fs.readdirSync('.').filter((name) => name.startsWith('ticks-'))
     for (const name of files) assert.throws(() => process.kill(Number(name.slice(6)), 0))
     const gaps = files.flatMap((name) => {
