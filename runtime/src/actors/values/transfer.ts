@@ -1,5 +1,4 @@
 // `transfer()`: marks a value, so that the next message that holds it moves its buffers and ports.
-import type { TransferListItem } from 'node:worker_threads'
 import { invalid } from '../options.ts'
 
 /** Global, as a user's module may import another copy of this library than its thread has loaded. */
@@ -27,13 +26,7 @@ let marks: TransferMarks | undefined
  */
 export function transfer<Value extends object>(
   value: Value,
-  list: readonly (
-    | TransferListItem
-    | ArrayBufferView
-    | ReadableStream
-    | WritableStream
-    | TransformStream
-  )[] = [value as TransferListItem],
+  list: readonly object[] = [value],
 ): Value {
   if (!isObject(value) || !Array.isArray(list) || !list.every(isObject))
     throw invalid('transfer() takes an object, and optionally an array of its buffers and ports.')
