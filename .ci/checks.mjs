@@ -204,6 +204,7 @@ export const SUITES = [
   command('all', 'npm test -- --long --except mutants/', { isAlone: true, minutesMax: 180 }),
   command('all', 'npm test -- --long mutants/', { isAlone: true, minutesMax: 180 }),
 
+  compatibility('ci', 'console', 'chromium java', { minutesMax: 40 }),
   compatibility('ci', 'directories', 'java namespaces'),
   compatibility('ci', 'package', 'kcat', { changesCheckout: true }),
   compatibility('ci', 'platforms', 'debian namespaces python wine'),
@@ -228,7 +229,6 @@ export const SUITES = [
   compatibility('ci', 'actors'),
   compatibility('ci', 'share-groups', 'go java python'),
   compatibility('ci', 'authentication', 'java openssl'),
-  compatibility('ci', 'console', 'chromium java'),
   compatibility('ci', 'listeners', 'go java kcat namespaces openssl'),
   command('ci', 'npm run check', { isOneCheck: true }),
   compatibility('ci', 'kafka-python', 'python'),

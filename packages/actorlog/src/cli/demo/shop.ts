@@ -9,6 +9,8 @@ const TICK_MS = 100
 /** Two thirds of the rate of the orders. */
 const SLOW_MS_PER_RECORD = 7.5
 const RETRY_MS = 1_000
+const REPORT_MS = 5_000
+const REPORT_PAUSE_MS = 10_000
 const items = ['coffee', 'tea', 'cocoa', 'mug', 'grinder', 'kettle', 'filter']
 
 /** As in `--topic`. */
@@ -26,6 +28,7 @@ export async function runShop(
     shop: takeOrders,
     billing: bill,
     analytics: analyze,
+    reports: report,
     office: (client: Client) => runOffice(client, schemaRegistryUrl, signal),
   }
   await Promise.all(
@@ -93,4 +96,13 @@ async function analyze(client: Client, signal: AbortSignal): Promise<void> {
     signal,
   })
   for await (const _ of consumer) await setTimeout(SLOW_MS_PER_RECORD, undefined, { signal })
+}
+
+/** A job that joins its group and leaves it again, so that the timeline has rebalances before anything is broken. */
+async function report(client: Client, signal: AbortSignal): Promise<void> {
+  const consumer = client.consumer({ topics: 'payments', group: 'reports', signal })
+  const endsAt = performance.now() + REPORT_MS
+  for await (const _ of consumer.batches()) if (performance.now() > endsAt) break
+  await consumer.close()
+  await setTimeout(REPORT_PAUSE_MS, undefined, { signal })
 }
