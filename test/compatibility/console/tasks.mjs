@@ -262,11 +262,14 @@ await check(
       'Local time': local(BEGIN),
     })
     await page.getByRole('button', { expanded: false }).click()
-    const address = page.url()
+    const address = await page.evaluate(() => location.href)
+    assert.match(address, /[?&]record=/)
     assert.ok(!address.includes(token))
     const other = await browser.newPage({ timezoneId: 'Asia/Kolkata' })
     await other.goto(address)
     await other.getByText("This page needs the cluster's token").waitFor()
+    // The page notes the address in an effect, which follows that text.
+    await other.waitForFunction(() => localStorage.getItem('wanted') !== null)
     await other.goto(server.consoleUrl)
     await other.getByRole('heading', { name: 'Partition 1, offset 19' }).waitFor()
     await other.locator('pre', { hasText: markup }).waitFor()
