@@ -1,0 +1,76 @@
+// The judge's own account of a run: a list in shared memory, to which every thread adds what it does and sees. It needs
+// no message, so it survives the death of a thread, and owes nothing to the code that is judged.
+import { threadId } from 'node:worker_threads'
+
+/** What happened. `id` is that of a message, and `actor` names one actor, member or child. */
+export type Fact =
+  | { readonly type: 'started'; readonly actor: string; readonly worker: number }
+  | { readonly type: 'sent' | 'aborted' | 'portClosed' | 'wrongValue'; readonly id: number }
+  | { readonly type: 'began'; readonly id: number; readonly actor: string; readonly worker: number }
+  | { readonly type: 'ended'; readonly id: number; readonly how: 'returned' | 'threw' | 'obeyed' }
+  /** The event loop of the handler's thread has run since the handler ended. */
+  | { readonly type: 'turnEnded'; readonly id: number }
+  /** The promise of an ask or a tell has settled, or the call has thrown. `code` is 'ok', 'aborted' or an error's. */
+  | {
+      readonly type: 'settled'
+      readonly id: number
+      readonly code: string
+      readonly outcome?: string
+    }
+  /** The thread that notes it ends, or the main thread ends a worker, or the scheduler ends a thread. */
+  | { readonly type: 'death'; readonly worker?: number; readonly ofThread?: number }
+  | { readonly type: 'stopping'; readonly target: number; readonly isForced: boolean }
+  | { readonly type: 'phase'; readonly phase: Phase }
+  | { readonly type: 'event'; readonly event: ReportedEvent }
+
+/** After 'idle' and 'warm', the main thread starts, uses and stops some pools. */
+export type Phase = 'spawned' | 'idle' | 'warm' | 'closing' | 'closed'
+
+/** The fields of the system's events that the rules read. */
+export interface ReportedEvent {
+  readonly type: string
+  readonly id?: string
+  readonly message?: string
+  readonly handler?: string
+  readonly reason?: string
+  readonly outcome?: string
+  readonly isAsk?: boolean
+  readonly worker?: number
+  readonly unfinished?: number
+  readonly dropped?: number
+}
+
+/** A fact with its thread, its time in milliseconds, and its place in the account. */
+export type Entry = Fact & { readonly thread: number; readonly at: number; readonly index: number }
+
+const ENTRY_BYTES = 256
+const ENTRIES_MAX = 2048
+
+export function createAccount(): SharedArrayBuffer {
+  return new SharedArrayBuffer(ENTRY_BYTES * (ENTRIES_MAX + 1))
+}
+
+export function note(
+  account: SharedArrayBuffer,
+  fact: Fact,
+  at: number = Number(process.hrtime.bigint()) / 1e6,
+): void {
+  const words = new Int32Array(account)
+  const index = Atomics.add(words, 0, 1)
+  const text = JSON.stringify({ ...fact, thread: threadId, at, index })
+  if (index >= ENTRIES_MAX || text.length > ENTRY_BYTES - 4) throw new Error(`No room for ${text}`)
+  const start = (index + 1) * ENTRY_BYTES
+  // The length comes last, so an entry whose thread died in the middle of it does not count.
+  Atomics.store(words, start / 4, Buffer.from(account).write(text, start + 4, 'latin1'))
+}
+
+export function entriesOf(account: SharedArrayBuffer, from = 0): Entry[] {
+  const bytes = Buffer.from(account)
+  const entries: Entry[] = []
+  for (let index = from; index < Math.min(ENTRIES_MAX, bytes.readInt32LE(0)); index++) {
+    const start = (index + 1) * ENTRY_BYTES
+    const end = start + 4 + bytes.readInt32LE(start)
+    if (end > start + 4) entries.push(JSON.parse(bytes.toString('latin1', start + 4, end)))
+  }
+  return entries
+}
