@@ -1,5 +1,6 @@
 // Registers one listener per signal, however many calls share it: Node warns of a leak at the eleventh listener, and a
 // server may pass one signal to all its calls.
+import { noteMayHaveRun } from '@actorlog/ports'
 
 interface Shared {
   readonly all: Set<() => void>
@@ -23,6 +24,8 @@ export function onAbort(signal: AbortSignal | undefined, aborted: () => void): (
 function listen(signal: AbortSignal): Shared {
   const all = new Set<() => void>()
   const hear = (): void => {
+    // These calls are under way, and reject with the same object as the jobs of a pool that share the signal.
+    noteMayHaveRun(signal.reason)
     for (const aborted of [...all]) aborted()
   }
   const shared = { all, hear }

@@ -1,3 +1,4 @@
+export { addOutcome, noteMayHaveRun } from './abort-outcome.ts'
 export { exponentialBackoffMs } from './backoff.ts'
 export type { Clock, Millis } from './clock.ts'
 export { type Duration, parseDuration } from './duration.ts'

@@ -8,7 +8,6 @@ import {
   type SystemOptions as ActorSystemOptions,
   checkInteger,
   checkKeys,
-  closeTimeoutOf,
   invalid,
   messageOf,
   SYSTEM_OPTIONS,
@@ -35,7 +34,6 @@ const DRAIN_MS = 2000
 const REPLIES_MS = 500
 /** The end of its time is kept for those, and for leaving the groups: a fifth, and at most this. */
 const LEAVE_MS_MAX = 1000
-const CLOSE_TIMEOUT_MS = 5000
 
 /** Options of `System.start`. */
 export interface SystemOptions extends ActorSystemOptions {
@@ -57,7 +55,6 @@ export class System extends ActorSystem {
   /** By member, for a system with a state directory that has not warned of the limit on open files. */
   #partitionsOnDisk: Map<string, number> | undefined
   #caller: Caller | undefined
-  #closeTimeoutMs = CLOSE_TIMEOUT_MS
   readonly #readers = new WeakMap<object, StateReader>()
 
   /**
@@ -217,7 +214,8 @@ export class System extends ActorSystem {
   /**
    * Lets the actors finish the messages they have, and entities and processors their running handlers, and ends the
    * threads. What is unfinished after `timeout` is dropped. The default is 5 s, or a second more than the
-   * longest `stopTimeout` of what the system runs. Idempotent.
+   * longest `stopTimeout` of what the system runs. A second call waits for the first; if it has a `timeout`, it
+   * shortens the wait to that.
    */
   override async close(
     options: {
@@ -225,16 +223,15 @@ export class System extends ActorSystem {
       readonly timeout?: Duration
     } = {},
   ): Promise<void> {
-    const wanted = [...this.#members.values()].map(({ stopTimeoutMs }) => stopTimeoutMs)
-    const timeout =
-      options.timeout ??
-      Math.max(CLOSE_TIMEOUT_MS, this.breakpointMs, Math.max(...wanted) + LEAVE_MS_MAX)
-    this.#closeTimeoutMs = closeTimeoutOf(timeout)
-    await super.close({ timeout })
+    await super.close(options)
   }
 
-  protected override async quiesce(): Promise<void> {
-    const timeoutMs = this.#closeTimeoutMs
+  protected override get defaultCloseTimeoutMs(): number {
+    const wanted = [...this.#members.values()].map(({ stopTimeoutMs }) => stopTimeoutMs)
+    return Math.max(super.defaultCloseTimeoutMs, Math.max(...wanted) + LEAVE_MS_MAX)
+  }
+
+  protected override async quiesce(timeoutMs: number): Promise<void> {
     if (this.#members.size === 0) return this.#caller?.drain(DRAIN_MS)
     const { clock } = onDemand.doorsOfThread(this.thread)
     const leaveMs = Math.min(timeoutMs / 5, LEAVE_MS_MAX)

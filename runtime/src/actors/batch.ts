@@ -1,38 +1,59 @@
-// The bytes of a batch of frames. Frames hold only plain data and packed values, and repeat the same few strings, so a
-// batch is a list of numbers with a table of strings. A parcel travels beside the batch, which only marks its place.
+// The bytes of a batch of frames. Frames hold only plain data and packed values, so a batch is a list of numbers with a
+// list of strings. The names of actors, messages and fields recur, so both ends number them once for all batches. A
+// parcel travels beside the batch, which has its id.
 //
 //   f64 count of numbers, f64 length of the strings │ the numbers │ the strings, as JSON │ the byte arrays
+import { copyBytes } from 'sharedarraybuffer-ringbuffer'
 import type { Frame } from './frames.ts'
 import type { Parcel } from './values/format.ts'
 import { isParcel } from './values/packed.ts'
 
-// A value begins with its tag in the low three bits; the rest is an integer, an index or a length.
+// A value begins with its tag in the low four bits; the rest is an integer, an index or a length.
+const TAGS = 16
 const CONSTANT = 0
 const INTEGER = 1
 const FLOAT = 2
+/** The next of the batch's strings. */
 const STRING = 3
 const BIGINT = 4
 const ARRAY = 5
 const OBJECT = 6
 const BYTES = 7
+const PARCEL = 8
+const NAME = 9
+/** The next of the batch's strings, which is the name with this number from now on. */
+const NEW_NAME = 10
 const CONSTANTS: readonly unknown[] = [undefined, null, false, true]
-/** Follows the constants. */
-const PARCEL = CONSTANTS.length
-const INTEGER_MAX = 2 ** 27
+const INTEGER_MAX = 2 ** 26
 const HEADER_NUMBERS = 2
-const NONE: readonly string[] = []
+const NAMES_MAX = 4096
+const NAME_CHARACTERS_MAX = 256
+const NONE: readonly never[] = []
+const NO_BYTES = Buffer.alloc(0)
 
-/** Collects frames; used for one batch after another. */
+/** Memory that holds batches at multiples of 8 bytes. */
+export interface BatchMemory {
+  readonly bytes: Buffer
+  readonly doubles: Float64Array
+}
+
+/** Collects the frames for one peer, one batch after another. */
 export class BatchWriter {
-  #numbers = new Float64Array(4096)
+  /** Sends a parcel ahead, and returns its id. */
+  readonly #sendParcel: (parcel: Parcel) => number
+  readonly #names = new Map<string, number>()
+  #numbers = new Float64Array(64)
   #count = HEADER_NUMBERS
   #strings: string[] = []
-  #indexes = new Map<string, number>()
   #characters = 0
   #arrays: Uint8Array[] = []
   #arrayBytes = 0
-  /** The parcels of the frames so far, for the caller to take. */
-  readonly parcels: Parcel[] = []
+  #text = ''
+  #textBytes = 0
+
+  constructor(sendParcel: (parcel: Parcel) => number) {
+    this.#sendParcel = sendParcel
+  }
 
   /** About the size of the batch so far; 0 if it is empty. */
   get sizeBytes(): number {
@@ -40,73 +61,94 @@ export class BatchWriter {
   }
 
   add(frame: Frame): void {
-    this.#write(frame)
+    const last = frame.length - 1
+    this.#push(frame.length * TAGS + ARRAY)
+    for (let at = 0; at <= last; at++) {
+      const item = frame[at]
+      // The last item of a long frame is a user's value.
+      if (typeof item === 'string' && (at < last || last < 3)) this.#writeName(item)
+      else this.#write(item)
+    }
   }
 
-  /** Ends the batch. */
-  take(): Uint8Array {
-    const text = this.#strings.length === 0 ? '' : JSON.stringify(this.#strings)
-    const textBytes = text === '' ? 0 : Buffer.byteLength(text)
-    let at = this.#count * 8
-    this.#numbers[0] = this.#count
-    this.#numbers[1] = textBytes
-    const batch = Buffer.allocUnsafe(at + textBytes + this.#arrayBytes)
-    batch.set(new Uint8Array(this.#numbers.buffer, 0, at))
-    if (text !== '') {
-      at += batch.write(text, at)
+  /** Ends the batch, and returns the bytes that `moveTo` needs. */
+  seal(): number {
+    this.#text = this.#strings.length === 0 ? '' : JSON.stringify(this.#strings)
+    this.#textBytes = this.#text === '' ? 0 : Buffer.byteLength(this.#text)
+    return this.#count * 8 + this.#textBytes + this.#arrayBytes
+  }
+
+  /** Writes the sealed batch, and begins the next. */
+  moveTo({ bytes, doubles }: BatchMemory, offset: number): void {
+    const numbers = this.#numbers
+    const count = this.#count
+    numbers[0] = count
+    numbers[1] = this.#textBytes
+    for (let from = 0, to = offset / 8; from < count; ) doubles[to++] = numbers[from++] as number
+    let at = offset + count * 8
+    if (this.#textBytes > 0) {
+      at += bytes.write(this.#text, at, this.#textBytes)
       this.#strings = []
-      this.#indexes = new Map()
+      this.#characters = 0
     }
-    for (const array of this.#arrays) {
-      batch.set(array, at)
-      at += array.length
+    if (this.#arrays.length > 0) {
+      for (const array of this.#arrays) {
+        copyBytes(array, bytes, at)
+        at += array.length
+      }
+      this.#arrays = []
+      this.#arrayBytes = 0
     }
     this.#count = HEADER_NUMBERS
-    this.#characters = 0
-    this.#arrays = []
-    this.#arrayBytes = 0
-    return batch
   }
 
   #write(value: unknown): void {
     if (typeof value === 'number') {
       if (value >>> 0 === value && value < INTEGER_MAX && !Object.is(value, -0))
-        return this.#push(value * 8 + INTEGER)
+        return this.#push(value * TAGS + INTEGER)
       this.#push(FLOAT)
       this.#push(value)
     } else if (typeof value === 'string') {
-      this.#push(this.#indexOf(value) * 8 + STRING)
+      this.#pushString(STRING, value)
     } else if (typeof value === 'bigint') {
-      this.#push(this.#indexOf(value.toString()) * 8 + BIGINT)
+      this.#pushString(BIGINT, value.toString())
     } else if (typeof value !== 'object' || value === null) {
-      this.#push(CONSTANTS.indexOf(value) * 8 + CONSTANT)
+      this.#push(CONSTANTS.indexOf(value) * TAGS + CONSTANT)
     } else if (Array.isArray(value)) {
-      this.#push(value.length * 8 + ARRAY)
+      this.#push(value.length * TAGS + ARRAY)
       for (const item of value) this.#write(item)
     } else if (ArrayBuffer.isView(value)) {
-      this.#push(BYTES)
-      this.#push(value.byteLength)
+      this.#push(value.byteLength * TAGS + BYTES)
       this.#arrays.push(value as Uint8Array)
       this.#arrayBytes += value.byteLength
     } else if (isParcel(value)) {
-      this.#push(PARCEL * 8 + CONSTANT)
-      this.parcels.push(value)
+      this.#push(PARCEL)
+      this.#push(this.#sendParcel(value))
     } else {
       const keys = Object.keys(value)
-      this.#push(keys.length * 8 + OBJECT)
+      this.#push(keys.length * TAGS + OBJECT)
       for (const key of keys) {
-        this.#push(this.#indexOf(key))
+        this.#writeName(key)
         this.#write((value as Record<string, unknown>)[key])
       }
     }
   }
 
-  #indexOf(text: string): number {
-    const known = this.#indexes.get(text)
-    if (known !== undefined) return known
-    this.#indexes.set(text, this.#strings.length)
+  #writeName(name: string): void {
+    const names = this.#names
+    const known = names.get(name)
+    if (known !== undefined) return this.#push(known * TAGS + NAME)
+    if (name.length > NAME_CHARACTERS_MAX) return this.#pushString(STRING, name)
+    // The reader overwrites its names as their numbers are given out again.
+    if (names.size === NAMES_MAX) names.clear()
+    this.#pushString(names.size * TAGS + NEW_NAME, name)
+    names.set(name, names.size)
+  }
+
+  #pushString(head: number, text: string): void {
+    this.#push(head)
+    this.#strings.push(text)
     this.#characters += text.length
-    return this.#strings.push(text) - 1
   }
 
   #push(number: number): void {
@@ -119,57 +161,69 @@ export class BatchWriter {
   }
 }
 
-/** Has the parcels of a batch, in their order. */
-export interface ParcelSource {
-  nextParcel(): Parcel
-}
-
-/** Reads the frames of one batch. Their byte arrays are views of it. */
+/** Reads the batches of one `BatchWriter`, all of them and in their order. */
 export class BatchReader {
-  readonly #batch: Buffer
-  readonly #numbers: Float64Array
-  readonly #strings: readonly string[]
-  readonly #parcels: ParcelSource
-  #at = HEADER_NUMBERS
-  #arrayAt: number
+  readonly #takeParcel: (id: number) => Parcel
+  readonly #onFrame: (frame: Frame) => void
+  readonly #names: string[] = []
+  #numbers: Float64Array = new Float64Array(0)
+  #at = 0
+  #strings: readonly string[] = NONE
+  #stringAt = 0
+  #arrays: Buffer = NO_BYTES
+  #arrayAt = 0
 
-  constructor(bytes: Uint8Array, parcels: ParcelSource) {
-    this.#parcels = parcels
-    const { buffer, byteOffset, length } =
-      bytes.byteOffset % 8 === 0 ? bytes : new Uint8Array(bytes)
-    this.#batch = Buffer.from(buffer, byteOffset, length)
-    const header = new Float64Array(buffer, byteOffset, HEADER_NUMBERS)
-    this.#numbers = new Float64Array(buffer, byteOffset, header[0])
-    this.#arrayAt = this.#numbers.byteLength + (header[1] as number)
-    this.#strings =
-      header[1] === 0
-        ? NONE
-        : JSON.parse(this.#batch.toString('utf8', this.#numbers.byteLength, this.#arrayAt))
+  constructor(takeParcel: (id: number) => Parcel, onFrame: (frame: Frame) => void) {
+    this.#takeParcel = takeParcel
+    this.#onFrame = onFrame
   }
 
-  /** The next frame; undefined after the last. */
-  next(): Frame | undefined {
-    return this.#at < this.#numbers.length ? (this.#read() as Frame) : undefined
+  /** The frames do not refer to `memory`. */
+  read({ bytes, doubles }: BatchMemory, offset: number, sizeBytes: number): void {
+    const first = offset / 8
+    const last = first + (doubles[first] as number)
+    const textEnd = last * 8 + (doubles[first + 1] as number)
+    const end = offset + sizeBytes
+    this.#numbers = doubles
+    this.#at = first + HEADER_NUMBERS
+    this.#strings =
+      textEnd > last * 8 ? JSON.parse(bytes.toString('utf8', last * 8, textEnd)) : NONE
+    this.#stringAt = 0
+    this.#arrays = end > textEnd ? Buffer.allocUnsafe(end - textEnd) : NO_BYTES
+    if (end > textEnd) copyBytes(bytes.subarray(textEnd, end), this.#arrays, 0)
+    this.#arrayAt = 0
+    while (this.#at < last) this.#onFrame(this.#read() as Frame)
   }
 
   #number(): number {
     return this.#numbers[this.#at++] as number
   }
 
+  #string(): string {
+    return this.#strings[this.#stringAt++] as string
+  }
+
   #read(): unknown {
     const head = this.#number()
-    const rest = head >>> 3
-    switch (head & 7) {
+    const rest = head >>> 4
+    switch (head & (TAGS - 1)) {
       case CONSTANT:
-        return rest === PARCEL ? this.#parcels.nextParcel() : CONSTANTS[rest]
+        return CONSTANTS[rest]
       case INTEGER:
         return rest
       case FLOAT:
         return this.#number()
       case STRING:
-        return this.#strings[rest]
+        return this.#string()
       case BIGINT:
-        return BigInt(this.#strings[rest] as string)
+        return BigInt(this.#string())
+      case NAME:
+        return this.#names[rest]
+      case NEW_NAME:
+        this.#names[rest] = this.#string()
+        return this.#names[rest]
+      case PARCEL:
+        return this.#takeParcel(this.#number())
       case ARRAY: {
         const items = new Array<unknown>(rest)
         for (let i = 0; i < rest; i++) items[i] = this.#read()
@@ -177,15 +231,12 @@ export class BatchReader {
       }
       case OBJECT: {
         const fields: Record<string, unknown> = {}
-        for (let i = 0; i < rest; i++)
-          fields[this.#strings[this.#number() | 0] as string] = this.#read()
+        for (let i = 0; i < rest; i++) fields[this.#read() as string] = this.#read()
         return fields
       }
-      default: {
-        const start = this.#arrayAt
-        this.#arrayAt += this.#number()
-        return this.#batch.subarray(start, this.#arrayAt)
-      }
+      default:
+        this.#arrayAt += rest
+        return this.#arrays.subarray(this.#arrayAt - rest, this.#arrayAt)
     }
   }
 }

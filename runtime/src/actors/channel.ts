@@ -1,13 +1,14 @@
 // What sending to one actor and sending to a pool have in common: the checks, the asks, and the tells that a durable
 // handler holds back.
+import { addOutcome } from '@actorlog/ports'
 import { ActorError } from '../errors.ts'
-import { addOutcome } from './abort-outcome.ts'
 import type { Channels } from './channels.ts'
+import { type Loss, recordDropped } from './dropped-messages.ts'
 import type { OpenAsk } from './open-asks.ts'
 import { Outbox } from './outbox.ts'
 import { type Address, type AskLimits, keyOf, labelOf, type Outlet } from './ref.ts'
 import { UnhandledBytes } from './unhandled-bytes.ts'
-import { discard, type Packed, packArguments } from './values/packed.ts'
+import { discard, type Packed } from './values/packed.ts'
 
 /** The most messages that may wait on one thread for space in mailboxes. */
 export const WAITING_MAX = 1_000_000
@@ -16,7 +17,7 @@ export const WAITING_MAX = 1_000_000
 export const ACCEPTED: Promise<void> = Promise.resolve()
 
 /** The messages of one thread to one address. `Args` are arguments that are ready to be sent. */
-export abstract class Channel<Args = unknown> implements Outlet {
+export abstract class Channel<Args extends Packed = Packed> implements Outlet {
   protected readonly address: Address
   protected readonly label: string
   protected readonly key: string
@@ -34,10 +35,14 @@ export abstract class Channel<Args = unknown> implements Outlet {
   /** Whether a further message would exceed the capacity. */
   protected abstract get isFull(): boolean
 
+  /** The result may still refer to the sender's memory, and is valid only until the next value is written. */
   protected abstract prepare(given: unknown[]): Args
 
+  /** Prepared arguments that stay valid. */
+  protected abstract keep(args: Args): Args
+
   /** Resolves when a tell is within the capacity. */
-  protected abstract send(message: string, args: Args | Packed, ask?: OpenAsk): Promise<void>
+  protected abstract send(message: string, args: Args, ask?: OpenAsk): Promise<void>
 
   protected abstract sendStop(): void
 
@@ -68,9 +73,11 @@ export abstract class Channel<Args = unknown> implements Outlet {
         this.#checkBound()
       }
       const args = this.prepare(given)
-      const timeoutMs = limits.timeoutMs ?? owner.askTimeoutMs
+      const setMs = limits.timeoutMs ?? (owner.isAskTimeoutSet ? owner.askTimeoutMs : undefined)
+      // The default must not end a job that its pool allows to run, nor one that waits behind such a job.
+      const timeoutMs = setMs ?? owner.askTimeoutMs + (this.address.jobTimeoutMs ?? 0)
       const ask = owner.asks.open(this.label, message, timeoutMs, resolve, reject)
-      ask.isTimeoutSet = limits.timeoutMs !== undefined || owner.isAskTimeoutSet
+      if (setMs === undefined) owner.asks.markAsDefault(ask)
       if (limits.signal !== undefined) owner.asks.listen(ask, limits.signal)
       void this.send(message, args, ask)
     })
@@ -83,22 +90,26 @@ export abstract class Channel<Args = unknown> implements Outlet {
     else outbox.hold({ send: () => this.#current().sendStop(), drop: () => {} })
   }
 
+  /** `ask` is 0 for a tell. */
+  protected recordDropped(message: string, ask: number, loss: Loss): void {
+    recordDropped(this.all.owner, this.address, message, ask, loss)
+  }
+
   #hold(outbox: Outbox, message: string, given: unknown[]): Promise<void> {
-    const { owner } = this.all
     this.#checkBound(outbox.count)
-    const args = packArguments(given, owner.refs)
+    const args = this.keep(this.prepare(given))
     outbox.hold({
       send: () => this.#current().#sendHeld(message, args),
       drop: (reason) => {
         discard(args)
-        owner.rejected(this.address, message, reason)
+        this.recordDropped(message, 0, { reason, outcome: 'not-written' })
       },
     })
     // The commit follows the handler, so a handler that awaits its tell cannot wait for more.
     return ACCEPTED
   }
 
-  #sendHeld(message: string, args: Packed): void {
+  #sendHeld(message: string, args: Args): void {
     if (!this.isFull || this.address.overflow === 'block') return void this.send(message, args)
     discard(args)
     void this.#refuseTell(message)
@@ -110,7 +121,7 @@ export abstract class Channel<Args = unknown> implements Outlet {
   }
 
   #refuseTell(message: string): Promise<void> {
-    this.all.owner.rejected(this.address, message, 'full')
+    this.recordDropped(message, 0, { reason: 'full', outcome: 'not-written' })
     const refusal = Promise.reject(this.#fullError())
     // Most tells are not awaited; for those the dead letter is the report.
     refusal.catch(() => {})

@@ -1,31 +1,27 @@
 // The channels of one thread, one for each address that it sends to, and what they share.
 import type { Clock, Millis } from '@actorlog/ports'
 import type { Channel } from './channel.ts'
+import type { DropRecipients, Loss } from './dropped-messages.ts'
 import { MESSAGE, STOP } from './frames.ts'
 import { MailboxChannel } from './mailbox-channel.ts'
-import type { OpenAsks } from './open-asks.ts'
-import type { DropReason } from './outbox.ts'
 import type { Peers } from './peers.ts'
-import { queueOfWindow, slotOfWindow } from './pools/job-queue.ts'
+import { FreeQueues, queueOfWindow, slotOfWindow } from './pools/job-queue.ts'
 import { JobValues } from './pools/job-values.ts'
 import { PoolChannel } from './pools/pool-channel.ts'
 import { type Address, keyOf, type Outlet, type RefTable, type Target } from './ref.ts'
+import type { ThreadTable } from './thread-table.ts'
 import type { Packed } from './values/packed.ts'
 
-/** Why a tell did not leave its sender's thread. */
-export type RejectReason = 'full' | 'stopped' | DropReason
-
 /** What the channels of a thread use of it. */
-export interface ChannelOwner {
+export interface ChannelOwner extends DropRecipients {
   readonly peers: Peers
-  readonly asks: OpenAsks
   readonly refs: RefTable
   readonly clock: Clock
+  readonly table: ThreadTable
   readonly askTimeoutMs: Millis
   readonly isAskTimeoutSet: boolean
   /** Throws if the thread no longer sends. */
   checkOpen(): void
-  rejected(address: Address, message: string, reason: RejectReason): void
   notify(thread: number, name: string, ...args: unknown[]): void
   /** Settles an ask with its result. */
   answered(ask: number, value: Packed): void
@@ -41,16 +37,14 @@ export class Channels {
   readonly pools: Map<number, PoolChannel> = new Map()
   /** The channels with messages in flight; they outlive their refs, so that a new ref continues in order. */
   readonly active: Map<string, Channel> = new Map()
+  readonly freeQueues: FreeQueues = new FreeQueues()
   lastWindow = 0
   waiting = 0
   sent = 0
-  readonly #unfinished: Int32Array
   #jobValues: JobValues | undefined
 
-  /** `unfinished` is one shared word, in which the main thread sees this thread's count even if it is blocked. */
-  constructor(owner: ChannelOwner, unfinished: Int32Array) {
+  constructor(owner: ChannelOwner) {
     this.owner = owner
-    this.#unfinished = unfinished.fill(0)
   }
 
   get jobValues(): JobValues {
@@ -65,19 +59,22 @@ export class Channels {
     return new PoolChannel(address, this)
   }
 
-  countUnfinished(by: number): void {
-    this.#unfinished[0] = (this.#unfinished[0] as number) + by
-  }
-
   /** A stop takes no credit. */
   sendStop({ worker, key }: Target): void {
     this.sent++
     this.owner.peers.at(worker).send([MESSAGE, key, 0, 0, 0, STOP, undefined])
   }
 
-  credit(window: number, count: number): void {
-    if (window >= 0) this.windows.get(window)?.credit(count)
-    else this.pools.get(queueOfWindow(window))?.finished(slotOfWindow(window))
+  /** An ask of this window, or so many tells, have been handled. Window 0 is that of the calls of services. */
+  handled(window: number, tells: number): void {
+    if (window >= 0) this.windows.get(window)?.handled(tells)
+    else this.pools.get(queueOfWindow(window))?.handled(slotOfWindow(window))
+  }
+
+  /** The receiver has dropped a message. */
+  dropped(window: number, ask: number, message: string, loss: Loss): void {
+    if (window >= 0) this.windows.get(window)?.dropped(message, ask, loss)
+    else this.pools.get(queueOfWindow(window))?.dropped(slotOfWindow(window), loss)
   }
 
   /** A member has taken a job whose arguments are still here. */
@@ -86,9 +83,9 @@ export class Channels {
   }
 
   /** The messages at a dead thread are lost; those that wait here go to its next start, or to other members. */
-  threadDied(worker: number, reason: string | undefined): void {
+  threadDied(worker: number, reason: string): void {
     for (const channel of [...this.windows.values()])
-      if (channel.target.worker === worker) channel.credit()
+      if (channel.target.worker === worker) channel.threadDied(reason)
     for (const pool of [...this.pools.values()]) pool.threadDied(worker, reason)
   }
 

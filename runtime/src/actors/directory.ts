@@ -17,9 +17,13 @@ export class Directory {
 
   /** `count` threads, each time the one with the fewest actors; no thread twice before all have been used. */
   place(workers: readonly number[], count: number): number[] {
-    const load = (worker: number): number => this.#loads.get(worker) ?? 0
-    const sorted = workers.toSorted((a, b) => load(a) - load(b))
+    const sorted = workers.toSorted((a, b) => this.countOn(a) - this.countOn(b))
     return Array.from({ length: count }, (_, i) => sorted[i % sorted.length] as number)
+  }
+
+  /** How many actors and members of pools a thread has, without their children. */
+  countOn(worker: number): number {
+    return this.#loads.get(worker) ?? 0
   }
 
   add(address: Address): void {

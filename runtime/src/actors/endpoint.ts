@@ -2,8 +2,7 @@
 import type { Clock, Millis } from '@actorlog/ports'
 import { ActorError } from '../errors.ts'
 import { openSharedClock } from '../threads/shared-clock.ts'
-import { THREADS_MAX } from '../threads/topology.ts'
-import { type ChannelOwner, Channels, type RejectReason } from './channels.ts'
+import { type ChannelOwner, Channels } from './channels.ts'
 import type { ActorEvent } from './events.ts'
 import type { Service, Thread } from './extension.ts'
 import type { FatalCalls } from './fatal-calls.ts'
@@ -13,7 +12,9 @@ import {
   CALL,
   CLAIM,
   CREDIT,
+  DROPPED,
   FAILURE,
+  type FailedHandler,
   type Frame,
   MESSAGE,
   type MessageFrame,
@@ -24,13 +25,17 @@ import {
 } from './frames.ts'
 import { withDeadline } from './handler-deadline.ts'
 import { OpenAsks } from './open-asks.ts'
-import { type Peer, Peers } from './peers.ts'
+import { discardIn, type Peer, Peers } from './peers.ts'
 import { type Address, RefTable, type Target } from './ref.ts'
+import { ThreadTable } from './thread-table.ts'
 import { discard, type Packed, pack, unpack } from './values/packed.ts'
-import { packThrown, type Thrown, unpackThrown } from './values/thrown.ts'
+import { isError, packThrown, type Thrown, unpackThrown } from './values/thrown.ts'
 
 /** The number of the thread that started the system. */
 export const MAIN = 0
+
+/** The main thread's service that takes the events of all threads. */
+export const REPORT = 'report'
 
 /** What all threads of a system share. */
 export interface EndpointOptions {
@@ -39,16 +44,8 @@ export interface EndpointOptions {
   readonly isAskTimeoutSet: boolean
   readonly handlerTimeoutMs: Millis
   readonly data: unknown
-  /** From `createUnfinishedCounts`. */
-  readonly unfinished: Int32Array
-}
-
-/** Each thread's count has a cache line of its own. */
-const WORDS_PER_COUNT = 16
-
-/** Shared memory for each thread's count of the messages that it has sent, and that are not finished. */
-export function createUnfinishedCounts(): Int32Array {
-  return new Int32Array(new SharedArrayBuffer(THREADS_MAX * WORDS_PER_COUNT * 4))
+  /** The memory of the `ThreadTable`. */
+  readonly table: SharedArrayBuffer
 }
 
 /** The actors of a thread, as its endpoint sees them. */
@@ -69,7 +66,8 @@ export class Endpoint implements Thread, ChannelOwner {
   readonly handlerTimeoutMs: Millis
   readonly clock: Clock = openSharedClock()
   readonly peers: Peers
-  readonly asks: OpenAsks = new OpenAsks(this.clock)
+  readonly asks: OpenAsks = new OpenAsks(this.clock, () => this.receiveAll())
+  readonly table: ThreadTable
   readonly channels: Channels
   readonly refs: RefTable = new RefTable((address) => this.channels.outletOf(address))
   /** Undefined on a main thread that has workers. */
@@ -79,7 +77,6 @@ export class Endpoint implements Thread, ChannelOwner {
   readonly #watches = new Map<string, { worker: number; listeners: Set<() => void> }>()
   readonly #deathListeners: ((thread: number) => void)[] = []
   readonly #closers: (() => Promise<void>)[] = []
-  #deathReason: string | undefined
   isClosed = false
 
   constructor(index: number, options: EndpointOptions) {
@@ -87,13 +84,13 @@ export class Endpoint implements Thread, ChannelOwner {
     this.options = options
     this.data = options.data
     this.isAskTimeoutSet = options.isAskTimeoutSet
-    const count = index * WORDS_PER_COUNT
-    this.channels = new Channels(this, options.unfinished.subarray(count, count + 1))
+    this.table = new ThreadTable(options.table, index)
+    this.channels = new Channels(this)
     this.askTimeoutMs = options.askTimeoutMs
     this.handlerTimeoutMs = options.handlerTimeoutMs
     this.peers = new Peers(index, {
       received: (peer, frame) => this.#received(peer, frame),
-      died: (thread) => this.#died(thread),
+      died: (thread, reason) => this.#died(thread, reason),
     })
     this.serve('cannotStart', (_, queue: number, member: string, error: Thrown) =>
       this.channels.pools.get(queue)?.cannotStart(member, unpackThrown(error, this.refs)),
@@ -135,20 +132,18 @@ export class Endpoint implements Thread, ChannelOwner {
     return withDeadline(this, handler, result)
   }
 
+  /** The event leaves at once, so that it does not die with this thread. */
   report(event: ActorEvent): void {
     const error = 'error' in event ? packThrown(event.error, this.refs) : undefined
-    this.notify(MAIN, 'report', 'error' in event ? { ...event, error } : event)
+    this.notify(MAIN, REPORT, 'error' in event ? { ...event, error } : event)
+    this.peers.flush()
   }
 
-  rejected({ name, id }: Address, message: string, reason: RejectReason): void {
-    this.report({ type: 'deadLetter', name, id, message, reason })
-  }
-
-  /** A start of a thread has ended; `reason` becomes part of the errors of its asks. */
-  threadDown(thread: number, generation: number, reason: string): void {
-    this.#deathReason = reason
-    this.peers.down(thread, generation)
-    this.#deathReason = undefined
+  /** Takes every frame and every answer that has been written so far, without waiting for the event loop. */
+  receiveAll(): void {
+    this.peers.receiveAll()
+    // The news of an answer in a slot may be up to another member, which has not sent it yet.
+    if (!this.isClosed) for (const pool of [...this.channels.pools.values()]) pool.takeAnswers()
   }
 
   onThreadDied(listener: (thread: number) => void): void {
@@ -164,46 +159,38 @@ export class Endpoint implements Thread, ChannelOwner {
     await Promise.allSettled(this.#closers.splice(0).map((close) => close()))
   }
 
-  /** The messages of all threads that are queued or being handled. */
-  get unfinished(): number {
-    return this.options.unfinished.reduce((sum, count) => sum + count, 0)
-  }
-
-  /** Returns the count of a dead thread, and clears it. */
-  takeUnfinishedOf(thread: number): number {
-    return Atomics.exchange(this.options.unfinished, thread * WORDS_PER_COUNT, 0)
-  }
-
   /** The answer to an ask that has failed. */
-  failureOf(window: number, ask: number, error: unknown): Frame {
-    return [FAILURE, window, ask, pack(packThrown(error, this.refs), this.refs)]
+  failureOf(window: number, ask: number, error: unknown, failed?: FailedHandler): Frame {
+    return [FAILURE, window, ask, failed, pack(packThrown(error, this.refs), this.refs)]
   }
 
   checkOpen(): void {
     if (this.isClosed) throw closedError()
   }
 
-  /** Rejects the open asks and ends the watches. */
+  /** Rejects the open asks and ends the watches. Events are still received, until the peers are closed too. */
   close(): void {
     this.isClosed = true
-    this.peers.close()
     this.asks.close(closedError())
     this.channels.close()
     for (const key of [...this.#watches.keys()]) this.#terminated(key)
   }
 
   #received(from: Peer, frame: Frame): void {
+    if (this.isClosed && !(frame[0] === CALL && frame[2] === REPORT)) return discardIn(frame)
     switch (frame[0]) {
       case MESSAGE:
         return this.receiver?.deliver(from, frame)
       case REPLY:
-        this.channels.credit(frame[1], 1)
-        return this.answered(frame[2], frame[3])
+        this.answered(frame[2], frame[3])
+        return this.channels.handled(frame[1], 0)
       case FAILURE:
-        this.channels.credit(frame[1], 1)
-        return this.#failed(frame[2], frame[3])
+        this.#failed(frame[2], frame[3], frame[4])
+        return this.channels.handled(frame[1], 0)
       case CREDIT:
-        return this.channels.credit(frame[1], frame[2])
+        return this.channels.handled(frame[1], frame[2])
+      case DROPPED:
+        return this.channels.dropped(frame[1], frame[2], frame[3], frame[4])
       case CALL:
         return void this.#called(from, frame[1], frame[2], frame[3])
       case WATCH:
@@ -211,8 +198,7 @@ export class Endpoint implements Thread, ChannelOwner {
       case TERMINATED:
         return this.#terminated(frame[1])
       case ABORT:
-        this.receiver?.abort(from, frame[1], frame[2])
-        return from.forgetAbort(frame[2])
+        return this.receiver?.abort(from, frame[1], frame[2])
       case WAKE:
         return this.receiver?.wake(frame[1])
       case ANSWERED:
@@ -232,14 +218,20 @@ export class Endpoint implements Thread, ChannelOwner {
     }
   }
 
-  #failed(number: number, thrown: Packed): void {
-    const ask = this.asks.take(number)
+  #failed(number: number, failed: FailedHandler | undefined, thrown: Packed): void {
+    let error: unknown
     try {
-      ask?.reject(unpackThrown(unpack(thrown, this.refs) as Thrown, this.refs))
-    } catch (error) {
+      error = unpackThrown(unpack(thrown, this.refs) as Thrown, this.refs)
+    } catch (unreadable) {
       // What a worker could write may be too deep for the smaller stack of the main thread.
-      ask?.reject(error)
+      error = unreadable
     }
+    const ask = this.asks.take(number)
+    if (ask !== undefined) return ask.reject(error)
+    if (failed === undefined) return
+    // The ask was given up while its error was on the way, so no asker has got the error after all.
+    const cause = isError(error) && 'cause' in error ? error.cause : error
+    this.report({ type: 'actorFailed', ...failed, error: cause, isAsk: false })
   }
 
   async #called(from: Peer, ask: number, name: string, args: Packed): Promise<void> {
@@ -270,9 +262,9 @@ export class Endpoint implements Thread, ChannelOwner {
     for (const listener of watch?.listeners ?? []) listener()
   }
 
-  #died(thread: number): void {
-    this.asks.threadDied(thread, this.#deathReason)
-    this.channels.threadDied(thread, this.#deathReason)
+  #died(thread: number, reason: string): void {
+    this.asks.threadDied(thread, reason)
+    this.channels.threadDied(thread, reason)
     // The thread's next start knows which of its actors have come back.
     for (const [key, { worker }] of this.#watches)
       if (worker === thread) this.peers.at(thread).send([WATCH, key])

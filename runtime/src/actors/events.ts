@@ -1,7 +1,5 @@
-// What a system reports to its listeners, and the warning that stands in for a listener.
-import { describeError } from '../errors.ts'
+// What a system reports to its listeners.
 import type { DropReason } from './outbox.ts'
-import { labelOf } from './ref.ts'
 
 /** Something that went wrong, or was repaired. `name` and `id` are those of the actor. */
 export type ActorEvent =
@@ -19,10 +17,13 @@ export type ActorEvent =
       readonly error: unknown
       /** Whether an asker got the error too. */
       readonly isAsk: boolean
+      /** How many states in memory the failure has cost: the actor's own, and those of its children. Absent for none. */
+      readonly lostStates?: number
     }
   /**
-   * A tell was not handled: its actor had stopped, its mailbox was full and rejects, or the durable handler that sent
-   * it did not commit, or is not known to have. With 'failed', an entity's handler has thrown `error` in each attempt.
+   * A tell was not finished: its actor had stopped, its mailbox was full and rejects, its arguments could not cross, its
+   * actor's thread has died, or the durable handler that sent it did not commit, or is not known to have. With 'failed',
+   * an entity's handler has thrown `error` in each attempt.
    */
   | {
       /** What happened. */
@@ -34,8 +35,10 @@ export type ActorEvent =
       /** The name of the message that was not handled. */
       readonly message: string
       /** Why it happened. */
-      readonly reason: 'stopped' | 'full' | 'failed' | DropReason
-      /** What the handler threw. */
+      readonly reason: 'stopped' | 'full' | 'failed' | 'not-encodable' | 'worker-died' | DropReason
+      /** Present if the handler may have run, in part or whole, before its thread died or its stop timed out. */
+      readonly outcome?: 'unknown'
+      /** What the handler threw, or why the arguments could not cross. */
       readonly error?: unknown
     }
   /** A run of a workflow has failed and no caller has got that from `result()`, or it has made a likely mistake. */
@@ -56,6 +59,8 @@ export type ActorEvent =
       readonly worker: number
       /** Why it happened. */
       readonly reason: string
+      /** How many actors and members of pools the system had spawned there. Their states in memory are lost. */
+      readonly actors: number
       /** How many messages that its actors had sent were unfinished. They may be lost. */
       readonly unfinished: number
     }
@@ -75,28 +80,3 @@ export type ActorEvent =
       /** How many messages were still queued or being handled. */
       readonly dropped: number
     }
-
-/** The warning for an event that nobody would notice otherwise; undefined for the others. */
-export function warningOf(event: ActorEvent): string | undefined {
-  if (event.type === 'actorFailed' && !event.isAsk)
-    return `${labelOf(event)} failed in '${event.handler}': ${describeError(event.error)}`
-  if (event.type === 'deadLetter' && event.reason === 'commit-unknown')
-    return `'${event.message}' was not sent to ${labelOf(event)}, though its sender's changes may have been committed.`
-  if (event.type === 'deadLetter' && event.reason === 'failed')
-    return `'${event.message}' to ${labelOf(event)} is a dead letter: ${describeError(event.error)}`
-  if (event.type === 'workflowFailed' || event.type === 'workflowWarning')
-    return event.error instanceof Error ? event.error.message : describeError(event.error)
-  if (event.type === 'workerDied') {
-    const lost =
-      event.unfinished > 0 ? `\nIt had sent ${counted(event.unfinished)}, which may be lost.` : ''
-    return `Worker ${event.worker} died and restarts: ${event.reason}${lost}`
-  }
-  if (event.type !== 'closeTimedOut') return undefined
-  if (event.dropped === 0)
-    return `Actors had not stopped ${event.timeoutMs} ms after close(). No message was dropped.`
-  return `Actors were still busy ${event.timeoutMs} ms after close(), which has dropped ${counted(event.dropped)}. close({ timeout: Infinity }) waits for all messages.`
-}
-
-function counted(messages: number): string {
-  return `${messages} unfinished ${messages === 1 ? 'message' : 'messages'}`
-}

@@ -1,4 +1,6 @@
-// What the threads of a system say to each other. Frames are arrays, because a serializer writes no keys for them.
+// What the threads of a system say to each other. Frames are arrays, because a serializer writes no keys for them. A
+// frame's packed value, if it has one, is its last item.
+import type { Loss } from './dropped-messages.ts'
 import type { Packed } from './values/packed.ts'
 
 export const MESSAGE = 0
@@ -12,13 +14,14 @@ export const ABORT = 7
 export const WAKE = 8
 export const CLAIM = 9
 export const ANSWERED = 10
+export const DROPPED = 11
 
 /** The `message` that stops its receiver. */
 export const STOP = null
 
 /**
- * A message for an actor. `ask` is 0 for a tell. Each one takes a credit of the sender's `window`, which its REPLY, its
- * FAILURE or a CREDIT returns.
+ * A message for an actor. `ask` is 0 for a tell. Each one takes a credit of the sender's `window`, and exactly one
+ * frame returns it: a REPLY or a FAILURE for an ask that was handled, a CREDIT for such a tell, or else a DROPPED.
  */
 export type MessageFrame = [
   type: typeof MESSAGE,
@@ -30,11 +33,21 @@ export type MessageFrame = [
   args: Packed,
 ]
 
+/** A handler whose failure was reported as one that its asker receives. */
+export type FailedHandler = Readonly<Record<'name' | 'id' | 'handler', string>>
+
 export type Frame =
   | MessageFrame
   | [type: typeof REPLY, window: number, ask: number, value: Packed]
-  | [type: typeof FAILURE, window: number, ask: number, error: Packed]
+  | [
+      type: typeof FAILURE,
+      window: number,
+      ask: number,
+      failed: FailedHandler | undefined,
+      error: Packed,
+    ]
   | [type: typeof CREDIT, window: number, count: number]
+  | [type: typeof DROPPED, window: number, ask: number, message: string, loss: Loss]
   /** Calls a service of the thread; answered like an ask, with window 0. */
   | [type: typeof CALL, ask: number, service: string, args: Packed]
   | [type: typeof WATCH, key: string]

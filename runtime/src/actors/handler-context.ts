@@ -11,7 +11,8 @@ import {
 } from './definition.ts'
 import { type Endpoint, MAIN } from './endpoint.ts'
 import type { Thread } from './extension.ts'
-import type { ActorParts, Handler, HostedActor } from './hosted-actor.ts'
+import type { Handler } from './handler-call.ts'
+import type { ActorParts, HostedActor } from './hosted-actor.ts'
 import { actorKey, addressOf } from './keys.ts'
 import { checkKeys, delayOf, invalid, millisOf, type SpawnSettings, settingsOf } from './options.ts'
 import { labelOf, type Ref } from './ref.ts'
@@ -108,7 +109,8 @@ export class HandlerContext implements Record<keyof ActorContext, unknown> {
     const { endpoint } = this.#host
     const settings = settingsOf(behavior, options)
     const key = actorKey(parent.parts.key, name, id)
-    const address = addressOf(definition, id, settings, [{ worker: endpoint.index, key }])
+    const messages = Object.keys(behavior.on)
+    const address = addressOf({ name, messages }, id, settings, [{ worker: endpoint.index, key }])
     const input = packReusable(options.input, endpoint.refs, 'input')
     const child = this.#host.add({ key, address, settings, input, parent })
     this.#cell.spawn(child, definition)
@@ -131,7 +133,7 @@ export class HandlerContext implements Record<keyof ActorContext, unknown> {
     if (ref !== undefined) return this.#host.endpoint.refs.partsOf(ref).outlet.stop()
     if (this.#isOver) return
     this.#actor.isStopRequested = true
-    void this.#actor.stopInOrder()
+    void this.#actor.stopAfterMailbox()
   }
 
   watch(ref: Ref): void {

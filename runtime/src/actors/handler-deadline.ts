@@ -5,10 +5,10 @@ import { codeOf } from './values/thrown.ts'
 
 /** A handler has not settled in time. It is still running, so its instance cannot go on. */
 export class HandlerTimeout extends ActorError {
-  constructor(handler: string, timeoutMs: number) {
+  constructor(handler: string, timeoutMs: number, option = 'handlerTimeout') {
     super(
       'ACTOR_HANDLER_TIMEOUT',
-      `'${handler}' did not settle within ${timeoutMs} ms. If it needs longer, raise 'handlerTimeout'.`,
+      `'${handler}' did not settle within ${timeoutMs} ms. If it needs longer, raise '${option}'.`,
     )
   }
 }

@@ -2,17 +2,20 @@
 import type { AnyRef } from '../actor.ts'
 import type { CellProps } from './cell.ts'
 import { type AnyDefinition, identityOf } from './definition.ts'
-import type { Endpoint, Receiver } from './endpoint.ts'
+import { STOPPED } from './dropped-messages.ts'
+import { type Endpoint, MAIN, type Receiver } from './endpoint.ts'
 import { type MessageFrame, TERMINATED } from './frames.ts'
+import { drop } from './handler-call.ts'
 import type { Spawner } from './handler-context.ts'
-import { type ActorHost, type ActorParts, HostedActor, refuse } from './hosted-actor.ts'
-import { identityIn } from './keys.ts'
+import { type ActorHost, type ActorParts, HostedActor } from './hosted-actor.ts'
 import type { Peer } from './peers.ts'
 import { PoolIntake, type QueueOffer } from './pools/pool-intake.ts'
 
 /** An actor that the system spawns. */
 export interface SpawnOrder extends Omit<ActorParts, 'parent'> {
   readonly module: string | undefined
+  /** The module exports plain functions, and no definition. */
+  readonly isPlainModule: boolean
 }
 
 /** Whether a thread has work, and a number that changes whenever it sends. */
@@ -100,13 +103,13 @@ export class Host implements Receiver, ActorHost, Spawner {
   deliver(from: Peer, frame: MessageFrame): void {
     const [, key, window, ask, deadline, message, args] = frame
     const envelope = { from, window, ask, deadline, message, args }
-    const actor = this.#actors.get(key)
-    if (actor === undefined) refuse(this.endpoint, envelope, identityIn(key))
+    const actor = this.#find(from, key)
+    if (actor === undefined) drop(envelope, STOPPED)
     else actor.enqueue(envelope)
   }
 
   watch(from: Peer, key: string): void {
-    const actor = this.#actors.get(key)
+    const actor = this.#find(from, key)
     if (actor === undefined) return from.send([TERMINATED, key])
     actor.watchers ??= new Set()
     actor.watchers.add(from)
@@ -126,12 +129,22 @@ export class Host implements Receiver, ActorHost, Spawner {
     this.isYielding = true
     setImmediate(() => {
       this.isYielding = false
+      this.endpoint.peers.flush()
       resume()
     })
   }
 
+  /** Another worker's frame can overtake the main thread's order to spawn the actor, which must not count as a stop. */
+  #find(from: Peer, key: string): HostedActor | undefined {
+    const actor = this.#actors.get(key)
+    if (actor !== undefined || from.index === MAIN) return actor
+    const { peers } = this.endpoint
+    if (from.index !== this.endpoint.index) peers.receiveAllOf(peers.at(MAIN))
+    return this.#actors.get(key)
+  }
+
   #intakeOf(pool: string): PoolIntake {
-    const intake = this.#pools.get(pool) ?? new PoolIntake(this.endpoint.index)
+    const intake = this.#pools.get(pool) ?? new PoolIntake(this.endpoint)
     this.#pools.set(pool, intake)
     return intake
   }
@@ -166,7 +179,7 @@ export class Host implements Receiver, ActorHost, Spawner {
 
   async #close(): Promise<void> {
     const roots = [...this.#actors.values()].filter(({ parts }) => parts.parent === undefined)
-    await Promise.all(roots.reverse().map((root) => root.stopInOrder()))
+    await Promise.all(roots.reverse().map((root) => root.stopAfterMailbox()))
     await this.endpoint.release()
   }
 }

@@ -1,44 +1,33 @@
 // One actor on its thread: its mailbox, and the calls of its handlers. An actor of the runtime (its cell) gives it
 // supervision, children and timers; the mailbox is kept here, because it stays closed while an async handler runs.
+//
+//                  ┌──────────── a message, or the end of a pause ────────────┐
+//                  ▼                                                          │
+//   starting ─▶ running ─▶ waiting (for an async handler) ─▶ running ─▶ idle, scheduled
+//      ▲           ├─▶ stopping ─▶ gone
+//      └───────────┴── failing ──▶ gone
+import { assert } from '@actorlog/assert'
 import { exponentialBackoffMs, type Millis } from '@actorlog/ports'
 import type { AnyRef } from '../actor.ts'
 import { Fifo } from '../core/fifo.ts'
 import { ActorError } from '../errors.ts'
 import { inEmptyContext } from './async-context.ts'
-import { callerControllerOf } from './caller-signal.ts'
 import type { AnyDefinition } from './definition.ts'
+import { STOPPED } from './dropped-messages.ts'
 import type { Endpoint } from './endpoint.ts'
 import type { HasRun, Journal } from './extension.ts'
-import { REPLY, STOP } from './frames.ts'
+import { STOP } from './frames.ts'
+import { drop, type Envelope, type Handler, HandlerCall, reject } from './handler-call.ts'
 import { HandlerTimeout, isThenable, withDeadline } from './handler-deadline.ts'
 import type { Settings } from './options.ts'
 import { type DropReason, Outbox } from './outbox.ts'
 import type { Peer } from './peers.ts'
-import { answerInSlot, type JobOrigin, type Member, type PoolIntake } from './pools/pool-intake.ts'
+import { GRACE_MS, jobTimeoutError } from './pools/job-timeout.ts'
+import type { Member, PoolIntake } from './pools/pool-intake.ts'
 import { type Address, labelOf, stoppedError } from './ref.ts'
 import { traceHandler } from './stray-errors.ts'
 import { copy, discard, type Packed, pack, unpack } from './values/packed.ts'
 import { codeOf, isError, messageOf, packThrown } from './values/thrown.ts'
-
-/** A message in a mailbox. */
-export interface Envelope {
-  /** Undefined for what the actor requested itself: a timer, a watch. */
-  readonly from: Peer | undefined
-  readonly window: number
-  /** 0 for a tell. */
-  readonly ask: number
-  readonly deadline: Millis
-  readonly message: string | typeof STOP
-  readonly args: Packed
-  /** For an own message: returns its handler when its turn has come, or undefined if it was canceled. */
-  readonly take?: () => Handler | undefined
-  /** For a job that was read from the shared memory of a pool. */
-  readonly job?: JobOrigin
-  /** Its caller has aborted, or has reached its timeout. */
-  isAborted?: boolean
-}
-
-export type Handler = (state: unknown, ...args: unknown[]) => unknown
 
 /** One instance of an actor, from a start to the next failure or the stop. */
 export interface Instance {
@@ -80,11 +69,14 @@ export interface ActorParts {
 }
 
 /** One message while it is handled and committed. Only a durable actor has an outbox. */
-interface Call {
+interface Work {
   readonly instance: Instance
-  readonly envelope: Envelope
+  readonly call: HandlerCall
   readonly outbox: Outbox | undefined
 }
+
+/** Messages are taken only while it is 'running'. It is 'starting' between two instances too. */
+type Phase = 'starting' | 'idle' | 'scheduled' | 'running' | 'waiting' | 'failing' | 'stopping'
 
 /** For how long an actor handles messages before the event loop runs. */
 const SLICE_MS = 2
@@ -112,16 +104,16 @@ export class HostedActor implements Member {
   readonly #mailbox = new Fifo<Envelope>()
   #definition: AnyDefinition | undefined
   #instance: Instance | undefined
-  // True while no message may be handled: before and between instances, and during async handlers and hooks.
-  #isHeld = true
-  #isScheduled = false
+  #phase: Phase = 'starting'
+  /** From the end of the hook `start` until the hook `stop` is called. */
   #isStarted = false
-  #isFailing = false
   #failedStarts = 0
   #instances = 0
-  #current: Envelope | undefined
-  /** Made when a handler reads `callerSignal`. */
-  #caller: { readonly envelope: Envelope; readonly controller: AbortController } | undefined
+  /** The states that ended with an instance which had not failed itself. If another follows, a child has escalated. */
+  #endedStates = 0
+  #current: HandlerCall | undefined
+  /** Ends the count of the current job among those with a time limit. */
+  #endLimit: (() => void) | undefined
   /** The commit that the latest answer waits for. */
   #lastCommit: Promise<void> | undefined
   /** The tells of a write with an unknown outcome, until the next recovery shows it. */
@@ -160,37 +152,36 @@ export class HostedActor implements Member {
 
   /** The signal of the current message. Outside a handler it never aborts. */
   get callerSignal(): AbortSignal {
-    const envelope = this.#current
-    if (envelope === undefined) return new AbortController().signal
-    if (this.#caller?.envelope !== envelope)
-      this.#caller = { envelope, controller: callerControllerOf(envelope) }
-    return this.#caller.controller.signal
+    return this.#current?.signal ?? new AbortController().signal
   }
 
   abort(from: Peer, ask: number): void {
-    const isIt = (each: Envelope): boolean => each.ask === ask && each.from === from
-    const current = this.#current
-    const envelope = current !== undefined && isIt(current) ? current : this.#mailbox.find(isIt)
-    if (envelope === undefined) return
-    envelope.isAborted = true
-    const caller = this.#caller
-    if (caller?.envelope === envelope) inEmptyContext(() => caller.controller.abort())
+    if (this.#current?.isOf(from, ask) === true) return this.#current.abort()
+    const envelope = this.#mailbox.find((each) => each.ask === ask && each.from === from)
+    if (envelope !== undefined) envelope.isAborted = true
   }
 
   wake(): void {
-    if (!this.#isHeld && !this.#isScheduled) this.run()
+    if (this.#phase === 'idle') this.run()
   }
 
   enqueue(envelope: Envelope): void {
     this.#intake?.received(this, envelope)
+    if (this.#mayHoldUpChild(envelope)) return drop(envelope, STOPPED)
     this.#mailbox.push(envelope)
-    if (this.#isHeld || this.#isScheduled) return
-    this.#isScheduled = true
+    if (this.#phase !== 'idle') return
+    this.#phase = 'scheduled'
     this.#instance?.schedule()
   }
 
   /** Stops after the messages in the mailbox; resolves when the actor has stopped. */
-  stopInOrder(): Promise<void> {
+  stopAfterMailbox(): Promise<void> {
+    const stop = { from: undefined, window: 0, ask: 0, deadline: 0, message: STOP, args: undefined }
+    if (!this.isGone) this.enqueue(stop)
+    return this.#whenGone()
+  }
+
+  #whenGone(): Promise<void> {
     if (this.isGone) return Promise.resolve()
     if (this.#gone === undefined) {
       let resolve = (): void => {}
@@ -198,14 +189,6 @@ export class HostedActor implements Member {
         resolve = done
       })
       this.#gone = { promise, resolve }
-      this.enqueue({
-        from: undefined,
-        window: 0,
-        ask: 0,
-        deadline: 0,
-        message: STOP,
-        args: undefined,
-      })
     }
     return this.#gone.promise
   }
@@ -216,7 +199,8 @@ export class HostedActor implements Member {
     this.#definition = definition
     this.#instances++
     this.#instance = instance
-    this.#isFailing = false
+    assert(this.#phase === 'starting', 'an instance begins after the last has ended')
+    if (this.#endedStates > 0) this.#reportEscalation()
     const { behavior } = definition
     const { endpoint } = this.#host
     try {
@@ -252,11 +236,12 @@ export class HostedActor implements Member {
     this.#failedStarts = 0
     this.firstStart?.resolve()
     this.firstStart = undefined
-    this.#isHeld = false
+    this.#phase = 'idle'
     this.run()
   }
 
   run(): void {
+    if (this.#phase !== 'idle' && this.#phase !== 'scheduled') return
     if (this.#host.isYielding) this.#yield()
     else this.#runSlice()
   }
@@ -266,13 +251,13 @@ export class HostedActor implements Member {
     const instance = this.#instance
     if (instance === undefined) return
     this.#instance = undefined
-    this.#isHeld = true
-    this.#isScheduled = false
+    this.#endedStates = this.#phase === 'failing' || this.#phase === 'stopping' ? 0 : this.#states
+    this.#phase = 'starting'
     instance.end()
     for (const child of [...this.children.values()]) child.finish()
     const current = this.#current
-    this.#current = undefined
-    if (current !== undefined) this.#refuse(current)
+    this.#leave()
+    current?.drop('stopped')
     if (this.#isStarted) this.#cleanup = this.#callStop(instance)
   }
 
@@ -284,7 +269,7 @@ export class HostedActor implements Member {
     this.#host.remove(this)
     this.firstStart?.reject(stoppedError(this.parts.address))
     for (let next = this.#mailbox.shift(); next !== undefined; next = this.#mailbox.shift())
-      this.#refuse(next)
+      drop(next, STOPPED)
     for (const outbox of this.#inDoubt.splice(0)) outbox.drop('commit-unknown')
     void this.journal?.close()
     this.#gone?.resolve()
@@ -293,55 +278,78 @@ export class HostedActor implements Member {
   // ---- messages ----
 
   #yield(): void {
-    this.#isScheduled = true
-    this.#host.yield(() => this.#runSlice())
+    this.#phase = 'scheduled'
+    this.#host.yield(() => {
+      if (this.#phase === 'scheduled') this.#runSlice()
+    })
   }
 
   #runSlice(): void {
-    this.#isScheduled = false
+    this.#phase = 'running'
     this.#sliceEndsAt = this.#host.endpoint.clock.now() + SLICE_MS
     this.#continue()
   }
 
   #continue(): void {
     const instance = this.#instance
-    if (instance === undefined) return
-    while (!this.#isHeld) {
+    while (instance !== undefined && this.#phase === 'running') {
       if (this.isStopRequested) return void this.#stop(instance)
       const now = this.#host.endpoint.clock.now()
       if (now > this.#sliceEndsAt) return this.#yield()
-      // The answer to a job must not wait for the next job, which may take long or end the thread.
-      if (this.#intake !== undefined) this.#host.endpoint.peers.flush()
       const envelope = this.#mailbox.shift() ?? this.#intake?.take(this, now)
-      if (envelope === undefined) return
-      this.#handle(instance, envelope, now)
+      if (envelope === undefined) this.#phase = 'idle'
+      else this.#handle(instance, envelope, now)
     }
   }
 
   #handle(instance: Instance, envelope: Envelope, now: Millis): void {
+    const { endpoint } = this.#host
     const { message, take } = envelope
     if (message === STOP) this.isStopRequested = true
     if (message === STOP) return
-    if (envelope.ask !== 0 && (envelope.deadline <= now || envelope.isAborted === true)) {
-      discard(envelope.args)
-      return envelope.from?.credit(envelope.window)
-    }
+    if (envelope.ask !== 0 && (envelope.deadline <= now || envelope.isAborted === true))
+      return drop(envelope, { reason: 'given-up', outcome: 'not-written' })
     const handler = take === undefined ? this.#handlerOf(message) : take()
     if (handler === undefined) return
-    this.#current = envelope
-    const call: Call = { instance, envelope, outbox: this.journal && new Outbox() }
+    let args: unknown[]
+    try {
+      args = unpack(envelope.args, endpoint.refs) as unknown[]
+    } catch (error) {
+      if (envelope.from === undefined) return this.#report(message, error, false)
+      const detail = messageOf(error)
+      return drop(envelope, { reason: 'not-encodable', outcome: 'not-written', detail })
+    }
+    const limitMs = envelope.from && this.parts.address.jobTimeoutMs
+    const call = new HandlerCall(
+      endpoint,
+      envelope,
+      limitMs === undefined ? undefined : now + limitMs,
+    )
+    assert(this.#current === undefined, 'an actor handles one message at a time')
+    this.#current = call
+    const work: Work = { instance, call, outbox: this.journal && new Outbox() }
     let result: unknown
     try {
-      const args = unpack(envelope.args, this.#host.endpoint.refs) as unknown[]
-      result = this.#callUser(message, call.outbox, () =>
+      endpoint.table.enterCall(call.dueAt)
+      result = this.#callUser(message, work.outbox, () =>
         handler.call(instance.context, instance.state, ...args),
       )
-      if (!isThenable(result)) return this.#succeeded(call, result)
+      if (!isThenable(result)) return this.#succeeded(work, result)
     } catch (error) {
-      return this.#threw(call, error)
+      return this.#threw(work, error)
+    } finally {
+      endpoint.table.leaveCall()
     }
-    this.#isHeld = true
-    void this.#await(call, result)
+    this.#phase = 'waiting'
+    void this.#await(work, result)
+  }
+
+  /** The current handler has ended, or its instance has. */
+  #leave(): void {
+    this.#current = undefined
+    this.#intake?.finished(this)
+    this.#endLimit?.()
+    this.#endLimit = undefined
   }
 
   #handlerOf(message: string): Handler {
@@ -356,43 +364,78 @@ export class HostedActor implements Member {
     )
   }
 
-  async #await(call: Call, result: PromiseLike<unknown>): Promise<void> {
-    const { instance, envelope, outbox } = call
+  async #await(work: Work, result: PromiseLike<unknown>): Promise<void> {
+    const { instance, call, outbox } = work
+    const goesOn = (): boolean => {
+      if (this.#instance !== instance) outbox?.drop('not-committed')
+      else if (this.#phase === 'waiting') this.#phase = 'running'
+      return this.#instance === instance
+    }
     try {
-      const value = await this.#inTime(String(envelope.message), result, outbox)
-      if (this.#instance !== instance) return outbox?.drop('not-committed')
-      this.#isHeld = this.#isFailing
-      this.#succeeded(call, value)
+      const value = await (call.dueAt === undefined
+        ? this.#inTime(call.message, result, outbox)
+        : this.#inJobTime(work, call.dueAt, result))
+      if (!goesOn()) return
+      this.#succeeded(work, value)
     } catch (error) {
-      if (this.#instance !== instance) return outbox?.drop('not-committed')
-      this.#isHeld = this.#isFailing
-      this.#threw(call, error)
+      if (!goesOn()) return
+      this.#threw(work, error)
     }
     this.#continue()
   }
 
-  #succeeded(call: Call, value: unknown): void {
-    const { instance, envelope, outbox } = call
+  /** At the limit of a job its sender gets the error, and the handler has a little longer to end. */
+  async #inJobTime(work: Work, dueAt: Millis, result: PromiseLike<unknown>): Promise<unknown> {
+    const { instance, call, outbox } = work
+    const { asks, table, clock } = this.#host.endpoint
+    const wait = (limitMs: Millis, until: Millis, settledLate?: () => void): Promise<unknown> => {
+      this.#endLimit?.()
+      table.addLimitedJob(limitMs, until)
+      this.#endLimit = () => table.removeLimitedJob(limitMs)
+      const handlerTimeoutMs = until - clock.now()
+      return withDeadline({ asks, handlerTimeoutMs }, call.message, result, settledLate)
+    }
+    const limitMs = this.parts.address.jobTimeoutMs ?? 0
+    try {
+      return await wait(limitMs, dueAt)
+    } catch (error) {
+      if (!(error instanceof HandlerTimeout) || this.#instance !== instance) throw error
+    }
+    this.#expire(call)
+    try {
+      return await wait(GRACE_MS, clock.now() + GRACE_MS, () => outbox?.drop('not-committed'))
+    } catch (error) {
+      if (!(error instanceof HandlerTimeout)) throw error
+      throw new HandlerTimeout(call.message, limitMs + GRACE_MS, 'jobTimeout')
+    }
+  }
+
+  #expire(call: HandlerCall): void {
+    const { address } = this.parts
+    const error = jobTimeoutError(address, call.message, address.jobTimeoutMs ?? 0)
+    this.#report(call.message, error, call.isAwaited)
+    call.expire(error)
+  }
+
+  #succeeded(work: Work, value: unknown): void {
+    const { instance, call, outbox } = work
     const committing = this.journal?.commit(instance.state)
-    this.#current = undefined
-    const { from, window, ask } = envelope
     let packed: Packed
     let refusal: unknown
     try {
-      if (ask !== 0) packed = pack(value, this.#host.endpoint.refs, 'result')
+      if (call.isAsk) packed = pack(value, this.#host.endpoint.refs, 'result')
     } catch (cause) {
       // The handler has done its work, so the state stays.
-      const text = `The result of '${envelope.message}' of ${labelOf(this.parts.address)} was refused: ${messageOf(cause)}`
+      const text = `The result of '${call.message}' of ${labelOf(this.parts.address)} was refused: ${messageOf(cause)}`
       refusal = new ActorError('ACTOR_NOT_ENCODABLE', text)
     }
+    this.#leave()
     const answer = (): void => {
       outbox?.send()
-      if (refusal !== undefined) return this.#reject(envelope, refusal)
-      if (answerInSlot(envelope, packed)) return
-      if (ask === 0) from?.credit(window)
-      else from?.send([REPLY, window, ask, packed])
+      if (refusal === undefined) call.reply(packed)
+      else call.reject(refusal)
     }
-    this.#afterCommit(committing, answer, (error) => this.#notDurable(call, error))
+    this.#afterCommit(committing, answer, (error) => this.#notDurable(work, error))
   }
 
   /** Answers in the order of the messages, and none before the changes that it may have seen are committed. */
@@ -455,16 +498,41 @@ export class HostedActor implements Member {
 
   // ---- failures ----
 
-  #threw(call: Call, error: unknown): void {
-    const { instance, envelope, outbox } = call
+  #threw(work: Work, error: unknown): void {
+    const { instance, call, outbox } = work
+    const { message } = call
     const isRunning = error instanceof HandlerTimeout
-    this.#current = undefined
+    this.#leave()
     if (!isRunning) outbox?.drop('not-committed')
-    this.#report(String(envelope.message), error, envelope.ask !== 0)
-    const reject = (): void => this.#reject(envelope, this.#failure(`'${envelope.message}'`, error))
     // A refusal may rest on earlier changes, which can still fail to commit.
-    this.#afterCommit(undefined, reject, (cause) => this.#notDurable(call, cause))
-    if (isRunning || !this.#canResume(instance)) this.#fail(instance, error)
+    const answer = (how: () => void): void =>
+      this.#afterCommit(undefined, how, (cause) => this.#notDurable(work, cause))
+    // A durable actor must undo the changes of a handler that has not finished, which takes a restart.
+    if (call.hasObeyed(error) && this.journal?.isUnchanged(instance.state) !== false) {
+      if (call.hasPassedLimit && !call.isOverdue) this.#expire(call)
+      return answer(() => call.drop('given-up'))
+    }
+    const ends = isRunning || !this.#canResume(instance)
+    const { isAwaited } = call
+    this.#report(message, error, isAwaited, ends ? this.#states : 0)
+    const { name, id } = this.parts.address
+    const failed = isAwaited ? { name, id, handler: message } : undefined
+    answer(() => call.reject(this.#failure(`'${message}'`, error), failed))
+    if (ends) this.#fail(instance, error)
+  }
+
+  /** How many states in memory end with the instance: its own, and those of its children. */
+  get #states(): number {
+    const isOwn = this.#definition?.behavior.state !== undefined && this.journal === undefined
+    let count = isOwn && this.#isStarted ? 1 : 0
+    for (const child of this.children.values()) count += child.#states
+    return count
+  }
+
+  #reportEscalation(): void {
+    const text = `${labelOf(this.parts.address)} restarts, because a child has escalated its failure.`
+    this.#report('child', new ActorError('ACTOR_FAILED', text), false, this.#endedStates)
+    this.#endedStates = 0
   }
 
   #canResume({ state }: Instance): boolean {
@@ -474,17 +542,18 @@ export class HostedActor implements Member {
     return supervise !== 'stop' && supervise !== 'escalate' && this.journal.isUnchanged(state)
   }
 
-  #notDurable({ instance, envelope, outbox }: Call, error: unknown): void {
+  #notDurable({ instance, call, outbox }: Work, error: unknown): void {
     const reason = dropReasonOf(error)
     if (reason === 'commit-unknown' && outbox?.isOpen && !this.isGone) this.#inDoubt.push(outbox)
     else outbox?.drop(reason)
-    this.#reject(envelope, error)
-    if (this.#instance !== instance || this.#isFailing) {
+    const { isAwaited } = call
+    call.reject(error)
+    if (this.#instance !== instance || this.#phase === 'failing') {
       // Nobody else learns that the changes of a tell are lost.
-      if (envelope.ask === 0) this.#report(String(envelope.message), error, false)
+      if (!isAwaited) this.#report(call.message, error, false)
       return
     }
-    this.#report('journal', error, envelope.ask !== 0)
+    this.#report('journal', error, isAwaited)
     if (codeOf(error) === 'ACTOR_FENCED') this.#abort(instance)
     else this.#fail(instance, error)
   }
@@ -496,6 +565,9 @@ export class HostedActor implements Member {
     const isFenced = codeOf(error) === 'ACTOR_FENCED'
     if (isFenced) this.#rejectWaitingAsks(error)
     else if (++this.#failedStarts >= FAILED_STARTS_MAX) this.#rejectWaitingAsks(failure)
+    // Its parent waits for it, and the order to stop may be behind messages that it will never handle.
+    const { parent } = this.parts
+    if (parent !== undefined && parent.#phase === 'stopping') this.isStopRequested = true
     if (firstStart === undefined && !isFenced) return this.#fail(instance, error)
     // Rejected by `finish`, when the id is free again.
     if (firstStart !== undefined)
@@ -517,21 +589,22 @@ export class HostedActor implements Member {
       const envelope = this.#mailbox.shift() as Envelope
       if (envelope.message === STOP) this.isStopRequested = true
       if (envelope.ask === 0) this.#mailbox.push(envelope)
-      else this.#reject(envelope, error)
+      else {
+        discard(envelope.args)
+        reject(endpoint, envelope, error)
+      }
     }
   }
 
   #fail(instance: Instance, error: unknown): void {
-    if (this.#isFailing) return
+    if (this.#phase === 'failing') return
     if (this.isStopRequested) return this.#abort(instance)
-    this.#isHeld = true
-    this.#isFailing = true
+    this.#phase = 'failing'
     instance.fail(error)
   }
 
   #abort(instance: Instance): void {
-    this.#isHeld = true
-    this.#isFailing = true
+    this.#phase = 'failing'
     instance.stop()
   }
 
@@ -540,25 +613,34 @@ export class HostedActor implements Member {
     return new ActorError('ACTOR_FAILED', text, { cause })
   }
 
-  #report(handler: string, error: unknown, isAsk: boolean): void {
+  #report(handler: string, error: unknown, isAsk: boolean, lostStates = 0): void {
     const { name, id } = this.parts.address
-    this.#host.endpoint.report({ type: 'actorFailed', name, id, handler, error, isAsk })
-  }
-
-  #reject({ from, window, ask }: Envelope, error: unknown): void {
-    if (ask === 0) from?.credit(window)
-    else from?.send(this.#host.endpoint.failureOf(window, ask, error))
-  }
-
-  #refuse(envelope: Envelope): void {
-    refuse(this.#host.endpoint, envelope, this.parts.address)
+    const lost = lostStates > 0 && { lostStates }
+    this.#host.endpoint.report({ type: 'actorFailed', name, id, handler, error, isAsk, ...lost })
   }
 
   // ---- stopping ----
 
+  /** A child that waited for its stopping parent would never stop, so the messages of this thread are refused at once. */
+  #mayHoldUpChild({ from }: Envelope): boolean {
+    return (
+      this.#phase === 'stopping' &&
+      this.children.size > 0 &&
+      from?.index === this.#host.endpoint.index
+    )
+  }
+
   async #stop(instance: Instance): Promise<void> {
-    this.#isHeld = true
-    for (const child of [...this.children.values()].reverse()) await child.stopInOrder()
+    this.#phase = 'stopping'
+    for (let left = this.#mailbox.count; left > 0; left--)
+      this.enqueue(this.#mailbox.shift() as Envelope)
+    const { refs } = this.#host.endpoint
+    for (const child of [...this.children.values()].reverse()) {
+      if (this.#instance !== instance) return
+      // By way of its ref, and so behind the messages that this actor and the child's siblings have sent to it.
+      inEmptyContext(() => refs.partsOf(refs.refOf(child.parts.address)).outlet.stop())
+      await child.#whenGone()
+    }
     if (this.#instance !== instance) return
     await this.#callStop(instance)
     await this.journal?.close()
@@ -573,27 +655,6 @@ export class HostedActor implements Member {
       this.#report('stop', error, false)
     }
   }
-}
-
-/** Answers a message whose actor has stopped: an ask fails, a tell is a dead letter. */
-export function refuse(
-  endpoint: Endpoint,
-  envelope: Envelope,
-  actor: Pick<Address, 'name' | 'id'>,
-): void {
-  const { from, window, ask, message } = envelope
-  if (from === undefined) return
-  discard(envelope.args)
-  if (ask !== 0) return from.send(endpoint.failureOf(window, ask, stoppedError(actor)))
-  from.credit(window)
-  if (message === STOP) return
-  endpoint.report({
-    type: 'deadLetter',
-    name: actor.name,
-    id: actor.id,
-    message,
-    reason: 'stopped',
-  })
 }
 
 function dropReasonOf(error: unknown): DropReason {

@@ -1,7 +1,6 @@
 export { breakpointAllowanceMs } from '@actorlog/node-ports/thread-options'
 export { ActorError, type ActorErrorCode, type ActorOutcome } from '../errors.ts'
 export { withoutTermination } from '../threads/termination-guard.ts'
-export { noteMayHaveRun } from './abort-outcome.ts'
 export { isActorThread } from './actor-thread.ts'
 export { inEmptyContext } from './async-context.ts'
 export {
@@ -26,15 +25,18 @@ export {
   checkKeys,
   delayOf,
   invalid,
+  limitOf,
   type MailboxSettings,
   millisOf,
   type RestartOptions,
   type Supervise,
 } from './options.ts'
+export type { FunctionsOf } from './pools/plain-module.ts'
 export type { AskOptions, Asks, Ref, Tells } from './ref.ts'
 export { traceHandler } from './stray-errors.ts'
 export {
   closeTimeoutOf,
+  type ModulePoolOptions,
   type PoolOptions,
   type SpawnOptions,
   SYSTEM_OPTIONS,

@@ -7,6 +7,7 @@ import { ActorError } from '../errors.ts'
 import { whileImporting } from '../threads/vitals.ts'
 import { type AnyDefinition, isDefinition } from './definition.ts'
 import type { SpawnOrder } from './host.ts'
+import { definitionOfModule } from './pools/plain-module.ts'
 import { codeOf, messageOf } from './values/thrown.ts'
 
 type Exports = Readonly<Record<string, unknown>>
@@ -26,8 +27,8 @@ const TYPESCRIPT_HINT =
 
 /** The `module` of a definition as a URL; throws if a worker could not import it. */
 export function moduleUrlOf({ name, module }: AnyDefinition): string {
-  if (module !== undefined && isAbsolute(module)) return pathToFileURL(module).href
-  if (module !== undefined && /^(file|data):/.test(module)) return module
+  const url = module === undefined ? undefined : importableUrlOf(module)
+  if (url !== undefined) return url
   const problem =
     module === undefined
       ? "has no 'module'"
@@ -36,6 +37,12 @@ export function moduleUrlOf({ name, module }: AnyDefinition): string {
     'ACTOR_NOT_LOADABLE',
     `The ${labelOf(name)} ${problem}, so a worker thread cannot load it. Add "module: import.meta.url" (in CommonJS: __filename) and export it, or start the system with "workers: 0". A bundle in CommonJS loses import.meta.url; with esbuild, add --define:import.meta.url=__filename.`,
   )
+}
+
+/** Undefined for a relative path or a package's name, whose meaning depends on the file that imports it. */
+export function importableUrlOf(module: string): string | undefined {
+  if (isAbsolute(module)) return pathToFileURL(module).href
+  return /^(file|data):/.test(module) ? module : undefined
 }
 
 /** A workflow is an actor by a name that its author has never written. */
@@ -55,14 +62,18 @@ export class DefinitionLoader {
     this.#tsx = tsx
   }
 
-  async load({ module = '', address: { name } }: SpawnOrder): Promise<AnyDefinition> {
-    const loading = this.#modules.get(module) ?? whileImporting(() => this.#import(module))
-    this.#modules.set(module, loading)
-    const exports = await loading.catch((cause: unknown) => {
-      const hint = hintOf(module, cause)
-      const text = `A worker thread cannot load the ${labelOf(name)} from ${module}: ${messageOf(cause)}${hint}`
-      throw new ActorError('ACTOR_NOT_LOADABLE', text, { cause })
-    })
+  /** The names of the functions that a plain module exports. */
+  async functionsOf(module: string): Promise<string[]> {
+    return Object.keys((await this.#plainDefinitionOf(module)).behavior.on)
+  }
+
+  async load({
+    module = '',
+    isPlainModule,
+    address: { name },
+  }: SpawnOrder): Promise<AnyDefinition> {
+    if (isPlainModule) return this.#plainDefinitionOf(module)
+    const exports = await this.#exportsOf(module, `the ${labelOf(name)} from ${module}`)
     // The exports of a CommonJS module are the fields of its default export.
     const values = [...Object.values(exports), ...Object.values(exports['default'] ?? {})]
     const found = new Set(values.filter(isDefinition).filter((each) => each.name === name))
@@ -74,6 +85,20 @@ export class DefinitionLoader {
         ? `${module} does not export the ${labelOf(name)}. Worker threads find it among the exports: write "export" before its "const". If this file is a bundle, export it from the bundle's entry point too. A split bundle needs "type": "module" in package.json.`
         : `${module} exports ${found.size} definitions of the ${labelOf(name)}. Give each its own name.`,
     )
+  }
+
+  async #plainDefinitionOf(module: string): Promise<AnyDefinition> {
+    return definitionOfModule(module, await this.#exportsOf(module, module))
+  }
+
+  /** `subject` is what an error says could not be loaded. */
+  #exportsOf(module: string, subject: string): Promise<Exports> {
+    const loading = this.#modules.get(module) ?? whileImporting(() => this.#import(module))
+    this.#modules.set(module, loading)
+    return loading.catch((cause: unknown) => {
+      const text = `A worker thread cannot load ${subject}: ${messageOf(cause)}${hintOf(module, cause)}`
+      throw new ActorError('ACTOR_NOT_LOADABLE', text, { cause })
+    })
   }
 
   async #import(url: string): Promise<Exports> {

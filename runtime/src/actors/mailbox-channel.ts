@@ -1,10 +1,12 @@
 // The sending side of one actor's mailbox. A thread may have `capacity` messages at the actor (its window); further
 // ones wait here, in order, until the actor returns credits.
+import { assert } from '@actorlog/assert'
 import { Fifo } from '../core/fifo.ts'
 import { ACCEPTED, Channel } from './channel.ts'
 import type { Channels } from './channels.ts'
-import { MESSAGE, STOP } from './frames.ts'
-import type { AskRoute, OpenAsk } from './open-asks.ts'
+import type { Loss } from './dropped-messages.ts'
+import { ABORT, MESSAGE, type MessageFrame, STOP } from './frames.ts'
+import { type AskRoute, deadlineOf, type OpenAsk } from './open-asks.ts'
 import type { Address, Target } from './ref.ts'
 import { discard, isParcel, type Packed, packArguments, sizeOf } from './values/packed.ts'
 
@@ -15,13 +17,18 @@ interface Outgoing {
   readonly accepted: (() => void) | undefined
 }
 
+/** The route of an ask that still waits for the window. It is skipped when its turn comes. */
+const NOT_SENT: AskRoute = { withdraw: () => true }
+
 /** The messages of one thread to one actor. */
-export class MailboxChannel extends Channel<Packed> implements AskRoute {
+export class MailboxChannel extends Channel implements AskRoute {
   readonly target: Target
   readonly #window: number
   #waiting: Fifo<Outgoing> | undefined
   #sent = 0
   #credited = 0
+  /** The names of the tells in flight, for the dead letters if the actor's thread dies. */
+  #tells: Fifo<string> | undefined
   /** The large messages in flight. An actor returns its credits in the order of the messages. */
   #large: { readonly number: number; readonly sizeBytes: number }[] | undefined
 
@@ -39,10 +46,17 @@ export class MailboxChannel extends Channel<Packed> implements AskRoute {
     return packArguments(given, this.all.owner.refs)
   }
 
+  protected keep(args: Packed): Packed {
+    return args
+  }
+
   protected send(message: string, args: Packed, ask?: OpenAsk): Promise<void> {
-    this.all.countUnfinished(1)
+    this.all.owner.table.countUnfinished(1)
     if (isParcel(args)) this.unhandled.add(sizeOf(args))
-    if (ask !== undefined) ask.worker = this.target.worker
+    if (ask !== undefined) {
+      ask.worker = this.target.worker
+      ask.route = NOT_SENT
+    }
     if (!this.isFull) this.#transmit(message, args, ask)
     else if (ask !== undefined) this.#wait({ message, args, ask, accepted: undefined })
     else return new Promise((accepted) => this.#wait({ message, args, ask, accepted }))
@@ -54,20 +68,27 @@ export class MailboxChannel extends Channel<Packed> implements AskRoute {
     else this.#wait({ message: STOP, args: undefined, ask: undefined, accepted: undefined })
   }
 
-  credit(count: number = this.#sent - this.#credited): void {
-    this.#credited += count
-    this.all.countUnfinished(-count)
-    const large = this.#large
-    while (large?.[0] !== undefined && large[0].number <= this.#credited)
-      this.unhandled.remove(large.shift()?.sizeBytes ?? 0)
-    if (this.#waiting !== undefined) this.#sendWaiting(this.#waiting)
-    if (this.#sent > this.#credited) return
-    this.all.windows.delete(this.#window)
-    this.all.active.delete(this.key)
+  /** With 0 tells, it is one ask that was handled. */
+  handled(tells: number): void {
+    for (let left = tells; left > 0; left--) this.#takeTell()
+    this.#credit(Math.max(1, tells))
+  }
+
+  dropped(message: string, ask: number, loss: Loss): void {
+    if (ask === 0) this.#takeTell()
+    this.recordDropped(message, ask, loss)
+    this.#credit(1)
+  }
+
+  /** `OpenAsks` has rejected the asks already. */
+  threadDied(detail: string): void {
+    const loss: Loss = { reason: 'worker-died', outcome: 'unknown', detail }
+    while ((this.#tells?.count ?? 0) > 0) this.recordDropped(this.#takeTell(), 0, loss)
+    this.#credit(this.#sent - this.#credited)
   }
 
   withdraw(ask: OpenAsk): boolean {
-    this.all.owner.peers.at(this.target.worker).abort(this.target.key, ask.number)
+    this.all.owner.peers.at(this.target.worker).sendNow([ABORT, this.target.key, ask.number])
     return false
   }
 
@@ -79,6 +100,25 @@ export class MailboxChannel extends Channel<Packed> implements AskRoute {
     this.unhandled.release()
   }
 
+  #takeTell(): string {
+    const message = this.#tells?.shift()
+    assert(message !== undefined, 'only a tell in flight ends')
+    return message
+  }
+
+  #credit(count: number): void {
+    this.#credited += count
+    assert(this.#credited <= this.#sent, 'each message returns one credit')
+    this.all.owner.table.countUnfinished(-count)
+    const large = this.#large
+    while (large?.[0] !== undefined && large[0].number <= this.#credited)
+      this.unhandled.remove(large.shift()?.sizeBytes ?? 0)
+    if (this.#waiting !== undefined) this.#sendWaiting(this.#waiting)
+    if (this.#sent > this.#credited) return
+    this.all.windows.delete(this.#window)
+    this.all.active.delete(this.key)
+  }
+
   #sendWaiting(waiting: Fifo<Outgoing>): void {
     while (waiting.count > 0) {
       if (this.isFull) return
@@ -87,14 +127,15 @@ export class MailboxChannel extends Channel<Packed> implements AskRoute {
       if (message === STOP) this.all.sendStop(this.target)
       else if (ask === undefined || this.all.owner.asks.isOpen(ask))
         this.#transmit(message, args, ask)
-      else this.#drop(args)
+      else this.#skip(args)
       accepted?.()
     }
     this.#waiting = undefined
   }
 
-  #drop(args: Packed): void {
-    this.all.countUnfinished(-1)
+  /** The arguments of an ask that has had its error while it waited. */
+  #skip(args: Packed): void {
+    this.all.owner.table.countUnfinished(-1)
     if (isParcel(args)) this.unhandled.remove(sizeOf(args))
     discard(args)
   }
@@ -106,17 +147,30 @@ export class MailboxChannel extends Channel<Packed> implements AskRoute {
       all.active.set(this.key, this)
     }
     all.sent++
-    if (ask !== undefined) ask.route = this
-    const { peers } = all.owner
-    const deadline = ask?.due.dueAt ?? 0
-    peers
-      .at(target.worker)
-      .send([MESSAGE, target.key, this.#window, ask?.number ?? 0, deadline, message, args])
-    if (!isParcel(args)) return
-    this.#large ??= []
-    this.#large.push({ number: this.#sent, sizeBytes: sizeOf(args) })
-    // The actor then works on this value while its sender copies the next one.
-    peers.flush()
+    if (ask === undefined) {
+      this.#tells ??= new Fifo()
+      this.#tells.push(message)
+    } else ask.route = this
+    const isLarge = isParcel(args)
+    if (isLarge) {
+      this.#large ??= []
+      this.#large.push({ number: this.#sent, sizeBytes: sizeOf(args) })
+    }
+    const number = ask?.number ?? 0
+    const frame: MessageFrame = [
+      MESSAGE,
+      target.key,
+      this.#window,
+      number,
+      deadlineOf(ask),
+      message,
+      args,
+    ]
+    const peer = all.owner.peers.at(target.worker)
+    // The actor then works on a large value while its sender copies the next one. And a timeout that the user has set
+    // runs even if this thread blocks next, so the actor must not get its ask late.
+    if (isLarge || ask?.isTimeoutSet === true) peer.sendNow(frame)
+    else peer.send(frame)
   }
 
   #wait(outgoing: Outgoing): void {

@@ -1,11 +1,18 @@
 // The asks of one thread that wait for an answer: each ends with its reply, its deadline, its signal, or the death of
 // the thread that it was sent to.
-import { type Clock, Due, type Millis, TimerHeap } from '@actorlog/ports'
+import {
+  addOutcome,
+  type Clock,
+  Due,
+  type Millis,
+  noteMayHaveRun,
+  TimerHeap,
+} from '@actorlog/ports'
 import { ActorError } from '../errors.ts'
-import { addOutcome, noteMayHaveRun } from './abort-outcome.ts'
+import { TIMER_MS_MAX } from './time-limit.ts'
 
-// The longest delay of a Node timer.
-const TIMER_MS_MAX = 2 ** 31 - 1
+/** While a default timeout runs, the timer fires this often. If it is this late, the thread was blocked. */
+const WATCH_MS = 1000
 // The number of an ask is a serial and a slot, together below 2^53; a late reply has an older serial.
 const SLOTS = 2 ** 24
 const SERIALS = 2 ** 28
@@ -34,6 +41,9 @@ export interface OpenAsk {
   readonly reject: (error: unknown) => void
   /** Whether the user has chosen `timeoutMs`. */
   isTimeoutSet: boolean
+  readonly askedAt: Millis
+  /** For how long its own thread was blocked, which a default timeout does not count. */
+  blockedMs: Millis
   /** Undefined for the job of a pool. */
   worker: number | undefined
   route: AskRoute | undefined
@@ -43,6 +53,7 @@ export interface OpenAsk {
 /** The open asks of a thread, with one timer for all their deadlines. */
 export class OpenAsks {
   readonly #clock: Clock
+  readonly #receiveAnswers: () => void
   // An array rather than a Map, whose rehashing causes much garbage collection.
   readonly #slots: (OpenAsk | undefined)[] = []
   readonly #freeSlots: number[] = []
@@ -52,9 +63,13 @@ export class OpenAsks {
   #timer: NodeJS.Timeout | undefined
   #timerAt: Millis = Number.POSITIVE_INFINITY
   #last = 0
+  /** How many open asks have a default timeout. */
+  #defaults = 0
 
-  constructor(clock: Clock) {
+  /** `receiveAnswers` takes the answers that are ready, which a busy thread may not have seen when its timer fires. */
+  constructor(clock: Clock, receiveAnswers: () => void) {
     this.#clock = clock
+    this.#receiveAnswers = receiveAnswers
   }
 
   // Positional, because it runs once per ask.
@@ -68,7 +83,8 @@ export class OpenAsks {
     const slot = this.#freeSlots.pop() ?? this.#slots.length
     this.#last = (this.#last % SERIALS) + 1
     const number = this.#last * SLOTS + slot
-    const due = new Due(this.#clock.now() + timeoutMs, number)
+    const askedAt = this.#clock.now()
+    const due = new Due(askedAt + timeoutMs, number)
     const ask = {
       number,
       label,
@@ -78,6 +94,8 @@ export class OpenAsks {
       resolve,
       reject,
       isTimeoutSet: true,
+      askedAt,
+      blockedMs: 0,
       worker: undefined,
       route: undefined,
       unlisten: undefined,
@@ -87,6 +105,13 @@ export class OpenAsks {
     this.#deadlines.add(due)
     if (due.dueAt < this.#timerAt) this.#setTimer()
     return ask
+  }
+
+  /** The timeout of an ask is not one that the user has chosen, so it counts only time in which an answer was possible. */
+  markAsDefault(ask: OpenAsk): void {
+    ask.isTimeoutSet = false
+    this.#defaults++
+    if (ask.askedAt + WATCH_MS < this.#timerAt) this.#setTimer()
   }
 
   /** Rejects the ask when the signal is aborted. */
@@ -112,6 +137,7 @@ export class OpenAsks {
     if (ask?.number !== number) return undefined
     this.#slots[slot] = undefined
     this.#freeSlots.push(slot)
+    if (!ask.isTimeoutSet) this.#defaults--
     if (ask.due.place >= 0) this.#deadlines.remove(ask.due)
     // The timer stays, as the next ask would set it again, but it must not keep the process alive.
     if (this.#deadlines.count === 0) this.#timer?.unref()
@@ -120,7 +146,7 @@ export class OpenAsks {
   }
 
   /** Rejects the asks to a dead thread. */
-  threadDied(worker: number, reason: string | undefined): void {
+  threadDied(worker: number, reason: string): void {
     for (const ask of [...this.#slots]) {
       if (ask?.worker === worker) this.take(ask.number)?.reject(deathError(ask, reason))
     }
@@ -149,24 +175,44 @@ export class OpenAsks {
 
   #setTimer(): void {
     clearTimeout(this.#timer)
-    this.#timerAt = this.#deadlines.nextDueAt
-    if (this.#timerAt === Number.POSITIVE_INFINITY) return
-    const delayMs = Math.ceil(this.#timerAt - this.#clock.now())
-    this.#timer = setTimeout(() => this.#expire(), Math.max(1, Math.min(delayMs, TIMER_MS_MAX)))
+    const now = this.#clock.now()
+    const longestMs = this.#defaults > 0 ? WATCH_MS : TIMER_MS_MAX
+    const { nextDueAt } = this.#deadlines
+    const isNeeded = nextDueAt < Number.POSITIVE_INFINITY || this.#defaults > 0
+    this.#timerAt = isNeeded ? Math.min(nextDueAt, now + longestMs) : Number.POSITIVE_INFINITY
+    if (!isNeeded) return
+    const delayMs = Math.min(Math.ceil(this.#timerAt - now), longestMs)
+    this.#timer = setTimeout(() => this.#expire(), Math.max(1, delayMs))
   }
 
   #expire(): void {
     const now = this.#clock.now()
+    if (now - this.#timerAt > WATCH_MS) this.#noteBlocked(this.#timerAt, now)
+    if (this.#deadlines.nextDueAt <= now) this.#receiveAnswers()
     for (let due = this.#deadlines.take(now); due !== undefined; due = this.#deadlines.take(now)) {
       const ask = this.#slots[slotOf(due)] as OpenAsk
-      const from = ask.isTimeoutSet ? undefined : ask.route?.countsFrom?.()
-      if (from !== undefined && from + ask.timeoutMs > now) {
-        ask.due.dueAt = from + ask.timeoutMs
+      const dueAt = ask.isTimeoutSet ? now : defaultDueAtOf(ask)
+      if (dueAt > now) {
+        ask.due.dueAt = dueAt
         this.#deadlines.add(ask.due)
       } else this.take(due)?.reject(deadlineError(ask, ask.route?.withdraw(ask) === true))
     }
     this.#setTimer()
   }
+
+  #noteBlocked(from: Millis, to: Millis): void {
+    for (const ask of this.#slots)
+      if (ask !== undefined) ask.blockedMs += to - Math.max(from, ask.askedAt)
+  }
+}
+
+function defaultDueAtOf({ askedAt, route, blockedMs, timeoutMs }: OpenAsk): Millis {
+  return Math.max(askedAt, route?.countsFrom?.() ?? askedAt) + blockedMs + timeoutMs
+}
+
+/** The time from which a receiver skips a message. Only the sender can decide that a default timeout has passed. */
+export function deadlineOf(ask: OpenAsk | undefined): Millis {
+  return ask?.isTimeoutSet === true ? ask.due.dueAt : Number.POSITIVE_INFINITY
 }
 
 /** The error of an ask whose thread has died. */
@@ -177,14 +223,15 @@ export function deathError({ label, message }: OpenAsk, reason: string | undefin
   })
 }
 
-function deadlineError(ask: OpenAsk, isWithdrawn: boolean): ActorError {
-  const { label, message, timeoutMs, isTimeoutSet } = ask
+/** The error of an ask at its timeout. `isWithdrawn`: its handler has not begun, and never will. */
+export function deadlineError(ask: OpenAsk, isWithdrawn: boolean): ActorError {
+  const { label, message, timeoutMs, isTimeoutSet, worker } = ask
   const text = `${label} did not answer '${message}' within ${timeoutMs} ms.`
   if (!isWithdrawn) return new ActorError('ACTOR_ASK_DEADLINE', text, { outcome: 'unknown' })
   const cause = isTimeoutSet ? '' : ' No member of the pool has begun a job in that time.'
-  return new ActorError(
-    'ACTOR_ASK_DEADLINE',
-    `${text} The job was still in the queue, and will never run.${cause}`,
-    { outcome: 'not-written' },
-  )
+  const fate =
+    worker === undefined
+      ? `The job was still in the queue, and will never run.${cause}`
+      : 'The message was still waiting, and will never run.'
+  return new ActorError('ACTOR_ASK_DEADLINE', `${text} ${fate}`, { outcome: 'not-written' })
 }

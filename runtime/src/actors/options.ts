@@ -72,6 +72,11 @@ export function millisOf(duration: Duration, option: string): Millis {
   )
 }
 
+/** A time limit in ms, which may be `Infinity`. */
+export function limitOf(limit: Duration, option: string): Millis {
+  return limit === Number.POSITIVE_INFINITY ? limit : millisOf(limit, option)
+}
+
 /** The delay of a timer. One that was computed from a deadline is negative once that has passed, and is due at once. */
 export function delayOf(delay: Duration, option: string): Millis {
   return typeof delay === 'number' && delay < 0 ? 0 : millisOf(delay, option)

@@ -1,210 +1,180 @@
-// Carries frames to the other threads, in order and without loss while both ends live. The frames of one tick form a
-// batch, which crosses the ring in chunks. A ring can carry only bytes, so parcels go ahead through a MessagePort, and
-// the receiver takes each from there when the batch reaches its place.
-import { type MessagePort, receiveMessageOnPort } from 'node:worker_threads'
+// The other threads as one thread sees them: frames go to each in order, and without loss while both ends live. Frames
+// wait for the end of the tick, so that many share a batch, unless somebody waits for them.
 import { assert } from '@actorlog/assert'
-import type { ActorRef, MessageOf } from '../actor.ts'
 import { Fifo } from '../core/fifo.ts'
 import { inEmptyContext } from './async-context.ts'
-import { BatchReader, BatchWriter, type ParcelSource } from './batch.ts'
+import { FrameLink, type Route } from './frame-link.ts'
 import { ABORT, ANSWERED, CREDIT, type Frame } from './frames.ts'
-import type { RouterProtocol } from './router.protocol.ts'
-import type { Parcel } from './values/format.ts'
-import { discard, isParcel, transferListOf } from './values/packed.ts'
-
-export type Chunk = MessageOf<RouterProtocol>
-
-/** One start of a thread, as one other thread reaches it. */
-export interface Route {
-  readonly from: number
-  readonly generation: number
-  readonly router: ActorRef<RouterProtocol>
-  readonly port: MessagePort
-}
-
-/** This thread's access to the rings. */
-export interface Rings {
-  readonly from: number
-  readonly generation: number
-  /** False if the link is full, or not connected yet. */
-  tell(router: ActorRef<RouterProtocol>, chunk: Chunk): boolean
-  /** Makes what was told visible to the receivers now. */
-  publish(): void
-}
+import { discard, isParcel } from './values/packed.ts'
 
 /** What a thread is told about its peers. */
 export interface PeerEvents {
   received(peer: Peer, frame: Frame): void
-  /** What was sent to that thread and not answered is lost. */
-  died(index: number): void
+  /** Each frame that the thread had written has been received. What it has not answered is lost. */
+  died(index: number, reason: string): void
 }
 
-// Small enough to be copied into a default ring, rather than lent from the arena.
-const CHUNK_BYTES = 30 * 1024
-// A batch is handled only when it is complete, so most fit one chunk.
-const BATCH_BYTES = 24 * 1024
-const RETRY_MS = 1
+/** What the peers use of their thread's event loop. */
+export interface PeerLoop {
+  /** Has `Peers.poll` called soon. */
+  pollSoon(): void
+  /** Shows the supervisor that the thread is not blocked. */
+  beat(): void
+}
 
 /** One start of a thread, or its next one. Its queues are bounded by the senders' windows. */
-export class Peer implements ParcelSource {
+export class Peer {
   readonly index: number
-  route: Route | undefined
+  /** Undefined for the thread itself, and while the other thread has not started. */
+  link: FrameLink | undefined
   isDead = false
-  frames: Frame[] = []
+  /** What has not been written yet. */
+  outgoing: Frame[] = []
+  /** What has been read, and not been received yet. */
+  readonly incoming: Fifo<Frame> = new Fifo()
   /** Changes with each frame that an answer must not overtake. */
   sentCount = 0
-  /** Serialized batches; `sentBytes` of the first have been sent. */
-  readonly batches: Fifo<Uint8Array> = new Fifo()
-  sending: Uint8Array | undefined
-  sentBytes = 0
-  received: Uint8Array[] = []
-  /** What has been taken from the port ahead of its frame. */
-  readonly #parcels = new Fifo<Parcel>()
+  readonly #all: Peers
+  /** The asks of the ABORT frames that have not been received yet. */
   readonly #aborted = new Set<number>()
-  readonly #flushSoon: () => void
 
-  constructor(index: number, flushSoon: () => void) {
+  constructor(index: number, all: Peers) {
     this.index = index
-    this.#flushSoon = flushSoon
+    this.#all = all
   }
 
   send(frame: Frame): void {
     if (this.isDead) return discardIn(frame)
     if (frame[0] !== ANSWERED) this.sentCount++
-    if (this.frames.push(frame) === 1) this.#flushSoon()
+    if (this.outgoing.push(frame) === 1) this.#all.flushSoon(this)
   }
 
-  /** Returns one credit of a window. */
+  /** Sends a frame that must not depend on what this thread does next. It follows all frames so far, to any thread. */
+  sendNow(frame: Frame): void {
+    this.send(frame)
+    this.#all.flush(this)
+  }
+
+  /** Returns the credit of a tell that was handled. */
   credit(window: number): void {
-    if (window === 0) return
-    const last = this.frames.at(-1)
+    const last = this.outgoing.at(-1)
     if (last?.[0] === CREDIT && last[1] === window) last[2]++
     else this.send([CREDIT, window, 1])
   }
 
-  /** Says that the caller of an ask has given up: by the port too, which a handler can read while it computes. */
-  abort(key: string, ask: number): void {
-    this.route?.port.postMessage(ask)
-    this.send([ABORT, key, ask])
-  }
-
-  /** Whether the peer has given up an ask, although the frame that says so has not been handled yet. */
+  /** Whether the peer has given up an ask, although the frame that says so has not been received yet. */
   hasAborted(ask: number): boolean {
-    while (this.#readPort());
+    if (this.link !== undefined && !this.isDead) {
+      this.link.readAll()
+      if (this.incoming.count > 0) this.#all.loop?.pollSoon()
+    }
     return this.#aborted.has(ask)
   }
 
-  /** The ABORT frame of an ask has arrived. */
-  forgetAbort(ask: number): void {
-    if (this.hasAborted(ask)) this.#aborted.delete(ask)
+  arrived(frame: Frame): void {
+    if (frame[0] === ABORT) this.#aborted.add(frame[2])
+    this.incoming.push(frame)
   }
 
-  nextParcel(): Parcel {
-    while (this.#parcels.count === 0) assert(this.#readPort(), 'a parcel is ahead of its frame')
-    return this.#parcels.shift() as Parcel
+  nextFrame(): Frame | undefined {
+    const frame = this.incoming.shift()
+    if (frame?.[0] === ABORT) this.#aborted.delete(frame[2])
+    return frame
   }
 
   /** Frees what is on its way in either direction. */
   close(): void {
     this.isDead = true
-    for (const frame of this.frames.splice(0)) discardIn(frame)
-    this.route?.port.close()
-  }
-
-  #readPort(): boolean {
-    const message: Parcel | number | undefined =
-      this.route && receiveMessageOnPort(this.route.port)?.message
-    if (typeof message === 'number') this.#aborted.add(message)
-    else if (message !== undefined) this.#parcels.push(message)
-    return message !== undefined
+    for (const frame of [...this.outgoing.splice(0), ...this.incoming]) discardIn(frame)
+    this.incoming.clear()
+    this.link?.close()
   }
 }
 
 /** All threads as one of them sees them, itself included. */
 export class Peers {
+  /** Undefined in a system without worker threads. */
+  loop: PeerLoop | undefined
   readonly #events: PeerEvents
   readonly #self: Peer
-  readonly #writer = new BatchWriter()
-  readonly #peers = new Map<number, Peer>()
-  // The latest start of each thread that this one has heard of. News arrive from several threads, in any order.
-  readonly #generations = new Map<number, number>()
-  /** The chunks of threads whose route has yet to arrive. */
-  readonly #early: Chunk[] = []
-  #rings: Rings | undefined
+  /** By the index of the thread. */
+  readonly #peers: (Peer | undefined)[] = []
+  /** The latest start of each thread that this one has heard of. */
+  readonly #generations: number[] = []
+  /** The peers with frames to write, in the order of their first frames. */
+  #unflushed: Peer[] = []
   #isFlushDue = false
-  #retry: NodeJS.Timeout | undefined
   #isClosed = false
 
   constructor(index: number, events: PeerEvents) {
     this.#events = events
-    // Not in a tick: two actors of one thread could keep the event loop from running.
-    this.#self = new Peer(index, () => setImmediate(inEmptyContext, () => this.#loopBack()))
-  }
-
-  /** Not called in a system without worker threads. */
-  attach(rings: Rings): void {
-    this.#rings = rings
+    this.#self = new Peer(index, this)
   }
 
   /** The current start of a thread. While the thread is down, frames wait for its next start. */
   at(index: number): Peer {
     if (index === this.#self.index) return this.#self
-    let peer = this.#peers.get(index)
-    if (peer === undefined) {
-      peer = new Peer(index, () => this.#flushSoon())
-      this.#peers.set(index, peer)
-    }
+    const peer = this.#peers[index] ?? new Peer(index, this)
+    this.#peers[index] = peer
+    if (this.#isClosed) peer.isDead = true
     return peer
   }
 
   up(route: Route): void {
-    const known = this.#generations.get(route.from) ?? 0
-    if (route.generation <= known) return route.port.close()
-    this.down(route.from, known)
-    this.#generations.set(route.from, route.generation)
-    this.at(route.from).route = route
-    this.#flushSoon()
-    for (const chunk of this.#early.splice(0)) this.arrived(chunk)
+    const { index, generation } = route
+    if (this.#isClosed || generation <= (this.#generations[index] ?? 0)) return route.port.close()
+    const peer = this.at(index)
+    assert(peer.link === undefined, 'a thread is down before its next start is up', { index })
+    this.#generations[index] = generation
+    peer.link = new FrameLink(route, this.#self.index, {
+      frame: (frame) => peer.arrived(frame),
+      posted: () => this.loop?.pollSoon(),
+    })
+    this.flushSoon(peer)
+    // The peer may have signaled before this thread had its ring.
+    this.loop?.pollSoon()
   }
 
-  down(index: number, generation: number): void {
-    if (generation < (this.#generations.get(index) ?? 0)) return
-    this.#generations.set(index, generation)
-    const peer = this.#peers.get(index)
-    if (peer?.route === undefined) return
+  /** The thread has ended, so it writes nothing more. */
+  down(index: number, generation: number, reason: string): void {
+    this.#generations[index] = Math.max(generation, this.#generations[index] ?? 0)
+    const peer = this.#peers[index]
+    if (peer?.link === undefined) return
+    this.receiveAllOf(peer)
     peer.close()
-    this.#peers.delete(index)
-    this.#events.died(index)
+    this.#peers[index] = undefined
+    this.#events.died(index, reason)
   }
 
-  arrived(chunk: Chunk): void {
-    const { from, generation, bytes } = chunk
-    if (generation > (this.#generations.get(from) ?? 0)) return void this.#early.push(chunk)
-    const peer = this.at(from)
-    if (this.#isClosed || peer.route?.generation !== generation) return
-    peer.received.push(bytes)
-    if (!chunk.isLast) return
-    const batch = peer.received.length === 1 ? bytes : Buffer.concat(peer.received)
-    peer.received = []
-    const reader = new BatchReader(batch, peer)
-    for (let frame = reader.next(); frame !== undefined; frame = reader.next())
-      this.#events.received(peer, frame)
+  /** Receives the frames that have arrived from other threads. */
+  poll(): void {
+    for (const peer of this.#peers) {
+      if (peer?.link === undefined || peer.isDead) continue
+      peer.link.read()
+      this.#receive(peer)
+    }
+  }
+
+  /** Receives every frame that has been written so far, by this thread too. Not for a handler to call. */
+  receiveAll(): void {
+    for (const peer of this.#peers) if (peer !== undefined) this.receiveAllOf(peer)
+    this.#loopBack()
+  }
+
+  receiveAllOf(peer: Peer): void {
+    if (!peer.isDead) peer.link?.readAll()
+    this.#receive(peer)
   }
 
   close(): void {
     this.#isClosed = true
-    clearTimeout(this.#retry)
-    for (const peer of this.#peers.values()) peer.close()
+    for (const peer of [this.#self, ...this.#peers]) peer?.close()
   }
 
-  #loopBack(): void {
-    const { frames } = this.#self
-    this.#self.frames = []
-    if (this.#isClosed) return
-    for (const frame of frames) this.#events.received(this.#self, frame)
-  }
-
-  #flushSoon(): void {
+  flushSoon(peer: Peer): void {
+    // Not in a tick: two actors of one thread could keep the event loop from running.
+    if (peer === this.#self) return void setImmediate(inEmptyContext, () => this.#loopBack())
+    this.#unflushed.push(peer)
     if (this.#isFlushDue) return
     this.#isFlushDue = true
     process.nextTick(() => {
@@ -213,52 +183,38 @@ export class Peers {
     })
   }
 
-  /** Sends the waiting frames now, rather than at the end of the tick. */
-  flush(): void {
-    const rings = this.#rings
-    if (this.#isClosed || rings === undefined) return
-    for (const peer of this.#peers.values()) {
-      if (peer.route === undefined) continue
-      if (peer.frames.length > 0) seal(peer, peer.route, this.#writer)
-      if (transmit(peer, peer.route, rings)) continue
-      this.#retry ??= setTimeout(() => {
-        this.#retry = undefined
-        this.flush()
-      }, RETRY_MS)
-    }
-    rings.publish()
+  /** Writes the waiting frames now, those of `last` after the others. */
+  flush(last?: Peer): void {
+    this.loop?.beat()
+    const peers = this.#unflushed
+    if (peers.length === 0) return
+    this.#unflushed = []
+    for (const peer of peers) if (peer !== last) write(peer)
+    if (last !== undefined) write(last)
+  }
+
+  #loopBack(): void {
+    const self = this.#self
+    for (const frame of self.outgoing.splice(0)) self.arrived(frame)
+    this.#receive(self)
+  }
+
+  /** A frame may lead here again, so each is taken from the queue only when its turn has come. */
+  #receive(peer: Peer): void {
+    for (let frame = peer.nextFrame(); frame !== undefined; frame = peer.nextFrame())
+      this.#events.received(peer, frame)
   }
 }
 
-/** Turns the waiting frames into batches. */
-function seal(peer: Peer, { port }: Route, writer: BatchWriter): void {
-  for (const frame of peer.frames) {
-    writer.add(frame)
-    if (writer.sizeBytes >= BATCH_BYTES) peer.batches.push(writer.take())
-  }
-  if (writer.sizeBytes > 0) peer.batches.push(writer.take())
-  peer.frames = []
-  if (writer.parcels.length === 0) return
-  for (const parcel of writer.parcels.splice(0)) port.postMessage(parcel, transferListOf(parcel))
+function write(peer: Peer): void {
+  const { link, outgoing } = peer
+  if (link === undefined || outgoing.length === 0) return
+  peer.outgoing = []
+  link.write(outgoing)
 }
 
-function discardIn(frame: Frame): void {
+/** Closes the ports in a frame that nobody will receive. */
+export function discardIn(frame: Frame): void {
   const last = frame.at(-1)
   if (isParcel(last)) discard(last)
-}
-
-/** Sends chunks while the link takes them; false if some remain. */
-function transmit(peer: Peer, to: Route, rings: Rings): boolean {
-  const { from, generation } = rings
-  for (;;) {
-    peer.sending ??= peer.batches.shift()
-    const batch = peer.sending
-    if (batch === undefined) return true
-    const end = peer.sentBytes + CHUNK_BYTES
-    const bytes = batch.length <= CHUNK_BYTES ? batch : batch.subarray(peer.sentBytes, end)
-    const isLast = end >= batch.length
-    if (!rings.tell(to.router, { type: 'chunk', from, generation, isLast, bytes })) return false
-    peer.sentBytes = isLast ? 0 : end
-    if (isLast) peer.sending = undefined
-  }
 }

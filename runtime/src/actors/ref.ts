@@ -1,8 +1,8 @@
 // Refs: the address of an actor or a pool, with a method for each of its messages.
 import { inspect } from 'node:util'
-import type { Duration } from '@actorlog/ports'
-import { ActorError } from '../errors.ts'
-import { checkKeys, invalid, millisOf } from './options.ts'
+import type { Duration, Millis } from '@actorlog/ports'
+import { ActorError, type ActorOutcome } from '../errors.ts'
+import { checkKeys, invalid, limitOf } from './options.ts'
 
 /** The messages of an actor whose definition is not known. */
 // biome-ignore lint/suspicious/noExplicitAny: such a ref accepts every message.
@@ -10,7 +10,7 @@ export type AnyMessages = any
 
 /** Limits of an ask. A handler that has begun runs on, and sees them in `this.callerSignal`. */
 export interface AskOptions {
-  /** The ask rejects with ACTOR_ASK_DEADLINE after this time. Default: the system's `askTimeout`. */
+  /** The ask rejects with ACTOR_ASK_DEADLINE after this time, which may be `Infinity`. Default: the system's `askTimeout`. */
   readonly timeout?: Duration
   /** Aborting it rejects the ask with the signal's reason. */
   readonly signal?: AbortSignal
@@ -58,6 +58,8 @@ export interface Address {
   readonly capacity: number
   readonly overflow: 'block' | 'reject'
   readonly isPool: boolean
+  /** The `jobTimeout` of a pool and of its members. */
+  readonly jobTimeoutMs?: Millis
   /** One actor, or the members of a pool. */
   readonly targets: readonly Target[]
 }
@@ -144,7 +146,7 @@ export class ThreadRef implements Ref {
   with(options: AskOptions): { readonly ask: AnyMessages } {
     checkKeys(options, ['timeout', 'signal'], 'ref.with()')
     const { timeout, signal } = options
-    const timeoutMs = timeout === undefined ? undefined : millisOf(timeout, 'timeout')
+    const timeoutMs = timeout === undefined ? undefined : limitOf(timeout, 'timeout')
     return { ask: this.#asks({ timeoutMs, signal }) }
   }
 
@@ -180,8 +182,11 @@ export function labelOf({ name, id }: Pick<Address, 'name' | 'id'>): string {
 }
 
 /** The error of an ask to an actor or a pool that has stopped. */
-export function stoppedError(actor: Pick<Address, 'name' | 'id'>): ActorError {
-  return new ActorError('ACTOR_DEAD', `${labelOf(actor)} has stopped.`)
+export function stoppedError(
+  actor: Pick<Address, 'name' | 'id'>,
+  outcome?: ActorOutcome,
+): ActorError {
+  return new ActorError('ACTOR_DEAD', `${labelOf(actor)} has stopped.`, outcome && { outcome })
 }
 
 /** The refs of one thread: one object per address, for as long as it is in use. */

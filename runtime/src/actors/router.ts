@@ -1,28 +1,32 @@
-// The first actor of a worker thread. It joins the thread's endpoint to the rings, and is the parent of all others.
-import type { Actor, MessageOf, Signal } from '../actor.ts'
+// The first actor of a worker thread. It joins the thread's endpoint to the others, and is the parent of all its actors.
+import type { Actor, Signal } from '../actor.ts'
 import type { Context } from '../context.ts'
-import { routerCodec } from '../generated/router.codec.ts'
 import { type ActorKind, type AnyKind, actorKind } from '../kinds.ts'
 import { cell, guardian } from './cell.ts'
-import type { AnyDefinition } from './definition.ts'
 import { Endpoint, type EndpointOptions } from './endpoint.ts'
 import { type EarlierDeaths, FatalCalls } from './fatal-calls.ts'
+import type { Route } from './frame-link.ts'
 import { withDeadline } from './handler-deadline.ts'
 import { Host, type SpawnOrder } from './host.ts'
 import { DefinitionLoader } from './load-definition.ts'
-import type { Route } from './peers.ts'
-import type { RouterProtocol } from './router.protocol.ts'
+import { PollLoop } from './poll-loop.ts'
 
 /** What a worker thread needs to join its system. */
 export interface RouterProps extends EndpointOptions {
   readonly index: number
-  readonly generation: number
+  /** The state word on which this thread sleeps. */
+  readonly word: Int32Array
   readonly main: Route
   /** The actors of the thread's previous start. */
   readonly actors: readonly SpawnOrder[]
   /** The URL of tsx's loader, if the main thread runs under it. */
   readonly tsx: string | undefined
   readonly deaths: EarlierDeaths | undefined
+}
+
+/** The router reads frames in a turn of the runtime, so that their actors run in the same turn. */
+export interface RouterProtocol {
+  poll(message: object): void
 }
 
 class Router implements Actor<RouterProtocol> {
@@ -35,41 +39,46 @@ class Router implements Actor<RouterProtocol> {
     this.#endpoint.fatalCalls = props.deaths && new FatalCalls(props.deaths)
   }
 
-  receive(message: MessageOf<RouterProtocol>): void {
-    this.#endpoint.peers.arrived(message)
+  receive(): void {
+    this.#endpoint.peers.poll()
   }
 
   signal(signal: Signal<RouterProtocol>, context: Context<RouterProtocol>): void {
     if (signal.type !== 'started') return
     const endpoint = this.#endpoint
-    const { index, generation, main, actors, tsx } = this.#props
-    endpoint.peers.attach({
-      from: index,
-      generation,
-      tell: (router, chunk) => context.tell(router, chunk),
-      publish: () => context.publish(),
-    })
-    endpoint.peers.up(main)
+    const { peers } = endpoint
+    const { word, main, actors, tsx } = this.#props
+    const poll = context.device('poll')
+    peers.loop = new PollLoop(
+      word,
+      () => poll({}),
+      () => context.publish(),
+    )
+    peers.up(main)
+    // What finished handlers have sent still leaves at `process.exit` and after an uncaught error.
+    process.on('exit', () => peers.flush())
     const loader = new DefinitionLoader(tsx)
     // A short `handlerTimeout` is not meant for a module that is compiled as it loads.
     const handlerTimeoutMs = Math.max(endpoint.handlerTimeoutMs, endpoint.askTimeoutMs)
-    const load = (order: SpawnOrder): Promise<AnyDefinition> =>
-      withDeadline(
-        { asks: endpoint.asks, handlerTimeoutMs },
-        `import ${order.module}`,
-        loader.load(order),
-      )
+    const inTime = <Result>(
+      module: string | undefined,
+      loading: Promise<Result>,
+    ): Promise<Result> =>
+      withDeadline({ asks: endpoint.asks, handlerTimeoutMs }, `import ${module}`, loading)
     const host = new Host(endpoint, {
       spawnGuardian: (props) => context.spawn(guardian, props),
       stop: (ref) => context.stop(ref),
     })
-    endpoint.serve('spawn', (_, order: SpawnOrder) => host.spawn(order, load(order)))
-    endpoint.serve('up', (_, route: Route) => endpoint.peers.up(route))
-    endpoint.serve('down', (_, thread: number, start: number, reason: string) =>
-      endpoint.threadDown(thread, start, reason),
+    endpoint.serve('spawn', (_, order: SpawnOrder) =>
+      host.spawn(order, inTime(order.module, loader.load(order))),
+    )
+    endpoint.serve('functions', (_, module: string) => inTime(module, loader.functionsOf(module)))
+    endpoint.serve('up', (_, route: Route) => peers.up(route))
+    endpoint.serve('down', (_, thread: number, generation: number, reason: string) =>
+      peers.down(thread, generation, reason),
     )
     endpoint.onClose(flushOutput)
-    for (const order of actors) host.respawn(order, load(order))
+    for (const order of actors) host.respawn(order, inTime(order.module, loader.load(order)))
   }
 }
 
@@ -85,9 +94,7 @@ export const router: ActorKind<RouterProtocol, RouterProps> = actorKind<
   RouterProps
 >({
   name: 'router',
-  codec: routerCodec,
   create: (props) => new Router(props),
-  // A chunk must never be dropped; the senders' windows bound their number.
   mailbox: { capacity: Number.POSITIVE_INFINITY },
   supervision: { onFailure: 'escalate' },
 })

@@ -15,36 +15,41 @@ import {
   type SpawnArguments,
 } from './definition.ts'
 import { Directory } from './directory.ts'
-import { closedError, createUnfinishedCounts, Endpoint, MAIN } from './endpoint.ts'
-import { type ActorEvent, warningOf } from './events.ts'
+import { closedError, Endpoint, MAIN, REPORT } from './endpoint.ts'
+import type { ActorEvent } from './events.ts'
 import type { Thread } from './extension.ts'
 import type { Activity, SpawnOrder } from './host.ts'
 import { actorKey, addressOf } from './keys.ts'
+import { importableUrlOf } from './load-definition.ts'
 import {
   checkInteger,
   checkKeys,
   checkResourceLimits,
   invalid,
+  limitOf,
   memberSupervise,
-  millisOf,
   type Settings,
   type SpawnSettings,
   settingsOf,
 } from './options.ts'
-import { keyOf, type Ref } from './ref.ts'
+import { type FunctionsOf, nameOfModule } from './pools/plain-module.ts'
+import { type Address, type AnyMessages, keyOf, type Ref } from './ref.ts'
+import { ThreadTable } from './thread-table.ts'
+import { TIMER_MS_MAX, TimeLimit } from './time-limit.ts'
 import { packReusable } from './values/packed.ts'
 import { type Thrown, unpackThrown } from './values/thrown.ts'
+import { Warnings } from './warnings.ts'
 import { startInline, type Workers, WorkerThreads } from './workers.ts'
 
 /** Options of `System.start`. */
 export interface SystemOptions {
   /** The number of worker threads; 0 runs the actors on the caller's thread. Default: one per core, at most 8. */
   readonly workers?: number
-  /** The timeout of asks. Default 30 s, in which a pool does not count the queue while it makes progress. */
+  /** The timeout of asks, or `Infinity`. Default 30 s, in which a pool does not count the queue while it makes progress. */
   readonly askTimeout?: Duration
-  /** An async handler or hook that has not settled after this time fails its actor. Default 5 min. */
+  /** An async handler or hook that has not settled after this time fails its actor. It may be `Infinity`. Default 5 min. */
   readonly handlerTimeout?: Duration
-  /** A worker whose event loop is blocked for this long, as by an endless loop, is restarted. Default 10 s. */
+  /** A worker whose event loop is blocked for this long is restarted. It may be `Infinity`. Default 10 s. */
   readonly blockedTimeout?: Duration
   /** The limits of each worker thread, as for Node's `Worker`. A thread that exceeds its heap is restarted. */
   readonly resourceLimits?: ResourceLimits
@@ -60,6 +65,30 @@ export interface SpawnOptions extends SpawnSettings {
 export interface PoolOptions extends SpawnSettings {
   /** The number of members. Default: one per worker thread. */
   readonly size?: number
+  /**
+   * How long a job may run, from its start, or `Infinity`. For the pool's jobs it takes the place of `handlerTimeout`,
+   * `blockedTimeout` and the default of `askTimeout`. A job that never yields ends its thread.
+   */
+  readonly jobTimeout?: Duration
+}
+
+/** Options of `system.pool` for a plain module. */
+export interface ModulePoolOptions extends PoolOptions {
+  /** Names the pool in errors and events, after the name of its file. Default: a number. */
+  readonly id?: string
+}
+
+/** What is spawned, as the main thread knows it. */
+interface Blueprint extends Pick<Address, 'name' | 'messages'> {
+  readonly module: string | undefined
+  /** Undefined for a plain module, which only the threads of its members import. */
+  readonly definition: AnyDefinition | undefined
+}
+
+/** Where and how it is spawned. */
+interface Placement extends Pick<Address, 'id' | 'isPool' | 'jobTimeoutMs'> {
+  readonly settings: Settings
+  readonly workers: readonly number[]
 }
 
 /** The parts of a started system. */
@@ -73,11 +102,11 @@ export interface SystemParts {
 
 const DEFAULT_WORKERS_MAX = 8
 const BLOCKED_TIMEOUT_MS_MIN = 100
-const TIMER_MS_MAX = 2 ** 31 - 1
 const POOL_SIZE_MAX = 10_000
 const ASK_TIMEOUT_MS = 30_000
 const CLOSE_TIMEOUT_MS = 5000
 const IDLE_POLL_MS = 2
+const POOL_OPTIONS = ['supervise', 'mailbox', 'size', 'jobTimeout']
 
 /** Actors and the threads they run on. Leaving an `await using` block closes it. */
 export class System implements AsyncDisposable {
@@ -87,8 +116,10 @@ export class System implements AsyncDisposable {
   /** The least of the default timeouts, so that a thread may stand at a breakpoint. */
   protected readonly breakpointMs: Millis
   readonly #listeners = new Set<(event: ActorEvent) => void>()
+  readonly #warnings = new Warnings()
   #serial = 0
-  #closing: Promise<void> | undefined
+  #modulePools = 0
+  #closing: { readonly done: Promise<void>; readonly limit: TimeLimit } | undefined
 
   /** Resolves when all worker threads are running. */
   static async start(options: SystemOptions = {}): Promise<System> {
@@ -102,7 +133,7 @@ export class System implements AsyncDisposable {
     this.#workers = workers
     this.#directory = directory
     endpoint.serve('lookup', (_, name: string, id: string) => this.#find(name, id))
-    endpoint.serve('report', (_, event: ActorEvent) => {
+    endpoint.serve(REPORT, (_, event: ActorEvent) => {
       if (!('error' in event)) return this.emit(event)
       return this.emit({ ...event, error: unpackThrown(event.error as Thrown, endpoint.refs) })
     })
@@ -132,9 +163,25 @@ export class System implements AsyncDisposable {
     if (isPlaced) checkInteger(worker, 'worker', 1, this.workers)
     const workers = isPlaced ? [worker] : this.#directory.place(this.#workers.indexes, 1)
     const settings = settingsOf(definition.behavior, options)
-    return this.#spawn(definition, id, settings, options.input, workers, false)
+    const placement = { id, settings, workers, isPool: false }
+    return this.#spawn(this.#blueprintOf(definition), placement, options.input)
   }
 
+  /**
+   * Runs the functions that a module exports on the threads. A free member takes the next call.
+   *
+   * @example
+   * ```ts
+   * import { System } from 'actorlog/actors'
+   *
+   * await using threads = await System.start()
+   * const pool = await threads.pool(new URL('./work.js', import.meta.url))
+   * ```
+   */
+  pool<Module = AnyMessages>(
+    module: URL | string,
+    options?: ModulePoolOptions,
+  ): Promise<Ref<FunctionsOf<Module>>>
   /** Starts several actors behind one ref, spread over the threads. A free member takes the next message. */
   pool<Messages, Input>(
     definition: ActorDefinition<Messages, Input>,
@@ -142,22 +189,57 @@ export class System implements AsyncDisposable {
     ...options: SpawnArguments<Input, PoolOptions>
   ): Promise<Ref<Messages>>
   async pool(
-    definition: AnyDefinition,
-    id: string,
+    source: AnyDefinition | URL | string,
+    idOrOptions?: string | ModulePoolOptions,
     options: PoolOptions & { input?: unknown } = {},
   ): Promise<Ref> {
-    checkIdentity(definition, id)
-    checkKeys(options, ['input', 'supervise', 'mailbox', 'size'], 'pool()')
-    const { size = this.#workers.indexes.length } = options
+    if (typeof source === 'string' || source instanceof URL) {
+      const given = typeof idOrOptions === 'string' ? { ...options, id: idOrOptions } : idOrOptions
+      return this.#poolOfModule(String(source), given ?? {})
+    }
+    const id = typeof idOrOptions === 'string' ? idOrOptions : ''
+    checkIdentity(source, id)
+    checkKeys(options, ['input', ...POOL_OPTIONS], 'pool()')
+    const placement = this.#placePool(id, source.behavior, options)
+    return this.#spawn(this.#blueprintOf(source), placement, options.input)
+  }
+
+  async #poolOfModule(given: string, options: ModulePoolOptions): Promise<Ref> {
+    const module = importableUrlOf(given)
+    if (module === undefined)
+      throw invalid(
+        `pool() takes a definition, or a file's URL or absolute path, not '${given}'. Write new URL('./work.js', import.meta.url).`,
+      )
+    checkKeys(options, ['id', ...POOL_OPTIONS], 'The pool of a module')
+    const { id = `${++this.#modulePools}` } = options
+    if (typeof id !== 'string' || id === '') throw invalid("'id' takes a string that is not empty.")
+    // The members have no state that a restart could renew.
+    const placement = this.#placePool(id, { supervise: 'resume' }, options)
+    this.checkOpen()
+    const messages = await this.#workers.functionsOf(module)
+    return this.#spawn(
+      { name: nameOfModule(module), messages, module, definition: undefined },
+      placement,
+    )
+  }
+
+  #placePool(id: string, defaults: SpawnSettings, options: PoolOptions): Placement {
+    const { size = this.#workers.indexes.length, jobTimeout } = options
     checkInteger(size, 'size', 1, POOL_SIZE_MAX)
-    const settings = settingsOf(definition.behavior, options, 1)
+    const settings = settingsOf(defaults, options, 1)
     if (settings.supervise === 'stop' || settings.supervise === 'escalate')
       throw invalid(
         `The members of a pool restart or resume; with '${settings.supervise}' it would lose them.`,
       )
-    const workers = this.#directory.place(this.#workers.indexes, size)
-    const supervise = memberSupervise(settings.supervise)
-    return this.#spawn(definition, id, { ...settings, supervise }, options.input, workers, true)
+    const jobTimeoutMs = jobTimeout === undefined ? undefined : limitOf(jobTimeout, 'jobTimeout')
+    if (jobTimeoutMs === 0) throw invalid("'jobTimeout' must be above 0. Infinity sets no limit.")
+    return {
+      id,
+      settings: { ...settings, supervise: memberSupervise(settings.supervise) },
+      workers: this.#directory.place(this.#workers.indexes, size),
+      isPool: true,
+      ...(jobTimeoutMs !== undefined && { jobTimeoutMs }),
+    }
   }
 
   /** The living actor or pool that was spawned with this id. */
@@ -177,18 +259,21 @@ export class System implements AsyncDisposable {
   async stop(
     ref: Ref<unknown>,
     options: {
-      /** How long to wait for the actor's handler. The default is `askTimeout`. */
+      /** How long to wait for the actor and its children, or `Infinity`. The default is `askTimeout`. */
       readonly timeout?: Duration
     } = {},
   ): Promise<void> {
     const endpoint = this.#endpoint
     const { address, outlet } = endpoint.refs.partsOf(ref)
-    const timeoutMs = millisOf(options.timeout ?? endpoint.askTimeoutMs, 'timeout')
+    const timeoutMs = limitOf(options.timeout ?? endpoint.askTimeoutMs, 'timeout')
     const stopped = this.terminated(ref)
     for (const { key } of address.targets) this.#directory.stopping(key)
     // Not held for the commit of a durable handler that awaits this call.
     inEmptyContext(() => outlet.stop())
-    if (await isInTime(stopped, timeoutMs)) return
+    const limit = new TimeLimit(timeoutMs)
+    const isInTime = await limit.allows(stopped)
+    limit.end()
+    if (isInTime) return
     for (const { worker, key } of address.targets) endpoint.notify(worker, 'kill', key)
     await stopped
   }
@@ -219,8 +304,8 @@ export class System implements AsyncDisposable {
   }
 
   /**
-   * Calls `listener` for each event; the returned function unsubscribes. Without a listener, failures that no asker
-   * receives become process warnings.
+   * Calls `listener` for each event; the returned function unsubscribes. Without a listener, dropped tells, lost
+   * states and failures that no asker receives become process warnings.
    */
   watch(listener: (event: ActorEvent) => void): () => void {
     this.#listeners.add(listener)
@@ -237,7 +322,8 @@ export class System implements AsyncDisposable {
 
   /**
    * Lets the actors finish the messages they have, stops them, and ends the threads. What is unfinished after `timeout`
-   * (default 5 s) is dropped, and counted in the event `closeTimedOut`. Idempotent.
+   * (default 5 s) is dropped, and counted in the event `closeTimedOut`. A second call waits for the first; if it has a
+   * `timeout`, it shortens the wait to that.
    */
   async close(
     options: {
@@ -245,11 +331,13 @@ export class System implements AsyncDisposable {
       readonly timeout?: Duration
     } = {},
   ): Promise<void> {
-    const timeoutMs = closeTimeoutOf(
-      options.timeout ?? Math.max(CLOSE_TIMEOUT_MS, this.breakpointMs),
-    )
-    this.#closing ??= this.#close(timeoutMs)
-    await this.#closing
+    const { timeout } = options
+    const timeoutMs = closeTimeoutOf(timeout ?? this.defaultCloseTimeoutMs)
+    if (this.#closing === undefined) {
+      const limit = new TimeLimit(timeoutMs)
+      this.#closing = { limit, done: this.#close(limit, timeoutMs) }
+    } else if (timeout !== undefined) this.#closing.limit.shorten(timeoutMs)
+    await this.#closing.done
   }
 
   /** Closes the system at the end of an `await using` block. */
@@ -262,36 +350,42 @@ export class System implements AsyncDisposable {
     return this.#endpoint
   }
 
+  protected get defaultCloseTimeoutMs(): Millis {
+    return Math.max(CLOSE_TIMEOUT_MS, this.breakpointMs)
+  }
+
   /** The first step of `close`, for a subclass whose actors never become idle by themselves. */
-  protected async quiesce(): Promise<void> {}
+  protected async quiesce(_timeoutMs: Millis): Promise<void> {}
 
   protected checkOpen(): void {
     if (this.#closing !== undefined) throw closedError()
   }
 
-  async #spawn(
-    definition: AnyDefinition,
-    id: string,
-    settings: Settings,
-    given: unknown,
-    workers: readonly number[],
-    isPool: boolean,
-  ): Promise<Ref> {
+  #blueprintOf(definition: AnyDefinition): Blueprint {
+    this.checkOpen()
+    const { name, behavior } = definition
+    const module = this.#workers.moduleOf(definition)
+    return { name, messages: Object.keys(behavior.on), module, definition }
+  }
+
+  async #spawn(blueprint: Blueprint, placement: Placement, given?: unknown): Promise<Ref> {
     this.checkOpen()
     const endpoint = this.#endpoint
     const directory = this.#directory
-    const module = this.#workers.moduleOf(definition)
+    const { name, module, definition } = blueprint
+    const { id, settings, workers, isPool, ...limit } = placement
     const input = packReusable(given, endpoint.refs, 'input')
     const idOf = (member: number): string => (isPool ? `${id}#${member}` : id)
     const targets = workers.map((worker, member) => ({
       worker,
-      key: actorKey(++this.#serial, definition.name, idOf(member)),
+      key: actorKey(++this.#serial, name, idOf(member)),
     }))
-    const address = { ...addressOf(definition, id, settings, targets), isPool }
+    const address = { ...addressOf(blueprint, id, settings, targets), isPool, ...limit }
     const pool = isPool ? keyOf(address) : undefined
+    const shared = { settings, input, module, isPlainModule: definition === undefined, pool }
     const members = targets.map((target, member) => {
-      const own = addressOf(definition, idOf(member), settings, [target])
-      const order: SpawnOrder = { key: target.key, address: own, settings, input, module, pool }
+      const own = { ...addressOf(blueprint, idOf(member), settings, [target]), ...limit }
+      const order: SpawnOrder = { key: target.key, address: own, ...shared }
       return { target, order }
     })
     directory.add(address)
@@ -306,6 +400,8 @@ export class System implements AsyncDisposable {
       if (!isStopped) directory.started(order)
     })
     endpoint.watch(address, () => directory.remove(address))
+    // The threads must have their orders before another thread can look the address up.
+    endpoint.peers.flush()
     const failure = (await Promise.allSettled(starts)).find((each) => each.status === 'rejected')
     const ref = endpoint.refs.refOf(address)
     if (failure === undefined) return ref
@@ -319,16 +415,30 @@ export class System implements AsyncDisposable {
     return address && this.#endpoint.refs.refOf(address)
   }
 
-  async #close(timeoutMs: Millis): Promise<void> {
-    const isDone = await isInTime(this.#stopActors(), timeoutMs)
-    if (!isDone) this.emit({ type: 'closeTimedOut', timeoutMs, dropped: this.#endpoint.unfinished })
-    await this.#endpoint.release()
-    this.#endpoint.close()
-    await this.#workers.close(!isDone)
+  async #close(limit: TimeLimit, timeoutMs: Millis): Promise<void> {
+    const endpoint = this.#endpoint
+    const isDone = await limit.allows(this.#stopActors(timeoutMs))
+    await endpoint.release()
+    endpoint.receiveAll()
+    let dropped = endpoint.table.unfinishedOf(MAIN)
+    endpoint.close()
+    await this.#workers.close(limit.reached)
+    limit.end()
+    // Only now are the threads' events and counts final.
+    endpoint.receiveAll()
+    endpoint.peers.close()
+    dropped += this.#unfinishedOf(this.#workers.indexes.filter((index) => index !== MAIN))
+    if (!isDone || dropped > 0)
+      this.emit({ type: 'closeTimedOut', timeoutMs: limit.passedMs ?? timeoutMs, dropped })
+    this.#warnings.flush()
   }
 
-  async #stopActors(): Promise<void> {
-    await this.quiesce()
+  #unfinishedOf(threads: readonly number[]): number {
+    return threads.reduce((sum, thread) => sum + this.#endpoint.table.unfinishedOf(thread), 0)
+  }
+
+  async #stopActors(timeoutMs: Millis): Promise<void> {
+    await this.quiesce(timeoutMs)
     const endpoint = this.#endpoint
     const { indexes } = this.#workers
     // Messages pass between threads while they are asked, so only two equal answers in a row prove that none is left.
@@ -339,15 +449,16 @@ export class System implements AsyncDisposable {
       const sent = answers.reduce((sum, each) => sum + each.sent, endpoint.channels.sent)
       if (isIdle && sent === before) break
       before = isIdle ? sent : -1
-      if (!isIdle) await new Promise((resolve) => setTimeout(resolve, IDLE_POLL_MS))
+      if (!isIdle) await pause()
     }
     await Promise.allSettled(indexes.map((index) => endpoint.call(index, 'the system', 'close')))
+    // The hooks `stop` may have sent messages, each of which is handled or becomes a dead letter.
+    while (!endpoint.isClosed && this.#unfinishedOf([MAIN, ...indexes]) > 0) await pause()
   }
 
   /** Tells the listeners. */
   protected emit(event: ActorEvent): void {
-    const warning = this.#listeners.size === 0 ? warningOf(event) : undefined
-    if (warning !== undefined) process.emitWarning(warning, 'ActorWarning')
+    if (this.#listeners.size === 0) this.#warnings.add(event)
     for (const listener of [...this.#listeners]) {
       try {
         listener(event)
@@ -372,7 +483,7 @@ export const SYSTEM_OPTIONS: readonly string[] = [
 
 /** The `timeout` of `close` in ms. `Infinity` is the longest time that a timer can have. */
 export function closeTimeoutOf(timeout: Duration): Millis {
-  return timeout === Number.POSITIVE_INFINITY ? TIMER_MS_MAX : millisOf(timeout, 'timeout')
+  return Math.min(TIMER_MS_MAX, limitOf(timeout, 'timeout'))
 }
 
 /** Starts the threads of a system; each gets `data` as `Thread.data`. `seed` decides the back-offs without workers. */
@@ -391,14 +502,14 @@ export async function startParts(
     )
   }
   checkInteger(count, 'workers', 0, THREADS_MAX - 1)
-  const askTimeoutMs = millisOf(
+  const askTimeoutMs = limitOf(
     options.askTimeout ?? Math.max(ASK_TIMEOUT_MS, breakpointMs),
     'askTimeout',
   )
-  const handlerTimeoutMs = millisOf(options.handlerTimeout ?? '5m', 'handlerTimeout')
+  const handlerTimeoutMs = limitOf(options.handlerTimeout ?? '5m', 'handlerTimeout')
   const blockedTimeoutMs = Math.min(
     TIMER_MS_MAX,
-    millisOf(options.blockedTimeout ?? '10s', 'blockedTimeout'),
+    limitOf(options.blockedTimeout ?? '10s', 'blockedTimeout'),
   )
   if (blockedTimeoutMs < BLOCKED_TIMEOUT_MS_MIN)
     throw invalid(`'blockedTimeout' must be at least ${BLOCKED_TIMEOUT_MS_MIN} ms.`)
@@ -409,10 +520,9 @@ export async function startParts(
     isAskTimeoutSet: options.askTimeout !== undefined,
     handlerTimeoutMs,
     data,
-    unfinished: createUnfinishedCounts(),
+    table: ThreadTable.allocate(),
   })
   const directory = new Directory()
-  const actorsOf = (worker: number): SpawnOrder[] => directory.actorsOf(worker)
   const workers =
     count === 0
       ? await startInline(endpoint, seed)
@@ -420,21 +530,13 @@ export async function startParts(
           count,
           blockedTimeoutMs,
           resourceLimits,
-          actorsOf,
+          directory,
+          isDebugged: breakpointMs > 0,
           inheritsPreloads,
         })
   return { endpoint, workers, directory, breakpointMs }
 }
 
-/** Waits for `work`, at most `timeoutMs`. */
-async function isInTime(work: Promise<void>, timeoutMs: Millis): Promise<boolean> {
-  let timer: NodeJS.Timeout | undefined
-  const late = new Promise<boolean>((resolve) => {
-    timer = setTimeout(resolve, Math.min(timeoutMs, TIMER_MS_MAX), false)
-  })
-  try {
-    return await Promise.race([work.then(() => true), late])
-  } finally {
-    clearTimeout(timer)
-  }
+function pause(): Promise<void> {
+  return new Promise((resolve) => setTimeout(resolve, IDLE_POLL_MS))
 }

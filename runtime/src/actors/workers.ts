@@ -1,42 +1,46 @@
 // Where a system's actors run: on worker threads, which restart when they die, or on the main thread alone.
-import { MessageChannel, type ResourceLimits } from 'node:worker_threads'
+import type { ResourceLimits } from 'node:worker_threads'
 import type { Millis } from '@actorlog/ports'
+import { createStateWord } from 'sharedarraybuffer-ringbuffer'
 import { LocalSystem } from '../local-system.ts'
 import type { SystemEvent } from '../system.ts'
 import { ownFile } from '../threads/own-files.ts'
 import { ThreadSystem } from '../threads/thread-system.ts'
 import { cell, guardian } from './cell.ts'
 import type { AnyDefinition } from './definition.ts'
+import type { Directory } from './directory.ts'
 import { type Endpoint, MAIN } from './endpoint.ts'
 import { DeathRecord } from './fatal-calls.ts'
+import { type Route, routesBetween, type ThreadStart } from './frame-link.ts'
 import { Host, type SpawnOrder } from './host.ts'
-import { moduleUrlOf } from './load-definition.ts'
+import { DefinitionLoader, moduleUrlOf } from './load-definition.ts'
 import { type InheritedOptions, inheritedOptions } from './node-options.ts'
-import type { Route } from './peers.ts'
+import { PollLoop } from './poll-loop.ts'
+import { JobWatchdog } from './pools/job-timeout.ts'
 import { labelOf } from './ref.ts'
 import { kinds, router } from './router.ts'
 import { transfer } from './values/transfer.ts'
 
-// Chunks are copied into the rings, so the arenas stay empty.
-const ARENA_BYTES = 1024 * 1024
+/** Frames have rings of their own, so the runtime's rings and arenas stay empty. */
+const UNUSED_BYTES = 4096
 /** A worker that loads its modules would take a core from the first messages. */
 const SPARE_DELAY_MS = 1000
 const BLOCKED_ADVICE =
   ". If a handler computes for that long, raise 'blockedTimeout' in System.start()."
 const RESTART = { onDeath: 'restart', backoffMsMin: 10, backoffMsMax: 1000, quietMs: 5000 } as const
 
-/** A route without the port, of which each pair of threads has its own. */
-type Place = Omit<Route, 'port'>
-
 /** The threads that host actors. */
 export interface Workers {
   readonly indexes: readonly number[]
   /** What a thread imports to get the definition; throws if it could not. */
   moduleOf(definition: AnyDefinition): string | undefined
-  spawn(worker: number, order: SpawnOrder, definition: AnyDefinition): Promise<void>
+  /** The names of the functions that a plain module exports. */
+  functionsOf(module: string): Promise<readonly string[]>
+  /** `definition` is undefined for a plain module. */
+  spawn(worker: number, order: SpawnOrder, definition: AnyDefinition | undefined): Promise<void>
   kill(worker: number): Promise<void>
-  /** `isStuck`: a thread may not answer, so it is not asked. */
-  close(isStuck: boolean): Promise<void>
+  /** Once `cutOff` has resolved, no thread is waited for, as it may not answer. */
+  close(cutOff?: Promise<void>): Promise<void>
 }
 
 /** Runs the actors on the caller's thread. */
@@ -50,10 +54,16 @@ export async function startInline(endpoint: Endpoint, seed: string | undefined):
     spawnGuardian: (props) => void system.spawn(guardian, props).catch(() => props.actor.finish()),
     stop: (ref) => void system.stop(ref).catch(() => {}),
   })
+  const loader = new DefinitionLoader(undefined)
   return {
     indexes: [MAIN],
     moduleOf: () => undefined,
-    spawn: (_, order, definition) => host.spawn(order, Promise.resolve(definition)),
+    functionsOf: (module) => loader.functionsOf(module),
+    spawn: (_, order, definition) =>
+      host.spawn(
+        order,
+        definition === undefined ? loader.load(order) : Promise.resolve(definition),
+      ),
     kill: async () => {},
     close: () => system.close(),
   }
@@ -66,8 +76,10 @@ export interface WorkerThreadsOptions {
   readonly resourceLimits: ResourceLimits | undefined
   /** The threads run all modules of the process's `--import` and `--require`, and not only the loaders. */
   readonly inheritsPreloads: boolean
-  /** The actors that a restarted thread starts with. */
-  readonly actorsOf: (worker: number) => readonly SpawnOrder[]
+  /** Has the actors that a restarted thread starts with. */
+  readonly directory: Directory
+  /** A thread may stand at a breakpoint, so no `jobTimeout` ends it. */
+  readonly isDebugged: boolean
 }
 
 /** Worker threads, each with a router. */
@@ -76,10 +88,13 @@ export class WorkerThreads implements Workers {
   readonly #endpoint: Endpoint
   readonly #system: ThreadSystem
   readonly #options: WorkerThreadsOptions
-  readonly #main: Place
+  readonly #main: ThreadStart = { index: MAIN, generation: 1, word: createStateWord() }
+  readonly #loop: PollLoop
+  readonly #watchdog: JobWatchdog
   readonly #tsx: string | undefined
   readonly #generations = new Map<number, number>()
-  readonly #routes = new Map<number, Place>()
+  /** The threads that are up. */
+  readonly #starts = new Map<number, ThreadStart>()
   readonly #deaths: ReadonlyMap<number, DeathRecord>
   readonly #unwatch: () => void
 
@@ -106,6 +121,7 @@ export class WorkerThreads implements Workers {
     { flags, preloads, tsx }: InheritedOptions,
   ): Promise<WorkerThreads> {
     const { resourceLimits } = options
+    let mayBlock = (_worker: number): boolean => false
     const system = await ThreadSystem.start({
       kinds: ownFile(() => new URL('./actors-thread.js', import.meta.url)),
       outlines: kinds,
@@ -115,16 +131,20 @@ export class WorkerThreads implements Workers {
         ...(resourceLimits && { resourceLimits }),
       })),
       execArgv: [...flags, ...preloads],
-      arenaBytes: ARENA_BYTES,
+      arenaBytes: UNUSED_BYTES,
+      dataRingBytes: UNUSED_BYTES,
+      controlRingBytes: UNUSED_BYTES,
+      mayBlock: (thread) => mayBlock(Number(thread)),
       heartbeatTimeoutMs: options.blockedTimeoutMs,
       heartbeatAdvice: BLOCKED_ADVICE,
       spareDelayMs: SPARE_DELAY_MS,
     })
     const workers = new WorkerThreads(endpoint, system, options, tsx)
+    mayBlock = (worker) => workers.#watchdog.mayBlock(worker)
     try {
       await Promise.all(workers.indexes.map((index) => workers.#connect(index)))
     } catch (error) {
-      await workers.close(false)
+      await workers.close()
       throw error
     }
     return workers
@@ -142,14 +162,16 @@ export class WorkerThreads implements Workers {
     this.#system = system
     this.#options = options
     this.#tsx = tsx
-    const inbox = system.inbox(router, (chunk) => endpoint.peers.arrived(chunk))
-    this.#main = { from: MAIN, generation: 1, router: inbox }
-    endpoint.peers.attach({
-      from: MAIN,
-      generation: 1,
-      tell: (to, chunk) => system.tell(to, chunk),
-      publish: () => system.publish(),
-    })
+    const { peers, table, clock } = endpoint
+    // Nothing supervises the main thread, so it needs no heartbeat.
+    this.#loop = new PollLoop(
+      this.#main.word,
+      () => peers.poll(),
+      () => {},
+    )
+    peers.loop = this.#loop
+    const kill = (worker: number, reason: string): void => void this.kill(worker, reason)
+    this.#watchdog = new JobWatchdog({ table, clock, workers: this.indexes, kill })
     this.#unwatch = system.watch((event) => this.#changed(event))
   }
 
@@ -157,19 +179,30 @@ export class WorkerThreads implements Workers {
     return moduleUrlOf(definition)
   }
 
+  /** Each thread imports the module at once, as the members will need it. The first answer counts. */
+  functionsOf(module: string): Promise<readonly string[]> {
+    const asked = this.indexes.map((index) =>
+      this.#endpoint.call<string[]>(index, module, 'functions', module),
+    )
+    return Promise.any(asked).catch((failure: AggregateError) => Promise.reject(failure.errors[0]))
+  }
+
   spawn(worker: number, order: SpawnOrder): Promise<void> {
+    const { jobTimeoutMs = Number.POSITIVE_INFINITY } = order.address
+    if (Number.isFinite(jobTimeoutMs) && !this.#options.isDebugged) this.#watchdog.start()
     return this.#endpoint.call(worker, labelOf(order.address), 'spawn', order)
   }
 
-  async kill(worker: number): Promise<void> {
+  async kill(worker: number, reason?: string): Promise<void> {
     // A thread that is down already needs no kill.
-    if (this.#system.nodes.includes(`${worker}`)) await this.#system.killNode(`${worker}`)
+    if (this.#system.nodes.includes(`${worker}`)) await this.#system.killNode(`${worker}`, reason)
   }
 
-  async close(isStuck: boolean): Promise<void> {
+  async close(cutOff?: Promise<void>): Promise<void> {
     this.#unwatch()
-    const kills = isStuck ? this.indexes.map((index) => this.kill(index)) : []
-    await Promise.all([...kills, this.#system.close()])
+    this.#watchdog.close()
+    await this.#system.close(cutOff)
+    this.#loop.close()
   }
 
   #changed(event: SystemEvent): void {
@@ -189,35 +222,45 @@ export class WorkerThreads implements Workers {
     const endpoint = this.#endpoint
     const generation = (this.#generations.get(index) ?? 0) + 1
     this.#generations.set(index, generation)
-    const { port1, port2 } = new MessageChannel()
+    const start: ThreadStart = { index, generation, word: createStateWord() }
+    const [toWorker, toMain] = routesBetween(start, this.#main)
     const props = {
       ...endpoint.options,
       index,
-      generation,
-      main: { ...this.#main, port: port2 },
-      actors: this.#options.actorsOf(index),
+      word: start.word,
+      main: toMain,
+      actors: this.#options.directory.actorsOf(index),
       tsx: this.#tsx,
       deaths: this.#deaths.get(index)?.forNextThread(endpoint.clock.now()),
     }
-    const ref = await this.#system.spawn(router, props, { on: `${index}`, ports: [port2] })
-    if (this.#system.nodeOf(ref) === undefined) return
-    const place = { from: index, generation, router: ref }
-    for (const other of this.#routes.values()) {
-      const pair = new MessageChannel()
-      endpoint.notify(other.from, 'up', { ...place, port: transfer(pair.port1) })
-      endpoint.notify(index, 'up', { ...other, port: transfer(pair.port2) })
+    try {
+      const ref = await this.#system.spawn(router, props, { on: `${index}`, ports: [toMain.port] })
+      if (this.#system.nodeOf(ref) === undefined) return toWorker.port.close()
+    } catch (error) {
+      for (const { port } of [toWorker, toMain]) port.close()
+      throw error
     }
-    this.#routes.set(index, place)
-    endpoint.peers.up({ ...place, port: port1 })
+    endpoint.peers.up(toWorker)
+    const movable = (route: Route): Route => ({ ...route, port: transfer(route.port) })
+    for (const other of this.#starts.values()) {
+      const [toNew, toOther] = routesBetween(start, other)
+      endpoint.notify(other.index, 'up', movable(toNew))
+      endpoint.notify(index, 'up', movable(toOther))
+    }
+    this.#starts.set(index, start)
+    endpoint.peers.flush()
   }
 
   #disconnect(worker: number, reason: string): void {
+    const endpoint = this.#endpoint
     const generation = this.#generations.get(worker) ?? 0
-    this.#routes.delete(worker)
-    this.#endpoint.threadDown(worker, generation, reason)
-    for (const other of this.indexes)
-      if (other !== worker) this.#endpoint.notify(other, 'down', worker, generation, reason)
-    const unfinished = this.#endpoint.takeUnfinishedOf(worker)
-    this.#endpoint.report({ type: 'workerDied', worker, reason, unfinished })
+    this.#starts.delete(worker)
+    endpoint.peers.down(worker, generation, reason)
+    for (const other of this.#starts.keys())
+      endpoint.notify(other, 'down', worker, generation, reason)
+    const unfinished = endpoint.table.unfinishedOf(worker)
+    endpoint.table.clear(worker)
+    const actors = this.#options.directory.countOn(worker)
+    endpoint.report({ type: 'workerDied', worker, reason, actors, unfinished })
   }
 }

@@ -46,6 +46,7 @@ export interface SupervisorOptions {
   ) => Omit<WorkerInit, 'port' | 'guard'>
   readonly heartbeatTimeoutMs: number
   readonly heartbeatAdvice: string
+  readonly mayBlock: ((thread: string) => boolean) | undefined
   readonly spareDelayMs: number
   /** Adds and removes the main thread's own links. */
   readonly joined: (peer: PeerMemory) => void
@@ -169,6 +170,10 @@ export class Supervisor {
     }
   }
 
+  terminateAll(): void {
+    for (const { life } of this.#children.values()) void life?.worker.terminate()
+  }
+
   async #launch(child: Child): Promise<void> {
     const { topology, initOf, heartbeatTimeoutMs } = this.#options
     assert(child.life === undefined, 'a thread has one life at a time')
@@ -280,7 +285,8 @@ export class Supervisor {
   #look(): void {
     const now = performance.now()
     for (const { life, options } of this.#children.values()) {
-      if (life?.isReady !== true || !life.watch.isStuck(now)) continue
+      if (life?.isReady !== true || this.#options.mayBlock?.(options.name) === true) continue
+      if (!life.watch.isStuck(now)) continue
       const { heartbeatTimeoutMs, heartbeatAdvice } = this.#options
       void this.kill(options.name, `no sign of life for ${heartbeatTimeoutMs} ms${heartbeatAdvice}`)
     }

@@ -57,6 +57,8 @@ export interface ThreadSystemOptions extends TopologyOptions, OutboxOptions {
   readonly heartbeatTimeoutMs?: number
   /** Follows the reason of such a termination. */
   readonly heartbeatAdvice?: string
+  /** While it is true of a thread, that thread may go without a heartbeat. */
+  readonly mayBlock?: (thread: string) => boolean
   /** How long after a start the spare worker for the next restart is begun. Default 0. */
   readonly spareDelayMs?: number
   /**
@@ -139,6 +141,7 @@ export class ThreadSystem implements ActorSystem {
       spares: options.spares ?? [],
       heartbeatTimeoutMs,
       heartbeatAdvice: options.heartbeatAdvice ?? '',
+      mayBlock: options.mayBlock,
       spareDelayMs: options.spareDelayMs ?? 0,
       joined: (peer) => this.#main.join(peer),
       left: (index, thread) => this.#main.leave(index, thread),
@@ -249,11 +252,12 @@ export class ThreadSystem implements ActorSystem {
     this.#pauses.delete(node)
   }
 
-  async killNode(node: string): Promise<void> {
+  /** `reason` becomes the `error` of the event. */
+  async killNode(node: string, reason?: string): Promise<void> {
     this.#checkOpen()
     // The other threads get what they were told about this kill before they can notice it.
     this.#main.publish()
-    await this.#supervisor.kill(node)
+    await this.#supervisor.kill(node, reason)
   }
 
   /**
@@ -307,8 +311,9 @@ export class ThreadSystem implements ActorSystem {
     return this.#main.nameOf(threadOf(ref))
   }
 
-  close(): Promise<void> {
-    this.#closing ??= this.#close()
+  /** Once `cutOff` has resolved, the threads are terminated without being asked to stop their actors. */
+  close(cutOff?: Promise<void>): Promise<void> {
+    this.#closing ??= this.#close(cutOff)
     return this.#closing
   }
 
@@ -316,7 +321,8 @@ export class ThreadSystem implements ActorSystem {
     return this.close()
   }
 
-  async #close(): Promise<void> {
+  async #close(cutOff: Promise<void> | undefined): Promise<void> {
+    void cutOff?.then(() => this.#supervisor.terminateAll())
     await this.#supervisor.close()
     this.#main.close()
   }

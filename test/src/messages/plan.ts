@@ -99,7 +99,7 @@ export function planOf(seed: number, { isVirtual, hasJobTimeout }: PlanOptions):
     }
   })
   const times = isVirtual ? [1, 5, 40, 300] : [1, 2, 5, 40]
-  const valueOf = (kinds: readonly Value['kind'][]): Value => ({
+  const drawValue = (kinds: readonly Value['kind'][]): Value => ({
     kind: random.pick(kinds),
     size: random.pick([1, 100, 300, 900, 3000, 20_000]),
   })
@@ -134,10 +134,10 @@ export function planOf(seed: number, { isVirtual, hasJobTimeout }: PlanOptions):
       isAwaited: random.chance(isToChild ? 0.5 : awaitedShare),
       timeoutMs: isAsk && random.chance(shares.timeout) ? random.pick([2, 10, 100]) : undefined,
       abortAfterMs: isAsk && random.chance(shares.abort) ? random.pick([0, 1, 3, 20]) : undefined,
-      value: valueOf(
+      value: drawValue(
         random.chance(shares.closedPort) ? ['closedPort'] : [...results, 'shared', 'port'],
       ),
-      result: valueOf(results),
+      result: drawValue(results),
       sends,
       work,
       workMs: isEndless ? 4000 : random.pick(times),

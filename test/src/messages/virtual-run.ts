@@ -32,8 +32,8 @@ const SMALL_SIZES: Readonly<Record<string, Readonly<Record<string, number>>>> = 
   'actors/pools/job-values.js': { MEMORY_BYTES: 16 * 1024 },
   'actors/unhandled-bytes.js': { LIMIT_BYTES: 30_000 },
   'actors/values/format.js': { LARGE_BYTES: 1024 },
-  'actors/peers.js': { CHUNK_BYTES: 400, BATCH_BYTES: 300 },
-  'threads/topology.js': { DATA_RING_BYTES: 4096 },
+  'actors/frame-link.js': { RING_BYTES: 1024, BATCH_BYTES: 200 },
+  'actors/batch.js': { NAMES_MAX: 8 },
 }
 
 const PROGRAM = new URL('./program.js', import.meta.url)

@@ -7,6 +7,7 @@
 //
 // A slot's state is the job's position in the ring while it is queued. One compare-and-exchange then decides whether a
 // member takes the job or the sender withdraws it. No thread holds a lock, so any of them may die at any point.
+import { assert } from '@actorlog/assert'
 import type { Millis } from '@actorlog/ports'
 
 /** A queue has this many slots, and one for each member's running job. Further jobs wait on the sender's thread. */
@@ -14,12 +15,17 @@ const SPARE_SLOTS = 1024
 /** The size of the ring: a power of two above the slots of the largest pool. */
 const POSITIONS = 16_384
 
+/** A thread keeps at most this many queues of stopped pools. */
+const FREE_QUEUES_MAX = 256
+
 const SLOT_BYTES = 256
 // Words of the header, each in a cache line of its own.
 const HEAD = 0
 const TAIL = 16
-/** A bit for each thread that has a member without work. */
+/** A bit for each thread that the next job must wake. */
 const IDLE_THREADS = 32
+/** A bit for each thread that has a member without a job, and is not known to be busy otherwise. */
+const FREE_THREADS = 33
 /** In doubles: when a member last took a job of the pool, from any sender. */
 const PROGRESS_AT = 24
 /** The top of the stack, plus 1. */
@@ -76,21 +82,42 @@ export function slotOfWindow(window: number): number {
   return (-1 - window) % POSITIONS
 }
 
+/**
+ * The queues of a thread's stopped pools, for its next pools. Shared memory is freed only when the garbage collector of
+ * each thread has found it unused, and the collector does not see its size, so new queues would pile up.
+ */
+export class FreeQueues {
+  readonly #memories: SharedArrayBuffer[] = []
+
+  take(members: number, threads: Iterable<number>): JobQueue {
+    const slots = members + SPARE_SLOTS
+    const sizeBytes = FIRST_SLOT_BYTE + slots * SLOT_BYTES
+    const at = this.#memories.findLastIndex(({ byteLength }) => byteLength >= sizeBytes)
+    const [memory = new SharedArrayBuffer(sizeBytes)] = at < 0 ? [] : this.#memories.splice(at, 1)
+    new Int32Array(memory, 0, ORDER).fill(0)
+    const queue = new JobQueue(memory, slots)
+    // A thread that is busy says so when it gets the queue.
+    for (const thread of threads) queue.setFree(thread, true)
+    return queue
+  }
+
+  give(queue: JobQueue): void {
+    assert(queue.isEmpty, 'the queue of a stopped pool has no jobs')
+    if (this.#memories.push(queue.memory) > FREE_QUEUES_MAX) this.#memories.shift()
+  }
+}
+
 /** One thread's view of a queue. */
 export class JobQueue {
   readonly memory: SharedArrayBuffer
+  /** How many slots the sender may use. */
   readonly slots: number
   readonly #bytes: Buffer
   readonly #words: Int32Array
   readonly #doubles: Float64Array
 
-  static create(members: number): JobQueue {
-    const slots = members + SPARE_SLOTS
-    return new JobQueue(new SharedArrayBuffer(FIRST_SLOT_BYTE + slots * SLOT_BYTES))
-  }
-
-  constructor(memory: SharedArrayBuffer) {
-    this.slots = (memory.byteLength - FIRST_SLOT_BYTE) / SLOT_BYTES
+  constructor(memory: SharedArrayBuffer, slots = 0) {
+    this.slots = slots
     this.memory = memory
     this.#bytes = Buffer.from(memory)
     this.#words = new Int32Array(memory)
@@ -109,13 +136,13 @@ export class JobQueue {
 
   /** Withdrawn jobs keep their position in the ring until those before them are taken. */
   get hasRoom(): boolean {
-    if (this.#length() === POSITIONS) this.#skipEnded()
-    return this.#length() < POSITIONS
+    if (this.length === POSITIONS) this.#skipEnded()
+    return this.length < POSITIONS
   }
 
   get isEmpty(): boolean {
     this.#skipEnded()
-    return this.#length() === 0
+    return this.length === 0
   }
 
   /** Queues a job whose arguments are in place. Returns a bit for each thread that must be woken. */
@@ -164,6 +191,20 @@ export class JobQueue {
   }
 
   // ---- both ----
+
+  /** How many jobs are queued, at most: withdrawn ones may count. */
+  get length(): number {
+    return (Atomics.load(this.#words, TAIL) - Atomics.load(this.#words, HEAD)) | 0
+  }
+
+  get freeThreads(): number {
+    return Atomics.load(this.#words, FREE_THREADS)
+  }
+
+  setFree(thread: number, isFree: boolean): void {
+    if (isFree) Atomics.or(this.#words, FREE_THREADS, 1 << thread)
+    else Atomics.and(this.#words, FREE_THREADS, ~(1 << thread))
+  }
 
   /** The arguments or the answer that a slot holds itself. */
   inlineBytes(slot: number): Uint8Array {
@@ -228,11 +269,7 @@ export class JobQueue {
   /** Asks to be woken by the next job. False if one has come meanwhile. */
   sleep(thread: number): boolean {
     Atomics.or(this.#words, IDLE_THREADS, 1 << thread)
-    return this.#length() === 0
-  }
-
-  #length(): number {
-    return (Atomics.load(this.#words, TAIL) - Atomics.load(this.#words, HEAD)) | 0
+    return this.length === 0
   }
 
   /** Moves HEAD past what is withdrawn or taken. */

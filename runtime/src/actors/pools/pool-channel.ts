@@ -1,31 +1,21 @@
 // The sending side of a pool. A job goes into the shared queue, or waits here while that is full. The pool's capacity
 // does not limit the queue: it decides when a tell resolves, and when `overflow: 'reject'` refuses.
+import { assert } from '@actorlog/assert'
 import type { Millis } from '@actorlog/ports'
 import { Fifo } from '../../core/fifo.ts'
 import { ACCEPTED, Channel } from '../channel.ts'
 import type { Channels } from '../channels.ts'
-import { MESSAGE, WAKE } from '../frames.ts'
-import { type AskRoute, deathError, type OpenAsk } from '../open-asks.ts'
-import { type Address, stoppedError, type Target } from '../ref.ts'
+import { type Loss, STOPPED } from '../dropped-messages.ts'
+import { ABORT, MESSAGE, WAKE } from '../frames.ts'
+import { type AskRoute, deadlineOf, type OpenAsk } from '../open-asks.ts'
+import type { Address, Target } from '../ref.ts'
 import type { Parcel } from '../values/format.ts'
-import {
-  ARGUMENTS,
-  discard,
-  draftOf,
-  hasHandles,
-  isParcel,
-  type Packed,
-  packDraft,
-  sizeOf,
-} from '../values/packed.ts'
-import { Draft } from '../values/writer.ts'
-import { AT_SENDER, IN_SLOT, INLINE_BYTES_MAX, JobQueue, windowOf } from './job-queue.ts'
+import { ARGUMENTS, discard, draftOf, hasHandles, keptParcel, sizeOf } from '../values/packed.ts'
+import { AT_SENDER, IN_SLOT, INLINE_BYTES_MAX, type JobQueue, windowOf } from './job-queue.ts'
+import { jobTimeoutError } from './job-timeout.ts'
 import type { Extent } from './job-values.ts'
 import type { QueueOffer } from './pool-intake.ts'
 
-type Args = Draft | Uint8Array | Parcel
-
-const NONE: readonly never[] = []
 const WAITING = -1
 const ENDED = -2
 
@@ -37,7 +27,7 @@ class Job implements AskRoute {
   /** Its slot in the queue, WAITING or ENDED. */
   slot: number = WAITING
   /** Its arguments, while they are on this thread. */
-  args: Uint8Array | Parcel | undefined
+  args: Parcel | undefined
   /** Its arguments, while they are in `JobValues`. */
   extent: Extent | undefined
   /** What it counts for in `UnhandledBytes`. */
@@ -59,12 +49,12 @@ class Job implements AskRoute {
 }
 
 /** The messages of one thread to one pool. */
-export class PoolChannel extends Channel<Args> {
+export class PoolChannel extends Channel<Parcel> {
   readonly #number: number
   readonly #threads: ReadonlySet<number>
   /** 'stopping': the members are stopped once they have taken the jobs so far. */
   #phase: 'open' | 'stopping' | 'stopSent' | 'stopped' = 'open'
-  /** Made for the first job, as many refs never send. */
+  /** From the first job, as many refs never send, until the last job of a stopped pool has ended. */
   #shared: JobQueue | undefined
   readonly #slots: (Job | undefined)[] = []
   readonly #freeSlots: number[] = []
@@ -91,33 +81,40 @@ export class PoolChannel extends Channel<Args> {
   }
 
   protected get isFull(): boolean {
-    return this.#sent - this.#ended >= this.#capacity
+    return this.#phase === 'open' && this.#sent - this.#ended >= this.#capacity
   }
 
-  protected prepare(given: unknown[]): Args {
+  protected prepare(given: unknown[]): Parcel {
     // Offering the queue writes a value, which would overwrite the draft.
-    if (this.#phase === 'open') this.#open()
+    if (this.#phase === 'open' && this.#shared === undefined) this.#open()
     const draft = draftOf(given, this.all.owner.refs, ARGUMENTS)
-    return hasHandles(draft) ? packDraft(draft) : draft
+    // Taking what is transferred may fail, which must happen before the job counts as sent.
+    return hasHandles(draft) ? keptParcel(draft) : draft
   }
 
-  protected send(message: string, given: Args | Packed, ask?: OpenAsk): Promise<void> {
+  protected keep(args: Parcel): Parcel {
+    return keptParcel(args)
+  }
+
+  protected send(message: string, args: Parcel, ask?: OpenAsk): Promise<void> {
+    if (this.#phase !== 'open') {
+      discard(args)
+      this.recordDropped(message, ask?.number ?? 0, STOPPED)
+      return ACCEPTED
+    }
     const job = new Job(this, message, ask)
-    const args = Array.isArray(given) ? this.prepare(given) : (given as Args)
-    const waitsFor = this.#sent + 1 - this.#capacity
-    if (this.#phase === 'open' && this.#waiting.count === 0 && this.#hasSlot())
-      this.#push(job, args)
+    if (this.#sent++ === this.#ended) this.all.active.set(this.key, this)
+    this.all.sent++
+    this.all.owner.table.countUnfinished(1)
+    if (ask !== undefined) ask.route = job
+    if (this.#waiting.count === 0 && this.#hasSlot()) this.#push(job, args)
     else {
-      this.#keep(job, args)
+      this.#keepWith(job, args)
       this.#waiting.push(job)
       this.all.waiting++
     }
-    if (this.#sent++ === this.#ended) this.all.active.set(this.key, this)
-    this.all.sent++
-    this.all.countUnfinished(1)
-    if (ask !== undefined) ask.route = job
-    if (this.#phase !== 'open') this.#refuse(job)
-    if (ask !== undefined || job.slot === ENDED || waitsFor <= this.#ended) return ACCEPTED
+    const waitsFor = this.#sent - this.#capacity
+    if (ask !== undefined || waitsFor <= this.#ended) return ACCEPTED
     return new Promise((accept) => this.#tells.push({ ended: waitsFor, accept }))
   }
 
@@ -127,17 +124,22 @@ export class PoolChannel extends Channel<Args> {
   }
 
   /** A member has returned the credit of a job. */
-  finished(slot: number): void {
-    const job = this.#slots[slot]
-    if (job !== undefined) this.#end(job)
+  handled(slot: number): void {
+    this.#end(this.#takenJob(slot))
+    this.#advance()
+  }
+
+  dropped(slot: number, loss: Loss): void {
+    this.#drop(this.#takenJob(slot), loss)
     this.#advance()
   }
 
   /** Settles the jobs whose answers are in their slots. */
   takeAnswers(): void {
-    const queue = this.#open()
+    const queue = this.#shared
+    if (queue === undefined) return
     for (const slot of queue.takeAnswered()) {
-      const job = this.#slots[slot] as Job
+      const job = this.#takenJob(slot)
       if (job.ask !== undefined) this.all.owner.answered(job.ask.number, queue.inlineBytes(slot))
       this.#end(job)
     }
@@ -145,43 +147,43 @@ export class PoolChannel extends Channel<Args> {
   }
 
   deliver(slot: number, { worker, key }: Target): void {
-    const job = this.#slots[slot] as Job
+    const job = this.#takenJob(slot)
     const { message, ask, args } = job
+    assert(args !== undefined, 'a claimed job has its arguments on this thread')
     const { peers, asks } = this.all.owner
     const window = windowOf(this.#number, slot)
     const isOver = ask !== undefined && !asks.isOpen(ask)
     // The member waits for this frame, and skips one whose deadline has passed.
     const deadline = isOver ? 0 : deadlineOf(ask)
-    peers.at(worker).send([MESSAGE, key, window, ask?.number ?? 0, deadline, message, args])
     job.args = undefined
+    peers.at(worker).sendNow([MESSAGE, key, window, ask?.number ?? 0, deadline, message, args])
     this.#advance()
   }
 
   /** The time from which the default timeout of a job counts: its start, and until then the pool's last progress. */
   countsFrom({ slot }: Job): Millis {
-    const queue = this.#open()
+    const queue = this.#queue
     return slot >= 0 && queue.takerOf(slot) !== undefined ? queue.takenAt(slot) : queue.progressAt
   }
 
   /** True if the job has not begun, and never will. Otherwise its member learns that the caller has given up. */
   withdraw(job: Job): boolean {
-    // Its member has skipped it, or the ask would have been answered.
-    if (job.slot === ENDED) return true
-    if (job.slot === WAITING || this.#open().withdraw(job.slot)) {
+    assert(job.slot !== ENDED, 'an ask ends with its job')
+    if (job.slot === WAITING || this.#queue.withdraw(job.slot)) {
       this.#end(job)
       // Not at once: the same signal may be about to withdraw the jobs behind this one.
       queueMicrotask(() => this.#advance())
       return true
     }
     if (job.args !== undefined) return true
-    const thread = this.#open().takerOf(job.slot) as number
-    this.all.owner.peers.at(thread).abort(this.key, job.ask?.number ?? 0)
+    const thread = this.#queue.takerOf(job.slot) as number
+    this.all.owner.peers.at(thread).sendNow([ABORT, this.key, job.ask?.number ?? 0])
     return false
   }
 
   /** Once no member can start, the asks that wait get the cause rather than their timeout. Tells stay. */
   cannotStart(member: string, error: unknown): void {
-    const queue = this.#open()
+    const queue = this.#queue
     const { progressAt } = queue
     this.#failing.set(member, progressAt)
     if (this.address.targets.some(({ key }) => this.#failing.get(key) !== progressAt)) return
@@ -195,23 +197,30 @@ export class PoolChannel extends Channel<Args> {
   }
 
   /** The jobs that the thread had taken are lost. Those in the queue stay. */
-  threadDied(thread: number, reason: string | undefined): void {
-    if (this.#shared === undefined || !this.#threads.has(thread)) return
+  threadDied(thread: number, detail: string): void {
+    if (!this.#threads.has(thread)) return
     // It may have died before it could say that there are answers.
     this.takeAnswers()
+    const queue = this.#shared
+    if (queue === undefined) return
+    const { asks, clock } = this.all.owner
+    const { jobTimeoutMs = Number.POSITIVE_INFINITY } = this.address
     for (const job of this.#slots) {
-      if (job === undefined || this.#shared.takerOf(job.slot) !== thread) continue
-      this.#end(job)
-      if (job.ask !== undefined)
-        this.all.owner.asks.take(job.ask.number)?.reject(deathError(job.ask, reason))
+      if (job === undefined || queue.takerOf(job.slot) !== thread) continue
+      const hasBegun = job.args === undefined
+      if (job.ask !== undefined && hasBegun && clock.now() - queue.takenAt(job.slot) > jobTimeoutMs)
+        asks.take(job.ask.number)?.reject(jobTimeoutError(this.address, job.message, jobTimeoutMs))
+      this.#drop(job, { reason: 'worker-died', outcome: 'unknown', detail })
     }
-    this.#offer(this.#shared, thread)
+    queue.setFree(thread, false)
+    if (this.#phase !== 'stopped') this.#offer(thread)
     this.#advance()
   }
 
   close(): void {
     this.#phase = 'stopped'
     for (const job of this.#withdrawAll()) this.#end(job)
+    for (const job of this.#slots) discard(job?.args)
     for (let tell = this.#tells.shift(); tell !== undefined; tell = this.#tells.shift())
       tell.accept()
     this.unhandled.release()
@@ -221,35 +230,42 @@ export class PoolChannel extends Channel<Args> {
     return this.address.capacity * this.address.targets.length
   }
 
-  /** The queue, which the first call offers to the members. */
-  #open(): JobQueue {
-    if (this.#shared !== undefined) return this.#shared
-    const queue = JobQueue.create(this.address.targets.length)
-    this.#shared = queue
-    for (const thread of this.#threads) this.#offer(queue, thread)
-    this.all.owner.peers.flush()
-    return queue
+  get #queue(): JobQueue {
+    assert(this.#shared !== undefined, 'a pool with jobs has a queue')
+    return this.#shared
   }
 
-  #offer({ memory }: JobQueue, thread: number): void {
+  #open(): void {
+    this.#shared = this.all.freeQueues.take(this.address.targets.length, this.#threads)
+    for (const thread of this.#threads) this.#offer(thread)
+    this.all.owner.peers.flush()
+  }
+
+  #offer(thread: number): void {
     const { all, key } = this
-    const offer: QueueOffer = { number: this.#number, queue: memory, values: all.jobValues.memory }
+    const queue = this.#queue.memory
+    const offer: QueueOffer = { number: this.#number, queue, values: all.jobValues.memory }
     all.owner.notify(thread, 'jobs', key, offer)
   }
 
+  #takenJob(slot: number): Job {
+    const job = this.#slots[slot]
+    assert(job !== undefined, 'a job keeps its slot until its member has finished it')
+    return job
+  }
+
   #hasSlot(): boolean {
-    const queue = this.#open()
+    const queue = this.#queue
     return (this.#freeSlots.length > 0 || this.#slots.length < queue.slots) && queue.hasRoom
   }
 
-  #push(job: Job, args: Args): void {
-    const queue = this.#open()
+  #push(job: Job, args: Parcel): void {
     const slot = this.#freeSlots.at(-1) ?? this.#slots.length
     const place = this.#place(job, args, slot)
     this.#freeSlots.pop()
     this.#slots[slot] = job
     job.slot = slot
-    const idleThreads = queue.push(slot, {
+    const idleThreads = this.#queue.push(slot, {
       message: this.address.messages.indexOf(job.message),
       ask: job.ask?.number ?? 0,
       deadline: deadlineOf(job.ask),
@@ -264,20 +280,18 @@ export class PoolChannel extends Channel<Args> {
   }
 
   /** Puts the arguments where any member can read them, if they can be shared and there is room. */
-  #place(job: Job, args: Args, slot: number): number {
-    const isBytes = ArrayBuffer.isView(args)
-    const hasParts = !isBytes && args.blocks.length > 0
-    const canShare = isBytes || !hasHandles(args)
-    if ('length' in args && args.length <= INLINE_BYTES_MAX && !hasParts && canShare) {
-      this.#open().writeInline(slot, isBytes ? args : args.buffer, args.length)
+  #place(job: Job, args: Parcel, slot: number): number {
+    const { bytes, blocks } = args
+    const canShare = !hasHandles(args)
+    if (canShare && blocks.length === 0 && bytes.length <= INLINE_BYTES_MAX) {
+      this.#queue.writeInline(slot, bytes, bytes.length)
       job.args = undefined
       return IN_SLOT
     }
     this.#freeCopied()
-    const parcel = isBytes ? { bytes: args, blocks: NONE, handles: NONE, transferred: NONE } : args
-    job.extent = canShare ? this.all.jobValues.write(parcel) : undefined
+    job.extent = canShare ? this.all.jobValues.write(args) : undefined
     if (job.extent === undefined) {
-      if (job.args === undefined) this.#keep(job, args)
+      if (job.args === undefined) this.#keepWith(job, args)
       return AT_SENDER
     }
     job.args = undefined
@@ -285,17 +299,18 @@ export class PoolChannel extends Channel<Args> {
     return job.extent.place
   }
 
-  #keep(job: Job, args: Args): void {
-    job.args = args instanceof Draft ? packDraft(args) : args
-    if (!isParcel(job.args)) return
-    job.sizeBytes = sizeOf(job.args)
-    this.unhandled.add(job.sizeBytes)
+  #keepWith(job: Job, args: Parcel): void {
+    job.args = keptParcel(args)
+    const sizeBytes = sizeOf(job.args)
+    if (sizeBytes <= INLINE_BYTES_MAX) return
+    job.sizeBytes = sizeBytes
+    this.unhandled.add(sizeBytes)
   }
 
   /** Without waiting for their credits, so that a long loop of sends reuses the same memory. */
   #freeCopied(): void {
     for (let job = this.#uncopied.first; job !== undefined; job = this.#uncopied.first) {
-      if (job.extent !== undefined && !this.#open().isCopied(job.slot)) return
+      if (job.extent !== undefined && !this.#queue.isCopied(job.slot)) return
       this.#freeExtent(job)
       this.#uncopied.shift()
     }
@@ -306,7 +321,14 @@ export class PoolChannel extends Channel<Args> {
     job.extent = undefined
   }
 
+  /** The record comes first: this thread may die in between, and the job must then still count as unfinished. */
+  #drop(job: Job, loss: Loss): void {
+    this.recordDropped(job.message, job.ask?.number ?? 0, loss)
+    this.#end(job)
+  }
+
   #end(job: Job): void {
+    assert(job.slot !== ENDED, 'a job ends once')
     if (job.slot >= 0) {
       this.#slots[job.slot] = undefined
       this.#freeSlots.push(job.slot)
@@ -316,7 +338,7 @@ export class PoolChannel extends Channel<Args> {
     job.args = undefined
     this.#freeExtent(job)
     if (job.sizeBytes > 0) this.unhandled.remove(job.sizeBytes)
-    this.all.countUnfinished(-1)
+    this.all.owner.table.countUnfinished(-1)
     if (++this.#ended === this.#sent) this.all.active.delete(this.key)
   }
 
@@ -327,12 +349,12 @@ export class PoolChannel extends Channel<Args> {
       if (job.slot === WAITING && !this.#hasSlot()) break
       waiting.shift()
       this.all.waiting--
-      if (job.slot === WAITING) this.#push(job, job.args as Uint8Array | Parcel)
+      if (job.slot === WAITING) this.#push(job, job.args as Parcel)
     }
     while ((this.#tells.first?.ended ?? Number.POSITIVE_INFINITY) <= this.#ended)
       this.#tells.shift()?.accept()
     if (this.#ended === this.#sent) this.#uncopied.clear()
-    if (this.#phase === 'stopped' && this.#ended === this.#sent) this.all.pools.delete(this.#number)
+    if (this.#phase === 'stopped' && this.#ended === this.#sent) this.#release()
     if (this.#phase !== 'stopping' || waiting.count > 0 || this.#shared?.isEmpty === false) return
     // A member that has taken a job must get its arguments before the stop.
     if (this.#slots.some((job) => job?.args !== undefined)) return
@@ -340,17 +362,25 @@ export class PoolChannel extends Channel<Args> {
     for (const target of this.address.targets) this.all.sendStop(target)
   }
 
+  /** No member is left that could touch the queue, so the next pool may have it. */
+  #release(): void {
+    assert(this.#freeSlots.length === this.#slots.length, 'a pool without jobs has free slots only')
+    this.all.pools.delete(this.#number)
+    if (this.#shared !== undefined) this.all.freeQueues.give(this.#shared)
+    this.#shared = undefined
+  }
+
   /** All members have stopped. */
   #stopped(): void {
     this.#phase = 'stopped'
-    for (const job of this.#withdrawAll()) this.#refuse(job)
+    for (const job of this.#withdrawAll()) this.#drop(job, STOPPED)
     this.#advance()
   }
 
   /** The jobs that no member has taken, and now none will. */
   #withdrawAll(): Job[] {
     const jobs = this.#slots.filter(
-      (job): job is Job => job !== undefined && this.#open().withdraw(job.slot),
+      (job): job is Job => job !== undefined && this.#queue.withdraw(job.slot),
     )
     for (let job = this.#waiting.shift(); job !== undefined; job = this.#waiting.shift()) {
       this.all.waiting--
@@ -358,17 +388,4 @@ export class PoolChannel extends Channel<Args> {
     }
     return jobs
   }
-
-  #refuse(job: Job): void {
-    const { owner } = this.all
-    this.#end(job)
-    if (job.ask === undefined) owner.rejected(this.address, job.message, 'stopped')
-    else owner.asks.take(job.ask.number)?.reject(stoppedError(this.address))
-    queueMicrotask(() => this.#advance())
-  }
-}
-
-/** Without a timeout of the user's, only the sender decides that a job has waited too long. */
-function deadlineOf(ask: OpenAsk | undefined): Millis {
-  return ask?.isTimeoutSet === true ? ask.due.dueAt : Number.POSITIVE_INFINITY
 }

@@ -1,8 +1,12 @@
 // The members of one pool on one thread, and the queues from which they take their jobs: one for each sending thread.
+//
+// A job that waits for a file and then computes would hold up another job on its thread. So a thread that has jobs
+// leaves as many in the queue as the threads with fewer jobs can take.
 import type { Millis } from '@actorlog/ports'
 import { ANSWERED, CLAIM } from '../frames.ts'
-import type { Envelope } from '../hosted-actor.ts'
+import type { Envelope } from '../handler-call.ts'
 import type { Peer } from '../peers.ts'
+import type { ThreadTable } from '../thread-table.ts'
 import { draftOf, isParcel, type Packed } from '../values/packed.ts'
 import {
   AT_SENDER,
@@ -13,6 +17,10 @@ import {
   windowOf,
 } from './job-queue.ts'
 import { readJobValue } from './job-values.ts'
+
+/** A thread that has not taken a job which was left to it for this long is busy with something else. */
+const LEAVE_MS_MAX = 30
+const RETRY_MS = 1
 
 /** What a sender tells the threads of a pool before its first job. */
 export interface QueueOffer {
@@ -37,6 +45,8 @@ interface Source {
   readonly number: number
   readonly queue: JobQueue
   readonly values: Buffer
+  /** Since when this thread leaves the queue's jobs to others, none of which has taken one. */
+  leftSince: Millis | undefined
 }
 
 /** Where a job is from. */
@@ -50,19 +60,25 @@ export interface JobOrigin {
 export class PoolIntake {
   readonly members: Set<Member> = new Set()
   readonly #thread: number
+  readonly #table: ThreadTable
   readonly #idle = new Set<Member>()
+  /** The members that have taken a job and not finished it. */
+  readonly #working = new Set<Member>()
   /** The members that have taken a job, and wait for its arguments. */
   readonly #claims = new Map<Member, Pick<Envelope, 'from' | 'window'>>()
   #sources: Source[] = []
   #turn = 0
   #isWaking = false
+  #retry: NodeJS.Timeout | undefined
 
-  constructor(thread: number) {
-    this.#thread = thread
+  constructor(thread: { readonly index: number; readonly table: ThreadTable }) {
+    this.#thread = thread.index
+    this.#table = thread.table
   }
 
-  add(from: Peer, { number, queue, values }: QueueOffer): void {
-    this.#sources.push({ from, number, queue: new JobQueue(queue), values: Buffer.from(values) })
+  add(from: Peer, offer: QueueOffer): void {
+    const [queue, values] = [new JobQueue(offer.queue), Buffer.from(offer.values)]
+    this.#sources.push({ from, number: offer.number, queue, values, leftSince: undefined })
     this.wake()
   }
 
@@ -70,6 +86,12 @@ export class PoolIntake {
     this.members.delete(member)
     this.#idle.delete(member)
     this.#claims.delete(member)
+    this.finished(member)
+    this.#showIfBusy()
+    if (this.members.size > 0) return
+    // The senders will give these queues to other pools.
+    this.#sources = []
+    clearTimeout(this.#retry)
   }
 
   /** There are jobs. The members take them after the frames that have arrived with this news. */
@@ -83,27 +105,37 @@ export class PoolIntake {
         member.wake()
         if (this.#idle.has(member)) return
       }
+      this.#showIfBusy()
     })
+  }
+
+  /** A member has no job any more, if it had one. */
+  finished(member: Member): void {
+    if (this.#working.delete(member)) this.#table.countJobs(-1)
   }
 
   /** The next job for a free member. Without one, the member is woken later. */
   take(member: Member, now: Millis): Envelope | undefined {
     if (this.#claims.size > 0 && this.#claims.has(member)) return undefined
+    this.finished(member)
     do {
       // The senders take turns.
       for (let left = this.#sources.length; left > 0; left--) {
         this.#turn = (this.#turn + 1) % this.#sources.length
         const source = this.#sources[this.#turn] as Source
-        const slot = source.queue.take(this.#thread, now)
+        const slot = this.#leavesJobsOf(source, now) ? -1 : source.queue.take(this.#thread, now)
         if (slot < 0) continue
         for (const { queue } of this.#sources) queue.progressAt = now
         const job = this.#open(source, slot, member)
-        if (job !== undefined || !source.from.isDead) return job
+        if (job === undefined && source.from.isDead) continue
+        this.#working.add(member)
+        this.#table.countJobs(1)
+        return job
       }
-    } while (!this.#sources.every(({ queue }) => queue.sleep(this.#thread)))
+    } while (!this.#sources.every((source) => this.#sleep(source)))
     // The queue of a dead sender gets no further job.
-    if (this.#sources.some(({ from }) => from.isDead))
-      this.#sources = this.#sources.filter(({ from }) => !from.isDead)
+    const isOver = ({ from, queue }: Source): boolean => from.isDead && queue.length === 0
+    if (this.#sources.some(isOver)) this.#sources = this.#sources.filter((each) => !isOver(each))
     this.#idle.add(member)
     return undefined
   }
@@ -124,9 +156,55 @@ export class PoolIntake {
     for (const [member, { from }] of this.#claims) {
       if (from?.isDead !== true) continue
       this.#claims.delete(member)
+      this.finished(member)
       this.#idle.add(member)
     }
     this.wake()
+  }
+
+  /** Whether the threads with fewer jobs than this one can take all that are queued. */
+  #leavesJobsOf(source: Source, now: Millis): boolean {
+    const { queue, leftSince } = source
+    source.leftSince = undefined
+    const own = this.#table.jobsOf(this.#thread)
+    if (own === 0) return false
+    const { length } = queue
+    let room = 0
+    let others = 0
+    for (let free = queue.freeThreads; free !== 0; free &= free - 1) {
+      const thread = 31 - Math.clz32(free & -free)
+      const fewer = this.#table.isInCall(thread) ? 0 : own - this.#table.jobsOf(thread)
+      if (fewer > 0) others |= 1 << thread
+      room += Math.max(0, fewer)
+    }
+    if (length === 0 || length > room) return false
+    const since = Math.max(leftSince ?? now, queue.progressAt)
+    if (now - since < LEAVE_MS_MAX) {
+      source.leftSince = since
+      return true
+    }
+    // Each of them says again that it is free when it next finds the queue empty.
+    for (; others !== 0; others &= others - 1)
+      queue.setFree(31 - Math.clz32(others & -others), false)
+    return false
+  }
+
+  /** Asks to be woken for the next job of a queue. False if one has come meanwhile. */
+  #sleep({ queue, leftSince }: Source): boolean {
+    queue.setFree(this.#thread, true)
+    const isEmpty = queue.sleep(this.#thread)
+    if (leftSince === undefined) return isEmpty
+    // Nothing tells this thread when the others have taken their share, or cannot.
+    this.#retry ??= setTimeout(() => {
+      this.#retry = undefined
+      this.wake()
+    }, RETRY_MS)
+    return true
+  }
+
+  #showIfBusy(): void {
+    if (this.#idle.size === 0)
+      for (const { queue } of this.#sources) queue.setFree(this.#thread, false)
   }
 
   /** Undefined if the arguments are at the sender, which is then asked for them. */
@@ -136,11 +214,11 @@ export class PoolIntake {
     const window = windowOf(number, slot)
     if (place === AT_SENDER) {
       if (!from.isDead) this.#claims.set(member, { from, window })
-      from.send([CLAIM, window, member.parts.key])
+      from.sendNow([CLAIM, window, member.parts.key])
       return undefined
     }
     const message = member.parts.address.messages[index] as string
-    // The slot stays as it is until the job is finished, so its bytes need no copy.
+    // The slot stays as it is until the job is answered, and the arguments are unpacked before that.
     const args = place === IN_SLOT ? queue.inlineBytes(slot) : readJobValue(values, place)
     if (place !== IN_SLOT) queue.markCopied(slot)
     const job = { source, sentCount: from.sentCount }

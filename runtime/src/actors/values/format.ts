@@ -91,6 +91,8 @@ export interface Parcel {
   readonly handles: readonly unknown[]
   /** What the sender has given away. */
   readonly transferred: readonly object[]
+  /** Set in place of all the rest if the parcel could not cross to its receiver's thread: the cause. */
+  readonly lost?: string
 }
 
 /** Whether a string needs two bytes for some character. V8 answers at once if it stores one byte for each. */

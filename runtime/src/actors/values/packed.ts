@@ -7,7 +7,7 @@ import { NOT_PLAIN, plainCopy } from './plain-copy.ts'
 import { readValue } from './reader.ts'
 import { Refusal } from './refusal.ts'
 import { removeMark, transferMarks } from './transfer.ts'
-import { type Draft, writeValue } from './writer.ts'
+import { Draft, writeValue } from './writer.ts'
 
 /** A value that its sender can no longer change: small, plain data, or its bytes, or a parcel. */
 export type Packed = Plain | Uint8Array | Parcel
@@ -19,6 +19,8 @@ type Plain = Primitive | readonly Plain[] | { readonly [key: string]: Plain }
 const SHORT_CHARACTERS = 256
 /** Up to this length a loop is faster than a call into Node. */
 const SHORT_BYTES = 64
+/** Up to this length, the bytes of a parcel are cut from Node's pool: an ArrayBuffer for each would cost more. */
+const POOLED_BYTES = 256
 const NONE: readonly never[] = []
 
 /** The `root` of the arguments of a message. */
@@ -52,7 +54,10 @@ export function packReusable(value: unknown, refs: RefTable, root: string): Pack
 
 /** The value again, with this thread's refs. Called once per packed value. */
 export function unpack(packed: Packed, refs: RefTable | undefined): unknown {
-  if (isParcel(packed)) return readValue(packed, refs)
+  if (isParcel(packed)) {
+    if (packed.lost !== undefined) throw new ActorError('ACTOR_NOT_ENCODABLE', packed.lost)
+    return readValue(packed, refs)
+  }
   // Not `instanceof`, which fails across the realms of a test runner.
   if (!ArrayBuffer.isView(packed)) return packed
   return readValue({ bytes: packed, blocks: NONE, handles: NONE }, refs)
@@ -75,11 +80,29 @@ export function draftOf(value: unknown, refs: RefTable | undefined, root: string
 }
 
 /** The second half of `pack`. It takes what is transferred from the sender. */
-export function packDraft(draft: Draft): Uint8Array | Parcel {
-  const isSmall = draft.length < LARGE_BYTES
-  if (isSmall && !hasHandles(draft) && draft.blocks.length === 0) return smallCopy(draft)
-  const bytes = ownCopy(draft.bytes)
-  const blocks = draft.blocks.map((block) => (typeof block === 'string' ? block : ownCopy(block)))
+function packDraft(draft: Draft): Uint8Array | Parcel {
+  const isBytes = draft.length < LARGE_BYTES && !hasHandles(draft) && draft.blocks.length === 0
+  return isBytes ? smallCopy(draft) : parcelOf(draft)
+}
+
+/** A parcel that owns its memory. If it is a draft, that takes what is transferred from the sender. */
+export function keptParcel(parcel: Parcel): Parcel {
+  return parcel instanceof Draft ? parcelOf(parcel) : parcel
+}
+
+/** What arrives in place of a parcel that could not cross. Unpacking it throws ACTOR_NOT_ENCODABLE. */
+export function lostParcel(cause: string): Parcel {
+  return { bytes: new Uint8Array(0), blocks: NONE, handles: NONE, transferred: NONE, lost: cause }
+}
+
+function parcelOf(draft: Draft): Parcel {
+  // `postMessage` would copy the whole pool, and only a parcel without further parts may never be posted.
+  const isPooled = draft.length <= POOLED_BYTES && !hasHandles(draft) && draft.blocks.length === 0
+  const bytes = isPooled ? smallCopy(draft) : ownCopy(draft.bytes)
+  const blocks =
+    draft.blocks.length === 0
+      ? NONE
+      : draft.blocks.map((block) => (typeof block === 'string' ? block : ownCopy(block)))
   if (!hasHandles(draft)) return { bytes, blocks, handles: NONE, transferred: NONE }
   const { handles, transferred } = draft
   try {

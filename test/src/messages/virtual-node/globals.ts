@@ -124,8 +124,8 @@ export function builtInsOf(
       Worker: workerClassOf(thread, process),
       resourceLimits: {},
       receiveMessageOnPort(port: VirtualPort) {
-        thread.step()
-        return port.receive()
+        // Code cannot catch the end of a real thread. Here it could, and would then ask again for ever.
+        return thread.life === 'ended' ? undefined : port.receive()
       },
     },
   }

@@ -7,7 +7,6 @@ import {
   type ActorOutcome,
   inEmptyContext,
   messageOf,
-  noteMayHaveRun,
   type Thread,
 } from '@actorlog/runtime/actors'
 import { groupOffsetsOf } from '../../cluster/group-offsets.ts'
@@ -157,10 +156,7 @@ export class Caller implements Sender {
         throw new ActorError('ACTOR_OVERLOADED', text, { outcome: 'not-written' })
       }
       const cancelTimer = this.#doors.timer(timeoutMs, () => this.#timedOut(call, timeoutMs))
-      const aborted = (): void => {
-        noteMayHaveRun(signal?.reason)
-        this.#take(request.name)?.reject(signal?.reason)
-      }
+      const aborted = (): void => this.#take(request.name)?.reject(signal?.reason)
       const unlisten = signal && onAbort(signal, aborted)
       const call: OpenCall = { request, isSent: false, resolve, reject, cancelTimer, unlisten }
       this.#calls.set(request.name, call)

@@ -1,0 +1,63 @@
+// The one place that records a message which its handler has not finished. It is on the sender's thread, which knows
+// each of its messages until then: an ask is rejected, and a tell becomes a dead letter. Only the end of the sender's own
+// thread, or of the system, leaves a message without this record; `ThreadTable` has the count of such messages.
+import { ActorError, type ActorOutcome } from '../errors.ts'
+import type { ActorEvent } from './events.ts'
+import { deadlineError, deathError, type OpenAsk, type OpenAsks } from './open-asks.ts'
+import type { DropReason } from './outbox.ts'
+import { type Address, labelOf, stoppedError } from './ref.ts'
+
+/** Why a message is dropped. 'given-up' is an ask whose caller has aborted it, or has reached its timeout. */
+export interface Loss {
+  readonly reason: 'stopped' | 'full' | 'not-encodable' | 'worker-died' | 'given-up' | DropReason
+  /** 'unknown' if its handler may have begun. */
+  readonly outcome: ActorOutcome
+  /** The cause of a death, or of a value that could not cross. */
+  readonly detail?: string | undefined
+}
+
+/** Where the records go. */
+export interface DropRecipients {
+  readonly asks: OpenAsks
+  report(event: ActorEvent): void
+}
+
+/** The loss of a message that its actor had not begun when it stopped. */
+export const STOPPED: Loss = { reason: 'stopped', outcome: 'not-written' }
+
+/** `ask` is 0 for a tell. */
+export function recordDropped(
+  to: DropRecipients,
+  address: Address,
+  message: string,
+  ask: number,
+  loss: Loss,
+): void {
+  const { reason, outcome, detail } = loss
+  if (ask !== 0 || reason === 'given-up') {
+    // An ask that is no longer open has had its error.
+    const open = to.asks.take(ask)
+    return open?.reject(errorOf(address, open, loss))
+  }
+  to.report({
+    type: 'deadLetter',
+    name: address.name,
+    id: address.id,
+    message,
+    reason,
+    ...(outcome === 'unknown' && { outcome }),
+    ...(reason === 'not-encodable' && { error: notEncodable(address, message, detail) }),
+  })
+}
+
+function errorOf(address: Address, ask: OpenAsk, { reason, outcome, detail }: Loss): ActorError {
+  if (reason === 'given-up') return deadlineError(ask, outcome === 'not-written')
+  if (reason === 'worker-died') return deathError(ask, detail)
+  if (reason === 'not-encodable') return notEncodable(address, ask.message, detail)
+  return stoppedError(address, outcome)
+}
+
+function notEncodable(address: Address, message: string, detail: string | undefined): ActorError {
+  const text = `The arguments of '${message}' did not reach ${labelOf(address)}. ${detail}`
+  return new ActorError('ACTOR_NOT_ENCODABLE', text, { outcome: 'not-written' })
+}

@@ -1,0 +1,187 @@
+// The way of frames between two threads: a ring for each direction, and a MessagePort. What `write` has taken has left
+// the thread, and reaches the other one even if this thread blocks or dies next.
+//
+// A batch crosses the ring. If the ring is full, the batch goes through the port, whose queue is bounded by the senders'
+// windows; its number tells the reader where it belongs. A ring can carry only bytes, so each parcel goes ahead through
+// the port, with an id.
+import { MessageChannel, type MessagePort, receiveMessageOnPort } from 'node:worker_threads'
+import { assert } from '@actorlog/assert'
+import { Consumer, createRing, Producer, Waker } from 'sharedarraybuffer-ringbuffer'
+import { type BatchMemory, BatchReader, BatchWriter } from './batch.ts'
+import type { Frame } from './frames.ts'
+import type { Parcel } from './values/format.ts'
+import { discard, lostParcel, transferListOf } from './values/packed.ts'
+import { messageOf } from './values/thrown.ts'
+
+/** One start of a thread. */
+export interface ThreadStart {
+  readonly index: number
+  readonly generation: number
+  /** The state word on which it sleeps. */
+  readonly word: Int32Array
+}
+
+/** One start of a thread, as one other thread reaches it. */
+export interface Route extends ThreadStart {
+  readonly port: MessagePort
+  readonly outgoing: SharedArrayBuffer
+  readonly incoming: SharedArrayBuffer
+}
+
+type Posted =
+  | { readonly batch: number; readonly buffer: ArrayBuffer; readonly sizeBytes: number }
+  | { readonly id: number; readonly parcel: Parcel }
+
+const RING_BYTES = 256 * 1024
+/** A batch is read only when it is complete. */
+const BATCH_BYTES = 24 * 1024
+
+/** The routes to `one` and to `other`, each for the other thread to use. */
+export function routesBetween(one: ThreadStart, other: ThreadStart): [Route, Route] {
+  const { port1, port2 } = new MessageChannel()
+  const toOne = createRing({ capacityBytes: RING_BYTES })
+  const toOther = createRing({ capacityBytes: RING_BYTES })
+  return [
+    { ...one, port: port1, outgoing: toOne, incoming: toOther },
+    { ...other, port: port2, outgoing: toOther, incoming: toOne },
+  ]
+}
+
+/** What a link tells its thread. */
+export interface LinkEvents {
+  /** Called by `read` for each frame, in order. It must not call `read`. */
+  frame(frame: Frame): void
+  /** A batch has come through the port, which does not signal the state word. */
+  posted(): void
+}
+
+/** One end of a route. */
+export class FrameLink {
+  readonly #port: MessagePort
+  readonly #outgoing: Producer
+  readonly #incoming: Consumer
+  readonly #writer = new BatchWriter((parcel) => this.#postParcel(parcel))
+  readonly #reader: BatchReader
+  /** What has been taken from the port ahead of its turn. */
+  readonly #parcels = new Map<number, Parcel>()
+  readonly #batches = new Map<number, { buffer: ArrayBuffer; sizeBytes: number }>()
+  #lastParcel = 0
+  // The numbers of the next batches. They are the tags of the ring's records, and so wrap at 32 bits.
+  #written = 0
+  #read = 0
+
+  constructor(route: Route, self: number, events: LinkEvents) {
+    this.#port = route.port
+    this.#outgoing = new Producer(route.outgoing, { waker: new Waker(route.word, self) })
+    this.#incoming = new Consumer(route.incoming)
+    this.#reader = new BatchReader((id) => this.#takeParcel(id), events.frame)
+    route.port.on('message', (posted: Posted) => {
+      this.#keep(posted)
+      if (this.#batches.size > 0) events.posted()
+    })
+  }
+
+  write(frames: readonly Frame[]): void {
+    for (const frame of frames) {
+      this.#writer.add(frame)
+      if (this.#writer.sizeBytes >= BATCH_BYTES) this.#writeBatch()
+    }
+    if (this.#writer.sizeBytes > 0) this.#writeBatch()
+  }
+
+  /** Passes on the frames of the ring, and those that the port has delivered. */
+  read(): void {
+    this.#incoming.poll(this.#onRecord, Number.POSITIVE_INFINITY)
+    this.#incoming.release()
+    while (this.#batches.size > 0 && this.#readPosted());
+  }
+
+  /** Passes on every frame that has been written, without waiting for the event loop. */
+  readAll(): void {
+    while (this.#receive());
+    this.read()
+  }
+
+  close(): void {
+    for (const parcel of this.#parcels.values()) discard(parcel)
+    this.#parcels.clear()
+    this.#port.close()
+  }
+
+  #writeBatch(): void {
+    const ring = this.#outgoing
+    const sizeBytes = this.#writer.seal()
+    const batch = this.#written
+    this.#written = (batch + 1) | 0
+    const offset = sizeBytes > ring.payloadBytesMax ? -1 : ring.claim(sizeBytes, batch)
+    if (offset >= 0) {
+      this.#writer.moveTo(ring, offset)
+      ring.commit()
+      return ring.publish()
+    }
+    const buffer = new ArrayBuffer(Math.ceil(sizeBytes / 8) * 8)
+    this.#writer.moveTo(memoryOf(buffer), 0)
+    this.#port.postMessage({ batch, buffer, sizeBytes } satisfies Posted, [buffer])
+  }
+
+  /** A parcel that cannot be posted costs only its own frame, whose value then says why. */
+  #postParcel(parcel: Parcel): number {
+    const id = ++this.#lastParcel
+    try {
+      this.#port.postMessage({ id, parcel } satisfies Posted, transferListOf(parcel))
+    } catch (error) {
+      discard(parcel)
+      const advice = parcel.transferred.length > 0 ? ' A port closes when its other end does.' : ''
+      const lost = lostParcel(`The value could not leave its thread: ${messageOf(error)}.${advice}`)
+      this.#port.postMessage({ id, parcel: lost } satisfies Posted)
+    }
+    return id
+  }
+
+  readonly #onRecord = (offset: number, sizeBytes: number, batch: number): void => {
+    while (batch !== this.#read)
+      assert(this.#readPosted() || this.#receive(), 'a batch is in the ring or in the port')
+    this.#read = (batch + 1) | 0
+    this.#reader.read(this.#incoming, offset, sizeBytes)
+  }
+
+  /** False if the next batch has not been taken from the port. */
+  #readPosted(): boolean {
+    const posted = this.#batches.get(this.#read)
+    if (posted === undefined) return false
+    this.#batches.delete(this.#read)
+    this.#read = (this.#read + 1) | 0
+    this.#reader.read(memoryOf(posted.buffer), 0, posted.sizeBytes)
+    return true
+  }
+
+  #takeParcel(id: number): Parcel {
+    while (!this.#parcels.has(id) && this.#receive());
+    const parcel = this.#parcels.get(id)
+    this.#parcels.delete(id)
+    return parcel ?? lostParcel('The receiving thread could not read the value.')
+  }
+
+  /** Takes one message from the port; false if there is none. */
+  #receive(): boolean {
+    try {
+      const received = receiveMessageOnPort(this.#port)
+      if (received !== undefined) this.#keep(received.message)
+      return received !== undefined
+    } catch (error) {
+      // A handler that looks for news may have used up the stack, and then no message was taken.
+      if (error instanceof RangeError) throw error
+      // Node could not rebuild a parcel on this thread. Its frame finds the id missing, and reports that.
+      return true
+    }
+  }
+
+  #keep(posted: Posted): void {
+    if ('parcel' in posted) this.#parcels.set(posted.id, posted.parcel)
+    else this.#batches.set(posted.batch, posted)
+  }
+}
+
+function memoryOf(buffer: ArrayBuffer): BatchMemory {
+  return { bytes: Buffer.from(buffer), doubles: new Float64Array(buffer) }
+}

@@ -1,0 +1,188 @@
+// One message while its handler runs: the signal of its caller, its time limit, and the one frame that answers it.
+import { assert } from '@actorlog/assert'
+import type { Millis } from '@actorlog/ports'
+import { inEmptyContext } from './async-context.ts'
+import type { Loss } from './dropped-messages.ts'
+import type { Endpoint } from './endpoint.ts'
+import { DROPPED, type FailedHandler, REPLY, STOP } from './frames.ts'
+import type { Peer } from './peers.ts'
+import { answerInSlot, type JobOrigin } from './pools/pool-intake.ts'
+import { discard, type Packed } from './values/packed.ts'
+import { codeOf } from './values/thrown.ts'
+
+/** A message in a mailbox. */
+export interface Envelope {
+  /** Undefined for what the actor requested itself: a timer, a watch. */
+  readonly from: Peer | undefined
+  readonly window: number
+  /** 0 for a tell. */
+  readonly ask: number
+  readonly deadline: Millis
+  readonly message: string | typeof STOP
+  readonly args: Packed
+  /** For an own message: returns its handler when its turn has come, or undefined if it was canceled. */
+  readonly take?: () => Handler | undefined
+  /** For a job that was read from the shared memory of a pool. */
+  readonly job?: JobOrigin
+  /** Its caller has aborted, or has reached its timeout. */
+  isAborted?: boolean
+}
+
+export type Handler = (state: unknown, ...args: unknown[]) => unknown
+
+/** How deep an error may have the reason of an abort among its causes. */
+const CAUSES_MAX = 8
+/** Libraries that do not pass on the signal's reason mark their own error so: Node and the web, and axios. */
+const ABORT_CODES: readonly unknown[] = ['ABORT_ERR', 'ERR_CANCELED']
+
+/** Tells the sender of a message that no handler will finish it. */
+export function drop({ from, window, ask, message, args }: Envelope, loss: Loss): void {
+  discard(args)
+  if (message !== STOP) from?.send([DROPPED, window, ask, message, loss])
+}
+
+/** Answers an ask with an error, and a tell with its credit. */
+export function reject(
+  endpoint: Endpoint,
+  { from, window, ask }: Envelope,
+  error: unknown,
+  failed?: FailedHandler,
+): void {
+  if (ask === 0) from?.credit(window)
+  else from?.sendNow(endpoint.failureOf(window, ask, error, failed))
+}
+
+/** One call of a handler. */
+export class HandlerCall {
+  readonly message: string
+  /** The end of the pool's `jobTimeout`, if it has one. */
+  readonly dueAt: Millis | undefined
+  readonly #endpoint: Endpoint
+  readonly #envelope: Envelope
+  /** 'overdue': the sender has had the error of the time limit, and waits no more. */
+  #phase: 'open' | 'overdue' | 'answered' = 'open'
+  /** Made when the handler reads `callerSignal`. */
+  #controller: AbortController | undefined
+
+  constructor(endpoint: Endpoint, envelope: Envelope, dueAt: Millis | undefined) {
+    this.#endpoint = endpoint
+    this.#envelope = envelope
+    this.message = String(envelope.message)
+    this.dueAt = dueAt
+  }
+
+  get isOverdue(): boolean {
+    return this.#phase === 'overdue'
+  }
+
+  /** Whether a result would be sent. */
+  get isAsk(): boolean {
+    return this.#envelope.ask !== 0 && !this.isOverdue
+  }
+
+  /** Whether an asker still waits, as far as this thread can know. */
+  get isAwaited(): boolean {
+    return this.isAsk && !this.#isGivenUp && this.#envelope.from?.isDead === false
+  }
+
+  /** A handler that computes does not let the event loop run, so reading the signal looks for news. */
+  get signal(): AbortSignal {
+    if (this.#controller !== undefined) return this.#controller.signal
+    const controller = new AbortController()
+    this.#controller = controller
+    const { signal } = controller
+    let isLooking = false
+    const look = (): boolean => {
+      // `abort` reads `aborted` too.
+      if (isLooking || isAborted(signal)) return isAborted(signal)
+      isLooking = true
+      if (this.#isGivenUp || this.hasPassedLimit) controller.abort()
+      isLooking = false
+      return isAborted(signal)
+    }
+    const throwIfAborted = (): void => {
+      if (look()) throw signal.reason
+    }
+    return Object.defineProperties(signal, {
+      aborted: { get: look },
+      throwIfAborted: { value: throwIfAborted },
+    })
+  }
+
+  get hasPassedLimit(): boolean {
+    return this.isOverdue || (this.dueAt !== undefined && this.#endpoint.clock.now() >= this.dueAt)
+  }
+
+  isOf(from: Peer, ask: number): boolean {
+    return this.#envelope.ask === ask && this.#envelope.from === from
+  }
+
+  /** The caller has given up. */
+  abort(): void {
+    this.#envelope.isAborted = true
+    const controller = this.#controller
+    if (controller !== undefined) inEmptyContext(() => controller.abort())
+  }
+
+  /** Whether the handler has thrown `error` because `callerSignal` told it to end. */
+  hasObeyed(error: unknown): boolean {
+    const signal = this.#controller?.signal
+    if (signal === undefined || !isAborted(signal)) return false
+    let cause = error
+    for (let depth = 0; depth < CAUSES_MAX && cause !== undefined; depth++) {
+      const { name, cause: next } = Object(cause)
+      if (cause === signal.reason || name === 'AbortError') return true
+      if (ABORT_CODES.includes(codeOf(cause))) return true
+      cause = next
+    }
+    return false
+  }
+
+  // ---- the answer: it leaves at once, as the next handler may block the thread or end it ----
+
+  reply(result: Packed): void {
+    if (!this.#answers()) return discard(result)
+    const envelope = this.#envelope
+    const { from, window, ask } = envelope
+    if (answerInSlot(envelope, result)) return this.#endpoint.peers.flush(from)
+    if (ask !== 0) return from?.sendNow([REPLY, window, ask, result])
+    from?.credit(window)
+    // The credits of an actor's tells wait for each other. Each job of a pool holds a slot.
+    if (window < 0) this.#endpoint.peers.flush(from)
+  }
+
+  reject(error: unknown, failed?: FailedHandler): void {
+    if (this.#answers()) reject(this.#endpoint, this.#envelope, error, failed)
+  }
+
+  /** The handler has begun, and will give no result. */
+  drop(reason: Loss['reason']): void {
+    if (!this.#answers()) return
+    drop({ ...this.#envelope, args: undefined }, { reason, outcome: 'unknown' })
+    this.#endpoint.peers.flush()
+  }
+
+  /** Answers with the error of the time limit, although the handler may run on. */
+  expire(error: unknown): void {
+    this.reject(error)
+    this.#phase = 'overdue'
+    this.abort()
+  }
+
+  get #isGivenUp(): boolean {
+    const { isAborted, ask, from } = this.#envelope
+    return isAborted === true || (ask !== 0 && from?.hasAborted(ask) === true)
+  }
+
+  /** False if the sender has had its answer at the time limit. */
+  #answers(): boolean {
+    if (this.isOverdue) return false
+    assert(this.#phase === 'open', 'a message is answered once', { message: this.message })
+    this.#phase = 'answered'
+    return true
+  }
+}
+
+function isAborted(signal: AbortSignal): boolean {
+  return Reflect.get(AbortSignal.prototype, 'aborted', signal)
+}

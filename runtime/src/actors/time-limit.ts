@@ -1,0 +1,43 @@
+// How long a stop or a close waits.
+import type { Millis } from '@actorlog/ports'
+
+/** The longest delay of a Node timer, about 25 days. */
+export const TIMER_MS_MAX: Millis = 2 ** 31 - 1
+
+/** A limit that runs from its creation, and that a later caller may shorten. */
+export class TimeLimit {
+  readonly reached: Promise<void>
+  /** The timeout that has passed, once one has. */
+  passedMs: Millis | undefined
+  readonly #timers = new Map<Millis, NodeJS.Timeout>()
+  #reach = (): void => {}
+  #isOver = false
+
+  constructor(timeoutMs: Millis) {
+    this.reached = new Promise((resolve) => {
+      this.#reach = resolve
+    })
+    this.shorten(timeoutMs)
+  }
+
+  /** The limit is reached after `timeoutMs` from now, unless that happens earlier. */
+  shorten(timeoutMs: Millis): void {
+    if (this.#isOver || this.#timers.has(timeoutMs)) return
+    const reach = (): void => {
+      this.passedMs = timeoutMs
+      this.end()
+      this.#reach()
+    }
+    this.#timers.set(timeoutMs, setTimeout(reach, Math.min(timeoutMs, TIMER_MS_MAX)))
+  }
+
+  /** Waits for `work` until the limit; false if the limit came first. */
+  allows(work: Promise<void>): Promise<boolean> {
+    return Promise.race([work.then(() => true), this.reached.then(() => false)])
+  }
+
+  end(): void {
+    this.#isOver = true
+    for (const timer of this.#timers.values()) clearTimeout(timer)
+  }
+}
