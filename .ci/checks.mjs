@@ -129,6 +129,7 @@ export const TESTS = [
     ],
   },
   { tier: 'test', paths: ['packages/actorlog/'] },
+  { tier: 'test', paths: ['test/src/messages/'] },
   { tier: 'test', paths: ['test/src/style/', 'test/src/soak/', 'test/src/docs/'] },
   // The command line's own tests, which need no cluster or a small one.
   {

@@ -37,6 +37,14 @@ const cart = actor('cart', {
 
 const stateless = actor('stateless', { on: { double: (_, n: number) => n * 2 } })
 
+export async function checkPlainModule(system: System, url: URL): Promise<void> {
+  const pool = await system.pool<typeof import('./fixtures/functions.ts')>(url, { size: 2 })
+  expectTypeOf(pool.ask.add).toEqualTypeOf<(a: number, b: number) => Promise<number>>()
+  expectTypeOf(pool.ask.worker).toEqualTypeOf<() => Promise<number>>()
+  expectTypeOf<keyof typeof pool.ask>().toEqualTypeOf<'add' | 'default' | 'refuse' | 'worker'>()
+  expectTypeOf((await system.pool(url)).ask).toBeAny()
+}
+
 export async function check(): Promise<void> {
   await using system = await System.start({ workers: 2 })
   const ref = await system.spawn(counter, 'cart-42')

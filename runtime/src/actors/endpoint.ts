@@ -25,7 +25,7 @@ import {
 } from './frames.ts'
 import { withDeadline } from './handler-deadline.ts'
 import { OpenAsks } from './open-asks.ts'
-import { discardIn, type Peer, Peers } from './peers.ts'
+import { type Death, discardIn, type Peer, Peers } from './peers.ts'
 import { type Address, RefTable, type Target } from './ref.ts'
 import { ThreadTable } from './thread-table.ts'
 import { discard, type Packed, pack, unpack } from './values/packed.ts'
@@ -90,7 +90,7 @@ export class Endpoint implements Thread, ChannelOwner {
     this.handlerTimeoutMs = options.handlerTimeoutMs
     this.peers = new Peers(index, {
       received: (peer, frame) => this.#received(peer, frame),
-      died: (thread, reason) => this.#died(thread, reason),
+      died: (thread, death) => this.#died(thread, death),
     })
     this.serve('cannotStart', (_, queue: number, member: string, error: Thrown) =>
       this.channels.pools.get(queue)?.cannotStart(member, unpackThrown(error, this.refs)),
@@ -262,9 +262,9 @@ export class Endpoint implements Thread, ChannelOwner {
     for (const listener of watch?.listeners ?? []) listener()
   }
 
-  #died(thread: number, reason: string): void {
-    this.asks.threadDied(thread, reason)
-    this.channels.threadDied(thread, reason)
+  #died(thread: number, death: Death): void {
+    this.asks.threadDied(thread, death.reason)
+    this.channels.threadDied(thread, death)
     // The thread's next start knows which of its actors have come back.
     for (const [key, { worker }] of this.#watches)
       if (worker === thread) this.peers.at(thread).send([WATCH, key])

@@ -11,6 +11,7 @@ export interface Thread {
   readonly index: number
   /** The `data` that the system was started with, as a structured clone. */
   readonly data: unknown
+  /** It may be `Infinity`. */
   readonly askTimeoutMs: Millis
   /** Set on a worker thread that replaces one which has died. */
   readonly fatalCalls?: FatalCalls | undefined

@@ -35,7 +35,6 @@ export type { FunctionsOf } from './pools/plain-module.ts'
 export type { AskOptions, Asks, Ref, Tells } from './ref.ts'
 export { traceHandler } from './stray-errors.ts'
 export {
-  closeTimeoutOf,
   type ModulePoolOptions,
   type PoolOptions,
   type SpawnOptions,
@@ -45,6 +44,7 @@ export {
   type SystemParts,
   startParts,
 } from './system.ts'
+export { storableLimit } from './time-limit.ts'
 export { isHandle } from './values/classes.ts'
 export { checkSerializer, deserialize, serialize } from './values/serialized.ts'
 export { codeOf, messageOf, packThrown, type Thrown, unpackThrown } from './values/thrown.ts'

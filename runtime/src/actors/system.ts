@@ -482,7 +482,7 @@ export const SYSTEM_OPTIONS: readonly string[] = [
 ]
 
 /** The `timeout` of `close` in ms. `Infinity` is the longest time that a timer can have. */
-export function closeTimeoutOf(timeout: Duration): Millis {
+function closeTimeoutOf(timeout: Duration): Millis {
   return Math.min(TIMER_MS_MAX, limitOf(timeout, 'timeout'))
 }
 
@@ -502,10 +502,7 @@ export async function startParts(
     )
   }
   checkInteger(count, 'workers', 0, THREADS_MAX - 1)
-  const askTimeoutMs = limitOf(
-    options.askTimeout ?? Math.max(ASK_TIMEOUT_MS, breakpointMs),
-    'askTimeout',
-  )
+  const askTimeoutMs = limitOf(options.askTimeout ?? Math.max(ASK_TIMEOUT_MS, breakpointMs), 'askTimeout')
   const handlerTimeoutMs = limitOf(options.handlerTimeout ?? '5m', 'handlerTimeout')
   const blockedTimeoutMs = Math.min(
     TIMER_MS_MAX,

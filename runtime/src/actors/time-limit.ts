@@ -4,6 +4,11 @@ import type { Millis } from '@actorlog/ports'
 /** The longest delay of a Node timer, about 25 days. */
 export const TIMER_MS_MAX: Millis = 2 ** 31 - 1
 
+/** For a limit that is stored or calculated with: `Infinity` becomes the longest delay of a timer. */
+export function storableLimit(limitMs: Millis): Millis {
+  return limitMs === Number.POSITIVE_INFINITY ? TIMER_MS_MAX : limitMs
+}
+
 /** A limit that runs from its creation, and that a later caller may shorten. */
 export class TimeLimit {
   readonly reached: Promise<void>

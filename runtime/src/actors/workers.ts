@@ -255,9 +255,10 @@ export class WorkerThreads implements Workers {
     const endpoint = this.#endpoint
     const generation = this.#generations.get(worker) ?? 0
     this.#starts.delete(worker)
-    endpoint.peers.down(worker, generation, reason)
+    const death = { reason, overdueAt: this.#watchdog.takeKilledAt(worker) }
+    endpoint.peers.down(worker, generation, death)
     for (const other of this.#starts.keys())
-      endpoint.notify(other, 'down', worker, generation, reason)
+      endpoint.notify(other, 'down', worker, generation, death)
     const unfinished = endpoint.table.unfinishedOf(worker)
     endpoint.table.clear(worker)
     const actors = this.#options.directory.countOn(worker)

@@ -3,6 +3,7 @@
 //   node test/dist/messages/judge-main.js --from 1 --seeds 2000     on virtual threads
 //   --real              on real threads
 //   --plant NAME        with a bug of planted-bugs.ts, until it is found
+//   --checkout FOLDER   another built checkout, which may lack `jobTimeout`
 //   --verbose           prints the plan and the account of each seed that fails
 import { setImmediate } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
@@ -10,6 +11,7 @@ import { parseArgs } from 'node:util'
 import { createAccount, entriesOf } from './account.ts'
 import { History } from './history.ts'
 import { type Plan, planOf } from './plan.ts'
+import { PLANTED_BUGS } from './planted-bugs.ts'
 import { violationsOf } from './rules.ts'
 import { THREAD_ENDED } from './virtual-node/thread.ts'
 import { type Verdict, VirtualRunner } from './virtual-run.ts'
@@ -19,6 +21,7 @@ const { values: flags } = parseArgs({
     from: { type: 'string', default: `${Math.floor(Math.random() * 1e9)}` },
     seeds: { type: 'string', default: '100' },
     real: { type: 'boolean', default: false },
+    plant: { type: 'string' },
     checkout: { type: 'string' },
     verbose: { type: 'boolean', default: false },
   },
@@ -40,7 +43,10 @@ async function runOnRealThreads(plan: Plan): Promise<Verdict> {
 
 async function judge(): Promise<void> {
   const checkout = flags.checkout ?? fileURLToPath(new URL('../../..', import.meta.url))
-  const runner = flags.real ? undefined : new VirtualRunner(checkout)
+  const bug = flags.plant === undefined ? undefined : PLANTED_BUGS[flags.plant]
+  if (flags.plant !== undefined && (bug === undefined || flags.real))
+    throw new Error(`--plant takes a name of planted-bugs.ts, and no --real.`)
+  const runner = flags.real ? undefined : new VirtualRunner(checkout, bug && [bug])
   const [from, count] = [Number(flags.from), Number(flags.seeds)]
   let failed = 0
   for (let seed = from; seed < from + count; seed++) {
@@ -59,6 +65,7 @@ async function judge(): Promise<void> {
       for (const line of [rest, ...messages, ...entries]) console.log(JSON.stringify(line))
     }
     for (const { rule, text } of all) console.log(`seed ${seed} ${rule}: ${text}`)
+    if (all.some(({ rule }) => rule === bug?.rule)) return
   }
   console.log(`seeds from ${from}: ${count - failed} passed, ${failed} failed`)
   process.exitCode = failed === 0 ? 0 : 1

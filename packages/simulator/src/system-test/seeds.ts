@@ -2,7 +2,7 @@
 import { mkdirSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { ActorlogError } from '@actorlog/client'
-import { checkKeys, invalid, messageOf, millisOf } from '@actorlog/runtime/actors'
+import { checkKeys, invalid, limitOf, messageOf, storableLimit } from '@actorlog/runtime/actors'
 import { drawFaults, TEST_FAULTS } from './draw-faults.ts'
 import type { SystemTest, SystemTestOptions } from './system-test.ts'
 import { type RunResult, type RunSettings, TestRun } from './test-run.ts'
@@ -126,7 +126,7 @@ function timeoutOf(
   name: 'askTimeout' | 'handlerTimeout',
 ): number | undefined {
   const given = options[name]
-  return given === undefined ? undefined : millisOf(given, name)
+  return given === undefined ? undefined : storableLimit(limitOf(given, name))
 }
 
 function directoryOf(given: string | URL): string {

@@ -178,6 +178,10 @@ export class JobQueue {
     return this.#doubles[wordOf(slot) / 2 + TAKEN_AT] as number
   }
 
+  setTakenAt(slot: number, now: Millis): void {
+    this.#doubles[wordOf(slot) / 2 + TAKEN_AT] = now
+  }
+
   isCopied(slot: number): boolean {
     return Atomics.load(this.#words, wordOf(slot) + IS_COPIED) === 1
   }

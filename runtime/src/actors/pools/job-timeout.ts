@@ -30,6 +30,8 @@ export interface JobWatchdogParts {
 /** The main thread's side. */
 export class JobWatchdog {
   readonly #parts: JobWatchdogParts
+  /** When it has ended each of the threads whose death is not known yet. */
+  readonly #killedAt = new Map<number, Millis>()
   #timer: NodeJS.Timeout | undefined
 
   constructor(parts: JobWatchdogParts) {
@@ -47,6 +49,13 @@ export class JobWatchdog {
     return clock.now() < (table.jobDueAtOf(worker) ?? Number.NEGATIVE_INFINITY) + GRACE_MS
   }
 
+  /** For a thread that has died: when the watchdog has ended it, if it has. */
+  takeKilledAt(worker: number): Millis | undefined {
+    const killedAt = this.#killedAt.get(worker)
+    this.#killedAt.delete(worker)
+    return killedAt
+  }
+
   close(): void {
     clearInterval(this.#timer)
   }
@@ -55,11 +64,10 @@ export class JobWatchdog {
     const { table, clock, workers, kill } = this.#parts
     const now = clock.now()
     for (const worker of workers) {
-      if (now > (table.jobDueAtOf(worker) ?? Number.POSITIVE_INFINITY) + GRACE_MS)
-        kill(
-          worker,
-          "a job kept its event loop from running for longer than the pool's 'jobTimeout'",
-        )
+      const dueAt = table.jobDueAtOf(worker) ?? Number.POSITIVE_INFINITY
+      if (now <= dueAt + GRACE_MS || this.#killedAt.has(worker)) continue
+      this.#killedAt.set(worker, now)
+      kill(worker, "a job kept its event loop from running for longer than the pool's 'jobTimeout'")
     }
   }
 }

@@ -8,6 +8,7 @@ import type { Channels } from '../channels.ts'
 import { type Loss, STOPPED } from '../dropped-messages.ts'
 import { ABORT, MESSAGE, WAKE } from '../frames.ts'
 import { type AskRoute, deadlineOf, type OpenAsk } from '../open-asks.ts'
+import type { Death } from '../peers.ts'
 import type { Address, Target } from '../ref.ts'
 import type { Parcel } from '../values/format.ts'
 import { ARGUMENTS, discard, draftOf, hasHandles, keptParcel, sizeOf } from '../values/packed.ts'
@@ -150,7 +151,9 @@ export class PoolChannel extends Channel<Parcel> {
     const job = this.#takenJob(slot)
     const { message, ask, args } = job
     assert(args !== undefined, 'a claimed job has its arguments on this thread')
-    const { peers, asks } = this.all.owner
+    const { peers, asks, clock } = this.all.owner
+    // The job's time counts from now, as its member could not begin before.
+    this.#queue.setTakenAt(slot, clock.now())
     const window = windowOf(this.#number, slot)
     const isOver = ask !== undefined && !asks.isOpen(ask)
     // The member waits for this frame, and skips one whose deadline has passed.
@@ -197,18 +200,18 @@ export class PoolChannel extends Channel<Parcel> {
   }
 
   /** The jobs that the thread had taken are lost. Those in the queue stay. */
-  threadDied(thread: number, detail: string): void {
+  threadDied(thread: number, { reason: detail, overdueAt = 0 }: Death): void {
     if (!this.#threads.has(thread)) return
     // It may have died before it could say that there are answers.
     this.takeAnswers()
     const queue = this.#shared
     if (queue === undefined) return
-    const { asks, clock } = this.all.owner
+    const { asks } = this.all.owner
     const { jobTimeoutMs = Number.POSITIVE_INFINITY } = this.address
     for (const job of this.#slots) {
       if (job === undefined || queue.takerOf(job.slot) !== thread) continue
       const hasBegun = job.args === undefined
-      if (job.ask !== undefined && hasBegun && clock.now() - queue.takenAt(job.slot) > jobTimeoutMs)
+      if (job.ask !== undefined && hasBegun && overdueAt - queue.takenAt(job.slot) > jobTimeoutMs)
         asks.take(job.ask.number)?.reject(jobTimeoutError(this.address, job.message, jobTimeoutMs))
       this.#drop(job, { reason: 'worker-died', outcome: 'unknown', detail })
     }

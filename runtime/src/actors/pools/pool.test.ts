@@ -233,8 +233,11 @@ t.test('the default timeout does not count the queue while the pool makes progre
   t.capture(parts.endpoint.clock, 'now', () => now)
   const timers = t.capture(globalThis, 'setTimeout', () => ({ ref() {}, unref() {} }) as never)
   const advance = async (ms: number) => {
-    now += ms
-    for (const [due] of timers.args()) due()
+    // In steps, as a longer gap would be taken for a blocked thread.
+    for (let left = ms; left > 0; left -= 500) {
+      now += 500
+      timers.args().at(-1)?.[0]()
+    }
     await setImmediate()
   }
   const it = await start({}, { size: 1 }, Reflect.construct(System, [parts]))

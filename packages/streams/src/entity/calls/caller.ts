@@ -8,6 +8,7 @@ import {
   inEmptyContext,
   messageOf,
   type Thread,
+storableLimit,
 } from '@actorlog/runtime/actors'
 import { groupOffsetsOf } from '../../cluster/group-offsets.ts'
 import { plainTopic } from '../../cluster/plain-bytes.ts'
@@ -148,7 +149,7 @@ export class Caller implements Sender {
   /** For an ask from a handler it resolves with the outcome as it is encoded, and rejects only if there is none. */
   send(request: Request): Promise<unknown> {
     return new Promise((resolve, reject) => {
-      const { kind, signal, timeoutMs = this.#thread.askTimeoutMs } = request.target
+      const { kind, signal, timeoutMs = storableLimit(this.#thread.askTimeoutMs) } = request.target
       signal?.throwIfAborted()
       if (this.#isClosed) throw closedError('not-written')
       if (this.#calls.size >= OPEN_CALLS_MAX || this.#bytes >= OPEN_CALL_BYTES_MAX) {

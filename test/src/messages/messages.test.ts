@@ -1,0 +1,39 @@
+// Generated programs of actors, on virtual and on real threads. The judge has a process of its own, as the code of a
+// virtual thread that has ended leaves rejections behind.
+import { execFile } from 'node:child_process'
+import { fileURLToPath } from 'node:url'
+import { LONG, searchSize } from '@actorlog/assert/long-tests'
+import t from 'tap'
+import { PLANTED_BUGS } from './planted-bugs.ts'
+
+const JUDGE = fileURLToPath(new URL('./judge-main.js', import.meta.url))
+
+function judge(...words: (string | number)[]): Promise<string> {
+  return new Promise((resolve) => {
+    const args = [JUDGE, '--from', '1', ...words.map(String)]
+    execFile(process.execPath, args, (_, stdout, stderr) => resolve(stdout + stderr))
+  })
+}
+
+t.test('each message has one fate on virtual threads', async (t) => {
+  const seeds = searchSize(25, 1000)
+  t.equal(await judge('--seeds', seeds), `seeds from 1: ${seeds} passed, 0 failed\n`)
+})
+
+t.test('each message has one fate on real threads', async (t) => {
+  const seeds = searchSize(3, 150)
+  t.equal(await judge('--seeds', seeds, '--real'), `seeds from 1: ${seeds} passed, 0 failed\n`)
+})
+
+t.test('a seed gives the same run each time', LONG, async (t) => {
+  const run = () => judge('--seeds', 200, '--plant', 'a closed port throws', '--verbose')
+  const [first, second] = await Promise.all([run(), run()])
+  t.match(first, /"type":"began"/)
+  t.equal(first, second)
+})
+
+for (const [index, [name, { rule }]] of Object.entries(PLANTED_BUGS).entries()) {
+  t.test(`the judge finds that ${name}`, index === 0 ? {} : LONG, async (t) => {
+    t.match(await judge('--seeds', 1500, '--plant', name), new RegExp(`^seed \\d+ ${rule}: `, 'm'))
+  })
+}
