@@ -32,7 +32,7 @@ export type ActorErrorCode =
   | 'ACTOR_NOT_LOADABLE'
   /** A newer instance of a durable actor has taken over its journal. */
   | 'ACTOR_FENCED'
-  /** An async handler or hook did not settle within `handlerTimeout`. */
+  /** An async handler or hook did not settle within `handlerTimeout`, or a job within its pool's `jobTimeout`. */
   | 'ACTOR_HANDLER_TIMEOUT'
   /** An ask from an entity's handler would have waited for itself. */
   | 'ACTOR_DEADLOCK'

@@ -59,10 +59,14 @@ for (const kind of ['spawn', 'pool'] as const) {
     void ref.tell.block()
     const channels = range(4).map(() => new MessageChannel())
     const sent = channels.map(({ port2 }, n) =>
-      (n === 2 ? ref.tell : ref.ask).useAndClose(n, transfer(port2)).catch((error: unknown) => error),
+      (n === 2 ? ref.tell : ref.ask)
+        .useAndClose(n, transfer(port2))
+        .catch((error: unknown) => error),
     )
     const closing = [1, 2].map((n) => channels[n]?.port1)
-    await Promise.all(closing.map((port) => new Promise((closed) => port?.once('close', closed).close())))
+    await Promise.all(
+      closing.map((port) => new Promise((closed) => port?.once('close', closed).close())),
+    )
     await it.reached(BEGUN, 1)
     for (const _ of range(3)) await setImmediate()
     it.open()
@@ -88,22 +92,28 @@ for (const kind of ['spawn', 'pool'] as const) {
     })
   }
 
-  t.test(`${kind}: a result that is ready wins over a timeout that the caller sees late`, async (t) => {
-    await using it = await start({ workers: 1 })
-    const ref = await it.spawn(kind)
-    void ref.with({ timeout: NEVER }).ask.work()
-    await it.reached(DONE, 1)
-    const timers = t.capture(globalThis, 'setTimeout', () => ({ ref() {}, unref() {} }) as never)
-    const asks = range(50).map((n) => ref.with({ timeout: '1h' }).ask.work(n))
-    void ref.with({ timeout: '1h' }).ask.block().catch(() => {})
-    Atomics.wait(it.words, BEGUN, 0)
-    const later = performance.now() + 2 * 3_600_000
-    t.capture(performance, 'now', () => later)
-    for (const [due] of timers.args()) due()
-    t.same(await Promise.all(asks), range(50))
-    it.open()
-    timers.restore()
-  })
+  t.test(
+    `${kind}: a result that is ready wins over a timeout that the caller sees late`,
+    async (t) => {
+      await using it = await start({ workers: 1 })
+      const ref = await it.spawn(kind)
+      void ref.with({ timeout: NEVER }).ask.work()
+      await it.reached(DONE, 1)
+      const timers = t.capture(globalThis, 'setTimeout', () => ({ ref() {}, unref() {} }) as never)
+      const asks = range(50).map((n) => ref.with({ timeout: '1h' }).ask.work(n))
+      void ref
+        .with({ timeout: '1h' })
+        .ask.block()
+        .catch(() => {})
+      Atomics.wait(it.words, BEGUN, 0)
+      const later = performance.now() + 2 * 3_600_000
+      t.capture(performance, 'now', () => later)
+      for (const [due] of timers.args()) due()
+      t.same(await Promise.all(asks), range(50))
+      it.open()
+      timers.restore()
+    },
+  )
 
   t.test(`${kind}: an abort that is obeyed keeps the state, and a bug is reported`, async (t) => {
     await using it = await start({ workers: 1 })
@@ -118,7 +128,9 @@ for (const kind of ['spawn', 'pool'] as const) {
       t.equal(await failed, caller.signal.reason)
     }
     t.same(await ref.ask.items(), [])
-    t.match(it.events, [{ handler: 'giveUp', isAsk: false, lostStates: 1, error: { message: 'a bug' } }])
+    t.match(it.events, [
+      { handler: 'giveUp', isAsk: false, lostStates: 1, error: { message: 'a bug' } },
+    ])
   })
 
   t.test(`${kind}: the tells at a dead thread are dead letters`, async (t) => {
@@ -229,16 +241,22 @@ for (const workers of [1, 0]) {
   })
 }
 
-t.test('jobTimeout ends the thread of a job that never yields, and outranks blockedTimeout', async (t) => {
-  await using it = await start({ workers: 1, blockedTimeout: NEVER })
-  const pool = await it.spawn('pool', { jobTimeout: 50 })
-  const results = [errorOf(pool.ask.block()), errorOf(pool.ask.spinLater()), pool.ask.work(1)]
-  const overdue = { code: 'ACTOR_HANDLER_TIMEOUT', outcome: 'unknown' }
-  t.match(await Promise.all(results), [overdue, overdue, 1])
-  t.match(it.events[0], { type: 'workerDied', reason: /'jobTimeout'/ })
-  await using strict = await start({ workers: 1, blockedTimeout: '1s' })
-  t.equal(await (await strict.spawn('pool', { jobTimeout: NEVER })).ask.compute(1500), 'timed-out')
-})
+t.test(
+  'jobTimeout ends the thread of a job that never yields, and outranks blockedTimeout',
+  async (t) => {
+    await using it = await start({ workers: 1, blockedTimeout: NEVER })
+    const pool = await it.spawn('pool', { jobTimeout: 50 })
+    const results = [errorOf(pool.ask.block()), errorOf(pool.ask.spinLater()), pool.ask.work(1)]
+    const overdue = { code: 'ACTOR_HANDLER_TIMEOUT', outcome: 'unknown' }
+    t.match(await Promise.all(results), [overdue, overdue, 1])
+    t.match(it.events[0], { type: 'workerDied', reason: /'jobTimeout'/ })
+    await using strict = await start({ workers: 1, blockedTimeout: '1s' })
+    t.equal(
+      await (await strict.spawn('pool', { jobTimeout: NEVER })).ask.compute(1500),
+      'timed-out',
+    )
+  },
+)
 
 t.test('the pools that follow a stopped pool allocate no shared memory', async (t) => {
   await using it = await start({ workers: 2 })
@@ -251,9 +269,9 @@ t.test('the pools that follow a stopped pool allocate no shared memory', async (
   let allocations = 0
   const value = new Proxy(SharedArrayBuffer, {
     construct(real, args) {
- allocations++
- return Reflect.construct(real, args)
-},
+      allocations++
+      return Reflect.construct(real, args)
+    },
   })
   t.intercept(globalThis, 'SharedArrayBuffer', { value })
   for (const _ of range(5)) await use()

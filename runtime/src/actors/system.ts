@@ -502,7 +502,10 @@ export async function startParts(
     )
   }
   checkInteger(count, 'workers', 0, THREADS_MAX - 1)
-  const askTimeoutMs = limitOf(options.askTimeout ?? Math.max(ASK_TIMEOUT_MS, breakpointMs), 'askTimeout')
+  const askTimeoutMs = limitOf(
+    options.askTimeout ?? Math.max(ASK_TIMEOUT_MS, breakpointMs),
+    'askTimeout',
+  )
   const handlerTimeoutMs = limitOf(options.handlerTimeout ?? '5m', 'handlerTimeout')
   const blockedTimeoutMs = Math.min(
     TIMER_MS_MAX,

@@ -255,7 +255,8 @@ export const ACTOR_ACTIONS: Readonly<Record<string, string>> = {
   ACTOR_DEADLOCK: 'Use `tell` for one of the calls.',
   ACTOR_FAILED: 'Read `cause`.',
   ACTOR_FENCED: 'Run only one instance with this id.',
-  ACTOR_HANDLER_TIMEOUT: 'Make the handler faster, or raise `handlerTimeout`.',
+  ACTOR_HANDLER_TIMEOUT:
+    "Make the handler faster, or raise `handlerTimeout` or the pool's `jobTimeout`.",
   ACTOR_INVALID_ARGUMENT: 'Correct what the message names.',
   ACTOR_NAME_TAKEN: 'Choose another id, or stop the other actor first.',
   ACTOR_NOT_ENCODABLE:

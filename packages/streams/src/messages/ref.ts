@@ -1,6 +1,13 @@
 // The address of an entity, with a method for each of its messages.
 import type { Duration } from '@actorlog/client'
-import { type Asks, checkKeys, invalid, limitOf, storableLimit, type Tells } from '@actorlog/runtime/actors'
+import {
+  type Asks,
+  checkKeys,
+  invalid,
+  limitOf,
+  storableLimit,
+  type Tells,
+} from '@actorlog/runtime/actors'
 import type { RunnableDefinition } from '../engine/group/partition-actor.ts'
 import { DELETION, labelOf } from './envelopes.ts'
 import { checkName, ID_BYTES_MAX, NAME_BYTES_MAX } from './limits.ts'
@@ -121,7 +128,8 @@ class TargetRef implements EntityRef<object> {
     const target = this.#target
     const { idempotencyKey = target.idempotencyKey, signal = target.signal, timeout } = options
     if (idempotencyKey !== undefined) checkName(idempotencyKey, "'idempotencyKey'", NAME_BYTES_MAX)
-    const timeoutMs = timeout === undefined ? target.timeoutMs : storableLimit(limitOf(timeout, 'timeout'))
+    const timeoutMs =
+      timeout === undefined ? target.timeoutMs : storableLimit(limitOf(timeout, 'timeout'))
     return new TargetRef(this.#sender, {
       kind: target.kind,
       id: target.id,

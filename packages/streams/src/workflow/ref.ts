@@ -110,7 +110,9 @@ export function workflowRefOf(
         for (let times = 1; ; times = Math.min(2 * times, RESULT_TIMEOUTS_MAX)) {
           const timeout =
             timeoutMs ??
-            storableLimit(Math.min(times * thread.askTimeoutMs, Math.max(thread.askTimeoutMs, HOUR_MS)))
+            storableLimit(
+              Math.min(times * thread.askTimeoutMs, Math.max(thread.askTimeoutMs, HOUR_MS)),
+            )
           const asked = times === 1 ? entity : entity.with({ timeout })
           const outcome = await asked.ask.result(timeout).catch(unanswered)
           // Without the confirmation the run's process reports the failure too, so its error is of no use here.
@@ -126,7 +128,8 @@ export function workflowRefOf(
         entity.with(options)
         const { idempotencyKey = key, ...limits } = options
         const { timeout = timeoutMs } = limits
-        const limitMs = timeout === undefined ? undefined : storableLimit(limitOf(timeout, 'timeout'))
+        const limitMs =
+          timeout === undefined ? undefined : storableLimit(limitOf(timeout, 'timeout'))
         return wrap(entity.with(limits), limitMs, idempotencyKey)
       },
     }

@@ -7,8 +7,8 @@ import {
   type ActorOutcome,
   inEmptyContext,
   messageOf,
+  storableLimit,
   type Thread,
-storableLimit,
 } from '@actorlog/runtime/actors'
 import { groupOffsetsOf } from '../../cluster/group-offsets.ts'
 import { plainTopic } from '../../cluster/plain-bytes.ts'
