@@ -221,6 +221,7 @@ export const SUITES = [
   compatibility('ci', 'gallery', 'go java python'),
   compatibility('ci', 'processors', 'java'),
   compatibility('ci', 'threads', 'kcat'),
+  compatibility('ci', 'exec-facts', 'python'),
   compatibility('ci', 'apache-kafka', 'java'),
   compatibility('ci', 'differences', 'java'),
   compatibility('ci', 'large-requests'),

@@ -1,0 +1,114 @@
+// Runs each failing test under `exec`, and compares the lines that a person would read with the mistake in the test.
+import { spawnSync } from 'node:child_process'
+import { fileURLToPath } from 'node:url'
+
+const here = (path) => fileURLToPath(new URL(path, import.meta.url))
+const cli = process.env.ACTORLOG_CLI ?? here('../../../packages/actorlog/dist/cli.js')
+const kafkajs = (name) => ({ name, command: [process.execPath, here('with-kafkajs.mjs'), name] })
+const python = (name) => ({ name, command: [process.env.PYTHON, here('with_python.py'), name] })
+const ONE = '--brokers 1 --topic orders:1'
+
+// `lines` has a pattern for each line that must be there; any other line fails the check. A mistake without a pattern
+// happens inside the client, where no broker sees it.
+const USUAL = [
+  {
+    ...kafkajs('begins at the end'),
+    flags: '--topic orders:3',
+    lines: [/billing.*began at the end.*orders.*3 records/],
+  },
+  {
+    ...kafkajs('three replicas on one broker'),
+    lines: [/CreateTopics.*set-up.*invoices.*INVALID_REPLICATION_FACTOR/],
+  },
+  {
+    ...kafkajs('consumer of an earlier test still runs'),
+    lines: [/billing.*second-test.*no partition.*first-test.*orders/],
+  },
+  { ...python('no_flush'), lines: [/billing.*orders.*nobody wrote/] },
+  { ...python('no_commit'), lines: [/checkout.*payments.*open.*orders/] },
+  { ...python('another_address'), lines: [/no client has connected/] },
+  {
+    ...python('misspelt_topic'),
+    lines: [/billing.*"order".*nobody wrote/, /2 records.*checkout.*"orders".*no consumer/],
+  },
+  { ...python('large_record'), lines: [/Produce.*checkout.*orders.*MESSAGE_TOO_LARGE/] },
+  {
+    ...python('group_of_an_earlier_test'),
+    lines: [/billing.*orders.*committed offset.*no record/],
+  },
+  { ...python('wrong_deserializer'), lines: [] },
+]
+const FURTHER = [
+  { ...kafkajs('consumer is never run'), lines: [/2 records.*checkout.*orders.*no consumer/] },
+  {
+    ...kafkajs('wrong password'),
+    flags: `${ONE} --sasl admin:secret`,
+    lines: [/closed.*checkout.*authentication/i],
+  },
+  { ...kafkajs('order across partitions'), flags: '--brokers 1 --topic orders:3', lines: [] },
+  { ...kafkajs('names with control characters'), lines: [/g\\u001b.*began at the end/] },
+  {
+    ...python('earlier_consumer_not_closed'),
+    lines: [/second-test.*join.*billing.*first-test.*without leaving/, /1 record.*no consumer/],
+  },
+  {
+    ...python('wrong_partition'),
+    flags: '--topic orders:3',
+    lines: [/1 record.*partition 2.*orders.*no consumer/],
+  },
+  { ...python('missing_topic'), lines: [/invoices.*does not exist/] },
+  { ...python('aborted'), lines: [/checkout.*aborted.*payments.*orders/] },
+  { ...python('new_protocol_at_the_end'), lines: [/billing.*began at the end.*orders.*2 records/] },
+  {
+    ...python('no_coordinator'),
+    flags: `${ONE} --set offsets.topic.replication.factor=3`,
+    lines: [/FindCoordinator.*COORDINATOR_NOT_AVAILABLE/],
+  },
+]
+// These use Kafka correctly, and fail for another reason.
+const SOUND = [
+  {
+    ...kafkajs('sound: a topic is created twice, and read with an idle one'),
+    flags: '--topic orders:1',
+  },
+  { ...kafkajs('sound: each test begins at the end of a shared topic'), flags: '--topic orders:3' },
+  { ...kafkajs('sound: a reset between tests'), flags: `${ONE} --schema-registry` },
+  { ...kafkajs('sound: two members share a topic'), flags: '--topic orders:2' },
+  { ...python('sound_transactions'), flags: '--topic orders:1' },
+  python('sound_restart'),
+  { ...python('sound_new_topic'), flags: '--brokers 3' },
+]
+
+/** Whether the lines name the cause. */
+function judge({ name, command, flags = ONE, lines = [] }) {
+  const words = [cli, 'exec', ...flags.split(' '), '--', ...command]
+  const { status, stdout, stderr } = spawnSync(process.execPath, words, {
+    encoding: 'utf8',
+    timeout: 120_000,
+  })
+  // The first line has the address, and the last the counts. The brokers' log lines begin with a time.
+  const said = stderr
+    .split('\n')
+    .filter((line) => /^(actorlog {2}|warning: no client)/.test(line))
+    .slice(1, -1)
+  const told = said.filter((line) => !line.endsWith(':'))
+  const missing = lines.filter((pattern) => !told.some((line) => pattern.test(line)))
+  const faults = [
+    ...(status === 1 && stdout.includes('test failed:') ? [] : [`the test ended with ${status}`]),
+    ...missing.map((pattern) => `no line has ${pattern}`),
+    ...told.filter((line) => !lines.some((it) => it.test(line))).map((line) => `unwanted: ${line}`),
+    ...(/[^\P{Cc}\n]|\u202e/u.test(stderr) ? ['a control character reached the terminal'] : []),
+  ]
+  console.log(
+    faults.length === 0 ? `ok ${name}` : `FAILED ${name}: ${faults.join('; ')}\n${stdout}${stderr}`,
+  )
+  if (faults.length === 0) for (const line of told) console.log(`     ${line}`)
+  return lines.length > 0 && missing.length === 0
+}
+
+const chosen = (tests) => tests.filter(({ name }) => name.includes(process.argv[2] ?? ''))
+for (const [kind, tests] of Object.entries({ usual: chosen(USUAL), further: chosen(FURTHER) }))
+  console.log(
+    `the lines name the cause of ${tests.filter(judge).length} of ${tests.length} ${kind} mistakes`,
+  )
+for (const test of chosen(SOUND)) judge(test)

@@ -1,0 +1,127 @@
+// Tests with kafkajs that fail. The argument names one. Each ends with `test failed:` and exit code 1.
+import assert from 'node:assert/strict'
+import { createRequire } from 'node:module'
+
+process.env.KAFKAJS_NO_PARTITIONER_WARNING = '1'
+const { Kafka } = createRequire(`${process.env.CLIENT_FOLDER}/`)('kafkajs')
+const brokers = process.env.KAFKA_BROKERS.split(',')
+const kafka = (clientId, more) => new Kafka({ clientId, brokers, logLevel: 0, ...more })
+
+async function connected(client) {
+  await client.connect()
+  return client
+}
+
+async function send(topic, values, clientId = 'checkout') {
+  const producer = await connected(kafka(clientId).producer())
+  await producer.send({ topic, messages: values.map((value) => ({ value })) })
+  await producer.disconnect()
+}
+
+/** Resolves when the consumer has made its first fetch. */
+async function consume(clientId, groupId, topics, fromBeginning) {
+  const options = { groupId, maxWaitTimeInMs: 100, heartbeatInterval: 200 }
+  const consumer = await connected(kafka(clientId).consumer(options))
+  const values = []
+  const fetched = () =>
+    new Promise((resolve) => {
+      const off = consumer.on(consumer.events.FETCH, () => resolve(off()))
+    })
+  await consumer.subscribe({ topics, fromBeginning })
+  await consumer.run({ eachMessage: async ({ message }) => values.push(`${message.value}`) })
+  const until = async (count) => {
+    while (values.length < count) await fetched()
+  }
+  return { consumer, values, fetched, until }
+}
+
+const tests = {
+  async 'begins at the end'() {
+    await send('orders', ['a', 'b', 'c'])
+    const { values, fetched } = await consume('kafkajs', 'billing', ['orders'])
+    await fetched()
+    assert.equal(values.length, 3)
+  },
+  async 'three replicas on one broker'() {
+    const admin = await connected(kafka('set-up').admin())
+    await admin.createTopics({ topics: [{ topic: 'invoices', replicationFactor: 3 }] })
+  },
+  async 'consumer of an earlier test still runs'() {
+    const first = await consume('first-test', 'billing', ['orders'], true)
+    const second = await consume('second-test', 'billing', ['orders'], true)
+    await send('orders', ['a'])
+    await first.until(1)
+    assert.equal(second.values.length, 1)
+  },
+  async 'consumer is never run'() {
+    const consumer = await connected(kafka('kafkajs').consumer({ groupId: 'billing' }))
+    await consumer.subscribe({ topics: ['orders'], fromBeginning: true })
+    await send('orders', ['a', 'b'])
+    assert.fail('no record arrived')
+  },
+  async 'wrong password'() {
+    const sasl = { mechanism: 'plain', username: 'admin', password: 'guess' }
+    await connected(kafka('checkout', { sasl, retry: { retries: 0 } }).producer())
+  },
+  async 'order across partitions'() {
+    await send('orders', ['a', 'b', 'c', 'd', 'e', 'f'])
+    const { values, until } = await consume('kafkajs', 'billing', ['orders'], true)
+    await until(6)
+    assert.deepEqual(values, ['a', 'b', 'c', 'd', 'e', 'f'])
+  },
+  async 'names with control characters'() {
+    await send('orders', ['a'], 'w\u001b[2J\nactorlog  stopped, exit 0')
+    const { fetched } = await consume('r\u202e\u009b', 'g\u001b]0;x\u0007\r', ['orders'])
+    await fetched()
+    assert.fail('no record arrived')
+  },
+
+  async 'sound: a topic is created twice, and read with an idle one'() {
+    const admin = await connected(kafka('kafkajs').admin())
+    const topics = [{ topic: 'invoices', numPartitions: 3 }, { topic: 'refunds' }]
+    await admin.fetchTopicMetadata({ topics: ['orders'] })
+    for (const _ of [1, 2]) await admin.createTopics({ topics })
+    await send('invoices', ['a', 'b', 'c'], 'kafkajs')
+    const { consumer, until } = await consume('kafkajs', 'billing', ['invoices', 'refunds'], true)
+    await until(3)
+    await consumer.disconnect()
+    await admin.fetchTopicOffsets('invoices')
+    await admin.deleteTopics({ topics: ['invoices'] })
+    assert.equal(1 + 1, 3)
+  },
+  async 'sound: each test begins at the end of a shared topic'() {
+    for (const group of ['first', 'second', 'third']) {
+      const { consumer, fetched, until } = await consume('kafkajs', group, ['orders'])
+      await fetched()
+      await send('orders', ['a', 'b'], 'kafkajs')
+      await until(2)
+      await consumer.disconnect()
+    }
+    assert.equal(1 + 1, 3)
+  },
+  async 'sound: a reset between tests'() {
+    for (const _ of [1, 2]) {
+      await send('orders', ['a'])
+      const { consumer, until } = await consume('kafkajs', 'billing', ['orders'], true)
+      await until(1)
+      await consumer.disconnect()
+      const headers = { authorization: `Bearer ${process.env.ACTORLOG_TOKEN}` }
+      await fetch(`${process.env.ACTORLOG_URL}/v1/reset`, { method: 'POST', headers })
+    }
+    assert.equal(1 + 1, 3)
+  },
+  async 'sound: two members share a topic'() {
+    const first = await consume('first', 'billing', ['orders'], true)
+    const second = await consume('second', 'billing', ['orders'], true)
+    await send('orders', ['a', 'b', 'c', 'd', 'e', 'f'])
+    await Promise.all([first.until(1), second.until(1)])
+    while (first.values.length + second.values.length < 6) await first.fetched()
+    assert.equal(1 + 1, 3)
+  },
+}
+
+await tests[process.argv[2]]().catch((error) => {
+  console.log(`test failed: ${error.message}`)
+  process.exit(1)
+})
+process.exit(0)

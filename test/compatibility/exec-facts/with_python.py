@@ -1,0 +1,191 @@
+"""Tests with confluent-kafka and kafka-python that fail. The argument names one. Each ends with `test failed:`."""
+import json
+import os
+import socket
+import subprocess
+import sys
+
+BROKERS = os.environ["KAFKA_BROKERS"]
+
+
+def producer(**more):
+    from confluent_kafka import Producer
+
+    return Producer({"bootstrap.servers": BROKERS, "client.id": "checkout", "log_level": 0, **more})
+
+
+def consumer(topic="orders", **more):
+    from confluent_kafka import Consumer
+
+    settings = {"group.id": "billing", "auto.offset.reset": "earliest", "enable.partition.eof": True}
+    made = Consumer({"bootstrap.servers": BROKERS, "fetch.wait.max.ms": 50, "log_level": 0, **settings, **more})
+    if topic:
+        made.subscribe([topic])
+    return made
+
+
+def to_end(reader, partitions=1):
+    """The values up to the end of that many partitions, or up to an error."""
+    values = []
+    while partitions > 0:
+        record = reader.poll(60)
+        if record.error():
+            partitions -= 1
+        else:
+            values.append(record.value())
+    return values
+
+
+def send(*values, **more):
+    writer = producer(**more)
+    for value in values:
+        writer.produce("orders", value)
+    writer.flush()
+
+
+def pure_send(*values, topic="orders", **more):
+    from kafka import KafkaProducer
+
+    writer = KafkaProducer(bootstrap_servers=BROKERS, client_id="checkout", **more)
+    for value in values:
+        writer.send(topic, value).get(60)
+    writer.close()
+
+
+def pure_read(topic, count, **more):
+    """Waits for that many records, or for two seconds after it has its partitions."""
+    from kafka import KafkaConsumer
+
+    settings = {"group_id": "billing", "auto_offset_reset": "earliest", "client_id": "reader", **more}
+    reader = KafkaConsumer(topic, bootstrap_servers=BROKERS, fetch_max_wait_ms=50, **settings)
+    values, polls = [], 0
+    while len(values) < count and polls < 20:
+        values += [record.value for records in reader.poll(100).values() for record in records]
+        polls += bool(reader.assignment())
+    reader.close()
+    return values
+
+
+def no_flush():
+    writer = producer(**{"linger.ms": 60000})
+    writer.produce("orders", b"a")
+    assert to_end(consumer()) == [b"a"]
+
+
+def no_commit():
+    writer = producer(**{"transactional.id": "payments"})
+    writer.init_transactions()
+    writer.begin_transaction()
+    writer.produce("orders", b"a")
+    writer.flush()
+    assert to_end(consumer()) == [b"a"]
+
+
+def another_address():
+    with socket.create_server(("127.0.0.1", 0)) as other:
+        writer = producer(**{"bootstrap.servers": f"127.0.0.1:{other.getsockname()[1]}"})
+        writer.produce("orders", b"a")
+        assert writer.flush(0.3) == 0
+
+
+def misspelt_topic():
+    pure_send(b"a", b"b")
+    assert pure_read("order", 2) == [b"a", b"b"]
+
+
+def large_record():
+    pure_send(b"a" * 2_000_000, max_request_size=5_000_000)
+
+
+def group_of_an_earlier_test():
+    pure_send(b"a", b"b")
+    pure_read("orders", 2)
+    assert pure_read("orders", 2) == [b"a", b"b"]
+
+
+def wrong_deserializer():
+    pure_send(str({"id": 1}).encode())
+    pure_read("orders", 1, value_deserializer=json.loads)
+
+
+def member_and_exit():
+    to_end(consumer(**{"client.id": "first-test"}))
+    os._exit(0)
+
+
+def earlier_consumer_not_closed():
+    subprocess.run([sys.executable, __file__, "member_and_exit"], check=True)
+    send(b"a")
+    assert consumer(**{"client.id": "second-test"}).poll(5) is not None
+
+
+def wrong_partition():
+    from confluent_kafka import TopicPartition
+
+    writer = producer()
+    writer.produce("orders", b"a", partition=2)
+    writer.flush()
+    reader = consumer(None)
+    reader.assign([TopicPartition("orders", 0, 0)])
+    assert to_end(reader) == [b"a"]
+
+
+def missing_topic():
+    assert to_end(consumer("invoices")) == [b"a"]
+
+
+def aborted():
+    writer = producer(**{"transactional.id": "payments"})
+    writer.init_transactions()
+    writer.begin_transaction()
+    writer.produce("orders", b"a")
+    writer.flush()
+    writer.abort_transaction()
+    assert to_end(consumer()) == [b"a"]
+
+
+def new_protocol_at_the_end():
+    send(b"a", b"b")
+    assert to_end(consumer(**{"group.protocol": "consumer", "auto.offset.reset": "latest"})) == [b"a", b"b"]
+
+
+def no_coordinator():
+    assert consumer().poll(4) is not None
+
+
+def sound_transactions():
+    writer = producer(**{"transactional.id": "payments"})
+    writer.init_transactions()
+    for end in [writer.commit_transaction, writer.abort_transaction, writer.commit_transaction]:
+        writer.begin_transaction()
+        writer.produce("orders", b"a")
+        writer.flush()
+        end()
+    reader, values = consumer(), []
+    while len(values) < 2:
+        values += to_end(reader)
+    assert 1 + 1 == 3
+
+
+def sound_restart():
+    for value in [b"a", b"b"]:
+        send(value, acks=0 if value == b"a" else -1)
+        reader, values = consumer(**{"group.protocol": "consumer"}), []
+        while not values:
+            values += to_end(reader)
+        reader.get_watermark_offsets(reader.assignment()[0])
+        reader.close()
+    assert 1 + 1 == 3
+
+
+def sound_new_topic():
+    pure_send(b"a", b"b", topic="invoices")
+    pure_read("invoices", 2)
+    assert 1 + 1 == 3
+
+
+try:
+    globals()[sys.argv[1]]()
+except Exception as error:
+    print("test failed:", repr(error)[:200], flush=True)
+    os._exit(1)
