@@ -20,6 +20,7 @@ import { Idleness } from './idleness.ts'
 import { SCRATCH_BYTES } from './intake.ts'
 import { Nursery } from './nursery.ts'
 import { OpenListener } from './open-listener.ts'
+import { TrafficMeter } from './traffic-meter.ts'
 
 /** A fixed limit on the connections of one broker, whatever its settings say; further ones are closed immediately. */
 const CONNECTIONS_MAX = 10_000
@@ -82,6 +83,7 @@ export class AcceptorActor implements Actor<Own> {
   #scratch: Uint8Array | undefined
   #nursery: Nursery | undefined
   #faults: FaultLog | undefined
+  #meter: TrafficMeter | undefined
   readonly #listeners: Listener[] = []
   #nextId = 1
   /** Clients are served. */
@@ -134,6 +136,7 @@ export class AcceptorActor implements Actor<Own> {
   #listen(context: Context<Own>): void {
     this.#nursery = new Nursery(context.arena)
     this.#faults = new FaultLog(context, this.#props.log)
+    this.#meter = TrafficMeter.of(context)
     const accepted = context.device('accepted')
     const admissionDue = context.device('admissionDue')
     this.#admissionDue = () => void admissionDue({})
@@ -238,6 +241,7 @@ export class AcceptorActor implements Actor<Own> {
 
   #report({ host, port }: Address, kind: ConnectionFault, message: string): void {
     new ClientFaults(this.#faults as FaultLog, `${host}:${port}`).found(kind, message)
+    this.#meter?.activity?.closing(null, kind, message)
   }
 
   #stopListening(): void {

@@ -290,6 +290,7 @@ export class ConnectionActor implements Actor<Own> {
       stopwatch,
     )
     this.#meter?.arrived(call)
+    this.#meter?.activity?.arrived(call, this.#props.id, this.#props.view)
     this.#calls.add(call)
     if (handler.closed !== undefined) this.#closeListeners.add(handler)
     const caller = this.#caller(call, block, context)
@@ -393,6 +394,7 @@ export class ConnectionActor implements Actor<Own> {
       answer === null ? [] : encodeResponseWithRegions(handler.api, header, answer as never)
     for (const { length } of parts) this.#unwrittenBytes += length
     this.#meter?.answered(call, answer, this.#props.view)
+    this.#meter?.activity?.answered(call, answer, this.#props.id, this.#props.view)
     call.stopwatch?.lap('local')
     // With acks=0 no write will end its time.
     if (answer === null)
@@ -479,6 +481,7 @@ export class ConnectionActor implements Actor<Own> {
   #cut(kind: ConnectionFault, reason: string, context: Context<Own>): void {
     if (this.#isClosed) return
     this.#faults.found(kind, `connection closed: ${reason}`)
+    this.#meter?.activity?.closing(this.#faults.clientId, kind, reason)
     context.count('connections.cut')
     this.#flush(context)
     this.#socket.end()
@@ -515,6 +518,7 @@ export class ConnectionActor implements Actor<Own> {
     this.#props.ended()
     const { view, id } = this.#props
     this.#meter?.connected(view.listenerName, -1)
+    this.#meter?.activity?.disconnected(id)
     for (const handler of this.#closeListeners) handler.closed?.(view, id, context)
     this.#intake?.close()
     this.#socket.destroy()

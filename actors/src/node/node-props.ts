@@ -25,6 +25,8 @@ export interface NodeProps {
   readonly listeners?: readonly ListenerOptions[] | undefined
   /** The broker's properties: name and text. */
   readonly properties: readonly (readonly [string, string])[]
+  /** Makes the broker note what its clients do, except those with these ids. */
+  readonly activity?: { readonly ignoredClients: readonly string[] }
   /** The roots of the broker's further threads, from the second on. */
   readonly dataThreads?: readonly ActorRef<DataThreadProtocol>[]
 }

@@ -19,6 +19,7 @@ import {
 } from '@actorlog/runtime'
 import type { LogLine } from '@actorlog/telemetry'
 import { type AcceptorProtocol, acceptorKind, type Opened } from '../network/acceptor.ts'
+import { ActivityMeter } from '../network/activity/activity-meter.ts'
 import { TrafficMeter } from '../network/traffic-meter.ts'
 import { nodeCodec } from '../protocols/codecs.ts'
 import type { ControllerAnswer } from '../protocols/controller-protocol.ts'
@@ -167,7 +168,11 @@ export class NodeActor implements Actor<Own> {
   }
 
   #start(context: Context<Own>): void {
-    const { brokerId, dataThreads = [] } = this.#props
+    const { brokerId, dataThreads = [], activity } = this.#props
+    if (activity !== undefined) {
+      const meter = new ActivityMeter(activity.ignoredClients, context.doors.clock)
+      TrafficMeter.of(context).activity = meter
+    }
     const thread = { index: 0, count: 1 + dataThreads.length }
     const folders = openFolders(this.#props, thread, context)
     this.#folders = folders
@@ -339,6 +344,10 @@ export class NodeActor implements Actor<Own> {
     const view = this.#view as LiveView
     if (depth === 'topics')
       return context.reply(replyTo, { json: JSON.stringify(topicStates(view)) })
+    if (depth === 'activity') {
+      const activity = TrafficMeter.of(context).activity?.read(view.image)
+      return context.reply(replyTo, { json: JSON.stringify(activity ?? null) })
+    }
     const reply = (threads: readonly ThreadReplicas[]): void => {
       const directories = depth === 'traffic' ? [] : (this.#host?.replicas.logDirs() ?? [])
       const measures: NodeMeasures = {

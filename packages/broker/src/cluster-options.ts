@@ -32,6 +32,8 @@ export interface ClusterOptions {
   readonly moreFolders?: readonly string[]
   /** The brokers get them in turn, by id; left out: none. */
   readonly racks?: readonly string[]
+  /** Makes the brokers note what their clients do, except those with these ids. */
+  readonly activity?: { readonly ignoredClients: readonly string[] }
   /** Kafka's broker settings, under Kafka's names. */
   readonly properties: Readonly<Record<string, string>>
 }

@@ -1,5 +1,5 @@
 // Collects the numbers for metrics from a cluster's brokers, voters and threads. Those that are down are left out.
-import type { NodeMeasures, TopicState, VoterMeasures } from '@actorlog/actors'
+import type { Activity, NodeMeasures, TopicState, VoterMeasures } from '@actorlog/actors'
 import { assert } from '@actorlog/assert'
 import type { ThreadLoad } from '@actorlog/runtime'
 import type { Host } from './host.ts'
@@ -27,6 +27,13 @@ export class Measures {
   brokers(depth: 'traffic' | 'replicas'): Promise<NodeMeasures[]> {
     const brokers = this.#members().filter(({ isController }) => isController !== true)
     return answersOf(brokers, (member) => this.#measure<NodeMeasures>(member, depth))
+  }
+
+  /** What clients have done on each broker; empty unless the cluster has the option `activity`. */
+  async activity(): Promise<Activity[]> {
+    const brokers = this.#members().filter(({ isController }) => isController !== true)
+    const asked = (member: Member) => this.#measure<Activity | null>(member, 'activity')
+    return (await answersOf(brokers, asked)).filter((activity) => activity !== null)
   }
 
   /** As that broker knows them; undefined if it does not answer. */
@@ -57,7 +64,7 @@ export class Measures {
 
   async #measure<Result>(
     { ref }: Member,
-    depth: 'traffic' | 'replicas' | 'topics',
+    depth: 'traffic' | 'replicas' | 'topics' | 'activity',
   ): Promise<Result> {
     assert(ref !== undefined, 'a running member has a root')
     return JSON.parse((await this.#host.system.ask(ref, { type: 'measure', depth }, ask)).json)

@@ -106,6 +106,7 @@ export function propsOf(
     moreDataFolders: moreFolders,
     address: { host, port },
     ...(listeners && { listeners }),
+    ...(options.activity && { activity: options.activity }),
     properties: withPlacement([...effectiveProperties(options), ...own], {
       id,
       roles:

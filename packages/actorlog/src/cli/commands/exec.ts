@@ -14,7 +14,7 @@ import { exitCodes } from '../exit-codes.ts'
 import { command } from '../globals.ts'
 import { type Io, stylesFor } from '../io.ts'
 import { temporaryScripts } from '../kafka-scripts/script-files.ts'
-import { plainLogText } from '../output/log-text.ts'
+import { jsonLogText, plainLogText } from '../output/log-text.ts'
 import { warner, warnLoudly } from '../output/warning.ts'
 import { variableNames, withEnvFlag } from '../start/address-variables.ts'
 import { changedBrokersText, disabledFeaturesText, eventLine } from '../start/banner.ts'
@@ -40,6 +40,7 @@ export function execCommand(io: Io, exit: (code: number) => void): Command {
     .option('--no-console', 'serve only the HTTP API on that port')
     .option('--broker-warnings', "print the brokers' warnings and errors even with -q")
     .option('-v, --verbose', "also print the brokers' other log lines, and the cluster's events")
+    .option('--json', "print actorlog's own lines as JSON, on stderr")
     .option('--no-color', 'disable colors')
     .option('-q, --quiet', 'print nothing but the output of the command')
     .action(async (words: string[], flags: Record<string, unknown>) => {
@@ -58,19 +59,22 @@ async function execute(
   flags: Readonly<Record<string, unknown>>,
 ): Promise<number> {
   const quiet = flags['quiet'] === true
+  const json = flags['json'] === true
   const { dim } = stylesFor(io.stderr, io.env)
   const say = (text: string): void =>
-    void (quiet || io.stderr.write(`${dim('actorlog')}  ${text}\n`))
+    void (quiet || json || io.stderr.write(`${dim('actorlog')}  ${text}\n`))
   const names = variableNames(flags['env'], 'exec', 'mvn test')
-  const [{ startOptions }, { expectFreePorts }, { startInProcess }] = await Promise.all([
-    import('../start/start-flags.ts'),
-    import('../start/ports.ts'),
-    import('../start/in-process.ts'),
-  ])
+  const [{ startOptions }, { expectFreePorts }, { startInProcess }, { outcomeTeller }] =
+    await Promise.all([
+      import('../start/start-flags.ts'),
+      import('../start/ports.ts'),
+      import('../start/in-process.ts'),
+      import('../exec/tell-outcome.ts'),
+    ])
   // Only a flag keeps the data: the file's directory is that of the cluster which `start` runs.
   const isKept = flags['dir'] !== undefined || flags['useLogDirs'] === true
   const given = isKept ? flags : { ...flags, memory: true }
-  const warn = warner(io, { json: false, quiet })
+  const warn = warner(io, { json, quiet })
   const options = await startOptions(io, given, warn, { hasFreePorts: true })
   const asksForConsole = (flags['consolePort'] ?? flags['consoleHost']) !== undefined
   const http = httpOptions({
@@ -79,16 +83,16 @@ async function execute(
     ...(asksForConsole ? {} : { console: false }),
   })
   await expectFreePorts(options, 'exec')
-  warnLoudly(io, { json: false }, options.warnings)
+  warnLoudly(io, { json }, options.warnings)
   const isVerbose = flags['verbose'] === true && !quiet
   const showsLog = !quiet || flags['brokerWarnings'] === true
   const onLog = (line: LogLine): void => {
     if (showsLog && isEnabled(line.level, isVerbose ? 'info' : 'warn'))
-      io.stderr.write(plainLogText(line))
+      io.stderr.write(json ? jsonLogText(line) : plainLogText(line))
   }
   await using cluster = await startInProcess({ ...options, http }, onLog)
   if (io.interrupted.aborted) return exitCodes.interrupted
-  if (isVerbose) void showEvents(io, cluster)
+  if (isVerbose) void showEvents(io, cluster, json)
   if (options.folder !== undefined) await warnOfData(cluster, options, warn)
   const { bootstrapServers } = cluster
   const place = options.folder === undefined ? 'memory' : printable(options.folder)
@@ -97,10 +101,11 @@ async function execute(
   if (options.configFile !== undefined) say(`configured by ${printable(options.configFile)}`)
   if (http.hasConsole) say(`console at ${cluster.consoleUrl}`)
   const addresses = Object.fromEntries(names.map((name) => [name, bootstrapServers]))
+  const tellOutcome = outcomeTeller(io, cluster, { json, quiet, say, warn })
   if (flags['fixture'] === true) {
     io.stdout.write(jsonLine({ ...cluster.env, ...addresses }))
     await stdinClosed(io)
-    say('stopped')
+    await tellOutcome()
     return exitCodes.done
   }
   const isForeground = io.stdin.isTTY === true
@@ -116,15 +121,17 @@ async function execute(
   else io.interrupted.addEventListener('abort', stop)
   const { code } = await running.exited
   process.off('SIGTERM', stop)
-  say(`stopped, exit ${code}`)
+  await tellOutcome(code)
   return code
 }
 
 /** Ends with the cluster. */
-async function showEvents(io: Io, cluster: Cluster): Promise<void> {
+async function showEvents(io: Io, cluster: Cluster, json: boolean): Promise<void> {
   const styles = stylesFor(io.stderr, io.env)
-  for await (const event of cluster.events())
-    io.stderr.write(eventLine({ ...event, timestamp: event.timestamp.getTime() }, styles))
+  for await (const event of cluster.events()) {
+    const told = { ...event, timestamp: event.timestamp.getTime() }
+    io.stderr.write(json ? jsonLine(told) : eventLine(told, styles))
+  }
 }
 
 /** What `start` says of a data directory from an earlier run. */

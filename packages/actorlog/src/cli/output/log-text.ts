@@ -11,9 +11,12 @@ const minuteMs = 60_000
 export function logText(line: LogLine, io: Io, globals: Globals): string {
   const least = globals.quiet ? 'error' : globals.verbose ? 'info' : 'warn'
   if (!isEnabled(line.level, least)) return ''
-  if (globals.json || io.stderr.isTTY !== true)
-    return `${printableJson(formatLogLine(line, 'json'))}\n`
-  return plainLogText(line)
+  return globals.json || io.stderr.isTTY !== true ? jsonLogText(line) : plainLogText(line)
+}
+
+/** One line for programs, with its line end. */
+export function jsonLogText(line: LogLine): string {
+  return `${printableJson(formatLogLine(line, 'json'))}\n`
 }
 
 /** One line for people, with its line end. */

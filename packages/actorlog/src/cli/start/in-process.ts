@@ -5,6 +5,7 @@ import { type ClusterOptions as BrokerOptions, syncProperties } from '@actorlog/
 import type { LogLine } from '@actorlog/telemetry'
 import { Cluster } from '../../library/cluster/cluster.ts'
 import type { SecuredOptions } from '../../library/cluster/listener-options.ts'
+import { EXEC_CLIENT_ID, OWN_CLIENT_IDS } from '../exec/own-clients.ts'
 import { createAtStart } from './provision.ts'
 import type { HttpOptions, StartOptions } from './start-options.ts'
 
@@ -26,7 +27,9 @@ export function startInProcess(
       schemaRegistry: schemaRegistryPorts?.[0] ?? false,
     },
     {
-      secure: (plain) => asForStart(plain, options),
+      client: { clientId: EXEC_CLIENT_ID },
+      secure: (plain) =>
+        asForStart({ ...plain, activity: { ignoredClients: OWN_CLIENT_IDS } }, options),
       schemas: options.provision?.schemas,
       httpHost: http.host,
       onLog,

@@ -248,6 +248,11 @@ export class Cluster extends ConnectedCluster {
     return this.#started.brokers.status()
   }
 
+  /** @internal */
+  get measures(): Brokers['measures'] {
+    return this.#started.brokers.measures
+  }
+
   /** The address of the schema registry; throws NO_PORT without the option `schemaRegistry`. */
   get schemaRegistryUrl(): string {
     if (this.#registry !== undefined) return this.#registry.connection.url

@@ -25,7 +25,8 @@ export const topicRoutes: readonly Route[] = [
       replicas: v.number(),
     }),
     async handle({ cluster, ownClient = { listener: 'PLAINTEXT' }, body, signal }) {
-      const connecting = Client.connect(...ownConnection(ownClient, cluster.listeners))
+      const [servers, options] = ownConnection(ownClient, cluster.listeners)
+      const connecting = Client.connect(servers, { ...options, clientId: 'actorlog-http' })
       await using client = await connecting.catch((error: unknown) => {
         throw refusalOf(error)
       })

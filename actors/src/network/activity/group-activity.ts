@@ -1,0 +1,134 @@
+// Notes how the members of groups join, what they are assigned, and how they leave.
+import { MalformedError } from '@actorlog/bytes'
+import type {
+  JoinGroupRequest,
+  JoinGroupResponseInput,
+} from '@actorlog/protocol/client/11-join-group'
+import type { HeartbeatRequest } from '@actorlog/protocol/client/12-heartbeat'
+import type { LeaveGroupRequest } from '@actorlog/protocol/client/13-leave-group'
+import type {
+  SyncGroupRequest,
+  SyncGroupResponseInput,
+} from '@actorlog/protocol/client/14-sync-group'
+import type {
+  ConsumerGroupHeartbeatRequest,
+  ConsumerGroupHeartbeatResponseInput,
+} from '@actorlog/protocol/client/68-consumer-group-heartbeat'
+import { decodeAssignment } from '@actorlog/protocol/consumer-protocol'
+import type { GroupMember } from './activity.ts'
+import { keyOf, type Sender, shortened, Table } from './tables.ts'
+
+/** The topics that are kept of one assignment. */
+const TOPICS_MAX = 8
+
+export class GroupActivity {
+  readonly members: Table<GroupMember> = new Table()
+
+  joining(request: JoinGroupRequest, sender: Sender): void {
+    // The assignments of other protocols, such as that of Connect, name no partitions.
+    if (request.protocolType !== 'consumer') return
+    const member = this.#memberOf(request.groupId, request.memberId, sender)
+    member.joiningSince ??= sender.at
+    member.sessionTimeoutMs = request.sessionTimeoutMs
+  }
+
+  joined(request: JoinGroupRequest, answer: JoinGroupResponseInput, sender: Sender): void {
+    const key = memberKey(request.groupId, request.memberId, sender)
+    const member = this.members.get(key)
+    if (member === undefined) return
+    member.joiningSince = undefined
+    member.expiresAt = sender.at + member.sessionTimeoutMs
+    if (request.memberId !== '') return
+    this.members.delete(key)
+    if (answer.errorCode === 0)
+      this.members.add(memberKey(request.groupId, answer.memberId, sender), member)
+  }
+
+  synced(request: SyncGroupRequest, answer: SyncGroupResponseInput, sender: Sender): void {
+    const member = this.members.get(memberKey(request.groupId, request.memberId, sender))
+    if (member === undefined || answer.errorCode !== 0) return
+    const topics = assignedTopics(answer.assignment)
+    if (topics !== undefined) assign(member, topics, sender.at)
+  }
+
+  beating({ groupId, memberId }: HeartbeatRequest, sender: Sender): void {
+    const member = this.members.get(memberKey(groupId, memberId, sender))
+    if (member === undefined) return
+    member.expiresAt = sender.at + member.sessionTimeoutMs
+    member.connection = sender.connection
+    member.disconnectedAt = undefined
+  }
+
+  leaving({ groupId, memberId, members }: LeaveGroupRequest, sender: Sender): void {
+    for (const id of [memberId, ...members.map((member) => member.memberId)]) {
+      const member = this.members.get(memberKey(groupId, id, sender))
+      if (member !== undefined) member.leftAt ??= sender.at
+    }
+  }
+
+  consumerBeat(
+    request: ConsumerGroupHeartbeatRequest,
+    { errorCode, memberId, assignment }: ConsumerGroupHeartbeatResponseInput,
+    sender: Sender,
+  ): void {
+    if (errorCode !== 0) return
+    const member = this.#memberOf(request.groupId, memberId ?? request.memberId, sender)
+    if (request.memberEpoch < 0) member.leftAt ??= sender.at
+    else if (assignment) {
+      const { topics } = sender.view.image
+      const names = assignment.topicPartitions.flatMap(({ topicId, partitions }) =>
+        partitions.length === 0 ? [] : (topics.get(topicId)?.name ?? []),
+      )
+      assign(member, names, sender.at)
+    }
+  }
+
+  disconnected(connection: number, at: number): void {
+    for (const member of this.members.values())
+      if (member.connection === connection) member.disconnectedAt = at
+  }
+
+  #memberOf(group: string, id: string, sender: Sender): GroupMember {
+    const { client, connection } = sender
+    const key = memberKey(group, id, sender)
+    const member =
+      this.members.get(key) ??
+      this.members.add(key, {
+        group: shortened(group),
+        client,
+        connection,
+        expiresAt: 0,
+        sessionTimeoutMs: 0,
+      })
+    member.connection = connection
+    member.disconnectedAt = undefined
+    return member
+  }
+}
+
+/** A member that has no id yet is known by its connection. An id begins with the client id, so its end tells more. */
+function memberKey(group: string, id: string, { connection }: Sender): string {
+  return keyOf(shortened(group), id === '' ? connection : id.slice(-64))
+}
+
+function assign(member: GroupMember, topics: readonly string[], at: number): void {
+  const wasIdle = member.topics?.length === 0
+  if (topics.length === 0 && !wasIdle) {
+    member.idleSince = at
+    member.idleUntil = undefined
+  } else if (topics.length > 0 && wasIdle) member.idleUntil = at
+  member.topics = topics.slice(0, TOPICS_MAX).map(shortened)
+}
+
+/** Undefined: the group's leader has sent something else than an assignment. */
+function assignedTopics(bytes: Uint8Array): string[] | undefined {
+  if (bytes.length === 0) return []
+  try {
+    return decodeAssignment(bytes).assignedPartitions.flatMap(({ topic, partitions }) =>
+      partitions.length === 0 ? [] : [topic],
+    )
+  } catch (error) {
+    if (error instanceof MalformedError) return undefined
+    throw error
+  }
+}

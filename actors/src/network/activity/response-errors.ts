@@ -1,0 +1,75 @@
+// Finds the errors in a response of any API, each with the topic or the group that it is about.
+import type { Uuid } from '@actorlog/bytes'
+import type { MetadataImage } from '@actorlog/metadata'
+import type { Subject } from './activity.ts'
+import { shortened } from './tables.ts'
+
+/** The value of `resourceType` for a topic. */
+const TOPIC_RESOURCE = 2
+
+export interface ResponseError extends Subject {
+  readonly errorCode: number
+  readonly reason: string | undefined
+}
+
+/** The fields that Kafka's schemas name alike in all responses. */
+interface Entry {
+  readonly errorCode?: number
+  readonly partitionErrorCode?: number
+  readonly errorMessage?: string | null
+  readonly name?: string | null
+  readonly topic?: unknown
+  readonly topicName?: string
+  readonly topicId?: Uuid
+  readonly resourceType?: number
+  readonly resourceName?: string
+  readonly groupId?: string | null
+  readonly transactionalId?: string | null
+}
+
+export function responseErrors(
+  request: object,
+  response: object,
+  image: MetadataImage,
+): ResponseError[] {
+  const errors: ResponseError[] = []
+  const { groupId = null, transactionalId = null }: Entry = request
+  const path: Entry[] = [{ groupId, transactionalId }]
+  const visit = (entry: Entry): void => {
+    path.push(entry)
+    const errorCode = entry.errorCode || entry.partitionErrorCode
+    if (errorCode) errors.push({ ...subjectOf(path, image), errorCode, reason: reasonOf(entry) })
+    else {
+      for (const key in entry) {
+        const list: unknown = entry[key as keyof Entry]
+        if (Array.isArray(list) && typeof list[0] === 'object') for (const it of list) visit(it)
+      }
+    }
+    path.pop()
+  }
+  visit(response)
+  return errors
+}
+
+function reasonOf({ errorMessage }: Entry): string | undefined {
+  return errorMessage ? shortened(errorMessage) : undefined
+}
+
+function subjectOf(path: readonly Entry[], image: MetadataImage): Subject {
+  const innermost = (field: (entry: Entry) => unknown): string | undefined => {
+    const found = path.map(field).findLast((it) => typeof it === 'string' && it !== '')
+    return typeof found === 'string' ? shortened(found) : undefined
+  }
+  return {
+    topic: innermost(
+      (it) =>
+        it.name ||
+        it.topic ||
+        it.topicName ||
+        (it.resourceType === TOPIC_RESOURCE && it.resourceName) ||
+        (it.topicId && image.topics.get(it.topicId)?.name),
+    ),
+    group: innermost((it) => it.groupId),
+    transactionalId: innermost((it) => it.transactionalId),
+  }
+}

@@ -1,0 +1,94 @@
+// The facts that `exec` states about a failed command. Their fields are those of `exec --json`.
+
+interface Consumer {
+  readonly client: string
+  /** Left out: the consumer has no group, or several groups share its client id. */
+  readonly group: string | undefined
+  readonly topic: string
+}
+
+interface Producer {
+  readonly client: string
+  readonly transactionalId: string
+  readonly topic: string
+}
+
+/** Each kind is explained in the manual's reference, under "The lines of `exec`". */
+export type Fact =
+  | {
+      readonly kind: 'closed-connection'
+      readonly client: string | undefined
+      readonly reason: string
+      readonly fault: string
+      readonly times: number
+    }
+  | {
+      readonly kind: 'refused-request'
+      readonly client: string
+      readonly api: string
+      readonly error: string
+      readonly topic: string | undefined
+      readonly group: string | undefined
+      readonly transactionalId: string | undefined
+      readonly reason: string | undefined
+      readonly times: number
+    }
+  | ({ readonly kind: 'open-transaction' | 'aborted-transaction' } & Producer)
+  | ({ readonly kind: 'began-at-end'; readonly records: number } & Consumer)
+  | ({ readonly kind: 'resumed-at-commit' | 'empty-topic' } & Consumer)
+  | {
+      readonly kind: 'unfinished-join'
+      readonly client: string
+      readonly group: string
+      readonly waitedMs: number
+      readonly otherClient: string | undefined
+      readonly isOtherDisconnected: boolean | undefined
+    }
+  | ({
+      readonly kind: 'no-partition'
+      readonly group: string
+      readonly otherClient: string
+    } & Consumer)
+  | { readonly kind: 'missing-topic'; readonly client: string; readonly topic: string }
+  | {
+      readonly kind: 'unread-records'
+      readonly client: string
+      readonly topic: string
+      readonly records: number
+      /** Those of their partitions that nobody has fetched, if consumers have fetched others. */
+      readonly partitions: readonly number[] | undefined
+    }
+
+/** A fact, and when it last happened. */
+export interface Found {
+  readonly fact: Fact
+  readonly at: number
+}
+
+/** The items under their keys. Each part of a key may contain any character. */
+export function groupBy<Item>(
+  items: readonly Item[],
+  parts: (item: Item) => readonly unknown[],
+): Map<string, [Item, ...Item[]]> {
+  const groups = new Map<string, [Item, ...Item[]]>()
+  for (const item of items) {
+    const key = keyOf(...parts(item))
+    const group = groups.get(key)
+    if (group === undefined) groups.set(key, [item])
+    else group.push(item)
+  }
+  return groups
+}
+
+export function keyOf(...parts: readonly unknown[]): string {
+  return JSON.stringify(parts)
+}
+
+export function sum<Item>(items: readonly Item[], value: (item: Item) => number): number {
+  return items.reduce((total, item) => total + value(item), 0)
+}
+
+/** 0 for no items. */
+export function largest<Item>(items: readonly Item[], value: (item: Item) => number): number {
+  return items.reduce((most, item) => Math.max(most, value(item)), 0)
+}

@@ -1,0 +1,15 @@
+// The client ids with which the cluster of `exec` talks to itself. They are no clients of the command.
+
+/** Creates the topics of the flags and the file, resets the cluster, and serves its schema registry. */
+export const EXEC_CLIENT_ID = 'actorlog-exec'
+
+/** The library's `actorlog` and the commands' `actorlog-cli` are not among them, since tests use both. */
+export const OWN_CLIENT_IDS: readonly string[] = [
+  EXEC_CLIENT_ID,
+  'actorlog-chaos',
+  'actorlog-console',
+  'actorlog-http',
+  'actorlog-metrics',
+  'actorlog-schema-registry',
+  'actorlog-schema-registry-caller',
+]

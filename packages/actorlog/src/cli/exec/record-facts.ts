@@ -1,0 +1,167 @@
+// The facts about records that did not get from a producer to a consumer.
+import type { Activity, OffsetRun, Place, Writing } from '@actorlog/broker'
+import { type Found, groupBy, keyOf, largest, sum } from './fact.ts'
+import { type Start, startsOf } from './starts.ts'
+
+interface Range {
+  readonly from: number
+  readonly to: number
+}
+
+/** The starts of one consumer on one topic. */
+type Starts = readonly [Start, ...Start[]]
+
+const partitionOf = ({ topicId, partition }: Place): unknown[] => [topicId, partition]
+
+export function recordFacts(brokers: readonly Activity[]): Found[] {
+  const traffic = new Traffic(brokers)
+  const causes = [
+    ...transactionFacts(brokers),
+    ...traffic.consumers.flatMap((it) => traffic.factsOf(it)),
+  ]
+  // These facts say already why the records of their topic were not read.
+  const explained = new Set(
+    causes.flatMap(({ fact }) =>
+      fact.kind === 'began-at-end' || fact.kind === 'open-transaction' ? [fact.topic] : [],
+    ),
+  )
+  return [...causes, ...traffic.unreadFacts(explained)]
+}
+
+function transactionFacts(brokers: readonly Activity[]): Found[] {
+  const all = brokers.flatMap(({ transactions }) => transactions)
+  return [...groupBy(all, (it) => [it.transactionalId]).values()].flatMap((same): Found[] => {
+    const last = same.reduce((a, b) => (b.wroteAt > a.wroteAt ? b : a))
+    const { client, transactionalId, topic, wroteAt: at } = last
+    const committedAt = largest(same, (it) => it.committedAt)
+    const endedAt = Math.max(committedAt, ...same.map((it) => it.abortedAt))
+    if (at === 0 || (committedAt > 0 && endedAt >= at)) return []
+    const kind = endedAt < at ? 'open-transaction' : 'aborted-transaction'
+    return [{ fact: { kind, client, transactionalId, topic }, at }]
+  })
+}
+
+/** What was written and what was sent to consumers, on all brokers. */
+class Traffic {
+  readonly consumers: readonly Starts[]
+  readonly #writings: readonly Writing[]
+  readonly #writingsByPartition: ReadonlyMap<string, readonly Writing[]>
+  /** By partition, for those that were fetched: the offsets that were sent to nobody. */
+  readonly #gaps: ReadonlyMap<string, readonly Range[]>
+  readonly #fetchedTopics: ReadonlySet<string>
+  readonly #filledTopics: ReadonlySet<string>
+  /** When a consumer last got records: by client and group, and by client, group and topic. */
+  readonly #sentAt = new Map<string, number>()
+
+  constructor(brokers: readonly Activity[]) {
+    const starts = startsOf(brokers)
+    this.consumers = [...groupBy(starts, (it) => [it.topicId, it.client, it.group]).values()]
+    this.#writings = brokers.flatMap(({ writings }) => writings)
+    this.#writingsByPartition = groupBy(this.#writings, partitionOf)
+    this.#gaps = new Map(
+      [...groupBy(starts, partitionOf)].map(([key, same]) => [key, gapsOf(same)]),
+    )
+    this.#fetchedTopics = new Set(starts.map(({ topicId }) => topicId))
+    this.#filledTopics = new Set([
+      ...brokers.flatMap(({ otherWrites }) => otherWrites),
+      ...this.#writings.map(({ topicId }) => topicId),
+      ...starts.flatMap((it) =>
+        it.highWatermark > 0 || it.firstOffset > 0 || it.sent ? [it.topicId] : [],
+      ),
+    ])
+    for (const { client, group, topicId, sent } of starts) {
+      if (sent === undefined) continue
+      for (const key of [keyOf(client, group), keyOf(client, group, topicId)])
+        this.#sentAt.set(key, Math.max(sent.lastAt, this.#sentAt.get(key) ?? 0))
+    }
+  }
+
+  factsOf(starts: Starts): Found[] {
+    const [{ client, group, topic, topicId }] = starts
+    const consumer = { client, group, topic }
+    const at = largest(starts, (it) => it.at)
+    if (!this.#filledTopics.has(topicId)) {
+      // A consumer of several topics is not waiting for each of them.
+      const isServed = group !== undefined && this.#sentAt.has(keyOf(client, group))
+      return isServed ? [] : [{ fact: { kind: 'empty-topic', ...consumer }, at }]
+    }
+    // After a reconnect, the group of a consumer is not known.
+    const keys = [keyOf(client, group, topicId), keyOf(client, undefined, topicId)]
+    const sentAt = largest(keys, (key) => this.#sentAt.get(key) ?? 0)
+    const atEnd = groupBy(
+      starts.filter(({ origin }) => origin === 'end'),
+      partitionOf,
+    )
+    const records = sum([...atEnd.values()], (same) => {
+      const last = same.reduce((a, b) => (b.at > a.at ? b : a))
+      return this.#missed(last, sentAt >= last.at)
+    })
+    if (records > 0) return [{ fact: { kind: 'began-at-end', ...consumer, records }, at }]
+    const isResumed = starts.some((it) => it.origin === 'commit' && it.at > sentAt)
+    return isResumed ? [{ fact: { kind: 'resumed-at-commit', ...consumer }, at }] : []
+  }
+
+  /** Compacted topics are left out: they hold state, which is read only after a restart. */
+  unreadFacts(explainedTopics: ReadonlySet<string>): Found[] {
+    const unread = this.#writings
+      .filter(({ topic, isCompacted }) => !isCompacted && !explainedTopics.has(topic))
+      .map((it) => ({ ...it, records: this.#unread(it, Number.POSITIVE_INFINITY) }))
+      .filter(({ records }) => records > 0)
+    return [...groupBy(unread, (it) => [it.topicId, it.client]).values()].map((same) => {
+      const [{ client, topic, topicId }] = same
+      const isAside =
+        this.#fetchedTopics.has(topicId) &&
+        !same.some((it) => this.#gaps.has(keyOf(...partitionOf(it))))
+      const partitions = isAside ? same.map((it) => it.partition).sort((a, b) => a - b) : undefined
+      const records = sum(same, (it) => it.records)
+      const at = largest(same, (it) => it.lastAt)
+      return { fact: { kind: 'unread-records', client, topic, records, partitions }, at }
+    })
+  }
+
+  /**
+   * The records before a start at the end. Tests that share a topic skip each other's records on purpose, so for a
+   * consumer that has got later records, they count only if some of them were sent to nobody.
+   */
+  #missed(start: Start, isServed: boolean): number {
+    const { firstOffset: to, firstAt } = start
+    const writings = this.#writingsByPartition.get(keyOf(...partitionOf(start))) ?? []
+    if (isServed && !writings.some((it) => this.#unread(it, to) > 0)) return 0
+    const before = (it: Writing): number =>
+      recordsIn(it.runs, { from: 0, to }) + (it.lastAt <= firstAt ? withoutOffsets(it) : 0)
+    return Math.min(to, sum(writings, before))
+  }
+
+  #unread(writing: Writing, below: number): number {
+    const gaps = this.#gaps.get(keyOf(...partitionOf(writing)))
+    if (gaps === undefined) return writing.records
+    const unsent = sum(gaps, ({ from, to }) =>
+      recordsIn(writing.runs, { from, to: Math.min(to, below) }),
+    )
+    const isAllUnsent = gaps[0]?.to === Number.POSITIVE_INFINITY && gaps[0].from === 0
+    return unsent + (isAllUnsent ? withoutOffsets(writing) : 0)
+  }
+}
+
+function gapsOf(starts: readonly Start[]): Range[] {
+  const gaps: Range[] = []
+  let from = 0
+  for (const sent of starts.flatMap((it) => it.sent ?? []).sort((a, b) => a.from - b.from)) {
+    if (sent.from > from) gaps.push({ from, to: sent.from })
+    from = Math.max(from, sent.to)
+  }
+  return [...gaps, { from, to: Number.POSITIVE_INFINITY }]
+}
+
+/** How many of the runs' records certainly lie in the range. */
+function recordsIn(runs: readonly OffsetRun[], range: Range): number {
+  return sum(runs, ({ from, to, records }) => {
+    const inside = Math.min(to, range.to) - Math.max(from, range.from)
+    return Math.max(0, records - (to - from - inside))
+  })
+}
+
+/** The records that were written with acks=0. */
+function withoutOffsets({ records, runs }: Writing): number {
+  return records - sum(runs, (run) => run.records)
+}
