@@ -164,6 +164,7 @@ export class ConnectionActor implements Actor<Own> {
         return this.#resumeReading(context)
       case 'ended':
         this.#isLast = true
+        if (!this.#isClosed) this.#meter?.activity?.hungUp(this.#props.id)
         if (this.#calls.size > 0) sometimes('connection.halfClosed')
         return
       case 'closed':
@@ -518,7 +519,7 @@ export class ConnectionActor implements Actor<Own> {
     this.#props.ended()
     const { view, id } = this.#props
     this.#meter?.connected(view.listenerName, -1)
-    this.#meter?.activity?.disconnected(id)
+    this.#meter?.activity?.closed(id)
     for (const handler of this.#closeListeners) handler.closed?.(view, id, context)
     this.#intake?.close()
     this.#socket.destroy()

@@ -23,10 +23,12 @@ const GROUP_APIS: ReadonlySet<string> = new Set([
 /** The list of topics in a response of Metadata, CreateTopics or DeleteTopics. */
 type TopicResults = readonly { readonly name?: string | null; readonly errorCode: number }[]
 
+/** The notes of one broker, shared by all its connections. */
 export class ActivityMeter {
   readonly #ignored: ReadonlySet<string>
   readonly #clock: Clock
   readonly #startedAt: number
+  readonly #hungUp = new Set<number>()
   readonly #clients = new Names()
   readonly #groups = new Names()
   readonly #knownTopics = new Names()
@@ -75,13 +77,21 @@ export class ActivityMeter {
         if (name === 'CreateTopics' && !isIgnored) this.#records.topics.note(topic)
       }
     }
-    if (isIgnored) return
+    // A client that has hung up gets nothing from a response, but its records are written.
+    if (isIgnored || (this.#hungUp.has(connection) && name !== 'Produce')) return
     this.#noteResponse(call, response as never, sender)
     if (response !== null) this.#noteErrors(call, response as object, sender)
   }
 
-  disconnected(connection: number): void {
+  /** The client has closed its end. The broker still answers the requests that are waiting. */
+  hungUp(connection: number): void {
+    this.#hungUp.add(connection)
     this.#members.disconnected(connection, this.#clock.timestamp())
+  }
+
+  closed(connection: number): void {
+    if (!this.#hungUp.delete(connection))
+      this.#members.disconnected(connection, this.#clock.timestamp())
   }
 
   /** The broker closes a connection because of a fault of its client. */

@@ -21,6 +21,7 @@ import { keyOf, type Sender, shortened, Table } from './tables.ts'
 /** The topics that are kept of one assignment. */
 const TOPICS_MAX = 8
 
+/** The members of the groups that one broker coordinates. */
 export class GroupActivity {
   readonly members: Table<GroupMember> = new Table()
 

@@ -22,6 +22,7 @@ const RUNS_MAX = 16
 const LATEST = -1
 const READ_COMMITTED = 1
 
+/** The writes and reads that one broker has served. */
 export class RecordActivity {
   readonly topics: Names = new Names()
   readonly otherWrites: Names = new Names()

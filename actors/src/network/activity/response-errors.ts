@@ -7,6 +7,7 @@ import { shortened } from './tables.ts'
 /** The value of `resourceType` for a topic. */
 const TOPIC_RESOURCE = 2
 
+/** An error code other than NONE; `reason` is the message beside it. */
 export interface ResponseError extends Subject {
   readonly errorCode: number
   readonly reason: string | undefined

@@ -1,6 +1,8 @@
 // The facts about members of groups that could not read: they were still joining, or others had all partitions.
-import type { Activity, GroupMember } from '@actorlog/broker'
+import type { Activity } from '@actorlog/broker'
 import { type Found, groupBy, keyOf, largest } from './fact.ts'
+
+type GroupMember = Activity['members'][number]
 
 /** A join that has lasted less was not held up. */
 const WAIT_MS_MIN = 250

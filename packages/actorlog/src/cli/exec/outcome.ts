@@ -29,6 +29,7 @@ export interface Beginning {
   readonly at: number
 }
 
+/** The counts of a run, and the facts if its command has failed. */
 export interface Outcome {
   readonly clients: number
   readonly topics: number

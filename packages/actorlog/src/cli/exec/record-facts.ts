@@ -1,7 +1,9 @@
 // The facts about records that did not get from a producer to a consumer.
-import type { Activity, OffsetRun, Place, Writing } from '@actorlog/broker'
+import type { Activity } from '@actorlog/broker'
 import { type Found, groupBy, keyOf, largest, sum } from './fact.ts'
 import { type Start, startsOf } from './starts.ts'
+
+type Writing = Activity['writings'][number]
 
 interface Range {
   readonly from: number
@@ -11,7 +13,7 @@ interface Range {
 /** The starts of one consumer on one topic. */
 type Starts = readonly [Start, ...Start[]]
 
-const partitionOf = ({ topicId, partition }: Place): unknown[] => [topicId, partition]
+const partitionOf = ({ topicId, partition }: Writing | Start): unknown[] => [topicId, partition]
 
 export function recordFacts(brokers: readonly Activity[]): Found[] {
   const traffic = new Traffic(brokers)
@@ -154,7 +156,7 @@ function gapsOf(starts: readonly Start[]): Range[] {
 }
 
 /** How many of the runs' records certainly lie in the range. */
-function recordsIn(runs: readonly OffsetRun[], range: Range): number {
+function recordsIn(runs: Writing['runs'], range: Range): number {
   return sum(runs, ({ from, to, records }) => {
     const inside = Math.min(to, range.to) - Math.max(from, range.from)
     return Math.max(0, records - (to - from - inside))

@@ -1,5 +1,5 @@
 // The facts about what the brokers refused, without the errors that every sound client meets and overcomes.
-import type { Activity, Refusal } from '@actorlog/broker'
+import type { Activity } from '@actorlog/broker'
 import { errorCodes, errorOf } from '@actorlog/protocol'
 import { type Found, groupBy, keyOf, largest, sum } from './fact.ts'
 
@@ -67,7 +67,7 @@ export function refusalFacts(brokers: readonly Activity[], isComplete: boolean):
   })
 }
 
-function isRetried({ api, errorCode }: Refusal): boolean {
+function isRetried({ api, errorCode }: Activity['refusals'][number]): boolean {
   if (!REJOINING.has(errorCode)) return errorOf(errorCode).retriable
   // A consumer that was dropped from its group loses this commit, and its records are delivered again.
   return api !== 'OffsetCommit' || errorCode === errorCodes.STALE_MEMBER_EPOCH

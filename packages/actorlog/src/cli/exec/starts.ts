@@ -1,8 +1,12 @@
 // Finds out where each consumer began to read, and for which group. A Fetch names neither, but the same client has
 // asked for the group's committed offset, or for the end of the partition, just before.
-import type { Activity, Lookup, Reading } from '@actorlog/broker'
+import type { Activity } from '@actorlog/broker'
 import { groupBy } from './fact.ts'
 
+type Lookup = Activity['lookups'][number]
+type Reading = Activity['readings'][number]
+
+/** A reading, with the reason for its first offset. */
 export interface Start extends Reading {
   readonly group: string | undefined
   /** Undefined: at the beginning, or at an offset that the consumer knew by itself. */

@@ -1,0 +1,79 @@
+// The last lines of `exec`, as a process prints them.
+import { fileURLToPath } from 'node:url'
+import t from 'tap'
+import { CommandHome } from '../testing/command-line.ts'
+
+const node = process.execPath
+const cli = fileURLToPath(new URL('../../cli.js', import.meta.url))
+const clients = fileURLToPath(new URL('./fixtures/clients-main.js', import.meta.url))
+const home = new CommandHome()
+t.teardown(() => home.end())
+
+const exec = (...words: string[]) => home.run('exec', '-n', '1', '--topic', 'orders:1', ...words)
+const lastLines = ({ stderr }: { stderr: string }) =>
+  stderr
+    .split('\n')
+    .filter((line) => /^(actorlog|warning)/.test(line) && !/KAFKA_BROKERS=|console at/.test(line))
+const WARNING =
+  'warning: no client has connected to the cluster of exec; tests find its address in KAFKA_BROKERS'
+const NOTHING = '0 clients, 0 topics, 0 records, 0 groups'
+const UNREAD = '2 records that client "actorlog" wrote to topic "orders" reached no consumer'
+
+t.test('a command that uses another cluster passes with a warning', async (t) => {
+  const other = home.start('start', '--memory', '-n', '1', '--port', 'auto', '--json')
+  await other.shows('"event":"ready"')
+  const { bootstrapServers } = JSON.parse((await home.run('status', '--json')).stdout)
+  const done = await exec('--', node, cli, 'topic', 'create', 'paid', '-b', bootstrapServers)
+  await home.stop(other)
+  t.equal(done.code, 0)
+  t.same(lastLines(done), [WARNING, `actorlog  stopped, exit 0: ${NOTHING}`])
+})
+
+t.test("actorlog's commands are clients, and a command that passes gets no facts", async (t) => {
+  t.same(lastLines(await exec('--', node, cli, 'topic', 'create', 'paid')), [
+    'actorlog  stopped, exit 0: 1 client, 1 topic, 0 records, 0 groups',
+  ])
+})
+
+t.test("the cluster's own clients do not count", async (t) => {
+  const done = await exec('--schema-registry', '--console-port', 'auto', node, clients, 'http')
+  t.same(lastLines(done), [WARNING, `actorlog  stopped, exit 3: ${NOTHING}`])
+})
+
+t.test('a failed command gets its facts, also from brokers on threads', async (t) => {
+  const done = await exec('--threads-per-broker', '2', node, clients, 'write')
+  t.equal(done.code, 3)
+  t.same(lastLines(done), [
+    'actorlog  the command failed, and the brokers saw this:',
+    `actorlog  - ${UNREAD}`,
+    'actorlog  stopped, exit 3: 1 client, 1 topic, 2 records, 0 groups',
+  ])
+})
+
+t.test('-q hides the lines, and --json has them as fields', async (t) => {
+  t.same(await exec('-q', node, clients, 'write'), { code: 3, stdout: '', stderr: '' })
+  const { stdout, stderr } = await exec('--json', '-q', node, clients, 'write')
+  t.equal(stdout, '')
+  const fact = { kind: 'unread-records', client: 'actorlog', topic: 'orders', records: 2 }
+  t.strictSame(JSON.parse(stderr), {
+    event: 'stopped',
+    exitCode: 3,
+    ...{ clients: 1, topics: 1, records: 2, groups: 0, incomplete: null },
+    facts: [{ ...fact, message: UNREAD }],
+    factsOmitted: 0,
+  })
+  const lines = (await exec('--json', '-v', '--fixture')).stderr.trim().split('\n')
+  t.match(lines.map((line) => JSON.parse(line)).slice(-2), [
+    { warning: { message: /^no client/ } },
+    { event: 'stopped', exitCode: null, clients: 0 },
+  ])
+})
+
+t.test('brokers that have lost their notes claim nothing', async (t) => {
+  for (const command of ['restart', 'stop']) {
+    t.match(lastLines(await exec(node, clients, command)), [
+      'actorlog  facts may be missing, because a broker was stopped, paused or added',
+      /^actorlog {2}stopped, exit 3: at least \d client/,
+    ])
+  }
+})

@@ -1,0 +1,115 @@
+// The counts and facts of `exec`, from the notes of brokers in this process.
+import fc from 'fast-check'
+import t from 'tap'
+import { Cluster } from '../../library/cluster/cluster.ts'
+import { outcomeOf } from './outcome.ts'
+import { outcomeLines } from './outcome-text.ts'
+
+async function started(brokers = 1) {
+  const activity = { ignoredClients: ['own'] }
+  const cluster = await Cluster.start(
+    { brokers, port: 'auto' },
+    { client: { clientId: 'own' }, secure: (it) => ({ brokerOptions: { ...it, activity } }) },
+  )
+  const beginning = { brokers, at: Date.now() }
+  return {
+    cluster,
+    connect: (clientId: string) => Cluster.connect(cluster.bootstrapServers, { clientId }),
+    outcome: async (hasFailed = true) =>
+      outcomeOf(await cluster.measures.activity(), beginning, hasFailed),
+    [Symbol.asyncDispose]: () => cluster.close(),
+  }
+}
+
+t.test('the unread records are those that no consumer got, in any order of steps', async (t) => {
+  await using world = await started(2)
+  await using writer = await world.connect('writer')
+  const producer = writer.producer()
+  const step = fc.record({
+    partition: fc.integer({ min: 0, max: 2 }),
+    writes: fc.integer({ min: 0, max: 3 }),
+    isOwn: fc.boolean(),
+  })
+  let written = 0
+  for (const [at, steps] of fc
+    .sample(fc.array(step, { minLength: 4, maxLength: 12 }), { seed: 86, numRuns: 12 })
+    .entries()) {
+    const topic = `topic-${at}`
+    await world.cluster.admin.createTopics({ name: topic, partitions: 3 })
+    const logs: { isOwn: boolean; isRead: boolean }[][] = [[], [], []]
+    for (const { partition, writes, isOwn } of steps) {
+      const log = logs[partition] ?? []
+      if (writes > 0) {
+        const records = Array.from({ length: writes }, () => ({ partition, value: 'a' }))
+        await (isOwn ? world.cluster.producer() : producer).sendBatch(topic, records)
+        log.push(...records.map(() => ({ isOwn, isRead: false })))
+        written += isOwn ? 0 : writes
+      } else if (log.length > 0) {
+        await using reader = await world.connect(isOwn ? 'own' : 'reader')
+        const consumer = reader.consumer({
+          topics: topic,
+          partitions: [partition],
+          from: 'earliest',
+        })
+        for await (const { offset } of consumer) if (Number(offset) === log.length - 1) break
+        for (const record of log) record.isRead ||= !isOwn
+      }
+    }
+    const unread = logs.flat().filter(({ isOwn, isRead }) => !isOwn && !isRead).length
+    const { facts, records } = await world.outcome()
+    t.equal(records, written)
+    t.match(
+      facts.filter((fact) => 'topic' in fact && fact.topic === topic),
+      unread === 0 ? [] : [{ kind: 'unread-records', client: 'writer', records: unread }],
+    )
+  }
+})
+
+t.test('records of a share group, and with acks=0, count as read', async (t) => {
+  await using world = await started()
+  const { admin } = world.cluster
+  await admin.createTopics({ name: 'jobs', partitions: 1 })
+  const earliest = { name: 'share.auto.offset.reset', operation: 'set', value: 'earliest' } as const
+  await admin.alterConfigs({ type: 'group', name: 'workers' }, [earliest])
+  await using client = await world.connect('worker')
+  await client.producer().send('jobs', { value: 'a' })
+  await client.producer({ acks: 0, idempotent: false }).send('jobs', { value: 'b' })
+  let left = 2
+  for await (const _ of client.shareConsumer({ group: 'workers', topics: 'jobs' }))
+    if (--left === 0) break
+  t.match(await world.outcome(), { clients: 1, topics: 1, records: 2, groups: 1, facts: [] })
+})
+
+t.test('facts and names are bounded, and names stay text', async (t) => {
+  await using world = await started()
+  await using client = await world.connect(`\u001b[2J\n\u009b"${'x'.repeat(30_000)}`)
+  for (const topic of ['a', 'b', 'c', 'd', 'e']) await client.producer().send(topic, { value: 'a' })
+  const lines = outcomeLines(await world.outcome(), 1)
+  const name = `\\u001b[2J\\n\\u009b\\"${'x'.repeat(247)}…`
+  t.equal(lines.length, 6)
+  t.equal(
+    lines[1]?.replace(/topic "."/, 'T'),
+    `- 1 record that client "${name}" wrote to T reached no consumer`,
+  )
+  t.equal(lines[4], '- and 2 more facts')
+  t.same((await world.outcome(false)).facts, [])
+})
+
+t.test(
+  'past the limit of their notes, brokers do not say that records were not read',
+  async (t) => {
+    await using world = await started()
+    await using client = await world.connect('checkout')
+    await client.producer().send('orders', { value: 'a' })
+    for (const round of [1, 2, 3]) {
+      const topics = Array.from({ length: 3_400 }, (_, at) => `missing-${round}-${at}`)
+      await using asker = await world.connect('checkout')
+      await t.rejects(asker.admin.describeTopics(topics), { code: 'UNKNOWN_TOPIC_OR_PARTITION' })
+    }
+    t.equal((await world.cluster.measures.activity())[0]?.refusals.length, 10_000)
+    t.same(outcomeLines(await world.outcome(), 1), [
+      'facts may be missing, because the clients did more than the brokers keep notes of',
+      'stopped, exit 1: at least 1 client, 1 topic, 1 record, 0 groups',
+    ])
+  },
+)
