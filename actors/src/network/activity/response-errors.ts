@@ -42,6 +42,8 @@ export function responseErrors(
     if (errorCode) errors.push({ ...subjectOf(path, image), errorCode, reason: reasonOf(entry) })
     else {
       for (const key in entry) {
+        // The records of a Fetch may be a list of byte arrays, whose every byte would be visited.
+        if (key === 'records') continue
         const list: unknown = entry[key as keyof Entry]
         if (Array.isArray(list) && typeof list[0] === 'object') for (const it of list) visit(it)
       }

@@ -80,6 +80,18 @@ t.test('records of a share group, and with acks=0, count as read', async (t) => 
   t.match(await world.outcome(), { clients: 1, topics: 1, records: 2, groups: 1, facts: [] })
 })
 
+t.test('a topic is missing if it never existed, and is not one of Kafka itself', async (t) => {
+  await using world = await started()
+  await using client = await world.connect('checkout')
+  for (const topic of ['__consumer_offsets', 'later', 'ordres'])
+    await t.rejects(client.admin.describeTopics([topic]), { code: 'UNKNOWN_TOPIC_OR_PARTITION' })
+  await client.admin.createTopics({ name: 'later' })
+  await client.admin.deleteTopics(['later'])
+  t.same((await world.outcome()).facts, [
+    { kind: 'missing-topic', client: 'checkout', topic: 'ordres' },
+  ])
+})
+
 t.test('facts and names are bounded, and names stay text', async (t) => {
   await using world = await started()
   await using client = await world.connect(`\u001b[2J\n\u009b"${'x'.repeat(30_000)}`)

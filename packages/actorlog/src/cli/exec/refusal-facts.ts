@@ -50,6 +50,8 @@ export function refusalFacts(brokers: readonly Activity[], isComplete: boolean):
     const times = sum(same, (it) => it.times)
     const at = largest(same, (it) => it.lastAt)
     if (errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION && topic !== undefined) {
+      // Tools ask for Kafka's internal topics, which are created only when they are needed.
+      if (topic.startsWith('__')) return []
       const isMissing = isComplete && !known.has(topic) && !existing.has(topic)
       if (api === 'Metadata')
         return isMissing ? [{ fact: { kind: 'missing-topic', client, topic }, at }] : []
