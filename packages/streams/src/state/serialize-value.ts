@@ -1,7 +1,7 @@
 // Writes a value in the format of `value-format.ts`. The bytes depend on the value alone. Pure.
 import { types } from 'node:util'
 import { ActorError, isHandle, messageOf, serialize } from '@actorlog/runtime/actors'
-import { isPlainObject } from './storable.ts'
+import { isPlainObject, placeOf } from './storable.ts'
 import {
   ERROR_CLASSES,
   ERROR_TAG,
@@ -72,7 +72,10 @@ class Writer {
     if (Array.isArray(value)) return this.#array(value, depth + 1)
     if (!isPlainObject(value)) {
       if (this.#builtIn(value, depth + 1)) return
-      if (isHandle(value)) throw new TypeError(`it holds an instance of ${value.constructor?.name}`)
+      if (isHandle(value)) {
+        const place = placeOf(value, this.#root)
+        throw new TypeError(`${place} is an instance of ${value.constructor?.name}`)
+      }
       this.#checkCloneable()
     }
     this.#byte(TAG.OBJECT)

@@ -56,6 +56,24 @@ export function checkStorable(state: unknown, owner: string): number {
 
 /** Throws ACTOR_NOT_ENCODABLE, naming the place, if a part of a value would come back as `{}`, as a `URL` would. */
 export function checkNotEmptied(root: unknown): void {
+  for (const { object, visit, isEmpty } of objectsIn(root)) {
+    if (!isEmpty || !hasHiddenData(object)) continue
+    const name: string = Object.getPrototypeOf(object).constructor?.name || 'a class'
+    const text = `${pathOf(visit, 'value')} is an instance of ${name}, which would come back as {}. Pass on plain data instead, such as response.json() or url.href.`
+    throw new ActorError('ACTOR_NOT_ENCODABLE', text)
+  }
+}
+
+/** Where an object is in a value, as in `value.links[0]`. */
+export function placeOf(part: object, root: unknown): string {
+  for (const { object, visit } of objectsIn(root))
+    if (object === part) return pathOf(visit, 'value')
+  // No field leads to the cause of an error.
+  return 'a part of the value'
+}
+
+/** Each object in a value once, the nearest first, without views of bytes. */
+function* objectsIn(root: unknown): Generator<{ object: object; visit: Visit; isEmpty: boolean }> {
   const visits = new Map<object, Visit>()
   const add = (value: unknown, parent: Visit | undefined, key: unknown): void => {
     if (typeof value === 'object' && value !== null && !visits.has(value))
@@ -70,10 +88,7 @@ export function checkNotEmptied(root: unknown): void {
       add(key, visit, undefined)
       add(item, visit, key)
     }
-    if (fields.length > 0 || !hasHiddenData(object)) continue
-    const name: string = Object.getPrototypeOf(object).constructor?.name || 'a class'
-    const text = `${pathOf(visit, 'value')} is an instance of ${name}, which would come back as {}. Pass on plain data instead, such as response.json() or url.href.`
-    throw new ActorError('ACTOR_NOT_ENCODABLE', text)
+    yield { object, visit, isEmpty: fields.length === 0 }
   }
 }
 

@@ -101,7 +101,8 @@ t.test('a value that would be emptied is refused, and named', async (t) => {
   }
   const values: [unknown, RegExp][] = [
     [new Response('paid'), /value is an instance of Response/],
-    [{ links: [new URL('http://localhost/')] }, /value\.links\[0\] is an instance of URL|URL/],
+    [{ links: [new URL('http://localhost/')] }, /value\.links\[0\] is an instance of URL/],
+    [{ file: new Blob(['a']) }, /value\.file is an instance of Blob/],
     [new Map([['a', new Headers({ a: 'b' })]]), /value\.a is an instance of Headers/],
     [new Secret(), /instance of Secret, which would come back as \{\}/],
   ]
