@@ -1,11 +1,20 @@
-// Which of the main thread's Node options the workers of a system need, to load the same source files.
+// Which of the main thread's Node options the workers of a system get: those that a bare Worker would, without the
+// preloads that are meant to run once.
 import { readFileSync } from 'node:fs'
 import { basename, isAbsolute } from 'node:path'
-import { nodeOptions, type Preload, preloads } from '@actorlog/node-ports/thread-options'
+import { Worker } from 'node:worker_threads'
+import {
+  type NodeOption,
+  nodeOptions,
+  type Preload,
+  preloadOf,
+  preloads,
+} from '@actorlog/node-ports/thread-options'
 
-const INHERITED =
-  /^--(experimental-(strip|transform)-types|no-(experimental-)?strip-types|enable-source-maps|no-warnings|preserve-symlinks|(disable-warning|conditions)=.*)$/
-const TSX = /(^|=)(tsx(\/(esm|cjs))?|(?<loader>\S*\/tsx\/dist\/\S+))$/
+/** These say what the main program is, or wait for a debugger before it. With `--input-type`, a thread loads no file. */
+const OF_MAIN_PROGRAM = /^(-e|-p|-pe|--eval|--print|--input-type|--inspect-(brk|wait))$/
+const UNKNOWN_OPTION = '--no-such-option-of-node'
+const TSX = /^(tsx(\/(esm|cjs))?|(?<loader>.*\/tsx\/dist\/\S+))$/
 /** As packages name the module that installs their hooks: `ts-node/register`, `tsimp/import`, `amaro/strip`. */
 const LOADER_NAME = /register|loader|hook|^(tsimp|amaro|ts-node)\//i
 /** A call that installs hooks, or the import of a package's module that does. A mere `createRequire` is neither. */
@@ -26,22 +35,39 @@ export interface InheritedOptions {
 
 /** Of the preloads only the loaders, unless `withAllPreloads`: others may do what is meant to be done once. */
 export function inheritedOptions(withAllPreloads: boolean): InheritedOptions {
-  const options = nodeOptions()
-  const flags = options.flatMap((option, index) => {
-    if (option === '--conditions' || option === '-C') return [`--conditions=${options[index + 1]}`]
-    return INHERITED.test(option) ? [option] : []
-  })
-  const match = options.map((option) => TSX.exec(option)).findLast((each) => each !== null)
+  const flags = nodeOptions()
+    .filter((option) => !preloadOf(option) && !OF_MAIN_PROGRAM.test(option.name))
+    .filter(isOfThreads)
+    .flatMap(({ words }) => words)
+  const match = preloads()
+    .map(({ module }) => TSX.exec(module))
+    .findLast((each) => each !== null)
   // createRequire takes a path as well as a URL; only the folder matters.
-  const tsx = match
-    ? (match.groups?.['loader']?.replace(/^--[\w-]+=/, '') ?? `${process.cwd()}/`)
-    : undefined
+  const tsx = match ? (match.groups?.['loader'] ?? `${process.cwd()}/`) : undefined
   return {
     flags: process.sourceMapsEnabled ? [...flags, '--enable-source-maps'] : flags,
     preloads: preloads()
       .filter((each) => !TSX.test(each.module) && (withAllPreloads || isLoader(each)))
       .map(({ flag, module }) => `${flag}=${module}`),
     tsx,
+  }
+}
+
+/**
+ * A Worker refuses the options of V8 and of the whole process, which hold on every thread anyway. Node has no list of
+ * them. So it is asked with an unknown option, which starts no thread: a refused option adds to the complaint.
+ */
+function isOfThreads({ words }: NodeOption): boolean {
+  return complaintOf([...words, UNKNOWN_OPTION]) === complaintOf([UNKNOWN_OPTION])
+}
+
+function complaintOf(execArgv: string[]): string | undefined {
+  try {
+    // Bun and Deno accept any option.
+    void new Worker('', { eval: true, execArgv, env: {} }).on('error', () => {}).terminate()
+    return undefined
+  } catch (error) {
+    return String(error)
   }
 }
 

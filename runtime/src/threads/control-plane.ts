@@ -56,10 +56,14 @@ export type RemoteControl = {
   ) => Promise<ReturnType<WorkerControl[Name]>>
 }
 
-/** The initial data of a worker. It loads its modules and waits for a WorkerInit. */
+/** The initial data of a worker. It loads its modules and waits for a WorkerInit on `port`. */
 export interface WorkerSeed {
   /** The module that exports the kinds; see `ThreadModule`. */
   readonly module: string
+  /** For the WorkerInit and the reports, since `parentPort` belongs to the code that the thread runs. */
+  readonly port: MessagePort
+  /** The NODE_OPTIONS for the thread's child processes. At its own start, Node would run their preloads. */
+  readonly nodeOptions: string | undefined
 }
 
 /** Turns a worker into the thread of a node. */

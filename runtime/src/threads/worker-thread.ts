@@ -1,8 +1,14 @@
 // A worker as the supervisor sees it: started, assigned to a node, called over the control plane, ended by
 // `terminate`. It never restarts; a restarted node gets a new WorkerThread.
 
-import { MessageChannel, type MessagePort, type ResourceLimits, Worker } from 'node:worker_threads'
-import { threadOptions } from '@actorlog/node-ports/thread-options'
+import {
+  MessageChannel,
+  type MessagePort,
+  type ResourceLimits,
+  receiveMessageOnPort,
+  Worker,
+} from 'node:worker_threads'
+import { threadLimits, threadOptions } from '@actorlog/node-ports/thread-options'
 import { wrap } from 'comlink'
 import { ActorError, describeError } from '../errors.ts'
 import type {
@@ -12,6 +18,7 @@ import type {
   WorkerReport,
   WorkerSeed,
 } from './control-plane.ts'
+import { inheritingOptions } from './inheriting-options.ts'
 import { ownFile } from './own-files.ts'
 import { TerminationGuard } from './termination-guard.ts'
 
@@ -19,6 +26,7 @@ import { TerminationGuard } from './termination-guard.ts'
 export interface WorkerThreadOptions {
   readonly module: string
   readonly entry?: URL | undefined
+  /** For a thread that runs users' code. Without it, the thread gets neither flags nor NODE_OPTIONS. */
   readonly execArgv?: readonly string[] | undefined
   readonly resourceLimits?: ResourceLimits | undefined
 }
@@ -38,6 +46,7 @@ export class WorkerThread {
   readonly #worker: Worker
   readonly #exit: Promise<void>
   readonly #farPort: MessagePort
+  readonly #reports: MessagePort
   #guard: TerminationGuard | undefined
   #events: WorkerEvents | undefined
   #name = 'spare'
@@ -48,23 +57,31 @@ export class WorkerThread {
   /** Not a race with `#exit`, which would retain every answer until the thread ends. */
   readonly #unanswered = new Set<() => void>()
 
-  constructor({ module, entry, execArgv = [], resourceLimits }: WorkerThreadOptions) {
+  constructor({ module, entry, execArgv, resourceLimits }: WorkerThreadOptions) {
     const program = entry ?? ownFile(() => new URL('./worker-main.js', import.meta.url))
     this.module = module
     const { port1, port2 } = new MessageChannel()
     this.#farPort = port2
+    const { port1: reports, port2: port } = new MessageChannel()
+    this.#reports = reports
+    const nodeOptions = execArgv && process.env['NODE_OPTIONS']
     this.#worker = new Worker(program, {
-      workerData: { module } satisfies WorkerSeed,
-      ...threadOptions(execArgv),
-      ...(resourceLimits === undefined ? {} : { resourceLimits }),
+      workerData: { module, port, nodeOptions } satisfies WorkerSeed,
+      transferList: [port],
+      ...(execArgv === undefined ? threadOptions() : inheritingOptions(execArgv)),
+      ...(resourceLimits === undefined ? {} : { resourceLimits: threadLimits(resourceLimits) }),
     })
     this.control = wrap<WorkerControl>(port1)
-    this.#worker.on('message', (report: WorkerReport) => this.#events?.report(report))
+    reports.on('message', (report: WorkerReport) => this.#events?.report(report))
     this.#worker.on('error', (error: unknown) => {
       this.#error = describeError(error)
     })
     this.#exit = new Promise((resolve) => {
       this.#worker.on('exit', (code) => {
+        // Node orders the exit only after the messages of `parentPort`.
+        for (let left = receiveMessageOnPort(reports); left; left = receiveMessageOnPort(reports))
+          this.#events?.report(left.message)
+        reports.close()
         this.#isGone = true
         this.#guard?.close()
         port1.close()
@@ -89,7 +106,7 @@ export class WorkerThread {
     this.#guard = new TerminationGuard()
     if (this.#isEnding || this.#isGone) this.#guard.close()
     const guard = this.#guard.word
-    this.#worker.postMessage({ ...options, port, guard } satisfies WorkerInit, [port])
+    this.#reports.postMessage({ ...options, port, guard } satisfies WorkerInit, [port])
   }
 
   /** The result of a call, or ACTOR_NO_SUCH_NODE if the thread ends first: its port would never answer. */
