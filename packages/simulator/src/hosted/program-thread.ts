@@ -3,7 +3,11 @@
 
 import { MessageChannel, Worker } from 'node:worker_threads'
 import type { ClientDoors } from '@actorlog/client'
-import { breakpointAllowanceMs, threadOptions } from '@actorlog/node-ports/thread-options'
+import {
+  breakpointAllowanceMs,
+  threadLimits,
+  threadOptions,
+} from '@actorlog/node-ports/thread-options'
 import type { Socket } from '@actorlog/ports'
 import {
   heardFrom,
@@ -65,6 +69,7 @@ export class ProgramThread {
         options: { ...options, seed, nowMs: clock.now(), timestamp: clock.timestamp() },
       },
       transferList: [port2],
+      resourceLimits: threadLimits(),
       ...threadOptions(),
     })
     // Crashes are noticed by the missing response, but an error without a listener would end the process.

@@ -1,5 +1,6 @@
 // A pool survives the loss of threads without losing a seed, gives the same results with any number of workers, and can
 // be stopped.
+import { spawnSync } from 'node:child_process'
 import { PLAN_VERSION, type Plan } from '@actorlog/chaos/plan'
 import t from 'tap'
 import { simulate } from '../run/simulate.ts'
@@ -40,6 +41,21 @@ t.test('a run that crashes or hangs is a finding of its seed; others continue', 
   t.same(await seen(plansOf('never ends'), { workers: 1, realMsMax: 500 }), [
     `never ends: ${early}: it was still running after 0.5 s`,
   ])
+})
+
+t.test('a run that takes the whole process with it is named', async (t) => {
+  const stderrOf = (...seeds: string[]): string => {
+    const code = `import(${JSON.stringify(new URL('./index.js', import.meta.url))}).then(async (it) => {
+      const pool = new it.SimulationPool({ program: new URL(${JSON.stringify(program)}), workers: 1 })
+      for (const plan of ${JSON.stringify(plansOf(...seeds))}) await pool.run(plan)
+    })`
+    return spawnSync(process.execPath, ['-e', code], { encoding: 'utf8' }).stderr
+  }
+  t.equal(
+    stderrOf('1', 'ends the process', '2'),
+    'actorlog: the process ended while it was simulating the seed "ends the process".\n',
+  )
+  t.equal(stderrOf('1'), '', 'a program that ends without closing its pool')
 })
 
 t.test('verdicts are returned in the order of the plans', async (t) => {

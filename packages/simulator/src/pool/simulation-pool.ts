@@ -4,8 +4,9 @@
 import { availableParallelism } from 'node:os'
 import { fileURLToPath } from 'node:url'
 import type { Plan } from '@actorlog/chaos/plan'
-import { threadOptions } from '@actorlog/node-ports/thread-options'
+import { threadLimits, threadOptions } from '@actorlog/node-ports/thread-options'
 import { Piscina } from 'piscina'
+import { CrashReporter } from './crash-reporter.ts'
 import { brokenOff, type PooledRun, type RunRequest } from './pooled-run.ts'
 import { RunTimeout } from './run-timeout.ts'
 
@@ -44,6 +45,7 @@ export class SimulationPool implements AsyncDisposable {
   /** Aborted when threads cannot even start. */
   readonly #failed = new AbortController()
   readonly #waiting: (() => void)[] = []
+  readonly #crashReporter = new CrashReporter()
   #idle: number
 
   constructor(options: PoolOptions = {}) {
@@ -58,7 +60,9 @@ export class SimulationPool implements AsyncDisposable {
       concurrentTasksPerWorker: 1,
       // An idle worker must not block: errors from things a run has left behind must surface immediately.
       atomics: 'disabled',
-      resourceLimits: { maxOldGenerationSizeMb: options.megabytesMax ?? MEGABYTES_MAX },
+      resourceLimits: threadLimits({
+        maxOldGenerationSizeMb: options.megabytesMax ?? MEGABYTES_MAX,
+      }),
       ...threadOptions(),
       workerData: options.programInput,
     })
@@ -74,6 +78,7 @@ export class SimulationPool implements AsyncDisposable {
     const given = signal === undefined ? [] : [signal]
     const outside = AbortSignal.any([this.#failed.signal, ...given])
     const timeout = new RunTimeout(this.#realMsMax, () => this.workers - this.#idle)
+    const ended = this.#crashReporter.begin(plan)
     try {
       outside.throwIfAborted()
       return await this.#threads.run(
@@ -86,6 +91,7 @@ export class SimulationPool implements AsyncDisposable {
         return brokenOff(plan, `it was still running after ${this.#realMsMax / 1000} s`)
       return brokenOff(plan, error)
     } finally {
+      ended()
       timeout.end()
       this.#idle++
       this.#waiting.shift()?.()
@@ -95,7 +101,7 @@ export class SimulationPool implements AsyncDisposable {
   /** Terminates all threads, whatever they are doing. */
   async close(): Promise<void> {
     this.#failed.abort(new Error('the pool is closed'))
-    await this.#threads.destroy()
+    await Promise.all([this.#threads.destroy(), this.#crashReporter.close()])
   }
 
   [Symbol.asyncDispose](): Promise<void> {
