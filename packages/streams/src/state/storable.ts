@@ -86,7 +86,7 @@ function* objectsIn(root: unknown): Generator<{ object: object; visit: Visit; is
     const fields = isCollection ? [...object.entries()] : Object.entries(object)
     for (const [key, item] of fields) {
       add(key, visit, undefined)
-      add(item, visit, key)
+      add(item, visit, Array.isArray(object) && /^\d+$/.test(`${key}`) ? Number(key) : key)
     }
     yield { object, visit, isEmpty: fields.length === 0 }
   }
