@@ -209,6 +209,10 @@ export const SUITES = [
   command('test', 'npm test', { isAlone: true }),
   command('ci', 'npm test -- --tier ci', { isAlone: true, minutesMax: 40, needs: ['shells'] }),
   command('ci', 'npm run generate -- --check', { isAlone: true, isOneCheck: true }),
+  compatibility('ci', 'node-versions 24', 'debian', { isAlone: true }),
+  ...[20, 22, 26].map((major) =>
+    compatibility('all', `node-versions ${major}`, 'debian', { isAlone: true }),
+  ),
   command('all', 'npm test -- --long --except mutants/', { isAlone: true, minutesMax: 180 }),
   command('all', 'npm test -- --long mutants/', { isAlone: true, minutesMax: 180 }),
 

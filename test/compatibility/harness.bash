@@ -4,6 +4,7 @@
 #   start_cluster [option...]      sets $bootstrap; options go to `actorlog start`
 #   check NAME COMMAND...          runs it; its output is shown only when it fails
 #   checks_of COMMAND...           a client's own program, which prints `ok NAME` and `FAILED NAME`
+#   tests_of COMMAND...            a run of `npm test`, whose counts are added
 #   same WANT GOT                  a command for `check`, or inside its functions
 #   set_up NAME COMMAND...         a download or a build: it counts only if it fails, and then ends the run
 #   pip_install PACKAGE...         into a virtual environment; sets $python
@@ -249,6 +250,16 @@ checks_of() {
     failed=$((failed + 1))
     printf '  FAILED  the program ended with status %d before its last check\n' "$status"
   fi
+}
+
+tests_of() {
+  local counts='^([0-9]+) passed, ([0-9]+) failed(, ([0-9]+) skipped)?$' status
+  "$@" | tee "$folder/tests.out"
+  status=${PIPESTATUS[0]}
+  if [[ $(tail -n 1 "$folder/tests.out") =~ $counts ]]; then
+    ((passed += BASH_REMATCH[1], failed += BASH_REMATCH[2], skips += ${BASH_REMATCH[4]:-0}))
+  fi
+  ((status == 0 || failed > 0)) || check 'npm test ends well' false
 }
 
 # The cluster ends by itself when asked, and says so with its exit status.
