@@ -17,6 +17,14 @@ t.test('preloads come from the command line and from NODE_OPTIONS, without tsx',
   ])
 })
 
+t.test('a flag that needs another is kept, and one of the whole process is not', async (t) => {
+  const kept = ['--cpu-prof-dir', 'profiles', '--cpu-prof']
+  t.intercept(process, 'execArgv', { value: ['--title', 'shop', ...kept, '--expose-gc'] })
+  t.intercept(process, 'env', { value: {} })
+  t.intercept(process, 'sourceMapsEnabled', { value: false })
+  t.same(inheritedOptions(false).flags, kept)
+})
+
 t.test('loaders are inherited without being asked for', async (t) => {
   const folder = t.testdir({
     'alias.mjs': "import { register } from 'node:module'; register('./hooks.mjs')",

@@ -35,10 +35,9 @@ export interface InheritedOptions {
 
 /** Of the preloads only the loaders, unless `withAllPreloads`: others may do what is meant to be done once. */
 export function inheritedOptions(withAllPreloads: boolean): InheritedOptions {
-  const flags = nodeOptions()
-    .filter((option) => !preloadOf(option) && !OF_MAIN_PROGRAM.test(option.name))
-    .filter(isOfThreads)
-    .flatMap(({ words }) => words)
+  const flags = flagsOfThreads(
+    nodeOptions().filter((option) => !preloadOf(option) && !OF_MAIN_PROGRAM.test(option.name)),
+  )
   const match = preloads()
     .map(({ module }) => TSX.exec(module))
     .findLast((each) => each !== null)
@@ -57,8 +56,15 @@ export function inheritedOptions(withAllPreloads: boolean): InheritedOptions {
  * A Worker refuses the options of V8 and of the whole process, which hold on every thread anyway. Node has no list of
  * them. So it is asked with an unknown option, which starts no thread: a refused option adds to the complaint.
  */
-function isOfThreads({ words }: NodeOption): boolean {
-  return complaintOf([...words, UNKNOWN_OPTION]) === complaintOf([UNKNOWN_OPTION])
+function flagsOfThreads(options: readonly NodeOption[]): string[] {
+  const isAccepted = (words: readonly string[]): boolean =>
+    complaintOf([...words, UNKNOWN_OPTION]) === complaintOf([UNKNOWN_OPTION])
+  const all = options.map(({ words }) => words)
+  const alone = all.filter(isAccepted)
+  // Some need another, as --cpu-prof-dir needs --cpu-prof.
+  return all
+    .filter((words) => alone.includes(words) || isAccepted([...alone.flat(), ...words]))
+    .flat()
 }
 
 function complaintOf(execArgv: string[]): string | undefined {
