@@ -11,7 +11,7 @@ import {
   preloads,
 } from '@actorlog/node-ports/thread-options'
 
-/** These say what the main program is, or wait for a debugger before it. With `--input-type`, a thread loads no file. */
+/** These name the main program, or wait for a debugger before it. With `--input-type`, a thread loads no file. */
 const OF_MAIN_PROGRAM = /^(-e|-p|-pe|--eval|--print|--input-type|--inspect-(brk|wait))$/
 const UNKNOWN_OPTION = '--no-such-option-of-node'
 const TSX = /^(tsx(\/(esm|cjs))?|(?<loader>.*\/tsx\/dist\/\S+))$/

@@ -119,6 +119,7 @@ export class WorkerThreads implements Workers {
       heartbeatTimeoutMs: options.blockedTimeoutMs,
       heartbeatAdvice: BLOCKED_ADVICE,
       spareDelayMs: SPARE_DELAY_MS,
+      spareFrom: 'first-restart',
     })
     const workers = new WorkerThreads(endpoint, system, options, tsx)
     try {

@@ -47,6 +47,7 @@ export interface SupervisorOptions {
   readonly heartbeatTimeoutMs: number
   readonly heartbeatAdvice: string
   readonly spareDelayMs: number
+  readonly spareFrom: 'start' | 'first-restart'
   /** Adds and removes the main thread's own links. */
   readonly joined: (peer: PeerMemory) => void
   readonly left: (index: number, thread: number) => void
@@ -69,6 +70,7 @@ interface Child {
   readonly faults: Map<number, LinkFaults>
   life: Life | undefined
   starting: Promise<void> | undefined
+  /** Of its latest restart; undefined until its policy has restarted it. */
   restartTimer: NodeJS.Timeout | undefined
 }
 
@@ -196,7 +198,8 @@ export class Supervisor {
     } finally {
       clearTimeout(timer)
     }
-    const { spareDelayMs } = this.#options
+    const { spareDelayMs, spareFrom } = this.#options
+    if (spareFrom === 'first-restart' && child.restartTimer === undefined) return
     if (spareDelayMs === 0) this.#keepSpare()
     else setTimeout(() => this.#keepSpare(), spareDelayMs).unref()
   }

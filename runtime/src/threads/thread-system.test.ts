@@ -372,6 +372,22 @@ t.test('workers may be hired before there is a system, and end with it', async (
   })
 })
 
+t.test('a system may do without a spare until a thread has restarted', async (t) => {
+  let workers = 0
+  const count = (): number => workers++
+  process.on('worker', count)
+  t.teardown(() => void process.off('worker', count))
+  const restart = { onDeath: 'restart', backoffMsMin: 1, backoffMsMax: 1, quietMs: 1 } as const
+  const system = await start(t, { threads: [{ name: 'a', restart }], spareFrom: 'first-restart' })
+  await system.spawn(echo, undefined)
+  t.equal(workers, 1)
+  const restarted = next(system, 'nodeStarted', 'a')
+  await system.killNode('a')
+  await restarted
+  await system.spawn(echo, undefined)
+  t.equal(workers, 3, 'the successor and a spare')
+})
+
 t.test('a start that fails says why and leaves nothing', async (t) => {
   await t.rejects(
     ThreadSystem.start({ kinds: new URL('./lane.js', import.meta.url), threads: [] }),

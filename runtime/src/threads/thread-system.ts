@@ -59,6 +59,8 @@ export interface ThreadSystemOptions extends TopologyOptions, OutboxOptions {
   readonly heartbeatAdvice?: string
   /** How long after a start the spare worker for the next restart is begun. Default 0. */
   readonly spareDelayMs?: number
+  /** From when on there is such a spare, which takes 12 MB. Default 'start'. */
+  readonly spareFrom?: 'start' | 'first-restart'
   /**
    * Empty turns before a thread sleeps: more of them wake it faster but burn CPU. Default 20 with a spare core, else
    * 0.
@@ -140,6 +142,7 @@ export class ThreadSystem implements ActorSystem {
       heartbeatTimeoutMs,
       heartbeatAdvice: options.heartbeatAdvice ?? '',
       spareDelayMs: options.spareDelayMs ?? 0,
+      spareFrom: options.spareFrom ?? 'start',
       joined: (peer) => this.#main.join(peer),
       left: (index, thread) => this.#main.leave(index, thread),
       onEvent: (event) => this.#tellListeners(event),
