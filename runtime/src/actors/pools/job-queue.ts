@@ -24,6 +24,8 @@ const HEAD = 0
 const TAIL = 16
 /** A bit for each thread that the next job must wake. */
 const IDLE_THREADS = 32
+/** A bit for each idle thread that will look at the queue again soon by itself. A job wakes only one of these. */
+const POLLING_THREADS = 34
 /** A bit for each thread that has a member without a job, and is not known to be busy otherwise. */
 const FREE_THREADS = 33
 /** In doubles: when a member last took a job of the pool, from any sender. */
@@ -145,7 +147,7 @@ export class JobQueue {
     return this.length === 0
   }
 
-  /** Queues a job whose arguments are in place. Returns a bit for each thread that must be woken. */
+  /** Queues a job whose arguments are in place. Returns a bit for each thread that must be woken; see `takePolling`. */
   push(slot: number, { message, ask, deadline, place }: JobHeader): number {
     const words = this.#words
     const at = wordOf(slot)
@@ -159,6 +161,16 @@ export class JobQueue {
     words[ORDER + (tail & (POSITIONS - 1))] = slot
     Atomics.store(words, TAIL, tail + 1)
     return Atomics.load(words, IDLE_THREADS) === 0 ? 0 : Atomics.exchange(words, IDLE_THREADS, 0)
+  }
+
+  /** The bit of the polling thread with the least load, which is then to be woken; 0 if none polls. */
+  takePolling(loadOf: (thread: number) => number): number {
+    let best = -1
+    for (let left = Atomics.load(this.#words, POLLING_THREADS); left !== 0; left &= left - 1) {
+      const thread = lowestThreadOf(left)
+      if (best < 0 || loadOf(thread) < loadOf(best)) best = thread
+    }
+    return best < 0 ? 0 : Atomics.and(this.#words, POLLING_THREADS, ~(1 << best)) & (1 << best)
   }
 
   /** True if no member has taken the job, and none will. */
@@ -270,9 +282,15 @@ export class JobQueue {
     Atomics.store(this.#words, wordOf(slot) + IS_COPIED, 1)
   }
 
-  /** Asks to be woken by the next job. False if one has come meanwhile. */
-  sleep(thread: number): boolean {
-    Atomics.or(this.#words, IDLE_THREADS, 1 << thread)
+  /** Changes with each job that is queued. */
+  get pushes(): number {
+    return Atomics.load(this.#words, TAIL)
+  }
+
+  /** Asks to be woken by the next job, or if it `polls`, unless another thread is. False if a job has come meanwhile. */
+  sleep(thread: number, polls: boolean): boolean {
+    Atomics.or(this.#words, polls ? POLLING_THREADS : IDLE_THREADS, 1 << thread)
+    if (!polls) Atomics.and(this.#words, POLLING_THREADS, ~(1 << thread))
     return this.length === 0
   }
 
@@ -287,6 +305,11 @@ export class JobQueue {
       Atomics.compareExchange(words, HEAD, head, head + 1)
     }
   }
+}
+
+/** The thread of the lowest bit. */
+export function lowestThreadOf(bits: number): number {
+  return 31 - Math.clz32(bits & -bits)
 }
 
 function inlineOffsetOf(slot: number): number {

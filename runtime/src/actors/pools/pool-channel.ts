@@ -268,18 +268,25 @@ export class PoolChannel extends Channel<Parcel> {
     this.#freeSlots.pop()
     this.#slots[slot] = job
     job.slot = slot
-    const idleThreads = this.#queue.push(slot, {
+    const queue = this.#queue
+    const sleeping = queue.push(slot, {
       message: this.address.messages.indexOf(job.message),
       ask: job.ask?.number ?? 0,
       deadline: deadlineOf(job.ask),
       place,
     })
+    const idleThreads = sleeping || queue.takePolling(this.#loadOf)
     if (idleThreads === 0) return
     const { peers } = this.all.owner
     for (const thread of this.#threads)
       if (idleThreads & (1 << thread)) peers.at(thread).send([WAKE, this.key])
     // The sender may go on for long without leaving its turn.
     peers.flush()
+  }
+
+  readonly #loadOf = (thread: number): number => {
+    const { table } = this.all.owner
+    return table.jobsOf(thread) + (table.isInCall(thread) ? 1 : 0)
   }
 
   /** Puts the arguments where any member can read them, if they can be shared and there is room. */

@@ -13,6 +13,7 @@ import {
   IN_SLOT,
   INLINE_BYTES_MAX,
   JobQueue,
+  lowestThreadOf,
   slotOfWindow,
   windowOf,
 } from './job-queue.ts'
@@ -20,7 +21,11 @@ import { readJobValue } from './job-values.ts'
 
 /** A thread that has not taken a job which was left to it for this long is busy with something else. */
 const LEAVE_MS_MAX = 30
-const RETRY_MS = 1
+/**
+ * While jobs keep coming, an idle thread looks for them this often. A sender then wakes only one thread for a job, and
+ * this is the longest that the job waits if that thread turns out to be busy.
+ */
+const POLL_MS = 3
 
 /** What a sender tells the threads of a pool before its first job. */
 export interface QueueOffer {
@@ -47,6 +52,8 @@ interface Source {
   readonly values: Buffer
   /** Since when this thread leaves the queue's jobs to others, none of which has taken one. */
   leftSince: Millis | undefined
+  /** The queue's `pushes` when this thread last went to sleep. */
+  pushes: number
 }
 
 /** Where a job is from. */
@@ -69,7 +76,7 @@ export class PoolIntake {
   #sources: Source[] = []
   #turn = 0
   #isWaking = false
-  #retry: NodeJS.Timeout | undefined
+  #poll: NodeJS.Timeout | undefined
 
   constructor(thread: { readonly index: number; readonly table: ThreadTable }) {
     this.#thread = thread.index
@@ -78,7 +85,14 @@ export class PoolIntake {
 
   add(from: Peer, offer: QueueOffer): void {
     const [queue, values] = [new JobQueue(offer.queue), Buffer.from(offer.values)]
-    this.#sources.push({ from, number: offer.number, queue, values, leftSince: undefined })
+    this.#sources.push({
+      from,
+      number: offer.number,
+      queue,
+      values,
+      leftSince: undefined,
+      pushes: 0,
+    })
     this.wake()
   }
 
@@ -91,7 +105,7 @@ export class PoolIntake {
     if (this.members.size > 0) return
     // The senders will give these queues to other pools.
     this.#sources = []
-    clearTimeout(this.#retry)
+    clearTimeout(this.#poll)
   }
 
   /** There are jobs. The members take them after the frames that have arrived with this news. */
@@ -172,7 +186,7 @@ export class PoolIntake {
     let room = 0
     let others = 0
     for (let free = queue.freeThreads; free !== 0; free &= free - 1) {
-      const thread = 31 - Math.clz32(free & -free)
+      const thread = lowestThreadOf(free)
       const fewer = this.#table.isInCall(thread) ? 0 : own - this.#table.jobsOf(thread)
       if (fewer > 0) others |= 1 << thread
       room += Math.max(0, fewer)
@@ -184,22 +198,26 @@ export class PoolIntake {
       return true
     }
     // Each of them says again that it is free when it next finds the queue empty.
-    for (; others !== 0; others &= others - 1)
-      queue.setFree(31 - Math.clz32(others & -others), false)
+    for (; others !== 0; others &= others - 1) queue.setFree(lowestThreadOf(others), false)
     return false
   }
 
   /** Asks to be woken for the next job of a queue. False if one has come meanwhile. */
-  #sleep({ queue, leftSince }: Source): boolean {
+  #sleep(source: Source): boolean {
+    const { queue, leftSince } = source
+    const { pushes } = queue
+    // Nothing tells a thread that has left jobs to others whether they have taken them.
+    const polls = leftSince !== undefined || pushes !== source.pushes
+    source.pushes = pushes
     queue.setFree(this.#thread, true)
-    const isEmpty = queue.sleep(this.#thread)
-    if (leftSince === undefined) return isEmpty
-    // Nothing tells this thread when the others have taken their share, or cannot.
-    this.#retry ??= setTimeout(() => {
-      this.#retry = undefined
-      this.wake()
-    }, RETRY_MS)
-    return true
+    const isEmpty = queue.sleep(this.#thread, polls)
+    if (polls) this.#poll ??= setTimeout(this.#look, POLL_MS)
+    return isEmpty || leftSince !== undefined
+  }
+
+  readonly #look = (): void => {
+    this.#poll = undefined
+    this.wake()
   }
 
   #showIfBusy(): void {

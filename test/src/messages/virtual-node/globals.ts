@@ -108,6 +108,7 @@ export function builtInsOf(
   const replaced: Record<string, object> = {
     'node:async_hooks': { createHook: () => ({ enable: () => ({ disable() {} }) }) },
     'node:crypto': { randomFillSync: fill, webcrypto: { getRandomValues: fill } },
+    'node:module': { syncBuiltinESMExports() {} },
     'node:os': { availableParallelism: () => process.cores },
     'node:perf_hooks': { performance: globals.performance },
     'node:timers/promises': {
