@@ -192,6 +192,7 @@ export const TESTS = [
       'packages/actorlog/src/library/cluster/reset.',
       'packages/actorlog/src/library/large-integers.',
       'packages/actorlog/src/library/listeners/',
+      'packages/actorlog/src/server/console/reading.',
       'packages/actorlog/src/server/console/search.',
       'packages/actorlog/src/server/metrics/',
     ],

@@ -170,6 +170,8 @@ export interface RecordView {
   readonly headers: readonly { readonly key: string; readonly value: Bytes }[]
   /** Left out: it is committed, or of no transaction. */
   readonly transaction?: 'aborted' | 'open' | 'unknown'
+  /** Tells the record's topic from a later topic of the same name. */
+  readonly topicId: string | undefined
 }
 
 /** The result of one bounded read, oldest record first. */
@@ -178,6 +180,12 @@ export interface RecordPage {
   /** Where the next read continues: an offset for each partition. */
   readonly cursor: Readonly<Record<string, string>>
   readonly hasMore: boolean
+  /** From `newest`: whether records before the page are left. A request with a `cursor` looks only that far back. */
+  readonly hasOlder?: boolean
+  /** From `newest`: where the older page ends, as an offset for each partition. */
+  readonly before?: Readonly<Record<string, string>>
+  /** A request that has this id is refused once the topic was deleted and created again. */
+  readonly topicId: string | undefined
   /** Records that were read, whether they matched or not. */
   readonly scanned: number
   /** What was left out, and why. */
@@ -185,7 +193,7 @@ export interface RecordPage {
 }
 
 /** One line of a search's response. Its figures count from the start of the request. */
-export interface SearchUpdate extends Omit<RecordPage, 'hasMore'> {
+export interface SearchUpdate extends Omit<RecordPage, 'hasMore' | 'hasOlder' | 'before'> {
   /** `full`: a page of matches was found. `stopped`: no records came. `partial`: a partition has no leader. */
   readonly state: 'searching' | 'full' | 'stopped' | 'partial' | 'complete'
   /** `records` has those since the last line, at most the newest 100. */

@@ -12,6 +12,7 @@ import {
   FetchedRecord,
   onAbort,
   recordReaderOf,
+  type TopicDescription,
   type TopicPartition,
   topic,
   withRecordReader,
@@ -58,7 +59,14 @@ export async function placesOf(
   only: readonly number[] | undefined,
   call: CallOptions = {},
 ): Promise<(TopicPartition & { readonly leader: number })[]> {
-  const described = await admin.describeTopics(topics, { ...call, offsets: false })
+  return placesIn(await admin.describeTopics(topics, { ...call, offsets: false }), only)
+}
+
+/** As `placesOf`, for topics that have been described. */
+export function placesIn(
+  described: readonly TopicDescription[],
+  only: readonly number[] | undefined,
+): (TopicPartition & { readonly leader: number })[] {
   const numbers = only && new Set(only)
   return described.flatMap(({ name: topic, partitions }) => {
     const missing = only?.find((partition) => partition >= partitions.length)

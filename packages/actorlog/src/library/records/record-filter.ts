@@ -11,6 +11,7 @@ import { usageError } from '../explained-error.ts'
 import { partitionName } from '../partitions/partition-name.ts'
 import { plural } from '../text/plural.ts'
 import type { Warn } from '../warn.ts'
+import { inAnySpelling, unescaped } from './json-escapes.ts'
 import { misreadTime, timestampOf } from './offset-range.ts'
 import type { RawConsumedRecord } from './record-line.ts'
 import { compileWhere, WHERE_EXAMPLE, WHERE_NAMES } from './where-expression.ts'
@@ -71,8 +72,8 @@ export function recordFilter(
   const { filterText, filterKey, filterValue, filterHeader = [], filterField = [], where } = options
   const filters: RecordFilter[] = filterHeader.map(headerFilter)
   if ((options.filterSince ?? options.filterUntil) !== undefined) filters.push(timeFilter(options))
-  if (filterKey !== undefined) filters.push(partFilter('key', matcherOf(filterKey)))
-  if (filterValue !== undefined) filters.push(partFilter('value', matcherOf(filterValue)))
+  if (filterKey !== undefined) filters.push(partFilter('key', partMatcherOf(filterKey)))
+  if (filterValue !== undefined) filters.push(partFilter('value', partMatcherOf(filterValue)))
   if (filterText !== undefined) filters.push(textFilter(filterText))
   filters.push(...filterField.map((word) => fieldFilter(word, unparsed)))
   if (where !== undefined) filters.push(expressionFilter(where, warn, unparsed))
@@ -110,16 +111,12 @@ function timeFilter({ filterSince, filterUntil }: FilterOptions): RecordFilter {
 }
 
 function textFilter(wanted: string): RecordFilter {
-  // Python's JSON has an escape for each character beyond ASCII, and PHP's also for a slash.
-  const escaped = wanted.replace(
-    /[\u0080-\uffff]/g,
-    (it) => `\\u${it.charCodeAt(0).toString(16).padStart(4, '0')}`,
-  )
-  const spellings = [...new Set([wanted, escaped, escaped.replaceAll('/', '\\/')])].map((it) =>
+  // What was copied from JSON may have escapes itself.
+  const spellings = [...new Set([wanted, unescaped(wanted)])].map((it) =>
     it.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'),
   )
   const pattern = new RegExp(spellings.join('|'), 'iu')
-  const matches = (text: string): boolean => pattern.test(text)
+  const matches = inAnySpelling(wanted, (text) => pattern.test(text))
   const parts = PARTS.map((part) => partFilter(part, matches))
   return (record, decoded) =>
     parts.some((filter) => filter(record, decoded)) ||
@@ -145,12 +142,14 @@ function fieldFilter(word: string, unparsed: Unparsed): RecordFilter {
     )
   const glob = rest.length === 0 ? '*' : rest.join('=').trim()
   const matches = matcherOf(glob)
-  const matchesQuoted = matcherOf(/^"(.*)"$/s.exec(glob)?.[1] ?? glob)
+  const quoted = /^"(.*)"$/s.exec(glob)?.[1]
+  const matchesQuoted = matcherOf(quoted ?? glob)
+  const copied = quoted === undefined ? glob : unescaped(quoted)
   // 9.50 is the number 9.5.
   const number = /^-?\d{1,15}(\.\d+)?$/.test(glob) ? Number(glob) : Number.NaN
   const isMatch = (it: unknown): boolean =>
     it === number ||
-    (typeof it === 'string' && matchesQuoted(it)) ||
+    (typeof it === 'string' && (it === copied || matchesQuoted(it))) ||
     (Array.isArray(it) && it.some(isMatch)) ||
     matches(typeof it === 'object' ? stringifyBigints(it) : String(it))
   return (record, decoded) => {
@@ -178,6 +177,24 @@ function hasField(value: unknown, path: string, isMatch: (it: unknown) => boolea
       return true
   }
   return Array.isArray(value) && value.some((it) => hasField(it, path, isMatch))
+}
+
+/** For a key, a value or a header. A text also matches itself, whatever backslashes it has. */
+function partMatcherOf(glob: string): (text: string) => boolean {
+  const matches = matcherOf(glob)
+  // In a glob, the backslash of a JSON escape is doubled.
+  const matchesDecoded = matcherOf(
+    glob.replace(/\\\\(u[0-9a-fA-F]{4}|\\\\|["/bfnrt])|\\./gs, (all, escaped?: string) =>
+      escaped === undefined ? all : `\\${unescaped(`\\${escaped}`).charAt(0)}`,
+    ),
+  )
+  const copied = unescaped(glob)
+  const matchesJson = inAnySpelling(
+    glob,
+    glob.includes('\\') ? (it) => matches(it) || matchesDecoded(it) || it === copied : matches,
+  )
+  // Without a quote there is no JSON string, so the key `a\/b` is not `a/b`.
+  return (text) => text === glob || (text.includes('"') ? matchesJson(text) : matches(text))
 }
 
 /** As `matchesGlob`; the usual globs need no loop of ours over the text. */
@@ -217,10 +234,6 @@ export function matchesGlob(glob: string, text: string): boolean {
   return /^\**$/.test(glob.slice(at))
 }
 
-function matchesBytes(glob: string, bytes: Uint8Array | null): boolean {
-  return bytes !== null && matchesGlob(glob, textOf(bytes) ?? '')
-}
-
 function headerFilter(word: string): RecordFilter {
   const at = word.search(/[=:]/)
   if (at < 0)
@@ -228,11 +241,14 @@ function headerFilter(word: string): RecordFilter {
       headers.size > 0 && [...headers].some(([name]) => matchesGlob(word, name))
   const [names, values] = [word.slice(0, at), word.slice(at + 1)]
   // A header is often written `name: value`.
-  const globs = [...new Set([values, values.trimStart()])]
+  const matchers = [...new Set([values, values.trimStart()])].map(partMatcherOf)
   return ({ headers }) =>
     headers.size > 0 &&
     [...headers].some(
-      ([name, value]) => matchesGlob(names, name) && globs.some((it) => matchesBytes(it, value)),
+      ([name, value]) =>
+        value !== null &&
+        matchesGlob(names, name) &&
+        matchers.some((matches) => matches(textOf(value) ?? '')),
     )
 }
 

@@ -6,6 +6,7 @@ import { firstRecord } from '../../library/records/resend.ts'
 import { plural } from '../../library/text/plural.ts'
 import type { EventHistory } from './event-history.ts'
 import { Series } from './series.ts'
+import { findTopic } from './topic-id.ts'
 
 const GROUPS_MAX = 20
 const INTERVAL_MS = 2_000
@@ -106,7 +107,9 @@ async function waitingSince(
   if (worst === undefined || (worst.lag ?? 0n) === 0n) return Date.now()
   const { topic, partition, committed: offset = 0n, logEndOffset: end } = worst
   if (end === undefined) return undefined
-  const place = `${topic}-${partition}@${offset}`
+  // A topic that was created again has another record at the same offset.
+  const { topicId } = await findTopic(client.admin, { topic }, { signal, timeout: TIMEOUT_MS })
+  const place = `${topicId} ${topic}-${partition}@${offset}`
   if (history.next?.place !== place) {
     const record = await firstRecord(client, { topic, partition, offset }, end, {
       signal,

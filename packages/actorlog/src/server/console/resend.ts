@@ -9,12 +9,13 @@ import { editedRecord, type RecordPlace, recordAt } from '../../library/records/
 import type { ConsoleContext } from './context.ts'
 import { plainPartsOf } from './proto-files.ts'
 import { encodeText } from './schemas.ts'
+import { expectSameTopic, type NamedTopic } from './topic-id.ts'
 
 const READ_MS = 8_000
 
 /** A key or value that is left out stays as it is. */
 export interface ResendRequest {
-  readonly original: RecordPlace
+  readonly original: RecordPlace & NamedTopic
   readonly topic: string
   readonly partition?: number | undefined
   readonly key?: PartEdit | undefined
@@ -48,7 +49,12 @@ export async function recordToResend(
     return plainEncoder(plain, part).encodeText(edit.json)
   }
   const isEncoded = (part: Part): boolean => 'json' in (request[part] ?? {})
-  return editedRecord(await recordAt(client, request.original, { signal, timeout: READ_MS }), {
+  const call = { signal, timeout: READ_MS }
+  // Checked after the read, so that the record cannot be that of a later topic at the same offset.
+  const original = await recordAt(client, request.original, call).finally(() =>
+    expectSameTopic(client.admin, request.original, call),
+  )
+  return editedRecord(original, {
     ...request,
     key: await bytesOf('key'),
     value: await bytesOf('value'),

@@ -3,9 +3,10 @@
 import { setImmediate } from 'node:timers/promises'
 import { type CallOptions, type Client, FetchedRecord, onAbort } from '@actorlog/client'
 import type { SearchUpdate } from '@actorlog/console'
-import { placesOf, whole } from '../../library/records/read-records.ts'
+import { whole } from '../../library/records/read-records.ts'
 import { exactTimestamp, type RawConsumedRecord } from '../../library/records/record-line.ts'
 import { someOf } from '../../library/text/plural.ts'
+import { findTopic } from './topic-id.ts'
 import { type RecordQuery, sizeOf, TopicRead } from './topic-read.ts'
 
 const MATCHES_MAX = 100
@@ -17,6 +18,16 @@ const TURN_MS = 10
 const CHECKED_BYTES = 64 * 1024
 const STALL_MS = 10_000
 
+/** Where a record stands among the matches, which are ordered by time. */
+interface Rank {
+  readonly timestamp: number
+  readonly partition: number
+  readonly offset: bigint
+}
+
+/** With `olderThan`, only records before that one match. */
+type SearchQuery = RecordQuery & { readonly olderThan?: Rank | undefined }
+
 type Send = (update: SearchUpdate) => Promise<void>
 
 /**
@@ -25,26 +36,22 @@ type Send = (update: SearchUpdate) => Promise<void>
  */
 export async function prepareSearch(
   client: Client,
-  query: RecordQuery,
+  query: SearchQuery,
   call: CallOptions & { readonly timeout: number; readonly signal: AbortSignal },
 ): Promise<(send: Send) => Promise<void>> {
-  const only = query.partition === undefined ? undefined : [query.partition]
-  const read = new TopicRead(
-    client,
-    query,
-    await placesOf(client.admin, [query.topic], only, call),
-    call.signal,
-  )
+  const { topicId, places } = await findTopic(client.admin, query, call)
+  const read = new TopicRead(client, { ...query, topicId }, places, call.signal)
   await read.lookUp(call)
-  return (send) => search(read, query.from === 'newest', call.signal, send)
+  return (send) => search(read, { ...query, topicId }, call.signal, send)
 }
 
 async function search(
   read: TopicRead,
-  keepsNewest: boolean,
+  { from, olderThan, topicId }: SearchQuery,
   signal: AbortSignal,
   send: Send,
 ): Promise<void> {
+  const keepsNewest = from === 'newest'
   const offsetsLeft = (): number =>
     read.left.reduce((sum, { start, end }) => sum + Number(end - start), 0)
   const offsets = offsetsLeft()
@@ -71,6 +78,7 @@ async function search(
       unparsed: read.unparsed.count,
       records: await read.viewsOf(records),
       notes: read.notes,
+      topicId,
     })
   }
   const flush = (): Promise<void> => {
@@ -92,7 +100,7 @@ async function search(
     const size = sizeOf(record)
     scanned += 1
     read.next.set(record.partition, record.offset + 1n)
-    if (isMatch) {
+    if (isMatch && (olderThan === undefined || byRank(rankOf(record), olderThan) < 0)) {
       matched += 1
       pendingBytes += size
       if (pending.push(record) >= 4 * MATCHES_MAX) {
@@ -142,12 +150,19 @@ async function search(
 
 /** The newest page of them, oldest first. */
 function newestOf(records: RawConsumedRecord[]): RawConsumedRecord[] {
-  const timeOf = (it: RawConsumedRecord): number =>
-    (it instanceof FetchedRecord && it.timestampMs) || Number(exactTimestamp(whole(it)))
   return records
-    .sort(
-      (a, b) =>
-        timeOf(a) - timeOf(b) || a.partition - b.partition || (a.offset < b.offset ? -1 : 1),
-    )
+    .map((record) => ({ record, rank: rankOf(record) }))
+    .sort((a, b) => byRank(a.rank, b.rank))
     .slice(-MATCHES_MAX)
+    .map(({ record }) => record)
+}
+
+function rankOf(record: RawConsumedRecord): Rank {
+  const timestamp =
+    (record instanceof FetchedRecord && record.timestampMs) || Number(exactTimestamp(whole(record)))
+  return { timestamp, partition: record.partition, offset: record.offset }
+}
+
+function byRank(a: Rank, b: Rank): number {
+  return a.timestamp - b.timestamp || a.partition - b.partition || Number(a.offset - b.offset)
 }

@@ -35,6 +35,7 @@ import {
 import { exactTimestamp, type RawConsumedRecord } from '../../library/records/record-line.ts'
 import { transactionMarks } from '../../library/records/transaction-marks.ts'
 import { someOf } from '../../library/text/plural.ts'
+import type { NamedTopic } from './topic-id.ts'
 
 /** For a schema's lookup, and again for decoding a page. */
 const STEP_MS = 3_000
@@ -43,8 +44,7 @@ const STATES_MS = 6_000
 const DECODED_CHARACTERS_MAX = 64_000
 
 /** Which records to read. */
-export interface RecordQuery extends Formats {
-  readonly topic: string
+export interface RecordQuery extends Formats, NamedTopic {
   readonly registry?: RegistryConnection | undefined
   readonly plain?: PlainParts
   readonly partition?: number | undefined
@@ -171,12 +171,25 @@ export class TopicRead {
 
   /** Reads what is left; resolves to whether all of that was read. */
   async run(signal: AbortSignal, partitionBytes: number, take: Take): Promise<boolean> {
+    const isComplete = await this.runSpans(this.left, signal, partitionBytes, take)
+    if (isComplete) for (const { partition, end } of this.left) this.next.set(partition, end)
+    return isComplete
+  }
+
+  /** Reads these offsets, and makes them the bounds; resolves to whether all were read. */
+  async runSpans(
+    spans: readonly { readonly partition: number; readonly start: bigint; readonly end: bigint }[],
+    signal: AbortSignal,
+    partitionBytes: number,
+    take: Take,
+  ): Promise<boolean> {
     const { bounds, isolation } = this
-    const filled = this.left.filter(({ start, end }) => start < end)
+    const filled = spans.filter(({ start, end }) => start < end)
     if (filled.length === 0) return true
     bounds.starts.clear()
     bounds.ends.clear()
-    for (const { name, start, end } of filled) {
+    for (const { partition, start, end } of filled) {
+      const name = partitionName({ topic: this.#query.topic, partition })
       bounds.starts.set(name, start)
       bounds.ends.set(name, end)
     }
@@ -193,7 +206,6 @@ export class TopicRead {
       },
       take,
     )
-    if (isComplete) for (const { partition, end } of this.left) this.next.set(partition, end)
     return isComplete
   }
 
@@ -232,6 +244,7 @@ export class TopicRead {
         ...(value && { decodedValue: decodedView(value, this.#query.valueFormat, charactersMax) }),
         headers: [...record.headers].map(([key, value]) => ({ key, value: toJson(value) })),
         ...(transaction && { transaction }),
+        topicId: this.#query.topicId,
       })
     }
     return views

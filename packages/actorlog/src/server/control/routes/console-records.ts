@@ -51,13 +51,16 @@ const edit = v.optional(
 const format = v.optional(v.picklist(FORMATS))
 const decoding = { proto, keyFormat: format, valueFormat: format }
 const globs = v.exactOptional(v.pipe(v.array(glob), v.maxLength(10)))
+const topicId = v.optional(v.pipe(v.string(), v.maxLength(100)))
+const offsets = v.optional(v.record(v.string(), offsetText))
 const reading = {
   topic,
+  topicId,
   partition: v.optional(int32),
   from: v.union([v.picklist(['newest', 'oldest']), position]),
   readCommitted: v.optional(v.boolean()),
   ...decoding,
-  cursor: v.optional(v.record(v.string(), offsetText)),
+  cursor: offsets,
   filter: v.optional(
     v.strictObject({
       filterText: v.exactOptional(glob),
@@ -71,6 +74,14 @@ const reading = {
     {},
   ),
 }
+/** The oldest match of the page before. */
+const olderThan = v.optional(
+  v.strictObject({
+    timestamp: v.pipe(v.string(), v.regex(/^-?\d{1,19}$/), v.transform(Number)),
+    partition: int32,
+    offset: offsetText,
+  }),
+)
 
 export const consoleRecordRoutes: readonly Route<ClientContext>[] = [
   route({
@@ -78,7 +89,13 @@ export const consoleRecordRoutes: readonly Route<ClientContext>[] = [
     path: '/v1/console/records/read',
     summary: 'Console: a page of records',
     bodyBytesMax: BODY_BYTES_MAX,
-    body: v.strictObject(reading),
+    body: v.pipe(
+      v.strictObject({ ...reading, before: offsets }),
+      v.check(
+        (it) => it.before === undefined || it.from === 'newest',
+        "before needs from: 'newest'",
+      ),
+    ),
     handle: (request) =>
       withConsoleClient(request, async (client, call) => {
         const { readPage } = await import('../../console/records.ts')
@@ -91,7 +108,7 @@ export const consoleRecordRoutes: readonly Route<ClientContext>[] = [
     summary:
       'Console: search a topic; lines with its progress and matches, until the request is closed',
     bodyBytesMax: BODY_BYTES_MAX,
-    body: v.strictObject(reading),
+    body: v.strictObject({ ...reading, olderThan }),
     mediaType: jsonLinesType,
     handle: (request) =>
       withConsoleClient(request, async (client, call) => {
@@ -116,7 +133,7 @@ export const consoleRecordRoutes: readonly Route<ClientContext>[] = [
     path: '/v1/console/records/get',
     summary: 'Console: one record, with nothing cut off',
     bodyBytesMax: BODY_BYTES_MAX,
-    body: v.strictObject({ topic, partition: int32, offset: offsetText, ...decoding }),
+    body: v.strictObject({ topic, topicId, partition: int32, offset: offsetText, ...decoding }),
     handle: (request) =>
       withConsoleClient(request, async (client, call) => {
         const { readOne } = await import('../../console/records.ts')
@@ -130,13 +147,16 @@ export const consoleRecordRoutes: readonly Route<ClientContext>[] = [
     bodyBytesMax: BODY_BYTES_MAX,
     body: v.strictObject({
       topic,
+      topicId,
       records: v.pipe(
         v.array(v.strictObject({ partition: int32, offset: offsetText })),
         v.maxLength(100),
       ),
     }),
     handle: (request) =>
-      withConsoleClient(request, async (client) => {
+      withConsoleClient(request, async (client, call) => {
+        const { expectSameTopic } = await import('../../console/topic-id.ts')
+        await expectSameTopic(client.admin, request.body, call)
         const { statesOf } = await import('../../console/topic-read.ts')
         const { topic, records } = request.body
         return await statesOf(
@@ -178,7 +198,7 @@ export const consoleRecordRoutes: readonly Route<ClientContext>[] = [
     summary: 'Console: send a record again; what is left out keeps its exact bytes',
     bodyBytesMax: BODY_BYTES_MAX,
     body: v.strictObject({
-      original: v.strictObject({ topic, partition: int32, offset: offsetText }),
+      original: v.strictObject({ topic, topicId, partition: int32, offset: offsetText }),
       topic,
       partition: v.optional(int32),
       key: edit,

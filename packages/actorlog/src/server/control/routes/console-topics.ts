@@ -164,6 +164,20 @@ export const consoleTopicRoutes: readonly Route<ClientContext>[] = [
       ),
   }),
   route({
+    method: 'GET',
+    path: '/v1/console/topic-id',
+    summary: "Console: a topic's id, which is new when the topic is created again",
+    query: v.object({ topic }),
+    handle: (request) =>
+      withConsoleClient(request, async ({ admin }, call) => {
+        const [found] = await admin.describeTopics([request.query.topic], {
+          ...call,
+          offsets: false,
+        })
+        return { topicId: found?.id }
+      }),
+  }),
+  route({
     method: 'POST',
     path: '/v1/console/topics/count',
     summary: 'Console: the number of records in topics, and in each of their partitions',
