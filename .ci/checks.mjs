@@ -126,6 +126,7 @@ export const TESTS = [
       'packages/bytes/',
       'packages/telemetry/',
       'packages/assert/',
+      'packages/console/',
     ],
   },
   { tier: 'test', paths: ['packages/actorlog/'] },

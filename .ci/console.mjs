@@ -12,7 +12,8 @@ export const CONSOLE_FILES = 'packages/console/dist/files.js'
 export async function buildConsole() {
   const root = join(ROOT, 'packages/console/web')
   const target = join(ROOT, CONSOLE_FILES)
-  const sources = ['.', '../package.json', ...readdirSync(root, { recursive: true })]
+  const shared = readdirSync(join(root, '../src')).map((name) => `../src/${name}`)
+  const sources = ['.', '../package.json', ...shared, ...readdirSync(root, { recursive: true })]
   const inputs = [fileURLToPath(import.meta.url), ...sources.map((path) => join(root, path))]
   const builtMs = statSync(target, { throwIfNoEntry: false })?.mtimeMs ?? 0
   if (inputs.every((path) => statSync(path).mtimeMs < builtMs)) return

@@ -397,6 +397,7 @@ export interface EntityView {
     readonly args: string
     readonly dueAt: number
     readonly intervalMs: number | undefined
+    readonly skipMissed?: boolean | undefined
     /** How it repeats, in words. */
     readonly schedule: string | undefined
   }[]

@@ -1,4 +1,4 @@
-// Shows a key or a value as JSON, as text or in hexadecimal.
+// Shows a key or a value as text or in hexadecimal.
 
 import type { Bytes } from '@actorlog/console'
 
@@ -9,8 +9,7 @@ export function bytesText(bytes: Bytes, view: string, max: number, isWide: boole
   if (bytes === null) return 'null'
   // Bytes that are not UTF-8 have no other form.
   if (view === 'Hex' || typeof bytes !== 'string') return hexText(bytes, max, isWide)
-  if (bytes.length > max) return `${bytes.slice(0, max)}…`
-  return view === 'JSON' && isWide ? indented(bytes) : bytes
+  return bytes.length > max ? `${bytes.slice(0, max)}…` : bytes
 }
 
 /** The bytes themselves. */
@@ -30,22 +29,4 @@ function hexText(bytes: NonNullable<Bytes>, max: number, isWide: boolean): strin
     return byte.toString(16).padStart(2, '0') + separator
   })
   return digits.join('').trimEnd() + (shown.length < all.length ? '…' : '')
-}
-
-/** Indents the text itself: parsing and printing it again would round large numbers. */
-function indented(text: string): string {
-  try {
-    JSON.parse(text)
-  } catch {
-    return text
-  }
-  let depth = 0
-  const newLine = (): string => `\n${'  '.repeat(Math.min(depth, 20))}`
-  return text.replace(/"(?:[^"\\]|\\.)*"|\{\s*\}|\[\s*\]|[{}[\],:]|\s+/g, (token) => {
-    if (token === '{' || token === '[') depth += 1
-    if (token === '}' || token === ']') depth -= 1
-    if (token === '{' || token === '[' || token === ',') return token + newLine()
-    if (token === '}' || token === ']') return newLine() + token
-    return token === ':' ? ': ' : token.trim()
-  })
 }

@@ -1,48 +1,18 @@
 // Text for numbers, times, links and shell commands.
 
-import type { Offset, SizeView } from '@actorlog/console'
+import type { Offset } from '@actorlog/console'
+import { count } from '../src/printed-values.ts'
 import { ApiError } from './api.ts'
 
-export function count(value: Offset | undefined | null): string {
-  if (value === undefined || value === null) return '–'
-  if (typeof value === 'string' && !/^-?\d+$/.test(value)) return value
-  return (typeof value === 'number' ? Math.round(value) : BigInt(value)).toLocaleString('en-US')
-}
+export { count, duration, size, time } from '../src/printed-values.ts'
 
 /** A number that may be only an upper bound. */
 export function atMost(value: Offset | undefined | null, isUpperBound = false): string {
   return `${isUpperBound ? '≤ ' : ''}${count(value)}`
 }
 
-/** Bytes, in the largest unit of which they have one. */
-export function size({ sizeBytes, isSizeLowerBound }: Partial<SizeView> = {}): string {
-  if (sizeBytes === undefined || sizeBytes === null) return '–'
-  const power = Math.min(5, Math.floor(Math.log2(Math.max(1, sizeBytes)) / 10))
-  const amount =
-    power === 0
-      ? `${sizeBytes} B`
-      : `${(sizeBytes / 1024 ** power).toFixed(1)} ${' KMGTP'[power]}iB`
-  return `${isSizeLowerBound ? '≥ ' : ''}${amount}`
-}
-
 export function plural(amount: number | null, noun: string): string {
   return `${count(amount)} ${noun}${amount === 1 ? '' : 's'}`
-}
-
-/** Local time with milliseconds, and the date unless it is today. */
-export function time(timestamp: Offset): string {
-  const date = new Date(Number(timestamp))
-  if (Number.isNaN(date.getTime())) return String(timestamp)
-  const clock = `${date.toTimeString().slice(0, 8)}.${String(date.getMilliseconds()).padStart(3, '0')}`
-  if (date.toDateString() === new Date().toDateString()) return clock
-  return `${date.toLocaleDateString('sv')} ${clock}`
-}
-
-/** In the largest unit of which it has two. */
-export function duration(ms: number): string {
-  const units = { d: 86_400_000, h: 3_600_000, min: 60_000, s: 1000 }
-  const [unit, size] = Object.entries(units).find(([, size]) => ms >= 2 * size) ?? []
-  return size === undefined ? `${count(Math.max(0, ms))} ms` : `${(ms / size).toFixed(1)} ${unit}`
 }
 
 export function link(page: string, name?: string): string {

@@ -3,9 +3,11 @@
 import type { Page } from '@actorlog/console'
 import type { ComponentChildren, VNode } from 'preact'
 import { useId, useState } from 'preact/hooks'
+import { settingDuration } from '../src/printed-values.ts'
 import type { ApiError } from './api.ts'
 import { count } from './format.ts'
 import type { Polled } from './polling.ts'
+import { TypedInput, type TypedKind } from './typed-input.tsx'
 
 type Children = { children?: ComponentChildren }
 export type Tone = 'good' | 'warn' | 'bad' | 'info' | 'muted' | 'plain'
@@ -49,6 +51,17 @@ export function Stats({ items }: { items: readonly (readonly [string, string, To
         </div>
       ))}
     </dl>
+  )
+}
+
+/** A setting's value, and a duration also in words. */
+export function SettingValue({ name, value }: { name: string; value: string | null }): VNode {
+  const words = settingDuration(name, value)
+  return (
+    <>
+      {value}
+      {words && <span class="muted"> ({words})</span>}
+    </>
   )
 }
 
@@ -187,7 +200,7 @@ interface FieldProps {
   label: string
   value: string
   onValue: (value: string) => void
-  kind?: 'number' | 'datetime-local' | 'lines'
+  kind?: TypedKind | 'lines'
   choices?: readonly string[]
   suggestions?: readonly string[]
   placeholder?: string
@@ -220,9 +233,7 @@ export function Field({
       )
     if (kind === 'lines')
       return <textarea {...common} placeholder={placeholder} rows={3} spellcheck={false} />
-    if (kind === 'number')
-      return <input {...common} placeholder={placeholder} inputMode="numeric" pattern="\d+" />
-    if (kind === 'datetime-local') return <input {...common} type="datetime-local" step={1} />
+    if (kind !== undefined) return <TypedInput {...rest} {...{ id, kind, placeholder, onValue }} />
     return (
       <input
         {...common}

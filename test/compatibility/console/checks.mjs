@@ -116,7 +116,7 @@ await check('create a topic, and change it', async () => {
   await row.getByRole('button').click()
   await dialog.getByLabel('retention.ms').fill('7200000')
   await submit('Save')
-  await row.getByText('7200000 set on topic').waitFor()
+  await row.getByText('7200000 (2 hours) set on topic').waitFor()
 })
 
 await check(

@@ -7,7 +7,18 @@ import { useAddressed } from '../address.ts'
 import { withQuery } from '../api.ts'
 import { useCluster, useCommand } from '../cluster.ts'
 import { count, link, size } from '../format.ts'
-import { Badge, Card, Command, Heading, Loaded, Pager, Search, Stats, Table } from '../parts.tsx'
+import {
+  Badge,
+  Card,
+  Command,
+  Heading,
+  Loaded,
+  Pager,
+  Search,
+  SettingValue,
+  Stats,
+  Table,
+} from '../parts.tsx'
 import { usePolled } from '../polling.ts'
 
 const TOPICS_PER_PAGE = 15
@@ -150,7 +161,13 @@ function Broker({ id }: { id: string }): VNode {
                 .map((it) => (
                   <tr key={it.name}>
                     <td class="mono text">{it.name}</td>
-                    <td class="mono text">{it.sensitive ? '(hidden)' : (it.value ?? '–')}</td>
+                    <td class="mono text">
+                      {it.sensitive ? (
+                        '(hidden)'
+                      ) : (
+                        <SettingValue name={it.name} value={it.value ?? '–'} />
+                      )}
+                    </td>
                     <td>
                       <Badge tone={isDefault(it) ? 'muted' : 'info'}>
                         {it.source

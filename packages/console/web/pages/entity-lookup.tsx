@@ -3,6 +3,7 @@
 import type { EntityView } from '@actorlog/console'
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
+import { exactDuration } from '../../src/printed-values.ts'
 import { ActionDialog, Opener } from '../actions.tsx'
 import { request, withQuery } from '../api.ts'
 import { useCommand } from '../cluster.ts'
@@ -133,7 +134,7 @@ function Entity(props: {
                 <tr key={it.name}>
                   <td class="text">{it.name}</td>
                   <td>{time(it.dueAt)}</td>
-                  <td class="text">{it.schedule ?? '–'}</td>
+                  <td class="text">{scheduleOf(it)}</td>
                   <td class="text">{`${it.message}(${it.args})`}</td>
                 </tr>
               ))}
@@ -170,4 +171,9 @@ function Entity(props: {
       )}
     </Loaded>
   )
+}
+
+function scheduleOf({ schedule, intervalMs, skipMissed }: EntityView['timers'][number]): string {
+  if (intervalMs === undefined) return schedule ?? '–'
+  return `${exactDuration(intervalMs)}${skipMissed ? ', skips missed' : ''}`
 }

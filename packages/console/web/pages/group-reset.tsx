@@ -105,10 +105,16 @@ export function Reset(props: {
           <Field label="Offset" kind="number" required {...field('offset')} />
         )}
         {form.to === 'Shift' && (
-          <Field label="By offsets, back with -" required {...field('shift')} />
+          <Field label="By offsets, back with -" kind="signed" required {...field('shift')} />
         )}
         {form.to === 'Time' && (
-          <Field label="Local time" kind="datetime-local" required {...field('time')} />
+          <Field
+            label="Local time"
+            kind="time"
+            placeholder="14:05:09"
+            required
+            {...field('time')}
+          />
         )}
       </div>
       {form.topic === '' && Boolean(props.uncommitted) && (

@@ -14,7 +14,7 @@ import { useAddressed } from '../address.ts'
 import { request, withQuery } from '../api.ts'
 import { Chart } from '../chart.tsx'
 import { useCommand } from '../cluster.ts'
-import { atMost, count, link, plural, time } from '../format.ts'
+import { atMost, count, duration, link, plural, time } from '../format.ts'
 import { Badge, Card, Empty, Heading, Loaded, Pager, Search, Stats, Table } from '../parts.tsx'
 import { usePolled } from '../polling.ts'
 import { Reset } from './group-reset.tsx'
@@ -202,7 +202,7 @@ function Group({ group }: { group: string }): VNode {
                     ? 'unknown'
                     : atMost(it.lag, it.isLagUpperBound),
                 ],
-                ['Lag in seconds', count(it.lag === null ? null : it.lagSeconds.at(-1)?.[1])],
+                ['Lag in time', lagInTime(it)],
               ]}
             />
             <div class="halves">
@@ -271,6 +271,12 @@ function Group({ group }: { group: string }): VNode {
       </Loaded>
     </>
   )
+}
+
+function lagInTime({ lag, lagSeconds }: GroupView): string {
+  const seconds = lagSeconds.at(-1)?.[1]
+  if (lag === null || seconds === undefined) return '–'
+  return seconds < 0.5 ? '0 seconds' : duration(Math.round(seconds) * 1000)
 }
 
 function Delete({ group, onClose }: { group: string; onClose: () => void }): VNode {

@@ -231,7 +231,7 @@ function LinkActions({ a, b }: { a: number; b: number }): VNode {
           request('POST', '/v1/faults', { kind: 'delay', target, params: { ms: Number(ms) } })
         }
       >
-        <Field label="Milliseconds" kind="number" required value={ms} onValue={setMs} />
+        <Field label="Milliseconds" kind="duration" required value={ms} onValue={setMs} />
       </Action>
     </Card>
   )

@@ -1,5 +1,6 @@
 // The form of the Records page as a request, as the flags of `consume` that read the same, and in the address.
 
+import { typedCount } from '../../src/typed-values.ts'
 import { addressed } from '../address.ts'
 
 export const TAIL_MAX = 100
@@ -35,7 +36,11 @@ export function addressedForm(topic: string): Form {
     form[name] = addressed(name) ?? BLANK[name]
   if (!STARTS.includes(form.from)) form.from = BLANK.from
   if (!TRANSACTIONS.includes(form.transactions)) form.transactions = BLANK.transactions
-  return { ...form, time: localTime(form.time), until: localTime(form.until) }
+  const [time = '', until = ''] = [form.time, form.until].map((it) => new Date(it).toJSON() ?? '')
+  const [partition = '', offset = ''] = [form.partition, form.offset].map(
+    (it) => typedCount(it) ?? it,
+  )
+  return { ...form, partition, offset, time, until }
 }
 
 /** Times are in UTC, as the address may be opened in another zone. */
@@ -50,11 +55,6 @@ export function addressOf(form: Form): Record<string, string> {
   return Object.fromEntries(
     names.map((name) => [name, values[name] === BLANK[name] ? '' : values[name]]),
   )
-}
-
-function localTime(text: string): string {
-  const date = new Date(text)
-  return Number.isNaN(date.getTime()) ? '' : date.toLocaleString('sv').replace(' ', 'T')
 }
 
 export function formatFlags({ keyFormat, valueFormat }: Formats): string[] {

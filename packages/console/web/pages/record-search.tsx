@@ -45,8 +45,12 @@ export function useSearch(
       running = new AbortController()
       const { signal } = running
       const before = data
+      let isTopicMissing = false
       try {
-        const request = { ...JSON.parse(body), ...(before && { cursor: before.cursor }) }
+        const request = {
+          ...JSON.parse(body),
+          ...(before && { cursor: before.cursor, topicId: before.topicId }),
+        }
         const isIdle = isFollowUp && (!isFollowing.current || document.hidden)
         const lines = isIdle
           ? []
@@ -70,10 +74,11 @@ export function useSearch(
       } catch (cause) {
         if (signal.aborted) return
         if (data?.state === 'searching') data = { ...data, state: 'stopped' }
+        isTopicMissing = data === undefined && apiErrorOf(cause).status === 404
         show(apiErrorOf(cause))
       }
       const isDone = data?.state === 'complete' || data?.state === 'partial'
-      if (isDone && !signal.aborted) timer = setTimeout(run, FOLLOW_MS, true)
+      if ((isDone || isTopicMissing) && !signal.aborted) timer = setTimeout(run, FOLLOW_MS, isDone)
     }
     void run(false)
     return () => {
@@ -113,10 +118,13 @@ export function SearchStatus({
   }
   const where =
     form.partition === '' ? plural(partitions, 'partition') : `partition ${form.partition}`
-  const from = isLaterPage ? 'the end of the page before' : (starts[form.from] ?? 'the start')
+  const isNewest = form.from === 'Newest'
+  const from =
+    isLaterPage && !isNewest ? 'the end of the page before' : (starts[form.from] ?? 'the start')
   const before =
     form.until === '' ? '' : `, for records before ${time(new Date(form.until).getTime())}`
-  const scope = `${where} of ${form.topic}, from ${from} to the end${before}`
+  const older = isLaterPage && isNewest ? ', for matches older than the page before' : ''
+  const scope = `${where} of ${form.topic}, from ${from} to the end${before}${older}`
   const found = `${count(matched)} of ${plural(scanned, 'record')} match${matched === 1 ? 'es' : ''}`
   const texts = {
     searching: `Searching ${scope}: ${percent}. So far ${found}.`,
@@ -130,11 +138,11 @@ export function SearchStatus({
       <span role="status">
         {texts[state]}
         {partitions > 1 &&
-          (state === 'full' || isLaterPage) &&
+          (state === 'full' || (isLaterPage && !isNewest)) &&
           ' Pages follow the order of reading, so a later page may have earlier times.'}
         {data.unparsed > 0 && ` The filter could not parse ${plural(data.unparsed, 'record')}.`}
         {matched > records.length &&
-          ` The newest ${records.length} are shown; read from Oldest to page through all.`}
+          ` The newest ${records.length} are shown; Older has the others.`}
       </span>
       {state === 'searching' && <progress value={share} aria-label="Progress of the search" />}
       {state === 'searching' && (

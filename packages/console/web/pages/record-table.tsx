@@ -5,9 +5,10 @@ import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { addressed, setAddress } from '../address.ts'
 import { type ApiError, apiErrorOf, request } from '../api.ts'
-import { bytesText, exactBytes } from '../bytes.ts'
+import { exactBytes } from '../bytes.ts'
 import { useCommand } from '../cluster.ts'
 import { count, download, link, time } from '../format.ts'
+import { BytesView } from '../json-view.tsx'
 import { Badge, Command, Problem, Table } from '../parts.tsx'
 import { useLoaded } from '../polling.ts'
 
@@ -43,7 +44,7 @@ function placeOf({ partition, offset }: RecordView): string {
 /** The same records, whose open transactions are looked up again until they have ended. */
 export function useCurrentStates(records: readonly RecordView[]): RecordView[] {
   const [ended, setEnded] = useState(new Map<string, RecordView['transaction']>())
-  const keyOf = (it: RecordView): string => `${it.topic}:${placeOf(it)}`
+  const keyOf = (it: RecordView): string => `${it.topic}:${it.topicId}:${placeOf(it)}`
   const current = records.map((it) =>
     ended.has(keyOf(it)) ? { ...it, transaction: ended.get(keyOf(it)) } : it,
   )
@@ -57,6 +58,7 @@ export function useCurrentStates(records: readonly RecordView[]): RecordView[] {
       '/v1/console/records/transactions',
       {
         topic: open[0]?.topic,
+        topicId: open[0]?.topicId,
         records: open.map(({ partition, offset }) => ({ partition, offset: String(offset) })),
       },
     )
@@ -79,7 +81,12 @@ export function RecordTable(props: {
   return (
     <Table columns={['Time', '#Partition', '#Offset', 'Key', 'Value']}>
       {useCurrentStates(props.records).map((it) => (
-        <Row key={placeOf(it)} record={it} showing={props.showing} onOpen={props.onOpen} />
+        <Row
+          key={`${it.topicId} ${placeOf(it)}`}
+          record={it}
+          showing={props.showing}
+          onOpen={props.onOpen}
+        />
       ))}
     </Table>
   )
@@ -108,6 +115,9 @@ function Row({
     setOpen(!isOpen)
   }
   const { view } = showing
+  const cell = (bytes: Bytes, decoded: DecodedView | undefined): VNode => (
+    <BytesView bytes={shown(bytes, decoded, view)} view={view} max={CELL_CHARACTERS} />
+  )
   const [tone, mark, why] = record.transaction ? MARKS[record.transaction] : []
   return (
     <>
@@ -125,10 +135,10 @@ function Row({
         <td class="number">{record.partition}</td>
         <td class="number">{count(record.offset)}</td>
         <td class={`mono clip key ${record.key === null ? 'muted' : ''}`}>
-          {bytesText(shown(record.key, record.decodedKey, view), view, CELL_CHARACTERS, false)}
+          {cell(record.key, record.decodedKey)}
         </td>
         <td class={`mono clip ${record.value === null ? 'muted' : ''}`}>
-          {bytesText(shown(record.value, record.decodedValue, view), view, CELL_CHARACTERS, false)}
+          {cell(record.value, record.decodedValue)}
         </td>
       </tr>
       {isOpen && (
@@ -152,10 +162,12 @@ export function RecordDetail({ record, showing }: { record: RecordView; showing:
   const { topic, partition, offset, key, value, decodedKey, decodedValue, headers } = record
   const { view, decoding, onResend } = showing
   const [error, setError] = useState<ApiError>()
-  const whole = (bytes: Bytes): string => bytesText(bytes, view, DETAIL_CHARACTERS, true)
+  const whole = (bytes: Bytes): VNode => (
+    <BytesView bytes={bytes} view={view} max={DETAIL_CHARACTERS} isWide />
+  )
   const name = `${topic}-${partition}-${offset}`
   const saveJson = async (): Promise<void> => {
-    const body = { topic, partition, offset: String(offset), ...decoding }
+    const body = { topic, topicId: record.topicId, partition, offset: String(offset), ...decoding }
     const { decodedValue: it } = await request<RecordView>('POST', '/v1/console/records/get', body)
     if (it === undefined || 'error' in it) throw new Error(`The value is not decoded: ${it?.error}`)
     download(`${name}.json`, it.json)

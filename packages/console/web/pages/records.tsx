@@ -2,7 +2,7 @@
 
 import type { RecordPage, RecordView } from '@actorlog/console'
 import type { VNode } from 'preact'
-import { useMemo, useState } from 'preact/hooks'
+import { useEffect, useMemo, useState } from 'preact/hooks'
 import { Opener } from '../actions.tsx'
 import { addressed, setAddress, useAddressed } from '../address.ts'
 import { request } from '../api.ts'
@@ -12,6 +12,7 @@ import { Card, Check, Command, Empty, Field, Heading, Loaded, useFields } from '
 import { useLoaded, usePolled } from '../polling.ts'
 import { Produce } from './produce.tsx'
 import { ChooseProto, protoFlags, storedProto } from './protobuf.tsx'
+import { olderThan, type TopicState, useTopicState, withAdded } from './record-pages.ts'
 import {
   addressedForm,
   addressOf,
@@ -20,7 +21,6 @@ import {
   formatFlags,
   queryOf,
   STARTS,
-  TAIL_MAX,
   TRANSACTIONS,
 } from './record-query.ts'
 import { SearchStatus, useSearch } from './record-search.tsx'
@@ -36,6 +36,14 @@ const NO_MATCH = {
   full: 'No match so far',
   partial: 'No match in the partitions that respond',
   complete: 'No match',
+}
+const NO_PAGE: RecordPage = {
+  records: [],
+  cursor: {},
+  hasMore: false,
+  scanned: 0,
+  notes: [],
+  topicId: undefined,
 }
 const VIEWS = ['JSON', 'Text', 'Hex']
 
@@ -67,7 +75,9 @@ function Browser({ first, names }: { first: string; names: readonly string[] }):
   const [form, field] = useFields<keyof Form>(addressedForm(first))
   const [applied, apply] = useState(form)
   const [linked, setLinked] = useState(addressed('record'))
-  const [cursors, setCursors] = useState<readonly RecordPage['cursor'][]>([])
+  // For each page after the first, what its request adds to that of the first.
+  const [turns, setTurns] = useState<readonly object[]>([])
+  const [replacedAt, setReplacedAt] = useState<number>()
   const [isLive, setLive] = useState(true)
   const [frozen, setFrozen] = useState<RecordPage>()
   const [view, setView] = useAddressed('view', VIEWS)
@@ -83,38 +93,64 @@ function Browser({ first, names }: { first: string; names: readonly string[] }):
   const { body, flags, isSearch } = queryOf(applied)
   const isNewest = applied.from === 'Newest'
   const canFollow = isNewest && applied.until === ''
-  const cursor = cursors.at(-1)
+  const turn = turns.at(-1)
+  const isFollowing = canFollow && isLive && turn === undefined
   const asked = useMemo(
-    () => JSON.stringify({ ...body, ...decoding, cursor }),
-    [applied, proto, keysAs, valuesAs, cursor],
+    () => JSON.stringify({ ...body, ...decoding, ...turn }),
+    [applied, proto, keysAs, valuesAs, turn],
   )
   const read = async (previous?: RecordPage): Promise<RecordPage | undefined> => {
     if (isSearch) return undefined
+    const known = isNewest && turn === undefined ? previous : undefined
     const page = await request<RecordPage>('POST', '/v1/console/records/read', {
-      ...body,
-      ...decoding,
-      cursor: isNewest ? previous?.cursor : cursor,
+      ...JSON.parse(asked),
+      ...(known && { cursor: known.cursor }),
+      ...(previous && { topicId: previous.topicId }),
     })
-    if (!isNewest || previous === undefined) return page
-    return {
-      ...page,
-      records: [...previous.records, ...page.records].slice(-TAIL_MAX),
-      scanned: previous.scanned + page.scanned,
-    }
+    return known ? withAdded(known, page) : page
   }
   const browsed = useLoaded<RecordPage | undefined>(
     `${attempt} ${asked}`,
     read,
-    isNewest && isLive && !isSearch ? 1000 : Infinity,
+    isFollowing && !isSearch ? 1000 : Infinity,
   )
-  const search = useSearch(isSearch ? asked : undefined, attempt, isNewest, canFollow && isLive)
-  const page = isSearch
-    ? search.data && { ...search.data, hasMore: search.data.state === 'full' }
+  const search = useSearch(isSearch ? asked : undefined, attempt, isNewest, isFollowing)
+  const page: RecordPage | undefined = isSearch
+    ? search.data && {
+        ...search.data,
+        hasMore: search.data.state === 'full',
+        hasOlder: search.data.matched > search.data.records.length,
+      }
     : (frozen ?? browsed.data)
+  const { error } = isSearch ? search : browsed
+  const polledState = useTopicState(applied.topic, page?.topicId)
+  const topicState =
+    polledState === 'present' && error?.code === 'INCONSISTENT_TOPIC_ID' ? 'replaced' : polledState
   const follow = (on: boolean): void => {
     setLive(on)
     setFrozen(on ? undefined : page)
   }
+  const showNewest = (): void => {
+    if (isNewest) setTurns([])
+    follow(true)
+  }
+  const turnTo = (next: readonly object[]): void => {
+    setTurns(next)
+    follow(true)
+  }
+  const restart = (): void => {
+    setLinked(undefined)
+    setAttempt((it) => it + 1)
+    turnTo([])
+  }
+  const readNewTopic = (): void => {
+    setAddress({ record: '' })
+    setReplacedAt(Date.now())
+    restart()
+  }
+  useEffect(() => {
+    if (topicState === 'replaced' && isFollowing) readNewTopic()
+  }, [topicState, isFollowing])
   const path = link('records', applied.topic)
   /** A choice that takes effect at once. */
   const choose =
@@ -131,17 +167,19 @@ function Browser({ first, names }: { first: string; names: readonly string[] }):
       { path: link('records', form.topic), isNewEntry: true },
     )
     apply(form)
-    setLinked(undefined)
-    setCursors([])
-    setAttempt(attempt + 1)
-    follow(true)
+    setReplacedAt(undefined)
+    restart()
   }
+  // Until a search has read everything, newer matches may still push others off its page.
+  const isSearching = search.data?.state === 'searching' || search.data?.state === 'stopped'
   const showing: Showing = { view, decoding, onResend: setResent }
   const save = (): void =>
     download(
       `${applied.topic}.ndjson`,
       (page?.records ?? [])
-        .map(({ decodedKey: _, decodedValue: __, ...it }) => `${JSON.stringify(it)}\n`)
+        .map(
+          ({ decodedKey: _, decodedValue: __, topicId: ___, ...it }) => `${JSON.stringify(it)}\n`,
+        )
         .join(''),
     )
   return (
@@ -151,7 +189,7 @@ function Browser({ first, names }: { first: string; names: readonly string[] }):
           record={resent}
           proto={proto}
           topics={names}
-          onSent={() => follow(true)}
+          onSent={showNewest}
           onClose={() => setResent(undefined)}
         />
       )}
@@ -175,9 +213,7 @@ function Browser({ first, names }: { first: string; names: readonly string[] }):
         <Opener
           label="Produce"
           class="primary"
-          dialog={(close) => (
-            <Produce topic={applied.topic} onClose={close} onSent={() => follow(true)} />
-          )}
+          dialog={(close) => <Produce topic={applied.topic} onClose={close} onSent={showNewest} />}
         />
       </Heading>
       <Card>
@@ -190,9 +226,15 @@ function Browser({ first, names }: { first: string; names: readonly string[] }):
               <Field label="Offset" kind="number" required {...field('offset')} />
             )}
             {form.from === 'Time' && (
-              <Field label="Local time" kind="datetime-local" required {...field('time')} />
+              <Field
+                label="Local time"
+                kind="time"
+                placeholder="14:05:09"
+                required
+                {...field('time')}
+              />
             )}
-            <Field label="Until" kind="datetime-local" {...field('until')} />
+            <Field label="Until" kind="time" placeholder="the end" {...field('until')} />
             <Field label="Transactions" choices={TRANSACTIONS} {...field('transactions')} />
           </div>
           <div class="row wrap">
@@ -217,7 +259,13 @@ function Browser({ first, names }: { first: string; names: readonly string[] }):
         title={<bdi>{applied.topic}</bdi>}
         tools={
           <>
-            {canFollow && <Check label="Live" value={isLive} onValue={follow} />}
+            {canFollow && (
+              <Check
+                label="Live"
+                value={isFollowing}
+                onValue={(on) => (on ? showNewest() : follow(false))}
+              />
+            )}
             <Field
               label="Show keys as"
               choices={FORMATS}
@@ -245,11 +293,12 @@ function Browser({ first, names }: { first: string; names: readonly string[] }):
           </>
         }
       >
+        <TopicNotice state={topicState} replacedAt={replacedAt} onRead={readNewTopic} />
         {isSearch && (
-          <SearchStatus search={search} form={applied} isLaterPage={cursor !== undefined} />
+          <SearchStatus search={search} form={applied} isLaterPage={turn !== undefined} />
         )}
-        <Loaded of={{ error: (isSearch ? search : browsed).error, data: page }}>
-          {({ records, notes, scanned, hasMore, cursor: next }) => (
+        <Loaded of={topicState === 'present' ? { error, data: page } : { data: page ?? NO_PAGE }}>
+          {({ records, notes, scanned, hasMore, hasOlder, cursor, before, topicId }) => (
             <>
               {notes.map((note) => (
                 <p key={note} class="notice warn">
@@ -260,8 +309,7 @@ function Browser({ first, names }: { first: string; names: readonly string[] }):
                 <Empty
                   title={isSearch ? NO_MATCH[search.data?.state ?? 'searching'] : 'No records here'}
                 >
-                  {canFollow &&
-                    isLive &&
+                  {isFollowing &&
                     search.data?.state !== 'stopped' &&
                     'New records appear as they arrive.'}
                 </Empty>
@@ -276,30 +324,60 @@ function Browser({ first, names }: { first: string; names: readonly string[] }):
                 <span>
                   {plural(records.length, 'record')} shown, {count(scanned)} read
                 </span>
-                {!isNewest && (
-                  <button
-                    type="button"
-                    disabled={cursors.length === 0}
-                    onClick={() => setCursors(cursors.slice(0, -1))}
-                  >
-                    Previous
-                  </button>
-                )}
-                {!isNewest && (
-                  <button
-                    type="button"
-                    disabled={!hasMore}
-                    onClick={() => setCursors([...cursors, next])}
-                  >
-                    Next
-                  </button>
-                )}
+                <button
+                  type="button"
+                  disabled={turn === undefined || topicState !== 'present'}
+                  onClick={() => turnTo(turns.slice(0, -1))}
+                >
+                  {isNewest ? 'Newer' : 'Previous'}
+                </button>
+                <button
+                  type="button"
+                  disabled={
+                    !(isNewest ? hasOlder && !isSearching : hasMore) || topicState !== 'present'
+                  }
+                  onClick={() => {
+                    const older = isSearch && records[0] ? olderThan(records[0]) : { before }
+                    turnTo([...turns, { ...(isNewest ? older : { cursor }), topicId }])
+                  }}
+                >
+                  {isNewest ? 'Older' : 'Next'}
+                </button>
               </div>
             </>
           )}
         </Loaded>
       </Card>
     </>
+  )
+}
+
+/** Says which topic of this name the records are from, once there has been more than one. */
+function TopicNotice(props: {
+  state: TopicState
+  replacedAt: number | undefined
+  onRead: () => void
+}): VNode | null {
+  if (props.state === 'deleted')
+    return (
+      <p class="notice warn" role="status">
+        This topic was deleted. The records below were read before that.
+      </p>
+    )
+  if (props.state === 'replaced')
+    return (
+      <p class="notice warn" role="status">
+        This topic was deleted and created again. The records below are from the old topic.{' '}
+        <button type="button" class="plain" onClick={props.onRead}>
+          Read the new topic
+        </button>
+      </p>
+    )
+  return props.replacedAt === undefined ? null : (
+    <p class="notice info" role="status">
+      This topic was deleted and created again. Since {time(props.replacedAt)}, the page shows the
+      new topic.
+    </p>
   )
 }
 

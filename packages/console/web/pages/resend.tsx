@@ -110,7 +110,8 @@ export function Resend(props: {
   const run = async (): Promise<void> => {
     expectHeaders(form.headers)
     await request('POST', '/v1/console/records/resend', {
-      ...{ original, topic: form.topic, key, value, headers, removedHeaders, proto },
+      ...{ topic: form.topic, key, value, headers, removedHeaders, proto },
+      original: { ...original, topicId: record.topicId },
       partition: form.partition ? Number(form.partition) : undefined,
     })
     props.onSent()

@@ -11,6 +11,8 @@ import type {
 } from '@actorlog/console'
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
+import { settingDuration } from '../../src/printed-values.ts'
+import { typedSetting } from '../../src/typed-values.ts'
 import { ActionDialog, Opener } from '../actions.tsx'
 import { useAddressed } from '../address.ts'
 import { request, withQuery } from '../api.ts'
@@ -27,6 +29,7 @@ import {
   Pager,
   Problem,
   Search,
+  SettingValue,
   Table,
   useFields,
 } from '../parts.tsx'
@@ -268,7 +271,8 @@ function Settings({ topic }: { topic: string }): VNode {
                 <tr key={it.name}>
                   <td class="mono">{it.name}</td>
                   <td class="mono text">
-                    {it.value} {it.isOwn && <Badge tone="info">set on topic</Badge>}
+                    <SettingValue name={it.name} value={it.value} />{' '}
+                    {it.isOwn && <Badge tone="info">set on topic</Badge>}
                   </td>
                   <td class="number">
                     <Opener
@@ -294,7 +298,7 @@ function Create({ onClose }: { onClose: () => void }): VNode {
     replicas: usual,
     config: '',
   })
-  const pairs = pairsOf(config)
+  const pairs = pairsOf(config).map(([name, text]) => [name, typedSetting(name, text)])
   const flags = [
     '-p',
     partitions,
@@ -354,7 +358,9 @@ function Grow({ topic, total, onClose }: DialogProps & { total: number }): VNode
 }
 
 function Change({ topic, setting, onClose }: DialogProps & { setting: SettingView }): VNode {
-  const [value, onValue] = useState(setting.value ?? '')
+  const [text, onValue] = useState(setting.value ?? '')
+  const value = typedSetting(setting.name, text)
+  const words = settingDuration(setting.name, value)
   const [resets, setResets] = useState(false)
   const flags = resets ? ['--delete-config', setting.name] : ['-c', `${setting.name}=${value}`]
   const config = { [setting.name]: resets ? null : value }
@@ -366,7 +372,8 @@ function Change({ topic, setting, onClose }: DialogProps & { setting: SettingVie
       command={useCommand()('topic alter', [topic], flags)}
       run={() => request('PUT', PATH, { topic, config })}
     >
-      {!resets && <Field label={setting.name} value={value} onValue={onValue} />}
+      {!resets && <Field label={setting.name} value={text} onValue={onValue} />}
+      {!resets && words && <p>That is {words}.</p>}
       {setting.isOwn && <Check label="Use the default" value={resets} onValue={setResets} />}
     </ActionDialog>
   )
