@@ -4,7 +4,10 @@
 /** A string may lack its end, where the text was cut off. */
 const TOKEN = /"(?:[^"\\]|\\.)*(?:"|\\?$)|[{}[\],:]|\s+|[^\s"{}[\],:]+/gs
 const ESCAPE = /\\ud[89ab][\da-f]{2}\\ud[c-f][\da-f]{2}|\\u[\da-f]{4}|\\./gi
-/** These would end the string, could not be seen, or would reorder the text around them. Joiners belong to words and emoji. */
+/**
+ * These would end the string, could not be seen, or would reorder the text around them. Joiners belong to words
+ * and emoji.
+ */
 const STAYS_ESCAPED = /(?![\u200c\u200d])["\\\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/u
 
 /** A piece of JSON text. `literal` is `true`, `false` or `null`, and `plain` is punctuation or space. */

@@ -62,7 +62,10 @@ function amountOf(amount: number, unit: string): string {
   return `${amount.toLocaleString('en-US')} ${unit}${amount === 1 || unit === 'ms' ? '' : 's'}`
 }
 
-/** The milliseconds of one unit of a setting such as `retention.ms` or `log.retention.hours`; undefined if it is no duration. */
+/**
+ * The milliseconds of one unit of a setting such as `retention.ms` or `log.retention.hours`; undefined if it is no
+ * duration.
+ */
 export function timeUnitOf(setting: string): number | undefined {
   const ending = /\.(ms|second|minute|hour)s?$/.exec(setting)?.[1]
   return TIME_UNITS.find(([unit]) => unit === ending)?.[1]

@@ -61,7 +61,10 @@ function product(digits: string, fraction: string | undefined, unit: bigint): bi
   return (BigInt(digits.replaceAll(',', '') + (fraction ?? '')) * unit + scale / 2n) / scale
 }
 
-/** In ISO 8601. A time without a date is today's, and a time without a zone is local. 12 digits or more are milliseconds since 1970. */
+/**
+ * In ISO 8601. A time without a date is today's, and a time without a zone is local. 12 digits or more are
+ * milliseconds since 1970.
+ */
 export function typedTime(text: string, now: Date = new Date()): string | undefined {
   const words = text.trim()
   const digits = typedCount(words)
@@ -87,7 +90,10 @@ export function typedTime(text: string, now: Date = new Date()): string | undefi
   return date.toJSON() ?? undefined
 }
 
-/** A setting's value as Kafka takes it. What is no number, duration or size stays as it is, for the cluster to judge. */
+/**
+ * A setting's value as Kafka takes it. What is no number, duration or size stays as it is, for the cluster to
+ * judge.
+ */
 export function typedSetting(setting: string, text: string): string {
   if (timeUnitOf(setting) === 1) {
     // The table of settings prints `604800000 (7 days)`.

@@ -14,7 +14,10 @@ const KINDS = {
 
 export type TypedKind = keyof typeof KINDS
 
-/** `value` is what a request takes: digits, or a time in ISO 8601. It is empty while the text is not valid, and the form is then not sent. */
+/**
+ * `value` is what a request takes: digits, or a time in ISO 8601. It is empty while the text is not valid, and the
+ * form is then not sent.
+ */
 export function TypedInput(props: {
   id: string
   kind: TypedKind

@@ -49,6 +49,7 @@ try {
   await read('nobody', 'No state')
   await read(markup, `Map(1) { '${markup}' => 1n }`)
   await page.getByText(`add('${markup}')`).waitFor()
+  await page.getByRole('cell', { name: '30 days', exact: true }).waitFor()
   await page.getByText(`actorlog entity get cart '${markup}'`).waitFor()
   assert.equal(await page.locator('main b').count(), 0)
   await page.screenshot({ path: join(folder, 'entities.png') })

@@ -1,4 +1,4 @@
-// The pages of a topic's records: the newest with those that arrive, the way to the next page, and whether their topic still exists.
+// The pages of a topic's records: adds new records to the newest page, and tells whether the topic still exists.
 
 import type { RecordPage, RecordView } from '@actorlog/console'
 import { apiErrorOf, request, withQuery } from '../api.ts'

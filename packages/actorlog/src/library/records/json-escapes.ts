@@ -40,7 +40,10 @@ export function inAnySpelling(wanted: string, matches: Matches): Matches {
   }
 }
 
-/** A string is decoded a second time only if it holds JSON itself. In any other string, `\\u0026` is a backslash and five characters. */
+/**
+ * A string is decoded a second time only if it holds JSON itself. In any other string, `\\u0026` is a backslash
+ * and five characters.
+ */
 function matchesNested(json: string, matches: Matches, depth: number): boolean {
   let opening: number | undefined
   for (const { 0: found, index } of json.matchAll(ESCAPE_OR_QUOTE)) {

@@ -11,6 +11,7 @@ import { usageError } from '../explained-error.ts'
 import { partitionName } from '../partitions/partition-name.ts'
 import { plural } from '../text/plural.ts'
 import type { Warn } from '../warn.ts'
+import { hexMatcherOf } from './hex-filter.ts'
 import { inAnySpelling, unescaped } from './json-escapes.ts'
 import { misreadTime, timestampOf } from './offset-range.ts'
 import type { RawConsumedRecord } from './record-line.ts'
@@ -72,8 +73,9 @@ export function recordFilter(
   const { filterText, filterKey, filterValue, filterHeader = [], filterField = [], where } = options
   const filters: RecordFilter[] = filterHeader.map(headerFilter)
   if ((options.filterSince ?? options.filterUntil) !== undefined) filters.push(timeFilter(options))
-  if (filterKey !== undefined) filters.push(partFilter('key', partMatcherOf(filterKey)))
-  if (filterValue !== undefined) filters.push(partFilter('value', partMatcherOf(filterValue)))
+  if (filterKey !== undefined) filters.push(partFilter('key', partMatcherOf(filterKey), filterKey))
+  if (filterValue !== undefined)
+    filters.push(partFilter('value', partMatcherOf(filterValue), filterValue))
   if (filterText !== undefined) filters.push(textFilter(filterText))
   filters.push(...filterField.map((word) => fieldFilter(word, unparsed)))
   if (where !== undefined) filters.push(expressionFilter(where, warn, unparsed))
@@ -88,8 +90,10 @@ export function recordFilter(
   }
 }
 
-function partFilter(part: Part, matches: (text: string) => boolean): RecordFilter {
+function partFilter(part: Part, matches: (text: string) => boolean, glob: string): RecordFilter {
+  const matchesHex = hexMatcherOf(glob)
   return (record, decoded) => {
+    if (matchesHex?.(record[part])) return true
     const it = decoded?.[part]
     const text = it && 'value' in it ? decodedText(it) : textOf(record[part])
     return text !== null && matches(text)
@@ -117,11 +121,14 @@ function textFilter(wanted: string): RecordFilter {
   )
   const pattern = new RegExp(spellings.join('|'), 'iu')
   const matches = inAnySpelling(wanted, (text) => pattern.test(text))
-  const parts = PARTS.map((part) => partFilter(part, matches))
+  const parts = PARTS.map((part) => partFilter(part, matches, `*${wanted}*`))
+  const matchesHex = hexMatcherOf(`*${wanted}*`)
   return (record, decoded) =>
     parts.some((filter) => filter(record, decoded)) ||
     (record.headers.size > 0 &&
-      [...record.headers].some(([name, value]) => matches(name) || matches(textOf(value) ?? '')))
+      [...record.headers].some(
+        ([name, value]) => matches(name) || matches(textOf(value) ?? '') || matchesHex?.(value),
+      ))
 }
 
 function fieldFilter(word: string, unparsed: Unparsed): RecordFilter {
@@ -242,13 +249,14 @@ function headerFilter(word: string): RecordFilter {
   const [names, values] = [word.slice(0, at), word.slice(at + 1)]
   // A header is often written `name: value`.
   const matchers = [...new Set([values, values.trimStart()])].map(partMatcherOf)
+  const matchesHex = hexMatcherOf(values.trimStart())
   return ({ headers }) =>
     headers.size > 0 &&
     [...headers].some(
       ([name, value]) =>
         value !== null &&
         matchesGlob(names, name) &&
-        matchers.some((matches) => matches(textOf(value) ?? '')),
+        (matchers.some((matches) => matches(textOf(value) ?? '')) || matchesHex?.(value)),
     )
 }
 

@@ -14,8 +14,8 @@ import {
 } from './page-limits.ts'
 import { sizeOf, type TopicRead } from './topic-read.ts'
 
-/** In offsets. Small, so that even a slow read of large records gets on. */
-const FIRST_STEP = 16n
+/** In offsets: a record and its transaction's marker. So even a slow read of large records has something to show. */
+const FIRST_STEP = 2n
 const STEP_GROWTH = 8n
 
 /** What is known of the end of one partition. */

@@ -1,4 +1,4 @@
-// Searches in escaped JSON, pages of older records, and topics that are created again, against what the test has written.
+// Searches in escaped JSON, older pages, and topics that are created again, against what the test has written.
 import { setTimeout } from 'node:timers/promises'
 import fc from 'fast-check'
 import t from 'tap'
@@ -86,7 +86,8 @@ t.test('a text is found however JSON has escaped it, by each filter and route', 
         (it: Shown) => it.offset,
       ),
       offsets,
-      `${route} in ${topic}: ${JSON.stringify(filter)}`,
+      // TAP's parser would end the line at this character.
+      `${route} in ${topic}: ${JSON.stringify(filter).replaceAll('\u2028', '\\u2028')}`,
     )
   for (const text of texts) {
     const literal = text.replace(/[*?\\]/g, '\\$&')
@@ -104,7 +105,11 @@ t.test('a text is found however JSON has escaped it, by each filter and route', 
       await expectFound('key', { filterKey: JSON.stringify({ w: text }) }, same)
     await expectFound('header', { filterHeader: [`h=${glob}`] }, same)
     const flags = ['--filter-text', `:${quoted}`, '-f', '%o,', '-b', cluster.bootstrapServers]
-    t.equal((await runCommand('consume', 'value', '-e', ...flags)).stdout, `${alike},`, text)
+    t.equal(
+      (await runCommand('consume', 'value', '-e', ...flags)).stdout,
+      `${alike},`,
+      encodeURI(text),
+    )
   }
 })
 
@@ -117,6 +122,31 @@ t.test('a backslash that is text begins no escape', async (t) => {
   t.equal(await count({ filterText: 'AT\\u0026T' }), 1)
   t.equal(await count({ filterKey: 'a/b' }), 0)
   t.equal(await count({ filterKey: 'a\\/b' }), 1)
+})
+
+t.test('binary data is found by the hexadecimal bytes that a page shows', async (t) => {
+  await admin.createTopics({ name: 'binary', partitions: 1 })
+  const [number, bytes] = ['0000002a', 'ff3132fe'].map((it) => Buffer.from(it, 'hex'))
+  await send('binary', [
+    { key: number, value: bytes },
+    { key: 'ff', value: '12' },
+    { key: '00 00 00 2a', value: null, headers: { h: bytes } },
+  ])
+  for (const [filter, offsets] of [
+    [{ filterKey: '00 00 00 2a' }, [0, 2]],
+    [{ filterKey: '00 2a' }, []],
+    [{ filterValue: '*31 32*' }, [0]],
+    [{ filterText: '31 32 FE' }, [0, 2]],
+    [{ filterText: 'ff' }, [1]],
+    [{ filterHeader: ['h: ff 31 32 fe'] }, [2]],
+  ]) {
+    const { records } = await call('records/search', { topic: 'binary', from: 'oldest', filter })
+    t.strictSame(
+      records.map((it: Shown) => it.offset),
+      offsets,
+      JSON.stringify(filter),
+    )
+  }
 })
 
 /** All pages from the newest to the oldest, each with its newest record first. */
