@@ -569,9 +569,10 @@ await check('ACLs, users, quotas and the settings of a broker', async () => {
   }
   await open('#/brokers/2?search=log.clean')
   const all = await linesOf(await card('Settings').locator('code').textContent())
+  const words = { 1000: ' (1 second)', 86400000: ' (1 day)' }
   const rows = all
     .filter(({ name }) => name.includes('log.clean'))
-    .map(({ name, value }) => [name, value ?? '–'])
+    .map(({ name, value }) => [name, (value ?? '–') + (words[value] ?? '')])
   await eventually(async () =>
     assert.deepEqual(
       (await cellsOf(card('Settings'))).map((it) => it.slice(0, 2)).sort(),
