@@ -14,6 +14,7 @@ import type { Packed } from './values/packed.ts'
 
 /** What the channels of a thread use of it. */
 export interface ChannelOwner extends DropRecipients {
+  readonly index: number
   readonly peers: Peers
   readonly refs: RefTable
   readonly clock: Clock

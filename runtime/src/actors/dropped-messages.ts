@@ -1,6 +1,6 @@
 // The one place that records a message which its handler has not finished. It is on the sender's thread, which knows
-// each of its messages until then: an ask is rejected, and a tell becomes a dead letter. Only the end of the sender's own
-// thread, or of the system, leaves a message without this record; `ThreadTable` has the count of such messages.
+// each of its messages until then: an ask is rejected, and a tell becomes a dead letter. Only the end of the sender's
+// own thread, or of the system, leaves a message without this record; `ThreadTable` has the count of such messages.
 import { ActorError, type ActorOutcome } from '../errors.ts'
 import type { ActorEvent } from './events.ts'
 import { deadlineError, deathError, type OpenAsk, type OpenAsks } from './open-asks.ts'

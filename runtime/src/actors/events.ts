@@ -17,13 +17,15 @@ export type ActorEvent =
       readonly error: unknown
       /** Whether an asker got the error too. */
       readonly isAsk: boolean
-      /** How many states in memory the failure has cost: the actor's own, and those of its children. Absent for none. */
+      /**
+       * How many states in memory the failure has cost: the actor's own, and those of its children. Absent for none.
+       */
       readonly lostStates?: number
     }
   /**
-   * A tell was not finished: its actor had stopped, its mailbox was full and rejects, its arguments could not cross, its
-   * actor's thread has died, or the durable handler that sent it did not commit, or is not known to have. With 'failed',
-   * an entity's handler has thrown `error` in each attempt.
+   * A tell was not finished: its actor had stopped, its mailbox was full and rejects, its arguments could not cross,
+   * its actor's thread has died, or the durable handler that sent it did not commit, or is not known to have. With
+   * 'failed', an entity's handler has thrown `error` in each attempt.
    */
   | {
       /** What happened. */

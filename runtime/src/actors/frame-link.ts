@@ -1,9 +1,9 @@
 // The way of frames between two threads: a ring for each direction, and a MessagePort. What `write` has taken has left
 // the thread, and reaches the other one even if this thread blocks or dies next.
 //
-// A batch crosses the ring. If the ring is full, the batch goes through the port, whose queue is bounded by the senders'
-// windows; its number tells the reader where it belongs. A ring can carry only bytes, so each parcel goes ahead through
-// the port, with an id.
+// A batch crosses the ring. If the ring is full, the batch goes through the port, whose queue is bounded by the
+// senders' windows; its number tells the reader where it belongs. A ring can carry only bytes, so each parcel goes
+// ahead through the port, with an id.
 import { MessageChannel, type MessagePort, receiveMessageOnPort } from 'node:worker_threads'
 import { assert } from '@actorlog/assert'
 import { Consumer, createRing, Producer, Waker } from 'sharedarraybuffer-ringbuffer'

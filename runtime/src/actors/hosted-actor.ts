@@ -621,7 +621,9 @@ export class HostedActor implements Member {
 
   // ---- stopping ----
 
-  /** A child that waited for its stopping parent would never stop, so the messages of this thread are refused at once. */
+  /**
+   * A child that waited for its stopping parent would never stop, so the messages of this thread are refused at once.
+   */
   #mayHoldUpChild({ from }: Envelope): boolean {
     return (
       this.#phase === 'stopping' &&

@@ -107,7 +107,9 @@ export class OpenAsks {
     return ask
   }
 
-  /** The timeout of an ask is not one that the user has chosen, so it counts only time in which an answer was possible. */
+  /**
+   * The timeout of an ask is not one that the user has chosen, so it counts only time in which an answer was possible.
+   */
   markAsDefault(ask: OpenAsk): void {
     ask.isTimeoutSet = false
     this.#defaults++

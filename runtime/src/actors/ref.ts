@@ -10,7 +10,10 @@ export type AnyMessages = any
 
 /** Limits of an ask. A handler that has begun runs on, and sees them in `this.callerSignal`. */
 export interface AskOptions {
-  /** The ask rejects with ACTOR_ASK_DEADLINE after this time, which may be `Infinity`. Default: the system's `askTimeout`. */
+  /**
+   * The ask rejects with ACTOR_ASK_DEADLINE after this time, which may be `Infinity`. Default: the system's
+   * `askTimeout`.
+   */
   readonly timeout?: Duration
   /** Aborting it rejects the ask with the signal's reason. */
   readonly signal?: AbortSignal

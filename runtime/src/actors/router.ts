@@ -1,4 +1,5 @@
-// The first actor of a worker thread. It joins the thread's endpoint to the others, and is the parent of all its actors.
+// The first actor of a worker thread. It joins the thread's endpoint to the others, and is the parent of all its
+// actors.
 import type { Actor, Signal } from '../actor.ts'
 import type { Context } from '../context.ts'
 import { type ActorKind, type AnyKind, actorKind } from '../kinds.ts'

@@ -45,9 +45,13 @@ import { startInline, type Workers, WorkerThreads } from './workers.ts'
 export interface SystemOptions {
   /** The number of worker threads; 0 runs the actors on the caller's thread. Default: one per core, at most 8. */
   readonly workers?: number
-  /** The timeout of asks, or `Infinity`. Default 30 s, in which a pool does not count the queue while it makes progress. */
+  /**
+   * The timeout of asks, or `Infinity`. Default 30 s, in which a pool does not count the queue while it makes progress.
+   */
   readonly askTimeout?: Duration
-  /** An async handler or hook that has not settled after this time fails its actor. It may be `Infinity`. Default 5 min. */
+  /**
+   * An async handler or hook that has not settled after this time fails its actor. It may be `Infinity`. Default 5 min.
+   */
   readonly handlerTimeout?: Duration
   /** A worker whose event loop is blocked for this long is restarted. It may be `Infinity`. Default 10 s. */
   readonly blockedTimeout?: Duration

@@ -1,5 +1,5 @@
-// What each thread of a system shows the others in shared memory, so that they see it even while it is blocked, and after
-// it has died. A living thread is the only writer of its row.
+// What each thread of a system shows the others in shared memory, so that they see it even while it is blocked, and
+// after it has died. A living thread is the only writer of its row.
 import type { Millis } from '@actorlog/ports'
 import { THREADS_MAX } from '../threads/topology.ts'
 

@@ -30,6 +30,7 @@ export interface Edit {
 const SMALL_SIZES: Readonly<Record<string, Readonly<Record<string, number>>>> = {
   'actors/pools/job-queue.js': { SPARE_SLOTS: 3, POSITIONS: 16 },
   'actors/pools/job-values.js': { MEMORY_BYTES: 16 * 1024 },
+  'actors/pools/pool-channel.js': { WARM_BYTES: 2048, SENDS_PER_LOOK: 2 },
   'actors/unhandled-bytes.js': { LIMIT_BYTES: 30_000 },
   'actors/values/format.js': { LARGE_BYTES: 1024 },
   'actors/frame-link.js': { RING_BYTES: 1024, BATCH_BYTES: 200 },

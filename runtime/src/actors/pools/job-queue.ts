@@ -198,6 +198,11 @@ export class JobQueue {
     return Atomics.load(this.#words, wordOf(slot) + IS_COPIED) === 1
   }
 
+  /** Blocks this thread until a member has copied the arguments of a job. False if that takes longer. */
+  waitUntilCopied(slot: number, timeoutMs: Millis): boolean {
+    return Atomics.wait(this.#words, wordOf(slot) + IS_COPIED, 0, timeoutMs) !== 'timed-out'
+  }
+
   /** Empties the stack, and returns its slots, the earliest first. */
   takeAnswered(): number[] {
     const slots: number[] = []
@@ -280,6 +285,7 @@ export class JobQueue {
 
   markCopied(slot: number): void {
     Atomics.store(this.#words, wordOf(slot) + IS_COPIED, 1)
+    Atomics.notify(this.#words, wordOf(slot) + IS_COPIED)
   }
 
   /** Changes with each job that is queued. */
@@ -287,7 +293,9 @@ export class JobQueue {
     return Atomics.load(this.#words, TAIL)
   }
 
-  /** Asks to be woken by the next job, or if it `polls`, unless another thread is. False if a job has come meanwhile. */
+  /**
+   * Asks to be woken by the next job, or if it `polls`, unless another thread is. False if a job has come meanwhile.
+   */
   sleep(thread: number, polls: boolean): boolean {
     Atomics.or(this.#words, polls ? POLLING_THREADS : IDLE_THREADS, 1 << thread)
     if (!polls) Atomics.and(this.#words, POLLING_THREADS, ~(1 << thread))

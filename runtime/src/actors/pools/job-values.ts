@@ -2,7 +2,6 @@
 // would save the member's copy, but could reach only one thread, and nobody knows yet which member will be free.
 //
 //   i32 count of parts │ i32 kind and i32 length of each │ the parts: the value's bytes, then its blocks
-import { copyBytes } from 'sharedarraybuffer-ringbuffer'
 import { EXTENT_ALIGN_BYTES, Extents } from '../../arena/extents.ts'
 import { isWide, type Parcel } from '../values/format.ts'
 
@@ -46,7 +45,7 @@ export class JobValues {
       memory.writeInt32LE(kind, place + 4 + 8 * index)
       memory.writeInt32LE(partBytes, place + 8 + 8 * index)
       if (typeof part === 'string') memory.write(part, at, partBytes, encodingOf(kind))
-      else copyBytes(part, memory, at)
+      else copyInto(memory, at, part)
       at += aligned(partBytes)
     }
     return { place, length }
@@ -67,12 +66,17 @@ export function readJobValue(memory: Buffer, place: number): Parcel {
     const end = at + memory.readInt32LE(place + 8 + 8 * index)
     if (kind === BYTES) {
       const copy = index === 0 ? Buffer.allocUnsafe(end - at) : Buffer.allocUnsafeSlow(end - at)
-      copyBytes(memory.subarray(at, end), copy, 0)
+      copyInto(copy, 0, memory.subarray(at, end))
       parts.push(copy)
     } else parts.push(memory.toString(encodingOf(kind), at, end))
     at = aligned(end)
   }
   return { bytes: parts.shift() as Uint8Array, blocks: parts, handles: NONE, transferred: NONE }
+}
+
+/** `fill` uses memcpy, whereas `copy` and `set` move shared memory with an atomic operation for each word. */
+function copyInto(target: Buffer, at: number, source: Uint8Array): void {
+  if (source.length > 0) target.fill(source, at, at + source.length)
 }
 
 function encodingOf(kind: number): BufferEncoding {

@@ -17,6 +17,14 @@ import { jobTimeoutError } from './job-timeout.ts'
 import type { Extent } from './job-values.ts'
 import type { QueueOffer } from './pool-intake.ts'
 
+/** While the members keep up, a loop of sends uses no more of `JobValues` than this, or two values. */
+const WARM_BYTES = 4 * 1024 * 1024
+/** About what the operating system takes to provide a MiB of new pages. A sender waits that long for used ones. */
+const WAIT_MS_PER_MIB = 2
+const WAIT_MS_MIN = 1
+/** After this many small jobs, a loop of sends wakes a member again, and looks for finished jobs if it needs slots. */
+const SENDS_PER_LOOK = 64
+
 const WAITING = -1
 const ENDED = -2
 
@@ -66,6 +74,11 @@ export class PoolChannel extends Channel<Parcel> {
   readonly #tells = new Fifo<{ readonly ended: number; readonly accept: () => void }>()
   /** The members that keep failing to start, each with the pool's last progress when it said so. */
   readonly #failing = new Map<string, Millis>()
+  #uncopiedBytes = 0
+  /** The job that a sender has waited for in vain. Nobody waits again until it is copied. */
+  #slowJob: Job | undefined
+  /** How many jobs were queued since the last burst ended. A burst has more jobs than the pool has threads. */
+  #burst = 0
   #sent = 0
   #ended = 0
 
@@ -88,6 +101,8 @@ export class PoolChannel extends Channel<Parcel> {
   protected prepare(given: unknown[]): Parcel {
     // Offering the queue writes a value, which would overwrite the draft.
     if (this.#phase === 'open' && this.#shared === undefined) this.#open()
+    // The members then go on while this thread still sends, and fewer jobs must be kept here.
+    if (this.#freeSlots.length === 0 && this.#sent % SENDS_PER_LOOK === 0) this.takeAnswers()
     const draft = draftOf(given, this.all.owner.refs, ARGUMENTS)
     // Taking what is transferred may fail, which must happen before the job counts as sent.
     return hasHandles(draft) ? keptParcel(draft) : draft
@@ -275,7 +290,21 @@ export class PoolChannel extends Channel<Parcel> {
       deadline: deadlineOf(job.ask),
       place,
     })
-    const idleThreads = sleeping || queue.takePolling(this.#loadOf)
+    // A member is quicker than a loop that sends small jobs, and waking it for each would take most of the loop's time.
+    if (this.#burst++ === this.#threads.size) process.nextTick(() => this.#endBurst())
+    const mayWait =
+      place === IN_SLOT && this.#burst > this.#threads.size && this.#burst % SENDS_PER_LOOK !== 0
+    this.#wake(sleeping || (mayWait ? 0 : queue.takePolling(this.#loadOf)))
+  }
+
+  #endBurst(): void {
+    this.#burst = 0
+    const queue = this.#shared
+    for (let left = Math.min(queue?.length ?? 0, this.#threads.size); left > 0; left--)
+      this.#wake(queue?.takePolling(this.#loadOf) ?? 0)
+  }
+
+  #wake(idleThreads: number): void {
     if (idleThreads === 0) return
     const { peers } = this.all.owner
     for (const thread of this.#threads)
@@ -298,7 +327,7 @@ export class PoolChannel extends Channel<Parcel> {
       job.args = undefined
       return IN_SLOT
     }
-    this.#freeCopied()
+    this.#freeCopied(canShare ? sizeOf(args) : 0)
     job.extent = canShare ? this.all.jobValues.write(args) : undefined
     if (job.extent === undefined) {
       if (job.args === undefined) this.#keepWith(job, args)
@@ -306,6 +335,7 @@ export class PoolChannel extends Channel<Parcel> {
     }
     job.args = undefined
     this.#uncopied.push(job)
+    this.#uncopiedBytes += job.extent.length
     return job.extent.place
   }
 
@@ -317,17 +347,30 @@ export class PoolChannel extends Channel<Parcel> {
     this.unhandled.add(sizeBytes)
   }
 
-  /** Without waiting for their credits, so that a long loop of sends reuses the same memory. */
-  #freeCopied(): void {
+  /** Makes room for a value, without waiting for credits, so that a long loop of sends reuses the same memory. */
+  #freeCopied(sizeBytes: number): void {
     for (let job = this.#uncopied.first; job !== undefined; job = this.#uncopied.first) {
-      if (job.extent !== undefined && !this.#queue.isCopied(job.slot)) return
+      const isInUse = job.extent !== undefined && !this.#queue.isCopied(job.slot)
+      if (isInUse && !this.#waitUntilCopied(job, sizeBytes)) return
       this.#freeExtent(job)
       this.#uncopied.shift()
     }
   }
 
+  #waitUntilCopied(job: Job, sizeBytes: number): boolean {
+    const isNeeded = sizeBytes > 0 && this.#uncopiedBytes > Math.max(WARM_BYTES, 2 * sizeBytes)
+    // A member on this thread could not take the job meanwhile.
+    if (!isNeeded || job === this.#slowJob || this.#threads.has(this.all.owner.index)) return false
+    const timeoutMs = Math.max(WAIT_MS_MIN, (WAIT_MS_PER_MIB * sizeBytes) / 2 ** 20)
+    if (this.#queue.waitUntilCopied(job.slot, timeoutMs)) return true
+    this.#slowJob = job
+    return false
+  }
+
   #freeExtent(job: Job): void {
-    if (job.extent !== undefined) this.all.jobValues.free(job.extent)
+    if (job.extent === undefined) return
+    this.all.jobValues.free(job.extent)
+    this.#uncopiedBytes -= job.extent.length
     job.extent = undefined
   }
 

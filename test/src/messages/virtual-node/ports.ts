@@ -1,5 +1,5 @@
-// Node's MessagePort and structuredClone for virtual threads. As in Node, a port closes when its thread reaches the news
-// that the other end has closed, and a closed port cannot be transferred.
+// Node's MessagePort and structuredClone for virtual threads. As in Node, a port closes when its thread reaches the
+// news that the other end has closed, and a closed port cannot be transferred.
 import { EventEmitter } from 'node:events'
 import { types } from 'node:util'
 import type { Realm } from './modules.ts'
