@@ -90,12 +90,8 @@ function exportsOf(entry: string, all: readonly Declared[]): string {
       .toSorted((a, b) => a.name.localeCompare(b.name, 'en'))
       .map((it) => link(code(it.name), titleOf(it)))
       .join(', ')
-  const types = links(exported.filter((it) => !isValue(it)))
-  return `**${code(entry)}** exports ${links(exported.filter(isValue))}.\n\nIts types are ${types}.`
-}
-
-function isValue({ kind }: Declared): boolean {
-  return kind !== 'interface' && kind !== 'type'
+  const types = links(exported.filter((it) => !it.isValue))
+  return `**${code(entry)}** exports ${links(exported.filter((it) => it.isValue))}.\n\nIts types are ${types}.`
 }
 
 /** What a reader looks for comes first: what can be called, then what has examples, then options, then the rest. */
@@ -103,7 +99,7 @@ function rankOf(it: Declared): number {
   if (it.exportedBy.length === 0) return it.name.endsWith('Admin') ? 1 : 4
   const hasExample = [it, ...it.members].some(({ examples }) => examples.length > 0)
   if (hasExample) return 0
-  if (isValue(it) || /^(Producer|Consumer|ShareConsumer|Admin)$/.test(it.name)) return 1
+  if (it.isValue || /^(Producer|Consumer|ShareConsumer|Admin)$/.test(it.name)) return 1
   return it.name.endsWith('Options') ? 2 : 3
 }
 

@@ -32,6 +32,8 @@ export interface Declared extends Commented {
   readonly kind: 'class' | 'interface' | 'type' | 'function' | 'const'
   /** The entry points that export it; none if only another declaration names it. */
   readonly exportedBy: readonly string[]
+  /** Whether a program can import it. A class may be exported as a type only. */
+  readonly isValue: boolean
   /** The types that it extends. */
   readonly bases: readonly string[]
   readonly members: readonly Member[]
@@ -47,7 +49,7 @@ export function entryPoints(): string[] {
 export function publicApi(modules: readonly string[] = entryPoints()): Declared[] {
   const imports = modules.map((name, at) => `import * as entry${at} from ${JSON.stringify(name)}\n`)
   return withProject({ 'entries.ts': imports.join('') }, (project) => {
-    const found = exportsOf(project)
+    const { found, values } = exportsOf(project)
     const all: Declared[] = []
     // The loop also visits what it adds.
     for (const [symbol, exportedBy] of found) {
@@ -57,7 +59,7 @@ export function publicApi(modules: readonly string[] = entryPoints()): Declared[
       const kind = nodes[0] && KINDS.get(nodes[0].kind)
       // A constant that is not exported only lends its keys to a type.
       if (kind === undefined || (kind === 'const' && exportedBy.length === 0)) continue
-      all.push({ ...declared(symbol.name, kind, nodes), exportedBy })
+      all.push({ ...declared(symbol.name, kind, nodes), exportedBy, isValue: values.has(symbol) })
       for (const named of project.checker.getSymbolAtLocation(nodes.flatMap(typeNamesIn))) {
         const target = named && resolved(project, named)
         if (target !== undefined && !found.has(target)) found.set(target, [])
@@ -75,19 +77,23 @@ const KINDS: ReadonlyMap<SyntaxKind, Declared['kind']> = new Map([
   [SyntaxKind.VariableDeclaration, 'const'],
 ])
 
-function exportsOf(project: Project): Map<TsSymbol, string[]> {
+function exportsOf(project: Project): { found: Map<TsSymbol, string[]>; values: Set<TsSymbol> } {
+  const values = new Set<TsSymbol>()
   const found = new Map<TsSymbol, string[]>()
   const file = project.program.getSourceFile(pathInMemory('entries.ts'))
   for (const { moduleSpecifier } of file?.statements.filter(is.isImportDeclaration) ?? []) {
     const entry = moduleSpecifier.getText().slice(1, -1)
     const module = project.checker.getSymbolAtLocation(moduleSpecifier)
     if (module === undefined) throw new Error(`${entry} is not built`)
+    const namespace = project.checker.getTypeOfSymbol(module)
+    for (const value of namespace ? project.checker.getPropertiesOfType(namespace) : [])
+      values.add(resolved(project, value))
     for (const exported of project.checker.getExportsOfModule(module)) {
       const symbol = resolved(project, exported)
       found.set(symbol, [...(found.get(symbol) ?? []), entry])
     }
   }
-  return found
+  return { found, values }
 }
 
 function resolved({ checker }: Project, symbol: TsSymbol): TsSymbol {
@@ -98,7 +104,7 @@ function declared(
   name: string,
   kind: Declared['kind'],
   nodes: readonly Node[],
-): Omit<Declared, 'exportedBy'> {
+): Omit<Declared, 'exportedBy' | 'isValue'> {
   const file = relative(ROOT, nodes[0]?.getSourceFile().fileName ?? '').replaceAll('\\', '/')
   return {
     ...commented(name, kind === 'const' ? nodes.map(({ parent }) => parent.parent) : nodes),

@@ -36,6 +36,15 @@ t.test(
   },
 )
 
+t.test('the values that the page lists are those that a program can import', async (t) => {
+  const lists = [...pageOf('api').matchAll(/^\*\*`(actorlog[^`]*)`\*\* exports (.*)$/gm)]
+  t.equal(lists.length, 4)
+  for (const [, entry = '', list = ''] of lists) {
+    const listed = [...list.matchAll(/\[`(\w+)`\]/g)].map(([, name]) => name)
+    t.same(listed.sort(), Object.keys(await import(entry)).sort(), entry)
+  }
+})
+
 t.test('the main ones have an example, and all examples compile', WITH_COMPILER, async (t) => {
   const shown = everything.filter(({ examples }) => examples.length > 0)
   const main = `Cluster.start Cluster.connect Cluster.chaos ConnectedCluster.producer ConnectedCluster.consumer
