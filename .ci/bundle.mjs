@@ -4,9 +4,11 @@
 //   NAME.js     one for each export of the package, for `require`, with NAME.mjs for `import`
 //   NAME.js     one for each module that is run by its URL; it loads the chunks with V8's cached code
 //   PACKAGE/    one for each package of native-packages.mjs
+//   build.json  the hash of the code and the packages that it needs, for the copy that `start` runs from
 //   THIRD-PARTY-LICENSES    those of the packages that are compiled in
 //
 // Nothing is listed here: exports come from package.json, the rest from the modules (bundle-plugin.mjs).
+import { createHash } from 'node:crypto'
 import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { argv, stderr } from 'node:process'
@@ -78,6 +80,11 @@ export async function writeBundle(folder, programs) {
   write('package.json', '{ "type": "commonjs" }')
   const chunks = [...output, ...(await writeNativePackages(build, target, output))]
   write('THIRD-PARTY-LICENSES', ...licensesOf(chunks))
+  const hash = chunks.reduce((sum, { code }) => sum.update(code), createHash('sha256'))
+  const needed = { ...thirdParty(folder), ...thirdParty(folder, 'optionalDependencies') }
+  // Only the state of entities and processors is kept in LMDB, and its binaries are larger than all the rest.
+  const dependencies = Object.keys(needed).filter((name) => !name.startsWith('@lmdb/'))
+  write('build.json', JSON.stringify({ hash: hash.digest('hex').slice(0, 16), dependencies }))
   for (const { name, fileName, facadeModuleId, isEntry, exports } of output) {
     if (!isEntry || fileName.endsWith(ON_DEMAND)) continue
     if (exported.has(name) && fileName === `${name}.js`) {

@@ -138,6 +138,7 @@ export const TESTS = [
       'packages/actorlog/src/cli/control/',
       'packages/actorlog/src/cli/help/',
       'packages/actorlog/src/cli/input/',
+      'packages/actorlog/src/cli/life/life-cycle.',
       'packages/actorlog/src/cli/output',
       'packages/actorlog/src/cli/records',
       'packages/actorlog/src/cli/start/',
@@ -168,6 +169,7 @@ export const TESTS = [
   { tier: 'ci', paths: ['packages/actorlog/src/library/streams/processor'] },
   { tier: 'ci', paths: ['packages/actorlog/src/cli/'] },
   { tier: 'ci', paths: ['packages/actorlog/src/cli/s'] },
+  { tier: 'ci', paths: ['packages/actorlog/src/cli/life/', 'packages/actorlog/src/cli/project/'] },
   {
     tier: 'ci',
     paths: ['packages/actorlog/src/cli/chaos-run.', 'packages/actorlog/src/library/faults/'],

@@ -16,6 +16,7 @@ RUN npm install --global /tmp/actorlog-*.tgz \
 # The user `node`. Kubernetes can check runAsNonRoot only against a number.
 USER 1000:1000
 ENV ACTORLOG_HOME=/var/lib/actorlog
+ENV ACTORLOG_PROGRAM_COPY=off
 VOLUME /var/lib/actorlog
 EXPOSE 9092-9094 9080
 HEALTHCHECK --interval=5s --timeout=10s --start-period=5m CMD ["actorlog", "wait", "ready", "--timeout", "5s"]

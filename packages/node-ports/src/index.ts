@@ -3,6 +3,12 @@ export { descriptorLimit, descriptorRemedy } from './descriptors.ts'
 export { nodeFiles } from './files.ts'
 export { type MachineLimits, machineLimits } from './machine-limits.ts'
 export { makePrivateFolder } from './private-folder.ts'
+export {
+  describeProcess,
+  identifyProcess,
+  markProcess,
+  type ProcessMark,
+} from './process-identity.ts'
 export { isProcessAlive } from './processes.ts'
 export { NodeRandom } from './random.ts'
 export { sendPathOf } from './sendfile.ts'

@@ -139,14 +139,17 @@ export const COMMAND_ERRORS: Explanations = {
     '`consume --decode` could not decode some records.',
     'Check the registry, or use `--raw`.',
   ],
-  NOT_RUNNING: ['No cluster is running, or none of this name.', 'Run `actorlog start`.'],
+  NOT_RUNNING: [
+    'No cluster is running, or none of this name. The message says if it is still starting.',
+    'Run `actorlog start`, or `actorlog wait ready`.',
+  ],
   PORT_TAKEN: [
     'Another process uses the port.',
     'Stop it, or use `--port` with another number or `auto`.',
   ],
   REFUSED: ['The running cluster refused the request.', 'Read the reason in the message.'],
   RUNNING: [
-    'A cluster of this name is already running.',
+    'A cluster of this name is already running, starting or stopping.',
     'Use it, stop it, or choose another `--name`.',
   ],
   START_FAILED: [

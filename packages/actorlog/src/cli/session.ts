@@ -7,12 +7,15 @@ import { propertiesInVariables } from '../library/listeners/client-variables.ts'
 import { mayBeOutage, outagesText } from '../library/operations/unavailable.ts'
 import { CommandError } from './command-error.ts'
 import type { ClientSettings } from './connection/client-settings.ts'
-import { expectRunning, findRunning, type RunFile } from './control/run-file.ts'
+import { expectRunning, findLife } from './control/find-running.ts'
+import type { RunFile } from './control/run-file.ts'
 import { type Cutoff, withCutoff } from './cutoff.ts'
 import { exitCodes } from './exit-codes.ts'
 import type { Globals } from './globals.ts'
 import type { Io } from './io.ts'
+import { type FoundLife, notRunning, stateText } from './life/find-life.ts'
 import { warner } from './output/warning.ts'
+import { projectName } from './project/project-name.ts'
 
 const standardAddress = 'localhost:9092'
 const CONNECT_MS = 10_000
@@ -27,6 +30,8 @@ const variables = ['KAFKA_BOOTSTRAP_SERVERS', 'KAFKA_BROKERS', 'RPK_BROKERS', 'A
 interface Target extends ClientSettings {
   /** Set if the command talks to a local cluster with that cluster's own credentials. */
   readonly run?: RunFile
+  /** The local cluster that is meant, if it does not serve at the moment. */
+  readonly awaited?: FoundLife | undefined
 }
 
 /** Whether the client's properties may name brokers other than those of the running cluster. */
@@ -71,10 +76,13 @@ async function settingsFor(io: Io, globals: Globals): Promise<Target> {
   // Credentials in the environment go only to the addresses in it.
   const beside = bootstrap === undefined ? undefined : propertiesInVariables(io.env)
   if (beside !== undefined) return { ...(await read(beside)), bootstrap }
-  const running = bootstrap === undefined ? await findRunning(io.env, undefined) : undefined
-  return running === undefined
-    ? { ...(own ?? (await read(undefined))), bootstrap }
-    : await of(running)
+  if (bootstrap !== undefined) return { ...(own ?? (await read(undefined))), bootstrap }
+  const name = await projectName(io.env)
+  const life = await findLife(io.env, name)
+  if (life?.run !== undefined) return await of(life.run)
+  // Whatever listens on Kafka's default port is not the cluster that the project names.
+  if (name !== undefined) throw notRunning(io.env, life)
+  return { ...(own ?? (await read(undefined))), bootstrap, awaited: life }
 }
 
 /** Makes the properties for producers and consumers count, over the defaults of the command's own flags. */
@@ -134,7 +142,7 @@ export async function withClient<T>(
       (cause: unknown) => {
         if (io.interrupted.aborted) throw cutoff.error('not connected yet, nothing was done')
         const isRefused = cause instanceof ActorlogError && !cause.retriable
-        throw bootstrap === undefined && !isRefused ? nothingRuns(cause) : cause
+        throw bootstrap === undefined && !isRefused ? nothingRuns(cause, settings.awaited) : cause
       },
     )
     applyProperties(client, settings)
@@ -212,11 +220,12 @@ function clientWarner(io: Io, globals: Globals): (message: string, code?: string
   }
 }
 
-function nothingRuns(cause: unknown): CommandError {
-  return new CommandError(`no cluster is running, and no broker answers at ${standardAddress}`, {
+function nothingRuns(cause: unknown, awaited: FoundLife | undefined): CommandError {
+  const state = awaited === undefined ? 'no cluster is running' : stateText(awaited)
+  return new CommandError(`${state}, and no broker answers at ${standardAddress}`, {
     code: 'BROKER_UNREACHABLE',
     exitCode: exitCodes.unreachable,
-    tries: ['actorlog start', 'actorlog topic list -b HOST:PORT'],
+    tries: [awaited ? 'actorlog wait ready' : 'actorlog start', 'actorlog topic list -b HOST:PORT'],
     cause,
   })
 }

@@ -1,16 +1,21 @@
 // `actorlog demo`: a first look. Three brokers in memory, a shop that uses them, and the console.
 
 import type { Command } from 'commander'
+import { checkedName } from '../../library/state-folder.ts'
 import { runShop, shopTopics } from '../demo/shop.ts'
 import { command, globalsOf, withGlobals } from '../globals.ts'
 import type { Io } from '../io.ts'
+import { OwnClaim } from '../life/claim.ts'
+import { claimName, nameTaken } from '../life/claim-name.ts'
+import { projectFolder } from '../project/project-folder.ts'
 import { USUAL_REGISTRY_PORT } from '../schemas/registry-flags.ts'
+import { attended } from '../start/attended.ts'
 import { consolePortOption, httpOptions } from '../start/console-flags.ts'
 import { hasKeys } from '../start/keys.ts'
 import { openInBrowser } from '../start/open-in-browser.ts'
 import { expectFreePorts } from '../start/ports.ts'
 import { startOptions } from '../start/start-flags.ts'
-import { attended, expectNotRunning } from './start.ts'
+import { prepared } from './start.ts'
 
 /** Few internal partitions keep the pages readable, and retention bounds a demo that is left running. */
 const settings = [
@@ -36,25 +41,31 @@ export function demoCommand(io: Io, exit: (code: number) => void): Command {
         config: false,
         topic: shopTopics,
         set: settings,
-        name: globals.name ?? 'demo',
+        name: checkedName(globals.name ?? 'demo'),
       }
-      let options = await startOptions(io, { ...flags, ...fixed })
-      await expectNotRunning(io, options.name)
-      try {
-        await expectFreePorts(options)
-      } catch (error) {
-        if (flags['port'] !== undefined) throw error
-        options = await startOptions(io, { ...flags, ...fixed, port: 'auto' })
-      }
+      const http = httpOptions(flags)
+      const project = projectFolder(undefined)
+      const own = await claimName(io.env, { name: fixed.name, command: 'start', project })
+      if (!(own instanceof OwnClaim)) throw nameTaken(own)
+      const options = await prepared(io, globals, own, async () => {
+        const usual = await startOptions(io, { ...flags, ...fixed })
+        try {
+          await expectFreePorts(usual)
+          return usual
+        } catch (error) {
+          if (flags['port'] !== undefined) throw error
+          return await startOptions(io, { ...flags, ...fixed, port: 'auto' })
+        }
+      })
       // The shop's entities warn when their cluster breaks or stops, which is no news to whoever causes it.
       process.removeAllListeners('warning')
       let traffic = new AbortController()
       let opens = flags['open'] !== false && hasKeys(io) && !globals.json
       const served = {
-        http: httpOptions(flags),
+        http,
         schemaRegistryPorts: flags['port'] === 'auto' ? [0] : [USUAL_REGISTRY_PORT, 0],
       }
-      const running = attended(io, globals, { ...options, ...served }, (message) => {
+      const running = attended(io, globals, { ...options, ...served }, own, (message) => {
         if (message.type === 'stopping' || message.type === 'ready') traffic.abort()
         if (message.type !== 'ready') return
         const { consoleUrl } = message.ready

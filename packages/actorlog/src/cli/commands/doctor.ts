@@ -5,7 +5,8 @@ import type { Command } from 'commander'
 import { checkedName, dataFolder } from '../../library/state-folder.ts'
 import { jsonLine } from '../../library/text/json.ts'
 import { printable } from '../../library/text/printable.ts'
-import { findRunning, runningClusters } from '../control/run-file.ts'
+import { findRunning } from '../control/find-running.ts'
+import { runningClusters } from '../control/run-file.ts'
 import { checkCluster } from '../doctor/cluster-checks.ts'
 import { type Finding, failed, warning } from '../doctor/finding.ts'
 import {
@@ -20,6 +21,7 @@ import { exitCodes } from '../exit-codes.ts'
 import { command, globalsOf, wholeNumber, withGlobals } from '../globals.ts'
 import { type Io, stylesFor } from '../io.ts'
 import { onSameCluster } from '../output/suggestion.ts'
+import { projectName } from '../project/project-name.ts'
 import { brokersInVariables, withClient } from '../session.ts'
 
 const USUAL_PORTS = [9092, 9093, 9094]
@@ -37,12 +39,13 @@ export function doctorCommand(io: Io, exit: (code: number) => void): Command {
       const port = wholeNumber(options.port, '--port', { min: 1, max: 65_535 })
       const address =
         globals.brokers ?? (globals.name === undefined ? brokersInVariables(io.env) : undefined)
+      const name = globals.name ?? (address === undefined ? await projectName(io.env) : undefined)
       const running =
         address === undefined
-          ? await findRunning(io.env, globals.name)
+          ? await findRunning(io.env, name)
           : (await runningClusters(io.env)).find((it) => it.bootstrapServers === address)
       const hasCluster = running !== undefined || address !== undefined
-      const named = dataFolder(io.env, checkedName(globals.name ?? 'default'))
+      const named = dataFolder(io.env, checkedName(name ?? 'default'))
       // The folder of that name belongs to another cluster than the one at the address.
       const folder =
         options.dir ?? running?.folder ?? (address === undefined ? named : dirname(named))

@@ -14,6 +14,7 @@ import { exitCodes } from '../exit-codes.ts'
 import { command } from '../globals.ts'
 import { type Io, stylesFor } from '../io.ts'
 import { temporaryScripts } from '../kafka-scripts/script-files.ts'
+import { claimForExec } from '../life/exec-claim.ts'
 import { plainLogText } from '../output/log-text.ts'
 import { warner, warnLoudly } from '../output/warning.ts'
 import { variableNames, withEnvFlag } from '../start/address-variables.ts'
@@ -36,6 +37,7 @@ export function execCommand(io: Io, exit: (code: number) => void): Command {
     'run no command: print the variables as JSON, and stop when stdin closes',
   )
   return withClusterFlags(exec, DEFAULTS)
+    .option('--name <name>', 'the name by which other terminals reach it; default: exec-PID')
     .option('--console-port <port>', 'serve the web console, on this port or auto')
     .option('--no-console', 'serve only the HTTP API on that port')
     .option('--broker-warnings', "print the brokers' warnings and errors even with -q")
@@ -72,6 +74,7 @@ async function execute(
   const given = isKept ? flags : { ...flags, memory: true }
   const warn = warner(io, { json: false, quiet })
   const options = await startOptions(io, given, warn, { hasFreePorts: true })
+  using claim = await claimForExec(io.env, flags['name'], options, warn)
   const asksForConsole = (flags['consolePort'] ?? flags['consoleHost']) !== undefined
   const http = httpOptions({
     ...flags,
@@ -88,12 +91,14 @@ async function execute(
   }
   await using cluster = await startInProcess({ ...options, http }, onLog)
   if (io.interrupted.aborted) return exitCodes.interrupted
+  claim?.announce(cluster)
   if (isVerbose) void showEvents(io, cluster)
   if (options.folder !== undefined) await warnOfData(cluster, options, warn)
   const { bootstrapServers } = cluster
   const place = options.folder === undefined ? 'memory' : printable(options.folder)
   const variables = ['KAFKA_BROKERS', ...names].join('=')
   say(`${plural(options.brokers, 'broker')} in ${place}, ${variables}=${bootstrapServers}`)
+  if (claim !== undefined) say(`other terminals reach it with --name ${claim.name}`)
   if (options.configFile !== undefined) say(`configured by ${printable(options.configFile)}`)
   if (http.hasConsole) say(`console at ${cluster.consoleUrl}`)
   const addresses = Object.fromEntries(names.map((name) => [name, bootstrapServers]))
@@ -129,6 +134,8 @@ async function showEvents(io: Io, cluster: Cluster): Promise<void> {
 
 /** What `start` says of a data directory from an earlier run. */
 async function warnOfData(cluster: Cluster, options: StartOptions, warn: Warn): Promise<void> {
+  const { topicDifferences } = await import('../start/topic-differences.ts')
+  for (const message of await topicDifferences(cluster.admin, options.askedTopics)) warn(message)
   const { brokers, disabledFeatures } = await cluster.summary()
   if (brokers.length !== options.brokers) warn(changedBrokersText(options.brokers, brokers))
   if (disabledFeatures.length > 0)

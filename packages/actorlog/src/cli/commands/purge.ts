@@ -8,11 +8,14 @@ import type { Command } from 'commander'
 import { checkedName, dataFolder, logFile, shortPath } from '../../library/state-folder.ts'
 import { jsonLine } from '../../library/text/json.ts'
 import { CommandError } from '../command-error.ts'
-import { findRunning } from '../control/run-file.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { command, globalsOf, withGlobals } from '../globals.ts'
 import type { Io } from '../io.ts'
+import { removeClaim } from '../life/claim.ts'
+import { lifeOf, stateText } from '../life/find-life.ts'
+import { answer } from '../life/life-cycle.ts'
 import { confirmed } from '../output/confirmed.ts'
+import { projectName } from '../project/project-name.ts'
 
 export function purgeCommand(io: Io): Command {
   return withGlobals(
@@ -22,13 +25,15 @@ export function purgeCommand(io: Io): Command {
     .option('-y, --yes', 'do not ask')
     .action(async (options: Record<string, unknown>) => {
       const globals = globalsOf(options)
-      const name = checkedName(globals.name ?? 'default')
+      const name = checkedName(globals.name ?? (await projectName(io.env)) ?? 'default')
       const folder = dataFolder(io.env, name)
-      if ((await findRunning(io.env, name)) !== undefined) throw inUse(name, 'actorlog stop')
+      await expectStopped(io, name)
       const isPurged = existsSync(folder)
       if (isPurged) {
         const question = `delete all topics, records and groups in ${shortPath(folder)}`
         if (!(await confirmed(io, options['yes'] === true, question))) return
+        // The question may have been open for long.
+        await expectStopped(io, name)
         expectUnlocked(name, folder)
         rmSync(folder, { recursive: true })
         rmSync(logFile(io.env, name), { force: true })
@@ -39,6 +44,13 @@ export function purgeCommand(io: Io): Command {
     })
 }
 
+/** Also forgets a dead cluster, which `status --all` would go on listing. */
+async function expectStopped({ env }: Io, name: string): Promise<void> {
+  const life = await lifeOf(env, name)
+  if (answer('purge', life.state) === 'taken') throw inUse(stateText(life), 'actorlog stop')
+  if (life.claim !== undefined) removeClaim(env, life.claim)
+}
+
 /** A cluster in a program, and Apache Kafka, have no run file, but they lock their directories. */
 function expectUnlocked(name: string, folder: string): void {
   const directories = [folder, ...readdirSync(folder).map((each) => join(folder, each))]
@@ -46,13 +58,15 @@ function expectUnlocked(name: string, folder: string): void {
     try {
       nodeFiles.lock(directory).release()
     } catch (error) {
-      throw error instanceof FileError && error.code === 'EBUSY' ? inUse(name) : error
+      throw error instanceof FileError && error.code === 'EBUSY'
+        ? inUse(`cluster "${name}" is running`)
+        : error
     }
   }
 }
 
-function inUse(name: string, ...tries: readonly string[]): CommandError {
-  return new CommandError(`cluster "${name}" is running; nothing was deleted`, {
+function inUse(state: string, ...tries: readonly string[]): CommandError {
+  return new CommandError(`${state}; nothing was deleted`, {
     code: 'EBUSY',
     exitCode: exitCodes.taken,
     tries,

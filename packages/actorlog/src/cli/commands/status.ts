@@ -5,28 +5,64 @@ import type { Command } from 'commander'
 import { shortPath } from '../../library/state-folder.ts'
 import { jsonLine } from '../../library/text/json.ts'
 import { printable } from '../../library/text/printable.ts'
+import { CommandError } from '../command-error.ts'
 import type { BrokerStatus, ClusterStatus } from '../control/cluster-status.ts'
 import { countsText } from '../control/cluster-status.ts'
 import { askStatus } from '../control/control-client.ts'
-import { expectControl, type FoundCluster } from '../control/find-control.ts'
+import { type FoundCluster, findControl } from '../control/find-control.ts'
 import { exitCodes } from '../exit-codes.ts'
-import { command, globalsOf, withGlobals } from '../globals.ts'
+import { command, type Globals, globalsOf, withGlobals } from '../globals.ts'
 import { type Io, type Styles, stylesFor } from '../io.ts'
+import { type FoundLife, notRunning, stateText } from '../life/find-life.ts'
+import { filesNotes, lifeFields, lifeNotes } from '../life/status-notes.ts'
 import { table } from '../output/table.ts'
 import { warnLoudly } from '../output/warning.ts'
+
+const EARLIER_RELEASE =
+  'a cluster of 0.4.0 or earlier cannot respond once its files are gone or replaced'
 
 export function statusCommand(io: Io, exit: (code: number) => void): Command {
   return withGlobals(command('status', 'show where the cluster is running, and its health'), {
     talks: false,
-  }).action(async (options: Record<string, unknown>) => {
-    const globals = globalsOf(options)
-    const file = await expectControl(io, globals)
-    const status = await askStatus(file, globals.timeoutMs, io.interrupted)
-    const warnings = [...(file.warnings ?? []), ...(status.warnings ?? [])]
-    warnLoudly(io, globals, warnings)
-    if (globals.json) io.stdout.write(jsonLine(asJson(file, { ...status, warnings })))
-    else io.stdout.write(asText(file, status, stylesFor(io.stdout, io.env)))
-    if (!isHealthy(status)) exit(exitCodes.foundWanting)
+  })
+    .option('-a, --all', "list this user's clusters, also the stopped ones and those of exec")
+    .action(async (options: Record<string, unknown>) => {
+      const globals = globalsOf(options)
+      if (options['all'] === true) return await showAll(io, globals)
+      const { found: file, life } = await findControl(io, globals)
+      if (file === undefined) throw notRunning(io.env, life)
+      const status = await askStatus(file, globals.timeoutMs, io.interrupted).catch((error) => {
+        throw life === undefined ? error : explained(error, life)
+      })
+      const warnings = [...(file.warnings ?? []), ...(status.warnings ?? [])]
+      warnLoudly(io, globals, warnings)
+      const notes = life === undefined ? [] : lifeNotes(life)
+      if (globals.json) {
+        const fields = life && { ...lifeFields(life), notes }
+        io.stdout.write(jsonLine({ ...asJson(file, { ...status, warnings }), ...fields }))
+      } else io.stdout.write(asText(file, status, notes, stylesFor(io.stdout, io.env)))
+      if (!isHealthy(status)) exit(exitCodes.foundWanting)
+    })
+}
+
+async function showAll(io: Io, { json }: Globals): Promise<void> {
+  const { clustersTable, listClusters } = await import('../life/list-clusters.ts')
+  const clusters = await listClusters(io.env)
+  io.stdout.write(json ? jsonLine(clusters) : clustersTable(clusters))
+}
+
+/** Adds what is known without the cluster to the error of a request that it has not answered. */
+function explained(error: unknown, life: FoundLife): unknown {
+  if (!(error instanceof CommandError) || error.code === 'INTERRUPTED') return error
+  const { message, code, exitCode, why } = error
+  const isRefused = code === 'REFUSED'
+  const gone = isRefused && life.claim === undefined ? [EARLIER_RELEASE] : filesNotes(life)
+  return new CommandError(message, {
+    code,
+    exitCode,
+    why: [...why, stateText(life), ...gone],
+    tries: [`actorlog stop ${isRefused ? '' : '--now '}--name ${life.name}`],
+    cause: error,
   })
 }
 
@@ -48,7 +84,7 @@ export function isDown({ state }: BrokerStatus): boolean {
   return state !== 'running' && state !== 'starting'
 }
 
-function asJson(file: FoundCluster, status: ClusterStatus): unknown {
+function asJson(file: FoundCluster, status: ClusterStatus): object {
   const { name, pid, version, startedAt, bootstrapServers, folder } = file
   const health = healthOf(status)
   const url = `http://127.0.0.1:${file.control.port}`
@@ -56,7 +92,12 @@ function asJson(file: FoundCluster, status: ClusterStatus): unknown {
   return { name, pid, version, startedAt, ...addresses, folder, health, ...status }
 }
 
-function asText(file: FoundCluster, status: ClusterStatus, styles: Styles): string {
+function asText(
+  file: FoundCluster,
+  status: ClusterStatus,
+  notes: readonly string[],
+  styles: Styles,
+): string {
   const paint: Record<ReturnType<typeof healthOf>, Styles['green']> = {
     healthy: styles.green,
     degraded: styles.yellow,
@@ -81,6 +122,7 @@ function asText(file: FoundCluster, status: ClusterStatus, styles: Styles): stri
       const seconds = Math.max(0, Math.round((Date.now() - timestamp) / 1000))
       return `${styles.red(`${seconds} s ago:`)} ${printable(message)}\n`
     }),
+    ...notes.map((note) => `${styles.yellow('note:')} ${printable(note)}\n`),
   ].join('')
 }
 

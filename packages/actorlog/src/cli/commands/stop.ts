@@ -1,52 +1,65 @@
-// `actorlog stop`: shuts a running cluster down cleanly, and waits until it has ended.
+// `actorlog stop`: ends a cluster in any state, cleanly if it can, and waits until it has ended.
 
-import { isProcessAlive } from '@actorlog/node-ports'
 import type { Command } from 'commander'
 import { jsonLine } from '../../library/text/json.ts'
-import { askStop } from '../control/control-client.ts'
-import { expectStarted } from '../control/find-control.ts'
-import { type RunFile, readRunFile } from '../control/run-file.ts'
-import { type Cutoff, withCutoff } from '../cutoff.ts'
+import { startedName } from '../control/find-control.ts'
+import { findLife } from '../control/find-running.ts'
+import { withCutoff } from '../cutoff.ts'
 import { command, globalsOf, withGlobals } from '../globals.ts'
 import type { Io } from '../io.ts'
+import { removeClaim } from '../life/claim.ts'
+import { endCluster } from '../life/end-cluster.ts'
+import {
+  type FoundLife,
+  lifeOf,
+  notRunning,
+  pidsText,
+  soleOrDefault,
+  startedLives,
+} from '../life/find-life.ts'
+import { answer } from '../life/life-cycle.ts'
+import { projectFolder } from '../project/project-folder.ts'
+import { projectName } from '../project/project-name.ts'
 import { ProgressWatch } from '../start/progress.ts'
-
-const lookEveryMs = 50
 
 export function stopCommand(io: Io): Command {
   return withGlobals(command('stop', 'shut the cluster down cleanly'), { talks: false })
-    .option('--now', 'stop without moving leaders or flushing, as in a crash')
+    .option('--now', 'stop as in a crash, and kill the processes if they do not respond')
+    .option('--if-running', 'succeed if the cluster is stopped already')
     .action(async (options: Record<string, unknown>) => {
       const globals = globalsOf(options)
-      const file = await expectStarted(io, globals, 'stop')
+      const isOptional = options['ifRunning'] === true
+      const given = await startedName(io, globals, 'stop')
+      const life = await (isOptional ? findOwnLife : findLife)(io.env, given)
+      const verdict = answer(isOptional ? 'stop --if-running' : 'stop', life?.state ?? 'absent')
+      if (life === undefined || verdict === 'notRunning') throw notRunning(io.env, life)
+      const { name } = life
+      const say = (text: string, stopped: boolean, ms: number, killed: number[]): void => {
+        if (globals.json) io.stdout.write(jsonLine({ name, stopped, ms, killed }))
+        else if (!globals.quiet) io.stderr.write(`${text}\n`)
+      }
+      if (verdict === 'done') {
+        if (life.claim !== undefined) removeClaim(io.env, life.claim)
+        return say(`cluster "${name}" is not running`, false, 0, [])
+      }
       const begun = performance.now()
-      await withCutoff(io, globals.timeoutMs, async (cutoff) => {
-        await askStop(file, options['now'] === true, globals.timeoutMs, io.interrupted)
+      const killed = await withCutoff(io, globals.timeoutMs, (cutoff) => {
         const progress = new ProgressWatch(io, globals, cutoff)
-        await gone(io, file, cutoff, progress).finally(() => progress.end())
+        const stopping = { io, now: options['now'] === true, cutoff, progress }
+        return endCluster(life, stopping).finally(() => progress.end())
       })
       const ms = Math.round(performance.now() - begun)
-      if (globals.json) io.stdout.write(jsonLine({ name: file.name, stopped: true, ms }))
-      else if (!globals.quiet) io.stderr.write(`stopped "${file.name}" in ${ms} ms\n`)
+      const force = killed.length === 0 ? '' : `; it did not respond: killed ${pidsText(killed)}`
+      say(`stopped "${name}" in ${ms} ms${force}`, true, ms, killed)
     })
 }
 
-async function gone(
-  io: Io,
-  { name, pid }: RunFile,
-  cutoff: Cutoff,
-  progress: ProgressWatch,
-): Promise<void> {
-  for (;;) {
-    const file = readRunFile(io.env, name)
-    if (file?.pid !== pid || !isProcessAlive(pid)) return
-    progress.heard(file.stopping)
-    if (cutoff.isReached) {
-      throw cutoff.error(
-        `cluster "${name}" is still stopping${progress.standing}`,
-        `actorlog stop --now --name ${name}`,
-      )
-    }
-    await cutoff.pause(lookEveryMs)
-  }
+/** A script may run `stop --if-running` twice. The second call must not end the one cluster that another project has. */
+async function findOwnLife(env: Io['env'], given: string | undefined): Promise<FoundLife> {
+  const name = given ?? (await projectName(env))
+  if (name !== undefined) return await lifeOf(env, name)
+  const project = projectFolder(undefined)
+  const lives = await startedLives(env)
+  const own = lives.filter((it) => it.name === 'default' || it.claim?.project === project)
+  return soleOrDefault(own) ?? (await lifeOf(env, 'default'))
 }

@@ -12,6 +12,7 @@ import { type Cutoff, withCutoff } from '../cutoff.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { command, type Globals, globalsOf, wholeNumber, withGlobals } from '../globals.ts'
 import type { Io } from '../io.ts'
+import { notRunning } from '../life/find-life.ts'
 import { withClient } from '../session.ts'
 import { healthOf, isDown } from './status.ts'
 
@@ -168,8 +169,8 @@ async function until(globals: Globals, cutoff: Cutoff, look: Look): Promise<void
 }
 
 async function lookReady(io: Io, globals: Globals): Promise<string | undefined> {
-  const file = await findControl(io, globals)
-  if (file === undefined) return 'no cluster is running'
+  const { found: file, life } = await findControl(io, globals)
+  if (file === undefined) return notRunning(io.env, life).message
   try {
     const status = await askStatus(file, globals.timeoutMs, io.interrupted)
     const health = healthOf(status)

@@ -135,11 +135,18 @@ function judged(status: number, body: unknown): unknown {
 
 /** The request may still be in progress. */
 function late(file: ControlTarget, timeoutMs: number): CommandError {
-  return new CommandError(`cluster "${file.name}" did not finish within ${timeoutMs} ms`, {
-    code: 'TIMED_OUT',
-    exitCode: exitCodes.unreachable,
-    tries: [`actorlog status --name ${file.name}`],
-  })
+  return new CommandError(
+    `cluster "${file.name}"${pidOf(file)} did not finish within ${timeoutMs} ms`,
+    {
+      code: 'TIMED_OUT',
+      exitCode: exitCodes.unreachable,
+      tries: [`actorlog status --name ${file.name}`],
+    },
+  )
+}
+
+function pidOf({ pid }: ControlTarget): string {
+  return pid === undefined ? '' : ` (pid ${pid})`
 }
 
 /** Whether the cause of a failed request shows that the cluster is not at its port. */
@@ -150,8 +157,7 @@ export function isAbsent(cause: unknown): boolean {
 
 /** The error for a cluster that cannot be reached. */
 export function silent(file: ControlTarget, cause: unknown): CommandError {
-  const pid = file.pid === undefined ? '' : ` (pid ${file.pid})`
-  return new CommandError(`cluster "${file.name}"${pid} does not respond`, {
+  return new CommandError(`cluster "${file.name}"${pidOf(file)} does not respond`, {
     code: 'UNREACHABLE',
     exitCode: exitCodes.unreachable,
     why: [cause instanceof Error ? cause.message : String(cause)],

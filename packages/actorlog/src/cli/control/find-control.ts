@@ -1,11 +1,13 @@
-// Finds the cluster that a command reaches over HTTP. Under `exec` that is the cluster around the command, which has
-// no run file, and never another one that runs on this machine.
+// Finds the cluster that a command reaches over HTTP. Under `exec` that is the cluster around the command, and
+// never another one that runs on this machine.
 
 import { CommandError, usageError } from '../command-error.ts'
 import type { Globals } from '../globals.ts'
 import type { Io } from '../io.ts'
+import { type FoundLife, notRunning } from '../life/find-life.ts'
 import { askStatus, type ControlTarget, isAbsent } from './control-client.ts'
-import { expectRunning, findRunning, type RunFile, runningClusters } from './run-file.ts'
+import { expectRunning, findLife } from './find-running.ts'
+import { type RunFile, runningClusters } from './run-file.ts'
 
 /** What is known of any cluster; only one of `actorlog start` has told the rest. */
 export type FoundCluster = ControlTarget & Partial<RunFile>
@@ -20,9 +22,15 @@ export function controlInVariables(env: Io['env']): FoundCluster | undefined {
   return { name: url, control: { port, token }, ...(bootstrapServers && { bootstrapServers }) }
 }
 
-/** The named cluster, that of the variables, or else the running one. */
-export async function findControl(io: Io, choice: Choice): Promise<FoundCluster | undefined> {
-  return (await enclosing(io, choice)) ?? (await findRunning(io.env, choice.name))
+/** The named cluster, that of the variables, or else the running one. `life` is left out for that of the variables. */
+export async function findControl(
+  io: Io,
+  choice: Choice,
+): Promise<{ readonly found: FoundCluster | undefined; readonly life?: FoundLife | undefined }> {
+  const found = await enclosing(io, choice)
+  if (found !== undefined && found.pid === undefined) return { found }
+  const life = await findLife(io.env, found?.name ?? choice.name)
+  return { found: life?.run, life }
 }
 
 /** Like `findControl`, but throws an error that says how to start a cluster. */
@@ -32,9 +40,20 @@ export async function expectControl(io: Io, choice: Choice): Promise<FoundCluste
 
 /** For `what` works only on a cluster of `actorlog start`. */
 export async function expectStarted(io: Io, choice: Choice, what: string): Promise<RunFile> {
+  const life = await findLife(io.env, await startedName(io, choice, what))
+  if (life?.run === undefined) throw notRunning(io.env, life)
+  if (life.claim?.command !== 'exec') return life.run
+  throw usageError(`${what} works on a cluster of 'actorlog start', and "${life.name}" is of exec`)
+}
+
+/** The name that the flag or the variables give. Throws if the variables name a cluster that is not of `start`. */
+export async function startedName(
+  io: Io,
+  choice: Choice,
+  what: string,
+): Promise<string | undefined> {
   const found = await enclosing(io, choice)
-  if (found === undefined || found.pid !== undefined)
-    return await expectRunning(io.env, found?.name ?? choice.name)
+  if (found === undefined || found.pid !== undefined) return found?.name ?? choice.name
   throw usageError(
     `${what} works on a cluster of 'actorlog start', and ACTORLOG_URL names that of exec or of a program: choose one with --name`,
   )

@@ -2,16 +2,15 @@
 // secret of its control channel. A file is stale once its process is dead or its control port is closed: after a
 // crash or a reboot, the pid may belong to another program.
 
-import { readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { connect } from 'node:net'
 import { join } from 'node:path'
 import type { ListenerAddresses } from '@actorlog/broker'
 import { isProcessAlive } from '@actorlog/node-ports'
 import type { RegistryConnection } from '@actorlog/schema-registry/client'
 import { makeRunFolder, runFolder } from '../../library/state-folder.ts'
-import { CommandError } from '../command-error.ts'
-import { exitCodes } from '../exit-codes.ts'
 import type { Io } from '../io.ts'
+import { namesWith, readClaim } from '../life/claim.ts'
 
 /** A refusal on loopback is immediate; a process that does not even refuse is busy. */
 const CONNECT_MS = 3_000
@@ -59,11 +58,12 @@ export function removeRunFile(env: Io['env'], name: string, pid: number): void {
   rmSync(join(runFolder(env), `${name}.json`), { force: true })
 }
 
-/** The running clusters: all, or the one with that name. */
+/** The running clusters: all of `start`, or the one with that name, which may be of `exec`. */
 export async function runningClusters(env: Io['env'], name?: string): Promise<RunFile[]> {
-  const files = listed(runFolder(env))
-    .filter((entry) => entry.endsWith('.json'))
-    .map((entry) => readRunFile(env, entry.slice(0, -'.json'.length)))
+  const files = namesWith(env, '.json')
+    .filter((each) => each === (name ?? each))
+    .map((each) => readRunFile(env, each))
+    .concat(name === undefined ? [] : readClaim(env, name)?.run)
     .filter((file) => file !== undefined)
     .filter((file) => file.name === (name ?? file.name) && isProcessAlive(file.pid))
   const areOpen = await Promise.all(files.map((file) => isListening(file.control.port)))
@@ -82,37 +82,6 @@ function isListening(port: number): Promise<boolean> {
   })
 }
 
-/** Picks the named cluster, the only one, or the one called `default`. */
-export async function findRunning(
-  env: Io['env'],
-  name: string | undefined,
-): Promise<RunFile | undefined> {
-  const running = await runningClusters(env, name)
-  if (running.length <= 1) return running[0]
-  const standard = running.find((file) => file.name === 'default')
-  if (standard !== undefined) return standard
-  throw new CommandError(`${running.length} clusters are running`, {
-    code: 'AMBIGUOUS',
-    exitCode: exitCodes.usage,
-    why: [`choose one with --name: ${running.map((file) => file.name).join(', ')}`],
-    tries: [`actorlog status --name ${running[0]?.name}`],
-  })
-}
-
-/** Like `findRunning`, but throws an error that says how to start a cluster. */
-export async function expectRunning(env: Io['env'], name: string | undefined): Promise<RunFile> {
-  const found = await findRunning(env, name)
-  if (found !== undefined) return found
-  throw new CommandError(
-    name === undefined ? 'no cluster is running' : `no cluster "${name}" is running`,
-    {
-      code: 'NOT_RUNNING',
-      exitCode: exitCodes.notFound,
-      tries: [name === undefined ? 'actorlog start' : `actorlog start --name ${name}`],
-    },
-  )
-}
-
 /** The file of that name, stale or not. */
 export function readRunFile(env: Io['env'], name: string): RunFile | undefined {
   try {
@@ -122,13 +91,5 @@ export function readRunFile(env: Io['env'], name: string): RunFile | undefined {
   } catch {
     // Missing, or not a valid run file.
     return undefined
-  }
-}
-
-function listed(folder: string): string[] {
-  try {
-    return readdirSync(folder)
-  } catch {
-    return []
   }
 }

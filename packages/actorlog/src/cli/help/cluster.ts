@@ -13,12 +13,14 @@ export const clusterHelp: HelpSection = {
       examples: [
         'actorlog start  # three brokers on ports 9092 to 9094',
         'actorlog start -d --memory --topic orders:6  # in the background, with a topic',
+        'actorlog start -d --if-not-running  # in a script: make sure that it runs',
         'actorlog start --brokers 1 --set num.partitions=4',
       ],
       notes: [
         'In a terminal, `k` and Enter kills a broker, and `r` and Enter brings it back. With `-d` the command returns when the cluster is ready, and the cluster logs to `run/NAME.log`. `--timeout` limits only the time until the cluster is ready.',
         'A large directory takes a while, and the command shows how many logs are open. Each replica has a log, and each broker adds its logs to the total when it begins. Without `--timeout`, `start -d` stops the cluster only after 30 s without progress.',
         'If the process of the brokers crashes or is killed, `start` runs it again, also with `-d`. End a cluster with `stop`.',
+        'A name has one cluster at a time, and a second start exits with 8. With `--if-not-running`, the second start prints the addresses of the first cluster and exits with 0. It does not apply its own options to that cluster.',
         'The cluster prints a line for each election and for each change of the in-sync replicas. Those of internal topics are summed up, except with `--json` or `--verbose`.',
         'Without dedicated controllers, the brokers are the controllers. With `--port auto`, the console and the schema registry take free ports too. `--console-host` serves without TLS.',
       ],
@@ -45,17 +47,22 @@ export const clusterHelp: HelpSection = {
       ],
     },
     stop: {
-      examples: ['actorlog stop', 'actorlog stop --name demo'],
+      examples: [
+        'actorlog stop',
+        'actorlog stop --name demo',
+        'actorlog stop --if-running  # in a script: make sure that it is stopped',
+      ],
       notes: [
         'The command shows how many logs are closed. Without `--timeout`, it gives up only after 30 s without progress. The cluster then goes on stopping.',
-        'It finds a cluster only once that is ready. Before then, Ctrl-C on `start` or `start -d` ends the cluster.',
+        'It also ends a cluster that is still starting. If the cluster does not respond, `--now` kills its processes within about 3 s.',
       ],
     },
     status: {
-      examples: ['actorlog status'],
+      examples: ['actorlog status', 'actorlog status --all'],
       notes: [
         'The output also says why a broker is down, or was down within the last minute. The exit code is 4 if a partition has no leader or the cluster has no controller.',
         'The health is then `unhealthy`. Otherwise it is `under-replicated` if a replica is out of sync, `degraded` if a broker is down or paused, or else `healthy`.',
+        'A note says if the brokers were started again after a crash. While a cluster is starting, the command says so and exits with 9.',
       ],
     },
     wait: { examples: [], notes: ['The command waits for 30 s, or for the time of `--timeout`.'] },

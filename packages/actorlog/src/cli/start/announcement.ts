@@ -2,18 +2,20 @@
 // information to show to the user.
 
 import type { Cluster } from '@actorlog/broker'
-import { ownConnection, ownProperties } from '../../library/listeners/own-client.ts'
 import type { OwnRegistry } from '../../library/schemas/own-registry.ts'
 import { ConsoleContext, consoleUrlOf } from '../../server/console/context.ts'
 import { serveControl } from '../../server/control/control-server.ts'
 import type { ControlContext } from '../../server/control/route.ts'
-import { version } from '../../version.ts'
 import { type RunFile, readRunFile, removeRunFile, writeRunFile } from '../control/run-file.ts'
 import { shownListeners } from './access-lines.ts'
 import { onBrokersChanged } from './brokers-changed.ts'
 import type { Ready } from './messages.ts'
+import { runFileOf } from './run-file-of.ts'
 import { serveOnFirstFree } from './serve-http.ts'
 import type { StartOptions } from './start-options.ts'
+
+/** How often the run file is written again if somebody has removed it. */
+const LOOK_MS = 1_000
 
 /** The announcement of a running cluster. */
 export interface Announcement {
@@ -58,32 +60,17 @@ export async function announce(
     ports,
     host,
   )
-  const { brokers, bootstrapServers } = addressesOf(cluster)
-  const file: RunFile = {
-    name,
-    pid: process.pid,
-    version,
-    startedAt: Date.now(),
-    clusterId,
-    brokers,
-    bootstrapServers,
-    ...clientAccessOf(options, cluster),
-    origins: options.origins,
-    schemaRegistry,
-    control: { port: control.port, token: control.token },
-    ...(folder === undefined ? {} : { folder }),
-    ...(given.length === 0 ? {} : { warnings: given }),
-  }
+  let file = runFileOf(options, cluster, control, registry)
+  const { brokers, bootstrapServers, startedAt } = file
   writeRunFile(process.env, file)
-  const unlisten = onBrokersChanged(cluster, () =>
-    writeRunFile(process.env, {
-      ...file,
-      ...addressesOf(cluster),
-      ...clientAccessOf(options, cluster),
-    }),
-  )
+  const unlisten = onBrokersChanged(cluster, () => {
+    file = { ...runFileOf(options, cluster, control, registry), startedAt }
+    writeRunFile(process.env, file)
+  })
+  const timer = setInterval(() => restore(file), LOOK_MS).unref()
   const withdraw = (): void => {
     unlisten()
+    clearInterval(timer)
     removeRunFile(process.env, name, process.pid)
   }
   return {
@@ -122,21 +109,10 @@ export async function announce(
   }
 }
 
-function addressesOf(cluster: Cluster): Pick<RunFile, 'brokers' | 'bootstrapServers'> {
-  const brokers = cluster.brokers.map(({ id, host, port }) => ({ id, host, port }))
-  return { brokers, bootstrapServers: brokers.map(({ host, port }) => `${host}:${port}`).join(',') }
-}
-
-function clientAccessOf(
-  options: StartOptions,
-  { listeners }: Cluster,
-): Pick<RunFile, 'listeners' | 'clientProperties' | 'clientServers'> {
-  const { ownClient } = options
-  if (ownClient === undefined) return {}
-  const isFirst = listeners[0]?.name === ownClient.listener
-  return {
-    listeners: shownListeners(options, listeners),
-    clientProperties: ownProperties(ownClient),
-    clientServers: isFirst ? undefined : ownConnection(ownClient, listeners)[0],
+function restore(file: RunFile): void {
+  try {
+    if (readRunFile(process.env, file.name) === undefined) writeRunFile(process.env, file)
+  } catch {
+    // The folder cannot be written now. `stop` needs only the claim, and the next look tries again.
   }
 }

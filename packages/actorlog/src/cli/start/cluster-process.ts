@@ -14,6 +14,7 @@ import { failureOf } from './failure.ts'
 import type { FromCluster, ToCluster } from './messages.ts'
 import { startingText, stoppingText, withProgress } from './progress.ts'
 import type { StartOptions } from './start-options.ts'
+import { keepWorkingDirectory } from './working-directory.ts'
 
 /** The source of a stop request: the parent process, a signal, or another command. */
 type Asker = 'starter' | 'signal' | 'command'
@@ -56,12 +57,12 @@ class ClusterProcess {
   }
 
   /**
-   * Shuts down cleanly, which takes as long as closing the logs; exits immediately with `now`, or if the same source
-   * asks twice. A service manager signals all processes, so one request arrives here both directly and through the
+   * Shuts down cleanly, which takes as long as closing the logs; exits immediately with `now`, or at a second
+   * SIGTERM. A service manager signals all processes, so one request arrives here both directly and through the
    * parent.
    */
   async stop(now: boolean, asker: Asker): Promise<void> {
-    if (now || this.#askers.has(asker)) {
+    if (now || (asker === 'signal' && this.#askers.has(asker))) {
       this.#announcement?.withdraw()
       process.exit(0)
     }
@@ -91,10 +92,11 @@ class ClusterProcess {
       ])
       this.#cluster = cluster
       await authenticateFaults(options, cluster)
-      if (options.provision !== undefined) {
+      let topicWarnings: readonly string[] = []
+      if (options.provision !== undefined || options.askedTopics?.length) {
         const { provide } = await import('./provision.ts')
-        await provide(options, cluster).catch(async (error: unknown) => {
-          if (this.isStopping) return
+        topicWarnings = await provide(options, cluster).catch(async (error: unknown) => {
+          if (this.isStopping) return []
           await cluster.close()
           throw error
         })
@@ -123,7 +125,7 @@ class ClusterProcess {
         (now) => void this.stop(now, 'command'),
         this.#registry,
       )
-      tell({ type: 'ready', ready: this.#announcement.ready })
+      tell({ type: 'ready', ready: { ...this.#announcement.ready, topicWarnings } })
     } catch (error) {
       tell({ type: 'failed', failure: failureOf(error, options.folder) })
       process.exit(1)
@@ -176,6 +178,7 @@ function tell(message: FromCluster): void {
   if (process.connected) process.send?.(message, () => {})
 }
 
+keepWorkingDirectory()
 const running = new ClusterProcess()
 process.on('message', (message: ToCluster) => running.receive(message))
 // If the parent disconnects during the shutdown, exit immediately.

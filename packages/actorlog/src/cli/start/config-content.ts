@@ -1,6 +1,5 @@
 // The data of a configuration file, not yet checked: a module's default export, or YAML and JSON as they are meant.
 
-import { extname } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { BROKER_KEYS, TOPIC_KEYS } from '@actorlog/config'
 import { withoutJsonComments } from '../../library/input/json-comments.ts'
@@ -9,6 +8,7 @@ import { Environment, namesVariable } from '../../library/input/variables.ts'
 import type { Warn } from '../../library/warn.ts'
 import { usageError } from '../command-error.ts'
 import type { Io } from '../io.ts'
+import { isModule } from './config-file-path.ts'
 
 /** The keys whose values are numbers or booleans, besides settings. */
 const NOT_TEXT =
@@ -16,10 +16,15 @@ const NOT_TEXT =
 /** That of a list in a topic's settings. */
 const DEPTH_MAX = 4
 
-/** Null for an empty file. */
-export async function contentOf(path: string, env: Io['env'], warn: Warn): Promise<unknown> {
+/** Null for an empty file. With `onlyKey`, variables are filled in only below that key. */
+export async function contentOf(
+  path: string,
+  env: Io['env'],
+  warn: Warn,
+  onlyKey?: string,
+): Promise<unknown> {
   const source = readTextFile(path, warn)
-  if (['.mjs', '.js', '.cjs'].includes(extname(path))) {
+  if (isModule(path)) {
     const module = await import(pathToFileURL(path).href).catch((error: unknown) => {
       throw usageError(`${path}: ${error instanceof Error ? error.message : String(error)}`)
     })
@@ -66,7 +71,9 @@ export async function contentOf(path: string, env: Io['env'], warn: Warn): Promi
     )
   const environment = new Environment(env, warn)
   fillValues(document, ({ text, keys, offset }) =>
-    environment.fill(keys.at(-1) ?? '', text, `${path}: ${lineAt(offset)}`),
+    onlyKey !== undefined && keys[0] !== onlyKey
+      ? text
+      : environment.fill(keys.at(-1) ?? '', text, `${path}: ${lineAt(offset)}`),
   )
   visit(document, {
     // Kafka's longs, such as 9223372036854775807, have more digits than a number keeps.

@@ -1,10 +1,16 @@
 // Finds the project's configuration file.
 
 import { existsSync } from 'node:fs'
-import { resolve } from 'node:path'
+import { extname, resolve } from 'node:path'
 import type { Warn } from '../../library/warn.ts'
 
-const CONFIG_FILES = ['yaml', 'yml', 'json', 'mjs', 'js'].map((it) => `actorlog.config.${it}`)
+export const CONFIG_FILES: readonly string[] = ['yaml', 'yml', 'json', 'mjs', 'js'].map(
+  (it) => `actorlog.config.${it}`,
+)
+
+export function isModule(path: string): boolean {
+  return ['.mjs', '.js', '.cjs'].includes(extname(path))
+}
 
 /** The file of `--config`, or the one in the current directory; undefined with `--no-config`, or if there is none. */
 export function configFilePath(flag: unknown, warn: Warn): string | undefined {

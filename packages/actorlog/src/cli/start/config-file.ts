@@ -9,6 +9,7 @@ import type { Warn } from '../../library/warn.ts'
 import { usageError } from '../command-error.ts'
 import { readPasswordFile } from '../input/password-file.ts'
 import type { Io } from '../io.ts'
+import { checkedFileName } from '../project/project-name.ts'
 import { contentOf } from './config-content.ts'
 import type { Provision } from './provision.ts'
 
@@ -82,6 +83,7 @@ const settings = v.nullish(
 )
 
 const schema = object({
+  name: v.optional(text),
   brokers: v.optional(count(100)),
   controllers: v.optional(v.number('must be a number')),
   threadsPerBroker: v.optional(count(29)),
@@ -197,7 +199,7 @@ export async function readConfigFile(
   }
   const { brokers, controllers, threadsPerBroker, port, advertise, storage, dir, tls } =
     result.output
-  const { properties, topics, users, acls, racks } = result.output
+  const { name, properties, topics, users, acls, racks } = result.output
   if (result.output.console !== undefined) warn(`${path}: console has no effect here`)
   if (storage === 'memory' && dir !== undefined)
     fail('dir', 'cannot be combined with storage: memory')
@@ -228,6 +230,7 @@ export async function readConfigFile(
       users.flatMap((it) => (typeof it.password === 'string' ? it.name : [])),
     ),
     flags: {
+      ...(name === undefined ? {} : { name: checkedFileName(path, name) }),
       ...Object.fromEntries(
         texts.flatMap(([key, it]) => (it === undefined ? [] : [[key, String(it)]])),
       ),

@@ -3,7 +3,8 @@
 
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { closeSync, openSync, readFileSync, writeFileSync } from 'node:fs'
+import { closeSync, existsSync, openSync, readFileSync, writeFileSync } from 'node:fs'
+import { markProcess } from '@actorlog/node-ports'
 import { logFile, makeRunFolder } from '../../library/state-folder.ts'
 import { CommandError } from '../command-error.ts'
 import { readRunFile } from '../control/run-file.ts'
@@ -11,8 +12,10 @@ import { withCutoff } from '../cutoff.ts'
 import { exitCodes } from '../exit-codes.ts'
 import type { Globals } from '../globals.ts'
 import type { Io } from '../io.ts'
+import type { Claim, OwnClaim } from '../life/claim.ts'
+import { programIn } from '../life/program-copy.ts'
 import { failureError } from './failure.ts'
-import type { FromCluster, Ready } from './messages.ts'
+import type { Failure, FromCluster, Ready } from './messages.ts'
 import { ProgressWatch } from './progress.ts'
 import type { StartOptions } from './start-options.ts'
 
@@ -20,11 +23,18 @@ import type { StartOptions } from './start-options.ts'
 export const DETACHED_FLAG = '--detached-process'
 const LOG_LINES_SHOWN = 5
 
-/** Starts `program` in the background; resolves when its cluster is ready. */
+/** What the background process gets from the command that started it. */
+interface Handover {
+  readonly options: StartOptions
+  readonly claim: Claim
+}
+
+/** Starts `program` in the background, and hands it the claim; resolves when its cluster is ready. */
 export async function detach(
   io: Io,
   globals: Globals,
   options: StartOptions,
+  own: OwnClaim,
   program: string,
 ): Promise<Ready> {
   makeRunFolder(io.env)
@@ -35,30 +45,37 @@ export async function detach(
   const begun = performance.now()
   const flags = (['json', 'quiet', 'verbose'] as const).filter((flag) => globals[flag])
   const words = ['start', DETACHED_FLAG, '--name', options.name, ...flags.map((it) => `--${it}`)]
-  const child = spawn(process.execPath, [program, ...words], {
+  const child = spawn(process.execPath, [programIn(own.claim.files, program), ...words], {
     detached: true,
     stdio: ['ignore', log, log, 'ipc'],
     env: io.env,
     windowsHide: true,
   })
   closeSync(log)
+  if (child.pid !== undefined) own.update({ owner: markProcess(child.pid) })
   // If it cannot be sent, the process has ended, which is reported below.
-  child.send(options, () => {})
+  child.send({ options, claim: own.claim } satisfies Handover, () => {})
   try {
     return await withCutoff(io, globals.timeoutMs, (cutoff) => {
       const progress = new ProgressWatch(io, globals, cutoff)
+      let failure: Failure | undefined
       return new Promise<Ready>((resolve, reject) => {
         child.on('message', (message: FromCluster) => {
           if (message.type === 'progress') progress.heard(message.text)
-          if (message.type === 'failed') reject(failureError(message.failure))
+          if (message.type === 'failed') failure = message.failure
           if (message.type !== 'ready') return
           resolve({ ...message.ready, ms: Math.round(performance.now() - begun) })
         })
         child.once('error', reject)
-        child.once('close', (code) => reject(startedBadly(path, code || exitCodes.clusterError)))
+        // A failure is reported only now, so that the name is free for the next command of a script.
+        child.once('close', (code) => {
+          if (failure !== undefined) reject(failureError(failure))
+          else if (code === 0) reject(stoppedEarly(options.name))
+          else reject(startedBadly(path, code ?? exitCodes.clusterError))
+        })
         cutoff.onReached(() => {
           child.kill('SIGTERM')
-          const state = `the cluster was not ready${progress.standing}, and is being stopped`
+          const state = `the cluster was not ready${progress.standing}, and is being stopped (pid ${child.pid})`
           reject(cutoff.error(`${state}; log: ${path}`))
         })
       }).finally(() => progress.end())
@@ -69,10 +86,10 @@ export async function detach(
   }
 }
 
-/** In the background process: the options from the command that started it. */
-export async function receivedOptions(): Promise<StartOptions> {
-  const [options] = await once(process, 'message')
-  return options
+/** In the background process: what the command that started it has sent. */
+export async function receivedHandover(): Promise<Handover> {
+  const [handover] = await once(process, 'message')
+  return handover
 }
 
 /** In the background process: tells that command, if it still waits, how the start goes. */
@@ -81,8 +98,16 @@ export function reportStart(message: FromCluster): void {
   if (isOfStart && process.connected) process.send?.(message, () => {})
 }
 
+function stoppedEarly(name: string): CommandError {
+  return new CommandError(`cluster "${name}" was stopped before it was ready`, {
+    code: 'START_FAILED',
+    exitCode: exitCodes.clusterError,
+  })
+}
+
 function startedBadly(path: string, exitCode: number): CommandError {
-  const lines = readFileSync(path, 'utf8').trim().split('\n').slice(-LOG_LINES_SHOWN)
+  const log = existsSync(path) ? readFileSync(path, 'utf8') : ''
+  const lines = log.trim().split('\n').slice(-LOG_LINES_SHOWN)
   return new CommandError('the cluster did not start', {
     code: 'START_FAILED',
     exitCode,

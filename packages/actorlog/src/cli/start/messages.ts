@@ -46,6 +46,8 @@ export interface Ready {
   readonly ms: number
   /** Protection that the settings or the data directory ask for and do not get. */
   readonly warnings?: readonly string[]
+  /** The topics that existed with other partitions or settings than the start asks for, as warnings. */
+  readonly topicWarnings?: readonly string[]
   /** The features that a new cluster has and this one does not. */
   readonly disabledFeatures?: readonly string[]
 }

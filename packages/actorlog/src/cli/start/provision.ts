@@ -22,22 +22,26 @@ export interface Provision {
   readonly schemas?: readonly ProvidedSchema[]
 }
 
-/** Resolves when all brokers know all of it. */
+/** Resolves when all brokers know all of it, to a warning for each topic that existed in another form. */
 export async function provide(
-  { provision, ownClient }: StartOptions,
+  { provision, askedTopics = [], ownClient }: StartOptions,
   cluster: Cluster,
-): Promise<void> {
-  if (provision === undefined) return
+): Promise<string[]> {
   const { Client } = await import('@actorlog/client')
+  const { awaitMetadata } = await import('@actorlog/broker')
   const listener = ownClient ?? { listener: 'PLAINTEXT' }
   const client = await Client.connect(...ownConnection(listener, cluster.listeners))
   try {
-    await createProvision(client.admin, provision)
+    if (provision !== undefined) await createProvision(client.admin, provision)
+    await awaitMetadata(cluster)
+    if (askedTopics.length === 0) return []
+    return await (await import('./topic-differences.ts')).topicDifferences(
+      client.admin,
+      askedTopics,
+    )
   } finally {
     await client.close()
   }
-  const { awaitMetadata } = await import('@actorlog/broker')
-  await awaitMetadata(cluster)
 }
 
 /** Creates what the flags, the variables and the file name. A topic of the flags wins over one of the file. */

@@ -1,6 +1,6 @@
 // Converts the flags of `start` to the options of a cluster, and validates them first.
 
-import { resolve } from 'node:path'
+import { basename, resolve } from 'node:path'
 import { limitWarnings } from '../../library/cluster/limit-warnings.ts'
 import { areRacks, RACKS_FORM } from '../../library/cluster/racks.ts'
 import { lengthFault, TOPIC_LENGTH_MAX } from '../../library/input/length.ts'
@@ -14,7 +14,7 @@ import type { ConfigFile } from './config-file.ts'
 import { configFilePath } from './config-file-path.ts'
 import type { GatheredSettings, SettingFlags } from './gathered-settings.ts'
 import { withListeners } from './listener-flags.ts'
-import type { StartOptions, StartTopic } from './start-options.ts'
+import type { AskedTopic, StartOptions, StartTopic } from './start-options.ts'
 
 const firstPort = 9092
 const brokersByDefault = 3
@@ -80,6 +80,7 @@ export async function startOptions(
     properties['log.retention.ms'] = '-1'
     io.stderr.write(KEEPS_ALL)
   }
+  const topicWords = (flags['topic'] ?? []) as readonly string[]
   const plain: StartOptions = {
     name,
     brokers: count,
@@ -93,7 +94,8 @@ export async function startOptions(
     properties,
     ...(flags['racks'] === undefined ? {} : { racks: racksFor(String(flags['racks'])) }),
     warnings: settings.warnings,
-    topics: ((flags['topic'] ?? []) as readonly string[]).map((word) => topicFor(word, count)),
+    topics: topicWords.map((word) => topicFor(word, count)),
+    ...(found === 0 ? {} : { askedTopics: askedTopics(topicWords, config, settings) }),
     ...schemaRegistryPorts(flags),
     ...(configFile === undefined ? {} : { configFile }),
     ...provisionFor(config, settings, count),
@@ -172,6 +174,26 @@ function provisionFor(
       acls,
     },
   }
+}
+
+/** A topic of the flags wins over one of the file, and that over one of the variables. */
+function askedTopics(
+  words: readonly string[],
+  config: ConfigFile | undefined,
+  { image }: GatheredSettings,
+): AskedTopic[] {
+  const ofFlags = words.map((word) => {
+    const [name = '', ...counts] = word.split(':')
+    const [partitions, replicas] = counts.map(Number)
+    return { name, partitions, replicas, config: {}, source: '--topic' }
+  })
+  const source = basename(config?.path ?? '')
+  const all = [
+    ...image.topics.map((it) => ({ ...it, source: 'KAFKA_CREATE_TOPICS' })),
+    ...(config?.provision.topics ?? []).map((it) => ({ ...it, source })),
+    ...ofFlags,
+  ]
+  return [...new Map(all.map((it) => [it.name, it])).values()]
 }
 
 function racksFor(typed: string): string[] {

@@ -47,6 +47,8 @@ export interface StartOptions {
   readonly origins?: Readonly<Record<string, string>>
   /** Topics to create before the cluster counts as ready. */
   readonly topics: readonly StartTopic[]
+  /** The topics to compare with those that the data directory has; left out if it is new. */
+  readonly askedTopics?: readonly AskedTopic[]
   /** The first free one of these ports serves a schema registry; 0 chooses any. Left out: there is none. */
   readonly schemaRegistryPorts?: readonly number[] | undefined
   /** Left out: a free port, without the console. */
@@ -61,6 +63,9 @@ export interface HttpOptions {
   /** An address to listen on besides loopback. */
   readonly host?: string
 }
+
+/** A topic with only what a flag, a variable or the file says of it. */
+export type AskedTopic = Provision['topics'][number] & { readonly source: string }
 
 /** A topic to create at the start. */
 export interface StartTopic {

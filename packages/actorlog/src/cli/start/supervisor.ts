@@ -1,29 +1,37 @@
-// Keeps the cluster's process running. A V8 abort or a native crash kills that whole process; since acknowledged data
-// is on disk, it is restarted. A process that keeps crashing is eventually left dead.
+// Performs the life cycle of a cluster of `start`: it runs the brokers' process, and keeps the claim true. A V8 abort
+// or a native crash kills that whole process; since acknowledged data is on disk, it is restarted.
 
 import { type ChildProcess, type ForkOptions, fork, type SpawnOptions } from 'node:child_process'
+import { type FSWatcher, watch } from 'node:fs'
+import { fileURLToPath } from 'node:url'
+import { markProcess } from '@actorlog/node-ports'
 import { resolverOptions } from '@actorlog/node-ports/thread-options'
 import { clusterProgram } from '../../library/cluster-program.ts'
+import { runFolder } from '../../library/state-folder.ts'
 import type { ChaosVerb } from '../../server/control/verbs.ts'
 import type { ClusterStatus } from '../control/cluster-status.ts'
+import type { OwnClaim } from '../life/claim.ts'
+import { ABSENT, type Life, type LifeEffect, type LifeEvent, step } from '../life/life-cycle.ts'
+import { programIn } from '../life/program-copy.ts'
 import type { FromCluster, Ready, ToCluster } from './messages.ts'
 import type { StartOptions } from './start-options.ts'
-
-/** This many deaths within `deathsWithinMs` end the restarts. */
-const deathsMax = 5
-const deathsWithinMs = 60_000
+import { existingDirectory } from './working-directory.ts'
 
 /**
  * The number of threads for disk operations. With Node's default of 4, deletions of topics could delay a quorum's
  * sync.
  */
 const UV_THREADPOOL_SIZE = '16'
+/** How often the claim is looked at, for file systems that report no changes. */
+const LOOK_MS = 500
 
 /** The events of a supervisor. */
 export interface SupervisorEvents {
   readonly heard: (message: FromCluster) => void
   /** The process died and is being restarted. */
   readonly restarting: (how: string) => void
+  /** The claim was removed, and another cluster has taken the name. This one stops. */
+  readonly displaced: () => void
   /** The process has ended and will not be restarted. `isClean`: it was asked to stop. */
   readonly ended: (isClean: boolean, how: string) => void
 }
@@ -36,46 +44,43 @@ interface Waiting {
 /** Runs one cluster process after another, until one shuts down cleanly. */
 export class Supervisor {
   #options: StartOptions
+  readonly #own: OwnClaim
   readonly #events: SupervisorEvents
-  readonly #deaths: number[] = []
   readonly #waiting = new Map<number, Waiting>()
+  readonly #program: string
+  readonly #directory = process.cwd()
+  #life: Life = ABSENT
   #child: ChildProcess | undefined
   #nextId = 1
-  #isAskedToStop = false
-  #hasFailed = false
-  #hasServed = false
+  #timer: NodeJS.Timeout | undefined
+  #watcher: FSWatcher | undefined
 
-  constructor(options: StartOptions, events: SupervisorEvents) {
+  constructor(options: StartOptions, own: OwnClaim, events: SupervisorEvents) {
     this.#options = options
+    this.#own = own
     this.#events = events
+    const program = clusterProgram() ?? new URL('./cluster-process.js', import.meta.url)
+    this.#program = programIn(own.claim.files, fileURLToPath(program))
   }
 
-  get pid(): number | undefined {
-    return this.#child?.pid
+  get isStopping(): boolean {
+    return this.#life.state === 'stopping'
   }
 
   start(): void {
-    // The cluster makes no TLS connections, and reading extra CA certificates takes 50 ms.
-    const { NODE_EXTRA_CA_CERTS: _, ...env } = process.env
-    const program = clusterProgram() ?? new URL('./cluster-process.js', import.meta.url)
-    const options: ForkOptions & Pick<SpawnOptions, 'windowsHide'> = {
-      stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
-      execArgv: resolverOptions(),
-      env: { UV_THREADPOOL_SIZE, ...env },
-      // In the background this process has no console, and Windows would open a window for its child.
-      windowsHide: true,
+    this.#take({ type: 'claimed' })
+    this.#timer = setInterval(this.#look, LOOK_MS)
+    try {
+      this.#watcher = watch(runFolder(process.env), this.#lookForStop).on('error', () => {})
+    } catch {
+      // The system has no watches left. The timer finds a request too, a little later.
     }
-    const child = fork(program, [], options)
-    this.#child = child
-    child.on('message', (message: FromCluster) => this.#heard(message))
-    child.once('exit', (code, signal) => this.#died(code, signal))
-    this.#say({ type: 'start', options: this.#options })
+    this.#look()
   }
 
-  /** Requests a clean shutdown; with `now`, or when called again, an immediate one. */
+  /** Requests a clean shutdown; with `now`, an immediate one. */
   stop(now: boolean): void {
-    this.#isAskedToStop = true
-    this.#say({ type: 'stop', now })
+    this.#take({ type: 'stopAsked', now })
   }
 
   /** Injects or heals faults. */
@@ -85,6 +90,71 @@ export class Supervisor {
 
   async status(): Promise<ClusterStatus> {
     return (await this.#ask((id) => ({ type: 'status', id }))) as ClusterStatus
+  }
+
+  #take(event: LifeEvent): void {
+    const { life, effects } = step(this.#life, event)
+    const isChanged = life.state !== this.#life.state || life.restarts !== this.#life.restarts
+    this.#life = life
+    if (isChanged) this.#own.update({ life })
+    for (const effect of effects) this.#performEffect(effect)
+  }
+
+  #performEffect(effect: LifeEffect): void {
+    if (effect.type === 'stopBrokers') return this.#say({ type: 'stop', now: effect.now })
+    if (effect.type === 'startBrokers') {
+      const death = this.#life.deaths.at(-1)
+      if (death !== undefined) this.#events.restarting(death.how)
+      return this.#startBrokers()
+    }
+    clearInterval(this.#timer)
+    this.#watcher?.close()
+    // The claim of a dead cluster stays, to tell `status` why.
+    if (this.#life.state === 'absent') this.#own.release()
+    this.#events.ended(effect.isClean, effect.how)
+  }
+
+  readonly #look = (): void => {
+    if (!this.#own.keep() && !this.isStopping) {
+      this.#events.displaced()
+      this.stop(false)
+    }
+    this.#lookForStop()
+  }
+
+  readonly #lookForStop = (): void => {
+    const request = this.#own.stopRequest
+    if (request !== undefined) this.stop(request.now)
+  }
+
+  #startBrokers(): void {
+    // The cluster makes no TLS connections, and reading extra CA certificates takes 50 ms.
+    const { NODE_EXTRA_CA_CERTS: _, ...env } = process.env
+    const options: ForkOptions & Pick<SpawnOptions, 'windowsHide'> = {
+      stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
+      execArgv: resolverOptions(),
+      env: { UV_THREADPOOL_SIZE, ...env },
+      cwd: existingDirectory(this.#directory),
+      // In the background this process has no console, and Windows would open a window for its child.
+      windowsHide: true,
+    }
+    const child = fork(this.#program, [], options)
+    this.#child = child
+    let failure: string | undefined
+    child.on('message', (message: FromCluster) => {
+      if (message.type === 'failed') failure = message.failure.what
+      this.#heard(message)
+    })
+    child.once('exit', (code, signal) => {
+      const outcome = failure !== undefined ? 'failed' : code === 0 ? 'left' : 'crashed'
+      this.#ended(outcome, failure ?? signal ?? `exit code ${code}`)
+    })
+    child.on('error', ({ message }) => {
+      if (child.pid === undefined) this.#ended('failed', message)
+    })
+    // The process opens nothing before it has its options, and by then the claim names it.
+    if (child.pid !== undefined) this.#own.update({ brokers: markProcess(child.pid) })
+    this.#say({ type: 'start', options: this.#options })
   }
 
   #ask(make: (id: number) => ToCluster): Promise<ClusterStatus | undefined> {
@@ -102,16 +172,15 @@ export class Supervisor {
   }
 
   #heard(message: FromCluster): void {
-    if (message.type === 'failed') this.#hasFailed = true
     if (message.type === 'ready') {
-      this.#hasServed = true
       this.#keepPorts(message.ready.brokers)
       const registryPort = message.ready.schemaRegistryUrl?.split(':').at(-1)
       if (registryPort) this.#options = { ...this.#options, schemaRegistryPorts: [+registryPort] }
+      this.#own.update({ ready: message.ready })
+      this.#take({ type: 'ready' })
     }
     if (message.type === 'brokersChanged') return this.#keepPorts(message.brokers)
-    // Another command requested the shutdown, so the end of the process is not a crash.
-    if (message.type === 'stopping') this.#isAskedToStop = true
+    if (message.type === 'stopping') this.#take({ type: 'brokersStopping' })
     if (message.type === 'answer') {
       const waiting = this.#waiting.get(message.id)
       this.#waiting.delete(message.id)
@@ -128,23 +197,12 @@ export class Supervisor {
     this.#options = { ...this.#options, portsById: { ...this.#options.portsById, ...ports } }
   }
 
-  #died(code: number | null, signal: NodeJS.Signals | null): void {
-    const how = signal ?? `exit code ${code}`
+  #ended(outcome: 'left' | 'failed' | 'crashed', how: string): void {
     for (const waiting of this.#waiting.values())
       waiting.reject(new Error('the cluster process ended'))
     this.#waiting.clear()
-    if (this.#isAskedToStop || this.#hasFailed || code === 0) {
-      this.#events.ended(!this.#hasFailed, how)
-      return
-    }
-    const now = performance.now()
-    this.#deaths.push(now)
-    const recent = this.#deaths.filter((at) => now - at < deathsWithinMs)
-    if (!this.#hasServed || recent.length > deathsMax) {
-      this.#events.ended(false, how)
-      return
-    }
-    this.#events.restarting(how)
-    this.start()
+    // `stop --now` may have killed the process, before this one has seen its request.
+    this.#lookForStop()
+    this.#take({ type: 'brokersEnded', outcome, how, at: Date.now() })
   }
 }

@@ -44,10 +44,14 @@ export class CommandHome {
   }
 
   start(...words: readonly string[]): Running {
+    return this.startIn(process.cwd(), ...words)
+  }
+
+  startIn(cwd: string, ...words: readonly string[]): Running {
     // The test runner's options and colors must not affect the program.
     const { NODE_OPTIONS: _, FORCE_COLOR: __, ...rest } = process.env
     const env = { ...rest, ...this.#env, ACTORLOG_HOME: this.folder }
-    const child = spawn(process.execPath, [program, ...words], { env })
+    const child = spawn(process.execPath, [program, ...words], { env, cwd })
     this.#children.push(child)
     let stdout = ''
     let stderr = ''

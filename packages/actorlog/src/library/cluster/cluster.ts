@@ -239,6 +239,11 @@ export class Cluster extends ConnectedCluster {
   }
 
   /** @internal */
+  get ownBrokers(): Brokers {
+    return this.#started.brokers
+  }
+
+  /** @internal */
   get ownRegistry(): OwnRegistry | undefined {
     return this.#registry
   }

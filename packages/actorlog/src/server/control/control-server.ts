@@ -67,6 +67,11 @@ function served<Context>(
     loading ??= Promise.all([import('./app.ts'), service.routes()]).then(
       ([{ requestListener }, routes]) =>
         requestListener(service.context, routes, { ...access, isOpen }),
+      (error: unknown) => {
+        // The files may be back for the next request, as after `npm ci`.
+        loading = undefined
+        throw error
+      },
     )
     loading
       .then((listener) => listener(request, response))

@@ -1,0 +1,153 @@
+// Ends a cluster in any state, and waits until its processes are gone. A signal goes only to a process that was
+// identified just before.
+
+import {
+  describeProcess,
+  identifyProcess,
+  isProcessAlive,
+  type ProcessMark,
+} from '@actorlog/node-ports'
+import { CommandError } from '../command-error.ts'
+import { askStop, isAbsent } from '../control/control-client.ts'
+import { type RunFile, readRunFile, removeRunFile } from '../control/run-file.ts'
+import type { Cutoff } from '../cutoff.ts'
+import { exitCodes } from '../exit-codes.ts'
+import type { Io } from '../io.ts'
+import type { ProgressWatch } from '../start/progress.ts'
+import { type Claim, readClaim, removeClaim, requestStop } from './claim.ts'
+import { type FoundLife, pidsText } from './find-life.ts'
+
+const LOOK_MS = 20
+/** How long `--now` lets each process end by itself. */
+const GRACE_MS = 1_500
+/** A look outside Linux runs a program, so most looks only ask whether the pid exists. */
+const IDENTIFY_MS = 1_000
+
+/** One call of `stop`. */
+export interface Stopping {
+  readonly io: Io
+  readonly now: boolean
+  readonly cutoff: Cutoff
+  readonly progress: ProgressWatch
+}
+
+/** Resolves to the pids that had to be killed. */
+export async function endCluster({ claim, run }: FoundLife, stopping: Stopping): Promise<number[]> {
+  if (claim !== undefined) return await endClaimed(claim, stopping)
+  return run === undefined ? [] : await endUnclaimed(run, stopping)
+}
+
+async function endClaimed(first: Claim, stopping: Stopping): Promise<number[]> {
+  const { io, now, cutoff, progress } = stopping
+  const graceMs = graceOf(cutoff)
+  const begun = performance.now()
+  const killed = new Set<number>()
+  const isAlive = aliveTest()
+  let claim = first
+  let heldAt = begun
+  for (;;) {
+    const current = readClaim(io.env, first.name)
+    const isHeld = current?.id === first.id
+    if (isHeld) [claim, heldAt] = [current, performance.now()]
+    const { owner, brokers } = claim
+    const alive = [brokers ?? [], owner].flat().filter(isAlive)
+    // An owner that has given the name up only prints its last lines, or is a program with more to do.
+    const isOver = !isHeld && performance.now() - heldAt > GRACE_MS && alive[0] === owner
+    // Just before it ended, the owner may have handed the claim to the background process.
+    if ((alive.length === 0 && isUnchanged(io, claim)) || isOver) break
+    if (cutoff.isReached) throw gaveUp(first.name, alive, stopping)
+    requestStop(io.env, claim, now)
+    progress.heard(readRunFile(io.env, first.name)?.stopping)
+    // A supervisor that still answers ends in good order once its brokers are gone.
+    const waitedMs = now ? performance.now() - begun : 0
+    for (const mark of alive.filter(({ pid }) => !killed.has(pid))) {
+      const isDue = mark === owner ? isHeld && waitedMs > 2 * graceMs : waitedMs > graceMs
+      if (isDue && signal(mark, 'SIGKILL')) killed.add(mark.pid)
+    }
+    await cutoff.pause(LOOK_MS)
+  }
+  if (claim.brokers !== undefined) removeRunFile(io.env, claim.name, claim.brokers.pid)
+  removeClaim(io.env, claim)
+  return [...killed]
+}
+
+function isUnchanged({ env }: Io, { name, id, owner, brokers }: Claim): boolean {
+  const current = readClaim(env, name)
+  if (current?.id !== id) return true
+  return current.owner.pid === owner.pid && current.brokers?.pid === brokers?.pid
+}
+
+/** A cluster of 0.4.0 or earlier takes a request over HTTP, and SIGTERM where its files are gone. */
+async function endUnclaimed(run: RunFile, stopping: Stopping): Promise<number[]> {
+  const { io, now, cutoff, progress } = stopping
+  const brokers = { pid: run.pid, seenAt: run.startedAt }
+  const killed: number[] = []
+  try {
+    await askStop(run, now, now ? graceOf(cutoff) : cutoff.remainingMs, io.interrupted)
+  } catch (error) {
+    if (!(error instanceof CommandError) || io.interrupted.aborted) throw error
+    if (!now && error.code === 'TIMED_OUT') throw gaveUp(run.name, [brokers], stopping)
+    const processes = isAbsent(error.cause) ? [] : processesOf(brokers)
+    if (processes.length === 0) throw error
+    // Windows has no signal for a clean shutdown.
+    if (!now && process.platform === 'win32') throw gaveUp(run.name, [brokers], stopping)
+    if (!now) signal(brokers, 'SIGTERM')
+    else killed.push(...processes.filter((it) => signal(it, 'SIGKILL')).map(({ pid }) => pid))
+  }
+  const isAlive = aliveTest()
+  for (;;) {
+    const file = readRunFile(io.env, run.name)
+    if (file?.pid !== run.pid || !isAlive(brokers)) break
+    progress.heard(file.stopping)
+    if (cutoff.isReached) throw gaveUp(run.name, [brokers], stopping)
+    await cutoff.pause(LOOK_MS)
+  }
+  removeRunFile(io.env, run.name, run.pid)
+  return killed
+}
+
+/** The supervisor first, or it would start the brokers again. Empty unless the pid is surely that of the brokers. */
+function processesOf(brokers: ProcessMark): ProcessMark[] {
+  const facts = describeProcess(brokers.pid)
+  if (!facts?.commandLine.includes('cluster-process.js') || identifyProcess(brokers) !== 'same')
+    return []
+  // An orphan's parent is whichever process has adopted it.
+  const parent = describeProcess(facts.parent)?.commandLine ?? ''
+  const isSupervisor = /^(\S*|"[^"]*)node(\.exe)?"? .*(actorlog|cli)(\.js)?"? (.* )?(start|demo)\b/
+  return isSupervisor.test(parent) ? [{ ...brokers, pid: facts.parent }, brokers] : [brokers]
+}
+
+function graceOf(cutoff: Cutoff): number {
+  return Math.min(GRACE_MS, Math.ceil(cutoff.remainingMs / 4))
+}
+
+function aliveTest(): (mark: ProcessMark) => boolean {
+  const identifiedAt = new Map<number, number>()
+  const gone = new Set<number>()
+  return (mark) => {
+    if (gone.has(mark.pid) || !isProcessAlive(mark.pid)) return false
+    if (performance.now() - (identifiedAt.get(mark.pid) ?? -Infinity) < IDENTIFY_MS) return true
+    if (identifyProcess(mark) === 'gone') gone.add(mark.pid)
+    identifiedAt.set(mark.pid, performance.now())
+    return !gone.has(mark.pid)
+  }
+}
+
+function signal(mark: ProcessMark, name: 'SIGTERM' | 'SIGKILL'): boolean {
+  try {
+    return identifyProcess(mark) === 'same' && process.kill(mark.pid, name)
+  } catch {
+    // It has just ended, or belongs to another user. If it stays, the error of the time limit names it.
+    return false
+  }
+}
+
+function gaveUp(name: string, alive: readonly ProcessMark[], stopping: Stopping): CommandError {
+  const { now, cutoff, progress } = stopping
+  const pids = pidsText(alive.map(({ pid }) => pid))
+  const state = progress.standing === '' ? 'has not ended' : `is still stopping${progress.standing}`
+  const what = `cluster "${name}" (${pids}) ${state}`
+  const tries = now ? [] : [`actorlog stop --now --name ${name}`]
+  if (cutoff.isReached) return cutoff.error(what, ...tries)
+  return new CommandError(what, { code: 'TIMED_OUT', exitCode: exitCodes.unreachable, tries })
+}

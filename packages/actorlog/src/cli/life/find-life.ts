@@ -1,0 +1,100 @@
+// Finds out the state of a named cluster, from its claim and its run file, and says it in words. A cluster of 0.4.0 or
+// earlier has only a run file.
+
+import { existsSync } from 'node:fs'
+import { logFile, shortPath } from '../../library/state-folder.ts'
+import { CommandError } from '../command-error.ts'
+import { type RunFile, runningClusters } from '../control/run-file.ts'
+import { exitCodes } from '../exit-codes.ts'
+import type { Io } from '../io.ts'
+import { type Claim, claimedNames, namesWith, observe, readClaim } from './claim.ts'
+import { hasProcesses, type State } from './life-cycle.ts'
+
+/** A name, and what runs under it. */
+export interface FoundLife {
+  readonly name: string
+  readonly state: State
+  /** Those that are alive, the brokers' first. */
+  readonly pids: readonly number[]
+  readonly claim?: Claim | undefined
+  /** Where it serves, if it does. */
+  readonly run?: RunFile | undefined
+}
+
+export async function lifeOf(env: Io['env'], name: string): Promise<FoundLife> {
+  const [run] = await runningClusters(env, name)
+  const claim = readClaim(env, name)
+  const { state, processes } = claim ? observe(claim) : { state: 'absent' as const, processes: [] }
+  if (hasProcesses(state) || run === undefined) {
+    const pids = processes.map(({ pid }) => pid)
+    return { name, state, pids, claim, run: run && pids.includes(run.pid) ? run : undefined }
+  }
+  // The claim knows better than the run file whether these brokers are gone.
+  if (run.pid === (claim?.brokers ?? claim?.owner)?.pid) return { name, state, pids: [], claim }
+  return { name, state: run.stopping === undefined ? 'running' : 'stopping', pids: [run.pid], run }
+}
+
+/** Every name that has a claim or a run file. */
+export function allLives(env: Io['env']): Promise<FoundLife[]> {
+  const names = new Set([...claimedNames(env), ...namesWith(env, '.json')])
+  return Promise.all([...names].sort().map((name) => lifeOf(env, name)))
+}
+
+/** The clusters of `start` that have processes. A cluster of `exec` is meant only by its name. */
+export async function startedLives(env: Io['env']): Promise<FoundLife[]> {
+  const all = await allLives(env)
+  return all.filter(({ state, claim }) => hasProcesses(state) && claim?.command !== 'exec')
+}
+
+/** The only one, or the one called `default`. */
+export function soleOrDefault<Named extends { readonly name: string }>(
+  candidates: readonly Named[],
+): Named | undefined {
+  if (candidates.length <= 1) return candidates[0]
+  const standard = candidates.find(({ name }) => name === 'default')
+  if (standard !== undefined) return standard
+  throw new CommandError(`${candidates.length} clusters are running`, {
+    code: 'AMBIGUOUS',
+    exitCode: exitCodes.usage,
+    why: [`choose one with --name: ${candidates.map(({ name }) => name).join(', ')}`],
+    tries: [`actorlog status --name ${candidates[0]?.name}`],
+  })
+}
+
+/** `pid 7`, or `pids 7, 5`. */
+export function pidsText(pids: readonly number[]): string {
+  return `${pids.length === 1 ? 'pid' : 'pids'} ${pids.join(', ')}`
+}
+
+/** For a cluster that has processes: `cluster "shop" is starting (pid 7)`. */
+export function stateText({ name, state, pids }: FoundLife): string {
+  return `cluster "${name}" is ${state} (${pidsText(pids)})`
+}
+
+/** The error for a cluster that does not serve. `life` is undefined if no name was given and none has processes. */
+export function notRunning(env: Io['env'], life: FoundLife | undefined): CommandError {
+  const detail = { code: 'NOT_RUNNING', exitCode: exitCodes.notFound }
+  if (life !== undefined && hasProcesses(life.state)) {
+    const next = life.state === 'stopping' ? 'stop --now' : 'wait ready'
+    const tries = [`actorlog ${next} --name ${life.name}`]
+    const what =
+      life.state === 'running' ? `${stateText(life)}, but does not respond` : stateText(life)
+    return new CommandError(what, { ...detail, tries })
+  }
+  const claim = life === undefined ? readClaim(env, 'default') : life.claim
+  const why = claim !== undefined && observe(claim).state === 'dead' ? deathLines(env, claim) : []
+  if (life === undefined)
+    return new CommandError('no cluster is running', { ...detail, why, tries: ['actorlog start'] })
+  const tries = [`actorlog start --name ${life.name}`]
+  return new CommandError(`no cluster "${life.name}" is running`, { ...detail, why, tries })
+}
+
+function deathLines(env: Io['env'], { name, life }: Claim): string[] {
+  const last = life.state === 'dead' ? life.deaths.at(-1) : undefined
+  const how = last === undefined ? 'its processes ended without a stop' : last.how
+  const log = logFile(env, name)
+  return [
+    `cluster "${name}" is dead: ${how}`,
+    ...(existsSync(log) ? [`log: ${shortPath(log)}`] : []),
+  ]
+}

@@ -1,0 +1,120 @@
+// Two projects on one machine: their names, their data, and the warnings where they meet.
+
+import { mkdirSync, realpathSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import t, { containing, type Test } from 'tap'
+import { CommandHome } from '../testing/command-line.ts'
+
+t.setTimeout(300_000)
+
+const START = ['start', '-d', '-n', '1', '-p', 'auto']
+
+function projects(t: Test) {
+  const variables: NodeJS.ProcessEnv = {}
+  const home = new CommandHome(variables)
+  t.teardown(async () => {
+    for (const { name } of JSON.parse((await home.run('status', '--all', '--json')).stdout))
+      await home.run('stop', '--now', '--name', name)
+    home.end()
+  })
+  const project = (name: string, text: string, file = 'actorlog.config.yaml') => {
+    const folder = join(realpathSync.native(home.folder), name)
+    mkdirSync(folder, { recursive: true })
+    writeFileSync(join(folder, file), text)
+    const run = (...words: string[]) => home.startIn(folder, ...words).finished
+    const json = async (...words: string[]) => JSON.parse((await run(...words, '--json')).stdout)
+    return { folder, run, json }
+  }
+  return { home, project, variables }
+}
+
+t.test("a start on another project's data warns, and prints the line to add", async (t) => {
+  const { home, project } = projects(t)
+  const shop = project('shop', 'topics: [{ name: orders, partitions: 3 }]')
+  const bank = project('bank', 'topics: [{ name: orders, partitions: 1 }]')
+  t.match(await shop.run(...START), { code: 0, stderr: '' })
+  t.match(await bank.run(...START), { code: 8, stderr: /project .*shop.*name: bank/s })
+  await shop.run('stop')
+  const { code, stderr } = await bank.run(...START)
+  t.equal(code, 0)
+  t.match(stderr, /belongs to the project .*shop\. .* actorlog\.config\.yaml: {2}name: bank\n/)
+  t.match(stderr, /topic orders .* it has 3 partitions, not 1\n/)
+  await bank.run('stop')
+  mkdirSync(join(shop.folder, 'src'))
+  const below = await home.startIn(join(shop.folder, 'src'), ...START).finished
+  t.match(below, { code: 0, stderr: '' }, 'the data is still that of the shop')
+  await shop.run('stop')
+  renameSync(shop.folder, `${shop.folder}-old`)
+  t.match((await bank.run(...START)).stderr, /which is gone, and now belongs to this one/)
+  await bank.run('stop')
+  t.match(await bank.json('status', '--all'), [{ state: 'stopped', project: bank.folder }])
+})
+
+t.test('the name in the file chooses the cluster of every command', async (t) => {
+  const { project, variables } = projects(t)
+  const users = `users: [{ name: app, password: "\${APP_PASSWORD}" }]`
+  const shop = project('shop', `name: shop\ntopics: [{ name: orders }]\n${users}`)
+  const bank = project(
+    'bank',
+    "export default { name: 'bank', dir: '../kept' }",
+    'actorlog.config.mjs',
+  )
+  const other = project('other', '{}', 'package.json')
+  variables['APP_PASSWORD'] = 'secret'
+  t.match(await shop.json(...START), { name: 'shop', dir: /data.shop$/ })
+  delete variables['APP_PASSWORD']
+  for (const words of [['topic', 'list'], ['status'], ['stop'], ['reset', '-y']])
+    t.match(await bank.run(...words), { code: 9, stderr: /no cluster "bank" is running/ })
+  t.match(await other.json('stop', '--if-running'), { name: 'default', stopped: false })
+  await bank.run(...START, '--topic', 'payments')
+  t.match((await shop.run('topic', 'list')).stdout, /orders/)
+  t.match((await bank.run('topic', 'list')).stdout, /payments/)
+  t.match(await bank.json('status', '--name', 'shop'), { name: 'shop', project: shop.folder })
+  const cli = new URL('../../cli.js', import.meta.url)
+  const inner = [process.execPath, realpathSync(cli), 'topic', 'list']
+  const under = await bank.run('exec', '-n', '1', '--topic', 'inner', '--', ...inner)
+  t.match(under.stdout, /inner/, 'under exec, a command means the cluster of exec')
+  await bank.run('stop')
+  t.match(await other.json('status', '--all'), [
+    { name: 'bank', state: 'stopped', project: bank.folder, folder: /kept$/, sizeBytes: Number },
+    { name: 'shop', state: 'running', project: shop.folder, ports: [Number], pid: Number },
+  ])
+  writeFileSync(join(shop.folder, 'actorlog.config.yaml'), 'name: [')
+  t.match(await shop.json('stop'), { name: 'shop' }, 'a broken file hides no running cluster')
+  t.match(await shop.run('purge', '-y'), { code: 2, stderr: /syntax error.*--name/s })
+  writeFileSync(join(shop.folder, 'actorlog.config.yaml'), 'name: shop')
+  t.match(await shop.json('purge', '-y'), { name: 'shop', purged: true })
+  rmSync(join(shop.folder, '../kept'), { recursive: true })
+  t.same(await other.json('status', '--all'), [])
+})
+
+t.test('a name that cannot be one is refused, with the file', async (t) => {
+  const { project } = projects(t)
+  for (const [name, why] of [
+    ['../up', 'invalid cluster name'],
+    ['[a]', 'name must be text'],
+    ['', 'name must be text'],
+  ]) {
+    const { run } = project('shop', `name: ${name}`)
+    const stderr = containing(`actorlog.config.yaml: ${why}`)
+    for (const command of ['start', 'purge']) t.match(await run(command), { code: 2, stderr })
+  }
+  t.match(await project('shop', 'name: 007').json('purge'), { name: '007' })
+})
+
+t.test('a start says how an existing topic differs from what it asks for', async (t) => {
+  const { project } = projects(t)
+  const file = (settings: string) =>
+    project('shop', `topics: [{ name: orders, config: { ${settings} } }]`)
+  const same = 'cleanup.policy: "compact, delete", min.cleanable.dirty.ratio: 0.50'
+  const shop = file(`${same}, retention.ms: 1000`)
+  await shop.run(...START, '--topic', 'wide:4', '--topic', 'plain:2')
+  await shop.run('stop')
+  file(`${same}, retention.ms: 2000`)
+  const stderr = `warning: topic orders exists, and is left as it is, not as actorlog.config.yaml asks: retention.ms is 1000, not 2000
+warning: topic wide exists, and is left as it is, not as --topic asks: it has 4 partitions, not 2
+`
+  const again = [...START, '--topic', 'wide:2', '--topic', 'plain']
+  t.match(await shop.run(...again), { code: 0, stderr })
+  t.match(await shop.run(...again, '--if-not-running'), { code: 0, stderr: containing(stderr) })
+})
