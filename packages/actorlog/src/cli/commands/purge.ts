@@ -7,14 +7,16 @@ import { FileError } from '@actorlog/ports'
 import type { Command } from 'commander'
 import { checkedName, dataFolder, logFile, shortPath } from '../../library/state-folder.ts'
 import { jsonLine } from '../../library/text/json.ts'
+import { printable } from '../../library/text/printable.ts'
 import { CommandError } from '../command-error.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { command, globalsOf, withGlobals } from '../globals.ts'
 import type { Io } from '../io.ts'
-import { removeClaim } from '../life/claim.ts'
+import { forget } from '../life/end-cluster.ts'
 import { lifeOf, stateText } from '../life/find-life.ts'
 import { answer } from '../life/life-cycle.ts'
 import { confirmed } from '../output/confirmed.ts'
+import { ownerOfData } from '../project/data-owner.ts'
 import { projectName } from '../project/project-name.ts'
 
 export function purgeCommand(io: Io): Command {
@@ -30,7 +32,9 @@ export function purgeCommand(io: Io): Command {
       await expectStopped(io, name)
       const isPurged = existsSync(folder)
       if (isPurged) {
-        const question = `delete all topics, records and groups in ${shortPath(folder)}`
+        const owner = ownerOfData(folder)
+        const whose = owner === undefined ? '' : `, of the project ${printable(shortPath(owner))}`
+        const question = `delete all topics, records and groups in ${shortPath(folder)}${whose}`
         if (!(await confirmed(io, options['yes'] === true, question))) return
         // The question may have been open for long.
         await expectStopped(io, name)
@@ -48,7 +52,7 @@ export function purgeCommand(io: Io): Command {
 async function expectStopped({ env }: Io, name: string): Promise<void> {
   const life = await lifeOf(env, name)
   if (answer('purge', life.state) === 'taken') throw inUse(stateText(life), 'actorlog stop')
-  if (life.claim !== undefined) removeClaim(env, life.claim)
+  if (life.claim !== undefined) forget(env, life.claim)
 }
 
 /** A cluster in a program, and Apache Kafka, have no run file, but they lock their directories. */

@@ -7,8 +7,7 @@ import { findLife } from '../control/find-running.ts'
 import { withCutoff } from '../cutoff.ts'
 import { command, globalsOf, withGlobals } from '../globals.ts'
 import type { Io } from '../io.ts'
-import { removeClaim } from '../life/claim.ts'
-import { endCluster } from '../life/end-cluster.ts'
+import { endCluster, forget } from '../life/end-cluster.ts'
 import {
   type FoundLife,
   lifeOf,
@@ -39,7 +38,7 @@ export function stopCommand(io: Io): Command {
         else if (!globals.quiet) io.stderr.write(`${text}\n`)
       }
       if (verdict === 'done') {
-        if (life.claim !== undefined) removeClaim(io.env, life.claim)
+        if (life.claim !== undefined) forget(io.env, life.claim)
         return say(`cluster "${name}" is not running`, false, 0, [])
       }
       const begun = performance.now()

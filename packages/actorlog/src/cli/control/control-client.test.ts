@@ -12,7 +12,10 @@ t.test('late is not silent', async (t) => {
   const { port } = server.address() as AddressInfo
   const file = { name: 'one', pid: 1, control: { port, token: '' } } as Partial<RunFile> as RunFile
   const restart = () => askChaos(file, 'restart', [2], 50)
-  await t.rejects(restart(), { message: 'cluster "one" did not finish within 50 ms', exitCode: 3 })
+  await t.rejects(restart(), {
+    message: 'cluster "one" (pid 1) did not finish within 50 ms',
+    exitCode: 3,
+  })
   server.close()
   await t.rejects(restart(), { message: 'cluster "one" (pid 1) does not respond', exitCode: 3 })
 })

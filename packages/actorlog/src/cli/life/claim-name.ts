@@ -41,7 +41,11 @@ async function runsWithoutClaim(env: Io['env'], name: string): Promise<FoundLife
 }
 
 /** The error for a start whose name `life` has. */
-export function nameTaken(life: FoundLife, why: readonly string[] = []): CommandError {
+export function nameTaken(
+  life: FoundLife,
+  why: readonly string[] = [],
+  other = 'actorlog start --name other --port 19092',
+): CommandError {
   const { name, state, run, pids } = life
   const what =
     state === 'running' && run !== undefined
@@ -51,6 +55,6 @@ export function nameTaken(life: FoundLife, why: readonly string[] = []): Command
     code: 'RUNNING',
     exitCode: exitCodes.taken,
     why,
-    tries: [`actorlog stop --name ${name}`, 'actorlog start --name other --port 19092'],
+    tries: [`actorlog stop --name ${name}`, other],
   })
 }

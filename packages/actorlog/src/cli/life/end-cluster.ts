@@ -66,9 +66,14 @@ async function endClaimed(first: Claim, stopping: Stopping): Promise<number[]> {
     }
     await cutoff.pause(LOOK_MS)
   }
-  if (claim.brokers !== undefined) removeRunFile(io.env, claim.name, claim.brokers.pid)
-  removeClaim(io.env, claim)
+  forget(io.env, claim)
   return [...killed]
+}
+
+/** Removes what a cluster whose processes are gone has left in the run folder, except its log. */
+export function forget(env: Io['env'], claim: Claim): void {
+  if (claim.brokers !== undefined) removeRunFile(env, claim.name, claim.brokers.pid)
+  removeClaim(env, claim)
 }
 
 function isUnchanged({ env }: Io, { name, id, owner, brokers }: Claim): boolean {

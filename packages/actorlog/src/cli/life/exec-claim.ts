@@ -63,7 +63,7 @@ async function claimGiven(env: Io['env'], name: string, project: string): Promis
   const { claimName, nameTaken } = await import('./claim-name.ts')
   const own = await claimName(env, { name, command: 'exec', project })
   if (own instanceof OwnClaim) return own
-  throw nameTaken(own)
+  throw nameTaken(own, [], 'actorlog exec --name other -- …')
 }
 
 function claimGenerated(env: Io['env'], project: string, warn: Warn): OwnClaim | undefined {

@@ -91,7 +91,10 @@ export function notRunning(env: Io['env'], life: FoundLife | undefined): Command
 
 function deathLines(env: Io['env'], { name, life }: Claim): string[] {
   const last = life.state === 'dead' ? life.deaths.at(-1) : undefined
-  const how = last === undefined ? 'its processes ended without a stop' : last.how
+  const how =
+    last === undefined
+      ? 'its processes ended without a stop'
+      : `its brokers died too often, or could not start again; the last cause was ${last.how}`
   const log = logFile(env, name)
   return [
     `cluster "${name}" is dead: ${how}`,

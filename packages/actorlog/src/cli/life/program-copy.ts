@@ -88,10 +88,9 @@ function copyOf(env: Io['env'], installed: string): string {
     accessSync(join(draft, SEAL), constants.X_OK)
     for (const { from, to } of [{ from: installed, to: '' }, ...dependencies])
       copyFolder(from, join(draft, to))
-    if (!existsSync(join(copy, SEAL))) {
+    if (existsSync(copy) && !existsSync(join(copy, SEAL)))
       rmSync(copy, { recursive: true, force: true })
-      renameSync(draft, copy)
-    }
+    renameSync(draft, copy)
   } catch (error) {
     // Another start may have made the same copy meanwhile.
     if (!existsSync(join(copy, SEAL))) throw error

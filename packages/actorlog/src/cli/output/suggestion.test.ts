@@ -70,9 +70,11 @@ t.test('no command is given a flag that it does not take', async (t) => {
     if (command.commands.length > 0 || path.includes('__')) return
     const given = onSameCluster({ words: ['topic', '-b', 'host:1', '--name', 'n'] }, path)
     const takes = (flags: string) => command.options.some((option) => option.flags.includes(flags))
+    // The --name of exec names a new cluster, so it must not be that of the running one.
+    const selectsByName = takes('--name ') && path !== 'actorlog exec'
     t.same(
       [given.includes(' -b '), given.includes('--name')],
-      [takes('--brokers <host:port>'), takes('--name ')],
+      [takes('--brokers <host:port>'), selectsByName],
       path,
     )
   }

@@ -1,6 +1,6 @@
 // Two projects on one machine: their names, their data, and the warnings where they meet.
 
-import { mkdirSync, realpathSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, realpathSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t, { containing, type Test } from 'tap'
 import { CommandHome } from '../testing/command-line.ts'
@@ -100,6 +100,13 @@ t.test('a name that cannot be one is refused, with the file', async (t) => {
     for (const command of ['start', 'purge']) t.match(await run(command), { code: 2, stderr })
   }
   t.match(await project('shop', 'name: 007').json('purge'), { name: '007' })
+})
+
+t.test('a file whose name has capitals is read, or named in a warning', async (t) => {
+  const shop = projects(t).project('shop', 'name: shop', 'actorlog.config.YAML')
+  const { stdout, stderr } = await shop.run(...START, '--json')
+  const isRead = existsSync(join(shop.folder, 'actorlog.config.yaml'))
+  t.match(isRead ? stdout : stderr, isRead ? /"name":"shop"/ : /config\.YAML is not read: rename/)
 })
 
 t.test('a start says how an existing topic differs from what it asks for', async (t) => {

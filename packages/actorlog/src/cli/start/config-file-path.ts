@@ -1,6 +1,6 @@
 // Finds the project's configuration file.
 
-import { existsSync } from 'node:fs'
+import { existsSync, readdirSync } from 'node:fs'
 import { extname, resolve } from 'node:path'
 import type { Warn } from '../../library/warn.ts'
 
@@ -19,4 +19,14 @@ export function configFilePath(flag: unknown, warn: Warn): string | undefined {
   const [first, ...others] = CONFIG_FILES.filter((name) => existsSync(name))
   if (others.length > 0) warn(`${first} is used, not ${others.join(', ')}`)
   return first === undefined ? undefined : resolve(first)
+}
+
+/** macOS and Windows read `actorlog.config.YAML`, so a project from there may have a file that Linux does not find. */
+export function warnOfMisspelledFile(warn: Warn): void {
+  try {
+    const found = readdirSync('.').find((name) => CONFIG_FILES.includes(name.toLowerCase()))
+    if (found !== undefined) warn(`${found} is not read: rename it to ${found.toLowerCase()}`)
+  } catch {
+    // A directory that cannot be listed shows no such file.
+  }
 }

@@ -11,7 +11,7 @@ import { wholeNumber } from '../globals.ts'
 import type { Io } from '../io.ts'
 import { schemaRegistryPorts } from '../schemas/registry-flags.ts'
 import type { ConfigFile } from './config-file.ts'
-import { configFilePath } from './config-file-path.ts'
+import { configFilePath, warnOfMisspelledFile } from './config-file-path.ts'
 import type { GatheredSettings, SettingFlags } from './gathered-settings.ts'
 import { withListeners } from './listener-flags.ts'
 import type { AskedTopic, StartOptions, StartTopic } from './start-options.ts'
@@ -48,6 +48,7 @@ export async function startOptions(
   { hasFreePorts = false }: { readonly hasFreePorts?: boolean } = {},
 ): Promise<StartOptions> {
   const configFile = configFilePath(typedFlags['config'], warn)
+  if (configFile === undefined && typedFlags['config'] !== false) warnOfMisspelledFile(warn)
   const config =
     configFile === undefined
       ? undefined
