@@ -76,7 +76,8 @@ t.test('the check for a free port does not listen on it', async (t) => {
 
 async function fixtureInProcess(...flags: string[]) {
   const [stdin, stdout, stderr] = [new PassThrough(), new PassThrough(), new PassThrough()]
-  const io = { stdin, stdout, stderr, env: {}, interrupted: new AbortController().signal }
+  const env = { ACTORLOG_HOME: home.folder }
+  const io = { stdin, stdout, stderr, env, interrupted: new AbortController().signal }
   const ended = main(['exec', '--fixture', '-n', '1', ...flags], io)
   const [line] = await once(createInterface(stdout), 'line')
   return {

@@ -2,7 +2,7 @@
 // the same kind, because reading and compiling them takes half of the startup time. Without cached code V8 compiles as
 // usual.
 
-import { mkdirSync, renameSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, renameSync, writeFileSync } from 'node:fs'
 import { createRequire, Module } from 'node:module'
 import { join } from 'node:path'
 import { arch, pid, versions } from 'node:process'
@@ -71,6 +71,8 @@ export class BundledModules {
       const code = script.createCachedData()
       const path = `${this.#kept}/${name}`
       const unfinished = `${path}.${pid}.${threadId}`
+      // A package that `npm ci` has removed must not come back as a folder of cached code.
+      if (!existsSync(this.#folder)) return
       try {
         mkdirSync(this.#kept, { recursive: true })
         writeFileSync(unfinished, Buffer.concat([headerOf(checksum, code), code]), { flush: true })

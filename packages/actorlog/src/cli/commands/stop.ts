@@ -53,7 +53,7 @@ export function stopCommand(io: Io): Command {
     })
 }
 
-/** A script may run `stop --if-running` twice. The second call must not end the one cluster that another project has. */
+/** A script may run `stop --if-running` twice. The second call must not end another project's cluster. */
 async function findOwnLife(env: Io['env'], given: string | undefined): Promise<FoundLife> {
   const name = given ?? (await projectName(env))
   if (name !== undefined) return await lifeOf(env, name)

@@ -2,7 +2,15 @@
 
 import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
-import { cpSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import {
+  cpSync,
+  mkdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { isProcessAlive, markProcess } from '@actorlog/node-ports'
@@ -148,7 +156,9 @@ function startAndRemove(home: CommandHome, env: NodeJS.ProcessEnv): number {
   const options = { cwd: project, env: { ...process.env, NODE_OPTIONS: '', ...env } }
   const { stdout } = spawnSync(process.execPath, words, { ...options, encoding: 'utf8' })
   rmSync(dependencies)
-  rmSync(project, { recursive: true })
+  // At once, as the cluster may be writing V8's cached code into it.
+  renameSync(join(project, 'node_modules'), join(home.folder, 'removed'))
+  rmSync(project, { recursive: true, force: true })
   return JSON.parse(stdout).pid
 }
 

@@ -4,7 +4,7 @@
 //   absent ─▶ starting ─▶ running ⇄ restarting ─▶ dead
 //                 └──────────┴──────────┴─▶ stopping ─▶ absent
 
-/** `absent` and `dead` have no process. `dead` ended without being asked to, and a start may follow as after `absent`. */
+/** `absent` and `dead` have no process. `dead` ended without being asked to, and a start may follow it too. */
 export type State = 'absent' | 'starting' | 'running' | 'restarting' | 'stopping' | 'dead'
 
 /** More deaths than this within `DEATHS_WITHIN_MS` end the restarts. */

@@ -1,9 +1,9 @@
 // What `status` says about a cluster's past and its files, which the brokers themselves do not know.
 
-import { existsSync } from 'node:fs'
 import { shortPath } from '../../library/state-folder.ts'
 import { plural } from '../../library/text/plural.ts'
 import { version } from '../../version.ts'
+import { listed } from './claim.ts'
 import { type FoundLife, stateText } from './find-life.ts'
 
 /** The fields that `status --json` gets from the claim. */
@@ -41,13 +41,18 @@ export function lifeNotes(life: FoundLife): string[] {
 export function filesNotes({ claim }: FoundLife): string[] {
   if (claim?.files === undefined) return []
   const { installed, copy } = claim.files
-  if (!existsSync(copy ?? installed)) {
+  if (!hasCode(copy ?? installed)) {
     return [
       `the cluster's program files are gone from ${shortPath(copy ?? installed)}: it cannot restart, and requests may fail; 'actorlog stop' still works`,
     ]
   }
-  if (existsSync(installed)) return []
+  if (hasCode(installed)) return []
   return [
     `the package that started the cluster is gone from ${shortPath(installed)}; the cluster runs on its own copy`,
   ]
+}
+
+/** V8's cached code may have been written while the folder was being removed. */
+function hasCode(folder: string): boolean {
+  return listed(folder).some((entry) => entry.endsWith('.js'))
 }

@@ -1,8 +1,15 @@
 // Test support: runs a command in this process, against any cluster.
 
+import { rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { PassThrough } from 'node:stream'
 import type { Io } from '../io.ts'
 import { main } from '../main.ts'
+
+/** It exists only once `exec` has claimed a name there. */
+const home = join(tmpdir(), `actorlog-in-process-${process.pid}`)
+process.once('exit', () => rmSync(home, { recursive: true, force: true }))
 
 /** A command's output and its exit code. */
 export interface Said {
@@ -25,7 +32,7 @@ export async function runAttended(
 ): Promise<Said> {
   const stdout = new Caught()
   const stderr = new Caught()
-  const env = { ACTORLOG_HOME: '/nonexistent/actorlog' }
+  const env = { ACTORLOG_HOME: home }
   const io: Io = { env, stdout, stderr, ...by }
   const code = await main(words, io)
   const json = (): unknown[] =>
