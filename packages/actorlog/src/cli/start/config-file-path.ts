@@ -1,10 +1,16 @@
 // Finds the project's configuration file.
 
-import { existsSync } from 'node:fs'
-import { resolve } from 'node:path'
+import { existsSync, readdirSync } from 'node:fs'
+import { extname, resolve } from 'node:path'
 import type { Warn } from '../../library/warn.ts'
 
-const CONFIG_FILES = ['yaml', 'yml', 'json', 'mjs', 'js'].map((it) => `actorlog.config.${it}`)
+export const CONFIG_FILES: readonly string[] = ['yaml', 'yml', 'json', 'mjs', 'js'].map(
+  (it) => `actorlog.config.${it}`,
+)
+
+export function isModule(path: string): boolean {
+  return ['.mjs', '.js', '.cjs'].includes(extname(path))
+}
 
 /** The file of `--config`, or the one in the current directory; undefined with `--no-config`, or if there is none. */
 export function configFilePath(flag: unknown, warn: Warn): string | undefined {
@@ -13,4 +19,14 @@ export function configFilePath(flag: unknown, warn: Warn): string | undefined {
   const [first, ...others] = CONFIG_FILES.filter((name) => existsSync(name))
   if (others.length > 0) warn(`${first} is used, not ${others.join(', ')}`)
   return first === undefined ? undefined : resolve(first)
+}
+
+/** macOS and Windows read `actorlog.config.YAML`, so a project from there may have a file that Linux does not find. */
+export function warnOfMisspelledFile(warn: Warn): void {
+  try {
+    const found = readdirSync('.').find((name) => CONFIG_FILES.includes(name.toLowerCase()))
+    if (found !== undefined) warn(`${found} is not read: rename it to ${found.toLowerCase()}`)
+  } catch {
+    // A directory that cannot be listed shows no such file.
+  }
 }
