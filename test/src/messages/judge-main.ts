@@ -3,7 +3,6 @@
 //   node test/dist/messages/judge-main.js --from 1 --seeds 2000     on virtual threads
 //   --real              on real threads
 //   --plant NAME        with a bug of planted-bugs.ts, until it is found
-//   --checkout FOLDER   another built checkout, which may lack `jobTimeout`
 //   --verbose           prints the plan and the account of each seed that fails
 import { setImmediate } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
@@ -22,7 +21,6 @@ const { values: flags } = parseArgs({
     seeds: { type: 'string', default: '100' },
     real: { type: 'boolean', default: false },
     plant: { type: 'string' },
-    checkout: { type: 'string' },
     verbose: { type: 'boolean', default: false },
   },
 })
@@ -42,7 +40,7 @@ async function runOnRealThreads(plan: Plan): Promise<Verdict> {
 }
 
 async function judge(): Promise<void> {
-  const checkout = flags.checkout ?? fileURLToPath(new URL('../../..', import.meta.url))
+  const checkout = fileURLToPath(new URL('../../..', import.meta.url))
   const bug = flags.plant === undefined ? undefined : PLANTED_BUGS[flags.plant]
   if (flags.plant !== undefined && (bug === undefined || flags.real))
     throw new Error(`--plant takes a name of planted-bugs.ts, and no --real.`)
@@ -50,10 +48,7 @@ async function judge(): Promise<void> {
   const [from, count] = [Number(flags.from), Number(flags.seeds)]
   let failed = 0
   for (let seed = from; seed < from + count; seed++) {
-    const plan = planOf(seed, {
-      isVirtual: !flags.real,
-      hasJobTimeout: flags.checkout === undefined,
-    })
+    const plan = planOf(seed, { isVirtual: !flags.real })
     const { violations, entries } = runner?.run(seed, plan) ?? (await runOnRealThreads(plan))
     // Node reports unhandled rejections between callbacks.
     await setImmediate()

@@ -67,11 +67,9 @@ export interface Plan {
 export interface PlanOptions {
   /** Real threads wait in real time, so their programs block no thread for seconds. */
   readonly isVirtual: boolean
-  /** False for a release that does not have the option. */
-  readonly hasJobTimeout: boolean
 }
 
-export function planOf(seed: number, { isVirtual, hasJobTimeout }: PlanOptions): Plan {
+export function planOf(seed: number, { isVirtual }: PlanOptions): Plan {
   const random = new Random(seed)
   const isCalm = random.chance(0.25)
   // A program has only some of the troubles, so that one of them does not always explain what another has caused.
@@ -84,7 +82,7 @@ export function planOf(seed: number, { isVirtual, hasJobTimeout }: PlanOptions):
     abort: often(0.25),
     closedPort: often(0.15),
     reject: often(0.3),
-    jobTimeout: hasJobTimeout ? often(0.6) : 0,
+    jobTimeout: often(0.6),
   }
   const workers = random.pick([0, 1, 1, 2, 2, 2, 2, 3, 3])
   const targets = Array.from({ length: random.integer(1, 4) }, (): Target => {

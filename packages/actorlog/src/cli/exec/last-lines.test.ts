@@ -13,7 +13,10 @@ const exec = (...words: string[]) => home.run('exec', '-n', '1', '--topic', 'ord
 const lastLines = ({ stderr }: { stderr: string }) =>
   stderr
     .split('\n')
-    .filter((line) => /^(actorlog|warning)/.test(line) && !/KAFKA_BROKERS=|console at/.test(line))
+    .filter(
+      (line) =>
+        /^(actorlog|warning)/.test(line) && !/KAFKA_BROKERS=|--name exec-|console at/.test(line),
+    )
 const WARNING =
   'warning: no client has connected to the cluster of exec; tests find its address in KAFKA_BROKERS'
 const NOTHING = '0 clients, 0 topics, 0 records, 0 groups'
@@ -63,6 +66,9 @@ t.test('-q hides the lines, and --json has them as fields', async (t) => {
     factsOmitted: 0,
   })
   const lines = (await exec('--json', '-v', '--fixture')).stderr.trim().split('\n')
+  t.match(JSON.parse(lines.find((line) => line.includes('"ready"')) ?? '{}'), {
+    name: /^exec-\d+$/,
+  })
   t.match(lines.map((line) => JSON.parse(line)).slice(-2), [
     { warning: { message: /^no client/ } },
     { event: 'stopped', exitCode: null, clients: 0 },
