@@ -4,7 +4,7 @@ import type { Channel } from './channel.ts'
 import type { DropRecipients, Loss } from './dropped-messages.ts'
 import { MESSAGE, STOP } from './frames.ts'
 import { MailboxChannel } from './mailbox-channel.ts'
-import type { Death, Peers } from './peers.ts'
+import type { Peers } from './peers.ts'
 import { FreeQueues, queueOfWindow, slotOfWindow } from './pools/job-queue.ts'
 import { JobValues } from './pools/job-values.ts'
 import { PoolChannel } from './pools/pool-channel.ts'
@@ -84,10 +84,10 @@ export class Channels {
   }
 
   /** The messages at a dead thread are lost; those that wait here go to its next start, or to other members. */
-  threadDied(worker: number, death: Death): void {
+  threadDied(worker: number, reason: string): void {
     for (const channel of [...this.windows.values()])
-      if (channel.target.worker === worker) channel.threadDied(death.reason)
-    for (const pool of [...this.pools.values()]) pool.threadDied(worker, death)
+      if (channel.target.worker === worker) channel.threadDied(reason)
+    for (const pool of [...this.pools.values()]) pool.threadDied(worker, reason)
   }
 
   close(): void {

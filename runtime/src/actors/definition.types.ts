@@ -42,6 +42,8 @@ export async function checkPlainModule(system: System, url: URL): Promise<void> 
   expectTypeOf(pool.ask.add).toEqualTypeOf<(a: number, b: number) => Promise<number>>()
   expectTypeOf(pool.ask.worker).toEqualTypeOf<() => Promise<number>>()
   expectTypeOf<keyof typeof pool.ask>().toEqualTypeOf<'add' | 'default' | 'refuse' | 'worker'>()
+  const single = await system.pool<(size: number) => string>(url)
+  expectTypeOf(single.ask.default).toEqualTypeOf<(size: number) => Promise<string>>()
   expectTypeOf((await system.pool(url)).ask).toBeAny()
 }
 

@@ -1,6 +1,6 @@
 // One thread's end of a system: it sends messages, calls and watches, and dispatches the frames that arrive.
 import type { Clock, Millis } from '@actorlog/ports'
-import { ActorError } from '../errors.ts'
+import { ActorError, type ActorOutcome } from '../errors.ts'
 import { openSharedClock } from '../threads/shared-clock.ts'
 import { type ChannelOwner, Channels } from './channels.ts'
 import type { ActorEvent } from './events.ts'
@@ -25,7 +25,7 @@ import {
 } from './frames.ts'
 import { withDeadline } from './handler-deadline.ts'
 import { OpenAsks } from './open-asks.ts'
-import { type Death, discardIn, type Peer, Peers } from './peers.ts'
+import { discardIn, type Peer, Peers } from './peers.ts'
 import { type Address, RefTable, type Target } from './ref.ts'
 import { ThreadTable } from './thread-table.ts'
 import { discard, type Packed, pack, unpack } from './values/packed.ts'
@@ -90,8 +90,9 @@ export class Endpoint implements Thread, ChannelOwner {
     this.handlerTimeoutMs = options.handlerTimeoutMs
     this.peers = new Peers(index, {
       received: (peer, frame) => this.#received(peer, frame),
-      died: (thread, death) => this.#died(thread, death),
+      died: (thread, reason) => this.#died(thread, reason),
     })
+    this.serve('overdue', (_, thread: number, at: Millis) => this.jobsOverdue(thread, at))
     this.serve('cannotStart', (_, queue: number, member: string, error: Thrown) =>
       this.channels.pools.get(queue)?.cannotStart(member, unpackThrown(error, this.refs)),
     )
@@ -146,6 +147,14 @@ export class Endpoint implements Thread, ChannelOwner {
     if (!this.isClosed) for (const pool of [...this.channels.pools.values()]) pool.takeAnswers()
   }
 
+  /**
+   * A thread is being ended for a job's time. That may take long, as in `execSync`, so the asks are not kept waiting.
+   */
+  jobsOverdue(thread: number, at: Millis): void {
+    this.receiveAll()
+    for (const pool of this.channels.pools.values()) pool.rejectOverdue(thread, at)
+  }
+
   onThreadDied(listener: (thread: number) => void): void {
     this.#deathListeners.push(listener)
   }
@@ -171,7 +180,7 @@ export class Endpoint implements Thread, ChannelOwner {
   /** Rejects the open asks and ends the watches. Events are still received, until the peers are closed too. */
   close(): void {
     this.isClosed = true
-    this.asks.close(closedError())
+    this.asks.close(closedError('not-written'), closedError('unknown'))
     this.channels.close()
     for (const key of [...this.#watches.keys()]) this.#terminated(key)
   }
@@ -262,9 +271,9 @@ export class Endpoint implements Thread, ChannelOwner {
     for (const listener of watch?.listeners ?? []) listener()
   }
 
-  #died(thread: number, death: Death): void {
-    this.asks.threadDied(thread, death.reason)
-    this.channels.threadDied(thread, death)
+  #died(thread: number, reason: string): void {
+    this.asks.threadDied(thread, reason)
+    this.channels.threadDied(thread, reason)
     // The thread's next start knows which of its actors have come back.
     for (const [key, { worker }] of this.#watches)
       if (worker === thread) this.peers.at(thread).send([WATCH, key])
@@ -273,6 +282,6 @@ export class Endpoint implements Thread, ChannelOwner {
 }
 
 /** The error of a call to a closed system. */
-export function closedError(): ActorError {
-  return new ActorError('ACTOR_SYSTEM_CLOSED', 'The system is closed.')
+export function closedError(outcome: ActorOutcome = 'not-written'): ActorError {
+  return new ActorError('ACTOR_SYSTEM_CLOSED', 'The system is closed.', { outcome })
 }

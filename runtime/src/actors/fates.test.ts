@@ -1,4 +1,6 @@
 // What becomes of a message when something goes wrong, case by case. `test/src/messages` generates such programs.
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
 import { MessageChannel } from 'node:worker_threads'
 import t, { type Test } from 'tap'
@@ -192,14 +194,18 @@ for (const workers of [1, 0]) {
     await t.test('a second close shortens the first only if it has a timeout', async (t) => {
       const limits = { askTimeout: NEVER, handlerTimeout: NEVER, blockedTimeout: NEVER }
       await using it = await start({ workers, ...limits })
-      const hanging = errorOf((await it.spawn('pool')).ask.hang())
+      const pool = await it.spawn('pool')
+      const hanging = [errorOf(pool.ask.hang()), errorOf(pool.ask.work())]
       await it.reached(BEGUN, 1)
       const timers = t.capture(globalThis, 'setTimeout', setTimeout)
       const closes = [it.system.close({ timeout: NEVER }), it.system.close()]
       t.notOk(timers.args().some(([, delayMs]) => delayMs === 5000))
       await Promise.all([...closes, it.system.close({ timeout: 1 })])
-      t.equal((await hanging).code, 'ACTOR_SYSTEM_CLOSED')
-      t.same(it.events, [{ type: 'closeTimedOut', timeoutMs: 1, dropped: 1 }])
+      t.match(await Promise.all(hanging), [
+        { code: 'ACTOR_SYSTEM_CLOSED', outcome: 'unknown' },
+        { code: 'ACTOR_SYSTEM_CLOSED', outcome: 'not-written' },
+      ])
+      t.same(it.events, [{ type: 'closeTimedOut', timeoutMs: 1, dropped: 2 }])
     })
 
     await t.test('jobTimeout ends a job, and a member that obeys keeps its state', async (t) => {
@@ -229,9 +235,11 @@ for (const workers of [1, 0]) {
       const folder = t.testdir({
         'one.cjs': 'module.exports = (n) => n + 1',
         'two.cjs': 'const all = { twice: (n) => 2 * n }; module.exports = all',
+        'compiled.cjs': 'exports.__esModule = true; exports.default = (n) => -n',
         'none.mjs': 'export const a = 1',
       })
       t.equal(await (await it.system.pool(`${folder}/one.cjs`)).ask.default(1), 2)
+      t.equal(await (await it.system.pool(`${folder}/compiled.cjs`)).ask.default(1), -1)
       const two = await it.system.pool(`${folder}/two.cjs`, { id: 'b', size: 3 })
       t.same([String(two), await two.ask.twice(4)], ['two/b', 8])
       await t.rejects(it.system.pool(`${folder}/none.mjs`), { message: /exports no function/ })
@@ -257,6 +265,15 @@ t.test(
     )
   },
 )
+
+t.test('a job in a call that Node cannot interrupt fails on time', async (t) => {
+  await using it = await start({ workers: 1 })
+  const pool = await it.spawn('pool', { jobTimeout: 50 })
+  const gate = join(t.testdir(), 'gate')
+  t.match(await errorOf(pool.ask.waitInChild(gate)), { code: 'ACTOR_HANDLER_TIMEOUT' })
+  writeFileSync(gate, '')
+  t.equal(await pool.ask.work(1), 1)
+})
 
 t.test('the pools that follow a stopped pool allocate no shared memory', async (t) => {
   await using it = await start({ workers: 2 })

@@ -154,8 +154,12 @@ export class OpenAsks {
     }
   }
 
-  close(error: ActorError): void {
-    for (const ask of this.#slots) if (ask !== undefined) this.take(ask.number)?.reject(error)
+  /** Rejects each ask: with `withdrawn` if its handler has not begun and never will, and otherwise with `unknown`. */
+  close(withdrawn: ActorError, unknown: ActorError): void {
+    for (const ask of this.#slots) {
+      if (ask === undefined) continue
+      this.take(ask.number)?.reject(ask.route?.withdraw(ask) === true ? withdrawn : unknown)
+    }
     clearTimeout(this.#timer)
   }
 

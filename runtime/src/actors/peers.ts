@@ -1,25 +1,17 @@
 // The other threads as one thread sees them: frames go to each in order, and without loss while both ends live. Frames
 // wait for the end of the tick, so that many share a batch, unless somebody waits for them.
 import { assert } from '@actorlog/assert'
-import type { Millis } from '@actorlog/ports'
 import { Fifo } from '../core/fifo.ts'
 import { inEmptyContext } from './async-context.ts'
 import { FrameLink, type Route } from './frame-link.ts'
 import { ABORT, ANSWERED, CREDIT, type Frame } from './frames.ts'
 import { discard, isParcel } from './values/packed.ts'
 
-/** How a thread has ended. */
-export interface Death {
-  readonly reason: string
-  /** Set if it was ended at that time because a job was overdue. */
-  readonly overdueAt: Millis | undefined
-}
-
 /** What a thread is told about its peers. */
 export interface PeerEvents {
   received(peer: Peer, frame: Frame): void
   /** Each frame that the thread had written has been received. What it has not answered is lost. */
-  died(index: number, death: Death): void
+  died(index: number, reason: string): void
 }
 
 /** What the peers use of their thread's event loop. */
@@ -144,14 +136,14 @@ export class Peers {
   }
 
   /** The thread has ended, so it writes nothing more. */
-  down(index: number, generation: number, death: Death): void {
+  down(index: number, generation: number, reason: string): void {
     this.#generations[index] = Math.max(generation, this.#generations[index] ?? 0)
     const peer = this.#peers[index]
     if (peer?.link === undefined) return
     this.receiveAllOf(peer)
     peer.close()
     this.#peers[index] = undefined
-    this.#events.died(index, death)
+    this.#events.died(index, reason)
   }
 
   /** Receives the frames that have arrived from other threads. */

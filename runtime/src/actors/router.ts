@@ -10,7 +10,6 @@ import type { Route } from './frame-link.ts'
 import { withDeadline } from './handler-deadline.ts'
 import { Host, type SpawnOrder } from './host.ts'
 import { DefinitionLoader } from './load-definition.ts'
-import type { Death } from './peers.ts'
 import { PollLoop } from './poll-loop.ts'
 
 /** What a worker thread needs to join its system. */
@@ -76,9 +75,10 @@ class Router implements Actor<RouterProtocol> {
     )
     endpoint.serve('functions', (_, module: string) => inTime(module, loader.functionsOf(module)))
     endpoint.serve('up', (_, route: Route) => peers.up(route))
-    endpoint.serve('down', (_, thread: number, generation: number, death: Death) =>
-      peers.down(thread, generation, death),
+    endpoint.serve('down', (_, thread: number, generation: number, reason: string) =>
+      peers.down(thread, generation, reason),
     )
+    endpoint.serve('flushOutput', flushOutput)
     endpoint.onClose(flushOutput)
     for (const order of actors) host.respawn(order, inTime(order.module, loader.load(order)))
   }

@@ -109,6 +109,7 @@ const BLOCKED_TIMEOUT_MS_MIN = 100
 const POOL_SIZE_MAX = 10_000
 const ASK_TIMEOUT_MS = 30_000
 const CLOSE_TIMEOUT_MS = 5000
+const OUTPUT_TIMEOUT_MS = 250
 const IDLE_POLL_MS = 2
 const POOL_OPTIONS = ['supervise', 'mailbox', 'size', 'jobTimeout']
 
@@ -422,6 +423,7 @@ export class System implements AsyncDisposable {
   async #close(limit: TimeLimit, timeoutMs: Millis): Promise<void> {
     const endpoint = this.#endpoint
     const isDone = await limit.allows(this.#stopActors(timeoutMs))
+    if (!isDone) await this.#flushOutput()
     await endpoint.release()
     endpoint.receiveAll()
     let dropped = endpoint.table.unfinishedOf(MAIN)
@@ -435,6 +437,15 @@ export class System implements AsyncDisposable {
     if (!isDone || dropped > 0)
       this.emit({ type: 'closeTimedOut', timeoutMs: limit.passedMs ?? timeoutMs, dropped })
     this.#warnings.flush()
+  }
+
+  /** What finished handlers have printed is still on their threads. A thread that is blocked cannot hand it over. */
+  async #flushOutput(): Promise<void> {
+    const threads = this.#workers.indexes.filter((index) => index !== MAIN)
+    const flushes = threads.map((index) => this.#endpoint.call(index, 'the system', 'flushOutput'))
+    const limit = new TimeLimit(OUTPUT_TIMEOUT_MS)
+    await limit.allows(Promise.allSettled(flushes))
+    limit.end()
   }
 
   #unfinishedOf(threads: readonly number[]): number {

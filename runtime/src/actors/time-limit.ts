@@ -37,7 +37,7 @@ export class TimeLimit {
   }
 
   /** Waits for `work` until the limit; false if the limit came first. */
-  allows(work: Promise<void>): Promise<boolean> {
+  allows(work: Promise<unknown>): Promise<boolean> {
     return Promise.race([work.then(() => true), this.reached.then(() => false)])
   }
 

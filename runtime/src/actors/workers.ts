@@ -171,7 +171,11 @@ export class WorkerThreads implements Workers {
       () => {},
     )
     peers.loop = this.#loop
-    const kill = (worker: number, reason: string): void => void this.kill(worker, reason)
+    const kill = (worker: number, reason: string, now: Millis): void => {
+      for (const other of this.#starts.keys()) endpoint.notify(other, 'overdue', worker, now)
+      endpoint.jobsOverdue(worker, now)
+      void this.kill(worker, reason)
+    }
     this.#watchdog = new JobWatchdog({ table, clock, workers: this.indexes, kill })
     this.#unwatch = system.watch((event) => this.#changed(event))
   }
@@ -256,10 +260,10 @@ export class WorkerThreads implements Workers {
     const endpoint = this.#endpoint
     const generation = this.#generations.get(worker) ?? 0
     this.#starts.delete(worker)
-    const death = { reason, overdueAt: this.#watchdog.takeKilledAt(worker) }
-    endpoint.peers.down(worker, generation, death)
+    this.#watchdog.died(worker)
+    endpoint.peers.down(worker, generation, reason)
     for (const other of this.#starts.keys())
-      endpoint.notify(other, 'down', worker, generation, death)
+      endpoint.notify(other, 'down', worker, generation, reason)
     const unfinished = endpoint.table.unfinishedOf(worker)
     endpoint.table.clear(worker)
     const actors = this.#options.directory.countOn(worker)

@@ -86,7 +86,7 @@ export function planOf(seed: number, { isVirtual }: PlanOptions): Plan {
   }
   const workers = random.pick([0, 1, 1, 2, 2, 2, 2, 3, 3])
   const targets = Array.from({ length: random.integer(1, 4) }, (): Target => {
-    const members = random.chance(0.55) ? random.integer(1, 2 * workers + 1) : 0
+    const members = random.chance(0.55) ? random.integer(1, 3 * workers + 1) : 0
     return {
       members,
       worker: random.integer(1, Math.max(1, workers)),
@@ -107,6 +107,9 @@ export function planOf(seed: number, { isVirtual }: PlanOptions): Plan {
     ['none', 'none', 'none', 'wait', 'block', 'obey'],
     ['none', 'wait', 'wait', 'obey'],
   ] as const)
+  // Small values need nothing of their sender, so the rules about waiting excuse them least.
+  const values =
+    isCalm && random.chance(0.5) ? (['number'] as const) : ([...results, 'shared', 'port'] as const)
   const awaitedShare = random.pick([0, 0.1, 0.6])
   const messages: Message[] = []
   let count = 0
@@ -121,6 +124,10 @@ export function planOf(seed: number, { isVirtual }: PlanOptions): Plan {
     const isAsk = random.chance(isToChild ? 0.3 : 0.6)
     const work = random.pick(works)
     const isEndless = isVirtual && targets[to]?.jobTimeoutMs !== undefined && random.chance(0.1)
+    const timeoutMs = isAsk && random.chance(shares.timeout) ? random.pick([2, 10, 100]) : undefined
+    const abortAfterMs =
+      isAsk && random.chance(shares.abort) ? random.pick([0, 1, 3, 20]) : undefined
+    const throwsLate = (timeoutMs ?? abortAfterMs) !== undefined && random.chance(5 * shares.throw)
     const endings = (['throw', 'stop', 'exit'] as const).filter(
       (ending) => random.chance(shares[ending]) && (ending !== 'exit' || workers > 0),
     )
@@ -130,16 +137,14 @@ export function planOf(seed: number, { isVirtual }: PlanOptions): Plan {
       isToChild,
       isAsk,
       isAwaited: random.chance(isToChild ? 0.5 : awaitedShare),
-      timeoutMs: isAsk && random.chance(shares.timeout) ? random.pick([2, 10, 100]) : undefined,
-      abortAfterMs: isAsk && random.chance(shares.abort) ? random.pick([0, 1, 3, 20]) : undefined,
-      value: drawValue(
-        random.chance(shares.closedPort) ? ['closedPort'] : [...results, 'shared', 'port'],
-      ),
+      timeoutMs,
+      abortAfterMs,
+      value: drawValue(random.chance(shares.closedPort) ? ['closedPort'] : values),
       result: drawValue(results),
       sends,
       work,
       workMs: isEndless ? 4000 : random.pick(times),
-      ending: endings[0] ?? 'return',
+      ending: throwsLate ? 'throw' : (endings[0] ?? 'return'),
     }
     return id
   }

@@ -47,7 +47,7 @@ export function* timingViolationsOf(
           text: `m${message.id} has waited while worker ${worker} was idle`,
         }
       if (!isShared || worker === began.worker || message.value.kind !== 'number') continue
-      const around = { from: began.at - IDLE_MS, to: began.at + IDLE_MS }
+      const around = { from: began.at - 1, to: began.at + IDLE_MS }
       const others = pauses.filter((each) => each.isPreempted || each.thread !== began.thread)
       if (![...busy, ...others].some(({ from, to }) => from <= around.to && to >= around.from))
         yield {

@@ -24,14 +24,14 @@ export interface JobWatchdogParts {
   readonly table: ThreadTable
   readonly clock: Clock
   readonly workers: readonly number[]
-  kill(worker: number, reason: string): void
+  kill(worker: number, reason: string, now: Millis): void
 }
 
 /** The main thread's side. */
 export class JobWatchdog {
   readonly #parts: JobWatchdogParts
-  /** When it has ended each of the threads whose death is not known yet. */
-  readonly #killedAt = new Map<number, Millis>()
+  /** The threads that it has told to end, until they have. */
+  readonly #ending = new Set<number>()
   #timer: NodeJS.Timeout | undefined
 
   constructor(parts: JobWatchdogParts) {
@@ -49,11 +49,8 @@ export class JobWatchdog {
     return clock.now() < (table.jobDueAtOf(worker) ?? Number.NEGATIVE_INFINITY) + GRACE_MS
   }
 
-  /** For a thread that has died: when the watchdog has ended it, if it has. */
-  takeKilledAt(worker: number): Millis | undefined {
-    const killedAt = this.#killedAt.get(worker)
-    this.#killedAt.delete(worker)
-    return killedAt
+  died(worker: number): void {
+    this.#ending.delete(worker)
   }
 
   close(): void {
@@ -65,9 +62,9 @@ export class JobWatchdog {
     const now = clock.now()
     for (const worker of workers) {
       const dueAt = table.jobDueAtOf(worker) ?? Number.POSITIVE_INFINITY
-      if (now <= dueAt + GRACE_MS || this.#killedAt.has(worker)) continue
-      this.#killedAt.set(worker, now)
-      kill(worker, "a job kept its event loop from running for longer than the pool's 'jobTimeout'")
+      if (now <= dueAt + GRACE_MS || this.#ending.has(worker)) continue
+      this.#ending.add(worker)
+      kill(worker, "its event loop was blocked for a second beyond the 'jobTimeout' of a job", now)
     }
   }
 }

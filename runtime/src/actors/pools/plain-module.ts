@@ -9,13 +9,17 @@ type Job = (...args: unknown[]) => unknown
 /** The messages of a module's functions, as their senders see them: `FunctionsOf<typeof import('./work.js')>`. */
 export type FunctionsOf<Module> = 0 extends 1 & Module
   ? Module
-  : {
-      [Name in keyof Module as Module[Name] extends (...args: never) => unknown
-        ? Name
-        : never]: Module[Name] extends (...args: infer Args) => infer Reply
-        ? (...args: Args) => Awaited<Reply>
-        : never
-    }
+  : JobsOf<Module extends AnyFunction ? { default: Module } : Module>
+
+type AnyFunction = (...args: never) => unknown
+
+type JobsOf<Exported> = {
+  [Name in keyof Exported as Exported[Name] extends AnyFunction
+    ? Name
+    : never]: Exported[Name] extends (...args: infer Args) => infer Reply
+    ? (...args: Args) => Awaited<Reply>
+    : never
+}
 
 /** The name of a module's pool in errors and events: that of its file, without the ending. */
 export function nameOfModule(url: string): string {
@@ -27,9 +31,10 @@ export function nameOfModule(url: string): string {
 export function definitionOfModule(url: string, exports: Exports): AnyDefinition {
   // The exports of a CommonJS module are the fields of its default export. Node 23 and later repeat that export.
   const { 'module.exports': _, ...named } = exports
-  const all: Exports = { ...Object(exports['default']), ...named }
+  // An ES module that was compiled to CommonJS has its own default among those fields.
+  const all = [...Object.entries(Object(exports['default'])), ...Object.entries(named)]
   const on: Record<string, Behavior['on'][string]> = {}
-  for (const [name, job] of Object.entries(all)) {
+  for (const [name, job] of all) {
     if (!isJob(job)) continue
     on[name] = function (this: unknown, _state, ...args) {
       return job.apply(this, args)

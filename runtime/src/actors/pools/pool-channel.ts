@@ -8,7 +8,6 @@ import type { Channels } from '../channels.ts'
 import { type Loss, STOPPED } from '../dropped-messages.ts'
 import { ABORT, MESSAGE, WAKE } from '../frames.ts'
 import { type AskRoute, deadlineOf, type OpenAsk } from '../open-asks.ts'
-import type { Death } from '../peers.ts'
 import type { Address, Target } from '../ref.ts'
 import type { Parcel } from '../values/format.ts'
 import { ARGUMENTS, discard, draftOf, hasHandles, keptParcel, sizeOf } from '../values/packed.ts'
@@ -214,22 +213,26 @@ export class PoolChannel extends Channel<Parcel> {
     this.#advance()
   }
 
+  /** Rejects the asks of a thread's jobs that had passed the pool's `jobTimeout` at that time. */
+  rejectOverdue(thread: number, at: Millis): void {
+    const { jobTimeoutMs = Number.POSITIVE_INFINITY } = this.address
+    for (const { ask, args, slot, message } of this.#jobsOf(thread)) {
+      if (ask === undefined || args !== undefined) continue
+      if (at - this.#queue.takenAt(slot) <= jobTimeoutMs) continue
+      const error = jobTimeoutError(this.address, message, jobTimeoutMs)
+      this.all.owner.asks.take(ask.number)?.reject(error)
+    }
+  }
+
   /** The jobs that the thread had taken are lost. Those in the queue stay. */
-  threadDied(thread: number, { reason: detail, overdueAt = 0 }: Death): void {
+  threadDied(thread: number, detail: string): void {
     if (!this.#threads.has(thread)) return
     // It may have died before it could say that there are answers.
     this.takeAnswers()
     const queue = this.#shared
     if (queue === undefined) return
-    const { asks } = this.all.owner
-    const { jobTimeoutMs = Number.POSITIVE_INFINITY } = this.address
-    for (const job of this.#slots) {
-      if (job === undefined || queue.takerOf(job.slot) !== thread) continue
-      const hasBegun = job.args === undefined
-      if (job.ask !== undefined && hasBegun && overdueAt - queue.takenAt(job.slot) > jobTimeoutMs)
-        asks.take(job.ask.number)?.reject(jobTimeoutError(this.address, job.message, jobTimeoutMs))
+    for (const job of this.#jobsOf(thread))
       this.#drop(job, { reason: 'worker-died', outcome: 'unknown', detail })
-    }
     queue.setFree(thread, false)
     if (this.#phase !== 'stopped') this.#offer(thread)
     this.#advance()
@@ -264,6 +267,12 @@ export class PoolChannel extends Channel<Parcel> {
     const queue = this.#queue.memory
     const offer: QueueOffer = { number: this.#number, queue, values: all.jobValues.memory }
     all.owner.notify(thread, 'jobs', key, offer)
+  }
+
+  #jobsOf(thread: number): Job[] {
+    return this.#slots.filter(
+      (job): job is Job => job !== undefined && this.#queue.takerOf(job.slot) === thread,
+    )
   }
 
   #takenJob(slot: number): Job {
