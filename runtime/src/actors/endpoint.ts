@@ -148,7 +148,7 @@ export class Endpoint implements Thread, ChannelOwner {
   }
 
   /**
-   * A thread is being ended for a job's time. That may take long, as in `execSync`, so the asks are not kept waiting.
+   * A thread is too blocked to end its overdue jobs. It may never end, as in `execSync`, so their asks fail now.
    */
   jobsOverdue(thread: number, at: Millis): void {
     this.receiveAll()

@@ -1,5 +1,6 @@
 // What becomes of a message when something goes wrong, case by case. `test/src/messages` generates such programs.
-import { writeFileSync } from 'node:fs'
+import { fstatSync, writeFileSync } from 'node:fs'
+import { open } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
 import { MessageChannel } from 'node:worker_threads'
@@ -44,6 +45,14 @@ function warningsOf(t: Test): string[] {
   const warnings: string[] = []
   t.capture(process, 'emitWarning', (text: unknown) => void warnings.push(String(text)))
   return warnings
+}
+
+function isOpen(fd: number): boolean {
+  try {
+    return fstatSync(fd).isFile()
+  } catch {
+    return false
+  }
 }
 
 const range = (count: number) => Array.from({ length: count }, (_, i) => i)
@@ -121,7 +130,7 @@ for (const kind of ['spawn', 'pool'] as const) {
     await using it = await start({ workers: 1 })
     const ref = await it.spawn(kind)
     await ref.ask.add('kept')
-    for (const [n, how] of ['timer', 'reason', 'name', 'loop', 'bug'].entries()) {
+    for (const [n, how] of ['timer', 'reason', 'name', 'any', 'loop', 'bug'].entries()) {
       t.same([await ref.ask.items(), it.events], [['kept'], []])
       const caller = new AbortController()
       const failed = errorOf(ref.with({ signal: caller.signal }).ask.giveUp(how))
@@ -265,6 +274,74 @@ t.test(
     )
   },
 )
+
+t.test('a job does not end a thread that another handler may be blocking', async (t) => {
+  await using it = await start({ workers: 1, blockedTimeout: NEVER })
+  const [one, pool] = [await it.spawn('spawn'), await it.spawn('pool', { jobTimeout: 500 })]
+  await one.ask.add('kept')
+  const blocking = one.ask.blockBesideJob()
+  await setImmediate()
+  t.match(await errorOf(pool.ask.hang()), { code: 'ACTOR_HANDLER_TIMEOUT' })
+  it.open()
+  t.same(await blocking, ['kept'])
+})
+
+t.test('a stop that runs out of time ends a job without a limit', async (t) => {
+  await using it = await start({ workers: 1, blockedTimeout: '1s' })
+  const pool = await it.spawn('pool', { jobTimeout: NEVER })
+  const failed = errorOf(pool.ask.block())
+  await it.reached(BEGUN, 1)
+  await it.system.stop(pool, { timeout: 0 })
+  t.match(await failed, { code: 'ACTOR_DEAD', outcome: 'unknown' })
+})
+
+t.test('a signal that is derived after the abort is aborted', async (t) => {
+  await using it = await start({ workers: 1 })
+  const ref = await it.spawn('spawn')
+  const caller = new AbortController()
+  const failed = errorOf(ref.with({ signal: caller.signal }).ask.deriveLate())
+  await it.reached(BEGUN, 1)
+  caller.abort()
+  it.open()
+  await failed
+  t.same([await ref.ask.items(), it.events], [[], []])
+})
+
+t.test('an error after handlerTimeout is reported too', async (t) => {
+  await using it = await start({ workers: 0, handlerTimeout: 1 })
+  await errorOf((await it.spawn('spawn')).ask.failAfterEnd())
+  await until(() => it.events.length === 2)
+  t.match(it.events[1], { isAsk: false, error: { message: 'a late bug' } })
+})
+
+t.test('a dropped message closes its file and cancels its stream', async (t) => {
+  await using it = await start({ workers: 0 })
+  const ref = await it.spawn('pool')
+  await it.system.stop(ref)
+  const file = await open(new URL(import.meta.url))
+  const { fd } = file
+  let isCanceled = false
+  const stream = new ReadableStream({
+    cancel() {
+      isCanceled = true
+    },
+  })
+  await t.rejects(ref.ask.work([transfer(file), transfer(stream)]), { code: 'ACTOR_DEAD' })
+  await until(() => isCanceled && !isOpen(fd))
+})
+
+t.test('the warning of a close is out when the close resolves', async (t) => {
+  await using it = await start({ workers: 0 }, false)
+  const { emit } = process
+  let warning = ''
+  t.capture(process, 'emit', (name: string, ...args: unknown[]) => {
+    if (name !== 'warning') return Reflect.apply(emit, process, [name, ...args])
+    warning = String(args[0])
+  })
+  void (await it.spawn('spawn')).tell.hang()
+  await it.system.close({ timeout: 0 })
+  t.match(warning, /dropped 1 unfinished message/)
+})
 
 t.test('a job in a call that Node cannot interrupt fails on time', async (t) => {
   await using it = await start({ workers: 1 })

@@ -52,6 +52,19 @@ export function reject(
   else from?.sendNow(endpoint.failureOf(window, ask, error, failed))
 }
 
+/** Whether an error is that of an abort, has one among its causes, or is an AggregateError of nothing else. */
+export function isCausedByAbort(
+  error: unknown,
+  isReason: (cause: unknown) => boolean,
+  depth = 0,
+): boolean {
+  if (error === undefined || depth === CAUSES_MAX) return false
+  const { name, cause, errors } = Object(error)
+  if (isReason(error) || name === 'AbortError' || ABORT_CODES.includes(codeOf(error))) return true
+  const isCaused = (inner: unknown): boolean => isCausedByAbort(inner, isReason, depth + 1)
+  return isCaused(cause) || (Array.isArray(errors) && errors.length > 0 && errors.every(isCaused))
+}
+
 /** One call of a handler. */
 export class HandlerCall {
   readonly message: string
@@ -103,6 +116,8 @@ export class HandlerCall {
     const throwIfAborted = (): void => {
       if (look()) throw signal.reason
     }
+    // `AbortSignal.any` does not read `aborted`, so an earlier abort must show at once.
+    look()
     return Object.defineProperties(signal, {
       aborted: { get: look },
       throwIfAborted: { value: throwIfAborted },
@@ -128,14 +143,7 @@ export class HandlerCall {
   hasObeyed(error: unknown): boolean {
     const signal = this.#controller?.signal
     if (signal === undefined || !isAborted(signal)) return false
-    let cause = error
-    for (let depth = 0; depth < CAUSES_MAX && cause !== undefined; depth++) {
-      const { name, cause: next } = Object(cause)
-      if (cause === signal.reason || name === 'AbortError') return true
-      if (ABORT_CODES.includes(codeOf(cause))) return true
-      cause = next
-    }
-    return false
+    return isCausedByAbort(error, (cause) => cause === signal.reason)
   }
 
   // ---- the answer: it leaves at once, as the next handler may block the thread or end it ----

@@ -13,12 +13,15 @@ export class HandlerTimeout extends ActorError {
   }
 }
 
-/** Settles as `result` does, or rejects with a HandlerTimeout; then `settledLate` is called when `result` settles. */
+/** Gets what the handler has thrown, or undefined if it has returned. */
+export type SettledLate = (failure: { readonly error: unknown } | undefined) => void
+
+/** Settles as `result` does, or rejects with a HandlerTimeout; then `settledLate` is told how `result` settles. */
 export function withDeadline<Result>(
   { asks, handlerTimeoutMs }: Pick<Endpoint, 'asks' | 'handlerTimeoutMs'>,
   handler: string,
   result: PromiseLike<Result>,
-  settledLate: () => void = () => {},
+  settledLate: SettledLate = () => {},
 ): Promise<Result> {
   return new Promise((resolve, reject) => {
     let isLate = false
@@ -27,14 +30,17 @@ export function withDeadline<Result>(
       isLate = codeOf(error) === 'ACTOR_ASK_DEADLINE'
       if (isLate) reject(new HandlerTimeout(handler, handlerTimeoutMs))
     })
-    const settled = <Value>(settle: (value: Value) => void, value: Value): void => {
-      asks.take(number)
-      if (isLate) settledLate()
-      else settle(value)
-    }
     Promise.resolve(result).then(
-      (value) => settled(resolve, value),
-      (error: unknown) => settled(reject, error),
+      (value) => {
+        asks.take(number)
+        if (isLate) settledLate(undefined)
+        else resolve(value)
+      },
+      (error: unknown) => {
+        asks.take(number)
+        if (isLate) settledLate({ error })
+        else reject(error)
+      },
     )
   })
 }

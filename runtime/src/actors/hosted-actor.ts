@@ -17,8 +17,15 @@ import { STOPPED } from './dropped-messages.ts'
 import type { Endpoint } from './endpoint.ts'
 import type { HasRun, Journal } from './extension.ts'
 import { STOP } from './frames.ts'
-import { drop, type Envelope, type Handler, HandlerCall, reject } from './handler-call.ts'
-import { HandlerTimeout, isThenable, withDeadline } from './handler-deadline.ts'
+import {
+  drop,
+  type Envelope,
+  type Handler,
+  HandlerCall,
+  isCausedByAbort,
+  reject,
+} from './handler-call.ts'
+import { HandlerTimeout, isThenable, type SettledLate, withDeadline } from './handler-deadline.ts'
 import type { Settings } from './options.ts'
 import { type DropReason, Outbox } from './outbox.ts'
 import type { Peer } from './peers.ts'
@@ -112,8 +119,8 @@ export class HostedActor implements Member {
   /** The states that ended with an instance which had not failed itself. If another follows, a child has escalated. */
   #endedStates = 0
   #current: HandlerCall | undefined
-  /** Ends the count of the current job among those with a time limit. */
-  #endLimit: (() => void) | undefined
+  /** Takes the current async handler out of the thread's table. */
+  #uncount: (() => void) | undefined
   /** The commit that the latest answer waits for. */
   #lastCommit: Promise<void> | undefined
   /** The tells of a write with an unknown outcome, until the next recovery shows it. */
@@ -348,8 +355,8 @@ export class HostedActor implements Member {
   #leave(): void {
     this.#current = undefined
     this.#intake?.finished(this)
-    this.#endLimit?.()
-    this.#endLimit = undefined
+    this.#uncount?.()
+    this.#uncount = undefined
   }
 
   #handlerOf(message: string): Handler {
@@ -371,6 +378,11 @@ export class HostedActor implements Member {
       else if (this.#phase === 'waiting') this.#phase = 'running'
       return this.#instance === instance
     }
+    if (call.dueAt === undefined) {
+      const { table } = this.#host.endpoint
+      table.countOtherHandlers(1)
+      this.#uncount = () => table.countOtherHandlers(-1)
+    }
     try {
       const value = await (call.dueAt === undefined
         ? this.#inTime(call.message, result, outbox)
@@ -388,10 +400,10 @@ export class HostedActor implements Member {
   async #inJobTime(work: Work, dueAt: Millis, result: PromiseLike<unknown>): Promise<unknown> {
     const { instance, call, outbox } = work
     const { asks, table, clock } = this.#host.endpoint
-    const wait = (limitMs: Millis, until: Millis, settledLate?: () => void): Promise<unknown> => {
-      this.#endLimit?.()
+    const wait = (limitMs: Millis, until: Millis, settledLate?: SettledLate): Promise<unknown> => {
+      this.#uncount?.()
       table.addLimitedJob(limitMs, until)
-      this.#endLimit = () => table.removeLimitedJob(limitMs)
+      this.#uncount = () => table.removeLimitedJob(limitMs)
       const handlerTimeoutMs = until - clock.now()
       return withDeadline({ asks, handlerTimeoutMs }, call.message, result, settledLate)
     }
@@ -403,7 +415,7 @@ export class HostedActor implements Member {
     }
     this.#expire(call)
     try {
-      return await wait(GRACE_MS, clock.now() + GRACE_MS, () => outbox?.drop('not-committed'))
+      return await wait(GRACE_MS, clock.now() + GRACE_MS, this.#settledLate(call.message, outbox))
     } catch (error) {
       if (!(error instanceof HandlerTimeout)) throw error
       throw new HandlerTimeout(call.message, limitMs + GRACE_MS, 'jobTimeout')
@@ -493,7 +505,20 @@ export class HostedActor implements Member {
     result: PromiseLike<unknown>,
     outbox: Outbox | undefined,
   ): Promise<unknown> {
-    return withDeadline(this.#host.endpoint, name, result, () => outbox?.drop('not-committed'))
+    return withDeadline(this.#host.endpoint, name, result, this.#settledLate(name, outbox))
+  }
+
+  /** For a handler that has outlasted its instance. Its context then aborts and throws with ACTOR_DEAD: no news. */
+  #settledLate(handler: string, outbox: Outbox | undefined): SettledLate {
+    return (failure) => {
+      outbox?.drop('not-committed')
+      if (
+        failure === undefined ||
+        isCausedByAbort(failure.error, (cause) => codeOf(cause) === 'ACTOR_DEAD')
+      )
+        return
+      this.#report(handler, failure.error, false)
+    }
   }
 
   // ---- failures ----
@@ -636,6 +661,9 @@ export class HostedActor implements Member {
     this.#phase = 'stopping'
     for (let left = this.#mailbox.count; left > 0; left--)
       this.enqueue(this.#mailbox.shift() as Envelope)
+    // The tells of a durable handler leave only after its commit.
+    if (this.children.size > 0 && this.#lastCommit !== undefined)
+      await Promise.allSettled([this.#lastCommit])
     const { refs } = this.#host.endpoint
     for (const child of [...this.children.values()].reverse()) {
       if (this.#instance !== instance) return

@@ -218,10 +218,10 @@ export class System implements AsyncDisposable {
     checkKeys(options, ['id', ...POOL_OPTIONS], 'The pool of a module')
     const { id = `${++this.#modulePools}` } = options
     if (typeof id !== 'string' || id === '') throw invalid("'id' takes a string that is not empty.")
-    // The members have no state that a restart could renew.
-    const placement = this.#placePool(id, { supervise: 'resume' }, options)
     this.checkOpen()
     const messages = await this.#workers.functionsOf(module)
+    // Only now, as other pools may have been placed meanwhile. The members have no state that a restart could renew.
+    const placement = this.#placePool(id, { supervise: 'resume' }, options)
     return this.#spawn(
       { name: nameOfModule(module), messages, module, definition: undefined },
       placement,
@@ -280,6 +280,10 @@ export class System implements AsyncDisposable {
     limit.end()
     if (isInTime) return
     for (const { worker, key } of address.targets) endpoint.notify(worker, 'kill', key)
+    this.#workers.watchdog?.excuseNoJob(
+      address.targets.map(({ worker }) => worker),
+      stopped,
+    )
     await stopped
   }
 
@@ -437,6 +441,8 @@ export class System implements AsyncDisposable {
     if (!isDone || dropped > 0)
       this.emit({ type: 'closeTimedOut', timeoutMs: limit.passedMs ?? timeoutMs, dropped })
     this.#warnings.flush()
+    // Node prints a warning in the next tick, and the caller may end the process at once.
+    await new Promise((resolve) => process.nextTick(resolve))
   }
 
   /** What finished handlers have printed is still on their threads. A thread that is blocked cannot hand it over. */

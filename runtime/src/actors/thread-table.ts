@@ -11,8 +11,11 @@ const UNFINISHED = 0
 const JOBS = 1
 /** While a handler's call has not returned: the end of its `jobTimeout`, or NO_LIMIT. Otherwise 0. */
 const CALL_DUE_AT = 2
-/** The latest end of a `jobTimeout` among its running jobs, or 0. */
-const JOBS_DUE_AT = 3
+/** Of the async jobs with a time limit: when the first and the last are due, or 0. */
+const FIRST_DUE_AT = 3
+const LAST_DUE_AT = 4
+/** The async handlers that have not settled, and have no `jobTimeout`. */
+const OTHER_HANDLERS = 5
 
 const NO_LIMIT = -1
 
@@ -51,6 +54,10 @@ export class ThreadTable {
     this.#cells[this.#row + CALL_DUE_AT] = 0
   }
 
+  countOtherHandlers(by: number): void {
+    this.#cells[this.#row + OTHER_HANDLERS] = this.#at(this.#row + OTHER_HANDLERS) + by
+  }
+
   addLimitedJob(limitMs: Millis, dueAt: Millis): void {
     this.#limited.set(limitMs, { count: (this.#limited.get(limitMs)?.count ?? 0) + 1, dueAt })
     this.#showLimitedJobs()
@@ -76,13 +83,23 @@ export class ThreadTable {
     return this.#at(thread * ROW + CALL_DUE_AT) !== 0
   }
 
+  /** When an async job of the thread is due, at the latest. */
+  firstDueAtOf(thread: number): Millis {
+    return this.#at(thread * ROW + FIRST_DUE_AT) || Number.POSITIVE_INFINITY
+  }
+
   /**
-   * Until when a job may keep the thread's event loop from running; undefined if no job with a time limit can be the
-   * cause. After an `await`, nothing shows whose code runs, so the job with the latest limit counts.
+   * The jobs with a time limit that may be what keeps the thread's event loop from running; undefined if there are
+   * none. After an `await`, nothing shows whose code runs. A job is then the certain cause only if no other handler is
+   * open.
    */
-  jobDueAtOf(thread: number): Millis | undefined {
-    const dueAt = this.#at(thread * ROW + CALL_DUE_AT) || this.#at(thread * ROW + JOBS_DUE_AT)
-    return dueAt > 0 ? dueAt : undefined
+  blockingJobsOf(
+    thread: number,
+  ): { readonly lastDueAt: Millis; readonly isCertain: boolean } | undefined {
+    const callDueAt = this.#at(thread * ROW + CALL_DUE_AT)
+    const lastDueAt = callDueAt || this.#at(thread * ROW + LAST_DUE_AT)
+    if (lastDueAt <= 0) return undefined
+    return { lastDueAt, isCertain: callDueAt > 0 || this.#at(thread * ROW + OTHER_HANDLERS) === 0 }
   }
 
   /** Empties the row of a dead thread. */
@@ -95,8 +112,8 @@ export class ThreadTable {
   }
 
   #showLimitedJobs(): void {
-    let latest = 0
-    for (const { dueAt } of this.#limited.values()) latest = Math.max(latest, dueAt)
-    this.#cells[this.#row + JOBS_DUE_AT] = latest
+    const dues = [...this.#limited.values()].map(({ dueAt }) => dueAt)
+    this.#cells[this.#row + FIRST_DUE_AT] = dues.length === 0 ? 0 : Math.min(...dues)
+    this.#cells[this.#row + LAST_DUE_AT] = Math.max(0, ...dues)
   }
 }

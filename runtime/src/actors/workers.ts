@@ -32,6 +32,8 @@ const RESTART = { onDeath: 'restart', backoffMsMin: 10, backoffMsMax: 1000, quie
 /** The threads that host actors. */
 export interface Workers {
   readonly indexes: readonly number[]
+  /** Undefined without worker threads. */
+  readonly watchdog?: JobWatchdog
   /** What a thread imports to get the definition; throws if it could not. */
   moduleOf(definition: AnyDefinition): string | undefined
   /** The names of the functions that a plain module exports. */
@@ -90,7 +92,7 @@ export class WorkerThreads implements Workers {
   readonly #options: WorkerThreadsOptions
   readonly #main: ThreadStart = { index: MAIN, generation: 1, word: createStateWord() }
   readonly #loop: PollLoop
-  readonly #watchdog: JobWatchdog
+  readonly watchdog: JobWatchdog
   readonly #tsx: string | undefined
   readonly #generations = new Map<number, number>()
   /** The threads that are up. */
@@ -141,7 +143,7 @@ export class WorkerThreads implements Workers {
       spareFrom: 'first-restart',
     })
     const workers = new WorkerThreads(endpoint, system, options, tsx)
-    mayBlock = (worker) => workers.#watchdog.mayBlock(worker)
+    mayBlock = (worker) => workers.watchdog.mayBlock(worker)
     try {
       await Promise.all(workers.indexes.map((index) => workers.#connect(index)))
     } catch (error) {
@@ -171,12 +173,16 @@ export class WorkerThreads implements Workers {
       () => {},
     )
     peers.loop = this.#loop
-    const kill = (worker: number, reason: string, now: Millis): void => {
-      for (const other of this.#starts.keys()) endpoint.notify(other, 'overdue', worker, now)
-      endpoint.jobsOverdue(worker, now)
-      void this.kill(worker, reason)
-    }
-    this.#watchdog = new JobWatchdog({ table, clock, workers: this.indexes, kill })
+    this.watchdog = new JobWatchdog({
+      table,
+      clock,
+      workers: this.indexes,
+      overdue: (worker, now) => {
+        for (const other of this.#starts.keys()) endpoint.notify(other, 'overdue', worker, now)
+        endpoint.jobsOverdue(worker, now)
+      },
+      kill: (worker, reason) => void this.kill(worker, reason),
+    })
     this.#unwatch = system.watch((event) => this.#changed(event))
   }
 
@@ -194,7 +200,7 @@ export class WorkerThreads implements Workers {
 
   spawn(worker: number, order: SpawnOrder): Promise<void> {
     const { jobTimeoutMs = Number.POSITIVE_INFINITY } = order.address
-    if (Number.isFinite(jobTimeoutMs) && !this.#options.isDebugged) this.#watchdog.start()
+    if (Number.isFinite(jobTimeoutMs) && !this.#options.isDebugged) this.watchdog.start()
     return this.#endpoint.call(worker, labelOf(order.address), 'spawn', order)
   }
 
@@ -205,7 +211,7 @@ export class WorkerThreads implements Workers {
 
   async close(cutOff?: Promise<void>): Promise<void> {
     this.#unwatch()
-    this.#watchdog.close()
+    this.watchdog.close()
     await this.#system.close(cutOff)
     this.#loop.close()
   }
@@ -260,7 +266,7 @@ export class WorkerThreads implements Workers {
     const endpoint = this.#endpoint
     const generation = this.#generations.get(worker) ?? 0
     this.#starts.delete(worker)
-    this.#watchdog.died(worker)
+    this.watchdog.died(worker)
     endpoint.peers.down(worker, generation, reason)
     for (const other of this.#starts.keys())
       endpoint.notify(other, 'down', worker, generation, reason)

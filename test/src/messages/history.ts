@@ -66,10 +66,12 @@ export class History {
   }
 
   /** Whether a job may have run for longer than its pool allows. */
-  isOverdue({ message, target, began, wentOn }: Story): boolean {
+  isOverdue({ message, target, sent, began, wentOn }: Story): boolean {
     if (began === undefined || message.isToChild || target.jobTimeoutMs === undefined) return false
-    // The limit counts from a moment before the handler's first line, which was after the message was sent.
-    const from = this.all('sent').find(({ id }) => id === message.id)?.at ?? 0
+    // The limit counts from a moment before the handler's first line: after the send, and its thread's last entry.
+    const isBefore = (entry: Entry): boolean =>
+      entry.index < began.index && (entry === sent || entry.thread === began.thread)
+    const from = this.entries.findLast(isBefore)?.at ?? 0
     return wentOn === undefined || wentOn.at - from >= target.jobTimeoutMs
   }
 

@@ -120,8 +120,8 @@ const RULES: Readonly<Record<string, Rule>> = {
   *child(history) {
     for (const story of history.stories) {
       const { message, sent, began, settled } = story
-      if (!message.isToChild || message.isAsk || began !== undefined || settled?.code !== 'ok')
-        continue
+      const isDropped = settled?.code === (message.isAsk ? 'ACTOR_DEAD' : 'ok')
+      if (!message.isToChild || began !== undefined || !isDropped) continue
       if (history.mayBeInterrupted(story) || history.mayHaveDied(sent.thread)) continue
       if (history.isCutShort || message.value.kind === 'closedPort') continue
       const siblings = history.stories.filter((each) => each.message.to === message.to)

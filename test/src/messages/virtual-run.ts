@@ -121,12 +121,15 @@ export class VirtualRunner {
     process.planDeaths(plan.deaths, (ofThread) =>
       note(account, { type: 'death', ofThread }, process.now),
     )
-    if (plan.isCalm && reach('warm')) {
+    if (plan.close === 'idle' && reach('warm')) {
       const before = process.sharedBytes
       reach('closing')
+      // The blocks of a dead thread go with it, and its successor has new rings.
+      const hasDeaths = new History(plan, entries).deathsOf() > 0
       // The garbage collector does not see the size of shared memory, so it may keep it for long.
-      if (process.sharedBytes > before) leaks.push('stopped pools leave their shared memory')
-      if (blocks.some(({ extents, size }) => extents.freeBytes < size))
+      if (!hasDeaths && process.sharedBytes > before)
+        leaks.push('stopped pools leave their shared memory')
+      if (!hasDeaths && blocks.some(({ extents, size }) => extents.freeBytes < size))
         leaks.push('blocks are in use')
     }
     const hasEnded = reach('closed')

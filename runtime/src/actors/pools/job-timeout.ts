@@ -1,5 +1,6 @@
 // The `jobTimeout` of a pool. A member times its own jobs, but its timer cannot fire while a job keeps the event loop
-// from running. So the main thread watches the limits too, and ends such a thread.
+// from running. So the main thread watches the limits too, has the asks of overdue jobs rejected, and ends a thread
+// that only such a job can be blocking.
 import type { Clock, Millis } from '@actorlog/ports'
 import { ActorError } from '../../errors.ts'
 import { type Address, labelOf } from '../ref.ts'
@@ -24,7 +25,8 @@ export interface JobWatchdogParts {
   readonly table: ThreadTable
   readonly clock: Clock
   readonly workers: readonly number[]
-  kill(worker: number, reason: string, now: Millis): void
+  overdue(worker: number, now: Millis): void
+  kill(worker: number, reason: string): void
 }
 
 /** The main thread's side. */
@@ -32,6 +34,8 @@ export class JobWatchdog {
   readonly #parts: JobWatchdogParts
   /** The threads that it has told to end, until they have. */
   readonly #ending = new Set<number>()
+  /** The threads of each stop that has run out of time, until that stop is over. */
+  readonly #forcedStops = new Set<readonly number[]>()
   #timer: NodeJS.Timeout | undefined
 
   constructor(parts: JobWatchdogParts) {
@@ -46,7 +50,16 @@ export class JobWatchdog {
   /** Whether a job within its limit may be what blocks the thread, so that `blockedTimeout` does not apply. */
   mayBlock(worker: number): boolean {
     const { table, clock } = this.#parts
-    return clock.now() < (table.jobDueAtOf(worker) ?? Number.NEGATIVE_INFINITY) + GRACE_MS
+    if ([...this.#forcedStops].some((workers) => workers.includes(worker))) return false
+    return (
+      clock.now() < (table.blockingJobsOf(worker)?.lastDueAt ?? Number.NEGATIVE_INFINITY) + GRACE_MS
+    )
+  }
+
+  /** A stop waits for these threads, so `blockedTimeout` applies to them whatever their jobs are allowed. */
+  excuseNoJob(workers: readonly number[], until: Promise<void>): void {
+    this.#forcedStops.add(workers)
+    void until.then(() => this.#forcedStops.delete(workers))
   }
 
   died(worker: number): void {
@@ -58,13 +71,19 @@ export class JobWatchdog {
   }
 
   #look(): void {
-    const { table, clock, workers, kill } = this.#parts
+    const { table, clock, workers, overdue, kill } = this.#parts
     const now = clock.now()
     for (const worker of workers) {
-      const dueAt = table.jobDueAtOf(worker) ?? Number.POSITIVE_INFINITY
-      if (now <= dueAt + GRACE_MS || this.#ending.has(worker)) continue
+      if (this.#ending.has(worker)) continue
+      const jobs = table.blockingJobsOf(worker)
+      const firstDueAt = Math.min(
+        table.firstDueAtOf(worker),
+        jobs?.lastDueAt ?? Number.POSITIVE_INFINITY,
+      )
+      if (now > firstDueAt + GRACE_MS) overdue(worker, now)
+      if (jobs?.isCertain !== true || now <= jobs.lastDueAt + GRACE_MS) continue
       this.#ending.add(worker)
-      kill(worker, "its event loop was blocked for a second beyond the 'jobTimeout' of a job", now)
+      kill(worker, "its event loop was blocked for a second beyond the 'jobTimeout' of a job")
     }
   }
 }

@@ -1,5 +1,5 @@
 // Copies the values of messages when they are sent. A large buffer is copied once, and that copy is then transferred.
-import { MessagePort, type TransferListItem } from 'node:worker_threads'
+import type { TransferListItem } from 'node:worker_threads'
 import { ActorError } from '../../errors.ts'
 import type { RefTable } from '../ref.ts'
 import { LARGE_BYTES, ownCopy, type Parcel } from './format.ts'
@@ -146,10 +146,20 @@ export function sizeOf({ bytes, blocks, transferred }: Parcel): number {
   return size
 }
 
-/** Closes the ports of a value that nobody will unpack, so that their other ends do not wait for ever. */
+/** Closes the ports, files and streams of a value that nobody will unpack, so that nothing waits for them for ever. */
 export function discard(packed: Packed): void {
   if (!isParcel(packed)) return
-  for (const item of packed.transferred) if (item instanceof MessagePort) item.close()
+  // Each may be closed or detached already, which is as good.
+  for (const item of packed.transferred) close(item).catch(() => {})
+}
+
+async function close(item: object): Promise<void> {
+  const { readable, writable } = Object(item)
+  if (readable !== undefined) return void (await Promise.all([close(readable), close(writable)]))
+  // A stream that is written to is aborted: closing it would say that the data is complete.
+  const end: unknown =
+    Reflect.get(item, 'abort') ?? Reflect.get(item, 'cancel') ?? Reflect.get(item, 'close')
+  if (typeof end === 'function') await end.call(item)
 }
 
 function smallCopy({ buffer, length }: Draft): Uint8Array {

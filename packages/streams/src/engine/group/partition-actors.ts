@@ -94,7 +94,11 @@ export class PartitionActors {
     for (const { started } of stops) started.ref.tell.drain(drainMs).catch(started.onDrained)
     const drained = new Promise<void>((resolve) => {
       const cancel = doors.timer(drainMs, resolve)
-      void Promise.all(stops.map(({ started }) => started.drained)).then(() => {
+      // A second `close` may end the system long before this timer.
+      const ends = stops.map(({ started }) =>
+        Promise.race([started.drained, system.terminated(started.ref)]),
+      )
+      void Promise.all(ends).then(() => {
         cancel()
         resolve()
       })
