@@ -1,8 +1,9 @@
 // Durable actors on a cluster without a port.
 import { rejects } from 'node:assert/strict'
+import { setImmediate } from 'node:timers/promises'
 import t from 'tap'
 import { Cluster } from '../../index.ts'
-import { actor, System } from '../actors/index.ts'
+import { actor, entity, System } from '../actors/index.ts'
 import { account, cart, payments } from './fixtures/shop.ts'
 
 const cluster = await Cluster.start()
@@ -93,4 +94,51 @@ t.test('what a journal needs is said', async () => {
   await using inline = await System.start({ workers: 0, cluster })
   const compacted = actor('x', { journal: 'compact', state: () => ({}), on: {} })
   await rejects(inline.spawn(compacted, 'x'), { message: /has cleanup.policy=compact/ })
+})
+
+t.test('the child of a durable parent gets the tells of its last commits', async (t) => {
+  let notes = 0
+  const child = actor('child', { on: { note: () => void notes++ } })
+  const parent = actor('parent', {
+    journal: 'parents',
+    state: () => ({ n: 0 }),
+    apply: (state) => void state.n++,
+    on: {
+      work() {
+        this.persist({})
+        void (this.child(child, 'c') ?? this.spawn(child, 'c')).tell.note()
+      },
+    },
+  })
+  await using inline = await System.start({ workers: 0, cluster })
+  const ref = await inline.spawn(parent, 'p')
+  for (let left = 50; left > 0; left--) void ref.tell.work()
+  await inline.stop(ref)
+  t.equal(notes, 50)
+})
+
+t.test('a shortened close leaves no timer of the patient one', async (t) => {
+  let onBegun = (): void => {}
+  const begun = new Promise<void>((resolve) => {
+    onBegun = resolve
+  })
+  const busy = entity('busy', {
+    partitions: 1,
+    state: () => ({}),
+    on: { hang: () => new Promise(onBegun) },
+  })
+  const inline = await System.start({ workers: 0, cluster })
+  inline.watch(() => {})
+  await inline.run(busy)
+  await inline.entity(busy, 'a').tell.hang()
+  await begun
+  const made = t.capture(globalThis, 'setTimeout', setTimeout)
+  const cleared = t.capture(globalThis, 'clearTimeout', clearTimeout)
+  const patient = inline.close({ timeout: Number.POSITIVE_INFINITY })
+  const long = () => made.calls.filter(({ args }) => Number(args[1]) > 1e9)
+  // That of the close itself, and that of the partitions' stop.
+  while (long().length < 2) await setImmediate()
+  await Promise.all([patient, inline.close({ timeout: 0 })])
+  const gone = cleared.calls.map(({ args }) => args[0])
+  t.same(long().filter((call) => !gone.includes(Reflect.get(call, 'returned'))).length, 0)
 })
