@@ -326,6 +326,8 @@ export class HostedActor implements Member {
       const detail = messageOf(error)
       return drop(envelope, { reason: 'not-encodable', outcome: 'not-written', detail })
     }
+    if (envelope.window < 0 && envelope.job === undefined)
+      this.#intake?.beginsClaimed(envelope, now)
     const limitMs = envelope.from && this.parts.address.jobTimeoutMs
     const call = new HandlerCall(
       endpoint,

@@ -39,7 +39,7 @@ const STATE = 0
 const MESSAGE = 1
 const PLACE = 2
 const LENGTH = 3
-/** Set once the member has copied the arguments. */
+/** Set once the member has copied the arguments, or has got them from the sender. */
 const IS_COPIED = 4
 /** The slot below this one in the stack, plus 1. */
 const NEXT = 5
@@ -192,6 +192,11 @@ export class JobQueue {
 
   setTakenAt(slot: number, now: Millis): void {
     this.#doubles[wordOf(slot) / 2 + TAKEN_AT] = now
+  }
+
+  /** Whether the member that has taken a job has its arguments, so that it has begun. */
+  hasArguments(slot: number): boolean {
+    return this.#words[wordOf(slot) + PLACE] === IN_SLOT || this.isCopied(slot)
   }
 
   isCopied(slot: number): boolean {

@@ -165,9 +165,7 @@ export class PoolChannel extends Channel<Parcel> {
     const job = this.#takenJob(slot)
     const { message, ask, args } = job
     assert(args !== undefined, 'a claimed job has its arguments on this thread')
-    const { peers, asks, clock } = this.all.owner
-    // The job's time counts from now, as its member could not begin before.
-    this.#queue.setTakenAt(slot, clock.now())
+    const { peers, asks } = this.all.owner
     const window = windowOf(this.#number, slot)
     const isOver = ask !== undefined && !asks.isOpen(ask)
     // The member waits for this frame, and skips one whose deadline has passed.
@@ -216,8 +214,8 @@ export class PoolChannel extends Channel<Parcel> {
   /** Rejects the asks of a thread's jobs that had passed the pool's `jobTimeout` at that time. */
   rejectOverdue(thread: number, at: Millis): void {
     const { jobTimeoutMs = Number.POSITIVE_INFINITY } = this.address
-    for (const { ask, args, slot, message } of this.#jobsOf(thread)) {
-      if (ask === undefined || args !== undefined) continue
+    for (const { ask, slot, message } of this.#jobsOf(thread)) {
+      if (ask === undefined || !this.#queue.hasArguments(slot)) continue
       if (at - this.#queue.takenAt(slot) <= jobTimeoutMs) continue
       const error = jobTimeoutError(this.address, message, jobTimeoutMs)
       this.all.owner.asks.take(ask.number)?.reject(error)

@@ -1,7 +1,8 @@
 // The members of one pool on one thread, and the queues from which they take their jobs: one for each sending thread.
 //
 // A job that waits for a file and then computes would hold up another job on its thread. So a thread that has jobs
-// leaves as many in the queue as the threads with fewer jobs can take.
+// takes no further one while another thread is idle, and leaves as many in the queue as threads with fewer jobs can
+// take.
 import type { Millis } from '@actorlog/ports'
 import { ANSWERED, CLAIM } from '../frames.ts'
 import type { Envelope } from '../handler-call.ts'
@@ -14,6 +15,7 @@ import {
   INLINE_BYTES_MAX,
   JobQueue,
   lowestThreadOf,
+  queueOfWindow,
   slotOfWindow,
   windowOf,
 } from './job-queue.ts'
@@ -165,6 +167,15 @@ export class PoolIntake {
     if (claim?.window === window && claim.from === from) this.#claims.delete(member)
   }
 
+  /** A member begins a job whose arguments have come from its sender. Its time counts from now. */
+  beginsClaimed({ from, window }: Envelope, now: Millis): void {
+    const source = this.#sources.find(
+      (each) => each.from === from && each.number === queueOfWindow(window),
+    )
+    source?.queue.setTakenAt(slotOfWindow(window), now)
+    source?.queue.markCopied(slotOfWindow(window))
+  }
+
   /** The arguments that a dead thread has kept will not come. */
   threadDied(): void {
     for (const [member, { from }] of this.#claims) {
@@ -176,7 +187,7 @@ export class PoolIntake {
     this.wake()
   }
 
-  /** Whether the threads with fewer jobs than this one can take all that are queued. */
+  /** Whether another thread is idle, or the threads with fewer jobs than this one can take all that are queued. */
   #leavesJobsOf(source: Source, now: Millis): boolean {
     const { queue, leftSince } = source
     source.leftSince = undefined
@@ -189,7 +200,7 @@ export class PoolIntake {
       const thread = lowestThreadOf(free)
       const fewer = this.#table.isInCall(thread) ? 0 : own - this.#table.jobsOf(thread)
       if (fewer > 0) others |= 1 << thread
-      room += Math.max(0, fewer)
+      room += fewer === own ? Number.POSITIVE_INFINITY : Math.max(0, fewer)
     }
     if (length === 0 || length > room) return false
     const since = Math.max(leftSince ?? now, queue.progressAt)
@@ -211,7 +222,7 @@ export class PoolIntake {
     source.pushes = pushes
     queue.setFree(this.#thread, true)
     const isEmpty = queue.sleep(this.#thread, polls)
-    if (polls) this.#poll ??= setTimeout(this.#look, POLL_MS)
+    if (polls) this.#poll ??= setTimeout(this.#look, leftSince === undefined ? POLL_MS : 1)
     return isEmpty || leftSince !== undefined
   }
 

@@ -125,3 +125,20 @@ t.test(
     ])
   },
 )
+
+t.test('a topic that was written, deleted and created again is not called unwritten', async (t) => {
+  await using world = await started()
+  const { admin } = world.cluster
+  await admin.createTopics({ name: 'orders', partitions: 1 })
+  await using writer = await world.connect('writer')
+  await writer.producer().send('orders', { value: 'a' })
+  await admin.deleteTopics(['orders'])
+  await admin.createTopics({ name: 'orders', partitions: 1 })
+  await using reader = await world.connect('reader')
+  await using consumer = reader.consumer({ topics: 'orders', from: 'earliest' })
+  void consumer[Symbol.asyncIterator]().next()
+  const hasFetched = async () =>
+    (await world.cluster.measures.activity()).some((it) => it?.readings.length)
+  while (!(await hasFetched()));
+  t.match((await world.outcome()).facts, [{ kind: 'unread-records', topic: 'orders', records: 1 }])
+})

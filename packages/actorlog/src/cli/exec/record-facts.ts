@@ -52,6 +52,7 @@ class Traffic {
   readonly #gaps: ReadonlyMap<string, readonly Range[]>
   readonly #fetchedTopics: ReadonlySet<string>
   readonly #filledTopics: ReadonlySet<string>
+  readonly #writtenNames: ReadonlySet<string>
   /** When a consumer last got records: by client and group, and by client, group and topic. */
   readonly #sentAt = new Map<string, number>()
 
@@ -63,6 +64,7 @@ class Traffic {
     this.#gaps = new Map(
       [...groupBy(starts, partitionOf)].map(([key, same]) => [key, gapsOf(same)]),
     )
+    this.#writtenNames = new Set(this.#writings.map(({ topic }) => topic))
     this.#fetchedTopics = new Set(starts.map(({ topicId }) => topicId))
     this.#filledTopics = new Set([
       ...brokers.flatMap(({ otherWrites }) => otherWrites),
@@ -85,7 +87,9 @@ class Traffic {
     if (!this.#filledTopics.has(topicId)) {
       // A consumer of several topics is not waiting for each of them.
       const isServed = group !== undefined && this.#sentAt.has(keyOf(client, group))
-      return isServed ? [] : [{ fact: { kind: 'empty-topic', ...consumer }, at }]
+      // A topic of that name was written, and then deleted and created again.
+      const wasWritten = this.#writtenNames.has(topic)
+      return isServed || wasWritten ? [] : [{ fact: { kind: 'empty-topic', ...consumer }, at }]
     }
     // After a reconnect, the group of a consumer is not known.
     const keys = [keyOf(client, group, topicId), keyOf(client, undefined, topicId)]
