@@ -151,8 +151,11 @@ export class Endpoint implements Thread, ChannelOwner {
    * A thread is too blocked to end its overdue jobs. It may never end, as in `execSync`, so their asks fail now.
    */
   jobsOverdue(thread: number, at: Millis): void {
-    this.receiveAll()
-    for (const pool of this.channels.pools.values()) pool.rejectOverdue(thread, at)
+    this.peers.receiveAllOf(this.peers.at(thread))
+    for (const pool of [...this.channels.pools.values()]) {
+      pool.takeAnswers()
+      pool.rejectOverdue(thread, at)
+    }
   }
 
   onThreadDied(listener: (thread: number) => void): void {

@@ -3,7 +3,7 @@ import type { AnyRef } from '../actor.ts'
 import type { CellProps } from './cell.ts'
 import { type AnyDefinition, identityOf } from './definition.ts'
 import { STOPPED } from './dropped-messages.ts'
-import { type Endpoint, MAIN, type Receiver } from './endpoint.ts'
+import type { Endpoint, Receiver } from './endpoint.ts'
 import { type MessageFrame, TERMINATED } from './frames.ts'
 import { drop } from './handler-call.ts'
 import type { Spawner } from './handler-context.ts'
@@ -103,13 +103,13 @@ export class Host implements Receiver, ActorHost, Spawner {
   deliver(from: Peer, frame: MessageFrame): void {
     const [, key, window, ask, deadline, message, args] = frame
     const envelope = { from, window, ask, deadline, message, args }
-    const actor = this.#find(from, key)
+    const actor = this.#actors.get(key)
     if (actor === undefined) drop(envelope, STOPPED)
     else actor.enqueue(envelope)
   }
 
   watch(from: Peer, key: string): void {
-    const actor = this.#find(from, key)
+    const actor = this.#actors.get(key)
     if (actor === undefined) return from.send([TERMINATED, key])
     actor.watchers ??= new Set()
     actor.watchers.add(from)
@@ -132,15 +132,6 @@ export class Host implements Receiver, ActorHost, Spawner {
       this.endpoint.peers.flush()
       resume()
     })
-  }
-
-  /** Another worker's frame can overtake the main thread's order to spawn the actor, which must not count as a stop. */
-  #find(from: Peer, key: string): HostedActor | undefined {
-    const actor = this.#actors.get(key)
-    if (actor !== undefined || from.index === MAIN) return actor
-    const { peers } = this.endpoint
-    if (from.index !== this.endpoint.index) peers.receiveAllOf(peers.at(MAIN))
-    return this.#actors.get(key)
   }
 
   #intakeOf(pool: string): PoolIntake {

@@ -146,18 +146,27 @@ export class Peers {
     this.#events.died(index, reason)
   }
 
-  /** Receives the frames that have arrived from other threads. */
+  /**
+   * Receives the frames that have arrived from other threads. Those of the main thread, the first peer, are read last
+   * and received first. So what a worker sends to a new actor cannot overtake the main thread's order to spawn it.
+   */
   poll(): void {
-    for (const peer of this.#peers) {
+    const peers = this.#peers
+    let hasFrames = false
+    for (let index = peers.length - 1; index >= 0; index--) {
+      const peer = peers[index]
       if (peer?.link === undefined || peer.isDead) continue
-      peer.link.read()
-      this.#receive(peer)
+      if (index === 0 && hasFrames) peer.link.readAll()
+      else peer.link.read()
+      hasFrames ||= peer.incoming.count > 0
     }
+    for (const peer of peers) if (peer !== undefined) this.#receive(peer)
   }
 
   /** Receives every frame that has been written so far, by this thread too. Not for a handler to call. */
   receiveAll(): void {
-    for (const peer of this.#peers) if (peer !== undefined) this.receiveAllOf(peer)
+    for (const peer of this.#peers) if (peer?.isDead === false) peer.link?.readAll()
+    this.poll()
     this.#loopBack()
   }
 
@@ -199,7 +208,6 @@ export class Peers {
     this.#receive(self)
   }
 
-  /** A frame may lead here again, so each is taken from the queue only when its turn has come. */
   #receive(peer: Peer): void {
     for (let frame = peer.nextFrame(); frame !== undefined; frame = peer.nextFrame())
       this.#events.received(peer, frame)

@@ -178,7 +178,8 @@ export class WorkerThreads implements Workers {
       clock,
       workers: this.indexes,
       overdue: (worker, now) => {
-        for (const other of this.#starts.keys()) endpoint.notify(other, 'overdue', worker, now)
+        for (const other of this.#starts.keys())
+          if (other !== worker) endpoint.notify(other, 'overdue', worker, now)
         endpoint.jobsOverdue(worker, now)
       },
       kill: (worker, reason) => void this.kill(worker, reason),
