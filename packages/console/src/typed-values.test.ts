@@ -2,7 +2,14 @@
 import fc from 'fast-check'
 import t from 'tap'
 import { count, duration, exactDuration, settingDuration, size, time } from './printed-values.ts'
-import { typedCount, typedDuration, typedInteger, typedSetting, typedTime } from './typed-values.ts'
+import {
+  typedCount,
+  typedDuration,
+  typedFilter,
+  typedInteger,
+  typedSetting,
+  typedTime,
+} from './typed-values.ts'
 
 const options = { seed: Number(process.env['SEED'] ?? 86), numRuns: 100 }
 
@@ -14,6 +21,14 @@ t.test('a printed number is typed back', async (t) => {
   }
   for (const text of ['', '1,5', '9.641', '12,34,567', '-1', '1e3', '–'])
     t.equal(typedCount(text), undefined, text)
+})
+
+t.test('a line of the JSON view is typed back without its indentation', async (t) => {
+  const value = { firm: 'AT&T', lines: [{ total: -1.5 }, true, null, 1e21, ' a', []] }
+  for (const line of JSON.stringify(value, undefined, 2).split('\n'))
+    t.equal(typedFilter(line), line.trim())
+  for (const text of ['', ' 42', '  two spaces', '  7 days', 'end '])
+    t.equal(typedFilter(text), text)
 })
 
 t.test('a printed time is typed back', async (t) => {

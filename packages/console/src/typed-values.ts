@@ -104,3 +104,10 @@ export function typedSetting(setting: string, text: string): string {
   const size = setting.endsWith('.bytes') ? typedSize(text) : undefined
   return size ?? typedInteger(text) ?? text
 }
+
+/** A line of the JSON view loses its indentation, which the record need not have. Other text keeps its spaces. */
+export function typedFilter(text: string): string {
+  return /^\s{2,}(?:["{}[\]]|(?:-?\d[\d.eE+-]*|true|false|null),?\s*$)/.test(text)
+    ? text.trim()
+    : text
+}

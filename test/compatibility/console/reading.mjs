@@ -199,7 +199,7 @@ await check('each line of the JSON finds its record', async () => {
   for (const line of shownJson.split('\n').slice(1, 6))
     for (const field of ['Any text', 'Value contains']) {
       await open('#/records/json')
-      await fill({ [field]: line.trim() })
+      await fill({ [field]: line })
       await click('Read')
       await see('1 of 2 records matches')
     }

@@ -1,6 +1,6 @@
 // The form of the Records page as a request, as the flags of `consume` that read the same, and in the address.
 
-import { typedCount } from '../../src/typed-values.ts'
+import { typedCount, typedFilter } from '../../src/typed-values.ts'
 import { addressed } from '../address.ts'
 
 export const TAIL_MAX = 100
@@ -66,10 +66,11 @@ export function formatFlags({ keyFormat, valueFormat }: Formats): string[] {
 
 /** `isSearch`: it has a filter or an end, and reads as far as it has to. */
 export function queryOf(form: Form): { body: object; flags: string[]; isSearch: boolean } {
-  const { topic, partition, offset, text, key, header, field } = form
+  const { topic, partition, offset, key, header, field } = form
+  const text = typedFilter(form.text)
   const timestamp = new Date(form.time).getTime()
   const until = new Date(form.until).toJSON() ?? ''
-  const value = form.value && `*${form.value.replace(/[*?\\]/g, '\\$&')}*`
+  const value = form.value && `*${typedFilter(form.value).replace(/[*?\\]/g, '\\$&')}*`
   const filters = Object.entries({ text, key, value, header, field, until }).filter(
     ([, word]) => word !== '',
   )
