@@ -20,8 +20,17 @@ const lookEveryMs = 50
 /** The time of a look that begins just before the timeout. */
 const lastLookMs = 3_000
 
+/** The time to ask the brokers whether the metadata in the error of a timeout is out of date. */
+const checkMs = 2_000
+
+/** What is missing by the metadata. `checked` also asks the brokers, which is too slow for every look. */
+interface Unchecked {
+  readonly text: string
+  checked(): Promise<string>
+}
+
 /** What is still missing; undefined once the condition holds. */
-type Look = () => Promise<string | undefined>
+type Look = () => Promise<string | Unchecked | undefined>
 
 /** What one partition lacks. */
 type Missing = (partition: TopicDescription['partitions'][number]) => string | undefined
@@ -159,12 +168,13 @@ async function until(globals: Globals, cutoff: Cutoff, look: Look): Promise<void
     if (missing === undefined) return
     await cutoff.pause(lookEveryMs)
     if (cutoff.isTimedOut) {
-      throw new CommandError(`timed out after ${globals.timeoutMs} ms: ${missing}`, {
+      const text = typeof missing === 'string' ? missing : await missing.checked()
+      throw new CommandError(`timed out after ${globals.timeoutMs} ms: ${text}`, {
         code: 'FOUND_WANTING',
         exitCode: exitCodes.foundWanting,
       })
     }
-    if (cutoff.isReached) throw cutoff.error(missing)
+    if (cutoff.isReached) throw cutoff.error(typeof missing === 'string' ? missing : missing.text)
   }
 }
 
@@ -188,7 +198,7 @@ async function lookAt(
   { topic, only }: Wanted,
   missing: Missing,
   remainingMs: number,
-): Promise<string | undefined> {
+): ReturnType<Look> {
   const endsAt = performance.now() + remainingMs
   const listed = await client.admin.listTopics({ internal: true })
   if (!listed.some((each) => each.name === topic)) return `topic ${topic} does not exist`
@@ -199,7 +209,16 @@ async function lookAt(
   if (partitions.length === 0) return `${topic} has no partition ${only}`
   for (const each of partitions) {
     const what = missing(each)
-    if (what !== undefined) return `${topic}-${each.partition} ${what}`
+    if (what === undefined) continue
+    const name = `${topic}-${each.partition}`
+    const text = `${name} ${what}`
+    const checked = (): Promise<string> =>
+      livenessOf(client.admin, checkMs).then(
+        (liveness) => `${name} ${missing(withoutUnfenced(each, liveness)) ?? what}`,
+        // The timeout is the error to report, even if no broker can be asked.
+        () => text,
+      )
+    return { text, checked }
   }
   const liveness = await livenessOf(client.admin, endsAt - performance.now())
   for (const each of partitions) {
