@@ -13,7 +13,7 @@ import { type Cutoff, withCutoff } from './cutoff.ts'
 import { exitCodes } from './exit-codes.ts'
 import type { Globals } from './globals.ts'
 import type { Io } from './io.ts'
-import { type FoundLife, notRunning, stateText } from './life/find-life.ts'
+import { claimsOfOtherProjects, type FoundLife, notRunning, stateText } from './life/find-life.ts'
 import { warner } from './output/warning.ts'
 import { projectName } from './project/project-name.ts'
 
@@ -80,8 +80,8 @@ async function settingsFor(io: Io, globals: Globals): Promise<Target> {
   const name = await projectName(io.env)
   const life = await findLife(io.env, name)
   if (life?.run !== undefined) return await of(life.run)
-  // Whatever listens on Kafka's default port is not the cluster that the project names.
-  if (name !== undefined) throw notRunning(io.env, life)
+  // Whatever listens on Kafka's default port is not the cluster that the project names, and may be another project's.
+  if (name !== undefined || claimsOfOtherProjects(io.env).length > 0) throw notRunning(io.env, life)
   return { ...(own ?? (await read(undefined))), bootstrap, awaited: life }
 }
 

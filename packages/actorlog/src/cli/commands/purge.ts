@@ -8,7 +8,7 @@ import type { Command } from 'commander'
 import { checkedName, dataFolder, logFile, shortPath } from '../../library/state-folder.ts'
 import { jsonLine } from '../../library/text/json.ts'
 import { printable } from '../../library/text/printable.ts'
-import { CommandError } from '../command-error.ts'
+import { CommandError, usageError } from '../command-error.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { command, globalsOf, withGlobals } from '../globals.ts'
 import type { Io } from '../io.ts'
@@ -16,7 +16,10 @@ import { forget } from '../life/end-cluster.ts'
 import { lifeOf, stateText } from '../life/find-life.ts'
 import { answer } from '../life/life-cycle.ts'
 import { confirmed } from '../output/confirmed.ts'
+import { warner } from '../output/warning.ts'
 import { ownerOfData } from '../project/data-owner.ts'
+import { isBelowNamedFile } from '../project/parent-file.ts'
+import { isOtherProject } from '../project/project-folder.ts'
 import { projectName } from '../project/project-name.ts'
 
 export function purgeCommand(io: Io): Command {
@@ -27,13 +30,21 @@ export function purgeCommand(io: Io): Command {
     .option('-y, --yes', 'do not ask')
     .action(async (options: Record<string, unknown>) => {
       const globals = globalsOf(options)
-      const name = checkedName(globals.name ?? (await projectName(io.env)) ?? 'default')
+      const fileName = globals.name === undefined ? await projectName(io.env) : undefined
+      const name = checkedName(globals.name ?? fileName ?? 'default')
       const folder = dataFolder(io.env, name)
       await expectStopped(io, name)
       const isPurged = existsSync(folder)
+      const owner = ownerOfData(folder)
+      const whose = owner === undefined ? '' : `, of the project ${printable(shortPath(owner))}`
       if (isPurged) {
-        const owner = ownerOfData(folder)
-        const whose = owner === undefined ? '' : `, of the project ${printable(shortPath(owner))}`
+        if (globals.name === undefined && owner !== undefined && isOtherProject(owner)) {
+          const foreign = `the data of cluster "${name}" belongs to the project ${shortPath(owner)}`
+          // Elsewhere a script for 0.4.0 may rely on the deletion.
+          if (fileName !== undefined || (await isBelowNamedFile(io.env)))
+            throw usageError(`${foreign}; nothing was deleted`, `actorlog purge --name ${name}`)
+          warner(io, globals)(foreign)
+        }
         const question = `delete all topics, records and groups in ${shortPath(folder)}${whose}`
         if (!(await confirmed(io, options['yes'] === true, question))) return
         // The question may have been open for long.
@@ -42,8 +53,11 @@ export function purgeCommand(io: Io): Command {
         rmSync(folder, { recursive: true })
         rmSync(logFile(io.env, name), { force: true })
       }
-      const text = isPurged ? `deleted "${name}" in ${shortPath(folder)}` : `"${name}" has no data`
-      if (globals.json) io.stdout.write(jsonLine({ name, folder, purged: isPurged }))
+      const text = isPurged
+        ? `deleted "${name}" in ${shortPath(folder)}${whose}`
+        : `"${name}" has no data`
+      if (globals.json)
+        io.stdout.write(jsonLine({ name, folder, purged: isPurged, project: owner ?? null }))
       else if (!globals.quiet) io.stderr.write(`${text}\n`)
     })
 }

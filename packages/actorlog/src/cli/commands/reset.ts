@@ -1,14 +1,18 @@
 // `actorlog reset`: empties a running cluster, for the next test.
 
 import type { Command } from 'commander'
+import { shortPath } from '../../library/state-folder.ts'
 import { jsonLine } from '../../library/text/json.ts'
+import { printable } from '../../library/text/printable.ts'
 import { usageError } from '../command-error.ts'
 import { askRoute, type ControlTarget } from '../control/control-client.ts'
 import { controlInVariables } from '../control/find-control.ts'
 import { expectRunning } from '../control/find-running.ts'
 import { command, globalsOf, withGlobals } from '../globals.ts'
 import type { Io } from '../io.ts'
+import { readClaim } from '../life/claim.ts'
 import { confirmed } from '../output/confirmed.ts'
+import { isOtherProject } from '../project/project-folder.ts'
 
 export function resetCommand(io: Io): Command {
   return withGlobals(
@@ -25,14 +29,19 @@ export function resetCommand(io: Io): Command {
       const target =
         (isNamed ? undefined : targetIn(io.env)) ?? (await expectRunning(io.env, globals.name))
       const { name } = target
-      const question = `delete all topics, records and groups of "${name}"`
+      const project = readClaim(io.env, name)?.project
+      const whose =
+        project !== undefined && isOtherProject(project)
+          ? ` of the project ${printable(shortPath(project))}`
+          : ''
+      const question = `delete all topics, records and groups of "${name}"${whose}`
       if (!(await confirmed(io, options['yes'] === true, question))) return
       const begun = performance.now()
       const request = { method: 'POST', path: '/v1/reset' }
       await askRoute(target, request, globals.timeoutMs, io.interrupted)
       const ms = Math.round(performance.now() - begun)
       if (globals.json) io.stdout.write(jsonLine({ name, reset: true, ms }))
-      else if (!globals.quiet) io.stderr.write(`reset "${name}" in ${ms} ms\n`)
+      else if (!globals.quiet) io.stderr.write(`reset "${name}"${whose} in ${ms} ms\n`)
     })
 }
 

@@ -14,11 +14,12 @@ import type { FoundLife } from '../life/find-life.ts'
 import { copyProgram } from '../life/program-copy.ts'
 import { warner } from '../output/warning.ts'
 import { foreignDataWarning, ownNameAdvice } from '../project/data-owner.ts'
+import { fileOfStart } from '../project/parent-file.ts'
 import { projectFolder } from '../project/project-folder.ts'
 import { nameInFile } from '../project/project-name.ts'
+import { changedFileWarning, startedConfig } from '../project/started-config.ts'
 import { attended, showReady } from '../start/attended.ts'
 import { type FlagDefaults, withClusterFlags } from '../start/cluster-flags.ts'
-import { configFilePath } from '../start/config-file-path.ts'
 import { consolePortOption, httpOptions } from '../start/console-flags.ts'
 import { DETACHED_FLAG, detach, receivedHandover, reportStart } from '../start/detach.ts'
 import { expectFreePorts } from '../start/ports.ts'
@@ -54,9 +55,11 @@ async function claimAndStart(
 ): Promise<void> {
   const http = httpOptions(flags)
   const warn = warner(io, globals)
-  const file = configFilePath(flags['config'], warn)
-  const name = checkedName(globals.name ?? (file && (await nameInFile(file, io.env))) ?? 'default')
-  const wanted = { name, command: 'start', project: projectFolder(file) } as const
+  const file = await fileOfStart(flags['config'], io.env, warn)
+  const fileName = file && (await nameInFile(file, io.env))
+  const name = checkedName(globals.name ?? fileName ?? 'default')
+  const config = await startedConfig(file, name === fileName)
+  const wanted = { name, command: 'start', project: projectFolder(file), config } as const
   const optionsOf = async (): Promise<StartOptions> => ({
     ...(await startOptions(io, { ...flags, name }, warn)),
     http,
@@ -70,7 +73,9 @@ async function claimAndStart(
     const options = await optionsOf()
     const foreign = foreignLines(io, own, options, wanted.project)
     if (!ensuring) throw nameTaken(own, foreign)
+    const changed = own.claim && changedFileWarning(own.claim, config)
     if (foreign.length > 0) warn(foreign.join('. '))
+    else if (changed !== undefined) warn(changed)
     return await ensuring.showRunning(io, globals, own, options)
   }
   const options = await prepared(io, globals, own, async () => {

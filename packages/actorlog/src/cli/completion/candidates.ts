@@ -8,7 +8,7 @@ import { globalsOf } from '../globals.ts'
 import type { Io } from '../io.ts'
 import { nameStartedFrom } from '../project/project-name.ts'
 import { brokersInVariables, withClient } from '../session.ts'
-import { configFilePath, isModule } from '../start/config-file-path.ts'
+import { configFilePath, isModule, parentFilePath } from '../start/config-file-path.ts'
 import { commandFirst } from '../words.ts'
 
 /** A person is waiting, so a slow cluster completes nothing. */
@@ -77,7 +77,7 @@ async function namesOf(
     quiet: true,
   })
   // Tab must not run a configuration file that is a module, which may come from a repository that was just cloned.
-  const file = configFilePath(undefined, () => {})
+  const file = configFilePath(undefined, () => {}) ?? parentFilePath()
   const isChosen = (globals.name ?? globals.brokers ?? brokersInVariables(io.env)) !== undefined
   const needsModule = file !== undefined && isModule(file) && !isChosen
   const name = needsModule ? await nameStartedFrom(io.env, file) : globals.name

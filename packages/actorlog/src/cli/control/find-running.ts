@@ -1,9 +1,10 @@
 // Chooses the local cluster that a command means: the named one, that of the project in the current directory, the
-// only one, or the one called `default`.
+// only one, or the one called `default`. A cluster that another project's file has named is not among those.
 
 import type { Io } from '../io.ts'
 import {
   type FoundLife,
+  isOfOtherProject,
   lifeOf,
   notRunning,
   soleOrDefault,
@@ -19,7 +20,7 @@ export async function findLife(
 ): Promise<FoundLife | undefined> {
   const name = given ?? (await projectName(env))
   if (name !== undefined) return await lifeOf(env, name)
-  const lives = await startedLives(env)
+  const lives = (await startedLives(env)).filter(({ claim }) => !claim || !isOfOtherProject(claim))
   // Another cluster's start must not make a command ambiguous, but the default one is meant from its first moment.
   const meant = lives.filter((it) => it.run !== undefined || it.name === 'default')
   return soleOrDefault(meant.length > 0 ? meant : lives)

@@ -15,7 +15,7 @@ const ATTEMPTS_MAX = 20
 /** The claim, or the cluster that has the name. */
 export async function claimName(
   env: Io['env'],
-  wanted: Pick<Claim, 'name' | 'command' | 'project'>,
+  wanted: Pick<Claim, 'name' | 'command' | 'project' | 'config'>,
 ): Promise<OwnClaim | FoundLife> {
   for (let attempt = 1; ; attempt++) {
     const unclaimed = await runsWithoutClaim(env, wanted.name)

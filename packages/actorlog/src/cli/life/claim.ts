@@ -38,6 +38,7 @@ export interface Claim {
   /** `exec` has its brokers in the owner. */
   readonly brokers?: ProcessMark | undefined
   readonly project: string
+  readonly config?: StartedConfig | undefined
   /** Undefined: in memory, or not known yet. */
   readonly folder?: string | undefined
   readonly files?: ProgramFiles
@@ -45,6 +46,15 @@ export interface Claim {
   readonly ready?: Ready
   /** Of `exec`. In a file of its own, commands without `--name` would take it for the running cluster. */
   readonly run?: RunFile
+}
+
+/** The configuration file that a start has read. */
+export interface StartedConfig {
+  readonly path: string
+  /** The file has the cluster's name. */
+  readonly isNaming: boolean
+  /** Of its content. Undefined for a pipe, which cannot be read again. */
+  readonly digest: string | undefined
 }
 
 /** The claim on a name, whether its processes are alive or not. */
@@ -96,7 +106,10 @@ export class OwnClaim {
   #recorded: Claim | undefined
 
   /** Takes the name, unless a cluster with processes has it. */
-  static take(env: Env, wanted: Pick<Claim, 'name' | 'command' | 'project'>): OwnClaim | undefined {
+  static take(
+    env: Env,
+    wanted: Pick<Claim, 'name' | 'command' | 'project' | 'config'>,
+  ): OwnClaim | undefined {
     const owner = markProcess(process.pid)
     const id = `${owner.pid}-${process.hrtime.bigint().toString(36)}-${owner.seenAt.toString(36)}`
     const { life } = step(ABSENT, { type: 'claimed' })

@@ -19,7 +19,7 @@ const LOOK_MS = 50
 export function claimOrAwait(
   io: Io,
   globals: Globals,
-  wanted: Pick<Claim, 'name' | 'command' | 'project'>,
+  wanted: Pick<Claim, 'name' | 'command' | 'project' | 'config'>,
 ): Promise<OwnClaim | FoundLife> {
   return withCutoff(io, globals.timeoutMs, async (cutoff) => {
     for (;;) {

@@ -7,6 +7,7 @@ import { CommandError } from '../command-error.ts'
 import { type RunFile, runningClusters } from '../control/run-file.ts'
 import { exitCodes } from '../exit-codes.ts'
 import type { Io } from '../io.ts'
+import { projectFolder } from '../project/project-folder.ts'
 import { type Claim, claimedNames, namesWith, observe, readClaim } from './claim.ts'
 import { hasProcesses, type State } from './life-cycle.ts'
 
@@ -46,6 +47,18 @@ export async function startedLives(env: Io['env']): Promise<FoundLife[]> {
   return all.filter(({ state, claim }) => hasProcesses(state) && claim?.command !== 'exec')
 }
 
+/** Whether the file of another project has named the cluster. A command means such a cluster only by its name. */
+export function isOfOtherProject({ name, project, config }: Claim): boolean {
+  return config?.isNaming === true && name !== 'default' && project !== projectFolder(undefined)
+}
+
+/** The claims of such clusters that have processes. */
+export function claimsOfOtherProjects(env: Io['env']): Claim[] {
+  return claimedNames(env)
+    .flatMap((name) => readClaim(env, name) ?? [])
+    .filter((claim) => isOfOtherProject(claim) && hasProcesses(observe(claim).state))
+}
+
 /** The only one, or the one called `default`. */
 export function soleOrDefault<Named extends { readonly name: string }>(
   candidates: readonly Named[],
@@ -83,8 +96,18 @@ export function notRunning(env: Io['env'], life: FoundLife | undefined): Command
   }
   const claim = life === undefined ? readClaim(env, 'default') : life.claim
   const why = claim !== undefined && observe(claim).state === 'dead' ? deathLines(env, claim) : []
-  if (life === undefined)
-    return new CommandError('no cluster is running', { ...detail, why, tries: ['actorlog start'] })
+  if (life === undefined) {
+    const others = claimsOfOtherProjects(env).map(
+      ({ name, project }) =>
+        `cluster "${name}" belongs to the project ${shortPath(project)}: to use it here, add --name ${name}`,
+    )
+    const what = `no cluster is running${others.length === 0 ? '' : ' for this folder'}`
+    return new CommandError(what, {
+      ...detail,
+      why: [...why, ...others],
+      tries: ['actorlog start'],
+    })
+  }
   const tries = [`actorlog start --name ${life.name}`]
   return new CommandError(`no cluster "${life.name}" is running`, { ...detail, why, tries })
 }

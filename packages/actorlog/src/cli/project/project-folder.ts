@@ -25,6 +25,11 @@ export function projectFolder(configFile: string | undefined): string {
   return first
 }
 
+/** Whether a project still exists, and is not that of the current directory. */
+export function isOtherProject(project: string): boolean {
+  return project !== projectFolder(undefined) && existsSync(project)
+}
+
 function realFolder(path: string): string {
   try {
     return realpathSync.native(path)

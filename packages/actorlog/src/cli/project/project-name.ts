@@ -1,10 +1,11 @@
 // The `name` in the project's configuration file, which every command needs before it knows its cluster.
 
+import { statSync } from 'node:fs'
 import { checkedName } from '../../library/state-folder.ts'
 import { CommandError } from '../command-error.ts'
 import { exitCodes } from '../exit-codes.ts'
 import type { Io } from '../io.ts'
-import { configFilePath } from '../start/config-file-path.ts'
+import { configFilePath, parentFilePath } from '../start/config-file-path.ts'
 import { projectFolder } from './project-folder.ts'
 
 const NO_WARNINGS = (): void => {}
@@ -26,10 +27,10 @@ export function checkedFileName(path: string, name: unknown): string {
   }
 }
 
-/** The name that the file in the current directory gives; undefined if it gives none, or there is no file. */
+/** The name that the project's file gives, in the current directory or above; undefined if there is none. */
 export async function projectName(env: Io['env']): Promise<string | undefined> {
   const path = configFilePath(undefined, NO_WARNINGS)
-  if (path === undefined) return undefined
+  if (path === undefined) return (await parentFile(env))?.name
   try {
     return await nameInFile(path, env)
   } catch (error) {
@@ -50,6 +51,30 @@ export async function nameStartedFrom(env: Io['env'], path: string): Promise<str
   const lives = await (await import('../life/find-life.ts')).startedLives(env)
   const [own, ...others] = lives.filter(({ claim }) => claim?.project === projectFolder(path))
   return others.length === 0 ? own?.name : undefined
+}
+
+/** The name that a file above gives to the commands in the current directory, or why it gives none. */
+type ParentFile =
+  | { readonly path: string; readonly name: string }
+  | { readonly path: string; readonly name?: undefined; readonly why: string }
+
+/** Such a file counts only if it has a `name`. Release 0.4.0 refused that key, so its scripts keep their cluster. */
+export async function parentFile(env: Io['env']): Promise<ParentFile | undefined> {
+  const path = parentFilePath()
+  if (path === undefined) return undefined
+  if (projectFolder(path) !== projectFolder(undefined))
+    return { path, why: 'this folder is in a project of its own' }
+  // Anybody can put a module into a folder such as /tmp.
+  if (process.getuid !== undefined && statSync(path).uid !== process.getuid())
+    return { path, why: 'it belongs to another user' }
+  try {
+    const name = await nameInFile(path, env)
+    return name === undefined ? { path, why: 'it has no name' } : { path, name }
+  } catch {
+    // A file that was broken after the start must not cut the commands off from the running cluster.
+    const name = await nameStartedFrom(env, path)
+    return name === undefined ? { path, why: 'it has an error' } : { path, name }
+  }
 }
 
 function messageOf(error: unknown): string {

@@ -1,5 +1,6 @@
 // Two projects on one machine: their names, their data, and the warnings where they meet.
 
+import { execFileSync, spawn } from 'node:child_process'
 import { existsSync, mkdirSync, realpathSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t, { containing, type Test } from 'tap'
@@ -42,7 +43,8 @@ t.test("a start on another project's data warns, and prints the line to add", as
   await bank.run('stop')
   mkdirSync(join(shop.folder, 'src'))
   const below = await home.startIn(join(shop.folder, 'src'), ...START).finished
-  t.match(below, { code: 0, stderr: '' }, 'the data is still that of the shop')
+  const unread = /^warning: \.\..actorlog\.config\.yaml is not used, because it has no name: .*\n$/
+  t.match(below, { code: 0, stderr: unread }, 'the data is still that of the shop')
   await shop.run('stop')
   renameSync(shop.folder, `${shop.folder}-old`)
   t.match((await bank.run(...START)).stderr, /which is gone, and now belongs to this one/)
@@ -125,3 +127,108 @@ warning: topic wide exists, and is left as it is, not as --topic asks: it has 4 
   t.match(await shop.run(...again), { code: 0, stderr })
   t.match(await shop.run(...again, '--if-not-running'), { code: 0, stderr: containing(stderr) })
 })
+
+t.test('a file with a name counts in the subfolders of its project', async (t) => {
+  const { home, project } = projects(t)
+  const shop = project('shop', 'name: shop\ntopics: [{ name: orders }]')
+  const below = project('shop/test', '', 'a.test.js')
+  const configFile = join(shop.folder, 'actorlog.config.yaml')
+  t.match(await below.json(...START, '--if-not-running'), { name: 'shop', configFile })
+  const list = [
+    process.execPath,
+    realpathSync(new URL('../../cli.js', import.meta.url)),
+    'topic',
+    'list',
+  ]
+  const stderr = containing('configured by')
+  t.match(await below.run('exec', '-n', '1', '--', ...list), { stdout: /orders/, stderr })
+  const nested = project('shop/tools', '{}', 'package.json')
+  t.match(await nested.run(...START), {
+    code: 0,
+    stderr: /not used, because .* project of its own/,
+  })
+  t.match(await below.json('stop'), { name: 'shop' })
+  t.match(await below.json('purge', '-y'), { name: 'shop', purged: true, project: shop.folder })
+  t.match(await home.run('status', '--name', 'default'), { code: 0 })
+})
+
+t.test(
+  "purge says whose data it is, and refuses another project's under a named file",
+  async (t) => {
+    const { project } = projects(t)
+    const owner = project('owner', '{}', 'package.json')
+    await owner.run(...START)
+    await owner.run('stop')
+    const whose = 'the data of cluster "default" belongs to the project .*owner'
+    project('shop', 'name: shop')
+    for (const { run } of [
+      project('shop/tools', '{}', 'package.json'),
+      project('bank', 'name: default'),
+    ])
+      t.match(await run('purge', '-y'), {
+        code: 2,
+        stderr: new RegExp(`${whose}; nothing.*--name default`, 's'),
+      })
+    const { code, stdout, stderr } = await project('old', '{}', 'package.json').run(
+      'purge',
+      '-y',
+      '--json',
+    )
+    t.equal(code, 0)
+    t.match(JSON.parse(stdout), { name: 'default', purged: true, project: owner.folder })
+    t.match(JSON.parse(stderr), { warning: { message: new RegExp(whose) } })
+  },
+)
+
+t.test("a cluster that another project's file has named is meant only by its name", async (t) => {
+  const { project } = projects(t)
+  const shop = project('shop', 'name: shop\ntopics: [{ name: orders }]')
+  const other = project('other', '{}', 'package.json')
+  await shop.run(...START)
+  const stderr = /cluster "shop" belongs to the project .*shop: to use it here, add --name shop/
+  for (const line of [
+    'reset -y',
+    'topic delete orders -y',
+    'snapshot save s',
+    'chaos kill 1',
+    'stop',
+  ])
+    t.match(await other.run(...line.split(' ')), { code: 9, stderr }, line)
+  t.match(await other.run('reset', '-y', '--name', 'shop'), {
+    code: 0,
+    stderr: /"shop" of the project .*shop in/,
+  })
+  await shop.run(...START, '--no-config', '--name', 'flagged')
+  t.match(await other.json('stop'), { name: 'flagged' }, 'a name from a flag is chosen as in 0.4.0')
+})
+
+t.test('a start that finds its cluster running says what the file has gained', async (t) => {
+  const { project } = projects(t)
+  const shop = project('shop', 'name: shop')
+  const again = async () => (await shop.run(...START, '--if-not-running')).stderr
+  await again()
+  t.notMatch(await again(), /warning/)
+  project('shop', 'name: shop\ntopics: [{ name: refunds }]\nproperties: { num.partitions: 4 }')
+  const stderr = await again()
+  t.match(stderr, /config\.yaml has changed since cluster "shop" started: stop and start/)
+  t.match(
+    stderr,
+    /topic refunds, which actorlog\.config\.yaml asks for, is missing: stop and start/,
+  )
+  await shop.run('stop')
+  await again()
+  t.notMatch(await again(), /warning/)
+})
+
+t.test(
+  'a start takes all of a file that is a pipe',
+  { skip: process.platform === 'win32' },
+  async (t) => {
+    const { folder, json } = projects(t).project('shop', 'name: piped\nbrokers: 2', 'text')
+    execFileSync('mkfifo', ['pipe'], { cwd: folder })
+    const writer = spawn('cp', ['text', 'pipe'], { cwd: folder })
+    t.teardown(() => void writer.kill())
+    const { name, brokers } = await json('start', '-d', '-p', 'auto', '--config', 'pipe')
+    t.same([name, brokers.length], ['piped', 2])
+  },
+)

@@ -1,5 +1,6 @@
 // The data of a configuration file, not yet checked: a module's default export, or YAML and JSON as they are meant.
 
+import { statSync } from 'node:fs'
 import { pathToFileURL } from 'node:url'
 import { BROKER_KEYS, TOPIC_KEYS } from '@actorlog/config'
 import { withoutJsonComments } from '../../library/input/json-comments.ts'
@@ -16,6 +17,9 @@ const NOT_TEXT =
 /** That of a list in a topic's settings. */
 const DEPTH_MAX = 4
 
+/** A start reads its file for the name, and again for the rest. A pipe gives its text only once. */
+const pipedTexts = new Map<string, string>()
+
 /** Null for an empty file. With `onlyKey`, variables are filled in only below that key. */
 export async function contentOf(
   path: string,
@@ -23,7 +27,8 @@ export async function contentOf(
   warn: Warn,
   onlyKey?: string,
 ): Promise<unknown> {
-  const source = readTextFile(path, warn)
+  const source = pipedTexts.get(path) ?? readTextFile(path, warn)
+  if (!statSync(path).isFile()) pipedTexts.set(path, source)
   if (isModule(path)) {
     const module = await import(pathToFileURL(path).href).catch((error: unknown) => {
       throw usageError(`${path}: ${error instanceof Error ? error.message : String(error)}`)

@@ -9,9 +9,10 @@ import type { Warn } from '../../library/warn.ts'
 import { usageError } from '../command-error.ts'
 import { wholeNumber } from '../globals.ts'
 import type { Io } from '../io.ts'
+import { fileOfStart } from '../project/parent-file.ts'
 import { schemaRegistryPorts } from '../schemas/registry-flags.ts'
 import type { ConfigFile } from './config-file.ts'
-import { configFilePath, warnOfMisspelledFile } from './config-file-path.ts'
+import { warnOfMisspelledFile } from './config-file-path.ts'
 import type { GatheredSettings, SettingFlags } from './gathered-settings.ts'
 import { withListeners } from './listener-flags.ts'
 import type { AskedTopic, StartOptions, StartTopic } from './start-options.ts'
@@ -47,7 +48,7 @@ export async function startOptions(
   warn: Warn = () => {},
   { hasFreePorts = false }: { readonly hasFreePorts?: boolean } = {},
 ): Promise<StartOptions> {
-  const configFile = configFilePath(typedFlags['config'], warn)
+  const configFile = await fileOfStart(typedFlags['config'], io.env, warn)
   if (configFile === undefined && typedFlags['config'] !== false) warnOfMisspelledFile(warn)
   const config =
     configFile === undefined

@@ -16,6 +16,9 @@ export async function topicDifferences(
       if (found.length === 0) return []
       return `topic ${topic.name} exists, and is left as it is, not as ${topic.source} asks: ${found.join('; ')}`
     } catch (error) {
+      const { ActorlogError } = await import('@actorlog/client')
+      if (error instanceof ActorlogError && error.code === 'UNKNOWN_TOPIC_OR_PARTITION')
+        return `topic ${topic.name}, which ${topic.source} asks for, is missing: stop and start the cluster to create it`
       const why = error instanceof Error ? error.message : String(error)
       return `topic ${topic.name} could not be compared with what ${topic.source} asks for: ${why}`
     }
