@@ -39,6 +39,11 @@ const USUAL = [
   { ...python('wrong_deserializer'), lines: [] },
 ]
 const FURTHER = [
+  {
+    ...kafkajs('one group for two topics'),
+    flags: `${ONE} --topic invoices:1`,
+    lines: [/billing.*"check" no partition.*only of topic "orders".*"reader"/, /orders.*nobody wrote/],
+  },
   { ...kafkajs('consumer is never run'), lines: [/2 records.*checkout.*orders.*no consumer/] },
   {
     ...kafkajs('wrong password'),
@@ -86,11 +91,11 @@ function judge({ name, command, flags = ONE, lines = [] }) {
     encoding: 'utf8',
     timeout: 120_000,
   })
-  // The first line has the address, and the last the counts. The brokers' log lines begin with a time.
+  // The first lines have the address and the name, and the last the counts. The brokers' log lines begin with a time.
   const said = stderr
     .split('\n')
     .filter((line) => /^(actorlog {2}|warning: no client)/.test(line))
-    .slice(1, -1)
+    .slice(2, -1)
   const told = said.filter((line) => !line.endsWith(':'))
   const missing = lines.filter((pattern) => !told.some((line) => pattern.test(line)))
   const faults = [

@@ -53,6 +53,11 @@ const tests = {
     await first.until(1)
     assert.equal(second.values.length, 1)
   },
+  async 'one group for two topics'() {
+    await consume('reader', 'billing', ['orders'], true)
+    const { values } = await consume('check', 'billing', ['invoices'], true)
+    assert.equal(values.length, 1)
+  },
   async 'consumer is never run'() {
     const consumer = await connected(kafka('kafkajs').consumer({ groupId: 'billing' }))
     await consumer.subscribe({ topics: ['orders'], fromBeginning: true })

@@ -53,6 +53,8 @@ export interface GroupMember {
   connection: number
   /** The topics of its last assignment; left out until it has an assignment. */
   topics?: readonly string[]
+  /** The topics of its last JoinGroup; undefined if they are too many, or cannot be read. */
+  subscription?: readonly string[] | undefined
   /** When it sent the JoinGroup that is not answered yet. */
   joiningSince?: number | undefined
   /** The end of its session, if it sends no further heartbeat. Only classic groups have one here. */

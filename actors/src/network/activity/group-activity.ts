@@ -14,7 +14,7 @@ import type {
   ConsumerGroupHeartbeatRequest,
   ConsumerGroupHeartbeatResponseInput,
 } from '@actorlog/protocol/client/68-consumer-group-heartbeat'
-import { decodeAssignment } from '@actorlog/protocol/consumer-protocol'
+import { decodeAssignment, decodeSubscribedTopics } from '@actorlog/protocol/consumer-protocol'
 import type { GroupMember } from './activity.ts'
 import { keyOf, type Sender, shortened, Table } from './tables.ts'
 
@@ -31,6 +31,7 @@ export class GroupActivity {
     const member = this.#memberOf(request.groupId, request.memberId, sender)
     member.joiningSince ??= sender.at
     member.sessionTimeoutMs = request.sessionTimeoutMs
+    member.subscription = subscribedTopics(request)
   }
 
   joined(request: JoinGroupRequest, answer: JoinGroupResponseInput, sender: Sender): void {
@@ -119,6 +120,16 @@ function assign(member: GroupMember, topics: readonly string[], at: number): voi
     member.idleUntil = undefined
   } else if (topics.length > 0 && wasIdle) member.idleUntil = at
   member.topics = topics.slice(0, TOPICS_MAX).map(shortened)
+}
+
+function subscribedTopics({ protocols: [first] }: JoinGroupRequest): string[] | undefined {
+  try {
+    const topics = first && decodeSubscribedTopics(first.metadata)
+    return topics && topics.length <= TOPICS_MAX ? topics.map(shortened) : undefined
+  } catch (error) {
+    if (error instanceof MalformedError) return undefined
+    throw error
+  }
 }
 
 /** Undefined: the group's leader has sent something else than an assignment. */

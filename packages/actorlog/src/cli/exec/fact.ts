@@ -44,11 +44,16 @@ export type Fact =
       readonly otherClient: string | undefined
       readonly isOtherDisconnected: boolean | undefined
     }
-  | ({
+  | {
       readonly kind: 'no-partition'
+      readonly client: string
       readonly group: string
       readonly otherClient: string
-    } & Consumer)
+      /** Of the other member's records. Undefined: the other member had no partition either, or `unsubscribedTopic` is set. */
+      readonly topic: string | undefined
+      /** The member had only partitions of this topic, to which it had not subscribed. */
+      readonly unsubscribedTopic?: string
+    }
   | { readonly kind: 'missing-topic'; readonly client: string; readonly topic: string }
   | {
       readonly kind: 'unread-records'

@@ -1,4 +1,4 @@
-// The facts about members of groups that could not read: they were still joining, or others had all partitions.
+// The facts about members of groups that could not read: they were still joining, or had no partition.
 import type { Activity } from '@actorlog/broker'
 import { type Found, groupBy, keyOf, largest } from './fact.ts'
 
@@ -26,6 +26,7 @@ export function memberFacts(brokers: readonly Activity[]): Found[] {
       .flatMap((it) => [
         ...unfinishedJoin(it, members, endAt),
         ...noPartition(it, members, served),
+        ...onlyUnsubscribed(it, members, endAt),
       ]),
   )
 }
@@ -45,20 +46,52 @@ function unfinishedJoin(member: GroupMember, all: readonly GroupMember[], endAt:
 }
 
 function noPartition(
-  { client, group, idleSince, idleUntil }: GroupMember,
+  member: GroupMember,
   all: readonly GroupMember[],
   served: ReadonlySet<string>,
 ): Found[] {
+  const { client, group, idleSince, idleUntil } = member
   if (idleSince === undefined) return []
-  for (const other of all) {
-    const goneAt = other.leftAt ?? other.disconnectedAt ?? Number.POSITIVE_INFINITY
-    // While partitions move to a new member, it has none for a moment, and gets them although the other stays.
-    const hasWaited = idleUntil === undefined || goneAt <= idleUntil
-    if (goneAt <= idleSince || !hasWaited || other.idleSince === idleSince) continue
+  // While partitions move to a new member, it has none for a moment, and gets them although the other stays.
+  const others = all.filter(
+    (it) => goneAtOf(it) > idleSince && (idleUntil === undefined || goneAtOf(it) <= idleUntil),
+  )
+  const goneAt = goneAtOf(member)
+  const isIdleToo = (it: GroupMember): boolean =>
+    it.idleSince !== undefined && it.idleSince < goneAt && (it.idleUntil ?? goneAt) >= goneAt
+  const found = (other: GroupMember, topic?: string): Found[] => [
+    {
+      fact: { kind: 'no-partition', client, group, topic, otherClient: other.client },
+      at: idleSince,
+    },
+  ]
+  for (const other of others) {
+    if (other.idleSince === idleSince || isIdleToo(other)) continue
     const topic = other.topics?.find((name) => served.has(keyOf(other.client, name)))
-    if (topic === undefined) continue
-    const fact = { client, group, topic, otherClient: other.client }
-    return [{ fact: { kind: 'no-partition', ...fact }, at: idleSince }]
+    if (topic !== undefined) return found(other, topic)
   }
-  return []
+  // Of two members without partitions, the later one gets the fact.
+  const earlier = others.slice(0, Math.max(0, others.indexOf(member))).findLast(isIdleToo)
+  return earlier === undefined ? [] : found(earlier)
+}
+
+/** A leader in kafkajs assigns the topics of its own subscription to all members, and they drop what is not theirs. */
+function onlyUnsubscribed(
+  member: GroupMember,
+  all: readonly GroupMember[],
+  endAt: number,
+): Found[] {
+  const { client, group, subscription, topics = [], joiningSince } = member
+  const [unsubscribedTopic] = topics
+  // During a join, the subscription is newer than the assignment.
+  if (unsubscribedTopic === undefined || joiningSince !== undefined) return []
+  if (subscription === undefined || topics.some((it) => subscription.includes(it))) return []
+  const other = all.findLast((it) => it.subscription?.includes(unsubscribedTopic))
+  if (other === undefined) return []
+  const fact = { client, group, topic: undefined, unsubscribedTopic, otherClient: other.client }
+  return [{ fact: { kind: 'no-partition', ...fact }, at: Math.min(goneAtOf(member), endAt) }]
+}
+
+function goneAtOf({ leftAt, disconnectedAt }: GroupMember): number {
+  return leftAt ?? disconnectedAt ?? Number.POSITIVE_INFINITY
 }

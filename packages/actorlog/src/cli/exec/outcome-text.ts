@@ -63,6 +63,10 @@ function factText(fact: Fact): string {
     case 'unfinished-join':
       return joinText(fact, client)
     case 'no-partition':
+      if (fact.unsubscribedTopic !== undefined)
+        return `${named('group', fact.group)} gave ${client} no partition of the topics that it subscribed to, only of ${named('topic', fact.unsubscribedTopic)}; its other member is ${named('client', fact.otherClient)}`
+      if (fact.topic === undefined)
+        return `${named('group', fact.group)} gave no partition to ${client}, and none to its other member, ${named('client', fact.otherClient)}`
       return `${named('group', fact.group)} gave ${client} no partition; its other member, ${named('client', fact.otherClient)}, got records of ${named('topic', fact.topic)}`
     case 'missing-topic':
       return `${client} asked for ${named('topic', fact.topic)}, which does not exist`

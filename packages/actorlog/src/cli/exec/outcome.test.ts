@@ -125,3 +125,44 @@ t.test(
     ])
   },
 )
+
+t.test('a group in which no member has a partition is a fact', async (t) => {
+  await using world = await started()
+  const [notes] = await world.cluster.measures.activity()
+  const member = { group: 'billing', connection: 1, expiresAt: 0, sessionTimeoutMs: 0, topics: [] }
+  const lines = (first: object) => {
+    const members = [
+      { ...member, client: 'reader', idleSince: 20, ...first },
+      { ...member, client: 'check', idleSince: 21, leftAt: 30 },
+    ]
+    const outcome = outcomeOf(
+      notes ? [{ ...notes, members }] : [],
+      { brokers: 1, at: Date.now() },
+      true,
+    )
+    return outcomeLines(outcome, 1).filter((line) => line.startsWith('- '))
+  }
+  const line =
+    '- group "billing" gave no partition to client "check", and none to its other member, client "reader"'
+  for (const idleSince of [20, 21, 22]) t.same(lines({ idleSince }), [line])
+  t.same(lines({ topics: ['orders'], idleUntil: 35 }), [line], 'the first got its partition back')
+  t.same(lines({ leftAt: 10, idleSince: 5 }), [], 'the members were not in the group together')
+  t.same(lines({ topics: ['orders'], idleSince: undefined }), [])
+})
+
+t.test("a member that got only another member's topic is a fact", async (t) => {
+  await using world = await started()
+  const [notes] = await world.cluster.measures.activity()
+  const member = { group: 'billing', connection: 1, expiresAt: 0, sessionTimeoutMs: 0 }
+  const facts = (topics: string[]) => {
+    const members = [
+      { ...member, client: 'reader', subscription: ['orders'], topics: [], idleSince: 20 },
+      { ...member, client: 'check', subscription: ['invoices'], topics },
+    ]
+    return outcomeOf(notes ? [{ ...notes, members }] : [], { brokers: 1, at: Date.now() }, true)
+      .facts
+  }
+  const fact = { kind: 'no-partition', client: 'check', group: 'billing', otherClient: 'reader' }
+  t.same(facts(['orders']), [{ ...fact, topic: undefined, unsubscribedTopic: 'orders' }])
+  t.same(facts(['orders', 'invoices']), [])
+})
