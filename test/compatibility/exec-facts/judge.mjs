@@ -42,7 +42,10 @@ const FURTHER = [
   {
     ...kafkajs('one group for two topics'),
     flags: `${ONE} --topic invoices:1`,
-    lines: [/billing.*"check" no partition.*only of topic "orders".*"reader"/, /orders.*nobody wrote/],
+    lines: [
+      /billing.*"check" no partition.*only of topic "orders".*"reader"/,
+      /orders.*nobody wrote/,
+    ],
   },
   { ...kafkajs('consumer is never run'), lines: [/2 records.*checkout.*orders.*no consumer/] },
   {
