@@ -49,7 +49,7 @@ export type Fact =
       readonly client: string
       readonly group: string
       readonly otherClient: string
-      /** Of the other member's records. Undefined: the other member had no partition either, or `unsubscribedTopic` is set. */
+      /** Of the records that the other member got, if it got any. */
       readonly topic: string | undefined
       /** The member had only partitions of this topic, to which it had not subscribed. */
       readonly unsubscribedTopic?: string
