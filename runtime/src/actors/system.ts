@@ -177,10 +177,7 @@ export class System implements AsyncDisposable {
    *
    * @example
    * ```ts
-   * import { System } from 'actorlog/actors'
-   *
-   * await using threads = await System.start()
-   * const pool = await threads.pool(new URL('./work.js', import.meta.url))
+   * const pool = await system.pool(new URL('./work.js', import.meta.url))
    * ```
    */
   pool<Module = AnyMessages>(
