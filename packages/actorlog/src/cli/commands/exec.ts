@@ -17,6 +17,7 @@ import { temporaryScripts } from '../kafka-scripts/script-files.ts'
 import { claimForExec } from '../life/exec-claim.ts'
 import { jsonLogText, plainLogText } from '../output/log-text.ts'
 import { warner, warnLoudly } from '../output/warning.ts'
+import { projectFolder } from '../project/project-folder.ts'
 import { variableNames, withEnvFlag } from '../start/address-variables.ts'
 import { changedBrokersText, disabledFeaturesText, eventLine } from '../start/banner.ts'
 import { type FlagDefaults, withClusterFlags } from '../start/cluster-flags.ts'
@@ -97,7 +98,7 @@ async function execute(
   if (io.interrupted.aborted) return exitCodes.interrupted
   claim?.announce(cluster)
   if (isVerbose) void showEvents(io, cluster, json)
-  if (options.folder !== undefined) await warnOfData(cluster, options, warn)
+  if (options.folder !== undefined) await warnOfData(io, cluster, options, warn)
   const { bootstrapServers } = cluster
   const place = options.folder === undefined ? 'memory' : printable(options.folder)
   const variables = ['KAFKA_BROKERS', ...names].join('=')
@@ -121,6 +122,7 @@ async function execute(
   using scripts = temporaryScripts(inherited, warn)
   const env = { ...inherited, ...scripts.env, ...cluster.env, ...addresses }
   const running = await ProcessGroup.start(words, { env, stdio: 'inherit', isForeground })
+  if (running.child.pid !== undefined) claim?.commandStarted(running.child.pid)
   // A terminal sends Ctrl-C to the command too, which may use it for something else than ending.
   const stop = (): void => void running.stop(STOP_GRACE_MS)
   if (isForeground) process.once('SIGTERM', stop)
@@ -142,7 +144,22 @@ async function showEvents(io: Io, cluster: Cluster, json: boolean): Promise<void
 }
 
 /** What `start` says of a data directory from an earlier run. */
-async function warnOfData(cluster: Cluster, options: StartOptions, warn: Warn): Promise<void> {
+async function warnOfData(
+  io: Io,
+  cluster: Cluster,
+  options: StartOptions,
+  warn: Warn,
+): Promise<void> {
+  const { foreignDataWarning, rememberProject } = await import('../project/data-owner.ts')
+  const project = projectFolder(options.configFile)
+  // No name has chosen the directory, so another name is no remedy.
+  const foreign = foreignDataWarning(io.env, { ...options, name: undefined }, project)
+  if (foreign !== undefined) warn(foreign)
+  try {
+    if (options.folder !== undefined) rememberProject(io.env, options.folder, project)
+  } catch (error) {
+    warn(`the project of the data directory was not recorded: ${error}`)
+  }
   const { topicDifferences } = await import('../start/topic-differences.ts')
   for (const message of await topicDifferences(cluster.admin, options.askedTopics)) warn(message)
   const { brokers, disabledFeatures } = await cluster.summary()

@@ -15,8 +15,10 @@ import {
   pidsText,
   soleOrDefault,
   startedLives,
+  unknownText,
 } from '../life/find-life.ts'
 import { answer } from '../life/life-cycle.ts'
+import { warner } from '../output/warning.ts'
 import { projectFolder } from '../project/project-folder.ts'
 import { projectName } from '../project/project-name.ts'
 import { ProgressWatch } from '../start/progress.ts'
@@ -38,13 +40,21 @@ export function stopCommand(io: Io): Command {
         else if (!globals.quiet) io.stderr.write(`${text}\n`)
       }
       if (verdict === 'done') {
-        if (life.claim !== undefined) forget(io.env, life.claim)
+        const unknown = unknownText(life.claim)
+        if (unknown !== undefined) warner(io, globals)(unknown)
+        else if (life.claim !== undefined) forget(io.env, life.claim)
         return say(`cluster "${name}" is not running`, false, 0, [])
       }
       const begun = performance.now()
       const killed = await withCutoff(io, globals.timeoutMs, (cutoff) => {
         const progress = new ProgressWatch(io, globals, cutoff)
-        const stopping = { io, now: options['now'] === true, cutoff, progress }
+        const stopping = {
+          io,
+          now: options['now'] === true,
+          cutoff,
+          progress,
+          warn: warner(io, globals),
+        }
         return endCluster(life, stopping).finally(() => progress.end())
       })
       const ms = Math.round(performance.now() - begun)

@@ -4,11 +4,10 @@ import { CommandError } from '../command-error.ts'
 import { readRunFile } from '../control/run-file.ts'
 import { exitCodes } from '../exit-codes.ts'
 import type { Io } from '../io.ts'
-import { type Claim, OwnClaim } from './claim.ts'
-import { type FoundLife, lifeOf, pidsText, stateText } from './find-life.ts'
+import { type Claim, isOfOtherNamespace, OwnClaim, readClaim } from './claim.ts'
+import { type FoundLife, isServing, lifeOf, pidsText, stateText } from './find-life.ts'
 import { answer } from './life-cycle.ts'
 
-const PROBE_MS = 2_000
 /** How often the name may be given up between our attempt and our look at its owner. */
 const ATTEMPTS_MAX = 20
 
@@ -18,8 +17,9 @@ export async function claimName(
   wanted: Pick<Claim, 'name' | 'command' | 'project'>,
 ): Promise<OwnClaim | FoundLife> {
   for (let attempt = 1; ; attempt++) {
-    const unclaimed = await runsWithoutClaim(env, wanted.name)
-    const own = unclaimed ?? OwnClaim.take(env, wanted)
+    const unseen =
+      (await runsWithoutClaim(env, wanted.name)) ?? (await runsInOtherNamespace(env, wanted.name))
+    const own = unseen ?? OwnClaim.take(env, wanted)
     if (own !== undefined) return own
     const life = await lifeOf(env, wanted.name)
     if (answer('start', life.state) === 'taken' || attempt === ATTEMPTS_MAX) return life
@@ -31,13 +31,15 @@ async function runsWithoutClaim(env: Io['env'], name: string): Promise<FoundLife
   if (readRunFile(env, name) === undefined) return undefined
   const life = await lifeOf(env, name)
   if (life.claim !== undefined || life.run === undefined) return undefined
-  const { askStatus } = await import('../control/control-client.ts')
-  // After a reboot, other programs may have both the pid and the port. A cluster knows the token, or is busy.
-  const isOurs = await askStatus(life.run, PROBE_MS).then(
-    () => true,
-    (error: unknown) => !(error instanceof CommandError && error.code === 'UNREACHABLE'),
-  )
-  return isOurs ? life : undefined
+  return (await isServing(life.run)) ? life : undefined
+}
+
+/** `OwnClaim.take` goes by pids, and would take such a cluster for dead. */
+async function runsInOtherNamespace(env: Io['env'], name: string): Promise<FoundLife | undefined> {
+  const claim = readClaim(env, name)
+  if (claim === undefined || !isOfOtherNamespace(claim)) return undefined
+  const life = await lifeOf(env, name)
+  return life.run === undefined ? undefined : life
 }
 
 /** The error for a start whose name `life` has. */

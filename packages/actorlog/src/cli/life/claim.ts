@@ -7,6 +7,7 @@ import {
   mkdirSync,
   readdirSync,
   readFileSync,
+  readlinkSync,
   renameSync,
   rmdirSync,
   rmSync,
@@ -37,6 +38,10 @@ export interface Claim {
   readonly owner: ProcessMark
   /** `exec` has its brokers in the owner. */
   readonly brokers?: ProcessMark | undefined
+  /** The command that `exec` runs. */
+  readonly child?: ProcessMark
+  /** On Linux: the namespace in which these pids count. */
+  readonly pidNamespace?: string | undefined
   readonly project: string
   /** Undefined: in memory, or not known yet. */
   readonly folder?: string | undefined
@@ -74,6 +79,23 @@ export function observe(claim: Claim): { state: State; processes: ProcessMark[] 
   return { state: observed(life.state, alive), processes }
 }
 
+/** Whether the claim is from another pid namespace, such as a container's. Its pids then say nothing here. */
+export function isOfOtherNamespace(claim: Claim): boolean {
+  return (
+    claim.pidNamespace !== undefined &&
+    claim.pidNamespace !== (pidNamespace() ?? claim.pidNamespace)
+  )
+}
+
+function pidNamespace(): string | undefined {
+  try {
+    return readlinkSync('/proc/self/ns/pid')
+  } catch {
+    // Only Linux has such namespaces.
+    return undefined
+  }
+}
+
 /** Removes a claim, and a request to stop it. Does nothing to a later claim of the same name. */
 export function removeClaim(env: Env, claim: Pick<Claim, 'name' | 'id'>): void {
   removeEntry(claimFolder(env, claim.name), `${claim.id}.json`)
@@ -100,7 +122,7 @@ export class OwnClaim {
     const owner = markProcess(process.pid)
     const id = `${owner.pid}-${process.hrtime.bigint().toString(36)}-${owner.seenAt.toString(36)}`
     const { life } = step(ABSENT, { type: 'claimed' })
-    const own = new OwnClaim(env, { ...wanted, id, owner, life })
+    const own = new OwnClaim(env, { ...wanted, id, owner, life, pidNamespace: pidNamespace() })
     return own.#place() ? own : undefined
   }
 

@@ -7,6 +7,7 @@ import {
   isProcessAlive,
   type ProcessMark,
 } from '@actorlog/node-ports'
+import type { Warn } from '../../library/warn.ts'
 import { CommandError } from '../command-error.ts'
 import { askStop, isAbsent } from '../control/control-client.ts'
 import { type RunFile, readRunFile, removeRunFile } from '../control/run-file.ts'
@@ -14,12 +15,15 @@ import type { Cutoff } from '../cutoff.ts'
 import { exitCodes } from '../exit-codes.ts'
 import type { Io } from '../io.ts'
 import type { ProgressWatch } from '../start/progress.ts'
-import { type Claim, readClaim, removeClaim, requestStop } from './claim.ts'
+import { type Claim, isOfOtherNamespace, readClaim, removeClaim } from './claim.ts'
 import { type FoundLife, pidsText } from './find-life.ts'
+import { StopRequest, signal } from './stop-request.ts'
 
 const LOOK_MS = 20
 /** How long `--now` lets each process end by itself. */
 const GRACE_MS = 1_500
+/** How long a supervisor may take to follow its brokers. */
+const SUPERVISOR_MS = 5_000
 /** A look outside Linux runs a program, so most looks only ask whether the pid exists. */
 const IDENTIFY_MS = 1_000
 
@@ -29,10 +33,13 @@ export interface Stopping {
   readonly now: boolean
   readonly cutoff: Cutoff
   readonly progress: ProgressWatch
+  readonly warn: Warn
 }
 
 /** Resolves to the pids that had to be killed. */
 export async function endCluster({ claim, run }: FoundLife, stopping: Stopping): Promise<number[]> {
+  if (claim !== undefined && run !== undefined && isOfOtherNamespace(claim))
+    return await endInOtherNamespace(claim, stopping)
   if (claim !== undefined) return await endClaimed(claim, stopping)
   return run === undefined ? [] : await endUnclaimed(run, stopping)
 }
@@ -43,22 +50,35 @@ async function endClaimed(first: Claim, stopping: Stopping): Promise<number[]> {
   const begun = performance.now()
   const killed = new Set<number>()
   const isAlive = aliveTest()
+  using request = new StopRequest(io.env, now)
   let claim = first
+  let aloneSince: number | undefined
   let heldAt = begun
   for (;;) {
     const current = readClaim(io.env, first.name)
     const isHeld = current?.id === first.id
     if (isHeld) [claim, heldAt] = [current, performance.now()]
-    const { owner, brokers } = claim
-    const alive = [brokers ?? [], owner].flat().filter(isAlive)
+    const { owner, brokers, child } = claim
+    const alive = [brokers ?? [], child ?? [], owner].flat().filter(isAlive)
     // An owner that has given the name up only prints its last lines, or is a program with more to do.
     const isOver = !isHeld && performance.now() - heldAt > GRACE_MS && alive[0] === owner
     // Just before it ended, the owner may have handed the claim to the background process.
     if ((alive.length === 0 && isUnchanged(io, claim)) || isOver) break
+    if (alive[0] === owner && request.isAcceptedBy(brokers)) {
+      // The brokers have stopped in good order. A paused supervisor has only its own end left to do.
+      if (aloneSince === undefined && process.platform !== 'win32') signal(owner, 'SIGCONT')
+      aloneSince ??= performance.now()
+      if (!now && (cutoff.isTimedOut || performance.now() - aloneSince > SUPERVISOR_MS)) {
+        stopping.warn(
+          `the brokers have stopped, but their supervisor (pid ${owner.pid}) has not ended yet`,
+        )
+        break
+      }
+    }
     if (cutoff.isReached) throw gaveUp(first.name, alive, stopping)
-    requestStop(io.env, claim, now)
+    request.send(claim)
     progress.heard(readRunFile(io.env, first.name)?.stopping)
-    // A supervisor that still answers ends in good order once its brokers are gone.
+    // An owner that still answers ends in good order once its brokers, or the command of `exec`, are gone.
     const waitedMs = now ? performance.now() - begun : 0
     for (const mark of alive.filter(({ pid }) => !killed.has(pid))) {
       const isDue = mark === owner ? isHeld && waitedMs > 2 * graceMs : waitedMs > graceMs
@@ -70,10 +90,36 @@ async function endClaimed(first: Claim, stopping: Stopping): Promise<number[]> {
   return [...killed]
 }
 
+/** Its processes cannot be seen from here, so the end of its claim is the sign that it has stopped. */
+async function endInOtherNamespace(claim: Claim, stopping: Stopping): Promise<number[]> {
+  const { io, now, cutoff, progress } = stopping
+  using request = new StopRequest(io.env, now)
+  while (readClaim(io.env, claim.name)?.id === claim.id) {
+    if (cutoff.isReached)
+      throw cutoff.error(
+        `cluster "${claim.name}" (pid ${claim.owner.pid} in another pid namespace) has not ended`,
+      )
+    request.send(claim)
+    progress.heard(readRunFile(io.env, claim.name)?.stopping)
+    await cutoff.pause(LOOK_MS)
+  }
+  return []
+}
+
 /** Removes what a cluster whose processes are gone has left in the run folder, except its log. */
 export function forget(env: Io['env'], claim: Claim): void {
-  if (claim.brokers !== undefined) removeRunFile(env, claim.name, claim.brokers.pid)
-  removeClaim(env, claim)
+  tidy(() => {
+    if (claim.brokers !== undefined) removeRunFile(env, claim.name, claim.brokers.pid)
+    removeClaim(env, claim)
+  })
+}
+
+function tidy(remove: () => void): void {
+  try {
+    remove()
+  } catch {
+    // The folder is read-only for this process. Commands see that the files are stale, and a start replaces them.
+  }
 }
 
 function isUnchanged({ env }: Io, { name, id, owner, brokers }: Claim): boolean {
@@ -107,7 +153,7 @@ async function endUnclaimed(run: RunFile, stopping: Stopping): Promise<number[]>
     if (cutoff.isReached) throw gaveUp(run.name, [brokers], stopping)
     await cutoff.pause(LOOK_MS)
   }
-  removeRunFile(io.env, run.name, run.pid)
+  tidy(() => removeRunFile(io.env, run.name, run.pid))
   return killed
 }
 
@@ -135,15 +181,6 @@ function aliveTest(): (mark: ProcessMark) => boolean {
     if (identifyProcess(mark) === 'gone') gone.add(mark.pid)
     identifiedAt.set(mark.pid, performance.now())
     return !gone.has(mark.pid)
-  }
-}
-
-function signal(mark: ProcessMark, name: 'SIGTERM' | 'SIGKILL'): boolean {
-  try {
-    return identifyProcess(mark) === 'same' && process.kill(mark.pid, name)
-  } catch {
-    // It has just ended, or belongs to another user. If it stays, the error of the time limit names it.
-    return false
   }
 }
 

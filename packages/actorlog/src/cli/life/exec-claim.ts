@@ -1,6 +1,6 @@
 // Gives the cluster of `exec` a name, by which other terminals list, reach and stop it.
 
-import { isProcessAlive } from '@actorlog/node-ports'
+import { isProcessAlive, markProcess } from '@actorlog/node-ports'
 import type { Cluster } from '../../library/cluster/cluster.ts'
 import { checkedName } from '../../library/state-folder.ts'
 import { systemErrorText } from '../../library/text/system-error.ts'
@@ -20,6 +20,8 @@ export interface ExecClaim extends Disposable {
   readonly name: string
   /** Records where the cluster serves. */
   announce(cluster: Cluster): void
+  /** Records the command's process, for `stop --now`. */
+  commandStarted(pid: number): void
 }
 
 /** Undefined if no name was asked for and the state folder cannot be written: tests run without it too. */
@@ -52,6 +54,7 @@ export async function claimForExec(
       const { life } = step(own.claim.life, { type: 'ready' })
       own.update({ life, run, folder: options.folder })
     },
+    commandStarted: (pid) => own.update({ child: markProcess(pid) }),
     [Symbol.dispose]() {
       clearInterval(timer)
       own.release()

@@ -4,11 +4,20 @@
 import { existsSync } from 'node:fs'
 import { logFile, shortPath } from '../../library/state-folder.ts'
 import { CommandError } from '../command-error.ts'
-import { type RunFile, runningClusters } from '../control/run-file.ts'
+import { type RunFile, readRunFile, runningClusters } from '../control/run-file.ts'
 import { exitCodes } from '../exit-codes.ts'
 import type { Io } from '../io.ts'
-import { type Claim, claimedNames, namesWith, observe, readClaim } from './claim.ts'
+import {
+  type Claim,
+  claimedNames,
+  isOfOtherNamespace,
+  namesWith,
+  observe,
+  readClaim,
+} from './claim.ts'
 import { hasProcesses, type State } from './life-cycle.ts'
+
+const PROBE_MS = 2_000
 
 /** A name, and what runs under it. */
 export interface FoundLife {
@@ -24,6 +33,12 @@ export interface FoundLife {
 export async function lifeOf(env: Io['env'], name: string): Promise<FoundLife> {
   const [run] = await runningClusters(env, name)
   const claim = readClaim(env, name)
+  if (claim !== undefined && isOfOtherNamespace(claim) && hasProcesses(claim.life.state)) {
+    // Without an answer it must count as dead, or a container could not restart on its volume.
+    const served = claim.run ?? readRunFile(env, name)
+    if (served !== undefined && (await isServing(served)))
+      return { name, state: claim.life.state, pids: [served.pid], claim, run: served }
+  }
   const { state, processes } = claim ? observe(claim) : { state: 'absent' as const, processes: [] }
   if (hasProcesses(state) || run === undefined) {
     const pids = processes.map(({ pid }) => pid)
@@ -32,6 +47,15 @@ export async function lifeOf(env: Io['env'], name: string): Promise<FoundLife> {
   // The claim knows better than the run file whether these brokers are gone.
   if (run.pid === (claim?.brokers ?? claim?.owner)?.pid) return { name, state, pids: [], claim }
   return { name, state: run.stopping === undefined ? 'running' : 'stopping', pids: [run.pid], run }
+}
+
+/** Other programs may have both the pid and the port of a run file. A cluster knows the token, or is busy. */
+export async function isServing(run: RunFile): Promise<boolean> {
+  const { askStatus } = await import('../control/control-client.ts')
+  return await askStatus(run, PROBE_MS).then(
+    () => true,
+    (error: unknown) => !(error instanceof CommandError && error.code === 'UNREACHABLE'),
+  )
 }
 
 /** Every name that has a claim or a run file. */
@@ -89,7 +113,17 @@ export function notRunning(env: Io['env'], life: FoundLife | undefined): Command
   return new CommandError(`no cluster "${life.name}" is running`, { ...detail, why, tries })
 }
 
-function deathLines(env: Io['env'], { name, life }: Claim): string[] {
+/** What to say of a cluster that counts as dead only because nothing can be known of it. */
+export function unknownText(claim: Claim | undefined): string | undefined {
+  if (claim === undefined || !isOfOtherNamespace(claim) || !hasProcesses(claim.life.state))
+    return undefined
+  return `cluster "${claim.name}" was started in another pid namespace, such as a container's, and does not answer here: it may still run there (pid ${claim.owner.pid})`
+}
+
+function deathLines(env: Io['env'], claim: Claim): string[] {
+  const unknown = unknownText(claim)
+  if (unknown !== undefined) return [unknown]
+  const { name, life } = claim
   const last = life.state === 'dead' ? life.deaths.at(-1) : undefined
   const how =
     last === undefined

@@ -27,7 +27,7 @@ import { claimedNames, listed, readClaim } from './claim.ts'
 
 /** Written by the bundler. */
 const BUILD_FILE = 'build.json'
-/** A copy without this file is being removed. It is executable, to show whether the disk allows native modules. */
+/** Lists a copy's files with their sizes. It is executable, to show whether the disk allows native modules. */
 const SEAL = 'complete'
 const UNUSED_MS = 24 * 3_600_000
 const NOT_RUN = /\.(map|md|[cm]?ts)$|^node_modules$/
@@ -39,6 +39,8 @@ export interface ProgramFiles {
   /** Undefined: it runs from `installed`. */
   readonly copy?: string | undefined
 }
+
+type SealedFile = readonly [path: string, bytes: number]
 
 interface Dependency {
   readonly from: string
@@ -76,29 +78,43 @@ function copyOf(env: Io['env'], installed: string): string {
   const versions = crc32(dependencies.map(({ to, version }) => `${to}@${version}`).join())
   const copies = join(dirname(runFolder(env)), 'programs')
   const copy = join(copies, `${build.hash}-${versions.toString(16)}`)
-  if (existsSync(join(copy, SEAL))) {
+  if (isWhole(copy)) {
     utimesSync(copy, new Date(), new Date())
     return copy
   }
   const draft = `${copy}.${process.pid}`
+  const damaged = `${draft}.damaged`
   mkdirSync(copies, { recursive: true, mode: 0o700 })
   try {
     mkdirSync(draft, { recursive: true })
     writeFileSync(join(draft, SEAL), '', { mode: 0o700 })
     accessSync(join(draft, SEAL), constants.X_OK)
-    for (const { from, to } of [{ from: installed, to: '' }, ...dependencies])
-      copyFolder(from, join(draft, to))
-    if (existsSync(copy) && !existsSync(join(copy, SEAL)))
-      rmSync(copy, { recursive: true, force: true })
+    const files = [{ from: installed, to: '' }, ...dependencies].flatMap(({ from, to }) =>
+      copyFolder(from, draft, to),
+    )
+    writeFileSync(join(draft, SEAL), JSON.stringify(files))
+    // A cluster may run from the damaged copy, so its path is without files only between two renames.
+    if (existsSync(copy) && !isWhole(copy)) renameSync(copy, damaged)
     renameSync(draft, copy)
   } catch (error) {
     // Another start may have made the same copy meanwhile.
-    if (!existsSync(join(copy, SEAL))) throw error
+    if (!isWhole(copy)) throw error
   } finally {
-    rmSync(draft, { recursive: true, force: true })
+    for (const folder of [draft, damaged]) rmSync(folder, { recursive: true, force: true })
   }
   removeUnused(env, copies)
   return copy
+}
+
+/** A cleaner of caches, a virus scanner or a power cut may have removed or shortened files. */
+function isWhole(copy: string): boolean {
+  try {
+    const files: SealedFile[] = JSON.parse(readFileSync(join(copy, SEAL), 'utf8'))
+    return files.every(([path, bytes]) => statSync(join(copy, path)).size === bytes)
+  } catch {
+    // The seal or a file is missing, or the seal is damaged.
+    return false
+  }
 }
 
 /** The installed ones of `names`, as Node finds them from `folder`, each followed by those that it needs itself. */
@@ -125,16 +141,17 @@ function packageFolder(folder: string, name: string): string | undefined {
   return dirname(folder) === folder ? undefined : packageFolder(dirname(folder), name)
 }
 
-function copyFolder(from: string, to: string): void {
-  mkdirSync(to, { recursive: true })
-  for (const entry of readdirSync(from, { withFileTypes: true })) {
+function copyFolder(from: string, copy: string, within: string): SealedFile[] {
+  mkdirSync(join(copy, within), { recursive: true })
+  return readdirSync(from).flatMap((name): SealedFile[] => {
     // V8's cached code is being written by other commands, and the copy makes its own.
-    if (NOT_RUN.test(entry.name) || entry.name === 'kept') continue
-    const source = join(from, entry.name)
-    const isFolder = (entry.isSymbolicLink() ? statSync(source) : entry).isDirectory()
-    if (isFolder) copyFolder(source, join(to, entry.name))
-    else copyFileSync(source, join(to, entry.name), constants.COPYFILE_FICLONE)
-  }
+    if (NOT_RUN.test(name) || name === 'kept') return []
+    const [source, path] = [join(from, name), join(within, name)]
+    const stats = statSync(source)
+    if (stats.isDirectory()) return copyFolder(source, copy, path)
+    copyFileSync(source, join(copy, path), constants.COPYFILE_FICLONE)
+    return [[path, stats.size]]
+  })
 }
 
 /** The age protects a copy that another start has just chosen, and not yet recorded in its claim. */

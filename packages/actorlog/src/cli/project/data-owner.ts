@@ -1,5 +1,5 @@
-// A data directory remembers the project that made it, in `project.json`, so that another project does not work on
-// its topics unawares.
+// A data directory remembers the project that made it, in `.actorlog-project.json`, so that another project does not
+// work on its topics unawares.
 
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { basename, isAbsolute, join, relative } from 'node:path'
@@ -7,7 +7,7 @@ import { dataFolder, isMadeByKafka, shortPath } from '../../library/state-folder
 import type { Io } from '../io.ts'
 import type { StartOptions } from '../start/start-options.ts'
 
-const FILE = 'project.json'
+const FILE = '.actorlog-project.json'
 const SUGGESTION_LENGTH_MAX = 60
 
 type Data = Pick<StartOptions, 'name' | 'folder' | 'configFile'>
@@ -28,13 +28,15 @@ export function rememberProject(env: Io['env'], folder: string, project: string)
   if (owner !== undefined && existsSync(owner) && !isWithin(env, folder, project)) return
   // Apache Kafka's own directories get no file of ours.
   if (owner === project || isMadeByKafka(folder)) return
-  writeFileSync(join(folder, FILE), `${JSON.stringify({ project })}\n`)
+  // `--dir` may name a folder with the user's own files, so only a file that names an owner is replaced.
+  const flag = owner === undefined ? 'wx' : 'w'
+  writeFileSync(join(folder, FILE), `${JSON.stringify({ project })}\n`, { flag })
 }
 
 /** The warning for a start of `project` on the data of another one. */
 export function foreignDataWarning(
   env: Io['env'],
-  data: Data,
+  data: Omit<Data, 'name'> & { readonly name: string | undefined },
   project: string,
 ): string | undefined {
   const { name, folder } = data
@@ -46,10 +48,11 @@ export function foreignDataWarning(
     ? `belongs to the project ${shortPath(owner)}`
     : `was made by the project ${shortPath(owner)}, which is gone, and now belongs to this one`
   const remedy =
-    folder === dataFolder(env, name)
-      ? ownNameAdvice(env, data, project)
+    name !== undefined && folder === dataFolder(env, name)
+      ? ownNameAdvice(env, { ...data, name }, project)
       : 'For data of its own, give this project another directory'
-  return `the data of cluster "${name}" in ${shortPath(folder)} ${whose}. ${remedy}`
+  const cluster = name === undefined ? '' : ` of cluster "${name}"`
+  return `the data${cluster} in ${shortPath(folder)} ${whose}. ${remedy}`
 }
 
 /** Ends with the line to put into the configuration file. */

@@ -1,6 +1,14 @@
 // Two projects on one machine: their names, their data, and the warnings where they meet.
 
-import { existsSync, mkdirSync, realpathSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  realpathSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
 import { join } from 'node:path'
 import t, { containing, type Test } from 'tap'
 import { CommandHome } from '../testing/command-line.ts'
@@ -48,6 +56,24 @@ t.test("a start on another project's data warns, and prints the line to add", as
   t.match((await bank.run(...START)).stderr, /which is gone, and now belongs to this one/)
   await bank.run('stop')
   t.match(await bank.json('status', '--all'), [{ state: 'stopped', project: bank.folder }])
+})
+
+t.test('the mark of the project replaces no file of the user, and exec reads it', async (t) => {
+  const { project } = projects(t)
+  const own = '{"name":"kafka-dev"}'
+  const shop = project('shop', own, 'project.json')
+  t.match(await shop.run(...START, '--dir', '.'), { code: 0, stderr: '' })
+  await shop.run('stop')
+  t.equal(readFileSync(join(shop.folder, 'project.json'), 'utf8'), own)
+  const bank = project('bank', own, '.actorlog-project.json')
+  const exec = (dir: string) =>
+    bank.run('exec', '-n', '1', '--dir', dir, '--', process.execPath, '-v')
+  t.match(await exec(shop.folder), {
+    code: 0,
+    stderr: /belongs to the project .*shop\. .*another directory/,
+  })
+  t.match(await exec('.'), { code: 0, stderr: /was not recorded: .*EEXIST/ })
+  t.equal(readFileSync(join(bank.folder, '.actorlog-project.json'), 'utf8'), own)
 })
 
 t.test('the name in the file chooses the cluster of every command', async (t) => {
