@@ -69,7 +69,7 @@ async function settingsFor(io: Io, globals: Globals): Promise<Target> {
   if (globals.brokers !== undefined)
     return { ...(await read(undefined)), bootstrap: globals.brokers }
   // An explicitly named cluster takes precedence over the environment.
-  if (globals.name !== undefined) return await of(await expectRunning(io.env, globals.name))
+  if (globals.name !== undefined) return await of(await expectRunning(io, globals.name))
   const own = mayNameOtherBrokers(globals) ? await read(undefined) : undefined
   if (own?.bootstrap !== undefined) return own
   const bootstrap = brokersInVariables(io.env)
@@ -77,8 +77,8 @@ async function settingsFor(io: Io, globals: Globals): Promise<Target> {
   const beside = bootstrap === undefined ? undefined : propertiesInVariables(io.env)
   if (beside !== undefined) return { ...(await read(beside)), bootstrap }
   if (bootstrap !== undefined) return { ...(own ?? (await read(undefined))), bootstrap }
-  const name = await projectName(io.env)
-  const life = await findLife(io.env, name)
+  const name = await projectName(io)
+  const life = await findLife(io, name)
   if (life?.run !== undefined) return await of(life.run)
   // Whatever listens on Kafka's default port is not the cluster that the project names, and may be another project's.
   if (name !== undefined || claimsOfOtherProjects(io.env).length > 0) throw notRunning(io.env, life)

@@ -39,10 +39,10 @@ export function doctorCommand(io: Io, exit: (code: number) => void): Command {
       const port = wholeNumber(options.port, '--port', { min: 1, max: 65_535 })
       const address =
         globals.brokers ?? (globals.name === undefined ? brokersInVariables(io.env) : undefined)
-      const name = globals.name ?? (address === undefined ? await projectName(io.env) : undefined)
+      const name = globals.name ?? (address === undefined ? await projectName(io) : undefined)
       const running =
         address === undefined
-          ? await findRunning(io.env, name)
+          ? await findRunning(io, name)
           : (await runningClusters(io.env)).find((it) => it.bootstrapServers === address)
       const hasCluster = running !== undefined || address !== undefined
       const named = dataFolder(io.env, checkedName(name ?? 'default'))

@@ -30,7 +30,7 @@ export function purgeCommand(io: Io): Command {
     .option('-y, --yes', 'do not ask')
     .action(async (options: Record<string, unknown>) => {
       const globals = globalsOf(options)
-      const fileName = globals.name === undefined ? await projectName(io.env) : undefined
+      const fileName = globals.name === undefined ? await projectName(io) : undefined
       const name = checkedName(globals.name ?? fileName ?? 'default')
       const folder = dataFolder(io.env, name)
       await expectStopped(io, name)

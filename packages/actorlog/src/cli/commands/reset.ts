@@ -27,7 +27,7 @@ export function resetCommand(io: Io): Command {
       const globals = globalsOf(options)
       const isNamed = self.getOptionValueSource('name') === 'cli'
       const target =
-        (isNamed ? undefined : targetIn(io.env)) ?? (await expectRunning(io.env, globals.name))
+        (isNamed ? undefined : targetIn(io.env)) ?? (await expectRunning(io, globals.name))
       const { name } = target
       const project = readClaim(io.env, name)?.project
       const whose =

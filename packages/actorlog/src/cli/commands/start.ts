@@ -17,6 +17,7 @@ import { foreignDataWarning, ownNameAdvice } from '../project/data-owner.ts'
 import { fileOfStart } from '../project/parent-file.ts'
 import { projectFolder } from '../project/project-folder.ts'
 import { nameInFile } from '../project/project-name.ts'
+import { recordName } from '../project/recorded-name.ts'
 import { changedFileWarning, startedConfig } from '../project/started-config.ts'
 import { attended, showReady } from '../start/attended.ts'
 import { type FlagDefaults, withClusterFlags } from '../start/cluster-flags.ts'
@@ -57,6 +58,11 @@ async function claimAndStart(
   const warn = warner(io, globals)
   const file = await fileOfStart(flags['config'], io.env, warn)
   const fileName = file && (await nameInFile(file, io.env))
+  if (file !== undefined) {
+    await recordName(io.env, file, fileName).catch((error: unknown) =>
+      warn(`the name in ${file} was not recorded for other commands: ${error}`),
+    )
+  }
   const name = checkedName(globals.name ?? fileName ?? 'default')
   const config = await startedConfig(file, name === fileName)
   const wanted = { name, command: 'start', project: projectFolder(file), config } as const

@@ -31,7 +31,7 @@ export function stopCommand(io: Io): Command {
       const globals = globalsOf(options)
       const isOptional = options['ifRunning'] === true
       const given = await startedName(io, globals, 'stop')
-      const life = await (isOptional ? findOwnLife : findLife)(io.env, given)
+      const life = await (isOptional ? findOwnLife : findLife)(io, given)
       const verdict = answer(isOptional ? 'stop --if-running' : 'stop', life?.state ?? 'absent')
       if (life === undefined || verdict === 'notRunning') throw notRunning(io.env, life)
       const { name } = life
@@ -64,8 +64,9 @@ export function stopCommand(io: Io): Command {
 }
 
 /** A script may run `stop --if-running` twice. The second call must not end another project's cluster. */
-async function findOwnLife(env: Io['env'], given: string | undefined): Promise<FoundLife> {
-  const name = given ?? (await projectName(env))
+async function findOwnLife(io: Io, given: string | undefined): Promise<FoundLife> {
+  const { env } = io
+  const name = given ?? (await projectName(io))
   if (name !== undefined) return await lifeOf(env, name)
   const project = projectFolder(undefined)
   const lives = await startedLives(env)

@@ -6,9 +6,7 @@ import { printable } from '../../library/text/printable.ts'
 import type { CommandTable } from '../command-table.ts'
 import { globalsOf } from '../globals.ts'
 import type { Io } from '../io.ts'
-import { nameStartedFrom } from '../project/project-name.ts'
-import { brokersInVariables, withClient } from '../session.ts'
-import { configFilePath, isModule, parentFilePath } from '../start/config-file-path.ts'
+import { withClient } from '../session.ts'
 import { commandFirst } from '../words.ts'
 
 /** A person is waiting, so a slow cluster completes nothing. */
@@ -76,15 +74,9 @@ async function namesOf(
     timeout: CLUSTER_TIMEOUT,
     quiet: true,
   })
-  // Tab must not run a configuration file that is a module, which may come from a repository that was just cloned.
-  const file = configFilePath(undefined, () => {}) ?? parentFilePath()
-  const isChosen = (globals.name ?? globals.brokers ?? brokersInVariables(io.env)) !== undefined
-  const needsModule = file !== undefined && isModule(file) && !isChosen
-  const name = needsModule ? await nameStartedFrom(io.env, file) : globals.name
-  if (needsModule && name === undefined) return []
   return await withClient(
     io,
-    { ...globals, name },
+    globals,
     async (client) => {
       const { admin } = client
       if (kind === 'entity-kind')

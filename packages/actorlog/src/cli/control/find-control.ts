@@ -29,18 +29,18 @@ export async function findControl(
 ): Promise<{ readonly found: FoundCluster | undefined; readonly life?: FoundLife | undefined }> {
   const found = await enclosing(io, choice)
   if (found !== undefined && found.pid === undefined) return { found }
-  const life = await findLife(io.env, found?.name ?? choice.name)
+  const life = await findLife(io, found?.name ?? choice.name)
   return { found: life?.run, life }
 }
 
 /** Like `findControl`, but throws an error that says how to start a cluster. */
 export async function expectControl(io: Io, choice: Choice): Promise<FoundCluster> {
-  return (await enclosing(io, choice)) ?? (await expectRunning(io.env, choice.name))
+  return (await enclosing(io, choice)) ?? (await expectRunning(io, choice.name))
 }
 
 /** For `what` works only on a cluster of `actorlog start`. */
 export async function expectStarted(io: Io, choice: Choice, what: string): Promise<RunFile> {
-  const life = await findLife(io.env, await startedName(io, choice, what))
+  const life = await findLife(io, await startedName(io, choice, what))
   if (life?.run === undefined) throw notRunning(io.env, life)
   if (life.claim?.command !== 'exec') return life.run
   throw usageError(`${what} works on a cluster of 'actorlog start', and "${life.name}" is of exec`)

@@ -14,29 +14,25 @@ import { projectName } from '../project/project-name.ts'
 import type { RunFile } from './run-file.ts'
 
 /** In any state. Undefined if nothing names a cluster, and none has processes. */
-export async function findLife(
-  env: Io['env'],
-  given: string | undefined,
-): Promise<FoundLife | undefined> {
-  const name = given ?? (await projectName(env))
-  if (name !== undefined) return await lifeOf(env, name)
-  const lives = (await startedLives(env)).filter(({ claim }) => !claim || !isOfOtherProject(claim))
+export async function findLife(io: Io, given: string | undefined): Promise<FoundLife | undefined> {
+  const name = given ?? (await projectName(io))
+  if (name !== undefined) return await lifeOf(io.env, name)
+  const lives = (await startedLives(io.env)).filter(
+    ({ claim }) => !claim || !isOfOtherProject(claim),
+  )
   // Another cluster's start must not make a command ambiguous, but the default one is meant from its first moment.
   const meant = lives.filter((it) => it.run !== undefined || it.name === 'default')
   return soleOrDefault(meant.length > 0 ? meant : lives)
 }
 
 /** Undefined if that cluster does not serve. */
-export async function findRunning(
-  env: Io['env'],
-  name: string | undefined,
-): Promise<RunFile | undefined> {
-  return (await findLife(env, name))?.run
+export async function findRunning(io: Io, name: string | undefined): Promise<RunFile | undefined> {
+  return (await findLife(io, name))?.run
 }
 
 /** Like `findRunning`, but throws an error that says what state the cluster is in. */
-export async function expectRunning(env: Io['env'], name: string | undefined): Promise<RunFile> {
-  const life = await findLife(env, name)
+export async function expectRunning(io: Io, name: string | undefined): Promise<RunFile> {
+  const life = await findLife(io, name)
   if (life?.run !== undefined) return life.run
-  throw notRunning(env, life)
+  throw notRunning(io.env, life)
 }

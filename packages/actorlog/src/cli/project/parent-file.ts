@@ -3,8 +3,8 @@
 import { relative } from 'node:path'
 import type { Warn } from '../../library/warn.ts'
 import type { Io } from '../io.ts'
-import { configFilePath, isModule, parentFilePath } from '../start/config-file-path.ts'
-import { nameInFile, parentFile } from './project-name.ts'
+import { configFilePath, parentFilePath } from '../start/config-file-path.ts'
+import { knownName, parentFile } from './project-name.ts'
 
 /** The file that `start` and `exec` read, given their flag `--config`. */
 export async function fileOfStart(
@@ -24,6 +24,5 @@ export async function fileOfStart(
 /** Whether the nearest file above has a `name`, whichever project it belongs to. Runs no module. */
 export async function isBelowNamedFile(env: Io['env']): Promise<boolean> {
   const path = parentFilePath()
-  if (path === undefined || isModule(path)) return false
-  return (await nameInFile(path, env).catch(() => undefined)) !== undefined
+  return path !== undefined && (await knownName(path, env)).name !== undefined
 }

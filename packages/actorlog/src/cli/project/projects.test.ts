@@ -91,6 +91,8 @@ t.test('the name in the file chooses the cluster of every command', async (t) =>
   variables['APP_PASSWORD'] = 'secret'
   t.match(await shop.json(...START), { name: 'shop', dir: /data.shop$/ })
   delete variables['APP_PASSWORD']
+  await bank.run(...START)
+  await bank.run('stop')
   for (const words of [['topic', 'list'], ['status'], ['stop'], ['reset', '-y']])
     t.match(await bank.run(...words), { code: 9, stderr: /no cluster "bank" is running/ })
   t.match(await other.json('stop', '--if-running'), { name: 'default', stopped: false })
@@ -109,8 +111,6 @@ t.test('the name in the file chooses the cluster of every command', async (t) =>
   ])
   writeFileSync(join(shop.folder, 'actorlog.config.yaml'), 'name: [')
   t.match(await shop.json('stop'), { name: 'shop' }, 'a broken file hides no running cluster')
-  t.match(await shop.run('purge', '-y'), { code: 2, stderr: /syntax error.*--name/s })
-  writeFileSync(join(shop.folder, 'actorlog.config.yaml'), 'name: shop')
   t.match(await shop.json('purge', '-y'), { name: 'shop', purged: true })
   rmSync(join(shop.folder, '../kept'), { recursive: true })
   t.same(await other.json('status', '--all'), [])
@@ -258,3 +258,49 @@ t.test(
     t.same([name, brokers.length], ['piped', 2])
   },
 )
+
+t.test('only a start runs a module, and other commands use the name that it found', async (t) => {
+  const { project, variables } = projects(t)
+  const source = (name: string) => `if (!process.env.PW) { console.log('ran'); process.exit(1) }
+    export default { name: '${name}', topics: [{ name: 'orders' }] }`
+  const shop = project('shop', source('shop'), 'actorlog.config.mjs')
+  const below = project('shop/test', '', 'a.test.js')
+  const unknown = /^warning: .*config\.mjs is a module that no start has run yet: .*--name\n/
+  t.match(await shop.run('status'), { code: 9, stderr: unknown })
+  for (const { run } of [shop, below])
+    t.match(await run('purge', '-y', '-q'), { code: 0, stderr: unknown })
+  t.match(await below.run('exec', '-n', '1', '--', process.execPath, '-v'), {
+    code: 0,
+    stderr: /is not used, because no start/,
+  })
+  variables['PW'] = 'secret'
+  await shop.run(...START)
+  delete variables['PW']
+  for (const { run, json } of [shop, below]) {
+    t.match(await json('status'), { name: 'shop' })
+    t.same(await json('topic', 'list').then((topics) => topics.length), 1)
+    const { code, stderr } = await run('wait', 'ready', '-q')
+    t.same([code, stderr], [0, ''])
+  }
+  project('shop', source('bank'), 'actorlog.config.mjs')
+  t.match(await shop.run('stop'), {
+    code: 0,
+    stderr: /has changed since the last start: using "shop"/,
+  })
+  t.match(await shop.json('purge', '-y'), { name: 'shop', purged: true })
+})
+
+t.test('a broken file means the name that it gave, and never that of a flag', async (t) => {
+  const { project } = projects(t)
+  const shop = project('shop', 'name: shop')
+  await shop.run(...START, '--name', 'precious', '--topic', 'keep')
+  project('shop', 'name: shop\ntopics: [')
+  const stderr = /^warning: .*syntax error.*: using "shop".*no cluster "shop" is running/s
+  t.match(await shop.run('reset', '-y'), { code: 9, stderr })
+  const old = project('old', 'topics: [')
+  const listed = await old.run('topic', 'list')
+  t.match(listed, { code: 0, stdout: /keep/ }, 'without a record, the only cluster is meant')
+  t.match(listed.stderr, /^warning: .*syntax error.*a name in it is not used.*\n$/)
+  t.match(await old.run('purge', '-y'), { code: 0, stderr: /syntax error.*"default" has no data/s })
+  t.match(await project('unset', `name: \${NOT_SET}`).run('purge', '-y'), { code: 2 })
+})

@@ -37,19 +37,17 @@ export async function findRegistry(
   if (globals.brokers !== undefined) return undefined
   // The ids in another cluster's records mean other schemas.
   if (globals.name === undefined && mayNameOtherBrokers(globals)) return undefined
-  const run = await (globals.name === undefined
-    ? findUnnamed(io.env)
-    : expectRunning(io.env, globals.name))
+  const run = await (globals.name === undefined ? findUnnamed(io) : expectRunning(io, globals.name))
   const own = run?.schemaRegistry
   if (own === undefined || !globals.client.sasl) return own
   return { ...own, ...at(own.url, typed), token: undefined }
 }
 
 /** The running cluster; if the environment names brokers, as after `chaos env`, only the one that has them. */
-async function findUnnamed(env: Io['env']): Promise<RunFile | undefined> {
-  const brokers = brokersInVariables(env)
-  if (brokers === undefined) return await findRunning(env, undefined)
-  return (await runningClusters(env)).find((run) => run.bootstrapServers === brokers)
+async function findUnnamed(io: Io): Promise<RunFile | undefined> {
+  const brokers = brokersInVariables(io.env)
+  if (brokers === undefined) return await findRunning(io, undefined)
+  return (await runningClusters(io.env)).find((run) => run.bootstrapServers === brokers)
 }
 
 /** As `findRegistry`, for a command that needs one. */
