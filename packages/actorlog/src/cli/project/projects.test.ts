@@ -278,7 +278,7 @@ t.test('only a start runs a module, and other commands use the name that it foun
   delete variables['PW']
   for (const { run, json } of [shop, below]) {
     t.match(await json('status'), { name: 'shop' })
-    t.same(await json('topic', 'list').then((topics) => topics.length), 1)
+    t.match(await run('topic', 'list'), { code: 0, stdout: /orders/ })
     const { code, stderr } = await run('wait', 'ready', '-q')
     t.same([code, stderr], [0, ''])
   }
