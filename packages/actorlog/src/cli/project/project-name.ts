@@ -16,7 +16,7 @@ const NO_WARNINGS = (): void => {}
 /** A command may look for its cluster many times, and warns once. */
 const warners = new WeakMap<Io, Warn>()
 
-/** Runs a module, so it is for a start. Of other files it reads only the name: a password's variable need not be set. */
+/** Runs a module, so it is for a start. Of other files it reads only the name, and needs no other variable. */
 export async function nameInFile(path: string, env: Io['env']): Promise<string | undefined> {
   const { contentOf } = await import('../start/config-content.ts')
   const { name }: { name?: unknown } = Object(await contentOf(path, env, NO_WARNINGS, 'name'))
