@@ -15,8 +15,10 @@ import {
   pidsText,
   soleOrDefault,
   startedLives,
+  unknownText,
 } from '../life/find-life.ts'
 import { answer } from '../life/life-cycle.ts'
+import { warner } from '../output/warning.ts'
 import { projectFolder } from '../project/project-folder.ts'
 import { projectName } from '../project/project-name.ts'
 import { ProgressWatch } from '../start/progress.ts'
@@ -29,7 +31,7 @@ export function stopCommand(io: Io): Command {
       const globals = globalsOf(options)
       const isOptional = options['ifRunning'] === true
       const given = await startedName(io, globals, 'stop')
-      const life = await (isOptional ? findOwnLife : findLife)(io.env, given)
+      const life = await (isOptional ? findOwnLife : findLife)(io, given)
       const verdict = answer(isOptional ? 'stop --if-running' : 'stop', life?.state ?? 'absent')
       if (life === undefined || verdict === 'notRunning') throw notRunning(io.env, life)
       const { name } = life
@@ -38,13 +40,21 @@ export function stopCommand(io: Io): Command {
         else if (!globals.quiet) io.stderr.write(`${text}\n`)
       }
       if (verdict === 'done') {
-        if (life.claim !== undefined) forget(io.env, life.claim)
+        const unknown = unknownText(life.claim)
+        if (unknown !== undefined) warner(io, globals)(unknown)
+        else if (life.claim !== undefined) forget(io.env, life.claim)
         return say(`cluster "${name}" is not running`, false, 0, [])
       }
       const begun = performance.now()
       const killed = await withCutoff(io, globals.timeoutMs, (cutoff) => {
         const progress = new ProgressWatch(io, globals, cutoff)
-        const stopping = { io, now: options['now'] === true, cutoff, progress }
+        const stopping = {
+          io,
+          now: options['now'] === true,
+          cutoff,
+          progress,
+          warn: warner(io, globals),
+        }
         return endCluster(life, stopping).finally(() => progress.end())
       })
       const ms = Math.round(performance.now() - begun)
@@ -54,8 +64,9 @@ export function stopCommand(io: Io): Command {
 }
 
 /** A script may run `stop --if-running` twice. The second call must not end another project's cluster. */
-async function findOwnLife(env: Io['env'], given: string | undefined): Promise<FoundLife> {
-  const name = given ?? (await projectName(env))
+async function findOwnLife(io: Io, given: string | undefined): Promise<FoundLife> {
+  const { env } = io
+  const name = given ?? (await projectName(io))
   if (name !== undefined) return await lifeOf(env, name)
   const project = projectFolder(undefined)
   const lives = await startedLives(env)

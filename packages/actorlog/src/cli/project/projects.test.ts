@@ -1,7 +1,15 @@
 // Two projects on one machine: their names, their data, and the warnings where they meet.
 
 import { execFileSync, spawn } from 'node:child_process'
-import { existsSync, mkdirSync, realpathSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  realpathSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
 import { join } from 'node:path'
 import t, { containing, type Test } from 'tap'
 import { CommandHome } from '../testing/command-line.ts'
@@ -52,6 +60,24 @@ t.test("a start on another project's data warns, and prints the line to add", as
   t.match(await bank.json('status', '--all'), [{ state: 'stopped', project: bank.folder }])
 })
 
+t.test('the mark of the project replaces no file of the user, and exec reads it', async (t) => {
+  const { project } = projects(t)
+  const own = '{"name":"kafka-dev"}'
+  const shop = project('shop', own, 'project.json')
+  t.match(await shop.run(...START, '--dir', '.'), { code: 0, stderr: '' })
+  await shop.run('stop')
+  t.equal(readFileSync(join(shop.folder, 'project.json'), 'utf8'), own)
+  const bank = project('bank', own, '.actorlog-project.json')
+  const exec = (dir: string) =>
+    bank.run('exec', '-n', '1', '--dir', dir, '--', process.execPath, '-v')
+  t.match(await exec(shop.folder), {
+    code: 0,
+    stderr: /belongs to the project .*shop\. .*another directory/,
+  })
+  t.match(await exec('.'), { code: 0, stderr: /was not recorded: .*EEXIST/ })
+  t.equal(readFileSync(join(bank.folder, '.actorlog-project.json'), 'utf8'), own)
+})
+
 t.test('the name in the file chooses the cluster of every command', async (t) => {
   const { project, variables } = projects(t)
   const users = `users: [{ name: app, password: "\${APP_PASSWORD}" }]`
@@ -65,6 +91,8 @@ t.test('the name in the file chooses the cluster of every command', async (t) =>
   variables['APP_PASSWORD'] = 'secret'
   t.match(await shop.json(...START), { name: 'shop', dir: /data.shop$/ })
   delete variables['APP_PASSWORD']
+  await bank.run(...START)
+  await bank.run('stop')
   for (const words of [['topic', 'list'], ['status'], ['stop'], ['reset', '-y']])
     t.match(await bank.run(...words), { code: 9, stderr: /no cluster "bank" is running/ })
   t.match(await other.json('stop', '--if-running'), { name: 'default', stopped: false })
@@ -83,8 +111,6 @@ t.test('the name in the file chooses the cluster of every command', async (t) =>
   ])
   writeFileSync(join(shop.folder, 'actorlog.config.yaml'), 'name: [')
   t.match(await shop.json('stop'), { name: 'shop' }, 'a broken file hides no running cluster')
-  t.match(await shop.run('purge', '-y'), { code: 2, stderr: /syntax error.*--name/s })
-  writeFileSync(join(shop.folder, 'actorlog.config.yaml'), 'name: shop')
   t.match(await shop.json('purge', '-y'), { name: 'shop', purged: true })
   rmSync(join(shop.folder, '../kept'), { recursive: true })
   t.same(await other.json('status', '--all'), [])
@@ -232,3 +258,49 @@ t.test(
     t.same([name, brokers.length], ['piped', 2])
   },
 )
+
+t.test('only a start runs a module, and other commands use the name that it found', async (t) => {
+  const { project, variables } = projects(t)
+  const source = (name: string) => `if (!process.env.PW) { console.log('ran'); process.exit(1) }
+    export default { name: '${name}', topics: [{ name: 'orders' }] }`
+  const shop = project('shop', source('shop'), 'actorlog.config.mjs')
+  const below = project('shop/test', '', 'a.test.js')
+  const unknown = /^warning: .*config\.mjs is a module that no start has run yet: .*--name\n/
+  t.match(await shop.run('status'), { code: 9, stderr: unknown })
+  for (const { run } of [shop, below])
+    t.match(await run('purge', '-y', '-q'), { code: 0, stderr: unknown })
+  t.match(await below.run('exec', '-n', '1', '--', process.execPath, '-v'), {
+    code: 0,
+    stderr: /is not used, because no start/,
+  })
+  variables['PW'] = 'secret'
+  await shop.run(...START)
+  delete variables['PW']
+  for (const { run, json } of [shop, below]) {
+    t.match(await json('status'), { name: 'shop' })
+    t.match(await run('topic', 'list'), { code: 0, stdout: /orders/ })
+    const { code, stderr } = await run('wait', 'ready', '-q')
+    t.same([code, stderr], [0, ''])
+  }
+  project('shop', source('bank'), 'actorlog.config.mjs')
+  t.match(await shop.run('stop'), {
+    code: 0,
+    stderr: /has changed since the last start: using "shop"/,
+  })
+  t.match(await shop.json('purge', '-y'), { name: 'shop', purged: true })
+})
+
+t.test('a broken file means the name that it gave, and never that of a flag', async (t) => {
+  const { project } = projects(t)
+  const shop = project('shop', 'name: shop')
+  await shop.run(...START, '--name', 'precious', '--topic', 'keep')
+  project('shop', 'name: shop\ntopics: [')
+  const stderr = /^warning: .*syntax error.*: using "shop".*no cluster "shop" is running/s
+  t.match(await shop.run('reset', '-y'), { code: 9, stderr })
+  const old = project('old', 'topics: [')
+  const listed = await old.run('topic', 'list')
+  t.match(listed, { code: 0, stdout: /keep/ }, 'without a record, the only cluster is meant')
+  t.match(listed.stderr, /^warning: .*syntax error.*a name in it is not used.*\n$/)
+  t.match(await old.run('purge', '-y'), { code: 0, stderr: /syntax error.*"default" has no data/s })
+  t.match(await project('unset', `name: \${NOT_SET}`).run('purge', '-y'), { code: 2 })
+})
