@@ -51,7 +51,7 @@ export function settingsPage(): string {
     'Settings without effect',
   ]
   return page('Settings', 'packages/config', [
-    "Brokers, topics and groups take Apache Kafka's settings, under Kafka's names. An unknown name is an error with a suggestion, and so is a value that Kafka would refuse.",
+    "Brokers, topics and groups take Apache Kafka's settings, under Kafka's names. An unknown name is an error with a suggestion, and so is a value that Kafka would refuse. Only in a file of properties does an unknown name give a warning instead.",
     [
       '| To | Run |',
       '| --- | --- |',
