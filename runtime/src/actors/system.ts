@@ -177,6 +177,7 @@ export class System implements AsyncDisposable {
    *
    * @example
    * ```ts
+   * await using system = await System.start()
    * const pool = await system.pool(new URL('./work.js', import.meta.url))
    * ```
    */
