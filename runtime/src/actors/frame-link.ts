@@ -35,6 +35,13 @@ type Posted =
 const RING_BYTES = 256 * 1024
 /** A batch is read only when it is complete. */
 const BATCH_BYTES = 24 * 1024
+/**
+ * What one `read` takes at most. The values from the port are in the heap from then on, so their handlers must get a
+ * turn before there are many: the garbage collector would copy them all.
+ */
+const READ_POSTED_MAX = 16
+const READ_RECORDS_MAX = 1024
+const RECORDS_PER_POLL = 8
 
 /** The routes to `one` and to `other`, each for the other thread to use. */
 export function routesBetween(one: ThreadStart, other: ThreadStart): [Route, Route] {
@@ -47,17 +54,10 @@ export function routesBetween(one: ThreadStart, other: ThreadStart): [Route, Rou
   ]
 }
 
-/** What a link tells its thread. */
-export interface LinkEvents {
-  /** Called by `read` for each frame, in order. It must not call `read`. */
-  frame(frame: Frame): void
-  /** A batch has come through the port, which does not signal the state word. */
-  posted(): void
-}
-
 /** One end of a route. */
 export class FrameLink {
   readonly #port: MessagePort
+  readonly #waker: Waker
   readonly #outgoing: Producer
   readonly #incoming: Consumer
   readonly #writer = new BatchWriter((parcel) => this.#postParcel(parcel))
@@ -66,19 +66,19 @@ export class FrameLink {
   readonly #parcels = new Map<number, Parcel>()
   readonly #batches = new Map<number, { buffer: ArrayBuffer; sizeBytes: number }>()
   #lastParcel = 0
+  /** How many messages have been taken from the port. */
+  #received = 0
   // The numbers of the next batches. They are the tags of the ring's records, and so wrap at 32 bits.
   #written = 0
   #read = 0
 
-  constructor(route: Route, self: number, events: LinkEvents) {
+  /** `onFrame` is called while the link reads, for each frame in order. It must not read itself. */
+  constructor(route: Route, self: number, onFrame: (frame: Frame) => void) {
     this.#port = route.port
-    this.#outgoing = new Producer(route.outgoing, { waker: new Waker(route.word, self) })
+    this.#waker = new Waker(route.word, self)
+    this.#outgoing = new Producer(route.outgoing, { waker: this.#waker })
     this.#incoming = new Consumer(route.incoming)
-    this.#reader = new BatchReader((id) => this.#takeParcel(id), events.frame)
-    route.port.on('message', (posted: Posted) => {
-      this.#keep(posted)
-      if (this.#batches.size > 0) events.posted()
-    })
+    this.#reader = new BatchReader((id) => this.#takeParcel(id), onFrame)
   }
 
   write(frames: readonly Frame[]): void {
@@ -89,17 +89,26 @@ export class FrameLink {
     if (this.#writer.sizeBytes > 0) this.#writeBatch()
   }
 
-  /** Passes on the frames of the ring, and those that the port has delivered. */
-  read(): void {
-    this.#incoming.poll(this.#onRecord, Number.POSITIVE_INFINITY)
+  /** Passes on some of the frames that have been written. True if there may be more. */
+  read(): boolean {
+    const until = this.#received + READ_POSTED_MAX
+    let records = 0
+    let hasMore = true
+    while (hasMore && this.#received < until && records < READ_RECORDS_MAX) {
+      const count = this.#incoming.poll(this.#onRecord, RECORDS_PER_POLL)
+      records += count
+      hasMore = count === RECORDS_PER_POLL || this.#readPosted() || this.#receive()
+    }
     this.#incoming.release()
-    while (this.#batches.size > 0 && this.#readPosted());
+    return hasMore
   }
 
-  /** Passes on every frame that has been written, without waiting for the event loop. */
+  /** Passes on every frame that has been written. */
   readAll(): void {
     while (this.#receive());
-    this.read()
+    this.#incoming.poll(this.#onRecord, Number.POSITIVE_INFINITY)
+    this.#incoming.release()
+    while (this.#readPosted());
   }
 
   close(): void {
@@ -122,6 +131,7 @@ export class FrameLink {
     const buffer = new ArrayBuffer(Math.ceil(sizeBytes / 8) * 8)
     this.#writer.moveTo(memoryOf(buffer), 0)
     this.#port.postMessage({ batch, buffer, sizeBytes } satisfies Posted, [buffer])
+    this.#waker.wake()
   }
 
   /** A parcel that cannot be posted costs only its own frame, whose value then says why. */
@@ -177,6 +187,7 @@ export class FrameLink {
   }
 
   #keep(posted: Posted): void {
+    this.#received++
     if ('parcel' in posted) this.#parcels.set(posted.id, posted.parcel)
     else this.#batches.set(posted.batch, posted)
   }

@@ -126,10 +126,7 @@ export class Peers {
     const peer = this.at(index)
     assert(peer.link === undefined, 'a thread is down before its next start is up', { index })
     this.#generations[index] = generation
-    peer.link = new FrameLink(route, this.#self.index, {
-      frame: (frame) => peer.arrived(frame),
-      posted: () => this.loop?.pollSoon(),
-    })
+    peer.link = new FrameLink(route, this.#self.index, (frame) => peer.arrived(frame))
     this.flushSoon(peer)
     // The peer may have signaled before this thread had its ring.
     this.loop?.pollSoon()
@@ -157,7 +154,7 @@ export class Peers {
       const peer = peers[index]
       if (peer?.link === undefined || peer.isDead) continue
       if (index === 0 && hasFrames) peer.link.readAll()
-      else peer.link.read()
+      else if (peer.link.read()) this.loop?.pollSoon()
       hasFrames ||= peer.incoming.count > 0
     }
     for (const peer of peers) if (peer !== undefined) this.#receive(peer)
