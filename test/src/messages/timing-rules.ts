@@ -41,7 +41,16 @@ export function* timingViolationsOf(
       // Arguments that are not in shared memory need their sender, and then the thread that has claimed them.
       const excuses =
         message.value.kind === 'number' ? [...preemptions, ...pausesOf(sent.thread)] : pauses
-      if (longestGap({ from: sent.at, to: began.at }, [...busy, ...excuses]) > WAIT_MS_MAX)
+      // A member that has claimed such a job waits for its sender too, and takes no other meanwhile.
+      const claims = history.stories.flatMap((other) => {
+        if (other.message.to !== message.to || other.message.value.kind === 'number') return []
+        if (other.began?.worker !== worker || !isJob(other)) return []
+        const { at } = other.began
+        return pausesOf(other.sent.thread).filter(({ from, to }) => to > other.sent.at && from < at)
+      })
+      if (
+        longestGap({ from: sent.at, to: began.at }, [...busy, ...excuses, ...claims]) > WAIT_MS_MAX
+      )
         yield {
           rule: 'idle-thread',
           text: `m${message.id} has waited while worker ${worker} was idle`,
