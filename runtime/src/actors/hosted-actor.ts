@@ -328,11 +328,12 @@ export class HostedActor implements Member {
     }
     if (envelope.window < 0 && envelope.job === undefined)
       this.#intake?.beginsClaimed(envelope, now)
+    // The limit counts from a new reading of the clock: `now` is from before the job was taken, or even sent.
     const limitMs = envelope.from && this.parts.address.jobTimeoutMs
     const call = new HandlerCall(
       endpoint,
       envelope,
-      limitMs === undefined ? undefined : now + limitMs,
+      limitMs === undefined ? undefined : endpoint.clock.now() + limitMs,
     )
     assert(this.#current === undefined, 'an actor handles one message at a time')
     this.#current = call
