@@ -231,9 +231,10 @@ export class PoolIntake {
     this.wake()
   }
 
+  /** A member that is neither idle nor working may only be letting the event loop run, and is still free. */
   #showIfBusy(): void {
-    if (this.#idle.size === 0)
-      for (const { queue } of this.#sources) queue.setFree(this.#thread, false)
+    const hasFree = this.#idle.size > 0 || (this.#working.size === 0 && this.members.size > 0)
+    if (!hasFree) for (const { queue } of this.#sources) queue.setFree(this.#thread, false)
   }
 
   /** Undefined if the arguments are at the sender, which is then asked for them. */
