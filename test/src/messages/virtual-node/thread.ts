@@ -68,7 +68,8 @@ export class VirtualThread implements PortOwner {
     if ((this.timers[0]?.dueAt ?? Number.POSITIVE_INFINITY) <= this.#scheduler.now)
       tasks.push(() => this.timers.shift()?.run())
     if (this.immediates.length > 0) tasks.push(() => this.immediates.shift()?.run())
-    if (this.#deferred.length > 0) tasks.push(() => this.#deferred.shift()?.())
+    // Each has a source of its own in Node: the exit of a worker may overtake the wake-up by its last write.
+    for (const at of this.#deferred.keys()) tasks.push(() => this.#deferred.splice(at, 1)[0]?.())
     for (const port of this.ports) if (port.isReady) tasks.push(() => port.deliver())
     return tasks
   }
