@@ -1,13 +1,14 @@
 // Joins the records of two inputs that have the same key, and event times at most `within` apart.
 //
-// The records of one key and time share a slot. Its window is that time alone while a partner can come in order. Then
-// `unmatched` is called, and the window is extended by `within`: so a record that is not late finds all its partners.
+// The records of one key and time share a slot, or several if they are many. Its window is that time alone while a
+// partner can come in order. Then `unmatched` is called, and the window is extended by `within`: so a record that is
+// not late finds all its partners.
 
 import { type FetchedRecord, textDecoderOf } from '@actorlog/client'
 import { isThenable } from '@actorlog/runtime/actors'
 import { type DecodedRecord, inputNamed, prepareDecode } from '../records/decoding.ts'
 import { placeOfRecord } from '../records/steps.ts'
-import { type SessionWindowing, type Slot, slotOf } from '../records/windows.ts'
+import { type SessionWindowing, type Slot, slotOf, type TimeWindow } from '../records/windows.ts'
 import { type PlainRecord, plainRecord, rawRecord } from '../store/blocked-records.ts'
 import type { KeyedState } from '../store/keyed-state.ts'
 import type { Handled, KeyedSteps } from './keyed-steps.ts'
@@ -16,6 +17,15 @@ import type { StepContext } from './step-context.ts'
 interface Kept {
   readonly records: { readonly record: PlainRecord; isMatched: boolean }[]
 }
+
+interface Partner {
+  readonly record: PlainRecord
+  readonly time: number
+}
+
+/** A slot is read and stored whole, and must fit into a record of the changelog. */
+const SLOT_RECORDS_MAX = 32
+const SLOT_BYTES_MAX = 64 * 1024
 
 export function joinRecord(
   keyed: KeyedSteps,
@@ -28,27 +38,13 @@ export function joinRecord(
   const { steps, inputs } = settings
   // Records without a key have nothing in common.
   if (key === null) return steps.unmatched?.call(context, record)
-  const partners: { readonly record: PlainRecord; readonly time: number }[] = []
-  for (const slot of state.windows?.slotsOf(key) ?? []) {
-    const start = slot.window?.start ?? time
-    const kept = Math.abs(start - time) <= windowing.gapMs ? state.find<Kept>(slot) : undefined
-    for (const each of kept?.records ?? []) {
-      if (each.record.topic === raw.topic) continue
-      partners.push({ record: each.record, time: start })
-      if (each.isMatched || steps.unmatched === undefined) continue
-      each.isMatched = true
-      state.put(slot, kept)
-    }
-  }
-  const end = steps.unmatched === undefined ? time + windowing.gapMs : time
-  const slot = slotOf(windowing, key, { start: time, end })
+  const marksPartners = steps.unmatched !== undefined
+  const partners = partnersOf(state, { key, time, topic: raw.topic }, windowing, marksPartners)
   const isText = textDecoderOf((inputNamed(inputs, raw.topic) ?? inputs[0]).value) !== undefined
   const own = { record: plainRecord(raw, isText), isMatched: partners.length > 0 }
-  const kept = state.find<Kept>(slot)
-  kept?.records.push(own)
-  state.put(slot, kept ?? { records: [own] })
+  const end = marksPartners ? time : time + windowing.gapMs
+  keep(state, windowing, key, { start: time, end }, own)
   if (partners.length === 0) return undefined
-  partners.sort((a, b) => a.time - b.time)
   const skipped = skippedPairs && new Set(skippedPairs)
   return inTurn(context, partners, (partner) => {
     context.pair = partner.record
@@ -61,6 +57,63 @@ export function joinRecord(
       return steps.join?.call(context, isLeft ? given : other, isLeft ? other : given)
     })
   })
+}
+
+/** In the order of their times, and then of their arrival. */
+function partnersOf(
+  state: KeyedState,
+  { key, time, topic }: { readonly key: string; readonly time: number; readonly topic: string },
+  { gapMs }: SessionWindowing,
+  marksPartners: boolean,
+): Partner[] {
+  const partners: Partner[] = []
+  const slots = state.windows?.byKey
+  for (const slot of slots?.upTo(key, time + gapMs, (it) => time - it.start <= gapMs, topic) ??
+    []) {
+    const kept = state.find<Kept>(slot)
+    const before = partners.length
+    for (const each of kept?.records ?? []) {
+      if (each.record.topic === topic) continue
+      partners.push({ record: each.record, time: slot.window.start })
+      if (each.isMatched || !marksPartners) continue
+      each.isMatched = true
+      state.put(slot, kept)
+    }
+    if (partners.length === before) slots?.skip(slot, topic)
+  }
+  return partners
+}
+
+/** Adds a record to the last slot of its key and time, or begins the next. */
+function keep(
+  state: KeyedState,
+  windowing: SessionWindowing,
+  key: string,
+  window: TimeWindow,
+  own: Kept['records'][number],
+): void {
+  const last = state.windows?.byKey.partOf(key, window, 'last')
+  const kept = last && state.find<Kept>(last)
+  if (last === undefined || kept === undefined || !hasRoom(kept, own.record)) {
+    const part = last === undefined ? 0 : last.part + 1
+    state.put(slotOf(windowing, key, window, part), { records: [own] })
+    return
+  }
+  kept.records.push(own)
+  state.put(last, kept)
+}
+
+function hasRoom({ records }: Kept, added: PlainRecord): boolean {
+  if (records.length >= SLOT_RECORDS_MAX) return false
+  let sizeBytes = sizeOf(added)
+  for (const { record } of records) sizeBytes += sizeOf(record)
+  return sizeBytes <= SLOT_BYTES_MAX
+}
+
+function sizeOf({ key, value, headers }: PlainRecord): number {
+  let sizeBytes = (key?.length ?? 0) + (value?.length ?? 0)
+  for (const [name, bytes] of headers) sizeBytes += name.length + (bytes?.length ?? 0)
+  return sizeBytes
 }
 
 /**
@@ -100,12 +153,13 @@ export function extendFirst(
   slot: Slot,
   windowing: SessionWindowing,
 ): PlainRecord | undefined {
-  const { key, window } = slot
+  const { key, window, part } = slot
   if (window === undefined || window.end > window.start) return void state.delete(slot)
   const { records = [] } = state.take<Kept>(slot) ?? {}
   const at = records.findIndex(({ isMatched }) => !isMatched)
   const first = records[at]?.record
-  const extended = slotOf(windowing, key, { ...window, end: window.start + windowing.gapMs })
+  const end = window.start + windowing.gapMs
+  const extended = slotOf(windowing, key, { ...window, end }, part)
   const kept = state.find<Kept>(extended) ?? { records: [] }
   for (const each of records.splice(0, at < 0 ? records.length : at + 1)) kept.records.push(each)
   state.put(extended, kept)

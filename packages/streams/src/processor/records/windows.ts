@@ -2,6 +2,8 @@
 //
 // The id of a state is `<window>:<record key>`, a character per byte. The window is `all` without windows, the start of
 // a tumbling or hopping one, and `<start>~<end>` for a session. For a record without a key the colon is left out.
+// A join that has many records of one key and time stores them in parts, and all but the first are
+// `<start>~<end>~<part>`.
 
 /** A span of event time, in ms since 1970. `end` is excluded, but in a session it is the time of the last record. */
 export interface TimeWindow {
@@ -34,6 +36,8 @@ export interface Slot {
   /** A character per byte. */
   readonly key: string | null
   readonly window: TimeWindow | undefined
+  /** Above 0 only in a join. */
+  readonly part: number
 }
 
 /** Begins the ids of entries that are no state. To earlier releases they are windows that never close. */
@@ -81,18 +85,22 @@ export function slotOf(
   windowing: Windowing | undefined,
   key: string | null,
   window: TimeWindow | undefined,
+  part = 0,
 ): Slot {
   let name = NO_WINDOW
   if (windowing !== undefined && window !== undefined)
     name = 'gapMs' in windowing ? `${window.start}~${window.end}` : `${window.start}`
-  return { id: key === null ? name : `${name}:${key}`, key, window }
+  if (part > 0) name += `~${part}`
+  return { id: key === null ? name : `${name}:${key}`, key, window, part }
 }
 
 /** The reverse of `slotOf`. */
 export function parseSlot(windowing: Windowing | undefined, id: string): Slot {
   const colon = id.indexOf(':')
   const key = colon < 0 ? null : id.slice(colon + 1)
-  if (windowing === undefined) return { id, key, window: undefined }
-  const [start = 0, end = 0] = (colon < 0 ? id : id.slice(0, colon)).split('~').map(Number)
-  return { id, key, window: { start, end: 'gapMs' in windowing ? end : start + windowing.sizeMs } }
+  if (windowing === undefined) return { id, key, window: undefined, part: 0 }
+  const name = colon < 0 ? id : id.slice(0, colon)
+  const [start = 0, end = 0, part = 0] = name.split('~').map(Number)
+  const window = { start, end: 'gapMs' in windowing ? end : start + windowing.sizeMs }
+  return { id, key, window, part }
 }

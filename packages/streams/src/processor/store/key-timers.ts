@@ -182,5 +182,5 @@ export class KeyTimers {
 }
 
 function slotOf(key: string | null): Slot {
-  return { id: key === null ? TIMERS : `${TIMERS}:${key}`, key, window: undefined }
+  return { id: key === null ? TIMERS : `${TIMERS}:${key}`, key, window: undefined, part: 0 }
 }

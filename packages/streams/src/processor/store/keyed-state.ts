@@ -21,6 +21,7 @@ interface Change {
 const SCAN_ENTRIES = 10_000
 const MEAN_OF = 16
 const GUESSED_BYTES = 1024
+const JOIN_READ_BYTES_MAX = 4 * 1024 * 1024
 
 /** What today's code expects of a state. */
 export function shapeOf({ steps, owner, versioning }: ProcessorSettings): CurrentShape {
@@ -52,8 +53,9 @@ export class KeyedState {
   readonly #isJoin: boolean
   /** By id. */
   #changed = new Map<string, Change>()
-  /** Those of the previous `flush`, which are likely to be used again. */
+  /** Those of the previous `flush`, and those that a join has read since. They are likely to be used again. */
   #recent = new Map<string, Change>()
+  #joinReadBytes = 0
   #meanBytes = 0
 
   /** `checkSize` throws if the changelog would refuse so large a key and value. */
@@ -95,7 +97,8 @@ export class KeyedState {
 
   /** Call `put` if you change it. The type is the caller's claim. */
   find<State>(slot: Slot): State | undefined
-  find({ id }: Slot): unknown {
+  find(slot: Slot): unknown {
+    const { id } = slot
     const known = this.#changed.get(id) ?? this.#recent.get(id)
     if (known !== undefined) return known.state
     const stored = this.#store.get(id)
@@ -103,7 +106,9 @@ export class KeyedState {
     this.#noteSize(stored.value)
     if (id.startsWith(OWN)) return deserializeValue(bytesOf(stored.value))
     try {
-      return stateOf(stored, this.#shape)
+      const state = stateOf(stored, this.#shape)
+      if (this.#isJoin) this.#keepRead(slot, state, stored.value.length)
+      return state
     } catch (cause) {
       if (stored.headers?.['version'] === this.headers['version']) throw cause
       throw holdError('version', cause)
@@ -164,7 +169,14 @@ export class KeyedState {
     }
     this.#recent = this.#changed
     this.#changed = new Map()
+    this.#joinReadBytes = 0
     return errors
+  }
+
+  /** A join reads a state for each partner of its records, and changes it seldom. */
+  #keepRead(slot: Slot, state: unknown, sizeBytes: number): void {
+    this.#joinReadBytes += sizeBytes
+    if (this.#joinReadBytes <= JOIN_READ_BYTES_MAX) this.#recent.set(slot.id, { slot, state })
   }
 
   #noteSize({ length }: string): void {

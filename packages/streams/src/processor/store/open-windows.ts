@@ -1,5 +1,7 @@
 // The windows that have a state, in the order in which they close. Pure.
+import sortedBtree from 'sorted-btree'
 import { limitOf, type Slot, type TimeWindow, timeOf, type Windowing } from '../records/windows.ts'
+import { hasWindow, KeySlots, type WindowSlot } from './key-slots.ts'
 
 /** The session that a record belongs to, and the open ones that it replaces, oldest first. */
 export interface Session {
@@ -7,24 +9,27 @@ export interface Session {
   readonly merged: readonly Slot[]
 }
 
-const NONE: readonly Slot[] = []
+type SlotSet = InstanceType<typeof sortedBtree.default<WindowSlot, undefined>>
 
 /** An index of slots; their states are elsewhere. */
 export class OpenWindows {
+  /** Filled only for sessions and joins. */
+  readonly byKey: KeySlots = new KeySlots()
   readonly #windowing: Windowing
+  readonly #hasGap: boolean
   /** Then by `#nameOf`. */
-  readonly #byLimit = new Map<number, Map<string | null, Slot>>()
+  readonly #byLimit = new Map<number, Map<string | null, WindowSlot>>()
   /** Ascending, from `#first` on. A limit whose slots were removed stays until its time. */
   readonly #limits: number[] = []
   #first = 0
   /** Kept, since a new iterator would step over all removed entries again. */
-  #closing: Iterator<Slot, undefined> | undefined
-  readonly #sessions = new Map<string | null, readonly Slot[]>()
-  /** The slots of blocked keys that would have closed. They are in no other index but `#sessions`. */
-  readonly #overdue = new Map<string | null, Map<string, Slot>>()
+  #closing: Iterator<WindowSlot, undefined> | undefined
+  /** The slots of blocked keys that would have closed, in that order. They are in no other index but `byKey`. */
+  readonly #overdue = new Map<string | null, SlotSet>()
 
   constructor(windowing: Windowing) {
     this.#windowing = windowing
+    this.#hasGap = 'gapMs' in windowing
   }
 
   /** The time of the window that closes first, apart from those that are overdue; infinite without one. */
@@ -37,7 +42,9 @@ export class OpenWindows {
   }
 
   add(slot: Slot): void {
-    if (slot.window === undefined || this.#overdue.get(slot.key)?.has(slot.id)) return
+    if (!hasWindow(slot)) return
+    if (this.#hasGap) this.byKey.add(slot)
+    if (this.#overdue.get(slot.key)?.has(slot)) return
     const limit = limitOf(this.#windowing, slot.window)
     let slots = this.#byLimit.get(limit)
     if (slots === undefined) {
@@ -46,7 +53,6 @@ export class OpenWindows {
       this.#insert(limit)
     } else if (slots.has(this.#nameOf(slot))) return
     slots.set(this.#nameOf(slot), slot)
-    this.#addSession(slot)
   }
 
   /** The slot of a key in a tumbling or hopping window, if it is in the index. That spares making its id again. */
@@ -56,38 +62,28 @@ export class OpenWindows {
 
   /** Keeps a slot that has closed until its key is ready for that. */
   setOverdue(slot: Slot): void {
+    if (!hasWindow(slot)) return
     this.remove(slot)
-    this.#overdue.set(slot.key, (this.#overdue.get(slot.key) ?? new Map()).set(slot.id, slot))
-    this.#addSession(slot)
+    const overdue: SlotSet = this.#overdue.get(slot.key) ?? new sortedBtree.default([], byEnd)
+    overdue.set(slot, undefined)
+    this.#overdue.set(slot.key, overdue)
+    if (this.#hasGap) this.byKey.add(slot)
   }
 
   /** The overdue slot of a key that closes first, if it does by `closedUpTo`. */
   firstOverdue(key: string | null, closedUpTo: number): Slot | undefined {
-    let first: Slot | undefined
-    let earliest = Number.POSITIVE_INFINITY
-    for (const slot of this.#overdue.get(key)?.values() ?? NONE) {
-      const limit = slot.window === undefined ? earliest : limitOf(this.#windowing, slot.window)
-      if (limit < earliest) [first, earliest] = [slot, limit]
-    }
-    return earliest <= closedUpTo ? first : undefined
-  }
-
-  /** Only of sessions and joins. */
-  slotsOf(key: string | null): readonly Slot[] {
-    return this.#sessions.get(key) ?? NONE
+    const first = this.#overdue.get(key)?.minKey()
+    return first && limitOf(this.#windowing, first.window) <= closedUpTo ? first : undefined
   }
 
   remove(slot: Slot): void {
-    const { id, key, window } = slot
-    if (window === undefined) return
-    const limit = limitOf(this.#windowing, window)
+    if (!hasWindow(slot)) return
+    const limit = limitOf(this.#windowing, slot.window)
     const slots = this.#byLimit.get(limit)
     if (slots?.delete(this.#nameOf(slot)) && slots.size === 0) this.#byLimit.delete(limit)
-    const overdue = this.#overdue.get(key)
-    if (overdue?.delete(id) && overdue.size === 0) this.#overdue.delete(key)
-    const others = this.#sessions.get(key)?.filter((each) => each.id !== id)
-    if (others?.length === 0) this.#sessions.delete(key)
-    else if (others !== undefined) this.#sessions.set(key, others)
+    const overdue = this.#overdue.get(slot.key)
+    if (overdue?.delete(slot) && overdue.size === 0) this.#overdue.delete(slot.key)
+    if (this.#hasGap) this.byKey.remove(slot)
   }
 
   /** Removes the slot that closes first, if no time from `closedUpTo` on can belong to it. */
@@ -96,8 +92,9 @@ export class OpenWindows {
       const limit = this.#limits[this.#first]
       if (limit === undefined || limit > closedUpTo) return undefined
       this.#closing ??= this.#byLimit.get(limit)?.values()
-      const slot = this.#closing?.next().value
-      if (slot !== undefined) {
+      const next = this.#closing?.next().value
+      if (next !== undefined) {
+        const slot = next.part === 0 ? next : this.#firstPart(next, limit)
         this.remove(slot)
         return slot
       }
@@ -110,27 +107,27 @@ export class OpenWindows {
 
   /** Changes nothing. */
   sessionAt(key: string | null, time: number, gapMs: number): Session {
-    let [start, end] = [time, time]
-    const merged: Slot[] = []
-    for (const slot of this.#sessions.get(key) ?? NONE) {
-      const { window } = slot
-      if (window === undefined || window.start - gapMs > time || window.end + gapMs < time) continue
-      // Sessions are more than the gap apart, so a time joins at most two.
-      if (window.end < end && merged.length > 0) merged.unshift(slot)
-      else merged.push(slot)
-      start = Math.min(start, window.start)
-      end = Math.max(end, window.end)
-    }
+    // Sessions are more than the gap apart, so a time joins at most two.
+    const merged = this.byKey.upTo(key, time + gapMs, ({ end }) => end + gapMs >= time)
+    const start = Math.min(time, merged[0]?.window.start ?? time)
+    const end = Math.max(time, merged.at(-1)?.window.end ?? time)
     return { window: { start, end }, merged }
+  }
+
+  /** The parts of a join's slot close in their order, although one that closes record by record is added again. */
+  #firstPart(next: WindowSlot, limit: number): WindowSlot {
+    const slots = this.#byLimit.get(limit)
+    const first = this.byKey.partOf(next.key, next.window, 'first')
+    if (first === undefined || first.id === next.id || !slots?.has(first.id)) return next
+    // The iterator has passed it.
+    slots.delete(next.id)
+    slots.set(next.id, next)
+    return first
   }
 
   /** Of tumbling or hopping windows, a key has only one with each limit. */
   #nameOf({ id, key }: Slot): string | null {
-    return 'gapMs' in this.#windowing ? id : key
-  }
-
-  #addSession(slot: Slot): void {
-    if ('gapMs' in this.#windowing) this.#sessions.set(slot.key, [...this.slotsOf(slot.key), slot])
+    return this.#hasGap ? id : key
   }
 
   #insert(limit: number): void {
@@ -145,4 +142,9 @@ export class OpenWindows {
     if (low === this.#first) this.#closing = undefined
     if (limits[low] !== limit) limits.splice(low, 0, limit)
   }
+}
+
+/** The order in which the slots of one key close. */
+function byEnd(a: WindowSlot, b: WindowSlot): number {
+  return a.window.end - b.window.end || a.window.start - b.window.start || a.part - b.part
 }
