@@ -6,11 +6,17 @@ import type { Thread } from './extension.ts'
 import type { HandlerOrigin } from './fatal-calls.ts'
 import { isThenable } from './handler-deadline.ts'
 
-interface TracedCall {
+/** A class, since V8 would pretenure a literal: see "Object literals on a record's path" in the architecture. */
+class TracedCall {
   readonly thread: Pick<Thread, 'report'>
   readonly origin: HandlerOrigin
   /** Set while the promise of the handler is pending. */
-  reject: ((error: unknown) => void) | undefined
+  reject: ((error: unknown) => void) | undefined = undefined
+
+  constructor(thread: Pick<Thread, 'report'>, origin: HandlerOrigin) {
+    this.thread = thread
+    this.origin = origin
+  }
 }
 
 const current = new AsyncLocalStorage<TracedCall>()
@@ -31,7 +37,7 @@ export function traceHandler(
   work: () => unknown,
 ): unknown {
   if (!isIntercepting) intercept()
-  const call: TracedCall = { thread, origin, reject: undefined }
+  const call = new TracedCall(thread, origin)
   const { fatalCalls } = thread
   const result = current.run(call, fatalCalls ? () => fatalCalls.run(origin, work) : work)
   if (!isThenable(result)) return result

@@ -17,6 +17,22 @@ type RareFields = Pick<RawRecord, 'timestampType' | 'rawTimestamp'>
 
 const NO_BYTES = new Uint8Array(0)
 
+/**
+ * Spread it first in a literal that is made for each record. V8 then copies it, and keeps no statistics of that literal.
+ * By those, a marking of the heap at the wrong moment makes it allocate all later records in the old generation, for the
+ * life of the process. See "Object literals on a record's path" in the architecture.
+ */
+const RECORD_TEMPLATE = {
+  topic: null,
+  partition: null,
+  offset: null,
+  timestamp: null,
+  key: null,
+  value: null,
+  headers: null,
+  leaderEpoch: null,
+}
+
 /** Spreading it copies no getter: use `plain`. Its maker sets the ranges of a key and value that are not null. */
 export class FetchedRecord implements EncodedRecord {
   readonly topic: string
@@ -113,7 +129,17 @@ export class FetchedRecord implements EncodedRecord {
 
   #with<K, V>(key: K, value: V, headers: RecordHeaders): ConsumedRecord<K, V> {
     const { topic, partition, offset, timestamp, leaderEpoch, rare } = this
-    const record = { topic, partition, offset, timestamp, key, value, headers, leaderEpoch }
+    const record = {
+      ...RECORD_TEMPLATE,
+      topic,
+      partition,
+      offset,
+      timestamp,
+      key,
+      value,
+      headers,
+      leaderEpoch,
+    }
     return rare === undefined ? record : Object.assign(record, rare)
   }
 

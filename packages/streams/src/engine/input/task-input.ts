@@ -168,7 +168,7 @@ export class TaskInput implements Input {
   get place(): FetchedPlace {
     const fetch = this.#reader
     assert(fetch !== undefined, 'only a record that is fetched has a place')
-    return { fetch, offset: fetch.offset }
+    return { ...PLACE_TEMPLATE, fetch, offset: fetch.offset }
   }
 
   /** The offsets that are not taken yet. Undefined if the position or the end is unknown. */

@@ -19,11 +19,17 @@ import type { KeyedState } from '../store/keyed-state.ts'
 import { closeJoined, firstUnmatched, joinRecord } from './join.ts'
 import type { ContextHost, StepContext } from './step-context.ts'
 
-/** A record that is decoded. */
-export interface Handled {
+/** A record that is decoded. A class, so that V8 does not pretenure it. */
+export class Handled {
   readonly step: RecordStep
   readonly record: DecodedRecord
   readonly time: number
+
+  constructor(step: RecordStep, record: DecodedRecord, time: number) {
+    this.step = step
+    this.record = record
+    this.time = time
+  }
 }
 
 /** The part of a task that has state. What its methods return is awaited if it is a promise. */
@@ -56,7 +62,7 @@ export class KeyedSteps {
       return steps.process?.call(context, undefined, record)
     if (windowing === undefined)
       return this.#process(context, record, slotOf(windowing, key, undefined))
-    const handled = { step, record, time }
+    const handled = new Handled(step, record, time)
     if ('gapMs' in windowing) {
       const alone = { window: { start: time, end: time }, merged: [] }
       const found = steps.join

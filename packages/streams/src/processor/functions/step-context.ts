@@ -34,6 +34,8 @@ type Next<Given> = (context: StepContext, given: Given, value: unknown) => unkno
 /** The default of a topic's message.timestamp.after.max.ms. */
 const AHEAD_MS_MAX = 3_600_000
 const DONE = Promise.resolve()
+/** Keeps the literal in `tables` from being pretenured, as in `FetchedRecord`. */
+const TABLE_TEMPLATE = { get: null }
 
 /** One for each attempt, since work that a function has not awaited must not act on the next key. */
 export class StepContext extends TimerContext implements Cause {
@@ -78,7 +80,7 @@ export class StepContext extends TimerContext implements Cause {
     if (this.#tables !== undefined) return this.#tables
     const tables: Record<string, Table<unknown, unknown>> = {}
     for (const table of this.#host.tables)
-      tables[table.settings.name] = { get: (key) => table.get(key, this.lookupTime) }
+      tables[table.settings.name] = { ...TABLE_TEMPLATE, get: (key) => table.get(key, this.lookupTime) }
     this.#tables = tables
     return tables
   }

@@ -7,7 +7,7 @@ import type { StepEffects } from '../functions/step-effects.ts'
 import { prepareDecode } from '../records/decoding.ts'
 import { OriginReader } from '../records/origin.ts'
 import { RepartitionReader } from '../records/repartition-record.ts'
-import { ownQueue, type RecordStep } from '../records/steps.ts'
+import { FetchedStep, ownQueue, type RecordStep } from '../records/steps.ts'
 import type { ProcessorSettings } from '../settings.ts'
 import { chooseInput, type InputHead } from '../time/input-choice.ts'
 import type { ReadAhead } from '../time/read-ahead.ts'
@@ -169,18 +169,10 @@ export class RecordLoop {
     if (before !== false) return before
     const place = isStateful ? keyed.place : undefined
     keyed.take()
-    const { closedUpTo } = queues
-    const step: RecordStep = {
-      kind: 'record',
-      queue: key,
-      key,
-      raw,
-      time,
-      lookupTime,
-      closedUpTo,
-      at,
-      decoded: undefined,
-    }
+    const step = new FetchedStep('record', key, raw, time, undefined)
+    step.lookupTime = lookupTime
+    step.closedUpTo = queues.closedUpTo
+    step.at = at
     return queues.handle(step, place)
   }
 

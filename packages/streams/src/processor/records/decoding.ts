@@ -15,6 +15,18 @@ import type { RawRecord } from '../../cluster/plain-bytes.ts'
 export type DecodedRecord = ConsumedRecord<unknown, unknown>
 
 const DATE_MS_MAX = 8.64e15
+/** Keeps the literal in `rekeyed` from being pretenured, as in `FetchedRecord`. */
+const REKEYED_TEMPLATE = {
+  topic: null,
+  partition: null,
+  offset: null,
+  timestamp: null,
+  key: null,
+  inputKey: null,
+  value: null,
+  headers: null,
+  leaderEpoch: null,
+}
 
 export function inputNamed(inputs: readonly AnyTopic[], name: string): AnyTopic | undefined {
   for (const topic of inputs) if (topic.name === name) return topic
@@ -42,7 +54,18 @@ export function rekeyed(
   const headers = copiedHeaders(raw.headers)
   const inputKey = decodeKey(codecs.key, raw)
   const value = decodeValue(codecs.value, raw, true)
-  return { topic, partition, offset, timestamp, key, inputKey, value, headers, leaderEpoch }
+  return {
+    ...REKEYED_TEMPLATE,
+    topic,
+    partition,
+    offset,
+    timestamp,
+    key,
+    inputKey,
+    value,
+    headers,
+    leaderEpoch,
+  }
 }
 
 /** Throws unless it is a time that a Date can hold. */

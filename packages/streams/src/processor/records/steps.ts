@@ -28,6 +28,38 @@ export interface RecordStep {
   decoded: DecodedRecord | undefined
 }
 
+/**
+ * The step of a record that comes from its input, which is completed when the record is taken. It is a class since V8
+ * pretenures only literals: see "Object literals on a record's path" in the architecture.
+ */
+export class FetchedStep implements RecordStep {
+  readonly kind: RecordStep['kind']
+  readonly queue: Queue
+  readonly key: string | null
+  readonly raw: FetchedRecord
+  readonly time: number
+  lookupTime: number
+  closedUpTo: number = Number.NEGATIVE_INFINITY
+  at = 0
+  decoded: DecodedRecord | undefined
+
+  constructor(
+    kind: RecordStep['kind'],
+    key: string | null,
+    raw: FetchedRecord,
+    time: number,
+    decoded: DecodedRecord | undefined,
+  ) {
+    this.kind = kind
+    this.queue = kind === 'record' ? key : inputQueue(key)
+    this.key = key
+    this.raw = raw
+    this.time = time
+    this.lookupTime = time
+    this.decoded = decoded
+  }
+}
+
 /** A window of a key closes. */
 export interface CloseStep {
   readonly kind: 'closed'

@@ -6,7 +6,7 @@ import type { Input, Task } from '../../engine/program/program.ts'
 import { latin1 } from '../../state/byte-strings.ts'
 import { type DecodedRecord, eventTimeOf } from '../records/decoding.ts'
 import { type Origin, OriginReader } from '../records/origin.ts'
-import { inputQueue, type RecordStep } from '../records/steps.ts'
+import { FetchedStep } from '../records/steps.ts'
 import type { ProcessorSettings } from '../settings.ts'
 import type { Progress, StoredSource } from './progress.ts'
 import { StreamTime } from './stream-time.ts'
@@ -14,11 +14,8 @@ import { Upstream } from './upstream.ts'
 import type { StoredUpstream } from './upstream-time.ts'
 import { sourceName } from './watermark.ts'
 
-/**
- * The step of a source's next record, which is completed when it is taken. One that is not decoded is invalid; its time
- * puts it before all others.
- */
-export type Head = { -readonly [Field in keyof RecordStep]: RecordStep[Field] }
+/** The step of a source's next record. One that is not decoded is invalid; its time puts it before all others. */
+export type Head = FetchedStep
 
 const NEVER = Number.NEGATIVE_INFINITY
 /** The records of further processors count like those of any producer. */
@@ -160,8 +157,7 @@ export class Source {
 
   #setHead(raw: FetchedRecord, key: Head['key'], decoded: Head['decoded'], time: number): void {
     const kind = this.#settings.repartition === undefined ? 'record' : 'keyBy'
-    const queue = kind === 'record' ? key : inputQueue(key)
-    this.head = { kind, queue, key, raw, time, lookupTime: time, closedUpTo: NEVER, at: 0, decoded }
+    this.head = new FetchedStep(kind, key, raw, time, decoded)
   }
 
   /** A character per byte. */
