@@ -81,6 +81,12 @@ export class MemoryHandle implements File {
     return (from === 'now' ? damage : damageToCome).patch(position, bytes)
   }
 
+  /** What a failed sync does on Linux: the unsynced bytes stay readable, but no later sync writes them. */
+  failSync(): void {
+    this.#check('sync')
+    this.#file.failSync()
+  }
+
   /** Drops everything written since the last sync, as if it had never been written. */
   forget(): void {
     this.#check('forget')

@@ -61,11 +61,15 @@ export class MemoryFile {
   }
 
   get isSynced(): boolean {
-    return (this.#unsynced?.count ?? 0) === 0
+    return this.#unsynced?.isEmpty ?? true
   }
 
   sync(): void {
-    this.#unsynced?.clear()
+    this.#unsynced?.sync()
+  }
+
+  failSync(): void {
+    this.#unsynced?.failSync()
   }
 
   /** Drops everything written since the last sync, as if it had never been written. */

@@ -49,6 +49,11 @@ export class MemoryOverlay {
     }
   }
 
+  /** Makes the patches the true bytes of `file`. */
+  writeTo(file: { write(source: Uint8Array, position: number): void }): void {
+    for (const { position, bytes } of this.#patches) file.write(bytes, position)
+  }
+
   /** Adds the patches of `other` to these. */
   join(other: MemoryOverlay): void {
     for (const { position, bytes } of other.#patches) this.patch(position, bytes)

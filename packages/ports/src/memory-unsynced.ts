@@ -1,7 +1,8 @@
 // The unsynced changes of a file in memory, stored as the bytes they replaced: an append costs no memory, and a power
 // failure undoes all changes and reapplies some. Like an operating system, it writes back the oldest changes on its
-// own when there are too many.
+// own when there are too many. Like Linux, it never writes the bytes whose sync has failed, although they stay readable.
 import type { MemoryBytes } from './memory-bytes.ts'
+import { MemoryOverlay } from './memory-overlay.ts'
 import type { Random } from './random.ts'
 
 /**
@@ -19,8 +20,11 @@ const REPLACED_BYTES_MAX: number = 1024 * 1024
 
 const NOTHING = new Uint8Array(0)
 
+/** `failed`: a write whose sync has failed. Only the size that it gave the file can still become durable. */
+type ChangeType = 'write' | 'failed' | 'truncate'
+
 interface Change {
-  readonly type: 'write' | 'truncate'
+  readonly type: ChangeType
   readonly position: number
   /** Bytes written; 0 for a truncate. */
   readonly length: number
@@ -30,7 +34,7 @@ interface Change {
 }
 
 interface Redo {
-  readonly type: 'write' | 'truncate'
+  readonly type: ChangeType
   readonly position: number
   readonly bytes: Uint8Array
 }
@@ -39,6 +43,13 @@ interface Redo {
 export class UnsyncedBytes {
   #changes: Change[] = []
   #replacedBytes = 0
+  /** What the disk holds in the place of failed writes that are no longer among the changes. */
+  readonly #holes = new MemoryOverlay()
+
+  /** Whether the disk holds what the cache does. */
+  get isEmpty(): boolean {
+    return this.#changes.length === 0 && this.#holes.isEmpty
+  }
 
   get count(): number {
     return this.#changes.length
@@ -63,6 +74,27 @@ export class UnsyncedBytes {
     this.#add({ type, position, length: 0, sizeBefore: bytes.size, replaced })
   }
 
+  /** A sync has succeeded. */
+  sync(): void {
+    for (const change of this.#changes) this.#settle(change)
+    this.clear()
+  }
+
+  /** A sync has failed: the pages count as clean, so only writing them again gets them to the disk. */
+  failSync(): void {
+    const changes: Change[] = []
+    for (const change of this.#changes) {
+      const last = changes.at(-1)
+      const isAppend = change.type !== 'truncate' && change.position === change.sizeBefore
+      // Thousands of appends leave one hole.
+      if (isAppend && last?.type === 'failed' && last.position + last.length === change.position)
+        changes[changes.length - 1] = { ...last, length: last.length + change.length }
+      else changes.push(change.type === 'write' ? { ...change, type: 'failed' } : change)
+    }
+    this.#changes = changes
+  }
+
+  /** Forgets the changes, for a caller that has undone them. */
   clear(): void {
     this.#changes = []
     this.#replacedBytes = 0
@@ -83,7 +115,10 @@ export class UnsyncedBytes {
 
   /** Turns the cached bytes into those that survive a power failure. */
   survive(bytes: MemoryBytes, keeps: SurvivingChanges, random: Random): void {
-    if (keeps === 'nothing') return this.undo(bytes)
+    if (keeps === 'nothing') {
+      this.undo(bytes)
+      return this.#holes.writeTo(bytes)
+    }
     const redo = this.#changes.map((): Redo => ({ type: 'write', position: 0, bytes: NOTHING }))
     for (let at = this.#changes.length - 1; at >= 0; at--) {
       const change = this.#changes[at] as Change
@@ -91,6 +126,7 @@ export class UnsyncedBytes {
       redo[at] = { type, position, bytes: bytesFrom(bytes, position, length) }
       takeBack(bytes, change)
     }
+    this.#holes.writeTo(bytes)
     const kept = keeps === 'prefix' ? random.below(redo.length + 1) : redo.length
     for (const change of redo.slice(0, kept)) {
       if (keeps === 'torn') tear(bytes, change, random)
@@ -110,9 +146,21 @@ export class UnsyncedBytes {
     let count = 0
     const half = Math.ceil(this.#changes.length / 2)
     while (count < half || this.#replacedBytes > REPLACED_BYTES_MAX) {
-      this.#replacedBytes -= (this.#changes[count++] as Change).replaced.length
+      const change = this.#changes[count++] as Change
+      this.#replacedBytes -= change.replaced.length
+      this.#settle(change)
     }
     this.#changes = this.#changes.slice(count)
+  }
+
+  /** The oldest change can no longer be undone. */
+  #settle({ type, position, length, replaced }: Change): void {
+    if (type === 'truncate') return this.#holes.erase(position, Number.POSITIVE_INFINITY)
+    if (type === 'write') return this.#holes.erase(position, position + length)
+    const onDisk = new Uint8Array(length)
+    onDisk.set(replaced)
+    this.#holes.cover(onDisk, position)
+    this.#holes.patch(position, onDisk)
   }
 }
 
@@ -131,14 +179,15 @@ function takeBack(bytes: MemoryBytes, { position, sizeBefore, replaced }: Change
 
 function apply(bytes: MemoryBytes, { type, position, bytes: content }: Redo): void {
   if (type === 'write') bytes.write(content, position)
-  else bytes.truncate(position)
+  else if (type === 'truncate') bytes.truncate(position)
+  else bytes.truncate(Math.max(bytes.size, position + content.length))
 }
 
 /** Applies a change completely, up to some sector, in some of its sectors, or not at all. */
 function tear(bytes: MemoryBytes, change: Redo, random: Random): void {
   const draw = random.below(4)
   if (draw === 0) return
-  if (change.type === 'truncate' || draw === 3) {
+  if (change.type !== 'write' || draw === 3) {
     apply(bytes, change)
     return
   }

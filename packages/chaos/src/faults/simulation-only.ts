@@ -26,6 +26,7 @@ const reasons: Readonly<Record<string, string>> = {
   'lost-write': PAGE_CACHE,
   'stale-read': PAGE_CACHE,
   'forgetful-sync': PAGE_CACHE,
+  'failed-sync': PAGE_CACHE,
   'late-timers': 'the timers of a live broker belong to Node.js; blocked-loop delays them all',
   'client-clock': APPLICATION,
   shuffle: ORDER,

@@ -102,8 +102,8 @@ class DoorCalls {
   }
 
   /**
-   * Throws if the call fails, and blocks if it is slow; any other fate is returned. `sizeOf` is only called if there
-   * are faults.
+   * Throws if the call fails, and blocks if it is slow; any other fate is returned, and so is the failure of a write
+   * or a sync, which changes the file. `sizeOf` is only called if there are faults.
    */
   pass(operation: FileOperation, path: string, sizeOf = noBytes): DiskFate | undefined {
     const { side } = this
@@ -114,7 +114,8 @@ class DoorCalls {
       return { broker, index, operation, path, sizeBytes: sizeOf(), ...filePlace(path) }
     })
     if (fate?.type === 'slow' && !side.background.delay(fate.ms)) side.occupy(fate.ms)
-    if (fate?.type === 'fail' && operation !== 'write') fail(fate.code, operation, path)
+    const changesFile = operation === 'write' || operation === 'sync'
+    if (fate?.type === 'fail' && !changesFile) fail(fate.code, operation, path)
     if (fate?.type === 'forget' && operation === 'syncFolder') fail('EIO', operation, path)
     return fate
   }
@@ -167,6 +168,10 @@ function doorFile(door: DoorCalls, file: MemoryHandle): File {
     sync() {
       const fate = door.pass('sync', path)
       if (fate?.type === 'lie') return
+      if (fate?.type === 'fail') {
+        file.failSync()
+        fail(fate.code, 'sync', path)
+      }
       if (fate?.type !== 'forget') file.sync()
       else {
         door.side.losing(path, () => file.forget())

@@ -328,6 +328,21 @@ const scenarios = {
       },
     ],
   },
+  'a sync fails, the broker restarts, and the power fails': {
+    time: '6s',
+    cluster: cluster({}, ONE_BROKER),
+    topics: orders(1, { 'flush.messages': 1 }),
+    workloads: [queue({ rate: 40 })],
+    faults: [
+      {
+        at: '500ms',
+        for: '5s',
+        kind: 'failed-sync',
+        target: { disk: LEADER, topic: 'orders' },
+        params: { nth: 1, restartMs: 100, powerMs: 4000 },
+      },
+    ],
+  },
   // One topic id in 200 has the bug of C00.
   'a thousand topics are written to': {
     time: '1s',

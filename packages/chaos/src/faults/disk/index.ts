@@ -24,6 +24,7 @@ import { forgetfulSync } from './d21-forgetful-sync.ts'
 import { lyingSync } from './d22-lying-sync.ts'
 import { openError } from './d23-open-error.ts'
 import { folderError } from './d24-folder-error.ts'
+import { failedSync } from './d25-failed-sync.ts'
 
 export const diskFaults: readonly AnyFaultKind[] = [
   slowDisk,
@@ -50,4 +51,5 @@ export const diskFaults: readonly AnyFaultKind[] = [
   lyingSync,
   openError,
   folderError,
+  failedSync,
 ]
