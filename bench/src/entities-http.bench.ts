@@ -2,10 +2,12 @@
 // before its answer. Each side is one server and one Node.js process with the counter's code, under the same load.
 // Entities run twice: with their default number of partitions, and with one.
 //
-//   node bench/dist/entities-http.bench.js [--concurrency 1,50,500] [--seconds 3] [--rounds 5]
+//   node bench/dist/entities-http.bench.js [--concurrency 1,50,500] [--seconds 3] [--rounds 5] [--sync-ms 0]
+import { spawnSync } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import process from 'node:process'
 import { parseArgs } from 'node:util'
 import { bench, type Figure } from './bench.ts'
 import { CounterProcess } from './counter-process.ts'
@@ -22,10 +24,31 @@ const { values } = parseArgs({
     gate: { type: 'boolean' },
     rounds: { type: 'string', default: '5' },
     seconds: { type: 'string', default: '3' },
+    'sync-ms': { type: 'string', default: '0' },
   },
 })
+const syncMs = Number(values['sync-ms'])
+if (!(syncMs >= 0)) throw new Error('--sync-ms must be a number of milliseconds')
 const installed = Restate.prepare()
+if (syncMs > 0) slowDownSyncs()
 const levels = values.concurrency.split(',').map(Number)
+
+/**
+ * Starts this program again under strace, which delays every sync of both sides and stops no other system call. A
+ * preloaded library would not reach a server that is linked statically.
+ */
+function slowDownSyncs(): void {
+  const mark = 'ACTORLOG_BENCH_SLOW_SYNCS'
+  if (process.env[mark] !== undefined) return
+  const calls = 'fsync,fdatasync'
+  const delay = `--inject=${calls}:delay_exit=${Math.round(syncMs * 1000)}`
+  const flags = ['--follow-forks', '--seccomp-bpf', '--output=/dev/null', `--trace=${calls}`, delay]
+  const command = [process.execPath, ...process.execArgv, ...process.argv.slice(1)]
+  const env = { ...process.env, [mark]: '1' }
+  const { error, status } = spawnSync('strace', [...flags, ...command], { env, stdio: 'inherit' })
+  if (error !== undefined) throw new Error('--sync-ms needs strace', { cause: error })
+  process.exit(status ?? 1)
+}
 
 function figuresOf(side: string, port: number, pids: readonly number[]): [string, Figure][][] {
   const counts = new Uint32Array(COUNTERS)
@@ -71,7 +94,7 @@ async function compare(home: string, broker: StartedCluster): Promise<void> {
         const name = `${level} at a time, against Restate`
         return [{ name, value: own.median / other.median, atLeast: level === 1 ? 1 : 10 }]
       }),
-    details: { packages: RESTATE_PACKAGES },
+    details: { packages: RESTATE_PACKAGES, syncMs },
   })
 }
 

@@ -131,7 +131,11 @@ export interface Context<Self> extends BaseContext {
   /**
    * Returns a callback for a door: its argument is delivered as the actor's own message `then`. A call outside a turn
    * runs a turn before it returns. The callback returns false if the actor is dead or far too many messages are
-   * waiting.
+   * waiting. With `isCompletion` a full mailbox takes it too, as it takes a reply: the actor has begun the work, limits
+   * its amount, and would wait for ever.
    */
-  device<T extends TellOf<Self>>(then: T): (message: BodyOf<Self[T]>) => boolean
+  device<T extends TellOf<Self>>(
+    then: T,
+    options?: { readonly isCompletion?: boolean },
+  ): (message: BodyOf<Self[T]>) => boolean
 }

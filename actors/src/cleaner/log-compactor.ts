@@ -185,7 +185,7 @@ export class LogCompactorActor implements Actor<Own> {
   }
 
   #sync(paths: readonly string[], order: CleaningOrder, context: Context<Own>): void {
-    const synced = context.device('synced')
+    const synced = context.device('synced', { isCompletion: true })
     const folder = (this.#round as Compaction).folder
     context.doors.files.syncInBackground(
       [...paths, folder],

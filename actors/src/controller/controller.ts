@@ -180,7 +180,7 @@ export class ControllerActor implements Actor<Own> {
     const { nodeId, clusterId, voters, dataFolder, directoryId, properties } = this.#props
     const settings = new BrokerSettings({ ...NO_LAYERS, fixed: new Map(properties) })
     const { timestamp, doors, now } = context
-    const synced = context.device('synced')
+    const synced = context.device('synced', { isCompletion: true })
     const repaired = (): boolean =>
       context.tell(this.#props.reportTo, { type: 'metadataLogRepaired' })
     const log = new MetadataLog({
@@ -207,7 +207,12 @@ export class ControllerActor implements Actor<Own> {
       diskNames: this.#props.diskNames,
     })
     this.#replayedTo = image.endOffset
-    this.#snapshots = new SnapshotTaking(log, settings, now, context.device('snapshotKept'))
+    this.#snapshots = new SnapshotTaking(
+      log,
+      settings,
+      now,
+      context.device('snapshotKept', { isCompletion: true }),
+    )
     const events = {
       committed: (highWatermark: number) => this.#commit(highWatermark, context),
       restored: (image: MetadataImage) => this.#restore(image, context),

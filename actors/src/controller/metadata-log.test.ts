@@ -1,10 +1,10 @@
 // A voter acknowledges everything in its log, so all of it must be durable, even records of a previous process.
 import { BrokerSettings, NO_LAYERS } from '@actorlog/config'
 import { encodeBatch } from '@actorlog/metadata'
-import { MemoryFiles } from '@actorlog/ports'
+import { faultyFiles, MemoryFiles } from '@actorlog/ports'
 import { type SnapshotId, snapshotBytes } from '@actorlog/raft'
 import t from 'tap'
-import { MetadataLog } from './metadata-log.ts'
+import { MetadataLog, type Synced } from './metadata-log.ts'
 
 const settings = new BrokerSettings(NO_LAYERS)
 const change = { epoch: 1, leaderId: 1, voters: [1], grantingVoters: [1] }
@@ -106,5 +106,41 @@ t.test(
       code: 'DIVERGED_METADATA',
       message: /before offset 2, .* without its folder .*__cluster_metadata-0$/,
     })
+  },
+)
+
+t.test(
+  'records whose sync has failed are written again, and those of a closed log are not',
+  async (t) => {
+    const memory = new MemoryFiles({ powerLoss: true })
+    memory.makeFolder('/data')
+    memory.syncFolder('/')
+    let isFailing = false
+    let writes = 0
+    const files = faultyFiles(memory, ({ operation, path }) => {
+      if (!path.endsWith('.log')) return undefined
+      if (operation === 'write') writes++
+      if (operation !== 'sync' || !isFailing) return undefined
+      isFailing = false
+      memory.open(path, 'update').failSync()
+      return { code: 'EIO' }
+    })
+    const outcomes: unknown[] = []
+    const open = () => {
+      const synced = ({ error }: Synced) => outcomes.push(error?.code)
+      return new MetadataLog({ files, dataFolder: '/data', timestamp: 1000, settings, synced })
+    }
+    const log = open()
+    log.appendLeaderChange({ ...change, baseOffset: 0 }, 1000)
+    isFailing = true
+    log.sync()
+    log.sync()
+    t.same(outcomes, ['EIO'], 'no second sync reports a success')
+    log.close()
+    open().close()
+    open().close()
+    t.equal(writes, 2)
+    memory.losePower()
+    t.equal(open().endOffset, 1)
   },
 )

@@ -7,7 +7,7 @@ import {
   type MetadataBatch,
   type MetadataImage,
 } from '@actorlog/metadata'
-import { FileError, type Files, readWhole, replaceWhole } from '@actorlog/ports'
+import { FileError, type Files, readWhole, replaceWhole, tryFiles } from '@actorlog/ports'
 import { encodeControlBody, leaderChangeMessage } from '@actorlog/protocol/control-bodies'
 import {
   decodeQuorumState,
@@ -32,6 +32,11 @@ import { VoterHistory } from './voter-history.ts'
 import { WrittenTail } from './written-tail.ts'
 
 const FOLDER = '__cluster_metadata-0'
+/**
+ * An empty file that says that the last run has synced the whole log, so that no record needs to be written again. It
+ * is never synced itself: after a power failure, all that can be read is on the disk anyway.
+ */
+const FLUSHED_MARKER = '.flushed'
 /** Committed batches are replayed from reads of this size. */
 const REPLAY_BYTES = 1024 * 1024
 /** The result of a sync: everything below `endOffset` is durable, unless the disk has failed. */
@@ -242,7 +247,8 @@ export class MetadataLog implements LogView {
     this.#syncingTo = this.#log.endOffset
     const path = `${this.folder}/${logFileName(baseOffset)}`
     this.#files.syncInBackground([path], (error) => {
-      this.#isSyncing = false
+      // After a failure no further sync begins: it would succeed without writing anything.
+      this.#isSyncing = error !== undefined
       this.#synced({ endOffset: this.#syncingTo, error })
       if (this.#isSyncWanted && error === undefined) this.#syncAgain()
     })
@@ -354,6 +360,12 @@ export class MetadataLog implements LogView {
       if (!(error instanceof StorageError || error instanceof FileError)) throw error
     }
     this.#log.close()
+    if (this.#isSyncing || this.#log.recoveryPoint < this.endOffset) return
+    // Without the marker, the next start only takes longer.
+    tryFiles(
+      () => this.#files.open(`${this.folder}/${FLUSHED_MARKER}`, 'create').close(),
+      () => {},
+    )
   }
 
   /**
@@ -407,8 +419,12 @@ export class MetadataLog implements LogView {
 
   /** Clean shutdown or not, the quorum's log is always checked from its beginning. */
   #open(timestamp: number): Log {
+    const marker = `${this.folder}/${FLUSHED_MARKER}`
+    const wasFlushed = this.#files.exists(marker)
+    if (wasFlushed) this.#files.remove(marker)
     return Log.open(this.#files, {
       folder: this.folder,
+      wasFlushed,
       topicId: METADATA_TOPIC_ID,
       config: configOf(this.#settings),
       isContiguous: true,

@@ -30,15 +30,20 @@ function close(count: number, failure?: AskFailure, broken = 'none') {
   const closing = new Closing({
     replicas: count,
     logs: () => logs,
-    syncs: new SyncQueue({
-      syncInBackground(paths, done) {
-        const bad = paths.find((path) => path.startsWith(broken))
-        inFlight.push(() =>
-          bad === undefined ? syncNow(files, paths, done) : done(new FileError('EIO', 'sync', bad)),
-        )
-        seen.mostInFlight = Math.max(seen.mostInFlight, inFlight.length)
+    syncs: new SyncQueue(
+      {
+        syncInBackground(paths, done) {
+          const bad = paths.find((path) => path.startsWith(broken))
+          inFlight.push(() =>
+            bad === undefined
+              ? syncNow(files, paths, done)
+              : done(new FileError('EIO', 'sync', bad)),
+          )
+          seen.mostInFlight = Math.max(seen.mostInFlight, inFlight.length)
+        },
       },
-    }),
+      { now: () => 0 },
+    ),
     later: (step) => void steps.push(step),
     closed: () => {},
     failed: ({ code, folder }) => void seen.failed.push(`${code} ${folder}`),

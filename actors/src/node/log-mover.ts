@@ -88,7 +88,7 @@ export class LogMoverActor implements Actor<Own> {
       if (missingBytes > this.#stepBytes) {
         relocation.step(this.#stepBytes)
         this.#copiedBytes = missingBytes - relocation.missingBytes
-        const synced = context.device('synced')
+        const synced = context.device('synced', { isCompletion: true })
         const paths = relocation.takeUnsynced()
         return context.doors.files.syncInBackground(paths, (error) => void synced({ error }))
       }

@@ -14,6 +14,8 @@ const HIGH_WATERMARK_MS = 'replica.high.watermark.checkpoint.interval.ms'
 const RECOVERY_POINT_MS = 'log.flush.offset.checkpoint.interval.ms'
 /** Deleted replicas are removed in the background, sealed segments flushed one by one: nothing waits for the disk. */
 const TIDY_MS = 1_000
+/** The pause between the steps in which records are written again after an unclean shutdown. */
+const REWRITE_MS = 50
 /** The interval while there is nothing to remove or flush. */
 const IDLE_TIDY_MS = 10_000
 /** By then the operating system has written back nearly all of a sealed segment. */
@@ -138,7 +140,7 @@ export class ReplicaHost {
     const { refs } = replicas
     const { progress } = this.#context.doors
     progress?.('logsToClose', refs.length)
-    const step = this.#context.device('closingStep')
+    const step = this.#context.device('closingStep', { isCompletion: true })
     this.#closing = new Closing({
       replicas: refs.length,
       logs: () => replicas.logs.map(({ log }) => log),
@@ -172,6 +174,10 @@ export class ReplicaHost {
     const context = this.#context
     this.replicas.removeDeleted(context.now)
     const isServing = this.images.hasBegun && !this.#options.view.isStopping
+    if (isServing && this.replicas.rewriteUnproven()) {
+      this.#isTidyingSoon = true
+      return context.startTimer('tidy', REWRITE_MS, { type: 'tidyDue' })
+    }
     const hasFlushed = isServing && this.replicas.flushSealed(context.timestamp - SEALED_MS)
     this.#isTidyingSoon = false
     if (hasFlushed || this.#options.folders.mayHaveDeleted) this.#tidySoon()

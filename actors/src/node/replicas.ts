@@ -17,7 +17,7 @@ import {
 } from '@actorlog/metadata'
 import { errorCodes } from '@actorlog/protocol'
 import type { ActorRef, BodyOf, Context } from '@actorlog/runtime'
-import { type Log, StorageError } from '@actorlog/storage'
+import { type Log, REWRITE_BYTES, StorageError } from '@actorlog/storage'
 import { logConfig } from '../partition/log-config.ts'
 import { spawnPartition } from '../partition/spawn-partition.ts'
 import { SyncQueue } from '../partition/sync-queue.ts'
@@ -35,6 +35,9 @@ import type { DataFolders, PlacedLog } from './data-folders.ts'
 import { HostedCoordinators } from './hosted-coordinators.ts'
 import { LogMoves } from './log-moves.ts'
 import { type FollowingReplica, ReplicaFetchers } from './replica-fetchers.ts'
+
+/** So many small logs are written again in one go. */
+const REWRITTEN_LOGS_MAX = 128
 
 const {
   KAFKA_STORAGE_ERROR,
@@ -91,7 +94,7 @@ export class Replicas implements ThreadLogs {
 
   constructor(options: ReplicasOptions) {
     this.#options = options
-    this.syncs = new SyncQueue(options.context.doors.files)
+    this.syncs = new SyncQueue(options.context.doors.files, options.context.doors.clock)
     this.fetchers = new ReplicaFetchers(options.view, options.context)
     this.coordinators = new HostedCoordinators(options)
     threadLogs.set(options.context.thread, this)
@@ -254,6 +257,22 @@ export class Replicas implements ThreadLogs {
       this.#options.storageFailed(error)
     }
     return false
+  }
+
+  /** Writes a few megabytes again of what recovery has found beyond the recovery points. False if nothing was left. */
+  rewriteUnproven(): boolean {
+    let leftBytes = REWRITE_BYTES
+    try {
+      for (const { log } of this.#hosted.values()) {
+        const sizeBytes = log.rewriteUnproven()
+        if (sizeBytes > 0) leftBytes -= Math.max(sizeBytes, REWRITE_BYTES / REWRITTEN_LOGS_MAX)
+        if (leftBytes <= 0) break
+      }
+    } catch (error) {
+      if (!(error instanceof StorageError)) throw error
+      this.#options.storageFailed(error)
+    }
+    return leftBytes < REWRITE_BYTES
   }
 
   /** The broker stops: ends all fetching and all moves. */

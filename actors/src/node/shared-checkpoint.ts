@@ -51,8 +51,8 @@ export class SharedCheckpoint implements CheckpointStore {
         draft,
         [...others, ...entries],
         (error) => {
-          if (!isWanted) return
           if (error !== undefined) return done(error)
+          if (!isWanted) return
           try {
             if (!exclusive(() => this.#replace(draft, others))) return attempt()
           } catch (failure) {

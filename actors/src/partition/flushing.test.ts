@@ -1,5 +1,5 @@
 // Syncs run in the background: the replica serves meanwhile, and nothing vouches for a record before its sync.
-import { FileError, MemoryFiles, syncNow } from '@actorlog/ports'
+import { FileError, faultyFiles, MemoryFiles, syncNow } from '@actorlog/ports'
 import { errorCodes } from '@actorlog/protocol'
 import t from 'tap'
 import { ALONE, batch, FOLLOWED, news, read, replica } from './partition.test.kit.ts'
@@ -103,3 +103,39 @@ t.test('a replica gives up its log only when no sync is in flight', async (t) =>
   finish()
   t.match([answer, closed], [[{ errorCode: 0 }], [{ endOffset: 1 }]])
 })
+
+t.test(
+  'on a quick disk an answer waits for a sync in place, and a failed one refuses it',
+  async (t) => {
+    let inBackground = 0
+    const background: typeof syncNow = (...call) => {
+      inBackground++
+      syncNow(...call)
+    }
+    let isFailing = false
+    const disk = faultyFiles(new MemoryFiles(), ({ operation }) =>
+      isFailing && operation === 'sync' ? { code: 'EIO' } : undefined,
+    )
+    const clock = { now: () => 0 }
+    const { kit, append, syncs } = replica(
+      ALONE,
+      { 'flush.ms': '0' },
+      {},
+      disk,
+      background,
+      true,
+      clock,
+    )
+    const answered = () => {
+      const answer = append(1)
+      kit.endTurn()
+      return answer
+    }
+    for (let count = 0; count < 10; count++) answered()
+    const before = syncs()
+    t.match(answered(), [{ errorCode: 0, baseOffset: 10 }])
+    t.same([inBackground, syncs() - before], [8, 1])
+    isFailing = true
+    t.match(answered(), [{ errorCode: errorCodes.KAFKA_STORAGE_ERROR }])
+  },
+)

@@ -5,8 +5,8 @@
 //   flush.ms 0       ──▶ group commit: a flush begins at the end of the turn, and all appends wait for it
 //   flush.ms > 0     ──▶ so long after an append at the latest; nothing waits
 //
-// Syncs run in the background, so the thread serves other requests meanwhile. A log has one flush at a time: what is
-// appended during one waits for the next.
+// Slow syncs run in the background, so the thread serves other requests meanwhile. A log has one flush at a time: what
+// is appended during one waits for the next.
 import { LONG_MAX } from '@actorlog/bytes'
 import type { TopicConfig } from '@actorlog/config'
 import type { FileError } from '@actorlog/ports'
@@ -17,6 +17,9 @@ import type { SyncQueue } from './sync-queue.ts'
 
 /** While a disk stalls, clients time out and send again. Further answers are refused, with an error that they retry. */
 const HELD_MAX = 65_536
+
+/** Writing more than this takes even a quick disk a while, so it is never synced in place. */
+const IN_PLACE_BYTES_MAX = 1024 * 1024
 
 /** The messages that the partition sends itself, and passes to the methods of the same names. */
 export interface Flushable {
@@ -117,8 +120,12 @@ export class Flushing {
     if (running === undefined) return
     const paths = running.flush.next(error)
     if (paths !== undefined) {
-      const synced = context.device('synced')
-      return this.#syncs.sync(paths, (outcome) => void synced({ error: outcome }))
+      const synced = context.device('synced', { isCompletion: true })
+      const done = (outcome: FileError | undefined): void => void synced({ error: outcome })
+      const isAwaited = !this.#isDurableTo(this.#owedTo)
+      return isAwaited && this.#log.unflushed.sizeBytes <= IN_PLACE_BYTES_MAX
+        ? this.#syncs.syncSoon(this.#log, paths, done)
+        : this.#syncs.sync(paths, done)
     }
     this.#running = undefined
     const records = this.#log.recoveryPoint - running.fromOffset

@@ -47,6 +47,12 @@ export interface Replica {
   writes(): number
 }
 
+/** By this clock every sync takes 5 ms, so none happens in place. */
+function slowClock(): { now(): number } {
+  let ms = 0
+  return { now: () => 5 * ms++ }
+}
+
 /** Creates a replica whose disk can be made to fail; `disk` may already hold a log. */
 export function replica(
   partition: PartitionImage,
@@ -55,6 +61,7 @@ export function replica(
   disk: Files = new MemoryFiles(),
   background: typeof syncNow = syncNow,
   cleanShutdown = true,
+  clock: { now(): number } = slowClock(),
 ): Replica {
   let isBroken = false
   let syncs = 0
@@ -82,7 +89,7 @@ export function replica(
     {
       view: viewOf({ topicConfig: () => config, ...view }),
       logs: {
-        syncs: new SyncQueue({ syncInBackground: (...call) => background(files, ...call) }),
+        syncs: new SyncQueue({ syncInBackground: (...call) => background(files, ...call) }, clock),
         take: () => log,
         recoveryPointFell: () => void fallen.push(log.recoveryPoint),
       },

@@ -1,29 +1,56 @@
-// The syncs of one thread's logs. Several run side by side, so that a file system can serve them with one commit of its
-// journal. The others wait here: each takes a descriptor, and the quorum's sync must not queue behind thousands.
-import type { FileError, Files } from '@actorlog/ports'
+// The syncs of one thread's logs. Those that an answer waits for happen in place while the disk is quick. In the
+// background several run side by side, so that a file system can serve them with one commit of its journal. The others
+// wait here: each takes a descriptor, and the quorum's sync must not queue behind thousands.
+import { type Clock, type FileError, type Files, tryFiles } from '@actorlog/ports'
+import type { Log } from '@actorlog/storage'
+import { SyncPlace } from './sync-place.ts'
 
 /** As many as the thread pool of `actorlog start` has threads. */
 export const SYNCS_MAX = 16
 
 type Done = (error: FileError | undefined) => void
 
+interface Entry {
+  readonly paths: readonly string[]
+  readonly done: Done
+  /** Its duration says how long a sync in place would take. */
+  readonly isTimed: boolean
+}
+
 /** A log has one flush at a time, so no more entries wait than there are logs. */
 export class SyncQueue {
   readonly #files: Pick<Files, 'syncInBackground'>
+  readonly #clock: Pick<Clock, 'now'>
+  readonly #place = new SyncPlace()
   /** Oldest first. */
-  readonly #waiting = new Set<{ readonly paths: readonly string[]; readonly done: Done }>()
+  readonly #waiting = new Set<Entry>()
   #running = 0
   /** A sync may end before its call returns; the loop that began it then begins the next one. */
   #isStarting = false
 
-  constructor(files: Pick<Files, 'syncInBackground'>) {
+  constructor(files: Pick<Files, 'syncInBackground'>, clock: Pick<Clock, 'now'>) {
     this.#files = files
+    this.#clock = clock
   }
 
   /** As `Files.syncInBackground`. */
   sync(paths: readonly string[], done: Done): void {
-    this.#waiting.add({ paths, done })
+    this.#waiting.add({ paths, done, isTimed: false })
     this.#start()
+  }
+
+  /** The same for a few new records that an answer waits for. It may block the thread, and call `done` at once. */
+  syncSoon(log: Pick<Log, 'syncNow'>, paths: readonly string[], done: Done): void {
+    const begunAt = this.#clock.now()
+    if (!this.#place.isInPlace(log, begunAt)) {
+      this.#waiting.add({ paths, done, isTimed: true })
+      return this.#start()
+    }
+    tryFiles(() => {
+      for (const path of paths) log.syncNow(path)
+      const endedAt = this.#clock.now()
+      this.#place.ended({ isInPlace: true, paths: paths.length, begunAt, endedAt })
+    }, done)
   }
 
   #start(): void {
@@ -33,15 +60,22 @@ export class SyncQueue {
       for (const entry of this.#waiting) {
         if (this.#running >= SYNCS_MAX) break
         this.#waiting.delete(entry)
-        this.#running++
-        this.#files.syncInBackground(entry.paths, (error) => {
-          this.#running--
-          this.#start()
-          entry.done(error)
-        })
+        this.#run(entry)
       }
     } finally {
       this.#isStarting = false
     }
+  }
+
+  #run({ paths, done, isTimed }: Entry): void {
+    const begunAt = this.#clock.now()
+    this.#running++
+    this.#files.syncInBackground(paths, (error) => {
+      const endedAt = this.#clock.now()
+      if (isTimed) this.#place.ended({ isInPlace: false, paths: paths.length, begunAt, endedAt })
+      this.#running--
+      this.#start()
+      done(error)
+    })
   }
 }

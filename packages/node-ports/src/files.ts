@@ -1,4 +1,4 @@
-// The real disk, through Node's synchronous calls, without buffering; the thread pool is used only for background
+// The real disk, through Node's synchronous calls, without buffering; other threads are used only for background
 // syncs and removals. Works in any worker; Node closes the files that a terminated worker left open.
 
 import fs from 'node:fs'
@@ -17,6 +17,7 @@ import {
 import { nanoid } from 'nanoid'
 import { lockFolder } from './folder-lock.ts'
 import { maySendfile, pathOf, prefetch, protectSentPages, transfer } from './sendfile.ts'
+import { nodeSyncMeans, ownsThreadPool, SyncThreads } from './sync-threads.ts'
 import { systemCalls } from './system-calls.ts'
 
 /** The most buffers per `writev` (IOV_MAX on Linux and macOS). */
@@ -337,25 +338,30 @@ function freeBytesBeside(descriptor: number): number {
 
 type Callback = (error: Error | null) => void
 
+let syncThreads: SyncThreads | undefined
+
 /** Syncs a file or a folder. A disk that cannot sync through a read-only descriptor gets a writable one. */
 function syncPath(path: string, done: Callback): void {
   syncOpened(path, fs.constants.O_RDONLY, (error) => {
     if (error === null || !NO_FOLDER_SYNC.has(codeOf(error))) return done(error)
-    fs.stat(path, (statError, stats) => {
-      if (statError !== null || stats.isDirectory()) done(statError)
-      else syncOpened(path, fs.constants.O_RDWR, done)
+    let isFile = false
+    const statError = errorOf(() => {
+      isFile = !fs.statSync(path).isDirectory()
     })
+    if (isFile) syncOpened(path, fs.constants.O_RDWR, done)
+    else done(statError)
   })
 }
 
-/** Only the sync is left to the thread pool: a worker that is terminated during an open or a close there leaks it. */
+/** Only the sync is left to another thread: a worker that is terminated during an open or a close there leaks it. */
 function syncOpened(path: string, flags: number, done: Callback): void {
   let descriptor = -1
   const openError = errorOf(() => {
     descriptor = fs.openSync(path, flags)
   })
   if (openError !== null) return void setImmediate(done, openError)
-  fs.fsync(descriptor, (syncError) => {
+  syncThreads ??= new SyncThreads(nodeSyncMeans, { ownsPool: ownsThreadPool() })
+  syncThreads.sync(descriptor, (syncError) => {
     const closeError = errorOf(() => fs.closeSync(descriptor))
     done(syncError ?? closeError)
   })

@@ -19,6 +19,7 @@ import {
   type Sockets,
   writeCopies,
 } from '@actorlog/ports'
+import { lookupOptions } from './localhost.ts'
 import { expectNoListener } from './port-probe.ts'
 import { descriptorOf, RegionWriter } from './region-writer.ts'
 import { readTls } from './tls-reads.ts'
@@ -79,7 +80,12 @@ export class NodeSockets implements Sockets {
   }
 
   connect(to: Address, events: ConnectEvents): void {
-    const connecting = netConnect({ host: to.host, port: to.port, noDelay: true })
+    const connecting = netConnect({
+      host: to.host,
+      port: to.port,
+      noDelay: true,
+      ...lookupOptions(to.host),
+    })
     connecting.setKeepAlive(true, KEEP_ALIVE_MS)
     // Nothing may be read before the socket is adopted: the bytes belong in the receiver's memory.
     connecting.pause()

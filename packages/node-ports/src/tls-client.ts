@@ -3,6 +3,7 @@
 import { isIP } from 'node:net'
 import process from 'node:process'
 import type { Sockets } from '@actorlog/ports'
+import { lookupOptions } from './localhost.ts'
 import { copyingSocket, KEEP_ALIVE_MS } from './sockets.ts'
 
 /** How a client secures its connections. Certificates and keys are PEM, as text or bytes, not paths. */
@@ -50,6 +51,7 @@ export function tlsClientSockets(options: TlsOptions): Pick<Sockets, 'connect'> 
       const socket = tls.connect({
         host,
         port,
+        ...lookupOptions(host),
         secureContext,
         // SNI may not name an address.
         servername: options.servername ?? (isIP(host) === 0 ? host : undefined),

@@ -276,3 +276,33 @@ function sequence(seed: number): Random {
     bytes: (length) => new Uint8Array(length),
   }
 }
+
+t.test(
+  'the bytes of a failed sync stay readable, and reach the disk only if written again',
+  async (t) => {
+    const left = (writeAgain: 'no' | 'unsynced' | 'synced') => {
+      const files = new MemoryFiles({ powerLoss: true })
+      const file = files.open('/a', 'create')
+      files.syncFolder('/')
+      file.write(Uint8Array.of(1, 2), 0)
+      file.sync()
+      file.write(Uint8Array.of(3, 4), 1)
+      file.failSync()
+      file.write(Uint8Array.of(5), 3)
+      file.sync()
+      files.endLife()
+      const again = files.open('/a', 'update')
+      const bytes = new Uint8Array(4)
+      again.read(bytes, 0)
+      t.same([...bytes], [1, 3, 4, 5])
+      if (writeAgain !== 'no') again.write(bytes, 0)
+      if (writeAgain !== 'unsynced') again.sync()
+      files.losePower()
+      files.open('/a', 'read').read(bytes, 0)
+      return [...bytes]
+    }
+    t.same(left('no'), [1, 2, 0, 5])
+    t.same(left('unsynced'), [1, 2, 0, 5])
+    t.same(left('synced'), [1, 3, 4, 5])
+  },
+)

@@ -27,7 +27,7 @@ export function replaceWhole(files: Files, path: string, bytes: Uint8Array): voi
 
 /**
  * Does the same without blocking the thread: `done` is called when the new content is durable, or with the error. The
- * returned function cancels the replacement, as before replacing the file again.
+ * returned function cancels the replacement, as before replacing the file again; only a failed sync is still reported.
  */
 export function replaceInBackground(
   files: Files,
@@ -38,8 +38,9 @@ export function replaceInBackground(
   const draft = writeDraft(files, path, bytes)
   let isWanted = true
   files.syncInBackground([draft], (error) => {
+    // The next replacement has a draft of the same name, whose own sync would not hear of this failure.
+    if (error !== undefined && (isWanted || error.code !== 'ENOENT')) return done(error)
     if (!isWanted) return
-    if (error !== undefined) return done(error)
     tryFiles(
       () => files.rename(draft, path),
       (failure) => {

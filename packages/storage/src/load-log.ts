@@ -203,10 +203,12 @@ class LogLoader {
     // After an unclean shutdown, snapshots beyond the recovery point may not be durable.
     if (isFirst && !this.#clean) {
       snapshots.removeWhere((offset) => offset > segment.baseOffset)
-      snapshots.markUnsyncedFrom(segment.baseOffset)
+      snapshots.rewriteFrom(segment.baseOffset)
     }
     if (isFirst || producers.endOffset !== segment.baseOffset) this.#rebuild(segment.baseOffset)
-    const recovered = recoverSegment(this.#parts, segment, this.#options)
+    const { isGapless = false, wasFlushed = this.#clean } = this.#options
+    const durableTo = wasFlushed ? Number.POSITIVE_INFINITY : this.#recoveryPoint
+    const recovered = recoverSegment(this.#parts, segment, { isGapless, durableTo })
     snapshots.write(recovered.endOffset, producers.count, producers.entries())
     this.#report.segmentsScanned++
     this.#report.indexesRebuilt++

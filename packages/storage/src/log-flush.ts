@@ -1,14 +1,17 @@
 // Makes a log durable, by syncing only what has changed. A flush performs no sync itself: it names paths, step by step,
 // so that the same steps serve a caller that blocks and one that syncs in the background.
 //
-//   segments, indexes, snapshots, topic id, draft of the epochs ─▶ rename the draft ─▶ the folder ─▶ recovery point
+//   write unproven batches again ─▶ segments, indexes, snapshots, topic id, draft of the epochs ─▶ rename the draft
+//     ─▶ the folder ─▶ recovery point
 
 import { type FileError, folderOf } from '@actorlog/ports'
 import { PARTITION_METADATA } from './format.ts'
 import type { LogParts } from './log-parts.ts'
 import type { LogWriter } from './log-writer.ts'
 import type { PendingSync } from './pending-sync.ts'
+import { nextToRewrite, REWRITE_BYTES, rewriteBatches, rewriteFile } from './rewrite.ts'
 import type { Segment } from './segment.ts'
+import { StorageError } from './storage-error.ts'
 
 /** A flush in progress. A log has one at a time. */
 export interface LogFlush {
@@ -30,6 +33,7 @@ export function* flushSteps(parts: LogParts, writer: LogWriter, upTo: number): F
   const sealed: Segment[] = []
   let reached = writer.recoveryPoint
   if (reached >= upTo) return
+  yield* rewriteSteps(parts, writer, upTo)
   for (let index = segments.indexOf(reached); index < segments.count && reached < upTo; index++) {
     const segment = segments.at(index)
     pending.push(...segment.pendingSyncs())
@@ -54,6 +58,7 @@ export function* closeSteps(parts: LogParts, writer: LogWriter): FlushSteps {
   // If the files of a log without records were lost, it would be created again. But old index entries must not return.
   if (endOffset === 0 && segments.active.sizeBytes === 0)
     return yield* sync(segments.active.pendingIndexSyncs())
+  yield* rewriteSteps(parts, writer, endOffset)
   segments.active.finish()
   snapshots.write(endOffset, producers.count, producers.entries())
   const pending: PendingSync[] = []
@@ -81,6 +86,21 @@ export function* nameSteps(
   draft?.folderSynced()
 }
 
+/** Writes the unproven batches below `upTo` again. A sync after every few megabytes lets the thread serve others. */
+function* rewriteSteps(parts: LogParts, writer: LogWriter, upTo: number): FlushSteps {
+  let sizeBytes = 0
+  for (;;) {
+    const segment = nextToRewrite(parts, writer.recoveryPoint, upTo)
+    if (segment === undefined) return
+    if (sizeBytes >= REWRITE_BYTES) {
+      sizeBytes = 0
+      writer.flushingTo = writer.recoveryPoint
+      yield [segment.logPath]
+    }
+    sizeBytes += rewriteBatches(parts, segment)
+  }
+}
+
 /** The first write of an index creates its file. */
 function indexSyncs({ names }: LogParts, segment: Segment): PendingSync[] {
   const pending = segment.pendingIndexSyncs()
@@ -88,10 +108,12 @@ function indexSyncs({ names }: LogParts, segment: Segment): PendingSync[] {
   return pending
 }
 
-/** The topic id, and the name of the log's folder. */
+/** The topic id, which an earlier run may have failed to sync, and the name of the log's folder. */
 function identitySyncs({ parentNames, place }: LogParts): PendingSync[] {
   const path = `${place.folder}/${PARTITION_METADATA}`
-  const topicId = place.files.exists(path) ? [{ path, synced: () => {} }] : []
+  const text = rewriteFile(place.files, path)
+  if (text?.includes(0) === true) throw new StorageError('LOST_WRITE', place.folder)
+  const topicId = text === undefined ? [] : [{ path, synced: () => {} }]
   return [...topicId, ...parentNames.pendingSyncs(folderOf(place.folder))]
 }
 

@@ -48,6 +48,8 @@ export interface LogOptions {
   readonly firstDirtyOffset?: number
   /** True only if the clean-shutdown marker was there: the files are then trusted. */
   readonly cleanShutdown?: boolean
+  /** All records are known to be on the disk, so none is written again. Default: `cleanShutdown`. */
+  readonly wasFlushed?: boolean
   /** Shared by the logs of one data directory, so that one sync of it serves all new folders. */
   readonly parentNames?: FolderChanges
   /** Wall-clock time of the open. */

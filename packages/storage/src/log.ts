@@ -39,6 +39,7 @@ import type {
 import { LogWriter } from './log-writer.ts'
 import { Relocation } from './relocation.ts'
 import type { RetentionRules } from './retention.ts'
+import { nextToRewrite, rewriteBatches } from './rewrite.ts'
 import { findFirstSince, findNewest } from './search-by-time.ts'
 import { StorageError, toStorageError } from './storage-error.ts'
 
@@ -265,6 +266,22 @@ export class Log {
   /** The same up to the present end, for a caller that performs the syncs. The log stays in use meanwhile. */
   beginFlush(): LogFlush {
     return this.#begin(flushSteps(this.#parts, this.#writer, this.endOffset))
+  }
+
+  /** Syncs a path that the flush in progress has named, and blocks meanwhile. Throws FileError, for the flush. */
+  syncNow(path: string): void {
+    const { place, segments } = this.#parts
+    if (!segments.active.syncIfAt(path)) syncPath(place.files, path)
+  }
+
+  /**
+   * After an unclean shutdown, writes some of the batches beyond the recovery point again, since their sync may have
+   * failed. Returns their size: 0 when none is left, or while a flush runs, which does the same first.
+   */
+  rewriteUnproven(): number {
+    if (this.#writer.flushingTo !== undefined) return 0
+    const segment = nextToRewrite(this.#parts, this.recoveryPoint, this.endOffset)
+    return segment === undefined ? 0 : this.#perform(() => rewriteBatches(this.#parts, segment))
   }
 
   /** Makes the names of all segments durable, for callers that sync the active segment themselves. */

@@ -8,6 +8,7 @@ import { readWhole } from '@actorlog/ports'
 import { type LogPlace, offsetFileName, parseOffsetFileName, SNAPSHOT_SUFFIX } from './format.ts'
 import type { PendingSync } from './pending-sync.ts'
 import { ProducerEntry } from './producer-entry.ts'
+import { rewriteFile } from './rewrite.ts'
 
 const VERSION = 1
 const CRC_START = 6
@@ -109,9 +110,12 @@ export class ProducerSnapshots {
     }))
   }
 
-  /** A killed process may have written the snapshots from `offset` on without syncing them. */
-  markUnsyncedFrom(offset: number): void {
-    for (const known of this.#offsets) if (known >= offset) this.#unsynced.add(known)
+  /** An earlier run may have left the snapshots from `offset` on without a sync, or after a failed one. */
+  rewriteFrom(offset: number): void {
+    for (const known of this.#offsets.filter((each) => each >= offset)) {
+      rewriteFile(this.#place.files, this.#pathOf(known))
+      this.#unsynced.add(known)
+    }
   }
 
   /** The newest intact snapshot at or below `offset`; damaged ones are removed. */

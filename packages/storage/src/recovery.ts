@@ -22,15 +22,19 @@ export interface RecoveredSegment {
   readonly bytesToCut: number
 }
 
-/** Checks and indexes all batches of a segment; the producer state must end at its base offset. */
+/**
+ * Checks and indexes all batches of a segment; the producer state must end at its base offset. The records from
+ * `durableTo` on are not known to be on the disk.
+ */
 export function recoverSegment(
   parts: LogParts,
   segment: Segment,
-  { isGapless = false }: { readonly isGapless?: boolean },
+  { isGapless, durableTo }: { readonly isGapless: boolean; readonly durableTo: number },
 ): RecoveredSegment {
   const { epochs, place, producers } = parts
   const fileBytes = segment.sizeBytes
   let endOffset = segment.baseOffset
+  let durableBytes = 0
   if (beginsWithOldMessage(segment)) throw new StorageError('OLD_MESSAGE_FORMAT', place.folder)
   segment.reset()
   const scanner = segment.scan(0, fileBytes, new Uint8Array(Math.min(SCAN_BUFFER_BYTES, fileBytes)))
@@ -48,6 +52,7 @@ export function recoverSegment(
       throw new StorageError('SEGMENT_OFFSET_OVERFLOW', place.folder)
     }
     segment.add(bytes, at)
+    if (lastOffset < durableTo) durableBytes = segment.sizeBytes
     learnEpoch(epochs, scanner)
     const completed = producers.append(bytes, at)
     if (completed !== undefined) endTransaction(parts, segment, completed)
@@ -57,6 +62,8 @@ export function recoverSegment(
     throw new StorageError('NUMBER_TOO_LARGE', place.folder)
   }
   const bytesToCut = fileBytes - segment.sizeBytes
+  if (durableBytes < segment.sizeBytes)
+    segment.unproven = { start: durableBytes, end: segment.sizeBytes }
   segment.written()
   segment.finish()
   producers.endOffset = endOffset

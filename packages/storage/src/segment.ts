@@ -38,6 +38,8 @@ export class Segment {
   readonly createdAt: number
   /** Counts cuts of the log file: a copy made before the latest one is stale. */
   cuts = 0
+  /** The positions of batches that recovery has read, but that may be only in the page cache: see `rewrite.ts`. */
+  unproven: { readonly start: number; readonly end: number } | undefined
   #file: File | undefined
   /** Those that read `#file`. */
   #regions: Set<LogRegion> | undefined
@@ -103,6 +105,10 @@ export class Segment {
   /** Whether the log file has another size than our own writes have given it. */
   get isChangedByOthers(): boolean {
     return this.#open().size() !== this.#writtenBytes
+  }
+
+  get logPath(): string {
+    return this.#pathOf(LOG_SUFFIX)
   }
 
   get unsyncedBytes(): number {
@@ -209,6 +215,12 @@ export class Segment {
     assert(this.#writtenBytes === this.#sizeBytes, 'what is counted is written')
   }
 
+  /** Writes batches that the file holds already, so that the next sync takes them to the disk. */
+  overwrite(batches: Uint8Array, position: number): void {
+    this.#open().write(batches, position)
+    this.#logDirty = true
+  }
+
   /** The batches that were just added came from the file, and need no write. */
   written(): void {
     this.#writtenBytes = this.#sizeBytes
@@ -307,6 +319,8 @@ export class Segment {
     this.#sizeBytes = position
     this.#writtenBytes = position
     this.#syncedBytes = Math.min(this.#syncedBytes, position)
+    const { start = position, end = position } = this.unproven ?? {}
+    this.unproven = start < position ? { start, end: Math.min(end, position) } : undefined
     this.#logDirty = true
   }
 
@@ -353,12 +367,19 @@ export class Segment {
     this.#isFinished = true
   }
 
-  /** Makes the log file durable. */
+  /** Makes the log file durable, but for its unproven batches. */
   sync(): void {
     for (const { synced } of this.pendingSyncs()) {
       this.#open().sync()
       synced()
     }
+  }
+
+  /** Syncs `path` through the open descriptor if it is the log file; false for any other path. */
+  syncIfAt(path: string): boolean {
+    if (path !== this.logPath) return false
+    this.#open().sync()
+    return true
   }
 
   /** Makes the indexes durable. */
@@ -398,6 +419,7 @@ export class Segment {
     this.#syncedBytes = this.#sizeBytes
     this.#logDirty = false
     this.#unsyncedIndexes = undefined
+    this.unproven = undefined
   }
 
   /** Closes the file descriptors; any use opens them again. */

@@ -26,13 +26,15 @@ export class StorageError extends Error {
  * folder belongs to another topic. `CORRUPT`: a file is damaged. `SEGMENT_OFFSET_OVERFLOW`: a segment spans more
  * than 2^31 offsets, as only Kafka before 2.0 wrote them (KAFKA-6264). `OLD_MESSAGE_FORMAT`: it has messages from
  * before Kafka 0.11. `NUMBER_TOO_LARGE`: a valid batch has a timestamp or an id beyond 2^53. `CANNOT_DECOMPRESS`: a
- * batch's codec does not load on this machine, or it inflates beyond the limit.
+ * batch's codec does not load on this machine, or it inflates beyond the limit. `LOST_WRITE`: bytes that were readable
+ * at the start have gone before they could be written again.
  */
 export type StorageErrorCode =
   | 'CANNOT_DECOMPRESS'
   | 'CHANGED_BY_ANOTHER_PROCESS'
   | 'CORRUPT'
   | 'INCONSISTENT_TOPIC_ID'
+  | 'LOST_WRITE'
   | 'NUMBER_TOO_LARGE'
   | 'OFFLINE'
   | 'OLD_MESSAGE_FORMAT'

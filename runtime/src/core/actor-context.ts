@@ -120,10 +120,13 @@ export class ActorContext implements Record<keyof Context<object>, unknown> {
     this.#core.host.publish?.()
   }
 
-  device(then: string): (message: object) => boolean {
+  device(
+    then: string,
+    { isCompletion = false }: { readonly isCompletion?: boolean } = {},
+  ): (message: object) => boolean {
     return (message) => {
       const event = { type: then, ...message }
-      return this.#core.deviceEvent(this.#cell, this.#life, event)
+      return this.#core.deviceEvent(this.#cell, this.#life, event, isCompletion)
     }
   }
 

@@ -236,12 +236,12 @@ export class ThreadCore {
     this.forgetTimer(timer)
   }
 
-  deviceEvent(cell: Cell, life: number, message: AnyMessage): boolean {
+  deviceEvent(cell: Cell, life: number, message: AnyMessage, isCompletion = false): boolean {
     if (cell.life !== life || this.isClosed) {
       this.#refused(cell.ref, message, 'dead')
       return false
     }
-    if (cell.mailbox.count >= cell.capacity * DEVICE_CAPACITY_FACTOR) {
+    if (!isCompletion && cell.mailbox.count >= cell.capacity * DEVICE_CAPACITY_FACTOR) {
       this.#refused(cell.ref, message, 'full')
       return false
     }

@@ -144,6 +144,8 @@ class HookedFile implements File {
   readonly #file: File
   readonly #disk: HookedFiles
   readonly #unsynced: Unsynced
+  /** The size before this handle's first write, or after its last truncation. */
+  #foundBytes: number | undefined
 
   constructor(file: File, disk: HookedFiles, unsynced: Unsynced) {
     this.#file = file
@@ -165,13 +167,13 @@ class HookedFile implements File {
   }
 
   write(source: Uint8Array, position: number): void {
-    if (position < this.#unsynced.from) this.#unsynced.from = position
+    this.#noteWrite(position)
     if (this.#disk.flags[FLAGS.disk] !== 0) this.#passWrite([source], position)
     this.#file.write(source, position)
   }
 
   writeAll(sources: readonly Uint8Array[], position: number): void {
-    if (position < this.#unsynced.from) this.#unsynced.from = position
+    this.#noteWrite(position)
     if (this.#disk.flags[FLAGS.disk] !== 0) this.#passWrite(sources, position)
     this.#file.writeAll(sources, position)
   }
@@ -190,6 +192,7 @@ class HookedFile implements File {
   truncate(sizeBytes: number): void {
     this.#disk.pass('truncate', this.path)
     this.#file.truncate(sizeBytes)
+    this.#foundBytes = sizeBytes
   }
 
   sync(): void {
@@ -204,6 +207,13 @@ class HookedFile implements File {
 
   close(): void {
     this.#file.close()
+  }
+
+  /** Batches that are written again after a restart replace the same bytes, so a power failure does not take them. */
+  #noteWrite(position: number): void {
+    if (position >= this.#unsynced.from) return
+    this.#foundBytes ??= this.path.endsWith('.log') ? this.#file.size() : 0
+    if (position >= this.#foundBytes) this.#unsynced.from = position
   }
 
   #passWrite(sources: readonly Uint8Array[], position: number): void {

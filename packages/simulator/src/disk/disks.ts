@@ -78,6 +78,8 @@ interface Disk {
   /** The first of the latest starts that were only separated by clean shutdowns. */
   cleanSince: number
   isUp: boolean
+  /** The end of the last slow call that has blocked its broker. */
+  blockedUntilUs: number
   /** Of its newest life. */
   background?: BackgroundIo
   losses: Loss[]
@@ -86,6 +88,8 @@ interface Disk {
   harm: DiskHarm
   isQuorumForgetful: boolean
 }
+
+const US_PER_MS = 1000
 
 const HARMS: readonly DiskHarm[] = ['none', 'refused', 'unsynced', 'synced']
 
@@ -106,6 +110,7 @@ class Disks implements DiskPart {
       life: 0,
       cleanSince: 1,
       isUp: false,
+      blockedUntilUs: 0,
       losses: [],
       isHurt: false,
       harm: 'none',
@@ -130,6 +135,7 @@ class Disks implements DiskPart {
     const life = ++disk.life
     if (!isClean(disk.files)) disk.cleanSince = life
     disk.isUp = true
+    disk.blockedUntilUs = 0
     this.#reconsider(broker)
     if (disk.isHurt) this.#cutByRecovery(broker)
     const isOpen = (): boolean => disk.isUp && disk.life === life
@@ -151,7 +157,10 @@ class Disks implements DiskPart {
         else if (fate !== undefined && fate.type !== 'slow') this.#damaged(broker, made.path)
         return fate
       },
-      occupy: (ms) => this.#surroundings.occupy?.(broker, ms),
+      occupy: (ms) => {
+        disk.blockedUntilUs = Math.max(disk.blockedUntilUs, this.#kernel.nowUs) + ms * US_PER_MS
+        this.#surroundings.occupy?.(broker, ms)
+      },
       losing: (path, lose) => this.#losingSynced(broker, lose, path),
     })
   }
@@ -201,6 +210,10 @@ class Disks implements DiskPart {
 
   harm(broker: number): DiskHarm {
     return this.#disk(broker).harm
+  }
+
+  blockedMs(broker: number): number {
+    return Math.max(0, this.#disk(broker).blockedUntilUs - this.#kernel.nowUs) / US_PER_MS
   }
 
   isHeldUp(broker: number): boolean {

@@ -376,6 +376,7 @@ const planted: Record<string, [checker: string, Name]> = {
   A20: ['W27', 'records are rare, and fetches arrive late'],
   B03: ['W18', 'answers wait for a slow disk, and the power fails'],
   B04: ['W18', 'answers wait for a slow disk, and the power fails'],
+  B05: ['W18', 'a sync fails, the broker restarts, and the power fails'],
   C00: ['W10', 'a thousand topics are written to'],
   G01: ['C53', 'members come and go, and are slow to revoke'],
   Q01: ['W04', 'leaders change under load, on uneven links'],

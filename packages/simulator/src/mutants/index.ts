@@ -35,6 +35,7 @@ import { replyBeforeSync } from './planted/b01-reply-before-sync.ts'
 import { swapBeforeSync } from './planted/b02-swap-before-sync.ts'
 import { unsyncedAppend } from './planted/b03-unsynced-append.ts'
 import { answerBeforeSync } from './planted/b04-answer-before-sync.ts'
+import { syncAgain } from './planted/b05-sync-again.ts'
 import { canary } from './planted/c00-canary.ts'
 import { earlyHandover } from './planted/g01-early-handover.ts'
 import { earlyTask } from './planted/g02-early-task.ts'
@@ -187,6 +188,7 @@ export const mutants: readonly Mutant[] = [
   swapBeforeSync,
   unsyncedAppend,
   answerBeforeSync,
+  syncAgain,
   canary,
   reorderedLines,
   renamedState,

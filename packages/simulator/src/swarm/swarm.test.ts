@@ -209,3 +209,8 @@ t.test('small values of a wide range are chosen often, even if it starts at 0', 
   const small = drawn.filter((each) => each < 300).length
   t.ok(small > 60 && small < 140, `${small} of 200`)
 })
+
+t.test('failed syncs are drawn, with the restart and the power failure that follow', async (t) => {
+  const plans = Array.from({ length: 400 }, (_, seed) => drawPlan(String(seed)))
+  t.ok(plans.some(({ faults }) => faults.some(({ kind }) => kind === 'D25')))
+})

@@ -58,6 +58,8 @@ export interface DiskPart extends Disks {
   /** The files themselves, for reading what was really written; must not be modified. */
   look(broker: number): MemoryFiles
   harm(broker: number): DiskHarm
+  /** For how much longer slow calls block the broker. */
+  blockedMs(broker: number): number
   /** Background work that a fault has made slow is still under way. */
   isHeldUp(broker: number): boolean
   /** A fault may change the outcome of calls now. */

@@ -254,6 +254,8 @@ function doorsOf(
     later,
     reread: (region) => witness.reread(region),
   })
+  // A slow disk call returns at once here, and blocks the thread afterwards. A broker that times it must see it take time.
+  const now = (): number => clock.now() + parts.disks.blockedMs(broker)
   return {
     files: parts.disks.door(broker, (callback) => sockets.now(callback)),
     sockets: regionSockets(parts.calls.door(broker, parts.tap.sockets(broker, sockets)), {
@@ -261,7 +263,7 @@ function doorsOf(
       later,
       sent: (region, bytes) => reader.hold(region, bytes),
     }),
-    clock: parts.clocks.door(node, clock),
+    clock: parts.clocks.door(node, { now, timestamp: () => clock.timestamp() }),
   }
 }
 

@@ -133,7 +133,8 @@ export class Supervisor {
     const options: ForkOptions & Pick<SpawnOptions, 'windowsHide'> = {
       stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
       execArgv: resolverOptions(),
-      env: { UV_THREADPOOL_SIZE, ...env },
+      // No user's program shares that pool, so syncs need no threads of their own.
+      env: { UV_THREADPOOL_SIZE, ACTORLOG_THREAD_POOL: 'own', ...env },
       cwd: existingDirectory(this.#directory),
       // In the background this process has no console, and Windows would open a window for its child.
       windowsHide: true,
