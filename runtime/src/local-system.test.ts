@@ -46,7 +46,9 @@ class Bell implements Actor<BellProtocol & Own> {
   }
 
   signal(signal: Signal<BellProtocol & Own>, context: Context<BellProtocol & Own>): void {
-    if (signal.type === 'started') devices.set(context.node, context.device('rang'))
+    if (signal.type !== 'started') return
+    devices.set(context.node, context.device('rang'))
+    devices.set('completion', context.device('rang', { isCompletion: true }))
   }
 }
 
@@ -82,6 +84,13 @@ t.test('a device called inside a turn, of whichever node, waits for its turn', a
   const { seen: heard } = await system.ask(a, { type: 'look' })
   t.same(heard, ['rang 99', 'rung', 'rang 0', 'rang 1'])
   t.same(seen.get('b'), ['rang 1'])
+})
+
+t.test('a mailbox that refuses the events of devices still takes a completion', async (t) => {
+  const [system] = await start(t)
+  system.pauseNode('a')
+  while (devices.get('a')?.({ n: 0 }) === true);
+  t.equal(devices.get('completion')?.({ n: 1 }), true)
 })
 
 t.test('counters and traces name what happened', async (t) => {
