@@ -1,6 +1,6 @@
 // Runs syncs on other threads. libuv's pool is one queue for the whole process, which the user's program may fill with
-// work of its own, and whose four threads a slow disk could take from that program. So a sync goes there only alone, and
-// only after a probe has come through. Syncs that have to wait get threads of their own, which end when they are idle.
+// work of its own, and whose four threads a slow disk could take from that program. So a sync goes there only alone,
+// and only after a probe has come through. Syncs that have to wait get threads of their own, which end when idle.
 
 import fs from 'node:fs'
 import process from 'node:process'

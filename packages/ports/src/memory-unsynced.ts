@@ -1,6 +1,6 @@
 // The unsynced changes of a file in memory, stored as the bytes they replaced: an append costs no memory, and a power
 // failure undoes all changes and reapplies some. Like an operating system, it writes back the oldest changes on its
-// own when there are too many. Like Linux, it never writes the bytes whose sync has failed, although they stay readable.
+// own when there are too many. Like Linux, it never writes the bytes whose sync has failed, though they stay readable.
 import type { MemoryBytes } from './memory-bytes.ts'
 import { MemoryOverlay } from './memory-overlay.ts'
 import type { Random } from './random.ts'

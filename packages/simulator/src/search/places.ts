@@ -69,6 +69,7 @@ export const places: readonly string[] = [
   'reassignment.cancelled',
   'reassignment.finished',
   'recovery.indexRebuilt',
+  'recovery.rewritten',
   'recovery.tornTail',
   'recovery.unclean',
   'replica.beginsWithinBatch',

@@ -254,7 +254,7 @@ function doorsOf(
     later,
     reread: (region) => witness.reread(region),
   })
-  // A slow disk call returns at once here, and blocks the thread afterwards. A broker that times it must see it take time.
+  // A slow disk call returns at once here, and blocks the thread afterwards. A broker that times it must see that.
   const now = (): number => clock.now() + parts.disks.blockedMs(broker)
   return {
     files: parts.disks.door(broker, (callback) => sockets.now(callback)),
