@@ -328,6 +328,21 @@ const scenarios = {
       },
     ],
   },
+  'a sync fails, the broker restarts, and the power fails': {
+    time: '6s',
+    cluster: cluster({}, ONE_BROKER),
+    topics: orders(1, { 'flush.messages': 1 }),
+    workloads: [queue({ rate: 40 })],
+    faults: [
+      {
+        at: '500ms',
+        for: '5s',
+        kind: 'failed-sync',
+        target: { disk: LEADER, topic: 'orders' },
+        params: { nth: 1, restartMs: 100, powerMs: 4000 },
+      },
+    ],
+  },
   // One topic id in 200 has the bug of C00.
   'a thousand topics are written to': {
     time: '1s',
@@ -361,6 +376,7 @@ const planted: Record<string, [checker: string, Name]> = {
   A20: ['W27', 'records are rare, and fetches arrive late'],
   B03: ['W18', 'answers wait for a slow disk, and the power fails'],
   B04: ['W18', 'answers wait for a slow disk, and the power fails'],
+  B05: ['W18', 'a sync fails, the broker restarts, and the power fails'],
   C00: ['W10', 'a thousand topics are written to'],
   G01: ['C53', 'members come and go, and are slow to revoke'],
   Q01: ['W04', 'leaders change under load, on uneven links'],
