@@ -93,6 +93,7 @@ class ModelPartition implements Actor<Served> {
       preferredReadReplica: -1,
       isWithheld: false,
       endsSegment: false,
+      isAtLimit: false,
       records,
       sizeBytes: records[0]?.length ?? 0,
     }

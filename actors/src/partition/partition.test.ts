@@ -137,6 +137,17 @@ t.test('a fetch that ends at a segment boundary learns that more follows', async
   t.same([0, 1, 2, 3].map(readsTo), [true, true, false, false])
 })
 
+t.test('a fetch learns whether its limit has left records behind', async (t) => {
+  const { kit, append } = replica(ALONE)
+  for (let count = 0; count < 2; count++) append(1)
+  const isAtLimit = (offset: number, maxBytes: number) =>
+    kit.ask({ type: 'fetch', ...read(-1, offset), maxBytes }).replies[0]?.isAtLimit
+  t.same(
+    [isAtLimit(0, 0), isAtLimit(0, 1000), isAtLimit(1, 0), isAtLimit(2, 0)],
+    [true, false, false, false],
+  )
+})
+
 t.test('a rejected or timed-out append gets the same response as in Apache Kafka', async (t) => {
   const alone = replica({ ...LED, isr: [ME] }, { 'min.insync.replicas': '2' })
   t.match(alone.append(-1), [

@@ -78,12 +78,14 @@ export function read(
     : null
   const isWithheld = sizeBytes === 0 && !fetch.minOneBatch && fetch.fetchOffset < upTo
   const endsSegment = log.isBeforeSegmentOf(upTo, fetch.fetchOffset)
+  const isAtLimit = sizeBytes > 0 && endOffset < upTo
   // Field by field: spreading one object into a larger one costs V8 8 µs, as much as the whole read.
   const about = {
     caughtUpOffset: fetch.watchesEnd === true && replica.isLeader && endOffset === upTo ? upTo : -1,
     abortedTransactions,
     isWithheld,
     endsSegment,
+    isAtLimit,
     views,
     region,
     sizeBytes,
@@ -107,6 +109,7 @@ export function pushedRecords(
     abortedTransactions: null,
     isWithheld: false,
     endsSegment: false,
+    isAtLimit: false,
     views,
     sizeBytes,
     endOffset,
@@ -135,6 +138,7 @@ export function unreadable(errorCode: number): PartitionFetched {
     preferredReadReplica: -1,
     isWithheld: false,
     endsSegment: false,
+    isAtLimit: false,
     records: [],
     region: undefined,
     sizeBytes: 0,
@@ -148,6 +152,7 @@ interface Found extends LogRead {
   readonly abortedTransactions: PartitionFetched['abortedTransactions']
   readonly isWithheld: boolean
   readonly endsSegment: boolean
+  readonly isAtLimit: boolean
   readonly isLent: boolean
 }
 
@@ -156,6 +161,7 @@ const NOTHING: Found = {
   abortedTransactions: null,
   isWithheld: false,
   endsSegment: false,
+  isAtLimit: false,
   views: [],
   region: undefined,
   sizeBytes: 0,
@@ -186,6 +192,7 @@ function fetched(
     preferredReadReplica: -1,
     isWithheld: found.isWithheld,
     endsSegment: found.endsSegment,
+    isAtLimit: found.isAtLimit,
     records: found.views,
     region: found.region,
     sizeBytes: found.sizeBytes,

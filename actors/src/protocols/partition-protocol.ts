@@ -81,6 +81,8 @@ export interface PartitionFetched {
   readonly isWithheld: boolean
   /** More records follow in the next segment, which takes a read of its own. */
   readonly endsSegment: boolean
+  /** The read has returned records, and has left further records behind. */
+  readonly isAtLimit: boolean
   readonly records: readonly Uint8Array[]
   /** In place of `records`, and never between threads. The reader releases it. */
   readonly region?: LogRegion | undefined

@@ -34,10 +34,14 @@ export function isAnswered(
   if (now >= deadline || session.size === 0) return true
   let sizeBytes = 0
   let hasMore = false
-  for (const { found } of reads) {
+  for (const { target, found } of reads) {
     if (found.errorCode !== errorCodes.NONE || found.divergingEpoch.endOffset >= 0) return true
     if ((found.preferredReadReplica ?? -1) >= 0) return true
-    sizeBytes += found.sizeBytes
+    const isAtLimit = found.isAtLimit === true && found.sizeBytes > 0
+    // A follower that is behind would fall further behind with every wait. Apache Kafka lets it wait.
+    if (isAtLimit && session.isPrivileged) return true
+    // A read ends with a whole batch, below its limit. Kafka counts the limit, which may be all that `minBytes` asks.
+    sizeBytes += Math.max(found.sizeBytes, isAtLimit ? target.want.partitionMaxBytes : 0)
     hasMore ||= found.isWithheld === true || found.endsSegment === true
   }
   if (sizeBytes >= Math.min(minBytes, maxBytes) || (hasMore && sizeBytes > 0)) return true

@@ -259,6 +259,23 @@ t.test('a fetch waits until it has min bytes, an error, or a deadline', async (t
   t.ok(isAnswered(none.session, [], params, 0), 'no partitions')
 })
 
+t.test('a backlog does not wait for bytes that its limit leaves out', async (t) => {
+  const answers = (replicaId: number, partitionMaxBytes: number, isAtLimit: boolean) => {
+    const asked = request([0, 0], [{ ...want(0), partitionMaxBytes }])
+    const { session, targets } = opened(
+      new FetchSessions(10).open(asked, { ...context(), replicaId }),
+    )
+    const found = { ...NOTHING, sizeBytes: 151, isAtLimit }
+    const reads = targets.map((target) => ({ target, found }))
+    return isAnswered(session, reads, { minBytes: 200, maxBytes: 1000, deadline: 500 }, 0)
+  }
+  t.ok(answers(2, 0, true), 'a follower that is behind')
+  t.notOk(answers(2, 0, false), 'a follower that gets everything')
+  t.ok(answers(-1, 200, true), 'a consumer whose limit is enough')
+  t.notOk(answers(-1, 199, true), 'other partitions may add to it, as in Kafka')
+  t.notOk(answers(-1, 200, false))
+})
+
 t.test('a delayed fetch is released by a change or by its deadline', async (t) => {
   const sessions = new FetchSessions(10)
   const delayed = new DelayedFetches<string>()

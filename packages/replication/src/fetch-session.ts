@@ -41,6 +41,8 @@ export interface FetchFinding {
   readonly isWithheld?: boolean | undefined
   /** More records follow in the next segment, which takes a separate read. */
   readonly endsSegment?: boolean | undefined
+  /** The read has returned records, and has left further records behind. */
+  readonly isAtLimit?: boolean | undefined
   /** The offset after the records, if they are the last ones and the partition will report a change; else -1. */
   readonly caughtUpOffset?: number | undefined
   /** The partition's, with `caughtUpOffset`. */
