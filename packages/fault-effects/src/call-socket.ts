@@ -19,6 +19,8 @@ export interface CallSocketParts {
   /** The broker has had requests on this connection before, and may still owe their answers. */
   readonly isMidway?: boolean
   fateOf(asked: Asked, frame: Uint8Array): CallFate | undefined
+  /** The fate `twice` has passed its copy to the broker. Later responses on this connection wait for the copy's. */
+  repeated?(asked: Asked): void
   /** Runs `event` after `ms`, but only while the broker is alive and running. */
   later(ms: number, event: () => void): void
 }
@@ -194,6 +196,7 @@ export class CallSocket implements Socket, Receiver, SocketEvents {
       case 'twice':
         this.#execute(exchange)
         return this.#after(fate.gapMs, () => {
+          this.#own.repeated?.(exchange.asked)
           this.#execute({ ...exchange, isCopy: true, answer: undefined })
           this.#deliver()
         })

@@ -3,6 +3,7 @@
 import { type Call, type CallFate, callOf, type Hook, Rules } from '@actorlog/chaos/world'
 import { type Asked, CallSocket } from '@actorlog/fault-effects'
 import type { ListenerEvents, Sockets } from '@actorlog/ports'
+import type { RepeatedRequest } from '../checkers/index.ts'
 import type { Kernel } from '../world/kernel.ts'
 import type { CallPart, PartyDoor } from '../world/parts.ts'
 
@@ -15,6 +16,7 @@ export function openCalls(kernel: Kernel): CallPart {
 }
 
 class SimulatedCalls implements CallPart {
+  readonly repeated: RepeatedRequest[] = []
   readonly #kernel: Kernel
   readonly #rules = new Rules<Call, CallFate>()
   /** How often each API was called on any broker, by API key. */
@@ -37,6 +39,8 @@ class SimulatedCalls implements CallPart {
           new CallSocket({
             socket,
             fateOf: (asked) => this.#fateOf(asked, broker, socket.remote.host),
+            repeated: ({ apiKey }) =>
+              this.repeated.push({ from: socket.remote.host, apiKey, atUs: this.#kernel.nowUs }),
             later: (ms, event) =>
               this.#kernel.plan(Math.round(ms * 1000), () => sockets.now(event)),
           }),

@@ -112,6 +112,14 @@ export interface GroupLog {
   readonly marks: ReadonlySet<string>
 }
 
+/** A copy of a client's request that a fault has put into that client's connection, perhaps long after healing. */
+export interface RepeatedRequest {
+  /** The client's host: `client-3`. */
+  readonly from: string
+  readonly apiKey: number
+  readonly atUs: number
+}
+
 /** Everything that is known about a run at its end. */
 export interface Evidence {
   readonly plan: Plan
@@ -120,6 +128,7 @@ export interface Evidence {
   readonly replicas: readonly StoredReplica[]
   readonly excused: readonly ExcusedLoss[]
   readonly faultSpans: readonly FaultSpan[]
+  readonly repeatedRequests: readonly RepeatedRequest[]
   /** In the order of the controller's decisions. */
   readonly elections: readonly Election[]
   readonly topicSpans: readonly TopicSpan[]

@@ -69,6 +69,7 @@ export type {
   FaultSpan,
   FinalRead,
   GroupLog,
+  RepeatedRequest,
   StoredBatch,
   StoredReplica,
   TopicSpan,

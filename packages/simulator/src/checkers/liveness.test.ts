@@ -239,6 +239,27 @@ t.test('V08: every request is answered', async (t) => {
   t.same(unanswered.check(seen([sent(0, -1, ['a'], cut)])), [], 'the run ended')
 })
 
+t.test('V08: a request may time out behind a copy of a JoinGroup, as in Kafka', async (t) => {
+  const lostAt = (index: number, calledAtUs: number) =>
+    sent(index, -1, ['a'], {
+      outcome: 'info',
+      error: 'timedOut',
+      calledAtUs,
+      endedAtUs: calledAtUs + 5,
+    })
+  const operations = [lostAt(0, WELL_US), lostAt(1, WELL_US + 10)]
+  const join = { from: `client-${operations[0]?.client}`, apiKey: 11, atUs: WELL_US - 1 }
+  const found = (copy: object) =>
+    unanswered
+      .check(seen(operations, { repeatedRequests: [{ ...join, ...copy }] }))
+      .flatMap((finding) => finding.operations)
+  t.same(found({}), [1], 'the second request has a new connection')
+  t.same(found({ from: 'client-99' }), [0, 1])
+  t.same(found({ apiKey: 0 }), [0, 1], 'a broker does not hold a Produce for long')
+  t.same(found({ atUs: WELL_US + 20 }), [0, 1], 'the copy came later')
+  t.same(found({ atUs: 0 }), [0, 1], 'its rebalance is long over')
+})
+
 t.test('V03, V04: the other brokers serve requests while one is down', async (t) => {
   const faultSpans = [{ ...span, kind: 'P01', untilUs: 90_000_000 }]
   /** Sends 0 to 59, one per second, alternating between two partitions. */

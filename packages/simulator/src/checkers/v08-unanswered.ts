@@ -1,4 +1,6 @@
 // V08: every request is answered: once the cluster is healthy, no client runs into its timeout.
+import { joinGroupApi } from '@actorlog/protocol/client/11-join-group'
+import { syncGroupApi } from '@actorlog/protocol/client/14-sync-group'
 import type { Operation } from '../history/operation.ts'
 import type { Checker, Evidence } from './checker.ts'
 import { FINDINGS_MAX, type Finding } from './finding.ts'
@@ -6,6 +8,8 @@ import { isCut } from './healed-time.ts'
 
 /** The longest timeout of any client in the catalogue, and a margin. */
 const ANSWERED_AFTER_US = 35_000_000
+/** A coordinator holds these requests until the other members of the group have done their part. */
+const HELD_APIS: readonly number[] = [joinGroupApi.key, syncGroupApi.key]
 
 /** No request is forgotten. */
 export const unanswered: Checker = {
@@ -18,6 +22,7 @@ export const unanswered: Checker = {
     return evidence.operations
       .filter((one) => one.f !== 'fault' && one.calledAtUs >= fromUs && one.outcome !== 'ok')
       .filter((one) => one.error === 'timedOut' || isOpenForLong(evidence, one))
+      .filter((one) => !isBehindHeldCopy(evidence, one))
       .slice(0, FINDINGS_MAX)
       .map(({ f, client, calledAtUs, endedAtUs, index }) => ({
         checker: 'V08',
@@ -32,4 +37,26 @@ export const unanswered: Checker = {
 
 function isOpenForLong(evidence: Evidence, one: Operation): boolean {
   return isCut(evidence, one) && evidence.closedAtUs - one.calledAtUs > ANSWERED_AFTER_US
+}
+
+/**
+ * Whether the request timed out behind a fault's copy of a JoinGroup or SyncGroup. Apache Kafka too answers the
+ * requests of a connection in order. The timeout closes the connection, so a copy excuses only the client's first.
+ */
+function isBehindHeldCopy({ repeatedRequests, operations }: Evidence, one: Operation): boolean {
+  const endedAtUs = one.endedAtUs ?? 0
+  const hasTimedOutSince = (atUs: number): boolean =>
+    operations.some(({ client, error, endedAtUs: otherEndUs = 0 }) => {
+      const isBetween = atUs < otherEndUs && otherEndUs < one.calledAtUs
+      return client === one.client && error === 'timedOut' && isBetween
+    })
+  return repeatedRequests.some(
+    ({ from, apiKey, atUs }) =>
+      from === `client-${one.client}` &&
+      HELD_APIS.includes(apiKey) &&
+      one.error === 'timedOut' &&
+      atUs < endedAtUs &&
+      one.calledAtUs - atUs < ANSWERED_AFTER_US &&
+      !hasTimedOutSince(atUs),
+  )
 }

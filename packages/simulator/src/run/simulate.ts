@@ -330,6 +330,7 @@ class Run {
       groupLogs: groupLogs(world, world.cluster.groups()),
       uncoordinated: this.#unreadable.namedBy(this.#history.operations),
       faultSpans: this.#faults.spans,
+      repeatedRequests: world.calls.repeated,
       elections: world.witness.elections,
       topicSpans: world.witness.topicSpans,
       endedAtUs: world.kernel.nowUs,

@@ -13,7 +13,7 @@ import type {
   PowerLoss,
 } from '@actorlog/chaos/world'
 import type { Clock, Files, MemoryFiles, Random, Sockets } from '@actorlog/ports'
-import type { ExcusedLoss } from '../checkers/index.ts'
+import type { ExcusedLoss, RepeatedRequest } from '../checkers/index.ts'
 
 /** The sockets of a party, until its end. */
 export interface PartyDoor extends Sockets {
@@ -75,6 +75,7 @@ export interface ClockPart extends Clocks {
 
 /** Requests to brokers. */
 export interface CallPart extends Calls {
+  readonly repeated: readonly RepeatedRequest[]
   /** Wraps the sockets of a broker, so that requests and answers pass through here as frames. */
   door(broker: number, sockets: PartyDoor): Sockets
 }
