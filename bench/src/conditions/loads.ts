@@ -1,0 +1,7 @@
+// The rows of the table.
+import { BACKLOG_LOADS } from './backlog-loads.ts'
+import { CLIENT_LOADS } from './client-loads.ts'
+import { ENTITY_LOADS } from './entity-loads.ts'
+import type { Load } from './load.ts'
+
+export const LOADS: readonly Load[] = [...CLIENT_LOADS, ...ENTITY_LOADS, ...BACKLOG_LOADS]
