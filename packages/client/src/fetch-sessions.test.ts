@@ -75,6 +75,26 @@ t.test('a topic that is created again after a seek is read from its start', asyn
   await end()
 })
 
+for (const place of [2n, 'latest', new Date(1002)] as const) {
+  t.test(
+    `a seek to ${place.valueOf()} takes effect in a topic that was created again`,
+    async (t) => {
+      const { cluster, world, end, consumer, values } = await inSession()
+      consumer.pause()
+      await world.pass(1000)
+      cluster.createTopic('orders', 40)
+      fill(cluster.log('orders'), ['a', 'b', 'c'])
+      consumer.seek({ topic: 'orders', partition: 0 }, place)
+      consumer.resume()
+      await world.pass(5000)
+      fill(cluster.log('orders'), ['d'])
+      await world.pass(1000)
+      t.same(values, place === 'latest' ? ['d'] : ['c', 'd'])
+      await end()
+    },
+  )
+}
+
 for (const seed of [1, 2, 3]) {
   t.test(`each record is read once and in order through any trouble, seed ${seed}`, async (t) => {
     const { cluster, world, end, sessions, consumer, values } = await inSession(2, seed)

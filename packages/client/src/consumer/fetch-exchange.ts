@@ -97,3 +97,18 @@ export function* answersOf(
     }
   }
 }
+
+/**
+ * The positions that a session's response leaves out: the broker accepts them, and has no news of them. This goes by
+ * topic id, as the view may no longer know the name of an id that the broker refuses.
+ */
+export function acceptedInSilence(asked: readonly Asked[], { responses }: FetchResponse): Asked[] {
+  const named = new Set(
+    responses.flatMap(({ topicId, partitions }) =>
+      partitions.map(({ partitionIndex }) => `${topicId}/${partitionIndex}`),
+    ),
+  )
+  const isLeftOut = ({ flow, topicId }: Asked): boolean =>
+    !named.has(`${topicId}/${flow.partition}`)
+  return asked.filter(isLeftOut)
+}

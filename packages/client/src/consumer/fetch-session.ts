@@ -19,6 +19,10 @@ export class FetchSession {
   readonly #flows = new Set<PartitionFlow>()
   /** Added, removed or moved since the last request. */
   readonly #changed = new Set<PartitionFlow>()
+  /** Added or moved since the last request, which may therefore lack their positions. */
+  readonly #late = new Set<PartitionFlow>()
+  /** The positions that the last request lacks, but that can wait for the next. */
+  readonly #postponed = new Map<PartitionFlow, Asked>()
   #positions = new Map<string, Asked>()
   /** 0: the broker has none. */
   #id = 0
@@ -45,16 +49,37 @@ export class FetchSession {
   add(flow: PartitionFlow): void {
     this.#flows.add(flow)
     this.#changed.add(flow)
+    this.#late.add(flow)
   }
 
   delete(flow: PartitionFlow): void {
     if (this.#flows.delete(flow)) this.#changed.add(flow)
+    this.#late.delete(flow)
+  }
+
+  /** The positions that the last request lacks, and at which there may be records. */
+  missed(view: ClusterView): Asked[] {
+    const missed: Asked[] = []
+    for (const flow of this.#late) {
+      const now = askedOf(flow, view)
+      const known = [this.#positions.get(placeOf(flow)), this.#postponed.get(flow)]
+      if (known.some((it) => it !== undefined && isSame(it, now))) this.#late.delete(flow)
+      else missed.push(now)
+    }
+    return missed
+  }
+
+  /** The position can wait for the next request, so it no longer counts as missed. */
+  postpone(asked: Asked): void {
+    this.#postponed.set(asked.flow, asked)
   }
 
   /** The content of the next request. */
   next(view: ClusterView): FetchContent {
     const content = (this.#epoch > 0 ? this.#changes(view) : undefined) ?? this.#all(view)
     this.#changed.clear()
+    this.#late.clear()
+    this.#postponed.clear()
     return content
   }
 

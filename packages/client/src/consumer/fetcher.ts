@@ -1,6 +1,7 @@
-// Keeps the loop supplied: at most one fetch in flight to each leader, held there until data arrives, and no more read
-// ahead than the consumer allows. Looks up unknown offsets, and after a change of leader checks that the records read
-// still exist. Its work for a response is that of the partitions which have changed, however many are read.
+// Keeps the loop supplied: one fetch in flight to each leader, held there until data arrives, and no more read ahead
+// than the consumer allows. A partition that becomes ready while that fetch is held gets an extra fetch, which does not
+// wait. Looks up unknown offsets, and after a change of leader checks that the records read still exist. Its work for
+// a response is that of the partitions which have changed, however many are read.
 
 import { type Uuid, ZERO_UUID } from '@actorlog/bytes'
 import { errorCodes } from '@actorlog/protocol'
@@ -27,6 +28,7 @@ import { placeOf } from './assigned.ts'
 import { type EpochEnd, endsOfEpochs } from './epoch-end.ts'
 import {
   type Asked,
+  acceptedInSilence,
   answersOf,
   type FetchContent,
   type FetchOptions,
@@ -57,6 +59,8 @@ const sessionErrors = new Set<number>([
   errorCodes.INVALID_FETCH_SESSION_EPOCH,
   errorCodes.FETCH_SESSION_TOPIC_ID_ERROR,
 ])
+/** All consumers of a client share this lane, as no fetch is held in it. */
+const extraLane: Lane = 'extra-fetch'
 const nobody = { leaderId: -1, leaderEpoch: -1 }
 
 /** What a fetcher needs from its consumer. */
@@ -80,7 +84,10 @@ export interface FetcherOptions {
 interface Leader {
   readonly id: number
   readonly session: FetchSession
-  isFetching: boolean
+  /** The session's fetch: none in flight, one whose response is due at once, or one that the broker may hold. */
+  fetch: 'none' | 'prompt' | 'held'
+  /** The flows of the extra fetch in flight; empty while its connection is being opened. */
+  extra: ReadonlySet<PartitionFlow> | undefined
   /** When all topics of the session were last marked as in use. */
   usedAt: number
   /** The lookups of offsets and epochs in flight. */
@@ -168,8 +175,10 @@ export class Fetcher {
     this.#revision = revision
     if (this.#changed.size > 0) this.#placeChanged()
     if (this.#bufferedBytes >= this.#options.prefetchBytes) return
-    for (const leader of this.#leaders.values())
-      if (!leader.isFetching && leader.session.flows.size > 0) this.#fetch(leader)
+    for (const leader of this.#leaders.values()) {
+      if (leader.fetch === 'none' && leader.session.flows.size > 0) this.#fetch(leader)
+      else if (leader.fetch === 'held' && leader.extra === undefined) this.#fetchMissed(leader)
+    }
   }
 
   /** Stops at once, and resolves when the brokers have ended their sessions. Never rejects. */
@@ -241,16 +250,17 @@ export class Fetcher {
       this.#cluster.use(flow.topic)
       return void this.#cluster.seekLeaders()
     }
-    const leader = this.#leaders.get(id) ?? {
+    const leader: Leader = this.#leaders.get(id) ?? {
       id,
       session: new FetchSession(),
-      isFetching: false,
+      fetch: 'none',
+      extra: undefined,
       usedAt: now,
       lookups: 0,
       waiting: new Set(),
     }
     this.#leaders.set(id, leader)
-    return leader
+    return leader.extra?.has(flow) === true ? undefined : leader
   }
 
   #awaitBackoff(flow: PartitionFlow, now: number): void {
@@ -281,7 +291,7 @@ export class Fetcher {
   #fetch(leader: Leader): void {
     const { session } = leader
     const content = session.next(this.#cluster.view)
-    leader.isFetching = true
+    leader.fetch = content.asked.some(({ flow }) => flow.isBehind) ? 'prompt' : 'held'
     for (const { flow } of content.asked) this.#cluster.use(flow.topic)
     const now = this.#cluster.doors.clock.now()
     if (now - leader.usedAt > useEveryMs) {
@@ -290,11 +300,13 @@ export class Fetcher {
     }
     const fetched = this.#request(leader, content).then(
       (answer) => {
+        // The loop may read and plan meanwhile.
+        leader.fetch = 'prompt'
         this.#fetched(session, content, answer)
-        leader.isFetching = false
+        leader.fetch = 'none'
       },
       (error: ActorlogError) => {
-        leader.isFetching = false
+        leader.fetch = 'none'
         session.failed()
         const flows = flowsAskedIn(session)
         for (const flow of flows) flow.unreachableLeader = leader.id
@@ -302,6 +314,58 @@ export class Fetcher {
       },
     )
     this.#planAfter(fetched)
+  }
+
+  /** A connection answers in order, so what the held fetch lacks is fetched over another connection. */
+  #fetchMissed(leader: Leader): void {
+    const { id, session } = leader
+    const asked = session.missed(this.#cluster.view)
+    const link = asked.length > 0 ? this.#cluster.link(id, extraLane) : undefined
+    if (link === undefined) return
+    // Until there is a connection the flows stay in the session, whose next request may leave sooner.
+    const flows = link.isOpen ? asked.map(({ flow }) => flow) : []
+    leader.extra = new Set(flows)
+    for (const flow of flows) this.#place(flow, undefined)
+    const ended = (): void => {
+      leader.extra = undefined
+      flows.forEach(this.#noteChange)
+    }
+    if (!link.isOpen) {
+      // The session's fetch reports a broker that is in trouble.
+      const postpone = (): void => {
+        for (const each of asked) session.postpone(each)
+      }
+      return this.#planAfter(link.connection().then(undefined, postpone).then(ended))
+    }
+    const limits = { maxWaitMs: 0, maxBytes: this.#spaceBytes }
+    const fetched = this.#send(link, { ...noSession, asked }, limits).then(
+      (answer) => this.#missedFetched(session, asked, answer),
+      (error: ActorlogError) => {
+        for (const flow of flows) flow.unreachableLeader = id
+        this.#fetchFailed(flows, error)
+      },
+    )
+    this.#planAfter(fetched.then(ended))
+  }
+
+  #missedFetched(session: FetchSession, asked: readonly Asked[], answer: FetchResponse): void {
+    const { view, doors } = this.#cluster
+    const flows = asked.map(({ flow }) => flow)
+    for (const flow of flows) flow.unreachableLeader = -1
+    view.applyEndpoints(answer.nodeEndpoints)
+    if (answer.errorCode !== 0) return this.#fetchFailed(flows, refused(answer.errorCode, {}))
+    this.#take(new Map(asked.map((each) => [placeOf(each.flow), each])), answer)
+    const now = doors.clock.now()
+    const hasMoved = ({ flow, offset }: Asked): boolean => flow.fetchOffset !== offset
+    const hasRecords = asked.some(hasMoved)
+    // Only a fetch that waits can collect `minBytes`.
+    const wantsAny = this.#options.fetch.minBytes <= 1
+    for (const each of asked) {
+      const { flow, round } = each
+      const mayHaveMore = (hasRecords && flow.isBehind) || (wantsAny && hasMoved(each))
+      if (mayHaveMore || flow.round !== round || flow.pausedUntil > now) continue
+      session.postpone({ ...each, offset: flow.fetchOffset ?? each.offset })
+    }
   }
 
   #fetched(session: FetchSession, content: FetchContent, answer: FetchResponse): void {
@@ -314,29 +378,49 @@ export class Fetcher {
     view.applyEndpoints(answer.nodeEndpoints)
     if (isIncremental && sessionErrors.has(errorCode)) return
     if (errorCode !== 0) this.#fetchFailed(flowsAskedIn(session), refused(errorCode, {}))
-    // A response of a session leaves out the partitions that it accepts and has no news of.
-    if (isIncremental && errorCode === 0)
-      for (const { flow, round, topicId } of content.asked)
-        if (round === flow.round) flow.topicId ??= topicId
-    for (const [place, data, topicId] of answersOf(session.positions, answer, view)) {
+    const fresh = content.asked.filter(({ flow }) => flow.topicId === undefined)
+    if (isIncremental && errorCode === 0 && fresh.length > 0)
+      for (const { flow, round, topicId } of acceptedInSilence(fresh, answer))
+        if (round === flow.round) flow.topicId = topicId
+    this.#take(session.positions, answer)
+  }
+
+  #take(positions: ReadonlyMap<string, Asked>, answer: FetchResponse): void {
+    for (const [place, data, topicId] of answersOf(positions, answer, this.#cluster.view)) {
       if (!isRecreated(place.flow, data, topicId)) this.#partitionFetched(place, data)
     }
   }
 
+  /** How many bytes the next response may have. */
+  get #spaceBytes(): number {
+    const { fetch, prefetchBytes } = this.#options
+    return Math.max(fetch.partitionBytes, prefetchBytes - this.#bufferedBytes)
+  }
+
+  #send(
+    link: BrokerLink,
+    content: FetchContent,
+    { maxWaitMs, maxBytes }: Pick<FetchOptions, 'maxWaitMs' | 'maxBytes'>,
+  ): Promise<FetchResponse> {
+    const options = {
+      ...this.#options.fetch,
+      maxWaitMs,
+      maxBytes: Math.min(maxBytes, answerBytesMax),
+    }
+    const hasIds = content.asked.every(({ topicId }) => topicId !== ZERO_UUID)
+    return link.call(fetchApi, (version) => fetchRequest(content, { ...options, version }), {
+      timeoutMs: this.#cluster.requestTimeoutMs + maxWaitMs + graceMs,
+      ...(hasIds ? {} : { maxVersion: lastVersionWithNames }),
+    })
+  }
+
   #request({ id, session }: Leader, own: FetchContent): Promise<FetchResponse> {
-    const cluster = this.#cluster
-    const { fetch, prefetchBytes, lane, sharedFetches } = this.#options
-    const spaceBytes = Math.max(fetch.partitionBytes, prefetchBytes - this.#bufferedBytes)
-    const send = (content: FetchContent, lane: Lane, bytes: number): Promise<FetchResponse> => {
-      const link = cluster.link(id, lane)
+    const { fetch, lane, sharedFetches } = this.#options
+    const spaceBytes = this.#spaceBytes
+    const send = (content: FetchContent, lane: Lane, maxBytes: number): Promise<FetchResponse> => {
+      const link = this.#cluster.link(id, lane)
       if (link === undefined) return Promise.reject(refused(errorCodes.LEADER_NOT_AVAILABLE, {}))
-      const hasIds = content.asked.every(({ topicId }) => topicId !== ZERO_UUID)
-      const maxBytes = Math.min(bytes, answerBytesMax)
-      const request = (version: number) => fetchRequest(content, { ...fetch, maxBytes, version })
-      return link.call(fetchApi, request, {
-        timeoutMs: cluster.requestTimeoutMs + fetch.maxWaitMs + graceMs,
-        ...(hasIds ? {} : { maxVersion: lastVersionWithNames }),
-      })
+      return this.#send(link, content, { maxWaitMs: fetch.maxWaitMs, maxBytes })
     }
     const [asked] = own.asked
     const emptyResponses = this.#emptyResponses
@@ -371,7 +455,9 @@ export class Fetcher {
     }
     const isCommitted = this.#options.fetch.isolation === 'read_committed'
     const { topic, partition } = flow
+    const end = isCommitted ? data.lastStableOffset : data.highWatermark
     if (data.records === null || data.records.length === 0) {
+      flow.isBehind = offset < end
       flow.failures = 0
       return
     }
@@ -380,7 +466,7 @@ export class Fetcher {
       partition,
       bytes: data.records,
       from: offset,
-      end: isCommitted ? data.lastStableOffset : data.highWatermark,
+      end,
       aborted: isCommitted ? (data.abortedTransactions ?? []) : null,
     })
     if (chunk.endOffset() === offset) {
@@ -389,6 +475,7 @@ export class Fetcher {
       return
     }
     flow.fetched(chunk)
+    flow.isBehind = chunk.endOffset() < end
     this.#emptyResponses = 0
     // The next plan puts it behind the others.
     this.#place(flow, undefined)

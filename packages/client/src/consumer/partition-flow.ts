@@ -50,6 +50,8 @@ export class PartitionFlow implements TopicPartition {
   damages = 0
   /** Fetched chunks that the loop has not consumed yet. */
   buffered = 0
+  /** Whether the last response showed records behind `fetchOffset`, so that no broker would hold the next fetch. */
+  isBehind = false
   /** Whether a lookup of its offset is in flight. */
   isAsking = false
   /** `onReached` is called when this offset is done. */
@@ -144,6 +146,7 @@ export class PartitionFlow implements TopicPartition {
 
   #nextRound(): void {
     this.round += 1
+    this.isBehind = false
     this.onRound?.(this)
   }
 }
