@@ -30,6 +30,8 @@ export interface LibraryStage extends Pick<Stage, 'openClient' | 'later' | 'rand
   /** The offsets that its group has stored. */
   readonly commits: readonly StoredCommit[]
   logs(topic: string): readonly CommittedLog[]
+  /** Whether a broker may still answer from this log: brokers learn of a deletion one by one. */
+  isServed(log: CommittedLog): boolean
   /** By the committed metadata; 0 while the topic does not exist. */
   partitions(topic: string): number
   /** Gives a function that stops virtual time after the current event, for a turn of this process. */

@@ -159,6 +159,7 @@ export class Library {
       faultSpans: faults.spans,
       notices: [],
       logs: (topic) => recorder.of(topic),
+      isServed: (log) => world.witness.isServed(log),
       partitions: (topic) => world.witness.leaders(topic).length,
       turns: (_, doors, warn) => {
         // An entity's error travels with its stack, whose paths and frames the seed does not determine.

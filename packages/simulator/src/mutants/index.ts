@@ -80,6 +80,7 @@ import { addedCall } from './planted/l36-added-call.ts'
 import { missingCall } from './planted/l37-missing-call.ts'
 import { blindCheck } from './planted/l38-blind-check.ts'
 import { otherError } from './planted/l39-other-error.ts'
+import { ignoredSeek } from './planted/l40-ignored-seek.ts'
 import { unchangedLeader } from './planted/q01-unchanged-leader.ts'
 import { lateDivergence } from './planted/q02-late-divergence.ts'
 import { lonelyController } from './planted/q07-lonely-controller.ts'
@@ -163,6 +164,7 @@ export const mutants: readonly Mutant[] = [
   missingCall,
   blindCheck,
   otherError,
+  ignoredSeek,
   earlyAnswer,
   noTruncation,
   noComparison,

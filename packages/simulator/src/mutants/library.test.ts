@@ -20,6 +20,14 @@ const cases: Cases = {
       workloads: [{ kind: 'producer', params: { refuses: true } }],
     },
   ],
+  L40: [
+    'C79',
+    {
+      time: '60s',
+      cluster: { brokers: 1 },
+      workloads: [{ kind: 'consumer', params: { seeks: 'often', rate: 10 } }],
+    },
+  ],
   L02: [
     'C85',
     {

@@ -2,7 +2,13 @@
 // without.
 import type { Election, Finding, TopicSpan } from '../checkers/index.ts'
 import { type Operation, topicOf } from '../history/index.ts'
-import type { Breach, Invariant, InvariantWatch, SampleMoment } from '../invariants/index.ts'
+import type {
+  Breach,
+  Invariant,
+  InvariantWatch,
+  PartitionPlace,
+  SampleMoment,
+} from '../invariants/index.ts'
 import type { ExcusedCounts } from '../run/verdict.ts'
 import type { Inspectable, SeenReplica, SeenVoter } from './actor-reports.ts'
 import { SeenImage } from './image-view.ts'
@@ -111,6 +117,11 @@ export class Witness {
   /** The running leader of each partition of a topic. */
   leaders(topic: string): readonly (LeadingReplica | undefined)[] {
     return this.#scene.leaders(topic)
+  }
+
+  /** Whether a broker still has a replica of the partition open, even if its topic is deleted. */
+  isServed(place: PartitionPlace): boolean {
+    return this.#scene.replicas(place).some(({ isOver }) => !isOver)
   }
 
   /** An actor has received a message. */

@@ -41,6 +41,7 @@ export class SimProcess {
   #isAlive = true
   #ended: (() => void) | undefined
   #failed: ((error: unknown) => void) | undefined
+  #told: ((event: ClientEvent) => void) | undefined
   #warned: ((message: string) => void) | undefined
 
   constructor(stage: ProcessStage, events: ProcessEvents) {
@@ -84,6 +85,7 @@ export class SimProcess {
   connect(clientId = `client-${this.id}`): Promise<Client> {
     const onEvent = (event: ClientEvent): void => {
       this.#stage.notices.push({ client: this.id, atUs: this.#stage.nowUs, event })
+      this.#told?.(event)
       if (event.type !== 'retry') this.tell(`${event.type}: ${event.message}`)
     }
     const options = { doors: this.#doors, requestTimeout: REQUEST_TIMEOUT_MS, onEvent }
@@ -96,6 +98,10 @@ export class SimProcess {
 
   onFailure(listener: (error: unknown) => void): void {
     this.#failed = listener
+  }
+
+  onEvent(listener: (event: ClientEvent) => void): void {
+    this.#told = listener
   }
 
   onWarning(listener: (message: string) => void): void {

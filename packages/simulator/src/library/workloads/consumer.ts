@@ -32,6 +32,7 @@ import {
   TRANSACTIONS_TOPIC,
 } from './choices.ts'
 import { Feeder } from './feeder.ts'
+import { SESSION_PARTITIONS, Seeking } from './seeking-consumer.ts'
 import {
   CHANGE,
   type ChangeParams,
@@ -48,6 +49,8 @@ type ConsumerParams = ChangeParams & {
   readonly partitions: number
   readonly readsTransactions: boolean
   readonly retention: string
+  /** 'often' runs a consumer that seeks in place of the members, and uses only `rate` and `style`. */
+  readonly seeks: string
 }
 
 type Bytes = Uint8Array | null
@@ -64,7 +67,7 @@ const RATES = { commit: 0.15, pause: 0.03, close: 0.02 }
 
 export const consumer: LibraryKind<ConsumerParams> = {
   name: 'consumer',
-  summary: "the library's consumers, which commit, pause, close and return",
+  summary: "the library's consumers, which commit, pause, seek, close and return",
   params: {
     rate: RATE,
     protocol: choice('classic', 'classic', 'consumer', 'consumer', 'no-group'),
@@ -75,14 +78,17 @@ export const consumer: LibraryKind<ConsumerParams> = {
     readsTransactions: FLAG,
     change: CHANGE,
     retention: RETENTION,
+    seeks: choice('never', 'never', 'never', 'often'),
   },
   calls: {
     often: ['Fetch', 'Heartbeat', 'ConsumerGroupHeartbeat', 'OffsetCommit'],
     seldom: ['JoinGroup', 'SyncGroup', 'OffsetFetch', 'ListOffsets', 'FindCoordinator'],
   },
   stateTopics: [OFFSETS_TOPIC, TRANSACTIONS_TOPIC],
-  topics: (id, { partitions, retention }) => [
-    { name: `${id}-records`, partitions, config: retentionConfig(retention) },
+  topics: (id, { partitions, retention, seeks }) => [
+    seeks === 'often'
+      ? { name: `${id}-records`, partitions: SESSION_PARTITIONS, config: {} }
+      : { name: `${id}-records`, partitions, config: retentionConfig(retention) },
   ],
   aimedFaults: (id) => [
     lostAnswers('OffsetCommit'),
@@ -90,7 +96,8 @@ export const consumer: LibraryKind<ConsumerParams> = {
     KILLED_PROCESS,
   ],
   needsKafka4: ({ protocol }) => protocol === 'consumer',
-  start: (stage, params) => new Consuming(stage, params),
+  start: (stage, params) =>
+    params.seeks === 'often' ? new Seeking(stage, params) : new Consuming(stage, params),
 }
 
 /** What all members of a workload note. */

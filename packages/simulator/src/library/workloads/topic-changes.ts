@@ -1,7 +1,7 @@
 // What an operator does to a topic while an application uses it.
 import type { ParamRange } from '@actorlog/chaos/faults'
 import { pick } from '@actorlog/chaos/plan'
-import type { Admin } from '@actorlog/client'
+import type { Admin, NewTopic } from '@actorlog/client'
 import type { LibraryStage } from '../library-workload.ts'
 import { Service } from '../process/service.ts'
 import { choice } from './choices.ts'
@@ -34,7 +34,13 @@ export class TopicChanges {
   readonly #kinds: readonly string[]
   readonly #operator: Service<Admin> | undefined
 
-  constructor(stage: LibraryStage, topic: string, { rate, change, retention }: ChangeParams) {
+  /** `again` is how a deleted topic is created again; by default, as it was at first. */
+  constructor(
+    stage: LibraryStage,
+    topic: string,
+    { rate, change, retention }: ChangeParams,
+    again?: NewTopic,
+  ) {
     this.#stage = stage
     this.#topic = topic
     this.#rate = rate
@@ -43,7 +49,8 @@ export class TopicChanges {
     )
     if (this.#kinds.length === 0) return
     this.#operator = new Service(stage, async (client) => client.admin)
-    if (change === 'recreate') this.#createWhenMissing()
+    if (change === 'recreate')
+      this.#createWhenMissing(again ? [again] : stage.topics.filter(({ name }) => name === topic))
   }
 
   /** Now and then, an operation of the workload comes with a change. */
@@ -69,10 +76,9 @@ export class TopicChanges {
   }
 
   /** Also after a deletion that a fault has delayed or repeated. */
-  #createWhenMissing(): void {
-    const topics = this.#stage.topics.filter(({ name }) => name === this.#topic)
+  #createWhenMissing(topics: readonly NewTopic[]): void {
     if (this.#stage.partitions(this.#topic) === 0 && this.#operator?.calls === 0)
       this.#operator.use((admin) => admin.createTopics(topics, { ifNotExists: true }))
-    this.#stage.later(LOOK_MS, () => this.#createWhenMissing())
+    this.#stage.later(LOOK_MS, () => this.#createWhenMissing(topics))
   }
 }
