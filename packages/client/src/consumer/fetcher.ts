@@ -16,6 +16,7 @@ import { groupBy } from '../group-by.ts'
 import { backoffMs } from '../retry.ts'
 import type { BrokerLink } from '../wire/broker-link.ts'
 import type { Cluster, Lane } from '../wire/cluster.ts'
+import { confirmLeaders } from '../wire/confirm-leaders.ts'
 import type { LeaderAnswer } from '../wire/leader-calls.ts'
 import {
   earliestTimestamp,
@@ -447,8 +448,16 @@ export class Fetcher {
     if (flows[0] !== undefined) this.#reportRetry(flows[0], error)
   }
 
-  #partitionFetched({ flow, offset }: Asked, data: FetchResponsePartitionData): void {
+  #partitionFetched({ flow, offset, leaderEpoch }: Asked, data: FetchResponsePartitionData): void {
     if (this.#isClosed || !this.#flows.has(flow)) return
+    if (data.errorCode === errorCodes.OFFSET_OUT_OF_RANGE) {
+      // Buffered records are delivered first; only then is the offset looked up again.
+      if (flow.buffered === 0)
+        flow.restart(this.#options.outOfRange, { reason: 'out-of-range', offset, leaderEpoch })
+      // The offset found may be out of range too.
+      this.#pause(flow)
+      return
+    }
     if (data.errorCode !== 0) {
       this.#partitionFailed(flow, data)
       return
@@ -489,16 +498,6 @@ export class Fetcher {
     { errorCode, currentLeader }: Pick<FetchResponsePartitionData, 'errorCode' | 'currentLeader'>,
   ): void {
     const { topic, partition } = flow
-    if (errorCode === errorCodes.OFFSET_OUT_OF_RANGE) {
-      // Buffered records are delivered first; only then is the offset looked up again.
-      const offset = flow.fetchOffset
-      if (flow.buffered === 0 && offset !== undefined) {
-        flow.restart(this.#options.outOfRange, { reason: 'out-of-range', offset })
-      }
-      // The offset found may be out of range too.
-      this.#pause(flow)
-      return
-    }
     if (errorCode === errorCodes.CORRUPT_MESSAGE) {
       this.#damaged(flow)
       return
@@ -575,8 +574,11 @@ export class Fetcher {
   #locate(link: BrokerLink, flows: readonly PartitionFlow[], timestamp: number): Promise<void> {
     const rounds = flows.map((flow) => flow.round)
     const { isolation } = this.#options.fetch
-    return offsetsFrom(link, flows, { timestamp, isolation }).then(
-      (answers) => {
+    // A deposed leader refuses the offsets that only its successor has.
+    const refusedFlows = flows.filter(({ lost }) => lost?.leaderEpoch !== undefined)
+    const confirmed = confirmLeaders(this.#cluster, refusedFlows)
+    return Promise.all([offsetsFrom(link, flows, { timestamp, isolation }), confirmed]).then(
+      ([answers]) => {
         const found = new Map(answers.map((answer) => [placeOf(answer), answer]))
         for (const [index, flow] of flows.entries()) {
           if (flow.round === rounds[index]) this.#located(flow, found.get(placeOf(flow)))
@@ -588,7 +590,10 @@ export class Fetcher {
 
   #located(flow: PartitionFlow, answer: LeaderAnswer<LeaderOffset> | undefined): void {
     if (this.#isClosed) return
-    if (answer === undefined) this.#pause(flow)
+    const { lost } = flow
+    if (lost?.leaderEpoch !== undefined && lost.leaderEpoch < this.#leaderEpochOf(flow))
+      flow.regain(lost.offset)
+    else if (answer === undefined) this.#pause(flow)
     else if (answer.errorCode !== 0)
       this.#partitionFailed(flow, { ...answer, currentLeader: nobody })
     // Every record is older than the requested time.

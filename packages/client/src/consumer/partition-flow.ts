@@ -14,6 +14,8 @@ export type Reset = 'earliest' | 'latest' | { readonly timestamp: number }
 export interface LostPosition {
   readonly reason: OffsetResetEvent['reason']
   readonly offset: number
+  /** The epoch of the leader that has refused the offset. That leader may have been deposed without knowing it. */
+  readonly leaderEpoch?: number
 }
 
 /** The progress of reading one partition. */
@@ -108,6 +110,13 @@ export class PartitionFlow implements TopicPartition {
     this.reset = reset
     this.lost = lost
     this.buffered = 0
+  }
+
+  /** Takes back a `restart`: another leader may have the lost offset. */
+  regain(offset: number): void {
+    const { topicId } = this
+    this.begin(offset, this.fetchEpoch)
+    this.topicId = topicId
   }
 
   /** The partition is no longer read: what was fetched, or still is being fetched, is void. */
