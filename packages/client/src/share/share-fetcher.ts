@@ -37,6 +37,9 @@ export interface ShareFetcherOptions {
 /** A broker that is this late with its response no longer keeps the others from being asked. */
 const silentMs = 2000
 
+/** While one broker has records, asking the idle brokers in turn takes at most about this part of the time. */
+const idlePart = 1 / 4
+
 /** How often the topics are marked as in use. */
 const useEveryMs = 30_000
 
@@ -55,6 +58,8 @@ interface Leader {
   readonly broker: number
   /** Of its last fetch. */
   turn: number
+  /** It had no records. Until then, it gives its turn to a broker that has. */
+  idleUntil: Millis
   session: ShareSession | undefined
   isFetching: boolean
   failures: number
@@ -119,7 +124,10 @@ export class ShareFetcher {
       leader: this.#leaderOf(broker),
       partitions,
     }))
-    for (const { leader, partitions } of leaders.sort((a, b) => a.leader.turn - b.leader.turn)) {
+    const yields = ({ idleUntil }: Leader): number =>
+      Number(this.#emptyFetches === 0 && idleUntil > now)
+    leaders.sort(({ leader: a }, { leader: b }) => yields(a) - yields(b) || a.turn - b.turn)
+    for (const { leader, partitions } of leaders) {
       if (leader.isFetching) continue
       const allowedAt = Math.max(leader.retryAt, isStrict ? (this.#exclusive?.until ?? 0) : 0)
       if (allowedAt > now) retryAt = Math.min(retryAt, allowedAt)
@@ -172,6 +180,7 @@ export class ShareFetcher {
       failures: 0,
       retryAt: 0,
       turn: 0,
+      idleUntil: 0,
     }
     this.#leaders.set(broker, leader)
     return leader
@@ -182,11 +191,15 @@ export class ShareFetcher {
     if (session === undefined) return this.#cluster.seekLeaders()
     leader.isFetching = true
     leader.turn = ++this.#turns
-    this.#exclusive = { leader, until: this.#cluster.doors.clock.now() + maxWaitMs + silentMs }
+    const { clock } = this.#cluster.doors
+    const dueAt = clock.now() + maxWaitMs
+    this.#exclusive = { leader, until: dueAt + silentMs }
     const response = await this.#cluster.watched(session.fetch(partitions, maxWaitMs))
     leader.isFetching = false
     if (this.#exclusive?.leader === leader) this.#exclusive = undefined
     this.#emptyFetches += 1
+    const roundTripMs = Math.min(silentMs, clock.now() - dueAt)
+    leader.idleUntil = clock.now() + (roundTripMs * this.#leaders.size) / idlePart
     if (response !== undefined && session.error === undefined) {
       if (this.#take(leader, session, response, partitions)) leader.failures = 0
       else this.#backOff(leader)
@@ -237,6 +250,7 @@ export class ShareFetcher {
         } else if (data.acquiredRecords.length > 0) {
           hasRecords = true
           this.#emptyFetches = 0
+          leader.idleUntil = 0
           this.#options.fetched({
             session,
             partition,
