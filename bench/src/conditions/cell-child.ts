@@ -15,25 +15,28 @@ const PROPERTIES = {
   'group.initial.rebalance.delay.ms': 0,
 }
 const LOOK_MS = 100
-const WARNINGS_MAX = 10
+const WARNINGS_MAX = 3
 
 const order: CellOrder = JSON.parse(process.argv[2] ?? '')
 const { setting, meter, limitMs } = order
 const warnings = new Set<string>()
 const report = (result: Omit<CellResult, 'warnings'>): void =>
   void process.send?.({ ...result, warnings: [...warnings].slice(0, WARNINGS_MAX) })
-process.on('warning', ({ message }) => warnings.add(message))
+process.on('warning', ({ message }) => warnings.add(message.split('\n', 1).join()))
 process.on('uncaughtException', (error) => report({ error: String(error) }))
 process.on('disconnect', () => process.exit())
 
 const product = await loadProduct(order.checkout)
 const start = meter === 'virtual' ? startSimulatedCluster : startLiveCluster
 const cluster = await start(order, PROPERTIES)
-if (setting.unrelatedPartitions !== undefined)
-  await cluster.observer.admin.createTopics(
-    { name: 'unrelated', partitions: setting.unrelatedPartitions },
-    { timeout: '2m' },
-  )
+if (setting.unrelatedPartitions !== undefined) {
+  const { admin } = cluster.observer
+  const [topic, length, timeout] = ['unrelated', setting.unrelatedPartitions, '2m' as const]
+  await admin.createTopics({ name: topic, partitions: length }, { timeout })
+  // Until every broker has opened them, which is not the condition.
+  const places = Array.from({ length }, (_, partition) => ({ topic, partition }))
+  await admin.listOffsets(places, 'latest', { timeout })
+}
 const rounds: number[] = []
 const measure: Stage['measure'] = async (work) => {
   const emptyPool = setting.hasFullPool === true ? fillPool(order.folder) : undefined

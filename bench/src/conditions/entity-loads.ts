@@ -8,13 +8,19 @@ const CALLS = 20
 const NOTE = 'x'.repeat(200)
 const RUNS = 200
 const STEPS = 5
+/** The first calls wait for the start, which the load `restore` measures. */
+const ASK_TIMEOUT = '10m'
 
 /** Runs `use` with a system on the application's thread. */
 export async function withSystem(
   { product, client }: Stage,
   use: (system: System) => Promise<void>,
 ): Promise<void> {
-  const system = await product.System.start({ workers: 0, cluster: client })
+  const system = await product.System.start({
+    workers: 0,
+    cluster: client,
+    askTimeout: ASK_TIMEOUT,
+  })
   await use(system)
   await system.close()
 }

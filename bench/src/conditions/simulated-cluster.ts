@@ -86,10 +86,12 @@ export const startSimulatedCluster: StartCluster = async ({ checkout, setting },
   const sockets = delayedSockets(doors, ({ port }) =>
     port === FIRST_PORT + slow ? delayMs + slowBrokerMs : delayMs,
   )
+  // The default, but only if it is given does it replace the 10 s for the three round trips of the first contact.
+  const patience = { requestTimeout: 30_000 }
   const bootstrap = [...world.clients.brokers]
   return {
     observer: await Client.connect(bootstrap, { doors }),
-    connect: () => Client.connect(bootstrap, { doors: { ...doors, sockets } }),
+    connect: () => Client.connect(bootstrap, { ...patience, doors: { ...doors, sockets } }),
     victim: { id: victim, kill: () => world.later(0, () => world.processes.kill(victim)) },
     rounds: 1,
     nowMs: () => world.nowMs,

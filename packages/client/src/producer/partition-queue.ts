@@ -60,7 +60,7 @@ export class PartitionQueue {
    * batch in flight could overtake the first.
    */
   #isRemembered = false
-  #writtenAt: Millis = 0
+  #writtenAt: Millis | undefined
   /** A broker reported a gap: sequences restart once nothing is in flight. */
   #wantsNewEpoch = false
   /** False once a broker has found a batch too large. */
@@ -141,8 +141,11 @@ export class PartitionQueue {
     const { head } = this
     if (head === undefined) return undefined
     if (this.#wantsNewEpoch) return this.#inFlight.length === 0 ? head.retryAt : undefined
-    const { idempotent, inFlight } = this.#options
-    const inFlightMax = idempotent && !this.#isRemembered ? 1 : Math.min(unresolvedMax, inFlight)
+    const { idempotent, inFlight, transactional = false } = this.#options
+    // A broker that has had a transaction expects sequence 0 in the next. If it has forgotten that and takes a later
+    // batch first, it refuses the earlier one, which aborts the transaction.
+    const isOrdered = this.#isRemembered || (transactional && this.#writtenAt !== undefined)
+    const inFlightMax = idempotent && !isOrdered ? 1 : Math.min(unresolvedMax, inFlight)
     if (this.#inFlight.length >= inFlightMax) return undefined
     if (head.attempts > 0) return this.#mayRepeat(head) ? head.retryAt : undefined
     const sinceOldest = this.#inFlight.length + (this.#inFlight[0]?.laterWritten ?? 0)
@@ -161,7 +164,7 @@ export class PartitionQueue {
       if (this.#inFlight.length > 0) return undefined
       this.#setIdentity(identity)
     }
-    if (this.#inFlight.length === 0 && now - this.#writtenAt > rememberedMs) {
+    if (this.#inFlight.length === 0 && now - (this.#writtenAt ?? 0) > rememberedMs) {
       this.#isRemembered = false
     }
     this.#queued.splice(this.#queued.indexOf(batch), 1)

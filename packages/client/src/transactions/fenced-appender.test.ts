@@ -12,8 +12,8 @@ function appender(producerEpoch: number, passed: { now: number; timestamp: numbe
 
 t.test('only soon after a transaction, by both clocks', async (t) => {
   t.equal(appender(1, { now: 9000, timestamp: 9000 }).isOpen, true)
-  t.equal(appender(1, { now: 10_000, timestamp: 0 }).isOpen, false)
-  t.equal(appender(1, { now: 0, timestamp: 10_000 }).isOpen, false, 'the machine has slept')
+  t.equal(appender(1, { now: 60_000, timestamp: 0 }).isOpen, false)
+  t.equal(appender(1, { now: 0, timestamp: 60_000 }).isOpen, false, 'the machine has slept')
 })
 
 t.test('not where a successor may get another producer id', async (t) => {

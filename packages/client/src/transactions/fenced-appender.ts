@@ -23,12 +23,11 @@ import type { Cluster } from '../wire/cluster.ts'
 import { movesLeader, refused } from '../wire/refused.ts'
 
 /** How long after the begin of a committed transaction batches are sent. */
-const leaseMs = 10_000
+const leaseMs = 60_000
 /** A commit leaves epoch 0 only with a new producer id, which a coordinator may forget if it fails just then. */
 const epochMin = 1
 /** At 32,767 a successor gets another producer id. It may use up many epochs before it writes its marker. */
 const epochMax = 32_767 - 1024
-const timeoutMs = 1000
 const batchesPerRequest = 32
 const lastVersionWithNames = 12
 
@@ -41,6 +40,7 @@ export interface ClockReading {
 interface Waiting extends TopicPartition {
   readonly bytes: Uint8Array
   readonly leader: number
+  readonly timeoutMs: number
   /** Throws if the batch may no longer be sent. */
   check(): void
   resolve(verdict: Verdict): void
@@ -87,6 +87,7 @@ export class FencedAppender {
     { topic, partition }: TopicPartition,
     topicId: string,
     records: readonly RecordParts[],
+    timeoutMs: number,
   ): Promise<bigint> {
     const cluster = this.#cluster
     if (!this.isOpen) throw notSent('the epoch takes no more batches')
@@ -103,7 +104,7 @@ export class FencedAppender {
     const { errorCode, errorMessage, baseOffset, currentLeader } = await deadline.race(
       () =>
         new Promise<Verdict>((resolve, reject) =>
-          sendSoon(cluster, { topic, partition, bytes, leader, check, resolve, reject }),
+          sendSoon(cluster, { topic, partition, bytes, leader, timeoutMs, check, resolve, reject }),
         ),
     )
     if (movesLeader(errorCode)) cluster.leaderMoved(topic, partition, currentLeader)
@@ -152,6 +153,7 @@ async function send(cluster: Cluster, leader: number, batches: readonly Waiting[
     const link = cluster.link(leader)
     if (link === undefined) throw notSent('the partition has no leader')
     const ids = topicIdsOf(batches, cluster.view)
+    const timeoutMs = Math.ceil(Math.min(...batches.map((each) => each.timeoutMs)))
     const response = await link.call(
       produceApi,
       (version) => {

@@ -1,7 +1,7 @@
 // Creates the topics that entities, processors and journals keep for themselves, and checks them at each take-over.
 import type { Client, ConfigDescription } from '@actorlog/client'
 import { codeOf, invalid } from '@actorlog/runtime/actors'
-import { warn } from './thread-client.ts'
+import { isFirst, warn } from './thread-client.ts'
 import {
   BATCH_BYTES,
   flawsOf,
@@ -24,8 +24,6 @@ type Described = readonly ConfigDescription[] | undefined
 /** A topic of an earlier release lacks this setting, and gets it unless its user has chosen a value. */
 const TIMESTAMP_TYPE = 'message.timestamp.type'
 
-/** The warnings and changes that a client has made, each of which is made once for a topic. */
-const done = new WeakMap<Client, Set<string>>()
 /** The partitions that arrive together share a request. */
 const describing = new WeakMap<Client, Map<string, Promise<Described>>>()
 
@@ -111,10 +109,4 @@ function updatesOf(
     const isUnset = source !== 'DYNAMIC_TOPIC_CONFIG' && value !== wanted
     return wanted !== undefined && isUnset ? [[name, `${wanted}`]] : []
   })
-}
-
-function isFirst(client: Client, action: string): boolean {
-  const actions = done.get(client) ?? new Set<string>()
-  done.set(client, actions)
-  return actions.size < actions.add(action).size
 }

@@ -65,6 +65,8 @@ const CLOSE_TIMEOUT = '1s'
 const ID_LENGTH = 21
 
 const clients = new WeakMap<Thread, ThreadClient>()
+/** The warnings and changes that a client has made. */
+const done = new WeakMap<Client, Set<string>>()
 
 /** What the threads of a system need to connect. */
 export function accessOf(
@@ -171,6 +173,13 @@ export function sleep(doors: Pick<ClientDoors, 'timer'>, ms: number): Promise<vo
 /** Tells the user of something that stops nothing. */
 export function warn(message: string): void {
   process.emitWarning(message, 'ActorWarning')
+}
+
+/** For what a client does only once. */
+export function isFirst(client: Client, action: string): boolean {
+  const actions = done.get(client) ?? new Set<string>()
+  done.set(client, actions)
+  return actions.size < actions.add(action).size
 }
 
 function accessIn({ data }: Thread): ClusterAccess {

@@ -26,7 +26,7 @@ function run(partitions: number, bytesPerMs: number, fromMs = 0) {
     else if (isLimited) totals.committed += bytes
     totals.largest = Math.max(totals.largest, bytes)
     task.at += tookMs
-    task.size.ended(bytes, tookMs, isCommitted, task.at)
+    task.size.ended({ bytes, tookMs, outcome: isCommitted ? 'committed' : 'not-written' }, task.at)
   }
 }
 

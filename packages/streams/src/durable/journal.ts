@@ -308,7 +308,7 @@ export class LogJournal implements Journal {
         return last
       })
       const now = clock.now()
-      this.#size.ended(batch.sizeBytes, now - beganAt, written.outcome === 'committed', now)
+      this.#size.ended({ bytes: batch.sizeBytes, tookMs: now - beganAt, ...written }, now)
       if (written.outcome !== 'committed') {
         this.#failure = { cause: written.error, isFenced: await isReplaced(opened, written.error) }
         throw this.#errorOf(this.#failure, written.outcome)

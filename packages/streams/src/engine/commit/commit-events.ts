@@ -1,7 +1,11 @@
 // What `CommitMachine` is told, and what it asks for.
+import type { TransactionSize } from '../../cluster/transaction-size.ts'
 
 /** The next offset of each input; undefined before its first record. */
 export type Offsets = readonly (bigint | undefined)[]
+
+/** How long commits take. `TransactionSize` explains each. */
+export type Pace = Pick<TransactionSize, 'latencyMs' | 'usualMs' | 'timeoutMs'>
 
 /** What a task has that no commit has taken, at the moment of an event. */
 export interface Work {
@@ -18,6 +22,7 @@ export interface Work {
   readonly isWaiting: boolean
   /** Too much of the committed state is only in memory. */
   readonly mustSave: boolean
+  readonly pace: Pace
 }
 
 /** Times are in ms of the monotonic clock. */

@@ -11,6 +11,7 @@ const IDLE: Work = {
   isRunning: false,
   isWaiting: false,
   mustSave: false,
+  pace: { latencyMs: 0, usualMs: 0, timeoutMs: 10_000 },
 }
 const stepped = (hasMore = false): CommitEvent => ({ type: 'stepped', hasMore, tookMs: 0 })
 const EVENTS: Record<string, CommitEvent> = {

@@ -4,7 +4,8 @@
 //   any of them ──▶ failing or killed ──▶ ended
 //
 // A commit begins as soon as there is something to commit and none is under way. So a lone record waits for nothing,
-// and under load all that is done during one commit shares the next.
+// and under load all that is done during one commit shares the next. Only on a slow link does it wait briefly for
+// running handlers.
 import { HEARTBEAT_MS_MAX } from '../program/program-options.ts'
 import type { CommitEffect, CommitEvent, Failure, Offsets, Work } from './commit-events.ts'
 
@@ -36,8 +37,16 @@ interface Writing {
   readonly hasWork: boolean
 }
 
-/** Steps run beside a commit only this long: each of its requests waits for one, and it must end before its timeout. */
+/**
+ * Steps run beside a commit only this much longer than it would take without them: each of its requests waits for one,
+ * and it must end before its timeout.
+ */
 export const OVERLAP_MS = 500
+/** The group's offsets cost three more round trips, so on a slow link they wait for so many commits, up to a limit. */
+export const COMMITS_PER_OFFSETS = 20
+export const OFFSETS_MS_MAX = 30_000
+/** On a slow link, a commit waits for running handlers for this part of its own time, within these limits. */
+export const LINGER = { part: 0.25, msMin: 10, msMax: 100 } as const
 /** How long after a commit the state is saved to the disk, and processed records are deleted. */
 export const UPKEEP_MS = 5000
 /** How long a stop waits for a commit of nothing but the group's offsets, which the next owner can make too. */
@@ -53,6 +62,8 @@ export class CommitMachine {
   /** The task's start counts as its first steps. 'woken': running, and to be run again. */
   #steps: 'idle' | 'running' | 'woken' = 'running'
   #stepsMs = 0
+  /** How long the last commit went on after the steps beside it had paused. */
+  #unhinderedMs = 0
   #writing: Writing | undefined
   /** The inputs' offsets in the last commit that has begun, in the group, and at the last trim. */
   readonly #offsets: Record<'written' | 'group' | 'trimmed', Offsets> = {
@@ -61,8 +72,17 @@ export class CommitMachine {
     trimmed: [],
   }
   #owesOffsets = false
-  /** When the last commit began, and when each of the others is due. */
-  readonly #at = { commit: -NEVER, offsets: -NEVER, renewal: -NEVER, upkeep: NEVER, stop: NEVER }
+  /** Since when the next commit has been waiting for running handlers. */
+  #lingersSince: number | undefined
+  /** When the last commit began and when one last ended, and when each of the others is due. */
+  readonly #at = {
+    commit: -NEVER,
+    committed: -NEVER,
+    offsets: -NEVER,
+    renewal: -NEVER,
+    upkeep: NEVER,
+    stop: NEVER,
+  }
 
   constructor(options: CommitOptions) {
     this.#options = options
@@ -92,7 +112,7 @@ export class CommitMachine {
         this.#stepsMs = event.tookMs
         return this.#stepped(event.hasMore, work, now)
       case 'committed':
-        this.#committed(event.hasStoredReplies, now)
+        this.#committed(event.hasStoredReplies, work, now)
         return [{ type: 'reply', outcome: 'committed' }, ...this.#proceed(work, now)]
       case 'refused': {
         // If the partition has moved, a restart would fence its new owner. The next heartbeat finds that out.
@@ -138,7 +158,7 @@ export class CommitMachine {
       case 'killed':
         return this.#writing === undefined ? this.#finish([], state.failure) : []
       default: {
-        const isLate = now + this.#stepsMs > this.#at.commit + OVERLAP_MS
+        const isLate = now + this.#stepsMs > this.#at.commit + this.#overlapMs(work)
         if (this.#writing !== undefined && isLate && state.name === 'running') return []
         this.#steps = 'running'
         return [{ type: 'step', yields }]
@@ -158,14 +178,25 @@ export class CommitMachine {
       this.#state = { name: 'drained' }
       effects.push({ type: 'drained' })
     }
-    const { backlogCommitMs = 0 } = this.#options
-    const isEarly = hasMore && !work.isFull && now < this.#at.commit + backlogCommitMs
+    const isEarly = hasMore && !work.isFull && now < this.#backlogCommitAt
     // The end of the commit makes room.
     if (this.#writing !== undefined && work.isFull) return effects
     if (this.#writing === undefined && !isEarly)
       effects.push(...this.#upkeep(work, now), ...this.#commitIfDue(work, now))
     if (hasMore || wasWoken) effects.push(...this.#proceed(work, now, hasMore))
     return effects
+  }
+
+  #overlapMs({ pace }: Work): number {
+    const ownMs = Math.max(pace.latencyMs, this.#unhinderedMs)
+    return OVERLAP_MS + Math.min(ownMs, pace.timeoutMs / 2)
+  }
+
+  /** The end of a long commit makes room in the next, which the steps then need some time to fill. */
+  get #backlogCommitAt(): number {
+    const { backlogCommitMs = 0 } = this.#options
+    const { commit, committed } = this.#at
+    return (committed > commit + backlogCommitMs ? committed : commit) + backlogCommitMs
   }
 
   /** Only between commits. */
@@ -191,6 +222,9 @@ export class CommitMachine {
     const withOffsets = now >= at.offsets || at.stop !== NEVER || work.hasBacklog
     const hasWork = this.#hasWork(work) || now >= renewAt
     if (hasWork || (this.#owesOffsets && withOffsets)) {
+      const leftMs = this.#lingerLeftMs(work, now)
+      if (leftMs > 0) return [wake(leftMs)]
+      this.#lingersSince = undefined
       this.#writing = { withOffsets, hasWork }
       this.#offsets.written = work.offsets
       at.commit = now
@@ -200,18 +234,34 @@ export class CommitMachine {
     return dueAt === NEVER ? [] : [wake(dueAt - now)]
   }
 
-  #committed(hasStoredReplies: boolean, now: number): void {
+  /** What ends just after a commit has begun would wait for that one, and then for its own. */
+  #lingerLeftMs(work: Work, now: number): number {
+    const ms = Math.min(LINGER.msMax, work.pace.usualMs * LINGER.part)
+    if (ms < LINGER.msMin || !work.isRunning || work.isFull || this.#state.name !== 'running')
+      return 0
+    this.#lingersSince ??= now
+    return this.#lingersSince + ms - now
+  }
+
+  #committed(hasStoredReplies: boolean, work: Work, now: number): void {
     const [at, offsets] = [this.#at, this.#offsets]
+    this.#unhinderedMs = Math.max(0, now - at.commit - this.#overlapMs(work) - this.#stepsMs)
+    at.committed = now
     if (this.#writing?.withOffsets === true) {
       offsets.group = offsets.written
       // Without an offset in the group, that in the changelog could not be found in a copy of the topics.
-      if (!offsets.group.includes(undefined))
-        at.offsets = now + (this.#options.offsetIntervalMs ?? 0)
+      if (!offsets.group.includes(undefined)) at.offsets = now + this.#offsetIntervalMs(work)
     }
     this.#writing = undefined
     this.#owesOffsets = hasStoredReplies || differ(offsets.written, offsets.group)
     at.renewal = now + RENEWAL_PAUSE_MS
     at.upkeep = Math.min(at.upkeep, now + UPKEEP_MS)
+  }
+
+  #offsetIntervalMs({ pace }: Work): number {
+    const { offsetIntervalMs } = this.#options
+    if (offsetIntervalMs === undefined) return 0
+    return Math.max(offsetIntervalMs, Math.min(OFFSETS_MS_MAX, COMMITS_PER_OFFSETS * pace.usualMs))
   }
 
   /** The first failure is the cause. */

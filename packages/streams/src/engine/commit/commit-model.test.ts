@@ -60,6 +60,7 @@ class Owner implements Work {
   readonly machine = new CommitMachine({ renewsId: false, offsetIntervalMs: 1000 })
   readonly epoch: number
   readonly mustSave = false
+  readonly pace = { latencyMs: 0, usualMs: 0, timeoutMs: 10_000 }
   isStopping = false
   hasWarned = false
   hasEnded = false

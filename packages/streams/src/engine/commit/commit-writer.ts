@@ -33,10 +33,11 @@ import { bytesOfRecord, storedReplies } from './stored-replies.ts'
 const APPEND_BYTES_MAX = 128 * 1024
 /** A reply of this size is taken to fit any topic. */
 const SMALL_REPLY_BYTES = 4096
-const REPLY_TIMEOUT_MS = 2000
-/** How often, and each time for how long, the changelog is asked for the marker of the last transaction. */
+/** A request of an append is given up after this time, and twice that of the last commit. Replies get two. */
+const REQUEST_MS = 1000
+const REQUEST_MS_MAX = 15_000
+/** How often the changelog is asked for the marker of the last transaction. */
 const MARKER_LOOKS = 8
-const MARKER_TIMEOUT_MS = 1000
 
 /** What takes effect together. */
 export interface Commit {
@@ -64,12 +65,14 @@ export class CommitWriter {
   progressOffset: bigint
   /** Whether that progress holds replies, which a next owner would send again. */
   hasStoredReplies = false
+  /** Whether that commit was no transaction. */
+  wasAppended = false
   readonly #host: CommitHost
   readonly #producer: Producer
   readonly #local: LocalReplies
   /** An append cannot be taken back if its reply is refused, so a larger one is first tried in a transaction. */
   #replyBytesMax = SMALL_REPLY_BYTES
-  #wasAppended = false
+  #requestMs = REQUEST_MS
 
   constructor(host: CommitHost, producer: Producer, progressOffset: bigint) {
     this.progressOffset = progressOffset
@@ -83,6 +86,8 @@ export class CommitWriter {
   /** Never rejects. */
   async write(commit: Commit): Promise<Transacted<bigint>> {
     const { replies } = commit
+    const { clock } = this.#host.client.doors
+    const beganAt = clock.now()
     const replyBytes = replies.reduce((most, it) => Math.max(most, bytesOfRecord(it.record)), 0)
     const fits =
       commit.offsets === undefined &&
@@ -96,9 +101,10 @@ export class CommitWriter {
     if (written.outcome !== 'committed')
       return appended === undefined ? written : { ...written, outcome: 'unknown' }
     if (!isAppended) this.#local.sent(replies)
+    this.#requestMs = Math.min(REQUEST_MS_MAX, REQUEST_MS + 2 * (clock.now() - beganAt))
     this.progressOffset = written.result
     this.hasStoredReplies = isAppended && replies.length > 0
-    this.#wasAppended = isAppended
+    this.wasAppended = isAppended
     this.#replyBytesMax = Math.max(this.#replyBytesMax, replyBytes)
     return written
   }
@@ -112,15 +118,17 @@ export class CommitWriter {
     // Before any pause, as the next steps change what a request depends on.
     const stored = storedReplies(commit.replies, client.doors.clock.timestamp())
     const place = { topic: changelog.name, partition }
-    if (stored === undefined || !(this.#wasAppended || (await this.#hasMarker(place))))
+    if (stored === undefined || !(this.wasAppended || (await this.#hasMarker(place))))
       return undefined
     const records = changelogRecords(commit.changes, { ...commit.progress, ...stored })
     try {
-      const result = await appender.append(place, changelog.id, records)
+      const result = await appender.append(place, changelog.id, records, this.#requestMs)
       if (!this.#follows(result, records.length))
         return { outcome: 'not-written', error: this.#lost() }
       const replies = this.#local.deliver(commit.replies)
-      if (replies.length > 0) await replyProducerOf(client).sendBatch(program.replies, replies)
+      const options = { timeout: 2 * this.#requestMs }
+      if (replies.length > 0)
+        await replyProducerOf(client).sendBatch(program.replies, replies, options)
       return { outcome: 'committed', result }
     } catch (error) {
       return { outcome: 'unknown', error }
@@ -130,7 +138,7 @@ export class CommitWriter {
   /** A commit is acknowledged before its markers are written. Until then Kafka refuses an append, and logs an error. */
   async #hasMarker(place: TopicPartition): Promise<boolean> {
     const { admin, doors } = this.#host.client
-    const options = { isolation: 'read_committed', timeout: MARKER_TIMEOUT_MS } as const
+    const options = { isolation: 'read_committed', timeout: this.#requestMs } as const
     for (let looks = 0; looks < MARKER_LOOKS; looks++) {
       // The transaction that is made instead reports what is wrong with the cluster.
       const [stable] = await admin.listOffsets([place], 'latest', options).catch(() => [])
@@ -189,7 +197,7 @@ function replyProducerOf(client: Client): Producer {
   const producer =
     replyProducers.get(client) ??
     client.producer({
-      deliveryTimeout: REPLY_TIMEOUT_MS,
+      deliveryTimeout: 2 * REQUEST_MS_MAX,
       allowAutoTopicCreation: false,
     })
   replyProducers.set(client, producer)

@@ -143,6 +143,7 @@ export class Member implements RunningProcessor {
     const { name } = this.#program
     const sessionTimeoutMs = allowingBreakpoints(this.#host.thread, this.#program.sessionTimeoutMs)
     let cancel: (() => void) | undefined
+    let fresh: Division | undefined = division
     const consumer = client.consumer({
       group: name,
       topics: division.topic,
@@ -161,7 +162,9 @@ export class Member implements RunningProcessor {
       heartbeatInterval: Math.min(HEARTBEAT_MS_MAX, Math.ceil(sessionTimeoutMs / 3)),
       signal: this.#closed.signal,
       onAssigned: async (partitions) => {
-        await this.#startActors(client, partitions)
+        const known = fresh
+        fresh = undefined
+        await this.#startActors(client, partitions, known)
         // Partitions that others have to give up come with the next generation, which a spare member never sees.
         if (partitions.length > 0) assigned()
         else cancel ??= client.doors.timer(HANDOVER_MS, assigned)
@@ -212,9 +215,16 @@ export class Member implements RunningProcessor {
     }
   }
 
-  async #startActors(client: Client, partitions: readonly TopicPartition[]): Promise<void> {
+  /** The topics are prepared again, unless they just were, and for all of these partitions. */
+  async #startActors(
+    client: Client,
+    partitions: readonly TopicPartition[],
+    fresh: Division | undefined,
+  ): Promise<void> {
     if (partitions.length === 0) return
-    const { partitions: count } = await prepareTopics(client, this.#program)
+    const isPrepared =
+      fresh !== undefined && partitions.every((it) => it.partition < fresh.partitions)
+    const { partitions: count } = isPrepared ? fresh : await prepareTopics(client, this.#program)
     await this.#actors.start(
       partitions.map(({ partition }) => partition).filter((it) => it < count),
     )

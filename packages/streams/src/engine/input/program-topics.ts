@@ -11,6 +11,9 @@ const warned = new WeakSet<Client>()
 /** The runs of `checkOtherPartitions` that are under way. */
 const partitionChecks = new WeakMap<Client, Map<string, Promise<void>>>()
 
+/** The runs of `prepareForTask` that are under way. */
+const preparing = new WeakMap<Client, Map<Program, ReturnType<Program['prepare']>>>()
+
 /** How a program's work is divided. */
 export interface Division {
   /** In the order of `Program.inputs`. */
@@ -23,6 +26,16 @@ export interface Division {
 
 export function describeInputs(client: Client, { inputs }: Program): Promise<TopicIdentity[]> {
   return Promise.all(inputs.map((name) => describeTopic(client, name)))
+}
+
+/** The partitions that arrive together share one run, as each of its responses lists them all. */
+export function prepareForTask(client: Client, program: Program): ReturnType<Program['prepare']> {
+  const running = preparing.get(client) ?? new Map<Program, ReturnType<Program['prepare']>>()
+  const prepared =
+    running.get(program) ??
+    program.prepare(client, program.topics).finally(() => running.delete(program))
+  preparing.set(client, running.set(program, prepared))
+  return prepared
 }
 
 /** Gives the changelog a partition for each that is in use. */

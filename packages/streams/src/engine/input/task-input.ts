@@ -33,6 +33,8 @@ export interface InputHost
 }
 
 const PREFETCH_BYTES = 2 * 1024 * 1024
+/** A request costs little beside so many records, and a wait for its turn would limit a backlog to 20 MB a second. */
+const LARGE_FETCH_OFFSETS = 2000
 
 /** Fetches from its stored position on. */
 export class TaskInput implements Input {
@@ -277,7 +279,8 @@ export class TaskInput implements Input {
         const first = reader.offset
         // A fixed number of partitions needs no watching, and a new topic shows by its offsets.
         const follows = this.#fetchedTo !== undefined && first >= this.#fetchedTo
-        if (this.#host.partitions === undefined || !follows) await this.#checkTopic()
+        if (this.#host.partitions === undefined || !follows)
+          await this.#checkTopic(reader.endOffset - first)
         this.#reader = reader
         this.#fetchedTo = reader.endOffset
         const repeats = first < (this.#offset ?? 0)
@@ -293,10 +296,11 @@ export class TaskInput implements Input {
   }
 
   /** Records of a new topic, or of keys that new partitions have moved, must not meet the old position and state. */
-  async #checkTopic(): Promise<void> {
+  async #checkTopic(offsets: number): Promise<void> {
     const { client, program, partitions } = this.#host
     const { name, id, partitions: before } = this.topic
-    const now = await describeTopicInTurn(client, name)
+    const describe = offsets < LARGE_FETCH_OFFSETS ? describeTopicInTurn : describeTopic
+    const now = await describe(client, name)
     if (program.hasState && (partitions ?? now.partitions) > before)
       throw partitionsChanged(program.owner, now, before)
     if (now.id === id) return

@@ -12,15 +12,23 @@ import {
   type Telemetry,
 } from '@actorlog/client'
 import { codeOf, messageOf, type Thread } from '@actorlog/runtime/actors'
-import { isThreadTraced, sleep, telemetryOf, warn } from '../../cluster/thread-client.ts'
+import { isFirst, isThreadTraced, sleep, telemetryOf, warn } from '../../cluster/thread-client.ts'
 import type { TopicIdentity } from '../../cluster/topics.ts'
 import { reportMissingSdk } from '../../cluster/tracing.ts'
 import { RECORD_OVERHEAD_BYTES, TransactionSize } from '../../cluster/transaction-size.ts'
 import type { Transacted } from '../../cluster/transactions.ts'
-import type { CommitEffect, CommitEvent, Failure, Offsets, Work } from '../commit/commit-events.ts'
+import type {
+  CommitEffect,
+  CommitEvent,
+  Failure,
+  Offsets,
+  Pace,
+  Work,
+} from '../commit/commit-events.ts'
 import { CommitMachine } from '../commit/commit-machine.ts'
 import { type Commit, CommitWriter } from '../commit/commit-writer.ts'
 import { NextCommit } from '../commit/next-commit.ts'
+import { SlowCommits, type Slowness } from '../commit/slow-commits.ts'
 import { recoverReplies } from '../commit/stored-replies.ts'
 import { checkOtherPartitions, trim } from '../input/program-topics.ts'
 import { TaskInput } from '../input/task-input.ts'
@@ -41,6 +49,8 @@ export interface OpenedPartition extends Restored {
   readonly producer: Producer
   readonly disk: Disk | undefined
   readonly renewsId: boolean
+  /** As measured in the take-over. */
+  readonly roundTripMs: number
   readonly signal: AbortSignal
   onDrained(): void
 }
@@ -75,6 +85,7 @@ export class PartitionTask implements Task, Work {
   readonly #machine: CommitMachine
   readonly #writer: CommitWriter
   readonly #size: TransactionSize
+  readonly #slowCommits = new SlowCommits()
   #logic = NOT_STARTED
   #finish: ((failure: Failure | undefined) => void) | undefined
   #next: NextCommit
@@ -98,9 +109,10 @@ export class PartitionTask implements Task, Work {
     this.#opened = opened
     this.#next = new NextCommit(recordWriterOf(opened.producer))
     this.#machine = new CommitMachine({ ...program, renewsId: opened.renewsId })
-    this.#writer = new CommitWriter(this, opened.producer, opened.offset)
     const id = `${program.name}/${partition}`
     this.#size = TransactionSize.of(thread, id, program.transactionTimeoutMs)
+    this.#size.assumeRoundTrip(opened.roundTripMs)
+    this.#writer = new CommitWriter(this, opened.producer, opened.offset)
     // A fixed number of partitions is stored at once.
     this.#next.isRequested = opened.partitions !== undefined && opened.progress === undefined
     signal.addEventListener('abort', () => {
@@ -197,6 +209,10 @@ export class PartitionTask implements Task, Work {
 
   get mustSave(): boolean {
     return this.store.mustSave
+  }
+
+  get pace(): Pace {
+    return this.#size
   }
 
   get roomBytes(): number {
@@ -331,11 +347,16 @@ export class PartitionTask implements Task, Work {
     })
     let written: Transacted<bigint>
     try {
+      const leftBacklog = this.isFull && this.hasBacklog
       const commit = this.#takeCommit(withOffsets)
       written = await this.#writer.write(commit)
       const now = clock.now()
-      this.#size.ended(commit.sizeBytes, now - beganAt, written.outcome === 'committed', now)
-      if (written.outcome === 'committed') this.store.committed(commit.changes)
+      const ended = { bytes: commit.sizeBytes, tookMs: now - beganAt, outcome: written.outcome }
+      this.#size.ended({ ...ended, isAppend: this.#writer.wasAppended }, now)
+      if (written.outcome === 'committed') {
+        this.store.committed(commit.changes)
+        this.#warnOf(this.#slowCommits.committed({ ...ended, leftBacklog }, this.#size))
+      }
     } catch (error) {
       written = { outcome: 'not-written', error }
     }
@@ -347,6 +368,12 @@ export class PartitionTask implements Task, Work {
       const isFenced = codeOf(written.error) === 'PRODUCER_FENCED'
       this.dispatch({ type: 'refused', ...written, isFenced })
     }
+  }
+
+  /** Once for each cause, program and thread. */
+  #warnOf(slowness: Slowness | undefined): void {
+    if (slowness !== undefined && isFirst(this.client, `${this.program.name} ${slowness.cause}`))
+      warn(`${this.#subject} ${slowness.text}`)
   }
 
   /** Without a pause, in which an async handler could end and add half of its effects. */

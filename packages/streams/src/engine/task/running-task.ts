@@ -4,7 +4,7 @@ import type { Thread } from '@actorlog/runtime/actors'
 import { takeOver } from '../../cluster/recovery.ts'
 import { allowingBreakpoints, clientOf, doorsOfThread } from '../../cluster/thread-client.ts'
 import { discard } from '../../cluster/transactions.ts'
-import { checkPartitions } from '../input/program-topics.ts'
+import { checkPartitions, prepareForTask } from '../input/program-topics.ts'
 import type { Program } from '../program/program.ts'
 import { openDisk } from '../store/disk.ts'
 import type { Disk } from '../store/partition-store.ts'
@@ -71,7 +71,7 @@ export class RunningTask {
     let disk: Disk | undefined
     try {
       const client = await clientOf(thread)
-      const partitions = await program.prepare(client, program.topics)
+      const partitions = await prepareForTask(client, program)
       const taken = await takeOver(client, {
         transactionalId: `${program.name}/${partition}`,
         transactionTimeoutMs: allowingBreakpoints(thread, program.transactionTimeoutMs),
@@ -80,13 +80,15 @@ export class RunningTask {
         renewsId,
       })
       producer = taken.producer
+      const askedAt = this.#clock.now()
       const changelog = await taken.partition('changelog')
+      const roundTripMs = this.#clock.now() - askedAt
       disk = await openDisk(client, thread, `${program.changelog}-${partition}`, signal)
       const restored = await restore(changelog, disk, program.owner)
       await checkPartitions(client, program, partitions, restored.progress)
       const opened = { client, producer, changelog: changelog.topic, disk, partitions, signal }
       const onDrained = this.#onDrained
-      const task = new PartitionTask({ ...options, ...restored, ...opened, onDrained })
+      const task = new PartitionTask({ ...options, ...restored, ...opened, roundTripMs, onDrained })
       await task.open()
       signal.throwIfAborted()
       taken.recovered()
