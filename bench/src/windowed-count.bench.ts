@@ -7,26 +7,20 @@
 //     [--records 1000000] [--rounds 3] [--warm-up 600] [--against HOST:PORT]
 //
 // --warm-up is the most seconds for one load on one side.
-import { spawn } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { createInterface } from 'node:readline'
-import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
-import { ApacheKafka, classPathOf } from './apache-kafka.ts'
+import { ApacheKafka } from './apache-kafka.ts'
 import { Backlog } from './backlog.ts'
 import { bench, type Figure } from './bench.ts'
+import { kafkaStreams } from './kafka-streams.ts'
 import { atExit, cpuSeconds } from './processes.ts'
 import { type Application, LOADS, type Load, loadsIn } from './processor-loads.ts'
 import { ProcessorProcess } from './processor-process.ts'
 import { StartedCluster } from './started-cluster.ts'
 import { warmUp } from './warm-up.ts'
 
-const JAVA = fileURLToPath(new URL('../streams/WindowedCount.java', import.meta.url))
-const POM = fileURLToPath(
-  new URL('../../test/compatibility/streams-connect/pom.xml', import.meta.url),
-)
 /** As in `load`: the seconds for which the rate of a side's first load, and of a later one, must be level. */
 const FIRST_LEVEL = 8
 const LATER_LEVEL = 2
@@ -49,24 +43,6 @@ const { values } = parseArgs({
 const loads = loadsIn(values.loads)
 const home = mkdtempSync(join(tmpdir(), 'actorlog-bench-'))
 atExit(() => rmSync(home, { recursive: true, force: true, maxRetries: 10 }))
-
-/** One JVM for all runs. It ends with this process. */
-async function kafkaStreams(servers: string): Promise<Application & Disposable> {
-  const options = ['-Xmx1G', '-Dorg.slf4j.simpleLogger.defaultLogLevel=error']
-  const words = [...options, '-cp', await classPathOf(POM, home), JAVA, servers, home]
-  const java = spawn('java', words, { stdio: ['pipe', 'pipe', 'inherit'] })
-  const answers = createInterface({ input: java.stdout })[Symbol.asyncIterator]()
-  const tell = async (line: string): Promise<void> => {
-    java.stdin.write(`${line}\n`)
-    if ((await answers.next()).done === true) throw new Error('Kafka Streams has ended')
-  }
-  return {
-    pid: java.pid ?? Number.NaN,
-    start: (job) => tell([job.load, job.name, job.inputs, job.output].join(' ')),
-    stop: () => tell(''),
-    [Symbol.dispose]: () => void java.kill(),
-  }
-}
 
 /** Warms the side up. `brokerPid` is undefined for a cluster that was not started here. */
 async function figuresOf(
@@ -97,7 +73,7 @@ async function figuresOf(
 async function compare(servers: string, brokerPid: number | undefined): Promise<void> {
   const missing = ApacheKafka.missing()
   if (missing !== undefined) process.stderr.write(`skipped Kafka Streams: ${missing}\n`)
-  using theirs = missing === undefined ? await kafkaStreams(servers) : undefined
+  using theirs = missing === undefined ? await kafkaStreams(servers, home) : undefined
   using ours = await ProcessorProcess.start(servers)
   await using backlog = await Backlog.write(servers, Number(values.records), loads)
   const sides: Side[] = [{ name: 'ours', application: ours }]

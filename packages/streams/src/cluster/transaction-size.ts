@@ -4,9 +4,10 @@
 // holds up all that is under way. So a transaction is a share of what was committed in the last ten seconds. Whatever
 // number of partitions share a quota, what they have under way is then that share of what the quota allows.
 //
-// Few commits fit into ten seconds if each takes long, so such commits grow by a factor instead. And a smaller one is
-// no quicker if the time is latency. To tell latency from a queue, the commits after a slow one are as small as can
-// be. A queue then drains, as all that share it do the same. If they stay slow, their time is the latency:
+// Few commits fit into ten seconds if each takes long, so such commits grow by a factor instead, which the busy
+// partitions of a thread share. And a smaller one is no quicker if the time is latency. To tell latency from a queue,
+// the commits after a slow one are as small as can be. A queue then drains, as all that share it do the same. If they
+// stay slow, their time is the latency:
 //
 //   sizing ── a slow commit ──▶ probing ── a quick commit ──▶ sizing, with a size that would have been quick
 //                                  └── two small, slow ones ──▶ sizing, with that latency and the former size
@@ -21,8 +22,9 @@ const OPEN_PART = 4 / 5
 const BYTES_MIN = 1024
 const FIRST_BYTES = 64 * 1024
 const BYTES_MAX = 8 * 1024 * 1024
-/** Commits that take this long double, and quicker ones grow by less. */
+/** Commits that take this long double. Quicker ones grow by less, and slower ones by more. */
 const DOUBLING_MS = 250
+const FACTOR_MAX = 4
 const RECENT_COMMITS = 3
 /** They follow the commit that was filled meanwhile. The first may still wait behind the large ones of others. */
 const PROBES = 2
@@ -62,18 +64,26 @@ export class TransactionSize {
   #recentBytes = 0
   #grownBytes = 0
   #endedAt = 0
+  /** When it last grew by a factor. */
+  #busyAt = Number.NEGATIVE_INFINITY
+  readonly #all: ReadonlyMap<string, TransactionSize>
   readonly #recentMs: number[] = []
   #probing: Probing | undefined
 
   /** One that outlives a task, which may have failed because its transaction was too large. */
   static of(thread: Thread, transactionalId: string, timeoutMs?: number): TransactionSize {
     const known = sizes.get(thread) ?? new Map<string, TransactionSize>()
-    const size = known.get(transactionalId) ?? new TransactionSize(timeoutMs)
+    const size = known.get(transactionalId) ?? new TransactionSize(timeoutMs, known)
     sizes.set(thread, known.set(transactionalId, size))
     return size
   }
 
-  constructor(timeoutMs: number = TRANSACTION_TIMEOUT_MS) {
+  /** `all` are those that may share a quota with it. */
+  constructor(
+    timeoutMs: number = TRANSACTION_TIMEOUT_MS,
+    all: ReadonlyMap<string, TransactionSize> = new Map(),
+  ) {
+    this.#all = all
     this.timeoutMs = timeoutMs
     this.#targetMs = Math.min(timeoutMs * TARGET_PART, WINDOW_MS)
   }
@@ -114,7 +124,7 @@ export class TransactionSize {
       if (probing === undefined || !isCommitted)
         this.#shrink(bytes, allowedMs / waitedMs / (isCommitted ? 1 : 2))
       else this.#probe(probing, tookMs)
-    } else if (isCommitted) this.#quick(bytes, waitedMs)
+    } else if (isCommitted) this.#quick(bytes, allowedMs / waitedMs)
     this.age(now)
   }
 
@@ -129,12 +139,18 @@ export class TransactionSize {
     this.limitBytes = this.#probing === undefined ? bytes : BYTES_MIN
   }
 
-  #quick(bytes: number, waitedMs: number): void {
+  /** `fit` times as many bytes would still have been quick. */
+  #quick(bytes: number, fit: number): void {
     this.#probing = undefined
     this.#floorBytes = Math.min(FIRST_BYTES, this.#floorBytes + BYTES_MIN)
     this.#recentBytes += bytes
-    const factor = Math.min(2, 1 + this.usualMs / DOUBLING_MS, this.#spareMs / (waitedMs || 1))
-    this.#grownBytes = Math.max(this.#grownBytes, bytes * factor)
+    // The rest matters only to commits that are large and take long.
+    if (bytes < this.#floorBytes / 2 || this.usualMs < DOUBLING_MS / 10) return
+    this.#busyAt = this.#endedAt
+    let busy = 0
+    for (const other of this.#all.values()) if (other.#busyAt > this.#busyAt - WINDOW_MS) busy++
+    const factor = 1 + this.usualMs / DOUBLING_MS / Math.max(1, busy)
+    this.#grownBytes = Math.max(this.#grownBytes, bytes * Math.min(FACTOR_MAX, factor, 2 * fit))
   }
 
   /** Only the share `fit` of these bytes would have been quick. */
