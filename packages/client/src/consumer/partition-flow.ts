@@ -14,6 +14,8 @@ export type Reset = 'earliest' | 'latest' | { readonly timestamp: number }
 export interface LostPosition {
   readonly reason: OffsetResetEvent['reason']
   readonly offset: number
+  /** The epoch of the leader that has refused the offset. That leader may have been deposed without knowing it. */
+  readonly leaderEpoch?: number
 }
 
 /** The progress of reading one partition. */
@@ -50,6 +52,8 @@ export class PartitionFlow implements TopicPartition {
   damages = 0
   /** Fetched chunks that the loop has not consumed yet. */
   buffered = 0
+  /** Whether the last response showed records behind `fetchOffset`, so that no broker would hold the next fetch. */
+  isBehind = false
   /** Whether a lookup of its offset is in flight. */
   isAsking = false
   /** `onReached` is called when this offset is done. */
@@ -108,6 +112,13 @@ export class PartitionFlow implements TopicPartition {
     this.buffered = 0
   }
 
+  /** Takes back a `restart`: another leader may have the lost offset. */
+  regain(offset: number): void {
+    const { topicId } = this
+    this.begin(offset, this.fetchEpoch)
+    this.topicId = topicId
+  }
+
   /** The partition is no longer read: what was fetched, or still is being fetched, is void. */
   abandon(): void {
     this.#nextRound()
@@ -144,6 +155,7 @@ export class PartitionFlow implements TopicPartition {
 
   #nextRound(): void {
     this.round += 1
+    this.isBehind = false
     this.onRound?.(this)
   }
 }
