@@ -11,7 +11,10 @@ const POM = fileURLToPath(
 )
 
 /** One JVM for all runs. `home` takes its files. */
-export async function kafkaStreams(servers: string, home: string): Promise<Application & Disposable> {
+export async function kafkaStreams(
+  servers: string,
+  home: string,
+): Promise<Application & Disposable> {
   const options = ['-Xmx1G', '-Dorg.slf4j.simpleLogger.defaultLogLevel=error']
   const words = [...options, '-cp', await classPathOf(POM, home), JAVA, servers, home]
   const java = spawn('java', words, { stdio: ['pipe', 'pipe', 'inherit'] })

@@ -36,6 +36,8 @@ const SMALL_REPLY_BYTES = 4096
 /** A request of an append is given up after this time, and twice that of the last commit. Replies get two. */
 const REQUEST_MS = 1000
 const REQUEST_MS_MAX = 15_000
+/** Only five batches are on their way at once, so on a slow link they are larger. One that is refused is split. */
+const SLOW_LINK = { commitMs: 100, batchBytes: 512 * 1024 }
 /** How often the changelog is asked for the marker of the last transaction. */
 const MARKER_LOOKS = 8
 
@@ -72,7 +74,8 @@ export class CommitWriter {
   readonly #local: LocalReplies
   /** An append cannot be taken back if its reply is refused, so a larger one is first tried in a transaction. */
   #replyBytesMax = SMALL_REPLY_BYTES
-  #requestMs = REQUEST_MS
+  /** How long the last commit took. */
+  #lastMs = 0
 
   constructor(host: CommitHost, producer: Producer, progressOffset: bigint) {
     this.progressOffset = progressOffset
@@ -101,12 +104,16 @@ export class CommitWriter {
     if (written.outcome !== 'committed')
       return appended === undefined ? written : { ...written, outcome: 'unknown' }
     if (!isAppended) this.#local.sent(replies)
-    this.#requestMs = Math.min(REQUEST_MS_MAX, REQUEST_MS + 2 * (clock.now() - beganAt))
+    this.#lastMs = clock.now() - beganAt
     this.progressOffset = written.result
     this.hasStoredReplies = isAppended && replies.length > 0
     this.wasAppended = isAppended
     this.#replyBytesMax = Math.max(this.#replyBytesMax, replyBytes)
     return written
+  }
+
+  get #requestMs(): number {
+    return Math.min(REQUEST_MS_MAX, Math.ceil(REQUEST_MS + 2 * this.#lastMs))
   }
 
   /** Undefined if nothing was tried. */
@@ -162,6 +169,7 @@ export class CommitWriter {
     const others = outputs.topics.filter((name) => name !== program.changelog)
     const records = changelogRecords(changes, progress)
     const writer = outputs.topic(program.changelog)
+    if (this.#lastMs >= SLOW_LINK.commitMs) writer.batchBytes = SLOW_LINK.batchBytes
     for (const { key, value, headers } of records)
       writer.write(undefined, key, value, headers, partition)
     const count = records.length

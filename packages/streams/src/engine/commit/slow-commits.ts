@@ -12,7 +12,7 @@ type Size = Pick<TransactionSize, 'isCramped' | 'latencyMs' | 'timeoutMs'>
 export interface Committed {
   readonly bytes: number
   readonly tookMs: number
-  /** Records were waiting when it began, for which it had no room. */
+  /** Records were waiting when it began, for which it had no room or which were not fetched yet. */
   readonly leftBacklog: boolean
 }
 
@@ -35,7 +35,7 @@ export class SlowCommits {
     this.#run = goesOn && run.ms < BEHIND_MS ? run : { count: 0, bytes: 0, ms: 0 }
     if (!goesOn || run.ms < BEHIND_MS) return undefined
     const kib = Math.round(run.bytes / run.count / 1024)
-    const facts = `has had a backlog for ${seconds(run.ms)}, as it waits for its commits: each takes ${seconds(run.ms / run.count)} for ${kib} KiB.`
+    const facts = `has had a backlog for ${seconds(run.ms)}, as it waits for the brokers: a commit takes ${seconds(run.ms / run.count)} for ${kib} KiB.`
     const least = `Even a small one takes ${seconds(size.latencyMs)}`
     if (size.isCramped) {
       const text = `${facts} ${least}, so a larger one would not fit into 'transactionTimeout' (${seconds(size.timeoutMs)}). Raise that.`

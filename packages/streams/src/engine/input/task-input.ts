@@ -41,9 +41,11 @@ export class TaskInput implements Input {
   readonly topic: TopicIdentity
   /** The records that were taken since the group was last sent the offset. */
   aheadOfGroup = 0
+  /** The last fetch has left records at the broker. */
+  isBehind = false
   readonly #host: InputHost
   readonly #consumer: Consumer<Uint8Array | null, Uint8Array | null>
-  readonly #batches: AsyncIterator<object>
+  readonly #batches: AsyncIterator<{ readonly lag: bigint }>
   readonly #stored: StoredInput
   /** `offset`. It changes with each record, for which a bigint would cost too much. */
   #offset: number | undefined
@@ -275,6 +277,7 @@ export class TaskInput implements Input {
         this.#isFetching = false
         this.#batchCount++
         if (done === true) throw new ActorlogError('CLOSED', 'the client is closed')
+        this.isBehind = value.lag > 0n
         const reader = recordReaderOf(value)
         const first = reader.offset
         // A fixed number of partitions needs no watching, and a new topic shows by its offsets.

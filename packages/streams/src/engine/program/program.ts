@@ -13,6 +13,7 @@ import type {
 } from '@actorlog/client'
 import type { Thread } from '@actorlog/runtime/actors'
 import type { TopicIdentity } from '../../cluster/topics.ts'
+import type { TransactionSize } from '../../cluster/transaction-size.ts'
 import type { ProgramSettings } from './program-options.ts'
 
 /** Work that a consumer group divides by partition. */
@@ -78,7 +79,7 @@ export interface Logic {
 export interface Task {
   readonly client: Client
   readonly thread: Thread
-  readonly program: Pick<Program, 'name'>
+  readonly program: Pick<Program, 'name' | 'sessionTimeoutMs'>
   /** Undefined without OpenTelemetry. */
   readonly telemetry: Telemetry | undefined
   readonly partition: number
@@ -94,6 +95,7 @@ export interface Task {
   readonly unanswered: readonly string[]
   /** How many more bytes the next transaction takes. A logic that keeps changes back passes them on before that. */
   readonly roomBytes: number
+  readonly pace: Pick<TransactionSize, 'usualMs'>
   /** For a step that does many pieces of work: counts one as done, and returns whether it may begin another. */
   mayGoOn(): boolean
   /** The records of the next transaction. Each `flush` is followed by a new one. */

@@ -347,7 +347,8 @@ export class PartitionTask implements Task, Work {
     })
     let written: Transacted<bigint>
     try {
-      const leftBacklog = this.isFull && this.hasBacklog
+      // Not if the handlers are what the records wait for.
+      const leftBacklog = this.hasBacklog ? this.isFull : this.inputs.some((it) => it.isBehind)
       const commit = this.#takeCommit(withOffsets)
       written = await this.#writer.write(commit)
       const now = clock.now()

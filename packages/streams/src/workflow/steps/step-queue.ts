@@ -20,7 +20,10 @@ import { thrownOutcome } from '../store/records.ts'
 import { INTERRUPTIONS_MAX } from './interruptions.ts'
 import { type AttemptEnd, type RunnableStep, StepAttempt } from './step-attempt.ts'
 
-/** For so long after a commit has begun, its owner is taken to have the partition still. */
+/**
+ * For so long after a commit has begun, its owner is taken to have the partition still. On a slow link that is longer,
+ * by the time of two commits, but at most half of the session after which the partition would move.
+ */
 const OWNED_MS = 1000
 /** Steps that run for longer are no backlog, and a test's clock does not wait for them. Nor do they look fatal. */
 const SLOW_MS = 1000
@@ -159,13 +162,19 @@ export class StepQueue implements GuardedQueue<StepAttempt> {
       this.#shares++
       const { isAtStart, entry } = attempt.step
       // The inbox has all that leads to a run's first steps. But a former owner must not begin what another finishes.
-      if (isAtStart && entry.attempts === undefined && clock.now() < this.#ownedAt + OWNED_MS)
+      if (isAtStart && entry.attempts === undefined && clock.now() < this.#ownedAt + this.#ownedMs)
         this.#ready.push(attempt)
       else this.#commitFirst(attempt, true)
     }
     const ready = this.#ready.shift()
     if (ready !== undefined) this.#begin(ready)
     return ready
+  }
+
+  get #ownedMs(): number {
+    const { pace, program } = this.#host.task
+    const mostMs = Math.max(OWNED_MS, program.sessionTimeoutMs / 2)
+    return Math.min(OWNED_MS + 2 * pace.usualMs, mostMs)
   }
 
   /** `mayRepeat`: a commit that is confirmed late, as after a pause of the process, may be that of a former owner. */
@@ -176,7 +185,7 @@ export class StepQueue implements GuardedQueue<StepAttempt> {
     task.afterCommit((outcome) => {
       if (outcome !== 'committed') return
       this.#ownedAt = at
-      if (mayRepeat && clock.now() >= at + OWNED_MS) this.#commitFirst(attempt, false)
+      if (mayRepeat && clock.now() >= at + this.#ownedMs) this.#commitFirst(attempt, false)
       else this.#ready.push(attempt)
     })
   }
