@@ -72,7 +72,7 @@ t.afterEach(() => {
 })
 
 /** Resolves with the round trips from the first handled record until all are committed. */
-async function copy(it: Far, count: number, handle: () => unknown): Promise<number> {
+async function copy(it: Far, count: number, handle: () => void): Promise<number> {
   const records = Array.from({ length: count }, (_, at) => ({ key: `k-${at}`, value: VALUE }))
   await it.near.producer().sendAll('in', records)
   let began = (): void => {}
@@ -85,7 +85,7 @@ async function copy(it: Far, count: number, handle: () => unknown): Promise<numb
       process(_state, { key, value }) {
         began()
         this.send('out', { key, value })
-        return handle() as void
+        return handle()
       },
     }),
   )
@@ -93,8 +93,10 @@ async function copy(it: Far, count: number, handle: () => unknown): Promise<numb
   return it.roundTrips(async () => {
     let read = 0
     const from = { topics: 'out', from: 'earliest', isolation: 'read_committed' } as const
-    for await (const batch of it.near.consumer(from).batches())
-      if ((read += batch.records.length) === count) break
+    for await (const batch of it.near.consumer(from).batches()) {
+      read += batch.records.length
+      if (read === count) break
+    }
   })
 }
 
