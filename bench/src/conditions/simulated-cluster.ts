@@ -4,13 +4,13 @@ import type { Random } from '@actorlog/ports'
 import type { RunningCluster, StartCluster } from './cell.ts'
 import { delayedSockets } from './delayed-sockets.ts'
 import { importFrom } from './product.ts'
-
-type WorldModule = typeof import('../../../packages/simulator/dist/world/sim-world.js')
-type TimeModule = typeof import('../../../packages/simulator/dist/run/time.js')
-type TurnsModule = typeof import('../../../packages/simulator/dist/library/process/turns.js')
-type SocketsModule =
-  typeof import('../../../packages/simulator/dist/library/process/sockets-in-turns.js')
-type World = Awaited<ReturnType<WorldModule['SimWorld']['open']>>
+import type {
+  SocketsModule,
+  TimeModule,
+  TurnsModule,
+  SimWorld as World,
+  WorldModule,
+} from './simulator-parts.ts'
 
 /** Each way, between any two machines of one data center. */
 const NEAR_MS = 0.25
