@@ -4,13 +4,13 @@ import type { Random } from '@actorlog/ports'
 import type { RunningCluster, StartCluster } from './cell.ts'
 import { delayedSockets } from './delayed-sockets.ts'
 import { importFrom } from './product.ts'
-
-type WorldModule = typeof import('../../../packages/simulator/dist/world/sim-world.js')
-type TimeModule = typeof import('../../../packages/simulator/dist/run/time.js')
-type TurnsModule = typeof import('../../../packages/simulator/dist/library/process/turns.js')
-type SocketsModule =
-  typeof import('../../../packages/simulator/dist/library/process/sockets-in-turns.js')
-type World = Awaited<ReturnType<WorldModule['SimWorld']['open']>>
+import type {
+  SocketsModule,
+  TimeModule,
+  TurnsModule,
+  SimWorld as World,
+  WorldModule,
+} from './simulator-parts.ts'
 
 /** Each way, between any two machines of one data center. */
 const NEAR_MS = 0.25
@@ -86,10 +86,12 @@ export const startSimulatedCluster: StartCluster = async ({ checkout, setting },
   const sockets = delayedSockets(doors, ({ port }) =>
     port === FIRST_PORT + slow ? delayMs + slowBrokerMs : delayMs,
   )
+  // The default, but only if it is given does it replace the 10 s for the three round trips of the first contact.
+  const patience = { requestTimeout: 30_000 }
   const bootstrap = [...world.clients.brokers]
   return {
     observer: await Client.connect(bootstrap, { doors }),
-    connect: () => Client.connect(bootstrap, { doors: { ...doors, sockets } }),
+    connect: () => Client.connect(bootstrap, { ...patience, doors: { ...doors, sockets } }),
     victim: { id: victim, kill: () => world.later(0, () => world.processes.kill(victim)) },
     rounds: 1,
     nowMs: () => world.nowMs,
