@@ -35,6 +35,8 @@ export interface InputHost
 const PREFETCH_BYTES = 2 * 1024 * 1024
 /** A request costs little beside so many records, and a wait for its turn would limit a backlog to 20 MB a second. */
 const LARGE_FETCH_OFFSETS = 2000
+/** Keeps the literal in `place` from being pretenured, as in `FetchedRecord`. */
+const PLACE_TEMPLATE = { fetch: null, offset: 0 }
 
 /** Fetches from its stored position on. */
 export class TaskInput implements Input {
