@@ -30,6 +30,7 @@ export {
 } from './facts/feed.ts'
 export { BATTERY_STEPS, FILE_STEP, policyOf, type RunStep } from './facts/policy.ts'
 export { whyKilledAtEnd } from './facts/progress.ts'
+export type { FoundStores, RunPlan, TrialProgress, Unfollowed } from './facts/run-plan.ts'
 export { eventText, seconds } from './facts/story.ts'
 export { idField } from './facts/unique-field.ts'
 export { type Judgement, judge } from './report/judge.ts'

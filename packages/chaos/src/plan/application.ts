@@ -112,12 +112,21 @@ export type ServicePlan = {
   readonly listen?: number
 }
 
+/** Where a store or a total is, if it was found in a database and not given as a command. */
+export type TablePlan = {
+  /** The name of the service that is its database. */
+  readonly service: string
+  readonly name: string
+  readonly columns: readonly string[]
+}
+
 /** A number outside the cluster to which each input adds. */
 export type TotalPlan = {
   /** Prints the number. */
   readonly command: string | readonly string[]
   /** `count`, or the field whose sum it is; absent: the run without faults shows which. */
   readonly of?: string
+  readonly table?: TablePlan
 }
 
 /** An output outside the cluster. Its ids are judged as the keys of a topic with its name. */
@@ -125,6 +134,7 @@ export type StorePlan = {
   readonly name: string
   /** Of several applications, the one that writes it, once the run without faults has shown that. */
   readonly writer?: string
+  readonly table?: TablePlan
 } & ({ readonly stored: string | readonly string[] } | { readonly receiver: string })
 
 /** The name of a store has a space, which that of a topic cannot have. */

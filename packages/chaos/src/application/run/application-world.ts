@@ -9,6 +9,7 @@ import type { Scenario } from '../../scenario/scenario.ts'
 import type { World } from '../../world/world.ts'
 import type { HarnessResults } from '../checks/finding.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
+import type { FoundStores, RunPlan, TrialProgress } from '../facts/run-plan.ts'
 import type { ApplicationHistory } from '../tap/application-history.ts'
 import type { RunEvent } from '../tap/events.ts'
 import type { FinalLogs } from '../tap/final-logs.ts'
@@ -116,6 +117,18 @@ export interface RunWorld extends ApplicationWorld, FaultWorld {
   runCommands?(evidence: ApplicationEvidence, isFinished: boolean): Promise<CommandResults>
   /** What the command of a total prints now; a text is the reason why that is unknown. */
   readTotal?(total: TotalPlan): Promise<number | string>
+  /**
+   * Looks for the ids of the first inputs in the applications' databases. `wholes` have the history of each
+   * application, and the logs. It is asked twice a second until it has a result, which it must have if `isLast`.
+   */
+  findStores?(
+    wholes: readonly ApplicationEvidence[],
+    isLast: boolean,
+  ): Promise<FoundStores | undefined>
+  /** Shows the plan, once, before any fault. */
+  planned?(plan: RunPlan): void
+  /** Shows how far the faults have come, before each trial. */
+  progressed?(progress: TrialProgress): void
   /** Shows an event. */
   told?(event: RunEvent): void
   /** Shows what the requests have revealed, long before the report. */

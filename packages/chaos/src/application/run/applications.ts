@@ -158,7 +158,9 @@ export class Applications {
   ): ApplicationEvidence[] {
     for (const { feeds } of this.runners) feeds.recordInput()
     return this.runners.map((runner) => {
-      const { context, policy } = runner
+      const { context } = runner
+      // A store that the world has found is expected like one that the user has named.
+      const policy = plan.stores ? { ...runner.policy, infersExpectations: false } : runner.policy
       return { plan, history: context.history, logs, endMs: endOf(runner), policy }
     })
   }

@@ -8,6 +8,7 @@ import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { feedsOf } from '../facts/feed.ts'
 import { fitted, needsFit } from '../facts/fit.ts'
 import { finalTopics } from '../facts/infer.ts'
+import type { FoundStores } from '../facts/run-plan.ts'
 import { stopOrder } from '../facts/stages.ts'
 import type { StoredRecord } from '../tap/final-logs.ts'
 import type { ApplicationRunner } from './runner.ts'
@@ -54,6 +55,7 @@ export async function whyNoTraffic(
 export interface Shown {
   readonly plan: Plan
   readonly unjudgeable: readonly string[] | undefined
+  readonly found?: FoundStores | undefined
 }
 
 /** Whether an application has yet to get to the records that another one, or a request, has made for it. */

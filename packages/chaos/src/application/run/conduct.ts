@@ -54,7 +54,7 @@ class Run {
   /** The first application, which gets the HTTP requests. A simulation has no other. */
   readonly #runner: ApplicationRunner
   readonly #watcher: Watcher
-  readonly #totals: readonly Total[]
+  readonly #totals: Total[]
   /** Aborts when no further fault can change the verdict. */
   readonly #decided = new AbortController()
   /** Until the run without faults is over, it has only the faults of the file. */

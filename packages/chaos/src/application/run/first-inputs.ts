@@ -9,10 +9,11 @@ import type { RunWorld } from './application-world.ts'
 import { awaitOutput, type Shown, whyNoTraffic, withWriters } from './baseline.ts'
 import { type Battery, withAbortedRecords } from './battery.ts'
 import { batteryOf, planWithFeeds, withBattery } from './battery-plan.ts'
+import { awaitStores, withStores } from './found-stores.ts'
 import type { EarlyEnd } from './run-machine.ts'
 import type { ApplicationRunner } from './runner.ts'
 import { countCalls } from './single-inputs.ts'
-import type { Total } from './total.ts'
+import { Total } from './total.ts'
 import type { Watcher } from './watcher.ts'
 
 /** For the other topics, after the first fetch or send. */
@@ -25,7 +26,8 @@ export interface RunParts {
   readonly world: RunWorld
   readonly runner: ApplicationRunner
   readonly watcher: Watcher
-  readonly totals: readonly Total[]
+  /** Those that the world finds are added. */
+  readonly totals: Total[]
 }
 
 /** The plan with what the applications have shown, and their battery; or why no fault may begin. */
@@ -68,7 +70,7 @@ export async function runWithoutFaults(parts: RunParts, plan: Plan): Promise<Bas
   if (hasTraffic !== true) return unjudgeable(plan, hasTraffic || undefined)
   if (isBattery(policy)) return await discover(parts)
   await prepareFeeds(world, runner, plan)
-  if (needsFit(plan)) {
+  if (needsFit(plan) || world.findStores) {
     const shown = await showOutput(parts, plan)
     return shown.unjudgeable ? unjudgeable(shown.plan, shown.unjudgeable) : shown
   }
@@ -132,16 +134,25 @@ async function discover(parts: RunParts): Promise<Baseline> {
 /** Feeds the first records, and follows them into the topics, the stores and the totals. */
 async function showOutput(
   { world, runner, watcher, totals }: RunParts,
-  given: Plan,
+  written: Plan,
 ): Promise<Shown> {
   const { applications } = runner
-  const isFitted = needsFit(given)
+  const isFitted = needsFit(written) || world.findStores !== undefined
   if (isFitted) {
     applications.note({ type: 'baseline' })
     for (const total of totals) await total.markStart()
     await watcher.feedFirst()
-  } else await watcher.baseline(given)
-  if (watcher.hasFinding) return { plan: given, unjudgeable: undefined }
+  } else await watcher.baseline(written)
+  if (watcher.hasFinding) return { plan: written, unjudgeable: undefined }
+  const found = world.findStores && (await awaitStores(world, runner, watcher, written))
+  const given = found ? withStores(written, found) : written
+  if (found?.unjudgeable) return { plan: given, unjudgeable: found.unjudgeable, found }
+  for (const each of found?.totals ?? []) {
+    const total = new Total(world, runner, each, totals.length)
+    totals.push(total)
+    await total.markFound(() => watcher.wholes(given), given)
+  }
+  if (found?.totals[0]) applications.giveInput('window')
   let shown = await awaitOutput(runner, watcher, given, world.startMs)
   if (!shown.unjudgeable && applications.runners[1] && hasOnlyOpenStores(given))
     shown = await awaitOutput(
@@ -154,5 +165,5 @@ async function showOutput(
   for (const total of totals) unjudgeable ??= await total.fit(() => watcher.wholes(plan), plan)
   if (isFitted) applications.note({ type: 'faults' })
   // An exit says more.
-  return { plan, unjudgeable: applications.exit === undefined ? unjudgeable : undefined }
+  return { plan, found, unjudgeable: applications.exit === undefined ? unjudgeable : undefined }
 }

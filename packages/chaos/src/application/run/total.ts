@@ -113,6 +113,15 @@ export class Total {
     if (typeof value === 'number') this.#starts = [{ value, inputs }, ...this.#starts]
   }
 
+  /** For a total that was found by the first inputs: reads a value that has all of them, from which later ones count. */
+  async markFound(look: Look, plan: Plan): Promise<void> {
+    await this.#watch(look, plan, ({ value, addends, steadyMs }) => {
+      if (steadyMs < STEADY_MS.doubled) return undefined
+      this.#starts = [{ value, inputs: new Set(addends.map(({ name }) => name)) }]
+      return this.#starts
+    })
+  }
+
   /** After the first inputs: finds what the total adds up. Resolves to the reasons if nothing fits. */
   async fit(look: Look, plan: Plan): Promise<readonly string[] | undefined> {
     let hasBurst = false

@@ -1,0 +1,53 @@
+// Lets the world look for the first inputs in the applications' databases, and adds what it finds to the plan.
+
+import type { DeliveryExpectation } from '../../plan/application.ts'
+import type { Plan } from '../../plan/plan.ts'
+import type { FoundStores } from '../facts/run-plan.ts'
+import type { RunWorld } from './application-world.ts'
+import type { ApplicationRunner } from './runner.ts'
+import type { Watcher } from './watcher.ts'
+
+const LOOK_MS = 500
+/** After `burst`, a batch may be waiting for more input. After `end`, nothing more is going to come. */
+const WAIT_MS = { burst: 4_000, end: 12_000 }
+const NOTHING: FoundStores = { stores: [], totals: [] }
+
+/** After the first inputs. The time counts from when no application is joining its group any more. */
+export async function awaitStores(
+  world: RunWorld,
+  { applications, context, feeds }: ApplicationRunner,
+  watcher: Watcher,
+  plan: Plan,
+): Promise<FoundStores> {
+  const beginMs = world.nowMs
+  let [sinceMs, hasBurst] = [beginMs, false]
+  while (await context.waits.sleep(LOOK_MS)) {
+    if (applications.runners.some((it) => it.context.history.isJoining)) sinceMs = world.nowMs
+    const isLast =
+      applications.exit !== undefined ||
+      world.nowMs >= Math.min(sinceMs, beginMs + world.startMs) + WAIT_MS.end
+    const found = await world.findStores?.(await watcher.wholes(plan), isLast)
+    if (found !== undefined || isLast) return found ?? NOTHING
+    if (hasBurst || world.nowMs < sinceMs + WAIT_MS.burst) continue
+    hasBurst = true
+    feeds.burst('backlog')
+  }
+  return NOTHING
+}
+
+/** The plan that `--stored` and `--total` would have given. */
+export function withStores(plan: Plan, { stores, totals }: FoundStores): Plan {
+  const expect = stores.map(
+    ({ name }): DeliveryExpectation => ({
+      ...{ to: name, by: 'key', delivery: 'exactly-once', ordered: false },
+    }),
+  )
+  return {
+    ...plan,
+    ...(stores[0] && {
+      stores: [...(plan.stores ?? []), ...stores],
+      expect: [...(plan.expect ?? []), ...expect],
+    }),
+    ...(totals[0] && { totals: [...(plan.totals ?? []), ...totals] }),
+  }
+}
